@@ -277,6 +277,10 @@ function observeMerge({ metrics, logger, partition }: PartitionTelemetry): Merge
       metrics.unreadable.inc({ topic });
       logger.warn({ topic, partition, problem }, 'cannot decode a record, so rules skip it');
     },
+    beganEarly: (group, behind) => {
+      metrics.failures.inc({ rule_group: groupLabel(group) });
+      logger.warn({ group: groupLabel(group), behind }, 'a partition lags, so changed rules lack its last results');
+    },
     gone: (group) => {
       const label = { rule_group: groupLabel(group) };
       metrics.last.remove(label);

@@ -17,7 +17,7 @@ import {
   type RollupService,
   type RollupSettings,
 } from '../src/index.ts';
-import { readCommonProgress } from '../src/records/rollups.ts';
+import { readAllProgress, readCommonProgress } from '../src/records/rollups.ts';
 import { readRuleFile } from '../src/rule-files/read-rule-file.ts';
 import { bodyRecord } from './body-record.ts';
 import { groupsOf } from './stream-aggregation/run-aggregation.ts';
@@ -150,6 +150,11 @@ export class Pipeline {
     await this.#writer.append([{ topic: TOPICS.deduped, partition, key: null, value: null, headers }]);
   }
 
+  /** Returns each merge partition's last ticks by group id. */
+  progress(): ReturnType<typeof readAllProgress> {
+    return readAllProgress(this.#writer, { topic: TOPICS.rollups, signal: new AbortController().signal });
+  }
+
   /** Waits until all merge partitions have recorded every group up to a watermark. */
   async untilRecorded(watermarkMs: number): Promise<void> {
     const source = { topic: TOPICS.rollups, signal: new AbortController().signal };
@@ -204,7 +209,7 @@ export class Pipeline {
   }
 }
 
-function planOf(rules: unknown, maxWindowMs = 60 * MINUTE): readonly PlannedGroup[] {
+export function planOf(rules: unknown, maxWindowMs = 60 * MINUTE): readonly PlannedGroup[] {
   const file = readRuleFile(JSON.stringify(rules), 'rules.yml', {
     intervalMs: MINUTE,
     queryOffsetMs: 0,

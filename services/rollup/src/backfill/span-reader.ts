@@ -6,15 +6,15 @@ import { writeChunk } from '../engine/part-format/chunk.ts';
 import { encodeName, nameToText, type PartSeries } from '../engine/part-format/part-series.ts';
 import { recordElements } from '../engine/plan/rule.ts';
 import { hideName } from '../engine/plan/subqueries.ts';
-import { HOME_PARTITION } from '../engine/results/merge-stage.ts';
 import type { TimeRange } from '../engine/window/samples.ts';
+import { HISTORY_PARTITION } from '../long-windows/part-index.ts';
 import type { ListedHistogram, StoreSeries } from './answer.ts';
 import { restoreHistograms } from './histograms.ts';
 import type { ComputedSelection, RawSelection, Selection } from './selections.ts';
 import type { Place, SeriesPlaces } from './series-places.ts';
 import { stepsIn, type StoreReader, timesOf } from './store-reader.ts';
 
-const HOME: Place = { partition: HOME_PARTITION, cluster: '' };
+const HISTORY: Place = { partition: HISTORY_PARTITION, cluster: '' };
 
 export interface PlacedSeries extends PartSeries {
   readonly partition: number;
@@ -111,7 +111,7 @@ export class SpanReader {
       this.#encode(
         labels,
         entries.toSorted(([a], [b]) => a - b),
-        HOME,
+        HISTORY,
       ),
     );
   }

@@ -21,7 +21,9 @@ export interface SharedParts {
 }
 
 interface LongWindowsOptions extends SharedParts, Omit<PartStoreOptions, 'author' | 'shardsOf'> {
-  readonly owner: Pick<Author, 'stage' | 'partition'>;
+  readonly owner: Pick<Author, 'stage' | 'partition'> & Partial<Pick<Author, 'writer'>>;
+  /** The longest window with which other owners may read this one's parts. */
+  readonly sharedReachMs?: number;
 }
 
 /** An evaluation that is about to run. */
@@ -49,7 +51,7 @@ export class LongWindows {
       const bytes = records.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
       options.onWritten(options.owner.stage, bytes);
     };
-    const author = { ...options.owner, layout, writer: SERVICE_WRITER };
+    const author = { writer: SERVICE_WRITER, ...options.owner, layout };
     this.#store = new PartStore({ ...options, shardsOf, commit, author });
   }
 
@@ -84,6 +86,6 @@ export class LongWindows {
     }
     windows.sealedMs = toMs;
     // The margin is for evaluations that are repeated after a crash.
-    await this.#store.expire(oldestMs - UNSEALED_MS, longReachMs);
+    await this.#store.expire(oldestMs - UNSEALED_MS, Math.max(longReachMs, this.#options.sharedReachMs ?? 0));
   }
 }

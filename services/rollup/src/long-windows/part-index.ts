@@ -10,6 +10,18 @@ const INDEX_PARTITION = 0;
 /** The writer of the parts that the service makes itself. */
 export const SERVICE_WRITER = 'rollup';
 
+/** All parts of the history count as those of one partition, so that every home finds them wherever it is. */
+export const HISTORY_PARTITION = 0;
+
+/** Returns the writer of the parts that a merge partition makes of its history. */
+export function historyWriterOf(partition: number): string {
+  return partition === HISTORY_PARTITION ? SERVICE_WRITER : `${SERVICE_WRITER}-${partition}`;
+}
+
+export function isBackfilled({ writer }: Pick<Author, 'writer'>): boolean {
+  return !writer.startsWith(SERVICE_WRITER);
+}
+
 /** Who writes a part, and for which series. */
 export interface Author extends Pick<WindowPart, 'layout' | 'partition' | 'writer'> {
   /** `source` parts hold series of the stream, and `history` parts hold recorded series. */
@@ -103,7 +115,7 @@ export class PartIndex {
     const part = { ...decoded.value, sequence: record.offset };
     this.#byKey.set(key, part);
     this.#bySpan.set(keyOfSpan(part), [...this.partsOf(part), part]);
-    if (part.writer !== SERVICE_WRITER) this.#backfilled++;
+    if (isBackfilled(part)) this.#backfilled++;
   }
 
   /** Returns the record that adds a part to the index. */

@@ -5,7 +5,15 @@ import { decodeName, keyOfSeries, type PartSeries, PartSummariser } from '../eng
 import { type Span, spanAt, spansOf, TOP_LEVEL } from '../engine/part-format/spans.ts';
 import type { TimeRange } from '../engine/window/samples.ts';
 import type { RollupSettings } from '../settings.ts';
-import { type Author, type IndexedPart, isSameAuthor, keyOfPart, type PartIndex } from './part-index.ts';
+import {
+  type Author,
+  type IndexedPart,
+  isBackfilled,
+  isSameAuthor,
+  keyOfPart,
+  type PartIndex,
+  SERVICE_WRITER,
+} from './part-index.ts';
 import { encodePart, type PartAddress, PartDecoder, partTombstone } from './part-records.ts';
 import { partitionOfSeries } from './series-owner.ts';
 
@@ -97,10 +105,25 @@ export class PartStore {
         const span = spanAt(level, fromMs);
         if (span.toMs > untilMs || this.#isSummarised(span, { ...this.#options.author, ...samples })) continue;
         const summariser = new PartSummariser();
-        await this.readRange(span, level - 1, (series, from) => summariser.add(series, from));
+        const isOwn = await this.#ownSeriesIn(span);
+        await this.readRange(span, level - 1, (series, from) => {
+          if (isOwn(series)) summariser.add(series, from);
+        });
         await this.write(span, summariser.series(), samples.keepMs, true);
       }
     }
+  }
+
+  /** Each home summarises only the series that it has written in a span, but with the samples of all authors. */
+  async #ownSeriesIn(span: Span): Promise<(series: PartSeries) => boolean> {
+    const { author } = this.#options;
+    const below = spansOf(span, span.level - 1).flatMap((inner) => this.#visibleParts(inner));
+    if (below.every((part) => part.writer === author.writer || isBackfilled(part))) return () => true;
+    const keys = new Set<string>();
+    for (const part of below.filter((each) => isSameAuthor(each, author))) {
+      await this.#readPart(part, (series) => keys.add(keyOfSeries(series)));
+    }
+    return (series) => keys.has(keyOfSeries(series));
   }
 
   /** Reads a range, oldest first, from the highest levels up to `maxLevel` that are complete. */
@@ -135,8 +158,10 @@ export class PartStore {
   /** Deletes this partition's parts that neither `longestMs` nor the window that they were written for reaches. */
   async expire(timeMs: number, longestMs: number): Promise<void> {
     const { index, author, commit, signal } = this.#options;
-    const expired = [...index.parts].filter(({ stage, layout, partition, level, fromMs, keepMs }) => {
-      if (stage !== author.stage || partition !== author.partition) return false;
+    const expired = [...index.parts].filter((part) => {
+      const { stage, layout, partition, level, fromMs, keepMs } = part;
+      const keeper = isBackfilled(part) ? SERVICE_WRITER : part.writer;
+      if (stage !== author.stage || partition !== author.partition || keeper !== author.writer) return false;
       const marginMs = layout === author.layout ? 0 : SHARED_MARGIN_MS;
       return spanAt(level, fromMs).toMs + Math.max(keepMs, longestMs) + marginMs < timeMs;
     });

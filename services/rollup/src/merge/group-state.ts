@@ -10,14 +10,16 @@ import { evaluateRules, type RuleOutcome, type TickOutcome } from '../engine/res
 import { type CompleteEvaluation, PendingEvaluations } from '../engine/results/pending-evaluations.ts';
 import type { RecordedHistory } from '../engine/results/recorded-history.ts';
 import type { Element, LastRecorded } from '../engine/value.ts';
+import type { Recorded } from '../records/rollups.ts';
 import type { RollupSettings } from '../settings.ts';
+import type { RecordedOutput } from './last-recorded.ts';
 
 interface GroupStateOptions {
   readonly planned: PlannedGroup;
   /** The number of source partitions. */
   readonly sources: number;
   readonly limits: RollupSettings['pending'];
-  /** Whether this is the home partition, which handles results without labels. */
+  /** Whether this partition is the group's home. */
   readonly isHome: boolean;
   readonly last: LastEvaluation;
   /** Whether the group's series are only for `/federate`. */
@@ -50,25 +52,52 @@ export class GroupState {
   readonly planned: PlannedGroup;
   readonly pending: PendingEvaluations;
   readonly isFederatedOnly: boolean;
-  readonly #isHome: boolean;
+  readonly isHome: boolean;
   readonly #series = new RecordedSeries();
   readonly #last: LastEvaluation;
   readonly #alerts: GroupAlerts;
   #hasBegun: boolean;
+  /** What earlier versions have recorded, until this one has passed it. */
+  #earlier: RecordedOutput | undefined;
 
   constructor({ planned, sources, limits, isHome, last, isFederatedOnly, hasBegun, alerts }: GroupStateOptions) {
     this.#alerts = alerts ?? new GroupAlerts();
     this.planned = planned;
     this.isFederatedOnly = isFederatedOnly;
     this.pending = new PendingEvaluations(sources, limits, last.timeMs);
-    this.#isHome = isHome;
+    this.isHome = isHome;
     this.#last = last;
     this.#hasBegun = hasBegun;
   }
 
   /** Restores the last output, by tenant. */
-  restore(recorded: ReadonlyMap<string, SeriesByKey>): void {
+  restore(recorded: ReadonlyMap<string, readonly Element[]>): void {
     this.#series.restore(recorded, this.planned.rules);
+  }
+
+  /** Continues the series of the rules at home from the output of earlier versions, just before the first tick. */
+  inherit(earlier: RecordedOutput, timeMs: number): void {
+    this.#earlier = earlier;
+    const own = Array.from(
+      earlier.before(timeMs),
+      ([tenant, series]) => [tenant, series.filter(({ labels }) => this.inherits(labels))] as const,
+    );
+    this.restore(new Map(own));
+  }
+
+  /** Whether the group's home takes over a series from earlier versions, and ends it if need be. */
+  inherits(labels: readonly Label[]): boolean {
+    return this.planned.rules.some(({ rule, isAtHome }) => isAtHome === true && isRecordedAs(rule, labels));
+  }
+
+  /** Leaves out the samples that an earlier version has recorded already. */
+  withoutRepeats(recorded: Recorded): Recorded {
+    const { tenant, timeMs, elements, ended } = recorded;
+    if (this.#earlier !== undefined && timeMs > this.#earlier.newestMs) this.#earlier = undefined;
+    const keys = this.#earlier?.keysAt(timeMs, tenant);
+    if (keys === undefined) return recorded;
+    const isNew = (labels: readonly Label[]): boolean => !keys.has(labelsKey(labels));
+    return { tenant, timeMs, elements: elements.filter(({ labels }) => isNew(labels)), ended: ended.filter(isNew) };
   }
 
   /** The last recorded evaluation (Unix ms), or `undefined` if this version of the group has none. */
@@ -88,7 +117,11 @@ export class GroupState {
     if (!isNew && (timeMs < this.#last.timeMs || this.planned.historyLeaves.length > 0)) return [];
     const inHistory = this.planned.historyLeaves.length > 0 ? (history?.windows.stages.keys() ?? []) : [];
     const allTenants = new Set([...tenants.keys(), ...this.#series.tenants, ...inHistory]);
-    const alerts = isNew ? this.#alerts.begin(this.planned, timeMs, this.#isHome, allTenants) : undefined;
+    // A new home may repeat a tick that the alerts have had.
+    const alerts =
+      isNew && timeMs > this.#alerts.timeMs
+        ? this.#alerts.begin(this.planned, timeMs, this.isHome, allTenants)
+        : undefined;
     const results = [...new Set([...allTenants, ...(alerts?.keys() ?? [])])].map((tenant) =>
       this.#evaluateFor(tenant, timeMs, tenants.get(tenant), isNew ? history : undefined, alerts?.get(tenant)),
     );
@@ -120,7 +153,7 @@ export class GroupState {
     const { planned } = this;
     const isNow = !this.isNew(timeMs);
     const lastOf = (rule: number): LastRecorded => ({ series: this.#series.of(tenant, rule), isNow });
-    const context = { timeMs, isHome: this.#isHome, history: history?.of(tenant), lastOf, alerts: evaluation };
+    const context = { timeMs, isHome: this.isHome, history: history?.of(tenant), lastOf, alerts: evaluation };
     const isInactive = partials === undefined;
     const { outcomes, steps } = evaluateRules(planned, partials ?? new Map(), { ...context, isInactive });
     const elements = outcomes.flatMap((outcome) => (outcome.ok ? outcome.elements : []));
@@ -131,9 +164,13 @@ export class GroupState {
 }
 
 /** Series with their last values, by label key. */
-export type SeriesByKey = ReadonlyMap<string, Element>;
+type SeriesByKey = ReadonlyMap<string, Element>;
 
 const NONE: SeriesByKey = new Map();
+
+function byKey(elements: readonly Element[]): SeriesByKey {
+  return new Map(elements.map((element) => [labelsKey(element.labels), element]));
+}
 
 /**
  * Tracks the series that each rule last recorded for each tenant, to detect when they go stale. A failed rule keeps
@@ -153,11 +190,9 @@ export class RecordedSeries {
   }
 
   /** Restores the last evaluation from the log. Each rule gets all series that it may have recorded. */
-  restore(recorded: ReadonlyMap<string, SeriesByKey>, rules: readonly PlannedRule[]): void {
+  restore(recorded: ReadonlyMap<string, readonly Element[]>, rules: readonly PlannedRule[]): void {
     for (const [tenant, series] of recorded) {
-      const byRule = rules.map(
-        ({ rule }) => new Map([...series].filter(([, { labels }]) => isRecordedAs(rule, labels))),
-      );
+      const byRule = rules.map(({ rule }) => byKey(series.filter(({ labels }) => isRecordedAs(rule, labels))));
       this.#byTenant.set(tenant, byRule);
     }
   }
@@ -174,7 +209,7 @@ export class RecordedSeries {
       if (outcome === undefined) return NONE;
       if (!outcome.ok) return previous[index] ?? NONE;
       if (outcome.ended !== undefined) return NONE;
-      return new Map(outcome.elements.map((element) => [labelsKey(element.labels), element]));
+      return byKey(outcome.elements);
     });
     if (current.every(({ size }) => size === 0)) this.#byTenant.delete(tenant);
     else this.#byTenant.set(tenant, current);

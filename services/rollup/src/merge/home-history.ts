@@ -3,7 +3,6 @@ import { HEADER, isBody, isSubquerySteps } from '@tandem/records';
 
 import { UNSELECTED } from '../engine/leaves/source-stage.ts';
 import { dueRules, type PlannedGroup } from '../engine/plan/planned-group.ts';
-import { HOME_PARTITION } from '../engine/results/merge-stage.ts';
 import { RecordedHistory } from '../engine/results/recorded-history.ts';
 import type { LongWindows } from '../long-windows/long-windows.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
@@ -13,7 +12,11 @@ import type { RollupSettings } from '../settings.ts';
 interface HomeHistoryOptions {
   readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
   readonly settings: Pick<RollupSettings, 'topics' | 'maxDecodedBytes'>;
+  readonly partition: number;
+  /** The groups whose home is this partition. */
   readonly groups: readonly PlannedGroup[];
+  /** The ids of the configured groups that have another home. */
+  readonly otherIds: ReadonlySet<string>;
   /** The newest evaluation that this partition has recorded (Unix ms), or −∞. */
   readonly recordedMs: number;
   readonly longWindows: LongWindows;
@@ -24,7 +27,7 @@ interface HomeHistoryOptions {
   readonly unreadable: (problem: string) => void;
 }
 
-/** Keeps the home partition's history equal to what is in `rollups` (see "Rules that read rules" in SPEC.md). */
+/** Keeps a home's history equal to what is in `rollups` (see "Rules that read rules" in SPEC.md). */
 export class HomeHistory {
   readonly #options: HomeHistoryOptions;
   #history: RecordedHistory | undefined;
@@ -48,14 +51,14 @@ export class HomeHistory {
    * @param isFirst whether this version of the group has recorded nothing yet
    */
   async prepare(planned: PlannedGroup, timeMs: number, isFirst: boolean): Promise<void> {
-    const due = dueRules(planned, timeMs);
+    const due = this.#options.groups.includes(planned) ? dueRules(planned, timeMs) : [];
     const leaves = due.flatMap(({ historyLeaves = [] }) => historyLeaves);
     const isUsed = leaves.length > 0 || due.some(({ isInHistory }) => isInHistory);
     // Other groups have their own query offset, so their times must not move the history on. Without any history,
     // they let the parts of earlier rules expire.
     if (!isUsed && this.#options.groups.some(({ historyLeaves }) => historyLeaves.length > 0)) return;
     // Until a new reader starts, other partitions may have recorded the series that it reads.
-    const isBehind = isFirst && planned.historyLeaves.length > 0 && timeMs > this.#readAtMs;
+    const isBehind = isFirst && isUsed && timeMs > this.#readAtMs;
     if (this.#history === undefined || isBehind) this.#history = await this.#read(timeMs);
     const { windows } = this.#history;
     await this.#options.longWindows.prepare(windows, { leaves, timeMs, oldestMs: timeMs });
@@ -64,9 +67,9 @@ export class HomeHistory {
     windows.sweep(timeMs);
   }
 
-  /** Reads all partitions, because a rule moves to the home partition only when another begins to read it. */
+  /** Reads all partitions, because a rule has had no home before another read it, and homes move. */
   async #read(timeMs: number): Promise<RecordedHistory> {
-    const { log, settings, groups, commit, signal } = this.#options;
+    const { log, settings, partition: own, groups, commit, signal } = this.#options;
     const history = new RecordedHistory(groups);
     this.#readAtMs = timeMs;
     if (history.windows.reachMs === 0) return history;
@@ -79,7 +82,8 @@ export class HomeHistory {
     };
     // A series may have moved between partitions more than once, and its samples must be added oldest first.
     const elsewhere: LogRecord[] = [];
-    for (let partition = (await log.partitions(partials)) - 1; partition > HOME_PARTITION; partition--) {
+    for (let partition = (await log.partitions(partials)) - 1; partition >= 0; partition--) {
+      if (partition === own) continue;
       await read(partition, (record) => {
         if (this.#isSelected(history, record)) elsewhere.push(record);
       });
@@ -91,7 +95,7 @@ export class HomeHistory {
         elsewhere.pop();
       }
     };
-    await read(HOME_PARTITION, (record) => {
+    await read(own, (record) => {
       // Other groups have their own query offset, so only the times of selected series are in order.
       if (elsewhere.length > 0 && this.#isSelected(history, record)) loadUntil(timeOf(record));
       this.#load(history, record);
@@ -110,7 +114,7 @@ export class HomeHistory {
 
   /** Whether the history keeps any series of a record. One that cannot be decoded counts, so that it is reported. */
   #isSelected({ windows }: RecordedHistory, record: LogRecord): boolean {
-    if (!isRecorded(record)) return false;
+    if (!this.#mayBeRead(record)) return false;
     let selected = 0;
     const problem = readBody(record, this.#options.settings.maxDecodedBytes, ({ tenant }) => {
       const reader = readerInto(windows.stageOf(tenant), { cluster: '', unreadable: ignore });
@@ -123,9 +127,16 @@ export class HomeHistory {
     return selected > 0 || problem !== undefined;
   }
 
+  /** No rule reads a group with another home. Any group may have recorded the steps of an equal subquery. */
+  #mayBeRead({ key, headers }: LogRecord): boolean {
+    return (
+      isSubquerySteps(headers) || (isBody(headers) && !this.#options.otherIds.has(decoder.decode(key ?? undefined)))
+    );
+  }
+
   #load({ windows }: RecordedHistory, record: LogRecord): void {
     const { settings, unreadable } = this.#options;
-    if (!isRecorded(record)) return;
+    if (!this.#mayBeRead(record)) return;
     const problem = readBody(record, settings.maxDecodedBytes, ({ tenant }) =>
       readerInto(windows.stageOf(tenant), { cluster: '', unreadable }),
     );
@@ -133,13 +144,10 @@ export class HomeHistory {
   }
 }
 
+const decoder = new TextDecoder();
 const ignore = (): void => undefined;
 
 /** All samples of a record in `rollups` have the same time, Unix ms. */
 function timeOf({ headers }: LogRecord): number {
   return Number(headers[HEADER.maxTimestamp]) || 0;
-}
-
-function isRecorded({ headers }: LogRecord): boolean {
-  return isBody(headers) || isSubquerySteps(headers);
 }

@@ -8,16 +8,25 @@ import { NOTHING_EXTERNAL } from '../alerting/evaluation/group-alerts.ts';
 import { StoredAlerts } from '../alerting/stored-alerts.ts';
 import { labelsKey } from '../engine/grouping.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
-import { groupNameOf, isEvaluation, lastEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import {
+  groupNameOf,
+  homePartitionOf,
+  isEvaluation,
+  lastEvaluation,
+  type PlannedGroup,
+} from '../engine/plan/planned-group.ts';
+import { longReachOf } from '../engine/plan/program.ts';
+import type { TickOutcome } from '../engine/results/merge-stage.ts';
 import { ruleNameOf } from '../engine/plan/rule.ts';
-import { HOME_PARTITION, type TickOutcome } from '../engine/results/merge-stage.ts';
 import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
 import { LongWindows, type SharedParts } from '../long-windows/long-windows.ts';
+import { HISTORY_PARTITION, historyWriterOf } from '../long-windows/part-index.ts';
 import { decodePartials } from '../records/partials.ts';
 import { encodeRecorded, readProgress, type Recorded } from '../records/rollups.ts';
 import type { RollupSettings } from '../settings.ts';
 import { MergeResults } from '../status/rule-status.ts';
 import { GroupState, type LastEvaluation, type TenantOutcome } from './group-state.ts';
+import { takeOver } from './handover.ts';
 import { HomeHistory } from './home-history.ts';
 import { readLastRecorded } from './last-recorded.ts';
 
@@ -29,6 +38,8 @@ export interface MergeObserver {
   skipped(group: PlannedGroup, evaluations: number): void;
   /** A record, or a native histogram in it, could not be decoded. */
   unreadable(topic: 'partials' | 'rollups' | 'windows', problem: string): void;
+  /** A home began a group although another partition had not recorded the evaluations before. */
+  beganEarly(group: PlannedGroup, behind: number): void;
   /** A group is no longer evaluated in this partition. */
   gone(group: PlannedGroup): void;
 }
@@ -49,7 +60,6 @@ export class MergePartition {
   readonly results = new MergeResults();
   readonly #options: MergePartitionOptions;
   #groups = new Map<string, GroupState>();
-  /** Only the home partition has a history. */
   #history: HomeHistory | undefined;
   readonly #alerts: StoredAlerts;
   #committed: number;
@@ -134,9 +144,15 @@ export class MergePartition {
    * Writes stale markers for a retired group. If another rule might continue a series, in any partition, its marker is
    * dated 1 ms earlier so that the new sample supersedes it.
    *
-   * @param replacement the output of the replacing group at that time, which gets no markers
+   * @param successor the replacing version, whose home ends the series that it inherits
+   * @param replacement its output at that time, which gets no markers
    */
-  #endSeries(group: GroupState, timeMs: number, replacement: readonly TenantOutcome[] = []): void {
+  #endSeries(
+    group: GroupState,
+    timeMs: number,
+    successor?: GroupState,
+    replacement: readonly TenantOutcome[] = [],
+  ): void {
     if (group.isFederatedOnly) return;
     const rules = this.#options.rules.configured.flatMap((other) => other.rules.map(({ rule }) => rule.record));
     const recorded = new Set(rules);
@@ -146,10 +162,11 @@ export class MergePartition {
     for (const { tenant, ended } of group.retire()) {
       const elements = replacement.find((outcome) => outcome.tenant === tenant)?.elements ?? [];
       const continuedKeys = new Set(elements.map(({ labels }) => labelsKey(labels)));
-      const stale = ended.filter((labels) => !continuedKeys.has(labelsKey(labels)));
-      const others = stale.filter(mayContinue);
-      this.#write(group, { tenant, timeMs: timeMs - 1, elements: [], ended: others });
-      this.#write(group, { tenant, timeMs, elements: [], ended: stale.filter((labels) => !others.includes(labels)) });
+      const stale = ended.filter(
+        (labels) => !continuedKeys.has(labelsKey(labels)) && successor?.inherits(labels) !== true,
+      );
+      this.#write(group, { tenant, timeMs: timeMs - 1, elements: [], ended: stale.filter(mayContinue) });
+      this.#write(group, { tenant, timeMs, elements: [], ended: stale.filter((labels) => !mayContinue(labels)) });
     }
   }
 
@@ -158,10 +175,11 @@ export class MergePartition {
     if (!group.isFederatedOnly) this.#history?.current?.of(recorded.tenant).add(recorded.timeMs, [], recorded.ended);
   }
 
-  #encode({ planned }: GroupState, recorded: Recorded, kind: string | undefined): void {
+  #encode(group: GroupState, output: Recorded, kind: string | undefined): void {
+    const recorded = group.withoutRepeats(output);
     if (recorded.elements.length + recorded.ended.length === 0) return;
     const { claim, settings } = this.#options;
-    const address = { group: planned.id, topic: settings.topics.rollups, partition: claim.partition, kind };
+    const address = { group: group.planned.id, topic: settings.topics.rollups, partition: claim.partition, kind };
     this.#outputs.push(...encodeRecorded(recorded, address));
     this.#hasRecorded = true;
   }
@@ -180,15 +198,16 @@ export class MergePartition {
 
   async #restoreGroups(): Promise<Map<string, GroupState>> {
     const { log, claim, settings, rules } = this.#options;
-    const { deduped, rollups } = settings.topics;
+    const { deduped, partials, rollups } = settings.topics;
     const all = rules.groups;
     const sources = await log.partitions(deduped);
     const source = { topic: rollups, partition: claim.partition, signal: claim.signal };
     const recorded = await readProgress(log, source);
     this.#restored = recorded;
     const series = await readLastRecorded(log, source, recorded, all, settings.maxDecodedBytes);
-    const isHome = claim.partition === HOME_PARTITION;
-    if (isHome) this.#history = this.#createHistory(all, Math.max(-Infinity, ...recorded.values()));
+    const partitions = await log.partitions(partials);
+    const atHome = new Set(all.filter((planned) => homePartitionOf(planned, partitions) === claim.partition));
+    this.#history = this.#createHistory(all, atHome, Math.max(-Infinity, ...recorded.values()));
     const lastByName = new Map<string, LastEvaluation>();
     for (const [id, timeMs] of recorded) {
       const last = lastByName.get(groupNameOf(id));
@@ -199,9 +218,13 @@ export class MergePartition {
     for (const planned of all) {
       const name = groupNameOf(planned.id);
       if (started.has(name)) continue;
+      const isHome = atHome.has(planned);
+      const hasBegun = recorded.has(planned.id);
+      // Without a reload, the earlier home may have stopped before this partition, so the sources say where to begin.
+      const isAlone = all.every((other) => other === planned || groupNameOf(other.id) !== name);
+      if (isHome && planned.home !== undefined && !hasBegun && isAlone) lastByName.delete(name);
       const last = lastByName.get(name) ?? { timeMs: -Infinity };
       lastByName.set(name, last);
-      const hasBegun = recorded.has(planned.id);
       if (hasBegun) started.add(name);
       const isFederatedOnly = rules.isFederatedOnly(planned);
       const limits = settings.pending;
@@ -215,14 +238,14 @@ export class MergePartition {
         hasBegun,
         alerts: this.#alerts.of(planned),
       });
-      group.restore(series.get(planned.id) ?? new Map());
+      group.restore(series.before(Infinity, planned.id));
       groups.set(planned.id, group);
     }
     return groups;
   }
 
-  #createHistory(groups: readonly PlannedGroup[], recordedMs: number): HomeHistory {
-    const { log, claim, settings, parts, observer } = this.#options;
+  #createHistory(all: readonly PlannedGroup[], atHome: ReadonlySet<PlannedGroup>, recordedMs: number): HomeHistory {
+    const { log, claim, settings, rules, parts, observer } = this.#options;
     const { partition, signal } = claim;
     // The offset stays, because other evaluations that the same record completed may not have been recorded yet.
     const commit = (records: readonly OutgoingRecord[] = []): Promise<void> => {
@@ -232,11 +255,15 @@ export class MergePartition {
     const longWindows = new LongWindows({
       ...{ ...parts, log, commit, signal },
       topics: settings.topics,
-      owner: { stage: 'history', partition },
+      owner: { stage: 'history', partition: HISTORY_PARTITION, writer: historyWriterOf(partition) },
+      sharedReachMs: longReachOf(all.flatMap(({ historyLeaves }) => historyLeaves)),
       unreadable: (problem) => observer.unreadable('windows', problem),
     });
     const unreadable = (problem: string): void => observer.unreadable('rollups', problem);
-    return new HomeHistory({ log, settings, groups, recordedMs, longWindows, commit, signal, unreadable });
+    const otherIds = new Set(rules.configured.map(({ id }) => id));
+    for (const { id } of atHome) otherIds.delete(id);
+    const groups = { partition, groups: [...atHome], otherIds };
+    return new HomeHistory({ log, settings, ...groups, recordedMs, longWindows, commit, signal, unreadable });
   }
 
   async #consume(record: LogRecord): Promise<void> {
@@ -257,17 +284,35 @@ export class MergePartition {
       const { timeMs } = evaluation;
       // A new version takes over at an evaluation of its rules, so that their series continue.
       if (!isEvaluation(planned, timeMs) && this.#replacedBy(group).length > 0) continue;
-      if (group.isNew(timeMs) && recordedMs === undefined)
-        await this.#alerts.follow(planned, this.#options.claim.partition === HOME_PARTITION);
-      if (group.isNew(timeMs)) await this.#history?.prepare(planned, timeMs, recordedMs === undefined);
+      if (group.isNew(timeMs)) {
+        const isFirst = recordedMs === undefined;
+        if (isFirst && group.isHome && planned.home !== undefined) await this.#takeOver(group, timeMs);
+        if (isFirst) await this.#alerts.follow(planned, group.isHome);
+        await this.#history?.prepare(planned, timeMs, isFirst);
+      }
       this.#record(group, evaluation);
     }
+  }
+
+  async #takeOver(group: GroupState, timeMs: number): Promise<void> {
+    const { log, claim, settings, rules, observer } = this.#options;
+    const { planned } = group;
+    await this.#commit(this.#committed);
+    const onLate = (partition: number): void => observer.beganEarly(planned, partition);
+    const earlier = await takeOver(planned, timeMs, {
+      log,
+      settings,
+      groups: rules.configured,
+      signal: claim.signal,
+      onLate,
+    });
+    if (earlier !== undefined) group.inherit(earlier, timeMs);
   }
 
   #record(group: GroupState, evaluation: CompleteEvaluation): void {
     const { planned, recordedMs } = group;
     const { timeMs } = evaluation;
-    const evaluated = group.evaluate(evaluation, this.#history?.current);
+    const evaluated = group.evaluate(evaluation, group.isHome ? this.#history?.current : undefined);
     for (const { tenant, outcomes, steps, elements, ended, alerts } of evaluated) {
       this.#reportFailures(planned, { outcomes, steps });
       for (const { rule, problem } of alerts?.templateFailures ?? [])
@@ -284,7 +329,7 @@ export class MergePartition {
     for (const id of this.#replacedBy(group)) {
       const replaced = this.#groups.get(id);
       this.#groups.delete(id);
-      if (replaced !== undefined) this.#endSeries(replaced, timeMs, evaluated);
+      if (replaced !== undefined) this.#endSeries(replaced, timeMs, group, evaluated);
     }
   }
 

@@ -95,15 +95,21 @@ export async function readProgress(
   return new Map(decoded?.ok === true ? Object.entries(decoded.value.groups) : []);
 }
 
+/** Reads the progress of all partitions, in their order. */
+export async function readAllProgress(
+  log: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>,
+  { topic, signal }: Pick<PartitionSource, 'topic' | 'signal'>,
+): Promise<readonly ReadonlyMap<string, number>[]> {
+  const length = await log.partitions(topic);
+  return Promise.all(Array.from({ length }, (_, partition) => readProgress(log, { topic, partition, signal })));
+}
+
 /** Reads each group's last evaluation that all partitions have. A group missing from any partition is omitted. */
 export async function readCommonProgress(
   log: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>,
-  { topic, signal }: Pick<PartitionSource, 'topic' | 'signal'>,
+  source: Pick<PartitionSource, 'topic' | 'signal'>,
 ): Promise<ReadonlyMap<string, number>> {
-  const partitions = Array.from({ length: await log.partitions(topic) }, (_, partition) => partition);
-  const [first, ...others] = await Promise.all(
-    partitions.map((partition) => readProgress(log, { topic, partition, signal })),
-  );
+  const [first, ...others] = await readAllProgress(log, source);
   const common = [...(first ?? [])].map(([group, timeMs]) => {
     const all = [timeMs, ...others.map((other) => other.get(group) ?? -Infinity)];
     return [group, Math.min(...all)] as const;

@@ -19,8 +19,8 @@ import type { ActiveRules } from '../active-rules.ts';
 import type { GroupPartial, PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
 import { type SourceEvaluation, SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
-import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
-import { HOME_PARTITION, mergePartitionOf } from '../engine/results/merge-stage.ts';
+import { groupNameOf, homePartitionOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { mergePartitionOf } from '../engine/results/merge-stage.ts';
 import { LongWindows, type SharedParts } from '../long-windows/long-windows.ts';
 import { encodePartials } from '../records/partials.ts';
 import { readCommonProgress } from '../records/rollups.ts';
@@ -245,8 +245,8 @@ export class SourcePartition {
     );
     for (const [tenant, partials] of tenants) {
       // The home partition emits constants, so it needs to know every tenant.
-      partitions[HOME_PARTITION]?.set(tenant, new Map());
-      this.#distribute(group.leaves, tenant, partials, partitions);
+      partitions[homePartitionOf(group, partitions.length)]?.set(tenant, new Map());
+      this.#distribute(group, tenant, partials, partitions);
     }
     return partitions.flatMap((partitionTenants, partition) =>
       encodePartials(group.id, { source: claim.partition, timeMs, tenants: partitionTenants }, topic, partition),
@@ -254,16 +254,17 @@ export class SourcePartition {
   }
 
   #distribute(
-    leaves: SourceEvaluation['group']['leaves'],
+    group: PlannedGroup,
     tenant: string,
     partials: PartialsByLeaf,
     partitions: readonly Map<string, Map<number, GroupPartial[]>>[],
   ): void {
+    const home = homePartitionOf(group, partitions.length);
     for (const [index, groups] of partials) {
-      const leaf = leaves[index];
+      const leaf = group.leaves[index];
       if (leaf === undefined) continue;
       for (const partial of groups) {
-        const destination = partitions[mergePartitionOf(leaf, partial.labels, this.#mergePartitions)];
+        const destination = partitions[mergePartitionOf(leaf, partial.labels, partitions.length, home)];
         const byLeaf = destination?.get(tenant) ?? new Map<number, GroupPartial[]>();
         destination?.set(tenant, byLeaf);
         const leafPartials = byLeaf.get(index);

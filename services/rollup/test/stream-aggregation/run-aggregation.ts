@@ -3,7 +3,7 @@ import { compareText, fingerprintOf, type Label } from '@tandem/prometheus/serie
 import { labelsKey } from '../../src/engine/grouping.ts';
 import { SourceStage, UNSELECTED } from '../../src/engine/leaves/source-stage.ts';
 import type { PlannedGroup } from '../../src/engine/plan/planned-group.ts';
-import { evaluateRules, HOME_PARTITION } from '../../src/engine/results/merge-stage.ts';
+import { evaluateRules } from '../../src/engine/results/merge-stage.ts';
 import type { Element } from '../../src/engine/value.ts';
 import { readStreamAggregation } from '../../src/stream-aggregation/read-stream-aggregation.ts';
 import { readSeries } from '../conformance/notation.ts';
@@ -81,7 +81,7 @@ export function aggregate(
       partials.flatMap((own, partition) => {
         const { outcomes } = evaluateRules(group, own, {
           timeMs,
-          isHome: partition === HOME_PARTITION,
+          isHome: partition === 0,
           lastOf: (rule) => ({ series: last[partition]?.get(rule) ?? new Map<string, Element>(), isNow: false }),
         });
         return outcomes.flatMap((outcome, rule) => {

@@ -5,7 +5,7 @@ import { compileResult } from './compile-vector.ts';
 import { readsRefused } from './inline-rules.ts';
 import type { VectorProgram } from './program.ts';
 import type { RuleGraph, RuleNode } from './rule-graph.ts';
-import { collectSelectors, isAlerting, type RecordingRule, type Refusal, ruleNameOf } from './rule.ts';
+import { collectSelectors, type RecordingRule, type Refusal, ruleNameOf } from './rule.ts';
 import { type Dependencies, emptyDependencies, PlanRefusal, refuse, type Scope } from './scope.ts';
 import { hideName } from './subqueries.ts';
 
@@ -49,7 +49,7 @@ export function compileRules(
 
 function widestPartitioning(node: RuleNode, graph: RuleGraph): LabelFilter {
   // A limit applies to a rule's whole output, so all of it must go to one merge partition.
-  if (node.group.limit > 0 || graph.isAtHome(node) || isAlerting(node.written)) return NO_LABELS;
+  if (node.group.limit > 0 || graph.isAtHome(node)) return NO_LABELS;
   return except(WITHOUT_NAME, [METRIC_NAME, ...node.rule.labels.map(({ name }) => name)]);
 }
 

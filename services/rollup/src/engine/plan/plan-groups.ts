@@ -2,6 +2,7 @@ import { fingerprintOf, toHex } from '@tandem/prometheus/series';
 
 import { type Alerting, isTemplateQuery } from './alerting.ts';
 import { type CompiledRule, compileRules } from './compile-rules.ts';
+import { homesOf } from './homes.ts';
 import type { PlannedGroup, PlannedRule, PlannedSubquery } from './planned-group.ts';
 import type { Leaf } from './program.ts';
 import { RuleGraph } from './rule-graph.ts';
@@ -37,13 +38,17 @@ export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): 
   const { maxWindowMs, longWindowProblem, defaultStepMs = 60_000, isAggregated = () => false } = options;
   const graph = new RuleGraph(groups, defaultStepMs);
   const { compiled, refusals } = compileRules({ graph, isAggregated, maxWindowMs, longWindowProblem });
-  // Groups that share the history wait equally long. Every source then sends their evaluations in the same order.
-  const atHome = new Set(compiled.filter(({ node }) => graph.isAtHome(node)).map(({ node }) => node.group));
-  const queryOffsetMs = Math.max(0, ...[...atHome].map((group) => group.queryOffsetMs));
+  const homes = homesOf(
+    compiled.map(({ node }) => node),
+    graph,
+  );
+  // Groups that use the history wait equally long. Every source then sends their evaluations in the same order.
+  const withHistory = new Set(compiled.filter(({ node }) => graph.usesHistory(node)).map(({ node }) => node.group));
+  const queryOffsetMs = Math.max(0, ...[...withHistory].map((group) => group.queryOffsetMs));
   return {
     groups: groups.map((group) => {
       const own = compiled.filter(({ node }) => node.group === group);
-      return planGroup(atHome.has(group) ? { ...group, queryOffsetMs } : group, own, graph);
+      return planGroup(withHistory.has(group) ? { ...group, queryOffsetMs } : group, own, graph, homes.get(group));
     }),
     refused: groups.flatMap((group) =>
       group.rules.flatMap((rule) => {
@@ -65,14 +70,20 @@ function queryProblemsOf(
   return problems.length === 0 ? [] : [[rule, problems]];
 }
 
-function planGroup(group: RuleGroup, compiled: readonly CompiledRule[], graph: RuleGraph): PlannedGroup {
+function planGroup(group: RuleGroup, compiled: readonly CompiledRule[], graph: RuleGraph, home?: number): PlannedGroup {
   const rules: PlannedRule[] = [];
   let subqueries: PlannedSubquery[] = [];
   let queries: PlannedRule[] = [];
   for (const { node, program, leaves, historyLeaves } of compiled) {
     const reads = { leaves: [...leaves.values()], historyLeaves: [...historyLeaves.values()] };
     const outlastsInput = historyLeaves.size > 0 && !graph.isInCycle(node);
-    const common = { program, ...reads, isInHistory: graph.isInHistory(node), outlastsInput };
+    const common = {
+      program,
+      ...reads,
+      isAtHome: graph.isAtHome(node),
+      isInHistory: graph.isInHistory(node),
+      outlastsInput,
+    };
     if ('stepMs' in node.rule) subqueries.push({ ...common, rule: node.rule, stepMs: node.rule.stepMs });
     else if (isTemplateQuery(node.written)) queries.push({ ...common, rule: node.written });
     else {
@@ -82,7 +93,8 @@ function planGroup(group: RuleGroup, compiled: readonly CompiledRule[], graph: R
     }
   }
   return {
-    id: computeGroupId(group, compiled, graph),
+    id: computeGroupId(group, compiled, graph, home),
+    ...(home !== undefined && { home }),
     group,
     rules,
     leaves: distinct(compiled.map(({ leaves }) => leaves)),
@@ -104,10 +116,10 @@ function distinct(leaves: readonly ReadonlyMap<string, Leaf>[]): readonly Leaf[]
 }
 
 /**
- * The id covers everything that decides the group's partials: its rules, the rules inlined into them, and the leaves
- * of those that the home partition evaluates. Ids are stored, so that of a group without such rules must never change.
+ * The id covers everything that decides the group's partials: its rules, the rules inlined into them, its home and the
+ * leaves that go there. Ids are stored, so that of a group without a home must never change.
  */
-function computeGroupId(group: RuleGroup, compiled: readonly CompiledRule[], graph: RuleGraph): string {
+function computeGroupId(group: RuleGroup, compiled: readonly CompiledRule[], graph: RuleGraph, home?: number): string {
   const { file, name, intervalMs, evaluationOffsetMs, limit } = group;
   const inlined = new Set(compiled.flatMap((rule) => [...rule.inlined]));
   const texts = [compiled.map(({ node }) => node), [...inlined]].map((nodes) =>
@@ -116,7 +128,14 @@ function computeGroupId(group: RuleGroup, compiled: readonly CompiledRule[], gra
   const atHome = compiled.flatMap(({ node, leaves }, index) =>
     graph.isAtHome(node) ? [[index, ...leaves.keys()]] : [],
   );
-  const value = JSON.stringify([intervalMs, evaluationOffsetMs, limit, ...texts, ...atHome]);
+  const value = JSON.stringify([
+    intervalMs,
+    evaluationOffsetMs,
+    limit,
+    ...texts,
+    ...atHome,
+    ...(home === undefined ? [] : [home]),
+  ]);
   return `${file};${name};${toHex(fingerprintOf([{ name: 'rules', value }]))}`;
 }
 

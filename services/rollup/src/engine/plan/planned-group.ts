@@ -11,6 +11,8 @@ export interface PlannedRule {
   /** The leaves that the source stage computes for it, and those that read the history. */
   readonly leaves?: readonly Leaf[];
   readonly historyLeaves?: readonly Leaf[];
+  /** Whether the home of its group evaluates all of it. */
+  readonly isAtHome?: boolean;
   /** Whether its output goes into the history, because rules read it from there. */
   readonly isInHistory?: boolean;
   /** Whether it goes on for an inactive tenant while it finds series in the history. A cycle would never end. */
@@ -31,6 +33,8 @@ export interface PlannedGroup {
   /** The id is the same on every instance and changes whenever a rule does. */
   readonly id: string;
   readonly group: GroupSettings;
+  /** The hash that selects its home, if any of its rules needs one. Groups that share a history have the same. */
+  readonly home?: number;
   readonly rules: readonly PlannedRule[];
   /** The subexpressions that the source stage computes. */
   readonly leaves: readonly Leaf[];
@@ -40,6 +44,11 @@ export interface PlannedGroup {
   readonly stepsMs: readonly number[];
   /** Whether rules add to their previous output. */
   readonly isCumulative: boolean;
+}
+
+/** Returns the merge partition for a group's constants, its results without labels and its rules that need a home. */
+export function homePartitionOf({ home = 0 }: Pick<PlannedGroup, 'home'>, partitions: number): number {
+  return home % partitions;
 }
 
 /** Returns the `file;name` prefix of a group id, which stays the same when the rules change. */

@@ -1,6 +1,6 @@
 import { metricOf, type Selector } from '@tandem/prometheus/promql';
 
-import { collectSelectors, mayRecord, metricsOf, type RecordingRule, type RuleGroup } from './rule.ts';
+import { collectSelectors, isAlerting, mayRecord, metricsOf, type RecordingRule, type RuleGroup } from './rule.ts';
 import { expandSubqueries, isSubqueryMetric, type SubqueryRule } from './subqueries.ts';
 
 /** A recording rule or the hidden rule of a subquery. */
@@ -68,9 +68,20 @@ export class RuleGraph {
     return this.#inHistory.has(node);
   }
 
-  /** The home partition keeps the history, so it evaluates the rules that write or read it. */
-  isAtHome(node: RuleNode): boolean {
+  /** Whether a rule writes or reads the history. */
+  usesHistory(node: RuleNode): boolean {
     return this.#inHistory.has(node) || this.#readsHistory.has(node);
+  }
+
+  /** Whether the home of a rule's group evaluates all of the rule. The home keeps the history and the alerts. */
+  isAtHome(node: RuleNode): boolean {
+    return isAlerting(node.written) || this.usesHistory(node);
+  }
+
+  /** Returns the rules whose output a rule reads from the history. */
+  readFromHistoryBy({ rule }: RuleNode): readonly RuleNode[] {
+    const readings = collectSelectors(rule.expression).map((selector) => this.readingOf(selector));
+    return readings.flatMap(({ fromHistory, sources }) => (fromHistory ? sources : []));
   }
 
   /** Whether a rule reads its own output, directly or through other rules. */

@@ -164,14 +164,13 @@ function singleSeries(partials: readonly GroupPartial[]): readonly Element[] {
   );
 }
 
-/** The merge partition for results without labels, including constants. */
-export const HOME_PARTITION = 0;
-
 /** Returns the merge partition of a leaf's group. Groups that may be combined get the same partition. */
 export function mergePartitionOf(
   { partitionBy }: Pick<Leaf, 'partitionBy'>,
   labels: readonly Label[],
   partitions: number,
+  homePartition = 0,
 ): number {
-  return (fingerprintOf(filterLabels(labels, partitionBy)).low >>> 0) % partitions;
+  const shared = filterLabels(labels, partitionBy);
+  return shared.length === 0 ? homePartition : (fingerprintOf(shared).low >>> 0) % partitions;
 }

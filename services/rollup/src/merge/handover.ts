@@ -1,0 +1,63 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import type { RecordReader } from '@tandem/log';
+
+import { groupNameOf, lastEvaluation, lastTick, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { readAllProgress } from '../records/rollups.ts';
+import type { RollupSettings } from '../settings.ts';
+import { RecordedOutput } from './last-recorded.ts';
+
+const POLL_MS = 50;
+/** Two homes may wait for each other, and a partition may have no owner, so the wait ends after about a minute. */
+const MAX_POLLS = 1200;
+
+interface HandoverOptions {
+  readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
+  readonly settings: Pick<RollupSettings, 'topics' | 'maxDecodedBytes'>;
+  /** The configured groups. */
+  readonly groups: readonly PlannedGroup[];
+  readonly signal: AbortSignal;
+  /** Called if a partition has not caught up in time. */
+  readonly onLate: (partition: number) => void;
+}
+
+/**
+ * Prepares a home for the first tick of a group's version (see "Moving a home" in SPEC.md). It waits until all
+ * partitions have recorded the earlier ticks of the groups with this home. The caller must have committed its own.
+ *
+ * @returns what earlier versions have recorded from the previous evaluation on, if there are any
+ */
+export async function takeOver(
+  planned: PlannedGroup,
+  timeMs: number,
+  { log, settings, groups, signal, onLate }: HandoverOptions,
+): Promise<RecordedOutput | undefined> {
+  const topic = settings.topics.rollups;
+  const neighbours = groups.filter(({ home }) => home === planned.home);
+  const isBehind = (progress: ReadonlyMap<string, number>): boolean =>
+    neighbours.some(
+      (group) =>
+        !progress.has(group.id) && otherVersions(group, progress).some((ms) => ms < lastTick(group, timeMs - 1)),
+    );
+  let all = await readAllProgress(log, { topic, signal });
+  for (let polls = 0; polls < MAX_POLLS && all.some(isBehind); polls++) {
+    await sleep(POLL_MS, undefined, { signal });
+    all = await readAllProgress(log, { topic, signal });
+  }
+  if (all.some(isBehind)) onLate(all.findIndex(isBehind));
+  const earlierMs = all.flatMap((progress) => otherVersions(planned, progress));
+  if (earlierMs.length === 0) return undefined;
+  const fromMs = lastEvaluation(planned.group, Math.min(timeMs - 1, ...earlierMs));
+  const isEarlier = (id: string): boolean => id !== planned.id && groupNameOf(id) === groupNameOf(planned.id);
+  const output = new RecordedOutput(settings.maxDecodedBytes);
+  for (const partition of all.keys()) {
+    await output.read(log, { topic, partition, signal }, fromMs, (id, atMs) => atMs >= fromMs && isEarlier(id));
+  }
+  return output;
+}
+
+/** Returns the last ticks that other versions of a group have recorded in a partition, Unix ms. */
+function otherVersions({ id }: PlannedGroup, progress: ReadonlyMap<string, number>): readonly number[] {
+  const name = groupNameOf(id);
+  return [...progress].flatMap(([other, timeMs]) => (other !== id && groupNameOf(other) === name ? [timeMs] : []));
+}
