@@ -8,8 +8,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { ROOT } from '../run.mjs';
 
-const PURE_LIBRARIES =
-  /^(?:node:buffer|@lezer|@prometheus-io|@tandem\/runtime\/zstd|avsc|protobufjs|re2js|snappy|xxhash-wasm|yaml)(?:\/|$)/;
+const PURE_LIBRARIES = /^(?:node:buffer|@tandem\/runtime\/zstd|avsc|protobufjs|re2js|snappy|xxhash-wasm|yaml)(?:\/|$)/;
 const IMPURE_GLOBALS = new Set(['process', 'setTimeout', 'setInterval', 'setImmediate', 'fetch']);
 const IMPURE_MEMBERS = new Set(['Date.now', 'Math.random', 'performance.now']);
 

@@ -19,13 +19,14 @@ const LETTERS: ReadonlyMap<string, string> = new Map([
 /** Numeric escapes: `\x41`, `\101`, `\u0041`, `\U00000041`. */
 const NUMBERED = /\\(?:x([0-9a-fA-F]{2})|([0-3][0-7]{2})|u([0-9a-fA-F]{4})|U([0-9a-fA-F]{8}))/uy;
 
-/** Reads a string literal as PromQL has them. `"…"` and `'…'` support Go's escapes, and `` `…` `` is raw. */
+/**
+ * Reads a string literal as PromQL has them. `"…"` and `'…'` support Go's escapes, and `` `…` `` is raw. Escaped bytes
+ * that are not UTF-8 become U+FFFD.
+ */
 export function readQuoted(source: string, from: number): Unquoted<string> {
   if (source.charAt(from) === '`') return readRaw(source, from);
   const read = readBytes(source, from);
-  if (!read.ok) return read;
-  if (!isUtf8(read.text)) return { ok: false, problem: 'quoted string is not valid UTF-8', at: from };
-  return { ...read, text: read.text.toString() };
+  return read.ok ? { ...read, text: read.text.toString() } : read;
 }
 
 /**

@@ -79,7 +79,7 @@ function scale(histogram: FloatHistogram, operation: (count: number) => number, 
 }
 
 /** Adds histograms with Kahan-Neumaier compensated summation, so their order hardly affects the result. */
-class HistogramSum {
+export class HistogramSum {
   /** The layout and bucket indexes that the flat arrays follow. */
   #shape: FloatHistogram | undefined;
   #resetHint: ResetHint = 'unknown';
@@ -100,6 +100,12 @@ class HistogramSum {
     if (this.#resetHint !== 'gauge') this.#resetHint = histogram.resetHint === 'gauge' ? 'gauge' : 'unknown';
     this.#addNumbers(flatten(fitting));
     return true;
+  }
+
+  /** Multiplies the sum so far by a positive factor. */
+  scale(factor: number): void {
+    this.#sums = this.#sums.map((sum) => sum * factor);
+    this.#compensation = this.#compensation.map((lost) => lost * factor);
   }
 
   /** The sum so far, or `undefined` if nothing was added. */

@@ -60,27 +60,31 @@ export interface Bucket {
   readonly count: number;
 }
 
+/** Lists the buckets of one side, beginning at 0. No bucket begins nearer to 0 than `nearest`. */
+export function bucketsOf(histogram: FloatHistogram, side: 'positive' | 'negative', nearest = -Infinity): Bucket[] {
+  const { indexes, counts } = histogram[side];
+  return indexes.map((index, position) => {
+    const near = Math.max(upperBound(histogram, index - 1), nearest);
+    const far = upperBound(histogram, index);
+    const count = counts[position] ?? 0;
+    return side === 'positive' ? { lower: near, upper: far, count } : { lower: -far, upper: -near, count };
+  });
+}
+
 /** Lists the buckets in ascending order, including the zero bucket if it is populated. */
 export function orderedBuckets(histogram: FloatHistogram): Bucket[] {
-  const { positive, negative, zeroCount, zeroThreshold } = histogram;
   // The zero bucket may overlap its neighbours.
-  const boundOf = (index: number): number =>
-    hasCustomBuckets(histogram) ? upperBound(histogram, index) : Math.max(upperBound(histogram, index), zeroThreshold);
-  const below = negative.indexes.map((index, position) => ({
-    lower: -upperBound(histogram, index),
-    upper: -boundOf(index - 1),
-    count: negative.counts[position] ?? 0,
-  }));
-  const above = positive.indexes.map((index, position) => ({
-    lower: boundOf(index - 1),
-    upper: upperBound(histogram, index),
-    count: positive.counts[position] ?? 0,
-  }));
-  return [...below.reverse(), ...(zeroCount > 0 ? [zeroBucket(histogram)] : []), ...above];
+  const nearest = hasCustomBuckets(histogram) ? -Infinity : histogram.zeroThreshold;
+  const zero = histogram.zeroCount > 0 ? [zeroBucket(histogram)] : [];
+  return [
+    ...bucketsOf(histogram, 'negative', nearest).reverse(),
+    ...zero,
+    ...bucketsOf(histogram, 'positive', nearest),
+  ];
 }
 
 /** If all other buckets are on one side of 0, the zero bucket's observations are assumed to be on that side too. */
-function zeroBucket({ positive, negative, zeroCount, zeroThreshold }: FloatHistogram): Bucket {
+export function zeroBucket({ positive, negative, zeroCount, zeroThreshold }: FloatHistogram): Bucket {
   const hasPositive = positive.indexes.length > 0;
   const hasNegative = negative.indexes.length > 0;
   return {

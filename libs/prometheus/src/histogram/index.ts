@@ -1,4 +1,13 @@
-export { add, averageHistograms, compact, divide, multiply, subtract, sumHistograms } from './arithmetic.ts';
+export {
+  add,
+  averageHistograms,
+  compact,
+  divide,
+  HistogramSum,
+  multiply,
+  subtract,
+  sumHistograms,
+} from './arithmetic.ts';
 export { bucketFraction, bucketQuantile, type ClassicBucket } from './classic-buckets.ts';
 export {
   type Buckets,
@@ -10,6 +19,7 @@ export {
   isStorable,
   type ResetHint,
 } from './float-histogram.ts';
+export { formatHistogram } from './format.ts';
 export { detectReset, histogramIncrease } from './increase.ts';
 export { fromMessage, type HistogramMessage, type Span, toMessage } from './remote-write.ts';
 export {
@@ -19,3 +29,4 @@ export {
   histogramQuantile,
   histogramVariance,
 } from './statistics.ts';
+export { trim } from './trim.ts';

@@ -46,7 +46,8 @@ function exponentialValueAt(near: number, far: number, fraction: number): number
   return 2 ** (start + (Math.log2(far) - start) * fraction);
 }
 
-function fractionBelow({ lower, upper }: Bucket, value: number, interpolation: Interpolation): number {
+/** Estimates the share of a bucket's observations that lie below a value inside it. */
+export function fractionBelow({ lower, upper }: Bucket, value: number, interpolation: Interpolation): number {
   if (lower === -Infinity) return 1;
   if (interpolation === 'linear') return (value - lower) / (upper - lower);
   const start = Math.log2(Math.abs(lower));

@@ -90,9 +90,11 @@ export interface Matching {
   readonly labels: readonly string[];
   /** `group_left` or `group_right`, with the labels copied from the "one" side. */
   readonly group?: { readonly many: 'left' | 'right'; readonly include: readonly string[] };
+  /** The experimental modifier that stands in for missing elements, if there is one. */
+  readonly fill?: 'fill' | 'fill_left' | 'fill_right';
 }
 
-/** Arithmetic, comparisons, and the set operators `and`, `or`, `unless`. */
+/** Arithmetic, comparisons, the trimming of histograms (`</`, `>/`), and the set operators `and`, `or`, `unless`. */
 export const BINARY_OPERATORS = [
   '+',
   '-',
@@ -107,6 +109,8 @@ export const BINARY_OPERATORS = [
   '<',
   '>=',
   '<=',
+  '</',
+  '>/',
   'and',
   'or',
   'unless',
@@ -139,6 +143,29 @@ export const METRIC_NAME = '__name__';
 
 export function isComparison(operator: BinaryOperator): boolean {
   return ['==', '!=', '>', '<', '>=', '<='].includes(operator);
+}
+
+export function isTrim(operator: BinaryOperator): boolean {
+  return operator === '</' || operator === '>/';
+}
+
+/** A sign binds like `*`, so `-1 ^ 2` is −(1 ^ 2). */
+export const SIGN_PRECEDENCE = 5;
+
+/** Operators with a higher precedence bind tighter. Only `^` groups from the right. */
+export function precedenceOf(operator: BinaryOperator): number {
+  if (isSetOperator(operator)) return operator === 'or' ? 1 : 2;
+  if (isComparison(operator) || isTrim(operator)) return 3;
+  if (operator === '+' || operator === '-') return 4;
+  return operator === '^' ? SIGN_PRECEDENCE + 1 : SIGN_PRECEDENCE;
+}
+
+/** Returns the operands or arguments of an expression, from left to right. */
+export function childrenOf(expression: Expression): readonly Expression[] {
+  if (expression.kind === 'call') return expression.args;
+  if (expression.kind === 'binary') return [expression.left, expression.right];
+  if (!('body' in expression)) return [];
+  return 'parameter' in expression ? [expression.parameter, expression.body] : [expression.body];
 }
 
 export function isSetOperator(operator: BinaryOperator): boolean {

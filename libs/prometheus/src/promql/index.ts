@@ -1,12 +1,16 @@
 export { typeOf } from './check-types.ts';
 export {
   type Aggregation,
+  BINARY_OPERATORS,
   type BinaryOperation,
   type BinaryOperator,
   type Call,
+  childrenOf,
   type Expression,
   type Grouping,
+  isComparison,
   isSetOperator,
+  isTrim,
   type Matching,
   METRIC_NAME,
   metricOf,
@@ -16,3 +20,4 @@ export {
 } from './expression.ts';
 export { parseExpression, parseSelector } from './parse-expression.ts';
 export { formatProblem, type SourceLocation, sourceLocationOf, type PromqlProblem } from './problem.ts';
+export { AGGREGATIONS, experimentalFeatureOf, FUNCTIONS } from './signatures.ts';

@@ -1,17 +1,35 @@
-import type { SyntaxNode } from '@lezer/common';
-import { parser } from '@prometheus-io/lezer-promql';
-
 import { checkTypes } from './check-types.ts';
-import type { Aggregation, Expression, Grouping, Selector, Subquery } from './expression.ts';
-import { readChain } from './precedence.ts';
+import { readOffset, readRange } from './durations.ts';
+import {
+  type Aggregation,
+  BINARY_OPERATORS,
+  childrenOf,
+  type Expression,
+  type Grouping,
+  type Matching,
+  precedenceOf,
+  type Selector,
+  SIGN_PRECEDENCE,
+  type Span,
+  type Subquery,
+} from './expression.ts';
 import { fail, MAX_DEPTH, type PromqlResult, resultOf, TOO_DEEP } from './problem.ts';
-import { readSelector, strayToken } from './selector.ts';
-import { childrenOf, parseNumber, readDuration, readLabels, readString, spanOf, textOf } from './syntax.ts';
+import { readName, readSelector } from './selector.ts';
+import { AGGREGATIONS } from './signatures.ts';
+import { type Token, Tokens } from './tokens.ts';
 
-/** Parses and type-checks an expression like Prometheus 3.14 with no feature flags enabled. */
+const WHOLE: Span = { from: 0, to: 0 };
+
+/**
+ * Parses and type-checks an expression like Prometheus 3.15 with all its feature flags. `experimentalFeatureOf` tells
+ * which parts need one.
+ */
 export function parseExpression(text: string): PromqlResult<Expression> {
   return resultOf(() => {
-    const expression = read(text);
+    const tokens = new Tokens(text);
+    if (tokens.next.kind === 'end') fail('no expression found in input', WHOLE);
+    const expression = atEnd(tokens, readChain(tokens, 0, 0));
+    if (depthOf(expression) > MAX_DEPTH) fail(TOO_DEEP, WHOLE);
     checkTypes(expression);
     return expression;
   });
@@ -20,198 +38,181 @@ export function parseExpression(text: string): PromqlResult<Expression> {
 /** Parses an instant selector for `match[]`. Unlike in a query, `{}` and `{a=""}` are valid. */
 export function parseSelector(text: string): PromqlResult<Selector> {
   return resultOf(() => {
-    const stray = strayToken(text);
-    if (stray !== undefined) fail(stray.message, stray.span);
-    const expression = read(text);
-    return expression.kind === 'selector' ? expression : fail('expected a selector', expression.span);
+    const tokens = new Tokens(text);
+    return atEnd(tokens, readSelector(tokens, readName(tokens)));
   });
 }
 
-function read(text: string): Expression {
-  checkWhitespace(text);
-  const top = parseTree(text);
-  if (depthOf(top) > MAX_DEPTH) fail(TOO_DEEP, { from: 0, to: 0 });
-  const [first] = childrenOf(top);
-  if (first === undefined || first.from === first.to) fail('no expression found in input', { from: 0, to: 0 });
-  checkErrorNodes(text, top);
-  return readExpression(text, first);
+function atEnd<Read>(tokens: Tokens, read: Read): Read {
+  return tokens.next.kind === 'end' ? read : tokens.unexpected();
 }
 
-/** The Lezer parser recovers from syntax errors and leaves error nodes in the tree. */
-function checkErrorNodes(text: string, top: SyntaxNode): void {
-  const cursor = top.cursor();
-  do {
-    if (cursor.type.isError) failAt(text, cursor.from);
-  } while (cursor.next());
+function depthOf(expression: Expression): number {
+  return 1 + childrenOf(expression).reduce((deepest, child) => Math.max(deepest, depthOf(child)), 0);
 }
-
-function parseTree(text: string): SyntaxNode {
-  const parse = parser.startParse(text);
-  for (;;) {
-    const tree = parse.advance();
-    if (tree !== null) return tree.topNode;
-    // Lezer uses this counter to abort long operator chains with a syntax error, and has no option to disable that.
-    Reflect.set(parse, 'bigReductionCount', 0);
-  }
-}
-
-function depthOf(top: SyntaxNode): number {
-  let depth = 0;
-  let deepest = 0;
-  top.cursor().iterate(
-    () => void (deepest = Math.max(deepest, ++depth)),
-    () => depth--,
-  );
-  return deepest;
-}
-
-/** Skips strings and comments, and captures whitespace that Prometheus does not accept. */
-const INVALID_SPACE = /"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|`[^`]*`?|#[^\r\n]*|([^\S \t\r\n]|[\u0085\u200B])/gu;
 
 /**
- * The grammar accepts all Unicode whitespace, such as a non-breaking space pasted from a web page. Prometheus does
- * not.
+ * Reads operands and the operators whose precedence is at least `minPrecedence`. A span includes the parentheses of the
+ * operands but not its own. Stored ids are derived from the text of spans, so that must not change.
  */
-function checkWhitespace(text: string): void {
-  for (const { 1: space, index } of text.matchAll(INVALID_SPACE)) {
-    if (space === undefined) continue;
-    const code = space.charCodeAt(0).toString(16).padStart(4, '0');
-    fail(`unexpected character: '\\u${code}'`, { from: index, to: index + 1 });
+function readChain(tokens: Tokens, minPrecedence: number, depth: number): Expression {
+  if (depth > MAX_DEPTH) fail(TOO_DEEP, WHOLE);
+  const { from } = tokens.next;
+  let left = readOperand(tokens, depth + 1);
+  for (;;) {
+    const operator = BINARY_OPERATORS.find((one) => one === tokens.keyword);
+    if (operator === undefined || precedenceOf(operator) < minPrecedence) return left;
+    tokens.take();
+    const bool = tokens.accept('bool') !== undefined;
+    const matching = { ...readMatching(tokens), ...readFill(tokens) };
+    const right = readChain(tokens, precedenceOf(operator) + Number(operator !== '^'), depth + 1);
+    left = { kind: 'binary', span: { from, to: tokens.end }, operator, bool, matching, left, right };
   }
 }
 
-function failAt(text: string, errorFrom: number): never {
-  // A missing token is reported at the token found instead.
-  const from = errorFrom + (/^\s*/u.exec(text.slice(errorFrom))?.[0].length ?? 0);
-  const token = /^(?:\w+|\S)/u.exec(text.slice(from))?.[0];
-  if (token === undefined) return fail('unexpected end of input', { from, to: from });
-  // The grammar parses an unknown function name as a metric name.
-  const functionName = token === '(' ? /[a-z_]\w*$/iu.exec(text.slice(0, from))?.[0] : undefined;
-  if (functionName === undefined) return fail(`unexpected ${JSON.stringify(token)}`, { from, to: from + token.length });
-  return fail(`unknown function with name "${functionName}"`, { from: from - functionName.length, to: from });
+function readMatching(tokens: Tokens): Matching {
+  const mode = tokens.accept('on', 'ignoring');
+  if (mode === undefined) return { mode: 'ignoring', labels: [] };
+  const labels = readLabels(tokens);
+  const group = tokens.accept('group_left', 'group_right');
+  if (group === undefined) return { mode, labels };
+  const include = tokens.keyword === '(' ? readLabels(tokens) : [];
+  return { mode, labels, group: { many: group === 'group_left' ? 'left' : 'right', include } };
 }
 
-type Reader = (source: string, node: SyntaxNode) => Expression;
+/** Reads `fill (0)`, or `fill_left (0) fill_right (1)`. Without a parenthesis, these are names of metrics. */
+function readFill(tokens: Tokens): Pick<Matching, 'fill'> {
+  const fill = tokens.isCall ? tokens.accept('fill', 'fill_left', 'fill_right') : undefined;
+  if (fill === undefined) return {};
+  tokens.expect('(');
+  readSignedNumber(tokens);
+  tokens.expect(')');
+  return { ...readFill(tokens), fill };
+}
 
-const READERS: Readonly<Record<string, Reader>> = {
-  NumberDurationLiteral: (source, node) => ({
-    kind: 'number',
-    span: spanOf(node),
-    value: parseNumber(textOf(source, node)) ?? fail(`bad number ${textOf(source, node)}`, spanOf(node)),
-  }),
-  StringLiteral: (source, node) => ({ kind: 'string', span: spanOf(node), value: readString(source, node) }),
-  VectorSelector: readSelector,
-  MatrixSelector: readRange,
-  ParenExpr: readBody,
-  FunctionCall: (source, node) => ({
-    kind: 'call',
-    span: spanOf(node),
-    name: textOf(source, requireChild(node, 'FunctionIdentifier')),
-    args: readArguments(source, node),
-  }),
-  AggregateExpr: readAggregation,
-  BinaryExpr: readOperation,
-  UnaryExpr: readOperation,
-  OffsetExpr: readOperation,
-  StepInvariantExpr: readOperation,
-  SubqueryExpr: readOperation,
-  AnchoredExpr: (_source, node) => fail('anchored modifier is experimental and not enabled', spanOf(node)),
-  SmoothedExpr: (_source, node) => fail('smoothed modifier is experimental and not enabled', spanOf(node)),
-};
+function readSignedNumber(tokens: Tokens): number {
+  return tokens.accept('+', '-') === '-' ? -tokens.number() : tokens.number();
+}
 
-type Modifier = (body: Expression) => Expression;
-
-/** Postfix modifiers, by node name. */
-const MODIFIERS: Readonly<Record<string, (source: string, node: SyntaxNode) => Modifier>> = {
-  OffsetExpr: (source, node) => (expression) => {
-    const body = modifierTarget(expression, node, 'offset');
-    if (body.offsetMs !== undefined) return fail('offset may not be set multiple times', spanOf(node));
-    return { ...body, offsetMs: readDuration(source, requireChild(node, 'OffsetDurationExpr')) };
-  },
-  StepInvariantExpr: (source, node) => (expression) => {
-    const body = modifierTarget(expression, node, '@');
-    if (body.at !== undefined) return fail('@ <timestamp> may not be set multiple times', spanOf(node));
-    return { ...body, at: readAtModifier(source, node) };
-  },
-  SubqueryExpr: (source, node) => (body) => {
-    const [rangeMs = 0, stepMs] = node.getChildren('DurationExpr').map((part) => readPositiveDuration(source, part));
-    return { kind: 'subquery', span: spanOf(node), body, rangeMs, ...(stepMs !== undefined && { stepMs }) };
-  },
-};
-
-function readOperation(source: string, node: SyntaxNode): Expression {
-  return readChain(source, node, {
-    operand: (part) => readExpression(source, part),
-    modifier: (part) => MODIFIERS[part.name]?.(source, part),
+function readLabels(tokens: Tokens): readonly string[] {
+  tokens.expect('(');
+  return tokens.list(')', () => {
+    const token = tokens.next;
+    const name = token.kind === 'word' ? tokens.take().text : tokens.string();
+    return name === '' ? fail('invalid label name for grouping: ""', token) : name;
   });
 }
 
-function readExpression(source: string, node: SyntaxNode): Expression {
-  const reader = READERS[node.name];
-  return reader === undefined ? fail(`unexpected ${node.name}`, spanOf(node)) : reader(source, node);
+function readOperand(tokens: Tokens, depth: number): Expression {
+  const { from } = tokens.next;
+  const sign = tokens.accept('+', '-');
+  if (sign === undefined) return readModifiers(tokens, readTerm(tokens, depth), from);
+  const body = readChain(tokens, SIGN_PRECEDENCE + 1, depth);
+  if (sign === '+') return body;
+  const span = { from, to: tokens.end };
+  return body.kind === 'number' ? { ...body, span, value: -body.value } : { kind: 'negation', span, body };
 }
 
-/** Parses the first child that is an expression. */
-function readBody(source: string, node: SyntaxNode): Expression {
-  const body = childrenOf(node).find(({ name }) => name in READERS);
-  return body === undefined ? fail('unexpected end of input', spanOf(node)) : readExpression(source, body);
-}
-
-function requireChild(node: SyntaxNode, name: string): SyntaxNode {
-  return node.getChild(name) ?? fail(`expected ${name}`, spanOf(node));
-}
-
-function readArguments(source: string, node: SyntaxNode): readonly Expression[] {
-  return childrenOf(requireChild(node, 'FunctionCallBody')).map((argument) => readExpression(source, argument));
-}
-
-function readRange(source: string, node: SyntaxNode): Selector {
-  const selector = readBody(source, node);
-  if (selector.kind !== 'selector') return fail('ranges only allowed for vector selectors', spanOf(node));
-  return { ...selector, span: spanOf(node), rangeMs: readPositiveDuration(source, requireChild(node, 'DurationExpr')) };
-}
-
-function readPositiveDuration(source: string, node: SyntaxNode): number {
-  const durationMs = readDuration(source, node);
-  return durationMs > 0 ? durationMs : fail('duration must be greater than 0', spanOf(node));
-}
-
-/** Returns the selector or subquery that an `offset` or `@` applies to. */
-function modifierTarget(body: Expression, node: SyntaxNode, modifier: string): Selector | Subquery {
-  if (body.kind === 'selector' || body.kind === 'subquery') return body;
-  return fail(
-    `${modifier} modifier must be preceded by an instant vector selector or range vector selector or a subquery`,
-    spanOf(node),
-  );
-}
-
-function readAtModifier(source: string, node: SyntaxNode): number | 'start' | 'end' {
-  const end = node.getChild('AtModifierPreprocessors');
-  if (end !== null) return textOf(source, end).startsWith('start') ? 'start' : 'end';
-  const number = requireChild(node, 'NumberDurationLiteral');
-  const seconds = parseNumber(textOf(source, number));
-  if (seconds === undefined || !Number.isFinite(seconds)) {
-    return fail('timestamp out of bounds for @ modifier', spanOf(number));
+function readTerm(tokens: Tokens, depth: number): Expression {
+  const { kind, from, to } = tokens.next;
+  if (kind === 'number' || kind === 'duration') return { kind: 'number', span: { from, to }, value: tokens.number() };
+  if (kind === 'string') return { kind, span: { from, to }, value: tokens.string() };
+  if (tokens.accept('(') !== undefined) {
+    const body = readChain(tokens, 0, depth);
+    tokens.expect(')');
+    return body;
   }
-  return Math.round(seconds * 1000);
-}
-
-function readAggregation(source: string, node: SyntaxNode): Aggregation {
-  const span = spanOf(node);
-  const operator = textOf(source, requireChild(node, 'AggregateOp')).toLowerCase();
-  const args = readArguments(source, node);
-  const body = args.at(-1);
-  if (body === undefined) return fail('no arguments for aggregate expression provided', span);
-  const [parameter] = args.length > 1 ? args : [];
-  if (args.length > 2) {
-    return fail(`wrong number of arguments for aggregate expression provided, got ${args.length}`, span);
+  const name = readName(tokens);
+  if (name !== undefined && AGGREGATIONS.has(name.text.toLowerCase()) && /^(?:\(|by|without)$/u.test(tokens.keyword)) {
+    return readAggregation(tokens, name, depth);
   }
-  const grouping = readGrouping(source, node.getChild('AggregateModifier'));
-  return { kind: 'aggregation', span, operator, grouping, body, ...(parameter === undefined ? {} : { parameter }) };
+  if (name === undefined || tokens.keyword !== '(') return readSelector(tokens, name);
+  const args = readArguments(tokens, depth);
+  return { kind: 'call', span: { from, to: tokens.end }, name: name.text, args };
 }
 
-function readGrouping(source: string, modifier: SyntaxNode | null): Grouping {
-  if (modifier === null) return { mode: 'by', labels: [] };
-  const mode = modifier.getChild('Without') === null ? 'by' : 'without';
-  return { mode, labels: readLabels(source, requireChild(modifier, 'GroupingLabels')) };
+function readArguments(tokens: Tokens, depth: number): readonly Expression[] {
+  tokens.expect('(');
+  if (tokens.accept(')') !== undefined) return [];
+  const args = [readChain(tokens, 0, depth)];
+  while (tokens.expect(',', ')') === ',') args.push(readChain(tokens, 0, depth));
+  return args;
+}
+
+function readAggregation(tokens: Tokens, { from, text }: Token, depth: number): Aggregation {
+  const leading = readGrouping(tokens);
+  const args = readArguments(tokens, depth);
+  const grouping = leading ?? readGrouping(tokens) ?? { mode: 'by', labels: [] };
+  const span = { from, to: tokens.end };
+  const body = args.at(-1) ?? fail('no arguments for aggregate expression provided', span);
+  if (args.length > 2) fail(`wrong number of arguments for aggregate expression provided, got ${args.length}`, span);
+  const [parameter] = args.slice(0, -1);
+  return { kind: 'aggregation', span, operator: text.toLowerCase(), grouping, body, ...(parameter && { parameter }) };
+}
+
+function readGrouping(tokens: Tokens): Grouping | undefined {
+  const mode = tokens.accept('by', 'without');
+  return mode && { mode, labels: readLabels(tokens) };
+}
+
+/** Reads the ranges, offsets and other modifiers that follow a term, which begins at `from`. */
+function readModifiers(tokens: Tokens, term: Expression, from: number): Expression {
+  let expression = term;
+  for (;;) {
+    const modifier = tokens.accept('[', 'offset', '@', 'anchored', 'smoothed');
+    if (modifier === undefined) return expression;
+    const at = { from, to: tokens.end };
+    const modified = modifier === '[' ? readWindow(tokens, expression, at) : modify(tokens, expression, modifier, at);
+    expression = { ...modified, span: { from, to: tokens.end } };
+  }
+}
+
+/** Reads what follows the opening bracket of a range or a subquery. */
+function readWindow(tokens: Tokens, body: Expression, span: Span): Selector | Subquery {
+  const rangeMs = readRange(tokens);
+  if (tokens.expect(':', ']') === ':') {
+    const step = tokens.keyword !== ']' && { stepMs: readRange(tokens) };
+    tokens.expect(']');
+    return { kind: 'subquery', span, body, rangeMs, ...step };
+  }
+  if (body.kind !== 'selector' || body.rangeMs !== undefined)
+    return fail('ranges only allowed for vector selectors', span);
+  if (body.at !== undefined) fail('no @ modifiers allowed before range', span);
+  return { ...body, rangeMs };
+}
+
+function modify(
+  tokens: Tokens,
+  body: Expression,
+  modifier: 'offset' | '@' | 'anchored' | 'smoothed',
+  span: Span,
+): Selector | Subquery {
+  if (body.kind !== 'selector' && body.kind !== 'subquery') {
+    const targets = 'an instant vector selector or range vector selector or a subquery';
+    return fail(`${modifier} modifier must be preceded by ${targets}`, span);
+  }
+  if (modifier === 'offset') {
+    if ((body.offsetMs ?? 0) !== 0) fail('offset may not be set multiple times', span);
+    return { ...body, offsetMs: readOffset(tokens) };
+  }
+  if (modifier === '@') {
+    if (body.at !== undefined) fail('@ <timestamp> may not be set multiple times', span);
+    return { ...body, at: readAt(tokens, span) };
+  }
+  return body.kind === 'selector'
+    ? { ...body, edges: modifier }
+    : fail(`${modifier} modifier is not supported for subqueries`, span);
+}
+
+function readAt(tokens: Tokens, span: Span): number | 'start' | 'end' {
+  const end = tokens.accept('start', 'end');
+  if (end === undefined) {
+    const seconds = readSignedNumber(tokens);
+    return Math.abs(seconds) < 2 ** 63
+      ? Math.round(seconds * 1000)
+      : fail('timestamp out of bounds for @ modifier', span);
+  }
+  tokens.expect('(');
+  tokens.expect(')');
+  return end;
 }

@@ -23,8 +23,8 @@ class ParseError extends Error {
   }
 }
 
-export function fail(message: string, span: Span): never {
-  throw new ParseError(message, span);
+export function fail(message: string, { from, to }: Span): never {
+  throw new ParseError(message, { from, to });
 }
 
 /** Runs a parser and converts its errors to a result. */

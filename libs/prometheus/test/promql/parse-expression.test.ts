@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 
 import { typeOf } from '../../src/promql/check-types.ts';
-import { type Expression, metricOf } from '../../src/promql/expression.ts';
+import { childrenOf, type Expression, metricOf } from '../../src/promql/expression.ts';
 import { parseExpression, parseSelector } from '../../src/promql/parse-expression.ts';
 import { formatProblem } from '../../src/promql/problem.ts';
 
@@ -38,6 +38,10 @@ describe('parsing expressions', () => {
     ['1h30m', 5400],
     ['-Inf', -Infinity],
     ['+3', 3],
+    ['2.', 2],
+    ['- - 1', 1],
+    ['1_000.5', 1000.5],
+    ['08', 8],
   ])('the number %s', (text, value) => {
     expect(parsed(text)).toMatchObject({ kind: 'number', value });
   });
@@ -83,6 +87,11 @@ describe('parsing expressions', () => {
     ['-a offset 1m * b', '(-a[1m])*b'],
     ['a or b and c > d + e % f', 'aor(band(c>(d+(e%f))))'],
     ['a - b - c offset 1m', '(a-b)-c[1m]'],
+    ['a + b </ c or d >/ 1', '((a+b)</c)or(d>/1)'],
+    ['a offset 1m * 2', 'a[1m]*2'],
+    ['a offset (1m) * 2', 'a[2m]'],
+    ['a offset -(1m + 2m) * 2', 'a[-3m]*2'],
+    ['sum + by * fill - offset offset 1m', '(sum+(by*fill))-offset[1m]'],
     ['a - (b - c) @ 5 offset 1m', 'refused'],
   ])('%s is %s, with modifiers bound to the nearest selector', (text, shape) => {
     const result = parseExpression(text);
@@ -100,6 +109,27 @@ describe('parsing expressions', () => {
     expect(typeOf(parsed(text))).toBe(type);
   });
 
+  test.each([
+    ['x[2m*2]', { rangeMs: 240_000 }],
+    ['x[1h - 2 ^ 3 * 1m % 7m]', { rangeMs: 3_540_000 }],
+    ['x[max_of(step(), 90) + range()]', { rangeMs: 90_000 }],
+    ['x[(1h):min_of(1m, 30s) / 2]', { rangeMs: 3_600_000, stepMs: 15_000 }],
+    ['x[1m - 2m]', { rangeMs: -60_000 }],
+  ])('the durations of %s are computed', (text, durations) => {
+    expect(parsed(text)).toMatchObject(durations);
+  });
+
+  test('the text of a span, from which stored ids are derived, has the parentheses of its operands only', () => {
+    const text = '(+(a) * -(rate((b offset 1m)[5m:]))) ';
+    const spans = (node: Expression): readonly string[] => [
+      text.slice(node.span.from, node.span.to),
+      ...childrenOf(node).flatMap(spans),
+    ];
+    const subquery = '(b offset 1m)[5m:]';
+    const right = `-(rate(${subquery}))`;
+    expect(spans(parsed(text))).toEqual([`+(a) * ${right}`, 'a', right, `rate(${subquery})`, subquery, 'b offset 1m']);
+  });
+
   test('comments are ignored', () => {
     expect(parsed('sum(x # all of them\n) # done')).toMatchObject({ kind: 'aggregation' });
   });
@@ -112,8 +142,8 @@ describe('expressions that Prometheus rejects fail with a position', () => {
     ['rate(foo)', '1:6: parse error: expected type range vector in call to function "rate", got instant vector'],
     ['sum(foo[5m])', '1:5: parse error: expected type instant vector in aggregation expression, got range vector'],
     ['foo +', '1:6: parse error: unexpected end of input'],
-    ['foo bar', '1:5: parse error: unexpected "bar"'],
-    ['sum(\n  "ü" foo)', '2:8: parse error: unexpected "foo"'],
+    ['foo bar', '1:5: parse error: unexpected identifier "bar"'],
+    ['sum(\n  "ü" foo)', '2:8: parse error: unexpected identifier "foo"'],
     ['1 > 2', '1:1: parse error: comparisons between scalars must use BOOL modifier'],
     ['a + bool b', '1:1: parse error: bool modifier can only be used on comparison operators'],
     ['1 and a', '1:1: parse error: set operator "and" not allowed in binary scalar expression'],
@@ -123,9 +153,15 @@ describe('expressions that Prometheus rejects fail with a position', () => {
     ['clamp(x, 1)', '1:1: parse error: expected 3 argument(s) in call to "clamp", got 2'],
     ['round(x, 1, 2)', '1:1: parse error: expected at most 2 argument(s) in call to "round", got 3'],
     ['topk(x)', '1:1: parse error: wrong number of arguments for aggregate expression provided, expected 2, got 1'],
-    ['limitk(1, x)', '1:1: parse error: limitk() is experimental and not enabled'],
-    ['mad_over_time(x[5m])', '1:1: parse error: function "mad_over_time" is experimental and not enabled'],
-    ['rate(x[5m] anchored)', '1:6: parse error: anchored modifier is experimental and not enabled'],
+    ['x[-5m]', '1:3: parse error: duration must be greater than 0'],
+    ['x[5m / 0]', '1:6: parse error: division by zero'],
+    ['x[1e10]', '1:3: parse error: duration out of range'],
+    ['x[5m][5m]', '1:1: parse error: ranges only allowed for vector selectors'],
+    ['x offset 1m offset 2m', '1:1: parse error: offset may not be set multiple times'],
+    ['1__0', '1:1: parse error: bad number or duration syntax: "1__0"'],
+    ['5min', '1:1: parse error: bad number or duration syntax: "5min"'],
+    ['abs(x,)', '1:7: parse error: unexpected ")"'],
+    ['a + on', '1:7: parse error: unexpected end of input'],
     [
       'sum(x) offset 5m',
       '1:1: parse error: offset modifier must be preceded by an instant vector selector or range vector selector or a subquery',

@@ -86,8 +86,7 @@ function countRelabeled(aggregation: StreamAggregation, leaves: Map<string, Leaf
     program: isPresent,
     partitionBy: grouping,
   });
-  return ({ elementsOf }) =>
-    aggregate(elementsOf(series), { operator: 'count', by: grouping, parameter: 0, label: '' });
+  return ({ elementsOf }) => aggregate(elementsOf(series), { operator: 'count', by: grouping, parameter: 0 });
 }
 
 interface LeafPlan extends Pick<OutputPlan, 'operator' | 'program'> {

@@ -76,7 +76,7 @@ const selectors: Type<readonly WrittenSelector[]> = {
 
 /** Formats a parse error, with a hint for VictoriaMetrics' `or` extension. */
 function describeParseError(source: string, problem: PromqlProblem): string {
-  const hint = problem.message === 'unexpected "or"' ? ': use a list of selectors instead' : '';
+  const hint = problem.message === 'unexpected identifier "or"' ? ': use a list of selectors instead' : '';
   return `${formatProblem(source, problem)}${hint}`;
 }
 

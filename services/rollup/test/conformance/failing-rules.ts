@@ -9,7 +9,13 @@ export interface FailingRule {
 }
 
 /** The input series, which always have the value 1. */
-export const SERIES = ['up{job="a", zone="1"}', 'up{job="a", zone="2"}', 'up{job="b", zone="1"}'];
+export const SERIES = [
+  'up{job="a", zone="1"}',
+  'up{job="a", zone="2"}',
+  'up{job="b", zone="1"}',
+  'a_bucket{le="+Inf"}',
+  'b_bucket{le="+Inf"}',
+];
 
 export const FAILING_RULES: readonly FailingRule[] = [
   { expr: 'up', limit: 2, problem: 'exceeded limit of 2 with 3 series' },
@@ -38,6 +44,13 @@ export const FAILING_RULES: readonly FailingRule[] = [
     expr: 'up * on (job) group_left (zone) count by (job) (up)',
     problem: 'multiple matches for labels: grouping labels must ensure unique matches',
   },
+  { expr: 'up > on (job) sum by (job) (up)', problem: 'many-to-one matching must be explicit' },
+  { expr: 'up > on (job) group_left (zone) count by (job) (up)', problem: 'grouping labels must ensure unique' },
+  { expr: 'histogram_quantile(0.5, {le="+Inf"})', problem: 'cannot contain metrics with the same labelset' },
+  { expr: 'sum(abs(topk(2, {le="+Inf"})))', problem: 'cannot contain metrics with the same labelset' },
+  { expr: 'topk(NaN, nothing)', problem: 'Parameter value is NaN' },
+  { expr: 'bottomk(scalar(up), up)', problem: 'Parameter value is NaN' },
+  { expr: 'topk(Inf, up)', problem: 'Scalar value +Inf overflows int64' },
 ];
 
 /** Puts each rule in its own group, so that one failure does not stop the others. */

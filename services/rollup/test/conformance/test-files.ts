@@ -17,6 +17,7 @@ export const TEST_FILES = [
   'labels',
   'chains',
   'windows',
+  'corners',
 ] as const;
 
 export interface RuleTest {

@@ -105,7 +105,17 @@ describe('a refused rule', () => {
     ['rate(x[5m] @ 100)', 'use an offset'],
     ['max_over_time(x[5m:10ms])', 'must be 1s or longer'],
     ['max_over_time(y[5m:1m])', 'use a plain range, or record under another name'],
-    ['quantile_over_time(scalar(z), x[5m])', 'write it as a number'],
+    ['sum(mad_over_time(x[5m]))', 'mad_over_time() is experimental'],
+    ['limitk(1, x)', 'limitk() is experimental'],
+    ['max_over_time(info(x, {a=~".*"})[5m:])', 'info() is experimental'],
+    ['x * max_of(1, step())', 'max_of() is experimental'],
+    ['rate(x[5m] anchored)', 'the modifier "anchored" is experimental'],
+    ['x + on (a) fill_left (0) fill_right (-1) z', 'the modifier "fill_left" is experimental'],
+    ['rate(x[step()])', 'step() and range() are 0 in a rule'],
+    ['max_over_time(x[5m:1m - 1m])', 'must be greater than 0'],
+    ['x offset (1m / (1 - 1))', 'correct its arithmetic'],
+    ['1 </ 2', 'put a vector on its left'],
+    ['count_values("", x)', 'name the label to set'],
   ])('is told what to do: %s', (text, remedy) => {
     expect(refusals(groupOf('a', { y: text }))).toEqual([expect.stringContaining(remedy)]);
   });

@@ -7,7 +7,7 @@ import { runsOf, type TestSeries, toSeriesInput } from './series.ts';
 /** Prometheus answers at most 11,000 steps at once. */
 const STEPS_PER_QUERY = 10_000;
 
-type Histogram = Readonly<{ count: string; sum: string; buckets?: readonly [number, string, string, string][] }>;
+export type Histogram = Readonly<{ count: string; sum: string; buckets?: readonly [number, string, string, string][] }>;
 
 interface QueriedSeries {
   readonly metric: Readonly<Record<string, string>>;
@@ -84,8 +84,8 @@ export async function record(prometheus: PrometheusPeer, rule: Rule, evaluations
 }
 
 /** A query can return negative counts, but a rule cannot store them. */
-function isStorable({ count, buckets = [] }: Histogram): boolean {
-  return [count, ...buckets.map((bucket) => bucket[3])].every((text) => toNumber(text) >= 0);
+export function isStorable({ count, buckets = [] }: Histogram): boolean {
+  return [count, ...buckets.map((bucket) => bucket[3])].every((text) => !(toNumber(text) < 0));
 }
 
 function toResult(value: string | Histogram): Result {

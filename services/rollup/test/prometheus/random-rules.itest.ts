@@ -1,13 +1,14 @@
-import { inspect } from 'node:util';
-
 import { describe, expect, test } from '@jest/globals';
+import { AGGREGATIONS, childrenOf, type Expression, FUNCTIONS } from '@tandem/prometheus/promql';
 import { digest, prometheus3, type PrometheusPeer } from '@tandem/testing';
 import { onDemand, peerAnswers } from '@tandem/testing/suites';
 
+import type { Value } from '../../src/engine/value.ts';
 import { evaluate, fill, keyOf, planOf } from './evaluate.ts';
 import { EXPRESSIONS } from './expressions.ts';
-import { launchOracle, toNumber, write } from './oracle.ts';
+import { type Histogram, isStorable, launchOracle, toNumber, write } from './oracle.ts';
 import { RandomExpression } from './random-expression.ts';
+import { toLabels } from './recording.ts';
 import { makeSeries, randomOf } from './series.ts';
 
 const MINUTE = 60_000;
@@ -20,7 +21,8 @@ const ERROR_LENGTH = 40;
 const answers = await peerAnswers(import.meta.url, prometheus3);
 
 describe('the same samples give the same numbers as in Prometheus', () => {
-  const series = Array.from({ length: SEEDS }, (_, seed) => makeSeries(seed, END_MS)).flat();
+  const seriesBySeed = Array.from({ length: SEEDS }, (_, seed) => makeSeries(seed, END_MS));
+  const series = seriesBySeed.flat();
   const samples = digest(series);
   const prometheus = onDemand(launchOracle);
   let written: Promise<void> | undefined;
@@ -30,6 +32,8 @@ describe('the same samples give the same numbers as in Prometheus', () => {
       await (written ??= write(await prometheus(), series));
       return query(await prometheus(), expression, timeMs);
     });
+
+  const language = (): Promise<Language> => answers.ask('language', async () => queryLanguage(await prometheus()));
 
   test.each(EXPRESSIONS)('%s', async (expression) => {
     const group = planOf(ruleFileOf(expression));
@@ -41,23 +45,51 @@ describe('the same samples give the same numbers as in Prometheus', () => {
     }
   });
 
-  test(`${RANDOM_EXPRESSIONS} random expressions`, async () => {
+  test(`${RANDOM_EXPRESSIONS} random expressions, with results of every stable function and operator`, async () => {
+    const withResults = new Set<string>();
     let compared = 0;
     for (let index = 0; index < RANDOM_EXPRESSIONS; index++) {
-      const matcher = `seed="${index % SEEDS}"`;
-      const expression = new RandomExpression(randomOf(index), matcher).vector(3);
+      const expression = new RandomExpression(randomOf(index), `seed="${index % SEEDS}"`).rule();
       const timeMs = END_MS - (1 + (index % 10)) * MINUTE;
       const theirs = await ask(expression, timeMs);
       // Tandem only detects collisions within a merge partition, so it may still return the other results.
       if (typeof theirs === 'string') continue;
       const group = planOf(ruleFileOf(expression));
-      const [ours] = evaluate(group, fill(group, series), timeMs);
+      const [ours] = evaluate(group, fill(group, seriesBySeed[index % SEEDS] ?? []), timeMs);
       expect([expression, plain(ours, theirs)]).toEqual([expression, theirs]);
       compared++;
+      if (theirs.values !== '') for (const name of namesIn(group.rules[0]?.rule.expression)) withResults.add(name);
     }
     expect(compared).toBeGreaterThan(RANDOM_EXPRESSIONS / 2);
+    expect([...withResults].sort()).toEqual(namesOf(await language(), true));
+  });
+
+  test('the parser knows every experimental function and operator too', async () => {
+    const experimental = [...FUNCTIONS, ...AGGREGATIONS].filter(([, signature]) => signature.experimental === true);
+    expect(experimental.map(([name]) => name).sort()).toEqual(namesOf(await language(), false));
   });
 });
+
+/** Whether each function and operator is enabled in a Prometheus without feature flags. */
+type Language = Readonly<Record<string, boolean>>;
+
+async function queryLanguage({ url }: PrometheusPeer): Promise<Language> {
+  const { data } = (await (await fetch(`${url}/api/v1/features`)).json()) as { data: Record<string, Language> };
+  return { ...data['promql_functions'], ...data['promql_operators'] };
+}
+
+function namesOf(language: Language, isStable: boolean): readonly string[] {
+  // Prometheus also lists `@` and the operators of matchers.
+  return Object.keys(language)
+    .filter((name) => language[name] === isStable && !/^(?:@|[=!]~)$/u.test(name))
+    .sort();
+}
+
+function namesIn(expression: Expression | undefined): readonly string[] {
+  if (expression === undefined) return [];
+  const own = expression.kind === 'call' ? [expression.name] : 'operator' in expression ? [expression.operator] : [];
+  return [...own, ...childrenOf(expression).flatMap(namesIn)];
+}
 
 function ruleFileOf(expression: string): string {
   return JSON.stringify({ groups: [{ name: 'all', rules: [{ record: 'recorded', expr: expression }] }] });
@@ -69,7 +101,13 @@ type Results = { readonly labels: string; readonly values: string } | string;
 interface Answer {
   readonly status: string;
   readonly error?: string;
-  readonly data?: { readonly result: readonly { metric: Record<string, string>; value: [number, string] }[] };
+  readonly data?: { readonly result: readonly AnsweredSeries[] };
+}
+
+interface AnsweredSeries {
+  readonly metric: Readonly<Record<string, string>>;
+  readonly value?: readonly [seconds: number, value: string];
+  readonly histogram?: readonly [seconds: number, value: Histogram];
 }
 
 async function query({ url }: PrometheusPeer, expression: string, timeMs: number): Promise<Results> {
@@ -77,9 +115,12 @@ async function query({ url }: PrometheusPeer, expression: string, timeMs: number
   const response = await fetch(`${url}/api/v1/query?${parameters.toString()}`);
   const answer = (await response.json()) as Answer;
   if (answer.data === undefined) return (answer.error ?? answer.status).slice(0, ERROR_LENGTH);
-  const entries = answer.data.result.map(({ metric, value: [, text] }) => {
-    const labels = Object.entries(metric).map(([name, value]) => ({ name, value }));
-    return [keyOf(labels.sort((a, b) => (a.name < b.name ? -1 : 1))), text] as const;
+  const entries = answer.data.result.flatMap(({ metric, value, histogram: point }) => {
+    const histogram = point?.[1];
+    if (histogram !== undefined && !isStorable(histogram)) return [];
+    const counts = histogram?.buckets?.map(([, , , count]) => count) ?? [];
+    const text = value?.[1] ?? [histogram?.count, histogram?.sum, ...counts].join(' ');
+    return [[keyOf(toLabels(metric)), text] as const];
   });
   entries.sort(byKey);
   return { labels: digest(entries.map(([key]) => key)), values: entries.map(([, text]) => text).join(' ') };
@@ -93,12 +134,21 @@ function plain(ours: ReturnType<typeof evaluate>[number] | undefined, theirs: Re
   const keys = entries.map(([key]) => key);
   if (typeof theirs === 'string' || digest(keys) !== theirs.labels) return `the series ${keys.join(', ')}`;
   const texts = theirs.values.split(' ');
-  const values = entries.map(([, value], index) => {
-    const other = toNumber(texts[index] ?? '');
-    const isClose = typeof value === 'number' && Math.abs(value - other) <= 1e-12 * Math.abs(other);
-    return isClose || Object.is(value, other) ? texts[index] : inspect(value);
-  });
+  const values = entries
+    .flatMap(([, value]) => numbersOf(value))
+    .map((value, index) => {
+      const other = toNumber(texts[index] ?? '');
+      const isClose = Number.isFinite(other) && Math.abs(value - other) <= 1e-12 * Math.abs(other);
+      return isClose || Object.is(value, other) ? texts[index] : String(value);
+    });
   return { labels: theirs.labels, values: values.join(' ') };
+}
+
+/** Lists a histogram's count, its sum and its filled buckets in ascending order. */
+function numbersOf(value: Value): readonly number[] {
+  if (typeof value === 'number') return [value];
+  const counts = [...value.negative.counts.toReversed(), value.zeroCount, ...value.positive.counts];
+  return [value.count, value.sum, ...counts.filter((count) => count !== 0)];
 }
 
 function byKey([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number {

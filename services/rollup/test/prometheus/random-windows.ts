@@ -6,7 +6,9 @@ import { type Group, type Rule, STRICT, type Tolerance, toLabels } from './recor
 import type { TestSeries } from './series.ts';
 
 /** These add up or pick values, so a rounding error in their input stays that small. */
-const STABLE_FUNCTIONS = 'sum avg min max count last present absent quantile'.split(' ').map((of) => `${of}_over_time`);
+const STABLE_FUNCTIONS = 'sum avg min max count first last present absent quantile'
+  .split(' ')
+  .map((of) => `${of}_over_time`);
 const FUNCTIONS = [
   ...STABLE_FUNCTIONS,
   ...'rate increase delta irate idelta changes resets stddev_over_time stdvar_over_time'.split(' '),
@@ -156,7 +158,9 @@ export class RandomWindows {
   }
 
   #call(name: string, range: string): string {
-    if (name === 'quantile_over_time') return `${name}(${this.#random.pick([0, 0.5, 0.99])}, ${range})`;
-    return name === 'predict_linear' ? `${name}(${range}, 3600)` : `${name}(${range})`;
+    const parameter = (...values: readonly number[]): string =>
+      this.#random.pick([...values.map(String), `scalar(vector(${values.at(-1)}))`]);
+    if (name === 'quantile_over_time') return `${name}(${parameter(0, 0.5, 0.99)}, ${range})`;
+    return name === 'predict_linear' ? `${name}(${range}, ${parameter(60, 3600)})` : `${name}(${range})`;
   }
 }

@@ -1,4 +1,4 @@
-import { type FloatHistogram, toMessage } from '@tandem/prometheus/histogram';
+import { CUSTOM_BUCKETS, type FloatHistogram, toMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
 import type { SeriesInput } from '@tandem/remote-write';
 
@@ -53,7 +53,7 @@ export function randomOf(seed: number): () => number {
 }
 
 /**
- * Generates realistic counters with resets, gauges and classic buckets, including late starts, gaps, stale markers and
+ * Generates realistic counters with resets, gauges and both kinds of histograms, including late starts, gaps, stale markers and
  * scrape jitter.
  */
 export function makeSeries(seed: number, endMs: number): readonly TestSeries[] {
@@ -78,9 +78,32 @@ export function makeSeries(seed: number, endMs: number): readonly TestSeries[] {
         const samples = buckets.map(({ timeMs, value }) => ({ timeMs, value: scaled(value, Number(share)) }));
         series.push({ labels: [...named('latency_bucket', target), { name: 'le', value: String(le) }], samples });
       }
+      if (instance === 2) continue;
+      const type = [
+        { name: '__type__', value: 'counter' },
+        { name: '__unit__', value: 'bytes' },
+      ];
+      series.push({ labels: [...named('typed_bytes', target), ...type], samples: counter(random, endMs) });
+      // With the odd seeds, the instances of one job have layouts that do not add up.
+      const isCustom = job === 'db' && (seed % 2 === 0 || instance === 0);
+      const samples = buckets.map(({ timeMs, value }) => ({ timeMs, value: toHistogram(value, isCustom, instance) }));
+      series.push({ labels: named('latency', target), samples });
     }
   }
   return series;
+}
+
+/** Spreads a counter over buckets on both sides of 0. */
+function toHistogram(total: TestSample['value'], isCustom: boolean, schema: number): TestSample['value'] {
+  if (typeof total !== 'number') return total;
+  const counts = [total + 1, 2 * total + 1, 3 + Math.floor(total / 4), 1 + Math.floor(total / 2)];
+  const count = counts.reduce((sum, one) => sum + one);
+  const positive = { indexes: [0, 1, 2, 3], counts };
+  const common = { count, sum: count * 1.25, resetHint: 'unknown', positive, zeroThreshold: 0, zeroCount: 0 } as const;
+  if (isCustom)
+    return { ...common, schema: CUSTOM_BUCKETS, customBounds: [0.5, 1, 4], negative: { indexes: [], counts: [] } };
+  const negative = { indexes: [1], counts: [total + 2] };
+  return { ...common, schema, customBounds: [], count: count + total + 7, zeroThreshold: 0.25, zeroCount: 5, negative };
 }
 
 function named(metric: string, labels: readonly Label[]): readonly Label[] {

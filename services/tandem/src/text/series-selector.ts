@@ -20,6 +20,10 @@ export function parseSelector(text: string): SelectorResult {
   const matchers = new Map(metric === undefined ? [] : [[METRIC_NAME, metric]]);
   for (const { name, type, value } of parsed.value.matchers) {
     const label = JSON.stringify(name);
+    // PromQL allows these two, but no series can have them.
+    if (name === '') return { ok: false, problem: 'invalid label name: ""' };
+    if (value.includes('\uFFFD') && !/\uFFFD|\\ufffd/iu.test(text))
+      return { ok: false, problem: `the value of ${label} is not valid UTF-8` };
     if (type !== '=') return { ok: false, problem: `expected "=" after ${label}: other matchers are not supported` };
     if ((matchers.get(name) ?? value) !== value) return { ok: false, problem: `${label} has two different values` };
     matchers.set(name, value);

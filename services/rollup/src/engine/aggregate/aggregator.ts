@@ -1,7 +1,7 @@
-import { add, divide, type FloatHistogram, type Incompatible } from '@tandem/prometheus/histogram';
+import { compact, divide, type FloatHistogram, HistogramSum, multiply } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
 
-import type { Value } from '../value.ts';
+import { OVERFLOW_SCALE, type Value } from '../value.ts';
 import { MERGEABLE, type MergeableOperator } from './operators.ts';
 
 /** The partial aggregate of one group in one source partition. */
@@ -35,12 +35,21 @@ const COUNTING = new Set(['count', 'group']);
 /** Operators that add up native histograms. The remaining operators ignore them. */
 const SUMMING = new Set(['sum', 'avg']);
 
+/** An average is shrunk once it has a histogram with a larger count or sum, because a sum of those may overflow. */
+const HUGE = Number.MAX_VALUE * OVERFLOW_SCALE;
+
+interface GroupHistograms {
+  readonly sum: HistogramSum;
+  count: number;
+  isShrunk: boolean;
+}
+
 /** Aggregates values or partials into groups, which are identified by index. */
 export class Aggregator implements PartialBuilder {
   readonly #name: string;
   readonly #operator: MergeableOperator;
   #state: Float64Array<ArrayBuffer>;
-  readonly #histograms = new Map<number, { sum: FloatHistogram | Incompatible; count: number }>();
+  readonly #histograms = new Map<number, GroupHistograms>();
 
   /** @param name one of {@link MERGEABLE} */
   constructor(name: string) {
@@ -63,42 +72,48 @@ export class Aggregator implements PartialBuilder {
   add(group: number, value: Value, timeMs = 0): void {
     if (typeof value === 'number') this.#operator.add(this.#state, group * this.#operator.width, value, timeMs);
     else if (COUNTING.has(this.#name)) this.#operator.add(this.#state, group * this.#operator.width, 0, timeMs);
-    else if (SUMMING.has(this.#name)) this.#addHistogram(group, value, 1);
+    else if (SUMMING.has(this.#name)) this.#addHistogram(group, value, 1, false);
   }
 
   merge(group: number, { numbers, histogram, histograms }: PartialState): void {
     if ((numbers[0] ?? 0) > 0) this.#operator.merge(this.#state, group * this.#operator.width, numbers);
-    if (histogram !== undefined) this.#addHistogram(group, histogram, histograms ?? 1);
+    if (histogram !== undefined) this.#addHistogram(group, histogram, histograms ?? 1, numbers[3] === 1);
   }
 
   /** Returns the group's partial, or nothing if the group is empty. */
   partialsOf(group: number): readonly PartialState[] {
     const { width } = this.#operator;
-    const numbers = this.#state.subarray(group * width, (group + 1) * width);
-    const histogram = this.#histograms.get(group);
-    if (histogram === undefined || histogram.sum === 'incompatible')
-      return numbers[0] === 0 ? [] : [{ numbers: numbers.slice() }];
-    return [{ numbers: numbers.slice(), histogram: histogram.sum, histograms: histogram.count }];
+    const numbers = this.#state.slice(group * width, (group + 1) * width);
+    const histograms = this.#histograms.get(group);
+    const histogram = histograms?.sum.total;
+    if (histograms === undefined || histogram === undefined) return numbers[0] === 0 ? [] : [{ numbers }];
+    if (histograms.isShrunk) numbers[3] = 1;
+    return [{ numbers, histogram, histograms: histograms.count }];
   }
 
   /** Returns `undefined` if the group has no result, for example when a sum mixes floats and histograms. */
   resultOf(group: number): Value | undefined {
     const at = group * this.#operator.width;
     const hasNumbers = this.#state[at] !== 0;
-    const histogram = this.#histograms.get(group);
-    if (histogram === undefined) return hasNumbers ? this.#operator.result(this.#state, at) : undefined;
-    if (hasNumbers || histogram.sum === 'incompatible') return undefined;
-    return this.#name === 'avg' ? divide(histogram.sum, histogram.count) : histogram.sum;
+    const histograms = this.#histograms.get(group);
+    if (histograms === undefined) return hasNumbers ? this.#operator.result(this.#state, at) : undefined;
+    const total = hasNumbers ? undefined : histograms.sum.total;
+    const divisor = histograms.count * (histograms.isShrunk ? OVERFLOW_SCALE : 1);
+    return total && compact(this.#name === 'avg' ? divide(total, divisor) : total);
   }
 
-  /** Mixing exponential and custom-bucket histograms leaves the group without a result. */
-  #addHistogram(group: number, value: FloatHistogram, count: number): void {
-    const existing = this.#histograms.get(group);
-    if (existing === undefined) this.#histograms.set(group, { sum: value, count });
-    else {
-      existing.sum = existing.sum === 'incompatible' ? existing.sum : add(existing.sum, value);
-      existing.count += count;
+  #addHistogram(group: number, value: FloatHistogram, count: number, isShrunk: boolean): void {
+    const histograms = this.#histograms.get(group) ?? { sum: new HistogramSum(), count: 0, isShrunk: false };
+    this.#histograms.set(group, histograms);
+    const isHuge = this.#name === 'avg' && (isShrunk || Math.max(value.count, Math.abs(value.sum)) > HUGE);
+    if (isHuge && !histograms.isShrunk) {
+      histograms.sum.scale(OVERFLOW_SCALE);
+      histograms.isShrunk = true;
     }
+    histograms.count += count;
+    const isAdded = histograms.sum.add(histograms.isShrunk && !isShrunk ? multiply(value, OVERFLOW_SCALE) : value);
+    // Exponential and custom buckets do not add up. A float voids the result in the same way, also in other partials.
+    if (!isAdded) this.add(group, NaN);
   }
 }
 

@@ -1,4 +1,4 @@
-import { KahanSum } from '../value.ts';
+import { KahanSum, OVERFLOW_SCALE } from '../value.ts';
 
 /**
  * An aggregation whose partial results can be merged. Each group's state is `width` numbers that start at 0. The first
@@ -34,6 +34,35 @@ const summing = {
     state[at] = (state[at] ?? 0) + (partial[0] ?? 0);
     addToSum(state, at, partial[1] ?? NaN);
     addToSum(state, at, partial[2] ?? NaN);
+  },
+};
+
+/** Adds a value that is on some scale to the sum of an average, and shrinks that sum before it would overflow. */
+function addToAverage(state: Float64Array, at: number, value: number, isShrunk: boolean): void {
+  if (state[at + 3] === 0 && (isShrunk || !Number.isFinite((state[at + 1] ?? 0) + value))) {
+    state[at + 1] = (state[at + 1] ?? 0) * OVERFLOW_SCALE;
+    state[at + 2] = (state[at + 2] ?? 0) * OVERFLOW_SCALE;
+    state[at + 3] = 1;
+  }
+  addToSum(state, at, state[at + 3] === 1 && !isShrunk ? value * OVERFLOW_SCALE : value);
+}
+
+/** The state is that of a sum, and 1 if the sum is shrunk. Stored partials may lack that last number. */
+const averaging: MergeableOperator = {
+  width: 4,
+  add(state, at, value) {
+    state[at] = (state[at] ?? 0) + 1;
+    addToAverage(state, at, value, false);
+  },
+  merge(state, at, partial) {
+    state[at] = (state[at] ?? 0) + (partial[0] ?? 0);
+    addToAverage(state, at, partial[1] ?? NaN, partial[3] === 1);
+    addToAverage(state, at, partial[2] ?? NaN, partial[3] === 1);
+  },
+  result(state, at) {
+    const count = state[at] ?? NaN;
+    const mean = (state[at + 1] ?? NaN) / count + (state[at + 2] ?? NaN) / count;
+    return state[at + 3] === 1 ? mean / OVERFLOW_SCALE : mean;
   },
 };
 
@@ -121,16 +150,7 @@ function variance(state: Float64Array, at: number): number {
 /** The mergeable aggregations by name. `last` is not a PromQL operator. */
 export const MERGEABLE: ReadonlyMap<string, MergeableOperator> = new Map<string, MergeableOperator>([
   ['sum', { ...summing, result: (state, at) => (state[at + 1] ?? NaN) + (state[at + 2] ?? NaN) }],
-  [
-    'avg',
-    {
-      ...summing,
-      result: (state, at) => {
-        const count = state[at] ?? NaN;
-        return (state[at + 1] ?? NaN) / count + (state[at + 2] ?? NaN) / count;
-      },
-    },
-  ],
+  ['avg', averaging],
   ['count', { ...counting, result: (state, at) => state[at] ?? NaN }],
   ['group', { ...counting, result: () => 1 }],
   ['min', extremum((value, than) => value < than)],

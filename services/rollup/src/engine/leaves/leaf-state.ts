@@ -8,7 +8,7 @@ import {
   type PartialState,
   ValueLists,
 } from '../aggregate/aggregator.ts';
-import { filterLabels, labelsKey, WITHOUT_NAME } from '../grouping.ts';
+import { filterLabels, labelsKey, WITHOUT_METADATA } from '../grouping.ts';
 import type { PastWindow } from '../part-format/past-window.ts';
 import { keyOfWindow, sealedUntil } from '../part-format/spans.ts';
 import type { Leaf } from '../plan/program.ts';
@@ -59,8 +59,8 @@ export class LeafState {
   #groupLabels(labels: readonly Label[]): readonly Label[] {
     const { aggregation, program, relabel } = this.leaf;
     const relabeled = relabel?.(labels) ?? labels;
-    if (aggregation !== undefined) return filterLabels(relabeled, aggregation.by);
-    return program.nameless ? filterLabels(relabeled, WITHOUT_NAME) : relabeled;
+    const computed = program.nameless ? filterLabels(relabeled, WITHOUT_METADATA) : relabeled;
+    return aggregation === undefined ? computed : filterLabels(computed, aggregation.by);
   }
 
   /** @param window a buffer to read into */

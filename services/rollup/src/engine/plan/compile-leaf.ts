@@ -1,4 +1,4 @@
-import { type Aggregation, type Expression, METRIC_NAME, type Selector } from '@tandem/prometheus/promql';
+import { type Aggregation, type Expression, METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Matcher } from '@tandem/prometheus/series';
 
 import { MERGEABLE } from '../aggregate/operators.ts';
@@ -8,7 +8,7 @@ import { ASSUMED_SCRAPE_INTERVAL_MS, longWindowOf } from './long-window.ts';
 import type { Leaf, VectorProgram } from './program.ts';
 import type { Reading } from './rule-graph.ts';
 import { collectSelectors, metricsOf } from './rule.ts';
-import { LEAVE_TO_PROMETHEUS, refuse, type Scope } from './scope.ts';
+import { refuse, type Scope } from './scope.ts';
 import { compileSeriesProgram, type SeriesProgram } from './series-program.ts';
 import { isSubqueryMetric, restoreName } from './subqueries.ts';
 
@@ -118,12 +118,4 @@ function add(leaves: Map<string, Leaf>, leaf: Leaf): Leaf {
   if (existing !== undefined) return existing;
   leaves.set(leaf.id, leaf);
   return leaf;
-}
-
-/** Rejects a selector that cannot be a leaf. */
-export function refuseSelector(selector: Selector): never {
-  if (selector.at !== undefined) {
-    refuse(`the @ modifier is not computed on the stream: use an offset, or ${LEAVE_TO_PROMETHEUS}`, selector);
-  }
-  return refuse('a range must be the argument of a range function, such as last_over_time()', selector);
 }

@@ -1,9 +1,11 @@
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 
 import { except, intersect, type LabelFilter, NO_LABELS, WITHOUT_NAME } from '../grouping.ts';
+import type { Value } from '../value.ts';
 import { compileResult } from './compile-vector.ts';
 import { readsRefused } from './inline-rules.ts';
 import type { VectorProgram } from './program.ts';
+import { refuseSyntax } from './refused-syntax.ts';
 import type { RuleGraph, RuleNode } from './rule-graph.ts';
 import { collectSelectors, type RecordingRule, type Refusal, ruleNameOf } from './rule.ts';
 import { type Dependencies, emptyDependencies, PlanRefusal, refuse, type Scope } from './scope.ts';
@@ -32,6 +34,7 @@ export function compileRules(
     const dependencies = emptyDependencies();
     const scope = { ...common, node, dependencies, partitionBy: widestPartitioning(node, common.graph) };
     try {
+      refuseSyntax(node.written.expression);
       return [{ node, program: 'stepMs' in node.rule ? compileSubquery(scope) : compileRule(scope), ...dependencies }];
     } catch (error) {
       if (!(error instanceof PlanRefusal)) throw error;
@@ -81,7 +84,12 @@ function compileSubquery(scope: Scope): VectorProgram {
     refuse(`a subquery reads "${record}" before it is recorded (${where}): use a plain range, or ${remedy}`, selector);
   }
   const program = compileRule(scope);
-  return (inputs) => program(inputs).map(({ labels, value }) => ({ labels: hideName(labels), value }));
+  return (inputs) => program(inputs).map(({ labels, value }) => ({ labels: hideName(labels), value: asStep(value) }));
+}
+
+/** A reset hint refers to the sample before, which need not be the step before. */
+function asStep(value: Value): Value {
+  return typeof value === 'number' || value.resetHint === 'gauge' ? value : { ...value, resetHint: 'unknown' };
 }
 
 /** Refuses the rules that read a refused rule, and returns whether there were any. */

@@ -4,25 +4,29 @@ import {
   type Call,
   type Expression,
   METRIC_NAME,
+  metricOf,
   typeOf,
 } from '@tandem/prometheus/promql';
 import { compareText, type Label } from '@tandem/prometheus/series';
 
 import { except, groupingFilter, intersect, type LabelFilter, NO_LABELS, WITHOUT_NAME } from '../grouping.ts';
 import type { Element, Value } from '../value.ts';
-import { aggregate } from '../vector/aggregate.ts';
-import { applyOperator } from '../vector/binary-operators.ts';
+import { aggregate, countValues } from '../vector/aggregate.ts';
+import { applyOperator, changesMetric } from '../vector/binary-operators.ts';
 import { bucketFunctionOf } from '../vector/bucket-functions.ts';
 import { combineVectors } from '../vector/combine-vectors.ts';
-import { joinedValue, type LabelValue, relabel, replacedValue } from '../vector/label-functions.ts';
+import { joinedValue, type LabelValue, relabel, replacedValue, withoutMetadata } from '../vector/label-functions.ts';
 import { DATE_FUNCTIONS, mapperOf } from '../vector/value-functions.ts';
-import { rangeFunctionOf } from '../window/range-functions.ts';
+import { LATE_PARAMETERS } from '../window/late-parameters.ts';
 import { NARROW, narrowed } from './alerting.ts';
-import { compileLeaf, refuseSelector } from './compile-leaf.ts';
+import { compileLeaf } from './compile-leaf.ts';
 import { inlineRules } from './inline-rules.ts';
 import type { Inputs, VectorProgram } from './program.ts';
 import { LEAVE_TO_PROMETHEUS, refuse, type Scope } from './scope.ts';
 import { compileConstant } from './series-program.ts';
+import { isSubqueryMetric } from './subqueries.ts';
+
+const BARE_RANGE = 'a range must be the argument of a range function, such as last_over_time()';
 
 type ScalarProgram = (inputs: Inputs) => number;
 
@@ -40,7 +44,7 @@ function compileVector(expression: Expression, scope: Scope): VectorProgram {
   const leaf = compileLeaf(expression, scope);
   if (leaf !== undefined) return leaf;
   const { kind } = expression;
-  if (kind === 'selector') return inlineRules(expression, scope, compileResult) ?? refuseSelector(expression);
+  if (kind === 'selector') return inlineRules(expression, scope, compileResult) ?? refuse(BARE_RANGE, expression);
   if (kind === 'aggregation') return compileAggregation(expression, scope);
   if (kind === 'call') return compileCall(expression, scope);
   if (kind === 'binary') return compileBinary(expression, scope);
@@ -50,13 +54,20 @@ function compileVector(expression: Expression, scope: Scope): VectorProgram {
 
 function compileAggregation({ operator, grouping, parameter, body }: Aggregation, scope: Scope): VectorProgram {
   const groups = groupingFilter(grouping);
-  // `count_values` adds a label that its input does not have.
-  const added = parameter?.kind === 'string' ? [parameter.value] : [];
-  const partitionBy = intersect(groups, except(scope.partitionBy, added));
-  const elements = compileVector(body, { ...scope, partitionBy });
-  const number = parameter === undefined || added.length > 0 ? () => 0 : compileScalar(parameter, scope);
+  if (parameter?.kind === 'string') {
+    // `count_values` sets a label that its input does not have.
+    const partitionBy = intersect(groups, except(scope.partitionBy, [parameter.value]));
+    const counted = compileVector(body, { ...scope, partitionBy });
+    return (inputs) => countValues(counted(inputs), parameter.value, groups);
+  }
+  const isAtHome = parameter !== undefined && compileConstant(parameter) === undefined;
+  const elements = compileVector(body, {
+    ...scope,
+    partitionBy: isAtHome ? NO_LABELS : intersect(groups, scope.partitionBy),
+  });
+  const number = parameter === undefined ? () => 0 : compileScalar(parameter, scope);
   return (inputs) =>
-    aggregate(elements(inputs), { operator, by: groups, parameter: number(inputs), label: added[0] ?? '' });
+    isAtHome && !inputs.isHome ? [] : aggregate(elements(inputs), { operator, by: groups, parameter: number(inputs) });
 }
 
 /** Functions that do more than map each value. */
@@ -75,7 +86,7 @@ function compileCall(call: Call, scope: Scope): VectorProgram {
   if (compile !== undefined) return compile(call, scope);
   const vectorAt = args.findIndex((argument) => typeOf(argument) === 'vector');
   const body = args[vectorAt];
-  if (body === undefined) return compileDate(call);
+  if (body === undefined) return args.length === 0 ? compileDate(call) : compileLateParameter(call, scope);
   const mapping = MAPPINGS.get(name);
   if (mapping !== undefined) return compileMapped(body, scope, mapping);
   const numbers = args.filter((_, index) => index !== vectorAt);
@@ -96,13 +107,21 @@ function compileCall(call: Call, scope: Scope): VectorProgram {
   };
 }
 
-function refuseCall({ name, args, span }: Call): never {
-  const range = args.find((argument) => typeOf(argument) === 'matrix');
-  if (range?.kind === 'selector' && range.at !== undefined) return refuseSelector(range);
-  if (range !== undefined && rangeFunctionOf(name) !== undefined) {
-    return refuse(`the parameter of ${name}() must not depend on series: write it as a number`, { span });
-  }
+function refuseCall({ name, span }: Call): never {
   return refuse(`${name}() is not computed on the stream: ${LEAVE_TO_PROMETHEUS}`, { span });
+}
+
+/** Compiles a range function whose parameter depends on series, such as `predict_linear(x[1h], scalar(y))`. */
+function compileLateParameter(call: Call, scope: Scope): VectorProgram {
+  const [range, number] = ['matrix', 'scalar'].map((type) => call.args.find((argument) => typeOf(argument) === type));
+  const finish = LATE_PARAMETERS.get(call.name)?.finish;
+  if (range === undefined || number === undefined || finish === undefined) return refuseCall(call);
+  const elements = compileVector({ ...call, args: [range] }, { ...scope, partitionBy: NO_LABELS });
+  const scalar = compileScalar(number, scope);
+  return (inputs) => {
+    const parameter = scalar(inputs);
+    return mapElements(elements(inputs), (prepared) => finish(prepared, parameter), false);
+  };
 }
 
 /** Compiles a date function without an argument, such as `hour()`, which uses the evaluation time. */
@@ -162,6 +181,7 @@ function compileBinary(expression: BinaryOperation, scope: Scope): VectorProgram
       operator,
       bool,
       by: matched,
+      written: { mode: mode === 'on' ? 'by' : 'without', labels },
       group: matching.group,
     });
 }
@@ -172,7 +192,7 @@ function compileWithScalar({ operator, bool, left, right }: BinaryOperation, sco
   const innerScope = compileConstant(number) === undefined ? { ...scope, partitionBy: NO_LABELS } : scope;
   const scalar = compileScalar(number, innerScope);
   const elements = compileVector(vector, innerScope);
-  const dropsName = bool || !['==', '!=', '>', '<', '>=', '<='].includes(operator);
+  const dropsName = changesMetric(operator, bool);
   return (inputs) => {
     const other = scalar(inputs);
     return mapElements(
@@ -221,13 +241,9 @@ function mapElements(
   const mapped: Element[] = [];
   for (const { labels, value } of elements) {
     const result = map(value);
-    if (result !== undefined) mapped.push({ labels: dropsName ? withoutName(labels) : labels, value: result });
+    if (result !== undefined) mapped.push({ labels, value: result });
   }
-  return mapped;
-}
-
-function withoutName(labels: readonly Label[]): readonly Label[] {
-  return labels[0]?.name === '__name__' ? labels.slice(1) : labels.filter(({ name }) => name !== '__name__');
+  return dropsName ? withoutMetadata(mapped) : mapped;
 }
 
 /** Compiles `label_replace(v, "label", "$1", "source", "(.*)")`. */
@@ -263,11 +279,22 @@ function compileAbsent(call: Call, scope: Scope): VectorProgram {
   const [argument] = call.args;
   if (argument === undefined) return refuse(`${call.name}() needs a vector`, call);
   const { span } = call;
-  const body: Expression =
-    call.name === 'absent' ? argument : { kind: 'call', span, name: 'present_over_time', args: [argument] };
+  // Series of several metrics must keep their names, or they would collide.
+  const isOfOneMetric =
+    argument.kind !== 'selector' || (metricOf(argument) !== undefined && !isSubqueryMetric(metricOf(argument) ?? ''));
+  const overTime: Call = {
+    kind: 'call',
+    span,
+    name: isOfOneMetric ? 'present_over_time' : 'last_over_time',
+    args: [argument],
+  };
   // Presence is aggregated to a single value across all partitions.
+  const body = call.name === 'absent' ? argument : overTime;
   const presence: Aggregation = { kind: 'aggregation', span, operator: 'group', grouping: NO_LABELS, body };
-  const elements = compileVector(presence, { ...scope, partitionBy: NO_LABELS });
+  const elements = compileVector(body === overTime && !isOfOneMetric ? body : presence, {
+    ...scope,
+    partitionBy: NO_LABELS,
+  });
   const labels = absentLabels(argument);
   return (inputs) => (inputs.isHome && elements(inputs).length === 0 ? [{ labels, value: 1 }] : []);
 }

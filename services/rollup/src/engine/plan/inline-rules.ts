@@ -2,6 +2,7 @@ import { type Expression, METRIC_NAME, type Selector } from '@tandem/prometheus/
 
 import { except, isSelected } from '../grouping.ts';
 import type { VectorProgram } from './program.ts';
+import { refuseSyntax } from './refused-syntax.ts';
 import type { RuleNode } from './rule-graph.ts';
 import { recordElements, storable } from './rule.ts';
 import { PlanRefusal, refuse, type Scope } from './scope.ts';
@@ -15,7 +16,7 @@ type Compile = (expression: Expression, scope: Scope) => VectorProgram;
  */
 export function inlineRules(selector: Selector, scope: Scope, compile: Compile): VectorProgram | undefined {
   const { sources, fromHistory } = scope.graph.readingOf(selector);
-  if (sources.length === 0 || fromHistory || selector.at !== undefined) return undefined;
+  if (sources.length === 0 || fromHistory) return undefined;
   const programs = sources.map((node) => ({ rule: node.rule, program: inlineRule(node, selector, scope, compile) }));
   return (inputs) =>
     programs
@@ -29,6 +30,7 @@ function inlineRule(node: RuleNode, reader: Selector, scope: Scope, compile: Com
   const partitionBy = except(scope.partitionBy, [METRIC_NAME, ...labels.map(({ name }) => name)]);
   scope.dependencies.inlined.add(node);
   try {
+    refuseSyntax(node.written.expression);
     return compile(expression, { ...scope, node, partitionBy });
   } catch (error) {
     if (!(error instanceof PlanRefusal)) throw error;

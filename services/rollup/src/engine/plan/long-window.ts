@@ -20,7 +20,6 @@ export function longWindowOf(
   at: Expression,
   { maxWindowMs, sampleIntervalMs }: { readonly maxWindowMs: number; readonly sampleIntervalMs: number },
 ): LongWindow | undefined {
-  if (offsetMs < 0) refuse('a negative offset looks ahead of the evaluation: remove it', at);
   if (rangeMs + offsetMs <= maxWindowMs) return undefined;
   const longestMs = Math.max(maxWindowMs, MAX_SAMPLES * sampleIntervalMs);
   if (needsEverySample && rangeMs > longestMs) {

@@ -2,8 +2,9 @@ import { type BinaryOperation, type Call, type Expression, metricOf, type Select
 import type { Matcher } from '@tandem/prometheus/series';
 
 import type { Value } from '../value.ts';
-import { applyOperator, arithmeticOf, comparisonOf } from '../vector/binary-operators.ts';
+import { applyOperator, arithmeticOf, changesMetric, comparisonOf } from '../vector/binary-operators.ts';
 import { mapperOf } from '../vector/value-functions.ts';
+import { LATE_PARAMETERS } from '../window/late-parameters.ts';
 import { needsEverySample, rangeFunctionOf } from '../window/range-functions.ts';
 import type { Samples, TimeRange, WindowSamples } from '../window/samples.ts';
 import type { SeriesWindow } from '../window/summary.ts';
@@ -16,7 +17,7 @@ export interface SeriesProgram {
   /** The program reads a range of `rangeMs` that ends `offsetMs` before the evaluation. */
   readonly rangeMs: number;
   readonly offsetMs: number;
-  /** Whether the result drops the metric name. */
+  /** Whether the result drops the metric's name, type and unit. */
   readonly nameless: boolean;
   /** The time before an evaluation for which the tenant's activity must be known. */
   readonly activityWindowMs?: number;
@@ -47,12 +48,11 @@ export function compileSeriesProgram(expression: Expression): SeriesProgram | un
 function selectorProgram(
   selector: Selector,
   rest: Pick<SeriesProgram, 'evaluate' | 'nameless' | 'rangeMs' | 'needsEverySample'>,
-): SeriesProgram | undefined {
-  if (selector.at !== undefined) return undefined;
+): SeriesProgram {
   return { matchers: selector.matchers, metric: metricOf(selector), offsetMs: selector.offsetMs ?? 0, ...rest };
 }
 
-function compileInstantSelector(selector: Selector): SeriesProgram | undefined {
+function compileInstantSelector(selector: Selector): SeriesProgram {
   return selectorProgram(selector, {
     rangeMs: LOOKBACK_MS,
     nameless: false,
@@ -82,15 +82,16 @@ function compileTimestamp({ name, args: [body] }: Call): SeriesProgram | undefin
 
 function compileRangeFunction({ name, args }: Call): SeriesProgram | undefined {
   const selector = args.find((argument) => argument.kind === 'selector' && argument.rangeMs !== undefined);
-  const compute = rangeFunctionOf(name);
+  // A call that lacks its parameter stands for the first half of the function.
+  const compute = (args.length === 1 ? LATE_PARAMETERS.get(name)?.prepare : undefined) ?? rangeFunctionOf(name);
   if (selector?.kind !== 'selector' || compute === undefined) return undefined;
   const other = args.find((argument) => argument !== selector);
   const parameter = other === undefined ? () => 0 : compileConstant(other);
   if (parameter === undefined) return undefined;
   return selectorProgram(selector, {
     rangeMs: selector.rangeMs ?? 0,
-    // `last_over_time` returns an original sample, so it keeps the metric name.
-    nameless: name !== 'last_over_time',
+    // These two return an original sample, so they keep the metric name.
+    nameless: name !== 'last_over_time' && name !== 'first_over_time',
     needsEverySample: needsEverySample(name),
     evaluate: (window, range, timeMs) => compute(window, range, parameter(timeMs), timeMs),
   });
@@ -115,7 +116,7 @@ function compileValueFunction({ name, args }: Call): SeriesProgram | undefined {
 function withConstant({ operator, bool, left, right }: BinaryOperation): SeriesProgram | undefined {
   const leftConstant = compileConstant(left);
   const rightConstant = compileConstant(right);
-  const isNameless = bool || !['==', '!=', '>', '<', '>=', '<='].includes(operator);
+  const isNameless = changesMetric(operator, bool);
   if (rightConstant !== undefined) {
     return compileMapped(
       left,

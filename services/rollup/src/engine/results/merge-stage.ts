@@ -1,7 +1,7 @@
 import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 
 import { Aggregator, type GroupPartial, type PartialsByLeaf, type PartialState } from '../aggregate/aggregator.ts';
-import { distinct, filterLabels, labelsKey } from '../grouping.ts';
+import { distinct, except, filterLabels, labelsKey, TYPE_AND_UNIT } from '../grouping.ts';
 import type { Alerting } from '../plan/alerting.ts';
 import { dueSubqueries, isEvaluation, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
 import type { Inputs, Leaf } from '../plan/program.ts';
@@ -171,6 +171,7 @@ export function mergePartitionOf(
   partitions: number,
   homePartition = 0,
 ): number {
-  const shared = filterLabels(labels, partitionBy);
+  // Arithmetic drops the type and the unit, so series that differ in them may still meet.
+  const shared = filterLabels(labels, except(partitionBy, TYPE_AND_UNIT));
   return shared.length === 0 ? homePartition : (fingerprintOf(shared).low >>> 0) % partitions;
 }

@@ -1,10 +1,12 @@
-import { formatDecimal } from '@tandem/go/strconv';
+import { formatDecimal, formatShortest } from '@tandem/go/strconv';
+import { formatHistogram } from '@tandem/prometheus/histogram';
 import { compareText, type Label } from '@tandem/prometheus/series';
 
 import { Aggregator } from '../aggregate/aggregator.ts';
 import { MERGEABLE } from '../aggregate/operators.ts';
 import { filterLabels, type LabelFilter, labelsKey } from '../grouping.ts';
-import { compareValues, type Element, quantileOf } from '../value.ts';
+import { compareValues, type Element, EvaluationError, quantileOf } from '../value.ts';
+import { withLabel } from './label-functions.ts';
 
 /** An aggregation over a vector that is entirely in one merge partition. */
 interface VectorAggregation {
@@ -12,8 +14,6 @@ interface VectorAggregation {
   readonly by: LabelFilter;
   /** The parameter of `topk`, `bottomk` and `quantile`. */
   readonly parameter: number;
-  /** The label in which `count_values` stores the value. */
-  readonly label: string;
 }
 
 interface Group {
@@ -22,6 +22,7 @@ interface Group {
 }
 
 export function aggregate(elements: readonly Element[], aggregation: VectorAggregation): readonly Element[] {
+  if (aggregation.operator === 'topk' || aggregation.operator === 'bottomk') checkCount(aggregation.parameter);
   const groups = new Map<string, Group>();
   for (const element of elements) {
     const labels = filterLabels(element.labels, aggregation.by);
@@ -34,22 +35,14 @@ export function aggregate(elements: readonly Element[], aggregation: VectorAggre
 }
 
 function aggregateGroup(group: Group, aggregation: VectorAggregation): readonly Element[] {
-  const { operator, parameter, label } = aggregation;
+  const { operator, parameter } = aggregation;
   if (MERGEABLE.has(operator)) return aggregateMergeable(group, operator);
   const floats = group.elements.filter((element): element is Element & { readonly value: number } => {
     return typeof element.value === 'number';
   });
-  switch (operator) {
-    case 'topk':
-    case 'bottomk':
-      return topK(floats, Math.trunc(parameter), operator === 'topk' ? -1 : 1);
-    case 'quantile': {
-      const ascending = floats.map(({ value }) => value).sort(compareValues);
-      return floats.length === 0 ? [] : [{ labels: group.labels, value: quantileOf(parameter, ascending) }];
-    }
-    default:
-      return countValues(group.labels, floats, label);
-  }
+  if (operator !== 'quantile') return topK(floats, Math.trunc(parameter), operator === 'topk' ? -1 : 1);
+  const ascending = floats.map(({ value }) => value).sort(compareValues);
+  return floats.length === 0 ? [] : [{ labels: group.labels, value: quantileOf(parameter, ascending) }];
 }
 
 function aggregateMergeable({ labels, elements }: Group, operator: string): readonly Element[] {
@@ -60,32 +53,40 @@ function aggregateMergeable({ labels, elements }: Group, operator: string): read
   return value === undefined ? [] : [{ labels, value }];
 }
 
-/** Returns the first `count` elements with all their labels. NaN sorts last in both directions. */
+/** Returns the first `count` elements with all their labels. NaN sorts last, and the labels break ties. */
 function topK(
   elements: readonly (Element & { readonly value: number })[],
   count: number,
   order: 1 | -1,
 ): readonly Element[] {
-  if (!(count >= 1)) return [];
-  const rank = (value: number): number => (Number.isNaN(value) ? Infinity : value * order);
+  if (count >= elements.length) return elements;
   return elements
-    .toSorted((a, b) => (rank(a.value) === rank(b.value) ? 0 : rank(a.value) - rank(b.value)))
-    .slice(0, count);
+    .toSorted((a, b) => compareValues(-order * b.value, -order * a.value) || compareLabels(a.labels, b.labels))
+    .slice(0, Math.max(0, count));
 }
 
-function countValues(
-  labels: readonly Label[],
-  elements: readonly { readonly value: number }[],
-  name: string,
-): readonly Element[] {
-  const counts = new Map<string, number>();
-  for (const { value } of elements) {
-    const text = formatDecimal(value);
-    counts.set(text, (counts.get(text) ?? 0) + 1);
+function compareLabels(a: readonly Label[], b: readonly Label[]): number {
+  for (const [index, { name, value }] of a.entries()) {
+    const other = b[index];
+    const order = other === undefined ? 1 : compareText(name, other.name) || compareText(value, other.value);
+    if (order !== 0) return order;
   }
-  const others = labels.filter((label) => label.name !== name);
-  return [...counts].map(([text, count]) => ({
-    labels: [...others, { name, value: text }].sort((a, b) => compareText(a.name, b.name)),
-    value: count,
-  }));
+  return a.length - b.length;
+}
+
+/** @throws {EvaluationError} if Prometheus cannot take the parameter of `topk` or `bottomk` as a count */
+function checkCount(count: number): void {
+  if (Number.isNaN(count)) throw new EvaluationError('Parameter value is NaN');
+  if (count >= 2 ** 63) throw new EvaluationError(`Scalar value ${formatShortest(count)} overflows int64`);
+}
+
+/** Implements `count_values`, which writes each value into a label before it groups the elements. */
+export function countValues(elements: readonly Element[], name: string, by: LabelFilter): readonly Element[] {
+  const labeled = elements.map(({ labels, value }) => {
+    const text =
+      typeof value === 'number' ? `${Object.is(value, -0) ? '-' : ''}${formatDecimal(value)}` : formatHistogram(value);
+    return { labels: withLabel(labels, { name, value: text }), value };
+  });
+  const grouping = by.mode === 'by' ? { ...by, labels: [...by.labels, name] } : by;
+  return aggregate(labeled, { operator: 'count', by: grouping, parameter: 0 });
 }

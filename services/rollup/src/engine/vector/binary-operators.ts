@@ -1,5 +1,5 @@
-import { add, divide, type FloatHistogram, multiply, subtract } from '@tandem/prometheus/histogram';
-import type { BinaryOperator } from '@tandem/prometheus/promql';
+import { add, compact, divide, type FloatHistogram, multiply, subtract, trim } from '@tandem/prometheus/histogram';
+import { type BinaryOperator, isComparison, isTrim } from '@tandem/prometheus/promql';
 
 import { isSameHistogram, type Value } from '../value.ts';
 
@@ -23,6 +23,11 @@ export function applyOperator(
   return holds === true ? (keep === 'right' ? right : left) : undefined;
 }
 
+/** Whether the results are those of another metric, and so lose its name, type and unit. */
+export function changesMetric(operator: BinaryOperator, bool: boolean): boolean {
+  return bool || !(isComparison(operator) || isTrim(operator));
+}
+
 /** Returns `undefined` if the operator is not a comparison, and `never` if the values are not comparable. */
 function compare(operator: BinaryOperator, left: Value, right: Value): boolean | 'never' | undefined {
   const comparison = comparisonOf(operator);
@@ -36,17 +41,18 @@ function compare(operator: BinaryOperator, left: Value, right: Value): boolean |
 function calculate(operator: BinaryOperator, left: Value, right: Value): Value | undefined {
   if (typeof left === 'number') {
     if (typeof right === 'number') return arithmeticOf(operator)?.(left, right);
-    return operator === '*' ? multiply(right, left) : undefined;
+    return operator === '*' ? compact(multiply(right, left)) : undefined;
   }
   if (typeof right !== 'number') return combine(operator, left, right);
-  if (operator === '*') return multiply(left, right);
-  return operator === '/' ? divide(left, right) : undefined;
+  if (operator === '*') return compact(multiply(left, right));
+  if (isTrim(operator)) return trim(left, right, operator === '</' ? 'below' : 'above');
+  return operator === '/' ? compact(divide(left, right)) : undefined;
 }
 
 function combine(operator: BinaryOperator, left: FloatHistogram, right: FloatHistogram): FloatHistogram | undefined {
   if (operator !== '+' && operator !== '-') return undefined;
   const result = operator === '+' ? add(left, right) : subtract(left, right);
-  return result === 'incompatible' ? undefined : result;
+  return result === 'incompatible' ? undefined : compact(result);
 }
 
 /** Float arithmetic with Go's semantics. */

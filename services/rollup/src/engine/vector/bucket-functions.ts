@@ -9,9 +9,10 @@ import type { Label } from '@tandem/prometheus/series';
 
 import { filterLabels, type LabelFilter, labelsKey, labelValue } from '../grouping.ts';
 import type { Element } from '../value.ts';
+import { withoutMetadata } from './label-functions.ts';
 
 /** The labels that identify a classic histogram. */
-const HISTOGRAM: LabelFilter = { mode: 'without', labels: ['__name__', 'le'] };
+const HISTOGRAM: LabelFilter = { mode: 'without', labels: ['le'] };
 
 interface BucketFunction {
   readonly ofNative: (histogram: Exclude<Element['value'], number>, parameters: readonly number[]) => number;
@@ -48,28 +49,29 @@ function apply(
   elements: readonly Element[],
   parameters: readonly number[],
 ): readonly Element[] {
-  const results: Element[] = [];
   const classic = new Map<string, { readonly labels: readonly Label[]; readonly buckets: ClassicBucket[] }>();
   for (const { labels, value } of elements) {
-    const histogramLabels = filterLabels(labels, HISTOGRAM);
-    if (typeof value !== 'number') {
-      results.push({ labels: histogramLabels, value: ofNative(value, parameters) });
-      continue;
-    }
     const upperBound = parseUpperBound(labels);
-    if (upperBound === undefined) continue;
+    if (typeof value !== 'number' || upperBound === undefined) continue;
+    const histogramLabels = filterLabels(labels, HISTOGRAM);
     const key = labelsKey(histogramLabels);
     const existing = classic.get(key);
     if (existing === undefined) classic.set(key, { labels: histogramLabels, buckets: [{ upperBound, count: value }] });
     else existing.buckets.push({ upperBound, count: value });
   }
+  const results: Element[] = [];
+  for (const { labels, value } of elements) {
+    // A histogram that is both classic and native has no result.
+    if (typeof value === 'number' || (classic.size > 0 && classic.delete(labelsKey(labels)))) continue;
+    results.push({ labels, value: ofNative(value, parameters) });
+  }
   for (const { labels, buckets } of classic.values()) results.push({ labels, value: ofBuckets(buckets, parameters) });
-  return results;
+  return withoutMetadata(results);
 }
 
 /** Returns a bucket's upper bound, or `undefined` if `le` is missing or not a number. */
 function parseUpperBound(labels: readonly Label[]): number | undefined {
   const text = labelValue(labels, 'le');
-  if (/^\+?inf$/iu.test(text)) return Infinity;
-  return text.trim() === '' || Number.isNaN(Number(text)) ? undefined : Number(text);
+  if (/^[+-]?inf(?:inity)?$/iu.test(text)) return text.startsWith('-') ? -Infinity : Infinity;
+  return /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/iu.test(text) ? Number(text) : undefined;
 }

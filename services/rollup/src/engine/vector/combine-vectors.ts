@@ -1,9 +1,9 @@
 import { type BinaryOperator, isSetOperator, type Matching } from '@tandem/prometheus/promql';
 import { compareText, type Label } from '@tandem/prometheus/series';
 
-import { filterLabels, type LabelFilter, labelsKey, WITHOUT_NAME } from '../grouping.ts';
+import { filterLabels, type LabelFilter, labelsKey, WITHOUT_METADATA } from '../grouping.ts';
 import { type Element, EvaluationError } from '../value.ts';
-import { applyOperator, comparisonOf } from './binary-operators.ts';
+import { applyOperator, changesMetric } from './binary-operators.ts';
 
 interface Combination {
   readonly operator: BinaryOperator;
@@ -11,6 +11,8 @@ interface Combination {
   readonly bool: boolean;
   /** Elements match if they agree on these labels. */
   readonly by: LabelFilter;
+  /** The `on` or `ignoring` clause. Unlike `by`, it ignores the metric name only if it says so. */
+  readonly written: LabelFilter;
   readonly group?: Matching['group'];
 }
 
@@ -37,10 +39,15 @@ export function combineVectors(
     if (partner === undefined) return [];
     const [left, right] = isSwapped ? [partner, element] : [element, partner];
     const value = applyOperator(combination.operator, left.value, right.value, { bool: combination.bool });
-    if (value === undefined) return [];
+    // A match is ambiguous even if its comparison is false, but not if the operator does not apply to the values.
+    if (
+      value === undefined &&
+      applyOperator(combination.operator, left.value, right.value, { bool: true }) === undefined
+    )
+      return [];
     const labels = resultLabels(element.labels, partner.labels, combination);
     checkUniqueMatch(seen, combination.group === undefined ? key : labelsKey(labels), combination);
-    return [{ labels, value }];
+    return value === undefined ? [] : [{ labels, value }];
   });
 }
 
@@ -78,14 +85,10 @@ function indexByMatchKey(
 function resultLabels(
   labels: readonly Label[],
   partner: readonly Label[],
-  { operator, bool, by, group }: Combination,
+  { operator, bool, written, group }: Combination,
 ): readonly Label[] {
-  const keepsName = comparisonOf(operator) !== undefined && !bool;
-  const baseLabels = keepsName ? labels : filterLabels(labels, WITHOUT_NAME);
-  if (group === undefined) {
-    if (by.mode === 'by') return filterLabels(baseLabels, by);
-    return baseLabels.filter(({ name }) => name === '__name__' || !by.labels.includes(name));
-  }
+  const baseLabels = changesMetric(operator, bool) ? filterLabels(labels, WITHOUT_METADATA) : labels;
+  if (group === undefined) return filterLabels(baseLabels, written);
   if (group.include.length === 0) return baseLabels;
   const retained = baseLabels.filter(({ name }) => !group.include.includes(name));
   const included = partner.filter(({ name }) => group.include.includes(name));

@@ -1,7 +1,7 @@
 import { createTemplateExpander } from '@tandem/go/regexp';
 import { compareText, compilePattern, type Label, type Outcome, success } from '@tandem/prometheus/series';
 
-import { distinct, labelValue } from '../grouping.ts';
+import { distinct, filterLabels, labelValue, WITHOUT_METADATA } from '../grouping.ts';
 import type { Element } from '../value.ts';
 
 /** Computes a label's value from other labels. Returning `undefined` leaves it unchanged. */
@@ -37,7 +37,24 @@ export function relabel(elements: readonly Element[], name: string, makeValue: L
   return distinct(relabeled);
 }
 
-function withLabel(labels: readonly Label[], label: Label): readonly Label[] {
+/**
+ * Drops the metric's name, type and unit from each element.
+ *
+ * @throws {EvaluationError} if two elements end up with the same labels
+ */
+export function withoutMetadata(elements: readonly Element[]): readonly Element[] {
+  const first = elements[0]?.labels ?? [];
+  const isOneMetric = WITHOUT_METADATA.labels.every((name) => {
+    const expected = labelValue(first, name);
+    return elements.every(({ labels }) => labelValue(labels, name) === expected);
+  });
+  if (isOneMetric && filterLabels(first, WITHOUT_METADATA).length === first.length) return elements;
+  const dropped = elements.map(({ labels, value }) => ({ labels: filterLabels(labels, WITHOUT_METADATA), value }));
+  return isOneMetric ? dropped : distinct(dropped);
+}
+
+/** Sets a label. An empty value removes it. */
+export function withLabel(labels: readonly Label[], label: Label): readonly Label[] {
   const others = labels.filter(({ name }) => name !== label.name);
   return label.value === '' ? others : [...others, label].sort((a, b) => compareText(a.name, b.name));
 }

@@ -36,6 +36,8 @@ export function mapperOf(name: string): ValueMapper | undefined {
 
 const { PI } = Math;
 const DAY_MS = 86_400_000;
+/** The calendar repeats every 400 years, which brings any time into the range of `Date`. */
+const CALENDAR_CYCLE_S = 146_097 * 86_400;
 
 /** PromQL's unary math functions. */
 const MATH_FUNCTIONS: ReadonlyMap<string, (value: number) => number> = new Map<string, (value: number) => number>([
@@ -53,7 +55,8 @@ const MATH_FUNCTIONS: ReadonlyMap<string, (value: number) => number> = new Map<s
   ['exp', Math.exp],
   ['floor', Math.floor],
   ['ln', Math.log],
-  ['log10', Math.log10],
+  // Go computes this from the natural logarithm, and `floor(log10(1e15))` shows the difference.
+  ['log10', (value) => Math.log(value) * Math.LOG10E],
   ['log2', Math.log2],
   ['rad', (value) => (value * PI) / 180],
   ['sgn', (value) => (value > 0 ? 1 : value < 0 ? -1 : value)],
@@ -75,7 +78,16 @@ export const DATE_FUNCTIONS: ReadonlyMap<string, (seconds: number) => number> = 
     days_in_month: (date: Date) => new Date(Date.UTC(date.getUTCFullYear(), date.getUTCMonth() + 1, 0)).getUTCDate(),
     month: (date: Date) => date.getUTCMonth() + 1,
     year: (date: Date) => date.getUTCFullYear(),
-  }).map(([name, partOf]) => [name, (seconds) => partOf(new Date(Math.trunc(seconds) * 1000))]),
+  }).map(([name, partOf]) => [
+    name,
+    (seconds) => {
+      // Go on x86 turns NaN and numbers beyond 64 bits into a time that shows as 2^63 seconds.
+      const whole = Math.abs(seconds) < 2 ** 63 ? Math.trunc(seconds) : 2 ** 63;
+      const inCycle = whole % CALENDAR_CYCLE_S;
+      const years = name === 'year' ? 400 * Math.round((whole - inCycle) / CALENDAR_CYCLE_S) : 0;
+      return partOf(new Date(inCycle * 1000)) + years;
+    },
+  ]),
 );
 
 /** Functions with scalar parameters. Returning `undefined` drops the element. */
@@ -83,12 +95,19 @@ const PARAMETERIZED_FUNCTIONS: ReadonlyMap<
   string,
   (value: number, first: number, second: number) => number | undefined
 > = new Map<string, (value: number, first: number, second: number) => number | undefined>([
-  ['clamp', (value, min, max) => (max < min ? undefined : Math.max(min, Math.min(max, value)))],
-  ['clamp_min', (value, min) => Math.max(min, value)],
-  ['clamp_max', (value, max) => Math.min(max, value)],
+  ['clamp', clamp],
+  ['clamp_min', (value, min) => clamp(value, min, Infinity)],
+  ['clamp_max', (value, max) => clamp(value, -Infinity, max)],
   // Prometheus multiplies by the inverse, and doing the same gives identical rounding.
   ['round', (value, nearest) => Math.floor(value * (1 / nearest) + 0.5) / (1 / nearest)],
 ]);
+
+/** In Go, unlike JavaScript, an infinity that wins a comparison also wins against NaN. */
+function clamp(value: number, min: number, max: number): number | undefined {
+  if (max < min) return undefined;
+  const capped = value === -Infinity || max === -Infinity ? -Infinity : Math.min(max, value);
+  return capped === Infinity || min === Infinity ? Infinity : Math.max(min, capped);
+}
 
 function startOfDay(date: Date): number {
   return Date.UTC(date.getUTCFullYear(), date.getUTCMonth(), date.getUTCDate());

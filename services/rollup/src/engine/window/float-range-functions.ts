@@ -1,4 +1,4 @@
-import { compareValues, KahanSum, quantileOf } from '../value.ts';
+import { compareValues, KahanSum, OVERFLOW_SCALE, quantileOf } from '../value.ts';
 import type { Samples, TimeRange } from './samples.ts';
 
 /** Computes a value from at least one sample. Returns `undefined` if there is no result. */
@@ -13,25 +13,14 @@ function sumOverTime({ length, values }: Samples): number {
   return sum.total;
 }
 
-/** Divides the sum by the count, and falls back to an incremental mean if the sum overflows. */
-function avgOverTime(samples: Samples): number {
+/** Divides the sum by the count. If the sum overflows, it is taken again on a smaller scale. */
+function avgOverTime(samples: Samples, scale = 1): number {
   const { length, values } = samples;
   const sum = sums.first;
   sum.clear();
-  for (let index = 0; index < length; index++) {
-    sum.add(values[index] ?? NaN);
-    if (Math.abs(sum.sum) === Infinity) return movingMean(samples);
-  }
-  return sum.sum / length + sum.lost / length;
-}
-
-function movingMean({ length, values }: Samples): number {
-  let mean = values[0] ?? NaN;
-  for (let index = 1; index < length; index++) {
-    const count = index + 1;
-    mean = mean * (index / count) + (values[index] ?? NaN) / count;
-  }
-  return mean;
+  for (let index = 0; index < length; index++) sum.add((values[index] ?? NaN) * scale);
+  if (scale === 1 && !Number.isFinite(sum.sum)) return avgOverTime(samples, OVERFLOW_SCALE);
+  return (sum.sum / length + sum.lost / length) / scale;
 }
 
 function extreme({ length, values }: Samples, isBetter: (value: number, than: number) => boolean): number {
@@ -106,10 +95,11 @@ export const RANGE_FUNCTIONS: ReadonlyMap<string, RangeFunction> = new Map<strin
   ['irate', (samples) => lastStep(samples, true)],
   ['idelta', (samples) => lastStep(samples, false)],
   ['sum_over_time', sumOverTime],
-  ['avg_over_time', avgOverTime],
+  ['avg_over_time', (samples) => avgOverTime(samples)],
   ['min_over_time', (samples) => extreme(samples, (value, than) => value < than)],
   ['max_over_time', (samples) => extreme(samples, (value, than) => value > than)],
   ['count_over_time', ({ length }) => length],
+  ['first_over_time', ({ values }) => values[0]],
   ['last_over_time', ({ length, values }) => values[length - 1]],
   ['present_over_time', () => 1],
   ['stdvar_over_time', variance],

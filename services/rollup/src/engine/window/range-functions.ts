@@ -7,7 +7,12 @@ import { SUMMARY_FUNCTIONS } from './summary-functions.ts';
 import { type SeriesWindow, Summary } from './summary.ts';
 
 /** A range function over both the floats and the histograms of a series. */
-type RangeEvaluator = (window: SeriesWindow, range: TimeRange, parameter: number, timeMs: number) => Value | undefined;
+export type RangeEvaluator = (
+  window: SeriesWindow,
+  range: TimeRange,
+  parameter: number,
+  timeMs: number,
+) => Value | undefined;
 
 type MixedFunction = (points: readonly Point[]) => Value | undefined;
 
@@ -15,6 +20,7 @@ type MixedFunction = (points: readonly Point[]) => Value | undefined;
 const MIXED_FUNCTIONS: ReadonlyMap<string, MixedFunction> = new Map<string, MixedFunction>([
   ['count_over_time', (points) => points.length],
   ['present_over_time', () => 1],
+  ['first_over_time', (points) => points[0]?.value],
   ['last_over_time', (points) => points.at(-1)?.value],
   ['irate', (points) => lastStepOf(points, true)],
   ['idelta', (points) => lastStepOf(points, false)],

@@ -86,6 +86,7 @@ export const SUMMARY_FUNCTIONS: ReadonlyMap<string, SummaryFunction> = new Map<s
   ['min_over_time', floatsOnly('extremes', ({ min }) => min)],
   ['max_over_time', floatsOnly('extremes', ({ max }) => max)],
   ['count_over_time', { fields: 'ends', compute: ({ samples }) => samples }],
+  ['first_over_time', { fields: 'ends', compute: ({ firstValue }) => firstValue }],
   ['last_over_time', { fields: 'ends', compute: ({ lastValue }) => lastValue }],
   ['present_over_time', { fields: 'ends', compute: () => 1 }],
   ['changes', { fields: 'steps', compute: ({ changes }) => changes }],

@@ -71,7 +71,7 @@ export class Summary {
     return points.sort((a, b) => a.timeMs - b.timeMs);
   }
 
-  get #firstValue(): Value {
+  get firstValue(): Value {
     const first = this.histograms?.first;
     return first?.timeMs === this.beginsAtMs ? first.histogram : this.first;
   }
@@ -115,8 +115,8 @@ export class Summary {
   join(later: Summary, withSteps = true): this {
     if (later.samples === 0) return this;
     if (withSteps && this.samples > 0) {
-      this.changes += Number(hasChanged(this.lastValue, later.#firstValue));
-      this.resets += Number(isReset(this.lastValue, later.#firstValue));
+      this.changes += Number(hasChanged(this.lastValue, later.firstValue));
+      this.resets += Number(isReset(this.lastValue, later.firstValue));
     }
     this.changes += later.changes;
     this.resets += later.resets;

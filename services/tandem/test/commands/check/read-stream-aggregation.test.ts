@@ -31,7 +31,7 @@ describe('a file that vmagent rejects', () => {
 
   test('gets a hint on rewriting the MetricsQL "or"', () => {
     expect(problemsOf(`- match: '{a="b" or c="d"}'`)).toEqual([
-      '1:10: 1:8: parse error: unexpected "or": use a list of selectors instead',
+      '1:10: 1:8: parse error: unexpected identifier "or": use a list of selectors instead',
     ]);
   });
 

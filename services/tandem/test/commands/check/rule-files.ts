@@ -101,9 +101,9 @@ export const BAD_RULE_FILES: readonly BadRuleFile[] = [
     line: 5,
   },
   {
-    name: 'a function that is experimental',
-    text: rule('record: x', 'expr: sort_by_label(y, "a")'),
-    says: ['function "sort_by_label" is'],
+    name: 'a function that does not exist',
+    text: rule('record: x', 'expr: sort_by_name(y, "a")'),
+    says: ['unknown function with name "sort_by_name"'],
     line: 5,
   },
   {

@@ -104,7 +104,7 @@ rules.yml:10: group "node", "Down": an alerting rule, on the stream, about 2.3 M
     ['max_over_time(y[1h:1m] @ 5)', 'use an offset'],
     ['y offset -5m', 'remove it'],
     ['quantile_over_time(0.9, y[30d])', 'use the subquery [30d:4m]'],
-    ['quantile_over_time(scalar(z), y[5m])', 'write it as a number'],
+    ['sort_by_label(y, "a")', 'sort_by_label() is experimental'],
     ['max_over_time(sum(x)[1h:1m])', 'use a plain range'],
     ['max_over_time(y[1h:10ms])', 'must be 1s or longer'],
     ['y[5m]', 'such as last_over_time()'],
