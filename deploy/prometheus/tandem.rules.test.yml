@@ -502,6 +502,66 @@ tests:
               summary: 'Rollup is more than two minutes behind.'
               runbook: docs/runbook.md#tandemrolluplagging
 
+  - name: TandemRuleAlertsNotSent
+    interval: 1m
+    input_series:
+      - series: tandem_rollup_notifications_failing{job="t",alertmanager="a"}
+        values: 0x10 1x20
+    alert_rule_test:
+      - { alertname: TandemRuleAlertsNotSent, eval_time: 14m, exp_alerts: [] }
+      - alertname: TandemRuleAlertsNotSent
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: t, alertmanager: a }
+            exp_annotations:
+              summary: 'Alerts from rules cannot be sent to a.'
+              runbook: docs/runbook.md#tandemrulealertsnotsent
+
+  - name: TandemRuleAlertsDropped
+    interval: 1m
+    input_series:
+      - series: tandem_rollup_notifications_dropped_total{job="t",alertmanager="a",reason="refused"}
+        values: 0x15 3x15
+    alert_rule_test:
+      - { alertname: TandemRuleAlertsDropped, eval_time: 14m, exp_alerts: [] }
+      - alertname: TandemRuleAlertsDropped
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: t, alertmanager: a, reason: refused }
+            exp_annotations:
+              summary: 'Alerts from rules have not reached a (refused).'
+              runbook: docs/runbook.md#tandemrulealertsdropped
+
+  - name: TandemRuleAlertsGoNowhere
+    interval: 1m
+    input_series:
+      - series: tandem_rollup_notifications_without_destination{job="t"}
+        values: 0x10 1x20
+    alert_rule_test:
+      - { alertname: TandemRuleAlertsGoNowhere, eval_time: 14m, exp_alerts: [] }
+      - alertname: TandemRuleAlertsGoNowhere
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: t }
+            exp_annotations:
+              summary: 'Alerting rules are enabled, but their alerts have nowhere to go.'
+              runbook: docs/runbook.md#tandemrulealertsgonowhere
+
+  - name: TandemAlertingRulesBehind
+    interval: 1m
+    input_series:
+      - series: tandem_rollup_alerting_group_behind_seconds{job="t",rule_group="g"}
+        values: 300x10 400x20
+    alert_rule_test:
+      - { alertname: TandemAlertingRulesBehind, eval_time: 14m, exp_alerts: [] }
+      - alertname: TandemAlertingRulesBehind
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: t }
+            exp_annotations:
+              summary: 'Alerting rules are more than five minutes behind, so new alerts wait.'
+              runbook: docs/runbook.md#tandemalertingrulesbehind
+
   - name: TandemLongWindowsIncomplete
     interval: 1m
     input_series:

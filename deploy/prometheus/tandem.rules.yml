@@ -269,6 +269,39 @@ groups:
           summary: 'Rollup is more than two minutes behind.'
           runbook: docs/runbook.md#tandemrolluplagging
 
+      - alert: TandemRuleAlertsNotSent
+        expr: max by (cluster, namespace, job, alertmanager) (tandem_rollup_notifications_failing) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Alerts from rules cannot be sent to {{ $labels.alertmanager }}.'
+          runbook: docs/runbook.md#tandemrulealertsnotsent
+
+      - alert: TandemRuleAlertsDropped
+        expr: |
+          sum by (cluster, namespace, job, alertmanager, reason)
+            (increase(tandem_rollup_notifications_dropped_total[30m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'Alerts from rules have not reached {{ $labels.alertmanager }} ({{ $labels.reason }}).'
+          runbook: docs/runbook.md#tandemrulealertsdropped
+
+      - alert: TandemRuleAlertsGoNowhere
+        expr: max by (cluster, namespace, job) (tandem_rollup_notifications_without_destination) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Alerting rules are enabled, but their alerts have nowhere to go.'
+          runbook: docs/runbook.md#tandemrulealertsgonowhere
+
+      - alert: TandemAlertingRulesBehind
+        expr: max by (cluster, namespace, job) (tandem_rollup_alerting_group_behind_seconds) > 300
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Alerting rules are more than five minutes behind, so new alerts wait.'
+          runbook: docs/runbook.md#tandemalertingrulesbehind
+
       - alert: TandemLongWindowsIncomplete
         expr: |
           sum by (cluster, namespace, job) (increase(tandem_rollup_unreadable_records_total{topic="windows"}[1h])) > 0

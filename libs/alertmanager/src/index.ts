@@ -20,7 +20,7 @@ export {
   acceptAlert,
 } from './alerts/alert.ts';
 export { Inhibitor } from './alerts/inhibitor.ts';
-export { ownedBy } from './alerts/tenant.ts';
+export { ownedBy, TENANT_LABEL } from './alerts/tenant.ts';
 export { type GroupOpening, GroupOpenings, isSameOpening } from './groups/group-openings.ts';
 export { type FlushedAlert, type Group, type GroupRef, GroupTable, sortAlerts } from './groups/group-table.ts';
 export { flushTimeoutMs, type GroupSchedule, tickAfter, tickBefore } from './groups/group-ticks.ts';

@@ -55,6 +55,7 @@ export { type Silence } from './generated/silence.ts';
 export { type Tally } from './generated/tally.ts';
 export { type WindowPart } from './generated/window-part.ts';
 export {
+  alertsClusterOf,
   alertsKey,
   clusterIdOf,
   clusterKey,

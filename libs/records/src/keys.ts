@@ -122,6 +122,14 @@ export function alertsKey(alertsCluster: string, id: string): Uint8Array {
   return encoder.encode(`${escapeSegment(alertsCluster)}/${id}`);
 }
 
+/** Returns the cluster in an {@link alertsKey}. */
+export function alertsClusterOf(key: string): string {
+  const [escaped = ''] = key.split('/');
+  return escaped.replace(/%(?:u([\dA-F]{4})|([\dA-F]{2}))/giu, (_, wide?: string, narrow?: string) =>
+    String.fromCharCode(Number.parseInt(wide ?? narrow ?? '', 16)),
+  );
+}
+
 /** Tenant names follow the rules of Cortex and Mimir, so that their senders work unchanged. */
 const TENANT = /^[A-Za-z0-9!\-_.*'()]{1,150}$/;
 

@@ -17,4 +17,5 @@ export { CLUSTER_METRICS, CONFIGURATION_METRICS, HTTP_METRICS } from './metrics/
 export { NFLOG_METRICS } from './metrics/nflog.ts';
 export { createAlerts } from './service/alerts.ts';
 export { type AlertsInstance, type AlertsService, type AlertsSettings } from './service/options.ts';
-export { apiRoutes, COMPATIBLE_VERSION } from './web/routes.ts';
+export { publishAlerts } from './state/alert-publisher.ts';
+export { apiRoutes, COMPATIBLE_VERSION, gone } from './web/routes.ts';

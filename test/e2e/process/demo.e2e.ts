@@ -26,7 +26,7 @@ describe('tandem demo', () => {
     expect(output).toMatch(/^ +a(?: +[1-9]\d*){3}[ \d]* 0$/m);
     expect(output).toMatch(/^ +b(?: +[1-9]\d*){3}[ \d]* 0$/m);
     expect(output).toContain('twice: 0, out of order: 0');
-    expect(output).toMatch(/results of the rule: [1-9]\d*, alerts sent: [1-9]\d* \+ [1-9]\d*, notifications: 1$/m);
+    expect(output).toMatch(/results of the rule: [1-9]\d*, notifications: 1$/m);
     expect(output).not.toMatch(/^ +(?:NO|!) /m);
     expect(exit).toEqual({ code: 0, signal: null });
   });
@@ -44,8 +44,17 @@ describe('tandem demo', () => {
     });
     expect(await (await fetch(url)).text()).toContain('console/app.js');
     expect(await (await fetch(`${url}api/v1/console/views/rules`)).json()).toMatchObject({
-      rules: [{ state: 'ok', seriesIn: 150, seriesOut: 1 }],
+      rules: [
+        { state: 'firing', alerting: { alerts: [{ labels: [['cluster', 'demo']] }] } },
+        { state: 'ok', seriesIn: 150, seriesOut: 1 },
+      ],
     });
+    const labels = { alertname: 'CheckoutIsBusy', cluster: 'demo', severity: 'warning' };
+    const annotations = { summary: 'The checkout of demo gets 10 requests a second.' };
+    expect(await (await fetch(`${url}api/v1/alerts`)).json()).toMatchObject({
+      data: { alerts: [{ labels, annotations, state: 'firing' }] },
+    });
+    expect(await (await fetch(`${url}api/v2/alerts`)).json()).toMatchObject([{ labels, annotations }]);
     running.signal('SIGINT');
     await running.waitForLine(/failovers: (?:[5-9]|\d\d+),/u);
     expect(await running.exited).toEqual({ code: 0, signal: null });

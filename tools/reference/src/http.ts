@@ -45,10 +45,19 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
     path: '/api/v1/rules',
     by: 'rollup',
     answer:
-      'Lists the rules in the shape of Prometheus’ API, with `health` and `lastError`. It exists only if rollups ' +
-      'are configured. A rule also has `seriesIn`, `seriesOut` and `skipped`, and a group `source`, `queryOffset` ' +
-      'and `delay` (seconds). The figures cover all tenants in the partitions that this process owns, so add up ' +
-      'those of several instances. `type=alert` returns no groups.',
+      'Lists the rules and their alerts as Prometheus does, with its parameters `type`, `rule_name[]`, ' +
+      '`rule_group[]`, `file[]`, `match[]`, `exclude_alerts`, `group_limit` and `group_next_token`. It exists only ' +
+      'if rollups are configured. A rule also has `seriesIn`, `seriesOut` and `skipped`, an alerting rule `firing` ' +
+      'and `pending`, and a group `source`, `queryOffset` and `delay` (seconds). The figures cover all tenants and ' +
+      'instances. The tenant header limits the alerts to one tenant.',
+  },
+  {
+    method: 'GET',
+    path: '/api/v1/alerts',
+    by: 'rollup',
+    answer:
+      'Lists the pending and firing alerts of the rules as Prometheus does, for all tenants or the one in the ' +
+      'tenant header. While alerting is off, a process with the alerts service answers 410 as Alertmanager does.',
   },
   {
     method: 'GET',

@@ -13,7 +13,7 @@ import { DEDUP_METRICS } from '@tandem/dedup';
 import { FORWARD_METRICS } from '@tandem/forward';
 import { INGEST_METRICS } from '@tandem/ingest';
 import { topicSettings } from '@tandem/log';
-import { ROLLUP_METRICS } from '@tandem/rollup';
+import { NOTIFIER_METRICS, ROLLUP_METRICS } from '@tandem/rollup';
 import { configKeys, formatDuration, formatSize } from '@tandem/runtime/config';
 import { ERROR_CATALOGUE } from '@tandem/runtime/errors';
 import { RELOAD_METRICS } from '@tandem/runtime/lifecycle';
@@ -63,7 +63,7 @@ function metricsPage(): Page {
   const sections: readonly (readonly [string, ...MetricDefinitions[]])[] = [
     ['ingest', INGEST_METRICS],
     ['dedup', DEDUP_METRICS, AUDIT_METRICS],
-    ['rollup', ROLLUP_METRICS],
+    ['rollup', { ...ROLLUP_METRICS, ...NOTIFIER_METRICS }],
     ['forward', FORWARD_METRICS],
     [
       'alerts',

@@ -4,7 +4,6 @@ import {
   fingerprint as fingerprintOf,
   type IntakeSettings,
   isResolved,
-  type LabelSet,
   type Outcome,
   type PostedAlert,
 } from '@tandem/alertmanager';
@@ -12,6 +11,7 @@ import type { Clock } from '@tandem/runtime/time';
 
 import type { Dispatcher } from '../dispatch/dispatcher.ts';
 import type { DispatcherMetrics, IntakeMetrics } from '../metrics/alerts.ts';
+import { sizeProblem } from '../state/alert-size.ts';
 import type { AlertsState } from '../state/alerts-state.ts';
 import type { AlertsWriter } from '../state/alerts-writer.ts';
 
@@ -29,8 +29,6 @@ interface IntakeOptions {
 }
 
 const MS = 1000;
-/** Maximum total length of an alert's strings in UTF-16 units. At three bytes each, they fit in a 1 MiB record. */
-const MAX_TEXT = 300_000;
 /** Outbox size at which new alerts are dropped. */
 const MAX_WAITING = 1_000_000;
 
@@ -65,8 +63,8 @@ export class Intake {
     const outcome = acceptAlert(posted, nowMs, intake);
     const endsAtMs = outcome.ok ? outcome.value.endsAtMs : (posted.endsAtMs ?? Infinity);
     metrics.received.inc({ status: isResolved({ endsAtMs }, nowMs) ? 'resolved' : 'firing', version: 'v2' });
-    if (!outcome.ok || textLength(outcome.value) <= MAX_TEXT) return outcome;
-    return { ok: false, error: `alert is too large: its labels, annotations and URL exceed ${MAX_TEXT} characters` };
+    const error = outcome.ok ? sizeProblem(outcome.value) : undefined;
+    return error === undefined ? outcome : { ok: false, error };
   }
 
   /** Returns false if a limit drops the alert. */
@@ -85,14 +83,4 @@ export class Intake {
     dispatcher()?.updateTimers(changes);
     return true;
   }
-}
-
-function textLength({ labels, annotations, generatorUrl }: Alert): number {
-  return totalLength(labels) + totalLength(annotations) + generatorUrl.length;
-}
-
-function totalLength(texts: LabelSet): number {
-  let length = 0;
-  for (const [name, value] of texts) length += name.length + value.length;
-  return length;
 }

@@ -4,17 +4,20 @@ type LabelPairs = readonly (readonly [name: string, value: string])[];
 
 /**
  * A rule is `waiting` before its first evaluation, `late` if results have stopped coming, `empty` if it recorded
- * nothing, and `skipped` if it cannot be computed on the stream.
+ * nothing, and `skipped` if it cannot be computed on the stream. A healthy alerting rule has the state of its alerts.
  */
-export type RuleState = 'failing' | 'skipped' | 'late' | 'waiting' | 'empty' | 'ok';
+export type RuleState = 'failing' | 'skipped' | 'late' | 'waiting' | 'empty' | 'ok' | 'firing' | 'pending' | 'inactive';
 
 export const RULE_HEALTH: Readonly<Record<RuleState, Health>> = {
   failing: 'failing',
   skipped: 'warning',
   late: 'warning',
+  firing: 'failing',
+  pending: 'warning',
   waiting: 'idle',
   empty: 'idle',
   ok: 'ok',
+  inactive: 'ok',
 };
 
 export interface RuleRow {
@@ -33,6 +36,22 @@ export interface RuleRow {
   readonly delaySeconds: number | null;
   readonly seriesIn: number;
   readonly seriesOut: number;
+  /** It is set for an alerting rule. */
+  readonly alerting?: RuleAlerting;
+}
+
+export interface RuleAlerting {
+  readonly forSeconds: number;
+  readonly firing: number;
+  readonly pending: number;
+  /** The first few, firing ones before pending ones. */
+  readonly alerts: readonly {
+    readonly labels: LabelPairs;
+    readonly summary: string;
+    readonly state: 'firing' | 'pending';
+    readonly activeAtMs: number;
+    readonly value: string;
+  }[];
 }
 
 export interface RuleList {

@@ -1,14 +1,16 @@
 import type { RecordReader } from '@tandem/log';
+import { isFederated } from '@tandem/records';
 import type { ReadinessCheck, Route } from '@tandem/runtime/server';
 import type { Logger, Metrics } from '@tandem/runtime/telemetry';
 import { every } from '@tandem/runtime/time';
 
 import { ROLLUP_METRICS } from '../metrics.ts';
+import { CLOCK_SKEW_MS } from '../records/read-body.ts';
 import type { FederationSettings } from '../settings.ts';
 import { federateRoute } from './federate-route.ts';
 import { currentMetadata, type DescribedRules } from './metadata.ts';
 import { NewestSamples } from './newest-samples.ts';
-import { RollupsReader } from './rollups-reader.ts';
+import { TopicFollower } from '../records/topic-follower.ts';
 
 /** The interval at which inactive series are evicted. */
 const EVICT_INTERVAL_MS = 15_000;
@@ -55,14 +57,15 @@ export function createFederation({ log, settings, rules, logger, metrics, now }:
       },
     },
   });
-  const reader = new RollupsReader({
+  const reader = new TopicFollower({
     log,
     topic,
-    lookbackMs,
+    startOf: (partition) => log.offsetAt(topic, partition, now() - lookbackMs - CLOCK_SKEW_MS),
     retryMs: RETRY_MS,
-    take: (record) => samples.addRecord(record),
+    take: (record) => {
+      if (isFederated(record.headers)) samples.addRecord(record);
+    },
     onError: (error) => logger.warn({ topic, error }, 'federation cannot read rollups, retrying'),
-    now,
   });
   const readiness = (): string | undefined => (reader.isComplete ? undefined : 'recorded series are still loading');
   instruments.federatedSeriesLimit.set(maxSeries);

@@ -1,12 +1,12 @@
 import type { ActiveRules } from '../active-rules.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
+import { isTemplateQuery } from '../engine/plan/alerting.ts';
 import { groupNameOf, isEvaluation, type PlannedGroup, type PlannedRule } from '../engine/plan/planned-group.ts';
 import type { TickOutcome } from '../engine/results/merge-stage.ts';
+import { recordOf } from '../notifier/outgoing-labels.ts';
+import { MAX_PROBLEM_LENGTH } from './alert-status.ts';
 import type { GroupReport, RuleReport } from './rules-report.ts';
 import { countSeriesRead } from './series-read.ts';
-
-/** A problem can quote label values of any length. */
-const MAX_PROBLEM_LENGTH = 1000;
 
 /** A group's last evaluation in one merge partition. The lists have an entry for each rule. */
 interface LastResult {
@@ -74,21 +74,21 @@ export class RuleStatus {
     const { name, file, intervalMs, queryOffsetMs, limit, passedOver } = planned.group;
     const results = [...this.merges].flatMap((merge) => merge.results.of(planned) ?? []);
     const [oldest] = results.toSorted((a, b) => a.timeMs - b.timeMs || b.delayMs - a.delayMs);
-    const running = planned.rules.map((own, index): RuleReport => {
+    const running = planned.rules.flatMap((own, index): readonly RuleReport[] => {
+      if (isTemplateQuery(own.rule)) return [];
       const lastError = results.map(({ problems }) => problems[index]).find((problem) => problem !== undefined);
-      return {
-        ...definitionOf(own.rule),
+      const figures: Figures = {
         ...(lastError === undefined ? { health: oldest ? 'ok' : 'unknown' } : { health: 'err', lastError }),
         seriesIn: seriesIn.get(own) ?? 0,
         seriesOut: results.reduce((sum, { series }) => sum + (series[index] ?? 0), 0),
       };
+      return [reportOf(own.rule, figures)];
     });
     const skipped = this.#rules.skipped
       .filter(({ group }) => group.file === file && group.name === name)
-      .map(({ rule, refusal }): RuleReport => ({
-        ...definitionOf(rule),
-        ...{ health: 'err', lastError: refusal.reason, skipped: true, seriesIn: 0, seriesOut: 0 },
-      }));
+      .map(({ rule, refusal }) =>
+        reportOf(rule, { health: 'err', lastError: refusal.reason, skipped: true, seriesIn: 0, seriesOut: 0 }),
+      );
     return {
       ...{ name, file, source: this.#sourceOf(planned), limit },
       ...(passedOver !== undefined && { passedOver }),
@@ -104,13 +104,17 @@ export class RuleStatus {
   }
 }
 
-function definitionOf(rule: PlannedRule['rule']): Pick<RuleReport, 'type' | 'name' | 'query' | 'labels' | 'line'> {
-  const labels = Object.fromEntries(rule.labels.map(({ name, value }) => [name, value]));
+type Figures = Pick<RuleReport, 'health' | 'lastError' | 'skipped' | 'seriesIn' | 'seriesOut'>;
+
+/** The state of an alerting rule is not known here, because another instance may evaluate it. */
+function reportOf(rule: PlannedRule['rule'], figures: Figures): RuleReport {
+  const { record, text: query, line, labels, alerting } = rule;
+  const common = { query, ...(line !== undefined && { line }), ...figures };
+  if (alerting === undefined) return { type: 'recording', name: record, labels: recordOf(labels), ...common };
+  const { name, key, forMs, keepFiringForMs } = alerting;
   return {
-    type: 'recording',
-    name: rule.record,
-    query: rule.text,
-    labels,
-    ...(rule.line !== undefined && { line: rule.line }),
+    ...{ type: 'alerting', name, key, duration: forMs / 1000, keepFiringFor: keepFiringForMs / 1000 },
+    ...{ labels: recordOf(alerting.labels), annotations: recordOf(alerting.annotations), ...common },
+    ...{ state: 'unknown', firing: 0, pending: 0, alerts: [] },
   };
 }

@@ -1,7 +1,8 @@
 // The body of `GET /api/v1/rules`. It has the shape of Prometheus' API, in which durations are seconds.
 
-export interface RuleReport {
-  readonly type: 'recording';
+export type RuleReport = (RuleFigures & { readonly type: 'recording' }) | AlertingRuleReport;
+
+interface RuleFigures {
   /** It is empty if series keep their names or get them from their input. */
   readonly name: string;
   readonly query: string;
@@ -12,10 +13,34 @@ export interface RuleReport {
   readonly lastError?: string;
   /** The rule does not run, because it cannot be computed on the stream. */
   readonly skipped?: true;
-  /** The distinct series that it reads, in this instance's partitions and of all tenants. */
+  /** The distinct series that it reads, in the partitions that the report covers and of all tenants. */
   readonly seriesIn: number;
   /** The series of its last evaluation, likewise. */
   readonly seriesOut: number;
+}
+
+interface AlertingRuleReport extends RuleFigures {
+  readonly type: 'alerting';
+  /** It identifies the rule in snapshots. */
+  readonly key: string;
+  readonly duration: number;
+  readonly keepFiringFor: number;
+  readonly annotations: Readonly<Record<string, string>>;
+  readonly state: 'unknown' | 'inactive' | 'pending' | 'firing';
+  /** The numbers of alerts, even if not all are listed. */
+  readonly firing: number;
+  readonly pending: number;
+  readonly alerts: readonly AlertReport[];
+}
+
+export interface AlertReport {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly annotations: Readonly<Record<string, string>>;
+  readonly state: 'pending' | 'firing';
+  /** Times are in RFC 3339. */
+  readonly activeAt: string;
+  readonly keepFiringSince?: string;
+  readonly value: string;
 }
 
 export interface GroupReport {
@@ -28,7 +53,7 @@ export interface GroupReport {
   readonly limit: number;
   /** The number of its alerting rules that do not run, because `rollup.alerting.enabled` is off. */
   readonly passedOver?: number;
-  /** The oldest of the last evaluations of this instance's partitions, in RFC 3339. It is absent before the first. */
+  /** The oldest of the last evaluations of those partitions, in RFC 3339. It is absent before the first. */
   readonly lastEvaluation?: string;
   /** The time from that evaluation's timestamp until it was recorded. */
   readonly delay?: number;

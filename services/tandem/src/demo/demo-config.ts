@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import { configFromText } from '../setup/config/load.ts';
 import type { TandemConfig } from '../setup/config/schema.ts';
-import { RULE } from './traffic.ts';
+import { ALERT, RULE } from './traffic.ts';
 
 export const LOOPBACK = '127.0.0.1';
 
@@ -24,9 +24,9 @@ export function demoConfig(directory: string, { sinkUrl, webhookUrl, failoverTim
     writeFileSync(join(directory, name), JSON.stringify(content));
     return join(directory, name);
   };
-  const rules = [{ record: RULE.record, expr: RULE.expr }];
+  const rules = [{ record: RULE.record, expr: RULE.expr }, ALERT];
   const ruleFile = write('rules.yml', { groups: [{ name: 'shop', interval: `${RULE.intervalMs}ms`, rules }] });
-  // With this group interval, a second copy of the alert would be told within the demo's time.
+  // With this group interval, an alert that resolved at the failover would be told within the demo's time.
   const timers = { group_wait: '0s', group_interval: '1s', repeat_interval: '96h' };
   const alertsFile = write('alertmanager.yml', {
     route: { receiver: 'on-call', group_by: ['alertname'], ...timers },
@@ -39,7 +39,7 @@ export function demoConfig(directory: string, { sinkUrl, webhookUrl, failoverTim
       // Rules would wait for further partitions to be found idle.
       stream: { partitions: 1 },
       dedup: { update_timeout: '1s', update_timeout_jitter: '0s', failover_timeout: `${failoverTimeoutMs}ms` },
-      rollup: { rule_files: [ruleFile] },
+      rollup: { rule_files: [ruleFile], alerting: { enabled: true } },
       alerts: { config_file: alertsFile },
       forward: { targets: [{ name: 'sink', url: `${sinkUrl}/api/v1/write` }] },
     }),

@@ -10,8 +10,6 @@ import { shopSamples } from './traffic.ts';
 interface ReplicaOptions {
   readonly name: string;
   readonly cluster: string;
-  /** The alert that fires at every scrape, and where it is posted. */
-  readonly alert: { readonly url: string; readonly labels: object; readonly annotations: object };
   /** The time (Unix ms) at which the shop's counters were 0. */
   readonly shopOpenedMs: number;
   readonly client: RemoteWriteClient;
@@ -26,7 +24,6 @@ interface ReplicaOptions {
 
 /** If more scrapes than this are queued, the oldest is dropped and reported. */
 const MAX_QUEUED = 64;
-const REQUEST_TIMEOUT_MS = 10_000;
 /** Prometheus' default. */
 const BACKOFF = { firstMs: 30, maxMs: 5000 };
 
@@ -35,15 +32,13 @@ interface Scrape {
   readonly series: readonly SeriesInput[];
 }
 
-/** A minimal stand-in for Prometheus. It scrapes, sends in order and retries until it is acknowledged, and alerts. */
+/** A minimal stand-in for a Prometheus agent. It scrapes, sends in order and retries until it is acknowledged. */
 export class Replica {
   readonly #options: ReplicaOptions;
   readonly #queue: Scrape[] = [];
   #timer: NodeJS.Timeout | undefined;
   #startedMs = Infinity;
   #acknowledgedMs = -Infinity;
-  #sentAlerts = 0;
-  #alerting: Promise<void> | undefined;
   #running = false;
   #sending: Promise<void> | undefined;
 
@@ -60,11 +55,6 @@ export class Replica {
     return { fromMs: this.#startedMs, untilMs: this.#acknowledgedMs };
   }
 
-  /** The number of times that Tandem has accepted the alert. */
-  get sentAlerts(): number {
-    return this.#sentAlerts;
-  }
-
   start(): void {
     const { firstScrapeMs, intervalMs } = this.#options;
     this.#running = true;
@@ -77,20 +67,15 @@ export class Replica {
     this.#running = false;
     clearTimeout(this.#timer);
     this.#queue.length = 0;
-    await Promise.all([this.#alerting, this.#sending]);
+    await this.#sending;
   }
 
   /** Samples carry the time at which their scrape was due, so a timestamp identifies its replica. */
   #schedule(dueMs: number): void {
     if (!this.#running) return;
-    const { intervalMs, onError } = this.#options;
+    const { intervalMs } = this.#options;
     const scrape = (): void => {
       this.#scrape(dueMs);
-      this.#alerting ??= this.#sendAlert()
-        .catch(onError)
-        .finally(() => {
-          this.#alerting = undefined;
-        });
       this.#schedule(dueMs + intervalMs);
     };
     this.#timer = setTimeout(scrape, Math.max(0, dueMs - Date.now()));
@@ -114,20 +99,6 @@ export class Replica {
     this.#sending ??= this.#drainQueue().finally(() => {
       this.#sending = undefined;
     });
-  }
-
-  async #sendAlert(): Promise<void> {
-    const { alert, cluster } = this.#options;
-    const labels = { ...alert.labels, cluster, __replica__: this.name };
-    const response = await fetch(alert.url, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify([{ labels, annotations: alert.annotations }]),
-      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
-    });
-    const answer = await response.text();
-    if (!response.ok) throw new Error(`the alert of replica ${this.name} was refused: ${response.status} ${answer}`);
-    this.#sentAlerts += 1;
   }
 
   /** Sends all queued scrapes in one request, so that the replica keeps up even if Tandem takes seconds to answer. */

@@ -20,7 +20,7 @@ import { VERSION } from '../version.ts';
 import { Balance } from './balance.ts';
 import { demoConfig, LOOPBACK } from './demo-config.ts';
 import { Replica } from './replica.ts';
-import { RULE, RuleResults } from './traffic.ts';
+import { ALERT, RULE, RuleResults } from './traffic.ts';
 
 export const TIMING = {
   intervalMs: 1000,
@@ -29,11 +29,6 @@ export const TIMING = {
 } as const;
 
 const CLUSTER = 'demo';
-export const ALERT_NAME = 'CheckoutIsSlow';
-const ALERT = {
-  labels: { alertname: ALERT_NAME, severity: 'warning', job: 'shop' },
-  annotations: { summary: 'Both replicas of the demo send this alert every second.' },
-};
 
 interface Elected {
   readonly replica: string;
@@ -79,7 +74,6 @@ export async function buildStage(failoverTimeoutMs: number, onError: (error: unk
     return new Replica({
       name,
       cluster: CLUSTER,
-      alert: { ...ALERT, url: `${pipeline.server.url}/api/v2/alerts` },
       shopOpenedMs: startMs,
       client,
       intervalMs: TIMING.intervalMs,
@@ -116,6 +110,7 @@ async function startSink(balance: Balance, results: RuleResults, logger: RootLog
     metrics: createMetrics({ version: VERSION, processMetrics: false }),
     onSample: (series, timestampMs, value) => {
       if (series.startsWith(`${RULE.record}{`)) results.add(timestampMs, value ?? NaN);
+      else if (series.startsWith('ALERTS')) results.ofAlerts++;
       else balance.delivered(series, timestampMs);
     },
   });
@@ -128,7 +123,7 @@ async function startWebhook(onNotification: () => void, logger: RootLogger): Pro
     const body = await request.readBody();
     if (body.outcome === 'refused') return body.response;
     // Someone who explores the console may post other alerts.
-    if (body.bytes.includes(ALERT_NAME)) onNotification();
+    if (body.bytes.includes(ALERT.alert)) onNotification();
     return { status: 204 };
   };
   const server = createServer({

@@ -3,8 +3,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { sleep } from '@tandem/runtime/time';
 
 import type { Replica } from './replica.ts';
-import { ALERT_NAME, type Stage, TIMING } from './stage.ts';
-import { RULE } from './traffic.ts';
+import { type Stage, TIMING } from './stage.ts';
+import { ALERT, RULE } from './traffic.ts';
 
 export interface Pace {
   readonly failoverTimeoutMs: number;
@@ -63,8 +63,8 @@ export class Tour {
     this.#point('rules', `its health and series; a click on its name shows its value, ${RULE.value}`);
     await look();
 
-    await this.#until('the notification', () => notifications() > 0 && a.sentAlerts > 0 && b.sentAlerts > 0, signal);
-    this.#report(`both replicas keep sending the alert ${ALERT_NAME}, and the webhook was told`);
+    await this.#until('the notification', () => notifications() > 0, signal);
+    this.#report(`the alerting rule ${ALERT.alert} kept firing through the failover, and the webhook was told`);
     this.#point('notifications', 'one notification, and why there was no other');
     await look();
   }
@@ -170,7 +170,9 @@ export class Tour {
     const rows = await ledger();
     const total = (column: 'samples' | 'emitted'): number => rows.reduce((sum, row) => sum + row[column], 0);
     const acknowledged = replicas.reduce((sum, { name }) => sum + balance.of(name).acknowledged, 0);
-    return total('samples') >= acknowledged && sink.report().samples - results.count >= total('emitted');
+    return (
+      total('samples') >= acknowledged && sink.report().samples - results.count - results.ofAlerts >= total('emitted')
+    );
   }
 
   /** @throws Error if the condition is not met in time */

@@ -13,6 +13,15 @@ export const RULE = {
   intervalMs: 1000,
 } as const;
 
+/** It fires a second after the shop has opened, and goes on through every failover. */
+export const ALERT = {
+  alert: 'CheckoutIsBusy',
+  expr: 'sum by (cluster) (irate(shop_requests_total{path="/checkout"}[10s])) > 5',
+  for: '1s',
+  labels: { severity: 'warning' },
+  annotations: { summary: 'The checkout of {{ $labels.cluster }} gets {{ $value | humanize }} requests a second.' },
+} as const;
+
 /** Returns the shop's counters some time after it opened. */
 export function shopSamples(elapsedMs: number): readonly { labels: readonly Label[]; value: number }[] {
   return Object.entries(PER_SECOND_BY_PATH).flatMap(([path, perSecond]) =>
@@ -33,6 +42,8 @@ export class RuleResults {
   count = 0;
   /** Results with another value, and places where one is missing. */
   faults = 0;
+  /** The samples of `ALERTS` and `ALERTS_FOR_STATE`. */
+  ofAlerts = 0;
   /** The timestamp of the last result, Unix ms. */
   lastMs = -Infinity;
 

@@ -29,15 +29,12 @@ export async function checkResults(stage: Stage, failovers: readonly Failover[])
     ['no scrape is missing at the failover', spacingMs > 0 && spacingMs <= TIMING.widestSeamMs],
     ['samples of both replicas arrived', balances.every(({ delivered }) => delivered > 0)],
     [`the rule recorded ${RULE.value} requests a second, every second`, results.count > 0 && results.faults === 0],
-    [
-      'both replicas sent the alert, and it was told once',
-      replicas.every(({ sentAlerts }) => sentAlerts > 0) && notifications() === 1,
-    ],
+    ['the alerting rule fired, and it was told once', results.ofAlerts > 0 && notifications() === 1],
   ];
   const lines = [
     ...formatAccounts(accounts),
     `series at the sink: ${series}, samples twice: ${twice}, out of order: ${late}`,
-    `failovers: ${failovers.length}, results of the rule: ${results.count}, alerts sent: ${replicas.map(({ sentAlerts }) => sentAlerts).join(' + ')}, notifications: ${notifications()}`,
+    `failovers: ${failovers.length}, results of the rule: ${results.count}, notifications: ${notifications()}`,
     '',
     ...checks.map(([description, ok]) => `${ok ? 'yes' : 'NO '}  ${description}`),
     '',

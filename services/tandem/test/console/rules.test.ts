@@ -3,11 +3,15 @@ import type { RuleList, RuleTrial } from '@tandem/console/api/rules';
 import type { GroupReport, RuleReport } from '@tandem/rollup';
 
 import { listRules } from '../../src/console/rules/rule-list.ts';
-import { combineGroups } from '../../src/console/rules/running-rules.ts';
+import { combineGroups } from '@tandem/rollup/status';
 import { tryRules } from '../../src/operations/check/try-rules.ts';
 import { rulePacker, unpackRules } from '../../src/setup/status/packed-rules.ts';
 
-function rule(name: string, query = 'sum(up)', changes: Partial<RuleReport> = {}): RuleReport {
+function rule(
+  name: string,
+  query = 'sum(up)',
+  changes: Partial<Extract<RuleReport, { type: 'recording' }>> = {},
+): RuleReport {
   return { type: 'recording', name, query, labels: {}, health: 'ok', seriesIn: 10, seriesOut: 1, ...changes };
 }
 

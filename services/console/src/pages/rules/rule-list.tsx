@@ -9,6 +9,7 @@ import { Badge, Labels } from '../../ui/figures.tsx';
 import { Card, Empty, WhenLoaded } from '../../ui/page.tsx';
 import { type Column, Pager, Table } from '../../ui/table.tsx';
 import { RelativeTime } from '../../ui/times.tsx';
+import { RuleAlerts } from './rule-alerts.tsx';
 
 const HINTS: Readonly<Partial<Record<RuleState, string>>> = {
   skipped: 'It cannot be computed on the stream:',
@@ -90,21 +91,25 @@ function Filters({
   );
 }
 
-function Definition({ name, expression, labels, state, error, seriesIn }: RuleRow): JSX.Element {
-  const hint = state === 'empty' && seriesIn === 0 ? 'No series matches its selectors.' : HINTS[state];
+function Definition({ name, expression, labels, state, error, seriesIn, alerting }: RuleRow): JSX.Element {
+  const hint =
+    ['empty', 'inactive'].includes(state) && seriesIn === 0 ? 'No series matches its selectors.' : HINTS[state];
   const match = /^[a-z_:][\w:]*$/iu.test(name) ? name : `{__name__=${JSON.stringify(name)}}`;
+  const ofAlerts = `ALERTS{alertname=${JSON.stringify(name)}}`;
   return (
     <div class="rule">
       {name !== '' && (
         <div class="row">
-          <a href={linkTo(['rules', 'federate'], { match })} title="Show its series">
+          <a href={linkTo(['rules', 'federate'], { match: alerting ? ofAlerts : match })} title="Show its series">
             <bdi>{name}</bdi>
           </a>
           <Labels labels={labels} />
+          {alerting && alerting.forSeconds > 0 && <span class="muted">for {formatSeconds(alerting.forSeconds)}</span>}
         </div>
       )}
       <code class={name === '' ? undefined : 'muted'}>{expression.trim()}</code>
       {(hint ?? error) !== null && <p class={`rule-note ${RULE_HEALTH[state]}`}>{[hint, error].join(' ').trim()}</p>}
+      {alerting && <RuleAlerts {...alerting} />}
     </div>
   );
 }
@@ -119,7 +124,7 @@ function FirstRule(): JSX.Element {
   return (
     <Card title="No rules yet">
       <p>
-        Tandem evaluates Prometheus’ recording rules across all clusters, and sends the results to your targets. You can{' '}
+        Tandem evaluates Prometheus’ rules across all clusters, and sends the results to your targets. You can{' '}
         <a href="#/rules/try">try your rules</a> before you change anything.
       </p>
       <p>

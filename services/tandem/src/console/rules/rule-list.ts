@@ -1,4 +1,11 @@
-import { RULE_HEALTH, type RuleList, type RuleRow, RULES_PER_PAGE, type RuleState } from '@tandem/console/api/rules';
+import {
+  RULE_HEALTH,
+  type RuleAlerting,
+  type RuleList,
+  type RuleRow,
+  RULES_PER_PAGE,
+  type RuleState,
+} from '@tandem/console/api/rules';
 import type { GroupReport, RuleReport } from '@tandem/rollup';
 
 import { Refused } from '../../operations/refused.ts';
@@ -9,7 +16,7 @@ import type { Running } from './running-rules.ts';
 type Watermarks = Pick<TandemConfig['dedup'], 'watermark_delay' | 'watermark_patience'>;
 
 /** The rest keep the order of their files, so that rows do not jump about. */
-const FIRST: readonly RuleState[] = ['failing', 'skipped', 'late'];
+const FIRST: readonly RuleState[] = ['failing', 'skipped', 'late', 'firing', 'pending'];
 
 /** Returns the page of rules that a query asks for. */
 export function listRules(
@@ -24,7 +31,7 @@ export function listRules(
     throw new Refused(400, `the state must be one of ${Object.keys(RULE_HEALTH).join(', ')}`);
   }
   const all = groups.flatMap((group, index) => rowsOf(group, index, isLate(group, watermarks, nowMs)));
-  const counts = { failing: 0, skipped: 0, late: 0, waiting: 0, empty: 0, ok: 0 };
+  const counts = { failing: 0, skipped: 0, late: 0, waiting: 0, empty: 0, ok: 0, firing: 0, pending: 0, inactive: 0 };
   for (const row of all) counts[row.state]++;
   const rank = (row: RuleRow): number => (FIRST.includes(row.state) ? FIRST.indexOf(row.state) : FIRST.length);
   const matching = all
@@ -64,13 +71,26 @@ function rowsOf(group: GroupReport, position: number, isOverdue: boolean): reado
     delaySeconds: rule.skipped === true ? null : delay,
     seriesIn: rule.seriesIn,
     seriesOut: rule.seriesOut,
+    ...(rule.type === 'alerting' && { alerting: alertingOf(rule) }),
   }));
 }
 
-function stateOf({ health, skipped, seriesOut }: RuleReport, isOverdue: boolean): RuleState {
+function alertingOf({ duration, firing, pending, ...rule }: Extract<RuleReport, { type: 'alerting' }>): RuleAlerting {
+  const alerts = rule.alerts.map(({ labels, annotations, state, activeAt, value }) => ({
+    // The row above shows the labels that all alerts of the rule share.
+    labels: Object.entries(labels).filter(([name, text]) => name !== 'alertname' && rule.labels[name] !== text),
+    summary: annotations['summary'] ?? annotations['description'] ?? '',
+    ...{ state, activeAtMs: Date.parse(activeAt), value: value.endsWith('Inf') ? value : String(Number(value)) },
+  }));
+  return { forSeconds: duration, firing, pending, alerts };
+}
+
+function stateOf(rule: RuleReport, isOverdue: boolean): RuleState {
+  const { health, skipped, seriesOut } = rule;
   if (skipped === true) return 'skipped';
   if (health === 'err') return 'failing';
   if (health === 'unknown') return 'waiting';
   if (isOverdue) return 'late';
+  if (rule.type === 'alerting') return rule.state === 'unknown' ? 'waiting' : rule.state;
   return seriesOut === 0 ? 'empty' : 'ok';
 }

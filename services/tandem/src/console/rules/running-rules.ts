@@ -1,4 +1,4 @@
-import type { GroupReport, RuleReport } from '@tandem/rollup';
+import { combineGroups, type GroupReport } from '@tandem/rollup/status';
 
 import { currentInstances } from '../../operations/context.ts';
 import { hasRollups } from '../../setup/config/service-settings.ts';
@@ -57,26 +57,4 @@ function passedOverIn(groups: readonly GroupReport[]): string | null {
   const count = groups.reduce((sum, { passedOver = 0 }) => sum + passedOver, 0);
   if (count === 0) return null;
   return `Tandem passes over ${counted(count, 'alerting rule')}, because rollup.alerting.enabled is false.`;
-}
-
-/** Combines the reports of each group. During a reload instances can differ, and then both versions are listed. */
-export function combineGroups(reports: readonly GroupReport[]): readonly GroupReport[] {
-  const groups = new Map<string, GroupReport>();
-  for (const group of reports) {
-    const key = JSON.stringify([group.file, group.name, group.rules.map(({ name, query }) => [name, query])]);
-    const known = groups.get(key);
-    groups.set(key, known === undefined ? group : combineGroup(known, group));
-  }
-  return [...groups.values()];
-}
-
-/** A result is complete only when the slowest partition has recorded it. */
-function combineGroup(a: GroupReport, b: GroupReport): GroupReport {
-  const isSlower = b.lastEvaluation !== undefined && (a.lastEvaluation ?? b.lastEvaluation) >= b.lastEvaluation;
-  return { ...(isSlower ? b : a), rules: a.rules.map((rule, index) => combineRule(rule, b.rules[index] ?? rule)) };
-}
-
-function combineRule(a: RuleReport, b: RuleReport): RuleReport {
-  const worse = a.health === 'err' || b.health === 'unknown' ? a : b;
-  return { ...worse, seriesIn: a.seriesIn + b.seriesIn, seriesOut: a.seriesOut + b.seriesOut };
 }

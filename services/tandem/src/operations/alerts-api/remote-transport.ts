@@ -1,19 +1,15 @@
 import { API_URL_HEADER } from '@tandem/alerts';
-import { LogError, type LogRecord, topicName } from '@tandem/log';
 import { SecretUrl } from '@tandem/runtime/config';
 import { describeError } from '@tandem/runtime/errors';
 import { HttpClient, Redactor } from '@tandem/runtime/http-client';
 
-import { readTopic } from '../../setup/log/read-topic.ts';
 import type { OperationContext } from '../context.ts';
 import { Refused } from '../refused.ts';
 import { Cached } from './cached.ts';
+import { liveMembers } from './members.ts';
 import { API_PATH, type ApiAnswer, type ApiCall, type Transport } from './transport.ts';
 
 const MAX_RESPONSE_BYTES = 256 * 1024 * 1024;
-/** Heartbeats come twice a second. The rest allows for a log whose clock differs. */
-const RECENT_MS = 60_000;
-const MEMBER_TIMEOUT_MS = 3000;
 const MAX_ATTEMPTS = 3;
 
 /** Calls `console.alerts_url`, or else a live instance from the topic `members`. */
@@ -77,24 +73,12 @@ function sender({
   };
 }
 
-/** Lists the API addresses of the live instances. Of several alerts clusters it takes the first by name. */
+/** Lists the API addresses of the live instances. */
 async function liveUrls({ log, config, now }: OperationContext): Promise<readonly string[]> {
-  const topic = topicName(config().stream.kafka.topic_prefix, 'members');
-  const latest = new Map<string, LogRecord>();
-  const apply = (record: LogRecord): void => void latest.set(Buffer.from(record.key ?? []).toString(), record);
-  try {
-    await readTopic(log, { topic, fromMs: now() - RECENT_MS, apply });
-  } catch (error) {
-    if (!(error instanceof LogError) || error.reason !== 'unknown-topic') throw error;
-  }
-  const newestMs = Math.max(...[...latest.values()].map(({ timestampMs }) => timestampMs));
-  const live = [...latest]
-    .filter(([, { value, timestampMs }]) => value !== null && timestampMs >= newestMs - MEMBER_TIMEOUT_MS)
-    .toSorted(([a], [b]) => (a < b ? -1 : 1))
-    .map(([key, { headers }]) => ({ cluster: key.split('/')[0], url: headers[API_URL_HEADER] ?? '' }));
+  const live = await liveMembers(log, config().stream.kafka.topic_prefix, now());
   const urls = live
-    .filter(({ cluster, url }) => cluster === live[0]?.cluster && /^https?:$/u.test(URL.parse(url)?.protocol ?? ''))
-    .map(({ url }) => url);
+    .map(({ headers }) => headers[API_URL_HEADER] ?? '')
+    .filter((url) => /^https?:$/u.test(URL.parse(url)?.protocol ?? ''));
   if (live.length === 0 || urls.length > 0) return urls;
   throw new Refused(503, 'cannot reach the alerts service: no instance announces its API; set console.alerts_url');
 }

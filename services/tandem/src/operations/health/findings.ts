@@ -9,6 +9,8 @@ import { CHECK_DAMAGE, isDamaged, lossFindings, RAISE_RETENTION } from './target
 
 /** Forward warns from the same share. */
 const NEAR_RETENTION = 0.75;
+/** A group that waits for a silent cluster is less far behind. */
+const MAX_BEHIND_SECONDS = 300;
 
 interface Check extends Omit<Finding, 'problem'> {
   readonly metrics: readonly MetricName[];
@@ -184,6 +186,43 @@ const CHECKS: readonly Check[] = [
     health: 'warning',
     problem: (list) => `Evaluations of ${list('rule_group')} were missed.`,
     remedy: 'Check that no instance of rollup is stuck, and that all have the same rule files.',
+    link: '#/rules',
+  },
+  {
+    metrics: ['tandem_rollup_notifications_without_destination'],
+    when: ({ value }) => value > 0,
+    health: 'failing',
+    problem: () => 'Alerting rules are enabled, but their alerts have nowhere to go.',
+    remedy: 'Set alerts.config_file, start "tandem alerts" on the same log, or name an Alertmanager:',
+    paste: "rollup:\n  alerting:\n    alertmanagers: [{ static_configs: [{ targets: ['alertmanager:9093'] }] }]",
+    link: '#/rules',
+  },
+  {
+    metrics: ['tandem_rollup_notifications_failing'],
+    when: ({ value }) => value > 0,
+    health: 'failing',
+    problem: (list) => `Alerts from rules cannot be sent to ${list('alertmanager')}.`,
+    remedy:
+      'Rollup’s log has the error. Bring the destination back, or correct its entry in rollup.alerting. It then gets all alerts that still fire.',
+    link: '#/rules',
+  },
+  {
+    metrics: ['tandem_rollup_notifications_dropped_total'],
+    when: grew,
+    health: 'warning',
+    problem: (list) => `Alerts from rules have not reached ${list('alertmanager')} (${list('reason')}).`,
+    remedy:
+      'For refused ones, rollup’s log has the answer: fix the rule’s labels. The others ended while the destination was down.',
+    link: '#/rules',
+  },
+  {
+    metrics: ['tandem_rollup_alerting_group_behind_seconds'],
+    when: ({ value }) => value > MAX_BEHIND_SECONDS,
+    health: 'failing',
+    problem: (list) =>
+      `The alerting rules of ${list('rule_group')} are more than five minutes behind, so new alerts wait.`,
+    remedy:
+      'Look for a lagging partition or a missing instance. Firing alerts stay for rollup.alerting.outage_tolerance.',
     link: '#/rules',
   },
   {

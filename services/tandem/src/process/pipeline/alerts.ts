@@ -23,12 +23,10 @@ export function createSharedAlerts(options: ProcessOptions, log: Log, file: stri
 }
 
 function sharedOptions(config: TandemConfig, file: string, address: ListenAddress): AlertsOptions {
-  const { alerts, dedup, storage } = config;
-  // Both replicas of a pair send the same alert, differing only in the replica label.
-  const dropLabels = new Set([...alerts.drop_labels, dedup.replica_label]);
+  const { alerts, storage } = config;
   return {
     file,
-    settings: { ...DEFAULT_ALERTS_SETTINGS, mode: alerts.mode, dropLabels, dropBeside: tenantLabelDrops(config) },
+    settings: { ...DEFAULT_ALERTS_SETTINGS, mode: alerts.mode, ...labelDrops(config) },
     // The peer list shows the API address of each instance.
     peer: { name: '', advertiseAddress: '', listenAddress: `:${address.port}` },
     listen: [address],
@@ -36,6 +34,12 @@ function sharedOptions(config: TandemConfig, file: string, address: ListenAddres
     receiverNameInMetrics: false,
     snapshotDirectory: storage.path,
   };
+}
+
+/** Both replicas of a pair send the same alert, differing only in the replica label. */
+export function labelDrops(config: TandemConfig): Pick<AlertsOptions['settings'], 'dropLabels' | 'dropBeside'> {
+  const dropLabels = new Set([...config.alerts.drop_labels, config.dedup.replica_label]);
+  return { dropLabels, dropBeside: tenantLabelDrops(config) };
 }
 
 /** Alerts carry no tenant, so a tenant's alerts are recognised by its cluster label. */

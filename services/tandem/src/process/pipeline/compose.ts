@@ -105,6 +105,7 @@ async function pipelineParts(log: RepartitionedLog, options: ProcessOptions, rea
     },
     routes: (ownReports) => {
       findings.follow({ ...context, ownReports });
+      built.follow({ ...context, ownReports });
       if (options.services.includes('ingest')) {
         const instances = (): ReturnType<typeof loggedInstances> => loggedInstances({ ...context, ownReports });
         const readers = new OlderReaders(context.config);

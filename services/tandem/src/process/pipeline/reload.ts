@@ -60,6 +60,7 @@ interface ReloadTargets {
   readonly onDedup: (config: TandemConfig) => void;
   /** Called when a tenant's limits or labels have changed. */
   readonly onTenants: (config: TandemConfig) => void;
+  readonly onReloaded?: (config: TandemConfig) => void;
   /** Called when `stream.encoding` has changed. */
   readonly onEncoding?: () => Promise<void>;
   readonly onTargets?: OnTargets | undefined;
@@ -130,6 +131,7 @@ export class RunningConfig {
     this.#targets.logger.level = config.log.level;
     if (applied.some((key) => key.startsWith('dedup.'))) this.#targets.onDedup(this.#running);
     if (applied.some((key) => TENANT_KEYS.has(key))) this.#targets.onTenants(this.#running);
+    this.#targets.onReloaded?.(this.#inForce);
     if (applied.includes('stream.encoding')) await this.#targets.onEncoding?.();
     return { applied, restart };
   }

@@ -6,11 +6,9 @@ import {
   createRollup,
   hasLongWindows,
   type RollupRules,
-  type RollupService,
   type SeriesLayout,
 } from '@tandem/rollup';
 import { TandemError } from '@tandem/runtime/errors';
-import type { Route } from '@tandem/runtime/server';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import { federationSettings, lookbackOf, readRules, rollupSettings } from '../../setup/config/rollup-settings.ts';
@@ -18,20 +16,16 @@ import type { TandemConfig } from '../../setup/config/schema.ts';
 import { logGate } from '../../setup/log/stream-gate.ts';
 import { hasStoredWindows, requireWindowTopics } from '../../setup/log/window-topics.ts';
 import { rulePacker } from '../../setup/status/packed-rules.ts';
-import { json } from '../json-response.ts';
-import type { ReadRules } from './reload.ts';
+import { createNotifier } from './notifier.ts';
+import { RulesApi } from './rules-api.ts';
 import type { BuiltServices, ProcessOptions } from './service-parts.ts';
 
 /** Reads wait out an outage, but a reload has to be answered. */
 const CHECK_TIMEOUT_MS = 60_000;
 
-/** Builds the rollup service and `/federate`. @throws {CommandExit} 2 if a rule file is invalid */
-export function createRollupParts(
-  { config, logger, metrics }: ProcessOptions,
-  log: RepartitionedLog,
-): Pick<BuiltServices, 'components' | 'routes' | 'readiness' | 'packedRules' | 'rulesLookbackMs'> & {
-  readonly readRules: ReadRules;
-} {
+/** Builds the rollup service, its notifier and its routes. @throws {CommandExit} 2 if a rule file is invalid */
+export function createRollupParts(options: ProcessOptions, log: RepartitionedLog): Partial<BuiltServices> {
+  const { config, logger, metrics, instance } = options;
   const settings = rollupSettings(config);
   const rules = new ActiveRules(readRules(config, logger));
   const common = { log, rules, logger: logger.child({ component: 'rollup' }), metrics, now: Date.now };
@@ -51,11 +45,19 @@ export function createRollupParts(
       common.logger.warn({ error }, 'the long windows of earlier rules do not expire');
     }
   });
+  const { reload, ...alerting } = createNotifier(options, log, rules);
+  const { notifier } = alerting;
+  const api = new RulesApi({ ...alerting, instance, report: () => rollup.report() });
   return {
-    components: [windowsGate, rollup, federation],
-    routes: [federation.route, rulesRoute(rollup)],
-    readiness: { rollup: () => rollup.readiness(), federation: federation.readiness },
-    packedRules: rulePacker(() => rollup.report(), Date.now),
+    components: [windowsGate, notifier, rollup, federation],
+    routes: [federation.route, ...api.routes],
+    readiness: {
+      rollup: () => rollup.readiness() ?? (notifier.isLoaded ? undefined : 'the alerts of rules are being read'),
+      federation: federation.readiness,
+    },
+    follow: (context) => api.follow(context),
+    onReloaded: reload,
+    packedRules: rulePacker(() => api.reported(), Date.now),
     rulesLookbackMs: () => rules.groups.reduce((longest, group) => Math.max(longest, lookbackOf(group)), 0),
     readRules: async (changed) => {
       // The log's settings cannot be reloaded, so only the rollup section is replaced.
@@ -64,18 +66,6 @@ export function createRollupParts(
       const isFirstLong = hasLongWindows(reloaded.groups) && !hasLongWindows(rules.groups);
       const others = isFirstLong ? await fallbackRules(next, logger, AbortSignal.timeout(CHECK_TIMEOUT_MS)) : undefined;
       return () => rules.replace(others ?? reloaded);
-    },
-  };
-}
-
-function rulesRoute(rollup: RollupService): Route {
-  return {
-    method: 'GET',
-    path: '/api/v1/rules',
-    handler: ({ query }) => {
-      // Prometheus' clients ask for alerting rules with this parameter, and Tandem runs none.
-      const groups = query.get('type') === 'alert' ? [] : rollup.report();
-      return json(200, { status: 'success', data: { groups } });
     },
   };
 }

@@ -39,6 +39,10 @@ export interface BuiltServices extends Required<Pick<ProcessParts, 'beforeServer
   /** These are called after a reload that changed dedup settings or tenant settings, respectively. */
   readonly onDedup: (config: TandemConfig) => void;
   readonly onTenants: (config: TandemConfig) => void;
+  /** This is called after every reload, with the configuration in force. */
+  readonly onReloaded: (config: TandemConfig) => void;
+  /** Lets the services' routes see the other processes. */
+  readonly follow: (context: ProcessContext) => void;
   /** Whether dedup holds the first partition here, which is true of one process at a time. */
   readonly leads: () => boolean;
   /** Undefined unless the process runs forward. */

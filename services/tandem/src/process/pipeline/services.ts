@@ -53,6 +53,12 @@ export async function createServices(options: ProcessOptions, log: Repartitioned
     onTenants: (config) => {
       for (const { onTenants } of parts) onTenants?.(config);
     },
+    onReloaded: (config) => {
+      for (const { onReloaded } of parts) onReloaded?.(config);
+    },
+    follow: (context) => {
+      for (const { follow } of parts) follow?.(context);
+    },
     leads: () => parts.some(({ leads }) => leads?.() === true),
     onTargets: parts.find(({ onTargets }) => onTargets !== undefined)?.onTargets,
     readRules: parts.find(({ readRules }) => readRules !== undefined)?.readRules,

@@ -63,10 +63,16 @@ export function needsOf(readers: Readers): Needs {
       case 'partials':
         return held([...rollup('rollup-merge'), ...others], 0);
       case 'rollups': {
-        const keepMs = Math.max(rulesMs, config.rollup.federate.lookback + MARGIN_MS);
+        const { federate, alerting } = config.rollup;
+        const holdMs = alerting.enabled ? alerting.silent_cluster.hold : 0;
+        const keepMs = Math.max(rulesMs, Math.max(federate.lookback, holdMs) + MARGIN_MS);
+        // The notifier's offsets stay before the last snapshot of every group, which is also the state of its alerts.
+        const notifier = alerting.enabled ? rollup('rollup-notifier') : [];
+        const rest = others.filter((group) => group !== `${prefix}rollup-notifier` || running.includes(group));
         // Forward chooses its topics at its start. A target that ran with earlier rules no longer reads this one.
-        if (forwardsRollups(initial) || forwardsRollups(config)) return held([...targets, ...others], keepMs);
-        return held(services.includes('forward') ? [] : others, keepMs);
+        if (forwardsRollups(initial) || forwardsRollups(config))
+          return held([...targets, ...notifier, ...rest], keepMs);
+        return held([...notifier, ...(services.includes('forward') ? [] : rest)], keepMs);
       }
       case 'tallies':
         // While dedup is stopped this topic does not grow, and its last minute is needed however old it gets.

@@ -5,6 +5,7 @@ import { needsOf, type Readers } from '../../../src/setup/log/needs.ts';
 
 const STORE = 'forward: { targets: [{ name: store, url: "http://127.0.0.1:1/write" }] }\n';
 const RULES = 'rollup: { rule_files: [rules.yml] }\n';
+const ALERTING = 'rollup: { rule_files: [rules.yml], alerting: { enabled: true, silent_cluster: { hold: 3h } } }\n';
 const FEDERATE = 'rollup: { federate: { match: [up] } }\n';
 const MINUTE_MS = 60_000;
 
@@ -47,6 +48,8 @@ test.each<[string, string, Situation, readonly string[] | undefined]>([
   ['a target holds the results of rules', 'rollups', { config: STORE + RULES }, ['forward.store']],
   ['it still does after a reload without them', 'rollups', { config: STORE + RULES, reloaded: STORE }, ['forward.store']],
   ['it does not hold what is only federated', 'rollups', { config: STORE + FEDERATE, running: ['forward.store'] }, []],
+  ['the notifier holds the snapshots of alerts before its first start', 'rollups', { config: ALERTING }, ['rollup-notifier']],
+  ['it lets go once alerting is off', 'rollups', { config: RULES, services: ['rollup'], stopped: ['rollup-notifier'] }, []],
   ['the active layout is held', 'deduped.v2', { layoutVersion: 2 }, ['forward.store']],
   ['a layout that this process has not seen yet is held', 'samples.v1', {}, ['dedup']],
   ['a drained layout is not', 'deduped.v1', { layoutVersion: 2, running: ['rollup'] }, []],
@@ -68,6 +71,7 @@ test.each<[string, string, Situation, number]>([
   ['the rules that run here', 'deduped', { config: RULES, rulesLookbackMs: () => 40 * MINUTE_MS }, 40],
   ['any rule that may run elsewhere', 'deduped', { config: RULES }, 62],
   ['/federate', 'rollups', { config: 'rollup: { federate: { lookback: 8m } }' }, 10],
+  ['the alerts of a silent cluster', 'rollups', { config: ALERTING }, 182],
   ['a retry of rejects', 'rejects', { share: 1 }, 7 * 24 * 60],
 ])('delivered records are kept for %s', (_name, topic, situation, minutes) => {
   expect(needs(topic, situation)?.keepMs).toBe(minutes * MINUTE_MS);

@@ -1,34 +1,29 @@
 import { type LogRecord, readToBarrier, type RecordReader } from '@tandem/log';
-import { isFederated } from '@tandem/records';
 import { sleep } from '@tandem/runtime/time';
 
-import { CLOCK_SKEW_MS } from '../records/read-body.ts';
-
-interface RollupsReaderOptions {
-  readonly log: RecordReader;
+interface TopicFollowerOptions {
+  readonly log: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>;
   readonly topic: string;
-  /** Reading starts this far in the past. */
-  readonly lookbackMs: number;
-  /** Receives each record with samples in partition order. Records may repeat after a failure. */
-  readonly take: (record: LogRecord) => void;
+  /** Returns the offset at which to start. */
+  readonly startOf: (partition: number) => Promise<number>;
+  /** Receives each record in partition order. Records may repeat after a failure. */
+  readonly take: (record: LogRecord, partition: number) => void;
   /** The delay before a retry. */
   readonly retryMs: number;
   /** Called for each failure before the read is retried. */
   readonly onError: (error: unknown) => void;
-  /** Wall clock, Unix ms. */
-  readonly now: () => number;
 }
 
-/** Reads all partitions of `rollups` from the start of the lookback, and then tails them. */
-export class RollupsReader {
-  readonly #options: RollupsReaderOptions;
+/** Reads all partitions of a topic to their end, and then tails them. */
+export class TopicFollower {
+  readonly #options: TopicFollowerOptions;
   readonly #stopping = new AbortController();
   /** Partitions that have been read to their end. */
   readonly #complete = new Set<number>();
   #partitions: number | undefined;
   #running: Promise<unknown> = Promise.resolve();
 
-  constructor(options: RollupsReaderOptions) {
+  constructor(options: TopicFollowerOptions) {
     this.#options = options;
   }
 
@@ -55,15 +50,12 @@ export class RollupsReader {
   }
 
   #follow(partition: number): Promise<void> {
-    const { log, topic, lookbackMs, now } = this.#options;
+    const { log, topic, startOf, take } = this.#options;
     const source = { topic, partition, signal: this.#stopping.signal };
-    const onRecord = (record: LogRecord): void => {
-      if (isFederated(record.headers)) this.#options.take(record);
-    };
+    const onRecord = (record: LogRecord): void => take(record, partition);
     return this.#retry(async () => {
       this.#complete.delete(partition);
-      const start = await log.offsetAt(topic, partition, now() - lookbackMs - CLOCK_SKEW_MS);
-      const from = await readToBarrier(log, source, start, onRecord);
+      const from = await readToBarrier(log, source, await startOf(partition), onRecord);
       this.#complete.add(partition);
       for await (const { records } of log.read({ ...source, from })) records.forEach(onRecord);
     });

@@ -3,7 +3,7 @@ import { LogError, type ReadRequest, type RecordBatch } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { until } from '@tandem/testing';
 
-import { RollupsReader } from '../../src/federate/rollups-reader.ts';
+import { TopicFollower } from '../../src/records/topic-follower.ts';
 import { bodyRecord } from '../body-record.ts';
 import { seriesOf } from './federated.ts';
 
@@ -43,14 +43,13 @@ test('retries every failure until it has caught up and is tailing the log', asyn
   };
   const offsets = new Set<number>();
   const failures: string[] = [];
-  const reader = new RollupsReader({
+  const reader = new TopicFollower({
     log,
     topic: TOPIC,
-    lookbackMs: 1000,
+    startOf: (partition) => log.offsetAt(TOPIC, partition, 0),
     retryMs: 1,
     take: ({ offset }) => offsets.add(offset),
     onError: (error) => failures.push((error as Error).message),
-    now: () => 0,
   });
   await write(1);
   expect(reader.isComplete).toBe(false);

@@ -1,0 +1,126 @@
+import { type Alert, type RuleAlerts, type Snapshot, stateOf } from '../alerting/snapshot.ts';
+import { labelsKey } from '../engine/grouping.ts';
+import { type Arrival, isOverdue, Pace } from './pace.ts';
+
+/** A snapshot with its place in `rollups`. */
+export interface Stored extends Snapshot, Arrival {
+  readonly partition: number;
+  /** The offset of its first piece. */
+  readonly offset: number;
+}
+
+/** An alert that has fired in the present, and may have resolved since. Its times are log time, Unix ms. */
+export interface Announced {
+  /** It is unique among all groups and tenants. */
+  readonly id: string;
+  readonly announcedAtMs: number;
+  rule: Pick<RuleAlerts, 'key' | 'expression'>;
+  alert: Alert;
+  /** When an evaluation last showed it as it is. */
+  confirmedAtMs: number;
+  /** When its resolution became known. */
+  endedAtMs: number | undefined;
+  /** Whether an alert with its labels has become pending since it resolved. */
+  isPendingAgain: boolean;
+}
+
+/**
+ * What may be said about the alerts of one rule group and tenant. It stands still while the evaluations catch up, and
+ * then moves to the present in one step, which leaves out the alerts that fired and resolved in between.
+ */
+export class AnnouncedAlerts {
+  /** By the alerts' labels. */
+  readonly announced = new Map<string, Announced>();
+  readonly #id: string;
+  readonly #pace: Pace;
+  #newest: Stored;
+  #present: Stored | undefined;
+
+  /** @param isInherited whether the snapshot is from before this process, which may have sent its alerts */
+  constructor(id: string, first: Stored, isInherited: boolean) {
+    this.#id = id;
+    this.#newest = first;
+    this.#pace = new Pace(first, isInherited);
+    this.#advance(first.appendedAtMs, isInherited);
+  }
+
+  get newest(): Stored {
+    return this.#newest;
+  }
+
+  /** The last snapshot that showed the present, or the newest if none has. */
+  get present(): Stored {
+    return this.#present ?? this.#newest;
+  }
+
+  isLate(nowMs: number): boolean {
+    return !this.#newest.isFinal && (this.#pace.isCatchingUp || isOverdue(this.#newest, nowMs));
+  }
+
+  /** Whether being late is a fault. The snapshots of a tenant without series or alerts simply end. */
+  isBehind(nowMs: number): boolean {
+    return this.isLate(nowMs) && (this.#newest.rules.length > 0 || !isOverdue(this.#newest, nowMs));
+  }
+
+  /** Returns the number of alerts that this snapshot resolves and that were never announced. */
+  add(snapshot: Stored): number {
+    this.#newest = snapshot;
+    // A final snapshot is not from an evaluation, so its time says nothing about their delay.
+    if (!snapshot.isFinal) this.#pace.add(snapshot);
+    const missed = snapshot.rules
+      .flatMap(({ alerts }) => alerts.filter(({ resolvedAtMs }) => resolvedAtMs === snapshot.timeMs))
+      .filter(({ labels, firedAtMs }) => this.announced.get(labelsKey(labels))?.alert.firedAtMs !== firedAtMs);
+    this.#advance(snapshot.appendedAtMs);
+    return missed.length;
+  }
+
+  /** @param forgetBeforeMs alerts that ended earlier are forgotten */
+  tick(nowMs: number, forgetBeforeMs: number): void {
+    this.#pace.tick(nowMs);
+    this.#advance(nowMs);
+    for (const [key, { endedAtMs = Infinity }] of this.announced) {
+      if (endedAtMs < forgetBeforeMs) this.announced.delete(key);
+    }
+  }
+
+  #advance(atMs: number, isInherited = false): void {
+    const snapshot = this.#newest;
+    if (snapshot === this.#present || (this.#pace.isCatchingUp && !snapshot.isFinal)) return;
+    this.#present = snapshot;
+    const found = alertsByLabels(snapshot);
+    const confirmed = { confirmedAtMs: snapshot.appendedAtMs, isPendingAgain: false };
+    for (const [key, { rule, alert }] of found) {
+      const known = this.announced.get(key);
+      const id = `${this.#id}\xff${key}`;
+      if (stateOf(alert) === 'firing') {
+        const announcedAtMs = known !== undefined && known.endedAtMs === undefined ? known.announcedAtMs : atMs;
+        this.announced.set(key, { id, announcedAtMs, rule, alert, endedAtMs: undefined, ...confirmed });
+      } else if (isInherited && stateOf(alert) === 'resolved') {
+        this.announced.set(key, { id, announcedAtMs: -Infinity, rule, alert, endedAtMs: atMs, ...confirmed });
+      }
+    }
+    const failed = new Set(snapshot.rules.flatMap(({ key, error }) => (error === '' ? [] : [key])));
+    for (const [key, known] of this.announced) {
+      const alert = found.get(key)?.alert;
+      const state = alert && stateOf(alert);
+      known.isPendingAgain = state === 'pending';
+      // A rule over its limit loses its alerts, which does not mean that they are over.
+      if (known.endedAtMs !== undefined || state === 'firing' || (!alert && failed.has(known.rule.key))) continue;
+      known.alert = { ...known.alert, resolvedAtMs: alert?.resolvedAtMs ?? snapshot.timeMs };
+      known.endedAtMs = atMs;
+    }
+  }
+}
+
+/** Two rules can yield the same labels. To a receiver that is one alert, which fires if either does. */
+function alertsByLabels({ rules }: Snapshot): ReadonlyMap<string, Pick<Announced, 'rule' | 'alert'>> {
+  const found = new Map<string, Pick<Announced, 'rule' | 'alert'>>();
+  for (const { key: ruleKey, expression, alerts } of rules) {
+    const rule = { key: ruleKey, expression };
+    for (const alert of alerts) {
+      const key = labelsKey(alert.labels);
+      if (!found.has(key) || stateOf(alert) === 'firing') found.set(key, { rule, alert });
+    }
+  }
+  return found;
+}

@@ -1,0 +1,175 @@
+import type { Label } from '@tandem/prometheus/series';
+
+import { labelValue } from '../engine/grouping.ts';
+import { RESOLVED_RETENTION_MS } from './alert-board.ts';
+import type { Activity, ClusterActivity } from './cluster-activity.ts';
+import type { DedupProgress } from './dedup-progress.ts';
+import type { Announced, AnnouncedAlerts } from './announced-alerts.ts';
+import { labelsOf } from './outgoing-labels.ts';
+import type { NotifierSettings } from './settings.ts';
+
+/** An alert as every destination should know it. Times are Unix ms. */
+export interface Notice {
+  readonly id: string;
+  readonly tenant: string;
+  readonly labels: readonly Label[];
+  readonly annotations: readonly Label[];
+  /** The page of the console that it links to. */
+  readonly page: string;
+  readonly firedAtMs: number;
+  readonly announcedAtMs: number;
+  /** The evaluations set the rhythm of resends, as they do in Prometheus. */
+  readonly evaluatedAtMs: number;
+  readonly intervalMs: number;
+  /** When it was last known to be as it is. */
+  readonly confirmedAtMs: number;
+  /** Whether it should have been confirmed again by now. */
+  readonly isLate: boolean;
+  /** Whether it fires in order to show that rules are evaluated, so that it must end when they are not. */
+  readonly isDeadMansSwitch: boolean;
+  readonly end?: { readonly resolvedAtMs: number; readonly endedAtMs: number; readonly isRepeated: boolean };
+}
+
+/** What one sender of alerts leaves to the next. Times are Unix ms. */
+export interface Handover {
+  /** When it was last at work. */
+  readonly aliveAtMs: number;
+  /** When the oldest alert that it held had ended. */
+  readonly heldSinceMs?: number | undefined;
+  /** When it last reported a silent cluster. */
+  readonly silentAtMs?: number | undefined;
+}
+
+const SILENT_CLUSTER_ALERT = 'TandemClusterSilent';
+/** A cluster that returns gets up to this long to fill the windows of its rules. */
+const REFILL_MS = 60_000;
+/** The resolution of a silent cluster's alert has reached the destinations after this time. */
+const DELIVERY_MS = 60_000;
+const CONSTANT = /^[\s(]*(?:vector\s*\(\s*[\d.]+\s*\)|[\d.]+)[\s)]*$/u;
+
+/** The hold on a resolved alert. Once its cluster sends again, it lasts up to an evaluation time. */
+type Hold = { readonly silentSinceMs: number; untilMs?: number } | 'free';
+
+interface View {
+  readonly groups: readonly AnnouncedAlerts[];
+  readonly clusters: Pick<ClusterActivity, 'byId' | 'sourcesOf'>;
+  readonly settings: NotifierSettings;
+  readonly dedup: Pick<DedupProgress, 'hasRead'>;
+}
+
+/** Decides what to say: the alerts of the rules, except for the resolutions that only a silent cluster causes. */
+export class Notices {
+  readonly #before: Handover;
+  readonly #startedAtMs: number;
+  readonly #holds = new WeakMap<Announced, Hold>();
+  #held: readonly Announced[] = [];
+  #silentAtMs: number | undefined;
+
+  constructor(before: Handover, startedAtMs: number) {
+    this.#before = before;
+    this.#startedAtMs = startedAtMs;
+    this.#silentAtMs = before.silentAtMs;
+  }
+
+  get held(): number {
+    return this.#held.length;
+  }
+
+  handover(nowMs: number): Handover {
+    const sinceMs = this.#held.reduce((oldest, { endedAtMs = nowMs }) => Math.min(oldest, endedAtMs), Infinity);
+    return { aliveAtMs: nowMs, heldSinceMs: this.held > 0 ? sinceMs : undefined, silentAtMs: this.#silentAtMs };
+  }
+
+  current(view: View, nowMs: number): readonly Notice[] {
+    const held: Announced[] = [];
+    const ofRules = view.groups.flatMap((group) => {
+      const { tenant, timeMs: evaluatedAtMs, intervalMs, appendedAtMs } = group.present;
+      const isLate = group.isLate(nowMs);
+      return [...group.announced.values()].flatMap((announced): Notice | [] => {
+        const { id, announcedAtMs, confirmedAtMs, endedAtMs, rule, alert, isPendingAgain } = announced;
+        const isHeld = endedAtMs !== undefined && this.#isHeld(announced, group, view, nowMs);
+        if (!isHeld && nowMs - (endedAtMs ?? nowMs) > RESOLVED_RETENTION_MS) return [];
+        const { labels, annotations, firedAtMs = 0, resolvedAtMs = 0 } = alert;
+        const notice = {
+          ...{ id, tenant, labels, annotations, firedAtMs, announcedAtMs, evaluatedAtMs, intervalMs, confirmedAtMs },
+          page: `#/rules?filter=${encodeURIComponent(labelValue(labels, 'alertname'))}`,
+          isLate: isLate || confirmedAtMs < appendedAtMs,
+          isDeadMansSwitch: CONSTANT.test(rule.expression),
+        };
+        if (endedAtMs === undefined) return notice;
+        if (isHeld) {
+          held.push(announced);
+          return { ...notice, confirmedAtMs: nowMs, isLate: false };
+        }
+        const isRepeated = !isPendingAgain && evaluatedAtMs - resolvedAtMs < RESOLVED_RETENTION_MS;
+        return { ...notice, end: { resolvedAtMs, endedAtMs, isRepeated } };
+      });
+    });
+    this.#held = held;
+    return [
+      ...ofRules,
+      ...[...view.clusters.byId].flatMap(([id, activity]) => this.#ofCluster(id, activity, view, nowMs)),
+    ];
+  }
+
+  #isHeld(announced: Announced, { present, newest }: AnnouncedAlerts, view: View, nowMs: number): boolean {
+    if (this.#holds.get(announced) === 'free') return false;
+    const { alert, endedAtMs = nowMs, isPendingAgain } = announced;
+    const cluster = labelValue(alert.labels, view.settings.clusterLabelOf(present.tenant));
+    const sources = view.clusters.sourcesOf(present.tenant, cluster);
+    const heardAtMs = Math.max(...sources.map((source) => source.heardAtMs));
+    const quietFromMs = Math.max(...sources.map((source) => quietFrom(source, view.settings)));
+    const isQuiet = sources.length > 0 && nowMs > quietFromMs;
+    const { aliveAtMs, heldSinceMs = Infinity } = this.#before;
+    const wasResolved = endedAtMs < Math.min(aliveAtMs, heldSinceMs);
+    const isCaused = isQuiet && alert.activeAtMs < quietFromMs && (alert.resolvedAtMs ?? 0) > heardAtMs && !wasResolved;
+    const hold: Hold = this.#holds.get(announced) ?? (isCaused ? { silentSinceMs: heardAtMs } : 'free');
+    let isHeld = hold !== 'free' && !newest.isFinal && nowMs < endedAtMs + view.settings.alerting.silent_cluster.hold;
+    if (hold !== 'free' && !isQuiet) {
+      hold.untilMs ??= heardAtMs + Math.min(REFILL_MS, heardAtMs - hold.silentSinceMs);
+      // An alert that is pending again would page a second time if it resolved now.
+      isHeld &&= isPendingAgain || present.timeMs < hold.untilMs;
+    }
+    this.#holds.set(announced, isHeld ? hold : 'free');
+    return isHeld;
+  }
+
+  #ofCluster(id: string, activity: Activity, { settings, dedup }: View, nowMs: number): readonly Notice[] {
+    const { after: afterMs, labels: extra } = settings.alerting.silent_cluster;
+    const { tenant, cluster, heardAtMs } = activity;
+    const firedAtMs = Math.max(heardAtMs + afterMs, quietFrom(activity, settings));
+    const { aliveAtMs, silentAtMs = -Infinity } = this.#before;
+    const hadSilent = silentAtMs > aliveAtMs - DELIVERY_MS;
+    // After an outage of Tandem itself every cluster looks silent, until its senders have tried again.
+    const isWatched = (hadSilent && firedAtMs < aliveAtMs) || nowMs - this.#startedAtMs > firedAtMs - heardAtMs;
+    const isSilent =
+      settings.isEnabled &&
+      afterMs > 0 &&
+      nowMs > firedAtMs &&
+      isWatched &&
+      dedup.hasRead(activity.partition, firedAtMs);
+    // Only the sender before this one knew for which clusters the alert was firing.
+    const mayHaveFired = hadSilent && nowMs <= firedAtMs && nowMs - this.#startedAtMs < DELIVERY_MS;
+    if (!isSilent && !mayHaveFired) return [];
+    if (isSilent) this.#silentAtMs = nowMs;
+    const labels = { ...extra, alertname: SILENT_CLUSTER_ALERT, [settings.clusterLabelOf(tenant)]: cluster };
+    const annotations = {
+      summary: `No replica of cluster ${cluster} is sending samples.`,
+      description: `Tandem last heard from it at about ${new Date(heardAtMs).toISOString()}. Its alerts can neither fire nor be trusted to resolve.`,
+    };
+    const notice = {
+      ...{ id, tenant, labels: labelsOf(labels), annotations: labelsOf(annotations), page: '#/pairs' },
+      ...{ firedAtMs, announcedAtMs: nowMs, evaluatedAtMs: nowMs, intervalMs: 0, confirmedAtMs: nowMs },
+      ...{ isLate: false, isDeadMansSwitch: false },
+    };
+    if (isSilent) return [notice];
+    const atMs = this.#startedAtMs;
+    const end = { resolvedAtMs: atMs, endedAtMs: atMs, isRepeated: false };
+    return [{ ...notice, firedAtMs: atMs - 1, announcedAtMs: -Infinity, end }];
+  }
+}
+
+/** Returns the time from which a cluster that has not been heard again is known to have paused. */
+function quietFrom({ heardAtMs, usualGapMs }: Activity, { announceMs }: NotifierSettings): number {
+  return heardAtMs + announceMs + usualGapMs;
+}

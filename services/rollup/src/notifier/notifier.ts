@@ -1,0 +1,187 @@
+import type { Claim, ConsumerGroups, Membership, ProgressReader } from '@tandem/log';
+import { type Instruments, type Metrics, throttleLogger } from '@tandem/runtime/telemetry';
+import { sleep } from '@tandem/runtime/time';
+import { z } from 'zod';
+
+import type { ActiveRules } from '../active-rules.ts';
+import type { Snapshot } from '../alerting/snapshot.ts';
+import { ROLLUP_METRICS } from '../metrics.ts';
+import { TopicFollower } from '../records/topic-follower.ts';
+import { AlertBoard } from './alert-board.ts';
+import { NOTIFIER_METRICS } from './metrics.ts';
+import type { Handover } from './notices.ts';
+import { RETRY_MS, Term, type TermOptions } from './term.ts';
+
+/** The owner of this partition sends all alerts. */
+const SENDING_PARTITION = 0;
+const TICK_MS = 1000;
+const COMMIT_INTERVAL_MS = 5000;
+/** Without a committed offset, reading starts this far back. */
+const FIRST_LOOKBACK_MS = 5 * 60_000;
+
+const handoverSchema = z.object({
+  aliveAtMs: z.number(),
+  heldSinceMs: z.number().optional(),
+  silentAtMs: z.number().optional(),
+});
+
+export interface NotifierOptions extends TermOptions {
+  readonly log: TermOptions['log'] & ConsumerGroups & ProgressReader;
+  readonly topics: TermOptions['topics'] & { readonly rollups: string };
+  /** The notifier's own consumer group. */
+  readonly group: string;
+  readonly rules: Pick<ActiveRules, 'configured'>;
+  readonly metrics: Metrics;
+}
+
+/**
+ * Sends the alerts in the snapshots of `rollups`. Every instance follows all of them, for its API and so that it can
+ * take over at once. The consumer group elects the one that sends, and its offsets mark the snapshots that are still
+ * needed.
+ */
+export class Notifier {
+  readonly name = 'notifier';
+  readonly board: AlertBoard;
+  readonly #options: NotifierOptions;
+  readonly #metrics: Instruments<typeof NOTIFIER_METRICS>;
+  readonly #follower: TopicFollower;
+  readonly #stopping = new AbortController();
+  #joining: Promise<Membership | undefined> | undefined;
+  #hasLoaded = false;
+  #term: Term | undefined;
+
+  constructor(given: NotifierOptions) {
+    const options = { ...given, logger: throttleLogger(given.logger) };
+    const { log, topics, settings, clock, logger, metrics } = options;
+    this.#options = options;
+    this.#metrics = metrics.instruments(NOTIFIER_METRICS);
+    this.board = new AlertBoard({
+      settings,
+      isConfigured: (group) => this.#isConfigured(group),
+      startedAtMs: clock.now(),
+      unreadable: (problem) => {
+        metrics.instruments(ROLLUP_METRICS).unreadable.inc({ topic: 'rollups' });
+        logger.warn({ problem }, 'cannot decode a snapshot of alerts, so the one before it counts');
+      },
+      missed: (alerts) => {
+        if (this.#term !== undefined) this.#metrics.missed.inc(alerts);
+      },
+    });
+    this.#follower = new TopicFollower({
+      ...{ log, topic: topics.rollups, retryMs: RETRY_MS },
+      startOf: (partition) => this.#startOf(partition),
+      take: (record, partition) => {
+        if (this.board.add(record, partition)) this.#term?.wake();
+      },
+      onError: (error) => logger.warn({ topic: topics.rollups, error }, 'cannot read the alerts of rules, retrying'),
+    });
+  }
+
+  /** Whether the board has caught up with the log, or alerting is off. */
+  get isLoaded(): boolean {
+    this.#hasLoaded ||= this.#follower.isComplete;
+    return this.#joining === undefined || this.#hasLoaded;
+  }
+
+  /**
+   * Begins if alerting is enabled, so call it after each reload too. Otherwise it needs no rights on the log, and runs
+   * only to resolve the alerts of a time when it was.
+   */
+  start(): void {
+    if (this.#options.settings().isEnabled) this.#begin();
+    else if (this.#joining === undefined) void this.#beginIfUnfinished();
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await Promise.all([this.#joining?.then((membership) => membership?.leave()), this.#follower.stop()]);
+  }
+
+  #begin(): void {
+    if (this.#joining !== undefined || this.#stopping.signal.aborted) return;
+    this.#follower.start();
+    this.#joining = this.#join();
+    void this.#tick();
+  }
+
+  async #beginIfUnfinished(): Promise<void> {
+    const { log, group, topics, settings, clock, logger } = this.#options;
+    try {
+      const { aliveAtMs } = handoverOf(
+        (await log.committedProgress(group, topics.rollups, SENDING_PARTITION))?.progress,
+      );
+      if (clock.now() < aliveAtMs + settings().alerting.outage_tolerance) this.#begin();
+    } catch (error) {
+      logger.debug({ group, error }, 'cannot see whether alerts have been sent lately');
+    }
+  }
+
+  async #join(): Promise<Membership | undefined> {
+    const { log, group, topics, logger, clock } = this.#options;
+    const onError = (error: unknown): void => logger.warn({ group, error }, 'the sending of alerts was interrupted');
+    do {
+      try {
+        const onClaim = (claim: Claim): Promise<void> => this.#hold(claim);
+        return await log.join({ group, topics: [topics.rollups], initial: 'end', onClaim, onError });
+      } catch (error) {
+        onError(error);
+      }
+    } while (await sleep(RETRY_MS, this.#stopping.signal, clock));
+    return undefined;
+  }
+
+  async #tick(): Promise<void> {
+    const { clock } = this.#options;
+    while (await sleep(TICK_MS, this.#stopping.signal, clock)) if (this.isLoaded) this.board.tick(clock.now());
+  }
+
+  async #startOf(partition: number): Promise<number> {
+    const { log, group, topics, clock } = this.#options;
+    const topic = topics.rollups;
+    const committed = await log.committed(group, topic, partition);
+    const { heldSinceMs } = handoverOf((await log.committedProgress(group, topic, SENDING_PARTITION))?.progress);
+    const needed = committed ?? (await log.offsetAt(topic, partition, clock.now() - FIRST_LOOKBACK_MS));
+    // A snapshot soon loses a resolved alert, but the hold on it may last for hours.
+    return heldSinceMs === undefined ? needed : Math.min(needed, await log.offsetAt(topic, partition, heldSinceMs));
+  }
+
+  async #hold(claim: Claim): Promise<void> {
+    const { clock } = this.#options;
+    const ending = new AbortController();
+    const signal = AbortSignal.any([claim.signal, ending.signal]);
+    const parts = { board: this.board, isLoaded: () => this.isLoaded, metrics: this.#metrics, signal };
+    const term =
+      claim.partition === SENDING_PARTITION
+        ? new Term({ ...this.#options, ...parts, before: handoverOf(claim.progress) })
+        : undefined;
+    const commit = async (): Promise<void> => {
+      let committed: number | undefined;
+      while (await sleep(committed === undefined ? TICK_MS : COMMIT_INTERVAL_MS, signal, clock)) {
+        const next = this.board.neededFrom(claim.partition) ?? claim.position;
+        if (!this.isLoaded || (next === committed && term === undefined)) continue;
+        await claim.commit(next, [], term && JSON.stringify(term.handover));
+        committed = next;
+      }
+    };
+    if (term !== undefined) this.#term = term;
+    const tasks = [commit(), ...(term === undefined ? [] : [term.run()])];
+    try {
+      await Promise.all(tasks);
+    } finally {
+      ending.abort();
+      await Promise.allSettled(tasks);
+      if (this.#term === term) this.#term = undefined;
+    }
+  }
+
+  #isConfigured({ file, group: name }: Pick<Snapshot, 'file' | 'group'>): boolean {
+    return this.#options.rules.configured.some(
+      ({ group, rules }) =>
+        group.file === file && group.name === name && rules.some(({ rule }) => rule.alerting !== undefined),
+    );
+  }
+}
+
+function handoverOf(progress = '{}'): Handover {
+  return handoverSchema.safeParse(JSON.parse(progress)).data ?? { aliveAtMs: 0 };
+}

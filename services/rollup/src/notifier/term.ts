@@ -1,0 +1,131 @@
+import type { ConsumerGroups, RecordReader } from '@tandem/log';
+import type { Environment } from '@tandem/runtime/http-client';
+import type { Instruments, Logger } from '@tandem/runtime/telemetry';
+import { type Clock, sleep } from '@tandem/runtime/time';
+
+import { TopicFollower } from '../records/topic-follower.ts';
+import type { AlertBoard } from './alert-board.ts';
+import { alertmanagerDiscoveries } from './alertmanagers.ts';
+import { ClusterActivity } from './cluster-activity.ts';
+import { DedupProgress } from './dedup-progress.ts';
+import type { Discovery } from './destination.ts';
+import { Destinations } from './destinations.ts';
+import type { NOTIFIER_METRICS } from './metrics.ts';
+import { type Handover, Notices } from './notices.ts';
+import type { NotifierSettings } from './settings.ts';
+
+/** Rounds follow snapshots at once, but no closer than the first of these, and come without them after the second. */
+const ROUND_MS = { min: 50, max: 1000 };
+export const RETRY_MS = 2000;
+
+export interface TermOptions {
+  readonly log: RecordReader & Pick<ConsumerGroups, 'committed'>;
+  /** Full names. */
+  readonly topics: { readonly samples: string; readonly clusters: string };
+  readonly dedupGroup: string;
+  readonly settings: () => NotifierSettings;
+  /** Finds Tandem's own alerts service. */
+  readonly ownService: Discovery;
+  readonly userAgent: string;
+  readonly environment: Environment;
+  readonly logger: Logger;
+  /** Wall clock. */
+  readonly clock: Clock;
+}
+
+interface TermParts {
+  readonly board: AlertBoard;
+  readonly isLoaded: () => boolean;
+  readonly metrics: Instruments<typeof NOTIFIER_METRICS>;
+  readonly before: Handover;
+  readonly signal: AbortSignal;
+}
+
+/** The time for which this instance is the one that sends alerts. */
+export class Term {
+  readonly #options: TermOptions & TermParts;
+  readonly #activity = new ClusterActivity();
+  readonly #notices: Notices;
+  readonly #destinations: Destinations;
+  readonly #dedup: DedupProgress;
+  #followed: NotifierSettings | undefined;
+  /** Rounds wait for the clusters, without which held alerts would resolve, unless those cannot be read. */
+  #mayBegin = false;
+  #handover: Handover;
+  #woken = new AbortController();
+
+  constructor(options: TermOptions & TermParts) {
+    const { before, clock, logger, topics, dedupGroup: group } = options;
+    this.#options = options;
+    this.#handover = before;
+    this.#notices = new Notices(before, clock.now());
+    this.#destinations = new Destinations({ ...options, inheritedAtMs: before.aliveAtMs });
+    const onError = (error: unknown): void => logger.warn({ error }, 'cannot see how far dedup has read');
+    this.#dedup = new DedupProgress({ ...options, group, topic: topics.samples, onError });
+  }
+
+  /** What the next term has to know. */
+  get handover(): Handover {
+    return this.#handover;
+  }
+
+  /** Brings the next round forward. */
+  wake(): void {
+    this.#woken.abort(null);
+  }
+
+  /** Runs until the signal aborts. */
+  async run(): Promise<void> {
+    const { log, topics, logger, clock, signal, isLoaded, metrics } = this.#options;
+    const topic = topics.clusters;
+    const clusters = new TopicFollower({
+      ...{ log, topic, retryMs: RETRY_MS },
+      startOf: async (partition) => (await log.bounds(topic, partition)).start,
+      take: (record, partition) => this.#activity.add(record, partition),
+      onError: (error) => {
+        this.#mayBegin = true;
+        logger.warn({ topic, error }, 'cannot read the clusters, so silent ones go unnoticed');
+      },
+    });
+    const wake = (): void => this.wake();
+    signal.addEventListener('abort', wake);
+    clusters.start();
+    try {
+      while (await sleep(ROUND_MS.min, signal, clock)) {
+        this.#woken = new AbortController();
+        this.#mayBegin ||= clusters.isComplete;
+        if (!isLoaded() || !this.#mayBegin) continue;
+        this.#round();
+        await sleep(ROUND_MS.max, this.#woken.signal, clock);
+      }
+    } finally {
+      signal.removeEventListener('abort', wake);
+      this.#destinations.close();
+      for (const gauge of [metrics.held, metrics.nowhere, metrics.lateGroups]) gauge.reset();
+      await clusters.stop();
+    }
+  }
+
+  #round(): void {
+    const { board, clock, metrics, ownService, userAgent, environment } = this.#options;
+    const settings = this.#options.settings();
+    const { alerting, isEnabled } = settings;
+    if (settings !== this.#followed) {
+      const context = { userAgent, environment, now: () => clock.now() };
+      const others = alerting.alertmanagers.flatMap((config) => alertmanagerDiscoveries(config, context));
+      this.#destinations.follow([...(alerting.own_service ? [ownService] : []), ...others]);
+      this.#followed = settings;
+    }
+    const nowMs = clock.now();
+    const { groups } = board;
+    const notices = this.#notices.current({ groups, settings, clusters: this.#activity, dedup: this.#dedup }, nowMs);
+    this.#destinations.send(notices, settings);
+    if (isEnabled) this.#handover = this.#notices.handover(nowMs);
+    metrics.held.set(this.#notices.held);
+    metrics.nowhere.set(Number(isEnabled && this.#destinations.count === 0));
+    metrics.lateGroups.reset();
+    for (const { newest } of groups.filter((group) => group.isBehind(nowMs))) {
+      metrics.lateGroups.set({ rule_group: `${newest.file};${newest.group}` }, nowMs / 1000 - newest.timeMs / 1000);
+    }
+  }
+}

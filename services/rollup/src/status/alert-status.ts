@@ -1,0 +1,67 @@
+import { formatExponent } from '@tandem/go/strconv';
+
+import { type Alert, type Snapshot, stateOf } from '../alerting/snapshot.ts';
+import { recordOf, withTenant } from '../notifier/outgoing-labels.ts';
+import type { NotifierSettings } from '../notifier/settings.ts';
+import type { AlertReport, GroupReport, RuleReport } from './rules-report.ts';
+
+/** A problem can quote label values of any length. */
+export const MAX_PROBLEM_LENGTH = 1000;
+
+interface AlertSource {
+  /** The newest snapshot of each group and tenant. */
+  readonly snapshots: readonly Snapshot[];
+  readonly settings: Pick<NotifierSettings, 'tenantLabel' | 'unlabelledTenant'>;
+  /** The most alerts to list for each rule. */
+  readonly maxAlerts: number;
+}
+
+/** Gives alerting rules their state. It is from the log and not from own partitions, so all instances agree. */
+export function withAlerts(groups: readonly GroupReport[], source: AlertSource): readonly GroupReport[] {
+  return groups.map((group) => {
+    const snapshots = source.snapshots
+      .filter(({ file, group: name, isFinal }) => file === group.file && name === group.name && !isFinal)
+      .sort((a, b) => (a.tenant < b.tenant ? -1 : 1));
+    if (snapshots.length === 0) return group;
+    const lastEvaluation = new Date(Math.max(...snapshots.map(({ timeMs }) => timeMs))).toISOString();
+    return { ...group, lastEvaluation, rules: group.rules.map((rule) => withState(rule, { ...source, snapshots })) };
+  });
+}
+
+function withState(rule: RuleReport, { snapshots, settings, maxAlerts }: AlertSource): RuleReport {
+  if (rule.type !== 'alerting' || rule.skipped === true) return rule;
+  const results = snapshots.flatMap(({ tenant, rules }) =>
+    rules.filter(({ key }) => key === rule.key).map((result) => ({ tenant, ...result })),
+  );
+  const all = results.flatMap(({ tenant, alerts }) => alerts.map((alert) => ({ tenant, alert })));
+  const firing = all.filter(({ alert }) => stateOf(alert) === 'firing');
+  const pending = all.filter(({ alert }) => stateOf(alert) === 'pending');
+  const lastError = results.find(({ error }) => error !== '')?.error.slice(0, MAX_PROBLEM_LENGTH);
+  const { lastError: _, ...definition } = rule;
+  return {
+    ...definition,
+    ...(lastError === undefined ? { health: 'ok' } : { health: 'err', lastError }),
+    state: firing.length > 0 ? 'firing' : pending.length > 0 ? 'pending' : 'inactive',
+    firing: firing.length,
+    pending: pending.length,
+    alerts: [...firing, ...pending]
+      .slice(0, maxAlerts)
+      .map(({ tenant, alert }) => reportOf({ ...alert, labels: withTenant(alert.labels, tenant, settings) })),
+  };
+}
+
+function reportOf({ labels, annotations, value, activeAtMs, firedAtMs, keepFiringSinceMs }: Alert): AlertReport {
+  return {
+    labels: recordOf(labels),
+    annotations: recordOf(annotations),
+    state: firedAtMs === undefined ? 'pending' : 'firing',
+    activeAt: new Date(activeAtMs).toISOString(),
+    ...(keepFiringSinceMs !== undefined && { keepFiringSince: new Date(keepFiringSinceMs).toISOString() }),
+    value: formatValue(value),
+  };
+}
+
+function formatValue(value: number): string {
+  if (Number.isFinite(value)) return formatExponent(value);
+  return Number.isNaN(value) ? 'NaN' : `${value > 0 ? '+' : '-'}Inf`;
+}

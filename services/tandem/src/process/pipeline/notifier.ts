@@ -1,0 +1,76 @@
+import { hostname } from 'node:os';
+
+import { TENANT_LABEL } from '@tandem/alertmanager';
+import { labelsOfTenants } from '@tandem/dedup';
+import { type RepartitionedLog, topicName } from '@tandem/log';
+import { type ActiveRules, type Destination, Notifier, type NotifierSettings } from '@tandem/rollup';
+import { WALL_CLOCK } from '@tandem/runtime/time';
+
+import type { TandemConfig } from '../../setup/config/schema.ts';
+import { dedupSettings } from '../../setup/config/service-settings.ts';
+import type { ProcessOptions } from './service-parts.ts';
+
+interface NotifierParts {
+  readonly notifier: Notifier;
+  readonly settings: () => NotifierSettings;
+  /** Whether the alerts service runs in this process. */
+  readonly hasAlertsApi: boolean;
+  readonly reload: (config: TandemConfig) => void;
+}
+
+/** Builds the sender of the alerts that rules produce. */
+export function createNotifier(options: ProcessOptions, log: RepartitionedLog, rules: ActiveRules): NotifierParts {
+  const { logger, metrics, version, services } = options;
+  let { config } = options;
+  let current = notifierSettings(options);
+  const settings = (): NotifierSettings => current;
+  const prefix = config.stream.kafka.topic_prefix;
+  const hasAlertsApi = services.includes('alerts') && config.alerts.config_file !== undefined;
+  let isExpected = false;
+  const find = async (): Promise<readonly Destination[]> => {
+    const { findOwnService } = await import('./own-alerts-service.ts');
+    const found = await findOwnService({ log, config: () => config, isLocal: hasAlertsApi, isExpected });
+    isExpected = found.length > 0;
+    return found;
+  };
+  const notifier = new Notifier({
+    ...{ log, rules, settings, metrics, clock: WALL_CLOCK, logger: logger.child({ component: 'notifier' }) },
+    topics: {
+      samples: topicName(prefix, 'samples'),
+      clusters: topicName(prefix, 'clusters'),
+      rollups: topicName(prefix, 'rollups'),
+    },
+    group: `${prefix}rollup-notifier`,
+    dedupGroup: dedupSettings(config).group,
+    ownService: { name: 'tandem', find },
+    userAgent: `tandem/${version}`,
+    environment: process.env,
+  });
+  const reload = (changed: TandemConfig): void => {
+    config = changed;
+    current = notifierSettings({ ...options, config });
+    notifier.start();
+  };
+  return { notifier, settings, hasAlertsApi, reload };
+}
+
+function notifierSettings({ config, defaultAddress, isTls = false }: ProcessOptions): NotifierSettings {
+  const { rollup, web, ingest, dedup } = config;
+  const { alerting } = rollup;
+  const own = `${isTls ? 'https' : 'http'}://${hostname()}:${(web.listen_address ?? defaultAddress).port}`;
+  const labelsOf = labelsOfTenants(dedup);
+  // The alerts that a tenant's user posts get the label, even those of the default tenant.
+  const hasUser = ingest.credentials.some(
+    ({ tenant, username }) => tenant === ingest.default_tenant && username !== undefined,
+  );
+  return {
+    isEnabled: alerting.enabled,
+    alerting,
+    externalUrl: ((alerting.external_url ?? web.external_url)?.href ?? own).replace(/\/+$/u, ''),
+    tenantHeader: ingest.tenant_header.toLowerCase(),
+    tenantLabel: TENANT_LABEL,
+    unlabelledTenant: hasUser ? undefined : ingest.default_tenant,
+    clusterLabelOf: (tenant) => labelsOf(tenant).clusterLabel,
+    announceMs: dedup.update_timeout + dedup.update_timeout_jitter,
+  };
+}
