@@ -30,9 +30,18 @@ export function judgePromise(given: SeriesCase, findings: Findings): void {
   new SeriesJudge(given, findings).judge();
 }
 
-/** Returns the median step between a replica's real samples, or undefined if no replica has two. */
+/**
+ * Returns the median step between a replica's real samples, or undefined if no replica has two. Where the series was
+ * absent in between, the step ends at the stale marker, which has the time of the next scrape.
+ */
 export function intervalOf(replicas: SeriesCase['replicas']): number | undefined {
-  const stepsMs = replicas.flatMap((sent) => neighbours(realOf(sent)).map(([a, b]) => b.timestampMs - a.timestampMs));
+  const stepsMs = replicas.flatMap((sent) => {
+    const markers = sent.filter(isMarker);
+    return neighbours(realOf(sent)).map(([a, b]) => {
+      const marker = markers.find(({ timestampMs }) => timestampMs > a.timestampMs && timestampMs < b.timestampMs);
+      return (marker ?? b).timestampMs - a.timestampMs;
+    });
+  });
   return stepsMs.toSorted((a, b) => a - b)[(stepsMs.length - 1) >> 1];
 }
 

@@ -69,7 +69,13 @@ export async function exportSeries(storeUrl: string, selector: string): Promise<
   return text
     .split('\n')
     .filter((line) => line !== '')
-    .map((line) => JSON.parse(line) as ExportedSeries);
+    .map((line) => JSON.parse(line) as ExportedSeries)
+    .map((series) => ({ ...series, values: series.values.map(withInfinities) }));
+}
+
+/** VictoriaMetrics exports the infinities as text. */
+function withInfinities(value: number | string | null): number | null {
+  return typeof value === 'string' ? Number(value) : value;
 }
 
 export async function getJson(url: string, timeoutMs = 30_000): Promise<unknown> {

@@ -64,6 +64,12 @@ describe('the judge of the promise', () => {
     expect(kindsOf([repeated, repeated], slow.toSpliced(4, 1))).toEqual([GAP]);
   });
 
+  test('measures a series that comes and goes by its scrapes, not by its absences', () => {
+    const rare = scrapes(0, 200, { every: 40 }).flatMap((sample) => [sample, marker(sample.timestampMs / 1000 + 10)]);
+    expect(kindsOf([rare, []], rare)).toEqual([]);
+    expect(kindsOf([rare, scrapes(33, 53)], rare)).toContain('a series ends while a replica has it');
+  });
+
   test('does not miss samples that are not yet due', () => {
     expect(kindsOf([A, B], BEFORE, { dueAtMs: 60_000 })).toEqual([]);
     expect(kindsOf([A, B], BEFORE, { dueAtMs: 65_000 })).toEqual(['a series stops while a replica delivers it']);
