@@ -44,10 +44,20 @@ export async function openSharedTable<T>(options: EmbeddedLogOptions, name: stri
           }),
       }),
     watch: (listener) => {
+      // After a load nothing tells which rows were deleted meanwhile, except that they were there before.
+      const known = new Set(rows().keys());
+      const tell = (key: string, value: T | undefined): void => {
+        if (value === undefined) known.delete(key);
+        else known.add(key);
+        listener(key, value);
+      };
       const watch = (commits: readonly WrittenCommit[] | undefined): void => {
-        if (commits === undefined) for (const [key, value] of rows()) listener(key, value);
+        if (commits === undefined) {
+          const current = rows();
+          for (const key of new Set([...known, ...current.keys()])) tell(key, current.get(key));
+        }
         for (const { commit } of commits ?? []) {
-          for (const [of, key, value] of commit.rows ?? []) if (of === table) listener(key, (value ?? undefined) as T);
+          for (const [of, key, value] of commit.rows ?? []) if (of === table) tell(key, (value ?? undefined) as T);
         }
       };
       watches.add(watch);

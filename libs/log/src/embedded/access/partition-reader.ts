@@ -65,7 +65,7 @@ export class PartitionReader {
         const batch = this.#fromMemory(inbox, request, next, until) ?? (await this.#fromFiles(request, next, until));
         next = batch.nextOffset;
         inbox.advance(next);
-        if (batch.records.length > 0 || batch.lostFrom !== undefined) yield batch;
+        if (batch.records.length > 0 || batch.lostFrom !== undefined || batch.isCompacted === true) yield batch;
         // The reader yields to the event loop after each batch, so that a large backlog does not starve other work.
         if (until === Infinity && this.#end(inbox) <= next) await this.#waitFor(next, inbox, signal);
         else await new Promise(setImmediate);
@@ -96,12 +96,22 @@ export class PartitionReader {
   async #fromFiles(request: ReadRequest, from: number, until: number): Promise<RecordBatch> {
     const { topic, partition } = request;
     const { journal, damage } = this.#options;
-    const { records, damaged, nextOffset, end } = await journal.reading(() => this.#readRecords(request, from, until));
+    const found = await journal.reading(() => this.#readRecords(request, from, until));
+    const { records, damaged, nextOffset, end } = found;
     damage.reportRecords(damaged);
     const first = records[0]?.offset ?? nextOffset;
     const isCompacted = topicOf(journal.contents.rows, topic).policy === 'compact';
     const lostFrom = isCompacted ? damaged[0]?.offset : first > from ? from : undefined;
-    return { topic, partition, records, nextOffset, end, ...(lostFrom === undefined ? {} : { lostFrom }) };
+    const compacted = found.lacksTombstones && request.reportsCompaction === true ? { isCompacted: true } : {};
+    return {
+      topic,
+      partition,
+      records,
+      nextOffset,
+      end,
+      ...(lostFrom === undefined ? {} : { lostFrom }),
+      ...compacted,
+    };
   }
 
   /** Whatever is lost comes before the first record, so the batch ends where the next loss begins. */
@@ -110,16 +120,21 @@ export class PartitionReader {
     const { contents } = journal;
     const { start, end } = this.bounds(request);
     const limit = Math.min(end, until);
-    const found = { records: [] as LogRecord[], damaged: [] as Entry[], end };
+    const key = checkedKey(contents.rows, request);
+    const lacksTombstones = from < (contents.rows.get('purged', key) ?? 0);
+    const found = { records: [] as LogRecord[], damaged: [] as Entry[], end, lacksTombstones };
     const { records, damaged } = found;
     /** Where the next record must be, unless the partition is compacted. */
     let expected: number | undefined;
     let bytes = 0;
     const segments = new Set<Segment>();
-    for (const entry of contents.partition(checkedKey(contents.rows, request)).entries(Math.max(from, start))) {
+    for (const entry of contents.partition(key).entries(Math.max(from, start))) {
       const { offset } = entry;
       if (offset >= limit || offset !== (expected ?? offset)) break;
-      if (isExpired(entry)) continue;
+      if (isExpired(entry)) {
+        found.lacksTombstones = true;
+        continue;
+      }
       bytes += entry.length;
       segments.add(entry.segment);
       const isOver = bytes > (request.maxBatchBytes ?? DEFAULT_BATCH_BYTES) || segments.size > MAX_BATCH_SEGMENTS;
@@ -136,6 +151,8 @@ export class PartitionReader {
 
 interface StoredRecords extends Pick<RecordBatch, 'records' | 'nextOffset' | 'end'> {
   readonly damaged: readonly Entry[];
+  /** A value that was replaced leaves a gap too, but the reader gets the newer one and misses nothing. */
+  readonly lacksTombstones: boolean;
 }
 
 export function checkRange({ from }: ReadRequest): void {

@@ -1,7 +1,8 @@
 import { randomInt } from 'node:crypto';
-import { readSync } from 'node:fs';
 
 import { crc32c } from '@node-rs/crc32';
+
+import { readAt } from './reads.ts';
 
 // A frame, with little-endian numbers:
 //   u32  magic
@@ -138,15 +139,5 @@ export class FrameReader<T> {
       this.#windowAt = at;
     }
     return this.#window.subarray(at - this.#windowAt, at - this.#windowAt + length);
-  }
-}
-
-/** Fills a buffer as far as possible, and returns how far. A sector that the disk cannot read counts as damage. */
-export function readAt(fd: number, into: Buffer, position: number): number {
-  try {
-    return readSync(fd, into, 0, into.length, position);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EIO') return 0;
-    throw error;
   }
 }

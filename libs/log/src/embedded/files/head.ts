@@ -1,20 +1,23 @@
-import { closeSync, constants, fdatasyncSync, openSync, readFileSync, writeSync } from 'node:fs';
+import { closeSync, constants, fdatasyncSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { crc32c } from '@node-rs/crc32';
 
 import { LogError } from '../../log-error.ts';
 import type { Damage } from './damage.ts';
-import { giveToFolderOwner } from './folder.ts';
+import { giveToFolderOwner, segmentOf } from './folder.ts';
+import { readAt, ReadFailed } from './reads.ts';
 
 /** The version of the storage format. Format 1 was LMDB. */
 const FORMAT = 2;
 export const HEAD_FILE = 'head';
 
-// The file, with little-endian numbers: u32 CRC-32C of the rest, u16 format, u48 sequence number.
+// The file, with little-endian numbers: u32 CRC-32C of the rest, u16 format, u48 sequence number. The name of
+// that commit's segment may follow, padded with blanks. It is only a hint, and has no checksum.
 const FORMAT_AT = 4;
 const SEQUENCE_AT = 6;
 const HEAD_BYTES = 12;
+const NAME_BYTES = 32;
 
 /**
  * Returns the number of a commit that is known to have reached the disk. It tells a journal that was cut short from one
@@ -33,14 +36,25 @@ export function readHead(path: string): number | undefined {
   throw new LogError('misconfigured', message);
 }
 
+/** Returns the name of a segment that has taken a commit lately, if the file tells. */
+export function recentSegment(path: string): string | undefined {
+  return segmentOf(readChecked(path)?.toString('latin1', HEAD_BYTES).trimEnd() ?? '');
+}
+
 function readChecked(path: string): Buffer | undefined {
+  let fd: number | undefined;
   try {
-    const head = readFileSync(join(path, HEAD_FILE));
+    fd = openSync(join(path, HEAD_FILE), 'r');
+    const bytes = Buffer.alloc(HEAD_BYTES + NAME_BYTES);
+    const head = bytes.subarray(0, readAt(fd, bytes, 0));
     return head.readUInt32LE(0) === crc32c(head.subarray(FORMAT_AT, HEAD_BYTES)) && head.length >= HEAD_BYTES
       ? head
       : undefined;
-  } catch {
+  } catch (error) {
+    if (error instanceof ReadFailed) throw error;
     return undefined;
+  } finally {
+    if (fd !== undefined) closeSync(fd);
   }
 }
 
@@ -59,23 +73,24 @@ export function lostHead(path: string): Damage {
 /** Notes each durable commit. The file is not synced for that, so it may lag behind the journal, but never leads it. */
 export class HeadWriter {
   readonly #file: string;
-  readonly #head = Buffer.alloc(HEAD_BYTES);
+  readonly #head = Buffer.alloc(HEAD_BYTES + NAME_BYTES);
   #fd: number | undefined;
 
   constructor(path: string) {
     this.#file = join(path, HEAD_FILE);
   }
 
-  write(sequence: number): void {
+  write(sequence: number, segment = ''): void {
     this.#head.writeUInt16LE(FORMAT, FORMAT_AT);
     this.#head.writeUIntLE(sequence, SEQUENCE_AT, HEAD_BYTES - SEQUENCE_AT);
-    this.#head.writeUInt32LE(crc32c(this.#head.subarray(FORMAT_AT)), 0);
+    this.#head.writeUInt32LE(crc32c(this.#head.subarray(FORMAT_AT, HEAD_BYTES)), 0);
+    this.#head.write(segment.padEnd(NAME_BYTES), HEAD_BYTES, 'latin1');
     try {
       if (this.#fd === undefined) {
         this.#fd = openSync(this.#file, constants.O_WRONLY | constants.O_CREAT);
         giveToFolderOwner(this.#file);
       }
-      writeSync(this.#fd, this.#head, 0, HEAD_BYTES, 0);
+      writeSync(this.#fd, this.#head, 0, this.#head.length, 0);
     } catch {
       // The first write can fail on a full disk. The commit stands, and other processes find it by polling.
     }

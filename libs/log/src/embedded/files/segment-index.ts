@@ -5,7 +5,8 @@ import { crc32c } from '@node-rs/crc32';
 
 import type { StoredEntry } from './commit.ts';
 import { indexName, isMissing, writeWhole } from './folder.ts';
-import { encodeFrame, FrameReader, readAt } from './frame.ts';
+import { encodeFrame, FrameReader } from './frame.ts';
+import { readAt, ReadFailed } from './reads.ts';
 
 /** The records that a segment has of a partition that is not compacted. `to` is exclusive. */
 export interface Extent {
@@ -98,7 +99,7 @@ function withIndex<T>(path: string, segment: string, read: (fd: number) => T): T
     fd = openSync(join(path, indexName(segment)), 'r');
     return read(fd);
   } catch (error) {
-    if (isMissing(error)) return undefined;
+    if (isMissing(error) || error instanceof ReadFailed) return undefined;
     throw error;
   } finally {
     if (fd !== undefined) closeSync(fd);

@@ -6,7 +6,8 @@ import { crc32c } from '@node-rs/crc32';
 import { type Commit, readCommits, type StoredEntry } from './commit.ts';
 import { type Damage, lostCommits } from './damage.ts';
 import { isMissing } from './folder.ts';
-import { FrameReader, readAt } from './frame.ts';
+import { FrameReader } from './frame.ts';
+import { readAt } from './reads.ts';
 import { type Extent, type Index, isIntact, readIndex, readList, writeIndex } from './segment-index.ts';
 import { Slab } from './slab.ts';
 

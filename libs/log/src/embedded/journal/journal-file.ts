@@ -16,7 +16,8 @@ import { crc32c } from '@node-rs/crc32';
 
 import { type Commit, readCommits } from '../files/commit.ts';
 import { giveToFolderOwner, isMissing } from '../files/folder.ts';
-import { type Frame, FrameReader, readAt } from '../files/frame.ts';
+import { type Frame, FrameReader } from '../files/frame.ts';
+import { readAt } from '../files/reads.ts';
 
 /** Node splits a write of more buffers than the system takes, and another process could write in between. */
 const MAX_BUFFERS = 512;

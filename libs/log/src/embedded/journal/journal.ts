@@ -9,6 +9,7 @@ import { covers, type Damage, lostCommits } from '../files/damage.ts';
 import { FIRST_SEGMENT, giveToFolderOwner, newSegmentName, numberOf, syncFolder } from '../files/folder.ts';
 import { encodeFrame, type Frame } from '../files/frame.ts';
 import { HeadWriter, lostHead } from '../files/head.ts';
+import { patiently } from '../files/reads.ts';
 import { type Segment, type SegmentFolder, SegmentReplaced } from '../files/segment.ts';
 import { Contents, type WrittenCommit } from './contents.ts';
 import { JournalFile } from './journal-file.ts';
@@ -81,8 +82,8 @@ export class Journal {
   }
 
   async open(): Promise<void> {
-    this.#load();
-    await this.refresh();
+    await patiently(() => this.#load());
+    await patiently(() => this.refresh());
   }
 
   /** Applies the commits that other processes have written, but does not publish them. */
@@ -107,14 +108,14 @@ export class Journal {
     await this.#publish();
   }
 
-  /** Runs work that reads segments, again if another process replaces one of them meanwhile. */
+  /** Runs work that reads segments, again if a read fails or another process replaces one of them meanwhile. */
   async reading<T>(work: () => T): Promise<T> {
     for (;;) {
       try {
-        return work();
+        return await patiently(work);
       } catch (error) {
         if (!(error instanceof SegmentReplaced)) throw error;
-        await this.refresh();
+        await patiently(() => this.refresh());
       }
     }
   }
@@ -150,7 +151,7 @@ export class Journal {
         if (!isEmpty && !this.#write(transaction, items === 0, isDue ? this.#spare : undefined)) continue;
         const sequence = this.#sequence;
         await this.#publish();
-        if (!isEmpty) this.#head.write(sequence);
+        if (!isEmpty) this.#head.write(sequence, file.name);
         return value;
       }
     }

@@ -5,7 +5,7 @@ import { partitionKey } from '../../assignment.ts';
 import type { Commit, Row } from '../files/commit.ts';
 import { FIRST_SEGMENT, isMissing, isPacked, listSegments, numberOf } from '../files/folder.ts';
 import type { Frame } from '../files/frame.ts';
-import { createHead, readHead } from '../files/head.ts';
+import { createHead, readHead, recentSegment } from '../files/head.ts';
 import type { Contents } from './contents.ts';
 import { JournalFile } from './journal-file.ts';
 import { parseClaimKey } from './tables.ts';
@@ -47,12 +47,16 @@ export function findJournal(path: string): FoundJournal {
 /** Returns `false` if other processes have changed the folder meanwhile. */
 function collect(path: string, names: readonly string[], parts: JournalPart[], durableSequence: number): boolean {
   const logs = names.filter((name) => !isPacked(name));
+  // Listing a large folder can take longer than a segment lasts, and reading the head cannot.
+  const recent = recentSegment(path) ?? '';
+  if (recent > (logs.at(-1) ?? '') && existsSync(join(path, recent))) logs.push(recent);
   for (const name of logs.toReversed()) {
-    const file = new JournalFile(path, name);
-    const frames = file.read() ?? [];
-    if (frames.length === 0) file.close();
-    else parts.unshift({ file, frames });
-    if (frames[0]?.content.checkpoint !== undefined) break;
+    const part: JournalPart = { file: new JournalFile(path, name), frames: [] };
+    // From here on the caller closes the file if a call fails.
+    parts.unshift(part);
+    for (const frame of part.file.read() ?? []) part.frames.push(frame);
+    if (part.frames.length === 0) parts.shift()?.file.close();
+    if (part.frames[0]?.content.checkpoint !== undefined) break;
   }
   const newest = parts.at(-1);
   const last = newest?.frames.at(-1);

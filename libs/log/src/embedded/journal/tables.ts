@@ -41,6 +41,10 @@ export interface Tables {
   readonly sealed: true;
   /** The first retained offset, by `partitionKey`. */
   readonly starts: number;
+  /** The offset after the last tombstone that the cleaner has removed, by `partitionKey`. */
+  readonly purged: number;
+  /** One row, which tells the time that the log has run from the time that its clock shows. */
+  readonly clock: { readonly seenMs: number; readonly gaps: readonly (readonly [fromMs: number, toMs: number])[] };
   /** By name. */
   readonly groups: StoredGroup;
   /** By {@link claimKey}. */

@@ -1,4 +1,6 @@
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { closeSync, fstatSync, openSync } from 'node:fs';
+
+import { READ_RETRY_MS, readAt, ReadFailed } from '../files/reads.ts';
 
 // The layout is that of LMDB's data version 2 on a 64-bit little-endian machine. Every page begins with:
 //   u64 its own number, u64 the transaction that wrote it, u16 unused, u16 kind, u16 bytes of node pointers, u16 free end
@@ -130,12 +132,14 @@ export class Pages {
   #read(position: number, length: number): Buffer | undefined {
     if (position + length > this.fileBytes) return undefined;
     const bytes = Buffer.allocUnsafe(length);
-    try {
-      return readSync(this.#file, bytes, 0, length, position) === length ? bytes : undefined;
-    } catch (error) {
-      // A bad sector is damage like any other.
-      if ((error as NodeJS.ErrnoException).code === 'EIO') return undefined;
-      throw error;
+    for (;;) {
+      try {
+        return readAt(this.#file, bytes, position) === length ? bytes : undefined;
+      } catch (error) {
+        if (!(error instanceof ReadFailed)) throw error;
+        // A walk cannot be resumed, and nothing is served before the conversion has ended, so the thread may wait.
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, READ_RETRY_MS);
+      }
     }
   }
 }

@@ -107,6 +107,9 @@ export class Cleaner {
     // If this fails, the commit may still count. The next sweep removes whichever files are not listed then.
     await this.#commitInTurn((transaction) => {
       for (const name of names) transaction.delete('segments', name);
+      for (const { partition, offset } of run.flatMap(({ expired }) => expired)) {
+        transaction.set('purged', partition, Math.max(offset + 1, transaction.get('purged', partition) ?? 0));
+      }
       if (writer.records > 0)
         transaction.set('segments', writer.segment.name, { bytes: writer.bytes, packedMs: now() });
     });

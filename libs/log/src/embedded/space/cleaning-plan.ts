@@ -13,6 +13,8 @@ export interface SegmentUse {
   readonly segment: Segment;
   /** Its records of compacted partitions that are to be kept. */
   readonly keyed: readonly Entry[];
+  /** The tombstones that are to go, although no newer record has replaced them. */
+  readonly expired: readonly Entry[];
   /** The size of the records that are to be kept. */
   readonly liveBytes: number;
   readonly liveRecords: number;
@@ -28,7 +30,9 @@ export function segmentUses(contents: Contents, nowMs: number, isExpired: (entry
   const haunted = new Set<string>();
   return contents.inOrder().map((segment) => {
     const all = newest.get(segment) ?? [];
-    const keyed = all.filter((entry) => haunted.has(entry.partition) || !isExpired(entry));
+    const keyed: Entry[] = [];
+    const expired: Entry[] = [];
+    for (const entry of all) (haunted.has(entry.partition) || !isExpired(entry) ? keyed : expired).push(entry);
     const replaced = new Map(segment.keyedCounts);
     for (const { partition } of all) replaced.set(partition, (replaced.get(partition) ?? 0) - 1);
     let hasReplaced = false;
@@ -45,8 +49,8 @@ export function segmentUses(contents: Contents, nowMs: number, isExpired: (entry
     }
     const deadBytes = (isPacked(segment.name) ? segment.recordBytes : segment.fileBytes) - liveBytes;
     const writtenMs = contents.rows.get('segments', segment.name)?.packedMs ?? all.at(-1)?.timeMs ?? nowMs;
-    const isOverdue = (hasReplaced || keyed.length < all.length) && nowMs - writtenMs > MAX_COMPACTION_LAG_MS;
-    return { segment, keyed, liveBytes, liveRecords, deadBytes, isOverdue };
+    const isOverdue = (hasReplaced || expired.length > 0) && nowMs - writtenMs > MAX_COMPACTION_LAG_MS;
+    return { segment, keyed, expired, liveBytes, liveRecords, deadBytes, isOverdue };
   });
 }
 

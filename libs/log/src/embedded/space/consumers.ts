@@ -23,6 +23,9 @@ export interface Need {
  */
 export type Needs = (topic: string, known: readonly KnownGroup[], share: number) => Need | undefined;
 
+/** Without other knowledge, the groups that have claimed a topic need it. */
+export const KNOWN_GROUPS: Needs = (_, known) => ({ groups: known.map(({ group }) => group), keepMs: 0 });
+
 /** How far a partition's consumers are. */
 export interface Delivery {
   readonly topic: StoredTopic;

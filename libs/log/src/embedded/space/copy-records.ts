@@ -1,4 +1,5 @@
 import type { EncodedRecord } from '../files/frame-body.ts';
+import { patiently } from '../files/reads.ts';
 import type { Entry, Segment } from '../files/segment.ts';
 import type { DamageRegister } from '../access/damage-register.ts';
 
@@ -29,14 +30,16 @@ export async function copyRecords(
   const release = segment.hold();
   const damaged: Entry[] = [];
   try {
-    const others = [...segment.extents].flatMap(([partition, extent]) => {
-      const { from, to } = range(partition);
-      if (extent.to <= from || extent.from >= to) return [];
-      return segment.entries(partition).filter(({ offset }) => offset >= from && offset < to);
-    });
+    const others = await patiently(() =>
+      [...segment.extents].flatMap(([partition, extent]) => {
+        const { from, to } = range(partition);
+        if (extent.to <= from || extent.from >= to) return [];
+        return segment.entries(partition).filter(({ offset }) => offset >= from && offset < to);
+      }),
+    );
     let bytes = 0;
     for (const entry of [...keyed, ...others]) {
-      const stored = segment.read(entry);
+      const stored = await patiently(() => segment.read(entry));
       if (stored === undefined) damaged.push(entry);
       else await sink({ ...entry, pieces: [stored] }, entry.offset, entry.timeMs);
       bytes += entry.length;

@@ -4,11 +4,14 @@ import type { Logger } from '@tandem/runtime/telemetry';
 import { isMissing } from '../files/folder.ts';
 import { SegmentReplaced } from '../files/segment.ts';
 import type { Journal } from '../journal/journal.ts';
+import type { RowReader } from '../journal/tables.ts';
+import type { Transaction } from '../journal/transaction.ts';
 import { writeError, type WriteQueue } from '../access/write-queue.ts';
 import type { Cleaner } from './cleaner.ts';
 import { isDirty, type SegmentUse } from './cleaning-plan.ts';
-import { deliveries, type Needs } from './consumers.ts';
+import { deliveries, KNOWN_GROUPS, type Needs } from './consumers.ts';
 import { earlyStarts, retainedStarts, type Starts } from './retention.ts';
+import { advance, type Clock } from './running-time.ts';
 import type { Space } from './space.ts';
 
 /** The interval while space is short, and while appends wait for it. */
@@ -49,6 +52,8 @@ export class Housekeeper {
   #dueMs = Infinity;
   #isStopped = false;
   #hasLooked = false;
+  /** This stands in for the stored clock until there is one. */
+  #firstClock: Clock = { seenMs: 0, gaps: [] };
   readonly #toldMs = new Map<string, number>();
 
   constructor(options: HousekeeperOptions, parts: HousekeeperParts) {
@@ -59,6 +64,9 @@ export class Housekeeper {
 
   /** A service runs its first pass early, because that pass writes the reserve that a full disk calls for. */
   start(): void {
+    const partitions = [...this.#parts.journal.contents.partitions.values()];
+    const lastMs = partitions.reduce((latest, partition) => Math.max(latest, partition.lastMs), 0);
+    this.#firstClock = { seenMs: lastMs > 0 ? lastMs : this.#options.now(), gaps: [] };
     this.#passWithin(this.#frees ? Math.min(this.#options.housekeepingMs, PRESSED_MS) : INDEX_MS);
   }
 
@@ -137,8 +145,19 @@ export class Housekeeper {
   }
 
   async #expire(): Promise<void> {
-    const { journal } = this.#parts;
-    await this.#move(retainedStarts(deliveries(journal.contents, undefined), this.#options.now()));
+    const { journal, queue } = this.#parts;
+    const { now, housekeepingMs, needs = KNOWN_GROUPS } = this.#options;
+    const nowMs = now();
+    const clockIn = (rows: RowReader): Clock => rows.get('clock', '') ?? this.#firstClock;
+    const stored = clockIn(journal.contents.rows);
+    const clock = advance(stored, nowMs, housekeepingMs);
+    if (clock !== stored) {
+      // Another process may have stored a gap meanwhile.
+      const run = (transaction: Transaction): void =>
+        transaction.set('clock', '', advance(clockIn(transaction), now(), housekeepingMs));
+      await queue.run({ bytes: 0, run });
+    }
+    await this.#move(retainedStarts(deliveries(journal.contents, needs), clock, nowMs));
   }
 
   /** Frees delivered records if the log is too large. */

@@ -1,22 +1,26 @@
 import type { Contents } from '../journal/contents.ts';
 import { bytesFrom } from '../journal/partition.ts';
 import type { Delivery } from './consumers.ts';
+import { type Clock, runningSince } from './running-time.ts';
 
 /** New first offsets, by partition. */
 export type Starts = Map<string, number>;
 
 /**
- * Returns the starts that the topics' limits of age and size ask for.
+ * Returns the starts that the topics' limits of age and size ask for. A record that is not known to be delivered ages
+ * only while the log runs.
  *
  * @throws {SegmentReplaced}
  */
-export function retainedStarts(partitions: readonly Delivery[], nowMs: number): Starts {
+export function retainedStarts(partitions: readonly Delivery[], clock: Clock, nowMs: number): Starts {
   const starts: Starts = new Map();
   for (const delivery of partitions) {
-    const { topic, partition, start } = delivery;
+    const { topic, partition, start, delivered = start } = delivery;
     if (topic.policy === 'compact' || start === partition.end) continue;
-    const young = partition.firstAt(start, nowMs - (topic.retentionMs ?? Infinity))?.offset ?? partition.end;
-    const retained = Math.max(topic.retentionMs === undefined ? start : young, startForSize(delivery));
+    const { retentionMs = Infinity } = topic;
+    const firstAt = (timeMs: number): number => partition.firstAt(start, timeMs)?.offset ?? partition.end;
+    const unread = Math.max(delivered, firstAt(runningSince(clock, nowMs, retentionMs)));
+    const retained = Math.max(Math.min(firstAt(nowMs - retentionMs), unread), startForSize(delivery));
     if (retained > start) starts.set(partition.key, retained);
   }
   return starts;

@@ -117,7 +117,7 @@ test('a consumer that is no longer configured loses its backlog with a warning',
 });
 
 test('expired and replaced records give their space back to the file system', async () => {
-  await open({ maxBytes: undefined, housekeepingMs: 5 });
+  await open({ maxBytes: undefined, housekeepingMs: 5, needs: () => ({ groups: [], keepMs: 0 }) });
   await log.createTopics([{ ...SAMPLES, retentionMs: MINUTE }, STATE]);
   for (let i = 0; i < 30; i++) await log.append([sample('', RECORD_BYTES), state('key', `${i}`, RECORD_BYTES)]);
   nowMs += 2 * MINUTE;
