@@ -51,6 +51,39 @@ tests:
               summary: 'Kafka keeps refusing read requests from a.'
               runbook: docs/runbook.md#tandemkafkaerrors
 
+  - name: TandemKafkaThrottled
+    interval: 1m
+    input_series:
+      - series: tandem_log_throttled_seconds_total{instance="a",requests="produce"}
+        values: 0x10 30+30x20
+      - series: tandem_log_throttled_seconds_total{instance="a",requests="fetch"}
+        values: 0+1x31
+    alert_rule_test:
+      - { alertname: TandemKafkaThrottled, eval_time: 24m, exp_alerts: [] }
+      - alertname: TandemKafkaThrottled
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, requests: produce }
+            exp_annotations:
+              summary: 'A quota of Kafka keeps holding back produce requests from a.'
+              runbook: docs/runbook.md#tandemkafkathrottled
+
+  - name: TandemKafkaDamaged
+    interval: 1m
+    input_series:
+      - series: tandem_log_damaged_batches_total{instance="a"}
+        values: 0x10 1x70
+    alert_rule_test:
+      - { alertname: TandemKafkaDamaged, eval_time: 10m, exp_alerts: [] }
+      - alertname: TandemKafkaDamaged
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a }
+            exp_annotations:
+              summary: 'Tandem at a has skipped a damaged batch in Kafka.'
+              runbook: docs/runbook.md#tandemkafkadamaged
+      - { alertname: TandemKafkaDamaged, eval_time: 75m, exp_alerts: [] }
+
   - name: TandemAccessDenied
     interval: 1m
     input_series:

@@ -29,6 +29,21 @@ groups:
           summary: 'Kafka keeps refusing {{ $labels.operation }} requests from {{ $labels.instance }}.'
           runbook: docs/runbook.md#tandemkafkaerrors
 
+      - alert: TandemKafkaThrottled
+        expr: rate(tandem_log_throttled_seconds_total[5m]) > 0.1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A quota of Kafka keeps holding back {{ $labels.requests }} requests from {{ $labels.instance }}.'
+          runbook: docs/runbook.md#tandemkafkathrottled
+
+      - alert: TandemKafkaDamaged
+        expr: increase(tandem_log_damaged_batches_total[1h]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'Tandem at {{ $labels.instance }} has skipped a damaged batch in Kafka.'
+          runbook: docs/runbook.md#tandemkafkadamaged
+
       - alert: TandemAccessDenied
         expr: sum by (cluster, namespace, job, route, status) (rate(tandem_http_requests_not_admitted_total[5m])) > 0
         for: 15m

@@ -71,6 +71,27 @@ export const overview = dashboard({
         },
       }),
     ],
+    'Embedded log',
+    [
+      graph({
+        title: 'Space',
+        description: 'Delivered samples are freed when space is short. Writes are refused at the limit.',
+        unit: 'bytes',
+        noValue: 'Not used',
+        queries: {
+          size: `max(${select('tandem_log_size_bytes')})`,
+          undelivered: `max(${select('tandem_log_undelivered_bytes')})`,
+          limit: `max(${select('tandem_log_limit_bytes')})`,
+        },
+      }),
+      graph({
+        title: 'Outage that the log bridges',
+        description: 'The time until the log is full if no store takes samples from now on.',
+        unit: 's',
+        noValue: 'Not used',
+        queries: { 'until full': `max(${select('tandem_log_bridgeable_outage_seconds')})` },
+      }),
+    ],
     'Dedup',
     [
       graph({

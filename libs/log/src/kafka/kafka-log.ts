@@ -70,6 +70,8 @@ export interface KafkaLogOptions {
   readonly onThrottled?: ThrottleListener;
   /** Called when a claim resumes from the copy of a position that the brokers have deleted. */
   readonly onPositionExpired?: (group: string) => void;
+  /** Called for each damaged batch that a reader skips. */
+  readonly onDamage?: () => void;
   /** Makes such a failure end a read, which suits CLI commands. By default the read waits until it is fixed. */
   readonly failReads?: boolean;
   /** The time after which an append, commit or lookup fails with `unavailable`. Default 10 000. */
@@ -157,6 +159,7 @@ export class KafkaLog implements Log {
       offsets,
       logger,
       closing: this.#closing.signal,
+      onDamage: () => options.onDamage?.(),
       onLastingError: (error) => {
         if (options.failReads === true) throw error;
         this.#report('read', error);

@@ -7,7 +7,7 @@ import { endOfRead } from '../../read.ts';
 import type { LogRecord, RecordBatch } from '../../record.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { asLogError, BrokerError, expectOk, isTransient } from '../wire/errors.ts';
-import { decodeBatches, UnreadableBatchError } from '../wire/record-batch.ts';
+import { type BatchDamage, decodeBatches } from '../wire/record-batch.ts';
 import { FIRST_BACKOFF_MS } from '../wire/retry.ts';
 import type { Fetch, Fetcher } from './fetcher.ts';
 import type { Offsets } from './offsets.ts';
@@ -22,6 +22,8 @@ export interface ReadContext {
   readonly offsets: Pick<Offsets, 'bounds'>;
   /** Called for each fetch failure that needs operator action. If it throws, the read ends. */
   readonly onLastingError: (error: LogError) => void;
+  /** Called for each damaged batch that a reader skips. */
+  readonly onDamage: () => void;
   readonly logger: Logger;
   /** Aborted when the log is closed. */
   readonly closing: AbortSignal;
@@ -40,6 +42,7 @@ const DEFAULT_BATCH_BYTES = 4 * 1_048_576;
 /** A compressed response is inflated to this multiple of the batch size, and the rest is fetched again. */
 const MAX_INFLATION = 8;
 const MAX_BACKOFF_MS = 1000;
+const REFETCH_MS = 100;
 
 /** Implements `RecordReader.read`, prefetching one response ahead of the consumer. */
 export async function* readPartition(context: ReadContext, request: ReadRequest): AsyncGenerator<RecordBatch> {
@@ -68,7 +71,8 @@ function* toBatches({ lostFrom, isCompacted, ...fetched }: Fetched, request: Rea
   const records = fetched.records.filter((record) => record.offset < until);
   let lost = lostFrom === undefined ? {} : { lostFrom };
   const compacted = isCompacted ? { isCompacted } : {};
-  for (const chunk of isCompacted && records.length === 0 ? [[]] : chunkBySize(records, maxBatchBytes)) {
+  const hasNews = isCompacted || lostFrom !== undefined;
+  for (const chunk of hasNews && records.length === 0 ? [[]] : chunkBySize(records, maxBatchBytes)) {
     const last = chunk.at(-1);
     const isLast = last === records.at(-1);
     const nextOffset = isLast ? Math.min(fetched.nextOffset, until) : (last?.offset ?? 0) + 1;
@@ -123,7 +127,8 @@ class PartitionReader {
         const fetched = await this.#unlessEnded(this.#fetch(offset));
         if (fetched === undefined) return undefined;
         this.#backoff.reset();
-        if (fetched.records.length > 0 || fetched.isCompacted) return { ...fetched, ...this.#lost };
+        const hasNews = fetched.records.length > 0 || fetched.isCompacted || fetched.lostFrom !== undefined;
+        if (hasNews) return { ...fetched, ...this.#lost };
         offset = fetched.nextOffset;
       } catch (error) {
         offset = await this.#recover(error, offset);
@@ -150,7 +155,8 @@ class PartitionReader {
       maxBatchBytes: maxBytes = DEFAULT_BATCH_BYTES,
       reportsCompaction = false,
     } = this.#request;
-    const { leader, epoch: leaderEpoch } = await cluster.leadership(topic, partition);
+    const leadership = await cluster.leadership(topic, partition);
+    const { leader, epoch: leaderEpoch } = leadership;
     const fetch = { topic, partition, leaderEpoch, offset, maxBytes, expects: this.#expects, signal: this.#signal };
     const response = await fetcher.fetch({ ...fetch, ...this.#replicas.next(leader) });
     const { errorCode, highWatermark, lastStableOffset, batches, aborted } = response;
@@ -162,9 +168,31 @@ class PartitionReader {
       records,
       nextOffset = offset,
       isCompacted,
-    } = decodeBatches(batches, offset, aborted, MAX_INFLATION * maxBytes);
+      damage,
+    } = decodeBatches(
+      batches,
+      offset,
+      aborted,
+      MAX_INFLATION * maxBytes,
+      highWatermark > offset ? highWatermark : Infinity,
+    );
     const end = Math.max(highWatermark, nextOffset);
-    return { records, nextOffset, end, isCompacted: reportsCompaction && isCompacted };
+    const fetched = { records, nextOffset, end, isCompacted: reportsCompaction && isCompacted };
+    if (nextOffset > offset) this.#replicas.passed();
+    else if (damage !== undefined) {
+      if (!this.#replicas.damaged(leadership)) return { ...fetched, ...this.#skip(offset, damage) };
+      await sleep(REFETCH_MS, this.#signal);
+    }
+    return fetched;
+  }
+
+  #skip(from: number, { to, cause }: BatchDamage): Pick<Fetched, 'lostFrom' | 'nextOffset'> {
+    const { topic, partition } = this.#request;
+    const fields = { topic, partition, from, to, cause, remedy: 'check the disks of the brokers' };
+    this.#context.logger.error(fields, 'cannot read a part of the log: a batch is damaged, and is skipped');
+    this.#context.onDamage();
+    this.#replicas.passed();
+    return { lostFrom: from, nextOffset: to };
   }
 
   /** Backs off and returns the offset to resume from, which is never lower than `offset`. */
@@ -182,7 +210,7 @@ class PartitionReader {
     const { topic, partition } = this.#request;
     const failure = asLogError(error, `read "${topic}" partition ${partition}`);
     if (error === failure && !failure.retryable) throw failure;
-    if (error instanceof UnreadableBatchError || error instanceof RangeError) {
+    if (error instanceof RangeError) {
       throw new LogError('misconfigured', failure.message, { cause: error });
     }
     this.#context.cluster.forgetTopic(topic);

@@ -144,11 +144,14 @@ interface DecodedBatches {
   readonly nextOffset: number | undefined;
   /** Whether offsets are missing that no transaction accounts for. */
   readonly isCompacted: boolean;
+  /** Set if decoding has stopped at a batch that cannot be read. */
+  readonly damage?: BatchDamage;
 }
 
-/** The batch is corrupt or has an unsupported format. */
-export class UnreadableBatchError extends Error {
-  override readonly name = 'UnreadableBatchError';
+export interface BatchDamage {
+  /** The offset at which to go on. */
+  readonly to: number;
+  readonly cause: string;
 }
 
 /**
@@ -164,27 +167,65 @@ const MAX_INFLATED_BYTES = 64 * 1_048_576;
  * Decodes fetched batches. It skips control records, aborted records and records before `from`, since brokers return
  * whole batches. A truncated final batch is left for the next fetch, and so are those after the first `maxBytes` of
  * inflated records.
+ *
+ * It stops at a damaged batch, which may be the marker that ends an aborted transaction. Only a fetch from a later
+ * offset gets a list of aborted transactions that holds without that marker.
+ *
+ * @param end the high watermark, which no batch can reach
  */
 export function decodeBatches(
   bytes: Buffer,
   from: number,
   aborted: readonly AbortedTransaction[],
   maxBytes = Infinity,
+  end = Infinity,
 ): DecodedBatches {
   const filter = new AbortedFilter(aborted);
   const records: LogRecord[] = [];
   let nextOffset: number | undefined;
   let isCompacted = false;
   for (let at = 0, decodedBytes = 0; at + BATCH.records <= bytes.length && decodedBytes < maxBytes;) {
-    const size = BATCH_PREFIX_BYTES + bytes.readInt32BE(at + BATCH.length);
+    const size = sizeAt(bytes, at);
     if (at + size > bytes.length) break;
-    const batch = new Batch(bytes.subarray(at, at + size));
-    if (filter.isVisible(batch)) decodedBytes += batch.decode(from, records);
-    isCompacted ||= batch.baseOffset > (nextOffset ?? from) || batch.count <= batch.lastOffset - batch.baseOffset;
-    nextOffset = batch.lastOffset + 1;
+    const offset = nextOffset ?? from;
+    const before = records.length;
+    try {
+      const batch = new Batch(bytes.subarray(at, at + size), end);
+      if (filter.isVisible(batch)) decodedBytes += batch.decode(from, records);
+      isCompacted ||= batch.baseOffset > offset || batch.count <= batch.lastOffset - batch.baseOffset;
+      nextOffset = batch.lastOffset + 1;
+    } catch (error) {
+      records.length = before;
+      const following = baseOffsetAt(bytes, at + size, end);
+      // A broker that is misled by a damaged offset sends that batch to readers who have passed it.
+      const isPassed =
+        following !== undefined && following <= from && at + size + sizeAt(bytes, at + size) <= bytes.length;
+      if (!isPassed) {
+        const to = Math.min(following ?? claimedEnd(bytes.subarray(at), offset), end);
+        return { records, nextOffset, isCompacted, damage: { to: Math.max(to, offset + 1), cause: messageOf(error) } };
+      }
+    }
     at += size;
   }
   return { records, nextOffset, isCompacted };
+}
+
+/** A damaged length still moves the reader on. */
+function sizeAt(bytes: Buffer, at: number): number {
+  return Math.max(BATCH.records, BATCH_PREFIX_BYTES + bytes.readInt32BE(at + BATCH.length));
+}
+
+/** Returns the first offset of the batch at a position, if one seems to begin there. It may be truncated. */
+function baseOffsetAt(bytes: Buffer, at: number, end: number): number | undefined {
+  if (at + BATCH.crc > bytes.length || bytes[at + BATCH.magic] !== MAGIC) return undefined;
+  const offset = Number(bytes.readBigInt64BE(at + BATCH.baseOffset));
+  return offset > 0 && offset < end ? offset : undefined;
+}
+
+/** The header of a damaged batch is believed only as far as its two counts agree. */
+function claimedEnd(batch: Buffer, offset: number): number {
+  const count = Math.min(batch.readInt32BE(BATCH.count), batch.readInt32BE(BATCH.lastOffsetDelta) + 1);
+  return Math.min(Number(batch.readBigInt64BE(BATCH.baseOffset)), offset) + count;
 }
 
 /** Tracks which producers are inside an aborted transaction. */
@@ -218,8 +259,8 @@ class Batch {
   readonly producerId: number;
   readonly count: number;
 
-  constructor(bytes: Buffer) {
-    if (bytes.readInt8(BATCH.magic) !== MAGIC) throw new UnreadableBatchError('unsupported record batch format');
+  constructor(bytes: Buffer, end: number) {
+    if (bytes[BATCH.magic] !== MAGIC) throw new Error(`it has the unknown format ${bytes[BATCH.magic]}`);
     this.#bytes = bytes;
     this.#attributes = bytes.readInt16BE(BATCH.attributes);
     this.baseOffset = Number(bytes.readBigInt64BE(BATCH.baseOffset));
@@ -228,8 +269,10 @@ class Batch {
     this.count = bytes.readInt32BE(BATCH.count);
     // Brokers check a batch when they store it, but send it from the disk as it is.
     if (crc32c(bytes.subarray(BATCH.attributes)) !== bytes.readUInt32BE(BATCH.crc)) {
-      throw new UnreadableBatchError(`the batch at offset ${this.baseOffset} is damaged: its checksum is wrong`);
+      throw new Error('its checksum is wrong');
     }
+    // The checksum does not cover the first offset.
+    if (this.baseOffset >= end) throw new Error(`its offset ${this.baseOffset} lies beyond the end of the partition`);
   }
 
   has(bit: number): boolean {
@@ -261,12 +304,11 @@ class Batch {
     const number = this.#attributes & ATTRIBUTES.codec;
     if (number === 0) return bytes;
     const codec = CODECS[number];
-    const batch = `the batch at offset ${this.baseOffset}`;
-    if (codec === undefined) throw new UnreadableBatchError(`${batch} is compressed with the unknown codec ${number}`);
+    if (codec === undefined) throw new Error(`it is compressed with the unknown codec ${number}`);
     try {
       return codec.inflate(bytes, MAX_INFLATED_BYTES);
     } catch (cause) {
-      throw new UnreadableBatchError(`${batch} cannot be inflated with ${codec.name}: ${messageOf(cause)}`, { cause });
+      throw new Error(`it cannot be inflated with ${codec.name}: ${messageOf(cause)}`, { cause });
     }
   }
 }

@@ -49,6 +49,7 @@ function contextOf(answers: readonly ScriptedResponse[], start: number, end = 10
     onLastingError: (error) => {
       throw error;
     },
+    onDamage: () => undefined,
     logger: NO_LOGGER,
     closing: new AbortController().signal,
   };

@@ -7,7 +7,6 @@ import {
   decodeBatches,
   encodeBatch,
   recordBytes,
-  UnreadableBatchError,
 } from '../../../src/kafka/wire/record-batch.ts';
 import { withChecksum } from '../support/checksum.ts';
 
@@ -107,16 +106,16 @@ describe('record batches', () => {
   test('with a flipped bit are rejected', () => {
     const batch = transactional('8', 0, 1);
     batch.writeUInt8(batch.readUInt8(batch.length - 2) ^ 1, batch.length - 2);
-    expect(() => decodeBatches(batch, 0, [])).toThrow('the batch at offset 0 is damaged');
+    expect(decodeBatches(batch, 0, [])).toMatchObject({ records: [], damage: { cause: 'its checksum is wrong' } });
   });
 
   test('in unsupported formats are rejected', () => {
     const old = transactional('8', 0, 1);
     old.writeInt8(1, BATCH.magic);
-    expect(() => decodeBatches(old, 0, [])).toThrow(UnreadableBatchError);
+    expect(decodeBatches(old, 0, [])).toMatchObject({ records: [], damage: { cause: 'it has the unknown format 1' } });
     const compressed = transactional('8', 0, 1);
     compressed.writeInt16BE(5, BATCH.attributes);
-    expect(() => decodeBatches(withChecksum(compressed), 0, [])).toThrow(/unknown codec 5/);
+    expect(decodeBatches(withChecksum(compressed), 0, []).damage?.cause).toMatch(/unknown codec 5/);
   });
 });
 

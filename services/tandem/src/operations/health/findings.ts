@@ -155,6 +155,14 @@ const CHECKS: readonly Check[] = [
     link: '#/system',
   },
   {
+    metrics: ['tandem_log_damaged_batches_total'],
+    when: grew,
+    health: 'failing',
+    problem: () => 'Kafka holds damaged batches, which are skipped.',
+    remedy: 'Check the disks of the brokers. The log of the process names the topic, partition and offsets.',
+    link: '#/system',
+  },
+  {
     metrics: ['tandem_log_expired_positions_total'],
     when: grew,
     health: 'warning',

@@ -73,6 +73,7 @@ export async function openKafka(config: LogConfig, logger: Logger, health?: LogH
       onLastingError: health?.report,
       onThrottled: health?.reportThrottling,
       onPositionExpired: health?.reportExpiredPosition,
+      onDamage: health?.reportDamagedBatch,
       failReads: health === undefined,
     }),
   );

@@ -17,6 +17,10 @@ export const LOG_METRICS = {
     help: 'Time for which Kafka’s quotas have held this process back, by the kind of requests (produce, fetch or other).',
     labels: ['requests'],
   }),
+  damagedBatches: counter({
+    name: 'tandem_log_damaged_batches_total',
+    help: 'Batches that a reader has skipped, because no replica in Kafka had a copy that could be read.',
+  }),
   expiredPositions: counter({
     name: 'tandem_log_expired_positions_total',
     help: 'Partitions that were resumed from the copy of their position, because Kafka had deleted the group’s offset.',
@@ -50,6 +54,7 @@ export class LogHealth {
     this.#metrics = metrics.instruments(LOG_METRICS);
     for (const operation of ['append', 'read', 'group', 'describe']) this.#metrics.lastingErrors.inc({ operation }, 0);
     for (const requests of ['produce', 'fetch', 'other']) this.#metrics.throttled.inc({ requests }, 0);
+    this.#metrics.damagedBatches.inc(0);
   }
 
   readonly report = (operation: string, { message }: Error): void => {
@@ -59,6 +64,10 @@ export class LogHealth {
 
   readonly reportThrottling = (requests: string, waitMs: number): void => {
     this.#metrics.throttled.inc({ requests }, waitMs / 1000);
+  };
+
+  readonly reportDamagedBatch = (): void => {
+    this.#metrics.damagedBatches.inc();
   };
 
   readonly reportExpiredPosition = (group: string): void => {

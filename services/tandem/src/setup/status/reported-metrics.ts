@@ -60,6 +60,7 @@ export const REPORTED = [
   'tandem_http_misdirected_writes_total',
   'tandem_http_client_errors_total',
   'tandem_log_throttled_seconds_total',
+  'tandem_log_damaged_batches_total',
   'tandem_log_expired_positions_total',
   'tandem_config_last_reload_successful',
   'alertmanager_config_last_reload_successful',
