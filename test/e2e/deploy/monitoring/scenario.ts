@@ -20,9 +20,15 @@ export const OUTAGE_ALERTS = ['TandemLogUnavailable', 'TandemDedupPartitionFaili
 /** These series appear only after minutes. The tests of the audit and of the senders' verdicts move the clock for them. */
 const LATE_SELECTORS = ['tandem_audit_last_fault_timestamp_seconds', 'tandem_dedup_sender_verdict{verdict="alone"}'];
 
+/** Only the embedded log has these series. */
+const EMBEDDED_SERIES = /\btandem_log_(?:(?:size|limit|undelivered)_bytes|bridgeable_outage_seconds|damaged_ranges)\b/;
+
 const SELECTOR = /\b(?:up|(?:tandem|alertmanager|process)_\w+)\b(?:\{[^}]*\})?/g;
 
 let site: Installation;
+let isEmbedded: boolean;
+
+const applies = (expr: string): boolean => isEmbedded || !EMBEDDED_SERIES.test(expr);
 
 async function panel(dashboard: string, title: string, chosen: Labels) {
   const { queries } = await openDashboard(site.api, `tandem-${dashboard}.json`, chosen);
@@ -66,6 +72,7 @@ export function monitoringScenario(openBackend: () => Promise<Backend>, commands
   beforeAll(async () => {
     const backend = await openBackend();
     cleanup.push(() => backend.remove());
+    isEmbedded = backend.config.includes('driver: embedded');
     site = await launchInstallation(backend, commands, (step) => cleanup.unshift(step));
   });
   afterAll(() => runAllSteps(cleanup));
@@ -156,7 +163,7 @@ function testEveryQuery(): void {
       await untilPasses('data in every panel', async () => {
         const { options, queries } = await openDashboard(site.api, file, { namespace });
         const empty = Object.keys(options).filter((name) => options[name]?.length === 0);
-        for (const { expr, legendFormat } of queries) {
+        for (const { expr, legendFormat } of queries.filter((query) => applies(query.expr))) {
           const legend = legendFormat.match(/(?<=\{\{)\w+/g) ?? [];
           const series = await site.api.query(expr);
           if (!series.some(({ labels }) => legend.every((name) => name in labels))) empty.push(expr);
@@ -171,7 +178,7 @@ function testEveryQuery(): void {
       const empty: string[] = [];
       for (const { name, query, health } of await site.api.rules()) {
         expect([name, health]).toEqual([name, 'ok']);
-        if (OUTAGE_ALERTS.includes(name)) continue;
+        if (OUTAGE_ALERTS.includes(name) || !applies(query)) continue;
         // With `and` for `unless`, a result shows that the labels of both sides match.
         const measured = query.replaceAll(/ (>|<|==) /g, ' $1 bool ').replaceAll(' unless ', ' and ');
         const selectors = (query.match(SELECTOR) ?? []).filter((selector) => !LATE_SELECTORS.includes(selector));
