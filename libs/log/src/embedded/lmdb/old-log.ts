@@ -1,10 +1,10 @@
 import { HeaderAssembler } from '../../header-assembler.ts';
 import type { LogRecord } from '../../record.ts';
-import type { TopicSettings } from '../../topics.ts';
 import type { LmdbFile, TableShape } from './lmdb-file.ts';
+import { lostTopics, type TopicRow } from './lost-topics.ts';
 
 // The tables of format 1 that outlive a process. Numbers in keys are big-endian, and those in values are doubles.
-//   meta        name → `format`: u32; `sealed`: JSON of topic names
+//   meta        name → `format`, `next-id`: u32; `sealed`: JSON of topic names
 //   topics      name → JSON of the settings and the id of the first partition
 //   partitions  u32 id → start, end, bytes, newest append time
 //   claims      group \0 topic \0 partition → fencing token, committed offset or NaN, owner
@@ -35,9 +35,7 @@ const COMPRESSED_TOPIC = /(?:samples|deduped|rollups)(?:\.v\d+)?$/;
 const ZEROS = Buffer.alloc(4096);
 const ZEROS_AT_END = Buffer.alloc(256);
 
-type OldTopic = Omit<TopicSettings, 'replicationFactor'>;
-
-type TopicRow = OldTopic & { readonly firstId: number };
+type OldTopic = Omit<TopicRow, 'firstId'>;
 
 export interface OldPartition {
   readonly topic: OldTopic;
@@ -73,19 +71,29 @@ export class OldLog {
       const start = countAt(value, 0);
       bounds.set(key.readUInt32BE(0), { start, end: countAt(value, 8, start), lastMs: value.readDoubleLE(24) || 0 });
     });
-    this.#each(TOPICS, (_, value) => {
-      const { firstId, ...topic } = parseTopic(value);
+    let ids = 0;
+    this.#each(META, (key, value) => {
+      if (key.toString() === 'next-id') ids = value.readUInt32BE(0);
+      if (key.toString() === 'sealed') this.sealed.push(...(JSON.parse(value.toString()) as unknown[]).map(String));
+    });
+    const rows: TopicRow[] = [];
+    this.#each(TOPICS, (_, value) => rows.push(parseTopic(value)));
+    if (rows.reduce((sum, { partitions }) => sum + partitions, 0) < ids) {
+      const claimed = [...file.rows(CLAIMS)].map(({ key }) => {
+        const [, , topic = '', partition] = CLAIM_KEY.exec(key.toString()) ?? [];
+        return { topic, partition: Number(partition) };
+      });
+      rows.push(...lostTopics({ rows, ids, used: new Set(bounds.keys()), claimed }));
+    }
+    for (const { firstId, ...topic } of rows) {
       this.#firstIds.set(topic.name, firstId);
       this.topics.push(topic);
       for (let partition = 0; partition < topic.partitions; partition++) {
         const id = firstId + partition;
         this.partitions.set(id, { topic, partition, bounds: bounds.get(id), groups: new Map() });
       }
-    });
+    }
     this.#each(CLAIMS, (key, value) => this.#readClaim(key, value));
-    this.#each(META, (key, value) => {
-      if (key.toString() === 'sealed') this.sealed.push(...(JSON.parse(value.toString()) as unknown[]).map(String));
-    });
   }
 
   /** The tables in which rows were left out. */
