@@ -21,6 +21,7 @@ import { copyLog, DAMAGED_FILE, DATA_FILE } from './copy.ts';
 import { LmdbFile } from './lmdb-file.ts';
 import { formatOf, OldLog } from './old-log.ts';
 import { type Needs, noRoomError } from './room.ts';
+import { shrink } from './shrink.ts';
 import { FORMAT, signpost } from './signpost.ts';
 import { enterAlone, filesIn, TURNSTILE } from './turnstile.ts';
 
@@ -52,7 +53,7 @@ export async function convertLmdb(path: string, logger: Logger, needs?: Needs): 
     } catch (cause) {
       if (cause instanceof LogError) throw cause;
       const { code = '' } = cause as NodeJS.ErrnoException;
-      if (code === 'ENOSPC' || code === 'EDQUOT') throw noRoomError(path);
+      if (isFull(cause)) throw noRoomError(path);
       if (attempt < MAX_ATTEMPTS && OVERTAKEN.includes(code)) continue;
       throw new LogError('unavailable', `cannot convert the log in "${path}": ${messageOf(cause)}`, { cause });
     }
@@ -76,6 +77,24 @@ async function needsConversion(path: string): Promise<boolean> {
 
 async function convert(path: string, logger: Logger, needs: Needs | undefined): Promise<void> {
   const leave = await enterAlone(path, logger);
+  try {
+    await convertAlone(path, logger, needs).catch(async (error: unknown) => {
+      if (!isFull(error) || needs === undefined || !(await shrink(path, logger, needs))) throw error;
+      await convertAlone(path, logger, needs).catch((cause: unknown) => {
+        throw isFull(cause) ? noRoomError(path, undefined, true) : cause;
+      });
+    });
+  } finally {
+    leave();
+  }
+}
+
+function isFull(error: unknown): boolean {
+  if (error instanceof LogError) return error.reason === 'full';
+  return ['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '');
+}
+
+async function convertAlone(path: string, logger: Logger, needs: Needs | undefined): Promise<void> {
   const work = join(path, WORK + randomUUID());
   try {
     mkdirSync(work);
@@ -89,7 +108,6 @@ async function convert(path: string, logger: Logger, needs: Needs | undefined): 
     for (const name of [FINISHED, ...OLD_FILES]) discard(join(path, name), work);
   } finally {
     rmSync(work, { recursive: true, force: true });
-    leave();
   }
 }
 

@@ -6,6 +6,8 @@ const MAX_DEPTH = 32;
 export interface Row {
   readonly key: Buffer;
   readonly value: Buffer;
+  /** Where the value lies in the file. */
+  readonly position: number;
 }
 
 export interface TableShape {
@@ -64,6 +66,10 @@ export class LmdbFile {
     return this.#pages.fileBytes;
   }
 
+  get pageBytes(): number {
+    return this.#pages.pageBytes;
+  }
+
   get damage(): DamagedBytes | undefined {
     return this.#damage;
   }
@@ -105,7 +111,7 @@ export class LmdbFile {
 
   *#row(node: PageNode, mayBeFreed: boolean): Generator<Row, void> {
     const value = this.#pages.value(node, mayBeFreed);
-    if (value !== undefined) yield { key: node.key, value };
+    if (value !== undefined) yield { key: node.key, value, position: this.#pages.positionOfValue(node) };
     else if (!mayBeFreed) this.#note(this.#pages.pageOfValue(node));
   }
 

@@ -1,6 +1,6 @@
 import { HeaderAssembler } from '../../header-assembler.ts';
 import type { LogRecord } from '../../record.ts';
-import type { LmdbFile, TableShape } from './lmdb-file.ts';
+import type { LmdbFile, Row, TableShape } from './lmdb-file.ts';
 import { lostTopics, type TopicRow } from './lost-topics.ts';
 
 // The tables of format 1 that outlive a process. Numbers in keys are big-endian, and those in values are doubles.
@@ -40,10 +40,28 @@ type OldTopic = Omit<TopicRow, 'firstId'>;
 export interface OldPartition {
   readonly topic: OldTopic;
   readonly partition: number;
-  /** The stored bounds, which are missing if nothing was ever appended. */
-  readonly bounds: { readonly start: number; readonly end: number; readonly lastMs: number } | undefined;
+  /** The stored bounds, which are missing if nothing was ever appended. `startAt` is where `start` lies in the file. */
+  readonly bounds: Readonly<Record<'start' | 'startAt' | 'end' | 'lastMs', number>> | undefined;
   /** The groups that ever held the partition. */
   readonly groups: Map<string, { position: number | undefined; progress?: string }>;
+}
+
+/** The pages of a large record after its first. They have no headers, so the file is well formed without them. */
+export interface Tail {
+  readonly position: number;
+  readonly bytes: number;
+}
+
+export interface OldRecord {
+  readonly of: OldPartition;
+  readonly record: LogRecord;
+  readonly bytes: number;
+  readonly tail: Tail;
+}
+
+/** Whether a group has passed an offset. Any other record below its partition's start is a sign of damage. */
+export function isPassed({ groups }: OldPartition, offset: number): boolean {
+  return [...groups.values()].some(({ position = 0 }) => position > offset);
 }
 
 /** The format of the folder that a file belongs to, if that can be read. */
@@ -67,9 +85,14 @@ export class OldLog {
   constructor(file: LmdbFile) {
     this.#file = file;
     const bounds = new Map<number, OldPartition['bounds']>();
-    this.#each(PARTITIONS, (key, value) => {
+    this.#each(PARTITIONS, (key, value, startAt) => {
       const start = countAt(value, 0);
-      bounds.set(key.readUInt32BE(0), { start, end: countAt(value, 8, start), lastMs: value.readDoubleLE(24) || 0 });
+      bounds.set(key.readUInt32BE(0), {
+        start,
+        startAt,
+        end: countAt(value, 8, start),
+        lastMs: value.readDoubleLE(24) || 0,
+      });
     });
     let ids = 0;
     this.#each(META, (key, value) => {
@@ -107,9 +130,11 @@ export class OldLog {
   }
 
   /** Yields the records of one partition after the other, each in the order of its offsets. */
-  *records(): Generator<{ readonly of: OldPartition; readonly record: LogRecord; readonly bytes: number }, void> {
+  *records(): Generator<OldRecord, void> {
     this.#unplaced = 0;
-    for (const { key, value } of this.#file.rows(RECORDS)) {
+    for (const row of this.#file.rows(RECORDS)) {
+      if (this.#isGivenUp(row)) continue;
+      const { key, value } = row;
       const of = this.partitions.get(key.readUInt32BE(0));
       const offset = key.readUIntBE(4, 6);
       // A search of a damaged file also finds records that retention has removed.
@@ -117,8 +142,30 @@ export class OldLog {
       const record = this.#decode(value, offset);
       if (of === undefined) this.#unplaced += 1;
       else if (record === undefined || !this.#isPlausible(of, record, value)) this.#malformed.add(RECORDS.name);
-      else yield { of, record, bytes: value.length };
+      else yield { of, record, bytes: value.length, tail: this.#tailOf(row) };
     }
+  }
+
+  /** Yields the tails of the records that a conversion has given up by moving their partition's start. */
+  *givenUp(): Generator<Tail & { readonly isZero: boolean }, void> {
+    for (const row of this.#file.rows(RECORDS)) {
+      if (!this.#isGivenUp(row)) continue;
+      const tail = this.#tailOf(row);
+      const stored = row.value.subarray(tail.position - row.position);
+      yield { ...tail, isZero: stored.equals(Buffer.alloc(stored.length)) };
+    }
+  }
+
+  #isGivenUp({ key }: Row): boolean {
+    const of = this.partitions.get(key.readUInt32BE(0));
+    const offset = key.readUIntBE(4, 6);
+    return of !== undefined && offset < (of.bounds?.start ?? 0) && isPassed(of, offset);
+  }
+
+  #tailOf({ position, value }: Row): Tail {
+    const { pageBytes } = this.#file;
+    const pageEnd = (at: number): number => Math.ceil(at / pageBytes) * pageBytes;
+    return { position: pageEnd(position), bytes: pageEnd(position + value.length) - pageEnd(position) };
   }
 
   #isPlausible({ topic, bounds }: OldPartition, { offset, timestampMs }: LogRecord, stored: Buffer): boolean {
@@ -130,10 +177,10 @@ export class OldLog {
     return offset >= bounds.start && offset < bounds.end && timestampMs <= bounds.lastMs;
   }
 
-  #each(table: TableShape, read: (key: Buffer, value: Buffer) => void): void {
-    for (const { key, value } of this.#file.rows(table)) {
+  #each(table: TableShape, read: (key: Buffer, value: Buffer, position: number) => void): void {
+    for (const { key, value, position } of this.#file.rows(table)) {
       try {
-        read(key, value);
+        read(key, value, position);
       } catch {
         this.#malformed.add(table.name);
       }

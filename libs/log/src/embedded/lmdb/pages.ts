@@ -34,6 +34,8 @@ export interface PageNode {
   readonly flags: number;
   /** The value, or the reference to its overflow pages. */
   readonly data: Buffer;
+  /** Where `data` lies in its page. */
+  readonly dataAt: number;
   readonly page: number;
   readonly transaction: number;
 }
@@ -114,6 +116,11 @@ export class Pages {
     return node.flags === NODE.isOverflow ? readNumber(node.data, 0) : node.page;
   }
 
+  /** The position of a leaf's value in the file. */
+  positionOfValue(node: PageNode): number {
+    return this.pageOfValue(node) * this.pageBytes + (node.flags === NODE.isOverflow ? HEADER.bytes : node.dataAt);
+  }
+
   close(): void {
     closeSync(this.#file);
   }
@@ -160,5 +167,13 @@ function nodeAt(bytes: Buffer, page: number, index: number, isLeaf: boolean): Pa
   const end = dataAt + (isLeaf ? (flags === NODE.isOverflow ? REFERENCE_BYTES : size) : 0);
   if (end > bytes.length || flags > NODE.isTable || (dataAt === keyAt && (isLeaf || index > 0))) return undefined;
   const transaction = readNumber(bytes, HEADER.transaction);
-  return { key: bytes.subarray(keyAt, dataAt), size, flags, data: bytes.subarray(dataAt, end), page, transaction };
+  return {
+    key: bytes.subarray(keyAt, dataAt),
+    size,
+    flags,
+    data: bytes.subarray(dataAt, end),
+    dataAt,
+    page,
+    transaction,
+  };
 }

@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { LogError } from '../../log-error.ts';
 import type { LogRecord } from '../../record.ts';
-import type { OldLog, OldPartition } from './old-log.ts';
+import type { OldLog, OldPartition, OldRecord } from './old-log.ts';
 
 /** Says which groups must have passed a topic's records before they may go early, and how long they are wanted. */
 export type Needs = (
@@ -28,17 +28,25 @@ export const MIB = 1_048_576;
 /**
  * Decides what to leave out so that the copy fits: delivered records only, and first those that are wanted least.
  *
+ * @param gainOf the room that leaving out a record gives back to the volume
  * @throws {LogError} `full` if the rest does not fit either
  */
-export async function planOmission(path: string, old: OldLog, freeBytes: number, needs?: Needs): Promise<Omission> {
+export async function planOmission(
+  path: string,
+  old: OldLog,
+  freeBytes: number,
+  needs: Needs | undefined,
+  gainOf: (record: OldRecord) => number = () => 0,
+): Promise<Omission> {
   const wantedUntil = wantedUntilOf(old, needs);
   const bytesByStep = new Map<number, number>();
   let bytes = SPARE_BYTES;
   const breathe = pacer();
   for (const each of old.records()) {
     const step = wantedUntil(each.of, each.record);
-    bytes += each.bytes + BYTES_PER_RECORD;
-    if (step < Infinity) bytesByStep.set(step, (bytesByStep.get(step) ?? 0) + each.bytes + BYTES_PER_RECORD);
+    const size = each.bytes + BYTES_PER_RECORD;
+    bytes += size;
+    if (step < Infinity) bytesByStep.set(step, (bytesByStep.get(step) ?? 0) + size + gainOf(each));
     await breathe();
   }
   let lastStep = -Infinity;
@@ -90,16 +98,17 @@ interface Shortage {
   readonly isService: boolean;
 }
 
-export function noRoomError(path: string, shortage?: Shortage): LogError {
+export function noRoomError(path: string, shortage?: Shortage, isChanged = false): LogError {
   const data = join(path, 'data.mdb');
   const problem =
     shortage === undefined
       ? 'its volume has no room for a copy'
       : `the copy needs ${Math.ceil(shortage.bytes / MIB)} MiB, and its volume has ${Math.floor(shortage.freeBytes / MIB)} MiB free`;
   const service = shortage?.isService === false ? ' A service that is started leaves out delivered samples.' : '';
+  const state = isChanged ? 'Only delivered samples were removed' : 'Nothing was changed';
   return new LogError(
     'full',
-    `cannot convert the log in "${path}" to this version's format: ${problem}. Nothing was changed.${service} Enlarge the ` +
+    `cannot convert the log in "${path}" to this version's format: ${problem}. ${state}.${service} Enlarge the ` +
       `volume, or move the old file to another one and start again: mv ${data} /other/ && ln -s /other/data.mdb ${data}`,
   );
 }

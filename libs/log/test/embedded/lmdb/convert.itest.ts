@@ -45,13 +45,23 @@ describeWith('a conversion on a small volume', () => {
     const refusal = {
       error: expect.stringMatching(/Nothing was changed\. Enlarge the volume, or .* ln -s /),
       files: ['data.mdb', 'turnstile'],
+      isSame: true,
     };
+    const shortened = { end: START + 100, damage: [] };
     expect(outcomes).toMatchObject({
-      full: refusal,
-      tight: refusal,
+      undelivered: refusal,
+      unsupported: refusal,
+      interrupted: { isSame: false },
+      resumed: shortened,
+      full: { ...shortened, warnings: expect.arrayContaining([expect.stringContaining('records are removed')]) },
+      tight: shortened,
       half: { end: START + 100, warnings: expect.arrayContaining([expect.stringContaining('records are left out')]) },
       moved: { start: START, records: 100 },
     });
+    for (const name of ['resumed', 'full', 'tight']) {
+      const { start = Infinity, records = 0 } = outcomes[name] ?? {};
+      expect([name, start <= START + 75, start + records]).toEqual([name, true, START + 100]);
+    }
     const { start = 0, records = 0 } = outcomes['half'] ?? {};
     expect(start + records).toBe(START + 100);
     expect(records).toBeGreaterThan(50);
