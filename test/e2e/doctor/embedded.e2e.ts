@@ -2,6 +2,8 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { topicSettings } from '@tandem/log';
+import { openEmbeddedLog } from '@tandem/log/embedded';
 import { compress, encode } from '@tandem/remote-write';
 import {
   createCertificates,
@@ -237,5 +239,19 @@ describeWithMounts('on a small disk', () => {
     const { process: tandem } = await start('up', '', { runWith: withSmallFileSystem(path, 32 * 1024 ** 2) });
     const { code, texts } = await runDoctor(folder.path, `storage: { path: "${seenBy(tandem.pid, path)}" }`);
     expect([code, texts['log']]).toEqual([1, expect.stringMatching(/has only .* of 32 MiB free/u)]);
+  });
+
+  test.each([
+    ['is read-only', 'mount -o remount,ro data'],
+    ['is out of inodes', 'mount -o remount,nr_inodes=20 data && { touch $(seq -f data/%g 20) 2>&-; true; }'],
+  ])('reports that it %s, and does not blame the services for their silence', async (fault, script) => {
+    await mkdir(join(folder.path, 'data'));
+    const log = await openEmbeddedLog({ path: join(folder.path, 'log'), housekeepingMs: Infinity });
+    await log.createTopics(topicSettings({ prefix: 'tandem.', partitions: 2 })).finally(() => log.close());
+    const volume = withSmallFileSystem(join(folder.path, 'data'), 256 * 1024 ** 2);
+    const runWith = [...volume, 'sh', '-c', `cp -r log data && ${script} && exec "$@"`, 'sh'];
+    const { code, states, texts } = await runDoctor(folder.path, site(), { runWith });
+    expect([code, states['log'], texts['log']]).toEqual([1, 'failing', expect.stringContaining(fault)]);
+    expect([states['instances'], texts['instances']]).toEqual(['skipped', expect.stringContaining('cannot report')]);
   });
 });

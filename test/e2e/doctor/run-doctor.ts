@@ -21,13 +21,14 @@ interface Check {
 interface DoctorOptions {
   readonly flags?: readonly string[];
   readonly env?: Record<string, string>;
+  readonly runWith?: readonly string[];
 }
 
 /** Runs `tandem doctor --json` in a folder, with the text of a configuration. */
 export async function runDoctor(cwd: string, config: string, options: DoctorOptions = {}): Promise<Diagnosis> {
-  const { flags = ['--timeout=2m'], env = {} } = options;
+  const { flags = ['--timeout=2m'], env = {}, runWith = [] } = options;
   await writeFile(join(cwd, 'tandem.yaml'), config);
-  const { exit, output } = await runTandem(['doctor', '--json', ...flags], { cwd, env });
+  const { exit, output } = await runTandem(['doctor', '--json', ...flags], { cwd, env, runWith });
   const { ok, checks } = JSON.parse(output) as { readonly ok: boolean; readonly checks: readonly Check[] };
   expect(ok).toBe(exit.code === 0);
   const textOf = ({ summary, findings }: Check): string =>

@@ -57,15 +57,15 @@ describe('deletions', () => {
     expect(await read(0, 2)).toEqual(['gone=x', 'kept=y']);
     await log.append([state('gone', null)]);
     nowMs += YEAR;
+    const store = await openStore({ path });
     if (cleans) {
-      const store = await openStore({ path });
       await store.cleaner.inTurn(async () => {
         await store.cleaner.endSegments();
         while (await store.cleaner.cleanNext(({ deadBytes }) => deadBytes > 0, Infinity));
       });
-      expect(store.journal.contents.partition('state/0').newest.size).toBe(1);
-      await store.release();
     }
+    expect(store.journal.contents.partition('state/0').newest.size).toBe(cleans ? 1 : 2);
+    await store.release();
     expect(await read(2, 3)).toEqual(['gone=null']);
   });
 

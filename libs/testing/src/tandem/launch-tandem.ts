@@ -115,16 +115,17 @@ export async function launchSink(): Promise<TandemPeer> {
 /** Runs a command of Tandem to its end: `runTandem(['check', 'config', 'tandem.yaml'])`. */
 export function runTandem(
   args: readonly string[],
-  options: Pick<TandemOptions, 'script'> & {
+  options: Pick<TandemOptions, 'script' | 'runWith'> & {
     readonly cwd?: string;
     readonly timeoutMs?: number;
     readonly env?: Record<string, string | undefined>;
   } = {},
 ): Promise<{ readonly exit: Exit; readonly output: string }> {
+  const [command, ...before] = [...(options.runWith ?? []), process.execPath];
   return runToEnd({
     name: `tandem ${args.join(' ')}`,
-    command: process.execPath,
-    args: [options.script ?? TANDEM, ...args],
+    command,
+    args: [...before, options.script ?? TANDEM, ...args],
     ...options,
     env: { ...withoutTestVariables(), ...options.env },
   });

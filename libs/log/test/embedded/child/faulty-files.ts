@@ -73,4 +73,4 @@ await attempt('head', () => failReads(''));
 await attempt('journal', () => failReads('checkpoint'));
 await attempt('lasting', () => failReads('two!', Infinity, 2000), nothing);
 await attempt('listing', listTooSlowly);
-console.log(JSON.stringify(outcomes));
+process.stdout.write(JSON.stringify(outcomes));

@@ -75,7 +75,7 @@ test.each([
       for await (const { records } of log.read(request)) values.push(...records.map(({ value }) => String(value)));
     }
     expect(values).toEqual(placed);
-    if (placed.length > 0) expect(await log.committed('dedup', 't.samples', 1)).toBe(1);
+    expect(placed.length === 0 || (await log.committed('dedup', 't.samples', 1)) === 1).toBe(true);
     const unplaced = log
       .damage()
       .flatMap(({ description }) => /(\d+) records are lost with/.exec(description)?.[1] ?? []);

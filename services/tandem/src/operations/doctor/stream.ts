@@ -84,19 +84,20 @@ async function checkContents(config: TandemConfig, log: RepartitionedLog, timeou
   // Ages are measured in the log's time, so that a wrong clock here does not make everything else look late.
   const offsetMs = await within(timeoutMs, () => measureClock(config, log, timeoutMs)).catch(() => undefined);
   const now = (): number => Date.now() - (offsetMs ?? 0);
+  const driver = embeddedDriverOf(log);
+  const refusesWrites = driver !== undefined && (await examineDisk(config, timeoutMs)).refusesWrites;
   const done = new AbortController();
   setMaxListeners(Infinity, done.signal);
   const common = { now, signal: done.signal };
   const instances = new InstanceReader({ ...common, topic: new InstancesTopic(config, log) }).current();
   const topics = haTopics(config.stream.kafka.topic_prefix);
   const pairs = new PairsReader({ ...common, log, topics, timeoutMs, instances: () => instances }).read();
-  const driver = embeddedDriverOf(log);
   const checks = await Promise.all([
     ...(driver === undefined
       ? []
       : [runCheck('space', timeoutMs, async () => judgeSpace(config, driver, await instances))]),
     runCheck('lag', timeoutMs, async () => judgeLag(await measureLag(log, config, common))),
-    runCheck('instances', timeoutMs, async () => judgeInstances(config, await instances)),
+    runCheck('instances', timeoutMs, async () => judgeInstances(config, await instances, refusesWrites)),
     runCheck('clocks', timeoutMs, async () =>
       judgeClocks(offsetMs, await instances, (await pairs.catch(() => undefined))?.pairs ?? []),
     ),
@@ -133,8 +134,11 @@ function judgeLag(lags: readonly ConsumerLag[]): Outcome {
   return { summary: worst.join(', '), findings };
 }
 
-function judgeInstances(config: TandemConfig, reports: Instances): Outcome {
+function judgeInstances(config: TandemConfig, reports: Instances, refusesWrites: boolean): Outcome {
   const { instances, problem } = reports;
+  if (refusesWrites && (instances.length === 0 || instances.some(({ isSilent }) => isSilent))) {
+    return { skipped: 'they cannot report while the log’s disk refuses writes; ask their /-/ready' };
+  }
   if (problem === null && instances.length === 0) {
     const remedy = 'Start "tandem up", or each service. Instances of an earlier version do not report.';
     return { summary: 'none', findings: [{ health: 'warning', problem: 'No instance reports to this log.', remedy }] };

@@ -1,5 +1,5 @@
-import type { StatsFs } from 'node:fs';
-import { statfs } from 'node:fs/promises';
+import { constants, type StatsFs } from 'node:fs';
+import { access, statfs } from 'node:fs/promises';
 import { resolve } from 'node:path';
 
 import type { Finding } from '@tandem/console/api/common';
@@ -87,16 +87,37 @@ export function inodeFindings(path: string, { files, ffree }: Pick<StatsFs, 'fil
   return [{ health: 'failing', problem, remedy: `It has ${ffree} of ${files} free. Remove other files from it.` }];
 }
 
+/** A missing permission is no fault of the disk, since a command may run as another user than the services. */
+async function readOnlyFindings(path: string, timeoutMs: number): Promise<readonly Finding[]> {
+  const isReadOnly = await within(timeoutMs, () => access(resolve(path, 'log'), constants.W_OK)).then(
+    () => false,
+    (error: unknown) => (error as NodeJS.ErrnoException).code === 'EROFS',
+  );
+  if (!isReadOnly) return [];
+  const problem = `The disk of storage.path (${resolve(path)}) is read-only, so nothing can be stored.`;
+  const remedy =
+    'Mount it for writing. If the kernel has made it read-only after an error, check the file system first.';
+  return [{ health: 'failing', problem, remedy }];
+}
+
+/** With less, not even the smallest commits succeed. */
+const EXHAUSTED_BYTES = 16_384;
+
+interface ExaminedDisk extends Examined {
+  readonly refusesWrites: boolean;
+}
+
 /** Says whether the disk has room for the embedded log, which reuses the space that it takes. Never rejects. */
 export async function examineDisk(
   { storage: { path } }: TandemConfig,
   timeoutMs: number,
   log?: Log,
-): Promise<Examined> {
+): Promise<ExaminedDisk> {
   const disk = await within(timeoutMs, () => statfs(path)).catch(describeError);
   if (typeof disk === 'string') {
     const problem = `The free space of storage.path is unknown: ${disk}.`;
-    return { facts: [], findings: [{ health: 'warning', problem, remedy: 'Check that the folder is still there.' }] };
+    const remedy = 'Check that the folder is still there.';
+    return { facts: [], findings: [{ health: 'warning', problem, remedy }], refusesWrites: false };
   }
   const free = disk.bavail * disk.bsize;
   const size = disk.blocks * disk.bsize;
@@ -111,12 +132,13 @@ export async function examineDisk(
       remedy: `It has only ${space}. Free space on it, or enlarge it.`,
     });
   }
-  findings.push(...inodeFindings(path, disk));
+  const refusals = [...inodeFindings(path, disk), ...(await readOnlyFindings(path, timeoutMs))];
+  findings.push(...refusals);
   const warn = ({ remedy }: Readonly<Record<string, unknown>>, message: string): void => {
     findings.push({ health: 'warning', problem: `The ${message}.`, remedy: `To be safe, ${String(remedy)}.` });
   };
   warnAboutNetworkFileSystem(path, { warn }, () => disk);
-  return { facts: [['Disk', space]], findings };
+  return { facts: [['Disk', space]], findings, refusesWrites: refusals.length > 0 || free < EXHAUSTED_BYTES };
 }
 
 /** Says whether Redis answers. The embedded store is not opened, because that would create it. Never rejects. */
@@ -124,7 +146,9 @@ export async function examineLeases(config: TandemConfig, timeoutMs: number): Pr
   const { driver, redis } = config.lease;
   if (driver === 'embedded') {
     const facts: Facts = [['Folder', resolve(config.storage.path, 'log')]];
-    return { title: 'Embedded leases', facts, findings: [] };
+    // The embedded log's check covers the same disk.
+    const findings = config.stream.driver === 'embedded' ? [] : await readOnlyFindings(config.storage.path, timeoutMs);
+    return { title: 'Embedded leases', facts, findings };
   }
   const facts: Facts = [redisPlace(redis), ['Key prefix', redis.key_prefix]];
   try {
