@@ -15,6 +15,7 @@ import { TandemCommand } from './commands/parsing/tandem-command.ts';
 import { addPrometheusConfigCommand } from './commands/prometheus-config/cli.ts';
 import { addRejectsCommands } from './commands/rejects/cli.ts';
 import { addReplayCommand } from './commands/replay/cli.ts';
+import { addRulesCommands } from './commands/rules/cli.ts';
 import { addServiceCommands } from './commands/run/cli.ts';
 import { addSinkCommand } from './commands/sink/cli.ts';
 import { addTemplateCommands } from './commands/template/cli.ts';
@@ -51,6 +52,7 @@ export function createProgram(): Command {
   addBackfillCommand(program);
   program.commandsGroup('Try and set up:');
   addCheckCommands(program);
+  addRulesCommands(program);
   addTemplateCommands(program);
   addPrometheusConfigCommand(program);
   addSinkCommand(program);

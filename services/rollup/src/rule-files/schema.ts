@@ -16,7 +16,7 @@ import {
 import { OTHER_FIELDS } from './other-rulers.ts';
 
 /** An optional Prometheus duration, in ms. */
-const duration = parsed<number | undefined>({
+export const duration = parsed<number | undefined>({
   name: 'a duration',
   zero: undefined,
   isZero: (ms) => ms === undefined,
@@ -63,7 +63,7 @@ export const ruleFile = struct({ name: 'a rule file', fields: fileFields });
 export type RuleFileNode = StructOf<typeof fileFields>;
 
 /** A list that skips empty items (`- `), as Prometheus does. */
-function listSkippingEmpty<T>(item: Type<T>): Type<readonly T[]> {
+export function listSkippingEmpty<T>(item: Type<T>): Type<readonly T[]> {
   const all = list(optional(item));
   return {
     name: all.name,

@@ -5,7 +5,7 @@ import { readRuleFile } from '../../src/rule-files/read-rule-file.ts';
 import { evaluate, fill, keyOf, memoryOf } from '../prometheus/evaluate.ts';
 import { closeTo, numbersOf } from './close-to.ts';
 import { FAILING_RULES, failingRuleFile, SERIES } from './failing-rules.ts';
-import { readSeries, readValues } from './notation.ts';
+import { readSeries, readValues } from '../../src/offline/unit-tests/notation.ts';
 import { readRuleTest, TEST_FILES } from './test-files.ts';
 
 const MINUTE = 60_000;

@@ -4,7 +4,7 @@ import { Aggregator } from '../../src/engine/aggregate/aggregator.ts';
 import { NO_LABELS } from '../../src/engine/grouping.ts';
 import type { Value } from '../../src/engine/value.ts';
 import { aggregate } from '../../src/engine/vector/aggregate.ts';
-import { readSeries, readValue } from '../conformance/notation.ts';
+import { readSeries, readValue } from '../../src/offline/unit-tests/notation.ts';
 
 function aggregatorOf(operator: string, ...values: readonly Value[]): Aggregator {
   const aggregator = new Aggregator(operator);

@@ -22,7 +22,7 @@ import { createWindow } from '../../src/engine/window/samples.ts';
 import { type Point, pointsByTime } from '../../src/engine/window/steps.ts';
 import { Summary } from '../../src/engine/window/summary.ts';
 import { encodePart, PartDecoder } from '../../src/long-windows/part-records.ts';
-import { readValue } from '../conformance/notation.ts';
+import { readValue } from '../../src/offline/unit-tests/notation.ts';
 import { windowOf } from './window-of.ts';
 
 const START_MS = 1_764_000_000_000;

@@ -19,7 +19,7 @@ import { type Point, pointsByTime } from '../../src/engine/window/steps.ts';
 import { SUMMARY_FUNCTIONS } from '../../src/engine/window/summary-functions.ts';
 import { Summary } from '../../src/engine/window/summary.ts';
 import { closeTo, numbersOf } from '../conformance/close-to.ts';
-import { readHistogram } from '../conformance/notation.ts';
+import { readHistogram } from '../../src/offline/unit-tests/notation.ts';
 import { windowOf } from './window-of.ts';
 
 const START_MS = 1_764_000_000_000;

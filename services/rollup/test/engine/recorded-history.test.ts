@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 
-import { readSeries, readValues } from '../conformance/notation.ts';
+import { readSeries, readValues } from '../../src/offline/unit-tests/notation.ts';
 import { evaluate, fill, memoryOf, planOf } from '../prometheus/evaluate.ts';
 
 const MINUTE = 60_000;

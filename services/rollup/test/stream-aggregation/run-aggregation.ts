@@ -6,7 +6,7 @@ import type { PlannedGroup } from '../../src/engine/plan/planned-group.ts';
 import { evaluateRules } from '../../src/engine/results/merge-stage.ts';
 import type { Element } from '../../src/engine/value.ts';
 import { readStreamAggregation } from '../../src/stream-aggregation/read-stream-aggregation.ts';
-import { readSeries } from '../conformance/notation.ts';
+import { readSeries } from '../../src/offline/unit-tests/notation.ts';
 import { MERGE_PARTITIONS, partialsAt } from '../prometheus/evaluate.ts';
 
 const SOURCES = 2;

@@ -31,12 +31,14 @@ interface PlanOptions {
   readonly defaultStepMs?: number;
   /** Whether a stream aggregation records a metric. */
   readonly isAggregated?: (metric: string) => boolean;
+  /** Metrics that rules read from the stream as well, even if a rule records them. Unit tests supply such series. */
+  readonly alsoStreamed?: ReadonlySet<string>;
 }
 
 /** Plans rule groups. Groups that are due at the same time run in the order given. */
 export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): Plan {
   const { maxWindowMs, longWindowProblem, defaultStepMs = 60_000, isAggregated = () => false } = options;
-  const graph = new RuleGraph(groups, defaultStepMs);
+  const graph = new RuleGraph(groups, defaultStepMs, options.alsoStreamed);
   const { compiled, refusals } = compileRules({ graph, isAggregated, maxWindowMs, longWindowProblem });
   const homes = homesOf(
     compiled.map(({ node }) => node),

@@ -37,14 +37,15 @@ export class RuleGraph {
   readonly #byMetric = new Map<string, RuleNode[]>();
   readonly #readings = new Map<Selector, Reading>();
   /** Metrics that the stream must have too, because a rule that records them reads nothing else by that name. */
-  readonly #alsoStreamed = new Set<string>();
+  readonly #alsoStreamed: Set<string>;
   readonly #readsHistory = new Set<RuleNode>();
   readonly #inHistory = new Set<RuleNode>();
   /** How many expressions are inlined into each rule, directly or not. */
   readonly #inlined = new Map<RuleNode, number>();
 
   /** @param defaultStepMs the step of subqueries that have none */
-  constructor(groups: readonly RuleGroup[], defaultStepMs: number) {
+  constructor(groups: readonly RuleGroup[], defaultStepMs: number, alsoStreamed: Iterable<string> = []) {
+    this.#alsoStreamed = new Set(alsoStreamed);
     this.nodes = groups
       .flatMap((group) => group.rules.flatMap(withQueries).flatMap((written) => nodesOf(written, group, defaultStepMs)))
       .map((node, order) => ({ ...node, order }));

@@ -1,0 +1,111 @@
+import { GroupAlerts } from '../alerting/evaluation/group-alerts.ts';
+import type { External } from '../alerting/templates/data.ts';
+import type { PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
+import { SourceStage } from '../engine/leaves/source-stage.ts';
+import { dueRules, nextTick, type PlannedGroup, type PlannedRule } from '../engine/plan/planned-group.ts';
+import { reachOf } from '../engine/plan/program.ts';
+import { RecordedHistory } from '../engine/results/recorded-history.ts';
+import { GroupState, type TenantOutcome } from '../merge/group-state.ts';
+
+const TENANT = '';
+const NO_LIMITS = { timeoutMs: Infinity, maxPending: Infinity };
+/** No two evaluations of a group with this interval fall into any real time. */
+export const ONLY_ONCE_MS = 2 ** 50;
+
+export interface RunOptions {
+  /** Returns the time (Unix ms) from which a group is evaluated. */
+  readonly fromMs: (group: PlannedGroup) => number;
+  /** The steps of subqueries begin as much earlier as their windows need, but not before this time. */
+  readonly stepsFromMs?: number;
+  readonly external?: External | undefined;
+}
+
+/** What a group has computed at an evaluation, or at a step of its subqueries. */
+export interface Tick extends TenantOutcome {
+  readonly group: PlannedGroup;
+  readonly timeMs: number;
+}
+
+interface Run {
+  readonly group: PlannedGroup;
+  readonly state: GroupState;
+  nextMs: number;
+  /** Its ticks end before this time. */
+  readonly untilMs: number;
+}
+
+/**
+ * Runs both stages of the engine on one tenant's samples, without a log or a clock. It holds all windows in memory, so
+ * its groups must have been planned without long windows.
+ */
+export class RuleRunner {
+  /** Takes the samples. Those of an evaluation must be there before it runs. */
+  readonly input: SourceStage;
+  readonly #groups: readonly PlannedGroup[];
+  readonly #history: RecordedHistory;
+  #runs: readonly Run[] = [];
+
+  constructor(groups: readonly PlannedGroup[]) {
+    this.#groups = groups;
+    this.input = new SourceStage([
+      ...new Map(groups.flatMap(({ leaves }) => leaves.map((leaf) => [leaf.id, leaf]))).values(),
+    ]);
+    this.#history = new RecordedHistory(groups);
+  }
+
+  begin({ fromMs, stepsFromMs = -Infinity, external }: RunOptions): void {
+    const runOf = (group: PlannedGroup, planned: PlannedGroup, firstMs: number, untilMs: number): Run => {
+      const state = new GroupState({
+        ...{ planned, sources: 1, limits: NO_LIMITS, isHome: true, isFederatedOnly: false, hasBegun: false },
+        last: { timeMs: -Infinity },
+        alerts: new GroupAlerts(external),
+      });
+      return { group, state, nextMs: nextTick(planned, firstMs - 1), untilMs };
+    };
+    this.#runs = this.#groups.flatMap((group) => {
+      const firstMs = fromMs(group);
+      const onlySteps = { ...group, group: { ...group.group, intervalMs: ONLY_ONCE_MS, evaluationOffsetMs: firstMs } };
+      const earlierMs = Math.max(stepsFromMs, firstMs - Math.max(0, ...group.rules.map(subqueryReachOf)));
+      return [runOf(group, onlySteps, earlierMs, firstMs), runOf(group, group, firstMs, Infinity)];
+    });
+  }
+
+  /** Yields the ticks up to a time (Unix ms) in the service's order, and frees the samples that they leave behind. */
+  *advance(toMs: number): Generator<Tick, void, void> {
+    for (let timeMs = this.#nextMs(); timeMs <= toMs; timeMs = this.#nextMs()) {
+      this.input.sweep(timeMs);
+      this.#history.windows.sweep(timeMs);
+      for (const run of this.#runs) {
+        if (run.nextMs !== timeMs || timeMs >= run.untilMs) continue;
+        const { planned } = run.state;
+        run.nextMs = nextTick(planned, timeMs);
+        const tenants = new Map([[TENANT, this.#partialsAt(planned, timeMs)]]);
+        for (const outcome of run.state.evaluate({ timeMs, tenants }, this.#history)) {
+          yield { ...outcome, group: run.group, timeMs };
+          this.#history.of(TENANT).add(timeMs, [], outcome.ended);
+        }
+      }
+    }
+  }
+
+  #nextMs(): number {
+    return this.#runs.reduce(
+      (first, { nextMs, untilMs }) => (nextMs < untilMs ? Math.min(first, nextMs) : first),
+      Infinity,
+    );
+  }
+
+  #partialsAt(planned: PlannedGroup, timeMs: number): PartialsByLeaf {
+    const due = new Set(dueRules(planned, timeMs).flatMap(({ leaves = [] }) => leaves.map(({ id }) => id)));
+    return new Map(
+      planned.leaves.map((leaf, index) => [index, due.has(leaf.id) ? this.input.evaluate(timeMs, leaf) : []]),
+    );
+  }
+}
+
+/** Nested windows add up. The sum is also enough for subqueries that lie side by side. */
+function subqueryReachOf(rule: PlannedRule): number {
+  const { subqueries = [] } = rule;
+  if (subqueries.length === 0) return 0;
+  return [rule, ...subqueries].reduce((sum, { historyLeaves = [] }) => sum + reachOf(historyLeaves), 0);
+}

@@ -1,0 +1,83 @@
+import { resolve } from 'node:path';
+
+import type { RuleGroup } from '@tandem/rollup/engine';
+import { parseSize } from '@tandem/runtime/config';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+import { createLogger, NO_LOGGER } from '@tandem/runtime/telemetry';
+
+import { CommandExit } from '../../command-exit.ts';
+import { backtestRules } from '../../operations/rules/backtest.ts';
+import { readRuleGroups } from '../../setup/config/rule-files.ts';
+import type { TandemConfig } from '../../setup/config/schema.ts';
+import { counted } from '../../text/words.ts';
+import { countFlag, tenantFlag, timeFlag } from '../parsing/flags.ts';
+import { takeAllOperands } from '../parsing/operands.ts';
+import { withExistingLog } from '../parsing/with-log.ts';
+import { withInterruption } from '../terminal/interruption.ts';
+import { formatJson, printReport } from '../terminal/output.ts';
+import { ProgressDisplay } from '../terminal/progress.ts';
+import { backtestJson, backtestText } from './backtest-report.ts';
+
+/** A short run shows no progress. */
+const QUIET_MS = 1000;
+
+interface BacktestFlags {
+  readonly from: string;
+  readonly to: string;
+  readonly tenant?: string;
+  readonly limit: string;
+  readonly maxMemory: string;
+  readonly json?: boolean;
+}
+
+/** Runs `tandem rules backtest`. Returns 1 if nothing could be evaluated, a rule cannot run, or it stopped early. */
+export function backtest(args: readonly string[], flags: BacktestFlags): Promise<number> {
+  const nowMs = Date.now();
+  const fromMs = timeFlag('--from', flags.from, nowMs) ?? nowMs;
+  const toMs = Math.min(nowMs, timeFlag('--to', flags.to, nowMs) ?? nowMs);
+  if (fromMs >= toMs)
+    throw CommandExit.usage(`--from: expected a time before --to and before now, got "${flags.from}"`);
+  const listed = countFlag('--limit', flags.limit);
+  const maxBytes = parseSize(flags.maxMemory);
+  if (maxBytes === undefined)
+    throw CommandExit.usage(`--max-memory: expected a size such as 2GiB, got "${flags.maxMemory}"`);
+  const { operands: files, argv } = takeAllOperands(args);
+  if (files.length === 0)
+    throw CommandExit.usage('the rule file is missing: tandem rules backtest rules.yml --from 6h');
+  return withInterruption((interrupted) =>
+    withExistingLog(argv, async (log, _topics, config) => {
+      const tenant = tenantFlag(flags.tenant) ?? config.ingest.default_tenant;
+      const tried = groupsIn(files, config);
+      const tooLarge = new AbortController();
+      const display = new ProgressDisplay(process.stderr, () => performance.now());
+      const outcome = await backtestRules(log, config, {
+        ...{ tried, running: readRuleGroups(config, NO_LOGGER), tenant, fromMs, toMs, nowMs, listed },
+        signal: AbortSignal.any([interrupted, tooLarge.signal]),
+        onProgress: (done, samples) => {
+          if (Date.now() > nowMs + QUIET_MS) display.update({ done, total: 1 }, `${counted(samples, 'sample')} read`);
+          if (process.memoryUsage.rss() > maxBytes) tooLarge.abort();
+        },
+      }).finally(() => display.clear());
+      const stopped = tooLarge.signal.aborted
+        ? `stopped at --max-memory (${flags.maxMemory}): raise it, or try fewer rules, narrower selectors or shorter windows`
+        : 'interrupted';
+      const warnings = [...outcome.warnings, ...(outcome.isFinished ? [] : [stopped])];
+      const text =
+        flags.json === true
+          ? formatJson(backtestJson({ ...outcome, warnings }, tenant))
+          : backtestText(outcome, tenant);
+      printReport({ text, notes: warnings.map((warning) => `warning: ${warning}`) });
+      const hasRun = outcome.range !== undefined && outcome.rules.every(({ refusal }) => refusal === undefined);
+      return hasRun && outcome.isFinished ? EXIT_CODES.clean : EXIT_CODES.failed;
+    }),
+  );
+}
+
+/** Alerting rules are tried even while `rollup.alerting.enabled` is off. @throws {CommandExit} 2 if a file is invalid */
+function groupsIn(files: readonly string[], config: TandemConfig): readonly RuleGroup[] {
+  const alerting = { ...config.rollup.alerting, enabled: true };
+  const rollup = { ...config.rollup, alerting, rule_files: files.map((file) => resolve(file)) };
+  const groups = readRuleGroups({ ...config, rollup }, createLogger({ level: 'warn', format: config.log.format }));
+  if (groups.some(({ rules }) => rules.length > 0)) return groups;
+  throw CommandExit.usage(`there are no rules in ${files.join(', ')}`);
+}

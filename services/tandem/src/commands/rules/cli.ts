@@ -1,0 +1,36 @@
+import { collect, type TandemCommand } from '../parsing/tandem-command.ts';
+
+const TEST_NOTE =
+  'Runs the files of "promtool test rules" on Tandem’s own engine, and exits with 1 if a test fails or a file is ' +
+  'invalid. A test also fails if it is about a rule that cannot be computed on the stream.';
+
+const BACKTEST_NOTE =
+  'Only reads the log, beside the running services. The rules can read those in rollup.rule_files. It exits with 1 ' +
+  'if the log has nothing for that time, or if a rule cannot be computed on the stream.';
+
+export function addRulesCommands(program: TandemCommand): void {
+  const rules = program.command('rules').description('test rules, or try them on the past');
+  rules
+    .command('test')
+    .description('run unit tests of recording and alerting rules')
+    .example('tandem rules test alerts.test.yml')
+    .argument('<files...>', 'test files')
+    .option('--run <regexp>', 'only the tests whose names match (repeatable)', collect)
+    .option('--json', 'print JSON')
+    .note(TEST_NOTE)
+    .runs(async () => (await import('./test.ts')).testRules);
+  rules
+    .command('backtest')
+    .description('show what rules would have recorded, and when their alerts would have fired')
+    .example('tandem rules backtest alerts.yml --from 6h')
+    .argument('<files...>', 'rule files')
+    .option('--from <time>', 'time ago, RFC 3339 or Unix seconds', '1h')
+    .option('--to <time>', 'end of the range, in the same forms', 'now')
+    .option('--tenant <tenant>', 'tenant whose samples to read (default: ingest.default_tenant)')
+    .option('--limit <count>', 'most alerts or series to list for each rule', '20')
+    .option('--max-memory <size>', 'stop if the process needs more', '1GiB')
+    .option('--json', 'print JSON, with annotations and the values over time')
+    .note(BACKTEST_NOTE)
+    .configured()
+    .runs(async () => (await import('./backtest.ts')).backtest);
+}

@@ -1,0 +1,101 @@
+import type { RecordReader } from '@tandem/log';
+import type { RuleGroup } from '@tandem/rollup/engine';
+import { backtestLog, type BacktestReport, type TestedRule } from '@tandem/rollup/offline';
+
+import { rollupSettings } from '../../setup/config/rollup-settings.ts';
+import type { TandemConfig } from '../../setup/config/schema.ts';
+import { formatSpan, formatTime } from '../../text/times.ts';
+import { counted, firstFew, unreadableNote } from '../../text/words.ts';
+
+/** The log may end this long before the range without a word, because senders need some time. */
+const USUAL_DELAY_MS = 300_000;
+/** Every selector looks back this far, which is not worth a warning. */
+const LOOKBACK_MS = 300_000;
+
+/** Times are Unix ms. */
+export interface BacktestRequest {
+  readonly tried: readonly RuleGroup[];
+  /** The rules that run already. A tried rule takes the place of one with its name and labels. */
+  readonly running: readonly RuleGroup[];
+  readonly tenant: string;
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly nowMs: number;
+  /** The most alerts or series to list for each rule. */
+  readonly listed: number;
+  readonly onProgress: (share: number, samples: number) => void;
+  readonly signal: AbortSignal;
+}
+
+export interface BacktestOutcome extends BacktestReport {
+  /** The part of the range that was evaluated, if any. */
+  readonly range: { readonly fromMs: number; readonly toMs: number } | undefined;
+  /** Sentences about what the results lack. */
+  readonly warnings: readonly string[];
+}
+
+/** Runs rules over the past of the log, with the running rules that they read. It writes nothing. */
+export async function backtestRules(
+  log: RecordReader,
+  config: TandemConfig,
+  request: BacktestRequest,
+): Promise<BacktestOutcome> {
+  const { tried, running, nowMs } = request;
+  const { topics, maxDecodedBytes, external } = rollupSettings(config);
+  const identityOf = ({ record, labels }: RuleGroup['rules'][number]): string => JSON.stringify([record, labels]);
+  const replaced = new Set(tried.flatMap(({ rules }) => rules.map(identityOf)));
+  const inPlace = running.map((group) => {
+    const same = tried.find(({ file, name }) => file === group.file && name === group.name);
+    return same ?? { ...group, rules: group.rules.filter((rule) => !replaced.has(identityOf(rule))) };
+  });
+  const report = await backtestLog({
+    ...{ ...request, log, maxDecodedBytes, external },
+    topic: topics.deduped,
+    groups: [...new Set([...inPlace, ...tried])],
+    isTried: (group) => tried.includes(group),
+    defaultStepMs: config.rollup.evaluation_interval,
+    settledMs: nowMs - config.dedup.watermark_delay,
+  });
+  const fromMs = Math.max(request.fromMs, report.logBeginsMs ?? -Infinity);
+  const range = fromMs <= report.evaluatedToMs ? { fromMs, toMs: report.evaluatedToMs } : undefined;
+  const late = `${counted(report.lateSamples, 'sample')} reached the log too late for an evaluation, as for running rules`;
+  const warnings = [
+    ...rangeWarnings(report, request),
+    ...(report.lateSamples > 0 ? [late] : []),
+    ...unreadableNote(topics.deduped, report.unreadableRecords),
+  ];
+  return { ...report, range, warnings };
+}
+
+function rangeWarnings(report: BacktestReport, { tenant, fromMs, toMs }: BacktestRequest): readonly string[] {
+  const { logBeginsMs = -Infinity, evaluatedToMs, otherTenants, isFinished } = report;
+  if (logBeginsMs === Infinity) {
+    const others = otherTenants.length === 0 ? '' : `, only of ${firstFew(otherTenants, 5)}`;
+    return isFinished ? [`the log has no samples of the tenant ${tenant} in that time${others}`] : [];
+  }
+  const short = `the log does not reach back to ${formatTime(fromMs)}: its samples begin at ${formatTime(logBeginsMs)}`;
+  const end =
+    evaluatedToMs === -Infinity
+      ? 'no evaluation has all its samples yet'
+      : `the log ends at ${formatTime(evaluatedToMs)}`;
+  const endsEarly = evaluatedToMs < Math.max(fromMs, toMs - USUAL_DELAY_MS);
+  return [...(logBeginsMs > fromMs ? [short] : []), ...(isFinished && endsEarly ? [end] : [])];
+}
+
+/** Says why a rule's results may not be what the user expects. */
+export function ruleWarnings(rule: TestedRule, { logBeginsMs = -Infinity, range }: BacktestOutcome): readonly string[] {
+  const { refusal, failures, unmatched, reachMs } = rule;
+  if (refusal !== undefined) return [`it cannot be computed on the stream: ${refusal}`];
+  if (range === undefined) return [];
+  const fullMs = logBeginsMs + reachMs;
+  const until = fullMs > range.toMs ? 'all its results lack' : `its results before ${formatTime(fullMs)} lack`;
+  return [
+    ...(failures
+      ? [`it failed ${counted(failures.count, 'time')}, first at ${formatTime(failures.firstMs)}: ${failures.problem}`]
+      : []),
+    ...unmatched.map((selector) => `no series matches ${selector}`),
+    ...(reachMs > LOOKBACK_MS && fullMs > range.fromMs
+      ? [`it looks back ${formatSpan(reachMs)}, so ${until} samples from before the log begins`]
+      : []),
+  ];
+}
