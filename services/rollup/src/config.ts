@@ -37,6 +37,20 @@ const federateSection = section({
     .describe('Labels added to every series that lacks them, like Prometheus’ global.external_labels.'),
 });
 
+/** The `rollup.per_cluster` section of the configuration. */
+const perClusterSection = section({
+  files: z
+    .array(filePath())
+    .default([])
+    .describe(
+      'Files among rule_files whose rules run separately for each cluster, as if in its own Prometheus. The wildcards * and ? are supported.',
+    ),
+  groups: z
+    .array(z.string().min(1))
+    .default([])
+    .describe('Names of further rule groups that run separately for each cluster.'),
+});
+
 /** The `rollup.alerting` section of the configuration. */
 const alertingSection = section({
   enabled: z
@@ -83,6 +97,7 @@ export const rollupSection = section({
     .describe(
       'Handling of rules and aggregations that cannot be computed on the stream. With refuse, the process does not start. With skip, they are logged and ignored.',
     ),
+  per_cluster: perClusterSection,
   alerting: alertingSection,
   federate: federateSection,
 });

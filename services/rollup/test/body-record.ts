@@ -6,13 +6,15 @@ export interface BodyAddress {
   readonly topic: string;
   readonly partition: number;
   readonly tenant?: string;
+  /** The HA cluster, if a pair has sent the series. */
+  readonly cluster?: string | undefined;
   /** Unix ms. */
   readonly receivedAtMs: number;
 }
 
 /** A record with a body and the headers of `deduped`. */
 export function bodyRecord(series: readonly SeriesInput[], address: BodyAddress): OutgoingRecord {
-  const { topic, partition, tenant = 'anonymous', receivedAtMs } = address;
+  const { topic, partition, tenant = 'anonymous', cluster, receivedAtMs } = address;
   const items = series.flatMap(({ samples, histograms = [] }) => [...samples, ...histograms]);
   const times = items.map(({ timestampMs }) => timestampMs);
   return {
@@ -22,6 +24,7 @@ export function bodyRecord(series: readonly SeriesInput[], address: BodyAddress)
     value: compress(encode('v1', series)),
     headers: encodeDedupedHeaders({
       tenant,
+      ...(cluster !== undefined && { pair: { cluster, replica: 'a' }, epoch: 1 }),
       protocol: '1.0',
       samples: items.length,
       ...(times.length === 0

@@ -140,8 +140,13 @@ export class Pipeline {
   }
 
   /** Writes samples of one partition of `deduped`. */
-  async write(partition: number, series: readonly SeriesInput[], tenant = 'anonymous'): Promise<void> {
-    const place = { topic: TOPICS.deduped, partition, tenant, receivedAtMs: this.nowMs };
+  async write(
+    partition: number,
+    series: readonly SeriesInput[],
+    tenant = 'anonymous',
+    cluster?: string,
+  ): Promise<void> {
+    const place = { topic: TOPICS.deduped, partition, tenant, cluster, receivedAtMs: this.nowMs };
     await this.#writer.append([bodyRecord(series, place)]);
   }
 

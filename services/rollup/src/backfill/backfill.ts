@@ -124,6 +124,11 @@ export class Backfill {
       if (!isForced) await this.#refuseOtherLabels(reader, places);
     }
     if (!isForced) await this.#refuseOtherRecordedLabels(reader);
+    for (const { text } of this.#options.selections.filter((one) => one.kind !== 'raw' && one.query === undefined)) {
+      this.#warnings.add(
+        `${text} runs for each cluster, which a store cannot do: only its recorded samples are filled`,
+      );
+    }
     return (onProgress) => this.#run([source, history], reader, onProgress);
   }
 

@@ -24,8 +24,8 @@ export interface RawSelection extends Common {
 export interface ComputedSelection extends Common {
   readonly kind: 'recorded' | 'subquery';
   readonly recordedAs: RecordedAs;
-  /** The expression that computes it in the store. */
-  readonly query: string;
+  /** The expression that computes it in the store. A rule for each cluster has none: a store would mix the clusters. */
+  readonly query: string | undefined;
   readonly steps: Steps;
   /** Whether the store's own samples of `text` come first. */
   readonly usesRecorded: boolean;
@@ -57,7 +57,7 @@ function computedSelections(groups: readonly PlannedGroup[], usesRecorded: boole
   const leaves = groups.flatMap(({ historyLeaves }) => historyLeaves).filter(({ long }) => long !== undefined);
   const selections = new Map<string, ComputedSelection>();
   const earlier: RecordingRule[] = [];
-  const add = (rule: RecordingRule | undefined, steps: Steps): void => {
+  const add = (rule: RecordingRule | undefined, steps: Steps, isPerCluster: boolean): void => {
     if (rule === undefined) return;
     const reachMs = longReachOf(leaves.filter(({ program }) => mayRecord(rule, program.matchers)));
     if (reachMs === 0) return;
@@ -69,17 +69,20 @@ function computedSelections(groups: readonly PlannedGroup[], usesRecorded: boole
       text: isSubquery ? body : seriesText(outputLabelsOf(rule)),
       reachMs,
       recordedAs: { record, labels },
-      query: withRulesInlined(body, earlier, usesRecorded),
+      query: isPerCluster ? undefined : withRulesInlined(body, earlier, usesRecorded),
       steps,
       usesRecorded: usesRecorded && !isSubquery,
     });
   };
   for (const { group, rules } of groups) {
+    const isPerCluster = group.perCluster !== undefined;
     for (const planned of rules) {
-      for (const inner of planned.subqueries ?? []) add(ruleOf(inner), { intervalMs: inner.stepMs, offsetMs: 0 });
+      for (const inner of planned.subqueries ?? [])
+        add(ruleOf(inner), { intervalMs: inner.stepMs, offsetMs: 0 }, isPerCluster);
       const rule = ruleOf(planned);
-      if (planned.isInHistory === true) add(rule, { intervalMs: group.intervalMs, offsetMs: group.evaluationOffsetMs });
-      if (rule !== undefined) earlier.push(rule);
+      if (planned.isInHistory === true)
+        add(rule, { intervalMs: group.intervalMs, offsetMs: group.evaluationOffsetMs }, isPerCluster);
+      if (rule !== undefined && !isPerCluster) earlier.push(rule);
     }
   }
   return [...selections.values()];

@@ -71,6 +71,7 @@ export class SpanReader {
   async misfitAt(selection: ComputedSelection, toMs: number): Promise<Misfit | undefined> {
     const { store } = this.#options;
     const { text, query, steps } = selection;
+    if (query === undefined) return undefined;
     const range = { fromMs: toMs - steps.intervalMs, toMs };
     const labelsOf = ({ labels }: StoreSeries): readonly Label[] => this.#asRecorded(selection, labels);
     const own = (await store.samples(text, range)).map(labelsOf);
@@ -98,7 +99,10 @@ export class SpanReader {
     const missing = stepsWithout(own, stepsIn(span, steps), intervalMs);
     // The step before shows which series end at the first one.
     const range = { fromMs: (missing[0] ?? 0) - intervalMs - 1, toMs: missing.at(-1) ?? 0 };
-    const evaluated = missing.length === 0 ? [] : this.#relabel(await store.evaluate(query, steps, range), asRecorded);
+    const evaluated =
+      missing.length === 0 || query === undefined
+        ? []
+        : this.#relabel(await store.evaluate(query, steps, range), asRecorded);
     const merged = new Map<string, { readonly labels: readonly Label[]; readonly entries: Entry[] }>();
     const add = ({ labels }: StoreSeries, entries: readonly Entry[]): void => {
       const inSpan = entries.filter(([timeMs]) => timeMs > span.fromMs && timeMs <= span.toMs);

@@ -7,4 +7,4 @@ export { estimateCosts, type RuleCost } from './plan/cost.ts';
 export { planGroups, type RefusedRule } from './plan/plan-groups.ts';
 export { groupNameOf, type PlannedGroup, type PlannedRule } from './plan/planned-group.ts';
 export { type Leaf, longReachOf, reachOf } from './plan/program.ts';
-export { type RecordingRule, type Refusal, type RuleGroup, ruleNameOf } from './plan/rule.ts';
+export { type ClusterLabels, type RecordingRule, type Refusal, type RuleGroup, ruleNameOf } from './plan/rule.ts';

@@ -153,7 +153,7 @@ export class GroupState {
     const { planned } = this;
     const isNow = !this.isNew(timeMs);
     const lastOf = (rule: number): LastRecorded => ({ series: this.#series.of(tenant, rule), isNow });
-    const context = { timeMs, isHome: this.isHome, history: history?.of(tenant), lastOf, alerts: evaluation };
+    const context = { tenant, timeMs, isHome: this.isHome, history: history?.of(tenant), lastOf, alerts: evaluation };
     const isInactive = partials === undefined;
     const { outcomes, steps } = evaluateRules(planned, partials ?? new Map(), { ...context, isInactive });
     const elements = outcomes.flatMap((outcome) => (outcome.ok ? outcome.elements : []));
@@ -209,7 +209,7 @@ export class RecordedSeries {
       if (outcome === undefined) return NONE;
       if (!outcome.ok) return previous[index] ?? NONE;
       if (outcome.ended !== undefined) return NONE;
-      return byKey(outcome.elements);
+      return byKey(outcome.kept ? [...outcome.elements, ...outcome.kept] : outcome.elements);
     });
     if (current.every(({ size }) => size === 0)) this.#byTenant.delete(tenant);
     else this.#byTenant.set(tenant, current);

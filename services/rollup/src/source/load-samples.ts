@@ -34,6 +34,7 @@ export function loadRecord(
     hasSamples = true;
     const stage = evaluator.windows.stageOf(tenant);
     stage.markSeen(minTimestampMs, maxTimestampMs);
+    if (pair !== undefined) stage.clusters.markSeen(pair.cluster, minTimestampMs, maxTimestampMs);
     const onSample = (isAccepted: boolean, series: number, timeMs: number): void => {
       selected++;
       if (!isAccepted) observer?.old();

@@ -1,16 +1,17 @@
 import type { Label } from '@tandem/prometheus/series';
 
-import { labelsKey } from '../../engine/grouping.ts';
+import { labelsKey, labelValue } from '../../engine/grouping.ts';
 import type { Alerting } from '../../engine/plan/alerting.ts';
 import type { PlannedRule } from '../../engine/plan/planned-group.ts';
-import type { Inputs } from '../../engine/plan/program.ts';
+import type { Clusters, Inputs } from '../../engine/plan/program.ts';
+import { describeFailures } from '../../engine/results/cluster-shares.ts';
 import type { RuleOutcome } from '../../engine/results/merge-stage.ts';
 import { EvaluationError } from '../../engine/value.ts';
 import type { External } from '../templates/data.ts';
 import { Queries } from '../templates/queries.ts';
 import { seriesOf } from './alert-series.ts';
 import { type Alert, type RuleAlerts, type Snapshot, stateOf } from './alert.ts';
-import { expandResults } from './expand-results.ts';
+import { expandResults, MAX_ALERTS } from './expand-results.ts';
 import { nextAlerts } from './next-alerts.ts';
 
 /** An error can quote label values of any length. */
@@ -25,6 +26,16 @@ export interface AlertsOutcome {
   readonly ended: readonly (readonly Label[])[];
   /** The first failure of each rule's templates. Its alerts have the error in place of the text. */
   readonly templateFailures: readonly { readonly rule: string; readonly problem: string }[];
+}
+
+/** A rule's alerts after an evaluation. */
+interface Next {
+  readonly alerts: readonly Alert[];
+  /** If the rule runs for each cluster, the alerts of those in which it has not failed. */
+  readonly running?: readonly Alert[];
+  readonly error?: string | undefined;
+  /** The first failure of a template. */
+  readonly problem?: string | undefined;
 }
 
 interface EvaluationOptions {
@@ -63,13 +74,21 @@ export class AlertsEvaluation {
     const { name, key, labels } = alerting;
     const before = this.#previous.get(key)?.alerts ?? NO_ALERTS;
     this.#previous.delete(key);
-    const { alerts, error = '', problem } = this.#next(planned, alerting, inputs, before);
+    const {
+      alerts,
+      running,
+      error = '',
+      problem,
+    } = inputs?.clusters === undefined
+      ? this.#next(planned, alerting, inputs, before)
+      : this.#nextInEachCluster(planned, alerting, inputs.clusters, before);
     const rule = { name, key, labels, expression: planned.rule.text, error: error.slice(0, MAX_ERROR_LENGTH), alerts };
     const ended = this.#add(rule, before);
-    if (error !== '') return { ok: false, problem: error };
-    const elements = [...seriesOf(rule)].filter(([series]) => this.#isFirst(series)).map(([, element]) => element);
+    if (error !== '' && running === undefined) return { ok: false, problem: error };
+    const written = error === '' ? rule : { labels, alerts: running ?? NO_ALERTS };
+    const elements = [...seriesOf(written)].filter(([series]) => this.#isFirst(series)).map(([, element]) => element);
     if (problem !== undefined) this.#templateFailures.push({ rule: name, problem });
-    return { ok: true, elements, ended };
+    return { ok: true, elements, ended, ...(error !== '' && { problem: error }) };
   }
 
   /** Resolves the alerts of the rules that did not run, because they have been removed. */
@@ -95,14 +114,20 @@ export class AlertsEvaluation {
     rule: Alerting,
     inputs: Inputs | undefined,
     before: readonly Alert[],
-  ): { readonly alerts: readonly Alert[]; readonly error?: string; readonly problem?: string | undefined } {
+    room = MAX_ALERTS,
+  ): Next {
     const { header, limit, external } = this.#options;
     const { timeMs } = header;
     try {
-      const elements = inputs === undefined ? [] : planned.program(inputs);
-      if (elements.length + before.length === 0) return { alerts: NO_ALERTS };
+      const found = inputs === undefined ? [] : planned.program(inputs);
+      if (found.length + before.length === 0) return { alerts: NO_ALERTS };
       const query = inputs === undefined ? () => [] : new Queries(planned, inputs).run;
-      const { results, problem } = expandResults(rule, elements, { ...external, timeMs, query });
+      const { results, problem } = expandResults(
+        rule,
+        found,
+        { ...external, timeMs, query },
+        { room, cluster: inputs?.cluster },
+      );
       const alerts = nextAlerts(before, results, rule, timeMs);
       const active = alerts.filter(({ resolvedAtMs }) => resolvedAtMs === undefined).length;
       if (limit <= 0 || active <= limit) return { alerts, problem };
@@ -111,6 +136,27 @@ export class AlertsEvaluation {
       if (error instanceof EvaluationError) return { alerts: before, error: error.message };
       throw error;
     }
+  }
+
+  /** A failure leaves the alerts of other clusters alone. Those of a cluster that is gone have no results. */
+  #nextInEachCluster(planned: PlannedRule, rule: Alerting, { name, inputs }: Clusters, before: readonly Alert[]): Next {
+    const byCluster = new Map<string, Alert[]>(Array.from(inputs.keys(), (cluster) => [cluster, []]));
+    for (const alert of before) {
+      const cluster = labelValue(alert.labels, name);
+      if (byCluster.get(cluster)?.push(alert) === undefined) byCluster.set(cluster, [alert]);
+    }
+    let room = MAX_ALERTS;
+    const all = Array.from(byCluster, ([value, own]) => {
+      const next = this.#next(planned, rule, inputs.get(value), own, room);
+      room -= next.alerts.filter(({ resolvedAtMs }) => resolvedAtMs === undefined).length;
+      return { ...next, cluster: { name, value } };
+    });
+    return {
+      alerts: all.flatMap(({ alerts }) => alerts),
+      running: all.flatMap(({ alerts, error }) => (error === undefined ? alerts : [])),
+      error: describeFailures(all),
+      problem: all.find(({ problem }) => problem !== undefined)?.problem,
+    };
   }
 
   /** Adds a rule to the snapshot, and returns the series that it has ended. */

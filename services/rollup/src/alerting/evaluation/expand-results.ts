@@ -5,6 +5,7 @@ import type { Label } from '@tandem/prometheus/series';
 import { labelsKey } from '../../engine/grouping.ts';
 import { ALERT_NAME, type Alerting } from '../../engine/plan/alerting.ts';
 import { type Element, EvaluationError } from '../../engine/value.ts';
+import { withLabel } from '../../engine/vector/label-functions.ts';
 import { dataOf, type External } from '../templates/data.ts';
 import type { Surroundings } from '../templates/functions.ts';
 import { AlertTemplate } from '../templates/template.ts';
@@ -26,6 +27,13 @@ interface Expanded {
   readonly problem: string | undefined;
 }
 
+/** The part of a rule that runs for one cluster. */
+interface Share {
+  /** How many alerts the other clusters have left for it. */
+  readonly room?: number;
+  readonly cluster?: Label | undefined;
+}
+
 /** Templates are parsed when a rule first has a result, which most rules never have. */
 const parsed = new WeakMap<Label, AlertTemplate>();
 
@@ -37,15 +45,23 @@ const parsed = new WeakMap<Label, AlertTemplate>();
 export function expandResults(
   rule: Alerting,
   elements: readonly Element[],
-  surroundings: Surroundings & External,
+  general: Surroundings & External,
+  { room: roomForAlerts = MAX_ALERTS, cluster }: Share = {},
 ): Expanded {
-  if (elements.length > MAX_ALERTS)
-    throw tooLarge(`${elements.length} alerts are more than the ${MAX_ALERTS} that a rule may have`);
+  const withCluster = (labels: readonly Label[]): readonly Label[] => (cluster ? withLabel(labels, cluster) : labels);
+  // The cluster label is an external label of the Prometheus for which the rule was written.
+  const surroundings = { ...general, externalLabels: withCluster(general.externalLabels) };
+  const ruleLabels = rule.labels.filter(({ name }) => name !== cluster?.name);
+  if (elements.length > roomForAlerts)
+    throw tooLarge(
+      `${MAX_ALERTS - roomForAlerts + elements.length} alerts are more than the ${MAX_ALERTS} that a rule may have`,
+    );
   const results = new Map<string, Result>();
-  const replaced = new Set([METRIC_NAME, ALERT_NAME, ...rule.labels.map(({ name }) => name)]);
+  const replaced = new Set([METRIC_NAME, ALERT_NAME, ...ruleLabels.map(({ name }) => name)]);
   let problem: string | undefined;
   let characters = 0;
-  for (const element of elements) {
+  for (const found of elements) {
+    const element = { ...found, labels: withCluster(found.labels) };
     let data: Value;
     let room = MAX_ALERT_CHARACTERS;
     const expand = (label: Label): Label => {
@@ -60,7 +76,7 @@ export function expandResults(
     };
     const labels = sortedByName([
       ...element.labels.filter(({ name }) => !replaced.has(name)),
-      ...rule.labels.map(expand).filter(({ name, value }) => value !== '' && name !== ALERT_NAME),
+      ...ruleLabels.map(expand).filter(({ name, value }) => value !== '' && name !== ALERT_NAME),
       { name: ALERT_NAME, value: rule.name },
     ]);
     const annotations = rule.annotations.map(expand);

@@ -122,7 +122,11 @@ export class Queries {
     wide: () => readonly Element[],
   ): readonly Element[] {
     if (pattern === undefined || actual === undefined) return [];
-    const matchers = actual.matchers.filter((_, at) => pattern.matchers[at]?.value.includes(COMPUTED));
+    const computed = actual.matchers.filter((_, at) => pattern.matchers[at]?.value.includes(COMPUTED));
+    // The series of one cluster lack its label.
+    const { cluster } = this.#inputs;
+    if (computed.some(({ name, matches }) => name === cluster?.name && !matches(cluster.value))) return [];
+    const matchers = computed.filter(({ name }) => name !== cluster?.name);
     // Each alert asks for its own series, so a search through all of them would take quadratic time.
     const equal = matchers.find(({ type }) => type === '=');
     const index = this.#indexes.get(pattern) ?? indexBy(wide(), equal?.name ?? '');

@@ -28,8 +28,10 @@ export class LeafState {
   readonly #memberGroups = new Int32List();
   readonly #groups: { readonly labels: readonly Label[] }[] = [];
   readonly #groupByKey = new Map<string, number>();
+  readonly #tenant: string;
 
-  constructor(leaf: Leaf) {
+  constructor(leaf: Leaf, tenant = '') {
+    this.#tenant = tenant;
     this.leaf = leaf;
     this.longWindowKey = leaf.long && keyOfWindow(leaf.long);
     const { operator = 'sum' } = leaf.aggregation ?? {};
@@ -48,7 +50,7 @@ export class LeafState {
   selects(labels: readonly Label[], values: ReadonlyMap<string, string>): boolean {
     const { program, relabel } = this.leaf;
     const isSelected = program.matchers.every(({ name, matches }) => matches(values.get(name) ?? ''));
-    return isSelected && (relabel === undefined || relabel(labels) !== undefined);
+    return isSelected && (relabel === undefined || relabel(labels, this.#tenant) !== undefined);
   }
 
   join(series: number, labels: readonly Label[]): void {
@@ -58,7 +60,7 @@ export class LeafState {
 
   #groupLabels(labels: readonly Label[]): readonly Label[] {
     const { aggregation, program, relabel } = this.leaf;
-    const relabeled = relabel?.(labels) ?? labels;
+    const relabeled = relabel?.(labels, this.#tenant) ?? labels;
     const computed = program.nameless ? filterLabels(relabeled, WITHOUT_METADATA) : relabeled;
     return aggregation === undefined ? computed : filterLabels(computed, aggregation.by);
   }

@@ -13,6 +13,7 @@ import { FingerprintMap } from '../window/fingerprint-map.ts';
 import { SampleStore } from '../window/sample-store.ts';
 import { clearWindow, createWindow, type TimeRange } from '../window/samples.ts';
 import type { SeriesWindow } from '../window/summary.ts';
+import { ActiveClusters } from './active-clusters.ts';
 import { LeafIndex } from './leaf-index.ts';
 import { LeafState } from './leaf-state.ts';
 
@@ -29,6 +30,7 @@ export const UNSELECTED = -1;
 export class SourceStage {
   /** The loaded past of long windows, by cover key. A series that one of them has stays open. */
   readonly pastWindows = new Map<string, PastWindow>();
+  readonly clusters = new ActiveClusters();
   readonly #store = new SampleStore();
   readonly #window: SeriesWindow = { ...createWindow(), middle: undefined };
   /** The series that long windows select, by id. Parts need their names. */
@@ -53,8 +55,8 @@ export class SourceStage {
   readonly #listSizes: number[] = [];
   readonly #listByKey = new Map<string, number>();
 
-  constructor(leaves: readonly Leaf[]) {
-    this.#indexLeaves(leaves.map((leaf) => new LeafState(leaf)));
+  constructor(leaves: readonly Leaf[], tenant = '') {
+    this.#indexLeaves(leaves.map((leaf) => new LeafState(leaf, tenant)));
   }
 
   #indexLeaves(leaves: readonly LeafState[]): void {
@@ -149,9 +151,10 @@ export class SourceStage {
   }
 
   /** Evaluates a leaf at a time (Unix ms). If its window is long, the cover must have been loaded. */
-  evaluate(timeMs: number, { id, long }: Leaf): readonly GroupPartial[] {
+  evaluate(timeMs: number, { id, long, listsClusters }: Leaf): readonly GroupPartial[] {
     const past = long && this.pastWindows.get(coverOf(long, timeMs).key);
-    return this.#leaves.get(id)?.evaluate(timeMs, this.#store, this.#window, past) ?? [];
+    const partials = this.#leaves.get(id)?.evaluate(timeMs, this.#store, this.#window, past) ?? [];
+    return listsClusters === true ? [...partials, ...this.clusters.partialsAt(timeMs)] : partials;
   }
 
   /** Yields the chunks of the series that long windows select. The data of each is valid until the next is yielded. */
@@ -181,6 +184,7 @@ export class SourceStage {
       const windowMs = Math.max(0, ...list.map(({ leaf }) => windowInMemoryOf(leaf)));
       return Math.min(timeMs - windowMs, list.some(isLong) ? keepAfterMs : Infinity);
     });
+    this.clusters.sweep(timeMs);
     const pastWindows = [...this.pastWindows.values()];
     this.#unselectedFromMs ??= timeMs;
     const forgetsUnselected = timeMs - this.#unselectedFromMs >= UNSELECTED_TTL_MS;

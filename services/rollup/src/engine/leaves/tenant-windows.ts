@@ -58,7 +58,7 @@ export class TenantWindows {
   stageOf(tenant: string): SourceStage {
     const existing = this.#stages.get(tenant);
     if (existing !== undefined) return existing;
-    const stage = new SourceStage([...this.#leaves.values()]);
+    const stage = new SourceStage([...this.#leaves.values()], tenant);
     this.#stages.set(tenant, stage);
     return stage;
   }

@@ -2,9 +2,10 @@ import { type Aggregation, type Expression, METRIC_NAME } from '@tandem/promethe
 import type { Matcher } from '@tandem/prometheus/series';
 
 import { MERGEABLE } from '../aggregate/operators.ts';
-import { groupingFilter, labelsKey } from '../grouping.ts';
+import { groupingFilter, labelsKey, NO_LABELS } from '../grouping.ts';
 import { ALERT_NAME } from './alerting.ts';
 import { ASSUMED_SCRAPE_INTERVAL_MS, longWindowOf } from './long-window.ts';
+import { forEachCluster, PRESENCE } from './per-cluster.ts';
 import type { Leaf, VectorProgram } from './program.ts';
 import type { Reading } from './rule-graph.ts';
 import { collectSelectors, metricsOf } from './rule.ts';
@@ -39,7 +40,7 @@ function refuseAggregated({ metric }: SeriesProgram, at: Expression, { isAggrega
 }
 
 function addStreamLeaf(program: SeriesProgram, expression: Expression, scope: Scope): Leaf {
-  return add(scope.dependencies.leaves, leafOf(program, expression, scope, ASSUMED_SCRAPE_INTERVAL_MS));
+  return add(scope.dependencies.leaves, leafOf(program, expression, scope, ASSUMED_SCRAPE_INTERVAL_MS), scope);
 }
 
 /** Compiles a leaf over recorded series. If the stream has a series with the same labels, that one counts. */
@@ -56,7 +57,7 @@ function fromHistory(
   if (isMergeable(expression) && !isDisjoint) return undefined;
   const leaf = leafOf(withNames(program, '=~', metrics), expression, scope, shortestInterval(reading));
   const relabel = isSubqueryMetric(program.metric ?? '') && { relabel: restoreName };
-  const recordedLeaf = add(scope.dependencies.historyLeaves, { ...leaf, ...relabel });
+  const recordedLeaf = add(scope.dependencies.historyLeaves, { ...leaf, ...relabel }, scope);
   if (!fromStream) return ({ historyOf }) => historyOf(recordedLeaf);
   const streamLeaf = addStreamLeaf(withoutRecorded(program, reading, scope), expression, scope);
   if (isMergeable(expression)) return ({ historyOf }) => historyOf(recordedLeaf, streamLeaf);
@@ -97,7 +98,9 @@ function withValues(
 }
 
 function leafOf(program: SeriesProgram, expression: Expression, scope: Scope, sampleIntervalMs: number): Leaf {
-  const { node, partitionBy, maxWindowMs } = scope;
+  const { node, maxWindowMs } = scope;
+  // All of a cluster is in one partition anyway, so its rules share leaves whatever they do with them.
+  const partitionBy = node.group.perCluster === undefined ? scope.partitionBy : NO_LABELS;
   const long = longWindowOf(program, expression, { maxWindowMs, sampleIntervalMs });
   if (long !== undefined && scope.longWindowProblem !== undefined) refuse(scope.longWindowProblem, expression);
   const text = node.rule.text.slice(expression.span.from, expression.span.to);
@@ -113,7 +116,14 @@ function leafOf(program: SeriesProgram, expression: Expression, scope: Scope, sa
   return { id, program, partitionBy, ...(long && { long }), ...aggregation };
 }
 
-function add(leaves: Map<string, Leaf>, leaf: Leaf): Leaf {
+/** Makes a rule run for every active cluster, also where its own leaves find nothing. */
+export function addPresence(scope: Scope): void {
+  if (scope.node.group.perCluster !== undefined) add(scope.dependencies.leaves, PRESENCE, scope);
+}
+
+function add(leaves: Map<string, Leaf>, plain: Leaf, { node, isAtHome }: Scope): Leaf {
+  const { perCluster } = node.group;
+  const leaf = perCluster === undefined ? plain : forEachCluster(plain, perCluster, isAtHome);
   const existing = leaves.get(leaf.id);
   if (existing !== undefined) return existing;
   leaves.set(leaf.id, leaf);

@@ -2,6 +2,7 @@ import { METRIC_NAME } from '@tandem/prometheus/promql';
 
 import { except, intersect, type LabelFilter, NO_LABELS, WITHOUT_NAME } from '../grouping.ts';
 import type { Value } from '../value.ts';
+import { addPresence } from './compile-leaf.ts';
 import { compileResult } from './compile-vector.ts';
 import { readsRefused } from './inline-rules.ts';
 import type { VectorProgram } from './program.ts';
@@ -32,9 +33,17 @@ export function compileRules(
   const refusals = new Map<RecordingRule, Refusal>();
   const compiled = common.graph.nodes.flatMap((node): readonly CompiledRule[] => {
     const dependencies = emptyDependencies();
-    const scope = { ...common, node, dependencies, partitionBy: widestPartitioning(node, common.graph) };
+    const scope = {
+      ...common,
+      node,
+      dependencies,
+      isAtHome: common.graph.isAtHome(node),
+      partitionBy: widestPartitioning(node, common.graph),
+    };
     try {
       refuseSyntax(node.written.expression);
+      refuseClusterLabel(node);
+      addPresence(scope);
       return [{ node, program: 'stepMs' in node.rule ? compileSubquery(scope) : compileRule(scope), ...dependencies }];
     } catch (error) {
       if (!(error instanceof PlanRefusal)) throw error;
@@ -48,6 +57,16 @@ export function compileRules(
     compiled: compiled.filter(({ node: { written } }) => !refusals.has(written) && !unused.has(written)),
     refusals,
   };
+}
+
+function refuseClusterLabel({ group: { perCluster }, written }: RuleNode): void {
+  const names = perCluster === undefined ? [] : [perCluster.general, ...perCluster.ofTenants.map(({ label }) => label)];
+  const label = written.labels.find(({ name }) => names.includes(name));
+  if (label === undefined) return;
+  refuse(
+    `the label "${label.name}" tells the results of the clusters apart: remove it from the rule`,
+    written.expression,
+  );
 }
 
 function widestPartitioning(node: RuleNode, graph: RuleGraph): LabelFilter {

@@ -21,7 +21,7 @@ export function inlineRules(selector: Selector, scope: Scope, compile: Compile):
   return (inputs) =>
     programs
       .flatMap(({ rule, program }) => storable(recordElements(program(inputs), rule)))
-      .filter(({ labels }) => isSelected([selector], labels));
+      .filter(({ labels }) => isSelected([selector], inputs.cluster ? [inputs.cluster, ...labels] : labels));
 }
 
 /** The labels that the inlined rule sets cannot be used to partition its input. */

@@ -137,6 +137,7 @@ function computeGroupId(group: RuleGroup, compiled: readonly CompiledRule[], gra
     ...texts,
     ...atHome,
     ...(home === undefined ? [] : [home]),
+    ...(group.perCluster === undefined ? [] : [group.perCluster]),
   ]);
   return `${file};${name};${toHex(fingerprintOf([{ name: 'rules', value }]))}`;
 }

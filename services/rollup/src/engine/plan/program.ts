@@ -20,8 +20,20 @@ export interface Inputs {
   /** Returns a leaf's unmerged partials. */
   readonly partialsOf: (leaf: Leaf) => readonly GroupPartial[];
   readonly last: LastRecorded;
+  /** If a group runs for each cluster, a rule is evaluated on each of these in place of the inputs of all clusters. */
+  readonly clusters?: Clusters;
+  /** The cluster to which the inputs are limited. Their elements lack this label. */
+  readonly cluster?: Label;
   /** Applies the matchers that a template has computed for the selector at a position in its query. */
   readonly narrow?: (selector: number, wide: () => readonly Element[]) => readonly Element[];
+}
+
+/** The inputs of a rule that runs for each cluster. */
+export interface Clusters {
+  /** The name of the tenant's cluster label. */
+  readonly name: string;
+  /** By the value of that label, which is empty for the series without it. */
+  readonly inputs: ReadonlyMap<string, Inputs>;
 }
 
 /**
@@ -36,11 +48,13 @@ export interface Leaf {
   /** It is set if the window reaches further back than samples stay in memory. */
   readonly long?: LongWindow;
   /** Relabels a selected series before grouping. Returning `undefined` drops the series. */
-  readonly relabel?: (labels: readonly Label[]) => readonly Label[] | undefined;
+  readonly relabel?: (labels: readonly Label[], tenant: string) => readonly Label[] | undefined;
   /** Without an aggregation, each series is its own group with a single partial. */
   readonly aggregation?: { readonly operator: string; readonly by: LabelFilter };
   /** Groups that agree on these labels go to the same merge partition. */
   readonly partitionBy: LabelFilter;
+  /** Whether it also has a partial for each HA cluster that has sent any samples lately. */
+  readonly listsClusters?: boolean;
 }
 
 /** Returns how far before an evaluation a leaf reads samples from memory, in ms. */

@@ -144,7 +144,9 @@ export class RuleGraph {
   #canInline(source: RuleNode, reader: RuleNode): boolean {
     const isSameTime = source.intervalMs === reader.intervalMs && source.offsetMs === reader.offsetMs;
     const isSmall = this.#inlinedInto(source) <= MAX_INLINED;
-    return isSameTime && isSmall && source.order < reader.order && !this.#readsHistory.has(source);
+    // A cluster's rule sees only its share of the partials, and a rule for all clusters has another partitioning.
+    const isSameReach = (source.group.perCluster === undefined) === (reader.group.perCluster === undefined);
+    return isSameTime && isSameReach && isSmall && source.order < reader.order && !this.#readsHistory.has(source);
   }
 
   #inlinedInto(node: RuleNode): number {
@@ -157,7 +159,7 @@ function withQueries(rule: RecordingRule): readonly RecordingRule[] {
 }
 
 function nodesOf(written: RecordingRule, group: RuleGroup, defaultStepMs: number): readonly Omit<RuleNode, 'order'>[] {
-  const { rule, subqueries } = expandSubqueries(written, defaultStepMs);
+  const { rule, subqueries } = expandSubqueries(written, defaultStepMs, group.perCluster !== undefined);
   return [
     ...subqueries.map((subquery) => ({ rule: subquery, written, group, intervalMs: subquery.stepMs, offsetMs: 0 })),
     { rule, written, group, intervalMs: group.intervalMs, offsetMs: group.evaluationOffsetMs },

@@ -25,6 +25,13 @@ export interface RecordingRule extends RecordedAs {
   readonly line: number;
 }
 
+/** The names of the cluster label. */
+export interface ClusterLabels {
+  readonly general: string;
+  /** The tenants that have another. */
+  readonly ofTenants: readonly { readonly tenant: string; readonly label: string }[];
+}
+
 /** The identity and schedule of a rule group. */
 export interface GroupSettings {
   /** The name and file together identify the group. */
@@ -37,6 +44,8 @@ export interface GroupSettings {
   readonly queryOffsetMs: number;
   /** The maximum number of series per rule. Zero or less means no limit. */
   readonly limit: number;
+  /** It is set if the rules run separately for each cluster. */
+  readonly perCluster?: ClusterLabels;
   /** The number of its alerting rules that are left out, because `rollup.alerting.enabled` is off. */
   readonly passedOver?: number;
 }

@@ -52,7 +52,7 @@ function selectorProgram(
   return { matchers: selector.matchers, metric: metricOf(selector), offsetMs: selector.offsetMs ?? 0, ...rest };
 }
 
-function compileInstantSelector(selector: Selector): SeriesProgram {
+export function compileInstantSelector(selector: Selector): SeriesProgram {
   return selectorProgram(selector, {
     rangeMs: LOOKBACK_MS,
     nameless: false,

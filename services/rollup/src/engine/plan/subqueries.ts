@@ -21,12 +21,13 @@ export interface ExpandedRule {
 }
 
 /** @param defaultStepMs the step of `[1h:]`, which in Prometheus is the global evaluation interval */
-export function expandSubqueries(rule: RecordingRule, defaultStepMs: number): ExpandedRule {
+export function expandSubqueries(rule: RecordingRule, defaultStepMs: number, isPerCluster = false): ExpandedRule {
   const subqueries = new Map<string, SubqueryRule>();
   const toSelector = ({ body, stepMs = defaultStepMs, ...window }: Subquery): Expression => {
     const text = rule.text.slice(body.span.from, body.span.to);
     // The name depends only on what is computed, so the steps outlast any other change to the rule.
-    const record = PREFIX + toHex(fingerprintOf([{ name: String(stepMs), value: text }]));
+    const record =
+      PREFIX + toHex(fingerprintOf([{ name: `${stepMs}${isPerCluster ? ' per cluster' : ''}`, value: text }]));
     const expression = expand(body);
     if (!subqueries.has(record))
       subqueries.set(record, { text: rule.text, line: rule.line, record, labels: [], expression, stepMs });

@@ -1,12 +1,14 @@
 import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 
 import { Aggregator, type GroupPartial, type PartialsByLeaf, type PartialState } from '../aggregate/aggregator.ts';
-import { distinct, except, filterLabels, labelsKey, TYPE_AND_UNIT } from '../grouping.ts';
+import { distinct, except, filterLabels, labelsKey, labelValue, TYPE_AND_UNIT } from '../grouping.ts';
 import type { Alerting } from '../plan/alerting.ts';
+import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { dueSubqueries, isEvaluation, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
-import type { Inputs, Leaf } from '../plan/program.ts';
+import type { Clusters, Inputs, Leaf } from '../plan/program.ts';
 import { isRecordedAs, recordElements, storable } from '../plan/rule.ts';
 import { type Element, EvaluationError, type LastRecorded } from '../value.ts';
+import { ClusterShares, describeFailures, type Partials } from './cluster-shares.ts';
 import type { TenantHistory } from './recorded-history.ts';
 
 /** The result of one rule evaluation in one merge partition. */
@@ -16,6 +18,8 @@ export type RuleOutcome =
       readonly elements: readonly Element[];
       /** The reason some results were not recorded. */
       readonly problem?: string;
+      /** The previous series of the clusters in which the rule has failed. They do not go stale. */
+      readonly kept?: readonly Element[];
       /** The series that an alerting rule has ended. */
       readonly ended?: readonly (readonly Label[])[];
     }
@@ -31,6 +35,8 @@ export interface TickOutcome {
 }
 
 interface EvaluationContext {
+  /** It decides which label names the cluster. */
+  readonly tenant?: string;
   /** Unix ms. */
   readonly timeMs: number;
   /** Whether this is the home partition, which handles results without labels. */
@@ -58,20 +64,20 @@ export function evaluateRules(
   context: EvaluationContext,
 ): TickOutcome {
   const { timeMs, history, lastOf } = context;
-  const inputs = inputsOf(planned, partials, context);
+  const inputsFor = inputsOfRules(planned, partials, context);
   const withRules = isEvaluation(planned, timeMs);
   const outcomes: RuleOutcome[] = [];
   const steps: TickOutcome['steps'][number][] = [];
   for (const [index, rule] of planned.rules.entries()) {
     for (const subquery of dueSubqueries(rule, timeMs).filter((due) => runs(due, context))) {
-      const outcome = evaluateRule(subquery, inputs, 0);
+      const outcome = evaluateRule(subquery, inputsFor(subquery), 0);
       if (outcome.ok) history?.add(timeMs, outcome.elements);
       steps.push({ of: rule, outcome });
     }
     if (!withRules) continue;
     const last = lastOf?.(index) ?? NOTHING_RECORDED;
     const { alerting } = rule.rule;
-    const own = runs(rule, context) ? { ...inputs, last } : undefined;
+    const own = runs(rule, context) ? { ...inputsFor(rule), last } : undefined;
     const outcome =
       (alerting ? context.alerts?.run(rule, alerting, own) : own && evaluateRule(rule, own, planned.group.limit)) ??
       NO_RESULTS;
@@ -80,7 +86,8 @@ export function evaluateRules(
       history?.add(
         timeMs,
         outcome.elements,
-        outcome.ended ?? endedSeries(last, outcome.elements, planned.rules.slice(index + 1)),
+        outcome.ended ??
+          endedSeries(last, [...outcome.elements, ...(outcome.kept ?? [])], planned.rules.slice(index + 1)),
       );
     }
     outcomes.push(outcome);
@@ -94,15 +101,37 @@ function runs({ outlastsInput, historyLeaves = [] }: PlannedRule, context: Evalu
   return outlastsInput === true && historyLeaves.some((leaf) => (history?.evaluate(leaf, timeMs).length ?? 0) > 0);
 }
 
-function evaluateRule({ rule, program }: PlannedRule, inputs: Inputs, limit: number): RuleOutcome {
+function evaluateRule(planned: PlannedRule, inputs: Inputs, limit: number): RuleOutcome {
+  const { rule, program } = planned;
+  const { clusters, cluster } = inputs;
+  if (clusters !== undefined) return evaluateInEachCluster(planned, clusters, inputs.last, limit);
   try {
-    const elements = recordElements(program(inputs), rule);
+    const elements = recordElements(program(inputs), cluster ? { ...rule, labels: [...rule.labels, cluster] } : rule);
     if (limit <= 0 || elements.length <= limit) return dropUnstorable(elements);
     return { ok: false, problem: `exceeded limit of ${limit} with ${elements.length} series` };
   } catch (error) {
     if (error instanceof EvaluationError) return { ok: false, problem: error.message };
     throw error;
   }
+}
+
+/** A failure concerns only its own cluster. */
+function evaluateInEachCluster(
+  planned: PlannedRule,
+  { name, inputs }: Clusters,
+  last: LastRecorded,
+  limit: number,
+): RuleOutcome {
+  const all = Array.from(inputs, ([value, own]) => ({
+    cluster: { name, value },
+    outcome: evaluateRule(planned, own, limit),
+  }));
+  const elements = all.flatMap(({ outcome }) => (outcome.ok ? outcome.elements : []));
+  const problem = describeFailures(all.map(({ cluster, outcome }) => ({ cluster, error: outcome.problem })));
+  if (problem === undefined) return { ok: true, elements };
+  const failed = new Set(all.flatMap(({ cluster, outcome }) => (outcome.ok ? [] : [cluster.value])));
+  const kept = [...last.series.values()].filter(({ labels }) => failed.has(labelValue(labels, name)));
+  return { ok: true, elements, problem, kept };
 }
 
 /** Returns the series that a rule no longer records, except those that a later rule of its group may take over. */
@@ -117,19 +146,38 @@ function endedSeries(
     .map(([, { labels }]) => labels);
 }
 
-function inputsOf({ leaves }: PlannedGroup, partials: PartialsByLeaf, context: EvaluationContext): Inputs {
-  const { timeMs, isHome, history } = context;
+/** Returns a function that gives a rule its inputs, just before it runs. */
+function inputsOfRules(
+  { leaves, group }: PlannedGroup,
+  partials: PartialsByLeaf,
+  context: EvaluationContext,
+): (rule: PlannedRule) => Inputs {
+  const { timeMs, isHome, history, tenant = '' } = context;
+  const all: Partials = {
+    ofStream: (leaf) => partials.get(leaves.findIndex(({ id }) => id === leaf.id)) ?? [],
+    ofHistory: (leaf) => history?.evaluate(leaf, timeMs) ?? [],
+  };
+  const inputs = inputsOf(all, timeMs, isHome);
+  if (group.perCluster === undefined) return () => inputs;
+  const name = clusterLabelOf(group.perCluster, tenant);
+  // All of a cluster is in one partition, which is therefore the home of its constants.
+  const shares = new ClusterShares(all, (share, value) => ({
+    ...inputsOf(share, timeMs, true),
+    cluster: { name, value },
+  }));
+  return (rule) => ({ ...inputs, clusters: { name, inputs: shares.inputsFor(rule) } });
+}
+
+function inputsOf({ ofStream, ofHistory }: Partials, timeMs: number, isHome: boolean): Inputs {
   const merged = new Map<string, readonly Element[]>();
-  const partialsOf = (leaf: Leaf): readonly GroupPartial[] =>
-    partials.get(leaves.findIndex(({ id }) => id === leaf.id)) ?? [];
   const elementsOf = (leaf: Leaf): readonly Element[] => {
-    const elements = merged.get(leaf.id) ?? mergePartials(leaf, partialsOf(leaf));
+    const elements = merged.get(leaf.id) ?? mergePartials(leaf, ofStream(leaf));
     merged.set(leaf.id, elements);
     return elements;
   };
   const historyOf: Inputs['historyOf'] = (leaf, streamLeaf) =>
-    mergePartials(leaf, [...(streamLeaf ? partialsOf(streamLeaf) : []), ...(history?.evaluate(leaf, timeMs) ?? [])]);
-  return { timeMs, isHome, elementsOf, historyOf, partialsOf, last: NOTHING_RECORDED };
+    mergePartials(leaf, [...(streamLeaf ? ofStream(streamLeaf) : []), ...ofHistory(leaf)]);
+  return { timeMs, isHome, elementsOf, historyOf, partialsOf: ofStream, last: NOTHING_RECORDED };
 }
 
 function dropUnstorable(elements: readonly Element[]): RuleOutcome {

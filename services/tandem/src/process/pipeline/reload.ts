@@ -28,6 +28,8 @@ const RULE_KEYS: ReadonlySet<string> = new Set([
   'rollup.query_offset',
   'rollup.max_window',
   'rollup.unsupported',
+  'rollup.per_cluster.files',
+  'rollup.per_cluster.groups',
   'rollup.federate.match',
   'rollup.federate.match_limit',
 ]);

@@ -60,8 +60,12 @@ export function createRollupParts(options: ProcessOptions, log: RepartitionedLog
     packedRules: rulePacker(() => api.reported(), Date.now),
     rulesLookbackMs: () => rules.groups.reduce((longest, group) => Math.max(longest, lookbackOf(group)), 0),
     readRules: async (changed) => {
-      // The log's settings cannot be reloaded, so only the rollup section is replaced.
-      const next = { ...config, rollup: changed.rollup };
+      // The log's settings cannot be reloaded, so only the rollup section and the tenants' labels are replaced.
+      const next = {
+        ...config,
+        rollup: changed.rollup,
+        dedup: { ...config.dedup, overrides: changed.dedup.overrides },
+      };
       const reloaded = readRules(next, logger);
       const isFirstLong = hasLongWindows(reloaded.groups) && !hasLongWindows(rules.groups);
       const others = isFirstLong ? await fallbackRules(next, logger, AbortSignal.timeout(CHECK_TIMEOUT_MS)) : undefined;

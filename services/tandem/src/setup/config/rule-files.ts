@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 
 import { oddCharacters } from '@tandem/go/yaml';
-import type { PlannedGroup, RuleGroup } from '@tandem/rollup/engine';
+import type { ClusterLabels, PlannedGroup, RuleGroup } from '@tandem/rollup/engine';
 import { prometheusOffsetOf, readRuleFile } from '@tandem/rollup/rule-files';
 import { type ReadAggregation, readStreamAggregation } from '@tandem/rollup/stream-aggregation';
 import { readTextFile } from '@tandem/runtime/config/text-file';
@@ -25,7 +25,7 @@ type FileOutcome<T> =
   | { readonly ok: false; readonly problems: ReadAggregation['refusals'] };
 
 /** Reads `rollup.rule_files`. @throws {CommandExit} 2, listing every problem */
-export function readRuleGroups({ rollup }: TandemConfig, logger: Pick<Logger, 'warn'>): readonly RuleGroup[] {
+export function readRuleGroups({ rollup, dedup }: TandemConfig, logger: Pick<Logger, 'warn'>): readonly RuleGroup[] {
   const defaults = {
     intervalMs: rollup.evaluation_interval,
     queryOffsetMs: rollup.query_offset,
@@ -36,8 +36,39 @@ export function readRuleGroups({ rollup }: TandemConfig, logger: Pick<Logger, 'w
     if (outcome.ok) logWarnings(file, outcome.warnings, logger);
     return outcome.ok ? { ok: true, value: outcome.groups } : outcome;
   }).flat();
-  if (rollup.evaluation_offset === 'none') return groups;
-  return groups.map((group) => ({ ...group, evaluationOffsetMs: prometheusOffsetOf(group) }));
+  const isPerCluster = perClusterTest(rollup, groups);
+  const perCluster = clusterLabelsOf(dedup);
+  return groups.map((group) => ({
+    ...group,
+    ...(rollup.evaluation_offset === 'prometheus' && { evaluationOffsetMs: prometheusOffsetOf(group) }),
+    ...(isPerCluster(group) && { perCluster }),
+  }));
+}
+
+/** @throws {CommandExit} 2 if an entry of `rollup.per_cluster` selects nothing, because the clusters would be mixed */
+function perClusterTest(
+  { per_cluster: { files: patterns, groups: names }, rule_files: loaded }: TandemConfig['rollup'],
+  groups: readonly RuleGroup[],
+): (group: RuleGroup) => boolean {
+  if (patterns.length + names.length === 0) return () => false;
+  const files = new Set(readAll('per_cluster.files', patterns, (_, file) => ({ ok: true, value: file })));
+  const known = new Set(loaded.flatMap(expandPattern));
+  const problems = [
+    ...[...files].filter((file) => !known.has(file)).map((file) => `files: ${file} is not among rollup.rule_files`),
+    ...names
+      .filter((name) => !groups.some((group) => group.name === name))
+      .map((name) => `groups: no rule file has a group "${name}"`),
+  ];
+  if (problems.length > 0)
+    throw CommandExit.usage(problems.map((problem) => `rollup.per_cluster.${problem}`).join('\n'));
+  return ({ file, name }) => files.has(file) || names.includes(name);
+}
+
+function clusterLabelsOf({ cluster_label: general, overrides }: TandemConfig['dedup']): ClusterLabels {
+  const ofTenants = overrides.flatMap(({ tenant, cluster_label: label = general }) =>
+    label === general ? [] : [{ tenant, label }],
+  );
+  return { general, ofTenants };
 }
 
 /** Reads `rollup.stream_aggregation_files`. @throws {CommandExit} 2, listing every problem */

@@ -34,6 +34,30 @@ function groupsOf(config: ReturnType<typeof configFromText>, warnings: string[] 
   return readRules(config, { warn }).groups.map(({ group }) => group.name);
 }
 
+describe('rollup.per_cluster', () => {
+  const labelsOf = (setting: string, rest = ''): unknown =>
+    readRules(configOf('[]', { rollup: `, per_cluster: ${setting}`, rest }), { warn: () => undefined }).groups[0]?.group
+      .perCluster;
+
+  it('selects files or groups, with the configured cluster labels', () => {
+    const dedup = 'dedup: { cluster_label: site, overrides: [{ tenant: t, cluster_label: prometheus }] }';
+    expect(labelsOf('{}')).toBeUndefined();
+    expect(labelsOf('{ groups: [a] }')).toEqual({ general: 'cluster', ofTenants: [] });
+    expect(labelsOf(`{ files: ["${dir.path}/r*.yml"] }`, dedup)).toEqual({
+      general: 'site',
+      ofTenants: [{ tenant: 't', label: 'prometheus' }],
+    });
+  });
+
+  it.each([
+    ['{ groups: [b] }', 'rollup.per_cluster.groups: no rule file has a group "b"'],
+    ['{ files: [nowhere.yml] }', 'rollup.per_cluster.files: there is no file'],
+    [`{ files: ["${dir.path}/*.yml"] }`, 'aggregation.yml is not among rollup.rule_files'],
+  ])('rejects an entry that selects no rules: %#', (setting, problem) => {
+    expect(() => labelsOf(setting)).toThrow(problem);
+  });
+});
+
 describe('configured stream aggregations', () => {
   it('are computed alongside the rules and forwarded', () => {
     const config = configOf('- {name: one, interval: 1m, outputs: [max]}', { rest: TARGETS });

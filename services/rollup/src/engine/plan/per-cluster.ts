@@ -1,0 +1,54 @@
+// The leaves of a group that runs for each cluster (see "Rules for each cluster" in SPEC.md).
+import { METRIC_NAME } from '@tandem/prometheus/promql';
+import { compareText, type Label } from '@tandem/prometheus/series';
+
+import { type LabelFilter, NO_LABELS } from '../grouping.ts';
+import type { Leaf } from './program.ts';
+import type { ClusterLabels } from './rule.ts';
+import { compileInstantSelector } from './series-program.ts';
+
+/** Partials carry their cluster in this label, whatever their tenant calls it. */
+export const CLUSTER = '__tandem_cluster__';
+
+const BY_CLUSTER: LabelFilter = { mode: 'by', labels: [CLUSTER] };
+
+export function clusterLabelOf({ general, ofTenants }: ClusterLabels, tenant: string): string {
+  return ofTenants.find((own) => own.tenant === tenant)?.label ?? general;
+}
+
+/** Makes a leaf keep the clusters apart, and send all of a cluster to one merge partition. */
+export function forEachCluster(leaf: Leaf, names: ClusterLabels, isAtHome: boolean): Leaf {
+  const { id, relabel, aggregation } = leaf;
+  const by = aggregation?.by;
+  return {
+    ...leaf,
+    id: JSON.stringify([id, names, isAtHome]),
+    partitionBy: isAtHome ? NO_LABELS : BY_CLUSTER,
+    relabel: (labels, tenant) => {
+      const own = relabel === undefined ? labels : relabel(labels, tenant);
+      return own && moveCluster(own, clusterLabelOf(names, tenant));
+    },
+    ...(aggregation &&
+      by?.mode === 'by' && { aggregation: { ...aggregation, by: { ...by, labels: [...by.labels, CLUSTER] } } }),
+  };
+}
+
+function moveCluster(labels: readonly Label[], from: string): readonly Label[] {
+  return labels
+    .filter(({ name }) => name !== CLUSTER)
+    .map((label) => (label.name === from ? { name: CLUSTER, value: label.value } : label))
+    .sort((a, b) => compareText(a.name, b.name));
+}
+
+/** Finds the clusters for which constants and `absent` have results: those that have an `up` or send as a pair. */
+export const PRESENCE: Leaf = {
+  id: 'clusters',
+  program: compileInstantSelector({
+    kind: 'selector',
+    span: { from: 0, to: 0 },
+    matchers: [{ type: '=', name: METRIC_NAME, value: 'up', matches: (metric) => metric === 'up' }],
+  }),
+  aggregation: { operator: 'group', by: NO_LABELS },
+  partitionBy: NO_LABELS,
+  listsClusters: true,
+};
