@@ -115,6 +115,7 @@ describe('a refused rule', () => {
     ['max_over_time(x[5m:1m - 1m])', 'must be greater than 0'],
     ['x offset (1m / (1 - 1))', 'correct its arithmetic'],
     ['1 </ 2', 'put a vector on its left'],
+    [String.raw`label_join(x, "\xff", "", "a")`, 'name the label to set'],
     ['count_values("", x)', 'name the label to set'],
   ])('is told what to do: %s', (text, remedy) => {
     expect(refusals(groupOf('a', { y: text }))).toEqual([expect.stringContaining(remedy)]);

@@ -263,8 +263,7 @@ function compileLabelJoin(call: Call, scope: Scope): VectorProgram {
 
 function compileRelabeled(call: Call, scope: Scope, label: string, value: LabelValue): VectorProgram {
   const [body] = call.args;
-  if (body === undefined || label === '')
-    return refuse(`invalid label name in ${call.name}(): name the label to set`, call);
+  if (body === undefined) return refuseCall(call);
   // The rewritten label cannot be used to partition the input.
   const elements = compileVector(body, { ...scope, partitionBy: except(scope.partitionBy, [label]) });
   return (inputs) => relabel(elements(inputs), label, value);

@@ -19,12 +19,10 @@ function problemOf(expression: Expression): string | undefined {
   if (expression.kind === 'binary' && isTrim(expression.operator) && typeOf(expression) === 'scalar') {
     return `"${expression.operator}" trims histograms, not numbers: put a vector on its left`;
   }
-  if (
-    expression.kind === 'aggregation' &&
-    expression.parameter?.kind === 'string' &&
-    expression.parameter.value === ''
-  ) {
-    return 'invalid label name in count_values(): name the label to set';
+  // The parser turns bytes that are not UTF-8 into U+FFFD.
+  const [setter, label] = labelSetBy(expression);
+  if (label?.kind === 'string' && (label.value === '' || label.value.includes('\uFFFD'))) {
+    return `invalid label name in ${setter}(): name the label to set`;
   }
   if (expression.kind !== 'selector' && expression.kind !== 'subquery') return undefined;
   const { rangeMs = 1, offsetMs = 0, at } = expression;
@@ -35,4 +33,11 @@ function problemOf(expression: Expression): string | undefined {
   return rangeMs > 0 && stepMs > 0
     ? undefined
     : 'a duration must be greater than 0: note that step() and range() are 0 in a rule';
+}
+
+function labelSetBy(expression: Expression): readonly [setter?: string, label?: Expression | undefined] {
+  if (expression.kind === 'aggregation') return [expression.operator, expression.parameter];
+  return expression.kind === 'call' && expression.name.startsWith('label_')
+    ? [expression.name, expression.args[1]]
+    : [];
 }
