@@ -5,6 +5,7 @@ import type { BacktestLogOptions } from '../../src/offline/backtest/backtest-log
 import { backtestLog, type BacktestReport } from '../../src/offline/index.ts';
 import { readRuleFile } from '../../src/rule-files/index.ts';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from '../pipeline.ts';
+import { toLabels } from '../prometheus/recording.ts';
 
 const GROUPS = [
   {
@@ -128,4 +129,24 @@ test('keeps what it has if it is stopped', async () => {
   const report = await run(await logOf(), { toMs: at(60), signal: stop.signal, onProgress });
   expect(report).toMatchObject({ isFinished: false, rules: { 0: { episodes: { 0: { firedAtMs: at(31) } } } } });
   expect(report.evaluatedToMs).toBeLessThan(at(60));
+});
+
+test('runs a rule for each cluster under the label of the tenant, also where it selects nothing', async () => {
+  const pipeline = new Pipeline({ groups: [] });
+  pipeline.nowMs = at(30);
+  const samples = [{ timestampMs: at(30), value: 1 }];
+  for (const [site, metric] of [
+    ['a', 'load'],
+    ['b', 'other'],
+  ] as const) {
+    await pipeline.write(0, [{ labels: toLabels({ __name__: metric, site }), samples }], 'anonymous', site);
+  }
+  for (let partition = 0; partition < PARTITIONS; partition++) await pipeline.watermark(partition, at(32));
+  const text = 'groups: [{ name: tried, rules: [{ record: gone, expr: absent(load) }] }]';
+  const file = readRuleFile(text, 'rules.yml', { intervalMs: MINUTE, queryOffsetMs: 0 });
+  const perCluster = { general: 'cluster', ofTenants: [{ tenant: 'anonymous', label: 'site' }] };
+  const { rules } = await run(pipeline, {
+    groups: file.ok ? file.groups.map((group) => ({ ...group, perCluster })) : [],
+  });
+  expect(rules).toMatchObject([{ unmatched: [], series: [{ labels: toLabels({ __name__: 'gone', site: 'b' }) }] }]);
 });

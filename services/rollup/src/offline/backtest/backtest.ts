@@ -3,6 +3,7 @@ import { decodeDedupedHeaders, isBody } from '@tandem/records';
 
 import type { External } from '../../alerting/templates/data.ts';
 import { selectorText } from '../../backfill/query-text.ts';
+import { clusterLabelOf } from '../../engine/plan/per-cluster.ts';
 import { planGroups } from '../../engine/plan/plan-groups.ts';
 import type { PlannedGroup, PlannedRule } from '../../engine/plan/planned-group.ts';
 import { reachOf } from '../../engine/plan/program.ts';
@@ -80,7 +81,12 @@ export class Backtest {
     this.#options = options;
     const tried = groups.filter(isTried).flatMap(({ rules }) => rules);
     const needed = new Set([...tried, ...rulesReadBy(tried.flatMap(expressionsOf), groups)]);
-    const running = groups.map((group) => ({ ...group, rules: group.rules.filter((rule) => needed.has(rule)) }));
+    const running = groups.map(({ perCluster, ...group }) => ({
+      ...group,
+      // The runner knows no tenants.
+      ...(perCluster && { perCluster: { general: clusterLabelOf(perCluster, options.tenant), ofTenants: [] } }),
+      rules: group.rules.filter((rule) => needed.has(rule)),
+    }));
     const plan = planGroups(
       running.filter(({ rules }) => rules.length > 0),
       { maxWindowMs: Infinity, defaultStepMs },
@@ -111,7 +117,7 @@ export class Backtest {
   take(record: LogRecord): void {
     const decoded = isBody(record.headers) ? decodeDedupedHeaders(record.headers) : undefined;
     if (decoded?.ok === false) this.#counts.unreadableRecords++;
-    const { tenant = '', span } = decoded?.ok === true ? decoded.headers : {};
+    const { tenant = '', span, pair } = decoded?.ok === true ? decoded.headers : {};
     if (span === undefined) return;
     if (tenant !== this.#options.tenant) {
       if (this.#otherTenants.size < MAX_OTHER_TENANTS) this.#otherTenants.add(tenant);
@@ -120,6 +126,8 @@ export class Backtest {
     this.oldestMs = Math.min(this.oldestMs, span.minTimestampMs);
     this.newestMs = Math.max(this.newestMs, span.maxTimestampMs);
     if (span.maxTimestampMs < this.samplesFromMs || span.minTimestampMs > this.#options.toMs) return;
+    if (pair !== undefined)
+      this.#runner.input.clusters.markSeen(pair.cluster, span.minTimestampMs, span.maxTimestampMs);
     const evaluatedMs = this.#evaluatedMs ?? -Infinity;
     const onSample = (_isAccepted: boolean, _series: number, timeMs: number): void => {
       this.#counts.samples++;
@@ -152,7 +160,8 @@ export class Backtest {
   }
 
   #note({ group, timeMs, outcomes, steps, alerts }: Tick): void {
-    for (const { of, outcome } of steps) if (!outcome.ok) this.#histories.get(of.rule)?.fail(timeMs, outcome.problem);
+    for (const { of, outcome } of steps)
+      if (outcome.problem !== undefined) this.#histories.get(of.rule)?.fail(timeMs, outcome.problem);
     const byKey = new Map(alerts?.snapshot.rules.map((rule) => [rule.key, rule.alerts]));
     for (const [index, outcome] of outcomes.entries()) {
       const { rule } = group.rules[index] ?? {};
@@ -167,7 +176,10 @@ export class Backtest {
     const planned = this.#planned.get(rule);
     const leaves = planned === undefined ? [] : partsOf(planned).flatMap((part) => part.leaves ?? []);
     const recorded = new Set(planned?.historyLeaves?.map(({ program }) => program.metric));
-    const unmatched = leaves.filter(({ id, program }) => !this.#matched.has(id) && !recorded.has(program.metric));
+    const unmatched = leaves.filter(
+      ({ id, program, listsClusters }) =>
+        listsClusters !== true && !this.#matched.has(id) && !recorded.has(program.metric),
+    );
     const { rulesMs, samplesMs } = this.#reachOf(rule);
     return [
       {

@@ -27,6 +27,7 @@ interface BacktestFlags {
   readonly tenant?: string;
   readonly limit: string;
   readonly maxMemory: string;
+  readonly perCluster?: boolean;
   readonly json?: boolean;
 }
 
@@ -47,11 +48,12 @@ export function backtest(args: readonly string[], flags: BacktestFlags): Promise
   return withInterruption((interrupted) =>
     withExistingLog(argv, async (log, _topics, config) => {
       const tenant = tenantFlag(flags.tenant) ?? config.ingest.default_tenant;
-      const tried = groupsIn(files, config);
+      const running = readRuleGroups(config, NO_LOGGER);
+      const tried = groupsIn(files, config, flags.perCluster === true).map((group) => likeRunning(group, running));
       const tooLarge = new AbortController();
       const display = new ProgressDisplay(process.stderr, () => performance.now());
       const outcome = await backtestRules(log, config, {
-        ...{ tried, running: readRuleGroups(config, NO_LOGGER), tenant, fromMs, toMs, nowMs, listed },
+        ...{ tried, running, tenant, fromMs, toMs, nowMs, listed },
         signal: AbortSignal.any([interrupted, tooLarge.signal]),
         onProgress: (done, samples) => {
           if (Date.now() > nowMs + QUIET_MS) display.update({ done, total: 1 }, `${counted(samples, 'sample')} read`);
@@ -73,10 +75,22 @@ export function backtest(args: readonly string[], flags: BacktestFlags): Promise
   );
 }
 
+/** A group runs for each cluster if a running one with its name does, because the file may be an edited copy. */
+function likeRunning(group: RuleGroup, running: readonly RuleGroup[]): RuleGroup {
+  const perCluster = running.find((other) => other.perCluster && other.name === group.name)?.perCluster;
+  return { ...group, ...(perCluster && { perCluster }) };
+}
+
 /** Alerting rules are tried even while `rollup.alerting.enabled` is off. @throws {CommandExit} 2 if a file is invalid */
-function groupsIn(files: readonly string[], config: TandemConfig): readonly RuleGroup[] {
+function groupsIn(files: readonly string[], config: TandemConfig, isPerCluster: boolean): readonly RuleGroup[] {
   const alerting = { ...config.rollup.alerting, enabled: true };
-  const rollup = { ...config.rollup, alerting, rule_files: files.map((file) => resolve(file)) };
+  const paths = files.map((file) => resolve(file));
+  const rollup = {
+    ...config.rollup,
+    alerting,
+    rule_files: paths,
+    per_cluster: { files: isPerCluster ? paths : [], groups: [] },
+  };
   const groups = readRuleGroups({ ...config, rollup }, createLogger({ level: 'warn', format: config.log.format }));
   if (groups.some(({ rules }) => rules.length > 0)) return groups;
   throw CommandExit.usage(`there are no rules in ${files.join(', ')}`);

@@ -27,6 +27,7 @@ export function addRulesCommands(program: TandemCommand): void {
     .option('--from <time>', 'time ago, RFC 3339 or Unix seconds', '1h')
     .option('--to <time>', 'end of the range, in the same forms', 'now')
     .option('--tenant <tenant>', 'tenant whose samples to read (default: ingest.default_tenant)')
+    .option('--per-cluster', 'run the rules for each cluster, as rollup.per_cluster does')
     .option('--limit <count>', 'most alerts or series to list for each rule', '20')
     .option('--max-memory <size>', 'stop if the process needs more', '1GiB')
     .option('--json', 'print JSON, with annotations and the values over time')
