@@ -5,7 +5,16 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 
 import { afterEach, expect, test } from '@jest/globals';
-import { kafka, launchPrometheus, launchTandem, prometheus3, redis, type TandemPeer, until } from '@tandem/testing';
+import {
+  kafka,
+  launchAlerts,
+  launchPrometheus,
+  launchTandem,
+  prometheus3,
+  redis,
+  type TandemPeer,
+  until,
+} from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { LoopbackServer, readBody, serveMetrics } from '../../harness/servers/loopback-server.ts';
@@ -20,6 +29,8 @@ const RULES = [
   { alert: 'NoSamples', expr: 'absent_over_time(up[20s])' },
 ];
 const WAIT = { timeoutMs: 90_000 };
+
+type Peer = Pick<TandemPeer, 'url' | 'process'>;
 
 class Target extends LoopbackServer {
   isUp = true;
@@ -57,25 +68,31 @@ function owned<Server extends { stop(): unknown }>(server: Server): Server {
   return server;
 }
 
-async function launchSite(backend: Backend, commands: readonly string[], pager: Pager): Promise<TandemPeer[]> {
+async function launchSite(backend: Backend, commands: readonly string[], pager: Pager): Promise<Peer[]> {
   const { dir } = backend;
   writeFileSync(join(dir, 'rules.yml'), JSON.stringify({ groups: [{ name: 'g', interval: '1s', rules: RULES }] }));
   const route = { receiver: 'pager', group_by: ['alertname'], group_wait: '0s', group_interval: '1s' };
   const receivers = [{ name: 'pager', webhook_configs: [{ url: pager.url }] }];
-  writeFileSync(join(dir, 'alertmanager.yml'), JSON.stringify({ route, receivers }));
+  const routing = JSON.stringify({ route, receivers });
+  writeFileSync(join(dir, 'alertmanager.yml'), routing);
   const config = `${backend.config}
 dedup: { failover_timeout: 5s, update_timeout: 1s, update_timeout_jitter: 0s, watermark_delay: 10s, watermark_patience: 20s }
 rollup: { rule_files: [rules.yml], alerting: { enabled: true, silent_cluster: { after: 30s } } }
 alerts: { config_file: alertmanager.yml }
 `;
-  const peers: TandemPeer[] = [];
+  writeFileSync(join(dir, 'tandem.yaml'), config);
+  const peers: Peer[] = [];
   for (const [index, command] of commands.entries()) {
-    peers.push(owned(await launchTandem({ command, name: `${command}-${index}`, config, dir })));
+    if (command === 'alerts') {
+      const alerts = await launchAlerts({ dir, config: routing, flags: ['--tandem.config-file=tandem.yaml'] });
+      peers.push(alerts);
+      owned(alerts.process);
+    } else peers.push(owned(await launchTandem({ command, name: `${command}-${index}`, config, dir })));
   }
   return peers;
 }
 
-async function alertsAt({ url }: TandemPeer): Promise<readonly { state: string; activeAt: string }[]> {
+async function alertsAt({ url }: Peer): Promise<readonly { state: string; activeAt: string }[]> {
   const { data } = (await (await fetch(`${url}/api/v1/alerts`)).json()) as { data?: { alerts: [] } };
   return data?.alerts ?? [];
 }
@@ -85,8 +102,7 @@ async function pagesOnce(backend: Backend, commands: readonly string[]): Promise
   const target = owned(await new Target().start());
   const pager = owned(await new Pager().start());
   const site = await launchSite(backend, commands, pager);
-  const running = (service: string): TandemPeer[] =>
-    site.filter((_, at) => [service, 'up'].includes(commands[at] ?? ''));
+  const running = (service: string): Peer[] => site.filter((_, at) => [service, 'up'].includes(commands[at] ?? ''));
   const [ingest, dedup, rollup] = ['ingest', 'dedup', 'rollup'].flatMap((service) => running(service).slice(0, 1));
   if (!ingest || !dedup || !rollup) throw new Error('a service is missing');
   const agent = async (replica: string): ReturnType<typeof launchPrometheus> => {

@@ -36,12 +36,12 @@ export class AnnouncedAlerts {
   #newest: Stored;
   #present: Stored | undefined;
 
-  /** @param isInherited whether the snapshot is from before this process, which may have sent its alerts */
+  /** @param isInherited whether the snapshot is from before this process, which shows the usual delay */
   constructor(id: string, first: Stored, isInherited: boolean) {
     this.#id = id;
     this.#newest = first;
     this.#pace = new Pace(first, isInherited);
-    this.#advance(first.appendedAtMs, isInherited);
+    this.#advance(first.appendedAtMs);
   }
 
   get newest(): Stored {
@@ -83,9 +83,10 @@ export class AnnouncedAlerts {
     }
   }
 
-  #advance(atMs: number, isInherited = false): void {
+  #advance(atMs: number): void {
     const snapshot = this.#newest;
     if (snapshot === this.#present || (this.#pace.isCatchingUp && !snapshot.isFinal)) return;
+    const isFirst = this.#present === undefined;
     this.#present = snapshot;
     const found = alertsByLabels(snapshot);
     const confirmed = { confirmedAtMs: snapshot.appendedAtMs, isPendingAgain: false };
@@ -95,7 +96,8 @@ export class AnnouncedAlerts {
       if (stateOf(alert) === 'firing') {
         const announcedAtMs = known !== undefined && known.endedAtMs === undefined ? known.announcedAtMs : atMs;
         this.announced.set(key, { id, announcedAtMs, rule, alert, endedAtMs: undefined, ...confirmed });
-      } else if (isInherited && stateOf(alert) === 'resolved') {
+      } else if (isFirst && stateOf(alert) === 'resolved') {
+        // It may have been sent as firing by an earlier process, or from an earlier layout of the log.
         this.announced.set(key, { id, announcedAtMs: -Infinity, rule, alert, endedAtMs: atMs, ...confirmed });
       }
     }

@@ -1,4 +1,5 @@
 import type { ConsumerGroups, RecordReader } from '@tandem/log';
+import { changedKeys } from '@tandem/runtime/config';
 import type { Environment } from '@tandem/runtime/http-client';
 import type { Instruments, Logger } from '@tandem/runtime/telemetry';
 import { type Clock, sleep } from '@tandem/runtime/time';
@@ -7,6 +8,7 @@ import { TopicFollower } from '../records/topic-follower.ts';
 import type { AlertBoard } from './alert-board.ts';
 import { alertmanagerDiscoveries } from './alertmanagers.ts';
 import { ClusterActivity } from './cluster-activity.ts';
+import type { NotifierConfig } from './config.ts';
 import { DedupProgress } from './dedup-progress.ts';
 import type { Discovery } from './destination.ts';
 import { Destinations } from './destinations.ts';
@@ -48,7 +50,8 @@ export class Term {
   readonly #notices: Notices;
   readonly #destinations: Destinations;
   readonly #dedup: DedupProgress;
-  #followed: NotifierSettings | undefined;
+  /** The settings that the discoveries were made from. */
+  #followed: NotifierConfig | undefined;
   /** Rounds wait for the clusters, without which held alerts would resolve, unless those cannot be read. */
   #mayBegin = false;
   #handover: Handover;
@@ -110,12 +113,12 @@ export class Term {
     const { board, clock, metrics, ownService, userAgent, environment } = this.#options;
     const settings = this.#options.settings();
     const { alerting, isEnabled } = settings;
-    if (settings !== this.#followed) {
+    if (alerting !== this.#followed && hasOtherDestinations(this.#followed, alerting)) {
       const context = { userAgent, environment, now: () => clock.now() };
       const others = alerting.alertmanagers.flatMap((config) => alertmanagerDiscoveries(config, context));
       this.#destinations.follow([...(alerting.own_service ? [ownService] : []), ...others]);
-      this.#followed = settings;
     }
+    this.#followed = alerting;
     const nowMs = clock.now();
     const { groups } = board;
     const notices = this.#notices.current({ groups, settings, clusters: this.#activity, dedup: this.#dedup }, nowMs);
@@ -128,4 +131,11 @@ export class Term {
       metrics.lateGroups.set({ rule_group: `${newest.file};${newest.group}` }, nowMs / 1000 - newest.timeMs / 1000);
     }
   }
+}
+
+/** A reload that leaves them alone must not depend on DNS answering at that moment. */
+function hasOtherDestinations(before: NotifierConfig | undefined, after: NotifierConfig): boolean {
+  return (
+    before === undefined || changedKeys(before, after).some((key) => ['alertmanagers', 'own_service'].includes(key))
+  );
 }

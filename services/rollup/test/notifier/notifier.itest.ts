@@ -40,14 +40,17 @@ async function alertmanager(status: number): Promise<{ status: number; address: 
   return state;
 }
 
-function site(): { storage: MemoryLogStorage; fire: (tenant: string) => Promise<unknown> } {
-  const storage = new MemoryLogStorage(Date.now);
+function site(
+  ageMs = 0,
+  intervalMs = 3_600_000,
+): { storage: MemoryLogStorage; fire: (tenant: string) => Promise<unknown> } {
+  const storage = new MemoryLogStorage(() => Date.now() - ageMs);
   for (const name of ['rollups', 'samples', 'clusters']) {
     storage.create({ name, partitions: 2, policy: 'delete', maxRecordBytes: 1 << 20 });
   }
   const fire = (tenant: string): Promise<unknown> => {
-    const second = Math.floor(Date.now() / 1000);
-    const snapshot = snapshotAt(second, [{ name: 'A', fires: second }], { tenant, intervalMs: 3_600_000 });
+    const second = Math.floor((Date.now() - ageMs) / 1000);
+    const snapshot = snapshotAt(second, [{ name: 'A', fires: second }], { tenant, intervalMs });
     return new MemoryLog(storage).append(encodeSnapshot(snapshot, { group: 'id', topic: 'rollups', partition: 1 }));
   };
   return { storage, fire };
@@ -113,6 +116,25 @@ test('having nowhere to send is shown, a reload mends it, and another instance t
   start(storage, () => settings);
   await until(() => good.posts.length === 2, { what: 'the alert from the next instance' });
   expect(good.posts).toMatchObject([1, 2].map(() => ({ alerts: [{ labels: { alertname: 'A' } }] })));
+});
+
+test('a restart that turns alerting off resolves the alerts that were firing', async () => {
+  const good = await alertmanager(200);
+  const { storage, fire } = site(60_000, 1000);
+  await fire('default');
+  const log = new MemoryLog(storage);
+  const earlier = await log.join({
+    ...{ group: 'notifier', topics: ['rollups'] },
+    onClaim: (claim) => claim.commit(0, [], JSON.stringify({ aliveAtMs: Date.now() })),
+  });
+  await until(async () => (await log.committed('notifier', 'rollups', 0)) === 0, { what: 'the commit' });
+  await earlier.leave();
+  const settings = { ...settingsOf({ alertmanagers: [at(good.address)] }), isEnabled: false };
+  const startedAtMs = Date.now();
+  start(storage, () => settings);
+  const sent = (): readonly { endsAt: string }[] => good.posts.flatMap(({ alerts }) => alerts as { endsAt: string }[]);
+  await until(() => sent().some(({ endsAt }) => Date.parse(endsAt) < startedAtMs), { what: 'the resolution' });
+  expect(sent().at(-1)).toMatchObject({ labels: { alertname: 'A' } });
 });
 
 test('Alertmanagers are found through DNS and relabeled, each name on its own', async () => {

@@ -53,6 +53,13 @@ describe('in normal running', () => {
     expect(rig.changes).toEqual(['12 firing A', '62 resolved A']);
   });
 
+  test('the first snapshot after a change of layout ends the alerts that have resolved meanwhile', async () => {
+    const rig = new Rig();
+    await rig.run(45);
+    await rig.evaluate(60, [{ name: 'A', fires: 10, resolves: 40 }]);
+    expect(rig.posts).toMatchObject([{ second: 52, alert: { startsAtMs: 10_000, endsAtMs: 40_000 } }]);
+  });
+
   test('a rule over its limit does not resolve its alerts', async () => {
     const rig = new Rig();
     await rig.evaluate(30, [LASTING]);
