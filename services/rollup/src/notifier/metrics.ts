@@ -32,7 +32,7 @@ export const NOTIFIER_METRICS = {
   }),
   lateGroups: gauge({
     name: 'tandem_rollup_alerting_group_behind_seconds',
-    help: 'Age of the last evaluation of a group with alerting rules, while it is overdue or catching up and new alerts wait.',
+    help: 'Age of the last evaluation of a group with alerting rules, while it is overdue or catching up and new alerts wait. Otherwise 0.',
     labels: ['rule_group'],
   }),
   held: gauge({

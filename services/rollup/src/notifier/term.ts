@@ -126,10 +126,14 @@ export class Term {
     if (isEnabled) this.#handover = this.#notices.handover(nowMs);
     metrics.held.set(this.#notices.held);
     metrics.nowhere.set(Number(isEnabled && this.#destinations.count === 0));
-    metrics.lateGroups.reset();
-    for (const { newest } of groups.filter((group) => group.isBehind(nowMs))) {
-      metrics.lateGroups.set({ rule_group: `${newest.file};${newest.group}` }, nowMs / 1000 - newest.timeMs / 1000);
+    const behind = new Map<string, number>();
+    for (const group of groups) {
+      const { file, group: name, timeMs } = group.newest;
+      const key = `${file};${name}`;
+      behind.set(key, Math.max(behind.get(key) ?? 0, group.isBehind(nowMs) ? nowMs - timeMs : 0));
     }
+    metrics.lateGroups.reset();
+    for (const [key, behindMs] of behind) metrics.lateGroups.set({ rule_group: key }, behindMs / 1000);
   }
 }
 

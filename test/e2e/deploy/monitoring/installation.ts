@@ -33,6 +33,7 @@ groups:
   - { name: steady, rules: [{ record: 'steady:count', expr: count(steady) }] }
   - { name: wide, rules: [{ record: 'faulty:wide', expr: faulty }] }
   - { name: limited, limit: 1, rules: [{ record: 'faulty:limited', expr: faulty }] }
+  - { name: quiet, rules: [{ alert: Never, expr: count(steady) < 0 }] }
 `;
 
 /** Stands in for stores and webhooks. It accepts everything, except for the statuses queued for a path. */
@@ -102,7 +103,11 @@ dedup:
   max_replicas: 2
   watermark_delay: 10s
   overrides: [{ cluster: eu, failover_timeout: 4s }]
-rollup: { rule_files: [rules.yml], evaluation_interval: 2s, federate: { max_series: 2 } }
+rollup:
+  rule_files: [rules.yml]
+  evaluation_interval: 2s
+  federate: { max_series: 2 }
+  alerting: { enabled: true, silent_cluster: { after: 0s } }
 forward: { targets: [{ name: store, url: '${receiverUrl}/store' }] }
 alerts: { config_file: alerts-0.yml }
 `;

@@ -17,6 +17,8 @@ type Watermarks = Pick<TandemConfig['dedup'], 'watermark_delay' | 'watermark_pat
 
 /** The rest keep the order of their files, so that rows do not jump about. */
 const FIRST: readonly RuleState[] = ['failing', 'skipped', 'late', 'firing', 'pending'];
+/** More would show the rounding of rates. */
+const VALUE_DIGITS = 12;
 
 /** Returns the page of rules that a query asks for. */
 export function listRules(
@@ -80,7 +82,11 @@ function alertingOf({ duration, firing, pending, ...rule }: Extract<RuleReport, 
     // The row above shows the labels that all alerts of the rule share.
     labels: Object.entries(labels).filter(([name, text]) => name !== 'alertname' && rule.labels[name] !== text),
     summary: annotations['summary'] ?? annotations['description'] ?? '',
-    ...{ state, activeAtMs: Date.parse(activeAt), value: value.endsWith('Inf') ? value : String(Number(value)) },
+    ...{
+      state,
+      activeAtMs: Date.parse(activeAt),
+      value: value.endsWith('Inf') ? value : String(Number(Number(value).toPrecision(VALUE_DIGITS))),
+    },
   }));
   return { forSeconds: duration, firing, pending, alerts };
 }
