@@ -87,14 +87,15 @@ export class Notices {
       const isLate = group.isLate(nowMs);
       return [...group.announced.values()].flatMap((announced): Notice | [] => {
         const { id, announcedAtMs, confirmedAtMs, endedAtMs, rule, alert, isPendingAgain } = announced;
-        const isHeld = endedAtMs !== undefined && this.#isHeld(announced, group, view, nowMs);
+        const isDeadMansSwitch = CONSTANT.test(rule.expression);
+        const isHeld = endedAtMs !== undefined && !isDeadMansSwitch && this.#isHeld(announced, group, view, nowMs);
         if (!isHeld && nowMs - (endedAtMs ?? nowMs) > RESOLVED_RETENTION_MS) return [];
         const { labels, annotations, firedAtMs = 0, resolvedAtMs = 0 } = alert;
         const notice = {
           ...{ id, tenant, labels, annotations, firedAtMs, announcedAtMs, evaluatedAtMs, intervalMs, confirmedAtMs },
           page: `#/rules?filter=${encodeURIComponent(labelValue(labels, 'alertname'))}`,
           isLate: isLate || confirmedAtMs < appendedAtMs,
-          isDeadMansSwitch: CONSTANT.test(rule.expression),
+          isDeadMansSwitch,
         };
         if (endedAtMs === undefined) return notice;
         if (isHeld) {

@@ -30,6 +30,12 @@ describe('a cluster that stops sending', () => {
     ]);
   });
 
+  test('loses its dead man’s switch', async () => {
+    const rig = rigWithSilence();
+    await rig.evaluate(500, [{ ...DISK, name: 'Watchdog', expression: 'vector(1)' }]);
+    expect(rig.changes.at(-1)).toBe('402 resolved Watchdog,eu');
+  });
+
   test('holds the alerts without a cluster if no other cluster sends', async () => {
     const rig = rigWithSilence();
     rig.heard.delete('us');
