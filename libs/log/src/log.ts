@@ -172,6 +172,7 @@ export interface TopicAdmin {
    * commit outputs to a sealed topic depends on the driver.
    */
   seal(topics: readonly TopicSettings[], isSealed: boolean): Promise<void>;
+  isSealed(topic: string): Promise<boolean>;
 }
 
 /** The durable log. The README lists its guarantees, and `test/contract` checks them on every driver. */

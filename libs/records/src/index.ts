@@ -97,7 +97,7 @@ export {
   type ShardsOf,
   type SpreadCluster,
 } from './spread/shards.ts';
-export { encodeWatermark, hasWatermark, isWatermark, watermarkOf, withPastWatermark } from './headers/watermark.ts';
+export { encodeWatermark, isWatermark, watermarkOf, withPastWatermark } from './headers/watermark.ts';
 export {
   CARRIED_KIND,
   COMMAND_KIND,

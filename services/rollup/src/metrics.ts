@@ -37,6 +37,11 @@ export const ROLLUP_METRICS = {
     help: 'Samples that arrived too late for an evaluation. Later evaluations include them.',
     labels: ['rule_group'],
   }),
+  incomplete: counter({
+    name: 'tandem_rollup_incomplete_evaluations_total',
+    help: 'Rule group evaluations that ran without samples of a cluster, because it was silent or late. The cluster is empty for senders that are no pair.',
+    labels: ['tenant', 'cluster'],
+  }),
   selectedSamples: counter({
     name: 'tandem_rollup_selected_samples_total',
     help: 'Samples of the stream that rules have selected.',

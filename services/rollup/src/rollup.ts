@@ -11,7 +11,7 @@ import type { SeriesLayout } from './long-windows/series-owner.ts';
 import { type MergeObserver, MergePartition } from './merge/merge-partition.ts';
 import { ROLLUP_METRICS } from './metrics.ts';
 import { readCommonProgress } from './records/rollups.ts';
-import type { RollupSettings } from './settings.ts';
+import { checkIntervalOf, type RollupSettings } from './settings.ts';
 import { type PartitionObserver, SourcePartition } from './source/source-partition.ts';
 import { RuleStatus } from './status/rule-status.ts';
 import type { GroupReport } from './status/rules-report.ts';
@@ -29,6 +29,8 @@ export interface RollupOptions {
   readonly metrics: Metrics;
   /** Wall clock, Unix ms. */
   readonly now: () => number;
+  /** Resolves to whether senders can deliver samples. While they cannot, time stands still for rules. */
+  readonly isReceiving: () => Promise<boolean>;
 }
 
 /** The service as a component of a process. */
@@ -148,11 +150,12 @@ function followBackfills({ settings, logger }: RollupOptions, index: PartIndex, 
 }
 
 function createStages(
-  { log, groupPrefix, settings, rules, metrics, now }: RollupOptions,
+  { log, groupPrefix, settings, rules, metrics, now, isReceiving }: RollupOptions,
   parts: SharedParts,
   rebuilding: Set<Claim>,
   status: RuleStatus,
 ): readonly Stage[] {
+  const peers = new Set<SourcePartition>();
   const lags = new Map<LagTracker, { readonly partition: string }>();
   const { lagRecords, lagSeconds } = metrics.instruments(ROLLUP_METRICS);
   metrics.beforeRead(async () => {
@@ -170,13 +173,13 @@ function createStages(
     const onRebuilt = (): void => {
       rebuilding.delete(claim);
     };
-    const onInterval = (step: () => void): (() => void) => every(settings.tickMs, step);
+    const onInterval = (step: () => void): (() => void) => every(checkIntervalOf(settings), step);
     const observer = observeSource(telemetry);
     const lag = new LagTracker(log, claim, now);
     const label = { partition: String(claim.partition) };
     lags.set(lag, label);
     try {
-      const common = { log, claim, settings, rules, parts };
+      const common = { log, claim, settings, rules, parts, isReceiving, peers };
       await runAmong(status.sources, new SourcePartition({ ...common, observer, lag, now, onInterval, onRebuilt }));
     } finally {
       onRebuilt();
@@ -222,6 +225,12 @@ function observeSource({ metrics, logger, partition }: PartitionTelemetry): Part
   return {
     late: (group) => {
       metrics.late.inc({ rule_group: group });
+    },
+    incomplete: (sender) => {
+      metrics.incomplete.inc(sender);
+    },
+    forgotten: (sender) => {
+      metrics.incomplete.remove(sender);
     },
     selected: (samples) => {
       metrics.selectedSamples.inc(samples);

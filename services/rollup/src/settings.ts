@@ -17,6 +17,10 @@ export interface RollupSettings {
   readonly dedupGroup: string;
   /** The lag of dedup's watermarks behind the wall clock. */
   readonly watermarkDelayMs: number;
+  /** Whether a group runs ahead of the watermark once its senders have shown that its samples are complete. */
+  readonly isEarly: boolean;
+  /** The time for which the rules of a tenant go on after its last samples. */
+  readonly silentTenantMs: (tenant: string) => number;
   /** The idle time after which the wall clock advances the watermark of an unused partition. */
   readonly idleAfterMs: number;
   /** The same timeout for a partition that has had samples. It equals dedup's `watermark_patience`. */
@@ -29,6 +33,11 @@ export interface RollupSettings {
   readonly maxDecodedBytes: number;
   /** What the templates of alerting rules see as `$externalLabels` and `$externalURL`. */
   readonly external?: External;
+}
+
+/** Returns the interval at which a source looks for evaluations that time alone has made due. */
+export function checkIntervalOf({ tickMs }: RollupSettings): number {
+  return Math.min(tickMs, 500);
 }
 
 export interface FederationSettings extends Pick<RollupSettings, 'maxDecodedBytes'> {

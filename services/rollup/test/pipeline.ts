@@ -38,6 +38,8 @@ export const SETTINGS: RollupSettings = {
   topics: TOPICS,
   dedupGroup: 'dedup',
   watermarkDelayMs: 30_000,
+  isEarly: false,
+  silentTenantMs: () => 0,
   idleAfterMs: Infinity,
   tickMs: 5,
   pending: { timeoutMs: 60 * MINUTE, maxPending: 60 },
@@ -120,6 +122,7 @@ export class Pipeline {
       logger: NO_LOGGER,
       metrics: this.metrics,
       now: () => this.nowMs,
+      isReceiving: async () => !(await log.isSealed(TOPICS.samples)),
     });
     await service.start();
     this.#instances.push({ service, log, rules });

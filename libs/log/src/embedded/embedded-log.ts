@@ -173,6 +173,11 @@ class Client implements EmbeddedLog {
     });
   }
 
+  async isSealed(topic: string): Promise<boolean> {
+    await this.#refresh('look up a topic');
+    return this.#store.rows.get('sealed', topic) !== undefined;
+  }
+
   async ping(): Promise<void> {
     await this.#refresh('ping');
   }

@@ -271,6 +271,11 @@ export class KafkaLog implements Log {
     return this.#topics.seal(topics, isSealed);
   }
 
+  async isSealed(topic: string): Promise<boolean> {
+    this.#expectOpen();
+    return this.#topics.isSealed(topic);
+  }
+
   async ping(): Promise<void> {
     this.#expectOpen();
     try {

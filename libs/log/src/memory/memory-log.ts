@@ -117,6 +117,11 @@ export class MemoryLog implements Log {
     }
   }
 
+  async isSealed(topic: string): Promise<boolean> {
+    await this.ping();
+    return this.#storage.sealed.has(topic);
+  }
+
   async ping(): Promise<void> {
     await Promise.resolve();
     this.#checkOpen();

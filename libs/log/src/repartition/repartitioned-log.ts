@@ -289,6 +289,10 @@ export class RepartitionedLog implements Log {
     await this.#log.seal(map === undefined ? topics : topics.map((topic) => map.settings(topic)), isSealed);
   }
 
+  async isSealed(topic: string): Promise<boolean> {
+    return this.#log.isSealed((await this.#mapFor([topic]))?.nameOf(topic) ?? topic);
+  }
+
   ping(): Promise<void> {
     return this.#log.ping();
   }

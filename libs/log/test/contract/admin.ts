@@ -63,7 +63,9 @@ const topics: LogCases = {
     expect(await readAll(b, topic, 1)).toHaveLength(1);
     // Processes must be able to start while a topic is sealed.
     expect(await b.checkTopics([settings])).toEqual([]);
+    expect([await b.isSealed(topic), await b.isSealed(other)]).toEqual([true, false]);
     await b.seal([settings], false);
+    expect(await a.isSealed(topic)).toBe(false);
     await a.append([record(topic, 1, 'after')]);
     expect((await readAll(b, topic, 1)).map(({ value }) => text(value))).toEqual(['before', 'after']);
   },

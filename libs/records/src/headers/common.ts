@@ -38,6 +38,7 @@ export const HEADER = {
   filledSeries: 'filled-series',
   watermark: 'watermark',
   pastWatermark: 'past-watermark',
+  heldFrom: 'held-ts',
   outOfOrder: 'out-of-order',
   alerts: 'alerts',
 } as const;

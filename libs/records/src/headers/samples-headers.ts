@@ -118,6 +118,8 @@ export interface DedupedHeaders extends CommonHeaders {
   readonly seenTimestampMs?: number;
   /** The partition's latest watermark before this record, Unix ms. */
   readonly watermarkMs?: number;
+  /** The oldest sample of this key that dedup holds back, and that the pace of its series does not announce. Unix ms. */
+  readonly heldFromMs?: number;
   /** The record holds only samples that are older than their series' latest and were not emitted before. */
   readonly outOfOrder?: true;
 }
@@ -131,6 +133,7 @@ export function encodeDedupedHeaders(headers: DedupedHeaders): RecordHeaders {
   if (headers.fill !== undefined) encoded[HEADER.fill] = String(headers.fill);
   if (headers.seenTimestampMs !== undefined) encoded[HEADER.seenTimestamp] = String(headers.seenTimestampMs);
   if (headers.watermarkMs !== undefined) encoded[HEADER.watermark] = String(headers.watermarkMs);
+  if (headers.heldFromMs !== undefined) encoded[HEADER.heldFrom] = String(headers.heldFromMs);
   if (headers.outOfOrder === true) encoded[HEADER.outOfOrder] = 'true';
   return encoded;
 }
@@ -152,6 +155,7 @@ export function decodeDedupedHeaders(headers: RecordHeaders): HeaderResult<Dedup
   const fill = reader.integer(HEADER.fill, 0);
   const seenTimestampMs = reader.integer(HEADER.seenTimestamp);
   const watermarkMs = reader.integer(HEADER.watermark);
+  const heldFromMs = reader.integer(HEADER.heldFrom);
   decoded.sourcePartition = reader.requiredInteger(HEADER.sourcePartition, 0);
   decoded.sourceOffset = reader.requiredInteger(HEADER.sourceOffset, 0);
   if (epoch !== undefined) decoded.epoch = epoch;
@@ -159,6 +163,7 @@ export function decodeDedupedHeaders(headers: RecordHeaders): HeaderResult<Dedup
   if (fill !== undefined) decoded.fill = fill;
   if (seenTimestampMs !== undefined) decoded.seenTimestampMs = seenTimestampMs;
   if (watermarkMs !== undefined) decoded.watermarkMs = watermarkMs;
+  if (heldFromMs !== undefined) decoded.heldFromMs = heldFromMs;
   if (reader.text(HEADER.outOfOrder) === 'true') decoded.outOfOrder = true;
   return reader.problem ?? { ok: true, headers: decoded };
 }

@@ -34,8 +34,3 @@ export function withPastWatermark(headers: RecordHeaders): RecordHeaders {
   const { [HEADER.watermark]: watermark, ...others } = headers;
   return watermark === undefined ? headers : { ...others, [HEADER.pastWatermark]: watermark };
 }
-
-/** Checks whether a `deduped` record holds or follows a watermark, which means that its partition has had samples. */
-export function hasWatermark(headers: RecordHeaders): boolean {
-  return headers[HEADER.watermark] !== undefined || headers[HEADER.pastWatermark] !== undefined;
-}

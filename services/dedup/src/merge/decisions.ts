@@ -3,12 +3,12 @@ import { SampleIndexFilter } from '@tandem/remote-write';
 import { BodyRewriter } from '../output/body-rewriter.ts';
 import { writeDeduped } from '../output/deduped-output.ts';
 import { tallyKeyOf } from '../output/tally.ts';
-import type { ReplicaRecord } from '../replica-record.ts';
+import { keyText, type ReplicaRecord } from '../replica-record.ts';
 import { wasSentBefore } from './copy.ts';
 import { type Moment, noteChoice } from './moment.ts';
 import { type Candidate, nextSample } from './next-sample.ts';
 import { markOrphans } from './orphan-marker.ts';
-import { isOrphan, mayBeOrphan, type Series, type SpareRecord } from './series.ts';
+import { type Copy, isOrphan, mayBeOrphan, type Series, type SpareRecord } from './series.ts';
 
 /** The spare samples of one record that are emitted together. */
 interface Selection {
@@ -31,6 +31,8 @@ export class Decisions {
   isWaiting = false;
   /** The oldest last sample among the waiting series that the watermark waits for, Unix ms. */
   waitingFromMs = Infinity;
+  /** The oldest waiting sample that the pace of its series does not announce, Unix ms. */
+  heldFromMs = Infinity;
   /** The earliest time that a replica had reached with an emitted sample, Unix ms. */
   seenFromMs = Infinity;
   /** Whether a series has changed its source or has ended. */
@@ -42,11 +44,12 @@ export class Decisions {
 
   /** @param marksOrphans whether series without a replica get their stale markers now */
   async run(marksOrphans: boolean): Promise<void> {
-    const { view, situation } = this.#moment;
+    const { view, situation, options, stream } = this.#moment;
     for (const row of view.open) {
       this.#decide(row, marksOrphans);
       if (!view.isOpen(row, situation)) view.open.delete(row);
     }
+    options.state.watermark.noteHeld(keyText(stream.key), this.heldFromMs);
     for (const round of this.#rounds) await this.#emit(round);
     if (this.#orphans.length > 0) await markOrphans(this.#moment, this.#orphans);
   }
@@ -75,6 +78,7 @@ export class Decisions {
       next = nextSample(series, copies, situation);
       previous = sample;
     }
+    this.#hold(series, copies);
     view.spares.trim(row, -Infinity);
     if (marksOrphans && isOrphan(series, copies, situation)) {
       this.#orphans.push(row);
@@ -87,6 +91,16 @@ export class Decisions {
     this.isWaiting ||= isTimed;
     if (!isLive || hasEnded || !(intervalMs <= WAITED_FOR_MS) || seenMs - lastMs > WAITED_FOR_MS) return;
     this.waitingFromMs = Math.min(this.waitingFromMs, lastMs);
+  }
+
+  #hold({ isLive, hasEnded, lastMs, intervalMs }: Series, copies: readonly Copy[]): void {
+    const isRunning = isLive && !hasEnded;
+    for (const { samples, newerFrom } of copies) {
+      // Another replica's marker may follow a sample at any distance.
+      const first = samples.find(({ isStale }, at) => at >= newerFrom && isStale === isRunning);
+      if (first === undefined || (isRunning && first.timestampMs >= lastMs + intervalMs / 2)) continue;
+      this.heldFromMs = Math.min(this.heldFromMs, first.timestampMs);
+    }
   }
 
   #countReleased(): void {

@@ -2,7 +2,7 @@ import { HOLE_INTERVALS } from '@tandem/prometheus/series';
 
 import type { BodySamples } from '../output/body-samples.ts';
 import type { HoldReason, SampleGate } from '../output/repeat-tracker.ts';
-import type { ReplicaRecord } from '../replica-record.ts';
+import { keyText, type ReplicaRecord } from '../replica-record.ts';
 import { type Moment, noteChoice } from './moment.ts';
 import { nextSample } from './next-sample.ts';
 import { reachMs, type Series, type SpareRecord } from './series.ts';
@@ -41,7 +41,7 @@ export class ElectedGate implements SampleGate {
   }
 
   hold(row: number, samples: BodySamples, index: number): HoldReason | undefined {
-    const { view, situation, reader } = this.#moment;
+    const { view, situation, reader, options } = this.#moment;
     const isNewer = samples.timestampMs(index) > view.table.lastMs(row);
     if (isNewer ? this.#passes(row, samples, index) : view.table.source(row) === view.electedId) return undefined;
     const before = view.seriesOf(row, situation);
@@ -56,6 +56,8 @@ export class ElectedGate implements SampleGate {
       reader.keep(this.#entry);
       this.hasHeld = true;
       if (samples.isStale(index)) this.heldMarkers++;
+      else if (!before.isLive || before.hasEnded)
+        options.state.watermark.noteHeld(keyText(this.#entry.record.key), samples.timestampMs(index));
     }
     return before.isCurrent ? 'fill' : 'seam';
   }

@@ -147,6 +147,7 @@ export class StreamMerge {
     const { elected } = this.state;
     if (elected === undefined) {
       this.#reportFill(undefined, position);
+      this.#options.state.watermark.setHeld(this.#key, Infinity);
       return undefined;
     }
     const preparing = this.#prepare(elected, position);
@@ -159,7 +160,9 @@ export class StreamMerge {
     if (this.readsStandbys && position.nowMs > this.#neededAtMs + READING_MS) this.#stopReading(view);
     this.#isWaiting = false;
     this.waitingFromMs = Infinity;
-    return view.open.size === 0 ? undefined : this.#decide(moment, position, marksOrphans);
+    if (view.open.size > 0) return this.#decide(moment, position, marksOrphans);
+    this.#options.state.watermark.setHeld(this.#key, Infinity);
+    return undefined;
   }
 
   /** Checks whether a decision may fall due without any further record. */
@@ -182,6 +185,7 @@ export class StreamMerge {
     await decisions.run(marksOrphans);
     this.#isWaiting = decisions.isWaiting;
     this.waitingFromMs = decisions.waitingFromMs;
+    this.#options.state.watermark.setHeld(this.#key, decisions.heldFromMs);
     if (decisions.hasSwitched) this.#survey(moment, position, false);
     else this.#expectSurvey(decisions.seenFromMs + GRACE_MS);
   }
@@ -219,6 +223,8 @@ export class StreamMerge {
     this.#surveyed = { dueMs: -Infinity, reachMs: Infinity };
     if (unknownMs !== Infinity) await this.#options.filter.lookBack(this.#key, unknownMs);
     else this.#hasBacklog = false;
+    // Until the next decisions, any of these records may have samples that wait.
+    if (moment.view.open.size > 0) this.#options.state.watermark.noteHeld(this.#key, Math.floor(fromMs));
   }
 
   /** Makes the spares complete from a log time on. Returns a promise only if it has to read the log. */

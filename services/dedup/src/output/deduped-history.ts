@@ -93,9 +93,9 @@ export class DedupedHistory {
       this.noteAhead(record, headers, index, key);
       const timestampMs = headers.span?.maxTimestampMs;
       highTimestampMs = Math.max(highTimestampMs, timestampMs ?? -Infinity, headers.highTimestampMs ?? -Infinity);
-      if (timestampMs === undefined) return;
-      index.advanced(key, timestampMs);
-      if (headers.outOfOrder !== true) watermark.passed(key, timestampMs, record.timestampMs);
+      if (headers.span === undefined) return;
+      index.advanced(key, headers.span.maxTimestampMs);
+      if (headers.outOfOrder !== true) watermark.passed(key, headers.span, record.timestampMs);
     });
     return { index, highTimestampMs, watermark };
   }

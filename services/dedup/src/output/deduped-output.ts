@@ -45,6 +45,7 @@ interface EmittedPart {
   readonly outOfOrder?: boolean;
 }
 
+type OpenHeaders = { -readonly [Header in keyof DedupedHeaders]: DedupedHeaders[Header] };
 type Source = Pick<LogRecord, 'offset' | 'key'>;
 
 /** Writes a part to `deduped` with the same partition and key as its input record. */
@@ -59,6 +60,8 @@ export function writeDeduped(
   const { minTimestampMs, maxTimestampMs: timestampMs } = part;
   const key = keyText(source.key);
   const headers = buildHeaders(options, source, passed);
+  const heldFromMs = state.watermark.heldFromMs(key);
+  if (heldFromMs !== undefined) headers.heldFromMs = heldFromMs;
   const record = {
     topic: topics.deduped,
     partition,
@@ -83,7 +86,7 @@ export function writeDeduped(
   state.index.advanced(key, timestampMs);
   if (outOfOrder === true) return;
   if (minTimestampMs <= state.watermark.currentMs) transaction.afterCommit(() => metrics.late.inc());
-  state.watermark.passed(key, timestampMs, state.elections.nowMs);
+  state.watermark.passed(key, { minTimestampMs, maxTimestampMs: timestampMs }, state.elections.nowMs);
 }
 
 /** Writes a watermark to `deduped`, after everything emitted so far. */
@@ -102,11 +105,11 @@ export function writeWatermark(
   transaction.afterCommit(() => metrics.watermark.set({ partition: String(partition) }, watermarkMs / 1000));
 }
 
-function buildHeaders({ partition, state }: OutputOptions, source: Source, passed: EmittedPart): DedupedHeaders {
+function buildHeaders({ partition, state }: OutputOptions, source: Source, passed: EmittedPart): OpenHeaders {
   const { headers, epoch, part, outOfOrder, fill, seenMs } = passed;
   const { pair, shard } = headers;
   const { minTimestampMs, maxTimestampMs } = part;
-  const output: { -readonly [Header in keyof DedupedHeaders]: DedupedHeaders[Header] } = {
+  const output: OpenHeaders = {
     tenant: headers.tenant,
     protocol: headers.protocol,
     samples: part.samples,

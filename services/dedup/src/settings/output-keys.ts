@@ -1,4 +1,4 @@
-import { duration } from '@tandem/runtime/config';
+import { derived, duration } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import type {
@@ -61,17 +61,29 @@ export const dedupedKeys = {
     .describe(
       "The treatment of the elected replica's samples that are older than the last in their series but are not repeats. drop discards them. pass emits samples up to an hour older in separate records, for targets that accept them.",
     ),
-  watermark_delay: duration({ min: '10s', max: '1h' })
-    .prefault('70s')
-    .describe(
-      "The distance by which watermarks in the deduped topic trail the newest samples. Allow 10s for the senders' shards plus the slowest scrape interval, so that watermarks wait for a failover.",
-    ),
+  watermark_delay: derived(duration({ min: '10s', max: '1h' }), '70s').describe(
+    "The distance by which watermarks in the deduped topic trail the newest samples. Allow 10s for the senders' shards plus the slowest scrape interval, so that watermarks wait for a failover.",
+  ),
+  watermark_early: derived(z.boolean(), 'true').describe(
+    'Whether a rule group runs ahead of the watermark as soon as its senders have shown that its samples are complete. The default is false if watermark_delay is set.',
+  ),
   watermark_patience: duration({ min: '10s', max: '1d' })
     .prefault('2m')
     .describe(
       "The time for which a silent cluster holds back its partition's watermark. It should be longer than a failover takes.",
     ),
 };
+
+const DEFAULT_WATERMARK_DELAY_MS = 70_000;
+
+/** Fills in the delay. One that is set holds for every rule, unless early evaluations are asked for as well. */
+export function watermarkTimingOf(written: {
+  readonly watermark_delay?: number | undefined;
+  readonly watermark_early?: boolean | undefined;
+}): { watermark_delay: number; watermark_early: boolean } {
+  const { watermark_delay: delayMs, watermark_early: isEarly = delayMs === undefined } = written;
+  return { watermark_delay: delayMs ?? DEFAULT_WATERMARK_DELAY_MS, watermark_early: isEarly };
+}
 
 export const outOfOrderOverrideKeys = {
   out_of_order: outOfOrderRule().optional().describe('Overrides dedup.out_of_order.'),

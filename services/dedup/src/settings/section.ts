@@ -6,7 +6,7 @@ import { checkElectionSettings } from '../election/settings.ts';
 import { auditKeys } from './audit-keys.ts';
 import { electionKeys, electionOverrides, electionSettings, KEY_OF } from './election-keys.ts';
 import { labelKeys, labelNamesOf, labelProblems, refuseConflicts } from './label-keys.ts';
-import { dedupedChoices, dedupedKeys, fillChoices, fillKeys } from './output-keys.ts';
+import { dedupedChoices, dedupedKeys, fillChoices, fillKeys, watermarkTimingOf } from './output-keys.ts';
 import type { DedupSettings } from './settings.ts';
 import { updateTimeoutsOf } from './update-timeouts.ts';
 
@@ -40,12 +40,15 @@ const writtenSection = section({
 });
 
 type Written = z.output<typeof writtenSection>;
-type Complete = Written & ReturnType<typeof labelNamesOf> & ReturnType<typeof updateTimeoutsOf>;
+type Complete = Written &
+  ReturnType<typeof labelNamesOf> &
+  ReturnType<typeof updateTimeoutsOf> &
+  ReturnType<typeof watermarkTimingOf>;
 
 function complete(written: Written): Complete {
   const filledIn = { ...labelNamesOf(written), ...updateTimeoutsOf(written) };
   // The first spread keeps these keys at the top of the printed section.
-  return { ...filledIn, ...written, ...filledIn };
+  return { ...filledIn, ...written, ...filledIn, ...watermarkTimingOf(written) };
 }
 
 function refuseContradictions(written: Written, context: z.RefinementCtx): void {

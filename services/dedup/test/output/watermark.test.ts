@@ -6,6 +6,8 @@ import { Watermark, type WatermarkHold } from '../../src/output/watermark.ts';
 const SETTINGS = { delayMs: 70_000, timeoutMs: 120_000 };
 const NO_HOLDS = (): readonly WatermarkHold[] => [];
 
+const spanAt = (timeMs: number) => ({ minTimestampMs: timeMs, maxTimestampMs: timeMs });
+
 /** Drives a watermark with times in seconds. */
 class WatermarkHarness {
   readonly #watermark: Watermark;
@@ -15,7 +17,7 @@ class WatermarkHarness {
   }
 
   passed(key: string, sample: number, now: number): this {
-    this.#watermark.passed(key, sample * 1000, now * 1000);
+    this.#watermark.passed(key, spanAt(sample * 1000), now * 1000);
     return this;
   }
 
@@ -27,6 +29,10 @@ class WatermarkHarness {
   at(now: number, holds: readonly WatermarkHold[] = []): number | undefined {
     const reachedMs = this.#watermark.advance(now * 1000, () => holds);
     return reachedMs === undefined ? undefined : reachedMs / 1000;
+  }
+
+  get current(): number {
+    return this.#watermark.currentMs / 1000;
   }
 
   get waitedFor(): number {
@@ -79,8 +85,38 @@ describe('the watermark of a partition', () => {
     const harness = new WatermarkHarness().passed('a', 500, 500).passed('b', 500, 500);
     expect(harness.at(500)).toBe(430);
     harness.passed('b', 5000, 5000);
-    expect(harness.at(5001)).toBe(4331);
+    expect(harness.at(5001)).toBeUndefined();
     expect(harness.waitedFor).toBe(2);
+  });
+
+  test.each([
+    ['the same owner', (): WatermarkHarness => new WatermarkHarness()],
+    ['a new owner', (): WatermarkHarness => new WatermarkHarness(430)],
+  ])('stays before the slowest queue of a backlog of three hours, with %s', (_, create) => {
+    const harness = create().passed('a', 500, 500).passed('b', 500, 500);
+    if (harness.current === -Infinity) harness.at(500);
+    const back = 11_300;
+    for (let second = 1; second <= 6000; second++) {
+      const now = back + second;
+      const slow = Math.min(now, 500 + 3 * second);
+      harness.at(now);
+      expect(harness.current).toBeLessThan(slow);
+      harness.passed('a', Math.min(now, 500 + 400 * second), now).passed('b', Math.min(now, 500 + 50 * second), now);
+      // The second queue of b resumes 20 s after the first.
+      if (second > 20) harness.passed('b', slow, now);
+    }
+    expect(harness.current).toBe(back + 5999 - 70);
+  });
+
+  test('gives up a backlog that does not shrink', () => {
+    const harness = new WatermarkHarness().passed('a', 500, 500).passed('b', 500, 500);
+    harness.at(500);
+    for (let now = 2300; now <= 8000; now += 5)
+      harness
+        .passed('a', now, now)
+        .passed('b', now - 1800, now)
+        .at(now);
+    expect(harness.current).toBe(8000 - 600 - 70);
   });
 
   test('is held back at most ten minutes by a lagging key', () => {
@@ -112,11 +148,11 @@ describe('the watermark of a partition', () => {
           expect(reachedMs).toBeGreaterThan(beforeMs);
           const timestampMs = nowMs - age;
           expect(timestampMs).toBeGreaterThan(watermark.currentMs);
-          watermark.passed(key, timestampMs, nowMs);
+          watermark.passed(key, spanAt(timestampMs), nowMs);
         }
         for (let i = 0; i < 30; i++) {
           nowMs += 5000;
-          watermark.passed('a', nowMs, nowMs);
+          watermark.passed('a', spanAt(nowMs), nowMs);
           watermark.advance(nowMs, NO_HOLDS);
         }
         expect(watermark.currentMs).toBe(nowMs - SETTINGS.delayMs);

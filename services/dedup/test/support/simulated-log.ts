@@ -283,6 +283,9 @@ export class SimulatedLog implements Log {
   seal(): Promise<never> {
     return Promise.reject(new Error('not simulated'));
   }
+  isSealed(): Promise<boolean> {
+    return Promise.resolve(false);
+  }
   ping(): Promise<void> {
     return Promise.resolve();
   }

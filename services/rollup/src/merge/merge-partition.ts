@@ -28,6 +28,7 @@ import { MergeResults } from '../status/rule-status.ts';
 import { GroupState, type LastEvaluation, type TenantOutcome } from './group-state.ts';
 import { takeOver } from './handover.ts';
 import { HomeHistory } from './home-history.ts';
+import { KnownTenants } from './known-tenants.ts';
 import { readLastRecorded } from './last-recorded.ts';
 
 export interface MergeObserver {
@@ -62,6 +63,7 @@ export class MergePartition {
   #groups = new Map<string, GroupState>();
   #history: HomeHistory | undefined;
   readonly #alerts: StoredAlerts;
+  readonly #tenants: KnownTenants;
   #committed: number;
   /** The output that has not been committed yet. */
   #outputs: OutgoingRecord[] = [];
@@ -73,6 +75,7 @@ export class MergePartition {
     this.#options = options;
     this.#committed = options.claim.position;
     const { log, claim, settings, observer } = options;
+    this.#tenants = new KnownTenants(settings.silentTenantMs);
     this.#alerts = new StoredAlerts({
       ...{ log, topic: settings.topics.rollups, partition: claim.partition, signal: claim.signal },
       external: settings.external ?? NOTHING_EXTERNAL,
@@ -204,6 +207,7 @@ export class MergePartition {
     const source = { topic: rollups, partition: claim.partition, signal: claim.signal };
     const recorded = await readProgress(log, source);
     this.#restored = recorded;
+    await this.#tenants.restore(log, source);
     const series = await readLastRecorded(log, source, recorded, all, settings.maxDecodedBytes);
     const partitions = await log.partitions(partials);
     const atHome = new Set(all.filter((planned) => homePartitionOf(planned, partitions) === claim.partition));
@@ -290,7 +294,7 @@ export class MergePartition {
         if (isFirst) await this.#alerts.follow(planned, group.isHome);
         await this.#history?.prepare(planned, timeMs, isFirst);
       }
-      this.#record(group, evaluation);
+      this.#record(group, group.isHome ? this.#tenants.complete(evaluation) : evaluation);
     }
   }
 
@@ -368,7 +372,7 @@ export class MergePartition {
       partition: claim.partition,
       key: null,
       value,
-      headers: { ...headers, ...this.#alerts.headers },
+      headers: { ...headers, ...this.#alerts.headers, ...this.#tenants.headers },
     };
   }
 }

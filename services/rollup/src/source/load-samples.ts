@@ -3,18 +3,8 @@ import { isWatermark } from '@tandem/records';
 
 import type { SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
-import { readerInto } from '../records/stage-reader.ts';
-
-export interface SourceObserver {
-  /** A sample arrived after the group's evaluation that should have included it. */
-  late(group: string): void;
-  /** A record or native histogram could not be decoded. */
-  unreadable(problem: string): void;
-  /** A sample was not newer than the last one of its series. */
-  old(): void;
-  /** Rules have selected this many samples of a record. */
-  selected(samples: number): void;
-}
+import type { SourceObserver } from './source-observer.ts';
+import { timedReader } from './timed-reader.ts';
 
 /**
  * Adds the samples of a `deduped` record. Replays pass no observer, so that nothing is counted twice.
@@ -29,20 +19,19 @@ export function loadRecord(
 ): boolean {
   let hasSamples = false;
   let selected = 0;
-  const unreadable = (problem: string): void => observer?.unreadable(problem);
-  const problem = readBody(record, maxDecodedBytes, ({ tenant, pair }, { minTimestampMs, maxTimestampMs }) => {
+  const problem = readBody(record, maxDecodedBytes, (headers, { minTimestampMs, maxTimestampMs }) => {
     hasSamples = true;
+    const { tenant, pair, shard, heldFromMs } = headers;
     const stage = evaluator.windows.stageOf(tenant);
     stage.markSeen(minTimestampMs, maxTimestampMs);
     if (pair !== undefined) stage.clusters.markSeen(pair.cluster, minTimestampMs, maxTimestampMs);
-    const onSample = (isAccepted: boolean, series: number, timeMs: number): void => {
-      selected++;
-      if (!isAccepted) observer?.old();
-      else for (const { id } of evaluator.missedBy(stage, series, timeMs)) observer?.late(id);
-    };
-    return readerInto(stage, { cluster: pair?.cluster ?? '', onSample: observer && onSample, unreadable });
+    const name = { tenant, cluster: pair?.cluster ?? '' };
+    const receivedAtMs = Math.min(headers.receivedAtMs, record.timestampMs);
+    const delivery = { oldestMs: minTimestampMs, newestMs: maxTimestampMs, receivedAtMs, heldFromMs };
+    const sender = evaluator.senders.heard(JSON.stringify([tenant, name.cluster, shard]), name, delivery);
+    return timedReader({ evaluator, stage, sender, oldestMs: minTimestampMs, observer, onSelected: () => selected++ });
   });
-  if (problem !== undefined) unreadable(problem);
+  if (problem !== undefined) observer?.unreadable(problem);
   observer?.selected(selected);
   return hasSamples;
 }

@@ -3,7 +3,6 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
   type Claim,
   type ConsumerGroups,
-  firstRecordFrom,
   lastRecordBefore,
   type LogRecord,
   lostBefore,
@@ -13,20 +12,25 @@ import {
   type RecordReader,
 } from '@tandem/log';
 import type { LagTracker } from '@tandem/log/lag';
-import { hasWatermark, isWatermark, watermarkOf } from '@tandem/records';
+import { isWatermark, watermarkOf } from '@tandem/records';
 
 import type { ActiveRules } from '../active-rules.ts';
 import type { GroupPartial, PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
-import { type SourceEvaluation, SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
+import type { SenderName } from '../engine/leaves/sender.ts';
+import { type Horizon, USUAL_DELAY_MS } from '../engine/leaves/senders.ts';
+import { type DueEvaluation, type SourceEvaluation, SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
-import { groupNameOf, homePartitionOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { groupNameOf, homePartitionOf, isEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { longReachOf } from '../engine/plan/program.ts';
 import { mergePartitionOf } from '../engine/results/merge-stage.ts';
 import { LongWindows, type SharedParts } from '../long-windows/long-windows.ts';
 import { encodePartials } from '../records/partials.ts';
-import { readCommonProgress } from '../records/rollups.ts';
 import { SerialQueue } from '../serial-queue.ts';
-import type { RollupSettings } from '../settings.ts';
-import { loadRecord, replaySamples, type ReplaySource, replayWindows, type SourceObserver } from './load-samples.ts';
+import { checkIntervalOf, type RollupSettings } from '../settings.ts';
+import { loadRecord, replaySamples, type ReplaySource, replayWindows } from './load-samples.ts';
+import { SourceClock } from './source-clock.ts';
+import { SourceLead } from './source-lead.ts';
+import type { SourceObserver } from './source-observer.ts';
 
 /** A transaction is committed once it has this many records. */
 const MAX_OUTPUTS = 500;
@@ -37,6 +41,8 @@ export interface PartitionObserver extends SourceObserver {
   unreadablePart(problem: string): void;
   /** Reports the number of selected series. */
   progress(series: number): void;
+  /** A sender has been silent for so long that evaluations no longer count as lacking it. */
+  forgotten(sender: SenderName): void;
   /** The claim on the partition has ended. */
   ended(): void;
 }
@@ -51,6 +57,10 @@ interface SourcePartitionOptions {
   readonly lag: Pick<LagTracker, 'advance'>;
   /** Unix ms. */
   readonly now: () => number;
+  /** Resolves to whether senders can deliver samples. */
+  readonly isReceiving: () => Promise<boolean>;
+  /** The running sources of this instance. */
+  readonly peers: Set<SourcePartition>;
   /** Calls `step` periodically. Returns a function that stops it. */
   readonly onInterval: (step: () => void) => () => void;
   /** Called once the partition's windows have been rebuilt. */
@@ -64,11 +74,13 @@ export class SourcePartition {
   /** All records before this offset have been consumed, and the evaluations they made due have been emitted. */
   #position: number;
   #committed: number;
-  /** The wall-clock time of the last samples or watermark. */
-  #lastSeenMs: number;
+  readonly #clock: SourceClock;
+  readonly #lead: SourceLead;
+  #checks = 0;
+  #isChecking = false;
+  /** Whether samples or watermarks have come since the last check. */
+  #hasHeard = false;
   #mergePartitions = 1;
-  /** Whether the partition has had samples or watermarks. Metadata, which senders repeat, does not count. */
-  #isInUse = false;
   #evaluator: SourceEvaluator;
   #groups: readonly PlannedGroup[];
   #isReloading = false;
@@ -82,7 +94,8 @@ export class SourcePartition {
     this.#evaluator = new SourceEvaluator(this.#groups, { recordedMs: new Map() });
     this.#position = options.claim.position;
     this.#committed = options.claim.position;
-    this.#lastSeenMs = options.now();
+    this.#clock = new SourceClock(options);
+    this.#lead = new SourceLead({ ...options, signal: options.claim.signal });
     const { log, claim, settings, parts, observer } = options;
     this.#longWindows = new LongWindows({
       ...parts,
@@ -113,8 +126,9 @@ export class SourcePartition {
         if (!claim.signal.aborted) failed.abort(error);
       });
     };
+    this.#options.peers.add(this);
     const stopTicking = onInterval(() => {
-      orFail(this.#queue.run(() => this.#tick()));
+      orFail(this.#queueCheck());
       orFail(this.#reloadRules());
     });
     try {
@@ -125,6 +139,7 @@ export class SourcePartition {
       }
     } finally {
       stopTicking();
+      this.#options.peers.delete(this);
       this.#options.observer.ended();
     }
     failed.signal.throwIfAborted();
@@ -139,13 +154,14 @@ export class SourcePartition {
     const { topic, partition, position, signal } = claim;
     const last = await lastRecordBefore(log, { topic, partition, signal }, position);
     const watermarkMs = last === undefined ? undefined : watermarkOf(last.headers);
-    const recordedMs = await readCommonProgress(log, { topic: settings.topics.rollups, signal });
+    const recordedMs = await this.#lead.refresh();
     const beginsAfterMs = last && last.timestampMs - settings.watermarkDelayMs - settings.usedIdleAfterMs;
     const replacedMs = progressOfReplaced(this.#groups, recordedMs);
     const evaluator = new SourceEvaluator(this.#groups, { watermarkMs, recordedMs, replacedMs, beginsAfterMs });
-    this.#isInUse = last !== undefined && hasWatermark(last.headers);
     const fromMs = Math.min(watermarkMs ?? Math.min(...recordedMs.values()), ...replacedMs.values());
     if (last !== undefined) await replayWindows(evaluator, last, this.#replaySource, fromMs);
+    // A partition that has inherited only watermarks from an earlier layout has no sender to wait for.
+    if (watermarkMs !== undefined || evaluator.senders.size > 0) this.#clock.heard();
     return evaluator;
   }
 
@@ -184,7 +200,7 @@ export class SourcePartition {
   }
 
   async #consumeBatch(batch: RecordBatch): Promise<void> {
-    const { observer, lag, now } = this.#options;
+    const { observer, lag } = this.#options;
     const lost = lostBefore(batch);
     if (lost !== undefined) observer.lost(lost);
     let isActive = false;
@@ -198,8 +214,8 @@ export class SourcePartition {
     }
     this.#position = batch.nextOffset;
     if (isActive) {
-      this.#lastSeenMs = now();
-      this.#isInUse = true;
+      this.#clock.heard();
+      this.#hasHeard = true;
     }
     lag.advance({ next: batch.nextOffset, end: batch.end, timestampMs: batch.records.at(-1)?.timestampMs });
     observer.progress(this.#evaluator.windows.series);
@@ -212,22 +228,37 @@ export class SourcePartition {
     return loadRecord(record, this.#evaluator, settings.maxDecodedBytes, observer);
   }
 
-  /** Emits the evaluations that a watermark makes due. If this is interrupted, reading resumes at its offset `at`. */
-  async #advance(watermarkMs: number, at: number): Promise<void> {
+  /** Emits the evaluations that are due. If this is interrupted, reading resumes at the offset `at`. */
+  async #advance(watermarkMs: number, at: number, horizon?: Horizon): Promise<void> {
     const { observer, claim } = this.#options;
+    const { senders } = this.#evaluator;
     let hasEmitted = false;
-    for (const due of this.#evaluator.advance(watermarkMs)) {
+    for (const due of this.#evaluator.advance(watermarkMs, horizon)) {
       hasEmitted = true;
-      await this.#longWindows.prepare(this.#evaluator.windows, due);
+      await this.#prepare(due, watermarkMs);
       this.#outputs.push(...this.#encode(due.run()));
+      const missing = isEvaluation(due.group, due.timeMs) ? senders.missing(due.group, due.timeMs) : [];
+      for (const sender of missing) observer.incomplete(sender);
       // Either way, the process can serve requests between evaluations.
       await (this.#outputs.length < MAX_OUTPUTS ? nextTurn() : this.#commitMidway([]));
     }
+    for (const sender of senders.pass(watermarkMs)) observer.forgotten(sender);
     if (hasEmitted) {
       this.#committed = Math.max(at + 1, this.#position);
       await claim.commit(this.#committed, this.#outputs.splice(0));
     }
     observer.progress(this.#evaluator.windows.series);
+  }
+
+  async #prepare(due: DueEvaluation, watermarkMs: number): Promise<void> {
+    if (this.#lead.isTooFar(due)) {
+      await this.#commitMidway([]);
+      await this.#lead.waitFor(due);
+    }
+    const { windows } = this.#evaluator;
+    // A group that runs ahead must not seal samples that the groups with long windows still wait for.
+    const isAhead = due.timeMs > watermarkMs && windows.longReachMs > 0 && longReachOf(due.group.leaves) === 0;
+    if (!isAhead) await this.#longWindows.prepare(windows, due);
   }
 
   /** Commits the partials so far with other records, but not yet the watermark that made them due. */
@@ -274,19 +305,41 @@ export class SourcePartition {
     }
   }
 
-  /** Advances an idle partition's watermark by the wall clock, and commits the offset. */
-  async #tick(): Promise<void> {
+  /** At most one check waits in the queue. */
+  async #queueCheck(): Promise<void> {
+    if (this.#isChecking) return;
+    this.#isChecking = true;
+    await this.#queue.run(() => this.#check());
+    this.#isChecking = false;
+  }
+
+  /** Emits the evaluations that are due without a watermark from dedup, and now and then commits the offset. */
+  async #check(): Promise<void> {
     const { claim, settings, now } = this.#options;
     if (claim.signal.aborted) return;
-    // A partition that has been in use waits for late samples as long as dedup does.
-    const idleAfterMs = this.#isInUse ? settings.usedIdleAfterMs : settings.idleAfterMs;
-    if (now() - this.#lastSeenMs >= idleAfterMs) {
-      const watermarkMs = await idleWatermark(this.#options, this.#position, now());
-      if (watermarkMs !== undefined) await this.#advance(watermarkMs, this.#position - 1);
-    }
-    if (this.#position === this.#committed) return;
+    const isTick = ++this.#checks % Math.ceil(settings.tickMs / checkIntervalOf(settings)) === 0;
+    const nowMs = now();
+    const { senders } = this.#evaluator;
+    const clockMs = this.#clock.watermarkAt(nowMs);
+    // Asking the log costs requests, so it is left to the ticks unless an evaluation waits for the answer.
+    const isWanted = !this.#hasHeard && (isTick || this.#evaluator.hasDue(clockMs, this.#horizonAt(nowMs)));
+    const isConfirmed = isWanted && (await this.#clock.confirm(this.#position, nowMs));
+    this.#hasHeard = false;
+    if (isConfirmed) senders.reach(nowMs);
+    const horizon = this.#horizonAt(Math.min(nowMs, senders.horizonMs));
+    if (isConfirmed || this.#evaluator.hasDue(-Infinity, horizon))
+      await this.#advance(isConfirmed ? clockMs : -Infinity, this.#position - 1, horizon);
+    if (!isTick || this.#position === this.#committed) return;
     await claim.commit(this.#position);
     this.#committed = this.#position;
+  }
+
+  /** A new sender is expected to be as fast as the fastest that this instance knows. */
+  #horizonAt(atMs: number): Horizon | undefined {
+    const { settings, peers } = this.#options;
+    if (!settings.isEarly) return undefined;
+    const delays = Array.from(peers, (peer) => peer.#evaluator.senders.shortestDelayMs);
+    return { atMs, newcomerDelayMs: Math.min(USUAL_DELAY_MS, ...delays) };
   }
 }
 
@@ -306,27 +359,4 @@ function progressOfReplaced(
       return timeMs === undefined ? [] : [[id, timeMs] as const];
     }),
   );
-}
-
-/**
- * Derives an idle partition's watermark from the wall clock, once dedup has read all its input and this stage has read
- * all of dedup's output. Returns `undefined` while anything is still unread.
- */
-async function idleWatermark(
-  { log, settings, claim: { partition, signal } }: SourcePartitionOptions,
-  position: number,
-  nowMs: number,
-): Promise<number | undefined> {
-  const { samples, deduped } = settings.topics;
-  const received = await log.bounds(samples, partition);
-  const dedupOffset = (await log.committed(settings.dedupGroup, samples, partition)) ?? received.start;
-  if (dedupOffset < received.end) return undefined;
-  // The end is fetched after dedup's offset, so it covers all output up to that offset. It may also include a
-  // transaction marker, which readers never see.
-  const { end } = await log.bounds(deduped, partition);
-  const unread =
-    position < end
-      ? await firstRecordFrom(log, { topic: deduped, partition, signal }, { from: position, until: end })
-      : undefined;
-  return unread === undefined ? nowMs - settings.watermarkDelayMs : undefined;
 }

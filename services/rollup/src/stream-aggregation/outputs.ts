@@ -1,5 +1,5 @@
 import { ALL_VALUES } from '../engine/aggregate/aggregator.ts';
-import { LOOKBACK_MS, type SeriesProgram } from '../engine/plan/series-program.ts';
+import { type LateSample, LOOKBACK_MS, type SeriesProgram } from '../engine/plan/series-program.ts';
 import type { Samples } from '../engine/window/samples.ts';
 import type { AggregationWindow, OutputName } from './stream-aggregation.ts';
 
@@ -10,11 +10,26 @@ export interface OutputPlan {
   readonly program: (window: AggregationWindow) => WindowProgram;
   /** Whether the output adds to its previous value. */
   readonly isCumulative: boolean;
+  /** Returns what a late sample adds to a cumulative output, which would otherwise stay too low for good. */
+  readonly lateValue?: (sample: LateSample, window: AggregationWindow) => number | undefined;
 }
 
-function output(operator: string, program: OutputPlan['program'], isCumulative = false): OutputPlan {
-  return { operator, program, isCumulative };
+function output(operator: string, program: OutputPlan['program'], lateValue?: OutputPlan['lateValue']): OutputPlan {
+  return { operator, program, isCumulative: lateValue !== undefined, ...(lateValue && { lateValue }) };
 }
+
+const lateSample: OutputPlan['lateValue'] = ({ timeMs, value, previous }, window) =>
+  previous !== undefined && slotOf(previous.timeMs, window) === slotOf(timeMs, window) ? undefined : value;
+
+/** As in vmagent, a counter that has been away for the staleness interval is a new one. */
+const lateIncrease =
+  (fromZero: boolean): OutputPlan['lateValue'] =>
+  ({ timeMs, value, previous, evaluatedMs, activeSinceMs }, window) => {
+    if (previous !== undefined && previous.countedMs > evaluatedMs - window.stalenessIntervalMs) {
+      return value >= previous.value ? value - previous.value : value;
+    }
+    return fromZero && timeMs >= activeSinceMs + window.ignoreFirstSampleIntervalMs ? value : 0;
+  };
 
 const increasing =
   (fromZero: boolean, untilStale = false): OutputPlan['program'] =>
@@ -27,7 +42,7 @@ export const OUTPUTS: Readonly<Record<OutputName, OutputPlan>> = {
   avg: output('avg', eachSample),
   count_samples: output('count', eachSample),
   count_series: output('count', isPresent),
-  histogram_bucket: output(ALL_VALUES, eachSample, true),
+  histogram_bucket: output(ALL_VALUES, eachSample, lateSample),
   increase: output('sum', increasing(true)),
   increase_prometheus: output('sum', increasing(false)),
   last: output('last', eachSample),
@@ -39,9 +54,9 @@ export const OUTPUTS: Readonly<Record<OutputName, OutputPlan>> = {
   stddev: output('stddev', eachSample),
   stdvar: output('stdvar', eachSample),
   sum_samples: output('sum', untilStale),
-  sum_samples_total: output('sum', untilStale, true),
-  total: output('sum', increasing(true, true), true),
-  total_prometheus: output('sum', increasing(false, true), true),
+  sum_samples_total: output('sum', untilStale, lateSample),
+  total: output('sum', increasing(true, true), lateIncrease(true)),
+  total_prometheus: output('sum', increasing(false, true), lateIncrease(false)),
   unique_samples: output(ALL_VALUES, eachSample),
 };
 
@@ -123,20 +138,24 @@ function rate(window: AggregationWindow): WindowProgram {
 }
 
 /** Removes NaNs and keeps one sample per deduplication interval, in place. */
-function dropNaNsAndDuplicates(samples: Samples, { dedupIntervalMs }: AggregationWindow): void {
+function dropNaNsAndDuplicates(samples: Samples, window: AggregationWindow): void {
   const { times, values } = samples;
-  const intervalOf = (timeMs: number): number => (dedupIntervalMs > 0 ? Math.ceil(timeMs / dedupIntervalMs) : timeMs);
   let length = 0;
   for (let index = 0; index < samples.length; index++) {
     const timeMs = times[index] ?? 0;
     const value = values[index] ?? NaN;
     if (Number.isNaN(value)) continue;
-    if (length > 0 && intervalOf(times[length - 1] ?? 0) === intervalOf(timeMs)) length--;
+    if (length > 0 && slotOf(times[length - 1] ?? 0, window) === slotOf(timeMs, window)) length--;
     times[length] = timeMs;
     values[length] = value;
     length++;
   }
   samples.length = length;
+}
+
+/** Returns the number of a time's deduplication interval. */
+function slotOf(timeMs: number, { dedupIntervalMs }: AggregationWindow): number {
+  return dedupIntervalMs > 0 ? Math.ceil(timeMs / dedupIntervalMs) : timeMs;
 }
 
 function dropUpTo(samples: Samples, timeMs: number): void {

@@ -6,11 +6,12 @@ import { ALL_VALUES } from '../engine/aggregate/aggregator.ts';
 import { isSelected, type LabelFilter, labelValue } from '../engine/grouping.ts';
 import type { PlannedGroup, PlannedRule } from '../engine/plan/planned-group.ts';
 import type { Inputs, Leaf, VectorProgram } from '../engine/plan/program.ts';
+import type { LateSample } from '../engine/plan/series-program.ts';
 import type { Element } from '../engine/value.ts';
 import { aggregate } from '../engine/vector/aggregate.ts';
 import { accumulate, buckets, groupValues, quantiles, unchangedBuckets, uniqueValues } from './output-values.ts';
 import { isPresent, type OutputPlan, OUTPUTS } from './outputs.ts';
-import type { AggregationOutput, StreamAggregation } from './stream-aggregation.ts';
+import type { AggregationOutput, OutputName, StreamAggregation } from './stream-aggregation.ts';
 
 const ALL_LABELS: LabelFilter = { mode: 'without', labels: [] };
 
@@ -63,17 +64,17 @@ function compileElements(
 ): VectorProgram {
   if (name === 'count_series' && aggregation.relabelInput !== undefined) return countRelabeled(aggregation, leaves);
   const { operator, program } = OUTPUTS[name];
-  // All outputs that need every value share one leaf.
-  const leaf = getOrCreateLeaf(aggregation, leaves, {
-    key: operator === ALL_VALUES ? operator : name,
-    operator,
-    program,
-  });
+  const leaf = getOrCreateLeaf(aggregation, leaves, { key: leafKeyOf(name), operator, program });
   const valuesOf = ({ partialsOf }: Inputs): ReturnType<typeof groupValues> => groupValues(partialsOf(leaf));
   if (name === 'quantiles') return (inputs) => quantiles(valuesOf(inputs), phis);
   if (name === 'unique_samples') return (inputs) => uniqueValues(valuesOf(inputs));
   if (name === 'histogram_bucket') return (inputs) => buckets(valuesOf(inputs));
   return ({ elementsOf }) => elementsOf(leaf);
+}
+
+/** All outputs that need every value share one leaf. */
+function leafKeyOf(name: OutputName): string {
+  return OUTPUTS[name].operator === ALL_VALUES ? ALL_VALUES : name;
 }
 
 /** Counts series that relabeling has made identical only once, even across partitions. */
@@ -104,6 +105,8 @@ function getOrCreateLeaf(
   const [selector, ...others] = match;
   const only = others.length === 0 ? selector : undefined;
   const relabel = inputRelabeling(aggregation);
+  const sharing = aggregation.outputs.filter(({ name }) => leafKeyOf(name) === key);
+  const [lateValue] = window.ignoresOldSamples ? [] : sharing.flatMap(({ name }) => OUTPUTS[name].lateValue ?? []);
   const leaf: Leaf = leaves.get(key) ?? {
     id: JSON.stringify([text, key]),
     program: {
@@ -112,6 +115,7 @@ function getOrCreateLeaf(
       offsetMs: 0,
       nameless: false,
       ...program(window),
+      ...(lateValue && { lateValue: (sample: LateSample) => lateValue(sample, window) }),
     },
     ...(relabel && { relabel }),
     aggregation: { operator, by: grouping },

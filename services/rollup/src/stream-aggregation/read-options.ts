@@ -22,7 +22,8 @@ export function readWindow(node: AggregationNode, refuse: Refuse): AggregationWi
   expect('dedup_interval', dedupIntervalMs === 0 || intervalMs % dedupIntervalMs === 0, 'a divisor of the interval');
   expect('staleness_interval', stalenessIntervalMs >= intervalMs, 'the interval or more');
   const ignoreFirstSampleIntervalMs = Math.max(0, msOf(node.ignore_first_sample_interval, stalenessIntervalMs));
-  return { intervalMs, dedupIntervalMs, stalenessIntervalMs, ignoreFirstSampleIntervalMs };
+  const ignoresOldSamples = node.ignore_old_samples;
+  return { intervalMs, dedupIntervalMs, stalenessIntervalMs, ignoreFirstSampleIntervalMs, ignoresOldSamples };
 }
 
 function msOf(duration: WrittenDuration | undefined, fallback: number): number {
@@ -75,7 +76,6 @@ export function checkOptions(node: AggregationNode, refuse: Refuse): void {
 /** Options that are accepted but have no effect, with the reason. */
 const IGNORED_OPTIONS: readonly (readonly [keyof AggregationNode, string])[] = [
   ['enable_windows', 'a sample always counts in the window of its own time'],
-  ['ignore_old_samples', 'a sample never counts in a later window than that of its own time'],
   ['flush_on_shutdown', 'a restart never truncates a window'],
   ['ignore_first_intervals', 'the first window is complete: samples before the start are in the log'],
 ];

@@ -43,6 +43,8 @@ export interface AggregationWindow {
    * A counter's first sample counts only once its tenant has been active this long. Until then the counter may be old.
    */
   readonly ignoreFirstSampleIntervalMs: number;
+  /** Whether cumulative outputs leave out the samples that come after their evaluation. */
+  readonly ignoresOldSamples: boolean;
 }
 
 /** An entry in a VictoriaMetrics stream aggregation file. */

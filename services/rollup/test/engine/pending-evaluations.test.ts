@@ -3,14 +3,15 @@ import { describe, expect, test } from '@jest/globals';
 import { PendingEvaluations, type Progress } from '../../src/engine/results/pending-evaluations.ts';
 
 const TIMEOUTS = { timeoutMs: 100, maxPending: 3 };
+const ROOMY = { ...TIMEOUTS, maxPending: 100 };
 
 /** Feeds in empty partials by source and time, and describes the result as text. */
 class TestPartition {
   readonly pending: PendingEvaluations;
   #position = 0;
 
-  constructor(recordedMs = -Infinity, sources = 2) {
-    this.pending = new PendingEvaluations(sources, TIMEOUTS, recordedMs);
+  constructor(recordedMs = -Infinity, sources = 2, limits = TIMEOUTS) {
+    this.pending = new PendingEvaluations(sources, limits, recordedMs);
   }
 
   take(source: number, timeMs: number, { appendedMs = 0, isOpen = false } = {}): string {
@@ -39,11 +40,25 @@ describe('an evaluation', () => {
   });
 
   test('times out in log time, however fast a backlog is read', () => {
+    const partition = new TestPartition(-Infinity, 2, ROOMY);
+    for (let step = 0; step <= 4; step++)
+      expect(partition.take(0, 10 + step, { appendedMs: 1000 + 25 * step })).toBe('');
+    expect(partition.take(0, 30, { appendedMs: 1101 })).toBe('1 left out');
+    expect(partition.take(1, 11, { appendedMs: 1101 })).toBe('11');
+  });
+
+  test('outlasts an outage that is longer than the timeout', () => {
     const partition = new TestPartition();
     partition.take(0, 10, { appendedMs: 1000 });
-    expect(partition.take(0, 20, { appendedMs: 1100 })).toBe('');
-    expect(partition.take(0, 30, { appendedMs: 1101 })).toBe('1 left out');
-    expect(partition.take(1, 20, { appendedMs: 1101 })).toBe('20');
+    expect(partition.take(0, 20, { appendedMs: 9000 })).toBe('');
+    expect(partition.take(1, 10, { appendedMs: 9001 })).toBe('10');
+  });
+
+  test('waits for a slow source for as long as that moves on', () => {
+    const partition = new TestPartition(-Infinity, 2, ROOMY);
+    const times = Array.from({ length: 20 }, (_, index) => index + 1);
+    for (const timeMs of times) partition.take(0, timeMs);
+    expect(times.map((timeMs) => partition.take(1, timeMs, { appendedMs: 20 * timeMs }))).toEqual(times.map(String));
   });
 
   test('is skipped, oldest first, if too many are waiting', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { encodeWatermark, withPastWatermark } from '@tandem/records';
 import { until } from '@tandem/testing';
 
 import { MINUTE, Pipeline, START_MS } from '../pipeline.ts';
@@ -37,11 +38,38 @@ describe('an idle partition', () => {
       const { idleChecks } = pipeline;
       await until(() => pipeline.idleChecks > idleChecks + 3, { what: 'a look at silent partitions' });
       expect(isRecorded(minute + 1)).toBe(false);
+      // A clock that jumps shows an outage of Tandem, which is no silence.
       pipeline.nowMs = START_MS + (minute + 5) * MINUTE;
-      await until(() => isRecorded(minute + 1), { what: 'the evaluation after the silence' });
+      const { idleChecks: beforeJump } = pipeline;
+      await until(() => pipeline.idleChecks > beforeJump + 9, { what: 'a look after the jump' });
+      expect(isRecorded(minute + 1)).toBe(false);
+      const passTime = (): boolean => {
+        pipeline.nowMs += 10_000;
+        return isRecorded(minute + 1);
+      };
+      await until(passTime, { what: 'the evaluation after the silence', intervalMs: 5 });
     } finally {
       await pipeline.endAll();
     }
     expect(pipeline.recorded().get(`${minute} __name__ load:sum `)).toEqual([3]);
+  });
+
+  test('is not waited for if it has inherited only watermarks from an earlier layout', async () => {
+    const pipeline = new Pipeline(RULES, { ...TIMEOUTS, usedIdleAfterMs: Infinity });
+    const headers = withPastWatermark(encodeWatermark(START_MS));
+    pipeline.storage.append([{ topic: 'deduped', partition: 2, key: null, value: null, headers }]);
+    let minute = 0;
+    const goOn = async (): Promise<boolean> => {
+      for (const partition of [0, 1]) await load(pipeline, partition, minute);
+      minute++;
+      return pipeline.recorded().size > 0;
+    };
+    try {
+      await pipeline.startInstance();
+      await until(goOn, { what: 'an evaluation' });
+    } finally {
+      await pipeline.endAll();
+    }
+    expect([...pipeline.recorded().values()][0]).toEqual([3]);
   });
 });

@@ -44,5 +44,13 @@ export function demoConfig(directory: string, { sinkUrl, webhookUrl, failoverTim
       forward: { targets: [{ name: 'sink', url: `${sinkUrl}/api/v1/write` }] },
     }),
   );
-  return { ...config, dedup: { ...config.dedup, watermark_delay: WATERMARK_DELAY_MS, seam_window: SEAM_WINDOW_MS } };
+  return {
+    ...config,
+    dedup: {
+      ...config.dedup,
+      watermark_delay: WATERMARK_DELAY_MS,
+      watermark_early: false,
+      seam_window: SEAM_WINDOW_MS,
+    },
+  };
 }

@@ -141,6 +141,11 @@ export class KafkaTopicAdmin implements TopicAdmin {
     }
   }
 
+  isSealed(topic: string): Promise<boolean> {
+    const ask = async (): Promise<boolean> => isSealedBy(await fetchConfig(this.#cluster, topic));
+    return retryOrFail(this.#timeoutMs, `describe topic "${topic}"`, ask);
+  }
+
   /** Reports whether rejected records really exceed the size limit. If not, their topic is sealed. */
   areTooLarge(records: readonly OutgoingRecord[]): Promise<boolean> {
     return retryOrFail(this.#timeoutMs, 'append', () => areTooLarge(this.#cluster, records));

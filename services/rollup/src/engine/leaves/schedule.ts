@@ -1,10 +1,14 @@
 import { lastTick, nextTick, type PlannedGroup } from '../plan/planned-group.ts';
+import { type Convoy, convoysOf } from './convoys.ts';
 
 export interface Evaluation {
   readonly group: PlannedGroup;
   /** Unix ms. */
   readonly timeMs: number;
 }
+
+/** Returns the time up to which a group has all of its samples, Unix ms. It may be ahead of the watermark. */
+export type Completeness = (group: PlannedGroup) => number;
 
 /** The progress of a source partition, from which its schedule resumes. */
 export interface SourceProgress {
@@ -37,7 +41,9 @@ export class Schedule {
   readonly #lastMs: (number | undefined)[];
   /** The newest due evaluation of any group, Unix ms. It is cached because every sample reads it. */
   newestMs = -Infinity;
+  /** The newest watermark of any group. */
   #watermarkMs: number | undefined;
+  #convoys: readonly Convoy[] | undefined;
   readonly #beginsAfterMs: number;
 
   constructor(groups: readonly PlannedGroup[], from: SourceProgress) {
@@ -59,19 +65,44 @@ export class Schedule {
   }
 
   /** Returns the newly due evaluations, ordered by time and then by group. */
-  advance(watermarkMs: number): readonly Evaluation[] {
+  advance(watermarkMs: number, completeMs?: Completeness): readonly Evaluation[] {
     const due: Evaluation[] = [];
-    this.#watermarkMs = Math.max(this.#watermarkMs ?? -Infinity, watermarkMs);
+    const marks = this.#marksOf(watermarkMs, completeMs);
     for (const [index, planned] of this.#groups.entries()) {
-      const untilMs = lastDue(planned, watermarkMs);
+      const markMs = marks[index] ?? -Infinity;
+      if (markMs === -Infinity) continue;
+      this.#watermarkMs = Math.max(this.#watermarkMs ?? -Infinity, markMs);
+      const untilMs = lastDue(planned, markMs);
       const lastMs = this.#lastMs[index] ?? untilMs;
       for (let timeMs = nextTick(planned, lastMs); timeMs <= untilMs; timeMs = nextTick(planned, timeMs)) {
         due.push({ group: planned, timeMs });
       }
       this.#lastMs[index] = Math.max(lastMs, untilMs);
     }
+    if (watermarkMs !== -Infinity) this.#watermarkMs = Math.max(this.#watermarkMs ?? -Infinity, watermarkMs);
     this.#updateNewest();
     return due.sort((a, b) => a.timeMs - b.timeMs);
+  }
+
+  /** Whether {@link advance} would start a group or return an evaluation. */
+  hasDue(watermarkMs: number, completeMs?: Completeness): boolean {
+    const marks = this.#marksOf(watermarkMs, completeMs);
+    return this.#groups.some((planned, index) => {
+      const markMs = marks[index] ?? -Infinity;
+      return markMs !== -Infinity && lastDue(planned, markMs) > (this.#lastMs[index] ?? -Infinity);
+    });
+  }
+
+  /** Returns each group's own watermark. A group begins at the partition's, so that an early start skips nothing. */
+  #marksOf(watermarkMs: number, completeMs: Completeness | undefined): readonly number[] {
+    const marks = this.#groups.map(() => watermarkMs);
+    if (completeMs === undefined) return marks;
+    for (const convoy of (this.#convoys ??= convoysOf(this.#groups))) {
+      const ownMs = convoy.map(([index, group]) => (this.#lastMs[index] === undefined ? -Infinity : completeMs(group)));
+      const markMs = Math.max(watermarkMs, Math.min(...ownMs));
+      for (const [index] of convoy) marks[index] = markMs;
+    }
+    return marks;
   }
 
   /** The progress to hand over on a reload, so that unchanged groups skip no evaluation. */
@@ -96,9 +127,12 @@ export class Schedule {
     return Math.min(Infinity, ...next);
   }
 
-  /** Returns the groups that have already been evaluated at or after a time. */
-  emittedSince(timeMs: number): readonly PlannedGroup[] {
-    return this.#groups.filter((_, index) => (this.#lastMs[index] ?? -Infinity) >= timeMs);
+  /** Returns the last evaluation of each group that has already been evaluated at or after a time. */
+  emittedSince(timeMs: number): readonly Evaluation[] {
+    return this.#groups.flatMap((group, index) => {
+      const lastMs = this.#lastMs[index] ?? -Infinity;
+      return lastMs >= timeMs ? [{ group, timeMs: lastMs }] : [];
+    });
   }
 
   #updateNewest(): void {

@@ -1,7 +1,9 @@
-import type { PartialsByLeaf } from '../aggregate/aggregator.ts';
+import type { GroupPartial, PartialsByLeaf } from '../aggregate/aggregator.ts';
 import { dueRules, type PlannedGroup } from '../plan/planned-group.ts';
 import type { Leaf } from '../plan/program.ts';
-import { type Evaluation, Schedule, type SourceProgress } from './schedule.ts';
+import { LateTotals } from './late-totals.ts';
+import { type Completeness, type Evaluation, Schedule, type SourceProgress } from './schedule.ts';
+import { type Horizon, Senders } from './senders.ts';
 import type { SourceStage } from './source-stage.ts';
 import { TenantWindows } from './tenant-windows.ts';
 
@@ -19,9 +21,13 @@ export interface DueEvaluation extends Evaluation {
   readonly run: () => SourceEvaluation;
 }
 
+const NONE: readonly Evaluation[] = [];
+
 /** Runs the source stage for all tenants of one partition, driven by its watermark. */
 export class SourceEvaluator {
   readonly windows: TenantWindows;
+  readonly senders = new Senders();
+  lateTotals = new LateTotals();
   #schedule: Schedule;
   /** Windows are complete for evaluations at or after this time, Unix ms. */
   #retainedFromMs = -Infinity;
@@ -47,24 +53,48 @@ export class SourceEvaluator {
     if (!leaves.every((leaf) => this.windows.has(leaf)) || schedule.oldestMs < this.#retainedFromMs) return false;
     this.#schedule = schedule;
     this.windows.retain(leaves);
+    this.lateTotals.retain(groups);
     return true;
   }
 
   /** Takes over the schedule of an evaluator that has consumed the same samples. */
   takeOver(previous: SourceEvaluator, groups: readonly PlannedGroup[]): void {
     this.#schedule = new Schedule(groups, previous.#schedule.progress);
+    this.lateTotals = previous.lateTotals;
+    this.lateTotals.retain(groups);
   }
 
-  /** Returns the groups for which a sample is late, meaning that an evaluation covering it was already emitted. */
-  missedBy(stage: SourceStage, series: number, timeMs: number): readonly PlannedGroup[] {
-    if (timeMs > this.#schedule.newestMs) return [];
+  /** Returns the last evaluation of each group for which a sample is late, because that one should have covered it. */
+  missedBy(stage: SourceStage, series: number, timeMs: number): readonly Evaluation[] {
+    if (timeMs > this.#schedule.newestMs) return NONE;
     const leaves = new Set(stage.leavesOf(series).map(({ id }) => id));
-    return this.#schedule.emittedSince(timeMs).filter((group) => group.leaves.some(({ id }) => leaves.has(id)));
+    return this.#schedule.emittedSince(timeMs).filter(({ group }) => group.leaves.some(({ id }) => leaves.has(id)));
   }
 
-  /** Yields the due evaluations, oldest first, and then frees the samples that later ones do not need. */
-  *advance(watermarkMs: number): Generator<DueEvaluation, void, void> {
-    const due = this.#schedule.advance(watermarkMs);
+  /** Whether a sample of this time is late for a cumulative output. */
+  addsLate(timeMs: number): boolean {
+    if (timeMs > this.#schedule.newestMs) return false;
+    return this.#schedule.emittedSince(timeMs).some(({ group }) => group.isCumulative);
+  }
+
+  /** Whether {@link advance} would do anything. */
+  hasDue(watermarkMs: number, horizon?: Horizon): boolean {
+    // The clock alone mostly gives the answer, which spares a look at every series.
+    if (!this.#schedule.hasDue(Math.max(watermarkMs, horizon?.atMs ?? -Infinity))) return false;
+    return this.#schedule.hasDue(watermarkMs, this.#completenessAt(horizon));
+  }
+
+  #completenessAt(horizon: Horizon | undefined): Completeness | undefined {
+    return horizon && this.senders.completeness(this.windows.stages.values(), horizon);
+  }
+
+  /**
+   * Yields the due evaluations, oldest first, and then frees the samples that later ones do not need.
+   *
+   * @param horizon lets groups whose samples are complete run ahead of the watermark
+   */
+  *advance(watermarkMs: number, horizon?: Horizon): Generator<DueEvaluation, void, void> {
+    const due = this.#schedule.advance(watermarkMs, this.#completenessAt(horizon));
     if (due.length === 0) return;
     const nextMs = this.#schedule.oldestMs;
     for (const { group, timeMs } of due) {
@@ -77,13 +107,21 @@ export class SourceEvaluator {
   }
 
   #evaluate(group: PlannedGroup, leaves: readonly Leaf[], timeMs: number): ReadonlyMap<string, PartialsByLeaf> {
-    const tenants = [...this.windows.stages].flatMap(([tenant, stage]): [string, PartialsByLeaf][] => {
-      const partials = leaves
-        .map((leaf) => [group.leaves.findIndex(({ id }) => id === leaf.id), stage.evaluate(timeMs, leaf)] as const)
-        .filter(([, groups]) => groups.length > 0);
-      return partials.length === 0 && !stage.isActive(timeMs) ? [] : [[tenant, new Map(partials)]];
-    });
-    return new Map(tenants);
+    const tenants = [...this.windows.stages].flatMap(
+      ([tenant, stage]): [string, Map<number, readonly GroupPartial[]>][] => {
+        const partials = leaves
+          .map((leaf) => [group.leaves.findIndex(({ id }) => id === leaf.id), stage.evaluate(timeMs, leaf)] as const)
+          .filter(([, groups]) => groups.length > 0);
+        const isActive = stage.hasBegun(timeMs) && stage.isActive(timeMs);
+        return partials.length === 0 && !isActive ? [] : [[tenant, new Map(partials)]];
+      },
+    );
+    const byTenant = new Map(tenants);
+    for (const [tenant, leaf, late] of this.lateTotals.take(group, timeMs)) {
+      const byLeaf = byTenant.get(tenant) ?? new Map<number, readonly GroupPartial[]>();
+      byTenant.set(tenant, byLeaf.set(leaf, [...(byLeaf.get(leaf) ?? []), ...late]));
+    }
+    return byTenant;
   }
 }
 

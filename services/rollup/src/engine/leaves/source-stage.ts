@@ -37,6 +37,7 @@ export class SourceStage {
   readonly #named = new Map<number, { readonly high: number; readonly low: number; readonly name: string }>();
   /** The tenant's newest sample timestamp (Unix ms), including unselected series. */
   #lastSeenMs = -Infinity;
+  #firstSeenMs = Infinity;
   /** The leaves, by id. */
   #leaves: ReadonlyMap<string, LeafState> = new Map();
   readonly #leafNumbers = new Map<LeafState, number>();
@@ -70,7 +71,18 @@ export class SourceStage {
   /** Records that the tenant has samples between two times, Unix ms. */
   markSeen(fromMs: number, toMs: number): void {
     if (fromMs > this.#lastSeenMs + LOOKBACK_MS) this.#window.activeSinceMs = fromMs;
+    this.#firstSeenMs = Math.min(this.#firstSeenMs, fromMs);
     this.#lastSeenMs = Math.max(this.#lastSeenMs, toMs);
+  }
+
+  /** The time since which the tenant has been continuously active, Unix ms. */
+  get activeSinceMs(): number {
+    return this.#window.activeSinceMs;
+  }
+
+  /** Whether the tenant has a sample at or before a time. Nothing is known about it before that. */
+  hasBegun(timeMs: number): boolean {
+    return this.#firstSeenMs <= timeMs;
   }
 
   /** Whether the tenant has a sample within the lookback. A restart rereads that far, so it gets the same answer. */

@@ -23,9 +23,23 @@ export interface SeriesProgram {
   readonly activityWindowMs?: number;
   /** Returns the samples to aggregate. It is set only when aggregating individual samples rather than series. */
   readonly samplesOf?: (window: WindowSamples, range: TimeRange) => Samples;
+  /** Returns what a late sample adds to the next evaluation. It is set only for cumulative outputs. */
+  readonly lateValue?: (sample: LateSample) => number | undefined;
   /** Whether a summary cannot stand in for the samples of a long window. */
   readonly needsEverySample?: boolean;
   evaluate(window: SeriesWindow, range: TimeRange, timeMs: number): Value | undefined;
+}
+
+/** A sample that arrived after the evaluation that should have included it. Times are Unix ms. */
+export interface LateSample {
+  readonly timeMs: number;
+  readonly value: number;
+  /** The sample before it, and the time at which that one counted. */
+  readonly previous: { readonly timeMs: number; readonly value: number; readonly countedMs: number } | undefined;
+  /** The last evaluation. */
+  readonly evaluatedMs: number;
+  /** The time since which the tenant has been continuously active. */
+  readonly activeSinceMs: number;
 }
 
 /** Prometheus' default lookback for instant selectors. */

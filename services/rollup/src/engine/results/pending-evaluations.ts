@@ -19,7 +19,10 @@ export interface CompleteEvaluation {
 
 /** Limits how long evaluations wait for a source partition, and how many may wait. The rest are skipped. */
 export interface PendingLimits {
-  /** The timeout is measured in log append time, so replaying a backlog gives the same result as reading live. */
+  /**
+   * The time for which the slowest source may stand still. It is measured in log append time, so replaying a backlog
+   * gives the same result as reading live.
+   */
   readonly timeoutMs: number;
   readonly maxPending: number;
 }
@@ -49,6 +52,11 @@ export class PendingEvaluations {
   #lastMs: number;
   /** The first offset of the last complete evaluation. */
   #lastFrom = Infinity;
+  #appendedMs = -Infinity;
+  /** The elapsed append time. A gap counts for a quarter of the timeout at most, because it may be an outage. */
+  #activeMs = 0;
+  /** The active time at which the slowest source last moved on. */
+  #movedAtMs = 0;
 
   /**
    * @param sources the number of source partitions
@@ -75,17 +83,26 @@ export class PendingEvaluations {
   add(partials: SourcePartials, offset: number, appendedMs: number): Progress {
     const { source, timeMs, isOpen } = partials;
     if (timeMs <= this.#lastMs || timeMs <= (this.#emittedMs[source] ?? Infinity)) return { complete: [], skipped: 0 };
-    const pending = this.#waiting.get(timeMs) ?? { from: offset, sinceMs: appendedMs, closed: new Set(), partials: [] };
+    this.#activeMs += Math.min(Math.max(0, appendedMs - this.#appendedMs), this.#limits.timeoutMs / 4);
+    this.#appendedMs = appendedMs;
+    const pending = this.#waiting.get(timeMs) ?? {
+      from: offset,
+      sinceMs: this.#activeMs,
+      closed: new Set(),
+      partials: [],
+    };
     this.#waiting.set(timeMs, pending);
     pending.partials.push(partials);
     if (isOpen) return { complete: [], skipped: 0 };
     pending.closed.add(source);
+    const slowestMs = Math.min(...this.#emittedMs);
     this.#emittedMs[source] = timeMs;
-    return this.#settle(appendedMs);
+    if (Math.min(...this.#emittedMs) > slowestMs) this.#movedAtMs = this.#activeMs;
+    return this.#settle();
   }
 
   /** Returns the complete evaluations, oldest first, and skips any that can no longer complete. */
-  #settle(nowMs: number): Progress {
+  #settle(): Progress {
     const complete: CompleteEvaluation[] = [];
     let skipped = 0;
     const reachedMs = Math.min(...this.#emittedMs);
@@ -93,7 +110,7 @@ export class PendingEvaluations {
       const pending = this.#waiting.get(timeMs);
       if (pending === undefined) continue;
       const isComplete = pending.closed.size === this.#sources;
-      if (!isComplete && timeMs > reachedMs && this.#mayWait(pending, nowMs)) break;
+      if (!isComplete && timeMs > reachedMs && this.#mayWait(pending)) break;
       this.#waiting.delete(timeMs);
       this.#lastMs = timeMs;
       if (isComplete) {
@@ -104,8 +121,9 @@ export class PendingEvaluations {
     return { complete, skipped };
   }
 
-  #mayWait({ sinceMs }: Pending, nowMs: number): boolean {
-    return nowMs - sinceMs <= this.#limits.timeoutMs && this.#waiting.size <= this.#limits.maxPending;
+  #mayWait({ sinceMs }: Pending): boolean {
+    const waitedMs = this.#activeMs - Math.max(sinceMs, this.#movedAtMs);
+    return waitedMs <= this.#limits.timeoutMs && this.#waiting.size <= this.#limits.maxPending;
   }
 }
 

@@ -12,6 +12,9 @@ const NEAR_RETENTION = 0.75;
 /** A group that waits for a silent cluster is less far behind. */
 const MAX_BEHIND_SECONDS = 300;
 
+const CHECK_LATE_SENDERS =
+  'Find out why the senders are silent or late. To wait longer for them, raise dedup.watermark_patience or dedup.watermark_delay.';
+
 interface Check extends Omit<Finding, 'problem'> {
   readonly metrics: readonly MetricName[];
   /** Selects the series that show the problem. */
@@ -231,6 +234,22 @@ const CHECKS: readonly Check[] = [
       `The alerting rules of ${list('rule_group')} are more than five minutes behind, so new alerts wait.`,
     remedy:
       'Look for a lagging partition or a missing instance. Firing alerts stay for rollup.alerting.outage_tolerance.',
+    link: '#/rules',
+  },
+  {
+    metrics: ['tandem_rollup_incomplete_evaluations_total'],
+    when: (series) => grew(series) && series.labels['cluster'] !== '',
+    health: 'warning',
+    problem: (list) => `Rules were evaluated without samples of ${list('cluster')}, so their results may be wrong.`,
+    remedy: CHECK_LATE_SENDERS,
+    link: '#/rules',
+  },
+  {
+    metrics: ['tandem_rollup_incomplete_evaluations_total'],
+    when: (series) => grew(series) && series.labels['cluster'] === '',
+    health: 'warning',
+    problem: (list) => `Rules were evaluated without samples of senders of ${list('tenant')} that are no pair.`,
+    remedy: CHECK_LATE_SENDERS,
     link: '#/rules',
   },
   {

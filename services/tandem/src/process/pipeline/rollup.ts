@@ -11,12 +11,14 @@ import {
 import { TandemError } from '@tandem/runtime/errors';
 import type { Logger } from '@tandem/runtime/telemetry';
 
+import { loggedInstances } from '../../operations/context.ts';
 import { federationSettings, lookbackOf, readRules, rollupSettings } from '../../setup/config/rollup-settings.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { logGate } from '../../setup/log/stream-gate.ts';
 import { hasStoredWindows, requireWindowTopics } from '../../setup/log/window-topics.ts';
 import { rulePacker } from '../../setup/status/packed-rules.ts';
 import { createNotifier } from './notifier.ts';
+import { Reception } from './reception.ts';
 import { RulesApi } from './rules-api.ts';
 import type { BuiltServices, ProcessOptions } from './service-parts.ts';
 
@@ -30,7 +32,9 @@ export function createRollupParts(options: ProcessOptions, log: RepartitionedLog
   const rules = new ActiveRules(readRules(config, logger));
   const common = { log, rules, logger: logger.child({ component: 'rollup' }), metrics, now: Date.now };
   const layout = (): SeriesLayout => ({ version: log.layoutVersion, shardsOf: shardCountLookup(config.stream.spread) });
-  const rollup = createRollup({ ...common, groupPrefix: config.stream.kafka.topic_prefix, settings, layout });
+  const reception = new Reception({ log, topic: settings.topics.samples, now: Date.now });
+  const groupPrefix = config.stream.kafka.topic_prefix;
+  const rollup = createRollup({ ...common, groupPrefix, settings, layout, isReceiving: () => reception.isOpen() });
   const federation = createFederation({ ...common, settings: federationSettings(config) });
   const windowsGate = logGate('long windows', common.logger, async (signal) => {
     const others = hasLongWindows(rules.groups) ? await fallbackRules(config, logger, signal) : undefined;
@@ -55,7 +59,10 @@ export function createRollupParts(options: ProcessOptions, log: RepartitionedLog
       rollup: () => rollup.readiness() ?? (notifier.isLoaded ? undefined : 'the alerts of rules are being read'),
       federation: federation.readiness,
     },
-    follow: (context) => api.follow(context),
+    follow: (context) => {
+      api.follow(context);
+      if (!options.services.includes('ingest')) reception.follow(() => loggedInstances(context));
+    },
     onReloaded: reload,
     packedRules: rulePacker(() => api.reported(), Date.now),
     rulesLookbackMs: () => rules.groups.reduce((longest, group) => Math.max(longest, lookbackOf(group)), 0),

@@ -18,8 +18,8 @@ import { aggregatedAs, readAggregations, readRuleGroups } from './rule-files.ts'
 import type { TandemConfig } from './schema.ts';
 import { dedupSettings } from './service-settings.ts';
 
-/** After a partition has been idle for this long, the clock advances its watermark. */
-const IDLE_AFTER_MS = 10_000;
+/** After this long, the clock advances the watermark of an unused partition. Prometheus retries within 5 s. */
+const IDLE_AFTER_MS = 6000;
 /** The interval between checks for idle partitions. */
 const TICK_MS = 5000;
 /** Evaluations wait up to an hour for a partition. */
@@ -43,8 +43,11 @@ export function rollupSettings(config: TandemConfig): RollupSettings {
     },
     dedupGroup: dedupSettings(config).group,
     watermarkDelayMs: dedup.watermark_delay,
+    isEarly: dedup.watermark_early,
+    silentTenantMs: (tenant) =>
+      tenant === ingest.default_tenant || dedup.forget_after === 0 ? Infinity : dedup.forget_after,
     idleAfterMs: IDLE_AFTER_MS,
-    usedIdleAfterMs: Math.max(IDLE_AFTER_MS, dedup.watermark_patience),
+    usedIdleAfterMs: dedup.watermark_patience,
     tickMs: TICK_MS,
     pending: PENDING,
     maxDecodedBytes: ingest.max_decoded_size,

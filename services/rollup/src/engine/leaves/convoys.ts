@@ -1,0 +1,21 @@
+import { groupNameOf, type PlannedGroup } from '../plan/planned-group.ts';
+import { longReachOf } from '../plan/program.ts';
+
+/** Groups that must be sent in the same order by every source, each with its position among all groups. */
+export type Convoy = readonly (readonly [number, PlannedGroup])[];
+
+/** Joins the versions of a group, the groups that share a history, and those whose samples are sealed together. */
+export function convoysOf(groups: readonly PlannedGroup[]): readonly Convoy[] {
+  const byTie = new Map<string, Set<number>>();
+  for (const [index, group] of groups.entries()) {
+    const joined = new Set([index, ...tiesOf(group).flatMap((tie) => [...(byTie.get(tie) ?? [])])]);
+    for (const tie of groups.filter((_, at) => joined.has(at)).flatMap(tiesOf)) byTie.set(tie, joined);
+  }
+  return [...new Set(byTie.values())].map((members) => [...groups.entries()].filter(([index]) => members.has(index)));
+}
+
+function tiesOf({ id, home, leaves }: PlannedGroup): readonly string[] {
+  const ties = [`name ${groupNameOf(id)}`];
+  if (home !== undefined) ties.push(`home ${home}`);
+  return longReachOf(leaves) > 0 ? [...ties, 'long'] : ties;
+}

@@ -1,0 +1,121 @@
+import type { Leaf } from '../plan/program.ts';
+import type { Selection } from './series-pace.ts';
+
+/** The origin of samples. Senders that are no pair have the empty string as their cluster. */
+export interface SenderName {
+  readonly tenant: string;
+  readonly cluster: string;
+}
+
+/** What the headers of a record say about its sender. Times are Unix ms. */
+export interface Delivery {
+  readonly oldestMs: number;
+  readonly newestMs: number;
+  readonly receivedAtMs: number;
+  /** The oldest sample that dedup still holds back, among those that the pace of their series does not announce. */
+  readonly heldFromMs: number | undefined;
+}
+
+/** How a sender has behaved in one period. A step leads from its newest timestamp to the next newer one. */
+interface Habit {
+  delayMs: number;
+  shortestStepMs: number;
+  longestStepMs: number;
+}
+
+/** The selections of a sender, found by following their leaves. */
+interface Branch {
+  readonly branches: Map<string, Branch>;
+  selection?: LeafSelection;
+}
+
+export interface LeafSelection extends Selection {
+  readonly leaves: readonly string[];
+}
+
+/** Habits are taken from this period and the one before. */
+const PERIOD_MS = 60_000;
+/** A sample may take this much longer than any before it. */
+export const MARGIN_MS = 1000;
+/** Scrapes may be a tenth of an interval early. A standby may take over after half an interval. */
+const OWN_SHARE = 0.9;
+const PAIR_SHARE = OWN_SHARE / 2;
+
+/** Follows the records of one key of `deduped`, which is a cluster, a shard of one, or a tenant's other senders. */
+export class Sender {
+  readonly name: SenderName;
+  readonly selections: LeafSelection[] = [];
+  /** The leaves that have selected any of its series, by id. */
+  readonly leaves = new Set<string>();
+  /** The last evaluation of each group that was counted as lacking its samples. */
+  readonly missedMs = new Map<string, number>();
+  /** Its newest timestamp, but no later than the arrival. */
+  newestMs = -Infinity;
+  heldFromMs = Infinity;
+  readonly #share: number;
+  readonly #root: Branch = { branches: new Map() };
+  #heardAtMs = -Infinity;
+  #periodFromMs = -Infinity;
+  #habit = noHabit();
+  #earlier = noHabit();
+
+  constructor(name: SenderName) {
+    this.name = name;
+    this.#share = name.cluster === '' ? OWN_SHARE : PAIR_SHARE;
+  }
+
+  /** The longest time that a recent sample took to arrive. */
+  get delayMs(): number {
+    return Math.max(this.#habit.delayMs, this.#earlier.delayMs);
+  }
+
+  note({ oldestMs, newestMs, receivedAtMs, heldFromMs = Infinity }: Delivery): void {
+    if (receivedAtMs >= this.#periodFromMs + PERIOD_MS) {
+      this.#periodFromMs = receivedAtMs;
+      this.#earlier = this.#habit;
+      this.#habit = noHabit();
+    }
+    const habit = this.#habit;
+    const stepMs = Math.min(newestMs, receivedAtMs) - this.newestMs;
+    habit.delayMs = Math.max(habit.delayMs, receivedAtMs - oldestMs);
+    if (stepMs > 0 && stepMs !== Infinity) {
+      habit.shortestStepMs = Math.min(habit.shortestStepMs, stepMs);
+      habit.longestStepMs = Math.max(habit.longestStepMs, stepMs);
+    }
+    this.newestMs = Math.max(this.newestMs, Math.min(newestMs, receivedAtMs));
+    this.#heardAtMs = Math.max(this.#heardAtMs, receivedAtMs);
+    this.heldFromMs = heldFromMs;
+  }
+
+  /** Returns the time before which no new series can begin, given all that had arrived by `horizonMs`. */
+  completeMs(horizonMs: number): number {
+    const stepMs = Math.min(this.#habit.shortestStepMs, this.#earlier.shortestStepMs);
+    const nextMs = this.newestMs + (stepMs === Infinity ? 0 : this.#share * stepMs);
+    const waitMs = this.delayMs + MARGIN_MS;
+    // Silence proves nothing, unless the sender has nothing to send yet.
+    return Math.min(this.heldFromMs, Math.max(this.#heardAtMs - waitMs, Math.min(horizonMs - waitMs, nextMs)));
+  }
+
+  /** Whether it should have sent a further sample up to this time. */
+  isBehind(timeMs: number): boolean {
+    return this.newestMs + Math.max(this.#habit.longestStepMs, this.#earlier.longestStepMs) + MARGIN_MS < timeMs;
+  }
+
+  selectionOf(leaves: readonly Leaf[]): Selection {
+    let branch = this.#root;
+    for (const { id } of leaves) {
+      const next = branch.branches.get(id) ?? { branches: new Map() };
+      branch.branches.set(id, next);
+      branch = next;
+    }
+    if (branch.selection !== undefined) return branch.selection;
+    branch.selection = { leaves: leaves.map(({ id }) => id), share: this.#share, intervalMs: 0, nextMs: -Infinity };
+    this.selections.push(branch.selection);
+    for (const { id } of leaves) this.leaves.add(id);
+    return branch.selection;
+  }
+}
+
+function noHabit(): Habit {
+  return { delayMs: 0, shortestStepMs: Infinity, longestStepMs: 0 };
+}

@@ -1,0 +1,108 @@
+import type { PlannedGroup } from '../plan/planned-group.ts';
+import { type Delivery, MARGIN_MS, Sender, type SenderName } from './sender.ts';
+import { SeriesPace } from './series-pace.ts';
+import type { SourceStage } from './source-stage.ts';
+
+/** What a source knows about the present. Times are Unix ms. */
+export interface Horizon {
+  /** Everything that had arrived by this time has been read. */
+  readonly atMs: number;
+  /** The delay that is expected of a sender which has not been heard yet. */
+  readonly newcomerDelayMs: number;
+}
+
+/** A sender with a longer delay is lagging. Prometheus' default queue has at most half of it. */
+export const USUAL_DELAY_MS = 10_000;
+/** If the horizon moves further in one step, Tandem may have been away. */
+const PAUSE_MS = 20_000;
+/** A sender is forgotten once the watermark is this far past its newest sample. */
+const FORGET_MS = 900_000;
+
+/** Tells from the senders of a partition how far each group's samples are complete (SPEC.md, "Time"). */
+export class Senders {
+  readonly #byKey = new Map<string, Sender>();
+  readonly #paces = new WeakMap<SourceStage, SeriesPace>();
+  /** Everything that had arrived by this time has been read, Unix ms. */
+  horizonMs = -Infinity;
+  /** The end of the last pause. */
+  #resumedMs = -Infinity;
+  #watermarkMs = -Infinity;
+  #isSurveyed = false;
+
+  get size(): number {
+    return this.#byKey.size;
+  }
+
+  /** The delay of the fastest sender, or ∞. */
+  get shortestDelayMs(): number {
+    return [...this.#byKey.values()].reduce((leastMs, { delayMs }) => Math.min(leastMs, delayMs), Infinity);
+  }
+
+  /** Notes a record, and returns its sender. */
+  heard(key: string, name: SenderName, delivery: Delivery): Sender {
+    const sender = this.#byKey.get(key) ?? new Sender(name);
+    this.#byKey.set(key, sender);
+    sender.note(delivery);
+    this.reach(delivery.receivedAtMs);
+    this.#isSurveyed = false;
+    return sender;
+  }
+
+  paceOf(stage: SourceStage): SeriesPace {
+    const pace = this.#paces.get(stage) ?? new SeriesPace();
+    this.#paces.set(stage, pace);
+    return pace;
+  }
+
+  /** Moves the horizon. */
+  reach(horizonMs: number): void {
+    if (horizonMs > this.horizonMs + PAUSE_MS) this.#resumedMs = horizonMs;
+    this.horizonMs = Math.max(this.horizonMs, horizonMs);
+  }
+
+  /** Notes a watermark, and returns the senders that are forgotten with it. */
+  pass(watermarkMs: number): readonly SenderName[] {
+    if (watermarkMs <= this.#watermarkMs) return [];
+    this.#watermarkMs = watermarkMs;
+    this.#isSurveyed = false;
+    const gone = [...this.#byKey].filter(([, { newestMs }]) => newestMs + FORGET_MS < watermarkMs);
+    for (const [key] of gone) this.#byKey.delete(key);
+    return gone.map(([, { name }]) => name);
+  }
+
+  /** Returns a function that gives the time up to which a group has all of its samples, Unix ms. */
+  completeness(stages: Iterable<SourceStage>, { atMs, newcomerDelayMs }: Horizon): (group: PlannedGroup) => number {
+    this.#survey(stages);
+    const byLeaf = new Map<string, number>();
+    let allMs = atMs - newcomerDelayMs - MARGIN_MS;
+    for (const sender of this.#byKey.values()) {
+      const completeMs = sender.completeMs(atMs);
+      // Any sender may begin a series that a group selects. Only one that falls behind on its own is not waited for.
+      if (completeMs < this.#resumedMs) allMs = Math.min(allMs, completeMs);
+      else if (sender.delayMs <= USUAL_DELAY_MS) allMs = Math.min(allMs, atMs - sender.delayMs - MARGIN_MS);
+      if (!sender.isBehind(atMs - USUAL_DELAY_MS)) allMs = Math.min(allMs, sender.heldFromMs);
+      for (const { leaves, nextMs } of sender.selections) {
+        for (const id of leaves) byLeaf.set(id, Math.min(byLeaf.get(id) ?? Infinity, completeMs, nextMs));
+      }
+    }
+    return ({ leaves }) => leaves.reduce((leastMs, { id }) => Math.min(leastMs, byLeaf.get(id) ?? Infinity), allMs) - 1;
+  }
+
+  /** Returns the senders that a group reads and that have not come as far as its evaluation. */
+  missing(group: PlannedGroup, timeMs: number): readonly SenderName[] {
+    const missing = new Map<string, SenderName>();
+    for (const sender of this.#byKey.values()) {
+      if (!sender.isBehind(timeMs) || !group.leaves.some(({ id }) => sender.leaves.has(id))) continue;
+      sender.missedMs.set(group.id, timeMs);
+      missing.set(JSON.stringify(sender.name), sender.name);
+    }
+    return [...missing.values()];
+  }
+
+  #survey(stages: Iterable<SourceStage>): void {
+    if (this.#isSurveyed) return;
+    this.#isSurveyed = true;
+    for (const { selections } of this.#byKey.values()) for (const selection of selections) selection.nextMs = Infinity;
+    for (const stage of stages) this.#paces.get(stage)?.survey(this.#watermarkMs);
+  }
+}

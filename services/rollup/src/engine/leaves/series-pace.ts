@@ -1,0 +1,92 @@
+import { LOOKBACK_MS } from '../plan/series-program.ts';
+
+/** The series of one sender that the same leaves select. */
+export interface Selection {
+  /** The share of an interval that passes at least before a series' next sample. */
+  readonly share: number;
+  /** The interval that one of them showed last, or 0. A series with a single sample is assumed to have it. */
+  intervalMs: number;
+  /** None of them has another sample to come before this time, Unix ms. {@link SeriesPace.survey} lowers it. */
+  nextMs: number;
+}
+
+/** Each series has its newest time, the distances between its three newest samples, and its newest value. */
+const LAST = 0;
+const DISTANCE = 1;
+const EARLIER_DISTANCE = 2;
+const VALUE = 3;
+const FIELDS = 4;
+
+/** Learns from the samples of a tenant's selected series when their next ones are due. */
+export class SeriesPace {
+  #numbers = new Float64Array(FIELDS);
+  /** Half of each fingerprint, which shows that an id has gone to another series. */
+  #lows = new Int32Array(1);
+  #ended = new Uint8Array(1);
+  readonly #selections: (Selection | undefined)[] = [];
+
+  has(series: number, low: number): boolean {
+    return this.#selections[series] !== undefined && this.#lows[series] === low;
+  }
+
+  open(series: number, low: number, selection: Selection): void {
+    if (series >= this.#lows.length) this.#grow(2 * series);
+    while (this.#selections.length < series) this.#selections.push(undefined);
+    this.#selections[series] = selection;
+    this.#lows[series] = low;
+    this.#numbers.set([-Infinity, Infinity, Infinity, NaN], series * FIELDS);
+  }
+
+  /** Notes a sample that is newer than the last of its series. */
+  add(series: number, timeMs: number, value: number): void {
+    const numbers = this.#numbers;
+    const at = series * FIELDS;
+    const distanceMs = timeMs - (numbers[at + LAST] ?? -Infinity);
+    const earlierMs = numbers[at + DISTANCE] ?? Infinity;
+    numbers[at + LAST] = timeMs;
+    numbers[at + DISTANCE] = distanceMs;
+    numbers[at + EARLIER_DISTANCE] = earlierMs;
+    if (!Number.isNaN(value)) numbers[at + VALUE] = value;
+    this.#ended[series] = 0;
+    const selection = this.#selections[series];
+    if (selection !== undefined && distanceMs !== Infinity) selection.intervalMs = Math.min(distanceMs, earlierMs);
+  }
+
+  /** Notes that the sample at a time was a stale marker, after which no other is expected. */
+  end(series: number, timeMs: number): void {
+    if (this.#numbers[series * FIELDS + LAST] === timeMs) this.#ended[series] = 1;
+  }
+
+  /** Returns the time of a series' newest sample, and its newest value that is a number. */
+  lastOf(series: number): { readonly timeMs: number; readonly value: number } | undefined {
+    const timeMs = this.#numbers[series * FIELDS + LAST] ?? -Infinity;
+    const value = this.#numbers[series * FIELDS + VALUE] ?? NaN;
+    return Number.isNaN(value) ? undefined : { timeMs, value };
+  }
+
+  /** Lowers `nextMs` of every selection. A series that stops without a marker is expected for the lookback. */
+  survey(watermarkMs: number): void {
+    const numbers = this.#numbers;
+    for (let series = 0, at = 0; series < this.#selections.length; series++, at += FIELDS) {
+      const selection = this.#selections[series];
+      if (selection === undefined || this.#ended[series] === 1) continue;
+      const lastMs = numbers[at + LAST] ?? -Infinity;
+      const shownMs = Math.min(numbers[at + DISTANCE] ?? Infinity, numbers[at + EARLIER_DISTANCE] ?? Infinity);
+      const intervalMs = shownMs === Infinity ? selection.intervalMs : shownMs;
+      if (lastMs + intervalMs + LOOKBACK_MS <= watermarkMs) continue;
+      selection.nextMs = Math.min(selection.nextMs, lastMs + selection.share * intervalMs);
+    }
+  }
+
+  #grow(size: number): void {
+    const numbers = new Float64Array(size * FIELDS);
+    const lows = new Int32Array(size);
+    const ended = new Uint8Array(size);
+    ended.set(this.#ended);
+    this.#ended = ended;
+    numbers.set(this.#numbers);
+    lows.set(this.#lows);
+    this.#numbers = numbers;
+    this.#lows = lows;
+  }
+}

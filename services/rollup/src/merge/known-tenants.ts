@@ -1,0 +1,81 @@
+import { lastRecordBefore, type PartitionSource, type RecordHeaders, type RecordReader } from '@tandem/log';
+
+import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
+import type { RollupSettings } from '../settings.ts';
+
+/** The first and last evaluation for which a source reported a tenant, Unix ms. */
+interface Known {
+  firstMs: number;
+  lastMs: number;
+  /** Whether a later evaluation has lacked it. */
+  isSilent: boolean;
+}
+
+/** The header of a progress record that lists the silent tenants, as `name:first:last` with commas between them. */
+const HEADER = 'silent-tenants';
+/** A progress record must fit into the log. The tenants that would be forgotten first are left out. */
+const MAX_HEADER_LENGTH = 262_144;
+
+/** Keeps the rules of a tenant running after its samples have stopped, so that `absent` fires and constants stay. */
+export class KnownTenants {
+  readonly #silentMs: RollupSettings['silentTenantMs'];
+  readonly #known = new Map<string, Known>();
+
+  constructor(silentMs: RollupSettings['silentTenantMs']) {
+    this.#silentMs = silentMs;
+  }
+
+  /** Reads the silent tenants of every partition, because a home may have moved. The sources report the others. */
+  async restore(
+    log: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>,
+    { topic, signal }: Pick<PartitionSource, 'topic' | 'signal'>,
+  ): Promise<void> {
+    const read = async (_: unknown, partition: number): Promise<string> => {
+      const { end } = await log.bounds(topic, partition);
+      return (await lastRecordBefore(log, { topic, partition, signal }, end))?.headers[HEADER] ?? '';
+    };
+    const lists = await Promise.all(Array.from({ length: await log.partitions(topic) }, read));
+    for (const [, name = '', first, last] of lists.join().matchAll(/([^:,]*):(-?\d+):(-?\d+)/gu)) {
+      const known = this.#note(decodeURIComponent(name), Number(first), Number(last));
+      known.isSilent ||= known.lastMs === Number(last);
+    }
+  }
+
+  /** Notes the tenants of an evaluation, and returns it with the silent ones added. */
+  complete(evaluation: CompleteEvaluation): CompleteEvaluation {
+    const { timeMs } = evaluation;
+    for (const tenant of evaluation.tenants.keys()) this.#note(tenant, timeMs, timeMs);
+    if (this.#known.size === evaluation.tenants.size) return evaluation;
+    const tenants = new Map(evaluation.tenants);
+    for (const [tenant, known] of this.#known) {
+      if (tenants.has(tenant) || timeMs < known.firstMs) continue;
+      if (timeMs > this.#untilMs(tenant, known)) this.#known.delete(tenant);
+      else if (this.#silentMs(tenant) > 0) tenants.set(tenant, new Map());
+      known.isSilent ||= timeMs > known.lastMs;
+    }
+    return { ...evaluation, tenants };
+  }
+
+  get headers(): RecordHeaders {
+    let length = 0;
+    const silent = [...this.#known]
+      .filter(([, { isSilent }]) => isSilent)
+      .sort((a, b) => this.#untilMs(...b) - this.#untilMs(...a) || 0)
+      .map(([tenant, { firstMs, lastMs }]) => `${encodeURIComponent(tenant)}:${firstMs}:${lastMs}`)
+      .filter((entry) => (length += entry.length + 1) <= MAX_HEADER_LENGTH);
+    return silent.length === 0 ? {} : { [HEADER]: silent.join() };
+  }
+
+  #note(tenant: string, firstMs: number, lastMs: number): Known {
+    const known = this.#known.get(tenant) ?? { firstMs, lastMs, isSilent: false };
+    this.#known.set(tenant, known);
+    if (lastMs > known.lastMs) known.isSilent = false;
+    known.firstMs = Math.min(known.firstMs, firstMs);
+    known.lastMs = Math.max(known.lastMs, lastMs);
+    return known;
+  }
+
+  #untilMs(tenant: string, { lastMs }: Known): number {
+    return lastMs + this.#silentMs(tenant);
+  }
+}

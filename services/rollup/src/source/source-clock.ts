@@ -1,0 +1,71 @@
+import { type Claim, type ConsumerGroups, firstRecordFrom, type RecordReader } from '@tandem/log';
+
+import type { RollupSettings } from '../settings.ts';
+
+interface SourceClockOptions {
+  readonly log: Pick<RecordReader, 'read' | 'bounds'> & Pick<ConsumerGroups, 'committed'>;
+  readonly claim: Pick<Claim, 'partition' | 'signal'>;
+  readonly settings: RollupSettings;
+  /** Unix ms. */
+  readonly now: () => number;
+  /** Resolves to whether senders can deliver samples. */
+  readonly isReceiving: () => Promise<boolean>;
+}
+
+/** A longer time between two looks is an outage of Tandem, which is no silence of the senders. */
+const LONGEST_STEP_MS = 10_000;
+
+/** Lets time go on in a partition without samples, as long as Tandem could have received some. */
+export class SourceClock {
+  readonly #options: SourceClockOptions;
+  /** Whether the partition has senders. Metadata, which senders repeat, does not count. */
+  isInUse = false;
+  #silentMs = 0;
+  #lookedAtMs: number;
+
+  constructor(options: SourceClockOptions) {
+    this.#options = options;
+    this.#lookedAtMs = options.now();
+  }
+
+  /** Notes samples or a watermark. */
+  heard(): void {
+    this.isInUse = true;
+    this.#silentMs = 0;
+    this.#lookedAtMs = this.#options.now();
+  }
+
+  /** Returns the watermark at a time if nothing arrives until then, or −∞ while senders are still waited for. */
+  watermarkAt(nowMs: number): number {
+    const { usedIdleAfterMs, idleAfterMs, watermarkDelayMs } = this.#options.settings;
+    const isIdle = this.#silenceAt(nowMs) >= (this.isInUse ? usedIdleAfterMs : idleAfterMs);
+    return isIdle ? nowMs - watermarkDelayMs : -Infinity;
+  }
+
+  /** Checks whether all that has arrived by a time lies before an offset of `deduped`, and if so counts the silence. */
+  async confirm(position: number, nowMs: number): Promise<boolean> {
+    if (!(await this.#hasReadAll(position)) || !(await this.#options.isReceiving())) return false;
+    this.#silentMs = this.#silenceAt(nowMs);
+    this.#lookedAtMs = nowMs;
+    return true;
+  }
+
+  #silenceAt(nowMs: number): number {
+    return this.#silentMs + Math.min(Math.max(0, nowMs - this.#lookedAtMs), LONGEST_STEP_MS);
+  }
+
+  async #hasReadAll(position: number): Promise<boolean> {
+    const { log, settings, claim } = this.#options;
+    const { partition, signal } = claim;
+    const { samples, deduped } = settings.topics;
+    const received = await log.bounds(samples, partition);
+    const dedupOffset = (await log.committed(settings.dedupGroup, samples, partition)) ?? received.start;
+    if (dedupOffset < received.end) return false;
+    // The end is fetched after dedup's offset, so it covers all output up to that offset. It may also include a
+    // transaction marker, which readers never see.
+    const { end } = await log.bounds(deduped, partition);
+    if (position >= end) return true;
+    const source = { topic: deduped, partition, signal };
+    return (await firstRecordFrom(log, source, { from: position, until: end })) === undefined;
+  }
+}

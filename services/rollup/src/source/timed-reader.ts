@@ -1,0 +1,79 @@
+import type { Label } from '@tandem/prometheus/series';
+import type { SampleReader } from '@tandem/remote-write';
+
+import type { Sender } from '../engine/leaves/sender.ts';
+import type { SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
+import { type SourceStage, UNSELECTED } from '../engine/leaves/source-stage.ts';
+import { sortedLabels } from '../records/read-body.ts';
+import { readerInto } from '../records/stage-reader.ts';
+import type { SourceObserver } from './source-observer.ts';
+
+interface TimedReaderOptions {
+  readonly evaluator: SourceEvaluator;
+  readonly stage: SourceStage;
+  readonly sender: Sender;
+  /** The record's oldest timestamp, Unix ms. */
+  readonly oldestMs: number;
+  /** Replays have none, so that nothing is counted twice. */
+  readonly observer: SourceObserver | undefined;
+  readonly onSelected: () => void;
+}
+
+/** Returns a reader that adds samples to a tenant's windows, learns their pace and deals with the late ones. */
+export function timedReader(options: TimedReaderOptions): SampleReader {
+  const { evaluator, stage, sender, oldestMs, observer, onSelected } = options;
+  const { tenant, cluster } = sender.name;
+  const pace = evaluator.senders.paceOf(stage);
+  const mayAddLate = observer !== undefined && evaluator.addsLate(oldestMs);
+  /** The current sample's value, which is NaN for a marker or a histogram. */
+  let value = NaN;
+  /** Labels can only be decoded when their series begins. */
+  let name: { readonly fingerprint: string; readonly labels: readonly Label[] } | undefined;
+  const reportLate = (series: number, timeMs: number): void => {
+    for (const { group, timeMs: evaluatedMs } of evaluator.missedBy(stage, series, timeMs)) {
+      observer?.late(group.id);
+      if (sender.missedMs.get(group.id) !== evaluatedMs) observer?.incomplete(sender.name);
+      sender.missedMs.set(group.id, evaluatedMs);
+      if (name === undefined) continue;
+      const last = pace.lastOf(series);
+      const previous = last && { ...last, countedMs: last.timeMs };
+      const sample = { ...name, tenant, timeMs, value, previous, activeSinceMs: stage.activeSinceMs };
+      for (const leaf of stage.leavesOf(series)) {
+        if (group.leaves.some(({ id }) => id === leaf.id)) evaluator.lateTotals.add(group, leaf, sample, evaluatedMs);
+      }
+    }
+  };
+  const reader = readerInto(stage, {
+    cluster,
+    unreadable: (problem) => observer?.unreadable(problem),
+    onSample: (isAccepted, series, timeMs) => {
+      onSelected();
+      if (!isAccepted) return observer?.old();
+      if (observer !== undefined) reportLate(series, timeMs);
+      pace.add(series, timeMs, value);
+    },
+  });
+  return {
+    series: (high, low, labels) => {
+      const series = reader.series(high, low, labels);
+      if (series === UNSELECTED) return series;
+      if (!pace.has(series, low)) pace.open(series, low, sender.selectionOf(stage.leavesOf(series)));
+      const addsLate = mayAddLate && stage.leavesOf(series).some(({ program }) => program.lateValue !== undefined);
+      name = addsLate ? { fingerprint: `${high} ${low}`, labels: sortedLabels(labels()) } : undefined;
+      return series;
+    },
+    sample: (series, timeMs, float) => {
+      value = float;
+      reader.sample(series, timeMs, float);
+    },
+    stale: (series, timeMs) => {
+      value = NaN;
+      reader.stale(series, timeMs);
+      pace.end(series, timeMs);
+    },
+    histogram: (series, timeMs, message) => {
+      value = NaN;
+      reader.histogram(series, timeMs, message);
+    },
+  };
+}

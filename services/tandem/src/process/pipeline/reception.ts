@@ -1,0 +1,61 @@
+import type { Log } from '@tandem/log';
+
+import { endOffsets } from '../../setup/log/read-topic.ts';
+import type { Instances } from '../../setup/status/instances.ts';
+
+interface ReceptionOptions {
+  readonly log: Pick<Log, 'isSealed' | 'bounds' | 'partitions'>;
+  /** The full name of the topic `samples`. */
+  readonly topic: string;
+  /** Unix ms. */
+  readonly now: () => number;
+}
+
+/** All partitions share an answer for this long. */
+const ANSWER_MS = 2000;
+/** An ingest that writes no reports shows itself by its samples, for the longest usual scrape interval. */
+const FLOWING_MS = 60_000;
+
+/** Tells whether senders can deliver samples. They cannot while `samples` is sealed, or while no ingest is running. */
+export class Reception {
+  readonly #options: ReceptionOptions;
+  #answer: { readonly atMs: number; readonly isOpen: Promise<boolean> } | undefined;
+  #instances: (() => Promise<Instances>) | undefined;
+  /** Reports are optional, so their absence only counts once there have been some. */
+  #hasSeenIngest = false;
+  #ends: string | undefined;
+  #grewAtMs = -Infinity;
+
+  constructor(options: ReceptionOptions) {
+    this.#options = options;
+  }
+
+  /** A process without ingest has to learn from the reports of the others whether one is running. */
+  follow(instances: () => Promise<Instances>): void {
+    this.#instances = instances;
+  }
+
+  isOpen(): Promise<boolean> {
+    const atMs = this.#options.now();
+    if (this.#answer === undefined || Math.abs(atMs - this.#answer.atMs) >= ANSWER_MS)
+      this.#answer = { atMs, isOpen: this.#ask() };
+    return this.#answer.isOpen;
+  }
+
+  async #ask(): Promise<boolean> {
+    const { log, topic, now } = this.#options;
+    if (await log.isSealed(topic)) return false;
+    const reports = await this.#instances?.();
+    if (reports === undefined || reports.problem?.kind === 'unusable') return true;
+    const ingests = reports.instances.filter(({ report }) => report.services.includes('ingest'));
+    this.#hasSeenIngest ||= ingests.length > 0;
+    if (!this.#hasSeenIngest || ingests.some(({ isSilent }) => !isSilent)) {
+      this.#ends = undefined;
+      return true;
+    }
+    const ends = (await endOffsets(log, topic)).join();
+    if (ends !== (this.#ends ?? ends)) this.#grewAtMs = now();
+    this.#ends = ends;
+    return now() - this.#grewAtMs < FLOWING_MS;
+  }
+}

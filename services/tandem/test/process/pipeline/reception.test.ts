@@ -1,0 +1,31 @@
+import { topicSettings } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { expect, test } from '@jest/globals';
+
+import { Reception } from '../../../src/process/pipeline/reception.ts';
+import type { Instance } from '../../../src/setup/status/instances.ts';
+
+const TOPICS = topicSettings({ prefix: '', partitions: 1 });
+const ingest = (isSilent: boolean): Instance => ({ report: { services: ['ingest'] }, isSilent }) as unknown as Instance;
+
+test('senders cannot deliver while samples is sealed, or while no ingest reports or writes', async () => {
+  const log = new MemoryLog(new MemoryLogStorage());
+  await log.createTopics(TOPICS);
+  let nowMs = 0;
+  let instances: readonly Instance[] = [];
+  const reports = () => Promise.resolve({ instances, problem: null, recent: () => [] });
+  const reception = new Reception({ log, topic: 'samples', now: () => nowMs });
+  reception.follow(reports);
+  const isOpenWith = (...running: Instance[]): Promise<boolean> => {
+    instances = running;
+    nowMs += 40_000;
+    return reception.isOpen();
+  };
+  expect([await isOpenWith(), await isOpenWith(ingest(true), ingest(false))]).toEqual([true, true]);
+  await log.seal(TOPICS, true);
+  expect(await isOpenWith(ingest(false))).toBe(false);
+  await log.seal(TOPICS, false);
+  expect([await isOpenWith(ingest(true)), await isOpenWith()]).toEqual([false, false]);
+  await log.append([{ topic: 'samples', partition: 0, key: null, value: null }]);
+  expect([await isOpenWith(), await isOpenWith(), await isOpenWith()]).toEqual([true, true, false]);
+});

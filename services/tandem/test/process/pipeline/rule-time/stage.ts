@@ -1,0 +1,230 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { createDedup, dedupTopics } from '@tandem/dedup';
+import { MemoryLeaseStore } from '@tandem/leases/memory';
+import { lastRecordBefore, type Log, type ReadRequest, type RecordBatch, topicSettings } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { isBody, rollupProgressRecord } from '@tandem/records';
+import { decode, decompress } from '@tandem/remote-write';
+import { ActiveRules, createRollup, type RollupSettings } from '@tandem/rollup';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { SYSTEM_CLOCK } from '@tandem/runtime/time';
+import { delay, tempDir, until } from '@tandem/testing';
+
+import { configFromText } from '../../../../src/setup/config/load.ts';
+import { readRules, rollupSettings } from '../../../../src/setup/config/rollup-settings.ts';
+import type { TandemConfig } from '../../../../src/setup/config/schema.ts';
+import { dedupSettings } from '../../../../src/setup/config/service-settings.ts';
+import { openDriver, topicOptions } from '../../../../src/setup/log/drivers.ts';
+import { recordOf, type Request, START_MS } from './senders.ts';
+import { replacing, TestClock } from './test-clock.ts';
+
+export interface StageOptions {
+  /** Each rule has a group of its own, with its name. */
+  readonly rules: Readonly<Record<string, string>>;
+  readonly interval: string;
+  readonly requests: readonly Request[];
+  /** The section `stream` of a real log. The default is a log in memory. */
+  readonly stream?: object;
+  readonly dedup?: object;
+  /** The limit on pending evaluations. */
+  readonly maxPending?: number;
+}
+
+/** The samples of a series by time in seconds. A stale marker is NaN. */
+export type Points = Map<number, number>;
+
+const PARTITIONS = 3;
+
+/** Runs dedup and rollup with their default settings, by the clock of a test. Times are seconds since it began. */
+export class Stage {
+  readonly metrics = createMetrics({ version: 'test', processMetrics: false });
+  /** Dedup reads nothing from these partitions. */
+  readonly stalled = new Set<number>();
+  /** Whether rollup sees every step of the clock. A source that waits for slower ones sees none. */
+  isInStep = true;
+  /** Whether senders can reach Tandem. */
+  isReceiving = true;
+  /** How often rollup has asked for dedup's offset in each partition. */
+  readonly #looks = Array.from({ length: PARTITIONS }, () => 0);
+  readonly #clock = new TestClock();
+  readonly #folder = tempDir('rule-time');
+  readonly #config: TandemConfig;
+  readonly #settings: RollupSettings;
+  readonly #requests: Request[];
+  readonly #isReal: boolean;
+  #log: Log;
+  #stop: () => Promise<unknown> = () => Promise.resolve();
+
+  constructor({ rules, interval, requests, stream, dedup, maxPending = 5000 }: StageOptions) {
+    const { path } = this.#folder;
+    const groups = Object.entries(rules).map(([name, expr]) => ({ name, interval, rules: [{ record: name, expr }] }));
+    writeFileSync(join(path, 'rules.yml'), JSON.stringify({ groups }));
+    this.#config = configFromText(
+      JSON.stringify({
+        storage: { path },
+        stream: { ...stream, partitions: PARTITIONS },
+        dedup: { commit_interval: '1ms', ...dedup },
+        rollup: { rule_files: [join(path, 'rules.yml')] },
+      }),
+    );
+    this.#isReal = stream !== undefined;
+    // The clock of a test may race ahead of a busy machine.
+    const pending = { timeoutMs: 864_000_000, maxPending };
+    this.#settings = { ...rollupSettings(this.#config), tickMs: this.#isReal ? 20 : 2, pending };
+    this.#requests = [...requests];
+    this.#log = new MemoryLog(new MemoryLogStorage(() => this.#clock.nowMs));
+  }
+
+  get now(): number {
+    return (this.#clock.nowMs - START_MS) / 1000;
+  }
+
+  /** Opens the log, starts the services, runs a test and cleans up. */
+  async run(play: () => Promise<void>): Promise<void> {
+    if (this.#isReal) this.#log = this.#clock.translate(await openDriver(this.#config, NO_LOGGER));
+    try {
+      await this.#log.createTopics(topicSettings(topicOptions(this.#config)));
+      await this.start();
+      await play();
+    } finally {
+      await this.stop();
+      await this.#log.close();
+      await this.#folder.remove();
+    }
+  }
+
+  async start(): Promise<void> {
+    const log = this.#log;
+    const config = this.#config;
+    const settings = this.#settings;
+    const prefix = config.stream.kafka.topic_prefix;
+    const common = { logger: NO_LOGGER, metrics: this.metrics, now: () => this.#clock.nowMs };
+    const dedup = createDedup({
+      ...{ ...common, instance: 'test', clock: SYSTEM_CLOCK, topics: dedupTopics(prefix) },
+      log: replacing(log, { read: (request) => this.#readUnlessStalled(request) }),
+      leases: new MemoryLeaseStore(),
+      settings: dedupSettings(config),
+    });
+    let claims = 0;
+    const rollup = createRollup({
+      ...{ ...common, settings, groupPrefix: prefix },
+      log: replacing(log, {
+        join: (request) => {
+          const onClaim: typeof request.onClaim = (claim) => {
+            claims++;
+            return request.onClaim(claim);
+          };
+          return log.join({ ...request, onClaim });
+        },
+        committed: (group, topic, partition) => {
+          this.#looks[partition] = (this.#looks[partition] ?? 0) + 1;
+          return log.committed(group, topic, partition);
+        },
+      }),
+      rules: new ActiveRules(readRules(config, NO_LOGGER)),
+      layout: () => ({ version: 0, shardsOf: () => 1 }),
+      isReceiving: () => Promise.resolve(this.isReceiving),
+    });
+    this.#stop = () => Promise.all([dedup.stop(), rollup.stop()]);
+    await Promise.all([dedup.start(new AbortController().signal), rollup.start()]);
+    await this.#untilAll('rollup to begin', async (partition) => {
+      const source = await log.committed(`${prefix}rollup`, settings.topics.deduped, partition);
+      const merge = await log.committed(`${prefix}rollup-merge`, settings.topics.partials, partition);
+      return claims >= 2 * PARTITIONS && source !== undefined && merge !== undefined;
+    });
+  }
+
+  async stop(): Promise<void> {
+    await this.#stop();
+    this.#stop = () => Promise.resolve();
+  }
+
+  /** Sets the clock without delivering anything. */
+  jumpTo(seconds: number): Promise<void> {
+    return this.#clock.set(START_MS + seconds * 1000);
+  }
+
+  /** Lets time pass in steps. At each it delivers what is due, waits for dedup to read it, and calls `each`. */
+  async passTo(seconds: number, step: number, each?: () => Promise<void>): Promise<void> {
+    const { topics, dedupGroup } = this.#settings;
+    while (this.now < seconds) {
+      await this.jumpTo(this.now + step);
+      const due = this.#requests.splice(0, this.#requests.findLastIndex(({ at }) => at <= this.now) + 1);
+      const ends = await this.#log.append(due.map((request) => recordOf(request, topics.samples, this.#clock.nowMs)));
+      await this.#untilAll('dedup to read', async (partition) => {
+        const last = ends.findLast((position) => position.partition === partition);
+        if (last === undefined || this.stalled.has(partition)) return true;
+        return ((await this.#log.committed(dedupGroup, topics.samples, partition)) ?? 0) > last.offset;
+      });
+      await this.#untilLooked();
+      await each?.();
+    }
+  }
+
+  /** Returns the time of a rule's last evaluation that all partitions have recorded. */
+  async progressOf(rule: string): Promise<number> {
+    const { rollups: topic } = this.#settings.topics;
+    let leastMs = Infinity;
+    for (let partition = 0; partition < PARTITIONS; partition++) {
+      const { end } = await this.#log.bounds(topic, partition);
+      const last = await lastRecordBefore(this.#log, { topic, partition, signal: new AbortController().signal }, end);
+      const progress = last && rollupProgressRecord.decode(last);
+      const groups = Object.entries(progress?.ok === true ? progress.value.groups : {});
+      leastMs = Math.min(leastMs, groups.find(([id]) => id.includes(`;${rule};`))?.[1] ?? -Infinity);
+    }
+    return (leastMs - START_MS) / 1000;
+  }
+
+  /** Waits for an evaluation while the clock stands still. */
+  async untilRecorded(rule: string, seconds: number): Promise<void> {
+    const what = `${rule} at ${seconds} s, when the clock shows ${this.now} s`;
+    await until(async () => (await this.progressOf(rule)) >= seconds, { what, intervalMs: 1 });
+  }
+
+  /** Returns the series of a topic by their label values, which are joined by spaces. */
+  async read(id: 'deduped' | 'rollups'): Promise<ReadonlyMap<string, Points>> {
+    const topic = this.#settings.topics[id];
+    const all = new Map<string, Points>();
+    for (let partition = 0; partition < PARTITIONS; partition++) {
+      const { start, end } = await this.#log.bounds(topic, partition);
+      for await (const { records } of this.#log.read({ topic, partition, from: start, until: end })) {
+        for (const { value, headers } of records) if (value !== null && isBody(headers)) addBody(all, value);
+      }
+    }
+    return all;
+  }
+
+  /** A source that has begun two looks at the log has finished one at the present time. */
+  async #untilLooked(): Promise<void> {
+    if (!this.isInStep) return;
+    const before = [...this.#looks];
+    await this.#untilAll('rollup to look', (at) => Promise.resolve((this.#looks[at] ?? 0) >= (before[at] ?? 0) + 2));
+  }
+
+  async *#readUnlessStalled(request: ReadRequest): AsyncGenerator<RecordBatch> {
+    const isTail = request.topic === this.#settings.topics.samples && request.until === undefined;
+    for await (const batch of this.#log.read(request)) {
+      while (isTail && this.stalled.has(request.partition) && request.signal?.aborted !== true) await delay(2);
+      yield batch;
+    }
+  }
+
+  async #untilAll(what: string, holds: (partition: number) => Promise<boolean>): Promise<void> {
+    for (let partition = 0; partition < PARTITIONS; partition++)
+      await until(() => holds(partition), { what, intervalMs: 1 });
+  }
+}
+
+function addBody(all: Map<string, Points>, value: Uint8Array): void {
+  const inflated = decompress(value, 1 << 24);
+  const body = inflated.ok ? decode('v1', inflated.data) : inflated;
+  if (!body.ok) throw new Error(body.problem.message);
+  for (const { labels, samples } of body.series) {
+    const name = labels.map((label) => label.value).join(' ');
+    const points = all.get(name) ?? new Map<number, number>();
+    all.set(name, points);
+    for (const sample of samples) points.set((sample.timestampMs - START_MS) / 1000, sample.stale ? NaN : sample.value);
+  }
+}
