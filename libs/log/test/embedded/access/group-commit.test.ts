@@ -14,7 +14,8 @@ let commits: number;
 
 async function open(gatherMs: number): Promise<void> {
   directory = tempDir('log-group-commit');
-  log = await openEmbeddedLog({ path: directory.path, gatherMs, housekeepingMs: HOUR_MS, now: () => ++commits });
+  // Housekeeping would read the clock and commit, too.
+  log = await openEmbeddedLog({ path: directory.path, gatherMs, housekeepingMs: Infinity, now: () => ++commits });
   await log.createTopics([{ name: topic, partitions: 1, policy: 'delete', maxRecordBytes: 10_000_000 }]);
   commits = 0;
 }
