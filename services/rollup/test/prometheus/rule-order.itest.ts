@@ -66,6 +66,7 @@ answers.describeSeeded('rules that read later rules, themselves and other groups
 
     const recordedAt = (timeMs: number) =>
       [...ours]
+        .toSorted(([a], [b]) => (a < b ? -1 : 1))
         .map(([labels, results]) => ({ labels: toSelector(toLabels(labelsOf(labels))), value: results.get(timeMs) }))
         .filter(({ value }) => typeof value === 'number');
     const unitTest = {
