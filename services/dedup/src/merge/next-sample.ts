@@ -221,7 +221,9 @@ class Continuation {
         const followsOther = hasEnded && hasJustSwitched && sample.value > value / 2;
         const isOtherClock = isSwitch || followsOther || sample.timestampMs > sample.record.arrivedMs + ON_TIME_MS;
         const isBehind = (isOtherClock && this.#seemsToFall(copy, at)) || (isSwitch && this.#mayPrecedeReset(copy, at));
-        if (!isBehind) return candidate(sample, held.length);
+        // A counter's pace may explain a leap later on. Then no reset has come, and nothing is left out.
+        if (!isBehind)
+          return onlyRises(value, [...held, sample]) ? candidate(held[0] ?? sample, 0) : candidate(sample, held.length);
         // A counter that stays apart is really another one.
         if (sample.timestampMs - lastMs > CLOCKS_APART_MS) return candidate(held[0] ?? sample, 0);
         held.push(sample);
@@ -260,6 +262,10 @@ class Continuation {
     const showsReset = (earlier: Spare): boolean => earlier.value > sample.value && wasSentBefore(earlier, sample);
     return !samples.slice(Math.max(0, newerFrom - 1), at).some(showsReset);
   }
+}
+
+function onlyRises(from: number, samples: readonly Spare[]): boolean {
+  return samples.every(({ value }, at) => value >= (samples[at - 1]?.value ?? from));
 }
 
 function fits(next: Next): next is Candidate & { readonly fits: true } {

@@ -114,6 +114,19 @@ describe('a counter of a standby whose clock is ahead', () => {
   });
 });
 
+test.each([110, 120, 130, 140, 150, 160])(
+  'a counter that leaps just before a failover, and again at %i s, loses no sample',
+  async (leapsAt) => {
+    const valueAt = (at: number): number => (at < 90.5 ? 10 : at < leapsAt ? 1000 : 1_000_000);
+    // Replica b's scrapes are slow, so its last sample before the failover already shows the first leap.
+    const scraped = (requests: readonly Request[], lateBy: number): Request[] =>
+      requests.map(({ replica, at }) => one(replica, at + lateBy, ['x_total', at - 0.2, valueAt(at + lateBy)]));
+    const b = scrapes('b', 'x_total', { every: 10, from: 9, until: END });
+    const requests = [...scraped(ofA(100), 0), ...scraped(b, 2)];
+    expect(await between(90, 170, requests, 'x_total')).toBe('90 99 109 119 129 139 149 159 169');
+  },
+);
+
 test('a series whose first two samples lie on either side of a failover is not doubled', async () => {
   const slow = (replica: string, from: number): Request[] => scrapes(replica, 'x', { every: 120, from, until: END });
   // Replica a is replaced because its other job stops, and still has the second sample.
