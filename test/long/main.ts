@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 
 import { publish } from '../harness/report/publish.ts';
 import { settleAll } from '../harness/stage/cleanup.ts';
+import { compareAlertingRules } from './alerting-rules/compare.ts';
 import { runMixed } from './pairs/mixed/outcome.ts';
 import { mixedReport } from './pairs/mixed/report.ts';
 import { type Outcome, outcomeOf } from './pairs/outcome.ts';
@@ -13,6 +14,7 @@ import { launchStage, type Stage } from './pairs/setup.ts';
 import { runWebhookPlans, webhooksReport } from './webhooks/report.ts';
 
 const USAGE = `usage: npm run long -- [mixed|alerts] [--faults=<list>] [--intervals=<list>] [--parallel=<n>]
+       npm run long -- rules <folder> [--match=<text>]
 
 Runs real Prometheus pairs through Tandem on Kafka and Redis, injects a fault into each elected replica, and compares
 the stored samples with other deduplication methods. A batch of --parallel runs takes up to about ten minutes. Unless
@@ -20,6 +22,8 @@ faults or intervals are chosen, the mixed run goes beside them, and the results 
 
   mixed        only run a Prometheus pair and a vmagent pair with mixed jobs through many faults (twenty minutes)
   alerts       run tandem alerts and Alertmanager against a slow and a failing webhook instead (ten minutes)
+  rules        compare the alerting rules in a folder with promtool, over random series (TANDEM_SEED) instead
+  --match      only the rules whose file or name contains this text
   --faults     ${FAULTS.join(', ')} (default all)
   --intervals  ${INTERVALS.map(({ id }) => id).join(', ')} (default all)
   --parallel   concurrent runs, each as its own cluster in one Tandem (default 2)
@@ -30,6 +34,7 @@ const { values, positionals } = parseArgs({
   options: {
     faults: { type: 'string', default: FAULTS.join(',') },
     intervals: { type: 'string', default: INTERVALS.map(({ id }) => id).join(',') },
+    match: { type: 'string', default: '' },
     parallel: { type: 'string', default: '2' },
   },
 });
@@ -37,8 +42,11 @@ const faults = chosen(values.faults, FAULTS, String);
 const intervals = chosen(values.intervals, INTERVALS, ({ id }) => id);
 const parallel = Number(values.parallel);
 const [command, ...more] = positionals;
+const [folder] = more;
 
-if (
+if (command === 'rules' && folder !== undefined && more.length === 1) {
+  if (!(await compareAlertingRules(folder, values.match, report))) fail('some rules differ, or there are none\n');
+} else if (
   more.length > 0 ||
   faults === undefined ||
   intervals === undefined ||

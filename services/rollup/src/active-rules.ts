@@ -1,3 +1,5 @@
+import { NOTHING_EXTERNAL } from './alerting/evaluation/group-alerts.ts';
+import type { External } from './alerting/templates/data.ts';
 import type { RefusedRule } from './engine/plan/plan-groups.ts';
 import { groupNameOf, type PlannedGroup } from './engine/plan/planned-group.ts';
 
@@ -8,6 +10,8 @@ export interface RollupRules {
   readonly federatedOnly: ReadonlySet<string>;
   /** The rules that are left out, because they cannot be computed on the stream. */
   readonly skipped?: readonly RefusedRule[];
+  /** What the templates of alerting rules see as `$externalLabels` and `$externalURL`. */
+  readonly external?: External;
 }
 
 /**
@@ -32,6 +36,10 @@ export class ActiveRules {
 
   get skipped(): readonly RefusedRule[] {
     return this.#rules.skipped ?? [];
+  }
+
+  get external(): External {
+    return this.#rules.external ?? NOTHING_EXTERNAL;
   }
 
   /** All evaluated groups, with newer versions first. Every change creates a new array. */
@@ -99,12 +107,12 @@ export class ActiveRules {
 }
 
 /** Returns a key that is equal for configurations with the same rules. */
-function rulesKey({ groups }: RollupRules): string {
+function rulesKey({ groups, external }: RollupRules): string {
   // The id of a leaf shows whether its window is long, which depends on `rollup.max_window`.
   const keys = groups.map(({ id, group, leaves, historyLeaves }) => {
     return [id, group.queryOffsetMs, group.passedOver, [...leaves, ...historyLeaves].map((leaf) => leaf.id)];
   });
-  return JSON.stringify(keys);
+  return JSON.stringify([keys, external]);
 }
 
 /** Gives all versions of a group the same query offset. Otherwise the new one might never catch up with the old. */

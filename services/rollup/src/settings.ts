@@ -1,6 +1,5 @@
 import type { Label } from '@tandem/prometheus/series';
 
-import type { External } from './alerting/templates/data.ts';
 import type { PendingLimits } from './engine/results/pending-evaluations.ts';
 
 export interface RollupSettings {
@@ -31,8 +30,6 @@ export interface RollupSettings {
   readonly pending: PendingLimits;
   /** The maximum decompressed body size. */
   readonly maxDecodedBytes: number;
-  /** What the templates of alerting rules see as `$externalLabels` and `$externalURL`. */
-  readonly external?: External;
 }
 
 /** Returns the interval at which a source looks for evaluations that time alone has made due. */

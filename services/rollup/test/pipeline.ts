@@ -6,6 +6,7 @@ import { decode, decompress, type SeriesInput } from '@tandem/remote-write';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { until } from '@tandem/testing';
 
+import { NOTHING_EXTERNAL } from '../src/alerting/evaluation/group-alerts.ts';
 import { labelsKey } from '../src/engine/grouping.ts';
 import { planGroups } from '../src/engine/plan/plan-groups.ts';
 import { lastTick, type PlannedGroup } from '../src/engine/plan/planned-group.ts';
@@ -67,6 +68,7 @@ export class Pipeline {
   /** All instances share this registry. */
   readonly metrics = createMetrics({ version: 'test', processMetrics: false });
   nowMs = START_MS;
+  external = NOTHING_EXTERNAL;
   /** The number of idle partition checks so far. */
   idleChecks = 0;
   /** The merge partitions that make no progress. */
@@ -213,7 +215,7 @@ export class Pipeline {
   }
 
   get #rules(): RollupRules {
-    return { groups: this.groups, federatedOnly: new Set() };
+    return { groups: this.groups, federatedOnly: new Set(), external: this.external };
   }
 }
 

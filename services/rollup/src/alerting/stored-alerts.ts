@@ -23,7 +23,6 @@ interface StoredAlertsOptions {
   readonly topic: string;
   readonly partition: number;
   readonly signal: AbortSignal;
-  readonly external: External;
   readonly unreadable: (problem: string) => void;
 }
 
@@ -31,6 +30,7 @@ interface StoredAlertsOptions {
 export class StoredAlerts {
   readonly #options: StoredAlertsOptions;
   readonly #byName = new Map<string, GroupAlerts>();
+  #external: External | undefined;
 
   constructor(options: StoredAlertsOptions) {
     this.#options = options;
@@ -48,7 +48,8 @@ export class StoredAlerts {
   }
 
   /** Reads this partition's last snapshots back, except those of groups that another home has continued. */
-  async restore(): Promise<void> {
+  async restore(external: External): Promise<void> {
+    this.#external = external;
     const { partition } = this.#options;
     this.#byName.clear();
     const own = await this.#readListing(partition);
@@ -88,7 +89,7 @@ export class StoredAlerts {
   }
 
   #named(name: string): GroupAlerts {
-    const alerts = this.#byName.get(name) ?? new GroupAlerts(this.#options.external);
+    const alerts = this.#byName.get(name) ?? new GroupAlerts(this.#external);
     this.#byName.set(name, alerts);
     return alerts;
   }

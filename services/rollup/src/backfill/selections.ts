@@ -1,8 +1,9 @@
+import { parseExpression } from '@tandem/prometheus/promql';
 import type { Matcher } from '@tandem/prometheus/series';
 
 import type { PlannedGroup, PlannedRule } from '../engine/plan/planned-group.ts';
 import { type Leaf, longReachOf } from '../engine/plan/program.ts';
-import { mayRecord, type RecordedAs, type RecordingRule } from '../engine/plan/rule.ts';
+import { mayRecord, metricsOf, type RecordedAs, type RecordingRule } from '../engine/plan/rule.ts';
 import { isSubqueryMetric } from '../engine/plan/subqueries.ts';
 import { matcherText, outputLabelsOf, selectorText, seriesText, withRulesInlined } from './query-text.ts';
 import type { Steps } from './store-reader.ts';
@@ -80,12 +81,25 @@ function computedSelections(groups: readonly PlannedGroup[], usesRecorded: boole
       for (const inner of planned.subqueries ?? [])
         add(ruleOf(inner), { intervalMs: inner.stepMs, offsetMs: 0 }, isPerCluster);
       const rule = ruleOf(planned);
-      if (planned.isInHistory === true)
-        add(rule, { intervalMs: group.intervalMs, offsetMs: group.evaluationOffsetMs }, isPerCluster);
-      if (rule !== undefined && !isPerCluster) earlier.push(rule);
+      const steps = { intervalMs: group.intervalMs, offsetMs: group.evaluationOffsetMs };
+      if (planned.isInHistory === true) {
+        if (rule?.alerting === undefined) add(rule, steps, isPerCluster);
+        else for (const copy of copiesOf(rule)) add(copy, steps, false);
+      }
+      if (rule !== undefined && rule.alerting === undefined && !isPerCluster) earlier.push(rule);
     }
   }
   return [...selections.values()];
+}
+
+/** No query computes the past of an alert, so its series are copied from the store as far as that has them. */
+function copiesOf(rule: RecordingRule): readonly RecordingRule[] {
+  const { labels, line } = rule;
+  return metricsOf(rule).flatMap((record) => {
+    const text = seriesText(outputLabelsOf({ record, labels }));
+    const parsed = parseExpression(text);
+    return parsed.ok ? [{ record, labels, line, text, expression: parsed.value }] : [];
+  });
 }
 
 /** A stream aggregation has no expression, and rules cannot read it. */

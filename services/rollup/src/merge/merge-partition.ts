@@ -4,7 +4,6 @@ import type { Label } from '@tandem/prometheus/series';
 import { FEDERATED_KIND, rollupProgressRecord, SUBQUERY_KIND } from '@tandem/records';
 
 import type { ActiveRules } from '../active-rules.ts';
-import { NOTHING_EXTERNAL } from '../alerting/evaluation/group-alerts.ts';
 import { StoredAlerts } from '../alerting/stored-alerts.ts';
 import { labelsKey } from '../engine/grouping.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
@@ -78,7 +77,6 @@ export class MergePartition {
     this.#tenants = new KnownTenants(settings.silentTenantMs);
     this.#alerts = new StoredAlerts({
       ...{ log, topic: settings.topics.rollups, partition: claim.partition, signal: claim.signal },
-      external: settings.external ?? NOTHING_EXTERNAL,
       unreadable: (problem) => observer.unreadable('rollups', problem),
     });
   }
@@ -111,7 +109,7 @@ export class MergePartition {
     const { changed } = rules;
     const signal = AbortSignal.any([claim.signal, changed]);
     const previous = [...this.#groups.values()];
-    await this.#alerts.restore();
+    await this.#alerts.restore(rules.external);
     this.#replaceGroups(await this.#restoreGroups());
     const resolved = this.#alerts.retire(rules.groups);
     this.#outputs.push(...(resolved ?? []));

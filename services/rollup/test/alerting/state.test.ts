@@ -1,7 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
+import { MemoryLog } from '@tandem/log/memory';
 import { testRuns, testSeed, until } from '@tandem/testing';
 
-import { MINUTE, Pipeline, START_MS } from '../pipeline.ts';
+import { homePartitionOf } from '../../src/engine/plan/planned-group.ts';
+import { readProgress } from '../../src/records/rollups.ts';
+import { MINUTE, PARTITIONS, Pipeline, START_MS } from '../pipeline.ts';
 import { randomOf } from '../prometheus/series.ts';
 import { feed, minuteOf, type Reading, snapshotsIn, summaryOf } from './alerting-pipeline.ts';
 
@@ -83,6 +86,67 @@ describe('a firing alert', () => {
         'ALERTS_FOR_STATE alertname Busy host a ',
       ]);
     });
+  });
+});
+
+test('a reload gives templates the new external labels, and the alert goes on', async () => {
+  const pipeline = new Pipeline(hostsWith({ ...BUSY, annotations: { text: '{{ $externalLabels.region }}' } }));
+  const lastText = (): string | undefined => snapshotsIn(pipeline).at(-1)?.rules[0]?.alerts[0]?.annotations[0]?.value;
+  try {
+    await pipeline.startInstance();
+    for (let minute = 0; minute <= 6; minute++) {
+      if (minute === 4) pipeline.external = { externalLabels: [{ name: 'region', value: 'eu' }], externalUrl: '' };
+      pipeline.reload();
+      await feed(pipeline, minute, { t: [loadOf('a', 1)] });
+      if (minute > 0) await pipeline.untilRecorded(START_MS + minute * MINUTE);
+    }
+  } finally {
+    await pipeline.endAll();
+  }
+  expect([lastText(), ...lastAlerts(pipeline)]).toEqual(['eu', 'Busy a firing 1 3 -']);
+});
+
+describe('alerts whose home moves at a restart', () => {
+  const ALONE = hostsWith(BUSY);
+  const readBy = (name: string): object => ({
+    groups: [
+      { name: 'hosts', rules: [BUSY] },
+      { name, rules: [{ record: 'n', expr: 'count(ALERTS)' }] },
+    ],
+  });
+  const homeOf = (rules: object): number => homePartitionOf(new Pipeline(rules).groups[0] ?? {}, PARTITIONS);
+  const shared = Array.from('abcdefghijklmnop', readBy).find((rules) => homeOf(rules) !== homeOf(ALONE)) ?? {};
+
+  test.each([
+    ['old', homeOf(ALONE)],
+    ['new', homeOf(shared)],
+  ])('have each evaluation once if the %s home was behind', async (_, behind) => {
+    const pipeline = new Pipeline(ALONE);
+    const hasRecorded = async (partition: number, minute: number): Promise<boolean> => {
+      const source = { topic: 'rollups', partition, signal: new AbortController().signal };
+      return [...(await readProgress(new MemoryLog(pipeline.storage), source)).values()].map(minuteOf).includes(minute);
+    };
+    try {
+      await pipeline.startInstance();
+      for (let minute = 0; minute <= 6; minute++) {
+        if (minute === 2) pipeline.stalled.add(behind);
+        if (minute === 5) pipeline.stalled.clear();
+        if (minute === 5) pipeline.change(shared);
+        if (minute === 2 || minute === 5) await restart(pipeline, 'killed');
+        await feed(pipeline, minute, { t: [loadOf('a', 1)] });
+        for (let partition = 0; partition < PARTITIONS && minute > 0; partition++) {
+          if (!pipeline.stalled.has(partition)) await until(() => hasRecorded(partition, minute), { what: 'progress' });
+        }
+      }
+    } finally {
+      await pipeline.endAll();
+    }
+    const snapshots = snapshotsIn(pipeline);
+    expect(snapshots.map(({ rules }) => rules.flatMap(({ alerts }) => alerts.map(summaryOf)).join())).toEqual([
+      ...Array<string>(2).fill('Busy a pending 1 - -'),
+      ...Array<string>(4).fill('Busy a firing 1 3 -'),
+    ]);
+    expect([snapshots[0]?.partition, snapshots.at(-1)?.partition]).toEqual([homeOf(ALONE), homeOf(shared)]);
   });
 });
 

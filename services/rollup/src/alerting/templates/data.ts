@@ -1,6 +1,6 @@
 // The values that templates see, with the names of Prometheus' types, which appear in error messages.
 import { functionTable, GoList, GoMap, GoStruct, type GoType, structType, type Value } from '@tandem/go/template';
-import type { FloatHistogram } from '@tandem/prometheus/histogram';
+import { formatHistogram } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
 
 import { labelValue } from '../../engine/grouping.ts';
@@ -68,8 +68,4 @@ function valueOf(value: Element['value']): Value {
   const methods = functionTable({ String: { parameters: ['any'], call: () => formatHistogram(value) } });
   const { schema, zeroThreshold, zeroCount, count, sum } = value;
   return new GoStruct({ ...HISTOGRAM, methods }, [BigInt(schema), zeroThreshold, zeroCount, count, sum]);
-}
-
-function formatHistogram({ count, sum }: FloatHistogram): string {
-  return `{count:${count}, sum:${sum}}`;
 }

@@ -6,6 +6,7 @@ import { type LongWindow, keyOfWindow, SPAN_MS, spanAt, TOP_LEVEL } from '../par
 import { BLOCK_BYTES, samplesPerBlock } from '../window/block-pool.ts';
 import type { PlannedGroup, PlannedRule } from './planned-group.ts';
 import { type Leaf, longReachOf, windowInMemoryOf } from './program.ts';
+import { metricsOf } from './rule.ts';
 
 /** What a rule needs for each series that it reads, if no other rule reads that series. */
 export interface RuleCost {
@@ -66,7 +67,7 @@ function recordingIntervals(groups: readonly PlannedGroup[]): (leaf: Leaf) => nu
   };
   for (const { group, rules } of groups) {
     for (const { rule, subqueries = [] } of rules) {
-      note(rule.record, group.intervalMs);
+      for (const metric of metricsOf(rule)) note(metric, group.intervalMs);
       for (const subquery of subqueries) note(subquery.rule.record, subquery.stepMs);
     }
   }

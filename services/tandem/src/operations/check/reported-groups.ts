@@ -8,11 +8,13 @@ export function ruleGroupsOf(reports: readonly GroupReport[]): readonly RuleGrou
     .filter(({ source }) => source === 'rules')
     .map(({ name, file, interval, queryOffset, limit, rules }) => ({
       ...{ name, file, limit, intervalMs: interval * 1000, evaluationOffsetMs: 0, queryOffsetMs: queryOffset * 1000 },
-      rules: rules.flatMap(({ name: record, query: text, labels, skipped, line = 1 }): readonly RecordingRule[] => {
-        const parsed = parseExpression(text);
-        if (!parsed.ok || skipped === true) return [];
-        const pairs = Object.entries(labels).map(([label, value]) => ({ name: label, value }));
-        return [{ record, text, expression: parsed.value, labels: pairs, line }];
-      }),
+      rules: rules.flatMap(
+        ({ type, name: record, query: text, labels, skipped, line = 1 }): readonly RecordingRule[] => {
+          const parsed = parseExpression(text);
+          if (!parsed.ok || skipped === true || type === 'alerting') return [];
+          const pairs = Object.entries(labels).map(([label, value]) => ({ name: label, value }));
+          return [{ record, text, expression: parsed.value, labels: pairs, line }];
+        },
+      ),
     }));
 }

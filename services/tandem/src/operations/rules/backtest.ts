@@ -2,7 +2,7 @@ import type { RecordReader } from '@tandem/log';
 import type { RuleGroup } from '@tandem/rollup/engine';
 import { backtestLog, type BacktestReport, type TestedRule } from '@tandem/rollup/offline';
 
-import { rollupSettings } from '../../setup/config/rollup-settings.ts';
+import { externalOf, rollupSettings } from '../../setup/config/rollup-settings.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { formatSpan, formatTime } from '../../text/times.ts';
 import { counted, firstFew, unreadableNote } from '../../text/words.ts';
@@ -41,7 +41,7 @@ export async function backtestRules(
   request: BacktestRequest,
 ): Promise<BacktestOutcome> {
   const { tried, running, nowMs } = request;
-  const { topics, maxDecodedBytes, external } = rollupSettings(config);
+  const { topics, maxDecodedBytes } = rollupSettings(config);
   const identityOf = ({ record, labels }: RuleGroup['rules'][number]): string => JSON.stringify([record, labels]);
   const replaced = new Set(tried.flatMap(({ rules }) => rules.map(identityOf)));
   const inPlace = running.map((group) => {
@@ -49,7 +49,7 @@ export async function backtestRules(
     return same ?? { ...group, rules: group.rules.filter((rule) => !replaced.has(identityOf(rule))) };
   });
   const report = await backtestLog({
-    ...{ ...request, log, maxDecodedBytes, external },
+    ...{ ...request, log, maxDecodedBytes, external: externalOf(config) },
     topic: topics.deduped,
     groups: [...new Set([...inPlace, ...tried])],
     isTried: (group) => tried.includes(group),

@@ -51,12 +51,11 @@ export function rollupSettings(config: TandemConfig): RollupSettings {
     tickMs: TICK_MS,
     pending: PENDING,
     maxDecodedBytes: ingest.max_decoded_size,
-    external: externalOf(config),
   };
 }
 
 /** Returns the labels and the URL by which alerts name their origin. Prometheus' URL never ends with a slash. */
-export function externalOf({ rollup: { alerting }, web }: TandemConfig): NonNullable<RollupSettings['external']> {
+export function externalOf({ rollup: { alerting }, web }: TandemConfig): NonNullable<RollupRules['external']> {
   return {
     externalLabels: Object.entries(alerting.external_labels).map(([name, value]) => ({ name, value })),
     externalUrl: (alerting.external_url ?? web.external_url)?.href.replace(/\/+$/u, '') ?? '',
@@ -96,7 +95,12 @@ export function readRules(config: TandemConfig, logger: Pick<Logger, 'warn'>, lo
   handleUnsupported([...plan.refused.map(formatRefusal), ...aggregations.refused], rollup.unsupported, logger);
   warnOfAlerting(plan, logger);
   const isFederated = ({ group }: PlannedGroup): boolean => group.file === FEDERATED_FILE;
-  return { groups, federatedOnly: new Set(groups.filter(isFederated).map(({ id }) => id)), skipped: plan.refused };
+  return {
+    groups,
+    federatedOnly: new Set(groups.filter(isFederated).map(({ id }) => id)),
+    skipped: plan.refused,
+    external: externalOf(config),
+  };
 }
 
 /** Says which alerting rules, or which parts of them, do not run. */

@@ -1,0 +1,171 @@
+import { describe, expect, test } from '@jest/globals';
+import { fingerprintOf } from '@tandem/prometheus/series';
+
+import type { RuleAlerts } from '../../src/alerting/evaluation/alert.ts';
+import { alertingRuleOf } from '../../src/alerting/evaluation/alerting-rule.ts';
+import { expandResults, MAX_ALERTS } from '../../src/alerting/evaluation/expand-results.ts';
+import { NOTHING_EXTERNAL } from '../../src/alerting/evaluation/group-alerts.ts';
+import { nextAlerts } from '../../src/alerting/evaluation/next-alerts.ts';
+import { encodeSnapshot } from '../../src/alerting/snapshot.ts';
+import { selectionsOf } from '../../src/backfill/selections.ts';
+import { planGroups } from '../../src/engine/plan/plan-groups.ts';
+import type { PlannedGroup } from '../../src/engine/plan/planned-group.ts';
+import { RuleRunner, type Tick } from '../../src/offline/rule-runner.ts';
+import { readRuleFile } from '../../src/rule-files/read-rule-file.ts';
+import { MINUTE, START_MS } from '../pipeline.ts';
+import { type Reading, summaryOf } from './alerting-pipeline.ts';
+
+function planOf(group: object, maxWindowMs = Infinity): readonly PlannedGroup[] {
+  const text = JSON.stringify({ groups: [{ name: 'g', ...group }] });
+  const file = readRuleFile(text, 'rules.yml', { intervalMs: MINUTE, queryOffsetMs: 0, withAlerting: true });
+  if (!file.ok) throw new Error(JSON.stringify(file.problems));
+  return planGroups(file.groups, { maxWindowMs }).groups;
+}
+
+/** Evaluates a group once a minute. Each series has a value for each minute. */
+function run(group: object, series: readonly (readonly [Reading[0], readonly number[]])[]): readonly Tick[] {
+  const runner = new RuleRunner(planOf(group));
+  for (const [byName, values] of series) {
+    const labels = Object.entries(byName).map(([name, value]) => ({ name, value }));
+    const { high, low } = fingerprintOf(labels);
+    const id = runner.input.open(high, low, labels);
+    for (const [minute, value] of id < 0 ? [] : values.entries())
+      runner.input.add(id, START_MS + minute * MINUTE, value);
+  }
+  runner.begin({ fromMs: () => START_MS, external: { externalLabels: [], externalUrl: 'http://t.invalid/p' } });
+  return [...runner.advance(START_MS + (Math.max(...series.map(([, { length }]) => length)) - 1) * MINUTE)];
+}
+
+const rulesOf = (tick: Tick | undefined): readonly RuleAlerts[] => tick?.alerts?.snapshot.rules ?? [];
+const stateAt = (tick: Tick): string =>
+  rulesOf(tick)
+    .flatMap(({ error, alerts }) => [error, ...alerts.map(summaryOf)].filter(Boolean))
+    .join('; ');
+const x = (host: string): Reading[0] => ({ __name__: 'x', host });
+
+describe('an evaluation that fails', () => {
+  test('leaves the alerts as they were, so that for goes on', () => {
+    const rules = [{ alert: 'A', expr: 'x > 0', for: '2m', labels: { host: 'all' } }];
+    expect(
+      run({ rules }, [
+        [x('a'), [1, 1, 1]],
+        [x('b'), [0, 1, 0]],
+      ]).map(stateAt),
+    ).toEqual([
+      'A all pending 0 - -',
+      'vector contains metrics with the same labelset after applying alert labels; A all pending 0 - -',
+      'A all firing 0 2 -',
+    ]);
+  });
+
+  test('forgets them if they exceed the limit, which counts those that are kept firing', () => {
+    const rules = [{ alert: 'A', expr: 'x > 0', keep_firing_for: '5m' }];
+    expect(
+      run({ limit: 1, rules }, [
+        [x('a'), [1, 0, 0]],
+        [x('b'), [0, 1, 1]],
+      ]).map(stateAt),
+    ).toEqual(['A a firing 0 0 -', 'exceeded limit of 1 with 2 alerts', 'A b firing 2 2 -']);
+  });
+});
+
+describe('the replicas’ own ALERTS', () => {
+  test('are read, except those of a rule that Tandem evaluates', () => {
+    const theirs = (alertname: string): Reading[0] => ({
+      __name__: 'ALERTS',
+      alertname,
+      alertstate: 'firing',
+      cluster: 'c',
+    });
+    const rules = [
+      { alert: 'A', expr: 'x > 0' },
+      { record: 'n', expr: 'count by (alertname) (ALERTS)' },
+    ];
+    const ticks = run({ rules }, [
+      [x('a'), [1, 0]],
+      [theirs('A'), [1, 1]],
+      [theirs('B'), [1, 1]],
+    ]);
+    const counts = ticks.map(({ elements }) =>
+      elements
+        .flatMap(({ labels: [name, alert], value }) => (name?.value === 'n' ? [[alert?.value, value]] : []))
+        .sort(),
+    );
+    expect(counts).toEqual([
+      [
+        ['A', 1],
+        ['B', 1],
+      ],
+      [['B', 1]],
+    ]);
+  });
+});
+
+test('a backfill copies the past of an alert from the store, and does not take its expression for it', () => {
+  const rules = [
+    { alert: 'A', expr: 'x > 0', for: '5m' },
+    { record: 'n', expr: 'count_over_time(ALERTS[7d])' },
+  ];
+  const computed = selectionsOf(planOf({ rules }, 60 * MINUTE), false).filter(({ kind }) => kind !== 'raw');
+  expect(computed).toMatchObject([
+    { query: expect.stringMatching(/^\{.*"ALERTS".*alertname"?="A"\}$|^ALERTS\{alertname="A"\}$/u) },
+  ]);
+});
+
+describe('a template', () => {
+  const expanded = (text: string): { readonly text: string | undefined; readonly failures: unknown } => {
+    const [tick] = run({ rules: [{ alert: 'A', expr: 'x', annotations: { text } }] }, [[x('a'), [1]]]);
+    return { text: rulesOf(tick)[0]?.alerts[0]?.annotations[0]?.value, failures: tick?.alerts?.templateFailures };
+  };
+
+  test.each([['{{ query $labels.__name__ }}'], ['{{ printf "x{host=\'%s\'}" (toLower "a\',other!=\'b") | query }}']])(
+    'yields an error, which is counted, for the unplanned query of %s',
+    (template) => {
+      const problem: unknown = expect.stringContaining('this query is not computed on the stream');
+      expect(expanded(template)).toEqual({ text: problem, failures: [{ rule: 'A', problem }] });
+    },
+  );
+
+  // promtool gives these two functions no URL, so it cannot judge them.
+  test('has the external URL and its path', () => {
+    expect(expanded('{{ externalURL }} {{ pathPrefix }}')).toEqual({ text: 'http://t.invalid/p /p', failures: [] });
+  });
+
+  test('is cut where the alert would no longer fit in a record', () => {
+    const { text, failures } = expanded('{{ range 200000 }}ab{{ end }}');
+    expect([text?.length, failures]).toEqual([100_000, [{ rule: 'A', problem: expect.stringContaining('are cut') }]]);
+  });
+});
+
+describe('a snapshot', () => {
+  test('keeps a resolved alert for 15 minutes, and is a few bytes without any', () => {
+    const ticks = run({ rules: [{ alert: 'A', expr: 'x > 0' }] }, [[x('a'), [1, ...Array<number>(17).fill(0)]]]);
+    expect(ticks.slice(-2).map(stateAt)).toEqual(['A a resolved 0 0 1', '']);
+    const address = { group: '', topic: '', partition: 0 };
+    const records = ticks.slice(-1).flatMap(({ alerts }) => (alerts ? encodeSnapshot(alerts.snapshot, address) : []));
+    expect(records).toHaveLength(1);
+    expect(records[0]?.value?.length).toBeLessThan(64);
+  });
+
+  test('takes no more alerts than its bound', () => {
+    const written = { alert: 'A', text: '1', line: 1, forMs: 0, keepFiringForMs: 0, labels: [], annotations: [] };
+    const { alerting } = alertingRuleOf(
+      { ...written, expression: { kind: 'number', value: 1, span: { from: 0, to: 1 } } },
+      new Set(),
+    );
+    const elements = Array.from({ length: MAX_ALERTS + 1 }, () => ({ labels: [], value: 1 }));
+    const surroundings = { ...NOTHING_EXTERNAL, timeMs: 0, query: () => [] };
+    expect(() => alerting && expandResults(alerting, elements, surroundings)).toThrow('more than the 50000');
+  });
+
+  test('drops a pile of resolved alerts, but none that no snapshot has ended yet', () => {
+    const base = { annotations: [], value: 1, activeAtMs: 0, firedAtMs: 0, keepFiringSinceMs: undefined };
+    const previous = Array.from({ length: MAX_ALERTS + 1 }, (_, index) => ({
+      ...{ ...base, labels: [{ name: 'n', value: String(index) }] },
+      resolvedAtMs: index === 0 ? undefined : 1,
+    }));
+    expect(nextAlerts(previous, new Map(), { forMs: 0, keepFiringForMs: 0 }, 2)).toEqual([
+      { ...previous[0], resolvedAtMs: 2 },
+    ]);
+  });
+});

@@ -1,0 +1,135 @@
+import { type Expression, METRIC_NAME, type Selector } from '@tandem/prometheus/promql';
+import { compareText, type Label, type Matcher } from '@tandem/prometheus/series';
+import type { RecordingRule } from '@tandem/rollup/engine';
+import type { Random } from '@tandem/testing';
+
+/** A value for each scrape. `undefined` is a scrape without a sample. */
+export type Values = readonly (number | 'stale' | undefined)[];
+
+export interface RandomSeries {
+  readonly labels: readonly Label[];
+  readonly values: Values;
+}
+
+export interface Scrapes {
+  /** The first one, Unix ms. */
+  readonly startMs: number;
+  readonly intervalMs: number;
+  readonly count: number;
+}
+
+const TARGETS = 3;
+const BOUNDS = ['0.1', '1', '10', '10000', '+Inf'];
+/** Values that the regular expressions of public rules often ask for. */
+const USUAL_VALUES = ['x', '500', '404', '200', '1', ''];
+
+/** Returns series that a rule selects, with values near its numbers, so that it often fires and resolves. */
+export function randomSeriesFor(rule: RecordingRule, scrapes: Scrapes, random: Random): readonly RandomSeries[] {
+  const { labels = [], annotations = [], queries = [] } = rule.alerting ?? {};
+  const nodes = [rule.expression, ...queries.map(({ expression }) => expression)].flatMap(nodesOf);
+  const numbers = nodes.flatMap((node) => (node.kind === 'number' ? [node.value] : []));
+  const inTemplates = [...labels, ...annotations].flatMap(({ value }) =>
+    Array.from(value.matchAll(/(?:\$l|\.L)abels\.(\w+)/gu), ([, name = '']) => name),
+  );
+  // Some labels are missing now and then, because templates must cope with that.
+  const names = new Set(['instance', ...nodes.flatMap(labelsNamedIn), ...inTemplates.filter(() => random.chance(0.9))]);
+  const selectors = nodes.filter((node): node is Selector => node.kind === 'selector');
+  const everywhere = selectors.flatMap(({ matchers }) => matchers.filter(({ name }) => name !== METRIC_NAME));
+  // The series of a template's query come in the order in which promtool has loaded them, which is random.
+  const targets = queries.length > 0 ? 1 : TARGETS;
+  const all = new Map<string, RandomSeries>();
+  for (const { matchers } of selectors) {
+    // Series match those of other selectors only if they have the same labels.
+    const conditions = [...matchers, ...(random.chance(0.8) ? everywhere : [])];
+    const isMissing = random.chance(0.1);
+    for (let target = 0; target < targets && !isMissing; target++) {
+      const own = labelsFor(
+        new Set([METRIC_NAME, ...names, ...conditions.map(({ name }) => name)]),
+        matchers,
+        conditions,
+        target,
+      );
+      for (const series of seriesOf(own, () => randomValues(numbers, scrapes, random))) {
+        all.set(JSON.stringify(series.labels), series);
+      }
+    }
+  }
+  return [...all.values()];
+}
+
+function nodesOf(node: Expression): readonly Expression[] {
+  if (node.kind === 'call') return [node, ...node.args.flatMap(nodesOf)];
+  if (node.kind === 'binary') return [node, ...nodesOf(node.left), ...nodesOf(node.right)];
+  return 'body' in node ? [node, ...nodesOf(node.body)] : [node];
+}
+
+function labelsNamedIn(node: Expression): readonly string[] {
+  const named = node.kind === 'aggregation' ? node.grouping.labels : [];
+  const matched = node.kind === 'binary' ? (node.matching?.labels ?? []) : [];
+  return [...named, ...matched].filter((name) => name !== 'le');
+}
+
+function labelsFor(
+  names: ReadonlySet<string>,
+  own: readonly Matcher[],
+  all: readonly Matcher[],
+  target: number,
+): readonly Label[] {
+  return [...names].map((name) => {
+    const usual = name === 'instance' ? `host-${target}.example.org:9100` : `${name}${target}`;
+    const wanted = all.filter((matcher) => matcher.name === name && !matcher.type.startsWith('!'));
+    const candidates = [
+      ...wanted.flatMap(({ type, value }) => (type === '=' ? [value] : examplesOf(value, target))),
+      usual,
+      ...USUAL_VALUES,
+    ];
+    const required = own.filter((matcher) => matcher.name === name);
+    return { name, value: candidates.find((value) => required.every(({ matches }) => matches(value))) ?? usual };
+  });
+}
+
+/** Guesses at texts that a regular expression matches. */
+function examplesOf(pattern: string, target: number): readonly string[] {
+  const plain = pattern
+    .replaceAll(/\((?:\?:)?([^()|]*)[^()]*\)\??/gu, '$1')
+    .replaceAll(/\.[*+]|\\d[*+]?|\[[^\]]*\][*+]?|(?<!\\)\./gu, String(target))
+    .replaceAll(/[\\^$?]/gu, '');
+  return plain.split('|');
+}
+
+/** A classic histogram gets its buckets, whose counts add up. */
+function seriesOf(labels: readonly Label[], values: () => Values): readonly RandomSeries[] {
+  const sorted = (all: readonly Label[]): readonly Label[] =>
+    all.filter(({ value }) => value !== '').toSorted((a, b) => compareText(a.name, b.name));
+  const isHistogram = labels.some(({ name, value }) => name === METRIC_NAME && value.endsWith('_bucket'));
+  if (!isHistogram || labels.some(({ name }) => name === 'le')) return [{ labels: sorted(labels), values: values() }];
+  const counts = values();
+  return BOUNDS.map((value, index) => ({
+    labels: sorted([...labels, { name: 'le', value }]),
+    values: counts.map((count) => (typeof count === 'number' ? count * Math.min(index + 1, BOUNDS.length - 1) : count)),
+  }));
+}
+
+/** Returns a gauge, a counter or a time. It changes its level or its rate now and then, and may pause. */
+function randomValues(numbers: readonly number[], { startMs, intervalMs, count }: Scrapes, random: Random): Values {
+  const level = (): number => {
+    if (random.chance(0.35)) return random.pick([0, 1]);
+    return random.pick([1, 100, ...numbers.filter(Number.isFinite)]) * random.pick([0.5, 1, 1, 2, 64, 4096]);
+  };
+  const kind = random.pick(['gauge', 'gauge', 'gauge', 'counter', 'counter', 'counter', 'falling', 'flapping', 'time']);
+  let current = level();
+  let total = 0;
+  let pause = 0;
+  return Array.from({ length: count }, (_, scrape) => {
+    if (random.chance(2 / count)) current = level();
+    total += (current * intervalMs) / 1000;
+    if (--pause > 0) return undefined;
+    if (random.chance(0.4 / count)) {
+      pause = random.between(1, count / 2);
+      return random.chance(0.7) ? 'stale' : undefined;
+    }
+    if (kind === 'time') return startMs / 1000 + current;
+    if (kind === 'flapping') return current * (scrape % 2);
+    return kind === 'gauge' ? current : kind === 'falling' ? 0 - total : total;
+  });
+}
