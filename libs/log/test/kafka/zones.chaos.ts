@@ -1,7 +1,9 @@
+import { readFileSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
+import { join } from 'node:path';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { KafkaCluster, kafkaProcess, until } from '@tandem/testing';
+import { KafkaCluster, type KafkaProcess, kafkaProcess, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { KafkaLog } from '../../src/kafka/kafka-log.ts';
@@ -48,6 +50,21 @@ describeWith('three brokers in three zones, with their default of one in-sync re
     await until(async () => (await weakOf(topic)) !== '', { what: 'the weak setting' });
     await log.createTopics([topic]);
     expect(await weakOf(topic)).toBe('min.insync.replicas is 1');
+  });
+
+  test('give a reader a batch from any replica that has it whole, and the later ones if none has', async () => {
+    const topic = 'damaged';
+    const texts = ['first', 'second', 'third'];
+    await log.createTopics([topicOf(topic)]);
+    for (const text of texts) await log.append([{ topic, partition: 0, key: null, value: Buffer.from(text) }]);
+    const damage = ({ dataPath }: KafkaProcess): void => {
+      const file = join(dataPath, `${topic}-0`, `${'0'.repeat(20)}.log`);
+      writeFileSync(file, readFileSync(file, 'latin1').replace('second', 'SECOND'), { encoding: 'latin1', flag: 'r+' });
+    };
+    damage(await cluster.leaderOf(topic));
+    expect(await values(log, topic, 0)).toEqual(texts);
+    for (const node of cluster.nodes) damage(node);
+    expect(await values(log, topic, 0)).toEqual(['first', 'third']);
   });
 
   test("serve a reader from its zone's follower up to the barrier, and from the leader once that is gone", async () => {
