@@ -33,10 +33,16 @@ describe('an evaluation', () => {
   });
 
   test('is skipped if a source started after it', () => {
-    const partition = new TestPartition();
+    const partition = new TestPartition(0);
     partition.take(0, 10);
     partition.take(0, 20);
     expect(partition.take(1, 20)).toBe('20,1 left out');
+  });
+
+  test('is not missed if it precedes the first one of its group', () => {
+    const partition = new TestPartition(-Infinity, 2, ROOMY);
+    for (const timeMs of [10, 20, 30, 40]) partition.take(0, timeMs);
+    expect([partition.take(1, 20), partition.take(1, 40)]).toEqual(['20', '40,1 left out']);
   });
 
   test('times out in log time, however fast a backlog is read', () => {

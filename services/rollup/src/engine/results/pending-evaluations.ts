@@ -116,9 +116,14 @@ export class PendingEvaluations {
       if (isComplete) {
         this.#lastFrom = pending.from;
         complete.push({ timeMs, tenants: combineSources(pending.partials) });
-      } else if (timeMs > this.#recordedMs) skipped++;
+      } else if (timeMs > this.#recordedMs && (this.#hasBegun || timeMs > reachedMs)) skipped++;
     }
     return { complete, skipped };
+  }
+
+  /** Sources begin a new group at different times, so it begins with the last of them and has missed nothing before. */
+  get #hasBegun(): boolean {
+    return this.#recordedMs !== -Infinity || this.#lastFrom !== Infinity;
   }
 
   #mayWait({ sinceMs }: Pending): boolean {

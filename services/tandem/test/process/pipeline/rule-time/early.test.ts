@@ -38,6 +38,8 @@ describe('a result', () => {
       await stage.passTo(12, 1);
       await stage.passTo(33, 1, within(stage, 'xs', 3));
       await expectRight(stage, XS, { from: 5, until: 30, every: EVERY });
+      // The partition with samples began earlier than those without.
+      expect(await stage.metrics.render()).toMatch(/^tandem_rollup_rule_group_iterations_missed_total\{.*xs.*\} 0$/mu);
     });
   });
 
