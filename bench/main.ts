@@ -18,6 +18,7 @@ import { benchPath } from './path/benchmark.ts';
 import { ENCODINGS, ROUTE_IDS } from './path/relays.ts';
 import { benchRollup } from './rollup/benchmark.ts';
 import { benchSlos } from './rollup/slo/benchmark.ts';
+import { benchWide } from './rollup/wide/benchmark.ts';
 import { reportOf, type Result } from './sections.ts';
 import { benchStart } from './start/benchmark.ts';
 import { WORKLOADS } from './workloads.ts';
@@ -26,7 +27,7 @@ import { WORKLOADS } from './workloads.ts';
 const INGEST_PARTS = { cost: benchIngest, latency: benchLatency, growth: benchGrowth, memory: benchMemory };
 type PartId = keyof typeof INGEST_PARTS;
 const PARTS = Object.keys(INGEST_PARTS) as PartId[];
-const ROLLUP_PARTS = ['rates', 'slo'] as const;
+const ROLLUP_PARTS = ['rates', 'wide', 'slo'] as const;
 const SLOS = 100;
 const SERIES = '100000,1000000';
 const PACED = {
@@ -54,10 +55,10 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
   --seconds  seconds for which it measures (default 30)
   --parts    comma-separated parts of ingest: cost, latency, growth, memory
              (default all, or cost with --subjects or --workloads),
-             or of rollup: rates, slo (default both, or slo with --slos)
+             or of rollup: rates, wide, slo (default all, or slo with --slos)
 
 These flags change what is measured, so docs/benchmarks.md stays as it is. Lists are comma-separated:
-  --series     series counts for the rates of rollup (default ${SERIES});
+  --series     series counts for rates and wide of rollup (default ${SERIES});
                a million needs two idle cores and a lot of memory;
                or per replica for paced (default ${PACED.series})
   --new-series the same for series that have just begun (default 1000000, or none with --series)
@@ -150,6 +151,7 @@ if (
   await show(await benchHistory(report));
 } else if (name === 'rollup') {
   if (rollupParts?.includes('rates')) await show(await benchRollup({ series, report }), values.series === undefined);
+  if (rollupParts?.includes('wide')) await show(await benchWide(series, report), values.series === undefined);
   if (rollupParts?.includes('slo')) await show(await benchSlos(slos, report), values.slos === undefined);
 } else if (name === 'start') {
   await show(await benchStart(rounds, report));

@@ -13,6 +13,7 @@ import { type PacedResult, renderPaced } from './paced/report.ts';
 import { type PathResult, renderPath } from './path/report.ts';
 import { renderRollup, type RollupResult } from './rollup/benchmark.ts';
 import { renderSlos, type SloResult } from './rollup/slo/benchmark.ts';
+import { renderWide, type WideResult } from './rollup/wide/benchmark.ts';
 import { renderStart, type StartResult } from './start/benchmark.ts';
 
 interface Results {
@@ -28,6 +29,7 @@ interface Results {
   readonly history: HistoryResult;
   readonly rollup: RollupResult;
   readonly 'rollup-slo': SloResult;
+  readonly 'rollup-wide': WideResult;
   readonly start: StartResult;
 }
 
@@ -44,6 +46,7 @@ const SECTIONS: { [Name in keyof Results]: [title: string, render: (result: Resu
   history: ['Notification history', renderHistory],
   rollup: ['Roll-ups', renderRollup],
   'rollup-slo': ['SLOs', renderSlos],
+  'rollup-wide': ['Wide rules', renderWide],
   start: ['Start time', renderStart],
 };
 

@@ -175,11 +175,14 @@ export async function appendScrape(log: Log, scrapes: ScrapeSource, scrape: numb
   const bodies = Array.from({ length: scrapes.bodies }, (_, index) =>
     recordOf(index, scrapes.body(index, scrape, beginsMs), scrapes.protocol),
   );
-  const headers = encodeWatermark(beginsMs + scrapes.shape.scrapeMs);
-  const marks = Array.from({ length: PARTITIONS }, (_, partition) => ({
+  await log.append([...bodies, ...watermarksAt(beginsMs + scrapes.shape.scrapeMs)]);
+}
+
+export function watermarksAt(timeMs: number): readonly OutgoingRecord[] {
+  const headers = encodeWatermark(timeMs);
+  return Array.from({ length: PARTITIONS }, (_, partition) => ({
     ...{ topic: DEDUPED, partition, key: null, value: null, headers },
   }));
-  await log.append([...bodies, ...marks]);
 }
 
 /** A body goes to the same partition in every scrape. */

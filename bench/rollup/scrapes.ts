@@ -6,6 +6,8 @@ import { METRICS, type RateRule } from './rules.ts';
 interface ScrapeShape {
   readonly series: number;
   readonly scrapeMs: number;
+  /** Gives all series this name, instead of one of ten. */
+  readonly metric?: string;
 }
 
 /** Generates the bodies of numbered scrapes. */
@@ -41,7 +43,9 @@ export class Scrapes {
     this.protocol = protocol;
     this.shape = shape;
     this.#bodies = Array.from({ length: shape.series / SERIES_PER_BODY }, (_, body) => {
-      const series = Array.from({ length: SERIES_PER_BODY }, (__, slot) => seriesOf(body * SERIES_PER_BODY + slot));
+      const series = Array.from({ length: SERIES_PER_BODY }, (__, slot) =>
+        seriesOf(body * SERIES_PER_BODY + slot, shape.metric),
+      );
       return new TimedBody(protocol, encode(protocol, series));
     });
   }
@@ -90,17 +94,17 @@ function stepOf(series: number): number {
   return 1 + (series % STEPS);
 }
 
-function seriesOf(series: number): SeriesInput {
-  const labels = Object.entries(labelsOf(series)).map(([name, value]) => ({ name, value }));
+function seriesOf(series: number, metric?: string): SeriesInput {
+  const labels = Object.entries(labelsOf(series, metric)).map(([name, value]) => ({ name, value }));
   return { labels, samples: [{ value: FIRST_VALUE, timestampMs: ANY_MS }] };
 }
 
-function labelsOf(series: number): Readonly<Record<string, string>> {
+function labelsOf(series: number, metric?: string): Readonly<Record<string, string>> {
   const slot = series % SERIES_PER_POD;
   const pod = Math.floor(series / SERIES_PER_POD);
   const service = pick(SERVICES, pod);
   return {
-    __name__: pick(METRICS, slot),
+    __name__: metric ?? pick(METRICS, slot),
     cluster: `prod-eu-west-1-${Math.floor(pod / PODS_PER_BODY) % CLUSTERS}`,
     container: service,
     endpoint: 'metrics',
@@ -108,7 +112,7 @@ function labelsOf(series: number): Readonly<Record<string, string>> {
     job: service,
     namespace: pick(NAMESPACES, pod),
     node: `ip-10-0-7-${pod % NODES}.eu-west-1.compute.internal`,
-    path: `/api/v1/items/${Math.floor(slot / METRICS.length)}`,
+    path: `/api/v1/items/${metric === undefined ? Math.floor(slot / METRICS.length) : slot}`,
     pod: `${service}-${(pod * 2_654_435_761).toString(16).slice(-9)}-${pod.toString(36).padStart(5, 'x')}`,
     prometheus: 'monitoring/k8s',
   };

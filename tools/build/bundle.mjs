@@ -46,6 +46,7 @@ const { output } = await build({
   input: [
     'services/tandem/src/main.ts',
     'services/tandem/src/console/rules/trial-process.ts',
+    'services/tandem/src/process/rollup-thread/rollup-worker.ts',
     'services/tandem/src/setup/security/password-worker.ts',
   ],
   resolve: {

@@ -26,7 +26,7 @@ export interface RollupOptions {
   /** Returns the log's active layout. It is only called after the log has been used. */
   readonly layout: () => SeriesLayout;
   readonly logger: Logger;
-  readonly metrics: Metrics;
+  readonly metrics: Pick<Metrics, 'instruments' | 'beforeRead' | 'beforeRender'>;
   /** Wall clock, Unix ms. */
   readonly now: () => number;
   /** Resolves to whether senders can deliver samples. While they cannot, time stands still for rules. */

@@ -18,8 +18,8 @@ export interface RollupSettings {
   readonly watermarkDelayMs: number;
   /** Whether a group runs ahead of the watermark once its senders have shown that its samples are complete. */
   readonly isEarly: boolean;
-  /** The time for which the rules of a tenant go on after its last samples. */
-  readonly silentTenantMs: (tenant: string) => number;
+  /** The time for which the rules of a tenant go on after its last samples. Those of the default tenant never end. */
+  readonly silentTenants: { readonly forMs: number; readonly defaultTenant?: string };
   /** The idle time after which the wall clock advances the watermark of an unused partition. */
   readonly idleAfterMs: number;
   /** The same timeout for a partition that has had samples. It equals dedup's `watermark_patience`. */

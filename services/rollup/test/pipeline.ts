@@ -40,7 +40,7 @@ export const SETTINGS: RollupSettings = {
   dedupGroup: 'dedup',
   watermarkDelayMs: 30_000,
   isEarly: false,
-  silentTenantMs: () => 0,
+  silentTenants: { forMs: 0 },
   idleAfterMs: Infinity,
   tickMs: 5,
   pending: { timeoutMs: 60 * MINUTE, maxPending: 60 },

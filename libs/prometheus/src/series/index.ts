@@ -1,6 +1,9 @@
-export { fingerprintOf, LabelHasher, MAX_SHARDS, shardOf, toHex } from './fingerprint.ts';
+export { type Fingerprint, fingerprintOf, MAX_SHARDS, shardOf, toHex } from './fingerprint.ts';
 export { Int32List } from './int32-list.ts';
 export { compareText } from '@tandem/go/strings';
+export { LabelBlock, type LabelFormat, setVarint, varintSize } from './label-block.ts';
+export { LabelHasher } from './label-hasher.ts';
+export { LabelReader, sharedLabel } from './shared-label.ts';
 export { type Label } from './label.ts';
 export {
   anchored,

@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 
-import { type Fingerprint, fingerprintOf, LabelHasher, toHex } from '../../src/series/fingerprint.ts';
+import { type Fingerprint, fingerprintOf, toHex } from '../../src/series/fingerprint.ts';
+import { LabelHasher } from '../../src/series/label-hasher.ts';
 import { SeriesTable } from '../../src/series/series-table.ts';
 
 const label = fc.record({ name: fc.string({ minLength: 1 }), value: fc.string({ minLength: 1 }) });

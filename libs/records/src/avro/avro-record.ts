@@ -26,6 +26,11 @@ export interface AvroRecordOptions extends AvroSchema {
   readonly previous?: readonly AvroSchema[];
 }
 
+interface StoredRecord {
+  readonly value: Uint8Array | null;
+  readonly headers: RecordHeaders;
+}
+
 const MARKER = 0xc301;
 /** Marker and fingerprint. */
 const PROLOGUE_BYTES = 10;
@@ -52,14 +57,33 @@ export class AvroRecord<T> {
   }
 
   encode(value: T): EncodedRecord {
-    return {
-      value: Buffer.concat([this.#prologue, this.#codec().type.toBuffer(value)]),
-      headers: { [HEADER.version]: String(RECORD_VERSION) },
-    };
+    return this.wrap(this.#codec().type.toBuffer(value));
+  }
+
+  /** Makes a record from a copy of a body that is already in the current schema. */
+  wrap(body: Uint8Array): EncodedRecord {
+    return { value: Buffer.concat([this.#prologue, body]), headers: { [HEADER.version]: String(RECORD_VERSION) } };
   }
 
   /** Decodes a record of the current or an adjacent version. */
-  decode(record: { readonly value: Uint8Array | null; readonly headers: RecordHeaders }): AvroResult<T> {
+  decode(record: StoredRecord): AvroResult<T> {
+    return this.#decode(
+      record,
+      (fingerprint, isNewer) => this.#codec().readers.get(fingerprint) ?? (isNewer ? this.#decodePrefix : undefined),
+    );
+  }
+
+  /** Decodes a record of the current or the next version with a reader of the current schema, which may throw. */
+  decodeWith<Value>(record: StoredRecord, read: (body: Uint8Array) => Value): AvroResult<Value> {
+    return this.#decode(record, (fingerprint, isNewer) =>
+      isNewer || fingerprint === this.#options.fingerprint ? read : undefined,
+    );
+  }
+
+  #decode<Value>(
+    record: StoredRecord,
+    readerOf: (fingerprint: string, isNewer: boolean) => Decode | undefined,
+  ): AvroResult<Value> {
     if (record.value === null) return this.#problem('it has no value');
     const version = Number(record.headers[HEADER.version]);
     if (!isReadableVersion(version)) return this.#problem(`version ${version} is too far from ${RECORD_VERSION}`);
@@ -68,11 +92,10 @@ export class AvroRecord<T> {
       return this.#problem('it is not in single-object encoding');
     }
     const fingerprint = Buffer.from(bytes.subarray(2, PROLOGUE_BYTES)).reverse().toString('hex');
-    const reader =
-      this.#codec().readers.get(fingerprint) ?? (version > RECORD_VERSION ? this.#decodePrefix : undefined);
+    const reader = readerOf(fingerprint, version > RECORD_VERSION);
     if (reader === undefined) return this.#problem(`schema ${fingerprint} is not known`);
     try {
-      return { ok: true, value: reader(bytes.subarray(PROLOGUE_BYTES)) as T };
+      return { ok: true, value: reader(bytes.subarray(PROLOGUE_BYTES)) as Value };
     } catch (error) {
       return this.#problem(error instanceof Error ? error.message : String(error));
     }

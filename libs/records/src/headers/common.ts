@@ -26,6 +26,8 @@ export const HEADER = {
   downSamples: 'down-samples',
   replicaLabel: 'replica-label',
   resumed: 'resumed',
+  /** The number of a record of `partials` among those of one source and evaluation, from 0. */
+  piece: 'piece',
   snappyBytes: 'snappy-bytes',
   epoch: 'epoch',
   sourcePartition: 'source-partition',

@@ -1,5 +1,5 @@
 import type { HistogramMessage } from '@tandem/prometheus/histogram';
-import { isStaleMarker, type Label } from '@tandem/prometheus/series';
+import { isStaleMarker, type Label, LabelReader } from '@tandem/prometheus/series';
 
 import type { Failure } from '../problem.ts';
 import { textOf } from '../protobuf/cursor.ts';
@@ -44,7 +44,7 @@ export function decode(protocol: Protocol, data: Uint8Array): DecodeResult {
 }
 
 /** Returns the current series' non-empty labels in request order. */
-export function decodeLabels(walker: Walker): Label[] {
+export function decodeLabels(walker: Walker, shared?: LabelReader): Label[] {
   const { data } = walker.cursor;
   const span: LabelSpan = { nameFrom: 0, nameTo: 0, valueFrom: 0, valueTo: 0 };
   const labels: Label[] = [];
@@ -52,7 +52,12 @@ export function decodeLabels(walker: Walker): Label[] {
     walker.readLabel(index, span);
     const { nameFrom, nameTo, valueFrom, valueTo } = span;
     if (valueFrom === valueTo) continue;
-    labels.push({ name: textOf(data, nameFrom, nameTo), value: textOf(data, valueFrom, valueTo) });
+    labels.push(
+      shared?.read(index, nameFrom, nameTo, valueFrom, valueTo) ?? {
+        name: textOf(data, nameFrom, nameTo),
+        value: textOf(data, valueFrom, valueTo),
+      },
+    );
   }
   return labels;
 }
@@ -101,7 +106,8 @@ export function readSamples(protocol: Protocol, data: Uint8Array, reader: Sample
   return walkOver(protocol, data, options, (walker): ReadResult => {
     const item = new CurrentItem(walker);
     const { view } = walker.cursor;
-    const readLabels = (): readonly Label[] => decodeLabels(walker);
+    const shared = new LabelReader(walker.cursor.data);
+    const readLabels = (): readonly Label[] => decodeLabels(walker, shared);
     while (walker.next()) {
       const { items, high, low } = walker.series;
       const series = reader.series(high, low, readLabels);

@@ -1,5 +1,14 @@
 import type { HistogramMessage } from '@tandem/prometheus/histogram';
-import { type Label, STALE_MARKER_HIGH, STALE_MARKER_LOW } from '@tandem/prometheus/series';
+import {
+  compareText,
+  type Label,
+  LabelBlock,
+  type LabelFormat,
+  setVarint,
+  varintSize,
+  STALE_MARKER_HIGH,
+  STALE_MARKER_LOW,
+} from '@tandem/prometheus/series';
 
 import { writeHistogram } from '../protobuf/histogram-message.ts';
 import { SAMPLE, V1, V2 } from '../protobuf/tags.ts';
@@ -33,21 +42,46 @@ export function encode(protocol: Protocol, series: readonly SeriesInput[]): Uint
   return protocol === 'v1' ? encodeV1(series) : encodeV2(series);
 }
 
+/** The size of a typical series, from which the buffer starts. */
+const SERIES_BYTES = 320;
+
+function fieldSize(contentBytes: number): number {
+  return 1 + varintSize(contentBytes) + contentBytes;
+}
+
+function setHeader(view: DataView, at: number, tag: number, contentBytes: number): number {
+  view.setUint8(at, tag);
+  return setVarint(view, at + 1, contentBytes);
+}
+
+const V1_LABEL: LabelFormat = {
+  sizeOf: ({ nameUtf8, valueUtf8 }) => fieldSize(fieldSize(nameUtf8.byteLength) + fieldSize(valueUtf8.byteLength)),
+  write: ({ nameUtf8: name, valueUtf8: value }, view, from) => {
+    const start = setHeader(view, from, V1.series.label, fieldSize(name.byteLength) + fieldSize(value.byteLength));
+    const middle = name.copyTo(view, setHeader(view, start, V1.label.name, name.byteLength));
+    value.copyTo(view, setHeader(view, middle, V1.label.value, value.byteLength));
+  },
+};
+
 function encodeV1(series: readonly SeriesInput[]): Uint8Array {
-  const request = new Writer();
-  const message = new Writer();
+  const request = new Writer(series.length * SERIES_BYTES);
+  const block = new LabelBlock(V1_LABEL);
+  const points = new Writer();
   const part = new Writer();
+  let previous: readonly Label[] = [];
   for (const { labels, samples, histograms } of series) {
-    message.clear();
-    for (const { name, value } of sorted(labels)) {
-      part.clear();
-      part.text(V1.label.name, name);
-      part.text(V1.label.value, value);
-      message.field(V1.series.label, part.view());
+    points.clear();
+    for (const sample of samples) {
+      writeSample(part, sample);
+      points.header(V1.series.sample, part.length);
+      points.copy(part, 0, part.length);
     }
-    for (const sample of samples) message.field(V1.series.sample, sampleBytes(part, sample));
-    for (const histogram of histograms ?? []) message.field(V1.series.histogram, histogramBytes(part, histogram));
-    request.field(V1.request.series, message.view());
+    for (const histogram of histograms ?? []) points.field(V1.series.histogram, histogramBytes(part, histogram));
+    previous = hasSameNames(labels, previous) ? labels : sorted(labels);
+    const encoded = block.encode(previous);
+    request.header(V1.request.series, encoded.length + points.length);
+    request.raw(encoded);
+    request.copy(points, 0, points.length);
   }
   return request.toBytes();
 }
@@ -84,13 +118,17 @@ function intern(symbols: Map<string, number>, text: string): number {
 
 /** Encodes a sample and returns a view of `part`. */
 export function sampleBytes(part: Writer, sample: SampleInput): Uint8Array {
+  writeSample(part, sample);
+  return part.view();
+}
+
+function writeSample(part: Writer, sample: SampleInput): void {
   part.clear();
   part.uint32(SAMPLE.value);
   if (sample.stale === true) part.fixed64(STALE_MARKER_HIGH, STALE_MARKER_LOW);
   else part.double(sample.value);
   part.uint32(SAMPLE.timestamp);
   part.int64(sample.timestampMs);
-  return part.view();
 }
 
 function histogramBytes(part: Writer, { message, timestampMs }: HistogramInput): Uint8Array {
@@ -99,12 +137,13 @@ function histogramBytes(part: Writer, { message, timestampMs }: HistogramInput):
   return part.view();
 }
 
-/** Without surrogates, JavaScript's order of strings is that of their code points. */
-const SURROGATE = /[\ud800-\udfff]/;
+function hasSameNames(a: readonly Label[], b: readonly Label[]): boolean {
+  if (a.length !== b.length) return false;
+  for (let at = 0; at < a.length; at++) if (a[at] !== b[at] && a[at]?.name !== b[at]?.name) return false;
+  return true;
+}
 
 /** Sorts by the code points of the names, as Prometheus does. */
 function sorted(labels: readonly Label[]): readonly Label[] {
-  if (labels.some(({ name }) => SURROGATE.test(name)))
-    return labels.toSorted((a, b) => Buffer.compare(Buffer.from(a.name), Buffer.from(b.name)));
-  return labels.toSorted((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
+  return labels.toSorted((a, b) => compareText(a.name, b.name));
 }

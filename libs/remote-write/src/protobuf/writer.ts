@@ -80,6 +80,12 @@ export class Writer {
     this.#length += length;
   }
 
+  raw(bytes: Uint8Array): void {
+    this.#reserve(bytes.length);
+    this.#buffer.set(bytes, this.#length);
+    this.#length += bytes.length;
+  }
+
   /** Copies from another writer word by word, which is fast for short pieces such as labels. */
   copy(source: Writer, from: number, to: number): void {
     const length = to - from;

@@ -7,7 +7,7 @@ import type { SampleReader } from '@tandem/remote-write';
 import { labelValue } from '../engine/grouping.ts';
 import { decodeName, type PartSeries } from '../engine/part-format/part-series.ts';
 import { UNSEALED_MS } from '../engine/part-format/spans.ts';
-import { FingerprintMap } from '../engine/window/fingerprint-map.ts';
+import { FingerprintMap } from '../engine/fingerprint-map.ts';
 import { partitionOfSeries, type SeriesLayout } from '../long-windows/series-owner.ts';
 import { CLOCK_SKEW_MS, readBody, sortedLabels } from '../records/read-body.ts';
 import type { RollupSettings } from '../settings.ts';

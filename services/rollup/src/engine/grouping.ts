@@ -1,6 +1,7 @@
 import { type Grouping, METRIC_NAME, type Selector } from '@tandem/prometheus/promql';
-import type { Label } from '@tandem/prometheus/series';
+import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 
+import { SeriesSet } from './series-set.ts';
 import { type Element, EvaluationError } from './value.ts';
 
 /** Selects labels by name, either the listed ones (`by`) or all others (`without`). */
@@ -23,7 +24,8 @@ export function groupingFilter(grouping: Grouping): LabelFilter {
 
 /** Applies a filter and preserves the order of the labels. */
 export function filterLabels(labels: readonly Label[], { mode, labels: names }: LabelFilter): readonly Label[] {
-  return labels.filter(({ name }) => names.includes(name) === (mode === 'by'));
+  const isKept = ({ name }: Label): boolean => names.includes(name) === (mode === 'by');
+  return labels.every(isKept) ? labels : labels.filter(isKept);
 }
 
 /** Returns a filter that keeps only the labels that both filters keep. */
@@ -40,7 +42,13 @@ export function except(filter: LabelFilter, names: readonly string[]): LabelFilt
   return names.length === 0 ? filter : intersect(filter, { mode: 'without', labels: names });
 }
 
-/** Returns a map key for labels that are sorted by name. */
+/** Returns a short map key for labels. Like the windows, it takes series with the same fingerprint to be the same. */
+export function seriesKey(labels: readonly Label[]): string {
+  const { high, low } = fingerprintOf(labels);
+  return String.fromCharCode(high, high >>> 16, low, low >>> 16);
+}
+
+/** Returns a map key that spells out labels that are sorted by name. */
 export function labelsKey(labels: readonly Label[]): string {
   let key = '';
   for (const { name, value } of labels) key += `${name}\xff${value}\xff`;
@@ -57,8 +65,7 @@ export function distinct(
   elements: readonly Element[],
   problem = 'vector cannot contain metrics with the same labelset',
 ): readonly Element[] {
-  if (new Set(elements.map(({ labels }) => labelsKey(labels))).size < elements.length)
-    throw new EvaluationError(problem);
+  if (elements.length > 1 && new SeriesSet(elements).size < elements.length) throw new EvaluationError(problem);
   return elements;
 }
 

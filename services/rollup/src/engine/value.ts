@@ -11,8 +11,7 @@ export interface Element {
 
 /** A rule's previous output, to which cumulative rules add. */
 export interface LastRecorded {
-  /** The series by label key. */
-  readonly series: ReadonlyMap<string, Element>;
+  readonly series: readonly Element[];
   /** Whether this output belongs to the current evaluation, which is being replayed. */
   readonly isNow: boolean;
 }

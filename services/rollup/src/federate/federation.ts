@@ -50,7 +50,7 @@ export function createFederation({ log, settings, rules, logger, metrics, now }:
     ...settings,
     now,
     observer: {
-      refused: () => instruments.federatedRefused.inc(),
+      refused: (dropped) => instruments.federatedRefused.inc(dropped),
       unreadable: (problem) => {
         instruments.unreadable.inc({ topic: 'rollups' });
         logger.warn({ problem }, 'cannot decode a record in rollups, so it is not federated');

@@ -1,9 +1,10 @@
 import type { LogRecord } from '@tandem/log';
 import { type FloatHistogram, fromMessage } from '@tandem/prometheus/histogram';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
-import { type Label, toHex } from '@tandem/prometheus/series';
+import type { Fingerprint, Label } from '@tandem/prometheus/series';
 import type { SampleReader } from '@tandem/remote-write';
 
+import { FingerprintMap } from '../engine/fingerprint-map.ts';
 import { labelValue } from '../engine/grouping.ts';
 import { readBody, sortedLabels } from '../records/read-body.ts';
 
@@ -21,13 +22,16 @@ interface NewestSamplesOptions {
 
 /** Receives reports of dropped data. */
 interface NewestSamplesObserver {
-  /** A sample was dropped at the series limit. */
-  refused(): void;
+  /** Samples were dropped at the series limit. */
+  refused(samples: number): void;
   unreadable(problem: string): void;
 }
 
 interface TenantSeries {
-  readonly byFingerprint: Map<string, CachedSeries>;
+  /** Indexes into `all`, whose free places are listed too. */
+  readonly byFingerprint: FingerprintMap;
+  readonly all: (CachedSeries | undefined)[];
+  readonly free: number[];
   readonly byMetric: Map<string, Set<CachedSeries>>;
 }
 
@@ -71,74 +75,92 @@ export class NewestSamples {
 
   addRecord(record: LogRecord): void {
     const { maxDecodedBytes, observer } = this.#options;
-    const problem = readBody(record, maxDecodedBytes, ({ tenant }) => this.#readerInto(this.#tenantOf(tenant)));
+    let refused = 0;
+    const problem = readBody(record, maxDecodedBytes, ({ tenant }) =>
+      this.#readerInto(this.#tenantOf(tenant), () => refused++),
+    );
+    if (refused > 0) observer.refused(refused);
     if (problem !== undefined) observer.unreadable(problem);
   }
 
   /** Evicts series that have no sample within the lookback. */
   evict(): void {
     const oldestMs = this.#options.now() - this.#options.lookbackMs;
-    for (const [tenant, { byFingerprint, byMetric }] of this.#tenants) {
-      for (const [fingerprint, series] of byFingerprint) {
-        if (series.lastMs >= oldestMs) continue;
-        byFingerprint.delete(fingerprint);
+    for (const [tenant, { byFingerprint, all, free, byMetric }] of this.#tenants) {
+      byFingerprint.prune((index) => {
+        const series = all[index];
+        if (series === undefined || series.lastMs >= oldestMs) return false;
+        all[index] = undefined;
+        free.push(index);
         const others = byMetric.get(series.metric);
         others?.delete(series);
         if (others?.size === 0) byMetric.delete(series.metric);
         this.#size--;
-      }
+        return true;
+      });
       if (byFingerprint.size === 0) this.#tenants.delete(tenant);
     }
   }
 
   #tenantOf(tenant: string): TenantSeries {
-    const entry = this.#tenants.get(tenant) ?? { byFingerprint: new Map(), byMetric: new Map() };
+    const entry = this.#tenants.get(tenant) ?? {
+      byFingerprint: new FingerprintMap(),
+      all: [],
+      free: [],
+      byMetric: new Map(),
+    };
     this.#tenants.set(tenant, entry);
     return entry;
   }
 
-  #readerInto(tenant: TenantSeries): SampleReader {
+  #readerInto(tenant: TenantSeries, refuse: () => void): SampleReader {
     const { now, observer } = this.#options;
     const nowMs = now();
     const oldestMs = nowMs - this.#options.lookbackMs;
-    let fingerprint = '';
+    const fingerprint = { high: 0, low: 0 };
     let series: CachedSeries | undefined;
     let newLabels: readonly Label[] = [];
-    const add = (sample: CachedSample): void => {
+    const add = (timeMs: number, value: CachedSample['value']): void => {
       // Expired samples must not use up the series limit.
-      if (sample.timeMs < oldestMs) return;
+      if (timeMs < oldestMs) return;
       series ??= this.#open(tenant, fingerprint, newLabels);
-      if (series === undefined) observer.refused();
-      else series.add(sample, nowMs);
+      if (series === undefined) refuse();
+      else series.add(timeMs, value, nowMs);
     };
     return {
       series: (high, low, labels) => {
-        fingerprint = toHex({ high, low });
-        series = tenant.byFingerprint.get(fingerprint);
+        fingerprint.high = high;
+        fingerprint.low = low;
+        const index = tenant.byFingerprint.get(high, low);
+        series = index === undefined ? undefined : tenant.all[index];
         if (series !== undefined) return ACCEPTED;
+        // The labels of a series that finds no room are not needed.
+        if (this.#size >= this.#options.maxSeries) return ACCEPTED;
         newLabels = sortedLabels(labels());
         if (newLabels.some(({ name }) => name === METRIC_NAME)) return ACCEPTED;
         observer.unreadable('a series has no name');
         return SKIPPED;
       },
-      sample: (_series, timeMs, value) => add({ timeMs, value }),
-      stale: (_series, timeMs) => add({ timeMs, value: 'stale' }),
+      sample: (_series, timeMs, value) => add(timeMs, value),
+      stale: (_series, timeMs) => add(timeMs, 'stale'),
       histogram: (_series, timeMs, message) => {
         const histogram = fromMessage(message);
-        if (histogram.ok) add({ timeMs, value: histogram.value });
+        if (histogram.ok) add(timeMs, histogram.value);
         else observer.unreadable(histogram.error);
       },
     };
   }
 
-  #open(tenant: TenantSeries, fingerprint: string, labels: readonly Label[]): CachedSeries | undefined {
+  #open(tenant: TenantSeries, { high, low }: Fingerprint, labels: readonly Label[]): CachedSeries | undefined {
     if (this.#size >= this.#options.maxSeries) return undefined;
     const metric = labelValue(labels, METRIC_NAME);
     const series = new CachedSeries(
       metric,
       labels.filter(({ name }) => name !== METRIC_NAME),
     );
-    tenant.byFingerprint.set(fingerprint, series);
+    const index = tenant.free.pop() ?? tenant.all.length;
+    tenant.all[index] = series;
+    tenant.byFingerprint.set(high, low, index);
     const others = tenant.byMetric.get(metric) ?? new Set();
     tenant.byMetric.set(metric, others.add(series));
     this.#size++;
@@ -162,7 +184,8 @@ export class CachedSeries {
   readonly metric: string;
   /** The labels sorted by name, without the metric name. */
   readonly labels: readonly Label[];
-  #newest: CachedSample | undefined;
+  /** It is changed in place, so that a new sample leaves no garbage. */
+  #newest: { timeMs: number; value: CachedSample['value'] } | undefined;
   /** Future samples, oldest first. */
   #future = NONE;
 
@@ -177,12 +200,16 @@ export class CachedSeries {
   }
 
   /** Adds a sample, but ignores it unless it is newer than the current one. */
-  add(sample: CachedSample, nowMs: number): void {
+  add(timeMs: number, value: CachedSample['value'], nowMs: number): void {
     const newestMs = this.at(nowMs)?.timeMs ?? -Infinity;
-    if (sample.timeMs > nowMs) {
-      const others = this.#future.filter(({ timeMs }) => timeMs !== sample.timeMs);
-      this.#future = [...others, sample].sort((a, b) => a.timeMs - b.timeMs);
-    } else if (sample.timeMs > newestMs) this.#newest = sample;
+    if (timeMs > nowMs) {
+      const others = this.#future.filter((sample) => sample.timeMs !== timeMs);
+      this.#future = [...others, { timeMs, value }].sort((a, b) => a.timeMs - b.timeMs);
+    } else if (this.#newest === undefined) this.#newest = { timeMs, value };
+    else if (timeMs > newestMs) {
+      this.#newest.timeMs = timeMs;
+      this.#newest.value = value;
+    }
   }
 
   /** Returns the newest sample that is not in the future. */

@@ -3,12 +3,13 @@ import type { Label } from '@tandem/prometheus/series';
 import type { AlertsEvaluation, AlertsOutcome } from '../alerting/evaluation/alerts-evaluation.ts';
 import { GroupAlerts } from '../alerting/evaluation/group-alerts.ts';
 import type { PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
-import { labelsKey } from '../engine/grouping.ts';
+import { seriesKey } from '../engine/grouping.ts';
 import { isEvaluation, type PlannedGroup, type PlannedRule } from '../engine/plan/planned-group.ts';
 import { isRecordedAs } from '../engine/plan/rule.ts';
 import { evaluateRules, type RuleOutcome, type TickOutcome } from '../engine/results/merge-stage.ts';
 import { type CompleteEvaluation, PendingEvaluations } from '../engine/results/pending-evaluations.ts';
 import type { RecordedHistory } from '../engine/results/recorded-history.ts';
+import { SeriesSet } from '../engine/series-set.ts';
 import type { Element, LastRecorded } from '../engine/value.ts';
 import type { Recorded } from '../records/rollups.ts';
 import type { RollupSettings } from '../settings.ts';
@@ -53,7 +54,7 @@ export class GroupState {
   readonly pending: PendingEvaluations;
   readonly isFederatedOnly: boolean;
   readonly isHome: boolean;
-  readonly #series = new RecordedSeries();
+  readonly #series: RecordedSeries;
   readonly #last: LastEvaluation;
   readonly #alerts: GroupAlerts;
   #hasBegun: boolean;
@@ -63,6 +64,7 @@ export class GroupState {
   constructor({ planned, sources, limits, isHome, last, isFederatedOnly, hasBegun, alerts }: GroupStateOptions) {
     this.#alerts = alerts ?? new GroupAlerts();
     this.planned = planned;
+    this.#series = new RecordedSeries(planned.isCumulative);
     this.isFederatedOnly = isFederatedOnly;
     this.pending = new PendingEvaluations(sources, limits, last.timeMs);
     this.isHome = isHome;
@@ -96,7 +98,7 @@ export class GroupState {
     if (this.#earlier !== undefined && timeMs > this.#earlier.newestMs) this.#earlier = undefined;
     const keys = this.#earlier?.keysAt(timeMs, tenant);
     if (keys === undefined) return recorded;
-    const isNew = (labels: readonly Label[]): boolean => !keys.has(labelsKey(labels));
+    const isNew = (labels: readonly Label[]): boolean => !keys.has(seriesKey(labels));
     return { tenant, timeMs, elements: elements.filter(({ labels }) => isNew(labels)), ended: ended.filter(isNew) };
   }
 
@@ -156,28 +158,28 @@ export class GroupState {
     const context = { tenant, timeMs, isHome: this.isHome, history: history?.of(tenant), lastOf, alerts: evaluation };
     const isInactive = partials === undefined;
     const { outcomes, steps } = evaluateRules(planned, partials ?? new Map(), { ...context, isInactive });
-    const elements = outcomes.flatMap((outcome) => (outcome.ok ? outcome.elements : []));
+    const elements = NONE.concat(...outcomes.map((outcome) => (outcome.ok ? outcome.elements : NONE)));
     const ended = isEvaluation(planned, timeMs) ? this.#series.replace(tenant, planned.rules.length, outcomes) : [];
     const alerts = evaluation?.finish();
     return { tenant, outcomes, steps, elements, ended: [...ended, ...(alerts?.ended ?? [])], alerts };
   }
 }
 
-/** Series with their last values, by label key. */
-type SeriesByKey = ReadonlyMap<string, Element>;
-
-const NONE: SeriesByKey = new Map();
-
-function byKey(elements: readonly Element[]): SeriesByKey {
-  return new Map(elements.map((element) => [labelsKey(element.labels), element]));
-}
+const NONE: readonly Element[] = [];
 
 /**
  * Tracks the series that each rule last recorded for each tenant, to detect when they go stale. A failed rule keeps
  * its previous series, as in Prometheus.
  */
 export class RecordedSeries {
-  readonly #byTenant = new Map<string, readonly SeriesByKey[]>();
+  readonly #byTenant = new Map<string, readonly (readonly Element[])[]>();
+
+  readonly #needsValues: boolean;
+
+  /** @param needsValues whether rules read their previous values. Otherwise those may be older. */
+  constructor(needsValues = false) {
+    this.#needsValues = needsValues;
+  }
 
   /** Tenants with series. */
   get tenants(): readonly string[] {
@@ -185,14 +187,14 @@ export class RecordedSeries {
   }
 
   /** Returns a rule's previous output for a tenant. */
-  of(tenant: string, rule: number): SeriesByKey {
+  of(tenant: string, rule: number): readonly Element[] {
     return this.#byTenant.get(tenant)?.[rule] ?? NONE;
   }
 
   /** Restores the last evaluation from the log. Each rule gets all series that it may have recorded. */
   restore(recorded: ReadonlyMap<string, readonly Element[]>, rules: readonly PlannedRule[]): void {
     for (const [tenant, series] of recorded) {
-      const byRule = rules.map(({ rule }) => byKey(series.filter(({ labels }) => isRecordedAs(rule, labels))));
+      const byRule = rules.map(({ rule }) => series.filter(({ labels }) => isRecordedAs(rule, labels)));
       this.#byTenant.set(tenant, byRule);
     }
   }
@@ -204,16 +206,39 @@ export class RecordedSeries {
    */
   replace(tenant: string, rules: number, outcomes: readonly RuleOutcome[]): readonly (readonly Label[])[] {
     const previous = this.#byTenant.get(tenant) ?? [];
-    const current = Array.from({ length: rules }, (_, index): SeriesByKey => {
+    const current = Array.from({ length: rules }, (_, index): readonly Element[] => {
       const outcome = outcomes[index];
-      if (outcome === undefined) return NONE;
-      if (!outcome.ok) return previous[index] ?? NONE;
-      if (outcome.ended !== undefined) return NONE;
-      return byKey(outcome.kept ? [...outcome.elements, ...outcome.kept] : outcome.elements);
+      const before = previous[index] ?? NONE;
+      if (outcome === undefined || (outcome.ok && outcome.ended !== undefined)) return NONE;
+      if (!outcome.ok) return before;
+      if (outcome.kept !== undefined) return [...outcome.elements, ...outcome.kept];
+      // New elements that are dropped at once cost the garbage collector far less than those that are kept.
+      return !this.#needsValues && areSameSeries(before, outcome.elements) ? before : outcome.elements;
     });
-    if (current.every(({ size }) => size === 0)) this.#byTenant.delete(tenant);
+    if (current.every(({ length }) => length === 0)) this.#byTenant.delete(tenant);
     else this.#byTenant.set(tenant, current);
-    const ended = previous.flatMap((series) => [...series].filter(([key]) => !current.some((rule) => rule.has(key))));
-    return [...new Map(ended).values()].map(({ labels }) => labels);
+    const replaced = previous.filter((series, index) => series !== current[index] && series.length > 0);
+    if (replaced.length === 0) return [];
+    const known = new SeriesSet(NONE.concat(...current));
+    const ended: (readonly Label[])[] = [];
+    for (const { labels } of NONE.concat(...replaced)) {
+      if (known.has(labels)) continue;
+      known.add(labels);
+      ended.push(labels);
+    }
+    return ended;
   }
+}
+
+/** Whether two lists have the same series in the same order. */
+function areSameSeries(a: readonly Element[], b: readonly Element[]): boolean {
+  return a.length === b.length && a.every(({ labels }, index) => areSameLabels(labels, b[index]?.labels ?? []));
+}
+
+function areSameLabels(a: readonly Label[], b: readonly Label[]): boolean {
+  if (a.length !== b.length) return false;
+  for (let at = 0; at < a.length; at++) {
+    if (a[at] !== b[at] && (a[at]?.value !== b[at]?.value || a[at]?.name !== b[at]?.name)) return false;
+  }
+  return true;
 }

@@ -18,11 +18,11 @@ const MAX_HEADER_LENGTH = 262_144;
 
 /** Keeps the rules of a tenant running after its samples have stopped, so that `absent` fires and constants stay. */
 export class KnownTenants {
-  readonly #silentMs: RollupSettings['silentTenantMs'];
+  readonly #silentMs: (tenant: string) => number;
   readonly #known = new Map<string, Known>();
 
-  constructor(silentMs: RollupSettings['silentTenantMs']) {
-    this.#silentMs = silentMs;
+  constructor({ forMs, defaultTenant }: RollupSettings['silentTenants']) {
+    this.#silentMs = (tenant) => (tenant === defaultTenant ? Infinity : forMs);
   }
 
   /** Reads the silent tenants of every partition, because a home may have moved. The sources report the others. */

@@ -4,7 +4,7 @@ import type { Label } from '@tandem/prometheus/series';
 import { HEADER, isFederated, isSubquerySteps } from '@tandem/records';
 import type { SampleReader } from '@tandem/remote-write';
 
-import { labelsKey } from '../engine/grouping.ts';
+import { seriesKey } from '../engine/grouping.ts';
 import { dependsOnOutput, lastEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import type { Element, Value } from '../engine/value.ts';
 import { CLOCK_SKEW_MS, readBody, sortedLabels } from '../records/read-body.ts';
@@ -67,8 +67,8 @@ export class RecordedOutput {
         if (group !== undefined && sample.group !== group) continue;
         const series = tenants.get(tenant) ?? new Map<string, Element>();
         tenants.set(tenant, series);
-        if (value === undefined) series.delete(labelsKey(labels));
-        else series.set(labelsKey(labels), { labels, value });
+        if (value === undefined) series.delete(seriesKey(labels));
+        else series.set(seriesKey(labels), { labels, value });
       }
     }
     return new Map(Array.from(tenants, ([tenant, series]) => [tenant, [...series.values()]]));
@@ -77,7 +77,7 @@ export class RecordedOutput {
   /** Returns the label keys of a tenant's series that have a result or a stale marker at a time. */
   keysAt(timeMs: number, tenant: string): ReadonlySet<string> {
     const samples = (this.#byTime.get(timeMs) ?? []).filter((sample) => sample.tenant === tenant);
-    return new Set(samples.map(({ labels }) => labelsKey(labels)));
+    return new Set(samples.map(({ labels }) => seriesKey(labels)));
   }
 }
 

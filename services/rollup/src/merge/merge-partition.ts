@@ -5,7 +5,7 @@ import { FEDERATED_KIND, rollupProgressRecord, SUBQUERY_KIND } from '@tandem/rec
 
 import type { ActiveRules } from '../active-rules.ts';
 import { StoredAlerts } from '../alerting/stored-alerts.ts';
-import { labelsKey } from '../engine/grouping.ts';
+import { seriesKey } from '../engine/grouping.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
 import {
   groupNameOf,
@@ -74,7 +74,7 @@ export class MergePartition {
     this.#options = options;
     this.#committed = options.claim.position;
     const { log, claim, settings, observer } = options;
-    this.#tenants = new KnownTenants(settings.silentTenantMs);
+    this.#tenants = new KnownTenants(settings.silentTenants);
     this.#alerts = new StoredAlerts({
       ...{ log, topic: settings.topics.rollups, partition: claim.partition, signal: claim.signal },
       unreadable: (problem) => observer.unreadable('rollups', problem),
@@ -162,9 +162,9 @@ export class MergePartition {
       !isNamed || labels.some(({ name, value }) => name === METRIC_NAME && recorded.has(value));
     for (const { tenant, ended } of group.retire()) {
       const elements = replacement.find((outcome) => outcome.tenant === tenant)?.elements ?? [];
-      const continuedKeys = new Set(elements.map(({ labels }) => labelsKey(labels)));
+      const continuedKeys = new Set(elements.map(({ labels }) => seriesKey(labels)));
       const stale = ended.filter(
-        (labels) => !continuedKeys.has(labelsKey(labels)) && successor?.inherits(labels) !== true,
+        (labels) => !continuedKeys.has(seriesKey(labels)) && successor?.inherits(labels) !== true,
       );
       this.#write(group, { tenant, timeMs: timeMs - 1, elements: [], ended: stale.filter(mayContinue) });
       this.#write(group, { tenant, timeMs, elements: [], ended: stale.filter((labels) => !mayContinue(labels)) });

@@ -1,103 +1,145 @@
+// The records follow `proto/avro/parts.avsc`. They are written and read here, because a wide rule has a million groups
+// in each evaluation, and a general codec would make several objects and strings of every label.
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
 import type { FloatHistogram } from '@tandem/prometheus/histogram';
-import type { Label } from '@tandem/prometheus/series';
-import { type Parts, partsRecord } from '@tandem/records';
+import { type Label, LabelBlock, LabelReader, setVarint, varintSize } from '@tandem/prometheus/series';
+import { HEADER, partsRecord } from '@tandem/records';
 
-import type { GroupPartial, PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
+import type { GroupPartial } from '../engine/aggregate/aggregator.ts';
+import { ByteReader, ByteWriter } from '../engine/part-format/bytes.ts';
 import type { SourcePartials } from '../engine/results/pending-evaluations.ts';
 
 const encoder = new TextEncoder();
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
-/** The payload size per record, which stays well below the record limit even with overhead. */
-const CHUNK_BYTES = 400_000;
+/** A record ends with the group that brings it to this size, which leaves it well below the limit. */
+const PIECE_BYTES = 400_000;
+
+/** An array is a sequence of blocks, each with its count of items. An empty block ends it. */
+const ONE_ITEM = 1;
+const END = 0;
+
+/** Each record is copied out before it is yielded, so all encoders can share this. */
+const writer = new ByteWriter();
+
+/** Avro writes a length in zigzag encoding, which doubles it. */
+const labelBlock = new LabelBlock({
+  sizeOf: ({ nameUtf8: { byteLength: name }, valueUtf8: { byteLength: value } }) =>
+    varintSize(2 * name) + name + varintSize(2 * value) + value,
+  write: ({ nameUtf8: name, valueUtf8: value }, view, from) => {
+    const middle = name.copyTo(view, setVarint(view, from, 2 * name.byteLength));
+    value.copyTo(view, setVarint(view, middle, 2 * value.byteLength));
+  },
+});
 
 /** The partials that one source partition sends to one merge partition. */
-interface OutgoingPartials {
-  readonly source: number;
-  readonly timeMs: number;
-  readonly tenants: ReadonlyMap<string, PartialsByLeaf>;
-}
+type OutgoingPartials = Pick<SourcePartials, 'source' | 'timeMs' | 'tenants'>;
 
 /** Encodes partials into as many records as needed, and always at least one. */
-export function encodePartials(
+export function* encodePartials(
   group: string,
   { source, timeMs, tenants }: OutgoingPartials,
   topic: string,
   partition: number,
-): readonly OutgoingRecord[] {
-  const chunks: Parts['tenants'][number][][] = [[]];
-  let bytes = 0;
+): Generator<OutgoingRecord, void, void> {
+  let isOpenAt = 0;
+  let piece = 0;
+  const begin = (): void => {
+    writer.length = 0;
+    writeText(group);
+    writer.signed(source);
+    writer.signed(timeMs);
+    isOpenAt = writer.length;
+    writer.unsigned(0);
+  };
+  const finish = (isOpen: boolean): OutgoingRecord => {
+    writer.signed(END);
+    writer.written[isOpenAt] = Number(isOpen);
+    const { value, headers } = partsRecord.wrap(writer.written);
+    return {
+      topic,
+      partition,
+      key: encoder.encode(group),
+      value,
+      headers: { ...headers, [HEADER.piece]: String(piece++) },
+    };
+  };
+  begin();
   for (const [tenant, leaves] of tenants) {
-    if (leaves.size === 0) chunks.at(-1)?.push({ tenant, leaves: [] });
+    if (leaves.size === 0) {
+      beginTenant(tenant);
+      writer.signed(END);
+    }
     for (const [leaf, groups] of leaves) {
-      for (const piece of chunkGroups(groups)) {
-        if (bytes > 0 && bytes + piece.bytes > CHUNK_BYTES) {
-          chunks.push([]);
-          bytes = 0;
+      for (let next = 0; next < groups.length;) {
+        if (writer.length >= PIECE_BYTES) {
+          yield finish(true);
+          begin();
         }
-        bytes += piece.bytes;
-        chunks.at(-1)?.push({ tenant, leaves: [{ leaf, groups: piece.groups.map(encodeGroup) }] });
+        beginTenant(tenant);
+        next = writeLeaf(leaf, groups, next);
+        writer.signed(END);
       }
     }
   }
-  return chunks.map((chunk, index) => ({
-    topic,
-    partition,
-    key: encoder.encode(group),
-    ...partsRecord.encode({ group, source, timeMs, isOpen: index < chunks.length - 1, tenants: chunk }),
-  }));
+  yield finish(false);
 }
 
-/** Splits groups into chunks that fit in a record. */
-function chunkGroups(
-  groups: readonly GroupPartial[],
-): readonly { readonly groups: readonly GroupPartial[]; readonly bytes: number }[] {
-  const chunks: { groups: GroupPartial[]; bytes: number }[] = [];
-  for (const group of groups) {
-    const bytes = estimateSize(group);
-    const last = chunks.at(-1);
-    if (last === undefined || last.bytes + bytes > CHUNK_BYTES) chunks.push({ groups: [group], bytes });
-    else {
-      last.groups.push(group);
-      last.bytes += bytes;
-    }
+function beginTenant(tenant: string): void {
+  writer.signed(ONE_ITEM);
+  writeText(tenant);
+}
+
+/** Writes groups until the record is full, and at least one. Returns the index of the first that is left. */
+function writeLeaf(leaf: number, groups: readonly GroupPartial[], from: number): number {
+  writer.signed(ONE_ITEM);
+  writer.signed(leaf);
+  let next = from;
+  for (let group = groups[next]; group !== undefined; group = writer.length < PIECE_BYTES ? groups[next] : undefined) {
+    writer.signed(ONE_ITEM);
+    writeGroup(group);
+    next++;
   }
-  return chunks;
+  writer.signed(END);
+  return next;
 }
 
-/** Estimates the encoded size in bytes. */
-function estimateSize({ labels, partial }: GroupPartial): number {
-  const { histogram } = partial;
-  const buckets = (histogram?.positive.indexes.length ?? 0) + (histogram?.negative.indexes.length ?? 0);
-  const bounds = histogram?.customBounds.length ?? 0;
-  return labels.reduce(
-    (sum, { name, value }) => sum + name.length + value.length * 3 + 4,
-    100 + partial.numbers.length * 8 + buckets * 12 + bounds * 8,
-  );
+function writeGroup({ labels, partial: { numbers, histogram, histograms = 0 } }: GroupPartial): void {
+  if (labels.length > 0) writer.signed(labels.length * 2);
+  writer.raw(labelBlock.encode(labels));
+  writer.signed(END);
+  writeNumbers(numbers, 'float');
+  writer.signed(histogram === undefined ? 0 : 1);
+  if (histogram !== undefined) writeHistogram(histogram);
+  writer.signed(histograms);
 }
 
-function encodeGroup({ labels, partial }: GroupPartial): Parts['tenants'][number]['leaves'][number]['groups'][number] {
-  const { histogram } = partial;
-  return {
-    labels: labels.flatMap(({ name, value }) => [name, value]),
-    numbers: Array.from(partial.numbers),
-    histogram: histogram === undefined ? null : encodeHistogram(histogram),
-    histograms: partial.histograms ?? 0,
-  };
+function writeHistogram({ positive, negative, ...histogram }: FloatHistogram): void {
+  writer.signed(histogram.schema);
+  for (const number of [histogram.zeroThreshold, histogram.zeroCount, histogram.count, histogram.sum])
+    writer.float(number);
+  writeNumbers(histogram.customBounds, 'float');
+  for (const { indexes, counts } of [positive, negative]) {
+    writeNumbers(indexes, 'signed');
+    writeNumbers(counts, 'float');
+  }
+  writer.unsigned(Number(histogram.resetHint === 'gauge'));
 }
 
-type EncodedHistogram = NonNullable<ReturnType<typeof encodeGroup>['histogram']>;
+function writeNumbers(numbers: ArrayLike<number>, type: 'float' | 'signed'): void {
+  if (numbers.length > 0) writer.signed(numbers.length);
+  const { length } = numbers;
+  for (let at = 0; at < length; at++) {
+    if (type === 'float') writer.float(numbers[at] ?? NaN);
+    else writer.signed(numbers[at] ?? 0);
+  }
+  writer.signed(END);
+}
 
-function encodeHistogram({ positive, negative, resetHint, ...numbers }: FloatHistogram): EncodedHistogram {
-  return {
-    ...numbers,
-    customBounds: [...numbers.customBounds],
-    positiveIndexes: [...positive.indexes],
-    positiveCounts: [...positive.counts],
-    negativeIndexes: [...negative.indexes],
-    negativeCounts: [...negative.counts],
-    isGauge: resetHint === 'gauge',
-  };
+function writeText(text: string): void {
+  const bytes = encoder.encode(text);
+  writer.signed(bytes.length);
+  writer.raw(bytes);
 }
 
 type DecodedPartials =
@@ -106,33 +148,96 @@ type DecodedPartials =
 
 /** Decodes a record of `partials`. Leaves are identified by their index in the rule group. */
 export function decodePartials(record: LogRecord): DecodedPartials {
-  const decoded = partsRecord.decode(record);
+  const decoded = partsRecord.decodeWith(record, (body) => new PartialsReader(body).read());
   if (!decoded.ok) return decoded;
-  const { group, source, timeMs, isOpen, tenants: encoded } = decoded.value;
-  const tenants = new Map<string, Map<number, GroupPartial[]>>();
-  for (const { tenant, leaves } of encoded) {
-    const byLeaf = tenants.get(tenant) ?? new Map<number, GroupPartial[]>();
-    tenants.set(tenant, byLeaf);
-    for (const { leaf, groups } of leaves) {
-      byLeaf.set(leaf, [...(byLeaf.get(leaf) ?? []), ...groups.map(decodeGroup)]);
-    }
+  const { group, ...partials } = decoded.value;
+  return { ok: true, group, partials: { ...partials, isFirst: record.headers[HEADER.piece] === '0' } };
+}
+
+class PartialsReader extends ByteReader {
+  readonly #labels: LabelReader;
+
+  constructor(bytes: Uint8Array) {
+    super(bytes);
+    this.#labels = new LabelReader(bytes);
   }
-  return { ok: true, group, partials: { source, timeMs, isOpen, tenants } };
-}
 
-function decodeGroup({ labels, numbers, histogram, histograms }: ReturnType<typeof encodeGroup>): GroupPartial {
-  const pairs: Label[] = [];
-  for (let at = 0; at < labels.length; at += 2) pairs.push({ name: labels[at] ?? '', value: labels[at + 1] ?? '' });
-  if (histogram === null) return { labels: pairs, partial: { numbers } };
-  return { labels: pairs, partial: { numbers, histogram: decodeHistogram(histogram), histograms } };
-}
+  /** @throws {RangeError} if the record is damaged */
+  read(): SourcePartials & { readonly group: string } {
+    const head = { group: this.#text(), source: this.signed(), timeMs: this.signed(), isOpen: this.unsigned() > 0 };
+    const tenants = new Map<string, Map<number, GroupPartial[]>>();
+    this.#each(() => {
+      const tenant = this.#text();
+      const byLeaf = tenants.get(tenant) ?? new Map<number, GroupPartial[]>();
+      tenants.set(tenant, byLeaf);
+      this.#each(() => {
+        const leaf = this.signed();
+        const groups = byLeaf.get(leaf) ?? [];
+        byLeaf.set(leaf, groups);
+        this.#each(() => groups.push(this.#group()));
+      });
+    });
+    return { ...head, tenants };
+  }
 
-function decodeHistogram(encoded: EncodedHistogram): FloatHistogram {
-  const { positiveIndexes, positiveCounts, negativeIndexes, negativeCounts, isGauge, ...numbers } = encoded;
-  return {
-    ...numbers,
-    positive: { indexes: positiveIndexes, counts: positiveCounts },
-    negative: { indexes: negativeIndexes, counts: negativeCounts },
-    resetHint: isGauge ? 'gauge' : 'unknown',
-  };
+  #each(readItem: () => unknown): void {
+    for (let count = this.#count(); count > 0; count = this.#count()) for (; count > 0; count--) readItem();
+  }
+
+  /** Reads a number of items or bytes, which must fit into the rest of the record. */
+  #count(): number {
+    const zigzag = this.unsigned();
+    if ((zigzag & 1) !== 0 || zigzag > 2 * this.remaining) throw new RangeError('truncated buffer');
+    return zigzag >>> 1;
+  }
+
+  #text(): string {
+    return decoder.decode(this.raw(this.#count()));
+  }
+
+  #group(): GroupPartial {
+    const labels = this.#labelList();
+    const numbers = this.#numbers('float');
+    const histogram = this.signed() === 0 ? undefined : this.#histogram();
+    const histograms = this.signed();
+    return { labels, partial: histogram === undefined ? { numbers } : { numbers, histogram, histograms } };
+  }
+
+  /** Every writer puts the items of a list into one block. A list of known length takes no spare memory. */
+  #labelList(): readonly Label[] {
+    const labels = new Array<Label>(this.#count() / 2);
+    for (let index = 0; index < labels.length; index++) {
+      const nameBytes = this.#count();
+      const nameTo = (this.at += nameBytes);
+      const valueBytes = this.#count();
+      this.at += valueBytes;
+      labels[index] = this.#labels.read(index, nameTo - nameBytes, nameTo, this.at - valueBytes, this.at);
+    }
+    return this.#ended(labels);
+  }
+
+  #numbers(type: 'float' | 'signed'): readonly number[] {
+    const numbers = new Array<number>(this.#count());
+    for (let at = 0; at < numbers.length; at++) numbers[at] = type === 'float' ? this.float() : this.signed();
+    return this.#ended(numbers);
+  }
+
+  #ended<Item>(items: readonly Item[]): readonly Item[] {
+    if (items.length > 0 && this.#count() !== END) throw new RangeError('a list has several blocks');
+    return items;
+  }
+
+  #histogram(): FloatHistogram {
+    return {
+      schema: this.signed(),
+      zeroThreshold: this.float(),
+      zeroCount: this.float(),
+      count: this.float(),
+      sum: this.float(),
+      customBounds: this.#numbers('float'),
+      positive: { indexes: this.#numbers('signed'), counts: this.#numbers('float') },
+      negative: { indexes: this.#numbers('signed'), counts: this.#numbers('float') },
+      resetHint: this.unsigned() > 0 ? 'gauge' : 'unknown',
+    };
+  }
 }

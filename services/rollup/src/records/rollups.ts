@@ -43,9 +43,12 @@ export function encodeRecorded(
   { tenant, timeMs, elements, ended }: Recorded,
   { group, topic, partition, kind }: RecordAddress,
 ): readonly OutgoingRecord[] {
-  const series: readonly SeriesInput[] = [
-    ...elements.map((element) => toSeriesInput(element, timeMs)),
-    ...ended.map((labels) => ({ labels, samples: [{ value: 0, timestampMs: timeMs, stale: true }] })),
+  const marker = [{ value: 0, timestampMs: timeMs, stale: true }];
+  const seriesBetween = (from: number, to: number): readonly SeriesInput[] => [
+    ...elements.slice(from, to).map((element) => toSeriesInput(element, timeMs)),
+    ...ended
+      .slice(Math.max(0, from - elements.length), Math.max(0, to - elements.length))
+      .map((labels) => ({ labels, samples: marker })),
   ];
   const headers = (samples: number): RecordHeaders => ({
     ...(kind === undefined ? {} : { [HEADER.kind]: kind }),
@@ -61,8 +64,8 @@ export function encodeRecorded(
   });
   const key = encoder.encode(group);
   const records: OutgoingRecord[] = [];
-  for (let from = 0; from < series.length; from += SERIES_PER_RECORD) {
-    for (const { value, samples } of encodeBodies(series.slice(from, from + SERIES_PER_RECORD))) {
+  for (let from = 0; from < elements.length + ended.length; from += SERIES_PER_RECORD) {
+    for (const { value, samples } of encodeBodies(seriesBetween(from, from + SERIES_PER_RECORD))) {
       records.push({ topic, partition, key, value, headers: headers(samples) });
     }
   }

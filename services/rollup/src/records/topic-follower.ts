@@ -1,5 +1,10 @@
-import { type LogRecord, readToBarrier, type RecordReader } from '@tandem/log';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import type { LogRecord, ReadRequest, RecordReader } from '@tandem/log';
 import { sleep } from '@tandem/runtime/time';
+
+/** The follower lets the process do other work after this much of its own. */
+const TURN_MS = 5;
 
 interface TopicFollowerOptions {
   readonly log: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>;
@@ -20,6 +25,8 @@ export class TopicFollower {
   readonly #stopping = new AbortController();
   /** Partitions that have been read to their end. */
   readonly #complete = new Set<number>();
+  #busyMs = 0;
+  #pause: Promise<void> | undefined;
   #partitions: number | undefined;
   #running: Promise<unknown> = Promise.resolve();
 
@@ -50,15 +57,38 @@ export class TopicFollower {
   }
 
   #follow(partition: number): Promise<void> {
-    const { log, topic, startOf, take } = this.#options;
+    const { log, topic, startOf } = this.#options;
     const source = { topic, partition, signal: this.#stopping.signal };
-    const onRecord = (record: LogRecord): void => take(record, partition);
     return this.#retry(async () => {
       this.#complete.delete(partition);
-      const from = await readToBarrier(log, source, await startOf(partition), onRecord);
+      const start = await startOf(partition);
+      const { end } = await log.bounds(topic, partition);
+      const next = await this.#read({ ...source, from: start, until: end, catchUp: true });
       this.#complete.add(partition);
-      for await (const { records } of log.read({ ...source, from })) records.forEach(onRecord);
+      await this.#read({ ...source, from: Math.max(next, end) });
     });
+  }
+
+  /** Returns the offset to resume from. All partitions give way together, since a wide rule writes to all at once. */
+  async #read(request: ReadRequest): Promise<number> {
+    const { log, take } = this.#options;
+    let next = request.from;
+    for await (const { records, nextOffset } of log.read(request)) {
+      for (const record of records) {
+        while (this.#busyMs > TURN_MS) await (this.#pause ??= this.#giveWay());
+        const startedMs = performance.now();
+        take(record, request.partition);
+        this.#busyMs += performance.now() - startedMs;
+      }
+      next = nextOffset;
+    }
+    return next;
+  }
+
+  async #giveWay(): Promise<void> {
+    await nextTurn();
+    this.#busyMs = 0;
+    this.#pause = undefined;
   }
 
   /** Retries work until the reader is stopped. */

@@ -15,25 +15,20 @@ import type { LagTracker } from '@tandem/log/lag';
 import { isWatermark, watermarkOf } from '@tandem/records';
 
 import type { ActiveRules } from '../active-rules.ts';
-import type { GroupPartial, PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
 import type { SenderName } from '../engine/leaves/sender.ts';
 import { type Horizon, USUAL_DELAY_MS } from '../engine/leaves/senders.ts';
-import { type DueEvaluation, type SourceEvaluation, SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
+import { type DueEvaluation, SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
-import { groupNameOf, homePartitionOf, isEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { groupNameOf, isEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { longReachOf } from '../engine/plan/program.ts';
-import { mergePartitionOf } from '../engine/results/merge-stage.ts';
 import { LongWindows, type SharedParts } from '../long-windows/long-windows.ts';
-import { encodePartials } from '../records/partials.ts';
 import { SerialQueue } from '../serial-queue.ts';
 import { checkIntervalOf, type RollupSettings } from '../settings.ts';
 import { loadRecord, replaySamples, type ReplaySource, replayWindows } from './load-samples.ts';
+import { PartialsOutbox } from './partials-outbox.ts';
 import { SourceClock } from './source-clock.ts';
 import { SourceLead } from './source-lead.ts';
 import type { SourceObserver } from './source-observer.ts';
-
-/** A transaction is committed once it has this many records. */
-const MAX_OUTPUTS = 500;
 
 export interface PartitionObserver extends SourceObserver {
   lost(lost: LostRange): void;
@@ -85,8 +80,7 @@ export class SourcePartition {
   #groups: readonly PlannedGroup[];
   #isReloading = false;
   readonly #longWindows: LongWindows;
-  /** The partials that have not been committed yet. */
-  readonly #outputs: OutgoingRecord[] = [];
+  readonly #outbox = new PartialsOutbox();
 
   constructor(options: SourcePartitionOptions) {
     this.#options = options;
@@ -230,22 +224,23 @@ export class SourcePartition {
 
   /** Emits the evaluations that are due. If this is interrupted, reading resumes at the offset `at`. */
   async #advance(watermarkMs: number, at: number, horizon?: Horizon): Promise<void> {
-    const { observer, claim } = this.#options;
+    const { observer, claim, settings } = this.#options;
     const { senders } = this.#evaluator;
+    const destination = { source: claim.partition, topic: settings.topics.partials, partitions: this.#mergePartitions };
     let hasEmitted = false;
     for (const due of this.#evaluator.advance(watermarkMs, horizon)) {
       hasEmitted = true;
       await this.#prepare(due, watermarkMs);
-      this.#outputs.push(...this.#encode(due.run()));
+      await this.#outbox.add(due.run(), destination, () => this.#commitMidway([]));
       const missing = isEvaluation(due.group, due.timeMs) ? senders.missing(due.group, due.timeMs) : [];
       for (const sender of missing) observer.incomplete(sender);
-      // Either way, the process can serve requests between evaluations.
-      await (this.#outputs.length < MAX_OUTPUTS ? nextTurn() : this.#commitMidway([]));
+      // Either way, other partitions get their turn between evaluations.
+      await (this.#outbox.isFull ? this.#commitMidway([]) : nextTurn());
     }
     for (const sender of senders.pass(watermarkMs)) observer.forgotten(sender);
     if (hasEmitted) {
       this.#committed = Math.max(at + 1, this.#position);
-      await claim.commit(this.#committed, this.#outputs.splice(0));
+      await claim.commit(this.#committed, this.#outbox.take());
     }
     observer.progress(this.#evaluator.windows.series);
   }
@@ -263,46 +258,7 @@ export class SourcePartition {
 
   /** Commits the partials so far with other records, but not yet the watermark that made them due. */
   #commitMidway(records: readonly OutgoingRecord[]): Promise<void> {
-    return this.#options.claim.commit(this.#position, [...this.#outputs.splice(0), ...records]);
-  }
-
-  /** Encodes a record for every merge partition, because each waits to hear from every source. */
-  #encode({ group, timeMs, tenants }: SourceEvaluation): readonly OutgoingRecord[] {
-    const { claim, settings } = this.#options;
-    const topic = settings.topics.partials;
-    const partitions = Array.from(
-      { length: this.#mergePartitions },
-      () => new Map<string, Map<number, GroupPartial[]>>(),
-    );
-    for (const [tenant, partials] of tenants) {
-      // The home partition emits constants, so it needs to know every tenant.
-      partitions[homePartitionOf(group, partitions.length)]?.set(tenant, new Map());
-      this.#distribute(group, tenant, partials, partitions);
-    }
-    return partitions.flatMap((partitionTenants, partition) =>
-      encodePartials(group.id, { source: claim.partition, timeMs, tenants: partitionTenants }, topic, partition),
-    );
-  }
-
-  #distribute(
-    group: PlannedGroup,
-    tenant: string,
-    partials: PartialsByLeaf,
-    partitions: readonly Map<string, Map<number, GroupPartial[]>>[],
-  ): void {
-    const home = homePartitionOf(group, partitions.length);
-    for (const [index, groups] of partials) {
-      const leaf = group.leaves[index];
-      if (leaf === undefined) continue;
-      for (const partial of groups) {
-        const destination = partitions[mergePartitionOf(leaf, partial.labels, partitions.length, home)];
-        const byLeaf = destination?.get(tenant) ?? new Map<number, GroupPartial[]>();
-        destination?.set(tenant, byLeaf);
-        const leafPartials = byLeaf.get(index);
-        if (leafPartials === undefined) byLeaf.set(index, [partial]);
-        else leafPartials.push(partial);
-      }
-    }
+    return this.#options.claim.commit(this.#position, [...this.#outbox.take(), ...records]);
   }
 
   /** At most one check waits in the queue. */

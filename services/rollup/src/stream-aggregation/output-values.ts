@@ -2,7 +2,7 @@ import { formatExponent } from '@tandem/go/strconv';
 import type { Label } from '@tandem/prometheus/series';
 
 import type { GroupPartial } from '../engine/aggregate/aggregator.ts';
-import { except, filterLabels, type LabelFilter, labelsKey } from '../engine/grouping.ts';
+import { except, filterLabels, type LabelFilter, seriesKey } from '../engine/grouping.ts';
 import type { Element, LastRecorded } from '../engine/value.ts';
 
 /** A group with the values of all of its samples. */
@@ -15,7 +15,7 @@ interface ValueGroup {
 export function groupValues(partials: readonly GroupPartial[]): readonly ValueGroup[] {
   const groups = new Map<string, { readonly labels: readonly Label[]; readonly values: number[] }>();
   for (const { labels, partial } of partials) {
-    const key = labelsKey(labels);
+    const key = seriesKey(labels);
     const group = groups.get(key) ?? { labels, values: [] };
     groups.set(key, group);
     for (const value of Array.from(partial.numbers)) group.values.push(value);
@@ -86,8 +86,9 @@ const MAX_TOTAL = 2 ** 53;
 
 /** Adds the current values to the previously recorded totals. */
 export function accumulate(elements: readonly Element[], { series, isNow }: LastRecorded): readonly Element[] {
+  const totals = new Map(series.map(({ labels, value }) => [seriesKey(labels), value]));
   return elements.map(({ labels, value }) => {
-    const last = series.get(labelsKey(labels))?.value;
+    const last = totals.get(seriesKey(labels));
     if (typeof last !== 'number' || typeof value !== 'number') return { labels, value };
     if (isNow) return { labels, value: last };
     return { labels, value: Math.abs(last) >= MAX_TOTAL ? value : last + value };
@@ -102,11 +103,10 @@ export function unchangedBuckets(
   current: readonly Element[],
   { series }: LastRecorded,
 ): readonly Element[] {
-  const liveGroups = new Set(groups.map(({ labels }) => labelsKey(labels)));
-  const updatedKeys = new Set(current.map(({ labels }) => labelsKey(labels)));
-  return [...series]
-    .filter(
-      ([key, { labels }]) => !updatedKeys.has(key) && liveGroups.has(labelsKey(filterLabels(labels, WITHOUT_RANGE))),
-    )
-    .map(([, element]) => element);
+  const liveGroups = new Set(groups.map(({ labels }) => seriesKey(labels)));
+  const updatedKeys = new Set(current.map(({ labels }) => seriesKey(labels)));
+  return series.filter(
+    ({ labels }) =>
+      !updatedKeys.has(seriesKey(labels)) && liveGroups.has(seriesKey(filterLabels(labels, WITHOUT_RANGE))),
+  );
 }

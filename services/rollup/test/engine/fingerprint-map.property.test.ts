@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 
-import { FingerprintMap } from '../../src/engine/window/fingerprint-map.ts';
+import { FingerprintMap } from '../../src/engine/fingerprint-map.ts';
 
 /** Uses few fingerprints with many collisions. A number sets an id, `undefined` looks it up and `null` removes it. */
 const step = fc.record({

@@ -22,7 +22,7 @@ test('series that are silent for the lookback go, and make room for others', () 
     maxDecodedBytes: 1 << 20,
     now: () => nowMs,
     observer: {
-      refused: () => refused++,
+      refused: (samples) => (refused += samples),
       unreadable: (problem) => {
         throw new Error(problem);
       },

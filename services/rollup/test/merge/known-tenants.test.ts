@@ -8,7 +8,7 @@ function tenantsAt(known: KnownTenants, timeMs: number, ...reported: string[]): 
 }
 
 test('a silent tenant is evaluated from its first report until it is forgotten', () => {
-  const known = new KnownTenants((tenant) => (tenant === 'default' ? Infinity : 100));
+  const known = new KnownTenants({ forMs: 100, defaultTenant: 'default' });
   tenantsAt(known, 10, 'default', 'a:b');
   expect(known.headers).toEqual({});
   expect(tenantsAt(known, 5)).toEqual([]);

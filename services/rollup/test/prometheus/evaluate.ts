@@ -7,7 +7,7 @@ import { planGroups } from '../../src/engine/plan/plan-groups.ts';
 import type { PlannedGroup } from '../../src/engine/plan/planned-group.ts';
 import { evaluateRules, mergePartitionOf } from '../../src/engine/results/merge-stage.ts';
 import { RecordedHistory } from '../../src/engine/results/recorded-history.ts';
-import type { Element, Value } from '../../src/engine/value.ts';
+import type { Value } from '../../src/engine/value.ts';
 import { RecordedSeries } from '../../src/merge/group-state.ts';
 import { readRuleFile } from '../../src/rule-files/read-rule-file.ts';
 import type { TestSample, TestSeries } from './series.ts';
@@ -96,7 +96,7 @@ export function evaluate(
   const recordedBefore = series.get(group);
   const home = {
     history: history.of(''),
-    lastOf: (rule: number) => ({ series: recordedBefore?.of('', rule) ?? new Map<string, Element>(), isNow: false }),
+    lastOf: (rule: number) => ({ series: recordedBefore?.of('', rule) ?? [], isNow: false }),
   };
   const outcomes = partialsAt(group, sources, timeMs).map((partials, partition) => {
     const isHome = partition === HOME_PARTITION;

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { LogRecord } from '@tandem/log';
 import type { FloatHistogram } from '@tandem/prometheus/histogram';
+import { partsRecord } from '@tandem/records';
 
 import type { GroupPartial } from '../../src/engine/aggregate/aggregator.ts';
 import { decodePartials, encodePartials } from '../../src/records/partials.ts';
@@ -28,7 +29,7 @@ function roundTrip(groups: readonly GroupPartial[]): {
   readonly sizes: readonly number[];
 } {
   const tenants = new Map([['t', new Map([[0, groups]])]]);
-  const records = encodePartials('f;g;1', { source: 2, timeMs: 60_000, tenants }, 'partials', 1);
+  const records = [...encodePartials('f;g;1', { source: 2, timeMs: 60_000, tenants }, 'partials', 1)];
   const decoded = records.map(({ key, value, headers = {} }, offset): ReturnType<typeof decodePartials> => {
     const record: LogRecord = { offset, timestampMs: 0, key, value, headers };
     return decodePartials(record);
@@ -50,6 +51,29 @@ describe('the partials of a source', () => {
     expect(got).toEqual(groups);
     expect(sizes.length).toBeGreaterThan(1);
     expect(Math.max(...sizes)).toBeLessThan(1_000_000);
+  });
+
+  test('are what the schema says, so that other releases read them and we read theirs', () => {
+    const texts = ['', 'a', 'abcd', 'abcde', 'größe', '\u{feff}x', '🔥'.repeat(40), 'x'.repeat(20_000)];
+    const groups = texts.map((text, index) => ({
+      labels: texts.slice(0, index).map((value) => ({ name: `n${text}`, value })),
+      partial: index % 2 === 0 ? { numbers: [] } : { numbers: [1, -0.5], histogram: histogram(index), histograms: 2 },
+    }));
+    const tenants = new Map<string, ReadonlyMap<number, readonly GroupPartial[]>>([
+      ['ü', new Map([[3, groups]])],
+      ['idle', new Map()],
+    ]);
+    const sent = { source: 2, timeMs: 1_700_000_000_000, tenants };
+    const [ours] = encodePartials('f;g;1', sent, 'partials', 1);
+    const bySchema = partsRecord.decode({ value: ours?.value ?? null, headers: ours?.headers ?? {} });
+    if (!bySchema.ok) throw new Error(bySchema.problem);
+    const record = { offset: 0, timestampMs: 0, key: null, ...partsRecord.encode(bySchema.value) };
+    expect(decodePartials(record)).toEqual({
+      ok: true,
+      group: 'f;g;1',
+      partials: { ...sent, isOpen: false, isFirst: false },
+    });
+    expect(decodePartials({ ...record, value: record.value.subarray(0, -100) }).ok).toBe(false);
   });
 
   test('take one record when empty, because the merge partition waits for it', () => {

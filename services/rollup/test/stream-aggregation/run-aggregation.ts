@@ -82,7 +82,7 @@ export function aggregate(
         const { outcomes } = evaluateRules(group, own, {
           timeMs,
           isHome: partition === 0,
-          lastOf: (rule) => ({ series: last[partition]?.get(rule) ?? new Map<string, Element>(), isNow: false }),
+          lastOf: (rule) => ({ series: [...(last[partition]?.get(rule)?.values() ?? [])], isNow: false }),
         });
         return outcomes.flatMap((outcome, rule) => {
           if (!outcome.ok) throw new Error(outcome.problem);

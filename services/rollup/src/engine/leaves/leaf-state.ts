@@ -1,4 +1,4 @@
-import { Int32List, type Label } from '@tandem/prometheus/series';
+import { Int32List, type Label, sharedLabel } from '@tandem/prometheus/series';
 
 import {
   Aggregator,
@@ -8,7 +8,7 @@ import {
   type PartialState,
   ValueLists,
 } from '../aggregate/aggregator.ts';
-import { filterLabels, labelsKey, WITHOUT_METADATA } from '../grouping.ts';
+import { filterLabels, seriesKey, WITHOUT_METADATA } from '../grouping.ts';
 import type { PastWindow } from '../part-format/past-window.ts';
 import { keyOfWindow, sealedUntil } from '../part-format/spans.ts';
 import type { Leaf } from '../plan/program.ts';
@@ -26,7 +26,7 @@ export class LeafState {
   /** Parallel lists of series ids and their group indexes. */
   readonly #members = new Int32List();
   readonly #memberGroups = new Int32List();
-  readonly #groups: { readonly labels: readonly Label[] }[] = [];
+  readonly #groups: (readonly Label[])[] = [];
   readonly #groupByKey = new Map<string, number>();
   readonly #tenant: string;
 
@@ -71,7 +71,7 @@ export class LeafState {
     const toMs = timeMs - program.offsetMs;
     const range = { fromMs: toMs - program.rangeMs, toMs };
     const recent = long === undefined ? range : { fromMs: Math.max(range.fromMs, sealedUntil(timeMs)), toMs };
-    this.#aggregator.clear(this.#groups.length);
+    if (aggregation !== undefined) this.#aggregator.clear(this.#groups.length);
     const singles: GroupPartial[] = [];
     for (let index = 0; index < this.#members.length; index++) {
       const series = this.#members.at(index);
@@ -118,21 +118,24 @@ export class LeafState {
   }
 
   #groupOf(labels: readonly Label[]): number {
-    const key = labelsKey(labels);
-    const existing = this.#groupByKey.get(key);
-    if (existing !== undefined) return existing;
     const group = this.#groups.length;
-    this.#groups.push({ labels });
-    this.#groupByKey.set(key, group);
+    if (this.leaf.aggregation !== undefined) {
+      const key = seriesKey(labels);
+      const existing = this.#groupByKey.get(key);
+      if (existing !== undefined) return existing;
+      this.#groupByKey.set(key, group);
+    }
+    // Unlike a list that has grown, this one has no spare room.
+    this.#groups.push(labels.map(sharedLabel));
     return group;
   }
 
   #labelsOf(group: number): readonly Label[] {
-    return this.#groups[group]?.labels ?? [];
+    return this.#groups[group] ?? [];
   }
 
   #partials(): readonly GroupPartial[] {
-    return this.#groups.flatMap(({ labels }, group) =>
+    return this.#groups.flatMap((labels, group) =>
       this.#aggregator.partialsOf(group).map((partial) => ({ labels, partial })),
     );
   }

@@ -9,7 +9,7 @@ import type { PastWindow } from '../part-format/past-window.ts';
 import { coverOf } from '../part-format/spans.ts';
 import { type Leaf, windowInMemoryOf } from '../plan/program.ts';
 import { LOOKBACK_MS } from '../plan/series-program.ts';
-import { FingerprintMap } from '../window/fingerprint-map.ts';
+import { FingerprintMap } from '../fingerprint-map.ts';
 import { SampleStore } from '../window/sample-store.ts';
 import { clearWindow, createWindow, type TimeRange } from '../window/samples.ts';
 import type { SeriesWindow } from '../window/summary.ts';

@@ -2,7 +2,7 @@ import { type Aggregation, type Expression, METRIC_NAME } from '@tandem/promethe
 import type { Matcher } from '@tandem/prometheus/series';
 
 import { MERGEABLE } from '../aggregate/operators.ts';
-import { groupingFilter, labelsKey, NO_LABELS } from '../grouping.ts';
+import { groupingFilter, seriesKey, NO_LABELS } from '../grouping.ts';
 import { ALERT_NAME } from './alerting.ts';
 import { ASSUMED_SCRAPE_INTERVAL_MS, longWindowOf } from './long-window.ts';
 import { forEachCluster, PRESENCE } from './per-cluster.ts';
@@ -63,8 +63,8 @@ function fromHistory(
   if (isMergeable(expression)) return ({ historyOf }) => historyOf(recordedLeaf, streamLeaf);
   return ({ elementsOf, historyOf }) => {
     const streamed = elementsOf(streamLeaf);
-    const keys = new Set(streamed.map(({ labels }) => labelsKey(labels)));
-    return [...streamed, ...historyOf(recordedLeaf).filter(({ labels }) => !keys.has(labelsKey(labels)))];
+    const keys = new Set(streamed.map(({ labels }) => seriesKey(labels)));
+    return [...streamed, ...historyOf(recordedLeaf).filter(({ labels }) => !keys.has(seriesKey(labels)))];
   };
 }
 

@@ -1,6 +1,6 @@
 import { isStorable } from '@tandem/prometheus/histogram';
 import { type Aggregation, type Expression, METRIC_NAME, type Selector, type Span } from '@tandem/prometheus/promql';
-import { compareText, type Label } from '@tandem/prometheus/series';
+import { compareText, type Label, sharedLabel } from '@tandem/prometheus/series';
 
 import { distinct, labelValue } from '../grouping.ts';
 import type { Element } from '../value.ts';
@@ -68,16 +68,25 @@ export interface Refusal {
  */
 export function recordElements(elements: readonly Element[], { record, labels }: RecordedAs): readonly Element[] {
   const ruleLabels = record === '' ? labels : [{ name: METRIC_NAME, value: record }, ...labels];
-  const replaced = new Set(ruleLabels.map(({ name }) => name));
-  const recorded = elements.map(({ labels: inputLabels, value }) => {
-    const outputLabels = [
-      ...inputLabels.filter(({ name }) => !replaced.has(name)),
-      ...ruleLabels.filter((label) => label.value !== ''),
-    ];
-    outputLabels.sort((a, b) => compareText(a.name, b.name));
-    return { labels: outputLabels, value };
-  });
+  const sorted = ruleLabels.map(sharedLabel).sort((a, b) => compareText(a.name, b.name));
+  const recorded = elements.map(({ labels: input, value }) => ({ labels: withLabels(input, sorted), value }));
   return distinct(recorded, 'vector contains metrics with the same labelset after applying rule labels');
+}
+
+/** Merges two lists that are sorted by name. The second wins, and removes a label with an empty value. */
+function withLabels(labels: readonly Label[], set: readonly Label[]): readonly Label[] {
+  const merged = new Array<Label>(labels.length + set.length);
+  let length = 0;
+  let at = 0;
+  for (const label of set) {
+    for (let own = labels[at]; own !== undefined && compareText(own.name, label.name) <= 0; own = labels[++at]) {
+      if (own.name !== label.name) merged[length++] = own;
+    }
+    if (label.value !== '') merged[length++] = label;
+  }
+  for (let own = labels[at]; own !== undefined; own = labels[++at]) merged[length++] = own;
+  if (length < merged.length) merged.length = length;
+  return merged;
 }
 
 /** Drops values that a store would reject. Prometheus drops them too, so dependent rules never see them. */

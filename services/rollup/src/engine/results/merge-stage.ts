@@ -1,12 +1,13 @@
-import { fingerprintOf, type Label } from '@tandem/prometheus/series';
+import { type Label, sharedLabel } from '@tandem/prometheus/series';
 
 import { Aggregator, type GroupPartial, type PartialsByLeaf, type PartialState } from '../aggregate/aggregator.ts';
-import { distinct, except, filterLabels, labelsKey, labelValue, TYPE_AND_UNIT } from '../grouping.ts';
+import { distinct, seriesKey, labelValue, TYPE_AND_UNIT } from '../grouping.ts';
 import type { Alerting } from '../plan/alerting.ts';
 import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { dueSubqueries, isEvaluation, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
 import type { Clusters, Inputs, Leaf } from '../plan/program.ts';
 import { isRecordedAs, recordElements, storable } from '../plan/rule.ts';
+import { SeriesSet } from '../series-set.ts';
 import { type Element, EvaluationError, type LastRecorded } from '../value.ts';
 import { ClusterShares, describeFailures, type Partials } from './cluster-shares.ts';
 import type { TenantHistory } from './recorded-history.ts';
@@ -52,7 +53,7 @@ interface EvaluationContext {
 }
 
 const NO_RESULTS: RuleOutcome = { ok: true, elements: [] };
-const NOTHING_RECORDED: LastRecorded = { series: new Map(), isNow: false };
+const NOTHING_RECORDED: LastRecorded = { series: [], isNow: false };
 
 /**
  * Runs the merge stage. It merges the partials that all source partitions sent to one merge partition and evaluates
@@ -140,10 +141,10 @@ function endedSeries(
   elements: readonly Element[],
   laterRules: readonly PlannedRule[],
 ): readonly (readonly Label[])[] {
-  const current = new Set(elements.map(({ labels }) => labelsKey(labels)));
-  return [...last.series]
-    .filter(([key, { labels }]) => !current.has(key) && !laterRules.some(({ rule }) => isRecordedAs(rule, labels)))
-    .map(([, { labels }]) => labels);
+  const current = new SeriesSet(elements);
+  return last.series
+    .filter(({ labels }) => !current.has(labels) && !laterRules.some(({ rule }) => isRecordedAs(rule, labels)))
+    .map(({ labels }) => labels);
 }
 
 /** Returns a function that gives a rule its inputs, just before it runs. */
@@ -192,7 +193,7 @@ function mergePartials({ aggregation }: Leaf, partials: readonly GroupPartial[])
   if (aggregation === undefined) return singleSeries(partials);
   const groups = new Map<string, { readonly labels: readonly Label[]; readonly partials: PartialState[] }>();
   for (const { labels, partial } of partials) {
-    const key = labelsKey(labels);
+    const key = seriesKey(labels);
     const existing = groups.get(key);
     if (existing === undefined) groups.set(key, { labels, partials: [partial] });
     else existing.partials.push(partial);
@@ -219,7 +220,13 @@ export function mergePartitionOf(
   partitions: number,
   homePartition = 0,
 ): number {
-  // Arithmetic drops the type and the unit, so series that differ in them may still meet.
-  const shared = filterLabels(labels, except(partitionBy, TYPE_AND_UNIT));
-  return shared.length === 0 ? homePartition : (fingerprintOf(shared).low >>> 0) % partitions;
+  const { mode, labels: names } = partitionBy;
+  // This is the low half of the fingerprint of those labels, without a list of them for every partial.
+  let low: number | undefined;
+  for (const label of labels) {
+    // Arithmetic drops the type and the unit, so series that differ in them may still meet.
+    if (label.value === '' || TYPE_AND_UNIT.includes(label.name)) continue;
+    if (names.includes(label.name) === (mode === 'by')) low = ((low ?? 0) + sharedLabel(label).low) | 0;
+  }
+  return low === undefined ? homePartition : (low >>> 0) % partitions;
 }

@@ -7,6 +7,8 @@ export interface SourcePartials {
   readonly timeMs: number;
   /** Whether more records of this evaluation follow from the same source. */
   readonly isOpen: boolean;
+  /** Whether this is the first of them. A source that was interrupted sends all of them again. */
+  readonly isFirst?: boolean;
   readonly tenants: ReadonlyMap<string, PartialsByLeaf>;
 }
 
@@ -38,7 +40,7 @@ interface Pending {
   readonly from: number;
   readonly sinceMs: number;
   readonly closed: Set<number>;
-  readonly partials: SourcePartials[];
+  partials: SourcePartials[];
 }
 
 /** Holds one rule group's evaluations in a merge partition until all their partials have arrived. */
@@ -92,6 +94,7 @@ export class PendingEvaluations {
       partials: [],
     };
     this.#waiting.set(timeMs, pending);
+    if (partials.isFirst === true) pending.partials = pending.partials.filter((earlier) => earlier.source !== source);
     pending.partials.push(partials);
     if (isOpen) return { complete: [], skipped: 0 };
     pending.closed.add(source);
@@ -138,7 +141,11 @@ function combineSources(partials: readonly SourcePartials[]): CompleteEvaluation
     for (const [tenant, leaves] of sourceTenants) {
       const byLeaf = tenants.get(tenant) ?? new Map<number, GroupPartial[]>();
       tenants.set(tenant, byLeaf);
-      for (const [leaf, groups] of leaves) byLeaf.set(leaf, [...(byLeaf.get(leaf) ?? []), ...groups]);
+      for (const [leaf, groups] of leaves) {
+        const all = byLeaf.get(leaf) ?? [];
+        byLeaf.set(leaf, all);
+        for (const group of groups) all.push(group);
+      }
     }
   }
   return tenants;

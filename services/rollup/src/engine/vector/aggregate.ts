@@ -4,7 +4,7 @@ import { compareText, type Label } from '@tandem/prometheus/series';
 
 import { Aggregator } from '../aggregate/aggregator.ts';
 import { MERGEABLE } from '../aggregate/operators.ts';
-import { filterLabels, type LabelFilter, labelsKey } from '../grouping.ts';
+import { filterLabels, type LabelFilter, seriesKey } from '../grouping.ts';
 import { compareValues, type Element, EvaluationError, quantileOf } from '../value.ts';
 import { withLabel } from './label-functions.ts';
 
@@ -26,7 +26,7 @@ export function aggregate(elements: readonly Element[], aggregation: VectorAggre
   const groups = new Map<string, Group>();
   for (const element of elements) {
     const labels = filterLabels(element.labels, aggregation.by);
-    const key = labelsKey(labels);
+    const key = seriesKey(labels);
     const existing = groups.get(key);
     if (existing === undefined) groups.set(key, { labels, elements: [element] });
     else existing.elements.push(element);

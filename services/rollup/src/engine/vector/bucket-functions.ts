@@ -7,7 +7,7 @@ import {
 } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
 
-import { filterLabels, type LabelFilter, labelsKey, labelValue } from '../grouping.ts';
+import { filterLabels, type LabelFilter, seriesKey, labelValue } from '../grouping.ts';
 import type { Element } from '../value.ts';
 import { withoutMetadata } from './label-functions.ts';
 
@@ -54,7 +54,7 @@ function apply(
     const upperBound = parseUpperBound(labels);
     if (typeof value !== 'number' || upperBound === undefined) continue;
     const histogramLabels = filterLabels(labels, HISTOGRAM);
-    const key = labelsKey(histogramLabels);
+    const key = seriesKey(histogramLabels);
     const existing = classic.get(key);
     if (existing === undefined) classic.set(key, { labels: histogramLabels, buckets: [{ upperBound, count: value }] });
     else existing.buckets.push({ upperBound, count: value });
@@ -62,7 +62,7 @@ function apply(
   const results: Element[] = [];
   for (const { labels, value } of elements) {
     // A histogram that is both classic and native has no result.
-    if (typeof value === 'number' || (classic.size > 0 && classic.delete(labelsKey(labels)))) continue;
+    if (typeof value === 'number' || (classic.size > 0 && classic.delete(seriesKey(labels)))) continue;
     results.push({ labels, value: ofNative(value, parameters) });
   }
   for (const { labels, buckets } of classic.values()) results.push({ labels, value: ofBuckets(buckets, parameters) });

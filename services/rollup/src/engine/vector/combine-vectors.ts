@@ -1,7 +1,7 @@
 import { type BinaryOperator, isSetOperator, type Matching } from '@tandem/prometheus/promql';
 import { compareText, type Label } from '@tandem/prometheus/series';
 
-import { filterLabels, type LabelFilter, labelsKey, WITHOUT_METADATA } from '../grouping.ts';
+import { filterLabels, type LabelFilter, seriesKey, WITHOUT_METADATA } from '../grouping.ts';
 import { type Element, EvaluationError } from '../value.ts';
 import { applyOperator, changesMetric } from './binary-operators.ts';
 
@@ -34,7 +34,7 @@ export function combineVectors(
   const partners = indexByMatchKey(oneSide, combination, isSwapped ? 'left' : 'right');
   const seen = new Set<string>();
   return manySide.flatMap((element) => {
-    const key = labelsKey(filterLabels(element.labels, combination.by));
+    const key = seriesKey(filterLabels(element.labels, combination.by));
     const partner = partners.get(key);
     if (partner === undefined) return [];
     const [left, right] = isSwapped ? [partner, element] : [element, partner];
@@ -46,7 +46,7 @@ export function combineVectors(
     )
       return [];
     const labels = resultLabels(element.labels, partner.labels, combination);
-    checkUniqueMatch(seen, combination.group === undefined ? key : labelsKey(labels), combination);
+    checkUniqueMatch(seen, combination.group === undefined ? key : seriesKey(labels), combination);
     return value === undefined ? [] : [{ labels, value }];
   });
 }
@@ -70,7 +70,7 @@ function indexByMatchKey(
 ): ReadonlyMap<string, Element> {
   const partners = new Map<string, Element>();
   for (const element of oneSide) {
-    const key = labelsKey(filterLabels(element.labels, by));
+    const key = seriesKey(filterLabels(element.labels, by));
     if (partners.has(key)) {
       throw new EvaluationError(
         `found duplicate series for the match group on the ${side} hand-side of the operation: many-to-many matching not allowed`,
@@ -100,7 +100,7 @@ function combineSets(
   rights: readonly Element[],
   { operator, by }: Combination,
 ): readonly Element[] {
-  const keyOf = ({ labels }: Element): string => labelsKey(filterLabels(labels, by));
+  const keyOf = ({ labels }: Element): string => seriesKey(filterLabels(labels, by));
   if (operator === 'or') {
     const keys = new Set(lefts.map(keyOf));
     return [...lefts, ...rights.filter((element) => !keys.has(keyOf(element)))];

@@ -78,7 +78,8 @@ async function runOnce(
       host.restart(app);
     },
   });
-  // Changing a flag makes V8 reject Node's cached code, so this comes after the imports. Alerts live on the heap.
-  if (!services.includes('alerts')) followGarbagePolicy();
+  // Changing a flag makes V8 reject Node's cached code, so this comes after the imports. Alerts and the
+  // series of rules live on the heap, and the flags hold for all threads.
+  if (!services.includes('alerts') && !services.includes('rollup')) followGarbagePolicy();
   return runUntilSignal(app, { logger, reload, host });
 }

@@ -1,22 +1,16 @@
 import type { RepartitionedLog } from '@tandem/log';
-import { shardCountLookup } from '@tandem/records';
-import {
-  ActiveRules,
-  createFederation,
-  createRollup,
-  hasLongWindows,
-  type RollupRules,
-  type SeriesLayout,
-} from '@tandem/rollup';
+import { ActiveRules, createFederation, hasLongWindows, type RollupRules } from '@tandem/rollup';
 import { TandemError } from '@tandem/runtime/errors';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import { loggedInstances } from '../../operations/context.ts';
 import { federationSettings, lookbackOf, readRules, rollupSettings } from '../../setup/config/rollup-settings.ts';
+import { ruleConfigOf } from '../../setup/config/rule-files.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { logGate } from '../../setup/log/stream-gate.ts';
 import { hasStoredWindows, requireWindowTopics } from '../../setup/log/window-topics.ts';
 import { rulePacker } from '../../setup/status/packed-rules.ts';
+import { RollupThread, type RuleSource } from '../rollup-thread/rollup-thread.ts';
 import { createNotifier } from './notifier.ts';
 import { Reception } from './reception.ts';
 import { RulesApi } from './rules-api.ts';
@@ -29,17 +23,22 @@ const CHECK_TIMEOUT_MS = 60_000;
 export function createRollupParts(options: ProcessOptions, log: RepartitionedLog): Partial<BuiltServices> {
   const { config, logger, metrics, instance } = options;
   const settings = rollupSettings(config);
-  const rules = new ActiveRules(readRules(config, logger));
+  const initial = planRules(config, logger);
+  const rules = new ActiveRules(initial.rules);
   const common = { log, rules, logger: logger.child({ component: 'rollup' }), metrics, now: Date.now };
-  const layout = (): SeriesLayout => ({ version: log.layoutVersion, shardsOf: shardCountLookup(config.stream.spread) });
   const reception = new Reception({ log, topic: settings.topics.samples, now: Date.now });
-  const groupPrefix = config.stream.kafka.topic_prefix;
-  const rollup = createRollup({ ...common, groupPrefix, settings, layout, isReceiving: () => reception.isOpen() });
+  const rollup = new RollupThread({
+    ...{ ...common, groupPrefix: config.stream.kafka.topic_prefix, settings },
+    layout: () => ({ version: log.layoutVersion, spread: config.stream.spread }),
+    isReceiving: () => reception.isOpen(),
+  });
+  rollup.resetRules(initial.source);
   const federation = createFederation({ ...common, settings: federationSettings(config) });
   const windowsGate = logGate('long windows', common.logger, async (signal) => {
     const others = hasLongWindows(rules.groups) ? await fallbackRules(config, logger, signal) : undefined;
     if (others !== undefined) {
-      rules.reset(others);
+      rules.reset(others.rules);
+      rollup.resetRules(others.source);
       return;
     }
     try {
@@ -56,7 +55,8 @@ export function createRollupParts(options: ProcessOptions, log: RepartitionedLog
     components: [windowsGate, notifier, rollup, federation],
     routes: [federation.route, ...api.routes],
     readiness: {
-      rollup: () => rollup.readiness() ?? (notifier.isLoaded ? undefined : 'the alerts of rules are being read'),
+      rollup: async () =>
+        (await rollup.readiness()) ?? (notifier.isLoaded ? undefined : 'the alerts of rules are being read'),
       federation: federation.readiness,
     },
     follow: (context) => {
@@ -73,12 +73,29 @@ export function createRollupParts(options: ProcessOptions, log: RepartitionedLog
         rollup: changed.rollup,
         dedup: { ...config.dedup, overrides: changed.dedup.overrides },
       };
-      const reloaded = readRules(next, logger);
-      const isFirstLong = hasLongWindows(reloaded.groups) && !hasLongWindows(rules.groups);
+      const reloaded = planRules(next, logger);
+      const isFirstLong = hasLongWindows(reloaded.rules.groups) && !hasLongWindows(rules.groups);
       const others = isFirstLong ? await fallbackRules(next, logger, AbortSignal.timeout(CHECK_TIMEOUT_MS)) : undefined;
-      return () => rules.replace(others ?? reloaded);
+      const { rules: planned, source } = others ?? reloaded;
+      return () => {
+        rollup.replaceRules(source);
+        const isChanged = rules.replace(planned);
+        // Only the thread runs the old versions for a while.
+        rules.reset(planned);
+        return isChanged;
+      };
     },
   };
+}
+
+interface PlannedRules {
+  readonly rules: RollupRules;
+  readonly source: RuleSource;
+}
+
+function planRules(whole: TandemConfig, logger: Logger, longWindowProblem?: string): PlannedRules {
+  const config = ruleConfigOf(whole);
+  return { rules: readRules(config, logger, longWindowProblem), source: { config, longWindowProblem } };
 }
 
 /**
@@ -91,12 +108,12 @@ async function fallbackRules(
   config: TandemConfig,
   logger: Logger,
   signal: AbortSignal,
-): Promise<RollupRules | undefined> {
+): Promise<PlannedRules | undefined> {
   try {
     await requireWindowTopics(config, signal);
     return undefined;
   } catch (error) {
     if (!(error instanceof TandemError) || config.rollup.unsupported !== 'skip') throw error;
-    return readRules(config, logger, error.message);
+    return planRules(config, logger, error.message);
   }
 }

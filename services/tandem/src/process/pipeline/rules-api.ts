@@ -11,7 +11,7 @@ const REPORTED_ALERTS = 10;
 
 interface RulesApiOptions {
   /** Returns how each rule does in the partitions of this instance. */
-  readonly report: () => readonly GroupReport[];
+  readonly report: () => Promise<readonly GroupReport[]>;
   readonly notifier: Pick<Notifier, 'board' | 'isLoaded'>;
   readonly settings: () => NotifierSettings;
   readonly instance: string;
@@ -41,14 +41,14 @@ export class RulesApi {
   }
 
   /** Returns the state of the rules for this instance's report. */
-  reported(): readonly GroupReport[] {
-    return this.#withAlerts(this.#options.report(), REPORTED_ALERTS);
+  async reported(): Promise<readonly GroupReport[]> {
+    return this.#withAlerts(await this.#options.report(), REPORTED_ALERTS);
   }
 
   async #rules(request: HttpRequest): Promise<HttpResponse> {
     if (!this.#options.notifier.isLoaded) return LOADING;
     const others = await this.#otherReports();
-    const own = this.#options.report();
+    const own = await this.#options.report();
     // Groups that only other instances have come last.
     const groups = combineGroups([...own, ...others]).slice(0, own.length);
     const page = queryRules(this.#withAlerts(groups, Infinity, request), request.query);
@@ -60,7 +60,7 @@ export class RulesApi {
     const { hasAlertsApi, settings, notifier, report } = this.#options;
     if (hasAlertsApi && !settings().isEnabled) return (await import('@tandem/alerts')).gone();
     if (!notifier.isLoaded) return LOADING;
-    const rules = this.#withAlerts(report(), Infinity, request).flatMap((group) => group.rules);
+    const rules = this.#withAlerts(await report(), Infinity, request).flatMap((group) => group.rules);
     const alerts = rules.flatMap((rule) => (rule.type === 'alerting' ? rule.alerts : []));
     return json(200, { status: 'success', data: { alerts } });
   }

@@ -14,7 +14,7 @@ import type { Logger } from '@tandem/runtime/telemetry';
 
 import { CommandExit } from '../../command-exit.ts';
 import { counted } from '../../text/words.ts';
-import { aggregatedAs, readAggregations, readRuleGroups } from './rule-files.ts';
+import { aggregatedAs, readAggregations, readRuleGroups, type RuleConfig } from './rule-files.ts';
 import type { TandemConfig } from './schema.ts';
 import { dedupSettings } from './service-settings.ts';
 
@@ -44,8 +44,10 @@ export function rollupSettings(config: TandemConfig): RollupSettings {
     dedupGroup: dedupSettings(config).group,
     watermarkDelayMs: dedup.watermark_delay,
     isEarly: dedup.watermark_early,
-    silentTenantMs: (tenant) =>
-      tenant === ingest.default_tenant || dedup.forget_after === 0 ? Infinity : dedup.forget_after,
+    silentTenants: {
+      forMs: dedup.forget_after === 0 ? Infinity : dedup.forget_after,
+      defaultTenant: ingest.default_tenant,
+    },
     idleAfterMs: IDLE_AFTER_MS,
     usedIdleAfterMs: dedup.watermark_patience,
     tickMs: TICK_MS,
@@ -81,7 +83,7 @@ export function federationSettings({ stream, rollup: { federate }, ingest }: Tan
  * @param longWindowProblem if set, rules with long windows are unsupported for this reason
  * @throws {CommandExit} 2, listing every problem
  */
-export function readRules(config: TandemConfig, logger: Pick<Logger, 'warn'>, longWindowProblem?: string): RollupRules {
+export function readRules(config: RuleConfig, logger: Pick<Logger, 'warn'>, longWindowProblem?: string): RollupRules {
   const { rollup, stream } = config;
   const aggregations = readAggregations(config, logger);
   const plan = planGroups([...readRuleGroups(config, logger), ...federationGroups(config)], {
@@ -134,7 +136,7 @@ function handleUnsupported(
 /**
  * Each `rollup.federate.match` selector gets its own group, so that exceeding the limit does not affect the others.
  */
-function federationGroups({ rollup }: TandemConfig): readonly RuleGroup[] {
+function federationGroups({ rollup }: RuleConfig): readonly RuleGroup[] {
   return rollup.federate.match.map((text) => {
     const parsed = parseExpression(text);
     if (!parsed.ok) throw CommandExit.usage(`rollup.federate.match: ${formatProblem(text, parsed.problem)}`);

@@ -12,6 +12,27 @@ import { CommandExit } from '../../command-exit.ts';
 import { globFiles, yamlFilesAt } from './glob.ts';
 import type { TandemConfig } from './schema.ts';
 
+/** The part of the configuration from which rules are planned. */
+export interface RuleConfig {
+  readonly rollup: Omit<TandemConfig['rollup'], 'alerting'> & { readonly alerting: { readonly enabled: boolean } };
+  readonly dedup: Pick<TandemConfig['dedup'], 'cluster_label' | 'overrides'>;
+  readonly stream: Pick<TandemConfig['stream'], 'samples_retention_time'>;
+  readonly forward: { readonly targets: { readonly length: number } };
+  /** Keeps the files of each pattern and the text of each file, so that planning again reads the same. */
+  readonly seen?: { readonly files: Map<string, readonly string[]>; readonly texts: Map<string, string> };
+}
+
+/** Returns a copy that has no secrets and can be sent to a thread, with the files once rules have been read by it. */
+export function ruleConfigOf({ rollup, dedup, stream, forward }: TandemConfig): Required<RuleConfig> {
+  return {
+    rollup: { ...rollup, alerting: { enabled: rollup.alerting.enabled } },
+    dedup: { cluster_label: dedup.cluster_label, overrides: dedup.overrides },
+    stream: { samples_retention_time: stream.samples_retention_time },
+    forward: { targets: { length: forward.targets.length } },
+    seen: { files: new Map(), texts: new Map() },
+  };
+}
+
 interface Aggregations {
   readonly groups: readonly PlannedGroup[];
   /** The reasons why entries cannot be computed, each formatted as `file:3:5: …`. */
@@ -25,18 +46,21 @@ type FileOutcome<T> =
   | { readonly ok: false; readonly problems: ReadAggregation['refusals'] };
 
 /** Reads `rollup.rule_files`. @throws {CommandExit} 2, listing every problem */
-export function readRuleGroups({ rollup, dedup }: TandemConfig, logger: Pick<Logger, 'warn'>): readonly RuleGroup[] {
+export function readRuleGroups(
+  { rollup, dedup, seen }: RuleConfig,
+  logger: Pick<Logger, 'warn'>,
+): readonly RuleGroup[] {
   const defaults = {
     intervalMs: rollup.evaluation_interval,
     queryOffsetMs: rollup.query_offset,
     withAlerting: rollup.alerting.enabled,
   };
-  const groups = readAll('rule_files', rollup.rule_files, (text, file) => {
+  const groups = readAll('rule_files', rollup.rule_files, seen, (text, file) => {
     const outcome = readRuleFile(text, file, defaults);
     if (outcome.ok) logWarnings(file, outcome.warnings, logger);
     return outcome.ok ? { ok: true, value: outcome.groups } : outcome;
   }).flat();
-  const isPerCluster = perClusterTest(rollup, groups);
+  const isPerCluster = perClusterTest(rollup, groups, seen);
   const perCluster = clusterLabelsOf(dedup);
   return groups.map((group) => ({
     ...group,
@@ -47,12 +71,13 @@ export function readRuleGroups({ rollup, dedup }: TandemConfig, logger: Pick<Log
 
 /** @throws {CommandExit} 2 if an entry of `rollup.per_cluster` selects nothing, because the clusters would be mixed */
 function perClusterTest(
-  { per_cluster: { files: patterns, groups: names }, rule_files: loaded }: TandemConfig['rollup'],
+  { per_cluster: { files: patterns, groups: names }, rule_files: loaded }: RuleConfig['rollup'],
   groups: readonly RuleGroup[],
+  seen: RuleConfig['seen'],
 ): (group: RuleGroup) => boolean {
   if (patterns.length + names.length === 0) return () => false;
-  const files = new Set(readAll('per_cluster.files', patterns, (_, file) => ({ ok: true, value: file })));
-  const known = new Set(loaded.flatMap(expandPattern));
+  const files = new Set(readAll('per_cluster.files', patterns, seen, (_, file) => ({ ok: true, value: file })));
+  const known = new Set(loaded.flatMap((pattern) => once(seen?.files, pattern, expandPattern)));
   const problems = [
     ...[...files].filter((file) => !known.has(file)).map((file) => `files: ${file} is not among rollup.rule_files`),
     ...names
@@ -64,7 +89,7 @@ function perClusterTest(
   return ({ file, name }) => files.has(file) || names.includes(name);
 }
 
-function clusterLabelsOf({ cluster_label: general, overrides }: TandemConfig['dedup']): ClusterLabels {
+function clusterLabelsOf({ cluster_label: general, overrides }: RuleConfig['dedup']): ClusterLabels {
   const ofTenants = overrides.flatMap(({ tenant, cluster_label: label = general }) =>
     label === general ? [] : [{ tenant, label }],
   );
@@ -72,14 +97,14 @@ function clusterLabelsOf({ cluster_label: general, overrides }: TandemConfig['de
 }
 
 /** Reads `rollup.stream_aggregation_files`. @throws {CommandExit} 2, listing every problem */
-export function readAggregations({ rollup, forward }: TandemConfig, logger: Pick<Logger, 'warn'>): Aggregations {
+export function readAggregations({ rollup, forward, seen }: RuleConfig, logger: Pick<Logger, 'warn'>): Aggregations {
   const options = {
     queryOffsetMs: rollup.query_offset,
     maxWindowMs: rollup.max_window,
     isInputForwarded: forward.targets.length > 0,
     env: process.env,
   };
-  const files = readAll('stream_aggregation_files', rollup.stream_aggregation_files, (text, file) => {
+  const files = readAll('stream_aggregation_files', rollup.stream_aggregation_files, seen, (text, file) => {
     const outcome = readStreamAggregation(text, { file, ...options });
     if (outcome.ok) logWarnings(file, oddCharacters(text, 'settings'), logger);
     return outcome.ok ? { ok: true, value: { file, aggregations: outcome.aggregations } } : outcome;
@@ -107,6 +132,7 @@ export function aggregatedAs(names: Aggregations['names']): (metric: string) => 
 function readAll<T>(
   key: string,
   patterns: readonly string[],
+  seen: RuleConfig['seen'],
   read: (text: string, file: string) => FileOutcome<T>,
 ): readonly T[] {
   const problems: string[] = [];
@@ -119,15 +145,21 @@ function readAll<T>(
     }
   };
   const readOne = (file: string): readonly T[] => {
-    const outcome = read(readTextFile(file), file);
+    const outcome = read(once(seen?.texts, file, readTextFile), file);
     if (outcome.ok) return [outcome.value];
     problems.push(...outcome.problems.map(({ line, column, message }) => `${file}:${line}:${column}: ${message}`));
     return [];
   };
-  const files = new Set(patterns.flatMap((pattern) => orProblem(() => expandPattern(pattern))));
+  const files = new Set(patterns.flatMap((pattern) => orProblem(() => once(seen?.files, pattern, expandPattern))));
   const values = [...files].flatMap((file) => orProblem(() => readOne(file)));
   if (problems.length > 0) throw CommandExit.usage(problems.join('\n'));
   return values;
+}
+
+function once<T>(known: Map<string, T> | undefined, key: string, read: (key: string) => T): T {
+  const value = known?.get(key) ?? read(key);
+  known?.set(key, value);
+  return value;
 }
 
 /**

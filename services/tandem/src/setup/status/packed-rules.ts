@@ -12,12 +12,15 @@ const MAX_PACKED_BYTES = 512 * 1024;
 const MAX_UNPACKED_BYTES = 64 * 1024 * 1024;
 
 /** Returns a function that packs the state of the rules. It returns the same buffer until that is due again. */
-export function rulePacker(report: () => readonly GroupReport[], now: () => number): () => Promise<Buffer> {
+export function rulePacker(
+  report: () => readonly GroupReport[] | Promise<readonly GroupReport[]>,
+  now: () => number,
+): () => Promise<Buffer> {
   let packed: Promise<Buffer> | undefined;
   let dueMs = 0;
-  return () => {
+  return async () => {
     if (packed !== undefined && now() < dueMs) return packed;
-    const groups = report();
+    const groups = await report();
     const count = groups.reduce((sum, { rules }) => sum + rules.length, 0);
     dueMs = now() + Math.min(MAX_PAUSE_MS, count * PAUSE_PER_RULE_MS);
     packed = promisify(gzip)(JSON.stringify(groups)).then((bytes) =>

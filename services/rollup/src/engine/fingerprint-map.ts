@@ -10,14 +10,21 @@ const REMOVED = -0x8000_0000;
  * Senders repeat series in the same order, so a lookup first tries the entry after the previous hit.
  */
 export class FingerprintMap {
-  #capacity = FIRST_CAPACITY;
-  #entries = new Int32Array(FIRST_CAPACITY * WORDS);
+  #capacity: number;
+  #entries: Int32Array;
   /** A linear-probing table of entry positions, indexed by the fingerprint's lower half. */
-  #slots = new Int32Array(FIRST_CAPACITY * 2).fill(EMPTY);
+  #slots: Int32Array;
   /** The end of the entries, including removed ones. */
   #end = 0;
   #size = 0;
   #lastHit = 0;
+
+  /** @param expected the number of series for which it has room from the start */
+  constructor(expected = 0) {
+    this.#capacity = 2 ** Math.ceil(Math.log2(Math.max(FIRST_CAPACITY, expected)));
+    this.#entries = new Int32Array(this.#capacity * WORDS);
+    this.#slots = new Int32Array(this.#capacity * 2).fill(EMPTY);
+  }
 
   get size(): number {
     return this.#size;

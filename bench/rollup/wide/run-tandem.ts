@@ -1,0 +1,124 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { type Log, topicName } from '@tandem/log';
+import { HEADER, isBody } from '@tandem/records';
+import { inflate, readSamples } from '@tandem/remote-write';
+import { delay, launchTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
+
+import { cpuOf, cpuSeconds, peakMemoryOf } from '@tandem/system-tests/harness/measure/process-usage';
+import { readTopic } from '@tandem/system-tests/harness/stage/topics';
+import { openLogOf, PREFIX } from '../../log.ts';
+import { appendScrape, CONFIG, RULE_FILE, untilPlaced, untilRecorded, watermarksAt } from '../run-tandem.ts';
+import type { Scrapes } from '../scrapes.ts';
+import { EVALUATIONS, ruleFile, type WideRun } from './work.ts';
+
+export interface TandemWideRun extends WideRun {
+  /** The most that the main thread worked while one health check waited. A busy machine does not lengthen it. */
+  readonly longestWaitMs: number;
+}
+
+const POLL_MS = 100;
+const PROBE_MS = 50;
+const MAX_BODY_BYTES = 1 << 26;
+/** Without this, the wall clock would take the place of the watermarks on a slow machine. */
+const PATIENCE = 'dedup: { watermark_patience: 1h }\n';
+
+/** Runs `tandem rollup` through one past scrape for each evaluation. Throws if a result is missing or wrong. */
+export async function runTandem(scrapes: Scrapes): Promise<TandemWideRun> {
+  const dir = tempDir('bench-wide');
+  await writeFile(join(dir.path, RULE_FILE), ruleFile(scrapes.shape.scrapeMs));
+  const log = await openLogOf(dir.path);
+  try {
+    const peer = await launchTandem({ command: 'rollup', config: CONFIG + PATIENCE, dir: dir.path });
+    try {
+      return await measure(peer, log, scrapes);
+    } finally {
+      await peer.stop();
+    }
+  } finally {
+    await log.close();
+    await dir.remove();
+  }
+}
+
+async function measure(peer: TandemPeer, log: Log, scrapes: Scrapes): Promise<TandemWideRun> {
+  const { pid } = peer.process;
+  const { scrapeMs } = scrapes.shape;
+  const fromMs = (Math.floor(Date.now() / scrapeMs) - EVALUATIONS - 1) * scrapeMs;
+  await untilPlaced(peer, log);
+  // Evaluations begin after the first watermark.
+  await log.append(watermarksAt(fromMs));
+  const probing = new AbortController();
+  const longestWait = probeHealth(peer, probing.signal);
+  const cpu = [cpuSeconds(await cpuOf(pid))];
+  try {
+    for (let scrape = 0; scrape <= EVALUATIONS; scrape++) {
+      await appendScrape(log, scrapes, scrape, fromMs + scrape * scrapeMs);
+      await untilRecorded(peer, log, fromMs + (scrape + 1) * scrapeMs, POLL_MS);
+      await untilFederated(pid);
+      cpu.push(cpuSeconds(await cpuOf(pid)));
+    }
+  } finally {
+    probing.abort();
+  }
+  await expectResults(log, scrapes, fromMs + (EVALUATIONS + 1) * scrapeMs);
+  const [before = NaN, first = NaN] = cpu;
+  return {
+    firstCpuSeconds: first - before,
+    cpuSeconds: ((cpu.at(-1) ?? NaN) - first) / EVALUATIONS,
+    peakBytes: await peakMemoryOf(pid),
+    longestWaitMs: await longestWait,
+  };
+}
+
+/** `/federate` reads the results after they are recorded, so this waits until the main thread has become idle. */
+async function untilFederated(pid: number): Promise<void> {
+  const isIdle = async (): Promise<boolean> => {
+    const beforeMs = await mainThreadMs(pid);
+    await delay(500);
+    return (await mainThreadMs(pid)) - beforeMs < 15;
+  };
+  await until(isIdle, { what: 'an idle main thread', timeoutMs: 300_000 });
+}
+
+async function probeHealth({ url, process }: TandemPeer, signal: AbortSignal): Promise<number> {
+  let longestMs = 0;
+  while (!signal.aborted) {
+    const beforeMs = await mainThreadMs(process.pid);
+    await (await fetch(`${url}/-/healthy`)).text();
+    longestMs = Math.max(longestMs, (await mainThreadMs(process.pid)) - beforeMs);
+    await delay(PROBE_MS);
+  }
+  return longestMs;
+}
+
+async function mainThreadMs(pid: number): Promise<number> {
+  return Number.parseInt(await readFile(`/proc/${pid}/task/${pid}/schedstat`, 'utf8'), 10) / 1e6;
+}
+
+/** All values are integers, so their sum is exact. */
+async function expectResults(log: Log, scrapes: Scrapes, timeMs: number): Promise<void> {
+  const recorded: Uint8Array[] = [];
+  for await (const { record } of readTopic(log, topicName(PREFIX, 'rollups'))) {
+    const { headers, value } = record;
+    if (value !== null && isBody(headers) && headers[HEADER.maxTimestamp] === String(timeMs)) recorded.push(value);
+  }
+  const found = totalOf(recorded);
+  const input = totalOf(
+    Array.from({ length: scrapes.bodies }, (_, body) => Uint8Array.from(scrapes.body(body, EVALUATIONS, timeMs).value)),
+  );
+  if (found.samples === input.samples && found.sum === 2 * input.sum) return;
+  throw new Error(`tandem recorded ${JSON.stringify(found)} for the input ${JSON.stringify(input)}`);
+}
+
+function totalOf(bodies: readonly Uint8Array[]): { readonly samples: number; readonly sum: number } {
+  const total = { samples: 0, sum: 0 };
+  const sample = (_series: number, _timeMs: number, value: number): void => {
+    total.samples++;
+    total.sum += value;
+  };
+  const reader = { series: () => 0, sample, stale: () => undefined, histogram: () => undefined };
+  for (const body of bodies) inflate(body, MAX_BODY_BYTES, (data) => readSamples('v1', data, reader));
+  return total;
+}

@@ -1,0 +1,80 @@
+import type { OutgoingRecord } from '@tandem/log';
+
+import type { GroupPartial } from '../engine/aggregate/aggregator.ts';
+import type { SourceEvaluation } from '../engine/leaves/source-evaluator.ts';
+import { homePartitionOf } from '../engine/plan/planned-group.ts';
+import { mergePartitionOf } from '../engine/results/merge-stage.ts';
+import { encodePartials } from '../records/partials.ts';
+
+/** A transaction is committed once it has this many records or bytes. */
+const MAX_RECORDS = 500;
+const MAX_BYTES = 2 * 1_048_576;
+/**
+ * A merge partition's share of an evaluation is divided among transactions only beyond this size. Earlier releases
+ * would count its first records twice if it had to be sent again.
+ */
+const MAX_SHARE_BYTES = 8 * 1_048_576;
+
+interface Destination {
+  readonly source: number;
+  readonly topic: string;
+  readonly partitions: number;
+}
+
+/** Holds a source's partials until they are committed, and keeps its transactions small. */
+export class PartialsOutbox {
+  readonly #records: OutgoingRecord[] = [];
+  #bytes = 0;
+
+  get isFull(): boolean {
+    return this.#records.length >= MAX_RECORDS || this.#bytes >= MAX_BYTES;
+  }
+
+  /** Removes all records. */
+  take(): readonly OutgoingRecord[] {
+    this.#bytes = 0;
+    return this.#records.splice(0);
+  }
+
+  /**
+   * Adds records for every merge partition, because each waits to hear from every source.
+   *
+   * @param commit takes and commits the records so far, if the evaluation is too large for one transaction
+   */
+  async add(evaluation: SourceEvaluation, destination: Destination, commit: () => Promise<void>): Promise<void> {
+    const { group, timeMs } = evaluation;
+    const { source, topic, partitions } = destination;
+    for (const [partition, tenants] of distribute(evaluation, partitions).entries()) {
+      if (this.#bytes >= MAX_BYTES) await commit();
+      for (const record of encodePartials(group.id, { source, timeMs, tenants }, topic, partition)) {
+        if (this.#bytes >= MAX_BYTES + MAX_SHARE_BYTES) await commit();
+        this.#records.push(record);
+        this.#bytes += record.value?.length ?? 0;
+      }
+    }
+  }
+}
+
+type Share = Map<string, Map<number, GroupPartial[]>>;
+
+/** Returns each merge partition's partials, by tenant and leaf. */
+function distribute({ group, tenants }: SourceEvaluation, partitions: number): readonly Share[] {
+  const shares = Array.from({ length: partitions }, (): Share => new Map());
+  const home = homePartitionOf(group, partitions);
+  for (const [tenant, partials] of tenants) {
+    // The home emits constants, so it needs to know every tenant.
+    shares[home]?.set(tenant, new Map());
+    for (const [index, leaf] of group.leaves.entries()) {
+      const lists: (GroupPartial[] | undefined)[] = [];
+      for (const partial of partials.get(index) ?? []) {
+        (lists[mergePartitionOf(leaf, partial.labels, partitions, home)] ??= []).push(partial);
+      }
+      for (const [partition, list] of lists.entries()) {
+        const share = shares[partition];
+        if (list !== undefined)
+          share?.set(tenant, (share.get(tenant) ?? new Map<number, GroupPartial[]>()).set(index, list));
+      }
+    }
+  }
+  return shares;
+}

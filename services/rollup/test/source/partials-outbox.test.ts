@@ -1,0 +1,36 @@
+import { expect, test } from '@jest/globals';
+import type { OutgoingRecord } from '@tandem/log';
+
+import { PendingEvaluations } from '../../src/engine/results/pending-evaluations.ts';
+import { decodePartials } from '../../src/records/partials.ts';
+import { PartialsOutbox } from '../../src/source/partials-outbox.ts';
+import { planOf, SETTINGS } from '../pipeline.ts';
+
+const SERIES = 300;
+const FILLER = { name: 'filler', value: 'x'.repeat(50_000) };
+
+test('a wide evaluation leaves in bounded transactions, and counts once if it is interrupted and sent again', async () => {
+  const [group] = planOf({ groups: [{ name: 'g', rules: [{ record: 'y', expr: 'x * 2' }] }] });
+  if (group === undefined) throw new Error('there is no group');
+  const partials = Array.from({ length: SERIES }, (_, index) => ({
+    labels: [{ name: 'a', value: String(index) }, FILLER],
+    partial: { numbers: [1, index, 0] },
+  }));
+  const outbox = new PartialsOutbox();
+  const transactions: (readonly OutgoingRecord[])[] = [];
+  const commit = (): Promise<void> => Promise.resolve(void transactions.push(outbox.take()));
+  const evaluation = { group, timeMs: 60_000, tenants: new Map([['t', new Map([[0, partials]])]]) };
+  await outbox.add(evaluation, { source: 0, topic: 'partials', partitions: 1 }, commit);
+  await commit();
+
+  const sizes = transactions.map((records) => records.reduce((sum, { value }) => sum + (value?.length ?? 0), 0));
+  expect(Math.max(...sizes)).toBeLessThan(11 * 1_048_576);
+  const pending = new PendingEvaluations(1, SETTINGS.pending, -Infinity);
+  const complete = [...(transactions[0] ?? []), ...transactions.flat()].flatMap(
+    ({ headers = {}, ...record }, offset) => {
+      const decoded = decodePartials({ ...record, headers, offset, timestampMs: 0 });
+      return decoded.ok ? pending.add(decoded.partials, offset, 0).complete : [];
+    },
+  );
+  expect(complete.map(({ tenants }) => tenants.get('t')?.get(0)?.length)).toEqual([SERIES]);
+});

@@ -1,0 +1,152 @@
+import { Worker } from 'node:worker_threads';
+
+import { type GroupReport, ROLLUP_METRICS, type RollupOptions } from '@tandem/rollup';
+import type { Component } from '@tandem/runtime/lifecycle';
+import type { Metrics } from '@tandem/runtime/telemetry';
+
+import type { RuleConfig } from '../../setup/config/rule-files.ts';
+import type { TandemConfig } from '../../setup/config/schema.ts';
+import { Bridge } from './bridge.ts';
+import { lendLog, type LogBorrower, type LogOwner } from './shared-log.ts';
+import { lendTelemetry, type TelemetryOwner } from './shared-telemetry.ts';
+
+const WORKER = new URL('../../../dist/bundle/rollup-worker.js', import.meta.url);
+
+/** Twice V8's default, so that most of what one partition allocates in an evaluation dies without being copied. */
+const YOUNG_MEGABYTES = 96;
+
+/** With more selected series than this, one evaluation can keep the thread from answering. */
+const WIDE_SERIES = 10_000;
+/** How long a question waits for the thread, before the previous answer takes its place. */
+const PATIENCE_MS = { wide: 50, narrow: 2000 };
+
+/** Functions cannot be sent to a thread, so the type checker refuses them here. */
+type Plain<T> = T extends (...args: never[]) => unknown ? never : { readonly [Key in keyof T]: Plain<T[Key]> };
+
+/** Planned rules are functions, so the thread plans them again from the text that the main thread has read. */
+export interface RuleSource {
+  readonly config: Plain<Omit<RuleConfig, 'seen'>> & Required<Pick<RuleConfig, 'seen'>>;
+  readonly longWindowProblem: string | undefined;
+}
+
+interface Layout {
+  readonly version: number;
+  readonly spread: TandemConfig['stream']['spread'];
+}
+
+type FixedOptions = Plain<Pick<RollupOptions, 'settings' | 'groupPrefix'>>;
+
+/** What the main thread offers. */
+export interface RollupHost extends LogOwner, TelemetryOwner, Pick<RollupOptions, 'isReceiving'> {}
+
+/** What the thread offers. */
+export interface RollupWorker {
+  readonly create: (options: FixedOptions) => void;
+  readonly resetRules: (source: RuleSource) => void;
+  readonly replaceRules: (source: RuleSource) => void;
+  readonly loadParts: () => Promise<void>;
+  readonly stopLoading: () => void;
+  readonly start: (layout: Layout) => Promise<void>;
+  readonly stop: () => Promise<void>;
+  readonly readiness: () => string | undefined;
+  readonly report: () => readonly GroupReport[];
+  readonly collect: () => Promise<void>;
+}
+
+interface RollupThreadOptions extends FixedOptions, Pick<RollupOptions, 'log' | 'logger' | 'isReceiving'> {
+  readonly metrics: Metrics;
+  /** It is only called after the log has been used. */
+  readonly layout: () => Layout;
+}
+
+/**
+ * Runs rollup in a thread with a heap of its own. Neither an evaluation nor the collection of its garbage then delays
+ * the rest of the process.
+ */
+export class RollupThread implements Component {
+  readonly name = 'rollup';
+  readonly #options: RollupThreadOptions;
+  readonly #worker = new Worker(WORKER, {
+    execArgv: [],
+    resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MEGABYTES },
+  });
+  readonly #bridge = new Bridge<RollupWorker & LogBorrower>(this.#worker);
+  readonly #ended = new AbortController();
+  readonly readiness = this.#asking(() => this.#bridge.call('readiness'), 'the rules are being loaded');
+  readonly report = this.#asking(() => this.#bridge.call('report'), []);
+
+  constructor(options: RollupThreadOptions) {
+    const { log, logger, metrics, settings, groupPrefix, isReceiving } = options;
+    this.#options = options;
+    lendLog(log, this.#bridge, this.#ended.signal);
+    lendTelemetry(logger, metrics, this.#bridge);
+    this.#bridge.offer({ isReceiving });
+    metrics.beforeRead(this.#asking(() => this.#bridge.call('collect'), undefined));
+    // There is no listener for errors, so one that ends the thread ends the process, as it would in the main thread.
+    this.#worker.unref();
+    this.#bridge.tell('create', { settings, groupPrefix });
+  }
+
+  /** Sets the rules before any have run. */
+  resetRules(source: RuleSource): void {
+    this.#bridge.tell('resetRules', source);
+  }
+
+  replaceRules(source: RuleSource): void {
+    this.#bridge.tell('replaceRules', source);
+  }
+
+  async loadParts(signal: AbortSignal): Promise<void> {
+    const stop = (): void => this.#bridge.tell('stopLoading');
+    signal.throwIfAborted();
+    signal.addEventListener('abort', stop, { once: true });
+    this.#worker.ref();
+    await this.#bridge.call('loadParts').finally(() => {
+      signal.removeEventListener('abort', stop);
+      this.#worker.unref();
+    });
+  }
+
+  async start(): Promise<void> {
+    const { log, settings, layout } = this.#options;
+    this.#worker.ref();
+    await log.partitions(settings.topics.deduped);
+    await this.#bridge.call('start', layout());
+  }
+
+  async stop(): Promise<void> {
+    try {
+      await this.#bridge.call('stop');
+    } finally {
+      this.#ended.abort();
+      this.#bridge.close(new Error('cannot reach the rules: they have stopped'));
+      await this.#worker.terminate();
+    }
+  }
+
+  /** Returns a function that asks the thread, or gives its last answer if it is busy. One question is open at most. */
+  #asking<Answer>(ask: () => Promise<Answer>, initial: Answer): () => Promise<Answer> {
+    let last = initial;
+    let open: Promise<void> | undefined;
+    const question = async (): Promise<void> => {
+      try {
+        last = await ask();
+      } catch (error) {
+        if (!this.#ended.signal.aborted) this.#options.logger.debug({ error }, 'cannot read the state of the rules');
+      }
+      open = undefined;
+    };
+    return async () => {
+      const patienceMs = await this.#patienceMs();
+      let timer: NodeJS.Timeout | undefined;
+      await Promise.race([(open ??= question()), new Promise((resolve) => (timer = setTimeout(resolve, patienceMs)))]);
+      clearTimeout(timer);
+      return last;
+    };
+  }
+
+  async #patienceMs(): Promise<number> {
+    const { values } = await this.#options.metrics.instruments(ROLLUP_METRICS).series.get();
+    return values.reduce((sum, { value }) => sum + value, 0) > WIDE_SERIES ? PATIENCE_MS.wide : PATIENCE_MS.narrow;
+  }
+}

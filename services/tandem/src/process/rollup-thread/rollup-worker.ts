@@ -1,0 +1,46 @@
+// The entry of the thread that evaluates rules.
+import { parentPort } from 'node:worker_threads';
+
+import { shardCountLookup } from '@tandem/records';
+import { ActiveRules, createRollup, type RollupService, type SeriesLayout } from '@tandem/rollup';
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
+
+import { readRules } from '../../setup/config/rollup-settings.ts';
+import { Bridge } from './bridge.ts';
+import type { RollupHost, RollupWorker, RuleSource } from './rollup-thread.ts';
+import { borrowLog } from './shared-log.ts';
+import { BorrowedMetrics, borrowLogger } from './shared-telemetry.ts';
+
+if (parentPort === null) throw new Error('cannot evaluate rules: this file must run as a thread');
+
+const bridge = new Bridge<RollupHost>(parentPort);
+const metrics = new BorrowedMetrics(bridge);
+const rules = new ActiveRules({ groups: [], federatedOnly: new Set() });
+const loading = new AbortController();
+let layout: SeriesLayout = { version: 0, shardsOf: () => 1 };
+let service: RollupService | undefined;
+
+/** The main thread has planned the same text, and has reported its problems. */
+function plan({ config, longWindowProblem }: RuleSource): ReturnType<typeof readRules> {
+  return readRules(config, NO_LOGGER, longWindowProblem);
+}
+
+bridge.offer<RollupWorker>({
+  create: (options) => {
+    const borrowed = { log: borrowLog(bridge), logger: borrowLogger(bridge), metrics };
+    const isReceiving = (): Promise<boolean> => bridge.call('isReceiving');
+    service = createRollup({ ...options, ...borrowed, rules, isReceiving, layout: () => layout, now: Date.now });
+  },
+  resetRules: (source) => rules.reset(plan(source)),
+  replaceRules: (source) => void rules.replace(plan(source)),
+  loadParts: async () => service?.loadParts(loading.signal),
+  stopLoading: () => loading.abort(),
+  start: async ({ version, spread }) => {
+    layout = { version, shardsOf: shardCountLookup(spread) };
+    await service?.start();
+  },
+  stop: async () => service?.stop(),
+  readiness: () => service?.readiness(),
+  report: () => service?.report() ?? [],
+  collect: () => metrics.collect(),
+});

@@ -1,0 +1,169 @@
+// The thread uses the main thread's client of the log, so the process keeps one set of connections and one layout.
+import {
+  type Claim,
+  type JoinRequest,
+  LogError,
+  type Membership,
+  type OutgoingRecord,
+  type ReadRequest,
+  type RecordBatch,
+} from '@tandem/log';
+import type { RollupOptions } from '@tandem/rollup';
+
+import { type Bridge, type Moved, receivedError, type SentError, sentError } from './bridge.ts';
+
+type SharedLog = RollupOptions['log'];
+
+/** The main thread reads and copies a batch in one go. */
+const MAX_BATCH_BYTES = 1_048_576;
+
+/** What the main thread offers. The other thread numbers its reads and memberships, and the main thread the claims. */
+export interface LogOwner extends Pick<SharedLog, 'bounds' | 'offsetAt' | 'partitions' | 'committed'> {
+  readonly openRead: (read: number, request: Omit<ReadRequest, 'signal'>) => void;
+  readonly nextBatch: (read: number) => Promise<(RecordBatch & Moved) | undefined>;
+  readonly endRead: (read: number) => void;
+  readonly join: (member: number, request: Pick<JoinRequest, 'group' | 'topics' | 'initial'>) => Promise<void>;
+  readonly leave: (member: number) => Promise<void>;
+  readonly commit: (claim: number, next: number, outputs: Packed<OutgoingRecord>, progress?: string) => Promise<void>;
+}
+
+/** What the thread that borrows the log offers. */
+export interface LogBorrower {
+  readonly runClaim: (member: number, claim: number, place: Omit<Claim, 'signal' | 'commit'>) => Promise<void>;
+  readonly endClaim: (claim: number, reason: SentError) => void;
+  readonly interrupted: (member: number, error: SentError) => void;
+}
+
+interface Packed<Record> extends Moved {
+  readonly records: readonly Record[];
+}
+
+/** Copies the bytes of records into one buffer. A clone would copy the whole buffer of which each is a part. */
+function pack<Record extends Pick<OutgoingRecord, 'key' | 'value'>>(records: readonly Record[]): Packed<Record> {
+  const size = records.reduce((sum, { key, value }) => sum + (key?.length ?? 0) + (value?.length ?? 0), 0);
+  const moved = Buffer.allocUnsafeSlow(size).buffer;
+  let end = 0;
+  const copyOf = (bytes: Uint8Array | null): Uint8Array | null => {
+    if (bytes === null) return null;
+    const copy = new Uint8Array(moved, end, bytes.length);
+    copy.set(bytes);
+    end += bytes.length;
+    return copy;
+  };
+  return { moved, records: records.map((each) => ({ ...each, key: copyOf(each.key), value: copyOf(each.value) })) };
+}
+
+/** Serves a log to another thread. Its reads end when `signal` aborts. */
+export function lendLog(log: SharedLog, bridge: Bridge<LogBorrower>, signal: AbortSignal): void {
+  const reads = new Map<number, { readonly batches: AsyncIterator<RecordBatch>; readonly ending: AbortController }>();
+  const memberships = new Map<number, Membership>();
+  const claims = new Map<number, Claim>();
+  let nextClaim = 0;
+  const endRead = (id: number): void => {
+    const read = reads.get(id);
+    reads.delete(id);
+    read?.ending.abort();
+    read?.batches.return?.().catch(() => undefined);
+  };
+  signal.addEventListener('abort', () => [...reads.keys()].forEach(endRead), { once: true });
+  const runClaim = async (member: number, claim: Claim): Promise<void> => {
+    if (claim.signal.aborted) return;
+    const id = nextClaim++;
+    const { topic, partition, position, progress } = claim;
+    const end = (): void => bridge.tell('endClaim', id, sentError(claim.signal.reason));
+    claims.set(id, claim);
+    claim.signal.addEventListener('abort', end, { once: true });
+    try {
+      await bridge.call('runClaim', member, id, { topic, partition, position, progress });
+    } finally {
+      claims.delete(id);
+      claim.signal.removeEventListener('abort', end);
+    }
+  };
+  bridge.offer<LogOwner>({
+    bounds: (...of) => log.bounds(...of),
+    offsetAt: (...of) => log.offsetAt(...of),
+    partitions: (...of) => log.partitions(...of),
+    committed: (...of) => log.committed(...of),
+    openRead: (id, request) => {
+      const ending = new AbortController();
+      const batches = async function* (): AsyncGenerator<RecordBatch> {
+        yield* log.read({ maxBatchBytes: MAX_BATCH_BYTES, ...request, signal: ending.signal });
+      };
+      reads.set(id, { batches: batches(), ending });
+    },
+    nextBatch: async (id) => {
+      const next = await reads.get(id)?.batches.next();
+      return next === undefined || next.done === true ? undefined : { ...next.value, ...pack(next.value.records) };
+    },
+    endRead,
+    join: async (member, request) => {
+      const onError = (error: unknown): void => bridge.tell('interrupted', member, sentError(error));
+      memberships.set(member, await log.join({ ...request, onClaim: (claim) => runClaim(member, claim), onError }));
+    },
+    leave: async (member) => memberships.get(member)?.leave(),
+    commit: async (id, next, { records }, progress) => {
+      const claim = claims.get(id);
+      if (claim === undefined) throw new LogError('fenced', 'cannot commit: the claim has ended');
+      await claim.commit(next, records, progress);
+    },
+  });
+}
+
+/** Returns the log that the main thread lends. */
+export function borrowLog(bridge: Bridge<LogOwner>): SharedLog {
+  const members: JoinRequest[] = [];
+  const claims = new Map<
+    number,
+    { readonly member: number; readonly claim: Claim; readonly ending: AbortController }
+  >();
+  let nextRead = 0;
+  bridge.offer<LogBorrower>({
+    runClaim: async (member, id, place) => {
+      const ending = new AbortController();
+      const commit: Claim['commit'] = (next, outputs, progress) =>
+        bridge.call('commit', id, next, pack(outputs ?? []), progress);
+      const claim = { ...place, signal: ending.signal, commit };
+      claims.set(id, { member, claim, ending });
+      try {
+        await members[member]?.onClaim(claim);
+      } finally {
+        claims.delete(id);
+        ending.abort();
+      }
+    },
+    endClaim: (id, reason) => claims.get(id)?.ending.abort(receivedError(reason)),
+    interrupted: (member, error) => members[member]?.onError?.(receivedError(error)),
+  });
+  return {
+    bounds: (...of) => bridge.call('bounds', ...of),
+    offsetAt: (...of) => bridge.call('offsetAt', ...of),
+    partitions: (...of) => bridge.call('partitions', ...of),
+    committed: (...of) => bridge.call('committed', ...of),
+    async *read({ signal, ...request }) {
+      if (signal?.aborted) return;
+      const id = nextRead++;
+      const end = (): void => bridge.tell('endRead', id);
+      bridge.tell('openRead', id, request);
+      signal?.addEventListener('abort', end, { once: true });
+      try {
+        for (let batch = await bridge.call('nextBatch', id); batch; batch = await bridge.call('nextBatch', id)) {
+          if (signal?.aborted) return;
+          yield batch;
+        }
+      } finally {
+        signal?.removeEventListener('abort', end);
+        end();
+      }
+    },
+    async join(request) {
+      const member = members.push(request) - 1;
+      const { group, topics, initial = 'start' } = request;
+      await bridge.call('join', member, { group, topics, initial });
+      return {
+        assignment: () => [...claims.values()].flatMap((each) => (each.member === member ? [each.claim] : [])),
+        leave: () => bridge.call('leave', member),
+      };
+    },
+  };
+}

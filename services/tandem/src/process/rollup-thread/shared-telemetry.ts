@@ -1,0 +1,129 @@
+// The thread's log lines and metrics are those of the main thread, which can therefore show them while it is busy.
+import type {
+  Instruments,
+  LogFields,
+  Logger,
+  LogLevel,
+  MetricDefinition,
+  MetricDefinitions,
+  Metrics,
+} from '@tandem/runtime/telemetry';
+
+import { type Bridge, receivedError, type SentError, sentError } from './bridge.ts';
+
+type Labels = Readonly<Record<string, string>>;
+
+/** What has happened to one series: it was removed, then set, then increased. */
+interface Change {
+  readonly metric: string;
+  readonly labels: Labels;
+  isRemoved?: boolean;
+  value?: number | undefined;
+  increase?: number | undefined;
+}
+
+/** The part of a counter or gauge that crosses threads. */
+interface SharedInstrument {
+  inc(labels: Labels, increase: number): void;
+  set(labels: Labels, value: number): void;
+  remove(labels: Labels): void;
+}
+
+export interface TelemetryOwner {
+  readonly log: (level: LogLevel, fields: LogFields, error: SentError | undefined, message: string) => void;
+  readonly define: (definition: MetricDefinition) => void;
+  readonly change: (changes: readonly Change[]) => void;
+}
+
+export function lendTelemetry(logger: Logger, metrics: Metrics, bridge: Pick<Bridge<never>, 'offer'>): void {
+  const instruments = new Map<string, SharedInstrument>();
+  bridge.offer<TelemetryOwner>({
+    log: (level, fields, error, message) =>
+      logger[level](error === undefined ? fields : { ...fields, error: receivedError(error) }, message),
+    define: (definition) => {
+      instruments.set(definition.name, metrics.instruments({ definition }).definition);
+    },
+    change: (changes) => {
+      for (const { metric, labels, isRemoved, value, increase } of changes) {
+        const instrument = instruments.get(metric);
+        if (isRemoved === true) instrument?.remove(labels);
+        if (value !== undefined) instrument?.set(labels, value);
+        if (increase !== undefined) instrument?.inc(labels, increase);
+      }
+    },
+  });
+}
+
+export function borrowLogger(bridge: Bridge<TelemetryOwner>): Logger {
+  const at =
+    (level: LogLevel) =>
+    ({ error, ...fields }: LogFields, message: string): void =>
+      bridge.tell('log', level, fields, error === undefined ? undefined : sentError(error), message);
+  return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') };
+}
+
+/** Collects changes to counters and gauges. They are sent before any other message, so no effect overtakes them. */
+export class BorrowedMetrics implements Pick<Metrics, 'instruments' | 'beforeRead' | 'beforeRender'> {
+  readonly #bridge: Bridge<TelemetryOwner>;
+  readonly #changes = new Map<string, Change>();
+  readonly #defined = new Set<string>();
+  readonly #collectors: (() => void | Promise<void>)[] = [];
+
+  constructor(bridge: Bridge<TelemetryOwner>) {
+    this.#bridge = bridge;
+    bridge.beforeSend = () => this.#flush();
+  }
+
+  instruments<const Definitions extends MetricDefinitions>(definitions: Definitions): Instruments<Definitions> {
+    const entries = Object.entries(definitions).map(([key, definition]) => [key, this.#instrument(definition)]);
+    return Object.fromEntries(entries) as Instruments<Definitions>;
+  }
+
+  beforeRead(collect: () => void | Promise<void>): void {
+    this.#collectors.push(collect);
+  }
+
+  beforeRender(collect: () => void | Promise<void>): void {
+    this.#collectors.push(collect);
+  }
+
+  /** Updates the gauges that are measured on demand. */
+  async collect(): Promise<void> {
+    await Promise.all(this.#collectors.map(async (collect) => collect()));
+  }
+
+  #instrument(definition: MetricDefinition): unknown {
+    const { name, type } = definition;
+    if (type === 'histogram') throw new TypeError(`cannot share metric "${name}": it is a histogram`);
+    if (!this.#defined.has(name)) this.#bridge.tell('define', definition);
+    this.#defined.add(name);
+    // As in prom-client, a metric without labels takes its number first.
+    const changing =
+      (apply: (change: Change, number: number) => unknown) =>
+      (labels: Labels | number = {}, number = 1): void => {
+        if (typeof labels === 'number') apply(this.#changeOf(name, {}), labels);
+        else apply(this.#changeOf(name, labels), number);
+      };
+    return {
+      inc: changing((change, by) => (change.increase = (change.increase ?? 0) + by)),
+      dec: changing((change, by) => (change.increase = (change.increase ?? 0) - by)),
+      set: changing((change, value) => Object.assign(change, { value, increase: undefined })),
+      remove: changing((change) => Object.assign(change, { isRemoved: true, value: undefined, increase: undefined })),
+    };
+  }
+
+  #changeOf(metric: string, labels: Labels): Change {
+    if (this.#changes.size === 0) setImmediate(() => this.#flush());
+    const key = metric + JSON.stringify(labels);
+    const change = this.#changes.get(key) ?? { metric, labels };
+    this.#changes.set(key, change);
+    return change;
+  }
+
+  #flush(): void {
+    if (this.#changes.size === 0) return;
+    const changes = [...this.#changes.values()];
+    this.#changes.clear();
+    this.#bridge.tell('change', changes);
+  }
+}
