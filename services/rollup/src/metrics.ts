@@ -17,6 +17,11 @@ export const ROLLUP_METRICS = {
     help: 'Rule evaluations that failed because series collided, a limit was exceeded or a native histogram had negative counts.',
     labels: ['rule_group'],
   }),
+  withheld: counter({
+    name: 'tandem_rollup_withheld_samples_total',
+    help: 'Results that are not forwarded, because a sender runs the same rule and the targets get its series.',
+    labels: ['rule_group', 'metric'],
+  }),
   samples: gauge({
     name: 'tandem_rollup_rule_group_last_evaluation_samples',
     help: 'Series recorded by the last evaluation, for each partition this instance owns.',

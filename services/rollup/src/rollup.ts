@@ -1,9 +1,11 @@
 import type { Claim, ConsumerGroups, Membership, RecordReader } from '@tandem/log';
+import { METRIC_NAME } from '@tandem/prometheus/promql';
 import { LagTracker } from '@tandem/log/lag';
 import type { Instruments, Logger, Metrics } from '@tandem/runtime/telemetry';
 import { every } from '@tandem/runtime/time';
 
 import type { ActiveRules } from './active-rules.ts';
+import { labelValue } from './engine/grouping.ts';
 import type { PlannedGroup } from './engine/plan/planned-group.ts';
 import type { SharedParts } from './long-windows/long-windows.ts';
 import { PartIndex } from './long-windows/part-index.ts';
@@ -261,6 +263,7 @@ function observeSource({ metrics, logger, partition }: PartitionTelemetry): Part
 
 /** Reports a merge partition's events as metrics and log lines. */
 function observeMerge({ metrics, logger, partition }: PartitionTelemetry): MergeObserver {
+  const twinMetrics = new Set<string>();
   return {
     recorded: (group, timeMs, series) => {
       const label = { rule_group: groupLabel(group) };
@@ -278,6 +281,19 @@ function observeMerge({ metrics, logger, partition }: PartitionTelemetry): Merge
     templateFailed: (group, rule, problem) => {
       metrics.templateFailures.inc({ rule_group: groupLabel(group) });
       logger.warn({ group: groupLabel(group), rule, problem }, 'alerts have an error in place of a text');
+    },
+    withheld: (group, results) => {
+      const counts = new Map<string, number>();
+      for (const metric of results.map(({ labels }) => labelValue(labels, METRIC_NAME))) {
+        counts.set(metric, (counts.get(metric) ?? 0) + 1);
+      }
+      for (const [metric, series] of counts) {
+        metrics.withheld.inc({ rule_group: groupLabel(group), metric }, series);
+        if (twinMetrics.has(metric)) continue;
+        twinMetrics.add(metric);
+        const message = 'senders run the same rule, so targets get their series and not these results';
+        logger.info({ group: groupLabel(group), metric, series }, message);
+      }
     },
     skipped: (group, evaluations) => {
       metrics.skipped.inc({ rule_group: groupLabel(group) }, evaluations);

@@ -71,7 +71,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
   rollups: note(
     'rule group: file;name;hash',
     'A snappy-compressed remote-write 1.0 body with the results of one rule group evaluation, including stale ' +
-      'markers for series that ended. It has the headers of deduped. Kind `subquery` holds steps of subqueries, and is not forwarded. ' +
+      'markers for series that ended. It has the headers of deduped. Kind `federated` is only served by /federate, and has the header withheld if it holds results that senders send too. Kind `subquery` holds steps of subqueries, and is not forwarded. ' +
       'Kind `alerts` holds the alerts of a group and tenant, snappy-compressed (`proto/avro/alert-snapshot.avsc`). ' +
       'Kind `progress` holds how far each group has' +
       ' been recorded (`proto/avro/rollup-progress.avsc`). Read committed transactions only.',

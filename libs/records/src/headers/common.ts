@@ -43,6 +43,7 @@ export const HEADER = {
   heldFrom: 'held-ts',
   outOfOrder: 'out-of-order',
   alerts: 'alerts',
+  withheld: 'withheld',
 } as const;
 
 /** Marks an operator command in `samples`. */

@@ -14,6 +14,7 @@ import type { Element, LastRecorded } from '../engine/value.ts';
 import type { Recorded } from '../records/rollups.ts';
 import type { RollupSettings } from '../settings.ts';
 import type { RecordedOutput } from './last-recorded.ts';
+import { TwinSeries } from './twin-series.ts';
 
 interface GroupStateOptions {
   readonly planned: PlannedGroup;
@@ -52,6 +53,7 @@ export interface TenantOutcome extends TickOutcome {
 export class GroupState {
   readonly planned: PlannedGroup;
   readonly pending: PendingEvaluations;
+  readonly twins = new TwinSeries();
   readonly isFederatedOnly: boolean;
   readonly isHome: boolean;
   readonly #series: RecordedSeries;

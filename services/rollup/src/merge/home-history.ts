@@ -129,9 +129,8 @@ export class HomeHistory {
 
   /** No rule reads a group with another home. Any group may have recorded the steps of an equal subquery. */
   #mayBeRead({ key, headers }: LogRecord): boolean {
-    return (
-      isSubquerySteps(headers) || (isBody(headers) && !this.#options.otherIds.has(decoder.decode(key ?? undefined)))
-    );
+    const isResult = isBody(headers) || HEADER.withheld in headers;
+    return isSubquerySteps(headers) || (isResult && !this.#options.otherIds.has(decoder.decode(key ?? undefined)));
   }
 
   #load({ windows }: RecordedHistory, record: LogRecord): void {

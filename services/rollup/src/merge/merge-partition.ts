@@ -34,6 +34,8 @@ export interface MergeObserver {
   recorded(group: PlannedGroup, timeMs: number, series: number): void;
   failed(group: PlannedGroup, rule: string, problem: string): void;
   templateFailed(group: PlannedGroup, rule: string, problem: string): void;
+  /** Results are not forwarded, because the stream has the same series. */
+  withheld(group: PlannedGroup, results: Recorded['elements']): void;
   /** Evaluations were skipped because a source partition did not send its partials. */
   skipped(group: PlannedGroup, evaluations: number): void;
   /** A record, or a native histogram in it, could not be decoded. */
@@ -172,16 +174,21 @@ export class MergePartition {
   }
 
   #write(group: GroupState, recorded: Recorded): void {
-    this.#encode(group, recorded, group.isFederatedOnly ? FEDERATED_KIND : undefined);
+    const { forwarded, withheld } = group.twins.split(recorded);
+    this.#encode(group, forwarded, group.isFederatedOnly ? FEDERATED_KIND : undefined);
+    if (withheld !== undefined) {
+      this.#encode(group, withheld, FEDERATED_KIND, true);
+      this.#options.observer.withheld(group.planned, withheld.elements);
+    }
     if (!group.isFederatedOnly) this.#history?.current?.of(recorded.tenant).add(recorded.timeMs, [], recorded.ended);
   }
 
-  #encode(group: GroupState, output: Recorded, kind: string | undefined): void {
+  #encode(group: GroupState, output: Recorded, kind: string | undefined, isWithheld = false): void {
     const recorded = group.withoutRepeats(output);
     if (recorded.elements.length + recorded.ended.length === 0) return;
     const { claim, settings } = this.#options;
     const address = { group: group.planned.id, topic: settings.topics.rollups, partition: claim.partition, kind };
-    this.#outputs.push(...encodeRecorded(recorded, address));
+    this.#outputs.push(...encodeRecorded(recorded, { ...address, isWithheld }));
     this.#hasRecorded = true;
   }
 
@@ -314,6 +321,7 @@ export class MergePartition {
   #record(group: GroupState, evaluation: CompleteEvaluation): void {
     const { planned, recordedMs } = group;
     const { timeMs } = evaluation;
+    group.twins.note(planned, evaluation);
     const evaluated = group.evaluate(evaluation, group.isHome ? this.#history?.current : undefined);
     for (const { tenant, outcomes, steps, elements, ended, alerts } of evaluated) {
       this.#reportFailures(planned, { outcomes, steps });

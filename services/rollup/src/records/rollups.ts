@@ -36,12 +36,14 @@ interface RecordAddress {
   readonly partition: number;
   /** It marks a body that is not forwarded. */
   readonly kind: string | undefined;
+  /** Whether the body holds results that have twins in the stream. Rules still read those. */
+  readonly isWithheld?: boolean;
 }
 
 /** Encodes output as remote-write bodies with the headers of `deduped`, so that forward handles both topics alike. */
 export function encodeRecorded(
   { tenant, timeMs, elements, ended }: Recorded,
-  { group, topic, partition, kind }: RecordAddress,
+  { group, topic, partition, kind, isWithheld = false }: RecordAddress,
 ): readonly OutgoingRecord[] {
   const marker = [{ value: 0, timestampMs: timeMs, stale: true }];
   const seriesBetween = (from: number, to: number): readonly SeriesInput[] => [
@@ -52,6 +54,7 @@ export function encodeRecorded(
   ];
   const headers = (samples: number): RecordHeaders => ({
     ...(kind === undefined ? {} : { [HEADER.kind]: kind }),
+    ...(isWithheld && { [HEADER.withheld]: 'true' }),
     ...encodeDedupedHeaders({
       tenant,
       protocol: '1.0',

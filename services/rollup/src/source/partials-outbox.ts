@@ -3,6 +3,7 @@ import type { OutgoingRecord } from '@tandem/log';
 import type { GroupPartial } from '../engine/aggregate/aggregator.ts';
 import type { SourceEvaluation } from '../engine/leaves/source-evaluator.ts';
 import { homePartitionOf } from '../engine/plan/planned-group.ts';
+import { sourceLeavesOf } from '../engine/plan/twins.ts';
 import { mergePartitionOf } from '../engine/results/merge-stage.ts';
 import { encodePartials } from '../records/partials.ts';
 
@@ -64,7 +65,7 @@ function distribute({ group, tenants }: SourceEvaluation, partitions: number): r
   for (const [tenant, partials] of tenants) {
     // The home emits constants, so it needs to know every tenant.
     shares[home]?.set(tenant, new Map());
-    for (const [index, leaf] of group.leaves.entries()) {
+    for (const [index, leaf] of sourceLeavesOf(group).entries()) {
       const lists: (GroupPartial[] | undefined)[] = [];
       for (const partial of partials.get(index) ?? []) {
         (lists[mergePartitionOf(leaf, partial.labels, partitions, home)] ??= []).push(partial);

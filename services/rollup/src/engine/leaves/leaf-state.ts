@@ -75,6 +75,10 @@ export class LeafState {
     const singles: GroupPartial[] = [];
     for (let index = 0; index < this.#members.length; index++) {
       const series = this.#members.at(index);
+      if (program.seesAhead === true && store.newestMs(series) > toMs) {
+        singles.push({ labels: this.#labelsOf(this.#memberGroups.at(index)), partial: toPartial(1) });
+        continue;
+      }
       clearWindow(window);
       window.middle = undefined;
       past?.read(series, range, window);

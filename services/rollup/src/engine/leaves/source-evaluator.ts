@@ -1,6 +1,7 @@
 import type { GroupPartial, PartialsByLeaf } from '../aggregate/aggregator.ts';
-import { dueRules, type PlannedGroup } from '../plan/planned-group.ts';
+import { dueRules, isEvaluation, type PlannedGroup } from '../plan/planned-group.ts';
 import type { Leaf } from '../plan/program.ts';
+import { sourceLeavesOf } from '../plan/twins.ts';
 import { LateTotals } from './late-totals.ts';
 import { type Completeness, type Evaluation, Schedule, type SourceProgress } from './schedule.ts';
 import { type Horizon, Senders } from './senders.ts';
@@ -33,7 +34,7 @@ export class SourceEvaluator {
   #retainedFromMs = -Infinity;
 
   constructor(groups: readonly PlannedGroup[], progress: SourceProgress) {
-    this.windows = new TenantWindows(groups.flatMap(({ leaves }) => leaves));
+    this.windows = new TenantWindows(groups.flatMap(sourceLeavesOf));
     this.#schedule = new Schedule(groups, progress);
   }
 
@@ -49,7 +50,7 @@ export class SourceEvaluator {
    */
   change(groups: readonly PlannedGroup[]): boolean {
     const schedule = new Schedule(groups, this.#schedule.progress);
-    const leaves = groups.flatMap((group) => group.leaves);
+    const leaves = groups.flatMap(sourceLeavesOf);
     if (!leaves.every((leaf) => this.windows.has(leaf)) || schedule.oldestMs < this.#retainedFromMs) return false;
     this.#schedule = schedule;
     this.windows.retain(leaves);
@@ -107,10 +108,11 @@ export class SourceEvaluator {
   }
 
   #evaluate(group: PlannedGroup, leaves: readonly Leaf[], timeMs: number): ReadonlyMap<string, PartialsByLeaf> {
+    const all = sourceLeavesOf(group);
     const tenants = [...this.windows.stages].flatMap(
       ([tenant, stage]): [string, Map<number, readonly GroupPartial[]>][] => {
         const partials = leaves
-          .map((leaf) => [group.leaves.findIndex(({ id }) => id === leaf.id), stage.evaluate(timeMs, leaf)] as const)
+          .map((leaf) => [all.findIndex(({ id }) => id === leaf.id), stage.evaluate(timeMs, leaf)] as const)
           .filter(([, groups]) => groups.length > 0);
         const isActive = stage.hasBegun(timeMs) && stage.isActive(timeMs);
         return partials.length === 0 && !isActive ? [] : [[tenant, new Map(partials)]];
@@ -126,7 +128,8 @@ export class SourceEvaluator {
 }
 
 function dueLeaves(group: PlannedGroup, timeMs: number): readonly Leaf[] {
-  if (group.stepsMs.length === 0) return group.leaves;
+  if (group.stepsMs.length === 0) return sourceLeavesOf(group);
   const ids = new Set(dueRules(group, timeMs).flatMap(({ leaves = [] }) => leaves.map(({ id }) => id)));
-  return group.leaves.filter(({ id }) => ids.has(id));
+  const twins = isEvaluation(group, timeMs) ? (group.twinLeaves ?? []) : [];
+  return [...group.leaves.filter(({ id }) => ids.has(id)), ...twins];
 }

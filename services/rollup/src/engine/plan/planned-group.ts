@@ -40,6 +40,8 @@ export interface PlannedGroup {
   readonly leaves: readonly Leaf[];
   /** The subexpressions that the home partition computes from the history of recorded series. */
   readonly historyLeaves: readonly Leaf[];
+  /** The leaves that look for series of the stream with the labels of its results. No evaluation waits for them. */
+  readonly twinLeaves?: readonly Leaf[];
   /** The steps of its subqueries. The group ticks at their multiples as well as at its own evaluations. */
   readonly stepsMs: readonly number[];
   /** Whether rules add to their previous output. */

@@ -25,6 +25,8 @@ export interface SeriesProgram {
   readonly samplesOf?: (window: WindowSamples, range: TimeRange) => Samples;
   /** Returns what a late sample adds to the next evaluation. It is set only for cumulative outputs. */
   readonly lateValue?: (sample: LateSample) => number | undefined;
+  /** Whether a series that has a sample after the evaluation gives 1, whatever its window holds. */
+  readonly seesAhead?: boolean;
   /** Whether a summary cannot stand in for the samples of a long window. */
   readonly needsEverySample?: boolean;
   evaluate(window: SeriesWindow, range: TimeRange, timeMs: number): Value | undefined;

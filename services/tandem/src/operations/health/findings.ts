@@ -253,6 +253,14 @@ const CHECKS: readonly Check[] = [
     link: '#/rules',
   },
   {
+    metrics: ['tandem_rollup_withheld_samples_total'],
+    when: grew,
+    health: 'warning',
+    problem: (list) => `Senders also record ${list('metric')}, so targets get their series and not Tandem’s.`,
+    remedy: 'Remove the rule from the senders or from rollup.rule_files. Until then nothing is lost or doubled.',
+    link: '#/rules',
+  },
+  {
     metrics: ['alertmanager_notifications_failed_total'],
     when: grew,
     health: 'warning',

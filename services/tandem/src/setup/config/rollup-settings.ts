@@ -8,6 +8,7 @@ import {
   type RefusedRule,
   type RuleGroup,
   ruleNameOf,
+  withTwinLeaves,
 } from '@tandem/rollup/engine';
 import { formatDuration } from '@tandem/runtime/config';
 import type { Logger } from '@tandem/runtime/telemetry';
@@ -92,7 +93,7 @@ export function readRules(config: RuleConfig, logger: Pick<Logger, 'warn'>, long
     defaultStepMs: rollup.evaluation_interval,
     isAggregated: aggregatedAs(aggregations.names),
   });
-  const groups = [...plan.groups, ...aggregations.groups];
+  const groups = [...plan.groups.map(withTwinLeaves), ...aggregations.groups];
   refuseShortRetention(groups, stream.samples_retention_time);
   handleUnsupported([...plan.refused.map(formatRefusal), ...aggregations.refused], rollup.unsupported, logger);
   warnOfAlerting(plan, logger);
