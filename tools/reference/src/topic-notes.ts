@@ -66,7 +66,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
   partials: note(
     'rule group: file;name;hash',
     'This partition’s share of the partial results that one partition of deduped produced for an evaluation, in' +
-      ' Avro (`proto/avro/parts.avsc`).',
+      ' Avro (`proto/avro/parts.avsc`). The header `piece` numbers the records of a share from 0.',
   ),
   rollups: note(
     'rule group: file;name;hash',

@@ -58,7 +58,7 @@ export function rollupSettings(config: TandemConfig): RollupSettings {
 }
 
 /** Returns the labels and the URL by which alerts name their origin. Prometheus' URL never ends with a slash. */
-export function externalOf({ rollup: { alerting }, web }: TandemConfig): NonNullable<RollupRules['external']> {
+export function externalOf({ rollup: { alerting }, web }: RuleConfig): NonNullable<RollupRules['external']> {
   return {
     externalLabels: Object.entries(alerting.external_labels).map(([name, value]) => ({ name, value })),
     externalUrl: (alerting.external_url ?? web.external_url)?.href.replace(/\/+$/u, '') ?? '',

@@ -12,9 +12,17 @@ import { CommandExit } from '../../command-exit.ts';
 import { globFiles, yamlFilesAt } from './glob.ts';
 import type { TandemConfig } from './schema.ts';
 
+/** A `URL` cannot be sent to a thread, but its text can. */
+interface WithExternalUrl {
+  readonly external_url?: Pick<URL, 'href'> | undefined;
+}
+
 /** The part of the configuration from which rules are planned. */
 export interface RuleConfig {
-  readonly rollup: Omit<TandemConfig['rollup'], 'alerting'> & { readonly alerting: { readonly enabled: boolean } };
+  readonly rollup: Omit<TandemConfig['rollup'], 'alerting'> & {
+    readonly alerting: Pick<TandemConfig['rollup']['alerting'], 'enabled' | 'external_labels'> & WithExternalUrl;
+  };
+  readonly web: WithExternalUrl;
   readonly dedup: Pick<TandemConfig['dedup'], 'cluster_label' | 'overrides'>;
   readonly stream: Pick<TandemConfig['stream'], 'samples_retention_time'>;
   readonly forward: { readonly targets: { readonly length: number } };
@@ -23,9 +31,14 @@ export interface RuleConfig {
 }
 
 /** Returns a copy that has no secrets and can be sent to a thread, with the files once rules have been read by it. */
-export function ruleConfigOf({ rollup, dedup, stream, forward }: TandemConfig): Required<RuleConfig> {
+export function ruleConfigOf({ rollup, web, dedup, stream, forward }: TandemConfig): Required<RuleConfig> {
+  const { enabled, external_labels } = rollup.alerting;
+  const urlOf = ({ external_url: url }: WithExternalUrl): WithExternalUrl => ({
+    external_url: url && { href: url.href },
+  });
   return {
-    rollup: { ...rollup, alerting: { enabled: rollup.alerting.enabled } },
+    rollup: { ...rollup, alerting: { enabled, external_labels, ...urlOf(rollup.alerting) } },
+    web: urlOf(web),
     dedup: { cluster_label: dedup.cluster_label, overrides: dedup.overrides },
     stream: { samples_retention_time: stream.samples_retention_time },
     forward: { targets: { length: forward.targets.length } },

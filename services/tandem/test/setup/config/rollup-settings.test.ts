@@ -6,6 +6,7 @@ import { tempDir } from '@tandem/testing';
 
 import { configFromText } from '../../../src/setup/config/load.ts';
 import { readRules } from '../../../src/setup/config/rollup-settings.ts';
+import { type RuleConfig, ruleConfigOf } from '../../../src/setup/config/rule-files.ts';
 import { forwardSettings } from '../../../src/setup/config/service-settings.ts';
 
 const dir = tempDir('rollup-settings');
@@ -33,6 +34,23 @@ function groupsOf(config: ReturnType<typeof configFromText>, warnings: string[] 
   const warn = ({ reason }: { readonly reason: string }): void => void warnings.push(reason);
   return readRules(config, { warn }).groups.map(({ group }) => group.name);
 }
+
+it('plans the same rules from what is sent to their thread, even if a file has changed since', () => {
+  const alerting = 'alerting: { external_labels: { site: eu }, external_url: "http://alerts/" }';
+  const whole = configOf('[{ interval: 1m, outputs: [total] }]', {
+    rollup: `, per_cluster: { groups: [a] }, ${alerting}`,
+    rest: 'dedup: { overrides: [{ tenant: t, cluster_label: prometheus }] }',
+  });
+  const summaryOf = (config: RuleConfig): unknown => {
+    const { groups, external } = readRules(config, { warn: () => undefined });
+    return [groups.map(({ id, group }) => [id, group.perCluster]), external];
+  };
+  const expected = summaryOf(whole);
+  const sent = ruleConfigOf(whole);
+  expect(summaryOf(sent)).toEqual(expected);
+  configOf('[]', { expr: 'max(x)' });
+  expect(summaryOf(structuredClone(sent))).toEqual(expected);
+});
 
 describe('rollup.per_cluster', () => {
   const labelsOf = (setting: string, rest = ''): unknown =>
