@@ -4,6 +4,7 @@ import { parseArgs } from 'node:util';
 
 import { publish } from '@tandem/system-tests/harness/report/publish';
 
+import { benchAlerting } from './alerting/benchmark.ts';
 import { benchAlerts } from './alerts/benchmark.ts';
 import { benchDedup, benchDedupAgainst } from './dedup/benchmark.ts';
 import { benchEmail } from './email/benchmark.ts';
@@ -30,6 +31,7 @@ const PARTS = Object.keys(INGEST_PARTS) as PartId[];
 const ROLLUP_PARTS = ['rates', 'wide', 'slo'] as const;
 const SLOS = 100;
 const SERIES = '100000,1000000';
+const CLUSTERS = '1,10,100';
 const PACED = {
   series: `0,${SERIES},10000000`,
   subjects: 'tandem-kafka,tandem-embedded,vmagent-zstd',
@@ -46,13 +48,15 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
   email    CPU of 1,000 mails with 50 alerts each, compared with Alertmanager
   history  startup time, memory and query latency of alerts with a month of decisions
   rollup   CPU and memory of recording rules, compared with vmagent and Prometheus
+  alerting CPU, memory and delay of alerting rules for each cluster, compared with Prometheus
   start    time until up and alerts are ready on both logs, compared with Prometheus and Alertmanager
 
   --rounds   measured rounds, after a warm-up (default 3)
   --samples  samples per run and program (default 5000000, or 6400000 for path)
   --minutes  duration of an alerts run or an ingest memory run (default 3)
-  --warm-up  seconds before paced measures, over 30 (default 45)
-  --seconds  seconds for which it measures (default 30)
+  --warm-up  seconds before paced or alerting measures, over 30 (default 45 and 300)
+  --seconds  seconds for which it measures (default 30 and 180)
+  --rules    a rule file, or a folder of them, for alerting (default bench/alerting/rules.yml)
   --parts    comma-separated parts of ingest: cost, latency, growth, memory
              (default all, or cost with --subjects or --workloads),
              or of rollup: rates, wide, slo (default all, or slo with --slos)
@@ -67,6 +71,7 @@ These flags change what is measured, so docs/benchmarks.md stays as it is. Lists
   --protocols  protocols of paced and path: ${ROUTE_IDS.join(', ')}
   --encodings  encodings of paced: ${ENCODINGS.join(', ')}
   --slos       SLOs of rollup, with 1000 series each (default ${SLOS})
+  --clusters   cluster counts of alerting (default ${CLUSTERS})
   --against    the path of another build's tandem command, which dedup and paced compare with this one
 `;
 
@@ -84,16 +89,19 @@ const { values, positionals } = parseArgs({
     against: { type: 'string' },
     'new-series': { type: 'string' },
     encodings: { type: 'string' },
-    'warm-up': { type: 'string', default: '45' },
-    seconds: { type: 'string', default: '30' },
+    'warm-up': { type: 'string' },
+    seconds: { type: 'string' },
+    rules: { type: 'string' },
+    clusters: { type: 'string' },
     slos: { type: 'string' },
   },
 });
 const [name] = positionals;
 const rounds = Number(values.rounds);
 const samplesPerRun = Number(values.samples ?? (name === 'path' ? 6_400_000 : 5_000_000));
-const warmUpSeconds = Number(values['warm-up']);
-const seconds = Number(values.seconds);
+const warmUpSeconds = Number(values['warm-up'] ?? (name === 'alerting' ? 300 : 45));
+const seconds = Number(values.seconds ?? (name === 'alerting' ? 180 : 30));
+const clusters = numbers(values.clusters ?? CLUSTERS);
 const defaults = name === 'paced' ? PACED : undefined;
 const minutes = Number(values.minutes);
 const isAllSeries = values.series === undefined && values['new-series'] === undefined;
@@ -122,6 +130,7 @@ if (
   !newSeries.every(isPositive) ||
   !(warmUpSeconds > 30) ||
   !isPositive(seconds) ||
+  !clusters.every(isPositive) ||
   !encodings ||
   !routes ||
   !isPositive(slos) ||
@@ -145,6 +154,9 @@ if (
   else console.log(await benchDedupAgainst(resolve(values.against), options));
 } else if (name === 'alerts') {
   await show(await benchAlerts({ rounds, minutes, report }));
+} else if (name === 'alerting') {
+  const options = { rules: values.rules, clusters, warmUpSeconds, seconds, report };
+  await show(await benchAlerting(options), values.clusters === undefined);
 } else if (name === 'email') {
   await show(await benchEmail(rounds, report));
 } else if (name === 'history') {

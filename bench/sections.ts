@@ -1,6 +1,7 @@
 import type { Report } from '@tandem/system-tests/harness/report/publish';
 import { machineText } from '@tandem/testing';
 
+import { type AlertingResult, renderAlerting } from './alerting/benchmark.ts';
 import { type AlertsResult, renderAlerts } from './alerts/benchmark.ts';
 import { type DedupResult, renderDedup } from './dedup/benchmark.ts';
 import { type EmailResult, renderEmail } from './email/benchmark.ts';
@@ -25,6 +26,7 @@ interface Results {
   readonly 'ingest-memory': IngestMemoryResult;
   readonly dedup: DedupResult;
   readonly alerts: AlertsResult;
+  readonly alerting: AlertingResult;
   readonly email: EmailResult;
   readonly history: HistoryResult;
   readonly rollup: RollupResult;
@@ -42,6 +44,7 @@ const SECTIONS: { [Name in keyof Results]: [title: string, render: (result: Resu
   'ingest-memory': ['Ingest memory', renderIngestMemory],
   dedup: ['Dedup', renderDedup],
   alerts: ['Alerts', renderAlerts],
+  alerting: ['Alerting rules', renderAlerting],
   email: ['Email', renderEmail],
   history: ['Notification history', renderHistory],
   rollup: ['Roll-ups', renderRollup],

@@ -1,7 +1,9 @@
-import { type Expression, METRIC_NAME, type Selector } from '@tandem/prometheus/promql';
-import { compareText, type Label, type Matcher } from '@tandem/prometheus/series';
+import { METRIC_NAME, type Selector } from '@tandem/prometheus/promql';
+import { compareText, type Label } from '@tandem/prometheus/series';
 import type { RecordingRule } from '@tandem/rollup/engine';
 import type { Random } from '@tandem/testing';
+
+import { labelsFor, labelsNamedIn, nodesOf } from '../../harness/data/selected-labels.ts';
 
 /** A value for each scrape. `undefined` is a scrape without a sample. */
 export type Values = readonly (number | 'stale' | undefined)[];
@@ -20,8 +22,6 @@ export interface Scrapes {
 
 const TARGETS = 3;
 const BOUNDS = ['0.1', '1', '10', '10000', '+Inf'];
-/** Values that the regular expressions of public rules often ask for. */
-const USUAL_VALUES = ['x', '500', '404', '200', '1', ''];
 
 /** Returns series that a rule selects, with values near its numbers, so that it often fires and resolves. */
 export function randomSeriesFor(rule: RecordingRule, scrapes: Scrapes, random: Random): readonly RandomSeries[] {
@@ -55,46 +55,6 @@ export function randomSeriesFor(rule: RecordingRule, scrapes: Scrapes, random: R
     }
   }
   return [...all.values()];
-}
-
-function nodesOf(node: Expression): readonly Expression[] {
-  if (node.kind === 'call') return [node, ...node.args.flatMap(nodesOf)];
-  if (node.kind === 'binary') return [node, ...nodesOf(node.left), ...nodesOf(node.right)];
-  return 'body' in node ? [node, ...nodesOf(node.body)] : [node];
-}
-
-function labelsNamedIn(node: Expression): readonly string[] {
-  const named = node.kind === 'aggregation' ? node.grouping.labels : [];
-  const matched = node.kind === 'binary' ? (node.matching?.labels ?? []) : [];
-  return [...named, ...matched].filter((name) => name !== 'le');
-}
-
-function labelsFor(
-  names: ReadonlySet<string>,
-  own: readonly Matcher[],
-  all: readonly Matcher[],
-  target: number,
-): readonly Label[] {
-  return [...names].map((name) => {
-    const usual = name === 'instance' ? `host-${target}.example.org:9100` : `${name}${target}`;
-    const wanted = all.filter((matcher) => matcher.name === name && !matcher.type.startsWith('!'));
-    const candidates = [
-      ...wanted.flatMap(({ type, value }) => (type === '=' ? [value] : examplesOf(value, target))),
-      usual,
-      ...USUAL_VALUES,
-    ];
-    const required = own.filter((matcher) => matcher.name === name);
-    return { name, value: candidates.find((value) => required.every(({ matches }) => matches(value))) ?? usual };
-  });
-}
-
-/** Guesses at texts that a regular expression matches. */
-function examplesOf(pattern: string, target: number): readonly string[] {
-  const plain = pattern
-    .replaceAll(/\((?:\?:)?([^()|]*)[^()]*\)\??/gu, '$1')
-    .replaceAll(/\.[*+]|\\d[*+]?|\[[^\]]*\][*+]?|(?<!\\)\./gu, String(target))
-    .replaceAll(/[\\^$?]/gu, '');
-  return plain.split('|');
 }
 
 /** A classic histogram gets its buckets, whose counts add up. */

@@ -3,6 +3,7 @@ import { planGroups, type RecordingRule } from '@tandem/rollup/engine';
 import { RuleRunner, type Tick } from '@tandem/rollup/offline';
 import type { Random } from '@tandem/testing';
 
+import { objectOf, writtenRule } from '../../harness/data/written-rule.ts';
 import { type RandomSeries, randomSeriesFor, type Scrapes } from './random-series.ts';
 
 const MINUTE_MS = 60_000;
@@ -25,7 +26,7 @@ export interface Trial {
 
 /** Evaluates a rule over random series until it fires. Returns why it cannot be planned, if it cannot. */
 export function tryRule(rule: RecordingRule, random: Random): Trial | string {
-  const { name = '', forMs = 0, keepFiringForMs = 0, labels = [], annotations = [] } = rule.alerting ?? {};
+  const { name = '', forMs = 0 } = rule.alerting ?? {};
   const intervalMs = Math.max(1, Math.ceil(forMs / 6 / MINUTE_MS)) * MINUTE_MS;
   const perEvaluation = Math.min(10, (2 * intervalMs) / MINUTE_MS);
   const scrapes = {
@@ -56,12 +57,9 @@ export function tryRule(rule: RecordingRule, random: Random): Trial | string {
     const next = attempt();
     if (best.hasFailed || !next.hasFailed) best = next;
   }
-  const written = { alert: name, expr: rule.text, for: `${forMs}ms`, keep_firing_for: `${keepFiringForMs}ms` };
   return {
     ...{ hasFired: best.hasFired, hasResolved: best.hasResolved, hasFailed: best.hasFailed },
-    rules: {
-      groups: [{ name: 'g', rules: [{ ...written, labels: objectOf(labels), annotations: objectOf(annotations) }] }],
-    },
+    rules: { groups: [{ name: 'g', rules: [writtenRule(rule)] }] },
     test: { evaluation_interval: `${intervalMs}ms`, tests: [unitTestOf(name, best, scrapes)] },
   };
 }
@@ -122,10 +120,6 @@ function unitTestOf(alertname: string, { series, ticks }: Attempt, { startMs, in
       exp_samples: tick.elements.map(({ labels, value }) => ({ labels: notationOf(labels), value })),
     })),
   };
-}
-
-function objectOf(labels: readonly Label[]): object {
-  return Object.fromEntries(labels.map(({ name, value }) => [name, value]));
 }
 
 function notationOf(labels: readonly Label[]): string {

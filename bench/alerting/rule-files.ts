@@ -1,0 +1,35 @@
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+
+import type { RuleGroup } from '@tandem/rollup/engine';
+import { readRuleFile } from '@tandem/rollup/rule-files';
+
+import { writtenRule } from '@tandem/system-tests/harness/data/written-rule';
+
+/** The interval of scrapes and evaluations, as in kube-prometheus. */
+export const INTERVAL_MS = 30_000;
+
+/** This metric counts the scrapes, so its alert is a new one at each evaluation and shows how late that is sent. */
+export const PROBE = { metric: 'bench_scrapes', alert: 'BenchProbe' };
+
+/** Reads a rule file, or those in a folder. Throws if one is invalid. */
+export function readGroups(path: string): readonly RuleGroup[] {
+  const names = statSync(path).isDirectory() ? readdirSync(path).filter((name) => /\.ya?ml$/u.test(name)) : [''];
+  return names.sort().flatMap((name) => {
+    const file = join(path, name);
+    const defaults = { intervalMs: INTERVAL_MS, queryOffsetMs: 0, withAlerting: true };
+    const read = readRuleFile(readFileSync(file, 'utf8'), file, defaults);
+    if (!read.ok) throw new Error(`cannot read ${file}: ${JSON.stringify(read.problems[0])}`);
+    return read.groups;
+  });
+}
+
+/** Returns one plain rule file, because Prometheus reads no PrometheusRule resources. The probe runs last. */
+export function ruleFileOf(groups: readonly RuleGroup[]): string {
+  const probe = { alert: PROBE.alert, expr: PROBE.metric, labels: { scrape: '{{ $value }}' } };
+  const given = groups.map(({ name, intervalMs, limit, rules }, index) => ({
+    ...{ name: `${index} ${name}`, interval: `${intervalMs}ms`, limit },
+    rules: rules.map(writtenRule),
+  }));
+  return JSON.stringify({ groups: [...given, { name: 'probe', interval: `${INTERVAL_MS}ms`, rules: [probe] }] });
+}
