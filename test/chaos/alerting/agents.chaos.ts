@@ -27,6 +27,7 @@ const FOR_MS = 20_000;
 const RULES = [
   { alert: 'TargetDown', expr: 'last_over_time(up[20s]) == 0', for: `${FOR_MS}ms` },
   { alert: 'NoSamples', expr: 'absent_over_time(up[20s])' },
+  { alert: 'Watchdog', expr: 'vector(1)' },
 ];
 const WAIT = { timeoutMs: 90_000 };
 
@@ -76,7 +77,13 @@ async function launchSite(backend: Backend, commands: readonly string[], pager: 
   const routing = JSON.stringify({ route, receivers });
   writeFileSync(join(dir, 'alertmanager.yml'), routing);
   const config = `${backend.config}
-dedup: { failover_timeout: 5s, update_timeout: 1s, update_timeout_jitter: 0s, watermark_delay: 10s, watermark_patience: 20s }
+dedup:
+  failover_timeout: 5s
+  update_timeout: 1s
+  update_timeout_jitter: 0s
+  watermark_early: true
+  watermark_delay: 10s
+  watermark_patience: 20s
 rollup: { rule_files: [rules.yml], alerting: { enabled: true, silent_cluster: { after: 30s } } }
 alerts: { config_file: alertmanager.yml }
 `;
@@ -92,7 +99,12 @@ alerts: { config_file: alertmanager.yml }
   return peers;
 }
 
-async function alertsAt({ url }: Peer): Promise<readonly { state: string; activeAt: string }[]> {
+interface Alert extends Pick<Page, 'labels'> {
+  readonly state: string;
+  readonly activeAt: string;
+}
+
+async function alertsAt({ url }: Peer): Promise<readonly Alert[]> {
   const { data } = (await (await fetch(`${url}/api/v1/alerts`)).json()) as { data?: { alerts: [] } };
   return data?.alerts ?? [];
 }
@@ -135,7 +147,8 @@ async function pagesOnce(backend: Backend, commands: readonly string[]): Promise
   expect(pager.of('TargetDown')).toMatchObject([{ status: 'firing', labels }]);
   expect(Date.parse(pager.of('TargetDown')[0]?.startsAt ?? '')).toBe(activeAtMs + FOR_MS);
   for (const instance of running('rollup')) {
-    await until(async () => (await alertsAt(instance)).some(({ state }) => state === 'firing'), { what: 'the API' });
+    const isFiring = (alert: Alert): boolean => alert.state === 'firing' && alert.labels['alertname'] === 'TargetDown';
+    await until(async () => (await alertsAt(instance)).some(isFiring), { what: 'the API' });
   }
   expect(pager.of('TandemClusterSilent')).toEqual([]);
 
@@ -147,6 +160,10 @@ async function pagesOnce(backend: Backend, commands: readonly string[]): Promise
   await until(async () => /^tandem_rollup_alerts_held 1$/mu.test(await held()), { what: 'the hold', ...WAIT });
   expect(pager.of('TandemClusterSilent')).toMatchObject([{ labels: { cluster: 'eu', severity: 'critical' } }]);
   expect(pager.of('TargetDown')).toHaveLength(1);
+  expect(pager.of('Watchdog').filter(({ status }) => status !== 'firing')).toEqual([]);
+  const watchdog = (await alertsAt(rollup)).find((alert) => alert.labels['alertname'] === 'Watchdog');
+  expect(watchdog?.state).toBe('firing');
+  expect(Date.parse(watchdog?.activeAt ?? '')).toBeLessThanOrEqual(activeAtMs);
 }
 
 const describeWith = await requires(prometheus3, kafka, redis);

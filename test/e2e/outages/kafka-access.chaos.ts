@@ -22,6 +22,7 @@ import {
   unsignedToken,
   until,
   untilPasses,
+  Webhook,
   withKafkaAdmin,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
@@ -106,6 +107,17 @@ ${forwardTo({ recorder: target })}
     await peers.get('rollup')?.process.stop();
     await peers.get('rollup')?.process.start();
   };
+  const launchAlertsWith = (receiver: object): ReturnType<typeof launchAlerts> => {
+    const file = join(folder.path, 'alerts.yaml');
+    writeFileSync(file, configOf('alerts'));
+    const config = JSON.stringify({ route: { receiver: 'r', group_wait: '0s' }, receivers: [receiver] });
+    return launchAlerts({ dir: folder.path, config, flags: [`--tandem.config-file=${file}`] });
+  };
+  const hasCommitted = (groupId: string): Promise<boolean> =>
+    withKafkaAdmin(broker.brokers, async (admin) => {
+      const topics = await admin.fetchOffsets({ groupId, topics: ['tandem.rollups'] });
+      return topics.some(({ partitions }) => partitions.some(({ offset }) => Number(offset) >= 0));
+    });
   const writeRule = (expr: string, cluster: string): void => {
     const rules = [{ record: 'all', expr, labels: { cluster } }];
     writeFileSync(join(folder.path, 'rules.yml'), JSON.stringify({ groups: [{ name: cluster, rules }] }));
@@ -133,13 +145,7 @@ ${forwardTo({ recorder: target })}
   });
 
   test('alerts works with the ACLs that the manual lists', async () => {
-    const file = join(folder.path, 'alerts.yaml');
-    writeFileSync(file, configOf('alerts'));
-    const alerts = await launchAlerts({
-      dir: folder.path,
-      config: '{ route: { receiver: r }, receivers: [{ name: r }] }',
-      flags: [`--tandem.config-file=${file}`],
-    });
+    const alerts = await launchAlertsWith({ name: 'r' });
     try {
       const silence = {
         matchers: [{ name: 'a', value: 'b', isRegex: false }],
@@ -235,6 +241,28 @@ ${forwardTo({ recorder: target })}
     await restartRollup();
     expect(peers.get('rollup')?.process.output.text).toContain('the long windows of earlier rules do not expire');
     await until(() => target.samples('short').size > 0, { what: 'a result of the short window' });
+  });
+
+  test('alerting rules page through the alerts service with the ACLs that the manual lists', async () => {
+    await withKafkaAdmin(broker.brokers, (admin) => admin.createAcls({ acl: aclsOf('rollup', 'alerting rules') }));
+    const groups = [{ name: 'paging', rules: [{ alert: 'Steady', expr: 'count(steady)' }] }];
+    writeFileSync(join(folder.path, 'paging.yml'), JSON.stringify({ groups }));
+    const config = configOf('rollup').replace('[rules.yml]', '[paging.yml], alerting: { enabled: true }');
+    const webhook = await Webhook.start();
+    const alerts = await launchAlertsWith({ name: 'r', webhook_configs: [{ url: webhook.url }] });
+    try {
+      await peers.get('rollup')?.process.stop();
+      const rollup = await launchTandem({ command: 'rollup', name: 'paging', config, dir: folder.path });
+      peers.set('paging', rollup);
+      expect(await webhook.waitForDeliveries('Steady', 1)).toMatchObject([{ status: 'firing' }]);
+      await until(() => hasCommitted('tandem.rollup-notifier'), { what: 'the offsets of the notifier' });
+      // The test before this one has taken away the ACLs of long windows.
+      expect(rollup.process.output.text.replaceAll(/.*long windows.*/gu, '')).not.toMatch(/authoriz/iu);
+      await rollup.stop();
+    } finally {
+      await Promise.all([alerts.process.stop(), webhook.stop()]);
+    }
+    await restartRollup();
   });
 
   test('without READ a service warns, counts and is not ready, until the ACL is back', async () => {

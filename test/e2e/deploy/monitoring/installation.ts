@@ -27,21 +27,25 @@ export const TARGET_LABELS = [{ namespace: '' }, { namespace: 'prod', cluster: '
 const TOKEN = 'monitored-sender-token';
 const AUTHORIZED = { authorization: `Bearer ${TOKEN}` };
 
-/** Once `faulty` series arrive, the second rule fills /federate and the third exceeds its limit. */
+/** Once `faulty` series arrive, the second rule fills /federate, the third exceeds its limit and the last fires. */
 const ROLLUP_RULES = `
 groups:
   - { name: steady, rules: [{ record: 'steady:count', expr: count(steady) }] }
   - { name: wide, rules: [{ record: 'faulty:wide', expr: faulty }] }
   - { name: limited, limit: 1, rules: [{ record: 'faulty:limited', expr: faulty }] }
-  - { name: quiet, rules: [{ alert: Never, expr: count(steady) < 0 }] }
+  - name: paging
+    rules:
+      - { alert: Faulty, expr: 'faulty{cluster="lonely"}', annotations: { summary: '{{ $labels.cluster }} is faulty.' } }
 `;
 
 /** Stands in for stores and webhooks. It accepts everything, except for the statuses queued for a path. */
 class Receiver extends LoopbackServer {
   readonly statuses = new Map<string | undefined, number[]>();
+  readonly notifications: unknown[] = [];
 
   protected async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    await readBody(request);
+    const body = await readBody(request);
+    if (request.url === '/webhook') this.notifications.push(JSON.parse(body.toString()));
     response.writeHead(this.statuses.get(request.url)?.shift() ?? 204).end();
   }
 }

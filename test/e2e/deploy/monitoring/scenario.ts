@@ -135,6 +135,14 @@ function testFaults(): void {
     );
   });
 
+  test('the sample for which an alerting rule waits leads to a notification at the webhook', () =>
+    untilPasses('the notification', async () => {
+      await sendBadly(site);
+      const labels = { alertname: 'Faulty', cluster: 'lonely' };
+      const alerts = [expect.objectContaining({ labels, annotations: { summary: 'lonely is faulty.' } })];
+      expect(site.receiver.notifications).toContainEqual(expect.objectContaining({ status: 'firing', alerts }));
+    }));
+
   test('alerts and the cluster variable name the pair, even if the target has a cluster label', () =>
     untilPasses('the names of the pairs', async () => {
       const rule = (await site.api.rules()).find(({ name }) => name === 'TandemNoStandby');
