@@ -18,7 +18,15 @@ export {
   inflate as inflateSnappy,
   type InflateResult,
 } from './snappy/snappy.ts';
-export { compressAs, decompress, type Encoding, encodingOf, inflate, toSnappy } from './compact/encodings.ts';
+export {
+  compressAs,
+  decompress,
+  type Encoding,
+  encodingOf,
+  inflate,
+  receiveBody,
+  toSnappy,
+} from './compact/encodings.ts';
 export { type Relabeled, Relabeler } from './operations/relabel.ts';
 export { observe, rewrite, type Rewritten } from './operations/rewrite.ts';
 export { rewriteBlock, type RewrittenBlock } from './operations/rewrite-block.ts';

@@ -4,6 +4,7 @@
  * - `unsupported-content-type`, `unsupported-encoding`: the headers name another format (HTTP 415).
  * - `too-large`: a size limit is exceeded. This is detected before allocating.
  * - `corrupt-snappy`, `framed-snappy`: the body is not a snappy block. The latter means snappy's stream format.
+ * - `corrupt-zstd`: the body starts like a zstd frame, but is damaged.
  * - `corrupt-compact`: a record in the compact encoding is damaged.
  * - `malformed`: the body is not the expected protobuf message.
  * - `invalid-symbols`, `invalid-labels`: a 2.0 symbol table, or a reference into it, is invalid.
@@ -18,6 +19,7 @@ export type ProblemCode =
   | 'too-large'
   | 'corrupt-snappy'
   | 'framed-snappy'
+  | 'corrupt-zstd'
   | 'corrupt-compact'
   | 'malformed'
   | 'invalid-symbols'

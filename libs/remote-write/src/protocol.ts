@@ -67,11 +67,11 @@ function findProtoParameter(parameters: readonly string[]): string | undefined {
   return undefined;
 }
 
-/** Accepts a Content-Encoding of `snappy`, case-insensitively. A missing header also means snappy. */
+/** Accepts a Content-Encoding of `snappy` or of vmagent's `zstd`, case-insensitively. It may also be missing. */
 export function checkEncoding(contentEncoding: string | undefined): { readonly ok: true } | Failure {
   const encoding = contentEncoding?.trim().toLowerCase() ?? '';
-  if (encoding === '' || encoding === 'snappy') return { ok: true };
-  return failure('unsupported-encoding', `content encoding is "${clip(encoding)}", not snappy`);
+  if (encoding === '' || encoding === 'snappy' || encoding === 'zstd') return { ok: true };
+  return failure('unsupported-encoding', `content encoding is "${clip(encoding)}", not snappy or zstd`);
 }
 
 function clip(text: string): string {

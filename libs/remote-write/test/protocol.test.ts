@@ -37,11 +37,11 @@ describe('the protocol of a request', () => {
 });
 
 describe('the encoding of a request', () => {
-  it.each([undefined, '', 'snappy', ' Snappy '])('%j is snappy', (encoding) => {
+  it.each([undefined, '', 'snappy', ' Snappy ', 'zstd'])('%j is accepted', (encoding) => {
     expect(checkEncoding(encoding)).toEqual({ ok: true });
   });
 
-  it.each(['gzip', 'zstd', 'identity', 'snappy, gzip'])('%j is unsupported', (encoding) => {
+  it.each(['gzip', 'identity', 'snappy, gzip'])('%j is unsupported', (encoding) => {
     expect(checkEncoding(encoding)).toMatchObject({ ok: false, problem: { code: 'unsupported-encoding' } });
   });
 });

@@ -5,6 +5,7 @@ import {
   type Encoding,
   type Protocol,
   protocolOf,
+  receiveBody,
   type Summary,
   WRITTEN_HEADERS,
 } from '@tandem/remote-write';
@@ -104,6 +105,8 @@ export class WriteHandler {
       this.#options.metrics.refused.inc({ reason: body.reason });
       return { ...body.response, headers: { ...body.response.headers, ...writtenHeaders(protocol, NOTHING_WRITTEN) } };
     }
+    const block = receiveBody(body.bytes, this.#options.settings.maxDecodedBytes);
+    if (!block.ok) return this.#refused(toRefusal(block), protocol);
     const receivedAtMs = this.#options.now();
     const settings = this.#planSettings ?? (await this.#loadPlanSettings());
     if (!('topic' in settings)) return this.#appendFailed(settings.error, protocol);
@@ -118,9 +121,10 @@ export class WriteHandler {
       tenant: tenant.tenant,
       labels,
       named,
-      body: body.bytes,
+      body: block.value,
       receivedAtMs,
       isResuming,
+      isUnordered: isVmagent(request),
       sampler,
       encoding: this.#options.encoding?.(),
     };
@@ -233,6 +237,11 @@ export class WriteHandler {
       body: `${refusal.message}\n`,
     };
   }
+}
+
+/** Any queue of a vmagent takes the next request, and each waits by itself after a failure. */
+function isVmagent({ headers }: HttpRequest): boolean {
+  return headers['user-agent'] === 'vmagent';
 }
 
 function getHeader(request: HttpRequest, name: string): string | undefined {

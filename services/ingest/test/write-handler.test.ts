@@ -1,8 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { LogError, type OutgoingRecord, type Position, type RecordAppender } from '@tandem/log';
-import { compress } from '@tandem/remote-write';
+import { compress, decompress } from '@tandem/remote-write';
 import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
 import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { compressZstd } from '@tandem/runtime/zstd';
 import { VirtualClock } from '@tandem/testing';
 
 import { createIngest, type Ingest } from '../src/ingest.ts';
@@ -67,6 +68,37 @@ function setup(): Setup {
     write: async (bytes, headers, query) => handler(request(bytes, headers, query)),
   };
 }
+
+describe('a request of vmagent', () => {
+  const plain = decompress(body(PAIR), Infinity);
+  const frame = compressZstd(plain.ok ? plain.data : new Uint8Array());
+
+  it.each([
+    ['zstd', 'zstd', frame],
+    ['zstd', 'snappy', frame],
+    ['snappy', 'zstd', body(PAIR)],
+  ])('in %s that is declared as %s is stored as snappy', async (_, declared, bytes) => {
+    const { write, log } = setup();
+    expect(await write(bytes, { 'content-encoding': declared })).toMatchObject({ status: 204 });
+    expect(log.records.map(({ value }) => Buffer.from(value ?? []))).toEqual([Buffer.from(body(PAIR))]);
+  });
+
+  it.each([
+    ['is cut short', frame.subarray(0, -3), /cannot decode zstd: the library reports/],
+    ['inflates beyond the limit', compressZstd(new Uint8Array(SETTINGS.maxDecodedBytes + 1)), /it holds more than/],
+  ])('is refused if its frame %s', async (_, bytes, says) => {
+    const { write, log } = setup();
+    const response = await write(bytes, { 'content-encoding': 'zstd' });
+    expect(response).toMatchObject({ status: 400, body: expect.stringMatching(says) });
+    expect(log.records).toEqual([]);
+  });
+
+  it('is marked as unordered, unlike that of a Prometheus', async () => {
+    const { write, log } = setup();
+    for (const agent of ['vmagent', 'Prometheus/3.15.0']) await write(body(PAIR), { 'user-agent': agent });
+    expect(log.records.map(({ headers }) => headers?.['unordered'])).toEqual(['true', undefined]);
+  });
+});
 
 describe('a sender that lacks a label', () => {
   const LACKING = [{ cluster: 'c1' }];

@@ -32,7 +32,7 @@ const describeWith = await requires(vmagent, nodeExporter);
 
 /**
  * vmagent 1.79.5 (Debian 12) strips labels that start with two underscores, so the label is `replica`. Version 1.150
- * first tries its own encoding and falls back to snappy when that is rejected.
+ * sends zstd.
  */
 describeWith('a pair of vmagents with a custom replica label', () => {
   let exporter: Peer;

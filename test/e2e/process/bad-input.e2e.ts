@@ -42,9 +42,9 @@ const REFUSALS: readonly {
   },
   {
     title: 'an encoding other than snappy',
-    headers: { 'content-encoding': 'zstd' },
+    headers: { 'content-encoding': 'gzip' },
     status: 415,
-    says: /content encoding is "zstd", not snappy/,
+    says: /content encoding is "gzip", not snappy or zstd/,
   },
   {
     title: 'an invalid tenant name',

@@ -12,7 +12,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
     'tenant/cluster; tenant/cluster/shard (spread clusters); tenant//partition (unpaired series); tenant (metadata; senders)',
     'A snappy-compressed remote-write body for one tenant, cluster and replica, unchanged where possible. ' +
       'Headers: version, tenant, cluster, replica, shard, protocol, samples, min-ts, max-ts, received-at, ' +
-      'down-targets, resumed (ingest started or recovered within 15 s), ' +
+      'down-targets, resumed (ingest started or recovered within 15 s), unordered (the sender’s requests may overtake each other), ' +
       'and replica-label (the label to remove, if the tenant has its own). If protocol ends in `+compact`, the value ' +
       'has [that encoding](../encoding.md), and snappy-bytes is its size as snappy. Other records have a ' +
       'kind header. `command` is an operator command (`proto/avro/command.avsc`). `settings`, with the key ' +
@@ -37,7 +37,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
   clusters: note(
     'tenant/cluster; tenant/cluster/shard; tenant//sender/cluster/replica; //place/tenant/cluster (a tombstone that queues a new cluster for a slot under dedup.max_clusters); //settings; //settings/heartbeats',
     'The current election state, in Avro (`proto/avro/cluster.avsc`), with the replicas’ signs of life as JSON in ' +
-      'the header pulses. The headers history-ts, silent-ms and filled-series belong to the merge of its series. Kind `settings` holds the partition’s ' +
+      'the header pulses. The headers history-ts, silent-ms, unordered and filled-series belong to the merge of its series. Kind `settings` holds the partition’s ' +
       'active settings (`proto/avro/settings-in-force.avsc`), kind `shard` the state of a spread cluster’s shard ' +
       '(`proto/avro/shard.avsc`), and kind `sender` a sender that lacks the cluster or replica label ' +
       '(`proto/avro/sender.avsc`).',

@@ -28,6 +28,7 @@ export const HEADER = {
   resumed: 'resumed',
   /** The number of a record of `partials` among those of one source and evaluation, from 0. */
   piece: 'piece',
+  unordered: 'unordered',
   snappyBytes: 'snappy-bytes',
   epoch: 'epoch',
   sourcePartition: 'source-partition',

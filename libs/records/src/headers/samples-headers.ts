@@ -55,6 +55,8 @@ export interface SamplesHeaders {
   readonly replicaLabel?: string;
   /** Ingest has just started or recovered, so other senders may not have retried their requests yet. */
   readonly resumed?: true;
+  /** The sender's requests may overtake each other, even with samples of one series. */
+  readonly unordered?: true;
   /** The size that a compact value had as a snappy block. It helps to recognise a request that is sent again. */
   readonly snappyBytes?: number;
 }
@@ -69,6 +71,7 @@ export function encodeSamplesHeaders(headers: SamplesHeaders): RecordHeaders {
   if (downSamples > 0) encoded[HEADER.downSamples] = String(downSamples);
   if (headers.replicaLabel !== undefined) encoded[HEADER.replicaLabel] = headers.replicaLabel;
   if (headers.resumed) encoded[HEADER.resumed] = 'true';
+  if (headers.unordered) encoded[HEADER.unordered] = 'true';
   if (headers.snappyBytes !== undefined) encoded[HEADER.snappyBytes] = String(headers.snappyBytes);
   return encoded;
 }
@@ -92,6 +95,7 @@ export function decodeSamplesHeaders(headers: RecordHeaders): HeaderResult<Sampl
   if (downSamples !== undefined) decoded.downSamples = downSamples;
   if (replicaLabel !== undefined) decoded.replicaLabel = replicaLabel;
   if (reader.text(HEADER.resumed) === 'true') decoded.resumed = true;
+  if (reader.text(HEADER.unordered) === 'true') decoded.unordered = true;
   const snappyBytes = reader.integer(HEADER.snappyBytes, 0);
   if (snappyBytes !== undefined) decoded.snappyBytes = snappyBytes;
   return reader.problem ?? { ok: true, headers: decoded };
@@ -173,7 +177,7 @@ type Writable<T> = { -readonly [Property in keyof T]: T[Property] };
 
 type CommonHeaders = Omit<
   SamplesHeaders,
-  'downTargets' | 'upSamples' | 'downSamples' | 'replicaLabel' | 'resumed' | 'snappyBytes'
+  'downTargets' | 'upSamples' | 'downSamples' | 'replicaLabel' | 'resumed' | 'unordered' | 'snappyBytes'
 >;
 
 function encodeCommon(headers: CommonHeaders): Record<string, string> {

@@ -1,5 +1,7 @@
 // The one way to the request in a record's value, whichever encoding it has.
-import type { Failure } from '../problem.ts';
+import { inflateZstd } from '@tandem/runtime/zstd';
+
+import { type Failure, failure } from '../problem.ts';
 import * as snappy from '../snappy/snappy.ts';
 import { inflateCompact, isCompact, toCompact } from './compact.ts';
 
@@ -42,4 +44,20 @@ export function toSnappy(
   maxBytes: number,
 ): { readonly ok: true; readonly value: Uint8Array } | Failure {
   return isCompact(value) ? inflateCompact(value, maxBytes, snappy.compress) : { ok: true, value };
+}
+
+/** No snappy block starts like this, because its first element would be a copy. */
+const ZSTD_MAGIC = [0x28, 0xb5, 0x2f, 0xfd];
+
+/**
+ * Returns a sender's body as a snappy block. The bytes decide and not the header, because vmagent's queue on disk may
+ * hold blocks of both kinds.
+ */
+export function receiveBody(
+  body: Uint8Array,
+  maxBytes: number,
+): { readonly ok: true; readonly value: Uint8Array } | Failure {
+  if (!ZSTD_MAGIC.every((byte, at) => body[at] === byte)) return { ok: true, value: body };
+  const block = inflateZstd(body, maxBytes, snappy.compress);
+  return block.ok ? block : failure(block.reason === 'too-large' ? 'too-large' : 'corrupt-zstd', block.message);
 }

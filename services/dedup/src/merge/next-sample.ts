@@ -20,6 +20,8 @@ export interface Candidate {
 
 /** A replica that was silent before a hole began gets only the time of two batch deadlines to fill it. */
 const SILENT_WAIT_MS = 10_000;
+/** A queue of vmagent waits up to a minute and a tenth before it tries again, while the others send newer samples. */
+const OVERTAKEN_MS = 70_000;
 /** Another replica's sample fits even if scrape jitter puts it this share of an interval too late. */
 const JITTER = 0.03;
 /** A counter may seem to fall because the replicas' clocks differ by up to this much. */
@@ -175,10 +177,13 @@ class Continuation {
   }
 
   /** Checks whether a replica can no longer fill the hole before a sample. */
-  #hasPassed({ replica, reachedMs, heardAtMs }: ReplicaProgress, sample: Spare): boolean {
-    const { lastMs, seenMs, source, hasJustSwitched } = this.#series;
+  #hasPassed({ replica, reachedMs, heardAtMs, isUnordered }: ReplicaProgress, sample: Spare): boolean {
+    const { lastMs, seenMs, source, hasEnded, hasJustSwitched } = this.#series;
     const intervalMs = this.#intervalMs;
     const { nowMs, windowMs, slowestMs } = this.#situation;
+    const { arrivedMs } = sample.record;
+    const mayHaveOvertaken = isUnordered && !hasEnded && sample.timestampMs > lastMs + HOLE_INTERVALS * intervalMs;
+    if (mayHaveOvertaken && nowMs < arrivedMs + Math.min(windowMs, OVERTAKEN_MS)) return false;
     const untilMs = Math.max(
       sample.timestampMs - intervalMs / 2,
       sample.isStale || sample.isDown ? lastMs + HOLE_INTERVALS * intervalMs : -Infinity,
@@ -186,12 +191,11 @@ class Continuation {
     // This is the sender's time at which the last sample that could fill the hole is scraped.
     const scrapedMs = untilMs + Math.max(0, delayOf(this.#series));
     const newest = copyOf(this.#copies, replica)?.samples.at(-1);
-    // A sender keeps each series in order, so only its next scrape is still to come.
+    // The series has come in order by now, so only its next scrape is still to come.
     const nextMs = (newest?.timestampMs ?? -Infinity) + (1 - JITTER) * intervalMs;
     if (nextMs > (newest?.isStale === true ? scrapedMs : untilMs)) return true;
     // A replica's other queues say little about a backlog, so its progress only counts if it evidently lacks the series.
     const isInSight = replica !== source && !hasJustSwitched && slowestMs <= seenMs + intervalMs + windowMs;
-    const { arrivedMs } = sample.record;
     const hadTime = nowMs >= Math.max(arrivedMs, newest?.record.arrivedMs ?? 0) + GRACE_MS;
     const hasGoneOn = reachedMs >= scrapedMs + GRACE_MS && this.#situation.sendsItsShare(replica);
     if ((newest?.isStale ?? isInSight) && hadTime && hasGoneOn) return true;

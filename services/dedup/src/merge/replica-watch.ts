@@ -9,14 +9,17 @@ export interface ReplicaProgress {
   readonly reachedMs: number;
   /** The time for which it has been silent while others were sending. */
   readonly silentMs: number;
+  /** Whether its requests may overtake each other. */
+  readonly isUnordered: boolean;
 }
 
-/** The stored form of a replica. Field names follow the Avro schema, except for `silentMs`, which is in a header. */
+/** The stored form of a replica. Field names follow the Avro schema, except for the optional ones, which are in headers. */
 export interface WatchedReplica {
   readonly replica: string;
   readonly heardAtMs: number;
   readonly highTimestampMs: number | null;
   readonly silentMs?: number;
+  readonly isUnordered?: boolean;
   /** The targets that it cannot scrape, by hash, with the log time of the newest report. */
   readonly down: readonly { readonly target: string; readonly atMs: number; readonly intervalMs: number | null }[];
 }
@@ -26,6 +29,7 @@ interface Watched {
   heardAtMs: number;
   highMs: number;
   silentMs: number;
+  isUnordered: boolean;
   /** The log time of each report, oldest first. */
   readonly down: Map<string, number>;
 }
@@ -48,15 +52,20 @@ export class ReplicaWatch {
   #heardAtMs = -Infinity;
 
   constructor(stored: readonly WatchedReplica[] = []) {
-    this.#replicas = stored.map(({ replica, heardAtMs, highTimestampMs, silentMs = 0, down }) => {
+    this.#replicas = stored.map(({ replica, heardAtMs, highTimestampMs, silentMs = 0, isUnordered = false, down }) => {
       this.#heardAtMs = Math.max(this.#heardAtMs, heardAtMs);
       const reports = new Map(down.map(({ target, atMs }) => [target, atMs]));
-      return { replica, heardAtMs, highMs: highTimestampMs ?? -Infinity, silentMs, down: reports };
+      return { replica, heardAtMs, highMs: highTimestampMs ?? -Infinity, silentMs, isUnordered, down: reports };
     });
   }
 
   get size(): number {
     return this.#replicas.length;
+  }
+
+  /** Whether a sample that ends a hole may be followed by one that fills it. */
+  get mayFillHoles(): boolean {
+    return this.size > 1 || this.#replicas[0]?.isUnordered === true;
   }
 
   /** Log time of the newest record of any replica, Unix ms. */
@@ -77,8 +86,8 @@ export class ReplicaWatch {
   /** Returns the replicas sorted by name, so that no choice depends on the order of their arrival. */
   progress(): readonly ReplicaProgress[] {
     return this.#replicas
-      .map(({ replica, heardAtMs, highMs, silentMs }) => {
-        return { replica, heardAtMs, silentMs, reachedMs: Math.min(highMs, heardAtMs) };
+      .map(({ replica, heardAtMs, highMs, silentMs, isUnordered }) => {
+        return { replica, heardAtMs, silentMs, isUnordered, reachedMs: Math.min(highMs, heardAtMs) };
       })
       .sort((a, b) => (a.replica < b.replica ? -1 : 1));
   }
@@ -88,7 +97,7 @@ export class ReplicaWatch {
    *
    * @param elected stays known even if it sends nothing, as to a shard with series that only a standby has
    */
-  observe({ pair, span, downTargets }: SamplesHeaders, nowMs: number, elected?: string): number {
+  observe({ pair, span, downTargets, unordered }: SamplesHeaders, nowMs: number, elected?: string): number {
     if (pair === undefined || span === undefined) return 0;
     const pauseMs = Math.max(0, Math.min(nowMs - this.#heardAtMs, LONGEST_PAUSE_MS));
     this.#heardAtMs = Math.max(this.#heardAtMs, nowMs);
@@ -97,6 +106,7 @@ export class ReplicaWatch {
     watched.heardAtMs = this.#heardAtMs;
     watched.highMs = Math.max(watched.highMs, span.maxTimestampMs);
     watched.silentMs = 0;
+    watched.isUnordered = unordered === true;
     const isKept = (other: Watched): boolean => other.replica === elected || !isForgotten(other, nowMs);
     if (!this.#replicas.every(isKept)) this.#replicas = this.#replicas.filter(isKept);
     if (elected !== undefined) this.expect(elected);
@@ -115,11 +125,12 @@ export class ReplicaWatch {
   }
 
   snapshot(): readonly Required<WatchedReplica>[] {
-    return this.#replicas.map(({ replica, heardAtMs, highMs, silentMs, down }) => ({
+    return this.#replicas.map(({ replica, heardAtMs, highMs, silentMs, isUnordered, down }) => ({
       replica,
       heardAtMs,
       highTimestampMs: highMs === -Infinity ? null : highMs,
       silentMs,
+      isUnordered,
       down: Array.from(down, ([target, atMs]) => ({ target, atMs, intervalMs: null })),
     }));
   }
@@ -143,7 +154,14 @@ export class ReplicaWatch {
   }
 
   #add(replica: string): Watched {
-    const watched: Watched = { replica, heardAtMs: -Infinity, highMs: -Infinity, silentMs: 0, down: new Map() };
+    const watched: Watched = {
+      replica,
+      heardAtMs: -Infinity,
+      highMs: -Infinity,
+      silentMs: 0,
+      isUnordered: false,
+      down: new Map(),
+    };
     const recent = this.#replicas.toSorted((a, b) => a.heardAtMs - b.heardAtMs).slice(1 - MAX_REPLICAS);
     this.#replicas = [...recent, watched];
     return watched;

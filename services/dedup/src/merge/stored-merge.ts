@@ -30,6 +30,9 @@ export function encodeMerge(state: StreamState | undefined): { fields: MergeFiel
   const headers = {
     [HEADER.historyTimestamp]: String(Math.floor(Math.min(historyMs, Math.max(0, watch.heardAtMs)))),
     [HEADER.silences]: replicas.map(({ silentMs }) => silentMs).join(','),
+    ...(replicas.some(({ isUnordered }) => isUnordered) && {
+      [HEADER.unordered]: replicas.map(({ isUnordered }) => isUnordered).join(','),
+    }),
     ...(fill === undefined ? {} : { [HEADER.filledSeries]: String(fill.series) }),
   };
   return { fields: { seams: [], fills, watch: { replicas, spentUntilMs: null } }, headers };
@@ -47,8 +50,9 @@ export function decodeMerge(
   known: readonly Omit<WatchedReplica, 'down'>[],
 ): StoredMerge {
   const silences = (headers[HEADER.silences] ?? '').split(',');
+  const unordered = (headers[HEADER.unordered] ?? '').split(',');
   const replicas = (watch?.replicas ?? known.map((replica) => ({ ...replica, down: [] }))).map((replica, index) => {
-    return { ...replica, silentMs: Number(silences[index]) || 0 };
+    return { ...replica, silentMs: Number(silences[index]) || 0, isUnordered: unordered[index] === 'true' };
   });
   const assumedMs = Math.min(...replicas.map(({ heardAtMs }) => heardAtMs)) - ASSUMED_HISTORY_MS;
   const step = fills.at(-1);

@@ -190,9 +190,9 @@ export class StreamMerge {
     else this.#expectSurvey(decisions.seenFromMs + GRACE_MS);
   }
 
-  /** A replica that is alone has nobody to wait for, and a window of 0 turns the merge off. */
+  /** A window of 0 turns the merge off. */
   get #merges(): boolean {
-    return this.state.watch.size > 1 && this.#options.state.activeSettings.current.seamWindowMs > 0;
+    return this.state.watch.mayFillHoles && this.#options.state.activeSettings.current.seamWindowMs > 0;
   }
 
   /** Rows are renumbered when the series index prunes or replaces a table. */

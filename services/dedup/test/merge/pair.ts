@@ -13,6 +13,7 @@ export interface Request {
   readonly at: number;
   readonly replica: string;
   readonly points: readonly Point[];
+  readonly unordered?: true;
 }
 
 interface Schedule {
@@ -39,7 +40,7 @@ export function heldUp(requests: readonly Request[], from: number, until: number
   return requests.map((request) => (request.at >= from && request.at < until ? { ...request, at: until } : request));
 }
 
-function recordOf({ at, replica, points }: Request): TestRecord {
+function recordOf({ at, replica, points, unordered }: Request): TestRecord {
   const series = points.map(([name, seconds, value]) => ({
     labels: Object.entries({ __name__: name, __replica__: replica, cluster: 'c' }).map(([name, value]) => ({
       name,
@@ -60,6 +61,7 @@ function recordOf({ at, replica, points }: Request): TestRecord {
     span: { minTimestampMs, maxTimestampMs },
     receivedAtMs: timestampMs,
     downTargets,
+    ...(unordered && { unordered }),
   });
   return { timestampMs, key: clusterKey('t', 'c'), value: compress(body), headers };
 }

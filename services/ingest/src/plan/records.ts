@@ -170,7 +170,7 @@ function buildRecordKey(tenant: string, key: GroupKey, partitioner: Partitioner)
 
 /** This runs for every request, and assignment is several times faster than object spread. */
 function buildHeaders(
-  { tenant, labels, protocol, receivedAtMs, isResuming }: IncomingRequest,
+  { tenant, labels, protocol, receivedAtMs, isResuming, isUnordered }: IncomingRequest,
   key: GroupKey,
   summary: Summary,
 ): SamplesHeaders {
@@ -187,6 +187,7 @@ function buildHeaders(
     if (key.shard !== undefined) headers.shard = key.shard;
     if (labels.defaults !== undefined) headers.replicaLabel = labels.replicaLabel;
     if (isResuming === true) headers.resumed = true;
+    if (isUnordered === true) headers.unordered = true;
   }
   if (minTimestampMs !== undefined && maxTimestampMs !== undefined) headers.span = { minTimestampMs, maxTimestampMs };
   if (upSamples > 0) headers.upSamples = upSamples;

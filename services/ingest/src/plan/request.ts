@@ -22,6 +22,8 @@ export interface IncomingRequest {
   readonly receivedAtMs: number;
   /** It is one of the first requests after a start or a failed append. */
   readonly isResuming?: boolean;
+  /** Its sender does not keep a series in order. */
+  readonly isUnordered?: boolean;
   /** How its records are stored. The default is `snappy`. */
   readonly encoding?: Encoding | undefined;
   /** Chooses the `up` series that the summary lists. */

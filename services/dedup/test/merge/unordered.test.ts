@@ -1,0 +1,53 @@
+import { setMaxListeners } from 'node:events';
+
+import { describe, expect, test } from '@jest/globals';
+import { Random, testSeed } from '@tandem/testing';
+
+import { SETTINGS } from '../support/pipeline.ts';
+import { merge, type Request, scrapes, without } from './pair.ts';
+
+// The simulated log adds an abort listener for each wait.
+setMaxListeners(0);
+
+const EVERY = 5;
+const END = 420;
+const QUEUES = 4;
+const OUTAGE_FROM = 60;
+/** vmagent's longest wait before it tries a request again. */
+const RETRY = 66;
+
+function vmagent(replica: string, from: number): Request[] {
+  return scrapes(replica, 'x_total', { every: EVERY, from, until: END }).map((one) => ({ ...one, unordered: true }));
+}
+
+/** Each queue holds one request of an outage until its next try. The first to wake up sends the backlog. */
+function throughOutage(requests: readonly Request[], until: number, random: Random): Request[] {
+  const wakes = Array.from({ length: QUEUES }, () => until + RETRY * random.next());
+  const first = requests.findIndex(({ at }) => at >= OUTAGE_FROM);
+  return requests.map((request, index) => {
+    if (index < first) return request;
+    return { ...request, at: Math.max(request.at, wakes[index - first] ?? Math.min(...wakes) + index / 1000) };
+  });
+}
+
+async function distancesOf(requests: readonly Request[], takeovers = 1): Promise<number[]> {
+  const times = ((await merge(requests, SETTINGS, takeovers)).get('x_total') ?? []).map(({ at }) => at);
+  return [...times, END].map((at, index) => at - (times[index - 1] ?? 0));
+}
+
+describe.each([1, 9])('a sender whose queues overtake each other, read by %i instances in turn', (takeovers) => {
+  test.each([
+    ['alone', 75, ['a']],
+    ['alone', 200, ['a']],
+    ['in a pair', 75, ['a', 'b']],
+    ['in a pair', 200, ['a', 'b']],
+  ])('leaves no gap %s after an outage until %i s', async (_, until, replicas) => {
+    const random = new Random(testSeed() + until + takeovers);
+    const requests = replicas.flatMap((replica, at) => throughOutage(vmagent(replica, 2 * at), until, random));
+    expect(Math.max(...(await distancesOf(requests, takeovers)))).toBeLessThanOrEqual(1.5 * EVERY);
+  });
+});
+
+test('a series goes on after scrapes that such a sender has really missed', async () => {
+  expect((await distancesOf(without(vmagent('a', 0), 100, 130))).filter((distance) => distance > EVERY)).toEqual([35]);
+});
