@@ -1,4 +1,4 @@
-export { type Canonical, type SeriesProblem, toCanonical } from './operations/canonical.ts';
+export { type Canonical, type DroppedSeries, type SeriesProblem, toCanonical } from './operations/canonical.ts';
 export { decode, type DecodedSample, type DecodedSeries, readSamples, type SampleReader } from './operations/decode.ts';
 export {
   type DivideResult,

@@ -1,4 +1,5 @@
 import { isValidTenant, TENANT_RULE } from '@tandem/records';
+import { relabelConfigs, relabelingOf } from '@tandem/remote-write/relabel-config';
 import { type ConfigOf, duration, filePath, section, size } from '@tandem/runtime/config';
 import { z } from 'zod';
 
@@ -94,6 +95,9 @@ export const ingestSection = section({
     .describe(
       'Maximum active tenants per instance, not counting tenants named in this section. Further tenants get 429. A tenant is active until it has been silent for an hour. 0 means unlimited.',
     ),
+  relabel_configs: relabelConfigs.describe(
+    'Relabeling rules for incoming series, as in Prometheus. They see the cluster and replica labels. What they drop never reaches the log.',
+  ),
   overrides: z
     .array(
       z.strictObject({
@@ -103,6 +107,7 @@ export const ingestSection = section({
         max_label_name_length: size({ min: '1B' }).optional().describe('Overrides ingest.max_label_name_length.'),
         max_label_value_length: size({ min: '1B' }).optional().describe('Overrides ingest.max_label_value_length.'),
         max_samples_per_second: rate().optional().describe('Overrides ingest.max_samples_per_second.'),
+        relabel_configs: relabelConfigs.describe('Rules that follow ingest.relabel_configs for this tenant.'),
       }),
     )
     .default([])
@@ -112,14 +117,20 @@ export const ingestSection = section({
 export type IngestConfig = ConfigOf<typeof ingestSection>;
 
 export function limitSettings(config: IngestConfig): LimitSettings {
+  const general = { ...resolveLimits(config), relabeling: relabelingOf(config.relabel_configs) };
+  const limitsOf = (override: IngestConfig['overrides'][number]): TenantLimits => {
+    const own = override.relabel_configs;
+    const relabeling = own.length === 0 ? general.relabeling : relabelingOf([...config.relabel_configs, ...own]);
+    return { ...resolveLimits(config, override), relabeling };
+  };
   return {
-    general: resolveLimits(config),
+    general,
     maxTenants: config.max_tenants,
     namedTenants: new Set([
       config.default_tenant,
       ...[...config.overrides, ...config.credentials].flatMap(({ tenant }) => tenant ?? []),
     ]),
-    tenants: new Map(config.overrides.map((override) => [override.tenant, resolveLimits(config, override)])),
+    tenants: new Map(config.overrides.map((override) => [override.tenant, limitsOf(override)])),
   };
 }
 

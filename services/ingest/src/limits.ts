@@ -1,3 +1,4 @@
+import type { Relabeling } from '@tandem/prometheus/relabel';
 import type { SeriesLimits, Summary } from '@tandem/remote-write';
 
 import { type Refusal, type RefusalReason, refuse } from './refusal.ts';
@@ -7,6 +8,8 @@ export interface TenantLimits extends SeriesLimits {
   readonly maxSamples: number;
   /** Sustained rate of samples and histograms per instance. 0 means unlimited. */
   readonly samplesPerSecond: number;
+  /** This is absent without relabeling rules. */
+  readonly relabeling?: Relabeling | undefined;
 }
 
 /** Default limits and per-tenant overrides. */

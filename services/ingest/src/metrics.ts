@@ -40,6 +40,10 @@ export const INGEST_METRICS = {
     help: 'Samples dropped from partially accepted requests (status 400), by reason.',
     labels: ['reason'],
   }),
+  relabelDropped: counter({
+    name: 'tandem_ingest_relabel_dropped_samples_total',
+    help: 'Samples and native histograms that ingest.relabel_configs dropped.',
+  }),
   newestSample: gauge({
     name: 'tandem_ingest_newest_sample_timestamp_seconds',
     help: 'Timestamp of the newest appended sample of each cluster seen in the last hour. An empty cluster stands for series without one.',

@@ -195,7 +195,8 @@ export class WriteHandler {
     onAppended(plan);
     this.#count(plan, protocol);
     if (plan.partial !== undefined) return this.#refused(plan.partial, protocol, plan.summary);
-    return { status: 204, headers: writtenHeaders(protocol, plan.summary) };
+    // Prometheus reports samples as failed unless they count as written, even if a rule has dropped them.
+    return { status: 204, headers: writtenHeaders(protocol, plan.relabeled?.received ?? plan.summary) };
   }
 
   #count(plan: Plan, protocol: Protocol): void {
@@ -207,6 +208,7 @@ export class WriteHandler {
     metrics.exemplars.inc({ protocol }, exemplars);
     metrics.records.inc({ form: plan.untouched ? 'untouched' : 'split' }, plan.records.length);
     for (const { reason, samples: count } of plan.partial?.dropped ?? []) metrics.dropped.inc({ reason }, count);
+    if (plan.relabeled !== undefined) metrics.relabelDropped.inc(plan.relabeled.droppedSamples);
     for (const record of plan.records) metrics.bytes.inc(record.value?.length ?? 0);
   }
 

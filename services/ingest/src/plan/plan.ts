@@ -2,6 +2,7 @@ import {
   type Canonical,
   compress,
   decompress,
+  type DroppedSeries,
   inflateSnappy,
   rewrite,
   type Summary,
@@ -12,10 +13,23 @@ import { limitsOf, tooManyEntries } from '../limits.ts';
 import { type Refusal, refuse, toRefusal } from '../refusal.ts';
 import { clusterOfShard, separateShards } from './operator-shards.ts';
 import { type PartialRefusal, type Plan, planRecords, type PlanSettings } from './records.ts';
+import { relabelRequest } from './relabel.ts';
 import { type IncomingRequest, scanRequest } from './request.ts';
 
 /** Validates a request and turns it into log records, reusing the received body if possible. It performs no I/O. */
 export function planRequest(request: IncomingRequest, settings: PlanSettings): Plan | Refusal {
+  const limits = limitsOf(settings.limits, request.tenant);
+  if (limits.relabeling === undefined) return planBody(request, settings);
+  const relabeled = relabelRequest(request, limits.relabeling, limits, settings.maxDecodedBytes);
+  if (!relabeled.ok) return relabeled;
+  const { body, received, droppedSamples, invalid } = relabeled;
+  const plan = planBody({ ...request, body }, settings);
+  if (!plan.ok) return plan;
+  const untouched = plan.untouched && body === request.body;
+  return withInvalid({ ...plan, untouched, relabeled: { received, droppedSamples } }, invalid);
+}
+
+function planBody(request: IncomingRequest, settings: PlanSettings): Plan | Refusal {
   const inflated = inflateSnappy(request.body, settings.maxDecodedBytes, (data) =>
     planInflated(request, data, settings),
   );
@@ -52,8 +66,12 @@ function planCanonical({ request, body, dropped }: CanonicalRequest, settings: P
   const scanned = scanRequest(request, body);
   if (!scanned.ok) return toRefusal(scanned);
   const plan = planValid({ ...request, body: compress(body) }, body, scanned.summary, settings);
+  return plan.ok ? withInvalid(plan, dropped) : plan;
+}
+
+function withInvalid(plan: Plan, dropped: readonly DroppedSeries[]): Plan {
   const [first] = dropped;
-  if (!plan.ok || first === undefined) return plan;
+  if (first === undefined) return plan;
   const series = dropped.reduce((sum, drop) => sum + drop.series, 0);
   const reasons = dropped.map((drop) => `${drop.problem}: ${drop.series}`).join(', ');
   const refusal = refuse(400, first.problem, `${series} series were dropped (${reasons}); the first: ${first.first}`);

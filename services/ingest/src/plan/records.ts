@@ -41,6 +41,8 @@ export interface Plan {
   readonly summary: Summary;
   /** True if the request is appended as received, in whichever encoding. */
   readonly untouched: boolean;
+  /** This is set if the tenant has relabeling rules. */
+  readonly relabeled?: { readonly received: Summary; readonly droppedSamples: number };
   /** The response to send after appending, if part of the request was dropped. */
   readonly partial?: PartialRefusal;
 }
