@@ -1,10 +1,5 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
-
 import type { LogRecord, ReadRequest, RecordReader } from '@tandem/log';
-import { sleep } from '@tandem/runtime/time';
-
-/** The follower lets the process do other work after this much of its own. */
-const TURN_MS = 5;
+import { sleep, TurnBudget } from '@tandem/runtime/time';
 
 interface TopicFollowerOptions {
   readonly log: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>;
@@ -25,8 +20,7 @@ export class TopicFollower {
   readonly #stopping = new AbortController();
   /** Partitions that have been read to their end. */
   readonly #complete = new Set<number>();
-  #busyMs = 0;
-  #pause: Promise<void> | undefined;
+  readonly #turns = new TurnBudget();
   #partitions: number | undefined;
   #running: Promise<unknown> = Promise.resolve();
 
@@ -74,21 +68,10 @@ export class TopicFollower {
     const { log, take } = this.#options;
     let next = request.from;
     for await (const { records, nextOffset } of log.read(request)) {
-      for (const record of records) {
-        while (this.#busyMs > TURN_MS) await (this.#pause ??= this.#giveWay());
-        const startedMs = performance.now();
-        take(record, request.partition);
-        this.#busyMs += performance.now() - startedMs;
-      }
+      for (const record of records) await this.#turns.run(() => take(record, request.partition));
       next = nextOffset;
     }
     return next;
-  }
-
-  async #giveWay(): Promise<void> {
-    await nextTurn();
-    this.#busyMs = 0;
-    this.#pause = undefined;
   }
 
   /** Retries work until the reader is stopped. */
