@@ -54,10 +54,22 @@ export class Sender {
   heldFromMs = Infinity;
   readonly #share: number;
   readonly #root: Branch = { branches: new Map() };
+  /** The least time that has ever lain between the samples of one record and those of the next. */
+  #closestMs = Infinity;
   #heardAtMs = -Infinity;
   #periodFromMs = -Infinity;
   #habit = noHabit();
   #earlier = noHabit();
+
+  /**
+   * A sender that has always made one request per interval has no second queue that could stall, so a series that its
+   * next request lacks is not late. In a pair, the standby may still supply it.
+   */
+  readonly #isLeftOut = (lastMs: number, intervalMs: number): boolean => {
+    const soonestMs = OWN_SHARE * intervalMs;
+    const isSingleQueue = this.name.cluster === '' && soonestMs > 0 && this.#closestMs >= soonestMs;
+    return isSingleQueue && this.newestMs >= lastMs + soonestMs;
+  };
 
   constructor(name: SenderName) {
     this.name = name;
@@ -82,6 +94,7 @@ export class Sender {
       habit.shortestStepMs = Math.min(habit.shortestStepMs, stepMs);
       habit.longestStepMs = Math.max(habit.longestStepMs, stepMs);
     }
+    this.#closestMs = Math.min(this.#closestMs, oldestMs - this.newestMs);
     this.newestMs = Math.max(this.newestMs, Math.min(newestMs, receivedAtMs));
     this.#heardAtMs = Math.max(this.#heardAtMs, receivedAtMs);
     this.heldFromMs = heldFromMs;
@@ -109,7 +122,10 @@ export class Sender {
       branch = next;
     }
     if (branch.selection !== undefined) return branch.selection;
-    branch.selection = { leaves: leaves.map(({ id }) => id), share: this.#share, intervalMs: 0, nextMs: -Infinity };
+    branch.selection = {
+      ...{ leaves: leaves.map(({ id }) => id), share: this.#share, intervalMs: 0, nextMs: -Infinity },
+      isLeftOut: this.#isLeftOut,
+    };
     this.selections.push(branch.selection);
     for (const { id } of leaves) this.leaves.add(id);
     return branch.selection;

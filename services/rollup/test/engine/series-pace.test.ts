@@ -1,0 +1,33 @@
+import { expect, test } from '@jest/globals';
+
+import { Sender } from '../../src/engine/leaves/sender.ts';
+import { SeriesPace } from '../../src/engine/leaves/series-pace.ts';
+
+/** A request has the samples of some series at one time, in seconds. */
+type Request = readonly [at: number, ...series: number[]];
+
+const TOGETHER: readonly Request[] = [0, 15, 30].map((at) => [at, 0, 1]);
+const APART: readonly Request[] = [0, 15, 30].flatMap((at): Request[] => [
+  [at, 0],
+  [at, 1],
+]);
+
+test.each<[string, string, readonly Request[], number]>([
+  ['is over if the sender makes one request per interval', '', [...TOGETHER, [45, 0]], 58.5],
+  ['is waited for until that request has come', '', TOGETHER, 43.5],
+  ['is waited for if the sender has several queues', '', [...APART, [45, 0], [60, 0], [75, 0], [90, 0]], 43.5],
+  ['is waited for in a pair', 'eu', [...TOGETHER, [45, 0]], 36.75],
+])('a series that stops without a stale marker %s', (_, cluster, requests, expectedFrom) => {
+  const sender = new Sender({ tenant: 't', cluster });
+  const selection = sender.selectionOf([]);
+  const pace = new SeriesPace();
+  for (const series of [0, 1]) pace.open(series, series, selection);
+  for (const [at, ...all] of requests) {
+    const timeMs = at * 1000;
+    sender.note({ oldestMs: timeMs, newestMs: timeMs, receivedAtMs: timeMs, heldFromMs: undefined });
+    for (const series of all) pace.add(series, timeMs, 1);
+  }
+  selection.nextMs = Infinity;
+  pace.survey(0);
+  expect(selection.nextMs / 1000).toBe(expectedFrom);
+});
