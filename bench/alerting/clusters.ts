@@ -1,4 +1,5 @@
 import { METRIC_NAME } from '@tandem/prometheus/promql';
+import type { Label } from '@tandem/prometheus/series';
 import { encode } from '@tandem/remote-write';
 import { delay } from '@tandem/testing';
 
@@ -56,7 +57,12 @@ function bodyOf(series: readonly TargetSeries[], cluster: number, timestampMs: n
     { name: '__replica__', value: 'a' },
     { name: 'cluster', value: `prod-${cluster}` },
   ];
+  // Clusters that scrape the same addresses would look like replicas with a wrong cluster label.
+  const located = ({ name, value }: Label): Label => ({
+    name,
+    value: name === 'instance' ? value.replace('.example.', `.prod-${cluster}.example.`) : value,
+  });
   const samples = [{ value: 1, timestampMs }];
-  const all = series.map(({ labels }) => ({ labels: sorted([...labels, ...own]), samples }));
+  const all = series.map(({ labels }) => ({ labels: sorted([...labels.map(located), ...own]), samples }));
   return new TimedBody('v1', encode('v1', all));
 }

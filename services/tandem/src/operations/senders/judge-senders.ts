@@ -44,16 +44,18 @@ export function judgeSenders(instances: readonly Instance[]): SenderJudgement {
   const copies = all.filter(({ sender }) => !sender.isRelay);
   const mistakes = [...loops(all), ...[...groupBy(copies, ({ sender }) => sender.tenant).values()].flatMap(doubles)];
   const concerned = mistakes.flatMap(({ senders }) => senders);
+  const explained = new Set(concerned.map(senderOf));
+  const doubled = new Set(concerned.map(clusterOf));
   const clusters = groupBy(
     copies.filter(({ sender }) => isPaired(sender)),
     ({ sender }) => clusterOf(sender),
   );
   return {
     findings: summarise(mistakes),
-    explains: (name) => concerned.some((sender) => senderOf(sender) === senderOf(name)),
+    explains: (name) => explained.has(senderOf(name)),
     of: (name) => {
       const own = clusters.get(clusterOf(name));
-      const isDoubled = concerned.some((sender) => clusterOf(sender) === clusterOf(name));
+      const isDoubled = doubled.has(clusterOf(name));
       return own && { ...judgeReplicas(own), isDoubled, isUneven: areUneven(own) };
     },
   };

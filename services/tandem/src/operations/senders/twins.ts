@@ -9,6 +9,8 @@ export interface Twins {
   readonly labels: readonly string[];
 }
 
+type Copies = ReadonlyMap<string, readonly Copy[]>;
+
 /** Two senders are a pair if they have this share of their series in common. */
 const SAME_SHARE = 0.75;
 const MAX_LABELS = 2;
@@ -31,7 +33,16 @@ export function findTwins(copies: readonly Copy[]): readonly Twins[] {
       }
     }
   }
-  return [...candidates.values()].filter((twins) => haveSameSeries(twins, copies));
+  // A hundred clusters with the same targets are thousands of candidates, so none of them may search all copies.
+  const replicas = groupBy(
+    copies.filter(({ sender }) => isPaired(sender)),
+    ({ sender }) => sender.cluster ?? '',
+  );
+  const byLabels = groupBy([...candidates.values()], ({ labels }) => JSON.stringify(labels));
+  return [...byLabels.values()].flatMap((alike) => {
+    const sides = groupBy(copies, (copy) => sideOf(copy, alike[0]?.labels ?? []));
+    return alike.filter((twins) => haveSameSeries(twins, sides, replicas));
+  });
 }
 
 /** Returns a label's value as dedup sees it, which may come from the URL. */
@@ -63,12 +74,12 @@ function sideOf(copy: Copy, labels: readonly string[]): string {
   return JSON.stringify([copy.sender.cluster, copy.sender.replica, labels.map((label) => valueOf(copy, label))]);
 }
 
-function haveSameSeries({ copies: pair, labels }: Twins, all: readonly Copy[]): boolean {
+function haveSameSeries({ copies: pair, labels }: Twins, bySide: Copies, byCluster: Copies): boolean {
   const [first, second] = pair;
   const { clusterLabel, replicaLabel } = first.sender;
   // A cluster that has both of its replicas may well watch the same targets as another.
-  if (labels.includes(clusterLabel) && pair.some((copy) => hasPeer(copy, all))) return false;
-  const sideWith = (member: Copy): Copy[] => all.filter((copy) => sideOf(copy, labels) === sideOf(member, labels));
+  if (labels.includes(clusterLabel) && pair.some((copy) => hasPeer(copy, byCluster))) return false;
+  const sideWith = (member: Copy): readonly Copy[] => bySide.get(sideOf(member, labels)) ?? [];
   const [ones, others] = comparable(sideWith(first), sideWith(second));
   const restOf = (copy: Copy): string =>
     JSON.stringify(Object.entries(copy.labels).filter(([name]) => name !== replicaLabel && !labels.includes(name)));
@@ -90,10 +101,9 @@ function haveSameSeries({ copies: pair, labels }: Twins, all: readonly Copy[]): 
   return metrics >= needed && !hasOthers && proven.length >= SAME_SHARE * counted;
 }
 
-function hasPeer({ sender }: Copy, all: readonly Copy[]): boolean {
-  const isPeer = ({ sender: other }: Copy): boolean =>
-    isPaired(other) && other.cluster === sender.cluster && other.replica !== sender.replica;
-  return isPaired(sender) && all.some(isPeer);
+function hasPeer({ sender }: Copy, byCluster: Copies): boolean {
+  const ofCluster = isPaired(sender) ? byCluster.get(sender.cluster ?? '') : undefined;
+  return ofCluster?.some(({ sender: other }) => other.replica !== sender.replica) ?? false;
 }
 
 /** Servers in different networks can have different targets with one address, but those did not start together. */
