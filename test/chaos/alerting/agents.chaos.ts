@@ -29,7 +29,6 @@ const RULES = [
   { alert: 'NoSamples', expr: 'absent_over_time(up[20s])' },
   { alert: 'Watchdog', expr: 'vector(1)' },
 ];
-const WAIT = { timeoutMs: 90_000 };
 
 type Peer = Pick<TandemPeer, 'url' | 'process'>;
 
@@ -117,6 +116,8 @@ async function pagesOnce(backend: Backend, commands: readonly string[]): Promise
   const running = (service: string): Peer[] => site.filter((_, at) => [service, 'up'].includes(commands[at] ?? ''));
   const [ingest, dedup, rollup] = ['ingest', 'dedup', 'rollup'].flatMap((service) => running(service).slice(0, 1));
   if (!ingest || !dedup || !rollup) throw new Error('a service is missing');
+  const detail = (): string => `${JSON.stringify(pager.pages)}\n${rollup.process.output.tail()}`;
+  const wait = { timeoutMs: 90_000, detail };
   const agent = async (replica: string): ReturnType<typeof launchPrometheus> => {
     const config = JSON.stringify({
       global: { scrape_interval: '1s', external_labels: { cluster: 'eu', __replica__: replica } },
@@ -127,14 +128,14 @@ async function pagesOnce(backend: Backend, commands: readonly string[]): Promise
   };
   const replicas = async (): Promise<number> => (await dedupStatus(dedup.url)).clusters[0]?.replicas.length ?? 0;
   const elected = await agent('a');
-  await until(async () => (await replicas()) === 1, { what: 'the election', ...WAIT });
+  await until(async () => (await replicas()) === 1, { what: 'the election', ...wait });
   const standby = await agent('b');
-  await until(async () => (await replicas()) === 2, { what: 'the standby', ...WAIT });
+  await until(async () => (await replicas()) === 2, { what: 'the standby', ...wait });
 
   target.isUp = false;
   const pending = async (): Promise<string | undefined> =>
     (await alertsAt(rollup)).find(({ state }) => state === 'pending')?.activeAt;
-  await until(async () => (await pending()) !== undefined, { what: 'the pending alert', ...WAIT });
+  await until(async () => (await pending()) !== undefined, { what: 'the pending alert', ...wait });
   const activeAtMs = Date.parse((await pending()) ?? '');
   await Promise.all([elected, ...site].map(({ process }) => process.kill()));
   expect(pager.of('TargetDown')).toEqual([]);
@@ -142,7 +143,7 @@ async function pagesOnce(backend: Backend, commands: readonly string[]): Promise
   pager.pages.length = 0;
   await Promise.all(site.map(({ process }) => process.start()));
 
-  await until(() => pager.of('TargetDown').length > 0, { what: 'the page', ...WAIT });
+  await until(() => pager.of('TargetDown').length > 0, { what: 'the page', ...wait });
   const labels = { alertname: 'TargetDown', cluster: 'eu', job: 'shop', instance: `127.0.0.1:${target.port}` };
   expect(pager.of('TargetDown')).toMatchObject([{ status: 'firing', labels }]);
   expect(Date.parse(pager.of('TargetDown')[0]?.startsAt ?? '')).toBe(activeAtMs + FOR_MS);
@@ -154,10 +155,10 @@ async function pagesOnce(backend: Backend, commands: readonly string[]): Promise
 
   await standby.process.kill();
   const isPaged = (name: string): boolean => pager.of(name).at(-1)?.status === 'firing';
-  await until(() => isPaged('TandemClusterSilent') && isPaged('NoSamples'), { what: 'the pages for silence', ...WAIT });
+  await until(() => isPaged('TandemClusterSilent') && isPaged('NoSamples'), { what: 'the pages for silence', ...wait });
   const held = async (): Promise<string> =>
     (await Promise.all(running('rollup').map(async ({ url }) => (await fetch(`${url}/metrics`)).text()))).join('\n');
-  await until(async () => /^tandem_rollup_alerts_held 1$/mu.test(await held()), { what: 'the hold', ...WAIT });
+  await until(async () => /^tandem_rollup_alerts_held 1$/mu.test(await held()), { what: 'the hold', ...wait });
   expect(pager.of('TandemClusterSilent')).toMatchObject([{ labels: { cluster: 'eu', severity: 'critical' } }]);
   expect(pager.of('TargetDown')).toHaveLength(1);
   expect(pager.of('Watchdog').filter(({ status }) => status !== 'firing')).toEqual([]);
