@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 
 import { addAlertsCommand } from './commands/alerts/cli.ts';
 import { addBackfillCommand } from './commands/backfill/cli.ts';
+import { addCardinalityCommand } from './commands/cardinality/cli.ts';
 import { addCheckCommands } from './commands/check/cli.ts';
 import { addCompletionCommand } from './commands/completion/cli.ts';
 import { addDoctorCommand } from './commands/doctor/cli.ts';
@@ -27,7 +28,6 @@ import { describeVersion } from './version.ts';
 export function createProgram(): Command {
   const program = new TandemCommand('tandem')
     .description('two Prometheus replicas in, one gapless stream out')
-    .example('tandem demo')
     .example('tandem up --config.file=tandem.yaml')
     .version(describeVersion(), '--version', 'print the version and the commit')
     .note('"tandem help <command>" and "tandem <command> --help" explain a command.')
@@ -43,6 +43,7 @@ export function createProgram(): Command {
   addTopCommand(program);
   addDoctorCommand(program);
   addHaCommands(program);
+  addCardinalityCommand(program);
   addNflogCommands(program);
   addRejectsCommands(program);
   addPartitionOfCommand(program);

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { launchTandem, type TandemPeer } from '@tandem/testing';
+import { launchTandem, runTandem, type TandemPeer } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 import type { Locator } from 'playwright-core';
 
@@ -124,6 +124,13 @@ describeWith('the page of HA pairs', () => {
     expect(await copies.innerText()).not.toMatch(/\d\/\d/u);
     await page.getByLabel('Show offsets').click();
     await shows('Copies of the samples', /deduped \d+\/\d+/u);
+  });
+
+  test('counts the series of a pair on demand, as the command does', async () => {
+    await browser.page.getByRole('button', { name: 'Count series' }).click();
+    await shows('Largest metrics', /steady\s*1/u);
+    const { output } = await runTandem(['cardinality', '--cluster=calm', '--config.file=up.yaml'], { cwd: tandem.dir });
+    expect(output).toMatch(/^steady +1 /mu);
   });
 
   test('offers the series of a trace to click on', async () => {

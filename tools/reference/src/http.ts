@@ -207,6 +207,7 @@ export const CONSOLE_VIEWS: Readonly<Record<string, string>> = {
   pairs: 'A page of 50 clusters with their verdicts, problems first. Parameters: `q`, `verdict` and `page`.',
   pair: 'The cluster named by `tenant` and `cluster`, with its elections of the last 24 hours.',
   pairHistory: 'That cluster’s ledger, seams and commands within `range`: `15m`, `1h` (default), `6h` or `24h`.',
+  cardinality: 'That cluster’s largest and fastest-growing metrics and labels, as in `tandem cardinality`.',
   explainSample:
     'What became of that cluster’s `series` within `window` seconds (default 30) of `time`. If several series match, it has `choices`. `offsets=true` adds offsets in the log.',
   alerts:

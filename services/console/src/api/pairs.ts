@@ -172,6 +172,28 @@ export interface SeriesChoice {
   readonly hasMore: boolean;
 }
 
+/** A metric or cluster with its series, or a label with its values. The growth is null if it is unknown. */
+export interface Ranked {
+  readonly name: string;
+  readonly count: number;
+  readonly growth: number | null;
+}
+
+export interface Cardinality {
+  readonly series: number;
+  readonly growth: number | null;
+  /** These are sorted by count. */
+  readonly clusters: readonly Ranked[];
+  readonly metrics: readonly Ranked[];
+  readonly labels: readonly Ranked[];
+  /** These are sorted by growth. */
+  readonly grownMetrics: readonly Ranked[];
+  readonly grownLabels: readonly Ranked[];
+  /** The likeliest cause, with a relabeling rule in YAML that drops its series. */
+  readonly blame: { readonly label: string; readonly metrics: readonly string[]; readonly rule: string } | null;
+  readonly notes: readonly string[];
+}
+
 export interface PairOrder extends PairName {
   readonly command: 'failover' | 'pin' | 'release';
   /** Required except for `release`. */
@@ -185,6 +207,7 @@ export interface PairsViews {
   readonly pairs: View<PairList, Named<'q' | 'verdict' | 'page'>>;
   readonly pair: View<PairDetail, Named<keyof PairName>>;
   readonly pairHistory: View<PairHistory, Named<keyof PairName | 'range'>>;
+  readonly cardinality: View<Cardinality, Named<keyof PairName>>;
   readonly explainSample: View<
     SampleExplanation | SeriesChoice,
     Named<keyof PairName | 'series' | 'time' | 'window' | 'offsets'>

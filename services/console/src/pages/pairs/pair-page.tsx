@@ -10,6 +10,7 @@ import { Card, Empty, Page, Tabs, WhenLoaded } from '../../ui/page.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { RelativeTime } from '../../ui/times.tsx';
 import { Audit } from './audit.tsx';
+import { SeriesCount } from './cardinality.tsx';
 import { Events } from './events.tsx';
 import { Explain } from './explain.tsx';
 import { Ledger } from './ledger.tsx';
@@ -41,6 +42,7 @@ export function PairPage({ tenant, cluster }: PairName): JSX.Element {
               <Replicas pair={detail.pair} />
               <Audit audit={detail.audit} />
               <History detail={detail} />
+              <SeriesCount key={`${tenant}/${cluster}`} tenant={tenant} cluster={cluster} />
               <Explain tenant={tenant} cluster={cluster} />
             </>
           )}

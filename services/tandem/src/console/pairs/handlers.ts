@@ -1,20 +1,27 @@
 import type { Pair, PairDetail, PairName, PairsActions, PairsViews } from '@tandem/console/api/pairs';
 import { z } from 'zod';
 
+import { findCardinality } from '../../operations/cardinality/cardinality.ts';
 import { pairsReaderOf, type PairsSnapshot } from '../../operations/pairs/pairs-reader.ts';
 import { Refused } from '../../operations/refused.ts';
+import { haTopics } from '../../setup/log/existing-log.ts';
+import { atOnce } from '../at-once.ts';
 import type { ConsoleContext, Handlers } from '../context.ts';
+import { limitedLog } from '../limited-log.ts';
 import { sampleExplainer } from './explain.ts';
 import { PairHistories } from './history.ts';
 import { listPairs } from './list.ts';
 import { steerPair } from './steer.ts';
 
 const NAME = z.object({ tenant: z.string(), cluster: z.string() });
+/** These are the defaults of `tandem cardinality`. */
+const COUNTED = { windowMs: 300_000, sinceMs: 3_600_000, limit: 10 };
 
 export function pairsHandlers(context: ConsoleContext): Handlers<PairsViews, PairsActions> {
   const reader = pairsReaderOf(context);
   const histories = new PairHistories(context);
   const explain = sampleExplainer(context);
+  const counting = atOnce(1, 'Other series are being counted. Try again in a moment.');
   const nameIn = (query: URLSearchParams): PairName => NAME.parse(Object.fromEntries(query));
   return {
     views: {
@@ -24,6 +31,12 @@ export function pairsHandlers(context: ConsoleContext): Handlers<PairsViews, Pai
         const snapshot = await reader.read();
         const pair = findPair(snapshot, nameIn(query));
         return histories.read(pair, snapshot.electionsOf(pair).elections, query);
+      },
+      cardinality: async (query, { request }) => {
+        const { tenant, cluster } = findPair(await reader.read(), nameIn(query));
+        const log = limitedLog(context.log, [context.stopping, request.signal]);
+        const topics = haTopics(context.config().stream.kafka.topic_prefix);
+        return counting(() => findCardinality(log, topics, { ...COUNTED, tenant, cluster, nowMs: context.now() }));
       },
       explainSample: async (query, { request }) =>
         explain(findPair(await reader.read(), nameIn(query)), query, request.signal),

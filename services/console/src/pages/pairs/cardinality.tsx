@@ -1,0 +1,76 @@
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+
+import type { Cardinality, PairName, Ranked } from '../../api/pairs.ts';
+import { formatCount, UNKNOWN } from '../../format.ts';
+import { ask, type Loaded } from '../../live/hooks.ts';
+import { Snippet } from '../../ui/controls.tsx';
+import { Card, Empty, WhenLoaded } from '../../ui/page.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+
+/** Counting decodes minutes of the log, so it waits for a click. */
+export function SeriesCount({ tenant, cluster }: PairName): JSX.Element {
+  const [answer, setAnswer] = useState<Loaded<Cardinality>>();
+  const count = (): void => {
+    setAnswer({});
+    void ask('cardinality', { tenant, cluster }).then(setAnswer);
+  };
+  const button = (
+    <button type="button" onClick={count}>
+      Count series
+    </button>
+  );
+  return (
+    <Card title="Cardinality" aside={button}>
+      {answer === undefined ? (
+        <Empty>Shows the metrics and labels with the most series, and those that grew most in the last hour.</Empty>
+      ) : (
+        <WhenLoaded view={answer}>{(found) => <Counts found={found} />}</WhenLoaded>
+      )}
+    </Card>
+  );
+}
+
+function Counts({ found }: { readonly found: Cardinality }): JSX.Element {
+  const { series, growth, blame, notes } = found;
+  return (
+    <>
+      <p role="status">
+        {formatCount(series)} series in the last five minutes{growth === null ? '' : `, ${signed(growth)} in an hour`}.{' '}
+        <small class="muted">{notes.join('; ')}</small>
+      </p>
+      <Ranking label="Metrics that grew" unit="Series" rows={found.grownMetrics} />
+      <Ranking label="Labels that grew" unit="Values" rows={found.grownLabels} />
+      <Ranking label="Largest metrics" unit="Series" rows={found.metrics} />
+      <Ranking label="Largest labels" unit="Values" rows={found.labels} />
+      {blame && (
+        <>
+          <p>
+            This rule in <code>ingest.relabel_configs</code> drops the series of <bdi>{blame.metrics.join(', ')}</bdi>{' '}
+            that have the label <bdi>{blame.label}</bdi>:
+          </p>
+          <Snippet label="Relabeling rule" text={blame.rule} />
+        </>
+      )}
+    </>
+  );
+}
+
+interface RankingProps {
+  readonly label: string;
+  readonly unit: string;
+  readonly rows: readonly Ranked[];
+}
+
+function Ranking({ label, unit, rows }: RankingProps): JSX.Element | null {
+  const columns: readonly Column<Ranked>[] = [
+    { name: label, cell: ({ name }) => <bdi>{name}</bdi> },
+    { name: unit, isNumeric: true, cell: ({ count }) => formatCount(count) },
+    { name: 'In an hour', isNumeric: true, cell: ({ growth }) => (growth === null ? UNKNOWN : signed(growth)) },
+  ];
+  return rows.length === 0 ? null : <Table label={label} columns={columns} rows={rows} keyOf={({ name }) => name} />;
+}
+
+function signed(growth: number): string {
+  return `${growth < 0 ? '−' : '+'}${formatCount(Math.abs(growth))}`;
+}
