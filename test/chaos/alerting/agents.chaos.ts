@@ -23,7 +23,8 @@ import { runAllSteps } from '../../harness/stage/cleanup.ts';
 import { FAST_DISCOVERY, FAST_QUEUE } from '../../harness/stage/prometheus.ts';
 import { dedupStatus } from '../../harness/stage/tandem-api.ts';
 
-const FOR_MS = 20_000;
+/** Evaluations can wait for half a minute when the target’s series end, and the alert must be pending after that. */
+const FOR_MS = 45_000;
 const RULES = [
   { alert: 'TargetDown', expr: 'last_over_time(up[20s]) == 0', for: `${FOR_MS}ms` },
   { alert: 'NoSamples', expr: 'absent_over_time(up[20s])' },
