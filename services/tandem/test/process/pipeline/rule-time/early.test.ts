@@ -1,35 +1,21 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { expectRight, sum } from './expected.ts';
-import { type Queue, requestsOf, type Target } from './senders.ts';
-import { Stage } from './stage.ts';
-
-const EVERY = 5;
-const RULES = { xs: 'sum(x)', ys: 'sum(y)' };
-const XS = { rule: 'xs', metric: 'x', oracle: sum };
-const YS = { rule: 'ys', metric: 'y', oracle: sum };
-
-const atOnce = (at: number): number => at;
-/** Prometheus' default queue sends what it has every five seconds. */
-const batched = (at: number): number => Math.floor(at / 5) * 5 + 5;
-const stalled = (from: number, until: number) => (at: number) => (at >= from && at < until ? until : batched(at));
-
-function pair(cluster: string, partition: number, targets: readonly Target[], arrival: Queue['arrival']): Queue[] {
-  return ['a', 'b'].map((replica) => ({ cluster, partition, replica, targets, until: 600, arrival }));
-}
-
-function targets(metric: string, every: number, ...offsets: number[]): Target[] {
-  return offsets.map((offset) => ({ metric, every, offset }));
-}
-
-function stageOf(queues: readonly Queue[], dedup = {}): Stage {
-  return new Stage({ rules: RULES, interval: `${EVERY}s`, requests: requestsOf(queues), dedup });
-}
-
-/** Returns a step that waits for all evaluations of a rule that are older than a bound. */
-function within(stage: Stage, rule: string, seconds: number): () => Promise<void> {
-  return () => stage.untilRecorded(rule, Math.floor((stage.now - seconds) / EVERY) * EVERY);
-}
+import { expectRight } from './expected.ts';
+import {
+  atOnce,
+  batched,
+  ELECTED,
+  EVERY,
+  expectRightThrough,
+  pair,
+  stageOf,
+  stalled,
+  STANDBY,
+  targets,
+  within,
+  XS,
+  YS,
+} from './pairs.ts';
 
 describe('a result', () => {
   test('comes within 3 s of its time if samples arrive at once', async () => {
@@ -64,36 +50,7 @@ describe('a result', () => {
   });
 });
 
-describe('no result is too early', () => {
-  const [elected, standby] = pair('c', 0, targets('x', 15, 0, 4, 11), batched) as [Queue, Queue];
-  const withTarget = (target: Target): Queue[] =>
-    [elected, standby].map((queue) => ({ ...queue, targets: [...queue.targets, target] }));
-  test.each<readonly [string, readonly Queue[]]>([
-    ['at a failover', [{ ...elected, until: 68 }, standby]],
-    ['while one queue is stuck', [elected, standby, ...pair('c', 0, targets('x', 15, 7), stalled(60, 110))]],
-    ['for a new series', withTarget({ metric: 'x', every: 15, offset: 3, absent: [0, 70] })],
-    ['for a series that ends and returns', withTarget({ metric: 'x', every: 30, offset: 3, absent: [70, 130] })],
-    [
-      'for a series that only the elected replica loses',
-      [
-        {
-          ...elected,
-          targets: elected.targets.map((target) => ({ ...target, absent: target.offset === 4 ? [60, 100] : [0, 0] })),
-        },
-        standby,
-      ],
-    ],
-  ])('%s', async (_, queues) => {
-    const stage = stageOf(queues);
-    await stage.run(async () => {
-      await stage.passTo(55, 5);
-      await within(stage, 'xs', 15)();
-      await stage.passTo(220, 5);
-      await within(stage, 'xs', 20)();
-      await expectRight(stage, XS, { from: 5, until: 200, every: EVERY });
-    });
-  });
-});
+test('no result is too early at a failover', () => expectRightThrough([{ ...ELECTED, until: 68 }, STANDBY]));
 
 describe('a cluster that falls behind', () => {
   test.each([

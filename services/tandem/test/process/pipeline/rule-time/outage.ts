@@ -4,8 +4,6 @@ import { countOver, expectRight, sum } from './expected.ts';
 import { type Queue, requestsOf } from './senders.ts';
 import { Stage } from './stage.ts';
 
-export const OUTAGE_MINUTES = [5, 30, 180];
-
 const DOWN = 240;
 const STEP = 10;
 /** Each row is a queue: its cluster and partition, the seconds until it retries, and the pace of its backlog. */

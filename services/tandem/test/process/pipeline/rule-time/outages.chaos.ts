@@ -1,9 +1,10 @@
 import { describe, test } from '@jest/globals';
 import { acquireKafka, kafka, uniquePrefix } from '@tandem/testing';
-
 import { requires } from '@tandem/testing/suites';
 
-import { expectRightAfterOutage, OUTAGE_MINUTES } from './outage.ts';
+import { expectRightAfterOutage } from './outage.ts';
+
+const OUTAGE_MINUTES = [5, 30, 180];
 
 const describeWithKafka = await requires(kafka);
 

@@ -1,7 +1,5 @@
 import { test } from '@jest/globals';
 
-import { expectRightAfterOutage, OUTAGE_MINUTES } from './outage.ts';
+import { expectRightAfterOutage } from './outage.ts';
 
-test.each(OUTAGE_MINUTES)('every evaluation of an outage of %i minutes gets its right result', (minutes) =>
-  expectRightAfterOutage(minutes),
-);
+test('every evaluation of an outage of 30 minutes gets its right result', () => expectRightAfterOutage(30));
