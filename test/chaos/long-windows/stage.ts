@@ -23,9 +23,9 @@ export interface StageOptions {
   readonly startMs?: number;
 }
 
-/** The patience keeps the wall clock from overtaking the old samples. */
+/** Only the test's watermarks move time, so that the wall clock does not overtake the old samples. */
 const SECTIONS = `
-dedup: { watermark_patience: 1d }
+dedup: { watermark_patience: 1d, watermark_early: false }
 rollup: { rule_files: [rules.yml], evaluation_interval: 10m }
 `;
 
