@@ -34,6 +34,11 @@ describe('the schedule', () => {
     expect(due(schedule, 6 * MINUTE)).toEqual(['fast 5', 'fast 6']);
   });
 
+  test('begins a group without results in an empty source where the others stopped, as before an outage', () => {
+    const schedule = new Schedule([slow], { recordedMs: new Map([['fast', 4 * MINUTE]]) });
+    expect(due(schedule, 9 * MINUTE)).toEqual(['slow 4', 'slow 6', 'slow 8']);
+  });
+
   test('honours the evaluation offset of a group', () => {
     const late = groupOf('late', 2 * MINUTE, MINUTE, MINUTE / 2);
     const schedule = new Schedule([late], { watermarkMs: 4 * MINUTE, recordedMs: new Map() });

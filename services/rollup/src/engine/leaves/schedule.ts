@@ -52,13 +52,15 @@ export class Schedule {
     this.#beginsAfterMs = beginsAfterMs ?? -Infinity;
     this.#watermarkMs = watermarkMs;
     const startMs = watermarkMs === undefined || emittedMs === undefined ? watermarkMs : watermarkMs + HEAD_START_MS;
+    const stoppedMs = recordedMs.size === 0 ? undefined : Math.max(...recordedMs.values());
     this.#lastMs = groups.map((group) => {
       const { id } = group;
       const progress = emittedMs?.get(id) ?? replacedMs?.get(id);
       if (progress !== undefined) return progress;
       const due = startMs === undefined ? undefined : lastDue(group, startMs);
       const recorded = recordedMs.get(id);
-      if (due === undefined) return recorded;
+      // A group whose first evaluation fell into an outage must not begin at the present.
+      if (due === undefined) return recorded ?? (stoppedMs === undefined ? undefined : lastDue(group, stoppedMs));
       return Math.max(due, recorded ?? lastDue(group, this.#beginsAfterMs));
     });
     this.#updateNewest();
