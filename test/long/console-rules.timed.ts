@@ -13,7 +13,7 @@ const CLICKS = [
   ['next page', 'a[href$="page=2"]', 'a[href$="g5%3Ar0"]'],
   ['a state', 'button.rule-state.warning', 'tbody tr:only-child'],
   ['a rule', 'tbody a', '.snippet'],
-  ['the form', 'a[href="#/rules/try"]', 'textarea[required]'],
+  ['the form', 'a[href="#/rules/try"]', 'form .editor'],
   ['the list', '.tabs a[href="#/rules"]', 'a[href$="g0%3Ar0"]'],
 ] as const;
 

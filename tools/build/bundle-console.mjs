@@ -15,7 +15,14 @@ export async function bundleConsole(dir) {
     tsconfig: false,
     transform: { jsx: { runtime: 'automatic', importSource: 'preact' } },
     // The map is not served. It tells which libraries need a notice.
-    output: { dir, entryFileNames: 'console-app.js', minify: true, sourcemap: 'hidden', sourcemapExcludeSources: true },
+    output: {
+      dir,
+      entryFileNames: 'app.js',
+      chunkFileNames: '[name].js',
+      minify: true,
+      sourcemap: 'hidden',
+      sourcemapExcludeSources: true,
+    },
   });
   const read = (path) => readFileSync(join(SOURCE, path), 'utf8');
   // The pages' styles come last, so that they can override the shared ones.
@@ -26,7 +33,7 @@ export async function bundleConsole(dir) {
       .map((name) => read(join(folder, name))),
   );
   return [
-    ...output.map(({ fileName, code, source }) => [fileName, code ?? source]),
+    ...output.map(({ fileName, code, source }) => [`console-${fileName}`, code ?? source]),
     ['console-app.css', styles.join('\n')],
     ...readdirSync(join(SOURCE, 'static')).map((name) => [`console-${name}`, read(join('static', name))]),
   ];

@@ -45,8 +45,8 @@ const { output } = await build({
   // A child process or thread needs a file of its own to start from.
   input: [
     'services/tandem/src/main.ts',
-    'services/tandem/src/console/rules/trial-process.ts',
     'services/tandem/src/process/rollup-thread/rollup-worker.ts',
+    'services/tandem/src/operations/rules/trial-process.ts',
     'services/tandem/src/setup/security/password-worker.ts',
   ],
   resolve: {

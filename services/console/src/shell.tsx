@@ -99,7 +99,8 @@ function useFocusOnNavigation(place: string): { readonly current: HTMLElement | 
 /** Alt with a digit opens a page, and `/` focuses its filter. */
 function listenForKeys(): () => void {
   const onKey = (event: KeyboardEvent): void => {
-    if (event.ctrlKey || event.metaKey || (event.target as Element).closest('input, textarea, select, dialog')) return;
+    if (event.ctrlKey || event.metaKey || (event.target as Element).closest('input, textarea, select, dialog, .editor'))
+      return;
     const page = event.altKey ? PAGES.find((_, index) => event.code === `Digit${index + 1}`) : undefined;
     const filter = event.key === '/' ? document.querySelector<HTMLElement>('input[type=search]') : null;
     if (page !== undefined) location.hash = `#/${page.segments[0]}`;

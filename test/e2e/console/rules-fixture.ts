@@ -36,8 +36,8 @@ export function launchWithRules(dir: string, groups: readonly object[] = []): Pr
 }
 
 /** Sends `requests` from two instances of each job. The samples reach back far enough for evaluations to have them. */
-export async function writeRequests(url: string, jobs: readonly string[], tenant?: string): Promise<void> {
-  const samples = [20_000, 0].map((agoMs) => ({ timestampMs: Date.now() - agoMs, value: 21 }));
+export async function writeRequests(url: string, jobs: readonly string[], tenant?: string, value = 21): Promise<void> {
+  const samples = [20_000, 0].map((agoMs) => ({ timestampMs: Date.now() - agoMs, value }));
   const series = jobs.flatMap((job) =>
     ['one', 'two'].map((instance) => ({
       labels: Object.entries({ __name__: 'requests', instance, job }).map(([name, value]) => ({ name, value })),

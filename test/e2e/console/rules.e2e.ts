@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { launchTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
+import { launchTandem, runTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 import { parse } from 'yaml';
 
@@ -63,6 +63,10 @@ describeWithBrowser('the Rules page', () => {
     expect((await cellsOf('job:errors:rate5m')).join()).toMatch(/No series matches.*empty/su);
     expect((await cellsOf('odd:requests'))[2]).toContain(HOSTILE);
     expect(await page.locator('.notice.warning').innerText()).toContain('passes over 1 alerting rule');
+    const loaded = await page.evaluate<string>(
+      'performance.getEntriesByType("resource").map((one) => one.name).join()',
+    );
+    expect(loaded).not.toContain('editor.js');
     expect(await browser.flaws()).toEqual([]);
   });
 
@@ -105,7 +109,7 @@ describeWithBrowser('the Rules page', () => {
   test('says whether pasted rules run, where they are refused and what they cost', async () => {
     const { page } = browser;
     await browser.open('#/rules/try');
-    await page.locator('textarea').focus();
+    await page.locator('.cm-content').focus();
     await page.keyboard.insertText(
       [
         ...['- record: job:requests:rate30d', '  expr: sum by (job) (rate(requests[30d]))'],
@@ -120,6 +124,24 @@ describeWithBrowser('the Rules page', () => {
     expect((await cellsOf('job:requests:rate30d')).slice(1)).toEqual(['runs', '2', mebibytes, mebibytes]);
     expect(await page.locator('mark').innerText()).toContain('requests offset -1m');
     expect((await cellsOf('job:requests:sum'))[0]).toMatch(/Warning: .*rules\.yml/u);
+    expect(await browser.flaws()).toEqual([]);
+  });
+
+  test('completes a metric of the stream in a rule, and shows what the rule gives and what it misses', async () => {
+    const { page } = browser;
+    await browser.open('#/rules/try');
+    await page.locator('.cm-content').focus();
+    await page.keyboard.insertText(
+      'groups:\n- name: g\n  interval: 2s\n  rules:\n  - { record: typo, expr: reqests }\n  - alert: Many\n    for: 2s\n    expr: reques',
+    );
+    await page.keyboard.type('t');
+    await page.getByRole('option', { name: 'requests', exact: true }).click();
+    await page.keyboard.insertText(' / 3 > 5');
+    await page.keyboard.press('Control+Enter');
+    const card = page.getByRole('region', { name: 'Many' });
+    expect(await card.innerText()).toMatch(/fired 6 times.*comparison > 5.*instance="one", job="api"\}\s+7\s+7\s+7/su);
+    expect(await card.locator('svg rect.failing').count()).toBe(6);
+    expect((await cellsOf('typo')).join()).toMatch(/no series matches \{__name__="reqests"\}.*misses series/su);
     expect(await browser.flaws()).toEqual([]);
   });
 
@@ -145,7 +167,13 @@ describeWithBrowser('the Rules page', () => {
         counts: { failing: 1, skipped: 1, empty: 1, ok: 3 },
         rules: [{ name: 'odd:requests', seriesIn: 2, seriesOut: 1 }],
       });
-      expect(await view(apart.url, 'ruleTrial', { text: 'up' }, bob)).toMatchObject({ plannedWith: 5 });
+      const unseen = await view(apart.url, 'ruleTrial', { text: 'requests' }, bob);
+      expect(unseen).toMatchObject({
+        plannedWith: 5,
+        warnings: [expect.anything(), expect.stringContaining('Nothing was evaluated')],
+      });
+      expect(JSON.stringify(unseen)).not.toContain('shop');
+      expect(await view(apart.url, 'seriesNames', { tenant: 'anonymous' }, alice)).toMatchObject({ status: 403 });
       const match = 'job:requests:sum';
       expect(await view(apart.url, 'federation', { match }, alice)).toMatchObject({
         ...{ tenant: 'team2', series: 1, bytes: (await federate(match, 'team2')).length },
@@ -165,6 +193,36 @@ describeWithBrowser('the Rules page', () => {
     expect(await view(tandem.url, 'federation', { match, tenant: 'anonymous' }, gateway)).toMatchObject({
       status: 403,
     });
+  });
+
+  test('says why an alert does not fire, and leads from one that does to its evaluations', async () => {
+    const { page } = browser;
+    await browser.open('#/rules/why?alert=NoRequests');
+    expect(await page.getByRole('status').innerText()).toContain('rollup.alerting.enabled is false');
+    const rollup = 'rollup: { rule_files: [rules.yml], unsupported: skip, alerting: { enabled: true } }';
+    writeFileSync(join(dir.path, 'up.yaml'), SHARED_CONFIG + rollup);
+    await tandem.process.restart();
+    const isFiring = async (): Promise<boolean> => {
+      // The group would wait for a tenant that has fallen silent.
+      for (const tenant of ['anonymous', 'team2']) await writeRequests(tandem.url, ['api'], tenant);
+      await writeRequests(tandem.url, [HOSTILE], 'team3', 0);
+      return JSON.stringify(await view(tandem.url, 'rules', { state: 'firing' })).includes('NoRequests');
+    };
+    await until(isFiring, { what: 'the alert', intervalMs: 500 });
+    await browser.open('#/rules?state=firing');
+    await page.getByRole('list', { name: 'Alerts' }).getByRole('link', { name: 'Why?' }).first().click();
+    await page.getByRole('heading', { name: 'Who sent the samples' }).waitFor();
+    expect(await page.getByRole('status').innerText()).toMatch(/It fired at .* with the value 0\./u);
+    expect(await page.getByRole('table', { name: 'Evaluations' }).innerText()).toMatch(/firing\s+0/u);
+    expect(await page.getByRole('table', { name: 'Series' }).locator('tbody tr').count()).toBe(1);
+    expect(await browser.flaws()).toEqual([]);
+    const { output } = await runTandem(
+      ['rules', 'why', 'NoRequests', 'tandem_tenant=team3', 'instance=two', '--config.file=up.yaml'],
+      { cwd: dir.path },
+    );
+    expect(output).toMatch(
+      /^NoRequests\{instance="two".* of the tenant team3: .*It fired.*Evaluations.*Values.*Samples/su,
+    );
   });
 
   test('says how to begin when there are no rules', async () => {

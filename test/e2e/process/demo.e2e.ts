@@ -54,7 +54,14 @@ describe('tandem demo', () => {
     expect(await (await fetch(`${url}api/v1/alerts`)).json()).toMatchObject({
       data: { alerts: [{ labels, annotations, state: 'firing' }] },
     });
-    expect(await (await fetch(`${url}api/v2/alerts`)).json()).toMatchObject([{ labels, annotations }]);
+    const sent = (await (await fetch(`${url}api/v2/alerts`)).json()) as readonly { readonly generatorURL: string }[];
+    expect(sent).toMatchObject([{ labels, annotations }]);
+    const [, question = ''] = sent[0]?.generatorURL.split('/#/rules/why?') ?? [];
+    const why: unknown = await (await fetch(`${url}api/v1/console/views/whyAlert?${question}`)).json();
+    expect(why).toMatchObject({
+      ...{ cause: 'told', alert: { value: '10' } },
+      suppliers: expect.arrayContaining([expect.objectContaining({ cluster: 'demo', replica: 'a' })]),
+    });
     running.signal('SIGINT');
     await running.waitForLine(/failovers: (?:[5-9]|\d\d+),/u);
     expect(await running.exited).toEqual({ code: 0, signal: null });

@@ -5,6 +5,7 @@ import type { PairsActions, PairsViews } from './pairs.ts';
 import type { RulesViews } from './rules.ts';
 import type { SessionViews } from './session.ts';
 import type { SystemActions, SystemViews } from './system.ts';
+import type { WhyViews } from './why.ts';
 
-export type Views = SessionViews & OverviewViews & PairsViews & AlertsViews & RulesViews & SystemViews;
+export type Views = SessionViews & OverviewViews & PairsViews & AlertsViews & RulesViews & WhyViews & SystemViews;
 export type Actions = PairsActions & AlertsActions & SystemActions;

@@ -1,6 +1,6 @@
 import type { Health, View } from './common.ts';
 
-type LabelPairs = readonly (readonly [name: string, value: string])[];
+export type LabelPairs = readonly (readonly [name: string, value: string])[];
 
 /**
  * A rule is `waiting` before its first evaluation, `late` if results have stopped coming, `empty` if it recorded
@@ -48,6 +48,8 @@ export interface RuleAlerting {
   readonly alerts: readonly {
     readonly labels: LabelPairs;
     readonly summary: string;
+    /** All its labels as matchers, to ask about it. */
+    readonly filter: string;
     readonly state: 'firing' | 'pending';
     readonly activeAtMs: number;
     readonly value: string;
@@ -71,6 +73,7 @@ export interface TriedRule {
   readonly line: number;
   readonly name: string;
   readonly verdict: 'streamed' | 'refused' | 'alerting';
+  readonly perCluster?: true;
   /** The place is in the expression. Columns start at 1 and count characters. */
   readonly refusal?: {
     readonly reason: string;
@@ -79,6 +82,48 @@ export interface TriedRule {
   /** The estimate for a number of series that the rule reads. */
   readonly cost?: { readonly series: number; readonly memoryBytes: number; readonly logBytes: number };
   readonly warnings: readonly string[];
+  /** It is unset if the rule was not evaluated. */
+  readonly run?: RuleRun;
+}
+
+/** A time in which an alert was pending or firing without a break. Its times are those of evaluations. */
+export interface AlertEpisode {
+  readonly labels: LabelPairs;
+  readonly summary: string;
+  readonly value: string;
+  readonly activeAtMs: number;
+  readonly firedAtMs: number | null;
+  readonly endedAtMs: number | null;
+}
+
+export interface GraphSeries {
+  /** The series as a selector. */
+  readonly name: string;
+  /** Values are text, because JSON has no NaN. */
+  readonly last: string;
+  readonly min: string;
+  readonly max: string;
+  readonly points: readonly (readonly [timeMs: number, value: string])[];
+}
+
+/** What a rule gives on the samples in the log. */
+export interface RuleRun {
+  readonly summary: string;
+  /** Whether one of its selectors matches no series. */
+  readonly hasUnmatched: boolean;
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** Points that lie further apart have a gap between them. */
+  readonly stepMs: number;
+  /** If an alerting rule compares with a number, the series are those before that comparison. */
+  readonly threshold: { readonly operator: string; readonly value: number } | null;
+  /** A few series, those of alerts first. */
+  readonly series: readonly GraphSeries[];
+  /** The most series that one evaluation had. */
+  readonly seriesCount: number;
+  /** The first few, of `episodeCount`. */
+  readonly episodes: readonly AlertEpisode[];
+  readonly episodeCount: number;
 }
 
 export interface RuleTrial {
@@ -88,6 +133,8 @@ export interface RuleTrial {
   readonly rules: readonly TriedRule[];
   /** The number of running rules that they were planned with. */
   readonly plannedWith: number;
+  /** It is unset if nothing was evaluated. A warning then says why. */
+  readonly evaluated?: { readonly tenant: string; readonly samples: number };
 }
 
 export interface FederationPreview {
@@ -115,6 +162,14 @@ export interface RulesViews {
     { filter?: string | undefined; state?: string | undefined; page?: string | undefined }
   >;
   /** `text` is a rule file, a list of rules, one rule or an expression. */
-  readonly ruleTrial: View<RuleTrial, { text: string; scrapeInterval?: string }>;
+  readonly ruleTrial: View<
+    RuleTrial,
+    { text: string; scrapeInterval?: string; range?: string; tenant?: string; perCluster?: string }
+  >;
+  /** The values of `label` among the newest series of a metric or of all, or else the names of their labels. */
+  readonly seriesNames: View<
+    readonly string[],
+    { tenant: string; metric?: string | undefined; label?: string | undefined }
+  >;
   readonly federation: View<FederationPreview, { match: readonly string[]; tenant?: string | undefined }>;
 }

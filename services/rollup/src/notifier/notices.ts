@@ -5,7 +5,7 @@ import { RESOLVED_RETENTION_MS } from './alert-board.ts';
 import type { Activity, ClusterActivity } from './cluster-activity.ts';
 import type { DedupProgress } from './dedup-progress.ts';
 import type { Announced, AnnouncedAlerts } from './announced-alerts.ts';
-import { labelsOf } from './outgoing-labels.ts';
+import { alertIdOf, labelsOf } from './outgoing-labels.ts';
 import type { NotifierSettings } from './settings.ts';
 
 /** An alert as every destination should know it. Times are Unix ms. */
@@ -14,8 +14,8 @@ export interface Notice {
   readonly tenant: string;
   readonly labels: readonly Label[];
   readonly annotations: readonly Label[];
-  /** The page of the console that it links to. */
-  readonly page: string;
+  /** Returns the page of the console that it links to. Most rounds send nothing, and do not need it. */
+  readonly page: () => string;
   readonly firedAtMs: number;
   readonly announcedAtMs: number;
   /** The evaluations set the rhythm of resends, as they do in Prometheus. */
@@ -93,7 +93,7 @@ export class Notices {
         const { labels, annotations, firedAtMs = 0, resolvedAtMs = 0 } = alert;
         const notice = {
           ...{ id, tenant, labels, annotations, firedAtMs, announcedAtMs, evaluatedAtMs, intervalMs, confirmedAtMs },
-          page: `#/rules?filter=${encodeURIComponent(labelValue(labels, 'alertname'))}`,
+          page: () => whyPage(labels, tenant, firedAtMs),
           isLate: isLate || confirmedAtMs < appendedAtMs,
           isDeadMansSwitch,
         };
@@ -159,7 +159,7 @@ export class Notices {
       description: `Tandem last heard from it at about ${new Date(heardAtMs).toISOString()}. Its alerts can neither fire nor be trusted to resolve.`,
     };
     const notice = {
-      ...{ id, tenant, labels: labelsOf(labels), annotations: labelsOf(annotations), page: '#/pairs' },
+      ...{ id, tenant, labels: labelsOf(labels), annotations: labelsOf(annotations), page: () => '#/pairs' },
       ...{ firedAtMs, announcedAtMs: nowMs, evaluatedAtMs: nowMs, intervalMs: 0, confirmedAtMs: nowMs },
       ...{ isLate: false, isDeadMansSwitch: false },
     };
@@ -168,6 +168,16 @@ export class Notices {
     const end = { resolvedAtMs: atMs, endedAtMs: atMs, isRepeated: false };
     return [{ ...notice, firedAtMs: atMs - 1, announcedAtMs: -Infinity, end }];
   }
+}
+
+function whyPage(labels: readonly Label[], tenant: string, firedAtMs: number): string {
+  const query = {
+    alert: labelValue(labels, 'alertname'),
+    id: alertIdOf(labels),
+    tenant,
+    at: new Date(firedAtMs).toISOString(),
+  };
+  return `#/rules/why?${new URLSearchParams(query).toString()}`;
 }
 
 /** Returns the time from which a cluster that has not been heard again is known to have paused. */

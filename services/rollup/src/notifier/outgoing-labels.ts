@@ -1,5 +1,5 @@
 import type { Relabeling } from '@tandem/prometheus/relabel';
-import { compareText, type Label } from '@tandem/prometheus/series';
+import { compareText, fingerprintOf, type Label, toHex } from '@tandem/prometheus/series';
 
 import type { NotifierSettings } from './settings.ts';
 
@@ -17,7 +17,7 @@ export function withTenant(
 /** Adds the tenant and the external labels, and relabels the result. Returns `undefined` if the alert is dropped. */
 export function outgoingLabels(
   { labels, tenant }: { readonly labels: readonly Label[]; readonly tenant: string },
-  settings: NotifierSettings,
+  settings: Pick<NotifierSettings, 'alerting' | 'tenantLabel' | 'unlabelledTenant'>,
   relabeling: Relabeling | undefined,
 ): readonly Label[] | undefined {
   const all = new Map(Object.entries(settings.alerting.external_labels));
@@ -26,6 +26,11 @@ export function outgoingLabels(
     .filter(({ value }) => value !== '')
     .sort((a, b) => compareText(a.name, b.name));
   return relabeling === undefined ? sorted : relabeling(sorted);
+}
+
+/** Names an alert in a link, which must be short and must not show the labels that relabeling drops. */
+export function alertIdOf(labels: readonly Label[]): string {
+  return toHex(fingerprintOf(labels));
 }
 
 export function labelsOf(record: Readonly<Record<string, string>>): readonly Label[] {

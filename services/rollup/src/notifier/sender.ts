@@ -123,7 +123,7 @@ export class Sender {
       if (next === undefined) continue;
       const { tenant, annotations, firedAtMs: startsAtMs, evaluatedAtMs, page } = notice;
       const { endsAtMs, ...rest } = next;
-      const alert = { labels, annotations, startsAtMs, endsAtMs, generatorUrl: `${settings.externalUrl}/${page}` };
+      const alert = { labels, annotations, startsAtMs, endsAtMs, generatorUrl: `${settings.externalUrl}/${page()}` };
       const told = { key, tenant, alert, atMs: nowMs, evaluatedAtMs, ...rest };
       if (told.isMissed !== true) due.push(told);
       else {

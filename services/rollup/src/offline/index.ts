@@ -4,3 +4,8 @@ export { backtestLog, type BacktestReport } from './backtest/backtest-log.ts';
 export { type TestedRule } from './backtest/backtest.ts';
 export { type Episode } from './backtest/rule-history.ts';
 export { RuleRunner, type Tick } from './rule-runner.ts';
+export { agreesWith, type Supplier } from './backtest/suppliers.ts';
+export { readSeriesNames, type SeriesNames } from './series-names.ts';
+export { type AlertHistory, type GroupEvaluation, type PastAlert, readAlertHistory } from './alert-history.ts';
+export { alertIdOf, outgoingLabels } from '../notifier/outgoing-labels.ts';
+export { encodeSnapshot } from '../alerting/snapshot.ts';

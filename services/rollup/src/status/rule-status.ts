@@ -71,7 +71,7 @@ export class RuleStatus {
   }
 
   #reportGroup(planned: PlannedGroup, seriesIn: ReadonlyMap<PlannedRule, number>): GroupReport {
-    const { name, file, intervalMs, queryOffsetMs, limit, passedOver } = planned.group;
+    const { name, file, intervalMs, queryOffsetMs, evaluationOffsetMs, limit, passedOver, perCluster } = planned.group;
     const results = [...this.merges].flatMap((merge) => merge.results.of(planned) ?? []);
     const [oldest] = results.toSorted((a, b) => a.timeMs - b.timeMs || b.delayMs - a.delayMs);
     const running = planned.rules.flatMap((own, index): readonly RuleReport[] => {
@@ -92,6 +92,8 @@ export class RuleStatus {
     return {
       ...{ name, file, source: this.#sourceOf(planned), limit },
       ...(passedOver !== undefined && { passedOver }),
+      ...(evaluationOffsetMs !== 0 && { evaluationOffset: evaluationOffsetMs / 1000 }),
+      ...(perCluster && { perCluster: true }),
       ...{ interval: intervalMs / 1000, queryOffset: queryOffsetMs / 1000 },
       ...(oldest && { lastEvaluation: new Date(oldest.timeMs).toISOString(), delay: oldest.delayMs / 1000 }),
       rules: [...running, ...skipped],

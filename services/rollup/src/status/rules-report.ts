@@ -51,6 +51,10 @@ export interface GroupReport {
   readonly interval: number;
   readonly queryOffset: number;
   readonly limit: number;
+  /** The delay of its evaluations after a multiple of the interval, if there is one. */
+  readonly evaluationOffset?: number;
+  /** It is set if the rules run separately for each cluster. */
+  readonly perCluster?: true;
   /** The number of its alerting rules that do not run, because `rollup.alerting.enabled` is off. */
   readonly passedOver?: number;
   /** The oldest of the last evaluations of those partitions, in RFC 3339. It is absent before the first. */

@@ -13,7 +13,9 @@ describe('in normal running', () => {
       ...[32, 92, 152].map((second) => [second, 30, second + 240]),
       ...Array.from({ length: 15 }, (_, minute) => [162 + minute * 60, 30, 160]),
     ]);
-    expect(rig.posts[0]?.alert.generatorUrl).toBe('http://tandem/#/rules?filter=A');
+    expect(rig.posts[0]?.alert.generatorUrl).toMatch(
+      /^http:\/\/tandem\/#\/rules\/why\?alert=A&id=[\da-f]{16}&tenant=\w+&at=\d{4}-/u,
+    );
   });
 
   test('a resolution is not repeated once the alert is pending again', async () => {

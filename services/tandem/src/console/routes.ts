@@ -26,6 +26,7 @@ const HEADERS = {
 const FILES = [
   ['/', 'index.html', 'text/html; charset=utf-8'],
   ['/console/app.js', 'app.js', 'text/javascript; charset=utf-8'],
+  ['/console/editor.js', 'editor.js', 'text/javascript; charset=utf-8'],
   ['/console/app.css', 'app.css', 'text/css; charset=utf-8'],
   ['/console/icon.svg', 'icon.svg', 'image/svg+xml'],
 ] as const;

@@ -1,10 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import type { RuleList, RuleTrial } from '@tandem/console/api/rules';
+import type { RuleList } from '@tandem/console/api/rules';
 import type { GroupReport, RuleReport } from '@tandem/rollup';
 
 import { listRules } from '../../src/console/rules/rule-list.ts';
 import { combineGroups } from '@tandem/rollup/status';
-import { tryRules } from '../../src/operations/check/try-rules.ts';
 import { rulePacker, unpackRules } from '../../src/setup/status/packed-rules.ts';
 
 function rule(
@@ -81,39 +80,5 @@ describe('the list of rules', () => {
 
   it('refuses an unknown state', () => {
     expect(() => list([], 'state=constructor')).toThrow('the state must be one of');
-  });
-});
-
-describe('pasted rules', () => {
-  const check = {
-    defaults: { intervalMs: 60_000, queryOffsetMs: 0 },
-    maxWindowMs: 3_600_000,
-    scrapeIntervalMs: 15_000,
-  };
-  const trial = (text: string, ...running: RuleReport[]): RuleTrial =>
-    tryRules({ ...check, text, running: [group(running)], aggregated: [] });
-
-  it.each([
-    ['a file', 'groups:\n- name: x\n  rules:\n  - record: a\n    expr: sum(up)', 5],
-    ['JSON', '{"groups":[{"name":"x","rules":[{"record":"a","expr":"sum(up)"}]}]}', 1],
-    ['a list of groups', '  - name: x\n    rules:\n    - record: a\n      expr: sum(up)', 4],
-    ['a group', 'name: x\nrules:\n- record: a\n  expr: sum(up)', 4],
-    ['an indented list of rules', '# mine\n      - record: a\n        expr: sum(up)', 3],
-    ['a rule', 'record: a\nexpr: sum(up)', 2],
-    ['an expression', '  sum(\njob:up:sum{a="b: c"})', 1],
-    ['a recorded name', 'job:groups:sum', 1],
-  ])('can be %s', (_name, text, line) => {
-    expect(trial(text)).toMatchObject({ problems: [], rules: [{ verdict: 'streamed', line }] });
-  });
-
-  it('get the position of a problem in the text as it was pasted', () => {
-    expect(trial('- record: a\n  expr: up\n  typo: 1').problems).toEqual([expect.stringMatching(/^3:3: .*typo/u)]);
-  });
-
-  it('replace the running group with their name, and say which other rules they would break', () => {
-    const file = (name: string): string => `groups: [{ name: ${name}, rules: [{ record: a, expr: up offset -1m }] }]`;
-    expect(trial(file('g'), rule('b', 'sum(a)'))).toMatchObject({ plannedWith: 0, warnings: [] });
-    const warnings = [expect.stringContaining('The running rule "b" would be refused')];
-    expect(trial(file('other'), rule('b', 'sum(a)'))).toMatchObject({ plannedWith: 1, warnings });
   });
 });

@@ -3,7 +3,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 import { type Decision, OUTCOMES, type WhyTold } from '../../api/alerts.ts';
 import type { Health } from '../../api/common.ts';
-import { setQuery, useAddress } from '../../live/address.ts';
+import { linkTo, setQuery, useAddress } from '../../live/address.ts';
 import { useView } from '../../live/hooks.ts';
 import { localInput } from '../../local-time.ts';
 import { Field } from '../../ui/controls.tsx';
@@ -13,7 +13,7 @@ import { ClockTime } from '../../ui/times.tsx';
 import { LabelButtons, Listed, More, Toggle, useFilters } from './filters.tsx';
 import { textOf } from './silence-parts.tsx';
 import { Reason } from './texts.tsx';
-import { useAnswer } from './use-answer.ts';
+import { useAnswer } from '../../live/use-answer.ts';
 
 interface Question {
   readonly filter: readonly string[];
@@ -82,7 +82,7 @@ interface FormProps {
 
 function QuestionForm({ question: { filter, receiver = '', at = '' }, onRepeat }: FormProps): JSX.Element {
   const inAddress = {
-    filter: filter.map((text) => text.replace(/^\{(.*)\}$/su, '$1')).join(', '),
+    filter: filter.map(withoutBraces).join(', '),
     receiver,
     time: Number.isNaN(Date.parse(at)) ? '' : localInput(Date.parse(at)),
   };
@@ -127,6 +127,10 @@ function QuestionForm({ question: { filter, receiver = '', at = '' }, onRepeat }
   );
 }
 
+function withoutBraces(filter: string): string {
+  return filter.replace(/^\{(.*)\}$/su, '$1');
+}
+
 function Answer({ question }: { readonly question: Question }): JSX.Element {
   const show = ({ atMs, targets, total, reasons }: WhyTold): JSX.Element => (
     <div class="stack why" role="status">
@@ -144,6 +148,15 @@ function Answer({ question }: { readonly question: Question }): JSX.Element {
           <Reason text={verdict} />
         </div>
       ))}
+      {document.documentElement.dataset['scope'] === 'all' && (
+        <p>
+          <a
+            href={linkTo(['rules', 'why'], { labels: question.filter.map(withoutBraces).join(', '), at: question.at })}
+          >
+            Why did its rule fire, or not?
+          </a>
+        </p>
+      )}
       {total > targets.length && <p class="muted">And {total - targets.length} more. Add a matcher to see them.</p>}
       {reasons.length > 0 && (
         <div class="notice warning">

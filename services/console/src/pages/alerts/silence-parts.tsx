@@ -10,7 +10,7 @@ import { Badge, Labels } from '../../ui/figures.tsx';
 import { Card, WhenLoaded } from '../../ui/page.tsx';
 import { ClockTime, RelativeTime } from '../../ui/times.tsx';
 import { StateOf } from './alert-group.tsx';
-import { useAnswer } from './use-answer.ts';
+import { useAnswer } from '../../live/use-answer.ts';
 
 interface SilenceProps {
   readonly silence: Silence;

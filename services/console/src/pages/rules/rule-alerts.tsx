@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 
 import { RULE_HEALTH, type RuleAlerting } from '../../api/rules.ts';
 import { formatCount } from '../../format.ts';
+import { linkTo } from '../../live/address.ts';
 import { Badge, Labels } from '../../ui/figures.tsx';
 import { RelativeTime } from '../../ui/times.tsx';
 
@@ -10,7 +11,7 @@ export function RuleAlerts({ alerts, firing, pending }: RuleAlerting): JSX.Eleme
   if (alerts.length === 0) return null;
   return (
     <ul class="rule-alerts" aria-label="Alerts">
-      {alerts.map(({ labels, summary, state, activeAtMs, value }) => (
+      {alerts.map(({ labels, filter, summary, state, activeAtMs, value }) => (
         <li key={JSON.stringify(labels)}>
           <div class="row">
             <Badge health={RULE_HEALTH[state]}>{state}</Badge>
@@ -18,6 +19,7 @@ export function RuleAlerts({ alerts, firing, pending }: RuleAlerting): JSX.Eleme
             <span class="muted">
               value {value}, began <RelativeTime timeMs={activeAtMs} />
             </span>
+            <a href={linkTo(['rules', 'why'], { labels: filter })}>Why?</a>
           </div>
           {summary !== '' && <bdi>{summary}</bdi>}
         </li>

@@ -105,6 +105,7 @@ function Definition({ name, expression, labels, state, error, seriesIn, alerting
           </a>
           <Labels labels={labels} />
           {alerting && alerting.forSeconds > 0 && <span class="muted">for {formatSeconds(alerting.forSeconds)}</span>}
+          {alerting?.firing === 0 && <a href={linkTo(['rules', 'why'], { alert: name })}>Why not firing?</a>}
         </div>
       )}
       <code class={name === '' ? undefined : 'muted'}>{expression.trim()}</code>

@@ -1,4 +1,4 @@
-import type { JSX } from 'preact';
+import type { JSX, TargetedSubmitEvent } from 'preact';
 import { useState } from 'preact/hooks';
 
 import type { RuleTrial as Trial, TriedRule } from '../../api/rules.ts';
@@ -9,6 +9,10 @@ import { Field } from '../../ui/controls.tsx';
 import { Badge } from '../../ui/figures.tsx';
 import { Card, Empty, Problem, WhenLoaded } from '../../ui/page.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
+import { Sentence } from '../../ui/times.tsx';
+import { Episodes } from './episodes.tsx';
+import { Graph } from './graph.tsx';
+import { RuleField } from './rule-field.tsx';
 import { useLatest } from './use-latest.ts';
 
 const VERDICTS = {
@@ -17,44 +21,59 @@ const VERDICTS = {
   alerting: <Badge health="ok">runs if alerting is enabled</Badge>,
 } as const;
 
+const UNMATCHED = <Badge health="warning">runs, but misses series</Badge>;
+
 const COLUMNS: readonly Column<TriedRule>[] = [
   { name: 'Rule', cell: (rule) => <Remarks {...rule} /> },
-  { name: 'Verdict', isNumeric: true, cell: ({ verdict }) => VERDICTS[verdict] },
+  {
+    name: 'Verdict',
+    isNumeric: true,
+    cell: ({ verdict, run }) => (run?.hasUnmatched === true ? UNMATCHED : VERDICTS[verdict]),
+  },
   { name: 'Line', isNumeric: true, cell: ({ line }) => line },
   { name: 'Memory', isNumeric: true, cell: ({ cost }) => cost && formatBytes(cost.memoryBytes) },
   { name: 'In the log', isNumeric: true, cell: ({ cost }) => cost && formatBytes(cost.logBytes) },
 ];
 
+const RANGES = ['5m', '15m', '1h', '6h', '24h'];
+
 export function RuleTrial(): JSX.Element {
-  const [text, setText] = useState(useAddress().query.get('text') ?? '');
-  const [scrapeInterval, setScrapeInterval] = useState('15s');
+  const { query } = useAddress();
+  const [text, setText] = useState(query.get('text') ?? '');
+  const [tenant, setTenant] = useState(query.get('tenant') ?? '');
+  const [range, setRange] = useState('1h');
   const [answer, expect] = useLatest<Trial>();
-  const submit = (event: Event): void => {
+  const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
-    expect(ask('ruleTrial', { text, scrapeInterval }));
+    const fields = Object.fromEntries(new FormData(event.currentTarget)) as Record<string, string>;
+    expect(ask('ruleTrial', { ...fields, text, tenant, range }));
   };
   return (
     <>
       <form class="card" onSubmit={submit}>
-        <Field label="A rule file, a rule or an expression">
-          <textarea
-            rows={10}
-            required
-            spellcheck={false}
-            placeholder={'- record: job:http_requests:rate5m\n  expr: sum by (job) (rate(http_requests_total[5m]))'}
-            value={text}
-            onInput={({ currentTarget }) => setText(currentTarget.value)}
-            onKeyDown={(event) => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && submit(event)}
-          />
-        </Field>
+        <RuleField text={text} tenant={tenant} onInput={setText} />
         <div class="row rule-actions">
-          <Field label="Scrape interval">
+          <Field label="Over the last">
+            <select value={range} onChange={({ currentTarget }) => setRange(currentTarget.value)}>
+              {RANGES.map((each) => (
+                <option key={each}>{each}</option>
+              ))}
+            </select>
+          </Field>
+          <Field label="Tenant">
             <input
-              size={8}
-              value={scrapeInterval}
-              onInput={({ currentTarget }) => setScrapeInterval(currentTarget.value)}
+              size={12}
+              placeholder="your own"
+              value={tenant}
+              onInput={({ currentTarget }) => setTenant(currentTarget.value)}
             />
           </Field>
+          <Field label="Scrape interval">
+            <input name="scrapeInterval" size={8} defaultValue="15s" />
+          </Field>
+          <label class="row">
+            <input type="checkbox" name="perCluster" value="true" /> For each cluster
+          </label>
           <button type="submit" class="primary" aria-keyshortcuts="Control+Enter" title="Ctrl+Enter">
             Check
           </button>
@@ -62,19 +81,41 @@ export function RuleTrial(): JSX.Element {
         </div>
       </form>
       <div class="stack" aria-live="polite">
-        {answer && <WhenLoaded view={answer}>{(trial) => <Verdicts {...trial} />}</WhenLoaded>}
+        {answer && <WhenLoaded view={answer}>{(trial) => <Outcome {...trial} />}</WhenLoaded>}
       </div>
     </>
   );
 }
 
-function Verdicts({ problems, warnings, rules, plannedWith }: Trial): JSX.Element {
+function Outcome(trial: Trial): JSX.Element {
+  return (
+    <>
+      <Verdicts {...trial} />
+      {trial.rules.map(
+        ({ name, run }, index) =>
+          run &&
+          run.series.length + run.episodeCount > 0 && (
+            <Card key={index} title={name} aside={<span class="muted">{run.summary}</span>}>
+              <Graph {...run} />
+              <Episodes episodes={run.episodes} count={run.episodeCount} />
+            </Card>
+          ),
+      )}
+    </>
+  );
+}
+
+function Verdicts({ problems, warnings, rules, plannedWith, evaluated }: Trial): JSX.Element {
   if (problems.length > 0) return <Problem>{['Prometheus would reject this too:', ...problems].join('\n')}</Problem>;
   const running = rules.filter(({ verdict }) => verdict !== 'refused').length;
   const costSeries = rules.find(({ cost }) => cost !== undefined)?.cost?.series;
   return (
     <Card title={`${formatCount(running)} of ${plural(rules.length, 'rule')} would run`}>
-      {warnings.length > 0 && <p class="notice warning">{warnings.join('\n')}</p>}
+      {warnings.length > 0 && (
+        <p class="notice warning">
+          <Sentence text={warnings.join('\n')} />
+        </p>
+      )}
       {rules.length === 0 ? (
         <Empty>The text has no rules.</Empty>
       ) : (
@@ -83,6 +124,7 @@ function Verdicts({ problems, warnings, rules, plannedWith }: Trial): JSX.Elemen
         </div>
       )}
       <p class="muted">
+        {evaluated && `Evaluated on ${plural(evaluated.samples, 'sample')} of the tenant ${evaluated.tenant}. `}
         {costSeries !== undefined && `Costs are estimates for ${formatCount(costSeries)} series that a rule reads. `}
         {plannedWith > 0 &&
           `Planned together with ${plural(plannedWith, 'running rule')}. A group takes the place of a running one with its name.`}
@@ -91,17 +133,23 @@ function Verdicts({ problems, warnings, rules, plannedWith }: Trial): JSX.Elemen
   );
 }
 
-function Remarks({ name, refusal, warnings }: TriedRule): JSX.Element {
+function Remarks({ name, perCluster, refusal, warnings, run }: TriedRule): JSX.Element {
   return (
     <div class="rule">
       <strong>
         <bdi>{name}</bdi>
       </strong>
+      {run && (
+        <p class="rule-note idle">
+          {run.summary}
+          {perCluster && ', for each cluster'}
+        </p>
+      )}
       {refusal && <Marked {...refusal.at} />}
       {refusal && <p class="rule-note failing">{refusal.reason}</p>}
       {warnings.map((warning) => (
         <p key={warning} class="rule-note warning">
-          Warning: {warning}
+          Warning: <Sentence text={warning} />
         </p>
       ))}
     </div>

@@ -5,10 +5,12 @@ import { Page, Tabs } from '../../ui/page.tsx';
 import { Federation } from './federation.tsx';
 import { RuleList } from './rule-list.tsx';
 import { RuleTrial } from './rule-trial.tsx';
+import { Why } from './why.tsx';
 
 const SECTIONS = [
   { name: 'Running', link: '#/rules', Content: RuleList },
   { name: 'Try a rule', link: '#/rules/try', Content: RuleTrial },
+  { name: 'Why?', link: '#/rules/why', Content: Why },
   { name: 'Federation', link: '#/rules/federate', Content: Federation },
 ] as const;
 

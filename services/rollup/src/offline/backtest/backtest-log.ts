@@ -23,6 +23,8 @@ export interface BacktestLogOptions extends BacktestOptions {
   readonly onProgress: (share: number, samples: number) => void;
   /** Ends the run early. Its results then reach as far as it has got. */
   readonly signal: AbortSignal;
+  /** Ends only the reading, so that what has been read is still evaluated. */
+  readonly hasReadEnough?: () => boolean;
 }
 
 export interface BacktestReport extends BacktestResults {
@@ -73,23 +75,26 @@ class LogRun {
   }
 
   async run(): Promise<BacktestReport> {
-    const { log, topic, settledMs, heldSamples = HELD_SAMPLES, signal } = this.#options;
+    const { log, topic, settledMs, heldSamples = HELD_SAMPLES, signal, hasReadEnough } = this.#options;
     const partitions = Array.from({ length: await log.partitions(topic) }, (_, partition) => partition);
     const cursors = new Set(await Promise.all(partitions.map((partition) => this.#open(partition))));
     let evaluatedSamples = 0;
-    while (cursors.size > 0 && !signal.aborted) {
+    const commonMs = (): number => Math.min(...Array.from(cursors, ({ watermarkMs }) => watermarkMs));
+    while (cursors.size > 0 && !signal.aborted && hasReadEnough?.() !== true) {
       const earliest = [...cursors].reduce((a, b) => (b.readMs < a.readMs ? b : a));
       this.#readMs = earliest.readMs;
       if (!(await this.#readBatch(earliest))) cursors.delete(earliest);
       this.#showProgress();
       if (this.#backtest.samples - evaluatedSamples < heldSamples || cursors.size === 0) continue;
       evaluatedSamples = this.#backtest.samples;
-      await this.#evaluate(Math.min(...Array.from(cursors, ({ watermarkMs }) => watermarkMs)));
+      await this.#evaluate(commonMs());
     }
     this.#readMs = Infinity;
-    await this.#evaluate(Math.max(this.#newestWatermarkMs, Math.min(this.#backtest.newestMs, settledMs)));
+    const endMs = Math.max(this.#newestWatermarkMs, Math.min(this.#backtest.newestMs, settledMs));
+    await this.#evaluate(cursors.size > 0 ? commonMs() : endMs);
+    const isFinished = !signal.aborted && (cursors.size === 0 || this.#evaluatedToMs >= this.#options.toMs);
     const logBeginsMs = this.#knownFromMs > this.#backtest.samplesFromMs ? this.#knownFromMs : undefined;
-    return { ...this.#backtest.results, logBeginsMs, evaluatedToMs: this.#evaluatedToMs, isFinished: !signal.aborted };
+    return { ...this.#backtest.results, logBeginsMs, evaluatedToMs: this.#evaluatedToMs, isFinished };
   }
 
   async #open(partition: number): Promise<Cursor> {

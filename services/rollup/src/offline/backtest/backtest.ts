@@ -1,4 +1,5 @@
 import type { LogRecord } from '@tandem/log';
+import type { Label } from '@tandem/prometheus/series';
 import { decodeDedupedHeaders, isBody } from '@tandem/records';
 
 import type { External } from '../../alerting/templates/data.ts';
@@ -13,6 +14,7 @@ import { readerInto } from '../../records/stage-reader.ts';
 import { RuleRunner, type Tick } from '../rule-runner.ts';
 import { rulesReadBy } from '../rules-read.ts';
 import { RuleHistory, type RuleResults } from './rule-history.ts';
+import { agreesWith, type Supplier, Suppliers } from './suppliers.ts';
 
 const MAX_POINTS = 360;
 const MAX_OTHER_TENANTS = 10;
@@ -30,6 +32,10 @@ export interface BacktestOptions {
   readonly maxDecodedBytes: number;
   /** The most episodes or series to list for each rule. */
   readonly listed: number;
+  /** Leaves out the results that contradict these labels, and asks who sent the samples of the series that do not. */
+  readonly about?: readonly Label[] | undefined;
+  /** Later samples do not count for their senders. */
+  readonly suppliedToMs?: number;
 }
 
 export interface TestedRule extends RuleResults {
@@ -55,6 +61,10 @@ export interface BacktestResults {
   readonly unreadableRecords: number;
   /** Some of the other tenants that have samples. */
   readonly otherTenants: readonly string[];
+  /** It is empty without `about`. */
+  readonly suppliers: readonly Supplier[];
+  /** The least time between the points of a series. */
+  readonly resolutionMs: number;
 }
 
 /** Runs rules over the records of `deduped` that it is given, and collects their results. It has no I/O and no clock. */
@@ -70,15 +80,18 @@ export class Backtest {
   readonly #refusals: ReadonlyMap<RecordingRule, Refusal>;
   readonly #histories: ReadonlyMap<object, RuleHistory>;
   readonly #rulesFromMs: number;
+  #resolutionMs = 0;
   /** The ids of the leaves that have selected a series. */
   readonly #matched = new Set<string>();
   readonly #otherTenants = new Set<string>();
+  readonly #suppliers: Suppliers | undefined;
   readonly #counts = { samples: 0, lateSamples: 0, unreadableRecords: 0 };
   #evaluatedMs: number | undefined;
 
   constructor(options: BacktestOptions) {
-    const { groups, isTried, fromMs, toMs, defaultStepMs, listed } = options;
+    const { groups, isTried, fromMs, defaultStepMs, listed } = options;
     this.#options = options;
+    this.#suppliers = options.about && new Suppliers(options.about);
     const tried = groups.filter(isTried).flatMap(({ rules }) => rules);
     const needed = new Set([...tried, ...rulesReadBy(tried.flatMap(expressionsOf), groups)]);
     const running = groups.map(({ perCluster, ...group }) => ({
@@ -94,7 +107,7 @@ export class Backtest {
     this.#runner = new RuleRunner(plan.groups);
     this.#planned = new Map(plan.groups.flatMap(({ rules }) => rules.map((planned) => [planned.rule, planned])));
     this.#refusals = new Map(plan.refused.map(({ rule, refusal }) => [rule, refusal]));
-    const resolutionMs = (toMs - fromMs) / MAX_POINTS;
+    const resolutionMs = (): number => this.#resolutionMs;
     this.#histories = new Map(tried.map((rule) => [rule, new RuleHistory({ listed, resolutionMs })]));
     const reaches = tried.map((rule) => this.#reachOf(rule));
     const intervalMs = Math.max(0, ...plan.groups.map(({ group }) => group.intervalMs));
@@ -110,7 +123,14 @@ export class Backtest {
   get results(): BacktestResults {
     const { groups, isTried } = this.#options;
     const rules = groups.filter(isTried).flatMap((group) => group.rules.flatMap((rule) => this.#resultOf(rule, group)));
-    return { rules, ...this.#counts, otherTenants: [...this.#otherTenants].sort() };
+    const suppliers = this.#suppliers?.all ?? [];
+    return {
+      rules,
+      ...this.#counts,
+      otherTenants: [...this.#otherTenants].sort(),
+      suppliers,
+      resolutionMs: this.#resolutionMs,
+    };
   }
 
   /** Takes the samples of a record. Those of one series must come in order. */
@@ -136,7 +156,9 @@ export class Backtest {
     const unreadable = (): void => {
       this.#counts.unreadableRecords++;
     };
-    const reader = readerInto(this.#runner.input, { cluster: '', onSample, unreadable });
+    const plain = readerInto(this.#runner.input, { cluster: '', onSample, unreadable });
+    const reader =
+      this.#suppliers?.watching(plain, pair, [this.samplesFromMs, this.#options.suppliedToMs ?? Infinity]) ?? plain;
     if (readBody(record, this.#options.maxDecodedBytes, () => reader) !== undefined) unreadable();
   }
 
@@ -149,6 +171,7 @@ export class Backtest {
     for (const { leaves } of this.#runner.input.selections()) for (const { id } of leaves) this.#matched.add(id);
     if (this.#evaluatedMs === undefined) {
       const fromMs = Math.max(this.#rulesFromMs, knownFromMs);
+      this.#resolutionMs = (this.#options.toMs - Math.max(this.#options.fromMs, knownFromMs)) / MAX_POINTS;
       this.#runner.begin({ fromMs: () => fromMs, stepsFromMs: fromMs, external: this.#options.external });
     }
     this.#evaluatedMs ??= -Infinity;
@@ -166,8 +189,14 @@ export class Backtest {
     for (const [index, outcome] of outcomes.entries()) {
       const { rule } = group.rules[index] ?? {};
       const own = rule?.alerting && (byKey.get(rule.alerting.key) ?? []);
-      if (rule !== undefined) this.#histories.get(rule)?.add(timeMs, outcome, own);
+      const shown = outcome.ok ? { ...outcome, elements: this.#about(outcome.elements) } : outcome;
+      if (rule !== undefined) this.#histories.get(rule)?.add(timeMs, shown, own && this.#about(own));
     }
+  }
+
+  #about<Item extends { readonly labels: readonly Label[] }>(items: readonly Item[]): readonly Item[] {
+    const { about } = this.#options;
+    return about === undefined ? items : items.filter(({ labels }) => agreesWith(labels, about));
   }
 
   #resultOf(rule: RecordingRule, { file, name: group }: PlannedGroup['group']): readonly TestedRule[] {

@@ -42,8 +42,8 @@ export interface RuleResults {
 export interface HistoryLimits {
   /** The most episodes or series to list. */
   readonly listed: number;
-  /** The least time between the points of a series. */
-  readonly resolutionMs: number;
+  /** Returns the least time between the points of a series, which depends on where the log begins. */
+  readonly resolutionMs: () => number;
 }
 
 type Writable<T> = { -readonly [Key in keyof T]: T[Key] };
@@ -120,7 +120,7 @@ export class RuleHistory {
       if (number > series.max || Number.isNaN(series.max)) series.max = number;
       series.last = number;
       const [lastMs = -Infinity] = series.points.at(-1) ?? [];
-      if (timeMs >= lastMs + this.#limits.resolutionMs) series.points.push([timeMs, number]);
+      if (timeMs >= lastMs + this.#limits.resolutionMs()) series.points.push([timeMs, number]);
     }
   }
 }

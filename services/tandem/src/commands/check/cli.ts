@@ -54,6 +54,8 @@ function addCheckRules(check: TandemCommand): void {
     .option('--evaluation-interval <duration>', 'default group interval, as in rollup.evaluation_interval', '1m')
     .option('--max-window <duration>', 'longest window that stays in memory, as in rollup.max_window', '1h')
     .option('--scrape-interval <duration>', 'time between the samples of a series, for the estimated costs', '15s')
+    .option('--config.file <file>', 'configuration whose rollup.per_cluster applies (default: tandem.yaml)')
+    .option('--per-cluster', 'check all rules as running for each cluster')
     .option('--lint-fatal', 'exit with 3 on warnings or unsupported rules')
     .option('--alerting', 'let --lint-fatal cover alerting rules too')
     .option('--json', 'print JSON')

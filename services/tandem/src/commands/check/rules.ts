@@ -2,6 +2,9 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { CommandExit } from '../../command-exit.ts';
 import { type CheckedRule, type CheckedRuleFile, checkRuleFiles } from '../../operations/check/rules.ts';
+import { configFromText, inspectConfig, loadConfig } from '../../setup/config/load.ts';
+import { perClusterAsIn } from '../../setup/config/rule-files.ts';
+import type { TandemConfig } from '../../setup/config/schema.ts';
 import { counted } from '../../text/words.ts';
 import { durationFlag } from '../parsing/flags.ts';
 import { formatJson } from '../terminal/output.ts';
@@ -10,6 +13,8 @@ export interface CheckRulesFlags {
   readonly evaluationInterval: string;
   readonly maxWindow: string;
   readonly scrapeInterval: string;
+  readonly 'config.file'?: string;
+  readonly perCluster?: boolean;
   readonly lintFatal?: boolean;
   readonly alerting?: boolean;
   readonly json?: boolean;
@@ -29,7 +34,12 @@ export function checkRules(files: readonly string[], flags: CheckRulesFlags): nu
   const intervalMs = intervalFlag('--evaluation-interval', flags.evaluationInterval, '1m');
   const scrapeIntervalMs = intervalFlag('--scrape-interval', flags.scrapeInterval, '15s');
   const maxWindowMs = durationFlag('--max-window', flags.maxWindow, '1h') ?? 0;
-  const checked = checkRuleFiles(files, { defaults: { intervalMs, queryOffsetMs: 0 }, maxWindowMs, scrapeIntervalMs });
+  const check = { defaults: { intervalMs, queryOffsetMs: 0 }, maxWindowMs, scrapeIntervalMs };
+  const checked = checkRuleFiles(
+    files,
+    check,
+    perClusterAsIn(configOf(flags['config.file']), flags.perCluster === true),
+  );
   if (flags.json === true) console.log(formatJson(checked));
   else printRulesReport(checked);
   if (checked.some(({ problems }) => problems.length > 0)) return EXIT_CODES.failed;
@@ -38,6 +48,14 @@ export function checkRules(files: readonly string[], flags: CheckRulesFlags): nu
     .filter(({ type }) => type === 'recording' || flags.alerting === true);
   const failsLint = linted.some(hasLintProblems);
   return flags.lintFatal === true && failsLint ? LINT_EXIT_CODE : EXIT_CODES.clean;
+}
+
+/** A configuration that was not asked for must not keep rules from being checked. */
+function configOf(file: string | undefined): TandemConfig {
+  if (file !== undefined) return loadConfig([`--config.file=${file}`]).config;
+  const { loaded, problems } = inspectConfig([]);
+  if (loaded === undefined) console.error(`warning: rollup.per_cluster is not applied: ${problems.join('; ')}`);
+  return loaded?.config ?? configFromText('{}');
 }
 
 /** @throws {CommandExit} 2 unless it is a positive duration */
@@ -85,12 +103,13 @@ export function rulesReport({ file, problems, warnings, rules }: CheckedRuleFile
 
 function formatRule(
   file: string,
-  { line, group, name, verdict, refusal, cost, warnings }: CheckedRule,
+  { line, group, name, verdict, perCluster, refusal, cost, warnings }: CheckedRule,
 ): readonly string[] {
   const head = `${file}:${line}: group ${JSON.stringify(group)}, ${JSON.stringify(name)}: `;
   const advice = warnings.map((warning) => `${head}warning: ${warning}`);
   const kind = verdict === 'alerting' ? 'an alerting rule, ' : '';
-  if (refusal === undefined) return [`${head}${kind}on the stream${formatCost(cost)}`, ...advice];
+  if (refusal === undefined)
+    return [`${head}${kind}on the stream${perCluster ? ' for each cluster' : ''}${formatCost(cost)}`, ...advice];
   const { reason, at } = refusal;
   const marks = ' '.repeat(at.column - 1) + '^'.repeat(at.length);
   return [

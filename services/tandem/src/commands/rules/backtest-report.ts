@@ -1,7 +1,7 @@
 import type { Label } from '@tandem/prometheus/series';
 import type { Episode, TestedRule } from '@tandem/rollup/offline';
 
-import { type BacktestOutcome, ruleWarnings } from '../../operations/rules/backtest.ts';
+import { type BacktestOutcome, roundedValue, ruleSummary, ruleWarnings } from '../../operations/rules/backtest.ts';
 import { formatSeries } from '../../text/series.ts';
 import { formatTime, NOTHING, rfc3339 } from '../../text/times.ts';
 import { counted, printable } from '../../text/words.ts';
@@ -20,7 +20,7 @@ function ruleText(rule: TestedRule, outcome: BacktestOutcome): string {
   const { name, file, line, episodes, series, activated, mostAtOnce } = rule;
   const alertRows = episodes.map(episodeRow);
   const seriesRows = series.map(({ labels, min, max, last }) => [
-    ...[last, min, max].map(rounded),
+    ...[last, min, max].map(roundedValue),
     formatSeries(labels),
   ]);
   const unlisted = rule.kind === 'alerting' ? activated > episodes.length : mostAtOnce > series.length;
@@ -32,26 +32,16 @@ function ruleText(rule: TestedRule, outcome: BacktestOutcome): string {
     ...(seriesRows.length > 0 ? formatTable(['LAST', 'MIN', 'MAX', 'SERIES'], seriesRows).split('\n') : []),
     ...(unlisted ? ['--limit shows more'] : []),
   ];
-  return [`${printable(name)} (${file}:${line}): ${summaryOf(rule)}`, ...details.map((text) => `  ${text}`)].join('\n');
-}
-
-function summaryOf({ kind, refusal, evaluations, activated, fired, mostAtOnce }: TestedRule): string {
-  if (refusal !== undefined) return 'not run';
-  const runs = `in ${counted(evaluations, 'evaluation')}`;
-  if (kind === 'recording') return mostAtOnce === 0 ? `no results ${runs}` : `up to ${mostAtOnce} series ${runs}`;
-  const pending = activated > fired ? `, and was only pending ${counted(activated - fired, 'time')}` : '';
-  return `${fired === 0 ? 'never fired' : `fired ${counted(fired, 'time')}`} ${runs}${pending}`;
+  return [`${printable(name)} (${file}:${line}): ${ruleSummary(rule)}`, ...details.map((text) => `  ${text}`)].join(
+    '\n',
+  );
 }
 
 function episodeRow({ labels, value, activeAtMs, firedAtMs, endedAtMs }: Episode): readonly string[] {
   const times = [activeAtMs, firedAtMs, endedAtMs].map((timeMs) =>
     timeMs === undefined ? NOTHING : formatTime(timeMs),
   );
-  return [...times, rounded(value), formatSeries(labels.filter(({ name }) => name !== 'alertname'))];
-}
-
-function rounded(value: number): string {
-  return String(Number.isInteger(value) ? value : Number(value.toPrecision(6)));
+  return [...times, roundedValue(value), formatSeries(labels.filter(({ name }) => name !== 'alertname'))];
 }
 
 /** Values are text, as in Prometheus' API, because JSON has no NaN. */

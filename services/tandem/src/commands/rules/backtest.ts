@@ -6,7 +6,7 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { createLogger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { CommandExit } from '../../command-exit.ts';
-import { backtestRules } from '../../operations/rules/backtest.ts';
+import { backtestRules, backtestSettings } from '../../operations/rules/backtest.ts';
 import { readRuleGroups } from '../../setup/config/rule-files.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { counted } from '../../text/words.ts';
@@ -52,7 +52,7 @@ export function backtest(args: readonly string[], flags: BacktestFlags): Promise
       const tried = groupsIn(files, config, flags.perCluster === true).map((group) => likeRunning(group, running));
       const tooLarge = new AbortController();
       const display = new ProgressDisplay(process.stderr, () => performance.now());
-      const outcome = await backtestRules(log, config, {
+      const outcome = await backtestRules(log, backtestSettings(config), {
         ...{ tried, running, tenant, fromMs, toMs, nowMs, listed },
         signal: AbortSignal.any([interrupted, tooLarge.signal]),
         onProgress: (done, samples) => {

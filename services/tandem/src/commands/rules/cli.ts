@@ -8,8 +8,12 @@ const BACKTEST_NOTE =
   'Only reads the log, beside the running services. The rules can read those in rollup.rule_files. It exits with 1 ' +
   'if the log has nothing for that time, or if a rule cannot be computed on the stream.';
 
+const WHY_NOTE =
+  'Shows the evaluations and values that made an alert pending and firing, the replicas that sent the samples, and ' +
+  'who was told. If it did not fire, it names the step at which it stopped.';
+
 export function addRulesCommands(program: TandemCommand): void {
-  const rules = program.command('rules').description('test rules, or try them on the past');
+  const rules = program.command('rules').description('test rules, try them on the past, or ask why one fired');
   rules
     .command('test')
     .description('run unit tests of recording and alerting rules')
@@ -34,4 +38,16 @@ export function addRulesCommands(program: TandemCommand): void {
     .note(BACKTEST_NOTE)
     .configured()
     .runs(async () => (await import('./backtest.ts')).backtest);
+  rules
+    .command('why')
+    .description('explain why an alert fired, or why it did not')
+    .example(`tandem rules why TargetDown 'instance="a"' --at 20m`)
+    .argument('<alert>', 'the name of an alerting rule')
+    .argument('[labels...]', 'labels of the alert, from its rule or from a notification')
+    .option('--at <time>', 'time ago, RFC 3339 or Unix seconds', 'now')
+    .option('--tenant <tenant>', 'tenant of the alert (default: ingest.default_tenant)')
+    .option('--json', 'print JSON')
+    .note(WHY_NOTE)
+    .configured()
+    .runs(async () => (await import('./why.ts')).why);
 }

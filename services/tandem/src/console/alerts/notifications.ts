@@ -1,4 +1,4 @@
-import { formatMatcher, type Matcher, matchesAll } from '@tandem/alertmanager';
+import { formatMatcher, type Matcher } from '@tandem/alertmanager';
 import type { Decision, DecisionList, WhyTold } from '@tandem/console/api/alerts';
 import { topicName } from '@tandem/log';
 import type { NotificationDecision } from '@tandem/records';
@@ -7,7 +7,7 @@ import { Cached } from '../../operations/alerts-api/cached.ts';
 import type { AlertsClient } from '../../operations/alerts-api/client.ts';
 import { targetOf } from '../../operations/nflog/read-decisions.ts';
 import { findWhy, type TargetWhy } from '../../operations/nflog/why-evidence.ts';
-import { decisive, nothingDecided, verdict } from '../../operations/nflog/why-verdict.ts';
+import { nothingDecided, toldOf, verdict } from '../../operations/nflog/why-verdict.ts';
 import { Refused } from '../../operations/refused.ts';
 import type { AlertsContext } from '../../process/context.ts';
 import { pointInTime } from '../../text/point-in-time.ts';
@@ -112,22 +112,6 @@ function matchersOf(query: URLSearchParams): readonly Matcher[] {
 
 function anyDecision({ before, next }: TargetWhy): NotificationDecision | undefined {
   return before[0] ?? next;
-}
-
-function toldOf(target: TargetWhy, matchers: readonly Matcher[]): WhyTold['targets'][number]['told'] {
-  const { sent, current } = decisive(target);
-  const decision = sent ?? current;
-  // A group's notification leaves out its suppressed alerts.
-  const isIncluded = decision?.alerts.some(
-    ({ labels, silencedBy, inhibitedBy }) =>
-      silencedBy.length === 0 && inhibitedBy === null && matchesAll(matchers, new Map(Object.entries(labels))),
-  );
-  if (decision === undefined || isIncluded !== true) return 'no';
-  // A resolved notification counts as sent, without an attempt, if `send_resolved` is off.
-  if (decision.outcome === 'sent' && decision.attempts > 0) return decision === sent ? 'then' : 'earlier';
-  return decision.outcome === 'skipped' && ['unchanged', 'already resolved'].includes(decision.reason)
-    ? 'earlier'
-    : 'no';
 }
 
 function decisionOf(decision: DecisionPage['notifications'][number]): Decision {

@@ -1,5 +1,3 @@
-import type { IncomingHttpHeaders } from 'node:http';
-
 import type { FederationPreview } from '@tandem/console/api/rules';
 import { parseText } from '@tandem/prometheus/exposition';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
@@ -10,12 +8,13 @@ import { sleep } from '@tandem/runtime/time';
 
 import { ruleGroupsOf } from '../../operations/check/reported-groups.ts';
 import { Refused } from '../../operations/refused.ts';
+import type { Running } from '../../operations/rules/running-rules.ts';
 import { federationSettings } from '../../setup/config/rollup-settings.ts';
+import { clusterLabelsOf } from '../../setup/config/rule-files.ts';
 import { atOnce } from '../at-once.ts';
 import type { Caller, ConsoleContext } from '../context.ts';
-import type { Running } from './running-rules.ts';
+import { admitToTenant, FEDERATE_PATH as PATH } from './tenant-access.ts';
 
-const PATH = '/federate';
 const FIRST_SERIES = 50;
 /** Each preview holds a whole response in memory. */
 const MAX_AT_ONCE = 2;
@@ -38,8 +37,7 @@ export class FederationPreviews {
 
   async read(query: URLSearchParams, running: Running, request: Caller['request']): Promise<FederationPreview> {
     const { ingest } = this.#context.config();
-    const headers = await this.#admit(request.headers, query.get('tenant') ?? '');
-    const tenant = String(headers[ingest.tenant_header.toLowerCase()] ?? '') || ingest.default_tenant;
+    const { headers, tenant } = await admitToTenant(this.#context, request.headers, query.get('tenant') ?? '');
     return this.#limited(async () => {
       const local = this.#context.localRoutes.find(({ path }) => path === PATH);
       const route = local ?? (await this.#ownRoute(running, request.signal));
@@ -60,24 +58,13 @@ export class FederationPreviews {
     });
   }
 
-  /** Returns the headers that the route would see. A tenant that a gateway has set cannot be overridden. */
-  async #admit(own: IncomingHttpHeaders, tenant: string): Promise<IncomingHttpHeaders> {
-    const name = this.#context.config().ingest.tenant_header.toLowerCase();
-    if (tenant !== '' && (own[name] ?? '') !== '' && own[name] !== tenant) {
-      throw new Refused(403, `your requests carry another tenant in ${name}`);
-    }
-    const headers = tenant === '' ? own : { ...own, [name]: tenant };
-    const admission = await this.#context.security?.admit({ method: 'GET', path: PATH, route: PATH, headers });
-    if (admission?.outcome !== 'refused') return admission?.headers ?? headers;
-    const { status } = admission.response;
-    throw new Refused(status === 401 ? 403 : status, `${PATH} would refuse you: ${textOf(admission.response)}`);
-  }
-
   async #ownRoute({ groups, url, problem }: Running, signal: AbortSignal): Promise<Route> {
     if (url === undefined) throw new Refused(404, problem ?? `No rules are configured, so nothing serves ${PATH}.`);
     if (groups !== this.#describedGroups) {
       this.#describedGroups = groups;
-      this.#rules.configured = ruleGroupsOf(groups).map(({ rules }) => ({ rules: rules.map((rule) => ({ rule })) }));
+      this.#rules.configured = ruleGroupsOf(groups, clusterLabelsOf(this.#context.config().dedup)).map(({ rules }) => ({
+        rules: rules.map((rule) => ({ rule })),
+      }));
     }
     const { route, readiness } = await (this.#own ??= this.#start());
     for (let waitedMs = 0; waitedMs < LOAD_MS && !signal.aborted; waitedMs += POLL_MS) {

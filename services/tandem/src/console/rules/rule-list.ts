@@ -1,3 +1,4 @@
+import { formatMatchers } from '@tandem/alertmanager';
 import {
   RULE_HEALTH,
   type RuleAlerting,
@@ -9,9 +10,10 @@ import {
 import type { GroupReport, RuleReport } from '@tandem/rollup';
 
 import { Refused } from '../../operations/refused.ts';
+import type { Running } from '../../operations/rules/running-rules.ts';
+import { equalTo } from '../../operations/why-alert/question.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { MAX_PAUSE_MS } from '../../setup/status/packed-rules.ts';
-import type { Running } from './running-rules.ts';
 
 type Watermarks = Pick<TandemConfig['dedup'], 'watermark_delay' | 'watermark_patience'>;
 
@@ -81,6 +83,7 @@ function alertingOf({ duration, firing, pending, ...rule }: Extract<RuleReport, 
   const alerts = rule.alerts.map(({ labels, annotations, state, activeAt, value }) => ({
     // The row above shows the labels that all alerts of the rule share.
     labels: Object.entries(labels).filter(([name, text]) => name !== 'alertname' && rule.labels[name] !== text),
+    filter: formatMatchers(Object.entries(labels).map(([name, text]) => equalTo({ name, value: text }))),
     summary: annotations['summary'] ?? annotations['description'] ?? '',
     ...{
       state,

@@ -1,20 +1,38 @@
 import { parseExpression } from '@tandem/prometheus/promql';
-import type { GroupReport } from '@tandem/rollup';
-import type { RecordingRule, RuleGroup } from '@tandem/rollup/engine';
+import type { Label } from '@tandem/prometheus/series';
+import type { GroupReport, RuleReport } from '@tandem/rollup';
+import type { ClusterLabels, RecordingRule, RuleGroup } from '@tandem/rollup/engine';
+import { alertingRuleOf } from '@tandem/rollup/rule-files';
 
 /** Rebuilds the running groups of rule files from their reports, because the files may be on another machine. */
-export function ruleGroupsOf(reports: readonly GroupReport[]): readonly RuleGroup[] {
+export function ruleGroupsOf(reports: readonly GroupReport[], clusterLabels: ClusterLabels): readonly RuleGroup[] {
   return reports
     .filter(({ source }) => source === 'rules')
-    .map(({ name, file, interval, queryOffset, limit, rules }) => ({
-      ...{ name, file, limit, intervalMs: interval * 1000, evaluationOffsetMs: 0, queryOffsetMs: queryOffset * 1000 },
-      rules: rules.flatMap(
-        ({ type, name: record, query: text, labels, skipped, line = 1 }): readonly RecordingRule[] => {
-          const parsed = parseExpression(text);
-          if (!parsed.ok || skipped === true || type === 'alerting') return [];
-          const pairs = Object.entries(labels).map(([label, value]) => ({ name: label, value }));
-          return [{ record, text, expression: parsed.value, labels: pairs, line }];
-        },
-      ),
-    }));
+    .map(({ name, file, interval, evaluationOffset = 0, queryOffset, limit, perCluster, rules }) => {
+      const keys = new Set<string>();
+      return {
+        ...{ name, file, limit, intervalMs: msOf(interval) },
+        ...{ evaluationOffsetMs: msOf(evaluationOffset), queryOffsetMs: msOf(queryOffset) },
+        ...(perCluster && { perCluster: clusterLabels }),
+        rules: rules.flatMap((rule) => ruleOf(rule, keys) ?? []),
+      };
+    });
+}
+
+function ruleOf(report: RuleReport, keys: Set<string>): RecordingRule | undefined {
+  const { name, query: text, labels, skipped, line = 1 } = report;
+  const parsed = parseExpression(text);
+  if (!parsed.ok || skipped === true) return undefined;
+  const rule = { text, expression: parsed.value, labels: labelsOf(labels), line };
+  if (report.type === 'recording') return { record: name, ...rule };
+  const durations = { forMs: msOf(report.duration), keepFiringForMs: msOf(report.keepFiringFor) };
+  return alertingRuleOf({ ...rule, ...durations, alert: name, annotations: labelsOf(report.annotations) }, keys);
+}
+
+function labelsOf(record: Readonly<Record<string, string>>): readonly Label[] {
+  return Object.entries(record).map(([name, value]) => ({ name, value }));
+}
+
+function msOf(seconds: number): number {
+  return Math.round(seconds * 1000);
 }

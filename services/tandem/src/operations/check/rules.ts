@@ -26,6 +26,8 @@ export interface CheckedRule {
   /** Whether the rule can be computed on the stream. An alerting rule can only if it is enabled. */
   readonly verdict: 'streamed' | 'refused' | 'alerting';
   readonly type: 'recording' | 'alerting';
+  /** It is set if the rule runs separately for each cluster. */
+  readonly perCluster?: true;
   readonly refusal?: { readonly reason: string; readonly at: SourceLocation };
   /** The estimated cost of a streamed rule for a number of series that it reads. */
   readonly cost?: RuleCost & { readonly series: number };
@@ -59,9 +61,14 @@ export interface ParsedFile {
 }
 
 /** Reads rule files and plans them together, like the rollup service. Read errors are returned as problems. */
-export function checkRuleFiles(files: readonly string[], check: RuleCheck): readonly CheckedRuleFile[] {
+export function checkRuleFiles(
+  files: readonly string[],
+  check: RuleCheck,
+  asConfigured = (group: RuleGroup) => group,
+): readonly CheckedRuleFile[] {
+  const parsed = files.flatMap(yamlFilesAt).map((file) => readFile(file, check.defaults));
   return checkTogether(
-    files.flatMap(yamlFilesAt).map((file) => readFile(file, check.defaults)),
+    parsed.map((file) => ({ ...file, groups: file.groups.map(asConfigured) })),
     check,
   );
 }
@@ -86,9 +93,9 @@ export function checkTogether(
   return parsedFiles.map(({ groups: fileGroups, ...rest }) => ({
     ...rest,
     rules: fileGroups
-      .flatMap(({ name, rules }) =>
-        rules.map((rule) =>
-          checkedRule(rule, name, { refusal: refusals.get(rule), cost: costs.get(rule) }, warnings.get(rule) ?? []),
+      .flatMap((group) =>
+        group.rules.map((rule) =>
+          checkedRule(rule, group, { refusal: refusals.get(rule), cost: costs.get(rule) }, warnings.get(rule) ?? []),
         ),
       )
       .toSorted((a, b) => a.line - b.line),
@@ -123,12 +130,19 @@ function rejectedFile(file: string, problems: readonly string[]): ParsedFile {
 
 function checkedRule(
   rule: RecordingRule,
-  group: string,
+  { name: group, perCluster }: RuleGroup,
   { refusal, cost }: { readonly refusal: Refusal | undefined; readonly cost: RuleCost | undefined },
   warnings: readonly string[],
 ): CheckedRule {
   const { line, text, alerting } = rule;
-  const base = { line, group, name: ruleNameOf(rule), type: alerting ? 'alerting' : 'recording', warnings } as const;
+  const base = {
+    line,
+    group,
+    name: ruleNameOf(rule),
+    type: alerting ? 'alerting' : 'recording',
+    ...(perCluster && { perCluster: true as const }),
+    warnings,
+  } as const;
   const verdict = alerting ? 'alerting' : 'streamed';
   if (refusal === undefined) return { ...base, verdict, ...(cost && { cost: scaled(cost) }) };
   return {

@@ -1,4 +1,4 @@
-import { formatLabelSet } from '@tandem/alertmanager';
+import { formatLabelSet, type Matcher, matchesAll } from '@tandem/alertmanager';
 import { summarizeDecision } from '@tandem/alerts';
 import type { NotificationDecision } from '@tandem/records';
 
@@ -30,6 +30,23 @@ export function decisive({ before, ticks }: TargetWhy): Record<'sent' | 'current
     sent: before.find(({ outcome, decidedAtMs }) => outcome === 'sent' && decidedAtMs >= ticks.beforeMs),
     current: before.find(({ outcome }) => outcome !== 'held') ?? before[0],
   };
+}
+
+/** Whether the target was told of the matching alerts in the current tick, in an earlier one, or not. */
+export function toldOf(target: TargetWhy, matchers: readonly Matcher[]): 'then' | 'earlier' | 'no' {
+  const { sent, current } = decisive(target);
+  const decision = sent ?? current;
+  // A group's notification leaves out its suppressed alerts.
+  const isIncluded = decision?.alerts.some(
+    ({ labels, silencedBy, inhibitedBy }) =>
+      silencedBy.length === 0 && inhibitedBy === null && matchesAll(matchers, new Map(Object.entries(labels))),
+  );
+  if (decision === undefined || isIncluded !== true) return 'no';
+  // A resolved notification counts as sent, without an attempt, if `send_resolved` is off.
+  if (decision.outcome === 'sent' && decision.attempts > 0) return decision === sent ? 'then' : 'earlier';
+  return decision.outcome === 'skipped' && ['unchanged', 'already resolved'].includes(decision.reason)
+    ? 'earlier'
+    : 'no';
 }
 
 function formatDelay({ decidedAtMs }: NotificationDecision, timeMs: number): string {

@@ -1,4 +1,5 @@
 import type { RecordReader } from '@tandem/log';
+import type { Label } from '@tandem/prometheus/series';
 import type { RuleGroup } from '@tandem/rollup/engine';
 import { backtestLog, type BacktestReport, type TestedRule } from '@tandem/rollup/offline';
 
@@ -12,8 +13,35 @@ const USUAL_DELAY_MS = 300_000;
 /** Every selector looks back this far, which is not worth a warning. */
 const LOOKBACK_MS = 300_000;
 
+/** What a backtest needs of the configuration, as plain data. */
+export interface BacktestSettings {
+  /** The topic `deduped`. */
+  readonly topic: string;
+  readonly maxDecodedBytes: number;
+  readonly external: ReturnType<typeof externalOf>;
+  readonly defaultStepMs: number;
+  /** Senders have delivered their samples after this time. */
+  readonly settledAfterMs: number;
+}
+
+export function backtestSettings(config: TandemConfig): BacktestSettings {
+  const { topics, maxDecodedBytes } = rollupSettings(config);
+  return {
+    ...{ topic: topics.deduped, maxDecodedBytes, external: externalOf(config) },
+    ...{ defaultStepMs: config.rollup.evaluation_interval, settledAfterMs: config.dedup.watermark_delay },
+  };
+}
+
+/** How a caller follows and ends a backtest. */
+export interface BacktestLimits {
+  readonly onProgress: (share: number, samples: number) => void;
+  readonly signal: AbortSignal;
+  /** Ends only the reading, so that what has been read is still evaluated. */
+  readonly hasReadEnough?: () => boolean;
+}
+
 /** Times are Unix ms. */
-export interface BacktestRequest {
+export interface BacktestRequest extends BacktestLimits {
   readonly tried: readonly RuleGroup[];
   /** The rules that run already. A tried rule takes the place of one with its name and labels. */
   readonly running: readonly RuleGroup[];
@@ -23,8 +51,10 @@ export interface BacktestRequest {
   readonly nowMs: number;
   /** The most alerts or series to list for each rule. */
   readonly listed: number;
-  readonly onProgress: (share: number, samples: number) => void;
-  readonly signal: AbortSignal;
+  /** Leaves out the results that contradict these labels, and asks who sent the samples of the series that do not. */
+  readonly about?: readonly Label[];
+  /** Later samples do not count for their senders. */
+  readonly suppliedToMs?: number;
 }
 
 export interface BacktestOutcome extends BacktestReport {
@@ -37,11 +67,10 @@ export interface BacktestOutcome extends BacktestReport {
 /** Runs rules over the past of the log, with the running rules that they read. It writes nothing. */
 export async function backtestRules(
   log: RecordReader,
-  config: TandemConfig,
+  settings: BacktestSettings,
   request: BacktestRequest,
 ): Promise<BacktestOutcome> {
   const { tried, running, nowMs } = request;
-  const { topics, maxDecodedBytes } = rollupSettings(config);
   const identityOf = ({ record, labels }: RuleGroup['rules'][number]): string => JSON.stringify([record, labels]);
   const replaced = new Set(tried.flatMap(({ rules }) => rules.map(identityOf)));
   const inPlace = running.map((group) => {
@@ -49,12 +78,10 @@ export async function backtestRules(
     return same ?? { ...group, rules: group.rules.filter((rule) => !replaced.has(identityOf(rule))) };
   });
   const report = await backtestLog({
-    ...{ ...request, log, maxDecodedBytes, external: externalOf(config) },
-    topic: topics.deduped,
+    ...{ ...request, ...settings, log },
     groups: [...new Set([...inPlace, ...tried])],
     isTried: (group) => tried.includes(group),
-    defaultStepMs: config.rollup.evaluation_interval,
-    settledMs: nowMs - config.dedup.watermark_delay,
+    settledMs: nowMs - settings.settledAfterMs,
   });
   const fromMs = Math.max(request.fromMs, report.logBeginsMs ?? -Infinity);
   const range = fromMs <= report.evaluatedToMs ? { fromMs, toMs: report.evaluatedToMs } : undefined;
@@ -62,7 +89,7 @@ export async function backtestRules(
   const warnings = [
     ...rangeWarnings(report, request),
     ...(report.lateSamples > 0 ? [late] : []),
-    ...unreadableNote(topics.deduped, report.unreadableRecords),
+    ...unreadableNote(settings.topic, report.unreadableRecords),
   ];
   return { ...report, range, warnings };
 }
@@ -98,4 +125,16 @@ export function ruleWarnings(rule: TestedRule, { logBeginsMs = -Infinity, range 
       ? [`it looks back ${formatSpan(reachMs)}, so ${until} samples from before the log begins`]
       : []),
   ];
+}
+
+export function ruleSummary({ kind, refusal, evaluations, activated, fired, mostAtOnce }: TestedRule): string {
+  if (refusal !== undefined) return 'not run';
+  const runs = `in ${counted(evaluations, 'evaluation')}`;
+  if (kind === 'recording') return mostAtOnce === 0 ? `no results ${runs}` : `up to ${mostAtOnce} series ${runs}`;
+  const pending = activated > fired ? `, and was only pending ${counted(activated - fired, 'time')}` : '';
+  return `${fired === 0 ? 'never fired' : `fired ${counted(fired, 'time')}`} ${runs}${pending}`;
+}
+
+export function roundedValue(value: number): string {
+  return String(Number.isInteger(value) ? value : Number(value.toPrecision(6)));
 }

@@ -1,11 +1,11 @@
 import { hostname } from 'node:os';
 
-import { TENANT_LABEL } from '@tandem/alertmanager';
 import { labelsOfTenants } from '@tandem/dedup';
 import { type RepartitionedLog, topicName } from '@tandem/log';
 import { type ActiveRules, type Destination, Notifier, type NotifierSettings } from '@tandem/rollup';
 import { WALL_CLOCK } from '@tandem/runtime/time';
 
+import { tenantLabelling } from '../../setup/config/tenant-labelling.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { dedupSettings } from '../../setup/config/service-settings.ts';
 import type { ProcessOptions } from './service-parts.ts';
@@ -59,17 +59,12 @@ function notifierSettings({ config, defaultAddress, isTls = false }: ProcessOpti
   const { alerting } = rollup;
   const own = `${isTls ? 'https' : 'http'}://${hostname()}:${(web.listen_address ?? defaultAddress).port}`;
   const labelsOf = labelsOfTenants(dedup);
-  // The alerts that a tenant's user posts get the label, even those of the default tenant.
-  const hasUser = ingest.credentials.some(
-    ({ tenant, username }) => tenant === ingest.default_tenant && username !== undefined,
-  );
   return {
     isEnabled: alerting.enabled,
     alerting,
     externalUrl: ((alerting.external_url ?? web.external_url)?.href ?? own).replace(/\/+$/u, ''),
     tenantHeader: ingest.tenant_header.toLowerCase(),
-    tenantLabel: TENANT_LABEL,
-    unlabelledTenant: hasUser ? undefined : ingest.default_tenant,
+    ...tenantLabelling(config),
     clusterLabelOf: (tenant) => labelsOf(tenant).clusterLabel,
     announceMs: dedup.update_timeout + dedup.update_timeout_jitter,
   };

@@ -9,7 +9,7 @@ import { describeError } from '@tandem/runtime/errors';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import { CommandExit } from '../../command-exit.ts';
-import { globFiles, yamlFilesAt } from './glob.ts';
+import { filesMatching, globFiles, yamlFilesAt } from './glob.ts';
 import type { TandemConfig } from './schema.ts';
 
 /** A `URL` cannot be sent to a thread, but its text can. */
@@ -102,7 +102,19 @@ function perClusterTest(
   return ({ file, name }) => files.has(file) || names.includes(name);
 }
 
-function clusterLabelsOf({ cluster_label: general, overrides }: RuleConfig['dedup']): ClusterLabels {
+/** Returns a function that applies `rollup.per_cluster` to a group of any file, without reading the configured ones. */
+export function perClusterAsIn(
+  { rollup: { per_cluster }, dedup }: TandemConfig,
+  isAll: boolean,
+): (group: RuleGroup) => RuleGroup {
+  const files = new Set(filesMatching(per_cluster.files).map((file) => resolve(file)));
+  return (group) =>
+    isAll || files.has(resolve(group.file)) || per_cluster.groups.includes(group.name)
+      ? { ...group, perCluster: clusterLabelsOf(dedup) }
+      : group;
+}
+
+export function clusterLabelsOf({ cluster_label: general, overrides }: RuleConfig['dedup']): ClusterLabels {
   const ofTenants = overrides.flatMap(({ tenant, cluster_label: label = general }) =>
     label === general ? [] : [{ tenant, label }],
   );

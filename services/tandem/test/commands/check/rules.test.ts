@@ -6,6 +6,8 @@ import { tempDir } from '@tandem/testing';
 
 import { rulesReport } from '../../../src/commands/check/rules.ts';
 import { type CheckedRule, checkRuleFiles } from '../../../src/operations/check/rules.ts';
+import { configFromText } from '../../../src/setup/config/load.ts';
+import { perClusterAsIn } from '../../../src/setup/config/rule-files.ts';
 import { BAD_RULE_FILES, GOOD_RULE_FILES } from './rule-files.ts';
 
 const dir = tempDir('check-rules');
@@ -181,5 +183,25 @@ describe('warnings about a rule that', () => {
       (rule) => rule.warnings.length,
     );
     expect(warnings).toEqual([0, 1, 0]);
+  });
+});
+
+describe('rollup.per_cluster', () => {
+  const file = path.join(dir.path, 'clusters.yml');
+
+  it.each([
+    ['nothing', {}, false, ['streamed', 'streamed']],
+    ['a group', { groups: ['b', 'elsewhere'] }, false, ['streamed', 'refused']],
+    ['a file', { files: [path.join(dir.path, 'clu*.yml')] }, false, ['refused', 'refused']],
+    ['everything, with --per-cluster', {}, true, ['refused', 'refused']],
+  ])('can select %s', (_name, selected, isAll, verdicts) => {
+    const groups = ['a', 'b'].map((name) => ({
+      name,
+      rules: [{ record: name, expr: 'sum(up)', labels: { cluster: 'x' } }],
+    }));
+    writeFileSync(file, JSON.stringify({ groups }));
+    const config = configFromText(JSON.stringify({ rollup: { per_cluster: selected } }));
+    const [checked] = checkRuleFiles([file], CHECK, perClusterAsIn(config, isAll));
+    expect(checked?.rules.map(({ verdict }) => verdict)).toEqual(verdicts);
   });
 });

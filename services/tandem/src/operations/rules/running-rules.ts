@@ -1,11 +1,10 @@
 import { combineGroups, type GroupReport } from '@tandem/rollup/status';
 
-import { currentInstances } from '../../operations/context.ts';
 import { hasRollups } from '../../setup/config/service-settings.ts';
 import type { Instances } from '../../setup/status/instances.ts';
 import { unpackRules } from '../../setup/status/packed-rules.ts';
 import { counted } from '../../text/words.ts';
-import type { ConsoleContext } from '../context.ts';
+import { currentInstances, type OperationContext } from '../context.ts';
 
 export interface Running {
   /** The groups in their order, with the figures of all instances. */
@@ -18,12 +17,12 @@ export interface Running {
 
 /** Combines what the rollup instances report. The work is repeated only when a report has changed. */
 export class RunningRules {
-  readonly #context: ConsoleContext;
+  readonly #context: OperationContext;
   #packed: readonly Uint8Array[] = [];
   #groups: readonly GroupReport[] = [];
   #isIncomplete = false;
 
-  constructor(context: ConsoleContext) {
+  constructor(context: OperationContext) {
     this.#context = context;
   }
 

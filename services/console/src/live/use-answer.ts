@@ -1,8 +1,8 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
 
-import type { Views } from '../../api/index.ts';
-import { queryText } from '../../live/address.ts';
-import { ask, type Loaded } from '../../live/hooks.ts';
+import type { Views } from '../api/index.ts';
+import { queryText } from './address.ts';
+import { ask, type Loaded } from './hooks.ts';
 
 /**
  * Asks for a view whenever its query changes, and again after `repeatMs` if that is given. Unlike with `useView`, the
