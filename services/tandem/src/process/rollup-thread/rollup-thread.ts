@@ -82,7 +82,8 @@ export class RollupThread implements Component {
     lendTelemetry(logger, metrics, this.#bridge);
     this.#bridge.offer({ isReceiving });
     metrics.beforeRead(this.#asking(() => this.#bridge.call('collect'), undefined));
-    // There is no listener for errors, so one that ends the thread ends the process, as it would in the main thread.
+    this.#worker.on('error', (error) => this.#fail(error));
+    this.#worker.on('exit', (code) => this.#fail(new Error(`it has exited with code ${code}`)));
     this.#worker.unref();
     this.#bridge.tell('create', { settings, groupPrefix });
   }
@@ -122,6 +123,15 @@ export class RollupThread implements Component {
       this.#bridge.close(new Error('cannot reach the rules: they have stopped'));
       await this.#worker.terminate();
     }
+  }
+
+  /** Ends the process, as an uncaught error in the main thread would. Its partitions then go to other instances. */
+  #fail(cause: Error): void {
+    if (this.#ended.signal.aborted) return;
+    this.#ended.abort();
+    const error = new Error('cannot evaluate rules: their thread has ended', { cause });
+    this.#bridge.close(error);
+    throw Object.assign(error, { stack: cause.stack });
   }
 
   /** Returns a function that asks the thread, or gives its last answer if it is busy. One question is open at most. */
