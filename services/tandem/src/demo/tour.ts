@@ -66,6 +66,7 @@ export class Tour {
     await this.#until('the notification', () => notifications() > 0, signal);
     this.#report(`the alerting rule ${ALERT.alert} kept firing through the failover, and the webhook was told`);
     this.#point('notifications', 'one notification, and why there was no other');
+    this.#point(`rules/why?alert=${ALERT.alert}`, 'the values that made it fire, and the replica that sent them');
     await look();
   }
 

@@ -48,7 +48,7 @@ export function NotificationsTab(): JSX.Element {
   if (view.result === null) return <Listed view={view}>{() => null}</Listed>;
   return (
     <>
-      <Card title="Why was I, or was I not, told?">
+      <Card title="Why was I, or was I not, told?" aside={<RuleLink {...question} />}>
         <QuestionForm question={question} onRepeat={() => setAsked(asked + 1)} />
         {question.filter.length > 0 && <Answer key={JSON.stringify([asked, question])} question={question} />}
       </Card>
@@ -127,6 +127,16 @@ function QuestionForm({ question: { filter, receiver = '', at = '' }, onRepeat }
   );
 }
 
+/** The console of `tandem alerts` has no pages about rules. */
+function RuleLink({ filter, at }: Question): JSX.Element | null {
+  if (filter.length === 0 || document.documentElement.dataset['scope'] !== 'all') return null;
+  return (
+    <a href={linkTo(['rules', 'why'], { labels: filter.map(withoutBraces).join(', '), at })}>
+      Why did its rule fire, or not?
+    </a>
+  );
+}
+
 function withoutBraces(filter: string): string {
   return filter.replace(/^\{(.*)\}$/su, '$1');
 }
@@ -148,15 +158,6 @@ function Answer({ question }: { readonly question: Question }): JSX.Element {
           <Reason text={verdict} />
         </div>
       ))}
-      {document.documentElement.dataset['scope'] === 'all' && (
-        <p>
-          <a
-            href={linkTo(['rules', 'why'], { labels: question.filter.map(withoutBraces).join(', '), at: question.at })}
-          >
-            Why did its rule fire, or not?
-          </a>
-        </p>
-      )}
       {total > targets.length && <p class="muted">And {total - targets.length} more. Add a matcher to see them.</p>}
       {reasons.length > 0 && (
         <div class="notice warning">
