@@ -4,13 +4,14 @@ import { basename, dirname, join } from 'node:path';
 import { format } from 'oxfmt';
 import { generateAvro } from './avro.mjs';
 import { generateDashboards } from './dashboards.mjs';
+import { generateOtlp } from './otlp.mjs';
 import { generateProto } from './proto.mjs';
 import { generateReference } from './reference.mjs';
 import { generateWasm } from './wasm.mjs';
 import { readJson, ROOT } from '../run.mjs';
 
 /** Each generator returns file contents by path. A folder named 'generated' holds only such files. */
-const GENERATORS = [generateProto, generateAvro, generateWasm, generateReference, generateDashboards];
+const GENERATORS = [generateProto, generateOtlp, generateAvro, generateWasm, generateReference, generateDashboards];
 
 async function wanted() {
   const files = new Map();

@@ -33,6 +33,55 @@ const credential = z
     error: 'expected one of tenant and any_tenant',
   });
 
+const attributes = (): z.ZodDefault<z.ZodArray<z.ZodString>> => z.array(z.string().trim().min(1)).default([]);
+
+const otlpSection = section({
+  translation_strategy: z
+    .enum([
+      'UnderscoreEscapingWithSuffixes',
+      'UnderscoreEscapingWithoutSuffixes',
+      'NoUTF8EscapingWithSuffixes',
+      'NoTranslation',
+    ])
+    .default('UnderscoreEscapingWithSuffixes')
+    .describe('Whether names are escaped with underscores, and whether they get suffixes for unit and type.'),
+  promote_resource_attributes: attributes().describe(
+    'Resource attributes that become labels of every series. The cluster and the replica always do.',
+  ),
+  promote_all_resource_attributes: z.boolean().default(false).describe('Promotes all resource attributes.'),
+  ignore_resource_attributes: attributes().describe('Exceptions to promote_all_resource_attributes.'),
+  keep_identifying_resource_attributes: z
+    .boolean()
+    .default(false)
+    .describe('Keeps service.name, service.namespace and service.instance.id in target_info.'),
+  convert_histograms_to_nhcb: z
+    .boolean()
+    .default(false)
+    .describe('Turns histograms with explicit buckets into native histograms with custom buckets.'),
+  promote_scope_metadata: z
+    .boolean()
+    .default(false)
+    .describe('Adds the name, version, schema URL and attributes of the scope as otel_scope_* labels.'),
+  label_name_underscore_sanitization: z
+    .boolean()
+    .default(true)
+    .describe('Puts "key" before an escaped label name that begins with a single underscore.'),
+  label_name_preserve_multiple_underscores: z
+    .boolean()
+    .default(true)
+    .describe('Keeps runs of underscores in escaped label names.'),
+})
+  .refine((otlp) => !otlp.promote_all_resource_attributes || otlp.promote_resource_attributes.length === 0, {
+    path: ['promote_resource_attributes'],
+    error: 'must be empty with promote_all_resource_attributes',
+  })
+  .refine((otlp) => otlp.promote_all_resource_attributes || otlp.ignore_resource_attributes.length === 0, {
+    path: ['ignore_resource_attributes'],
+    error: 'needs promote_all_resource_attributes',
+  });
+
+export type OtlpConfig = ConfigOf<typeof otlpSection>;
+
 /** Keys of `ingest` in the configuration. */
 export const ingestSection = section({
   max_body_size: size({ min: '1KiB', max: '1GiB' })
@@ -98,6 +147,7 @@ export const ingestSection = section({
   relabel_configs: relabelConfigs.describe(
     'Relabeling rules for incoming series, as in Prometheus. They see the cluster and replica labels. What they drop never reaches the log.',
   ),
+  otlp: otlpSection,
   overrides: z
     .array(
       z.strictObject({

@@ -3,13 +3,14 @@ import type { Route } from '@tandem/runtime/server';
 import type { Metrics } from '@tandem/runtime/telemetry';
 import type { Clock } from '@tandem/runtime/time';
 
+import { Intake, type IntakeOptions } from './intake.ts';
 import { INGEST_METRICS } from './metrics.ts';
 import type { TenantSettings } from './settings.ts';
 import { createSpread } from './spread/spread.ts';
-import { WriteHandler, type WriteHandlerOptions } from './write-handler.ts';
-import { PATHS_OF_STORES, withTenantOfStore, WRITE_PATH } from './write-paths.ts';
+import { handleWrite } from './write-handler.ts';
+import { OTLP_PATH, OTLP_PATHS_OF_STORES, PATHS_OF_STORES, withTenantOfStore, WRITE_PATH } from './write-paths.ts';
 
-export interface IngestOptions extends Omit<WriteHandlerOptions, 'metrics' | 'createPartitioner' | 'onAppended'> {
+export interface IngestOptions extends Omit<IntakeOptions, 'metrics' | 'createPartitioner' | 'onAppended'> {
   readonly metrics: Metrics;
   readonly clock: Clock;
 }
@@ -18,7 +19,7 @@ export interface Ingest {
   readonly routes: readonly Route[];
   /** Background tasks that the process must start and stop. */
   readonly components: readonly Component[];
-  /** Applies new tenant labels and limits. */
+  /** Applies the reloadable settings. */
   reload(settings: TenantSettings): void;
 }
 
@@ -27,9 +28,10 @@ export function createIngest(options: IngestOptions): Ingest {
   const { log, settings, logger, clock } = options;
   const metrics = options.metrics.instruments(INGEST_METRICS);
   const { components, ...hooks } = createSpread(log, settings, metrics, logger, clock);
-  const handler = new WriteHandler({ ...options, ...hooks, metrics });
-  options.metrics.beforeRender(() => handler.collect());
-  options.metrics.beforeRead(() => handler.collectReported());
+  const intake = new Intake({ ...options, ...hooks, metrics });
+  options.metrics.beforeRender(() => intake.collect());
+  options.metrics.beforeRead(() => intake.collectReported());
+  let otlp: Promise<{ readonly handleOtlp: typeof handleWrite }> | undefined;
   return {
     routes: [
       {
@@ -39,10 +41,19 @@ export function createIngest(options: IngestOptions): Ingest {
         headersOf: (head) => withTenantOfStore(head, settings.tenantHeader),
         maxBodyBytes: settings.maxBodyBytes,
         takesSamples: true,
-        handler: (request) => handler.handle(request),
+        handler: (request) => handleWrite(request, intake),
+      },
+      {
+        method: 'POST',
+        path: OTLP_PATH,
+        aliases: OTLP_PATHS_OF_STORES,
+        maxBodyBytes: settings.maxBodyBytes,
+        takesSamples: true,
+        // A process that gets no OTLP never loads its decoders.
+        handler: async (request) => (await (otlp ??= import('./otlp/otlp-handler.ts'))).handleOtlp(request, intake),
       },
     ],
     components,
-    reload: (changed) => handler.reload(changed),
+    reload: (changed) => intake.reload(changed),
   };
 }

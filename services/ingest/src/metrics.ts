@@ -3,7 +3,7 @@ import { counter, gauge, histogram, type Instruments, internalGauge } from '@tan
 export const INGEST_METRICS = {
   requests: counter({
     name: 'tandem_ingest_requests_total',
-    help: 'Remote-write requests appended to the log.',
+    help: 'Requests appended to the log, by protocol: v1 and v2 of remote write, or otlp.',
     labels: ['protocol'],
   }),
   samples: counter({
@@ -32,12 +32,12 @@ export const INGEST_METRICS = {
   }),
   refused: counter({
     name: 'tandem_ingest_refused_requests_total',
-    help: 'Requests that were not answered 2xx, by reason.',
+    help: 'Requests that were refused in whole or in part, by reason.',
     labels: ['reason'],
   }),
   dropped: counter({
     name: 'tandem_ingest_dropped_samples_total',
-    help: 'Samples dropped from partially accepted requests (status 400), by reason.',
+    help: 'Samples dropped from partially accepted requests, by reason. A data point of OTLP that cannot be translated counts as one.',
     labels: ['reason'],
   }),
   relabelDropped: counter({

@@ -1,10 +1,15 @@
 import type { Failure, ProblemCode, SeriesProblem } from '@tandem/remote-write';
+import type { BodyRefusal } from '@tandem/runtime/server';
 
 /** A bounded set of reasons, shared by metrics, logs and responses. */
 export type RefusalReason =
   | ProblemCode
   | SeriesProblem
+  | BodyRefusal
   | 'invalid-tenant'
+  | 'invalid-otlp'
+  | 'invalid-point'
+  | 'delta-temporality'
   | 'too-many-samples'
   | 'too-many-series'
   | 'too-many-exemplars'

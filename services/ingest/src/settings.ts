@@ -1,6 +1,7 @@
 import type { SpreadCluster } from '@tandem/records';
 import type { TenantLabels } from '@tandem/remote-write';
 
+import type { OtlpConfig } from './config.ts';
 import type { LimitSettings } from './limits.ts';
 
 /** Settings resolved from the configuration. */
@@ -32,9 +33,10 @@ export interface IngestSettings {
   /** Samples further ahead of the local clock are rejected, as in Prometheus. */
   readonly maxFutureMs: number;
   readonly limits: LimitSettings;
+  readonly otlp: OtlpConfig;
   /** Value of `Retry-After` when the log cannot accept a request. */
   readonly retryAfterSeconds: number;
 }
 
 /** The reloadable settings. */
-export type TenantSettings = Pick<IngestSettings, 'labelsOf' | 'limits'>;
+export type TenantSettings = Pick<IngestSettings, 'labelsOf' | 'limits' | 'otlp'>;

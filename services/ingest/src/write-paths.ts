@@ -5,6 +5,11 @@ import type { HttpRequest } from '@tandem/runtime/server';
 
 export const WRITE_PATH = '/api/v1/write';
 
+export const OTLP_PATH = '/v1/metrics';
+
+/** The paths of Prometheus and Mimir for OTLP. */
+export const OTLP_PATHS_OF_STORES: readonly string[] = ['/api/v1/otlp/v1/metrics', '/otlp/v1/metrics'];
+
 const CLUSTER_OF_VICTORIA = ['', '/', '/api/v1/write', '/api/v1/push'].map(
   (end) => `/insert/:account/prometheus${end}`,
 );

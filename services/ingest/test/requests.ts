@@ -1,6 +1,7 @@
 import { decodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';
 import { compress, encode, type HaLabels, type Protocol, type SeriesInput } from '@tandem/remote-write';
 
+import { ingestSection } from '../src/config.ts';
 import { BY_CLUSTER } from '../src/plan/partitioner.ts';
 import type { Plan, PlanSettings } from '../src/plan/records.ts';
 
@@ -24,6 +25,7 @@ export const SETTINGS: PlanSettings = {
   maxRecordBytes: 1 << 16,
   maxFutureMs: 600_000,
   retryAfterSeconds: 5,
+  otlp: ingestSection.parse({}).otlp,
   limits: {
     general: { maxSamples: 100_000, maxLabels: 128, maxNameBytes: 1024, maxValueBytes: 4096, samplesPerSecond: 0 },
     tenants: new Map(),

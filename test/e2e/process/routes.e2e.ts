@@ -30,7 +30,11 @@ const EXAMPLES: Readonly<Record<string, { readonly path: string; readonly otherw
   '/api/v1/console/actions/{name}': { path: '/api/v1/console/actions/steerPair', otherwise: 405 },
 };
 /** An empty POST gets 400, except from these. Reloading is disabled by default. */
-const TO_EMPTY_POST: Readonly<Record<string, number>> = { '/-/reload': 403, '/api/v1/console/actions/{name}': 415 };
+const TO_EMPTY_POST: Readonly<Record<string, number>> = {
+  '/-/reload': 403,
+  '/v1/metrics': 415,
+  '/api/v1/console/actions/{name}': 415,
+};
 
 describe.each(PROCESSES)('tandem $command', ({ command, services }) => {
   let tandem: TandemPeer;

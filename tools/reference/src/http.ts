@@ -22,6 +22,15 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
       'are accepted too, and a remote write to any other path gets 404.',
   },
   {
+    method: 'POST',
+    path: '/v1/metrics',
+    by: 'ingest',
+    answer:
+      'Accepts [OTLP](../opentelemetry.md) as protobuf or JSON, and returns 200 once the request is in the log. ' +
+      'Parameters, credentials and limits are those of `/api/v1/write`. Senders retry on 429 and 503. ' +
+      '`/api/v1/otlp/v1/metrics` and `/otlp/v1/metrics` are accepted too.',
+  },
+  {
     method: 'GET',
     path: '/api/v1/ha/clusters',
     by: 'dedup',

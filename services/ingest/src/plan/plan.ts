@@ -106,7 +106,7 @@ function planValid(
 }
 
 /** Adds a partial refusal to a plan, merging it with any earlier one. */
-function withDropped(plan: Plan, refusal: Refusal, dropped: PartialRefusal['dropped']): Plan {
+export function withDropped(plan: Plan, refusal: Refusal, dropped: PartialRefusal['dropped']): Plan {
   const { partial } = plan;
   const message = partial === undefined ? refusal.message : `${refusal.message}; ${partial.message}`;
   return {

@@ -27,7 +27,7 @@ export interface RelabeledRequest {
 }
 
 /** A rule may remove the labels that exceed a limit, so it sees series that are this many times as large. */
-const LEEWAY = 16;
+export const LEEWAY = 16;
 
 /** Each remembers what its rules do to the series, until a reload replaces them. */
 const RELABELERS = new WeakMap<Relabeling, Relabeler>();

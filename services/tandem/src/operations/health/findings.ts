@@ -127,7 +127,7 @@ const CHECKS: readonly Check[] = [
     when: (series) =>
       grew(series) &&
       series.labels['status'] !== '503' &&
-      /\/(?:write|push|receive)$/u.test(series.labels['route'] ?? ''),
+      /\/(?:write|push|receive|v1\/metrics)$/u.test(series.labels['route'] ?? ''),
     health: 'failing',
     problem: (list) => `Remote writes were not admitted (${list('status')}), so their samples do not arrive.`,
     remedy:

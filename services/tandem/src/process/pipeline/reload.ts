@@ -47,6 +47,8 @@ const TENANT_KEYS: ReadonlySet<string> = new Set([
   'ingest.overrides',
 ]);
 
+const isOfIngest = (key: string): boolean => TENANT_KEYS.has(key) || key.startsWith('ingest.otlp.');
+
 /**
  * Reads the configured rules. The returned function activates them and reports whether they changed.
  *
@@ -114,7 +116,7 @@ export class RunningConfig {
       key === 'log.level' ||
       key === 'stream.encoding' ||
       key === 'forward.targets' ||
-      TENANT_KEYS.has(key) ||
+      isOfIngest(key) ||
       (key.startsWith('dedup.') && !RESTART_KEYS.has(key)) ||
       (readRules !== undefined && (RULE_KEYS.has(key) || key.startsWith('rollup.alerting.')));
     const activateRules = await readRules?.(config);
@@ -133,7 +135,7 @@ export class RunningConfig {
     this.#awaitingRestart = restart;
     this.#targets.logger.level = config.log.level;
     if (applied.some((key) => key.startsWith('dedup.'))) this.#targets.onDedup(this.#running);
-    if (applied.some((key) => TENANT_KEYS.has(key))) this.#targets.onTenants(this.#running);
+    if (applied.some(isOfIngest)) this.#targets.onTenants(this.#running);
     this.#targets.onReloaded?.(this.#inForce);
     if (applied.includes('stream.encoding')) await this.#targets.onEncoding?.();
     return { applied, restart };

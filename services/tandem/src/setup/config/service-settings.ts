@@ -30,7 +30,7 @@ export function ingestSettings(config: TandemConfig): IngestSettings {
 
 /** Returns the reloadable part of the ingest settings. */
 export function tenantSettings({ ingest, dedup }: TandemConfig): TenantSettings {
-  return { labelsOf: labelsOfTenants(dedup), limits: limitSettings(ingest) };
+  return { labelsOf: labelsOfTenants(dedup), limits: limitSettings(ingest), otlp: ingest.otlp };
 }
 
 /** Returns whether rollup produces series that are forwarded to the targets. */

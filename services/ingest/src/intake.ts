@@ -1,0 +1,261 @@
+import { LogError, type OutgoingRecord, type RecordAppender, type RecordReader } from '@tandem/log';
+import { isValidTenant, TENANT_RULE } from '@tandem/records';
+import type { Encoding, Protocol, Summary } from '@tandem/remote-write';
+import type { BodyRefusal, HttpRequest, HttpResponse } from '@tandem/runtime/server';
+import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
+
+import { ActiveTenants, limitsOf, RateLimiter } from './limits.ts';
+import type { IngestMetrics } from './metrics.ts';
+import { NewestSamples } from './newest-samples.ts';
+import type { Partitioner } from './plan/partitioner.ts';
+import { planRequest, withDropped } from './plan/plan.ts';
+import type { PartialRefusal, Plan, PlanSettings } from './plan/records.ts';
+import { parseNamedPair } from './plan/request.ts';
+import { type Refusal, refuse } from './refusal.ts';
+import { missingLabel, SenderNotes } from './senders/sender-notes.ts';
+import { originOf, SenderSamples } from './senders/sender-samples.ts';
+import type { IngestSettings, TenantSettings } from './settings.ts';
+import { tenantOfStore } from './write-paths.ts';
+
+export interface IntakeOptions {
+  readonly log: RecordAppender & Pick<RecordReader, 'partitions'>;
+  readonly settings: IngestSettings;
+  readonly metrics: IngestMetrics;
+  readonly logger: Logger;
+  /** Called once the log has acknowledged a request's records. */
+  readonly onAppended: (plan: Plan) => void;
+  /** Called after the log first responds, when the layout is known. */
+  readonly createPartitioner: () => Partitioner;
+  /** Returns the encoding to write now. The default is `snappy`. */
+  readonly encoding?: () => Encoding;
+  /** Wall clock, Unix ms. */
+  readonly now: () => number;
+}
+
+/** Turns the bodies of one protocol into remote write. */
+export interface Decoder {
+  /** The value of the label `protocol` in metrics. */
+  readonly name: Protocol | 'otlp';
+  /** @param nowMs Unix ms */
+  readonly decode: (bytes: Buffer, tenant: string, settings: IngestSettings, nowMs: number) => Decoded | Refusal;
+}
+
+export interface Decoded {
+  readonly ok: true;
+  readonly protocol: Protocol;
+  /** Snappy block. */
+  readonly body: Uint8Array;
+  /** Its sender does not keep a series in order. */
+  readonly isUnordered: boolean;
+  /** Replaces the tenant's limit, if the decoder has applied that to what the sender counts. */
+  readonly maxSamples?: number;
+  /** What the decoder has left out. */
+  readonly partial?: PartialRefusal | undefined;
+}
+
+/** Senders retry within this time after an outage. Prometheus waits 5 s at most. */
+const RESUMING_MS = 15_000;
+
+/**
+ * Takes a request of any protocol to the log. The cheapest checks run first: tenant, size, decoding, series. It reports
+ * success only after the log has acknowledged every record.
+ */
+export class Intake {
+  readonly #options: IntakeOptions;
+  readonly #logger: Logger;
+  readonly #notes = new SenderNotes();
+  readonly #senders = new SenderSamples();
+  readonly #rate = new RateLimiter();
+  readonly #tenants = new ActiveTenants();
+  readonly #newest = new NewestSamples();
+  #settings: IngestSettings;
+  /** Cached after the log first responds, because partition counts are fixed for the life of the process. */
+  #planSettings: PlanSettings | undefined;
+  /** The arrival of the first request since the start or the last failed append, Unix ms. */
+  #resumedAtMs: number | undefined;
+
+  constructor(options: IntakeOptions) {
+    this.#options = options;
+    this.#logger = throttleLogger(options.logger);
+    this.#settings = options.settings;
+  }
+
+  /** Updates gauges before a scrape. */
+  collect(): void {
+    this.#newest.collect(this.#options.metrics.newestSample, this.#options.now());
+  }
+
+  /** Updates the tenants and senders in the instance's report. */
+  collectReported(): void {
+    const { metrics, now } = this.#options;
+    this.#newest.collectTenants(metrics.tenants, now());
+    this.#senders.collect(metrics.sampledSenders, now());
+  }
+
+  /** Applies the reloadable settings. */
+  reload(changed: TenantSettings): void {
+    this.#settings = { ...this.#settings, ...changed };
+    if (this.#planSettings !== undefined) this.#planSettings = { ...this.#planSettings, ...changed };
+  }
+
+  /** Returns the plan once its records are in the log. The caller passes any refusal to `refusalHeaders`. */
+  async take(request: HttpRequest, decoder: Decoder): Promise<Plan | Refusal> {
+    const { tenantHeader, defaultTenant } = this.#settings;
+    const resolved = resolveTenant(request, tenantHeader, defaultTenant);
+    if (!resolved.ok) return resolved;
+    const { tenant } = resolved;
+    const body = await request.readBody();
+    if (body.outcome === 'refused') return unreadBody(body.reason, body.response);
+    const receivedAtMs = this.#options.now();
+    const settings = this.#planSettings ?? (await this.#loadPlanSettings());
+    if (!('topic' in settings)) return this.#appendFailed(settings.error);
+    const decoded = decoder.decode(body.bytes, tenant, settings, receivedAtMs);
+    if (!decoded.ok) return decoded;
+    const named = parseNamedPair(request.query);
+    const labels = settings.labelsOf(tenant);
+    this.#resumedAtMs ??= receivedAtMs;
+    const origin = originOf(request, tenant, labels, named);
+    const incoming = {
+      protocol: decoded.protocol,
+      tenant,
+      labels,
+      named,
+      body: decoded.body,
+      receivedAtMs,
+      isResuming: receivedAtMs - this.#resumedAtMs < RESUMING_MS,
+      isUnordered: decoded.isUnordered,
+      sampler: this.#senders.samplerOf(origin),
+      encoding: this.#options.encoding?.(),
+    };
+    const planned = planRequest(incoming, withMaxSamples(settings, tenant, decoded.maxSamples));
+    if (!planned.ok) return planned;
+    const { partial } = decoded;
+    const plan = partial === undefined ? planned : withDropped(planned, partial, partial.dropped);
+    const limitRefusal = this.#limitRefusal(tenant, plan.summary, receivedAtMs);
+    if (limitRefusal !== undefined) return limitRefusal;
+    const { identity } = plan.summary;
+    const lacks = missingLabel(identity);
+    if (lacks !== undefined) this.#options.metrics.missingLabel.inc({ lacks });
+    const note = this.#notes.noteOf(identity, tenant, receivedAtMs, settings);
+    const failed = await this.#append(plan, decoder.name);
+    if (note !== undefined) this.#appendNote(note);
+    if (failed !== undefined) {
+      this.#rate.refund(tenant, plan.summary.samples + plan.summary.histograms);
+      return failed;
+    }
+    this.#newest.observe(tenant, plan, receivedAtMs);
+    if (planned.partial === undefined) this.#senders.observe(origin, incoming, plan.summary);
+    return plan;
+  }
+
+  /** Counts a refusal, and returns the headers that its response has in every protocol. */
+  refusalHeaders(refusal: Refusal): Readonly<Record<string, string>> {
+    const { retryAfterSeconds = refusal.status === 503 ? this.#settings.retryAfterSeconds : undefined } = refusal;
+    this.#options.metrics.refused.inc({ reason: refusal.reason });
+    return retryAfterSeconds === undefined ? {} : { 'retry-after': String(retryAfterSeconds) };
+  }
+
+  #limitRefusal(tenant: string, { samples, histograms }: Summary, nowMs: number): Refusal | undefined {
+    const tenantRefusal = this.#tenants.admit(tenant, this.#settings.limits, nowMs);
+    if (tenantRefusal !== undefined) return tenantRefusal;
+    const { samplesPerSecond: perSecond } = limitsOf(this.#settings.limits, tenant);
+    const retryAfterSeconds = this.#rate.take(tenant, samples + histograms, perSecond, nowMs);
+    if (retryAfterSeconds === undefined) return undefined;
+    const message = `the tenant ${tenant} exceeds the limit of ${perSecond} samples per second`;
+    return { ...refuse(429, 'rate-limited', message), retryAfterSeconds };
+  }
+
+  async #loadPlanSettings(): Promise<PlanSettings | { readonly error: unknown }> {
+    const { log, settings } = this.#options;
+    try {
+      const partitions = await log.partitions(settings.topic);
+      const unpairedPartitions = await log.partitions(settings.unpairedTopic ?? settings.topic);
+      const partitioner = this.#options.createPartitioner();
+      this.#planSettings = { ...this.#settings, partitions, unpairedPartitions, partitioner };
+      return this.#planSettings;
+    } catch (error) {
+      return { error };
+    }
+  }
+
+  /** Appends in the background, so that the response does not depend on the note's partition. */
+  #appendNote(note: OutgoingRecord): void {
+    this.#options.log.append([note]).catch((error: unknown) => {
+      this.#logger.debug({ error }, 'cannot report a sender that lacks a label');
+    });
+  }
+
+  async #append(plan: Plan, protocol: Decoder['name']): Promise<Refusal | undefined> {
+    const { log, metrics, onAppended } = this.#options;
+    const stopTimer = metrics.appendDuration.startTimer();
+    try {
+      if (plan.records.length > 0) await log.append(plan.records);
+    } catch (error) {
+      return this.#appendFailed(error);
+    } finally {
+      stopTimer();
+    }
+    onAppended(plan);
+    this.#count(plan, protocol);
+    return undefined;
+  }
+
+  #count(plan: Plan, protocol: Decoder['name']): void {
+    const { metrics } = this.#options;
+    const { samples, histograms, exemplars } = plan.summary;
+    metrics.requests.inc({ protocol });
+    metrics.samples.inc({ protocol }, samples);
+    metrics.histograms.inc({ protocol }, histograms);
+    metrics.exemplars.inc({ protocol }, exemplars);
+    metrics.records.inc({ form: plan.untouched ? 'untouched' : 'split' }, plan.records.length);
+    for (const { reason, samples: count } of plan.partial?.dropped ?? []) metrics.dropped.inc({ reason }, count);
+    if (plan.relabeled !== undefined) metrics.relabelDropped.inc(plan.relabeled.droppedSamples);
+    for (const record of plan.records) metrics.bytes.inc(record.value?.length ?? 0);
+  }
+
+  /** Failures unrelated to the request's content must make the sender retry rather than drop data. */
+  #appendFailed(error: unknown): Refusal {
+    this.#resumedAtMs = undefined;
+    this.#logger.warn({ error }, 'cannot append a request to the log');
+    if (!(error instanceof LogError)) return refuse(500, 'internal', 'internal error');
+    if (error.reason === 'too-large') return refuse(413, 'too-large', 'the record is too large for the log');
+    const reason =
+      error.reason === 'full' ? 'log-full' : error.reason === 'unknown-topic' ? 'log-unknown-topic' : 'log-unavailable';
+    return refuse(503, reason, `the log cannot accept the request right now: ${error.reason}`);
+  }
+}
+
+function unreadBody(reason: BodyRefusal, { body }: HttpResponse): Refusal {
+  const message = String(body).trimEnd();
+  if (reason === 'overloaded') return { ...refuse(503, reason, message), retryAfterSeconds: 1 };
+  return refuse(reason === 'too-large' ? 413 : 400, reason, message);
+}
+
+function withMaxSamples(settings: PlanSettings, tenant: string, maxSamples: number | undefined): PlanSettings {
+  if (maxSamples === undefined) return settings;
+  return { ...settings, limits: { general: { ...limitsOf(settings.limits, tenant), maxSamples }, tenants: new Map() } };
+}
+
+function getHeader(request: HttpRequest, name: string): string | undefined {
+  const value = request.headers[name];
+  return Array.isArray(value) ? value.join(',') : value;
+}
+
+/** Validates the tenant header, falling back to the default tenant. */
+function resolveTenant(
+  request: HttpRequest,
+  tenantHeader: string,
+  defaultTenant: string,
+): { readonly ok: true; readonly tenant: string } | Refusal {
+  const header = getHeader(request, tenantHeader);
+  if ((tenantOfStore(request) ?? header) !== header) {
+    return refuse(
+      400,
+      'invalid-tenant',
+      `${tenantHeader} names another tenant than the path or THANOS-TENANT: remove one`,
+    );
+  }
+  if (header === undefined || header === '') return { ok: true, tenant: defaultTenant };
+  if (isValidTenant(header)) return { ok: true, tenant: header };
+  return refuse(400, 'invalid-tenant', `invalid tenant name: expected ${TENANT_RULE}`);
+}

@@ -1,0 +1,179 @@
+import { formatGoJson, UnsupportedValueError } from '@tandem/go/json';
+import type { HaLabels } from '@tandem/remote-write';
+
+import type { OtlpConfig } from '../config.ts';
+import type { AnyValue, KeyValue, ScopeMetrics } from './messages.ts';
+import { labelName } from './names.ts';
+import { type Label, label } from './series-writer.ts';
+
+/** Of labels with the same name, the highest rank wins. */
+export const RANK = { promoted: 0, attribute: 1, fixed: 2 } as const;
+
+const SERVICE = { name: 'service.name', namespace: 'service.namespace', instance: 'service.instance.id' };
+const IDENTIFYING: ReadonlySet<string> = new Set(Object.values(SERVICE));
+
+/** Turns the attributes of one request into labels. A label without a name stands for an invalid attribute. */
+export class Labeler {
+  readonly #config: OtlpConfig;
+  readonly #ha: HaLabels;
+  readonly #names = new Map<string, string>();
+  readonly #labels = new Map<KeyValue, Label>();
+
+  constructor(config: OtlpConfig, ha: HaLabels) {
+    this.#config = config;
+    this.#ha = ha;
+  }
+
+  /** Returns the labels of a point, sorted by name. Empty values are left out. */
+  ofPoint(attributes: readonly KeyValue[], inherited: readonly Label[]): Label[] {
+    const labels = inherited.slice();
+    for (const attribute of attributes) {
+      let own = this.#labels.get(attribute);
+      if (own === undefined) {
+        own = label(this.#nameOf(attribute.key), textOf(attribute.value), RANK.attribute, attribute.key);
+        this.#labels.set(attribute, own);
+      }
+      labels.push(own);
+    }
+    return resolve(labels);
+  }
+
+  /** Returns the labels that a resource gives to its points. The cluster and the replica are always among them. */
+  ofResource(attributes: readonly KeyValue[]): readonly Label[] {
+    const {
+      promote_all_resource_attributes: all,
+      promote_resource_attributes,
+      ignore_resource_attributes,
+    } = this.#config;
+    const promoted = attributes.filter(
+      ({ key }) =>
+        this.#isOfPair(this.#nameOf(key)) ||
+        (all ? !ignore_resource_attributes.includes(key) : promote_resource_attributes.includes(key)),
+    );
+    return [...this.#lastOfEachName(promoted, '', RANK.promoted), ...identityOf(attributes)];
+  }
+
+  ofScope({ scope, schemaUrl }: ScopeMetrics): readonly Label[] {
+    if (!this.#config.promote_scope_metadata || scope === null || scope.name === '') return [];
+    const fields = Object.entries({ name: scope.name, version: scope.version, schema_url: schemaUrl });
+    return [
+      ...this.#lastOfEachName(scope.attributes, 'otel_scope_', RANK.fixed),
+      ...fields.map(([name, value]) => label(`otel_scope_${name}`, value, RANK.fixed + 1)),
+    ];
+  }
+
+  /** Returns the labels of a resource's `target_info` without its name, or nothing if it has none. */
+  ofTarget(attributes: readonly KeyValue[]): readonly Label[] | undefined {
+    const others = attributes.filter(({ key }) => !IDENTIFYING.has(key));
+    if (others.length === 0) return undefined;
+    const kept = this.#config.keep_identifying_resource_attributes ? attributes : others;
+    const labels = this.ofPoint(kept, identityOf(attributes));
+    return labels.some(({ name }) => name === 'job' || name === 'instance') ? labels : undefined;
+  }
+
+  #isOfPair(name: string): boolean {
+    return name === this.#ha.clusterLabel || name === this.#ha.replicaLabel;
+  }
+
+  #lastOfEachName(attributes: readonly KeyValue[], prefix: string, rank: number): readonly Label[] {
+    const labels = attributes.map(({ key, value }) => label(this.#nameOf(prefix + key), textOf(value), rank, key));
+    return [...new Map(labels.map((each) => [each.name, each])).values()].filter(({ value }) => value !== '');
+  }
+
+  #nameOf(key: string): string {
+    let name = this.#names.get(key);
+    if (name === undefined) this.#names.set(key, (name = this.#isOfPair(key) ? key : labelName(key, this.#config)));
+    return name;
+  }
+}
+
+function identityOf(attributes: readonly KeyValue[]): readonly Label[] {
+  const find = (wanted: string): string | undefined => {
+    const found = attributes.find(({ key }) => key === wanted);
+    return found && textOf(found.value);
+  };
+  const name = find(SERVICE.name);
+  const namespace = find(SERVICE.namespace);
+  const job = name === undefined || namespace === undefined ? name : `${namespace}/${name}`;
+  return [label('instance', find(SERVICE.instance) ?? '', RANK.fixed), label('job', job ?? '', RANK.fixed)].filter(
+    ({ value }) => value !== '',
+  );
+}
+
+function isBefore(a: Label, b: Label): boolean {
+  if (a.name !== b.name) return a.name < b.name;
+  return a.rank === b.rank ? a.key < b.key : a.rank < b.rank;
+}
+
+/** Up to this length, sorting by insertion is several times faster than the built-in sort. */
+const SHORT = 32;
+
+/** Sorts labels in place and leaves one of each name. The values of attributes that share a name are joined. */
+export function resolve(labels: Label[]): Label[] {
+  if (labels.length > SHORT) labels.sort((a, b) => (isBefore(a, b) ? -1 : 1));
+  let isPlain = true;
+  let next = 0;
+  for (const moved of labels) {
+    let at = next++;
+    for (; at > 0; at--) {
+      const before = labels[at - 1] ?? moved;
+      if (before.name === moved.name) isPlain = false;
+      if (!isBefore(moved, before)) break;
+      labels[at] = before;
+    }
+    labels[at] = moved;
+    if (moved.value === '') isPlain = false;
+  }
+  if (isPlain) return labels;
+  const winners = new Map<string, Label>();
+  for (const next of labels) {
+    const last = winners.get(next.name);
+    if (next.rank === RANK.attribute && last?.rank === RANK.attribute) {
+      winners.set(next.name, label(next.name, `${last.value};${next.value}`, RANK.attribute));
+    } else if (next.value !== '') winners.set(next.name, next);
+    else if (next.rank !== RANK.attribute) winners.delete(next.name);
+  }
+  return [...winners.values()];
+}
+
+/** Returns a value as the Collector prints it. Lists and maps become JSON. */
+export function textOf(value: AnyValue | null): string {
+  const plain = plainOf(value);
+  if (typeof plain === 'string') return plain;
+  if (typeof plain === 'number') return Object.is(plain, -0) ? '-0' : String(plain);
+  try {
+    return plain === null ? '' : formatGoJson(plain).replace(ESCAPES, withoutHtmlEscape);
+  } catch (error) {
+    if (error instanceof UnsupportedValueError) return '';
+    throw error;
+  }
+}
+
+const ESCAPES = /\\(?:u00(?:26|3c|3e)|.)/gu;
+
+/** Go escapes `&`, `<` and `>` unless it is told not to, as the Collector does. */
+function withoutHtmlEscape(escape: string): string {
+  return escape.length === 2 ? escape : String.fromCharCode(Number.parseInt(escape.slice(2), 16));
+}
+
+function plainOf(any: AnyValue | null): unknown {
+  if (any === null) return null;
+  switch (any.value) {
+    case 'stringValue':
+      return any.stringValue;
+    case 'boolValue':
+      return any.boolValue;
+    case 'intValue':
+      return BigInt(any.intValue.toString());
+    case 'doubleValue':
+      return any.doubleValue;
+    case 'bytesValue':
+      return Buffer.from(any.bytesValue).toString('base64');
+    case 'arrayValue':
+      return any.arrayValue.values.map(plainOf);
+    case 'kvlistValue':
+      return new Map(any.kvlistValue.values.map(({ key, value }) => [key, plainOf(value)]));
+    case undefined:
+      return null;
+  }
+}

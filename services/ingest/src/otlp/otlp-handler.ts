@@ -1,0 +1,131 @@
+import { gunzipSync } from 'node:zlib';
+
+import { compress, Writer } from '@tandem/remote-write';
+import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
+
+import type { Decoded, Decoder, Intake } from '../intake.ts';
+import { limitsOf } from '../limits.ts';
+import { LEEWAY } from '../plan/relabel.ts';
+import { parseNamedPair } from '../plan/request.ts';
+import { type Refusal, refuse } from '../refusal.ts';
+import { decodeJson } from './decode-json.ts';
+import { decodeProtobuf } from './decode-protobuf.ts';
+import { type ExportRequest, loadType, RefusedRequest, SMALLER_BATCHES } from './messages.ts';
+import { countPoints, translate } from './translate.ts';
+
+const PROTOBUF = 'application/x-protobuf';
+const JSON_TYPE = 'application/json';
+
+/** `max_samples` limits data points, which senders batch by. A histogram makes many samples, so those get more room. */
+const SAMPLES_PER_POINT = 4;
+
+/** The decoders allow for at least so many points, so that a low `max_samples` is refused in its own words. */
+const MIN_DECODED_POINTS = 100_000;
+
+/** Handles OTLP over HTTP. It responds 200 once the log has the request, even if some data points were rejected. */
+export async function handleOtlp(request: HttpRequest, intake: Intake): Promise<HttpResponse> {
+  const type = request.headers['content-type']?.split(';')[0]?.trim().toLowerCase();
+  const isJson = type === JSON_TYPE;
+  const headers = { 'content-type': isJson ? JSON_TYPE : PROTOBUF };
+  const decoder = new OtlpDecoder(request, isJson);
+  const plan = unsupported(type, decoder.encoding) ?? (await intake.take(request, decoder));
+  if (!plan.ok) {
+    // Senders of OTLP drop a request on 500, and on the 400 for a body that came too slowly.
+    const refusal = plan.status === 500 || plan.reason === 'aborted' ? { ...plan, status: 503 as const } : plan;
+    const body = statusBody(refusal, isJson);
+    return { status: refusal.status, headers: { ...headers, ...intake.refusalHeaders(refusal) }, body };
+  }
+  const { partial } = plan;
+  if (partial === undefined) return { status: 200, headers, body: isJson ? '{}' : '' };
+  // Planning counts samples, of which a classic histogram or a summary has several.
+  const rejected = Math.min(
+    decoder.points,
+    partial.dropped.reduce((sum, { samples }) => sum + samples, 0),
+  );
+  const response = { partialSuccess: { rejectedDataPoints: String(rejected), errorMessage: partial.message } };
+  const body = isJson ? JSON.stringify(response) : RESPONSE.encode(response).finish();
+  return { status: 200, headers: { ...headers, ...intake.refusalHeaders(partial) }, body };
+}
+
+const RESPONSE = loadType('ExportMetricsServiceResponse');
+
+function unsupported(type: string | undefined, encoding: string): Refusal | undefined {
+  if (type !== PROTOBUF && type !== JSON_TYPE) {
+    return refuse(415, 'unsupported-content-type', `the Content-Type must be ${PROTOBUF} or ${JSON_TYPE}`);
+  }
+  if (['', 'identity', 'gzip'].includes(encoding)) return undefined;
+  return refuse(415, 'unsupported-encoding', 'the Content-Encoding must be gzip, or absent');
+}
+
+/** The codes of `google.rpc.Code` for each status. */
+const RPC_CODES = { 400: 3, 413: 8, 415: 3, 429: 8, 500: 13, 503: 14 } as const;
+const STATUS_TAGS = { code: 0x08, message: 0x12 };
+
+/** Encodes a `google.rpc.Status`. */
+function statusBody({ status, message }: Refusal, isJson: boolean): string | Uint8Array {
+  if (isJson) return JSON.stringify({ code: RPC_CODES[status], message });
+  const body = new Writer();
+  body.uint32(STATUS_TAGS.code);
+  body.uint32(RPC_CODES[status]);
+  body.text(STATUS_TAGS.message, message);
+  return body.view();
+}
+
+/** Decodes one request. It never waits, so only one request at a time is in memory in its inflated form. */
+class OtlpDecoder implements Decoder {
+  readonly name = 'otlp';
+  readonly encoding: string;
+  /** The number of data points, once the request is decoded. */
+  points = 0;
+  readonly #isJson: boolean;
+  readonly #hasReplica: boolean;
+
+  constructor({ headers, query }: HttpRequest, isJson: boolean) {
+    this.encoding = headers['content-encoding']?.trim().toLowerCase() ?? '';
+    this.#isJson = isJson;
+    this.#hasReplica = parseNamedPair(query).replica !== undefined;
+  }
+
+  decode(...[bytes, tenant, settings, nowMs]: Parameters<Decoder['decode']>): Decoded | Refusal {
+    const { maxSamples: maxPoints, maxLabels, relabeling } = limitsOf(settings.limits, tenant);
+    const maxSamples = maxPoints * SAMPLES_PER_POINT;
+    try {
+      const request = this.#read(bytes, settings.maxDecodedBytes, Math.max(maxPoints, MIN_DECODED_POINTS));
+      this.points = countPoints(request);
+      if (this.points > maxPoints) {
+        const message = `the request has ${this.points} data points, more than ${maxPoints}: ${SMALLER_BATCHES}`;
+        return refuse(413, 'too-many-samples', message);
+      }
+      const { body, partial } = translate(request, {
+        config: settings.otlp,
+        labels: settings.labelsOf(tenant),
+        hasReplica: this.#hasReplica,
+        latestMs: nowMs + settings.maxFutureMs,
+        maxLabels: relabeling === undefined ? maxLabels : maxLabels * LEEWAY,
+        maxSamples,
+        maxBytes: settings.maxDecodedBytes,
+      });
+      // The Collector sends from ten workers at once, and each waits by itself after a failure.
+      return { ok: true, protocol: 'v2', body: compress(body), isUnordered: true, maxSamples, partial };
+    } catch (error) {
+      if (error instanceof RefusedRequest) return error.refusal;
+      throw error;
+    }
+  }
+
+  #read(bytes: Buffer, maxBytes: number, maxPoints: number): ExportRequest {
+    const tooLarge = (): RefusedRequest =>
+      new RefusedRequest(413, 'too-large', `the request holds more than ${maxBytes} bytes: ${SMALLER_BATCHES}`);
+    try {
+      const plain =
+        this.encoding === 'gzip' ? gunzipSync(bytes, { maxOutputLength: maxBytes, chunkSize: 65_536 }) : bytes;
+      if (plain.length > maxBytes) throw tooLarge();
+      return this.#isJson ? decodeJson(plain, maxPoints) : decodeProtobuf(plain, maxPoints);
+    } catch (error) {
+      if (error instanceof RefusedRequest) throw error;
+      const { code, message } = error as NodeJS.ErrnoException;
+      if (code === 'ERR_BUFFER_TOO_LARGE') throw tooLarge();
+      throw new RefusedRequest(400, 'invalid-otlp', `cannot decode the request: ${message}`);
+    }
+  }
+}

@@ -1,0 +1,95 @@
+import { type HaLabels, METRIC_TYPE } from '@tandem/remote-write';
+
+import { RANK, resolve } from './labels.ts';
+import { Family } from './points.ts';
+import { type Label, label, type SeriesWriter } from './series-writer.ts';
+
+/** Half of PromQL's lookback, so that every point of a resource finds a `target_info`. */
+const STEP_MS = 150_000;
+
+/** One point with a wrong clock must not add millions of samples, so steps cover only a resource's last day. */
+const MAX_STEPS = 576;
+
+/** The time that the points of one resource and one sender cover. */
+interface Span {
+  readonly cluster: string;
+  readonly replica: string;
+  fromMs: number;
+  toMs: number;
+}
+
+/**
+ * Makes the `target_info` of a request's resources. It gets the cluster and replica of their points, or both copies of
+ * a pair that names itself only there would be kept.
+ */
+export class TargetInfo {
+  readonly #out: SeriesWriter;
+  readonly #ha: HaLabels;
+  readonly #hasReplica: boolean;
+  /** By their labels, because a batch may have a resource several times. */
+  readonly #series = new Map<string, { readonly labels: readonly Label[]; readonly timesMs: Set<number> }>();
+  /** Those of the current resource. */
+  readonly #spans = new Map<string, Span>();
+  #span: Span | undefined;
+  #samples = 0;
+  #bytes = 0;
+
+  /** @param hasReplica whether the URL names the replica */
+  constructor(out: SeriesWriter, ha: HaLabels, hasReplica: boolean) {
+    this.#hasReplica = hasReplica;
+    this.#out = out;
+    this.#ha = ha;
+  }
+
+  addPoint(labels: readonly Label[], timeMs: number): void {
+    let cluster = '';
+    let replica = '';
+    for (const { name, value } of labels) {
+      if (name === this.#ha.clusterLabel) cluster = value;
+      else if (name === this.#ha.replicaLabel) replica = value;
+    }
+    // Without a replica, `cluster` is a label like any other.
+    if (replica === '' && !this.#hasReplica) cluster = '';
+    let span = this.#span;
+    if (span?.cluster !== cluster || span.replica !== replica) {
+      const key = JSON.stringify([cluster, replica]);
+      span = this.#span = this.#spans.get(key) ?? { cluster, replica, fromMs: timeMs, toMs: timeMs };
+      this.#spans.set(key, span);
+    }
+    span.fromMs = Math.min(span.fromMs, timeMs);
+    span.toMs = Math.max(span.toMs, timeMs);
+  }
+
+  /** @param own the labels of the resource whose points were just added, if it has a `target_info` */
+  endResource(own: readonly Label[] | undefined): void {
+    if (own !== undefined) for (const span of this.#spans.values()) this.#add(own, span);
+    this.#spans.clear();
+    this.#span = undefined;
+  }
+
+  write(): void {
+    if (this.#series.size === 0) return;
+    const family = new Family(this.#out, 'target_info');
+    this.#out.describe(METRIC_TYPE.gauge, 'Target metadata', '');
+    for (const { labels, timesMs } of this.#series.values()) {
+      const named = family.named(labels);
+      for (const timeMs of [...timesMs].sort((a, b) => a - b)) {
+        this.#out.sample(named, 1, { timeMs, startMs: 0, isStale: false });
+      }
+    }
+  }
+
+  #add(own: readonly Label[], { cluster, replica, fromMs, toMs }: Span): void {
+    const pair = [label(this.#ha.clusterLabel, cluster, RANK.fixed), label(this.#ha.replicaLabel, replica, RANK.fixed)];
+    const labels = resolve([...own, ...pair.filter(({ value }) => value !== '')]);
+    const key = JSON.stringify(labels.map(({ name, value }) => [name, value]));
+    const series = this.#series.get(key) ?? { labels, timesMs: new Set<number>() };
+    this.#series.set(key, series);
+    const { timesMs } = series;
+    const before = timesMs.size;
+    const skipped = Math.max(0, Math.ceil((toMs - fromMs) / STEP_MS) - MAX_STEPS);
+    timesMs.add(fromMs).add(toMs);
+    for (let atMs = fromMs + skipped * STEP_MS; atMs < toMs; atMs += STEP_MS) timesMs.add(atMs);
+    this.#out.expect((this.#samples += timesMs.size - before), (this.#bytes += key.length));
+  }
+}
