@@ -58,6 +58,18 @@ describe('the schedule', () => {
     ]);
   });
 
+  test('takes no sample to be late for a group that a reload added, until that has run', () => {
+    const groups = [fast, groupOf('new', MINUTE)];
+    const before = new Schedule([fast], { watermarkMs: 3 * MINUTE, recordedMs: new Map() });
+    const reloadedTwice = new Schedule(groups, new Schedule(groups, before.progress).progress);
+    const lateFor = (): readonly string[] => reloadedTwice.emittedSince(3 * MINUTE).map(({ group }) => group.id);
+    expect([due(reloadedTwice, 4 * MINUTE), lateFor()]).toEqual([['fast 4'], ['fast']]);
+    expect([due(reloadedTwice, 5 * MINUTE), lateFor()]).toEqual([
+      ['fast 5', 'new 5'],
+      ['fast', 'new'],
+    ]);
+  });
+
   test('does not start a new group at the old watermark of an idle source', () => {
     const before = { watermarkMs: 0, recordedMs: new Map([['fast', 0]]), beginsAfterMs: 100 * MINUTE };
     const schedule = new Schedule([fast, groupOf('new', MINUTE)], before);

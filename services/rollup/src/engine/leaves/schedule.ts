@@ -26,6 +26,8 @@ export interface SourceProgress {
   readonly replacedMs?: ReadonlyMap<string, number>;
   /** The last evaluation that was due for each group. It is set when the rules are reloaded. */
   readonly emittedMs?: ReadonlyMap<string, number>;
+  /** The groups among those that an earlier reload added, and that have not run yet. */
+  readonly waiting?: ReadonlySet<string>;
 }
 
 /**
@@ -45,12 +47,16 @@ export class Schedule {
   #watermarkMs: number | undefined;
   #convoys: readonly Convoy[] | undefined;
   readonly #beginsAfterMs: number;
+  /** The ids of groups that a reload added and that have not run yet. No sample is late for them. */
+  readonly #waiting: Set<string>;
 
   constructor(groups: readonly PlannedGroup[], from: SourceProgress) {
     const { watermarkMs, recordedMs, replacedMs, emittedMs, beginsAfterMs } = from;
     this.#groups = groups;
     this.#beginsAfterMs = beginsAfterMs ?? -Infinity;
     this.#watermarkMs = watermarkMs;
+    const isWaiting = (id: string): boolean => emittedMs?.has(id) === false || from.waiting?.has(id) === true;
+    this.#waiting = new Set(groups.map(({ id }) => id).filter(isWaiting));
     const startMs = watermarkMs === undefined || emittedMs === undefined ? watermarkMs : watermarkMs + HEAD_START_MS;
     const stoppedMs = recordedMs.size === 0 ? undefined : Math.max(...recordedMs.values());
     this.#lastMs = groups.map((group) => {
@@ -78,6 +84,7 @@ export class Schedule {
       const lastMs = this.#lastMs[index] ?? untilMs;
       for (let timeMs = nextTick(planned, lastMs); timeMs <= untilMs; timeMs = nextTick(planned, timeMs)) {
         due.push({ group: planned, timeMs });
+        this.#waiting.delete(planned.id);
       }
       this.#lastMs[index] = Math.max(lastMs, untilMs);
     }
@@ -114,6 +121,7 @@ export class Schedule {
       watermarkMs: this.#watermarkMs,
       beginsAfterMs: this.#beginsAfterMs,
       recordedMs: new Map(),
+      waiting: this.#waiting,
       emittedMs: new Map(last.filter((entry): entry is readonly [string, number] => entry[1] !== undefined)),
     };
   }
@@ -133,7 +141,7 @@ export class Schedule {
   emittedSince(timeMs: number): readonly Evaluation[] {
     return this.#groups.flatMap((group, index) => {
       const lastMs = this.#lastMs[index] ?? -Infinity;
-      return lastMs >= timeMs ? [{ group, timeMs: lastMs }] : [];
+      return lastMs >= timeMs && !this.#waiting.has(group.id) ? [{ group, timeMs: lastMs }] : [];
     });
   }
 
