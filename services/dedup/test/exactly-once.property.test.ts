@@ -168,7 +168,9 @@ function contents(storage: SimulatedStorage, topic: string): unknown {
   const byKey: Record<string, unknown[]> = {};
   for (const { key, value, headers } of storage.records(topic)) {
     if (isWatermark(headers)) continue;
-    const own = Object.entries(headers).filter(([header]) => !['high-ts', 'watermark', 'held-ts'].includes(header));
+    const own = Object.entries(headers).filter(
+      ([header]) => !['high-ts', 'watermark', 'held-ts', 'held-marker-ts'].includes(header),
+    );
     const name = Buffer.from(key ?? []).toString('latin1');
     (byKey[name] ??= []).push({ headers: Object.fromEntries(own), value: Buffer.from(value ?? []).toString('base64') });
   }

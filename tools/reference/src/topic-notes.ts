@@ -27,7 +27,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
       'be empty, which readers must treat as absent, like Prometheus does. It has the headers of samples except ' +
       'replica-label and snappy-bytes, plus epoch, source-partition, source-offset, high-ts, watermark and seen-ts (the newest ' +
       'timestamp that the replica had sent). `replica` may be a standby. `fill` is set on samples that close a hole ' +
-      'or have waited for that, and is the offset at which this was decided. `held-ts` is the oldest sample of a new or returning series that still waits. `out-of-order: true` means that' +
+      'or have waited for that, and is the offset at which this was decided. `held-ts` is the oldest sample of a new or returning series that still waits, and `held-marker-ts` the oldest stale marker that waits and lies close to its series’ last sample. `out-of-order: true` means that' +
       ' every sample is older than the last one of its series. A record of kind `watermark` has no key or value, ' +
       'only the headers version, kind and watermark (Unix ms). Subsequent samples are newer than the watermark ' +
       'unless they are late, which their min-ts shows. A record of kind `carried` holds samples already emitted ' +

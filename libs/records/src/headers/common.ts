@@ -42,6 +42,7 @@ export const HEADER = {
   watermark: 'watermark',
   pastWatermark: 'past-watermark',
   heldFrom: 'held-ts',
+  heldMarker: 'held-marker-ts',
   outOfOrder: 'out-of-order',
   alerts: 'alerts',
   withheld: 'withheld',

@@ -124,6 +124,8 @@ export interface DedupedHeaders extends CommonHeaders {
   readonly watermarkMs?: number;
   /** The oldest sample of this key that dedup holds back, and that the pace of its series does not announce. Unix ms. */
   readonly heldFromMs?: number;
+  /** The oldest such stale marker, which concerns only a series that has no later sample. Unix ms. */
+  readonly heldMarkerMs?: number;
   /** The record holds only samples that are older than their series' latest and were not emitted before. */
   readonly outOfOrder?: true;
 }
@@ -138,6 +140,7 @@ export function encodeDedupedHeaders(headers: DedupedHeaders): RecordHeaders {
   if (headers.seenTimestampMs !== undefined) encoded[HEADER.seenTimestamp] = String(headers.seenTimestampMs);
   if (headers.watermarkMs !== undefined) encoded[HEADER.watermark] = String(headers.watermarkMs);
   if (headers.heldFromMs !== undefined) encoded[HEADER.heldFrom] = String(headers.heldFromMs);
+  if (headers.heldMarkerMs !== undefined) encoded[HEADER.heldMarker] = String(headers.heldMarkerMs);
   if (headers.outOfOrder === true) encoded[HEADER.outOfOrder] = 'true';
   return encoded;
 }
@@ -160,6 +163,7 @@ export function decodeDedupedHeaders(headers: RecordHeaders): HeaderResult<Dedup
   const seenTimestampMs = reader.integer(HEADER.seenTimestamp);
   const watermarkMs = reader.integer(HEADER.watermark);
   const heldFromMs = reader.integer(HEADER.heldFrom);
+  const heldMarkerMs = reader.integer(HEADER.heldMarker);
   decoded.sourcePartition = reader.requiredInteger(HEADER.sourcePartition, 0);
   decoded.sourceOffset = reader.requiredInteger(HEADER.sourceOffset, 0);
   if (epoch !== undefined) decoded.epoch = epoch;
@@ -168,6 +172,7 @@ export function decodeDedupedHeaders(headers: RecordHeaders): HeaderResult<Dedup
   if (seenTimestampMs !== undefined) decoded.seenTimestampMs = seenTimestampMs;
   if (watermarkMs !== undefined) decoded.watermarkMs = watermarkMs;
   if (heldFromMs !== undefined) decoded.heldFromMs = heldFromMs;
+  if (heldMarkerMs !== undefined) decoded.heldMarkerMs = heldMarkerMs;
   if (reader.text(HEADER.outOfOrder) === 'true') decoded.outOfOrder = true;
   return reader.problem ?? { ok: true, headers: decoded };
 }

@@ -3,6 +3,7 @@ import { SampleIndexFilter } from '@tandem/remote-write';
 import { BodyRewriter } from '../output/body-rewriter.ts';
 import { writeDeduped } from '../output/deduped-output.ts';
 import { tallyKeyOf } from '../output/tally.ts';
+import { NOTHING_HELD } from '../output/watermark.ts';
 import { keyText, type ReplicaRecord } from '../replica-record.ts';
 import { wasSentBefore } from './copy.ts';
 import { type Moment, noteChoice } from './moment.ts';
@@ -31,8 +32,8 @@ export class Decisions {
   isWaiting = false;
   /** The oldest last sample among the waiting series that the watermark waits for, Unix ms. */
   waitingFromMs = Infinity;
-  /** The oldest waiting sample that the pace of its series does not announce, Unix ms. */
-  heldFromMs = Infinity;
+  /** What waits although the pace of its series does not announce it. */
+  readonly held = { ...NOTHING_HELD };
   /** The earliest time that a replica had reached with an emitted sample, Unix ms. */
   seenFromMs = Infinity;
   /** Whether a series has changed its source or has ended. */
@@ -49,7 +50,7 @@ export class Decisions {
       this.#decide(row, marksOrphans);
       if (!view.isOpen(row, situation)) view.open.delete(row);
     }
-    options.state.watermark.noteHeld(keyText(stream.key), this.heldFromMs);
+    options.state.watermark.noteHeld(keyText(stream.key), this.held.sampleMs, this.held.markerMs);
     for (const round of this.#rounds) await this.#emit(round);
     if (this.#orphans.length > 0) await markOrphans(this.#moment, this.#orphans);
   }
@@ -99,7 +100,8 @@ export class Decisions {
       // Another replica's marker may follow a sample at any distance.
       const first = samples.find(({ isStale }, at) => at >= newerFrom && isStale === isRunning);
       if (first === undefined || (isRunning && first.timestampMs >= lastMs + intervalMs / 2)) continue;
-      this.heldFromMs = Math.min(this.heldFromMs, first.timestampMs);
+      const kind = isRunning ? 'markerMs' : 'sampleMs';
+      this.held[kind] = Math.min(this.held[kind], first.timestampMs);
     }
   }
 

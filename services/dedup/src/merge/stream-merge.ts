@@ -4,6 +4,7 @@ import { replicaStateOf } from '../election/cluster-state.ts';
 import type { RecordFilter } from '../output/record-filter.ts';
 import type { Source } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
+import { NOTHING_HELD } from '../output/watermark.ts';
 import { keyText, type ReplicaRecord } from '../replica-record.ts';
 import type { FillSettingsOf } from '../settings/output-settings.ts';
 import { Decisions } from './decisions.ts';
@@ -147,7 +148,7 @@ export class StreamMerge {
     const { elected } = this.state;
     if (elected === undefined) {
       this.#reportFill(undefined, position);
-      this.#options.state.watermark.setHeld(this.#key, Infinity);
+      this.#options.state.watermark.setHeld(this.#key, NOTHING_HELD);
       return undefined;
     }
     const preparing = this.#prepare(elected, position);
@@ -161,7 +162,7 @@ export class StreamMerge {
     this.#isWaiting = false;
     this.waitingFromMs = Infinity;
     if (view.open.size > 0) return this.#decide(moment, position, marksOrphans);
-    this.#options.state.watermark.setHeld(this.#key, Infinity);
+    this.#options.state.watermark.setHeld(this.#key, NOTHING_HELD);
     return undefined;
   }
 
@@ -185,7 +186,7 @@ export class StreamMerge {
     await decisions.run(marksOrphans);
     this.#isWaiting = decisions.isWaiting;
     this.waitingFromMs = decisions.waitingFromMs;
-    this.#options.state.watermark.setHeld(this.#key, decisions.heldFromMs);
+    this.#options.state.watermark.setHeld(this.#key, decisions.held);
     if (decisions.hasSwitched) this.#survey(moment, position, false);
     else this.#expectSurvey(decisions.seenFromMs + GRACE_MS);
   }

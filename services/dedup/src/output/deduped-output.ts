@@ -60,8 +60,9 @@ export function writeDeduped(
   const { minTimestampMs, maxTimestampMs: timestampMs } = part;
   const key = keyText(source.key);
   const headers = buildHeaders(options, source, passed);
-  const heldFromMs = state.watermark.heldFromMs(key);
-  if (heldFromMs !== undefined) headers.heldFromMs = heldFromMs;
+  const { sampleMs, markerMs } = state.watermark.heldBy(key);
+  if (sampleMs !== Infinity) headers.heldFromMs = sampleMs;
+  if (markerMs !== Infinity) headers.heldMarkerMs = markerMs;
   const record = {
     topic: topics.deduped,
     partition,

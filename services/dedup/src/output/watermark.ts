@@ -8,6 +8,14 @@ export interface WatermarkHold {
   readonly lastMs: number;
 }
 
+/** The oldest sample and the oldest stale marker that a key holds back, Unix ms, or `Infinity`. */
+export interface Held {
+  readonly sampleMs: number;
+  readonly markerMs: number;
+}
+
+export const NOTHING_HELD: Held = { sampleMs: Infinity, markerMs: Infinity };
+
 /** The minimum log time between two watermarks. */
 const INTERVAL_MS = 1000;
 /** A gap between two records counts at most this much toward each key's timeout. */
@@ -37,7 +45,7 @@ interface Frontier {
  * on takeovers as well as on the log, but its guarantee holds regardless.
  */
 export class Watermark {
-  readonly #heldFromMs = new Map<string, number>();
+  readonly #held = new Map<string, Held>();
   readonly #settings: WatermarkSettings;
   readonly #frontiers = new Map<string, Frontier>();
   #currentMs: number;
@@ -65,21 +73,21 @@ export class Watermark {
   }
 
   /**
-   * Returns the oldest sample that a key holds back although the pace of its series does not announce it, Unix ms. A
-   * consumer that runs ahead of the watermark cannot tell that such a sample is missing.
+   * Returns what a key holds back although the pace of its series does not announce it. A consumer that runs ahead
+   * of the watermark cannot tell that such a sample is missing.
    */
-  heldFromMs(key: string): number | undefined {
-    return this.#heldFromMs.get(key);
+  heldBy(key: string): Held {
+    return this.#held.get(key) ?? NOTHING_HELD;
   }
 
-  /** @param fromMs is `Infinity` if the key holds no such sample */
-  setHeld(key: string, fromMs: number): void {
-    if (fromMs === Infinity) this.#heldFromMs.delete(key);
-    else this.#heldFromMs.set(key, fromMs);
+  setHeld(key: string, held: Held): void {
+    if (Math.min(held.sampleMs, held.markerMs) === Infinity) this.#held.delete(key);
+    else this.#held.set(key, held);
   }
 
-  noteHeld(key: string, timestampMs: number): void {
-    this.setHeld(key, Math.min(timestampMs, this.heldFromMs(key) ?? Infinity));
+  noteHeld(key: string, sampleMs: number, markerMs = Infinity): void {
+    const known = this.heldBy(key);
+    this.setHeld(key, { sampleMs: Math.min(sampleMs, known.sampleMs), markerMs: Math.min(markerMs, known.markerMs) });
   }
 
   /** Starts waiting for a key whose progress is unknown. */

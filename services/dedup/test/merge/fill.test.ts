@@ -48,7 +48,9 @@ const seriesIn = (out: readonly string[], metric: string): readonly string[] =>
 /** Returns the output without the partition-wide watermarks and `high-ts`. */
 function bytesOf(storage: SimulatedStorage): readonly string[] {
   return bodiesOf(storage).map(({ headers, value }) => {
-    const own = Object.entries(headers).filter(([name]) => !['high-ts', 'watermark', 'held-ts'].includes(name));
+    const own = Object.entries(headers).filter(
+      ([name]) => !['high-ts', 'watermark', 'held-ts', 'held-marker-ts'].includes(name),
+    );
     return `${JSON.stringify(own)} ${Buffer.from(value ?? []).toString('base64')}`;
   });
 }

@@ -120,7 +120,9 @@ describe('a spread cluster whose elected replica cannot scrape a target', () => 
   test('has the same output regardless of crashes', async () => {
     const bytesOf = (storage: SimulatedStorage): readonly string[] =>
       bodiesOf(storage).map(({ headers, value }) => {
-        const own = Object.entries(headers).filter(([name]) => !['high-ts', 'watermark', 'held-ts'].includes(name));
+        const own = Object.entries(headers).filter(
+          ([name]) => !['high-ts', 'watermark', 'held-ts', 'held-marker-ts'].includes(name),
+        );
         return `${JSON.stringify(own)} ${Buffer.from(value ?? []).toString('base64')}`;
       });
     const byKey = (lines: readonly string[]): readonly string[] => lines.toSorted();

@@ -21,13 +21,13 @@ export function loadRecord(
   let selected = 0;
   const problem = readBody(record, maxDecodedBytes, (headers, { minTimestampMs, maxTimestampMs }) => {
     hasSamples = true;
-    const { tenant, pair, shard, heldFromMs } = headers;
+    const { tenant, pair, shard, heldFromMs, heldMarkerMs } = headers;
     const stage = evaluator.windows.stageOf(tenant);
     stage.markSeen(minTimestampMs, maxTimestampMs);
     if (pair !== undefined) stage.clusters.markSeen(pair.cluster, minTimestampMs, maxTimestampMs);
     const name = { tenant, cluster: pair?.cluster ?? '' };
     const receivedAtMs = Math.min(headers.receivedAtMs, record.timestampMs);
-    const delivery = { oldestMs: minTimestampMs, newestMs: maxTimestampMs, receivedAtMs, heldFromMs };
+    const delivery = { oldestMs: minTimestampMs, newestMs: maxTimestampMs, receivedAtMs, heldFromMs, heldMarkerMs };
     const sender = evaluator.senders.heard(JSON.stringify([tenant, name.cluster, shard]), name, delivery);
     return timedReader({ evaluator, stage, sender, oldestMs: minTimestampMs, observer, onSelected: () => selected++ });
   });

@@ -6,6 +6,22 @@ import { SeriesPace } from '../../src/engine/leaves/series-pace.ts';
 /** A request has the samples of some series at one time, in seconds. */
 type Request = readonly [at: number, ...series: number[]];
 
+/** Returns the time in seconds before which neither of two series has another sample to come. */
+function expectedAfter(requests: readonly Request[], cluster: string, heldMarkerMs?: number): number {
+  const sender = new Sender({ tenant: 't', cluster });
+  const selection = sender.selectionOf([]);
+  const pace = new SeriesPace();
+  for (const series of [0, 1]) pace.open(series, series, selection);
+  for (const [at, ...all] of requests) {
+    const timeMs = at * 1000;
+    sender.note({ oldestMs: timeMs, newestMs: timeMs, receivedAtMs: timeMs, heldFromMs: undefined, heldMarkerMs });
+    for (const series of all) pace.add(series, timeMs, 1);
+  }
+  selection.nextMs = Infinity;
+  pace.survey(0);
+  return selection.nextMs / 1000;
+}
+
 const TOGETHER: readonly Request[] = [0, 15, 30].map((at) => [at, 0, 1]);
 const APART: readonly Request[] = [0, 15, 30].flatMap((at): Request[] => [
   [at, 0],
@@ -18,16 +34,13 @@ test.each<[string, string, readonly Request[], number]>([
   ['is waited for if the sender has several queues', '', [...APART, [45, 0], [60, 0], [75, 0], [90, 0]], 43.5],
   ['is waited for in a pair', 'eu', [...TOGETHER, [45, 0]], 36.75],
 ])('a series that stops without a stale marker %s', (_, cluster, requests, expectedFrom) => {
-  const sender = new Sender({ tenant: 't', cluster });
-  const selection = sender.selectionOf([]);
-  const pace = new SeriesPace();
-  for (const series of [0, 1]) pace.open(series, series, selection);
-  for (const [at, ...all] of requests) {
-    const timeMs = at * 1000;
-    sender.note({ oldestMs: timeMs, newestMs: timeMs, receivedAtMs: timeMs, heldFromMs: undefined });
-    for (const series of all) pace.add(series, timeMs, 1);
-  }
-  selection.nextMs = Infinity;
-  pace.survey(0);
-  expect(selection.nextMs / 1000).toBe(expectedFrom);
+  expect(expectedAfter(requests, cluster)).toBe(expectedFrom);
+});
+
+test.each([
+  [20, 30.001],
+  [33, 33],
+  [40, 36.75],
+])('a marker of %d s that dedup holds back may belong to any series with no later sample', (at, expectedFrom) => {
+  expect(expectedAfter(TOGETHER, 'eu', at * 1000)).toBe(expectedFrom);
 });

@@ -14,6 +14,8 @@ export interface Delivery {
   readonly receivedAtMs: number;
   /** The oldest sample that dedup still holds back, among those that the pace of their series does not announce. */
   readonly heldFromMs: number | undefined;
+  /** The oldest such stale marker. */
+  readonly heldMarkerMs?: number | undefined;
 }
 
 /** How a sender has behaved in one period. A step leads from its newest timestamp to the next newer one. */
@@ -52,6 +54,7 @@ export class Sender {
   /** Its newest timestamp, but no later than the arrival. */
   newestMs = -Infinity;
   heldFromMs = Infinity;
+  heldMarkerMs = Infinity;
   readonly #share: number;
   readonly #root: Branch = { branches: new Map() };
   /** The least time that has ever lain between the samples of one record and those of the next. */
@@ -81,7 +84,7 @@ export class Sender {
     return Math.max(this.#habit.delayMs, this.#earlier.delayMs);
   }
 
-  note({ oldestMs, newestMs, receivedAtMs, heldFromMs = Infinity }: Delivery): void {
+  note({ oldestMs, newestMs, receivedAtMs, heldFromMs = Infinity, heldMarkerMs = Infinity }: Delivery): void {
     if (receivedAtMs >= this.#periodFromMs + PERIOD_MS) {
       this.#periodFromMs = receivedAtMs;
       this.#earlier = this.#habit;
@@ -98,6 +101,7 @@ export class Sender {
     this.newestMs = Math.max(this.newestMs, Math.min(newestMs, receivedAtMs));
     this.#heardAtMs = Math.max(this.#heardAtMs, receivedAtMs);
     this.heldFromMs = heldFromMs;
+    this.heldMarkerMs = heldMarkerMs;
   }
 
   /** Returns the time before which no new series can begin, given all that had arrived by `horizonMs`. */
@@ -124,7 +128,7 @@ export class Sender {
     if (branch.selection !== undefined) return branch.selection;
     branch.selection = {
       ...{ leaves: leaves.map(({ id }) => id), share: this.#share, intervalMs: 0, nextMs: -Infinity },
-      isLeftOut: this.#isLeftOut,
+      ...{ isLeftOut: this.#isLeftOut, sender: this },
     };
     this.selections.push(branch.selection);
     for (const { id } of leaves) this.leaves.add(id);
