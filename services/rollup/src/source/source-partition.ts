@@ -277,11 +277,19 @@ export class SourcePartition {
     const nowMs = now();
     const { senders } = this.#evaluator;
     const clockMs = this.#clock.watermarkAt(nowMs);
+    const sequels = senders.sequelsIn(
+      Array.from(this.#options.peers, (peer) => peer.#evaluator.senders),
+      nowMs,
+    );
     // Asking the log costs requests, so it is left to the ticks unless an evaluation waits for the answer.
-    const isWanted = !this.#hasHeard && (isTick || this.#evaluator.hasDue(clockMs, this.#horizonAt(nowMs)));
+    const isWanted =
+      !this.#hasHeard && (isTick || sequels.size > 0 || this.#evaluator.hasDue(clockMs, this.#horizonAt(nowMs)));
     const isConfirmed = isWanted && (await this.#clock.confirm(this.#position, nowMs));
     this.#hasHeard = false;
-    if (isConfirmed) senders.reach(nowMs);
+    if (isConfirmed) {
+      senders.reach(nowMs);
+      senders.follow(sequels);
+    }
     const horizon = this.#horizonAt(Math.min(nowMs, senders.horizonMs));
     if (isConfirmed || this.#evaluator.hasDue(-Infinity, horizon))
       await this.#advance(isConfirmed ? clockMs : -Infinity, this.#position - 1, horizon);

@@ -44,3 +44,21 @@ test.each([
 ])('a marker of %d s that dedup holds back may belong to any series with no later sample', (at, expectedFrom) => {
   expect(expectedAfter(TOGETHER, 'eu', at * 1000)).toBe(expectedFrom);
 });
+
+test.each<[string, string, readonly number[], number, boolean]>([
+  ['is not silent once that request would have come here too', '', [0, 15, 30, 45], 46, false],
+  ['is waited for until then', '', [0, 15, 30, 45], 45.5, true],
+  ['is waited for if the requests there are those of another sender', '', [1, 16, 31, 46], 50, true],
+  ['is waited for if it has several queues', '', [0, 15, 15, 30, 45], 50, true],
+  ['is waited for if it is a pair', 'eu', [0, 15, 30, 45], 50, true],
+])('a sender that goes on only in another partition %s', (_, cluster, elsewhere, horizon, isWaitedFor) => {
+  const senderOf = (times: readonly number[]): Sender => {
+    const sender = new Sender({ tenant: 't', cluster });
+    for (const timeMs of times.map((at) => at * 1000)) {
+      sender.note({ oldestMs: timeMs, newestMs: timeMs, receivedAtMs: timeMs, heldFromMs: undefined });
+    }
+    return sender;
+  };
+  const sequel = senderOf([0, 15, 30]).sequelIn(senderOf(elsewhere), horizon * 1000);
+  expect(sequel?.newestMs).toBe(isWaitedFor ? undefined : 45_000);
+});

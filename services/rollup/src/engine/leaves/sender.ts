@@ -60,6 +60,9 @@ export class Sender {
   /** The least time that has ever lain between the samples of one record and those of the next. */
   #closestMs = Infinity;
   #heardAtMs = -Infinity;
+  /** Its last two records. */
+  #last: Delivery | undefined;
+  #beforeLast: Delivery | undefined;
   #periodFromMs = -Infinity;
   #habit = noHabit();
   #earlier = noHabit();
@@ -84,7 +87,10 @@ export class Sender {
     return Math.max(this.#habit.delayMs, this.#earlier.delayMs);
   }
 
-  note({ oldestMs, newestMs, receivedAtMs, heldFromMs = Infinity, heldMarkerMs = Infinity }: Delivery): void {
+  note(delivery: Delivery): void {
+    const { oldestMs, newestMs, receivedAtMs, heldFromMs = Infinity, heldMarkerMs = Infinity } = delivery;
+    this.#beforeLast = this.#last;
+    this.#last = delivery;
     if (receivedAtMs >= this.#periodFromMs + PERIOD_MS) {
       this.#periodFromMs = receivedAtMs;
       this.#earlier = this.#habit;
@@ -102,6 +108,22 @@ export class Sender {
     this.#heardAtMs = Math.max(this.#heardAtMs, receivedAtMs);
     this.heldFromMs = heldFromMs;
     this.heldMarkerMs = heldMarkerMs;
+  }
+
+  /**
+   * The series of senders that are no pair are spread over the partitions. Returns the request that has followed the
+   * last one with series for this partition, if it had none and so shows that the sender is not silent.
+   *
+   * @param other the same key in another partition
+   */
+  sequelIn(other: Sender, horizonMs: number): Delivery | undefined {
+    const shared = other.#beforeLast;
+    const next = other.#last;
+    if (this.name.cluster !== '' || shared === undefined || next === undefined) return undefined;
+    const isSameRequest = shared.receivedAtMs === this.#last?.receivedAtMs && shared.newestMs === this.#last.newestMs;
+    const isSingleQueue = Math.min(this.#closestMs, other.#closestMs) >= OWN_SHARE * (next.oldestMs - shared.newestMs);
+    const isLater = next.oldestMs > shared.newestMs && next.receivedAtMs + MARGIN_MS <= horizonMs;
+    return isSameRequest && isSingleQueue && isLater ? next : undefined;
   }
 
   /** Returns the time before which no new series can begin, given all that had arrived by `horizonMs`. */

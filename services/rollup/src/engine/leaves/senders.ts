@@ -48,6 +48,25 @@ export class Senders {
     return sender;
   }
 
+  /** Finds the requests up to a horizon that only other partitions have had a part of. */
+  sequelsIn(partitions: readonly Senders[], horizonMs: number): ReadonlyMap<Sender, Delivery> {
+    const sequels = new Map<Sender, Delivery>();
+    for (const [key, sender] of this.#byKey) {
+      for (const partition of partitions) {
+        const other = partition.#byKey.get(key);
+        const sequel = other && sender.sequelIn(other, horizonMs);
+        if (sequel !== undefined) sequels.set(sender, sequel);
+      }
+    }
+    return sequels;
+  }
+
+  /** Notes those requests, once the horizon has been reached. */
+  follow(sequels: ReadonlyMap<Sender, Delivery>): void {
+    for (const [sender, delivery] of sequels) sender.note(delivery);
+    this.#isSurveyed &&= sequels.size === 0;
+  }
+
   paceOf(stage: SourceStage): SeriesPace {
     const pace = this.#paces.get(stage) ?? new SeriesPace();
     this.#paces.set(stage, pace);
