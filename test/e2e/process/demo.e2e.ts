@@ -28,6 +28,7 @@ describe('tandem demo', () => {
     expect(output).toContain('twice: 0, out of order: 0');
     expect(output).toMatch(/results of the rule: [1-9]\d*, notifications: 1$/m);
     expect(output).not.toMatch(/^ +(?:NO|!) /m);
+    expect(output).not.toContain('level=info');
     expect(exit).toEqual({ code: 0, signal: null });
   });
 
@@ -56,7 +57,7 @@ describe('tandem demo', () => {
     });
     const sent = (await (await fetch(`${url}api/v2/alerts`)).json()) as readonly { readonly generatorURL: string }[];
     expect(sent).toMatchObject([{ labels, annotations }]);
-    const [, question = ''] = sent[0]?.generatorURL.split('/#/rules/why?') ?? [];
+    const [, question = ''] = sent[0]?.generatorURL.split(`${url}#/rules/why?`) ?? [];
     const why: unknown = await (await fetch(`${url}api/v1/console/views/whyAlert?${question}`)).json();
     expect(why).toMatchObject({
       ...{ cause: 'told', alert: { value: '10' } },

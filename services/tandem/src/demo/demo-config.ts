@@ -34,6 +34,7 @@ export function demoConfig(directory: string, { sinkUrl, webhookUrl, failoverTim
   });
   const config = configFromText(
     JSON.stringify({
+      log: { level: 'error' },
       storage: { path: join(directory, 'data') },
       web: { listen_address: `${LOOPBACK}:0`, allowed_hosts: ['localhost'], allowed_origins: [] },
       // Rules would wait for further partitions to be found idle.

@@ -162,9 +162,10 @@ async function ledgerRows({ log }: TandemProcess, { stream, ingest }: TandemConf
 }
 
 async function startPipeline(config: TandemConfig, logger: RootLogger): Promise<TandemProcess> {
+  let current = config;
   const pipeline = await composeProcess({
     config,
-    readConfig: () => config,
+    readConfig: () => current,
     services: SERVICES,
     defaultAddress: { host: LOOPBACK, port: 0 },
     logger,
@@ -174,5 +175,9 @@ async function startPipeline(config: TandemConfig, logger: RootLogger): Promise<
     version: VERSION,
   });
   await pipeline.app.start();
+  // Alerts link to the console, whose port is known only now.
+  const alerting = { ...config.rollup.alerting, external_url: new URL(pipeline.server.url) };
+  current = { ...config, rollup: { ...config.rollup, alerting } };
+  await pipeline.reload();
   return pipeline;
 }

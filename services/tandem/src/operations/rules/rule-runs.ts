@@ -34,6 +34,8 @@ export interface RanRule extends Pick<TestedRule, 'name' | 'group' | 'line' | 'u
 /** It consists of plain data, so that it can be sent to another process. */
 export interface RuleRuns extends Pick<BacktestOutcome, 'range' | 'samples' | 'suppliers' | 'warnings' | 'isFinished'> {
   readonly rules: readonly RanRule[];
+  /** Whether the tenant has samples, but all are too new to be known as complete. */
+  readonly isTooEarly: boolean;
 }
 
 /** Runs rules over the log. Beside each alerting rule runs one that records what it watches. */
@@ -86,7 +88,8 @@ export async function runRules(
       run: hasRun ? run : undefined,
     };
   });
-  return { range, samples, suppliers, warnings, isFinished, rules };
+  const isTooEarly = isFinished && range === undefined && Number.isFinite(outcome.logBeginsMs);
+  return { range, samples, suppliers, warnings, isFinished, rules, isTooEarly };
 }
 
 /** A comparison hides the values that do not pass it, and those show how near an alert came. */

@@ -55,12 +55,16 @@ export async function tryRules(log: RecordReader, request: TrialRequest, limits:
   if (past === undefined || rules.every(({ refusal }) => refusal !== undefined)) return planned;
   const running = groups.map((group) => inFinerSteps(group, past.nowMs - past.fromMs));
   const tried = running.filter(({ file }) => file === FILE);
-  const runs = await runRules(log, past.settings, { ...past, ...limits, toMs: past.nowMs, tried, running });
+  const backtest = { ...past, ...limits, toMs: past.nowMs, tried, running };
+  const settled = await runRules(log, past.settings, backtest);
+  // Someone who has only just begun to send should see a result too.
+  const runs = settled.isTooEarly ? await runRules(log, { ...past.settings, settledAfterMs: 0 }, backtest) : settled;
   const unread = aggregated.length > 0 && runs.rules.some(({ unmatched }) => unmatched.length > 0);
   const warnings = [
     ...planned.warnings,
     ...runs.warnings,
     ...stopNote(runs),
+    ...(settled.isTooEarly ? ['the samples are so new that some may still be on their way'] : []),
     ...(unread ? ['the results of stream aggregations are not read'] : []),
   ];
   const evaluated = runs.range && { tenant: past.tenant, samples: runs.samples };

@@ -1,4 +1,5 @@
 import { formatMatchers, matchesAll } from '@tandem/alertmanager';
+import { summarizeDecision } from '@tandem/alerts';
 import type { AlertWhy, Cause } from '@tandem/console/api/why';
 import { LogError, type RecordReader, topicName } from '@tandem/log';
 import type { Label, Matcher } from '@tandem/prometheus/series';
@@ -85,7 +86,7 @@ export async function traceDelivery(
   const own =
     why.targets.length === 0
       ? nothingDecided(why, query)
-      : why.targets.slice(0, MAX_TARGETS).map((target) => `${target.target}: ${verdict(target, atMs)}`);
+      : why.targets.slice(0, MAX_TARGETS).flatMap((target) => stepsOf(target, firedMs, atMs));
   return { ...judge(why.targets, matchers), steps: [...own, ...others], filter: formatMatchers(matchers), atMs };
 }
 
@@ -106,6 +107,18 @@ async function decisionsOn(
     if (error instanceof LogError && error.reason === 'unknown-topic') return undefined;
     throw error;
   }
+}
+
+/** Once the first notification has gone out, the decision that stands is only that there is nothing new. */
+function stepsOf(target: TargetWhy, firedMs: number, atMs: number): readonly string[] {
+  const first = target.around.find(
+    ({ outcome, decidedAtMs }) => outcome === 'sent' && decidedAtMs >= firedMs && decidedAtMs <= atMs,
+  );
+  const isCurrent = first === undefined || first === decisive(target).sent;
+  const earlier = isCurrent
+    ? []
+    : [`at ${formatTime(first.decidedAtMs)}, ${first.instance}: ${summarizeDecision(first)}`];
+  return [...earlier, verdict(target, atMs)].map((step) => `${target.target}: ${step}`);
 }
 
 function judge(targets: readonly TargetWhy[], matchers: readonly Matcher[]): Pick<Delivery, 'cause' | 'outcome'> {

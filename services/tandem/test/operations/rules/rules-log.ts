@@ -66,13 +66,13 @@ export const RUNNING: GroupReport = {
 };
 
 /** Returns a log with the samples of two clusters of the tenant t, and the snapshots of {@link RUNNING}. */
-export async function rulesLog(): Promise<MemoryLog> {
+export async function rulesLog(end = END, hasWatermarks = true): Promise<MemoryLog> {
   let nowMs = T0;
   const log = await emptyLog(() => nowMs);
   const runner = new RuleRunner(planGroups(groups, { maxWindowMs: Infinity, defaultStepMs: MINUTE }).groups);
   runner.begin({ fromMs: () => T0 });
   const held: ReturnType<typeof encodeSnapshot>[] = [];
-  for (let minute = 0; minute <= END; minute++) {
+  for (let minute = 0; minute <= end; minute++) {
     nowMs = at(minute);
     const isBusy = BUSY.some(([from, to]) => minute >= from && minute <= to);
     const hosts = [
@@ -89,9 +89,10 @@ export async function rulesLog(): Promise<MemoryLog> {
       const body = compress(encode('v1', [{ labels, samples: [{ timestampMs: nowMs, value }] }]));
       await log.append([{ topic: TOPICS.deduped, partition: 0, key: null, value: body, headers }]);
     }
-    await log.append([
-      { topic: TOPICS.deduped, partition: 0, key: null, value: null, headers: encodeWatermark(nowMs) },
-    ]);
+    if (hasWatermarks)
+      await log.append([
+        { topic: TOPICS.deduped, partition: 0, key: null, value: null, headers: encodeWatermark(nowMs) },
+      ]);
     if (minute === FAILOVER)
       await log.append([
         electionOutput({ replica: 'b', previousReplica: 'a', reason: 'failover', electedAtMs: nowMs }),

@@ -128,6 +128,16 @@ describe('on the past of the log', () => {
     });
   });
 
+  it('samples that no watermark has passed are evaluated if there are no others', async () => {
+    const young = await rulesLog(1, false);
+    const result = await trial('load', { past: { ...past, fromMs: at(-60), nowMs: at(1) } }, NO_LIMITS, young);
+    await young.close();
+    expect(result).toMatchObject({
+      rules: [{ run: { seriesCount: 2 } }],
+      warnings: expect.arrayContaining([expect.stringContaining('so new')]),
+    });
+  });
+
   it('the editor gets the names of one tenant', async () => {
     const names = await readSeriesNames(log, { ...SETTINGS, tenant: 't', fromMs: at(60) });
     expect(names.get('load')?.get('host')).toEqual(new Set(['x', 'y']));

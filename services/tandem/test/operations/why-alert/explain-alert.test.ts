@@ -115,6 +115,13 @@ describe('an alert that fired', () => {
     expect(answer.others.map(({ activeAtMs }) => activeAtMs)).toEqual([at(100), at(70), at(10)]);
   });
 
+  it('has its first notification beside the decision that stands', async () => {
+    expect((await why('Busy', 49)).delivery?.steps).toEqual([
+      expect.stringContaining(`at ${time(44)}, a: sent`),
+      expect.stringContaining('has not changed its decision'),
+    ]);
+  });
+
   it('is found by the id in its link, and by no other', async () => {
     const { alert } = await why('Busy', 43);
     expect((await why('Busy', 43, {}, alert?.id)).alert).toEqual(alert);
