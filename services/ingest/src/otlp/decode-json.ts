@@ -2,7 +2,7 @@
 import { countValues } from '@tandem/go/json';
 import protobuf, { type Field, type Type } from 'protobufjs/light.js';
 
-import { type ExportRequest, loadType, RefusedRequest, SMALLER_BATCHES } from './messages.ts';
+import { loadType, RefusedRequest, type ResourceMetrics, SMALLER_BATCHES } from './messages.ts';
 
 /** This allows for a data point with three attributes. Each value may take 100 bytes of memory. */
 const VALUES_PER_POINT = 16;
@@ -19,13 +19,13 @@ const REQUEST = loadType('ExportMetricsServiceRequest');
  * @param maxPoints sets how many values the body may have
  * @throws {Error} if the body is malformed or too large
  */
-export function decodeJson(bytes: Buffer, maxPoints: number): ExportRequest {
+export function decodeJson(bytes: Buffer, maxPoints: number): Iterable<ResourceMetrics> {
   const maxValues = maxPoints * VALUES_PER_POINT;
   if (bytes.length > maxValues && countValues(bytes) > maxValues) {
     throw new RefusedRequest(413, 'too-large', `the request has too many fields: ${SMALLER_BATCHES}`);
   }
   const json: unknown = bytes.length === 0 ? {} : JSON.parse(bytes.toString().replace(LONG_INTEGER, '$1"$2"'));
-  return toMessage(REQUEST, json, 0) as ExportRequest;
+  return (toMessage(REQUEST, json, 0) as { resourceMetrics: ResourceMetrics[] }).resourceMetrics;
 }
 
 function toMessage(type: Type, json: unknown, depth: number): object {

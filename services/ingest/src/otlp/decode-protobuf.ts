@@ -1,12 +1,12 @@
 import protobuf, { type Long, type Message, type Reader } from 'protobufjs/light.js';
 
-import { type ExportRequest, loadType, RefusedRequest, SMALLER_BATCHES } from './messages.ts';
+import { loadType, RefusedRequest, type ResourceMetrics, SMALLER_BATCHES, toNumber } from './messages.ts';
 
 /**
  * Two bytes of a body can become an object of 150, so each field is charged by the memory that it may take. The budget
- * allows for a data point with 24 attributes that other points have too, or with one of its own and 8 such.
+ * allows for the most data points with 22 attributes each, if those repeat.
  */
-const COST = { perPoint: 64, number: 1, bucket: 4, object: 8, knownAttribute: 2 };
+const COST = { perPoint: 64, number: 1, bucket: 4, object: 16, knownAttribute: 2 };
 
 const LENGTH_DELIMITED = 2;
 
@@ -36,9 +36,10 @@ class RequestReader extends protobuf.BufferReader {
     return tag;
   }
 
+  /** Only bucket counts have this type. A small number takes a tenth of the memory of a `Long`. */
   override uint64(): Long {
     this.#spend(COST.bucket);
-    return super.uint64();
+    return toNumber(super.uint64()) as unknown as Long;
   }
 
   /** One broken character must not cost the whole batch, so it becomes U+FFFD. */
@@ -101,10 +102,20 @@ Object.assign(KEY_VALUE, {
   decode: (reader: RequestReader, length: number, _: undefined, depth: number) => reader.attribute(length, depth),
 });
 
+const RESOURCE = REQUEST.root.lookupType('ResourceMetrics');
+const RESOURCE_TAG = 0x0a;
+
 /**
+ * Decodes one resource at a time, so that its objects are garbage before the collector has to copy them.
+ *
  * @param maxPoints sets how many fields the body may have
  * @throws {Error} if the body is malformed or too large
  */
-export function decodeProtobuf(bytes: Buffer, maxPoints: number): ExportRequest {
-  return REQUEST.decode(new RequestReader(bytes, maxPoints * COST.perPoint)) as unknown as ExportRequest;
+export function* decodeProtobuf(bytes: Buffer, maxPoints: number): Iterable<ResourceMetrics> {
+  const reader = new RequestReader(bytes, maxPoints * COST.perPoint);
+  while (reader.pos < reader.len) {
+    const tag = reader.tag();
+    if (tag === RESOURCE_TAG) yield RESOURCE.decode(reader, reader.size()) as unknown as ResourceMetrics;
+    else reader.skipType(tag & 7, 0, tag >>> 3);
+  }
 }

@@ -27,8 +27,8 @@ export const SMALLER_BATCHES = 'send smaller batches (send_batch_max_size in the
 export type Int64 = Long | bigint;
 
 /** Returns the nearest double. */
-export function toNumber(value: Int64): number {
-  if (typeof value === 'bigint') return Number(value);
+export function toNumber(value: Int64 | number): number {
+  if (typeof value !== 'object') return Number(value);
   return (value.unsigned ? value.high >>> 0 : value.high) * 2 ** 32 + (value.low >>> 0);
 }
 
@@ -37,10 +37,6 @@ export function toMs(nanos: Int64): number {
   if (typeof nanos === 'bigint') return Number(nanos / 1_000_000n);
   const high = nanos.high >>> 0;
   return high * 4294 + Math.floor((high * 967_296 + (nanos.low >>> 0)) / 1e6);
-}
-
-export interface ExportRequest {
-  readonly resourceMetrics: readonly ResourceMetrics[];
 }
 
 export interface ResourceMetrics {
@@ -127,7 +123,7 @@ export interface ExponentialPoint extends Distribution {
 
 export interface Buckets {
   readonly offset: number;
-  readonly bucketCounts: readonly Int64[];
+  readonly bucketCounts: readonly (Int64 | number)[];
 }
 
 export interface SummaryPoint extends Distribution {

@@ -10,8 +10,8 @@ import { parseNamedPair } from '../plan/request.ts';
 import { type Refusal, refuse } from '../refusal.ts';
 import { decodeJson } from './decode-json.ts';
 import { decodeProtobuf } from './decode-protobuf.ts';
-import { type ExportRequest, loadType, RefusedRequest, SMALLER_BATCHES } from './messages.ts';
-import { countPoints, translate } from './translate.ts';
+import { loadType, RefusedRequest, type ResourceMetrics, SMALLER_BATCHES } from './messages.ts';
+import { translate } from './translate.ts';
 
 const PROTOBUF = 'application/x-protobuf';
 const JSON_TYPE = 'application/json';
@@ -90,21 +90,18 @@ class OtlpDecoder implements Decoder {
     const { maxSamples: maxPoints, maxLabels, relabeling } = limitsOf(settings.limits, tenant);
     const maxSamples = maxPoints * SAMPLES_PER_POINT;
     try {
-      const request = this.#read(bytes, settings.maxDecodedBytes, Math.max(maxPoints, MIN_DECODED_POINTS));
-      this.points = countPoints(request);
-      if (this.points > maxPoints) {
-        const message = `the request has ${this.points} data points, more than ${maxPoints}: ${SMALLER_BATCHES}`;
-        return refuse(413, 'too-many-samples', message);
-      }
-      const { body, partial } = translate(request, {
+      const resources = this.#read(bytes, settings.maxDecodedBytes, Math.max(maxPoints, MIN_DECODED_POINTS));
+      const { body, points, partial } = translate(resources, {
         config: settings.otlp,
         labels: settings.labelsOf(tenant),
         hasReplica: this.#hasReplica,
         latestMs: nowMs + settings.maxFutureMs,
         maxLabels: relabeling === undefined ? maxLabels : maxLabels * LEEWAY,
+        maxPoints,
         maxSamples,
         maxBytes: settings.maxDecodedBytes,
       });
+      this.points = points;
       // The Collector sends from ten workers at once, and each waits by itself after a failure.
       return { ok: true, protocol: 'v2', body: compress(body), isUnordered: true, maxSamples, partial };
     } catch (error) {
@@ -113,14 +110,14 @@ class OtlpDecoder implements Decoder {
     }
   }
 
-  #read(bytes: Buffer, maxBytes: number, maxPoints: number): ExportRequest {
+  *#read(bytes: Buffer, maxBytes: number, maxPoints: number): Iterable<ResourceMetrics> {
     const tooLarge = (): RefusedRequest =>
       new RefusedRequest(413, 'too-large', `the request holds more than ${maxBytes} bytes: ${SMALLER_BATCHES}`);
     try {
       const plain =
         this.encoding === 'gzip' ? gunzipSync(bytes, { maxOutputLength: maxBytes, chunkSize: 65_536 }) : bytes;
       if (plain.length > maxBytes) throw tooLarge();
-      return this.#isJson ? decodeJson(plain, maxPoints) : decodeProtobuf(plain, maxPoints);
+      yield* this.#isJson ? decodeJson(plain, maxPoints) : decodeProtobuf(plain, maxPoints);
     } catch (error) {
       if (error instanceof RefusedRequest) throw error;
       const { code, message } = error as NodeJS.ErrnoException;

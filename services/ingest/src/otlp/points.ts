@@ -27,11 +27,13 @@ import {
 export class Family {
   readonly out: SeriesWriter;
   readonly name: Label;
+  readonly unit: string;
   readonly #suffixed = new Map<string, Label>();
   readonly #bounds = new Map<number, Label>();
 
-  constructor(out: SeriesWriter, name: string) {
+  constructor(out: SeriesWriter, name: string, unit = '') {
     this.out = out;
+    this.unit = unit;
     this.name = label('__name__', name);
   }
 

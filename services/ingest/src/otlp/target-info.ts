@@ -7,15 +7,17 @@ import { type Label, label, type SeriesWriter } from './series-writer.ts';
 /** Half of PromQL's lookback, so that every point of a resource finds a `target_info`. */
 const STEP_MS = 150_000;
 
-/** One point with a wrong clock must not add millions of samples, so steps cover only a resource's last day. */
-const MAX_STEPS = 576;
+/**
+ * One point with a wrong clock must not add millions of samples. If a resource's points cover more than this, only the
+ * steps that have a point get one.
+ */
+const MAX_FILLED_MS = 3_600_000;
 
-/** The time that the points of one resource and one sender cover. */
+/** The times of the points of one resource and one sender. */
 interface Span {
   readonly cluster: string;
   readonly replica: string;
-  fromMs: number;
-  toMs: number;
+  readonly timesMs: number[];
 }
 
 /**
@@ -53,11 +55,10 @@ export class TargetInfo {
     let span = this.#span;
     if (span?.cluster !== cluster || span.replica !== replica) {
       const key = JSON.stringify([cluster, replica]);
-      span = this.#span = this.#spans.get(key) ?? { cluster, replica, fromMs: timeMs, toMs: timeMs };
+      span = this.#span = this.#spans.get(key) ?? { cluster, replica, timesMs: [] };
       this.#spans.set(key, span);
     }
-    span.fromMs = Math.min(span.fromMs, timeMs);
-    span.toMs = Math.max(span.toMs, timeMs);
+    if (span.timesMs.at(-1) !== timeMs) span.timesMs.push(timeMs);
   }
 
   /** @param own the labels of the resource whose points were just added, if it has a `target_info` */
@@ -79,7 +80,7 @@ export class TargetInfo {
     }
   }
 
-  #add(own: readonly Label[], { cluster, replica, fromMs, toMs }: Span): void {
+  #add(own: readonly Label[], { cluster, replica, timesMs: pointsMs }: Span): void {
     const pair = [label(this.#ha.clusterLabel, cluster, RANK.fixed), label(this.#ha.replicaLabel, replica, RANK.fixed)];
     const labels = resolve([...own, ...pair.filter(({ value }) => value !== '')]);
     const key = JSON.stringify(labels.map(({ name, value }) => [name, value]));
@@ -87,9 +88,18 @@ export class TargetInfo {
     this.#series.set(key, series);
     const { timesMs } = series;
     const before = timesMs.size;
-    const skipped = Math.max(0, Math.ceil((toMs - fromMs) / STEP_MS) - MAX_STEPS);
-    timesMs.add(fromMs).add(toMs);
-    for (let atMs = fromMs + skipped * STEP_MS; atMs < toMs; atMs += STEP_MS) timesMs.add(atMs);
+    for (const timeMs of stepsOf(pointsMs)) timesMs.add(timeMs);
     this.#out.expect((this.#samples += timesMs.size - before), (this.#bytes += key.length));
   }
+}
+
+/** Returns the earliest time, the steps after it and the latest time. */
+function stepsOf(pointsMs: readonly number[]): readonly number[] {
+  const fromMs = pointsMs.reduce((a, b) => Math.min(a, b));
+  const toMs = pointsMs.reduce((a, b) => Math.max(a, b));
+  const steps =
+    toMs - fromMs > MAX_FILLED_MS
+      ? pointsMs.map((timeMs) => Math.floor((timeMs - fromMs) / STEP_MS))
+      : Array.from({ length: Math.ceil((toMs - fromMs) / STEP_MS) }, (_, step) => step);
+  return [...steps.map((step) => fromMs + step * STEP_MS), toMs];
 }

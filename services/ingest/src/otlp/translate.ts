@@ -4,7 +4,15 @@ import type { OtlpConfig } from '../config.ts';
 import type { PartialRefusal } from '../plan/records.ts';
 import { type RefusalReason, refuse } from '../refusal.ts';
 import { Labeler } from './labels.ts';
-import { type Data, type ExportRequest, type Metric, type Point, type ResourceMetrics, toMs } from './messages.ts';
+import {
+  type Data,
+  type Metric,
+  type Point,
+  RefusedRequest,
+  type ResourceMetrics,
+  SMALLER_BATCHES,
+  toMs,
+} from './messages.ts';
 import { metricName, unitName } from './names.ts';
 import {
   Family,
@@ -27,6 +35,7 @@ export interface TranslateOptions {
   /** Later points are rejected. Unix ms. */
   readonly latestMs: number;
   /** These bound the result, and so the work. */
+  readonly maxPoints: number;
   readonly maxLabels: number;
   readonly maxSamples: number;
   readonly maxBytes: number;
@@ -35,6 +44,8 @@ export interface TranslateOptions {
 export interface Translated {
   /** An uncompressed request of remote write 2.0. */
   readonly body: Uint8Array;
+  /** The number of data points, including the rejected ones. */
+  readonly points: number;
   /** The rejected data points, each of which counts as one sample. */
   readonly partial: PartialRefusal | undefined;
 }
@@ -45,23 +56,10 @@ export interface Translated {
  *
  * @throws {RefusedRequest} if the result is too large
  */
-export function translate(request: ExportRequest, options: TranslateOptions): Translated {
+export function translate(resources: Iterable<ResourceMetrics>, options: TranslateOptions): Translated {
   const translation = new Translation(options);
-  for (const resource of request.resourceMetrics) translation.add(resource);
+  for (const resource of resources) translation.add(resource);
   return translation.finish();
-}
-
-export function countPoints({ resourceMetrics }: ExportRequest): number {
-  let points = 0;
-  for (const { scopeMetrics } of resourceMetrics) {
-    for (const { metrics } of scopeMetrics)
-      for (const metric of metrics) points += dataOf(metric)?.dataPoints.length ?? 0;
-  }
-  return points;
-}
-
-function dataOf(metric: Metric): Data<Point> | null {
-  return metric.gauge ?? metric.sum ?? metric.histogram ?? metric.exponentialHistogram ?? metric.summary;
 }
 
 const CUMULATIVE = 2;
@@ -76,7 +74,9 @@ class Translation {
   readonly #out: SeriesWriter;
   readonly #labeler: Labeler;
   readonly #rejected = new Map<RefusalReason, { points: number; readonly first: string }>();
+  readonly #families = new Map<string, Family>();
   readonly #targets: TargetInfo;
+  #points = 0;
 
   constructor(options: TranslateOptions) {
     this.#options = options;
@@ -105,7 +105,7 @@ class Translation {
     const dropped = [...this.#rejected].map(([reason, { points }]) => ({ reason, samples: points }));
     const message = [...this.#rejected.values()].map(({ points, first }) => `${points} rejected, such as ${first}`);
     const partial = dropped[0] && { ...refuse(400, dropped[0].reason, message.join('; ')), dropped };
-    return { body: this.#out.finish(), partial };
+    return { body: this.#out.finish(), points: this.#points, partial };
   }
 
   #addMetric(metric: Metric, inherited: readonly Label[]): void {
@@ -129,19 +129,23 @@ class Translation {
     write: WritePoint<Kind>,
   ): void {
     const { length } = dataPoints;
+    const { latestMs, maxLabels, maxPoints } = this.#options;
     if (length === 0) return;
+    this.#points += length;
+    if (this.#points > maxPoints) {
+      const message = `the request has more than ${maxPoints} data points: ${SMALLER_BATCHES}`;
+      throw new RefusedRequest(413, 'too-many-samples', message);
+    }
     if (aggregationTemporality !== CUMULATIVE) {
       this.#reject(metric.name, 'delta-temporality', USE_CUMULATIVE, length);
       return;
     }
-    const { config, latestMs, maxLabels } = this.#options;
-    const name = metricName(metric, config.translation_strategy);
-    if (name === '') {
+    const family = this.#familyOf(metric, type);
+    if (family.name.value === '') {
       this.#reject(metric.name, 'no-metric-name', 'it has no usable name', length);
       return;
     }
-    const family = new Family(this.#out, name);
-    this.#out.describe(type, metric.description, unitName(metric.unit));
+    this.#out.describe(type, metric.description, family.unit);
     for (const point of dataPoints) {
       const timeMs = toMs(point.timeUnixNano);
       if (timeMs === 0) this.#reject(metric.name, 'invalid-point', 'it has no time');
@@ -151,6 +155,18 @@ class Translation {
         this.#reject(metric.name, 'too-many-labels', `it has more than ${maxLabels} attributes`);
       } else this.#addPoint(metric, point, this.#labeler.ofPoint(point.attributes, inherited), timeMs, family, write);
     }
+  }
+
+  /** The resources of a batch mostly have the same metrics. */
+  #familyOf(metric: Metric, type: number): Family {
+    const { name, unit } = metric;
+    const key = `${type} ${String(metric.gauge === null)} ${unit.length} ${unit}${name}`;
+    let family = this.#families.get(key);
+    if (family === undefined) {
+      family = new Family(this.#out, metricName(metric, this.#options.config.translation_strategy), unitName(unit));
+      this.#families.set(key, family);
+    }
+    return family;
   }
 
   #addPoint<Kind extends Point>(

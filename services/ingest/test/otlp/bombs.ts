@@ -45,19 +45,19 @@ export const BOMBS: readonly Bomb[] = [
     ...FIELDS,
   },
   {
-    name: 'thousands of quantiles for each point',
+    name: 'thousands of quantiles in each point',
     make: () => {
       const point = { timeUnixNano: nanos(T0), quantileValues: Array.from({ length: 5000 }, () => ({})) };
-      return repeated(resourceWith({ summary: { dataPoints: [point] } }), 1_000_000);
+      return repeated(resourceWith({ summary: { dataPoints: [point] } }), 100_000);
     },
     ...SAMPLES,
   },
   {
-    name: 'days between its points',
+    name: 'an hour between the points of each sender',
     make: () => {
       const dataPoints = Array.from({ length: 1000 }, (_, at) => ({
         attributes: attributes({ __replica__: String(at >> 1) }),
-        timeUnixNano: nanos(at % 2 === 0 ? 1 : T0),
+        timeUnixNano: nanos(at % 2 === 0 ? T0 - 3_600_000 : T0),
       }));
       return resourceWith({ gauge: { dataPoints } });
     },

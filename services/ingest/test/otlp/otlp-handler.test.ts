@@ -92,11 +92,12 @@ describe('a request', () => {
     expect(linesOfRecords(door.records)).toHaveLength(2);
   });
 
-  it('with a clock in 1970 gets a day of target_info, and no more', async () => {
+  it('with a clock in 1970 gets target_info only around its points', async () => {
     const door = new Door();
     const points = [point({ old: '1' }, { timeUnixNano: nanos(1700) }), point()];
     await door.post(requestOf([gauge(...points)], { 'service.name': 's', zone: 'z' }));
-    expect(linesOfRecords(door.records).filter((line) => line.includes('target_info'))).toHaveLength(578);
+    const infos = linesOfRecords(door.records).filter((line) => line.includes('target_info'));
+    expect(infos.map((line) => Number(line.split(' ')[1]))).toEqual([1_699_999_951_700, 1700, T0]);
   });
 });
 
@@ -142,7 +143,7 @@ describe('a refusal', () => {
     [400, 3, /timeUnixNano is no valid fixed64/u, requestOf([gauge({ timeUnixNano: '-1' })]), {}],
     [400, 3, /header check/u, ONE, { 'content-encoding': 'gzip' }],
     [400, 3, /invalid tenant/u, ONE, { 'x-scope-orgid': '../x' }],
-    [413, 8, /3 data points, more than 2: send smaller/u, requestOf([gauge(point(), point(), point())]), {}],
+    [413, 8, /more than 2 data points: send smaller/u, requestOf([gauge(point(), point(), point())]), {}],
     [415, 3, /must be gzip/u, ONE, { 'content-encoding': 'br' }],
   ])('with %i has the code %i and says %s', async (status, code, says, body, headers) => {
     const door = new Door({ max_samples: 2 });
