@@ -8,7 +8,7 @@ import type { Instruments } from '../telemetry/metrics.ts';
 import { type ByteBudget, Exchange, type IncomingExchange } from './exchange.ts';
 import type { HttpResponse, Route } from './http.ts';
 import type { SERVER_METRICS } from './metrics.ts';
-import { isRefusedAlertPost, isRemoteWrite, MAX_LOGGED_PATH } from './misdirected-writes.ts';
+import { isOtlp, isRefusedAlertPost, isRemoteWrite, MAX_LOGGED_PATH } from './misdirected-writes.ts';
 import { type Match, matchOf, type Router } from './router.ts';
 import type { Admission, ServerSecurity } from './security.ts';
 import { ResponseStreams, whileAdmitted } from './streams.ts';
@@ -92,7 +92,7 @@ export class Dispatcher {
     const { router, misdirected } = this.#options;
     const match = router.find(method, path);
     if (misdirected === undefined || (match.outcome === 'found' && match.route.takesSamples)) return match;
-    return isRemoteWrite(method, headers) ? matchOf(misdirected) : match;
+    return isRemoteWrite(method, headers) || isOtlp(method, path) ? matchOf(misdirected) : match;
   }
 
   /** Checks credentials first, so an unauthorised client is rejected whether or not the path exists. */

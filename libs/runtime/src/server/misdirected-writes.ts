@@ -13,6 +13,13 @@ export function isRemoteWrite(method: string, headers: IncomingHttpHeaders): boo
   return version !== undefined || headers['content-encoding'] === 'snappy';
 }
 
+const OTLP_PATH = '/v1/metrics';
+
+/** Senders of OTLP add its path to whatever endpoint they are given. */
+export function isOtlp(method: string, path: string): boolean {
+  return method === 'POST' && path.endsWith(OTLP_PATH);
+}
+
 /** The answers to a sender whose credentials, address or version of the API are wrong. */
 const REFUSALS: ReadonlySet<number> = new Set([401, 403, 404, 405, 410]);
 
@@ -25,7 +32,7 @@ export function isRefusedAlertPost({ method, headers }: IncomingMessage, path: s
 export const MAX_LOGGED_PATH = 200;
 
 /**
- * Returns the route for remote writes that no route takes. Their senders drop the samples, so they are counted and
+ * Returns the route for remote writes and OTLP that no route takes. Their senders drop the samples, so they are counted and
  * logged. It counts as taking samples, so that a user who may only send gets this answer too.
  */
 export function misdirectedWrites(
@@ -35,10 +42,6 @@ export function misdirectedWrites(
 ): Route {
   const right = routes.find(({ takesSamples }) => takesSamples === true)?.path;
   const reason = right === undefined ? 'no-ingest' : 'unknown-path';
-  const remedy =
-    right === undefined
-      ? 'this process does not run ingest: send to /api/v1/write of "tandem up" or "tandem ingest"'
-      : `end the sender's URL with ${right}, straight after the port`;
   const throttled = throttleLogger(logger, { intervalMs: 60_000 });
   return {
     method: 'POST',
@@ -46,9 +49,14 @@ export function misdirectedWrites(
     takesSamples: true,
     handler: ({ path, remoteAddress }) => {
       metrics.misdirectedWrites.inc({ reason });
+      const [protocol, end] = isOtlp('POST', path) ? ['OTLP', OTLP_PATH] : ['remote write', right ?? '/api/v1/write'];
+      const remedy =
+        right === undefined
+          ? `this process does not run ingest: send to ${end} of "tandem up" or "tandem ingest"`
+          : `end the sender's URL with ${end}, straight after the port`;
       const fields = { path: path.slice(0, MAX_LOGGED_PATH), remoteAddress, remedy };
       throttled.error(fields, 'a remote write came to the wrong place, and its samples are lost');
-      return { status: 404, body: `remote write is not accepted here: ${remedy}\n` };
+      return { status: 404, body: `${protocol} is not accepted here: ${remedy}\n` };
     },
   };
 }

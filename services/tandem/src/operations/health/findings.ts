@@ -45,7 +45,7 @@ const CHECKS: readonly Check[] = [
     health: 'failing',
     problem: (list) => `Remote writes go to a wrong path or service, and their samples are lost (${list('reason')}).`,
     remedy:
-      'Send them to /api/v1/write on the port of "tandem up" or "tandem ingest". Tandem’s log has the sender’s address and the path.',
+      'Send them to /api/v1/write, or OTLP to /v1/metrics, on the port of "tandem up" or "tandem ingest". Tandem’s log has the sender’s address and the path.',
   },
   {
     metrics: ['tandem_http_client_errors_total'],

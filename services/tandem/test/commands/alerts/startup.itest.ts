@@ -41,14 +41,14 @@ test.each([
   expect(loaded.filter((line) => pattern.test(line))).toEqual([]);
 });
 
-test('tandem up gets ready without the HTTP client, the RPC of Avro, cloud libraries or unused drivers', async () => {
+test('tandem up gets ready without the HTTP client, the RPC of Avro, cloud libraries, OTLP or unused drivers', async () => {
   const config = 'forward: { targets: [{ name: store, url: "http://127.0.0.1:9/" }] }';
   const up = await launchTandem({ command: 'up', config, env: ENV });
   await up.stop();
   const loaded = loadedBy(up.process.output.text);
   expect(loaded).toContainEqual(expect.stringMatching(/\/remote-write-client\.ts/u));
   const unwanted =
-    /\/node_modules\/(?:undici\/|@(?:aws-sdk|azure|smithy)\/|avsc\/lib\/services)|\/src\/(?:kafka|redis)\//u;
+    /\/node_modules\/(?:undici\/|@(?:aws-sdk|azure|smithy)\/|avsc\/lib\/services)|\/src\/(?:kafka|redis|otlp)\//u;
   expect(loaded.filter((line) => unwanted.test(line))).toEqual([]);
 });
 

@@ -83,6 +83,24 @@ describe('a sender that has kept the path of its store', () => {
     expect(tandem.lines.filter((line) => line.includes('wrong place'))).toEqual([expect.stringContaining('path=/ ')]);
   });
 
+  test('sends OTLP to three paths with the same credentials, and is told of any other', async () => {
+    const scopeMetrics = [{ metrics: [{ name: 'm', gauge: { dataPoints: [{ timeUnixNano: '1000000', asInt: 1 }] } }] }];
+    const post = (path: string, user: string): Promise<Answer> =>
+      call(`${tandem.server.url}${path}?cluster=otlp&replica=a`, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json', ...signedIn(user) },
+        body: JSON.stringify({ resourceMetrics: [{ scopeMetrics }] }),
+      });
+    for (const path of ['/v1/metrics', '/api/v1/otlp/v1/metrics', '/otlp/v1/metrics']) {
+      expect([(await post(path, 'reader')).status, (await post(path, 'seven')).status]).toEqual([403, 200]);
+    }
+    expect(await post('/api/v1/write/v1/metrics', 'seven')).toMatchObject({
+      status: 404,
+      text: expect.stringContaining('with /v1/metrics, straight after the port'),
+    });
+    expect(await tenantsOf('otlp')).toEqual(['7', '7', '7']);
+  });
+
   test('is logged with a remedy if it speaks HTTPS to the plain port', async () => {
     await expect(fetch(tandem.server.url.replace('http:', 'https:'))).rejects.toThrow();
     await until(() => tandem.lines.some((line) => line.includes('begin the URL with http://')), { what: 'the remedy' });
