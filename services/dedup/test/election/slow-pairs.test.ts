@@ -105,3 +105,32 @@ describe('a pair that sends less often than the failover timeout', () => {
     expect([changes(records), changes(marked)]).toEqual([[[1220, 'b', 'failover']], []]);
   });
 });
+
+describe('a pair of collectors that pass on pushes once a minute', () => {
+  /** Each service has its own moment, and its push becomes two batches with one timestamp and no `up`. */
+  function collector(replica: string, moments: readonly number[], until = Infinity): readonly Sender[] {
+    const wait = batching(replica === 'a' ? 0 : 77);
+    return moments.flatMap((from) =>
+      [8192, 300].map((size, batch) => ({
+        ...{ replica, every: 60, from, until, samples: () => size, up: () => [0, 0] as const },
+        jitter: (at: number) => (at === 0 && replica === 'a' ? 0 : 0.01 + wait(at + batch) / 5),
+      })),
+    );
+  }
+
+  const SERVICES = [[0], [0, 2], [0, 20], [0, 44], [0, 7, 50], [0, 15, 30, 45]].map((moments) => ({ moments }));
+
+  test.each(SERVICES)('at $moments s never switches, however much later the standby pushes', ({ moments }) => {
+    for (const later of [0, 1, 9, 25, 31, 46, 59]) {
+      const ofB = moments.map((moment) => moment + later);
+      const records = recordsOf([...collector('a', moments), ...collector('b', ofB)], 3600);
+      expect([later, changes(records)]).toEqual([later, []]);
+    }
+  });
+
+  test.each(SERVICES)('at $moments s switches once when the elected one stops', ({ moments }) => {
+    const records = recordsOf([...collector('a', moments, 1190), ...collector('b', moments)], 3600);
+    expect(changes(records)).toEqual([[expect.any(Number), 'b', 'failover']]);
+    expect(changes(records)[0]?.[0]).toBeLessThan(1190 + 120);
+  });
+});
