@@ -13,6 +13,7 @@ import { benchIngest } from './ingest/cost.ts';
 import { benchGrowth } from './ingest/growth.ts';
 import { benchLatency } from './ingest/latency.ts';
 import { benchMemory } from './ingest/memory.ts';
+import { benchOtlp } from './ingest/otlp.ts';
 import { SUBJECTS } from './ingest/subject.ts';
 import { benchPaced } from './paced/benchmark.ts';
 import { benchPath } from './path/benchmark.ts';
@@ -25,7 +26,13 @@ import { benchStart } from './start/benchmark.ts';
 import { WORKLOADS } from './workloads.ts';
 
 /** Each part of the ingest benchmark has its own section. */
-const INGEST_PARTS = { cost: benchIngest, latency: benchLatency, growth: benchGrowth, memory: benchMemory };
+const INGEST_PARTS = {
+  cost: benchIngest,
+  latency: benchLatency,
+  growth: benchGrowth,
+  memory: benchMemory,
+  otlp: benchOtlp,
+};
 type PartId = keyof typeof INGEST_PARTS;
 const PARTS = Object.keys(INGEST_PARTS) as PartId[];
 const ROLLUP_PARTS = ['rates', 'wide', 'slo'] as const;
@@ -57,7 +64,7 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
   --warm-up  seconds before paced or alerting measures, over 30 (default 45 and 300)
   --seconds  seconds for which it measures (default 30 and 180)
   --rules    a rule file, or a folder of them, for alerting (default bench/alerting/rules.yml)
-  --parts    comma-separated parts of ingest: cost, latency, growth, memory
+  --parts    comma-separated parts of ingest: cost, latency, growth, memory, otlp
              (default all, or cost with --subjects or --workloads),
              or of rollup: rates, wide, slo (default all, or slo with --slos)
 

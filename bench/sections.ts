@@ -10,6 +10,7 @@ import { type IngestResult, renderIngest } from './ingest/cost.ts';
 import { type IngestGrowthResult, renderIngestGrowth } from './ingest/growth.ts';
 import { type IngestLatencyResult, renderIngestLatency } from './ingest/latency.ts';
 import { type IngestMemoryResult, renderIngestMemory } from './ingest/memory.ts';
+import { type IngestOtlpResult, renderIngestOtlp } from './ingest/otlp.ts';
 import { type PacedResult, renderPaced } from './paced/report.ts';
 import { type PathResult, renderPath } from './path/report.ts';
 import { renderRollup, type RollupResult } from './rollup/benchmark.ts';
@@ -24,6 +25,7 @@ interface Results {
   readonly 'ingest-latency': IngestLatencyResult;
   readonly 'ingest-growth': IngestGrowthResult;
   readonly 'ingest-memory': IngestMemoryResult;
+  readonly 'ingest-otlp': IngestOtlpResult;
   readonly dedup: DedupResult;
   readonly alerts: AlertsResult;
   readonly alerting: AlertingResult;
@@ -42,6 +44,7 @@ const SECTIONS: { [Name in keyof Results]: [title: string, render: (result: Resu
   'ingest-latency': ['Ingest latency', renderIngestLatency],
   'ingest-growth': ['Ingest scaling', renderIngestGrowth],
   'ingest-memory': ['Ingest memory', renderIngestMemory],
+  'ingest-otlp': ['OTLP', renderIngestOtlp],
   dedup: ['Dedup', renderDedup],
   alerts: ['Alerts', renderAlerts],
   alerting: ['Alerting rules', renderAlerting],
