@@ -79,6 +79,6 @@ targets. Prometheus stores samples and results, and Tandem writes them to its em
     table(['clusters', 'cores', 'of Prometheus', 'peak, MiB', 'delay, s', 'alerts', 'failing rules'], rows),
     `The delay is from an evaluation's time until an Alertmanager has a new alert of the last group. The measurement took
 ${seconds} s after a warm-up of ${warmUpSeconds} s, so longer windows were not full. The load average was
-${load.toFixed(1)}.`,
+${load.toFixed(1)}. The numbers of alerts can differ, because Prometheus' rules see all clusters at once.`,
   ];
 }
