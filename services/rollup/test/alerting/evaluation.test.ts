@@ -4,12 +4,13 @@ import { fingerprintOf } from '@tandem/prometheus/series';
 import type { RuleAlerts } from '../../src/alerting/evaluation/alert.ts';
 import { alertingRuleOf } from '../../src/alerting/evaluation/alerting-rule.ts';
 import { expandResults, MAX_ALERTS } from '../../src/alerting/evaluation/expand-results.ts';
-import { NOTHING_EXTERNAL } from '../../src/alerting/evaluation/group-alerts.ts';
+import { GroupAlerts, NOTHING_EXTERNAL } from '../../src/alerting/evaluation/group-alerts.ts';
 import { nextAlerts } from '../../src/alerting/evaluation/next-alerts.ts';
 import { encodeSnapshot } from '../../src/alerting/snapshot.ts';
 import { selectionsOf } from '../../src/backfill/selections.ts';
 import { planGroups } from '../../src/engine/plan/plan-groups.ts';
 import type { PlannedGroup } from '../../src/engine/plan/planned-group.ts';
+import type { Inputs } from '../../src/engine/plan/program.ts';
 import { RuleRunner, type Tick } from '../../src/offline/rule-runner.ts';
 import { readRuleFile } from '../../src/rule-files/read-rule-file.ts';
 import { MINUTE, START_MS } from '../pipeline.ts';
@@ -66,6 +67,47 @@ describe('an evaluation that fails', () => {
         [x('b'), [0, 1, 1]],
       ]).map(stateAt),
     ).toEqual(['A a firing 0 0 -', 'exceeded limit of 1 with 2 alerts', 'A b firing 2 2 -']);
+  });
+});
+
+describe('after an edit', () => {
+  const busy = { alert: 'A', expr: 'x > 0', for: '1m' };
+  const quiet = { ...busy, expr: 'x > 5' };
+  const other = { ...busy, expr: 'y > 0' };
+
+  /** Evaluates one version for two minutes and the other for two more. A rule finds the metric that exceeds 0. */
+  function edited(before: readonly object[], after: readonly object[]): readonly string[] {
+    const alerts = new GroupAlerts();
+    const snapshots = [before, before, after, after].flatMap((rules, minute) =>
+      planOf({ rules }).map((group) => {
+        const evaluation = alerts.begin(group, START_MS + minute * MINUTE, true, ['t']).get('t');
+        for (const planned of group.rules) {
+          const { text, alerting } = planned.rule;
+          const found = text.endsWith('> 0') ? [{ labels: [{ name: 'of', value: text.charAt(0) }], value: 1 }] : [];
+          if (alerting) evaluation?.run({ ...planned, program: () => found }, alerting, {} as Inputs);
+        }
+        return evaluation?.finish().snapshot.rules ?? [];
+      }),
+    );
+    const last = snapshots.at(-1) ?? [];
+    expect(new Set(last.map(({ key }) => key)).size).toBe(last.length);
+    return last.flatMap((rule) => rule.alerts.map(summaryOf)).toSorted();
+  }
+
+  test.each([
+    ['for is raised', [busy], [{ ...busy, for: '1h' }], []],
+    ['a namesake is inserted above its rule', [busy], [quiet, busy], []],
+    ['a namesake above its rule is removed', [quiet, busy], [busy], []],
+    ['a firing namesake above its rule is removed', [other, busy], [busy], ['A y resolved 0 1 2']],
+    ['namesakes change places', [other, busy], [busy, other], ['A y firing 0 1 -']],
+    [
+      'its rule is edited and a namesake moves up',
+      [busy, other],
+      [other, { ...busy, expr: 'x * 2 > 0' }],
+      ['A y firing 0 1 -'],
+    ],
+  ])('a firing alert goes on if %s', (_, before, after, others) => {
+    expect(edited(before, after)).toEqual(['A x firing 0 1 -', ...others]);
   });
 });
 

@@ -54,7 +54,7 @@ export function sortedByName(labels: readonly Label[]): readonly Label[] {
   return labels.toSorted((a, b) => compareText(a.name, b.name));
 }
 
-/** As in Prometheus, rules with the same name and labels are told apart by their order. Keys are stored. */
+/** Rules with the same name and labels are numbered in order. Keys are stored, and `followRules` reads them. */
 function keyOf(name: string, labels: readonly Label[], seen: Set<string>): string {
   const value = JSON.stringify([name, ...labels.map((label) => [label.name, label.value])]);
   const hash = toHex(fingerprintOf([{ name: 'alert', value }]));

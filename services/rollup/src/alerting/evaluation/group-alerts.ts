@@ -1,7 +1,8 @@
-import { isEvaluation, type PlannedGroup } from '../../engine/plan/planned-group.ts';
+import { isEvaluation, type PlannedGroup, type PlannedRule } from '../../engine/plan/planned-group.ts';
 import type { External } from '../templates/data.ts';
 import type { Snapshot } from './alert.ts';
 import { AlertsEvaluation, type AlertsOutcome } from './alerts-evaluation.ts';
+import { followRules } from './follow-rules.ts';
 
 export const NOTHING_EXTERNAL: External = { externalLabels: [], externalUrl: '' };
 
@@ -42,7 +43,7 @@ export class GroupAlerts {
     const isHere = isFinal ? this.timeMs > -Infinity : isHome;
     if (!isHere || timeMs <= this.timeMs || !isEvaluation(planned, timeMs)) return new Map();
     const { name: group, file, intervalMs, limit } = planned.group;
-    return this.#begin({ group, file, intervalMs, timeMs, isFinal }, limit, tenants);
+    return this.#begin({ group, file, intervalMs, timeMs, isFinal }, limit, tenants, planned.rules);
   }
 
   /** Resolves all alerts of a group that is gone, just before its next evaluation, which a new group may use. */
@@ -57,6 +58,7 @@ export class GroupAlerts {
     header: Omit<Snapshot, 'tenant' | 'rules'>,
     limit: number,
     tenants: Iterable<string>,
+    rules: readonly PlannedRule[] = [],
   ): ReadonlyMap<string, AlertsEvaluation> {
     const previous = this.#byTenant;
     this.restore(header.isFinal ? -Infinity : header.timeMs, []);
@@ -64,7 +66,7 @@ export class GroupAlerts {
       if (!snapshot.isFinal && snapshot.rules.length > 0) this.#byTenant.set(snapshot.tenant, snapshot);
     };
     const evaluationOf = (tenant: string): AlertsEvaluation =>
-      new AlertsEvaluation(previous.get(tenant)?.rules ?? [], {
+      new AlertsEvaluation(followRules(previous.get(tenant)?.rules ?? [], rules), {
         header: { ...header, tenant },
         limit,
         external: this.#external,

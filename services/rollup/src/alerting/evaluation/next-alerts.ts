@@ -26,17 +26,16 @@ export function nextAlerts(
   return [...present, ...bounded(missing, timeMs)];
 }
 
-/** Applies `for`. A reload that raises it can make a firing alert pending again. */
+/** Applies `for`. Prometheus makes a firing alert pending again if it is raised, which would resolve what still holds. */
 function held(alert: Alert, { forMs }: Durations, timeMs: number): Alert {
-  if (timeMs - alert.activeAtMs >= forMs) return { ...alert, firedAtMs: alert.firedAtMs ?? timeMs };
-  return { ...alert, firedAtMs: undefined, keepFiringSinceMs: undefined };
+  return alert.firedAtMs === undefined && timeMs - alert.activeAtMs >= forMs ? { ...alert, firedAtMs: timeMs } : alert;
 }
 
 function missed(alert: Alert, rule: Durations, timeMs: number): Alert | undefined {
   if (stateOf(alert) === 'pending') return undefined;
   if (alert.resolvedAtMs !== undefined) return timeMs - alert.resolvedAtMs > RESOLVED_RETENTION_MS ? undefined : alert;
   const keepFiringSinceMs = alert.keepFiringSinceMs ?? timeMs;
-  if (timeMs - keepFiringSinceMs < rule.keepFiringForMs) return held({ ...alert, keepFiringSinceMs }, rule, timeMs);
+  if (timeMs - keepFiringSinceMs < rule.keepFiringForMs) return { ...alert, keepFiringSinceMs };
   return { ...alert, resolvedAtMs: timeMs, keepFiringSinceMs: undefined };
 }
 
