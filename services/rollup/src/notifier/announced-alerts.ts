@@ -24,6 +24,9 @@ export interface Announced {
   isPendingAgain: boolean;
 }
 
+/** A lagging evaluation waits this long, in case later ones follow at once and show that its alerts are over. */
+const LAGGING_WAIT_MS = 1000;
+
 /**
  * What may be said about the alerts of one rule group and tenant. It stands still while the evaluations catch up, and
  * then moves to the present in one step, which leaves out the alerts that fired and resolved in between.
@@ -35,6 +38,8 @@ export class AnnouncedAlerts {
   readonly #pace: Pace;
   #newest: Stored;
   #present: Stored | undefined;
+  /** When the first of the snapshots after the present one arrived. */
+  #waitingSinceMs: number | undefined;
 
   /** @param isInherited whether the snapshot is from before this process, which shows the usual delay */
   constructor(id: string, first: Stored, isInherited: boolean) {
@@ -64,6 +69,7 @@ export class AnnouncedAlerts {
 
   /** Returns the number of alerts that this snapshot resolves and that were never announced. */
   add(snapshot: Stored): number {
+    this.#advance(snapshot.appendedAtMs);
     this.#newest = snapshot;
     // A final snapshot is not from an evaluation, so its time says nothing about their delay.
     if (!snapshot.isFinal) this.#pace.add(snapshot);
@@ -86,6 +92,9 @@ export class AnnouncedAlerts {
   #advance(atMs: number): void {
     const snapshot = this.#newest;
     if (snapshot === this.#present || (this.#pace.isCatchingUp && !snapshot.isFinal)) return;
+    this.#waitingSinceMs ??= snapshot.appendedAtMs;
+    if (this.#pace.isLagging && !snapshot.isFinal && atMs < this.#waitingSinceMs + LAGGING_WAIT_MS) return;
+    this.#waitingSinceMs = undefined;
     const isFirst = this.#present === undefined;
     this.#present = snapshot;
     const found = alertsByLabels(snapshot);

@@ -29,13 +29,18 @@ export function isOverdue({ appendedAtMs, intervalMs }: Arrival, nowMs: number):
  */
 export class Pace {
   #newest: Arrival;
+  /** Whether the usual delay has been seen, and is no guess. */
+  #isKnown: boolean;
   #usualDelayMs: number;
   /** During a catch-up, how far the evaluations had got at the start of the current window. */
   #window: { readonly startMs: number; readonly timeMs: number } | undefined;
+  /** While the evaluations keep pace at a later delay than they used to have, that earlier one and the present one. */
+  #lag: { earlierMs: number; delayMs: number } | undefined;
 
   /** @param isUsual whether the first evaluation is known to have shown the present */
   constructor(first: Arrival, isUsual: boolean) {
     this.#newest = first;
+    this.#isKnown = isUsual || delayOf(first) <= FIRST_DELAY_MS;
     this.#usualDelayMs = Math.min(delayOf(first), isUsual ? Infinity : FIRST_DELAY_MS);
     this.add(first);
   }
@@ -44,8 +49,14 @@ export class Pace {
     return this.#window !== undefined;
   }
 
+  /** Whether any evaluation may be the first of a catch-up, because they all come later than they used to. */
+  get isLagging(): boolean {
+    return this.#lag !== undefined;
+  }
+
   add(arrival: Arrival): void {
     const { timeMs, appendedAtMs, intervalMs } = arrival;
+    this.#followLag(arrival);
     // The pause before this evaluation says nothing about the speed of those that follow it.
     if (this.isCatchingUp && isOverdue(this.#newest, appendedAtMs)) this.#window = { startMs: appendedAtMs, timeMs };
     const excessMs = delayOf(arrival) - this.#usualDelayMs - intervalMs;
@@ -62,10 +73,30 @@ export class Pace {
     if (this.#window === undefined || isOverdue(this.#newest, nowMs)) return;
     const { timeMs, intervalMs } = this.#newest;
     const elapsedMs = nowMs - this.#window.startMs;
-    if (elapsedMs < Math.min(Math.max(intervalMs / 2, WINDOW_MS.min), WINDOW_MS.max)) return;
+    // Evaluations that stand still have not shown their pace yet.
+    const wantedMs = timeMs > this.#window.timeMs ? Math.max(intervalMs / 2, WINDOW_MS.min) : Infinity;
+    if (elapsedMs < Math.min(wantedMs, WINDOW_MS.max)) return;
     const isGaining = timeMs - this.#window.timeMs > elapsedMs * CATCH_UP_SPEED;
     this.#window = isGaining ? { startMs: nowMs, timeMs } : undefined;
-    if (!isGaining) this.#usualDelayMs = delayOf(this.#newest);
+    if (isGaining) return;
+    const delayMs = delayOf(this.#newest);
+    if (this.#isKnown) this.#lag = { earlierMs: this.#lag?.earlierMs ?? this.#usualDelayMs, delayMs };
+    this.#isKnown = true;
+    this.#usualDelayMs = delayMs;
+  }
+
+  /** Goes back to the earlier delay once lagging evaluations gain on the clock, which makes that a catch-up. */
+  #followLag(arrival: Arrival): void {
+    const lag = this.#lag;
+    if (lag === undefined) return;
+    const elapsedMs = arrival.appendedAtMs - this.#newest.appendedAtMs;
+    const delayMs = delayOf(arrival);
+    const slackMs = arrival.intervalMs + JITTER_MS;
+    lag.earlierMs += elapsedMs * DRIFT;
+    lag.delayMs = Math.max(delayMs, lag.delayMs - elapsedMs * (CATCH_UP_SPEED - 1));
+    if (lag.delayMs - delayMs > slackMs) this.#usualDelayMs = Math.min(this.#usualDelayMs, lag.earlierMs);
+    else if (delayMs - lag.earlierMs > slackMs) return;
+    this.#lag = undefined;
   }
 }
 

@@ -11,7 +11,7 @@ import type { NotifierSettings } from './settings.ts';
 /** Prometheus' batch size, and the number of resend periods for which its alerts are valid. */
 const BATCH = 256;
 const VALID_PERIODS = 4;
-/** An alert that ended before its turn is still sent as firing for this long. */
+/** An alert that ended before its turn is still sent as firing for this long, unless the destination was down. */
 const SHORT_ALERT_MS = 60_000;
 /** Its resolution then follows after as long as it had fired, but no later than this. */
 const MAX_REPLAY_MS = 10_000;
@@ -53,6 +53,8 @@ export class Sender {
   readonly #startedAtMs: number;
   readonly #inheritedAtMs: number;
   readonly #told = new Map<string, Told>();
+  /** The tenants whose last request failed. Without a tenant header, all are the empty string. */
+  #failing = new Set<string>();
   /** The result of relabeling, by the notice's id. */
   #identities = new Map<string, Identity | undefined>();
   #compiled: { readonly from: readonly object[]; readonly relabeling: Relabeling | undefined } | undefined;
@@ -75,14 +77,18 @@ export class Sender {
     settings: NotifierSettings,
     { nowMs, signal }: { readonly nowMs: number; readonly signal: AbortSignal },
   ): Promise<boolean> {
-    const isSplit = this.destination.config.tenant_header !== undefined;
     const byTenant = new Map<string, Told[]>();
     for (const due of this.#due(notices, settings, nowMs)) {
-      const tenant = isSplit ? due.tenant : '';
+      const tenant = this.#addresseeOf(due);
       if (byTenant.get(tenant)?.push(due) === undefined) byTenant.set(tenant, [due]);
     }
     const results = await Promise.all(Array.from(byTenant, ([tenant, due]) => this.#send(due, tenant, signal)));
-    return results.every(Boolean);
+    this.#failing = new Set([...byTenant.keys()].filter((_, index) => results[index] !== true));
+    return this.#failing.size === 0;
+  }
+
+  #addresseeOf({ tenant }: { readonly tenant: string }): string {
+    return this.destination.config.tenant_header === undefined ? '' : tenant;
   }
 
   async #send(due: readonly Told[], tenant: string, signal: AbortSignal): Promise<boolean> {
@@ -164,7 +170,8 @@ export class Sender {
     if (told?.isFiring === true) return nowMs >= (told.firesUntilMs ?? 0) ? resolved : undefined;
     if (isKnown) return end.isRepeated && isTime ? resolved : undefined;
     if (announcedAtMs < this.#startedAtMs) return resolved;
-    if (nowMs - end.endedAtMs > SHORT_ALERT_MS) return { ...resolved, isMissed: true };
+    const wasDown = this.#failing.has(this.#addresseeOf(notice));
+    if (wasDown || nowMs - end.endedAtMs > SHORT_ALERT_MS) return { ...resolved, isMissed: true };
     return { ...firing, firesUntilMs: nowMs + Math.min(end.resolvedAtMs - firedAtMs, MAX_REPLAY_MS) };
   }
 

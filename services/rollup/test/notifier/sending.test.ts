@@ -131,6 +131,16 @@ describe('a destination that is down', () => {
     expect(rig.changes).toEqual(['12 firing Ends', '201 firing New', '201 resolved Ends']);
     expect(rig.counts).toEqual({ over: 1 });
   });
+
+  test('is not paged for an alert that ended just before it returns', async () => {
+    const rig = new Rig();
+    const episodes = [{ name: 'Over', fires: 10, resolves: 30 }];
+    rig.isDown = true;
+    await rig.evaluate(31, episodes);
+    rig.isDown = false;
+    await rig.evaluate(200, episodes);
+    expect([rig.changes, rig.counts]).toEqual([[], { over: 1 }]);
+  });
 });
 
 describe('evaluations that stop', () => {
@@ -159,6 +169,31 @@ describe('evaluations that stop', () => {
     await rig.run(155);
     await rig.evaluate(300, episodes, 122);
     expect(rig.changes).toEqual(['177 firing A']);
+  });
+
+  const lagging = async (episodes: readonly Episode[]): Promise<Rig> => {
+    const rig = new Rig();
+    await rig.evaluate(35, episodes);
+    await rig.run(155);
+    await rig.evaluate(205, episodes, 122);
+    return rig;
+  };
+
+  test('and keep lagging page even for an alert of one evaluation', async () => {
+    const episodes = [{ name: 'A', fires: 100, resolves: 110 }];
+    const rig = await lagging(episodes);
+    await rig.evaluate(300, episodes, 122);
+    expect(rig.changes).toEqual(['223 firing A', '233 resolved A']);
+  });
+
+  test.each([3, 100])('and lag, and then make up %d a second, page only for what still fires', async (perSecond) => {
+    const episodes = [
+      { name: 'Over', fires: 90, resolves: 150 },
+      { name: 'New', fires: 100 },
+    ];
+    const rig = await lagging(episodes);
+    await rig.catchUp(90, episodes, perSecond);
+    expect([rig.changes, rig.counts]).toEqual([[`${rig.second} firing New`], { missed: 1 }]);
   });
 });
 
@@ -202,6 +237,15 @@ describe('after an outage', () => {
     await rig.catchUp(40, episodes);
     await rig.evaluate(1200, episodes);
     expect(withoutTimes(rig)).toEqual(['firing Lasting', 'firing Flaps', 'firing New']);
+  });
+
+  test('a single late evaluation is not taken for the present while the rest is on its way', async () => {
+    const rig = new Rig();
+    await outage(rig, 150);
+    rig.write(snapshotAt(40, episodes));
+    await rig.run(173);
+    await rig.catchUp(50, episodes);
+    expect(withoutTimes(rig)).toEqual(['firing New', 'resolved Ends']);
   });
 
   test('a catch-up that stalls or is killed is not taken for the present', async () => {
