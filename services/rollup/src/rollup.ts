@@ -170,6 +170,11 @@ function createStages(
       }),
     );
   });
+  let loaded = { groups: rules.configured, atMs: now() };
+  const loadedAtMs = (): number => {
+    if (loaded.groups !== rules.configured) loaded = { groups: rules.configured, atMs: now() };
+    return loaded.atMs;
+  };
   const source: Stage['run'] = async (claim, telemetry) => {
     rebuilding.add(claim);
     const onRebuilt = (): void => {
@@ -181,7 +186,7 @@ function createStages(
     const label = { partition: String(claim.partition) };
     lags.set(lag, label);
     try {
-      const common = { log, claim, settings, rules, parts, isReceiving, peers };
+      const common = { log, claim, settings, rules, parts, isReceiving, peers, loadedAtMs };
       await runAmong(status.sources, new SourcePartition({ ...common, observer, lag, now, onInterval, onRebuilt }));
     } finally {
       onRebuilt();
@@ -192,7 +197,7 @@ function createStages(
   const merge: Stage['run'] = (claim, telemetry) =>
     runAmong(
       status.merges,
-      new MergePartition({ log, claim, settings, rules, parts, now, observer: observeMerge(telemetry) }),
+      new MergePartition({ log, claim, settings, rules, parts, now, loadedAtMs, observer: observeMerge(telemetry) }),
     );
   return [
     { group: `${groupPrefix}rollup`, topic: settings.topics.deduped, run: source },

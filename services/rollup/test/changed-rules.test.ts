@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { until } from '@tandem/testing';
 
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from './pipeline.ts';
@@ -125,4 +125,49 @@ test('a group that changes while its instances are replaced one by one records e
   }
   const values = Array.from({ length: 11 }, (_, at) => pipeline.recorded().get(`${at + 4} __name__ load:counted `));
   expect(values).toEqual(Array(11).fill([3 * JOBS.length * PARTITIONS]));
+});
+
+describe('a group without results at a restart', () => {
+  const steady = { name: 'steady', rules: [{ record: 'load:sum', expr: 'sum(load)' }] };
+  const added = { name: 'added', rules: [{ record: 'load:max', expr: 'max(load)' }] };
+
+  /** Runs until minute 4, is down until a later one, and returns the minutes of `load:max` up to minute 10. */
+  async function minutesOf(before: readonly object[], after: readonly object[], upAt: number): Promise<number[]> {
+    const pipeline = new Pipeline({ groups: before });
+    try {
+      await pipeline.startInstance();
+      for (let minute = 0; minute < 4; minute++) await load(pipeline, minute);
+      const isRecorded = async (): Promise<boolean> =>
+        (await pipeline.progress()).every((groups) => [...groups.values()].includes(START_MS + 4 * MINUTE));
+      await until(isRecorded, { what: 'minute 4' });
+      await pipeline.endInstance('stopped');
+      for (let minute = 4; minute < upAt; minute++) await load(pipeline, minute);
+      pipeline.nowMs = START_MS + upAt * MINUTE;
+      pipeline.change({ groups: after });
+      await pipeline.startInstance();
+      for (let minute = upAt; minute < 10; minute++) await load(pipeline, minute);
+      await pipeline.untilRecorded(START_MS + 10 * MINUTE);
+    } finally {
+      await pipeline.endAll();
+    }
+    return [...pipeline.recorded()].flatMap(([key, values]) =>
+      key.includes('load:max') ? values.map(() => Number.parseFloat(key)) : [],
+    );
+  }
+
+  test('has none for the time before it was added', async () => {
+    expect(await minutesOf([steady], [steady, added], 8)).toEqual([9, 10]);
+  });
+
+  test('continues where it stopped under another name', async () => {
+    const renamed = { ...added, name: 'renamed', query_offset: '2m' };
+    expect(await minutesOf([added], [renamed], 9)).toEqual([2, 3, 4, 5, 6, 7, 8]);
+  });
+
+  test('has those of the outage if it was there before', async () => {
+    const waiting = { ...added, query_offset: '4m' };
+    expect(await minutesOf([steady, waiting], [steady, waiting], 9)).toEqual(
+      expect.arrayContaining([1, 2, 3, 4, 5, 6]),
+    );
+  });
 });

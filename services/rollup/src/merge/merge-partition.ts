@@ -20,6 +20,7 @@ import { ruleNameOf } from '../engine/plan/rule.ts';
 import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
 import { LongWindows, type SharedParts } from '../long-windows/long-windows.ts';
 import { HISTORY_PARTITION, historyWriterOf } from '../long-windows/part-index.ts';
+import { addedGroupsHeaders, readAddedGroups } from '../records/added-groups.ts';
 import { decodePartials } from '../records/partials.ts';
 import { encodeRecorded, readProgress, type Recorded } from '../records/rollups.ts';
 import type { RollupSettings } from '../settings.ts';
@@ -55,6 +56,8 @@ interface MergePartitionOptions {
   readonly observer: MergeObserver;
   /** Wall clock, Unix ms. */
   readonly now: () => number;
+  /** Returns when this instance began to run its present rules, Unix ms. */
+  readonly loadedAtMs: () => number;
 }
 
 /** Runs the merge stage on one claimed partition of `partials` (see "Two stages" in SPEC.md). */
@@ -71,6 +74,7 @@ export class MergePartition {
   #hasRecorded = false;
   /** The progress that was found in `rollups`, by group id. */
   #restored: ReadonlyMap<string, number> = new Map();
+  #addedMs: ReadonlyMap<string, number> = new Map();
 
   constructor(options: MergePartitionOptions) {
     this.#options = options;
@@ -212,6 +216,7 @@ export class MergePartition {
     const source = { topic: rollups, partition: claim.partition, signal: claim.signal };
     const recorded = await readProgress(log, source);
     this.#restored = recorded;
+    this.#addedMs = await readAddedGroups(log, source, all, this.#options.loadedAtMs());
     await this.#tenants.restore(log, source);
     const series = await readLastRecorded(log, source, recorded, all, settings.maxDecodedBytes);
     const partitions = await log.partitions(partials);
@@ -373,12 +378,13 @@ export class MergePartition {
     const previous = [...this.#restored].filter(([id]) => waiting.has(groupNameOf(id)));
     const groups = Object.fromEntries([...previous, ...recorded]);
     const { value, headers } = rollupProgressRecord.encode({ groups });
+    const added = addedGroupsHeaders(this.#addedMs, waiting);
     return {
       topic: settings.topics.rollups,
       partition: claim.partition,
       key: null,
       value,
-      headers: { ...headers, ...this.#alerts.headers, ...this.#tenants.headers },
+      headers: { ...headers, ...this.#alerts.headers, ...this.#tenants.headers, ...added },
     };
   }
 }

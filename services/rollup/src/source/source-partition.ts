@@ -15,13 +15,14 @@ import type { LagTracker } from '@tandem/log/lag';
 import { isWatermark, watermarkOf } from '@tandem/records';
 
 import type { ActiveRules } from '../active-rules.ts';
-import type { SenderName } from '../engine/leaves/sender.ts';
-import { type Horizon, USUAL_DELAY_MS } from '../engine/leaves/senders.ts';
+import { type SenderName, USUAL_DELAY_MS } from '../engine/leaves/sender.ts';
+import type { Horizon } from '../engine/leaves/senders.ts';
 import { type DueEvaluation, SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
 import { groupNameOf, isEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { longReachOf } from '../engine/plan/program.ts';
 import { LongWindows, type SharedParts } from '../long-windows/long-windows.ts';
+import { readAddedGroups } from '../records/added-groups.ts';
 import { SerialQueue } from '../serial-queue.ts';
 import { checkIntervalOf, type RollupSettings } from '../settings.ts';
 import { loadRecord, replaySamples, type ReplaySource, replayWindows } from './load-samples.ts';
@@ -52,6 +53,8 @@ interface SourcePartitionOptions {
   readonly lag: Pick<LagTracker, 'advance'>;
   /** Unix ms. */
   readonly now: () => number;
+  /** Returns when this instance began to run its present rules, Unix ms. */
+  readonly loadedAtMs: () => number;
   /** Resolves to whether senders can deliver samples. */
   readonly isReceiving: () => Promise<boolean>;
   /** The running sources of this instance. */
@@ -151,7 +154,10 @@ export class SourcePartition {
     const recordedMs = await this.#lead.refresh();
     const beginsAfterMs = last && last.timestampMs - settings.watermarkDelayMs - settings.usedIdleAfterMs;
     const replacedMs = progressOfReplaced(this.#groups, recordedMs);
-    const evaluator = new SourceEvaluator(this.#groups, { watermarkMs, recordedMs, replacedMs, beginsAfterMs });
+    const rollups = { topic: settings.topics.rollups, signal };
+    const addedMs = await readAddedGroups(log, rollups, this.#groups, this.#options.loadedAtMs());
+    const progress = { watermarkMs, recordedMs, replacedMs, beginsAfterMs, addedMs };
+    const evaluator = new SourceEvaluator(this.#groups, progress);
     const fromMs = Math.min(watermarkMs ?? Math.min(...recordedMs.values()), ...replacedMs.values());
     if (last !== undefined) await replayWindows(evaluator, last, this.#replaySource, fromMs);
     // A partition that has inherited only watermarks from an earlier layout has no sender to wait for.

@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 
 import type { PlannedGroup } from '../../src/engine/index.ts';
 import { Schedule } from '../../src/engine/leaves/schedule.ts';
+import { groupNameOf } from '../../src/engine/plan/planned-group.ts';
 
 const MINUTE = 60_000;
 
@@ -68,6 +69,12 @@ describe('the schedule', () => {
       ['fast 5', 'new 5'],
       ['fast', 'new'],
     ]);
+  });
+
+  test('begins a group that a restart added at that time, and takes no earlier sample to be late for it', () => {
+    const addedMs = new Map([[groupNameOf(fast.id), 5 * MINUTE]]);
+    const schedule = new Schedule([fast], { watermarkMs: 3 * MINUTE, recordedMs: new Map(), addedMs });
+    expect([schedule.emittedSince(4 * MINUTE), due(schedule, 6 * MINUTE)]).toEqual([[], ['fast 6']]);
   });
 
   test('does not start a new group at the old watermark of an idle source', () => {

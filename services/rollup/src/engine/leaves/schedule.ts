@@ -1,4 +1,4 @@
-import { lastTick, nextTick, type PlannedGroup } from '../plan/planned-group.ts';
+import { groupNameOf, lastTick, nextTick, type PlannedGroup } from '../plan/planned-group.ts';
 import { type Convoy, convoysOf } from './convoys.ts';
 
 export interface Evaluation {
@@ -24,6 +24,8 @@ export interface SourceProgress {
   readonly beginsAfterMs?: number | undefined;
   /** Where groups begin that have taken the place of another version without a reload. */
   readonly replacedMs?: ReadonlyMap<string, number>;
+  /** When the groups without any result were added, by name. They have no evaluation that was due before. */
+  readonly addedMs?: ReadonlyMap<string, number>;
   /** The last evaluation that was due for each group. It is set when the rules are reloaded. */
   readonly emittedMs?: ReadonlyMap<string, number>;
   /** The groups among those that an earlier reload added, and that have not run yet. */
@@ -47,7 +49,7 @@ export class Schedule {
   #watermarkMs: number | undefined;
   #convoys: readonly Convoy[] | undefined;
   readonly #beginsAfterMs: number;
-  /** The ids of groups that a reload added and that have not run yet. No sample is late for them. */
+  /** The ids of groups that were added and that have not run yet. No sample is late for them. */
   readonly #waiting: Set<string>;
 
   constructor(groups: readonly PlannedGroup[], from: SourceProgress) {
@@ -55,7 +57,9 @@ export class Schedule {
     this.#groups = groups;
     this.#beginsAfterMs = beginsAfterMs ?? -Infinity;
     this.#watermarkMs = watermarkMs;
-    const isWaiting = (id: string): boolean => emittedMs?.has(id) === false || from.waiting?.has(id) === true;
+    const addedAtMs = (id: string): number => from.addedMs?.get(groupNameOf(id)) ?? 0;
+    const isWaiting = (id: string): boolean =>
+      addedAtMs(id) > 0 || emittedMs?.has(id) === false || from.waiting?.has(id) === true;
     this.#waiting = new Set(groups.map(({ id }) => id).filter(isWaiting));
     const startMs = watermarkMs === undefined || emittedMs === undefined ? watermarkMs : watermarkMs + HEAD_START_MS;
     const stoppedMs = recordedMs.size === 0 ? undefined : Math.max(...recordedMs.values());
@@ -64,6 +68,7 @@ export class Schedule {
       const progress = emittedMs?.get(id) ?? replacedMs?.get(id);
       if (progress !== undefined) return progress;
       const due = startMs === undefined ? undefined : lastDue(group, startMs);
+      if (addedAtMs(id) > 0) return Math.max(due ?? -Infinity, lastDue(group, addedAtMs(id)));
       const recorded = recordedMs.get(id);
       // A group whose first evaluation fell into an outage must not begin at the present.
       if (due === undefined) return recorded ?? (stoppedMs === undefined ? undefined : lastDue(group, stoppedMs));

@@ -25,6 +25,12 @@ interface Habit {
   longestStepMs: number;
 }
 
+/** The late samples that follow a sender's pause, and how it behaved before. */
+interface Backlog extends Pick<Habit, 'delayMs' | 'longestStepMs'> {
+  /** When the last of them arrived, Unix ms. */
+  lateAtMs: number;
+}
+
 /** The selections of a sender, found by following their leaves. */
 interface Branch {
   readonly branches: Map<string, Branch>;
@@ -39,6 +45,10 @@ export interface LeafSelection extends Selection {
 const PERIOD_MS = 60_000;
 /** A sample may take this much longer than any before it. */
 export const MARGIN_MS = 1000;
+/** A sender with a longer delay is lagging. Prometheus' default queue has at most half of it. */
+export const USUAL_DELAY_MS = 10_000;
+/** Each of Prometheus' queues has tried again after this time, so none is left with a backlog unnoticed. */
+const RETRY_MS = 5000 + MARGIN_MS;
 /** Scrapes may be a tenth of an interval early. A standby may take over after half an interval. */
 const OWN_SHARE = 0.9;
 const PAIR_SHARE = OWN_SHARE / 2;
@@ -66,6 +76,7 @@ export class Sender {
   #periodFromMs = -Infinity;
   #habit = noHabit();
   #earlier = noHabit();
+  #backlog: Backlog | undefined;
 
   /**
    * A sender that has always made one request per interval has no second queue that could stall, so a series that its
@@ -91,6 +102,7 @@ export class Sender {
     const { oldestMs, newestMs, receivedAtMs, heldFromMs = Infinity, heldMarkerMs = Infinity } = delivery;
     this.#beforeLast = this.#last;
     this.#last = delivery;
+    this.#noteBacklog(receivedAtMs - oldestMs, receivedAtMs);
     if (receivedAtMs >= this.#periodFromMs + PERIOD_MS) {
       this.#periodFromMs = receivedAtMs;
       this.#earlier = this.#habit;
@@ -126,6 +138,32 @@ export class Sender {
     return isSameRequest && isSingleQueue && isLater ? next : undefined;
   }
 
+  /** Forgets the delay of a backlog once all of it has arrived, because that says nothing about later samples. */
+  settle(horizonMs: number): void {
+    if (this.#backlog === undefined) return;
+    const { delayMs, longestStepMs, lateAtMs } = this.#backlog;
+    const waitMs = delayMs + MARGIN_MS;
+    if (horizonMs < lateAtMs + RETRY_MS || this.newestMs + longestStepMs + waitMs < horizonMs) return;
+    if (this.selections.some(({ nextMs, intervalMs }) => nextMs + intervalMs + waitMs < lateAtMs)) return;
+    this.#backlog = undefined;
+    this.#habit.delayMs = delayMs;
+    this.#earlier.delayMs = 0;
+  }
+
+  #noteBacklog(delayMs: number, atMs: number): void {
+    const usualMs = this.#backlog?.delayMs ?? this.delayMs;
+    if (delayMs <= Math.max(USUAL_DELAY_MS, usualMs + MARGIN_MS) || this.#heardAtMs === -Infinity) return;
+    const longestStepMs = this.#longestStepMs;
+    if (this.#backlog !== undefined) this.#backlog.lateAtMs = atMs;
+    else if (atMs - this.#heardAtMs > usualMs + longestStepMs + MARGIN_MS) {
+      this.#backlog = { delayMs: usualMs, longestStepMs, lateAtMs: atMs };
+    }
+  }
+
+  get #longestStepMs(): number {
+    return Math.max(this.#habit.longestStepMs, this.#earlier.longestStepMs);
+  }
+
   /** Returns the time before which no new series can begin, given all that had arrived by `horizonMs`. */
   completeMs(horizonMs: number): number {
     const stepMs = Math.min(this.#habit.shortestStepMs, this.#earlier.shortestStepMs);
@@ -137,7 +175,7 @@ export class Sender {
 
   /** Whether it should have sent a further sample up to this time. */
   isBehind(timeMs: number): boolean {
-    return this.newestMs + Math.max(this.#habit.longestStepMs, this.#earlier.longestStepMs) + MARGIN_MS < timeMs;
+    return this.newestMs + this.#longestStepMs + MARGIN_MS < timeMs;
   }
 
   selectionOf(leaves: readonly Leaf[]): Selection {

@@ -1,5 +1,5 @@
 import type { PlannedGroup } from '../plan/planned-group.ts';
-import { type Delivery, MARGIN_MS, Sender, type SenderName } from './sender.ts';
+import { type Delivery, MARGIN_MS, Sender, type SenderName, USUAL_DELAY_MS } from './sender.ts';
 import { SeriesPace } from './series-pace.ts';
 import type { SourceStage } from './source-stage.ts';
 
@@ -11,8 +11,6 @@ export interface Horizon {
   readonly newcomerDelayMs: number;
 }
 
-/** A sender with a longer delay is lagging. Prometheus' default queue has at most half of it. */
-export const USUAL_DELAY_MS = 10_000;
 /** If the horizon moves further in one step, Tandem may have been away. */
 const PAUSE_MS = 20_000;
 /** A sender is forgotten once the watermark is this far past its newest sample. */
@@ -95,6 +93,7 @@ export class Senders {
     const byLeaf = new Map<string, number>();
     let allMs = atMs - newcomerDelayMs - MARGIN_MS;
     for (const sender of this.#byKey.values()) {
+      sender.settle(atMs);
       const completeMs = sender.completeMs(atMs);
       // Any sender may begin a series that a group selects. Only one that falls behind on its own is not waited for.
       if (completeMs < this.#resumedMs) allMs = Math.min(allMs, completeMs);
