@@ -49,7 +49,7 @@ export const DEDUP_METRICS = {
   }),
   dropped: counter({
     name: 'tandem_dedup_dropped_samples_total',
-    help: 'Dropped samples by reason: standby, too-many-clusters, too-many-replicas, no-samples, unelected (a spread cluster awaits an election, after which they are re-read), repeat (already emitted, or too old to check), out-of-order (older than the last in the series and not allowed), seam (held back because the series continues from an earlier epoch), fill (held back because the series has a hole, ends, or comes from a standby; most of these are emitted later), reject.',
+    help: 'Dropped samples by reason: standby, too-many-clusters, too-many-replicas, series-limit (removed by ingest), no-samples, unelected (a spread cluster awaits an election, after which they are re-read), repeat (already emitted, or too old to check), out-of-order (older than the last in the series and not allowed), seam (held back because the series continues from an earlier epoch), fill (held back because the series has a hole, ends, or comes from a standby; most of these are emitted later), reject.',
     labels: ['reason'],
   }),
   overLimit: counter({

@@ -139,6 +139,14 @@ export const ingestSection = section({
     .describe(
       'Rate limit per tenant and instance, with a burst of 20 seconds’ worth. Excess requests get 429 with Retry-After, which Prometheus only retries with retry_on_http_429. 0 means unlimited.',
     ),
+  max_series_per_cluster: rate()
+    .default(0)
+    .describe(
+      'Maximum active series of one cluster, with both replicas counted once. Samples of further series are dropped, and the request gets 400. 0 means unlimited.',
+    ),
+  max_series_per_tenant: rate()
+    .default(0)
+    .describe('The same for all series of a tenant, including those without a cluster.'),
   max_tenants: rate()
     .default(10_000)
     .describe(
@@ -157,6 +165,8 @@ export const ingestSection = section({
         max_label_name_length: size({ min: '1B' }).optional().describe('Overrides ingest.max_label_name_length.'),
         max_label_value_length: size({ min: '1B' }).optional().describe('Overrides ingest.max_label_value_length.'),
         max_samples_per_second: rate().optional().describe('Overrides ingest.max_samples_per_second.'),
+        max_series_per_cluster: rate().optional().describe('Overrides ingest.max_series_per_cluster.'),
+        max_series_per_tenant: rate().optional().describe('Overrides ingest.max_series_per_tenant.'),
         relabel_configs: relabelConfigs.describe('Rules that follow ingest.relabel_configs for this tenant.'),
       }),
     )
@@ -185,7 +195,10 @@ export function limitSettings(config: IngestConfig): LimitSettings {
 }
 
 function resolveLimits(general: IngestConfig, override: Partial<IngestConfig['overrides'][number]> = {}): TenantLimits {
+  const perCluster = override.max_series_per_cluster ?? general.max_series_per_cluster;
+  const perTenant = override.max_series_per_tenant ?? general.max_series_per_tenant;
   return {
+    seriesCaps: perCluster + perTenant === 0 ? undefined : { perCluster, perTenant },
     maxSamples: override.max_samples ?? general.max_samples,
     maxLabels: override.max_labels ?? general.max_labels,
     maxNameBytes: override.max_label_name_length ?? general.max_label_name_length,

@@ -1,3 +1,4 @@
+import type { RecordReader } from '@tandem/log';
 import type { Component } from '@tandem/runtime/lifecycle';
 import type { Route } from '@tandem/runtime/server';
 import type { Metrics } from '@tandem/runtime/telemetry';
@@ -5,12 +6,18 @@ import type { Clock } from '@tandem/runtime/time';
 
 import { Intake, type IntakeOptions } from './intake.ts';
 import { INGEST_METRICS } from './metrics.ts';
+import { SeriesLimit } from './series-limit/series-limit.ts';
 import type { TenantSettings } from './settings.ts';
 import { createSpread } from './spread/spread.ts';
 import { handleWrite } from './write-handler.ts';
 import { OTLP_PATH, OTLP_PATHS_OF_STORES, PATHS_OF_STORES, withTenantOfStore, WRITE_PATH } from './write-paths.ts';
 
-export interface IngestOptions extends Omit<IntakeOptions, 'metrics' | 'createPartitioner' | 'onAppended'> {
+export interface IngestOptions extends Omit<
+  IntakeOptions,
+  'metrics' | 'createPartitioner' | 'onAppended' | 'limitSeries'
+> {
+  /** The log is only read if there are limits on series. */
+  readonly reader: RecordReader;
   readonly metrics: Metrics;
   readonly clock: Clock;
 }
@@ -28,7 +35,14 @@ export function createIngest(options: IngestOptions): Ingest {
   const { log, settings, logger, clock } = options;
   const metrics = options.metrics.instruments(INGEST_METRICS);
   const { components, ...hooks } = createSpread(log, settings, metrics, logger, clock);
-  const intake = new Intake({ ...options, ...hooks, metrics });
+  const limit = new SeriesLimit(options);
+  const intake = new Intake({
+    ...options,
+    ...hooks,
+    metrics,
+    limitSeries: (plan, tenant) => limit.apply(plan, tenant),
+  });
+  options.metrics.beforeRead(() => limit.collect(metrics.seriesLimitUsed));
   options.metrics.beforeRender(() => intake.collect());
   options.metrics.beforeRead(() => intake.collectReported());
   let otlp: Promise<{ readonly handleOtlp: typeof handleWrite }> | undefined;
@@ -53,7 +67,10 @@ export function createIngest(options: IngestOptions): Ingest {
         handler: async (request) => (await (otlp ??= import('./otlp/otlp-handler.ts'))).handleOtlp(request, intake),
       },
     ],
-    components,
-    reload: (changed) => intake.reload(changed),
+    components: [...components, limit],
+    reload: (changed) => {
+      intake.reload(changed);
+      limit.reload(changed);
+    },
   };
 }

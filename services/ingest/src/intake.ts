@@ -24,6 +24,8 @@ export interface IntakeOptions {
   readonly logger: Logger;
   /** Called once the log has acknowledged a request's records. */
   readonly onAppended: (plan: Plan) => void;
+  /** Applies the limits on active series. It returns `undefined` if the tenant has none. */
+  readonly limitSeries: (plan: Plan, tenant: string) => Promise<Plan | Refusal> | undefined;
   /** Called after the log first responds, when the layout is known. */
   readonly createPartitioner: () => Partitioner;
   /** Returns the encoding to write now. The default is `snappy`. */
@@ -130,9 +132,12 @@ export class Intake {
     const planned = planRequest(incoming, withMaxSamples(settings, tenant, decoded.maxSamples));
     if (!planned.ok) return planned;
     const { partial } = decoded;
-    const plan = partial === undefined ? planned : withDropped(planned, partial, partial.dropped);
-    const limitRefusal = this.#limitRefusal(tenant, plan.summary, receivedAtMs);
+    const whole = partial === undefined ? planned : withDropped(planned, partial, partial.dropped);
+    const limitRefusal = this.#limitRefusal(tenant, whole.summary, receivedAtMs);
     if (limitRefusal !== undefined) return limitRefusal;
+    const limiting = this.#options.limitSeries(whole, tenant);
+    const plan = limiting === undefined ? whole : await limiting;
+    if (!plan.ok) return plan;
     const { identity } = plan.summary;
     const lacks = missingLabel(identity);
     if (lacks !== undefined) this.#options.metrics.missingLabel.inc({ lacks });

@@ -3,11 +3,19 @@ import type { SeriesLimits, Summary } from '@tandem/remote-write';
 
 import { type Refusal, type RefusalReason, refuse } from './refusal.ts';
 
+/** Limits on active series. 0 means unlimited. */
+export interface SeriesCaps {
+  readonly perCluster: number;
+  readonly perTenant: number;
+}
+
 export interface TenantLimits extends SeriesLimits {
   /** Samples and histograms of one request. */
   readonly maxSamples: number;
   /** Sustained rate of samples and histograms per instance. 0 means unlimited. */
   readonly samplesPerSecond: number;
+  /** This is absent if neither limit is set. */
+  readonly seriesCaps?: SeriesCaps | undefined;
   /** This is absent without relabeling rules. */
   readonly relabeling?: Relabeling | undefined;
 }

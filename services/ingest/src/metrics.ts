@@ -44,6 +44,11 @@ export const INGEST_METRICS = {
     name: 'tandem_ingest_relabel_dropped_samples_total',
     help: 'Samples and native histograms that ingest.relabel_configs dropped.',
   }),
+  seriesLimitUsed: gauge({
+    name: 'tandem_ingest_series_limit_used_ratio',
+    help: 'Active series as a share of the limit, for each limited tenant (with an empty cluster) and for its fullest cluster.',
+    labels: ['user', 'cluster'],
+  }),
   newestSample: gauge({
     name: 'tandem_ingest_newest_sample_timestamp_seconds',
     help: 'Timestamp of the newest appended sample of each cluster seen in the last hour. An empty cluster stands for series without one.',

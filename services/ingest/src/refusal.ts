@@ -16,6 +16,8 @@ export type RefusalReason =
   | 'too-many-metadata'
   | 'too-many-tenants'
   | 'rate-limited'
+  | 'series-limit'
+  | 'counting-series'
   | 'cluster-too-long'
   | 'too-far-in-future'
   | 'series-too-large'

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { LogError, type OutgoingRecord, type Position, type RecordAppender } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { compress, decompress } from '@tandem/remote-write';
 import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
 import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
@@ -57,7 +58,15 @@ function setup(): Setup {
   const clock = new VirtualClock(T0);
   let nowMs = T0;
   const pass = (ms: number): void => void (nowMs += ms);
-  const ingest = createIngest({ log, settings: SETTINGS, metrics, logger: NO_LOGGER, clock, now: () => nowMs });
+  const ingest = createIngest({
+    reader: new MemoryLog(new MemoryLogStorage()),
+    log,
+    settings: SETTINGS,
+    metrics,
+    logger: NO_LOGGER,
+    clock,
+    now: () => nowMs,
+  });
   const handler = ingest.routes[0]?.handler;
   if (handler === undefined) throw new Error('there is no route');
   return {

@@ -4,12 +4,13 @@ import { requires } from '@tandem/testing/suites';
 import type { Locator } from 'playwright-core';
 
 import { SteadySender } from '../../harness/load/steady-sender.ts';
-import { write } from '../../harness/load/write-request.ts';
+import { bodyOf, post, write } from '../../harness/load/write-request.ts';
 import { clusterStatus, untilElected, untilSeen } from '../../harness/stage/tandem-api.ts';
 import { browserProgram, type ConsoleBrowser, HOSTILE, openBrowser } from './browser.ts';
 
 /** Only the cluster `failing` may fail over by itself, however busy the machine is. */
 const CONFIG = `
+ingest: { overrides: [{ tenant: limited, max_series_per_cluster: 1 }] }
 dedup:
   update_timeout: 1s
   update_timeout_jitter: 0s
@@ -209,5 +210,18 @@ describeWith('the page of HA pairs', () => {
     await page.getByRole('button', { name: 'Pin', exact: true }).click();
     expect(await browser.flaws()).toEqual([]);
     expect(browser.problems).toEqual([]);
+  });
+
+  test('shows what a limit on series has dropped, in the ledger and in a trace', async () => {
+    const timestampsMs = [Date.now()];
+    const send = async (metric: string): Promise<number> => {
+      const body = bodyOf({ metric, cluster: 'full', replica: 'a', timestampsMs });
+      return (await post(tandem.url, body, { 'x-scope-orgid': 'limited' })).status;
+    };
+    expect([await send('known'), await send('excess')]).toEqual([204, 400]);
+    await browser.open(`#/pairs/limited/full`);
+    await shows('Samples in 1h', /1 series-limit/u);
+    await browser.open(`#/pairs/limited/full?series=excess&time=${new Date().toISOString()}`);
+    await browser.page.getByText('a series limit of ingest dropped 1 sample').waitFor();
   });
 });

@@ -13,6 +13,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
     'A snappy-compressed remote-write body for one tenant, cluster and replica, unchanged where possible. ' +
       'Headers: version, tenant, cluster, replica, shard, protocol, samples, min-ts, max-ts, received-at, ' +
       'down-targets, resumed (ingest started or recovered within 15 s), unordered (the sender’s requests may overtake each other), ' +
+      'over-limit (samples that a series limit has removed), ' +
       'and replica-label (the label to remove, if the tenant has its own). If protocol ends in `+compact`, the value ' +
       'has [that encoding](../encoding.md), and snappy-bytes is its size as snappy. Other records have a ' +
       'kind header. `command` is an operator command (`proto/avro/command.avsc`). `settings`, with the key ' +

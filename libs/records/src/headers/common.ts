@@ -29,6 +29,7 @@ export const HEADER = {
   /** The number of a record of `partials` among those of one source and evaluation, from 0. */
   piece: 'piece',
   unordered: 'unordered',
+  overLimit: 'over-limit',
   snappyBytes: 'snappy-bytes',
   epoch: 'epoch',
   sourcePartition: 'source-partition',

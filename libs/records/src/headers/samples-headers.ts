@@ -57,6 +57,8 @@ export interface SamplesHeaders {
   readonly resumed?: true;
   /** The sender's requests may overtake each other, even with samples of one series. */
   readonly unordered?: true;
+  /** Samples that ingest has removed from the body, because their series are over a limit. */
+  readonly overLimit?: number;
   /** The size that a compact value had as a snappy block. It helps to recognise a request that is sent again. */
   readonly snappyBytes?: number;
 }
@@ -71,6 +73,7 @@ export function encodeSamplesHeaders(headers: SamplesHeaders): RecordHeaders {
   if (downSamples > 0) encoded[HEADER.downSamples] = String(downSamples);
   if (headers.replicaLabel !== undefined) encoded[HEADER.replicaLabel] = headers.replicaLabel;
   if (headers.resumed) encoded[HEADER.resumed] = 'true';
+  if (headers.overLimit !== undefined) encoded[HEADER.overLimit] = String(headers.overLimit);
   if (headers.unordered) encoded[HEADER.unordered] = 'true';
   if (headers.snappyBytes !== undefined) encoded[HEADER.snappyBytes] = String(headers.snappyBytes);
   return encoded;
@@ -96,6 +99,8 @@ export function decodeSamplesHeaders(headers: RecordHeaders): HeaderResult<Sampl
   if (replicaLabel !== undefined) decoded.replicaLabel = replicaLabel;
   if (reader.text(HEADER.resumed) === 'true') decoded.resumed = true;
   if (reader.text(HEADER.unordered) === 'true') decoded.unordered = true;
+  const overLimit = reader.integer(HEADER.overLimit, 0);
+  if (overLimit !== undefined) decoded.overLimit = overLimit;
   const snappyBytes = reader.integer(HEADER.snappyBytes, 0);
   if (snappyBytes !== undefined) decoded.snappyBytes = snappyBytes;
   return reader.problem ?? { ok: true, headers: decoded };
@@ -182,7 +187,7 @@ type Writable<T> = { -readonly [Property in keyof T]: T[Property] };
 
 type CommonHeaders = Omit<
   SamplesHeaders,
-  'downTargets' | 'upSamples' | 'downSamples' | 'replicaLabel' | 'resumed' | 'unordered' | 'snappyBytes'
+  'downTargets' | 'upSamples' | 'downSamples' | 'replicaLabel' | 'resumed' | 'unordered' | 'overLimit' | 'snappyBytes'
 >;
 
 function encodeCommon(headers: CommonHeaders): Record<string, string> {

@@ -4,7 +4,15 @@ import { isElectable } from '../election/cluster-state.ts';
 import type { DropReason } from '../election/decide.ts';
 
 /** The reasons for dropping samples. */
-export type SampleDrop = DropReason | 'unelected' | 'repeat' | 'out-of-order' | 'seam' | 'fill' | 'reject';
+export type SampleDrop =
+  | DropReason
+  | 'unelected'
+  | 'repeat'
+  | 'out-of-order'
+  | 'seam'
+  | 'fill'
+  | 'reject'
+  | 'series-limit';
 
 /** The counts for one cluster, minute, replica and epoch. */
 export type TallyRow = Omit<LedgerRow, 'sourcePartition' | 'throughOffset'>;

@@ -93,9 +93,12 @@ export class PartitionProcessor {
       return undefined;
     }
     const { headers } = decoded;
-    if (isClockRecord(headers, record.value)) return undefined;
+    const { overLimit = 0 } = headers;
+    if (overLimit === 0 && isClockRecord(headers, record.value)) return undefined;
     const judged = judgedRecord(record, headers, record.timestampMs);
-    transaction.tally.received(tallyKeyOf(record, headers), headers.samples);
+    const tallyKey = tallyKeyOf(record, headers);
+    transaction.tally.received(tallyKey, headers.samples + overLimit);
+    transaction.tally.dropped(tallyKey, 'series-limit', overLimit);
     if (judged === undefined) return this.#filter.pass(record, transaction, { headers });
     if (this.#externalStreams.idOf(headers) !== undefined)
       return this.#external.process({ record, headers }, transaction);

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 
 import type { OutgoingRecord } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
 import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { ROOT, VirtualClock } from '@tandem/testing';
@@ -52,6 +53,7 @@ export class Door {
     const config = ingestSection.parse(keys);
     const own = { limits: limitSettings(config), otlp: config.otlp, maxDecodedBytes: config.max_decoded_size };
     this.ingest = createIngest({
+      reader: new MemoryLog(new MemoryLogStorage()),
       log: {
         partitions: () => Promise.resolve(1),
         append: (records) => {

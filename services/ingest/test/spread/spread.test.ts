@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { LogError, type OutgoingRecord, partitionOf, type Position, type RecordAppender } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
 import { decodeSamplesHeaders, type Heartbeat, heartbeatRecord, shardCountLookup, shardKey } from '@tandem/records';
 import { decode, decompress, type Protocol } from '@tandem/remote-write';
@@ -177,6 +178,7 @@ describe('a request of a spread cluster', () => {
     const log = new RecordingLog();
     const clock = new VirtualClock(T0);
     const ingest = createIngest({
+      reader: new MemoryLog(new MemoryLogStorage()),
       log,
       settings: { ...SETTINGS, defaultTenant: 't', spread: SPREAD },
       metrics: createMetrics({ version: 'test', processMetrics: false }),

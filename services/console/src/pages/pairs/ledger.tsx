@@ -12,6 +12,7 @@ const REASONS = new Map([
   ['seam', 'held back so that their series continues evenly'],
   ['fill', 'held back while a hole in their series was filled'],
   ['unelected', 'waiting for an election'],
+  ['series-limit', 'lost, because their series were new and over a limit'],
   ['too-many-clusters', 'lost, because the tenant is over dedup.max_clusters'],
   ['too-many-replicas', 'lost, because the cluster is over dedup.max_replicas'],
 ]);

@@ -101,6 +101,7 @@ export async function findExplanation(
     elections: applicable.reported,
   };
   const notes = [
+    ...overLimitNote(found.copies.length === 0 ? read.overLimit : 0),
     ...unreadableNote(topics.clusters, state.unreadable),
     ...unreadableNote(topics.elections, elected.unreadable),
     ...undecodableNote(topics.samples, read.unreadable.samples),
@@ -214,6 +215,12 @@ function severalSeries(names: readonly string[]): string {
     ...listed,
     ...more,
   ].join('\n');
+}
+
+function overLimitNote(samples: number): readonly string[] {
+  if (samples === 0) return [];
+  const dropped = `a series limit of ingest dropped ${counted(samples, 'sample')} of the cluster around that time`;
+  return [`${dropped}: if this series was new, it is among them (see "tandem cardinality")`];
 }
 
 function undecodableNote(topic: string, count: number): readonly string[] {

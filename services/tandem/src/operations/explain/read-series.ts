@@ -56,6 +56,8 @@ export interface SeriesRead {
   readonly hasMoreDeduped: boolean;
   /** The highest `samples` offset from which something was emitted, by epoch. */
   readonly reached: ReadonlyMap<number, number>;
+  /** The cluster's samples around the time that a series limit has dropped. */
+  readonly overLimit: number;
   readonly unreadable: { readonly samples: number; readonly deduped: number };
 }
 
@@ -68,8 +70,16 @@ export async function readSeries(reader: RecordReader, request: SeriesRequest): 
   const deduped = await forEachRecord(reader, request, request.topics.deduped, (record) => {
     search.onDedupedRecord(record);
   });
-  const { reached, barriers, unreadable } = search;
-  return { samples, fromMs: searchStartMs(request), barriers, hasMoreDeduped: deduped.hasMore, reached, unreadable };
+  const { reached, barriers, overLimit, unreadable } = search;
+  return {
+    samples,
+    fromMs: searchStartMs(request),
+    barriers,
+    hasMoreDeduped: deduped.hasMore,
+    reached,
+    overLimit,
+    unreadable,
+  };
 }
 
 function searchStartMs({ timeMs, windowMs }: Pick<SeriesRequest, 'timeMs' | 'windowMs'>): number {
@@ -101,6 +111,7 @@ class SeriesSearch {
   readonly #streamId: string;
   readonly reached = new Map<number, number>();
   readonly barriers: LoggedBarrier[] = [];
+  overLimit = 0;
   readonly unreadable = { samples: 0, deduped: 0 };
 
   constructor(request: SeriesRequest) {
@@ -125,6 +136,8 @@ class SeriesSearch {
     const { replicaLabel = this.#request.replicaLabel } = decoded.headers;
     if (tenant !== name.tenant || pair?.cluster !== name.cluster || decoded.headers.shard !== shard) return;
     const { offset, timestampMs: appendedMs } = record;
+    if (this.#overlapsWindow({ minTimestampMs: appendedMs, maxTimestampMs: appendedMs }))
+      this.overLimit += decoded.headers.overLimit ?? 0;
     for (const series of this.#decodeMatching(record, decoded.headers, 'samples')) {
       const shown = samplesOf(series).filter((sample) => this.#isShown(sample));
       found.addCopies(

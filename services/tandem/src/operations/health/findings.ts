@@ -9,6 +9,7 @@ import { CHECK_DAMAGE, isDamaged, lossFindings, RAISE_RETENTION } from './target
 
 /** Forward warns from the same share. */
 const NEAR_RETENTION = 0.75;
+const NEAR_SERIES_LIMIT = 0.8;
 /** A group that waits for a silent cluster is less far behind. */
 const MAX_BEHIND_SECONDS = 300;
 
@@ -27,7 +28,7 @@ const isZero = ({ value }: InstanceSeries): boolean => value === 0;
 const isLogError = ({ labels }: InstanceSeries): boolean => labels['reason']?.startsWith('log-') === true;
 /** Senders repeat these requests. They drop all others that are refused, and by default also those over a rate limit. */
 const isRetried = ({ labels }: InstanceSeries): boolean =>
-  ['overloaded', 'aborted', 'no-memory', 'internal'].includes(labels['reason'] ?? '');
+  ['overloaded', 'aborted', 'no-memory', 'counting-series', 'internal'].includes(labels['reason'] ?? '');
 /** Such a target has a finding of its own, with figures. */
 const hasLost = ({ labels: { target } }: InstanceSeries, facts: Facts): boolean =>
   target !== undefined && lossFindings(facts, target).length > 0;
@@ -113,6 +114,15 @@ const CHECKS: readonly Check[] = [
     problem: (list) => `Dedup has rejected records (${list('reason')}).`,
     remedy: 'Run "tandem rejects list" to see them.',
     link: '#/system',
+  },
+  {
+    metrics: ['tandem_ingest_series_limit_used_ratio'],
+    when: ({ value }) => value >= NEAR_SERIES_LIMIT,
+    health: 'warning',
+    problem: (list) => `Tenant ${list('user')} or one of its clusters is near its limit of series, or has reached it.`,
+    remedy:
+      'Run "tandem cardinality" to see what has grown. Drop that with ingest.relabel_configs, or raise ingest.max_series_per_cluster or ingest.max_series_per_tenant.',
+    link: '#/pairs',
   },
   {
     metrics: ['tandem_ingest_refused_requests_total', 'tandem_ingest_dropped_samples_total'],

@@ -43,6 +43,8 @@ const TENANT_KEYS: ReadonlySet<string> = new Set([
   'ingest.max_label_name_length',
   'ingest.max_label_value_length',
   'ingest.max_samples_per_second',
+  'ingest.max_series_per_cluster',
+  'ingest.max_series_per_tenant',
   'ingest.relabel_configs',
   'ingest.overrides',
 ]);

@@ -152,6 +152,7 @@ async function dedup(options: ProcessOptions, log: RepartitionedLog): Promise<Pa
 function ingest({ config, logger, metrics, encoding }: ProcessOptions, log: RepartitionedLog): Part {
   const service = createIngest({
     log,
+    reader: log,
     settings: ingestSettings(config),
     ...defined({ encoding }),
     logger: logger.child({ component: 'ingest' }),

@@ -7,6 +7,7 @@ export const REPORTED = [
   'tandem_ingest_histograms_total',
   'tandem_ingest_refused_requests_total',
   'tandem_ingest_dropped_samples_total',
+  'tandem_ingest_series_limit_used_ratio',
   'tandem_ingest_tenants',
   'tandem_ingest_sampled_senders',
   'tandem_stream_reads_compact',

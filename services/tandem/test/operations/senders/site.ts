@@ -1,5 +1,6 @@
 // Simulated Prometheus servers that write to two real instances of ingest, in virtual time.
 import { createIngest } from '@tandem/ingest';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { compress, encode, type Protocol, REQUEST_HEADERS, type SeriesInput } from '@tandem/remote-write';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { VirtualClock } from '@tandem/testing';
@@ -52,7 +53,11 @@ export class Site {
     this.#ingests = [0, 1].map(() => {
       const metrics = createMetrics({ version: 'test', processMetrics: false });
       const options = { log, settings, metrics, logger: NO_LOGGER, clock: new VirtualClock(startMs) };
-      const { routes } = createIngest({ ...options, now: () => this.#nowMs });
+      const { routes } = createIngest({
+        reader: new MemoryLog(new MemoryLogStorage()),
+        ...options,
+        now: () => this.#nowMs,
+      });
       return { routes, sampler: new MetricSampler(metrics, startMs) };
     });
   }

@@ -1,0 +1,51 @@
+import { SeriesTable } from '@tandem/prometheus/series';
+
+import type { SeriesCaps } from '../limits.ts';
+
+/** A series stays active for this long after its last sample. */
+const ACTIVE_MS = 900_000;
+/** A pause of the whole tenant counts for at most this much, so that an outage expires nothing. */
+const LONGEST_PAUSE_MS = 60_000;
+const SWEEP_MS = 60_000;
+
+export const NO_CAPS: SeriesCaps = { perCluster: 0, perTenant: 0 };
+
+/** The active series of one tenant. Series without a pair are kept under the empty name, and only count for the tenant. */
+export class ActiveSeries {
+  readonly clusters = new Map<string, SeriesTable>();
+  size = 0;
+  /** Unix ms. */
+  heardAtMs: number;
+  /** The time in which the tenant has been sending. */
+  #clockMs = 0;
+  #sweptMs = 0;
+
+  constructor(nowMs: number) {
+    this.heardAtMs = nowMs;
+  }
+
+  /** Notes that the tenant sends at a time, Unix ms, and forgets the series that are no longer active. */
+  hear(nowMs: number): void {
+    this.#clockMs += Math.max(0, Math.min(nowMs - this.heardAtMs, LONGEST_PAUSE_MS));
+    this.heardAtMs = nowMs;
+    if (this.#clockMs < this.#sweptMs + SWEEP_MS) return;
+    this.#sweptMs = this.#clockMs;
+    for (const [cluster, table] of this.clusters) {
+      this.size -= table.prune(this.#clockMs - ACTIVE_MS);
+      if (table.size === 0) this.clusters.delete(cluster);
+    }
+  }
+
+  /** Keeps a series active, or adds it if there is room. Returns whether it is active. */
+  admit(cluster: string, high: number, low: number, { perCluster, perTenant }: SeriesCaps): boolean {
+    let table = this.clusters.get(cluster);
+    if (table === undefined || table.find(high, low) < 0) {
+      if (perTenant > 0 && this.size >= perTenant) return false;
+      if (perCluster > 0 && cluster !== '' && (table?.size ?? 0) >= perCluster) return false;
+      if (table === undefined) this.clusters.set(cluster, (table = new SeriesTable({ capacity: 0 })));
+      this.size++;
+    }
+    table.advance(high, low, this.#sweptMs);
+    return true;
+  }
+}

@@ -1,0 +1,173 @@
+import type { OutgoingRecord, RecordReader } from '@tandem/log';
+import { decodeSamplesHeaders, isBody, type SamplesHeaders } from '@tandem/records';
+import { inflate, observe, throwIfNoMemory } from '@tandem/remote-write';
+import type { Component } from '@tandem/runtime/lifecycle';
+import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
+import { type Clock, withTimeout } from '@tandem/runtime/time';
+
+import { limitsOf, type SeriesCaps } from '../limits.ts';
+import type { IngestMetrics } from '../metrics.ts';
+import { withDropped } from '../plan/plan.ts';
+import type { Plan } from '../plan/records.ts';
+import { type Refusal, refuse } from '../refusal.ts';
+import type { IngestSettings, TenantSettings } from '../settings.ts';
+import { ActiveSeries, NO_CAPS } from './active-series.ts';
+import { dropSamples } from './drop-samples.ts';
+import { followSamples } from './follow-samples.ts';
+
+interface SeriesLimitOptions {
+  readonly reader: RecordReader;
+  readonly settings: IngestSettings;
+  readonly logger: Logger;
+  readonly clock: Clock;
+  /** Unix ms. */
+  readonly now: () => number;
+}
+
+/** A request waits this long for the count after a start. Prometheus gives up after 30 s. */
+const PATIENCE_MS = 20_000;
+/** No sender keeps its backlog for longer than this. */
+const FORGOTTEN_MS = 3 * 3_600_000;
+
+/**
+ * Limits the active series of clusters and tenants. The limit is applied here and not in dedup, so that the excess
+ * fills neither the log nor dedup's memory, and no replay can decide otherwise. Every instance follows `samples` to
+ * learn what the others, and its own predecessor, have admitted.
+ */
+export class SeriesLimit implements Component {
+  readonly name = 'series-limit';
+  readonly #options: SeriesLimitOptions;
+  readonly #tenants = new Map<string, ActiveSeries>();
+  #settings: TenantSettings;
+  #following: { readonly scope: string; readonly stop: AbortController; readonly counted: Promise<true> } | undefined;
+
+  constructor(options: SeriesLimitOptions) {
+    this.#options = options;
+    this.#settings = options.settings;
+  }
+
+  start(): void {
+    this.reload(this.#settings);
+  }
+
+  stop(): void {
+    this.#following?.stop.abort();
+  }
+
+  /** Reads the log again if other tenants are limited than before. */
+  reload(settings: TenantSettings): void {
+    this.#settings = settings;
+    const { general, tenants } = settings.limits;
+    const all = [['', general] as const, ...tenants].map(([tenant, limits]) => [
+      tenant,
+      limits.seriesCaps !== undefined,
+    ]);
+    const scope = JSON.stringify(all);
+    if (scope === this.#following?.scope) return;
+    this.stop();
+    const stop = new AbortController();
+    const { reader: log, logger, clock, settings: own } = this.#options;
+    const following = { log, logger: throttleLogger(logger), clock, topic: own.topic, signal: stop.signal };
+    const read = all.some(([, isLimited]) => isLimited === true)
+      ? followSamples({ ...following, apply: (record) => this.#learn(record) })
+      : Promise.resolve();
+    this.#following = { scope, stop, counted: read.then(() => true) };
+  }
+
+  /** Drops the samples of new series for which there is no room. Returns `undefined` if the tenant has no limit. */
+  apply(plan: Plan, tenant: string): Promise<Plan | Refusal> | undefined {
+    const caps = this.#capsOf(tenant);
+    return caps && this.#apply(plan, tenant, caps);
+  }
+
+  /** Reports how full each tenant and its fullest cluster are. */
+  collect(gauge: IngestMetrics['seriesLimitUsed']): void {
+    gauge.reset();
+    for (const [user, { size, clusters, heardAtMs }] of this.#tenants) {
+      const caps = this.#capsOf(user);
+      if (caps === undefined || this.#options.now() > heardAtMs + FORGOTTEN_MS) {
+        this.#tenants.delete(user);
+        continue;
+      }
+      if (caps.perTenant > 0) gauge.set({ user, cluster: '' }, size / caps.perTenant);
+      const [fullest] = [...clusters].filter(([name]) => name !== '').sort(([, a], [, b]) => b.size - a.size);
+      if (caps.perCluster > 0 && fullest) gauge.set({ user, cluster: fullest[0] }, fullest[1].size / caps.perCluster);
+    }
+  }
+
+  async #apply(plan: Plan, tenant: string, caps: SeriesCaps): Promise<Plan | Refusal> {
+    const following = this.#following;
+    const isCounted =
+      following && (await withTimeout(following.counted, PATIENCE_MS, () => false, this.#options.clock));
+    if (following === undefined || isCounted !== true || following.stop.signal.aborted) {
+      return refuse(503, 'counting-series', 'the active series are still being read from the log');
+    }
+    let dropped = 0;
+    let where = '';
+    const records = plan.records.map((record) => {
+      const headers = headersOf(record);
+      const refused = headers === undefined ? [] : this.#admit(record, headers, caps);
+      if (headers === undefined || refused.length === 0) return record;
+      dropped += refused.length;
+      where = this.#limitReached(tenant, headers.pair?.cluster, caps);
+      return dropSamples(record, headers, refused);
+    });
+    if (dropped === 0) return plan;
+    const { samples, histograms } = plan.summary;
+    const summary = {
+      ...plan.summary,
+      samples: Math.max(0, samples - dropped),
+      histograms: histograms - Math.max(0, dropped - samples),
+    };
+    const refusal = refuse(400, 'series-limit', `${dropped} samples of new series were dropped: ${where}`);
+    return withDropped({ ...plan, records, summary }, refusal, [{ reason: 'series-limit', samples: dropped }]);
+  }
+
+  #limitReached(tenant: string, cluster: string | undefined, { perCluster, perTenant }: SeriesCaps): string {
+    return perTenant > 0 && (this.#tenants.get(tenant)?.size ?? 0) >= perTenant
+      ? `the tenant ${tenant} has reached ingest.max_series_per_tenant (${perTenant})`
+      : `the cluster ${JSON.stringify(cluster)} has reached ingest.max_series_per_cluster (${perCluster})`;
+  }
+
+  /** What is in the log is active, whatever the limit. */
+  #learn(record: Pick<OutgoingRecord, 'headers' | 'value'>): boolean {
+    const headers = headersOf(record);
+    if (headers === undefined || this.#capsOf(headers.tenant) === undefined) return false;
+    this.#admit(record, headers, NO_CAPS);
+    return true;
+  }
+
+  /** Returns the positions of the samples for which there is no room. */
+  #admit({ value }: Pick<OutgoingRecord, 'value'>, headers: SamplesHeaders, caps: SeriesCaps): readonly number[] {
+    const { tenant, pair, protocol } = headers;
+    const nowMs = this.#options.now();
+    const active = this.#tenants.get(tenant) ?? new ActiveSeries(nowMs);
+    this.#tenants.set(tenant, active);
+    active.hear(nowMs);
+    const refused: number[] = [];
+    let position = 0;
+    const advance = (high: number, low: number): boolean => {
+      if (!active.admit(pair?.cluster ?? '', high, low, caps)) refused.push(position);
+      position++;
+      return true;
+    };
+    // Without its replica label, a series is the same for both replicas.
+    const replicaLabel = pair ? (headers.replicaLabel ?? this.#settings.labelsOf(tenant).replicaLabel) : null;
+    const read = inflate(value ?? new Uint8Array(), Infinity, (data) =>
+      observe(protocol === '1.0' ? 'v1' : 'v2', data, { replicaLabel, series: { advance } }),
+    );
+    // Dedup reports a record that is unreadable for any other reason.
+    const result = read.ok ? read.value : read;
+    if (!result.ok) throwIfNoMemory(result.problem);
+    return refused;
+  }
+
+  #capsOf(tenant: string): SeriesCaps | undefined {
+    return limitsOf(this.#settings.limits, tenant).seriesCaps;
+  }
+}
+
+function headersOf({ headers = {} }: Pick<OutgoingRecord, 'headers'>): SamplesHeaders | undefined {
+  const decoded = isBody(headers) ? decodeSamplesHeaders(headers) : undefined;
+  return decoded?.ok === true && decoded.headers.samples > 0 ? decoded.headers : undefined;
+}
