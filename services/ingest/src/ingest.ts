@@ -30,7 +30,7 @@ export interface Ingest {
   reload(settings: TenantSettings): void;
 }
 
-/** Creates the ingest routes for the process's HTTP server. Ingest has no durable state of its own. */
+/** Creates the ingest routes for the process's HTTP server. Ingest has no durable state but the log. */
 export function createIngest(options: IngestOptions): Ingest {
   const { log, settings, logger, clock } = options;
   const metrics = options.metrics.instruments(INGEST_METRICS);
