@@ -7,12 +7,13 @@ const TARGET = 'services/ingest/src/otlp/generated/descriptor.ts';
 
 /**
  * @param {string} root the repository
- * @returns {Promise<Map<string, string>>} content by path from the root
+ * @returns {Map<string, string>} content by path from the root
  */
-export async function generateOtlp(root) {
+export function generateOtlp(root) {
   const messages = new protobuf.Root();
   messages.resolvePath = (_, path) => join(root, 'proto', path);
-  await messages.load(SOURCE);
+  // An asynchronous load would list the files in the order in which their reads end.
+  messages.loadSync(SOURCE);
   // The options only name packages in other languages, and the service is gRPC's.
   const unused = new Set(['options', 'reserved', 'MetricsService']);
   const json = JSON.stringify(messages.toJSON(), (key, value) => (unused.has(key) ? undefined : value));
