@@ -10,8 +10,8 @@ import { EVALUATIONS, EXPRESSION, METRIC, type WideRun } from './work.ts';
 
 interface WideSize {
   readonly series: number;
-  /** The machine's load average in the minute before the run. */
-  readonly loadBefore: number;
+  /** The machine's load average in the minute before each run. */
+  readonly loadBefore: { readonly tandem: number; readonly prometheus: number };
   readonly tandem: TandemWideRun;
   readonly prometheus: WideRun & { readonly version: string };
 }
@@ -24,34 +24,36 @@ export interface WideResult {
 }
 
 const SCRAPE_MS = 60_000;
+const FIGURES = ['firstCpuSeconds', 'cpuSeconds', 'peakBytes'] as const;
 
 /** Benchmarks one rule that has a result for every series, against Prometheus. */
 export async function benchWide(counts: readonly number[], report: (line: string) => void): Promise<WideResult> {
   const sizes: WideSize[] = [];
   for (const series of counts) {
-    const [loadBefore = 0] = loadavg();
+    const [firstLoad = 0] = loadavg();
     const scrapes = new Scrapes('v1', { series, scrapeMs: SCRAPE_MS, metric: METRIC });
     const tandem = await runTandem(scrapes);
     report(`tandem, ${series} results: ${cellsOf(tandem).join(', ')}, ${tandem.longestWaitMs.toFixed(0)}`);
+    const [secondLoad = 0] = loadavg();
     const prometheus = await runPrometheus(scrapes);
     report(`prometheus, ${series} results: ${cellsOf(prometheus).join(', ')}`);
-    sizes.push({ series, loadBefore, tandem, prometheus });
+    sizes.push({ series, loadBefore: { tandem: firstLoad, prometheus: secondLoad }, tandem, prometheus });
   }
   return { benchmark: 'rollup-wide', environment: { ...(await describeEnvironment()), pinned: false }, sizes };
 }
 
 export function renderWide({ sizes }: WideResult): readonly string[] {
-  const rows = sizes.flatMap(({ series, tandem, prometheus }) => [
-    [`Tandem, ${series}`, ...cellsOf(tandem), tandem.longestWaitMs.toFixed(0)],
-    [`Prometheus ${prometheus.version}, ${series}`, ...cellsOf(prometheus), ''],
+  const rows = sizes.flatMap(({ series, loadBefore, tandem, prometheus }) => [
+    [`Tandem, ${series}`, ...cellsOf(tandem), tandem.longestWaitMs.toFixed(0), loadBefore.tandem.toFixed(0)],
+    [`Prometheus ${prometheus.version}, ${series}`, ...cellsOf(prometheus), '', loadBefore.prometheus.toFixed(0)],
+    ['ratio', ...FIGURES.map((figure) => (tandem[figure] / prometheus[figure]).toFixed(2)), '', ''],
   ]);
   return [
     `\`npm run bench -- rollup --parts=wide\` records \`${EXPRESSION}\` over series with 11 labels. The CPU is that of the
 first evaluation, and the mean of the next ${EVALUATIONS}. Tandem's includes reading a scrape from an embedded log and
 filling \`/federate\`. Prometheus has stored one scrape beforehand, and stores the results. The wait is the most that
 Tandem's main thread worked while one health check waited.`,
-    table(['results', 'first, CPU s', 'later, CPU s', 'peak, MiB', 'wait, ms'], rows),
-    `The load average before the runs was ${sizes.map(({ loadBefore }) => loadBefore.toFixed(1)).join(' and ')}.`,
+    table(['results', 'first, CPU s', 'later, CPU s', 'peak, MiB', 'wait, ms', 'load average'], rows),
   ];
 }
 
