@@ -69,6 +69,13 @@ const USE_CUMULATIVE =
   'its temporality is not cumulative: set OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE=cumulative in the SDK, ' +
   'or add the processor deltatocumulative to the Collector';
 
+/** A resource's labels are sent once but compared for each point. That may cost as much as so many full requests. */
+const MAX_REPEATS = 8;
+
+function lengthOf(labels: readonly Label[]): number {
+  return labels.reduce((sum, { name, value }) => sum + name.length + value.length, 0);
+}
+
 class Translation {
   readonly #options: TranslateOptions;
   readonly #out: SeriesWriter;
@@ -77,6 +84,9 @@ class Translation {
   readonly #families = new Map<string, Family>();
   readonly #targets: TargetInfo;
   #points = 0;
+  /** The length of the labels that each point of the current scope inherits, and the sum over all points so far. */
+  #inheritedLength = 0;
+  #repeatedLength = 0;
 
   constructor(options: TranslateOptions) {
     this.#options = options;
@@ -88,8 +98,10 @@ class Translation {
   add({ resource, scopeMetrics }: ResourceMetrics): void {
     const attributes = resource?.attributes ?? [];
     const ofResource = this.#labeler.ofResource(attributes);
+    const resourceLength = lengthOf(ofResource);
     for (const scope of scopeMetrics) {
       const ofScope = this.#labeler.ofScope(scope);
+      this.#inheritedLength = resourceLength + lengthOf(ofScope);
       const isShort = ofResource.length <= this.#options.maxLabels;
       const inherited = ofScope.length > 0 && isShort ? [...ofResource, ...ofScope] : ofResource;
       for (const metric of scope.metrics) this.#addMetric(metric, inherited);
@@ -135,6 +147,14 @@ class Translation {
     if (this.#points > maxPoints) {
       const message = `the request has more than ${maxPoints} data points: ${SMALLER_BATCHES}`;
       throw new RefusedRequest(413, 'too-many-samples', message);
+    }
+    this.#repeatedLength += length * this.#inheritedLength;
+    if (this.#repeatedLength > this.#options.maxBytes * MAX_REPEATS) {
+      throw new RefusedRequest(
+        413,
+        'too-large',
+        `the points inherit too much from their resources: ${SMALLER_BATCHES}`,
+      );
     }
     if (aggregationTemporality !== CUMULATIVE) {
       this.#reject(metric.name, 'delta-temporality', USE_CUMULATIVE, length);

@@ -30,8 +30,8 @@ const FIELDS = { status: 413, says: /too many fields/u };
 const SAMPLES = { status: 413, says: /makes more than \d+ samples/u };
 const DEPTH = { status: 400, says: /max depth exceeded/u };
 
-function resourceWith(metric: object): Uint8Array {
-  const resource = { attributes: attributes({ 'service.name': 's', zone: 'z' }) };
+function resourceWith(metric: object, cluster = 'c'): Uint8Array {
+  const resource = { attributes: attributes({ 'service.name': 's', cluster }) };
   return toProtobuf({ resourceMetrics: [{ resource, scopeMetrics: [{ metrics: [{ name: 'm', ...metric }] }] }] });
 }
 
@@ -62,6 +62,19 @@ export const BOMBS: readonly Bomb[] = [
       return resourceWith({ gauge: { dataPoints } });
     },
     ...SAMPLES,
+  },
+  {
+    name: 'a huge cluster name for each point',
+    make: (bytes) => {
+      const point = (at: number): object => ({
+        attributes: attributes({ __replica__: String(at % 2) }),
+        timeUnixNano: nanos(T0),
+      });
+      const dataPoints = Array.from({ length: 1000 }, (_, at) => point(at));
+      return resourceWith({ gauge: { dataPoints } }, 'c'.repeat(bytes / 2));
+    },
+    status: 413,
+    says: /inherit too much/u,
   },
   {
     name: 'lists in lists',
