@@ -3,7 +3,7 @@ import { SeriesTable } from '@tandem/prometheus/series';
 import type { SeriesCaps } from '../limits.ts';
 
 /** A series stays active for this long after its last sample. */
-const ACTIVE_MS = 900_000;
+export const ACTIVE_MS = 900_000;
 /** A pause of the whole tenant counts for at most this much, so that an outage expires nothing. */
 const LONGEST_PAUSE_MS = 60_000;
 const SWEEP_MS = 60_000;

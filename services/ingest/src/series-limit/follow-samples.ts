@@ -4,6 +4,8 @@ import { lastRecordBefore, type LogRecord, type RecordReader } from '@tandem/log
 import type { Logger } from '@tandem/runtime/telemetry';
 import { type Clock, sleep } from '@tandem/runtime/time';
 
+import { ACTIVE_MS } from './active-series.ts';
+
 export interface Following {
   readonly log: RecordReader;
   readonly topic: string;
@@ -14,8 +16,6 @@ export interface Following {
   readonly apply: (record: LogRecord) => boolean;
 }
 
-/** This much of the log has a sample of every series with an interval of up to five minutes. */
-const PAST_MS = 360_000;
 const RETRY_MS = 1000;
 
 /** Reads the recent past of every partition and resolves. It goes on reading until the signal aborts. */
@@ -38,7 +38,7 @@ async function followPartition(following: Following, partition: number): Promise
     const { end } = await log.bounds(topic, partition);
     // The past is measured from the last record, because Tandem may have been down since.
     const last = await lastRecordBefore(log, { topic, partition, signal }, end);
-    next ??= await log.offsetAt(topic, partition, Math.max(0, (last?.timestampMs ?? 0) - PAST_MS));
+    next ??= await log.offsetAt(topic, partition, Math.max(0, (last?.timestampMs ?? 0) - ACTIVE_MS));
     await read(next, { until: end });
   });
   void retried(following, () => read(next ?? 0, {}));

@@ -149,6 +149,16 @@ test.each([
   expect(await site.stored()).toBe('abab--');
 });
 
+test('a new instance knows a series that has been silent for twelve minutes', async () => {
+  const site = new Site();
+  const { send } = await site.start({ max_series_per_cluster: 2 });
+  await send('ab');
+  site.nowMs += 12 * MINUTE_MS;
+  await send('a');
+  await (await site.start({ max_series_per_cluster: 2 })).send('xb');
+  expect(await site.stored()).toBe('abab-');
+});
+
 test('an instance learns what another admits', async () => {
   const site = new Site();
   const first = await site.start({ max_series_per_cluster: 2 });

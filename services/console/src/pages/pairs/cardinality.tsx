@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
 import type { Cardinality, PairName, Ranked } from '../../api/pairs.ts';
-import { formatCount, UNKNOWN } from '../../format.ts';
+import { formatCount, plural, UNKNOWN } from '../../format.ts';
 import { ask, type Loaded } from '../../live/hooks.ts';
 import { Snippet } from '../../ui/controls.tsx';
 import { Card, Empty, WhenLoaded } from '../../ui/page.tsx';
@@ -46,8 +46,8 @@ function Counts({ found }: { readonly found: Cardinality }): JSX.Element {
       {blame && (
         <>
           <p>
-            This rule in <code>ingest.relabel_configs</code> drops the series of <bdi>{blame.metrics.join(', ')}</bdi>{' '}
-            that have the label <bdi>{blame.label}</bdi>:
+            This rule in <code>ingest.relabel_configs</code> drops the series of{' '}
+            {plural(blame.metrics.length, 'metric')} that have the label <bdi>{blame.label}</bdi>:
           </p>
           <Snippet label="Relabeling rule" text={blame.rule} />
         </>

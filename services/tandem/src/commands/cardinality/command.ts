@@ -1,7 +1,7 @@
 import type { Cardinality, Ranked } from '@tandem/console/api/pairs';
 
 import { findCardinality } from '../../operations/cardinality/cardinality.ts';
-import { printable } from '../../text/words.ts';
+import { firstFew, printable } from '../../text/words.ts';
 import { countFlag, durationFlag, tenantFlag } from '../parsing/flags.ts';
 import { reportFromLog } from '../parsing/with-log.ts';
 import { formatJson, formatTable } from '../terminal/output.ts';
@@ -39,7 +39,7 @@ function formatCardinality(found: Omit<Cardinality, 'notes'>, { window, since }:
   };
   const advice = ({ label, metrics, rule }: NonNullable<Cardinality['blame']>): string =>
     printable(
-      `To drop the series of ${metrics.join(', ')} that have the label ${label}, add to ingest.relabel_configs:`,
+      `To drop the series of ${firstFew(metrics, 3)} that have the label ${label}, add to ingest.relabel_configs:`,
     ) + `\n  ${printable(rule)}`;
   return [
     `${series} series in the last ${window}${growth === null ? '' : `, ${signed(growth)} in ${since}`}.`,

@@ -7,6 +7,7 @@ import { formatSpan } from '../../text/times.ts';
 import { compareText, unreadableNote } from '../../text/words.ts';
 import { findCluster } from '../clusters/cluster-name.ts';
 import { locateCluster, readClusters } from '../clusters/read-clusters.ts';
+import { blameOf } from './blame.ts';
 import { Census, type CensusSource, type Scope } from './census.ts';
 
 export interface CardinalityQuery extends Scope, Pick<CensusSource, 'maxEntries'> {
@@ -19,9 +20,6 @@ export interface CardinalityQuery extends Scope, Pick<CensusSource, 'maxEntries'
   /** The length of each list. */
   readonly limit: number;
 }
-
-/** A histogram has three metrics, which grow together. */
-const MAX_BLAMED = 5;
 
 /**
  * Finds the metrics and labels with the most series, and those that have grown most.
@@ -56,7 +54,7 @@ export async function findCardinality(
     labels: labels.slice(0, limit),
     grownMetrics: grown(metrics).slice(0, limit),
     grownLabels: grown(labels).slice(0, limit),
-    blame: blameOf(now, metrics, labels),
+    blame: blameOf(now, { metrics, labels }, query.cluster),
     notes: [
       ...(now.isCutShort ? [`only the first ${now.series} series were counted`] : []),
       ...(isCompared || now.series === 0 ? [] : [`growth since ${formatSpan(sinceMs)} ago is unknown: ${why}`]),
@@ -83,21 +81,4 @@ async function locate(
 
 function grown(ranked: readonly Ranked[]): Ranked[] {
   return ranked.filter(({ growth }) => (growth ?? 0) > 0).sort((a, b) => (b.growth ?? 0) - (a.growth ?? 0));
-}
-
-/** Picks the metric that has grown most, or else the largest, and the label to which it owes that. */
-function blameOf(census: Census, metrics: readonly Ranked[], labels: readonly Ranked[]): Cardinality['blame'] {
-  const has = (metric: Ranked, label: Ranked): boolean =>
-    census.metrics.get(metric.name)?.labels.has(label.name) === true;
-  const doubled = grown(metrics).filter(({ count, growth }) => 2 * (growth ?? 0) >= count);
-  const [worst] = [...doubled, ...metrics];
-  const suspects = [...(doubled.length > 0 ? grown(labels) : []), ...labels];
-  const label = worst && suspects.find((one) => one.name !== '__name__' && one.count > 1 && has(worst, one));
-  if (worst === undefined || label === undefined) return null;
-  const blamed = doubled.length > 0 ? doubled.filter((metric) => has(metric, label)).slice(0, MAX_BLAMED) : [worst];
-  const names = blamed.map(({ name }) => name);
-  const regex = `(${names.map((name) => name.replaceAll(/[\\^$.*+?()[\]{}|]/gu, String.raw`\$&`)).join('|')});.+`;
-  const sources = `[__name__, ${JSON.stringify(label.name)}]`;
-  const rule = `- { action: drop, source_labels: ${sources}, regex: ${JSON.stringify(regex)} }`;
-  return { label: label.name, metrics: names, rule };
 }

@@ -32,6 +32,8 @@ export class Census {
   readonly labels = new Map<string, number>();
   /** The number of series by `tenant/cluster`. */
   readonly clusters = new Map<string, number>();
+  /** The labels that have the scope's cluster as their value in every series. */
+  clusterLabels: readonly string[] | undefined;
   series = 0;
   unreadable = 0;
   isCutShort = false;
@@ -90,6 +92,8 @@ export class Census {
 
   #add(cluster: string, labels: readonly Label[]): void {
     this.series++;
+    const naming = labels.flatMap(({ name, value }) => (value === this.#source.cluster ? name : []));
+    this.clusterLabels = this.clusterLabels?.filter((name) => naming.includes(name)) ?? naming;
     this.clusters.set(cluster, (this.clusters.get(cluster) ?? 0) + 1);
     const metricName = labels.find(({ name }) => name === '__name__')?.value ?? '';
     const metric = this.metrics.get(metricName) ?? { series: 0, labels: new Set() };

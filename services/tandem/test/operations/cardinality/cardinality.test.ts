@@ -7,6 +7,7 @@ import { compress, encode } from '@tandem/remote-write';
 import { relabelConfigs, relabelingOf } from '@tandem/remote-write/relabel-config';
 import { parse } from 'yaml';
 
+import { blameOf } from '../../../src/operations/cardinality/blame.ts';
 import { type CardinalityQuery, findCardinality } from '../../../src/operations/cardinality/cardinality.ts';
 import { T0, TOPICS } from '../../commands/ha/ha-log.ts';
 import { SamplesLog } from '../../commands/ha/samples-log.ts';
@@ -51,12 +52,13 @@ const STEADY = [...seriesOf('large', 'instance', 500), ...seriesOf('small', 'ins
 describe('a label that explodes beside a larger metric', () => {
   const requests = (ids: number): Label[][] =>
     ['http.requests_sum', 'http.requests_count'].flatMap((metric) => seriesOf(metric, 'request "id"', ids));
+  const others = [...STEADY, ...seriesOf('httpXrequests_sum', 'request "id"', 1)];
   const found = (): Promise<Cardinality> =>
-    count([emitted('t', [...STEADY, ...requests(2)])], [emitted('t', [...STEADY, ...requests(100)])]);
+    count([emitted('t', [...others, ...requests(2)])], [emitted('t', [...others, ...requests(100)])]);
 
   test('is listed with its growth', async () => {
     expect(await found()).toMatchObject({
-      ...{ series: 703, growth: 196, notes: [] },
+      ...{ series: 704, growth: 196, notes: [] },
       metrics: [{ name: 'large', count: 500, growth: 0 }, { name: 'http.requests_count' }],
       grownMetrics: [{ count: 100, growth: 98 }, { growth: 98 }],
       grownLabels: [{ name: 'request "id"', count: 100, growth: 98 }],
@@ -65,9 +67,30 @@ describe('a label that explodes beside a larger metric', () => {
 
   test('gets a rule that drops its series and no others', async () => {
     const relabel = relabelingOf(relabelConfigs.parse(parse((await found()).blame?.rule ?? '')));
-    const others = [...STEADY, ...seriesOf('httpXrequests_sum', 'request "id"', 1)];
     expect([...others, ...requests(100)].filter((labels) => relabel?.(labels) !== undefined)).toEqual(others);
   });
+});
+
+test.each([
+  ['a healthy cluster', [], null],
+  ['a label with many values', seriesOf('logins', 'session', 5000), { label: 'session', metrics: ['logins'] }],
+])('without a past to compare with, it judges %s', async (_, more, blame) => {
+  const found = await count([], [emitted('t', [...STEADY, ...more])]);
+  expect(found).toMatchObject({ blame });
+});
+
+test('the rule for one cluster spares the others, and covers any number of metrics', () => {
+  const metrics = Array.from({ length: 60 }, (_, at) => ({ name: `m${at}`, count: 100, growth: 99 }));
+  const census = {
+    metrics: new Map(metrics.map(({ name }) => [name, { series: 100, labels: new Set(['id']) }])),
+    labels: new Map([['id', 100]]),
+    clusterLabels: ['site'],
+  };
+  const blame = blameOf(census, { metrics, labels: [{ name: 'id', count: 100, growth: 99 }] }, 'eu.1');
+  const relabel = relabelingOf(relabelConfigs.parse(parse(blame?.rule ?? '')));
+  const isKept = (value: string): boolean =>
+    relabel?.([...(seriesOf('m59', 'id', 1)[0] ?? []), { name: 'site', value }]) !== undefined;
+  expect(['eu.1', 'euX1', 'us'].filter(isKept)).toEqual(['euX1', 'us']);
 });
 
 test('equal series of two tenants count twice, unless one tenant is asked for', async () => {
