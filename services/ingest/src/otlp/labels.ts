@@ -7,7 +7,7 @@ import { labelName } from './names.ts';
 import { type Label, label } from './series-writer.ts';
 
 /** Of labels with the same name, the highest rank wins. */
-export const RANK = { promoted: 0, attribute: 1, fixed: 2 } as const;
+export const RANK = { external: -1, promoted: 0, attribute: 1, fixed: 2 } as const;
 
 const SERVICE = { name: 'service.name', namespace: 'service.namespace', instance: 'service.instance.id' };
 const IDENTIFYING: ReadonlySet<string> = new Set(Object.values(SERVICE));
@@ -16,10 +16,13 @@ const IDENTIFYING: ReadonlySet<string> = new Set(Object.values(SERVICE));
 export class Labeler {
   readonly #config: OtlpConfig;
   readonly #ha: HaLabels;
+  readonly #external: readonly Label[];
   readonly #names = new Map<string, string>();
   readonly #labels = new Map<KeyValue, Label>();
 
-  constructor(config: OtlpConfig, ha: HaLabels) {
+  /** @param cluster the one in the URL. OTLP has no external labels, so without it two clusters would send equal series. */
+  constructor(config: OtlpConfig, ha: HaLabels, cluster: string | undefined) {
+    this.#external = cluster === undefined ? [] : [label(ha.clusterLabel, cluster, RANK.external)];
     this.#config = config;
     this.#ha = ha;
   }
@@ -50,7 +53,7 @@ export class Labeler {
         this.#isOfPair(this.#nameOf(key)) ||
         (all ? !ignore_resource_attributes.includes(key) : promote_resource_attributes.includes(key)),
     );
-    return [...this.#lastOfEachName(promoted, '', RANK.promoted), ...identityOf(attributes)];
+    return [...this.#external, ...this.#lastOfEachName(promoted, '', RANK.promoted), ...identityOf(attributes)];
   }
 
   ofScope({ scope, schemaUrl }: ScopeMetrics): readonly Label[] {
@@ -67,7 +70,7 @@ export class Labeler {
     const others = attributes.filter(({ key }) => !IDENTIFYING.has(key));
     if (others.length === 0) return undefined;
     const kept = this.#config.keep_identifying_resource_attributes ? attributes : others;
-    const labels = this.ofPoint(kept, identityOf(attributes));
+    const labels = this.ofPoint(kept, [...this.#external, ...identityOf(attributes)]);
     return labels.some(({ name }) => name === 'job' || name === 'instance') ? labels : undefined;
   }
 

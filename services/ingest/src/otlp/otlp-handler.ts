@@ -1,6 +1,6 @@
 import { gunzipSync } from 'node:zlib';
 
-import { compress, Writer } from '@tandem/remote-write';
+import { compress, type NamedPair, Writer } from '@tandem/remote-write';
 import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
 
 import type { Decoded, Decoder, Intake } from '../intake.ts';
@@ -78,12 +78,12 @@ class OtlpDecoder implements Decoder {
   /** The number of data points, once the request is decoded. */
   points = 0;
   readonly #isJson: boolean;
-  readonly #hasReplica: boolean;
+  readonly #named: NamedPair;
 
   constructor({ headers, query }: HttpRequest, isJson: boolean) {
     this.encoding = headers['content-encoding']?.trim().toLowerCase() ?? '';
     this.#isJson = isJson;
-    this.#hasReplica = parseNamedPair(query).replica !== undefined;
+    this.#named = parseNamedPair(query);
   }
 
   decode(...[bytes, tenant, settings, nowMs]: Parameters<Decoder['decode']>): Decoded | Refusal {
@@ -94,7 +94,7 @@ class OtlpDecoder implements Decoder {
       const { body, points, partial } = translate(resources, {
         config: settings.otlp,
         labels: settings.labelsOf(tenant),
-        hasReplica: this.#hasReplica,
+        named: this.#named,
         latestMs: nowMs + settings.maxFutureMs,
         maxLabels: relabeling === undefined ? maxLabels : maxLabels * LEEWAY,
         maxPoints,

@@ -1,4 +1,4 @@
-import { type HaLabels, METRIC_TYPE } from '@tandem/remote-write';
+import { type HaLabels, METRIC_TYPE, type NamedPair } from '@tandem/remote-write';
 
 import { RANK, resolve } from './labels.ts';
 import { Family } from './points.ts';
@@ -27,7 +27,7 @@ interface Span {
 export class TargetInfo {
   readonly #out: SeriesWriter;
   readonly #ha: HaLabels;
-  readonly #hasReplica: boolean;
+  readonly #named: NamedPair;
   /** By their labels, because a batch may have a resource several times. */
   readonly #series = new Map<string, { readonly labels: readonly Label[]; readonly timesMs: Set<number> }>();
   /** Those of the current resource. */
@@ -36,9 +36,9 @@ export class TargetInfo {
   #samples = 0;
   #bytes = 0;
 
-  /** @param hasReplica whether the URL names the replica */
-  constructor(out: SeriesWriter, ha: HaLabels, hasReplica: boolean) {
-    this.#hasReplica = hasReplica;
+  /** @param named the names in the URL */
+  constructor(out: SeriesWriter, ha: HaLabels, named: NamedPair) {
+    this.#named = named;
     this.#out = out;
     this.#ha = ha;
   }
@@ -50,8 +50,8 @@ export class TargetInfo {
       if (name === this.#ha.clusterLabel) cluster = value;
       else if (name === this.#ha.replicaLabel) replica = value;
     }
-    // Without a replica, `cluster` is a label like any other.
-    if (replica === '' && !this.#hasReplica) cluster = '';
+    // Without a replica, or beside a cluster in the URL, `cluster` is a label like any other.
+    if ((replica === '' && this.#named.replica === undefined) || this.#named.cluster !== undefined) cluster = '';
     let span = this.#span;
     if (span?.cluster !== cluster || span.replica !== replica) {
       const key = JSON.stringify([cluster, replica]);

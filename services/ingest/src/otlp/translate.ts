@@ -1,4 +1,4 @@
-import { type HaLabels, METRIC_TYPE } from '@tandem/remote-write';
+import { type HaLabels, METRIC_TYPE, type NamedPair } from '@tandem/remote-write';
 
 import type { OtlpConfig } from '../config.ts';
 import type { PartialRefusal } from '../plan/records.ts';
@@ -30,8 +30,8 @@ import { TargetInfo } from './target-info.ts';
 export interface TranslateOptions {
   readonly config: OtlpConfig;
   readonly labels: HaLabels;
-  /** Whether the URL names the replica. */
-  readonly hasReplica: boolean;
+  /** The names in the URL. */
+  readonly named: NamedPair;
   /** Later points are rejected. Unix ms. */
   readonly latestMs: number;
   /** These bound the result, and so the work. */
@@ -91,8 +91,8 @@ class Translation {
   constructor(options: TranslateOptions) {
     this.#options = options;
     this.#out = new SeriesWriter(options.maxSamples, options.maxBytes);
-    this.#labeler = new Labeler(options.config, options.labels);
-    this.#targets = new TargetInfo(this.#out, options.labels, options.hasReplica);
+    this.#labeler = new Labeler(options.config, options.labels, options.named.cluster);
+    this.#targets = new TargetInfo(this.#out, options.labels, options.named);
   }
 
   add({ resource, scopeMetrics }: ResourceMetrics): void {

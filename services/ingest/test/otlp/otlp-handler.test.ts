@@ -190,4 +190,12 @@ describe('a collector of a pair', () => {
     expect(door.records).toMatchObject([{ headers: { cluster: 'c', replica: 'a', unordered: 'true' } }]);
     expect(linesOfRecords(door.records)).toEqual([expect.stringContaining('"m"'), expect.stringContaining('zone')]);
   });
+
+  test('that is named by its URL gets the cluster as a label, unless a point has its own', async () => {
+    const door = new Door();
+    const points = [gauge(point({})), gauge(point({ cluster: 'redis' }))];
+    await door.post(requestOf(points, { 'service.name': 's', zone: 'z' }), {}, 'cluster=team1&replica=a');
+    const clusters = linesOfRecords(door.records).map((line) => /team1|redis/u.exec(line)?.[0] ?? '');
+    expect(clusters.toSorted()).toEqual(['redis', 'team1', 'team1']);
+  });
 });
