@@ -76,8 +76,8 @@ export type ReportedSeries = ReportedMetric['series'][number];
 
 /** It spans Prometheus' default scrape interval, so that a steady sender has a steady rate. */
 const RATE_WINDOW_MS = 60_000;
-/** With this much for each metric, a report fits a record of 1 MiB. */
-const MAX_METRIC_BYTES = 16 * 1024;
+/** The metrics share this much, so that a report fits a record of 1 MiB however many are added. */
+const MAX_METRIC_BYTES = Math.floor(900_000 / REPORTED.length);
 /** One series of this metric describes a whole sender. */
 const MAX_SENDERS_BYTES = 64 * 1024;
 /** The numbers and lengths in an encoded series take less. */
