@@ -9,9 +9,12 @@ import { CHURN } from './child/commands.ts';
 import { childArgs, launchChild } from './child/launch-child.ts';
 
 const TOPIC = 'topic';
-/** Returns strace arguments that delay the return of a system call. */
+/**
+ * Returns strace arguments that delay the return of a system call. Without the filter every other call would stop too,
+ * and on a busy machine each would take longer than these small segments last.
+ */
 const slowed = (call: string, byMs: number): string[] => [
-  ...['-D', '-f', '-qq', '-o', '/dev/null'],
+  ...['-D', '-f', '-qq', '--seccomp-bpf', '-o', '/dev/null'],
   ...['-e', `trace=${call}`, '-e', `inject=${call}:delay_exit=${byMs * 1000}`],
 ];
 /** Leaves a commit in the file well before its writer has synced it. */
@@ -61,10 +64,11 @@ describeWith('the log with slow or failing system calls', () => {
     const before = acknowledged.size;
     const args = [...slow, process.execPath, ...childArgs(directory.path, 'look', TOPIC)];
     const { exit } = await runToEnd({ name: 'look', command: 'strace', args });
+    const exits = appenders.map((appender) => appender.exit);
+    await Promise.all(appenders.map((appender) => appender.kill()));
     expect(exit).toEqual({ code: 0, signal: null });
     expect(acknowledged.size).toBeGreaterThan(before);
-    expect(appenders.map(({ exit }) => exit)).toEqual([undefined, undefined, undefined]);
-    await Promise.all(appenders.map((appender) => appender.kill()));
+    expect(exits).toEqual([undefined, undefined, undefined]);
 
     for (let partition = 0; partition < 2; partition++) {
       const { end } = await log.bounds(TOPIC, partition);

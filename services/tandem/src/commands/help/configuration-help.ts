@@ -54,8 +54,10 @@ function overview(): string {
 function describeKey({ path, type, default: value, required, description, flag, env = '' }: ConfigKey): string[] {
   const indented = (text: string): string[] => wrapText(text, helpWidth() - 4).map((line) => `    ${line}`);
   const fallback = required ? ' (required)' : value === undefined ? '' : ` (default: ${value === '' ? '""' : value})`;
+  // A list of choices needs spaces to be wrapped at.
+  const choices = type.length > helpWidth() - 2 ? type.replaceAll('|', ' | ') : type;
   return [
-    ...wrapText(`${path} <${type}>${fallback}`, helpWidth()),
+    ...wrapText(`${path} <${choices}>${fallback}`, helpWidth()),
     ...indented(description),
     ...indented(flag === undefined ? 'Only in the file.' : `${flag}, ${env}`),
   ];

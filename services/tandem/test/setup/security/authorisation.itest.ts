@@ -61,6 +61,13 @@ function newSamples(): Request {
   return { path: '/api/v1/write', ...writing('prod') };
 }
 
+function newPoint(): Request {
+  const dataPoints = [{ timeUnixNano: `${Date.now()}000000`, asDouble: 1 }];
+  return posting('/v1/metrics', {
+    resourceMetrics: [{ scopeMetrics: [{ metrics: [{ name: 'm', gauge: { dataPoints } }] }] }],
+  });
+}
+
 async function untilReady(url: string): Promise<void> {
   await until(() => httpOk(`${url}/-/ready`, signedIn('sender')), { what: 'readiness' });
 }
@@ -74,6 +81,7 @@ interface Change {
 /** Everything outside the console that changes something. A test below finds what is missing here. */
 const CHANGES: Readonly<Record<string, Change>> = {
   'POST /api/v1/write': { request: newSamples, isSending: true },
+  'POST /v1/metrics': { request: newPoint, isSending: true },
   'POST /api/v2/alerts': {
     request: () => posting('/api/v2/alerts', [{ labels: { alertname: `Down${performance.now()}` } }]),
     isSending: true,
@@ -263,7 +271,9 @@ describe('tandem alerts with roles, under a route prefix', () => {
     return [await read('/api/v2/alerts'), await read('/api/v2/silences'), reloaded?.[0]];
   }
 
-  const changes = Object.entries(CHANGES).filter(([name]) => name !== 'POST /api/v1/write');
+  const changes = Object.entries(CHANGES).filter(
+    ([name]) => !['POST /api/v1/write', 'POST /v1/metrics'].includes(name),
+  );
   test.each(changes)('%s takes effect only for those who may', async (_name, { request: make, isSending }) => {
     const request = await make(url);
     const before = await state();
