@@ -19,7 +19,7 @@ export interface RuleCost {
 /** A series' id and its place in the sample store. */
 const SERIES_BYTES = 80;
 /** A leaf without an aggregation keeps the labels of each series. */
-const LABELS_BYTES = 2100;
+const LABELS_BYTES = 800;
 /** A long window keeps each series' name for its parts. */
 const NAME_BYTES = 400;
 /** A cover's summary of a series, and its position. */

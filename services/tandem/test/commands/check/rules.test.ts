@@ -78,7 +78,7 @@ rules.yml:4: group "node", "job:cpu:rate5m": on the stream, about 330 KiB of mem
 rules.yml:6: group "node", "job:cpu:max1h": not on the stream: 2:17: the @ modifier is not computed on the stream: use an offset, or evaluate this rule in a Prometheus
       max_over_time(cpu[1h] @ 5)
                     ^^^^^^^^^^^
-rules.yml:10: group "node", "Down": an alerting rule, on the stream, about 2.3 MiB of memory per 1000 series
+rules.yml:10: group "node", "Down": an alerting rule, on the stream, about 1.1 MiB of memory per 1000 series
 `);
   });
 
