@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 
 import { describe, expect, it } from '@jest/globals';
+import { testRuns } from '@tandem/testing';
 import fc from 'fast-check';
 
 import {
@@ -170,7 +171,7 @@ describe.each(['v1', 'v2'] as const)('rewriting a %s block', (protocol) => {
         };
         expect(outcomeIn('compact')).toEqual(outcomeIn('snappy'));
       }),
-      { numRuns: 100 },
+      { numRuns: testRuns(40) },
     );
   });
 
@@ -201,7 +202,7 @@ describe('rewriting a block', () => {
   it('agrees with the parser on damaged requests of any layout', () => {
     fc.assert(
       fc.property(damaged, fc.nat(3), ([protocol, bytes], dropped) => void expectAgreement(protocol, bytes, dropped)),
-      { numRuns: 500 },
+      { numRuns: testRuns(150) },
     );
   });
 

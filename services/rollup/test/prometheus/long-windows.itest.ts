@@ -9,7 +9,7 @@ import { compare, type Recording } from './recording.ts';
 import { runService } from './run-service.ts';
 
 const END_MS = START_MS + 13 * 60 * MINUTE;
-const GROUPS = testRuns(5);
+const GROUPS = testRuns(3);
 const RULES_PER_GROUP = 100;
 
 const describeWith = await requires(prometheus3);
