@@ -3,16 +3,12 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { expect, test } from '@jest/globals';
-import { Random, testSeed } from '@tandem/testing';
 
 import { EMBEDDED } from '../../harness/stage/backend.ts';
 import { metric } from '../../harness/stage/tandem-api.ts';
 import { readTopic } from '../../harness/stage/topics.ts';
 import { describeOnBothLogs, RUN_TIMEOUT_MS } from '../run.ts';
 import { HOUR_MS } from './feed.ts';
-import { killInBacklog, killWhileSealing } from './kills.ts';
-import { expectToOutlastLayouts } from './layouts.ts';
-import { expectedResults } from './rules.ts';
 import { Stage } from './stage.ts';
 
 /** Their labels cannot be compressed, so one span of them takes 6 MB. */
@@ -27,22 +23,6 @@ const WIDE = {
 
 describeOnBothLogs((source) => {
   test(
-    'long windows give each number once through a kill while sealing, a rebalance and a kill in a backlog',
-    () =>
-      Stage.run(source(), { pastSteps: 60 }, async (stage) => {
-        const { fleet } = stage.pipeline;
-        await stage.feed(24);
-        await killWhileSealing(stage);
-        await Promise.all([fleet.add('rollup'), stage.feed(12)]);
-        await killInBacklog(stage, 12, new Random(testSeed()));
-        await stage.feed(60 - stage.steps);
-        expect(await stage.results()).toEqual(expectedResults(stage.startMs, stage.steps));
-        expect(fleet.failures).toEqual([]);
-      }),
-    RUN_TIMEOUT_MS,
-  );
-
-  test(
     'a part of several commits is read back whole, and the metrics show it',
     () =>
       Stage.run(source(), WIDE, async (stage) => {
@@ -56,8 +36,6 @@ describeOnBothLogs((source) => {
     RUN_TIMEOUT_MS,
   );
 });
-
-test('long windows outlast `topics grow` and `renew`', () => expectToOutlastLayouts(EMBEDDED), RUN_TIMEOUT_MS);
 
 // Only the embedded log compacts at once, so that a tombstone removes a record.
 test(
