@@ -122,7 +122,7 @@ export class Watermark {
     }
     if (this.#nowMs < this.#checkedAtMs + INTERVAL_MS || this.#frontiers.size === 0) return undefined;
     this.#checkedAtMs = this.#nowMs;
-    const reachedMs = this.#reached([...holds()]);
+    const reachedMs = Math.floor(this.#reached([...holds()]));
     if (reachedMs <= this.#currentMs) return undefined;
     this.#currentMs = reachedMs;
     return reachedMs;

@@ -43,6 +43,22 @@ class WatermarkHarness {
 const waiting = (key: string, last: number): WatermarkHold => ({ key, lastMs: last * 1000 });
 
 describe('the watermark of a partition', () => {
+  test('is a whole number after any pauses and backlogs, because readers refuse a record with any other', () => {
+    const step = fc.tuple(fc.constantFrom(1, 1001, 7003, 90_007, 900_001), fc.integer({ min: 0, max: 2_000_000 }));
+    fc.assert(
+      fc.property(fc.array(step, { minLength: 20, maxLength: 60 }), (steps) => {
+        const watermark = new Watermark(SETTINGS, -Infinity);
+        let nowMs = 10_000_000;
+        const written = steps.flatMap(([gapMs, lateMs]) => {
+          nowMs += gapMs;
+          watermark.passed('a', spanAt(9_000_000 - lateMs), nowMs);
+          return watermark.advance(nowMs, NO_HOLDS) ?? [];
+        });
+        expect(written.filter((timeMs) => !Number.isInteger(timeMs))).toEqual([]);
+      }),
+    );
+  });
+
   test('trails the slowest key’s newest sample by the delay', () => {
     const harness = new WatermarkHarness().passed('a', 500, 501).passed('b', 490, 501);
     expect(harness.at(502)).toBe(420);
