@@ -25,11 +25,14 @@ export interface FoundJournal {
 /** Opens the end of the journal, and creates it if the folder has none. It never changes a segment. */
 export function findJournal(path: string): FoundJournal {
   for (;;) {
-    const durableSequence = readHead(path);
+    let durableSequence = readHead(path);
     const names = listSegments(path);
-    if (durableSequence === undefined && names.length === 0) createHead(path, 0);
+    if (durableSequence === undefined && names.length === 0) {
+      createHead(path, 0);
+      durableSequence = 0;
+    }
     // Another process has created the log between the two reads.
-    else if (durableSequence === undefined && readHead(path) !== undefined) continue;
+    if (durableSequence === undefined && readHead(path) !== undefined) continue;
     const parts: JournalPart[] = [];
     let isFound = false;
     try {
@@ -65,7 +68,9 @@ function collect(path: string, names: readonly string[], parts: JournalPart[], d
     const isDoubtful = last.sequence > durableSequence && last.content.checkpoint === undefined;
     if (isDoubtful && newest?.file.isIntact(last) === false) newest.frames.pop();
   } else {
-    const next = last?.content.next ?? logs.at(-1) ?? firstName(names);
+    // Before the first commit, any later segment is only another writer's spare.
+    const isUnused = durableSequence === 0 && logs[0] === FIRST_SEGMENT;
+    const next = last?.content.next ?? (isUnused ? FIRST_SEGMENT : logs.at(-1)) ?? firstName(names);
     // The listing may be older than the next segment, and a new one would be out of date just as soon.
     if (!existsSync(join(path, next))) {
       // A process that was slow must not bring back a segment that is already gone, and take it for the newest.
