@@ -43,7 +43,9 @@ describe('a firing alert', () => {
         if (minute === 4) await pipeline.untilRecorded(START_MS + minute * MINUTE);
         if (minute > 4 && snapshotsIn(pipeline).at(-1)?.isFinal === true) break;
       }
-      if (pipeline.groups.length === 0) await until(() => snapshotsIn(pipeline).at(-1)?.isFinal, { what: 'the end' });
+      // Without an alerting rule, the last snapshot comes from another partition than the results.
+      if (!JSON.stringify(rules).includes(BUSY.alert))
+        await until(() => snapshotsIn(pipeline).at(-1)?.isFinal, { what: 'the end' });
     } finally {
       await pipeline.endAll();
     }
