@@ -9,7 +9,7 @@ import { writtenRule } from '@tandem/system-tests/harness/data/written-rule';
 /** The interval of scrapes and evaluations, as in kube-prometheus. */
 export const INTERVAL_MS = 30_000;
 
-/** This metric counts the scrapes, so its alert is a new one at each evaluation and shows how late that is sent. */
+/** The probe's alert has the number of the scrape as a label. Each evaluation sends a new alert, which the benchmark times. */
 export const PROBE = { metric: 'bench_scrapes', alert: 'BenchProbe' };
 
 /** Reads a rule file, or those in a folder. Throws if one is invalid. */
@@ -24,7 +24,7 @@ export function readGroups(path: string): readonly RuleGroup[] {
   });
 }
 
-/** Returns one plain rule file, because Prometheus reads no PrometheusRule resources. The probe runs last. */
+/** Writes the groups, and then the probe's rule, as a plain rule file. Prometheus cannot read a PrometheusRule resource. */
 export function ruleFileOf(groups: readonly RuleGroup[]): string {
   const probe = { alert: PROBE.alert, expr: PROBE.metric, labels: { scrape: '{{ $value }}' } };
   const given = groups.map(({ name, intervalMs, limit, rules }, index) => ({

@@ -43,7 +43,7 @@ export async function compareAlertingRules(
   const rules = findRules(folder, count).filter(({ place }) => place.includes(match));
   for (let from = 0; from < rules.length; from += RULES_PER_RUN) {
     const trials = rules.slice(from, from + RULES_PER_RUN).flatMap(({ place, rule }) => {
-      // A rule gets the same series whichever others are tried.
+      // The seed comes from the rule's place in its file, so --match does not change the series that it is tried on.
       const trial = tryRule(rule, new Random(testSeed() + fingerprintOf([{ name: 'rule', value: place }]).low));
       if (typeof trial !== 'string') return [{ place, ...trial }];
       report(`${place}: refused: ${trial}`);

@@ -173,7 +173,7 @@ export class Sender {
     return Math.min(this.heldFromMs, Math.max(this.#heardAtMs - waitMs, Math.min(horizonMs - waitMs, nextMs)));
   }
 
-  /** Whether it should have sent a further sample up to this time. */
+  /** Checks whether this sender's next sample was due before a time, Unix ms, and has not arrived. */
   isBehind(timeMs: number): boolean {
     return this.newestMs + this.#longestStepMs + MARGIN_MS < timeMs;
   }

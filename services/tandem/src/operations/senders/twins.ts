@@ -33,7 +33,7 @@ export function findTwins(copies: readonly Copy[]): readonly Twins[] {
       }
     }
   }
-  // A hundred clusters with the same targets are thousands of candidates, so none of them may search all copies.
+  // The copies are grouped once, because a hundred clusters with the same targets make thousands of pairs to check.
   const replicas = groupBy(
     copies.filter(({ sender }) => isPaired(sender)),
     ({ sender }) => sender.cluster ?? '',
