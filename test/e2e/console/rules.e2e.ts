@@ -131,12 +131,17 @@ describeWithBrowser('the Rules page', () => {
     const { page } = browser;
     await browser.open('#/rules/try');
     await page.locator('.cm-content').focus();
+    // On a slow computer the editor has not parsed the text by the time of the next key.
+    const devTools = await page.context().newCDPSession(page);
+    await devTools.send('Emulation.setCPUThrottlingRate', { rate: 10 });
     await page.keyboard.insertText(
       'groups:\n- name: g\n  interval: 2s\n  rules:\n  - { record: typo, expr: reqests }\n  - alert: Many\n    for: 2s\n    expr: reques',
     );
     await page.keyboard.type('t');
+    await devTools.send('Emulation.setCPUThrottlingRate', { rate: 1 });
     await page.getByRole('option', { name: 'requests', exact: true }).click();
     await page.keyboard.insertText(' / 3 > 5');
+    expect(await page.locator('.cm-line').last().innerText()).toBe('    expr: requests / 3 > 5');
     await page.keyboard.press('Control+Enter');
     const card = page.getByRole('region', { name: 'Many' });
     expect(await card.innerText()).toMatch(/fired 6 times.*comparison > 5.*instance="one", job="api"\}\s+7\s+7\s+7/su);

@@ -1,7 +1,13 @@
 // Prometheus' own PromQL editor. This module is a file of its own in the bundle, and imports nothing of the console.
-import { autocompletion, closeCompletion } from '@codemirror/autocomplete';
+import { autocompletion, closeCompletion, CompletionContext, type CompletionSource } from '@codemirror/autocomplete';
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
-import { bracketMatching, HighlightStyle, LRLanguage, syntaxHighlighting } from '@codemirror/language';
+import {
+  bracketMatching,
+  ensureSyntaxTree,
+  HighlightStyle,
+  LRLanguage,
+  syntaxHighlighting,
+} from '@codemirror/language';
 import { Compartment, EditorState, type Extension } from '@codemirror/state';
 import { EditorView, keymap, placeholder } from '@codemirror/view';
 import { parseMixed } from '@lezer/common';
@@ -42,6 +48,8 @@ const RULE_FILE = LRLanguage.define({
 /** A line of YAML begins with a key, whereas a colon in a metric's name has no space after it. */
 const YAML_KEY = /^[ \t-]*\w+:(?:\s|$)/mu;
 
+const MAX_PARSE_MS = 10_000;
+
 const COLOURS = HighlightStyle.define([
   { tag: tags.string, color: 'light-dark(#136c35, #5fd389)' },
   { tag: tags.number, color: 'light-dark(#845200, #f0b94f)' },
@@ -65,7 +73,7 @@ export function openEditor(host: HTMLElement, options: EditorOptions): () => voi
   const { text, label, example, cursor, onInput, submit } = options;
   const language = new Compartment();
   const languageOf = (content: string): Extension => (YAML_KEY.test(content) ? RULE_FILE : PROMQL).extension;
-  const completion = newCompleteStrategy({ remote: clientOf(options) });
+  const complete = completionOf(options);
   const check = (editor: EditorView): boolean => {
     closeCompletion(editor);
     submit();
@@ -81,9 +89,8 @@ export function openEditor(host: HTMLElement, options: EditorOptions): () => voi
         const wanted = languageOf(newDoc.toString());
         return language.get(startState) === wanted ? null : { effects: language.reconfigure(wanted) };
       }),
-      PROMQL.data.of({ autocomplete: completion.promQL.bind(completion) }),
       keymap.of([{ key: 'Mod-Enter', run: check }, ...defaultKeymap, ...historyKeymap]),
-      [autocompletion({ icons: false }), bracketMatching(), history(), placeholder(example)],
+      [autocompletion({ icons: false, override: [complete] }), bracketMatching(), history(), placeholder(example)],
       [syntaxHighlighting(COLOURS), THEME, EditorView.lineWrapping],
       EditorView.contentAttributes.of({ 'aria-label': label }),
       EditorView.updateListener.of(({ docChanged, state }) => docChanged && onInput(state.doc.toString())),
@@ -91,6 +98,20 @@ export function openEditor(host: HTMLElement, options: EditorOptions): () => voi
   });
   if (cursor !== undefined) view.focus();
   return () => view.destroy();
+}
+
+/**
+ * CodeMirror parses for 20 ms after a change, and leaves the rest for later. With such a partial tree there would be no
+ * completion, or one that replaces the wrong text. So the parse is finished first.
+ */
+function completionOf(options: EditorOptions): CompletionSource {
+  const strategy = newCompleteStrategy({ remote: clientOf(options) });
+  const promQL = strategy.promQL.bind(strategy) as unknown as CompletionSource;
+  return ({ state, pos, explicit }) => {
+    if (ensureSyntaxTree(state, state.doc.length, MAX_PARSE_MS) === null) return null;
+    const parsed = state.update().state;
+    return PROMQL.isActiveAt(parsed, pos) ? promQL(new CompletionContext(parsed, pos, explicit)) : null;
+  };
 }
 
 function clientOf({ namesOf }: EditorOptions): PrometheusClient {
