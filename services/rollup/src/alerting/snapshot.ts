@@ -92,7 +92,9 @@ function decodeAlert(alert: EncodedAlert): Alert {
 }
 
 function textsOf(pairs: readonly Label[]): readonly string[] {
-  return pairs.flatMap(({ name, value }) => [name, value]);
+  const texts: string[] = [];
+  for (const { name, value } of pairs) texts.push(name, value);
+  return texts;
 }
 
 function pairsOf(texts: readonly string[]): readonly Label[] {

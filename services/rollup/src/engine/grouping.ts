@@ -1,7 +1,7 @@
 import { type Grouping, METRIC_NAME, type Selector } from '@tandem/prometheus/promql';
-import { fingerprintOf, type Label } from '@tandem/prometheus/series';
+import { compareText, type Label, sharedLabel } from '@tandem/prometheus/series';
 
-import { SeriesSet } from './series-set.ts';
+import { hasRepeats } from './series-set.ts';
 import { type Element, EvaluationError } from './value.ts';
 
 /** Selects labels by name, either the listed ones (`by`) or all others (`without`). */
@@ -23,9 +23,35 @@ export function groupingFilter(grouping: Grouping): LabelFilter {
 }
 
 /** Applies a filter and preserves the order of the labels. */
-export function filterLabels(labels: readonly Label[], { mode, labels: names }: LabelFilter): readonly Label[] {
-  const isKept = ({ name }: Label): boolean => names.includes(name) === (mode === 'by');
-  return labels.every(isKept) ? labels : labels.filter(isKept);
+export function filterLabels(labels: readonly Label[], filter: LabelFilter): readonly Label[] {
+  let length = 0;
+  for (const label of labels) if (keeps(filter, label)) length++;
+  if (length === labels.length) return labels;
+  const kept = new Array<Label>(length);
+  length = 0;
+  for (const label of labels) if (keeps(filter, label)) kept[length++] = label;
+  return kept;
+}
+
+function keeps({ mode, labels: names }: LabelFilter, { name }: Label): boolean {
+  for (const listed of names) if (listed === name) return mode === 'by';
+  return mode !== 'by';
+}
+
+/** Merges two lists that are sorted by name. The second wins, and removes a label with an empty value. */
+export function withLabels(labels: readonly Label[], set: readonly Label[]): readonly Label[] {
+  const merged = new Array<Label>(labels.length + set.length);
+  let length = 0;
+  let at = 0;
+  for (const label of set) {
+    for (let own = labels[at]; own !== undefined && compareText(own.name, label.name) <= 0; own = labels[++at]) {
+      if (own.name !== label.name) merged[length++] = own;
+    }
+    if (label.value !== '') merged[length++] = label;
+  }
+  for (let own = labels[at]; own !== undefined; own = labels[++at]) merged[length++] = own;
+  if (length < merged.length) merged.length = length;
+  return merged;
 }
 
 /** Returns a filter that keeps only the labels that both filters keep. */
@@ -42,9 +68,19 @@ export function except(filter: LabelFilter, names: readonly string[]): LabelFilt
   return names.length === 0 ? filter : intersect(filter, { mode: 'without', labels: names });
 }
 
-/** Returns a short map key for labels. Like the windows, it takes series with the same fingerprint to be the same. */
-export function seriesKey(labels: readonly Label[]): string {
-  const { high, low } = fingerprintOf(labels);
+/**
+ * Returns a short map key for labels, or for those that a filter keeps. Like the windows, it takes series with the same
+ * fingerprint to be the same.
+ */
+export function seriesKey(labels: readonly Label[], filter?: LabelFilter): string {
+  let high = 0;
+  let low = 0;
+  for (const label of labels) {
+    if (label.value === '' || (filter !== undefined && !keeps(filter, label))) continue;
+    const hash = sharedLabel(label);
+    high = (high + hash.high) | 0;
+    low = (low + hash.low) | 0;
+  }
   return String.fromCharCode(high, high >>> 16, low, low >>> 16);
 }
 
@@ -57,7 +93,8 @@ export function labelsKey(labels: readonly Label[]): string {
 
 /** Returns a label's value. PromQL treats a missing label as an empty one. */
 export function labelValue(labels: readonly Label[], name: string): string {
-  return labels.find((label) => label.name === name)?.value ?? '';
+  for (const label of labels) if (label.name === name) return label.value;
+  return '';
 }
 
 /** Returns the elements, or throws an `EvaluationError` with Prometheus' message if two have the same labels. */
@@ -65,7 +102,7 @@ export function distinct(
   elements: readonly Element[],
   problem = 'vector cannot contain metrics with the same labelset',
 ): readonly Element[] {
-  if (elements.length > 1 && new SeriesSet(elements).size < elements.length) throw new EvaluationError(problem);
+  if (hasRepeats(elements)) throw new EvaluationError(problem);
   return elements;
 }
 

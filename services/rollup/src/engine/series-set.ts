@@ -25,3 +25,22 @@ export class SeriesSet {
     return this.#members.get(high, low) !== undefined;
   }
 }
+
+/** Up to this many series, comparing each with all others is quicker than allocating a set. */
+const FEW = 64;
+const highs = new Int32Array(FEW);
+const lows = new Int32Array(FEW);
+
+/** Whether two of the series have the same labels. */
+export function hasRepeats(series: readonly { readonly labels: readonly Label[] }[]): boolean {
+  if (series.length < 2) return false;
+  if (series.length > FEW) return new SeriesSet(series).size < series.length;
+  let seen = 0;
+  for (const { labels } of series) {
+    const { high, low } = fingerprintOf(labels);
+    for (let at = 0; at < seen; at++) if (lows[at] === low && highs[at] === high) return true;
+    highs[seen] = high;
+    lows[seen++] = low;
+  }
+  return false;
+}

@@ -86,3 +86,10 @@ function haveSameBuckets(a: Buckets, b: Buckets): boolean {
 function haveSameNumbers(a: readonly number[], b: readonly number[]): boolean {
   return a.length === b.length && a.every((number, index) => number === b[index]);
 }
+
+/** Joins lists. It is many times as fast as `flat` and `flatMap`. */
+export function joined<Item>(lists: Iterable<readonly Item[]>): readonly Item[] {
+  const all: Item[] = [];
+  for (const list of lists) for (const item of list) all.push(item);
+  return all;
+}

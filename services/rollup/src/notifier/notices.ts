@@ -27,7 +27,9 @@ export interface Notice {
   readonly isLate: boolean;
   /** Whether it fires in order to show that rules are evaluated, so that it must end when they are not. */
   readonly isDeadMansSwitch: boolean;
-  readonly end?: { readonly resolvedAtMs: number; readonly endedAtMs: number; readonly isRepeated: boolean };
+  readonly end?:
+    | { readonly resolvedAtMs: number; readonly endedAtMs: number; readonly isRepeated: boolean }
+    | undefined;
 }
 
 /** What one sender of alerts leaves to the next. Times are Unix ms. */
@@ -82,35 +84,38 @@ export class Notices {
 
   current(view: View, nowMs: number): readonly Notice[] {
     const held: Announced[] = [];
-    const ofRules = view.groups.flatMap((group) => {
+    const notices: Notice[] = [];
+    for (const group of view.groups) {
       const { tenant, timeMs: evaluatedAtMs, intervalMs, appendedAtMs } = group.present;
-      const isLate = group.isLate(nowMs);
-      return [...group.announced.values()].flatMap((announced): Notice | [] => {
-        const { id, announcedAtMs, confirmedAtMs, endedAtMs, rule, alert, isPendingAgain } = announced;
+      const isGroupLate = group.isLate(nowMs);
+      for (const announced of group.announced.values()) {
+        const { id, announcedAtMs, endedAtMs, rule, alert, isPendingAgain } = announced;
         const isDeadMansSwitch = CONSTANT.test(rule.expression);
         const isHeld = endedAtMs !== undefined && !isDeadMansSwitch && this.#isHeld(announced, group, view, nowMs);
-        if (!isHeld && nowMs - (endedAtMs ?? nowMs) > RESOLVED_RETENTION_MS) return [];
+        if (isHeld) held.push(announced);
+        else if (nowMs - (endedAtMs ?? nowMs) > RESOLVED_RETENTION_MS) continue;
         const { labels, annotations, firedAtMs = 0, resolvedAtMs = 0 } = alert;
-        const notice = {
-          ...{ id, tenant, labels, annotations, firedAtMs, announcedAtMs, evaluatedAtMs, intervalMs, confirmedAtMs },
-          page: () => whyPage(labels, tenant, firedAtMs),
-          isLate: isLate || confirmedAtMs < appendedAtMs,
-          isDeadMansSwitch,
-        };
-        if (endedAtMs === undefined) return notice;
-        if (isHeld) {
-          held.push(announced);
-          return { ...notice, confirmedAtMs: nowMs, isLate: false };
-        }
         const isRepeated = !isPendingAgain && evaluatedAtMs - resolvedAtMs < RESOLVED_RETENTION_MS;
-        return { ...notice, end: { resolvedAtMs, endedAtMs, isRepeated } };
-      });
-    });
+        notices.push({
+          id,
+          tenant,
+          labels,
+          annotations,
+          firedAtMs,
+          announcedAtMs,
+          evaluatedAtMs,
+          intervalMs,
+          confirmedAtMs: isHeld ? nowMs : announced.confirmedAtMs,
+          page: () => whyPage(labels, tenant, firedAtMs),
+          isLate: !isHeld && (isGroupLate || announced.confirmedAtMs < appendedAtMs),
+          isDeadMansSwitch,
+          end: endedAtMs === undefined || isHeld ? undefined : { resolvedAtMs, endedAtMs, isRepeated },
+        });
+      }
+    }
     this.#held = held;
-    return [
-      ...ofRules,
-      ...[...view.clusters.byId].flatMap(([id, activity]) => this.#ofCluster(id, activity, view, nowMs)),
-    ];
+    for (const [id, activity] of view.clusters.byId) notices.push(...this.#ofCluster(id, activity, view, nowMs));
+    return notices;
   }
 
   #isHeld(announced: Announced, { present, newest }: AnnouncedAlerts, view: View, nowMs: number): boolean {

@@ -188,21 +188,25 @@ export class Sender {
     }
     const { relabeling } = this.#compiled;
     const identityOf = (notice: Notice): Identity | undefined => {
-      if (this.#identities.has(notice.id)) return this.#identities.get(notice.id);
+      const known = this.#identities.get(notice.id);
+      if (known !== undefined || this.#identities.has(notice.id)) return known;
       const labels = outgoingLabels(notice, settings, relabeling);
-      return (
-        labels && { labels, key: (config.tenant_header === undefined ? '' : `${notice.tenant}/`) + labelsKey(labels) }
-      );
+      const prefix = config.tenant_header === undefined ? '' : `${notice.tenant}/`;
+      const identity = labels && { labels, key: prefix + labelsKey(labels) };
+      this.#identities.set(notice.id, identity);
+      return identity;
     };
-    this.#identities = new Map(notices.map((notice) => [notice.id, identityOf(notice)]));
     const wanted = new Map<string, { notice: Notice; labels: readonly Label[] }>();
     for (const notice of notices) {
-      const identity = this.#identities.get(notice.id);
+      const identity = identityOf(notice);
       if (identity === undefined) continue;
       const rival = wanted.get(identity.key)?.notice;
       if (rival === undefined || endTimeOf(notice) > endTimeOf(rival)) {
         wanted.set(identity.key, { notice, labels: identity.labels });
       }
+    }
+    if (this.#identities.size > notices.length) {
+      this.#identities = new Map(notices.map(({ id }) => [id, this.#identities.get(id)]));
     }
     return wanted;
   }

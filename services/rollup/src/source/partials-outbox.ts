@@ -3,6 +3,7 @@ import type { OutgoingRecord } from '@tandem/log';
 import type { GroupPartial } from '../engine/aggregate/aggregator.ts';
 import type { SourceEvaluation } from '../engine/leaves/source-evaluator.ts';
 import { homePartitionOf } from '../engine/plan/planned-group.ts';
+import type { Leaf } from '../engine/plan/program.ts';
 import { sourceLeavesOf } from '../engine/plan/twins.ts';
 import { mergePartitionOf } from '../engine/results/merge-stage.ts';
 import { encodePartials } from '../records/partials.ts';
@@ -56,7 +57,7 @@ export class PartialsOutbox {
   }
 }
 
-type Share = Map<string, Map<number, GroupPartial[]>>;
+type Share = Map<string, Map<number, readonly GroupPartial[]>>;
 
 /** Returns each merge partition's partials, by tenant and leaf. */
 function distribute({ group, tenants }: SourceEvaluation, partitions: number): readonly Share[] {
@@ -66,16 +67,28 @@ function distribute({ group, tenants }: SourceEvaluation, partitions: number): r
     // The home emits constants, so it needs to know every tenant.
     shares[home]?.set(tenant, new Map());
     for (const [index, leaf] of sourceLeavesOf(group).entries()) {
-      const lists: (GroupPartial[] | undefined)[] = [];
-      for (const partial of partials.get(index) ?? []) {
-        (lists[mergePartitionOf(leaf, partial.labels, partitions, home)] ??= []).push(partial);
-      }
-      for (const [partition, list] of lists.entries()) {
+      for (const [partition, list] of divide(partials.get(index) ?? [], leaf, partitions, home)) {
         const share = shares[partition];
-        if (list !== undefined)
-          share?.set(tenant, (share.get(tenant) ?? new Map<number, GroupPartial[]>()).set(index, list));
+        share?.set(tenant, (share.get(tenant) ?? new Map<number, readonly GroupPartial[]>()).set(index, list));
       }
     }
   }
   return shares;
+}
+
+/** Returns a leaf's partials by merge partition. */
+function divide(
+  partials: readonly GroupPartial[],
+  leaf: Leaf,
+  partitions: number,
+  home: number,
+): Iterable<readonly [number, readonly GroupPartial[]]> {
+  if (partials.length === 0) return [];
+  if (leaf.partitionBy.mode === 'by' && leaf.partitionBy.labels.length === 0) return [[home, partials]];
+  const lists = new Map<number, GroupPartial[]>();
+  for (const partial of partials) {
+    const partition = mergePartitionOf(leaf, partial.labels, partitions, home);
+    if (lists.get(partition)?.push(partial) === undefined) lists.set(partition, [partial]);
+  }
+  return lists;
 }

@@ -1,6 +1,7 @@
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
 import type { PlannedGroup, PlannedRule } from '../engine/plan/planned-group.ts';
 import type { Leaf } from '../engine/plan/program.ts';
+import { joined } from '../engine/value.ts';
 
 /**
  * Counts the distinct series that each rule reads in some windows. The work depends on the number of rules and not on
@@ -14,7 +15,7 @@ export function countSeriesRead(
   const count = (all: readonly TenantWindows[], readers: ReadonlyMap<string, readonly PlannedRule[]>): void => {
     for (const stage of all.flatMap(({ stages }) => [...stages.values()])) {
       for (const { leaves, series } of stage.selections()) {
-        const rules = new Set(leaves.flatMap(({ id }) => readers.get(id) ?? []));
+        const rules = new Set(joined(leaves.map(({ id }) => readers.get(id) ?? [])));
         for (const rule of rules) counts.set(rule, (counts.get(rule) ?? 0) + series);
       }
     }

@@ -1,5 +1,7 @@
 import type { Label } from '@tandem/prometheus/series';
 
+import { labelsKey } from '../../engine/grouping.ts';
+
 /** A pending, firing or recently resolved alert. All times are evaluation times, Unix ms. */
 export interface Alert {
   /** They are sorted by name and include `alertname`, but not the external labels. */
@@ -44,4 +46,13 @@ export interface Snapshot {
 export function stateOf({ firedAtMs, resolvedAtMs }: Alert): 'pending' | 'firing' | 'resolved' {
   if (resolvedAtMs !== undefined) return 'resolved';
   return firedAtMs === undefined ? 'pending' : 'firing';
+}
+
+const keys = new WeakMap<Alert['labels'], string>();
+
+/** Returns the label key of an alert. It is spelt out once, however many evaluations the alert lasts. */
+export function keyOf({ labels }: Pick<Alert, 'labels'>): string {
+  let key = keys.get(labels);
+  if (key === undefined) keys.set(labels, (key = labelsKey(labels)));
+  return key;
 }

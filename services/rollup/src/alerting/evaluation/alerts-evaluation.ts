@@ -6,7 +6,7 @@ import type { PlannedRule } from '../../engine/plan/planned-group.ts';
 import type { Clusters, Inputs } from '../../engine/plan/program.ts';
 import { describeFailures } from '../../engine/results/cluster-shares.ts';
 import type { RuleOutcome } from '../../engine/results/merge-stage.ts';
-import { EvaluationError } from '../../engine/value.ts';
+import { EvaluationError, joined } from '../../engine/value.ts';
 import type { External } from '../templates/data.ts';
 import { Queries } from '../templates/queries.ts';
 import { seriesOf } from './alert-series.ts';
@@ -122,12 +122,9 @@ export class AlertsEvaluation {
       const found = inputs === undefined ? [] : planned.program(inputs);
       if (found.length + before.length === 0) return { alerts: NO_ALERTS };
       const query = inputs === undefined ? () => [] : new Queries(planned, inputs).run;
-      const { results, problem } = expandResults(
-        rule,
-        found,
-        { ...external, timeMs, query },
-        { room, cluster: inputs?.cluster },
-      );
+      const { externalLabels, externalUrl } = external;
+      const surroundings = { externalLabels, externalUrl, timeMs, query };
+      const { results, problem } = expandResults(rule, found, surroundings, { room, cluster: inputs?.cluster });
       const alerts = nextAlerts(before, results, rule, timeMs);
       const active = alerts.filter(({ resolvedAtMs }) => resolvedAtMs === undefined).length;
       if (limit <= 0 || active <= limit) return { alerts, problem };
@@ -149,13 +146,13 @@ export class AlertsEvaluation {
     const all = Array.from(byCluster, ([value, own]) => {
       const next = this.#next(planned, rule, inputs.get(value), own, room);
       room -= next.alerts.filter(({ resolvedAtMs }) => resolvedAtMs === undefined).length;
-      return { ...next, cluster: { name, value } };
+      return { next, error: next.error, cluster: { name, value } };
     });
     return {
-      alerts: all.flatMap(({ alerts }) => alerts),
-      running: all.flatMap(({ alerts, error }) => (error === undefined ? alerts : [])),
+      alerts: joined(all.map(({ next }) => next.alerts)),
+      running: joined(all.map(({ next, error }) => (error === undefined ? next.alerts : NO_ALERTS))),
       error: describeFailures(all),
-      problem: all.find(({ problem }) => problem !== undefined)?.problem,
+      problem: all.find(({ next }) => next.problem !== undefined)?.next.problem,
     };
   }
 

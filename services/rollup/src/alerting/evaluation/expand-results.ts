@@ -61,13 +61,13 @@ export function expandResults(
   let problem: string | undefined;
   let characters = 0;
   for (const found of elements) {
-    const element = { ...found, labels: withCluster(found.labels) };
+    const element = { labels: withCluster(found.labels), value: found.value };
     let data: Value;
     let room = MAX_ALERT_CHARACTERS;
     const expand = (label: Label): Label => {
       const note = (reason: string): void => void (problem ??= `the template of "${label.name}" failed: ${reason}`);
-      const template = parsed.get(label) ?? new AlertTemplate(label.value, rule.name);
-      parsed.set(label, template);
+      let template = parsed.get(label);
+      if (template === undefined) parsed.set(label, (template = new AlertTemplate(label.value, rule.name)));
       const text = template.expand(() => (data ??= dataOf(element, surroundings)), surroundings, note);
       if (text.length > room) note(`the alert's texts are cut at ${MAX_ALERT_CHARACTERS} characters`);
       const value = text.length > room ? wellFormed(text.slice(0, room)) : text;

@@ -1,6 +1,5 @@
-import { labelsKey } from '../../engine/grouping.ts';
 import type { Alerting } from '../../engine/plan/alerting.ts';
-import { type Alert, stateOf } from './alert.ts';
+import { type Alert, keyOf, stateOf } from './alert.ts';
 import { MAX_ALERTS, type Result } from './expand-results.ts';
 
 /** Prometheus keeps a resolved alert for this long, so that its end is sent more than once. */
@@ -15,20 +14,19 @@ export function nextAlerts(
   rule: Durations,
   timeMs: number,
 ): readonly Alert[] {
-  const known = new Map(previous.map((alert) => [labelsKey(alert.labels), alert]));
-  const present = [...results].map(([key, result]) => {
+  const known = new Map(previous.map((alert) => [keyOf(alert), alert]));
+  const present = Array.from(results, ([key, { labels: found, annotations, value }]): Alert => {
     const before = known.get(key);
-    const isNew = before === undefined || before.resolvedAtMs !== undefined;
-    const since = isNew ? { activeAtMs: timeMs, firedAtMs: undefined } : before;
-    return held({ ...since, ...result, resolvedAtMs: undefined, keepFiringSinceMs: undefined }, rule, timeMs);
+    const active = before?.resolvedAtMs === undefined ? before : undefined;
+    const activeAtMs = active?.activeAtMs ?? timeMs;
+    // Prometheus makes a firing alert pending again if `for` is raised, which would resolve what still holds.
+    const firedAtMs = active?.firedAtMs ?? (timeMs - activeAtMs >= rule.forMs ? timeMs : undefined);
+    // What has been worked out from an alert's labels is cached by their identity.
+    const labels = before?.labels ?? found;
+    return { labels, annotations, value, activeAtMs, firedAtMs, resolvedAtMs: undefined, keepFiringSinceMs: undefined };
   });
   const missing = [...known].flatMap(([key, alert]) => (results.has(key) ? [] : (missed(alert, rule, timeMs) ?? [])));
   return [...present, ...bounded(missing, timeMs)];
-}
-
-/** Applies `for`. Prometheus makes a firing alert pending again if it is raised, which would resolve what still holds. */
-function held(alert: Alert, { forMs }: Durations, timeMs: number): Alert {
-  return alert.firedAtMs === undefined && timeMs - alert.activeAtMs >= forMs ? { ...alert, firedAtMs: timeMs } : alert;
 }
 
 function missed(alert: Alert, rule: Durations, timeMs: number): Alert | undefined {

@@ -64,8 +64,9 @@ export class Aggregator implements PartialBuilder {
   clear(groups: number): void {
     const size = groups * this.#operator.width;
     if (size > this.#state.length) this.#state = new Float64Array(Math.max(size, this.#state.length * 2));
-    else this.#state.fill(0, 0, size);
-    this.#histograms.clear();
+    else for (let at = 0; at < size; at++) this.#state[at] = 0;
+    // Clearing a map allocates, even if it is empty.
+    if (this.#histograms.size > 0) this.#histograms.clear();
   }
 
   /** @param timeMs the value's timestamp, for operators that need it */
@@ -83,7 +84,8 @@ export class Aggregator implements PartialBuilder {
   /** Returns the group's partial, or nothing if the group is empty. */
   partialsOf(group: number): readonly PartialState[] {
     const { width } = this.#operator;
-    const numbers = this.#state.slice(group * width, (group + 1) * width);
+    const numbers = new Array<number>(width);
+    for (let at = 0; at < width; at++) numbers[at] = this.#state[group * width + at] ?? 0;
     const histograms = this.#histograms.get(group);
     const histogram = histograms?.sum.total;
     if (histograms === undefined || histogram === undefined) return numbers[0] === 0 ? [] : [{ numbers }];
@@ -115,6 +117,16 @@ export class Aggregator implements PartialBuilder {
     // Exponential and custom buckets do not add up. A float voids the result in the same way, also in other partials.
     if (!isAdded) this.add(group, NaN);
   }
+}
+
+const reused = new Map<string, Aggregator>();
+
+/** Returns an empty aggregator for group 0, which is valid until the next call. A new one costs more than a small group. */
+export function singleAggregator(name: string): Aggregator {
+  let aggregator = reused.get(name);
+  if (aggregator === undefined) reused.set(name, (aggregator = new Aggregator(name)));
+  aggregator.clear(1);
+  return aggregator;
 }
 
 /** A pseudo-aggregation that keeps every value, for outputs that have no fixed-size state. */

@@ -139,9 +139,12 @@ export class LeafState {
   }
 
   #partials(): readonly GroupPartial[] {
-    return this.#groups.flatMap((labels, group) =>
-      this.#aggregator.partialsOf(group).map((partial) => ({ labels, partial })),
-    );
+    const partials: GroupPartial[] = [];
+    for (let group = 0; group < this.#groups.length; group++) {
+      for (const partial of this.#aggregator.partialsOf(group))
+        partials.push({ labels: this.#labelsOf(group), partial });
+    }
+    return partials;
   }
 }
 

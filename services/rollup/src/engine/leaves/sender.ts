@@ -1,3 +1,4 @@
+import type { PlannedGroup } from '../plan/planned-group.ts';
 import type { Leaf } from '../plan/program.ts';
 import type { Selection } from './series-pace.ts';
 
@@ -57,8 +58,6 @@ const PAIR_SHARE = OWN_SHARE / 2;
 export class Sender {
   readonly name: SenderName;
   readonly selections: LeafSelection[] = [];
-  /** The leaves that have selected any of its series, by id. */
-  readonly leaves = new Set<string>();
   /** The last evaluation of each group that was counted as lacking its samples. */
   readonly missedMs = new Map<string, number>();
   /** Its newest timestamp, but no later than the arrival. */
@@ -66,6 +65,7 @@ export class Sender {
   heldFromMs = Infinity;
   heldMarkerMs = Infinity;
   readonly #share: number;
+  #byGroup = new WeakMap<PlannedGroup, readonly Selection[]>();
   readonly #root: Branch = { branches: new Map() };
   /** The least time that has ever lain between the samples of one record and those of the next. */
   #closestMs = Infinity;
@@ -187,12 +187,26 @@ export class Sender {
     }
     if (branch.selection !== undefined) return branch.selection;
     branch.selection = {
-      ...{ leaves: leaves.map(({ id }) => id), share: this.#share, intervalMs: 0, nextMs: -Infinity },
-      ...{ isLeftOut: this.#isLeftOut, sender: this },
+      leaves: leaves.map(({ id }) => id),
+      share: this.#share,
+      intervalMs: 0,
+      nextMs: -Infinity,
+      isLeftOut: this.#isLeftOut,
+      sender: this,
     };
     this.selections.push(branch.selection);
-    for (const { id } of leaves) this.leaves.add(id);
+    this.#byGroup = new WeakMap();
     return branch.selection;
+  }
+
+  /** Returns the selections that a group's leaves have a part in. */
+  readBy(group: PlannedGroup): readonly Selection[] {
+    let read = this.#byGroup.get(group);
+    if (read !== undefined) return read;
+    const ids = new Set(group.leaves.map(({ id }) => id));
+    read = this.selections.filter(({ leaves }) => leaves.some((id) => ids.has(id)));
+    this.#byGroup.set(group, read);
+    return read;
   }
 }
 

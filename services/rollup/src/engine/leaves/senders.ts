@@ -90,7 +90,7 @@ export class Senders {
   /** Returns a function that gives the time up to which a group has all of its samples, Unix ms. */
   completeness(stages: Iterable<SourceStage>, { atMs, newcomerDelayMs }: Horizon): (group: PlannedGroup) => number {
     this.#survey(stages);
-    const byLeaf = new Map<string, number>();
+    const limits: { readonly sender: Sender; readonly completeMs: number }[] = [];
     let allMs = atMs - newcomerDelayMs - MARGIN_MS;
     for (const sender of this.#byKey.values()) {
       sender.settle(atMs);
@@ -99,18 +99,22 @@ export class Senders {
       if (completeMs < this.#resumedMs) allMs = Math.min(allMs, completeMs);
       else if (sender.delayMs <= USUAL_DELAY_MS) allMs = Math.min(allMs, atMs - sender.delayMs - MARGIN_MS);
       if (!sender.isBehind(atMs - USUAL_DELAY_MS)) allMs = Math.min(allMs, sender.heldFromMs);
-      for (const { leaves, nextMs } of sender.selections) {
-        for (const id of leaves) byLeaf.set(id, Math.min(byLeaf.get(id) ?? Infinity, completeMs, nextMs));
-      }
+      limits.push({ sender, completeMs });
     }
-    return ({ leaves }) => leaves.reduce((leastMs, { id }) => Math.min(leastMs, byLeaf.get(id) ?? Infinity), allMs) - 1;
+    return (group) => {
+      let leastMs = allMs;
+      for (const { sender, completeMs } of limits) {
+        for (const { nextMs } of sender.readBy(group)) leastMs = Math.min(leastMs, completeMs, nextMs);
+      }
+      return leastMs - 1;
+    };
   }
 
   /** Returns the senders that a group reads and that have not come as far as its evaluation. */
   missing(group: PlannedGroup, timeMs: number): readonly SenderName[] {
     const missing = new Map<string, SenderName>();
     for (const sender of this.#byKey.values()) {
-      if (!sender.isBehind(timeMs) || !group.leaves.some(({ id }) => sender.leaves.has(id))) continue;
+      if (!sender.isBehind(timeMs) || sender.readBy(group).length === 0) continue;
       sender.missedMs.set(group.id, timeMs);
       missing.set(JSON.stringify(sender.name), sender.name);
     }

@@ -176,14 +176,9 @@ function compileBinary(expression: BinaryOperation, scope: Scope): VectorProgram
   const partitionBy = except(intersect(matched, scope.partitionBy), matching.group?.include ?? []);
   const sides = [left, right].map((side) => compileVector(side, { ...scope, partitionBy }));
   const [lefts, rights] = sides;
-  return (inputs) =>
-    combineVectors(lefts?.(inputs) ?? [], rights?.(inputs) ?? [], {
-      operator,
-      bool,
-      by: matched,
-      written: { mode: mode === 'on' ? 'by' : 'without', labels },
-      group: matching.group,
-    });
+  const written: LabelFilter = { mode: mode === 'on' ? 'by' : 'without', labels };
+  const combination = { operator, bool, by: matched, written, group: matching.group };
+  return (inputs) => combineVectors(lefts?.(inputs) ?? [], rights?.(inputs) ?? [], combination);
 }
 
 function compileWithScalar({ operator, bool, left, right }: BinaryOperation, scope: Scope): VectorProgram {

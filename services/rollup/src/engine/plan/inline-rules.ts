@@ -1,6 +1,8 @@
 import { type Expression, METRIC_NAME, type Selector } from '@tandem/prometheus/promql';
+import type { Label } from '@tandem/prometheus/series';
 
-import { except, isSelected } from '../grouping.ts';
+import { except, labelValue } from '../grouping.ts';
+import type { Element } from '../value.ts';
 import type { VectorProgram } from './program.ts';
 import { refuseSyntax } from './refused-syntax.ts';
 import type { RuleNode } from './rule-graph.ts';
@@ -18,10 +20,19 @@ export function inlineRules(selector: Selector, scope: Scope, compile: Compile):
   const { sources, fromHistory } = scope.graph.readingOf(selector);
   if (sources.length === 0 || fromHistory) return undefined;
   const programs = sources.map((node) => ({ rule: node.rule, program: inlineRule(node, selector, scope, compile) }));
-  return (inputs) =>
-    programs
-      .flatMap(({ rule, program }) => storable(recordElements(program(inputs), rule)))
-      .filter(({ labels }) => isSelected([selector], inputs.cluster ? [inputs.cluster, ...labels] : labels));
+  return (inputs) => {
+    const { cluster } = inputs;
+    const valueOf = (labels: readonly Label[], name: string): string =>
+      name === cluster?.name ? cluster.value : labelValue(labels, name);
+    const selected: Element[] = [];
+    for (const { rule, program } of programs) {
+      for (const element of storable(recordElements(program(inputs), rule))) {
+        if (selector.matchers.every(({ name, matches }) => matches(valueOf(element.labels, name))))
+          selected.push(element);
+      }
+    }
+    return selected;
+  };
 }
 
 /** The labels that the inlined rule sets cannot be used to partition its input. */

@@ -23,7 +23,7 @@ export interface Inputs {
   /** If a group runs for each cluster, a rule is evaluated on each of these in place of the inputs of all clusters. */
   readonly clusters?: Clusters;
   /** The cluster to which the inputs are limited. Their elements lack this label. */
-  readonly cluster?: Label;
+  readonly cluster?: Label | undefined;
   /** Applies the matchers that a template has computed for the selector at a position in its query. */
   readonly narrow?: (selector: number, wide: () => readonly Element[]) => readonly Element[];
 }

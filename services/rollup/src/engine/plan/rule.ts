@@ -2,7 +2,7 @@ import { isStorable } from '@tandem/prometheus/histogram';
 import { type Aggregation, type Expression, METRIC_NAME, type Selector, type Span } from '@tandem/prometheus/promql';
 import { compareText, type Label, sharedLabel } from '@tandem/prometheus/series';
 
-import { distinct, labelValue } from '../grouping.ts';
+import { distinct, labelValue, withLabels } from '../grouping.ts';
 import type { Element } from '../value.ts';
 import { ALERT_STATE, type Alerting, ALERTS, ALERTS_FOR_STATE, isTemplateQuery } from './alerting.ts';
 
@@ -66,27 +66,25 @@ export interface Refusal {
  *
  * @throws {EvaluationError} if two results end up with the same labels
  */
-export function recordElements(elements: readonly Element[], { record, labels }: RecordedAs): readonly Element[] {
-  const ruleLabels = record === '' ? labels : [{ name: METRIC_NAME, value: record }, ...labels];
-  const sorted = ruleLabels.map(sharedLabel).sort((a, b) => compareText(a.name, b.name));
-  const recorded = elements.map(({ labels: input, value }) => ({ labels: withLabels(input, sorted), value }));
+export function recordElements(elements: readonly Element[], rule: RecordedAs, cluster?: Label): readonly Element[] {
+  if (elements.length === 0) return elements;
+  const set = labelsSetBy(rule, cluster);
+  const recorded = elements.map(({ labels, value }) => ({ labels: withLabels(labels, set), value }));
   return distinct(recorded, 'vector contains metrics with the same labelset after applying rule labels');
 }
 
-/** Merges two lists that are sorted by name. The second wins, and removes a label with an empty value. */
-function withLabels(labels: readonly Label[], set: readonly Label[]): readonly Label[] {
-  const merged = new Array<Label>(labels.length + set.length);
-  let length = 0;
-  let at = 0;
-  for (const label of set) {
-    for (let own = labels[at]; own !== undefined && compareText(own.name, label.name) <= 0; own = labels[++at]) {
-      if (own.name !== label.name) merged[length++] = own;
-    }
-    if (label.value !== '') merged[length++] = label;
+/** A rule that runs for each cluster needs its own labels many times in one evaluation. */
+const ownLabels = new WeakMap<RecordedAs, readonly Label[]>();
+
+function labelsSetBy(rule: RecordedAs, cluster: Label | undefined): readonly Label[] {
+  let own = ownLabels.get(rule);
+  if (own === undefined) {
+    const all = rule.record === '' ? rule.labels : [{ name: METRIC_NAME, value: rule.record }, ...rule.labels];
+    ownLabels.set(rule, (own = all.map(sharedLabel).sort((a, b) => compareText(a.name, b.name))));
   }
-  for (let own = labels[at]; own !== undefined; own = labels[++at]) merged[length++] = own;
-  if (length < merged.length) merged.length = length;
-  return merged;
+  if (cluster === undefined) return own;
+  const before = own.filter(({ name }) => compareText(name, cluster.name) < 0);
+  return [...before, cluster, ...own.slice(before.length).filter(({ name }) => name !== cluster.name)];
 }
 
 /** Drops values that a store would reject. Prometheus drops them too, so dependent rules never see them. */

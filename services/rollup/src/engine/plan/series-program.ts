@@ -74,8 +74,9 @@ export function compileInstantSelector(selector: Selector): SeriesProgram {
     nameless: false,
     evaluate: ({ ended, floats, histograms }) => {
       if (ended) return undefined;
+      if (histograms.length === 0) return floats.values[floats.length - 1];
       const histogram = histograms.points[histograms.length - 1];
-      const isNewer = histograms.length > 0 && !((floats.times[floats.length - 1] ?? -1) > (histogram?.timeMs ?? 0));
+      const isNewer = !((floats.times[floats.length - 1] ?? -1) > (histogram?.timeMs ?? 0));
       return isNewer ? histogram?.histogram : floats.values[floats.length - 1];
     },
   });

@@ -1,7 +1,7 @@
 import type { Label } from '@tandem/prometheus/series';
 
 import type { GroupPartial } from '../aggregate/aggregator.ts';
-import { labelValue } from '../grouping.ts';
+import { filterLabels, type LabelFilter, labelValue } from '../grouping.ts';
 import { CLUSTER } from '../plan/per-cluster.ts';
 import type { PlannedRule } from '../plan/planned-group.ts';
 import type { Inputs, Leaf } from '../plan/program.ts';
@@ -36,8 +36,15 @@ export class ClusterShares {
       ...leaves.map((leaf) => this.#ofStream(leaf)),
       ...(outlastsInput === true ? historyLeaves.map((leaf) => this.#ofHistory(leaf)) : []),
     ];
-    const clusters = [...new Set(shares.flatMap((share) => [...share.keys()]))].sort();
-    return new Map(clusters.map((cluster) => [cluster, cached(this.#inputs, cluster, () => this.#shareOf(cluster))]));
+    const clusters = new Set<string>();
+    for (const share of shares) for (const cluster of share.keys()) clusters.add(cluster);
+    const inputs = new Map<string, Inputs>();
+    for (const cluster of [...clusters].sort())
+      inputs.set(
+        cluster,
+        cached(this.#inputs, cluster, () => this.#shareOf(cluster)),
+      );
+    return inputs;
   }
 
   #shareOf(cluster: string): Inputs {
@@ -54,18 +61,24 @@ export class ClusterShares {
   }
 }
 
+const WITHOUT_CLUSTER: LabelFilter = { mode: 'without', labels: [CLUSTER] };
+
 function divide(partials: readonly GroupPartial[]): Shares {
   const shares = new Map<string, GroupPartial[]>();
+  let cluster: string | undefined;
+  let share: GroupPartial[] = [];
   for (const { labels, partial } of partials) {
-    const share = cached(shares, labelValue(labels, CLUSTER), () => []);
-    share.push({ labels: labels.filter(({ name }) => name !== CLUSTER), partial });
+    const own = labelValue(labels, CLUSTER);
+    // The series of a cluster mostly follow each other.
+    if (own !== cluster) share = cached(shares, (cluster = own), () => []);
+    share.push({ labels: filterLabels(labels, WITHOUT_CLUSTER), partial });
   }
   return shares;
 }
 
 function cached<Value>(cache: Map<string, Value>, key: string, compute: () => Value): Value {
-  const value = cache.get(key) ?? compute();
-  cache.set(key, value);
+  let value = cache.get(key);
+  if (value === undefined) cache.set(key, (value = compute()));
   return value;
 }
 

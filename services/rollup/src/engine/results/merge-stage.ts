@@ -1,6 +1,11 @@
 import { type Label, sharedLabel } from '@tandem/prometheus/series';
 
-import { Aggregator, type GroupPartial, type PartialsByLeaf, type PartialState } from '../aggregate/aggregator.ts';
+import {
+  type GroupPartial,
+  type PartialsByLeaf,
+  type PartialState,
+  singleAggregator,
+} from '../aggregate/aggregator.ts';
 import { distinct, seriesKey, labelValue, TYPE_AND_UNIT } from '../grouping.ts';
 import type { Alerting } from '../plan/alerting.ts';
 import { clusterLabelOf } from '../plan/per-cluster.ts';
@@ -8,7 +13,7 @@ import { dueSubqueries, isEvaluation, type PlannedGroup, type PlannedRule } from
 import type { Clusters, Inputs, Leaf } from '../plan/program.ts';
 import { isRecordedAs, recordElements, storable } from '../plan/rule.ts';
 import { SeriesSet } from '../series-set.ts';
-import { type Element, EvaluationError, type LastRecorded } from '../value.ts';
+import { type Element, EvaluationError, joined, type LastRecorded } from '../value.ts';
 import { ClusterShares, describeFailures, type Partials } from './cluster-shares.ts';
 import type { TenantHistory } from './recorded-history.ts';
 
@@ -107,7 +112,7 @@ function evaluateRule(planned: PlannedRule, inputs: Inputs, limit: number): Rule
   const { clusters, cluster } = inputs;
   if (clusters !== undefined) return evaluateInEachCluster(planned, clusters, inputs.last, limit);
   try {
-    const elements = recordElements(program(inputs), cluster ? { ...rule, labels: [...rule.labels, cluster] } : rule);
+    const elements = recordElements(program(inputs), rule, cluster);
     if (limit <= 0 || elements.length <= limit) return dropUnstorable(elements);
     return { ok: false, problem: `exceeded limit of ${limit} with ${elements.length} series` };
   } catch (error) {
@@ -127,7 +132,7 @@ function evaluateInEachCluster(
     cluster: { name, value },
     outcome: evaluateRule(planned, own, limit),
   }));
-  const elements = all.flatMap(({ outcome }) => (outcome.ok ? outcome.elements : []));
+  const elements = joined(all.map(({ outcome }) => (outcome.ok ? outcome.elements : [])));
   const problem = describeFailures(all.map(({ cluster, outcome }) => ({ cluster, error: outcome.problem })));
   if (problem === undefined) return { ok: true, elements };
   const failed = new Set(all.flatMap(({ cluster, outcome }) => (outcome.ok ? [] : [cluster.value])));
@@ -162,14 +167,11 @@ function inputsOfRules(
   if (group.perCluster === undefined) return () => inputs;
   const name = clusterLabelOf(group.perCluster, tenant);
   // All of a cluster is in one partition, which is therefore the home of its constants.
-  const shares = new ClusterShares(all, (share, value) => ({
-    ...inputsOf(share, timeMs, true),
-    cluster: { name, value },
-  }));
+  const shares = new ClusterShares(all, (share, value) => inputsOf(share, timeMs, true, sharedLabel({ name, value })));
   return (rule) => ({ ...inputs, clusters: { name, inputs: shares.inputsFor(rule) } });
 }
 
-function inputsOf({ ofStream, ofHistory }: Partials, timeMs: number, isHome: boolean): Inputs {
+function inputsOf({ ofStream, ofHistory }: Partials, timeMs: number, isHome: boolean, cluster?: Label): Inputs {
   const merged = new Map<string, readonly Element[]>();
   const elementsOf = (leaf: Leaf): readonly Element[] => {
     const elements = merged.get(leaf.id) ?? mergePartials(leaf, ofStream(leaf));
@@ -177,8 +179,8 @@ function inputsOf({ ofStream, ofHistory }: Partials, timeMs: number, isHome: boo
     return elements;
   };
   const historyOf: Inputs['historyOf'] = (leaf, streamLeaf) =>
-    mergePartials(leaf, [...(streamLeaf ? ofStream(streamLeaf) : []), ...ofHistory(leaf)]);
-  return { timeMs, isHome, elementsOf, historyOf, partialsOf: ofStream, last: NOTHING_RECORDED };
+    mergePartials(leaf, streamLeaf ? [...ofStream(streamLeaf), ...ofHistory(leaf)] : ofHistory(leaf));
+  return { timeMs, isHome, elementsOf, historyOf, partialsOf: ofStream, last: NOTHING_RECORDED, cluster };
 }
 
 function dropUnstorable(elements: readonly Element[]): RuleOutcome {
@@ -190,7 +192,7 @@ function dropUnstorable(elements: readonly Element[]): RuleOutcome {
 
 /** Merges a leaf's partials into one value per group. */
 function mergePartials({ aggregation }: Leaf, partials: readonly GroupPartial[]): readonly Element[] {
-  if (aggregation === undefined) return singleSeries(partials);
+  if (aggregation === undefined || partials.length === 0) return singleSeries(partials);
   const groups = new Map<string, { readonly labels: readonly Label[]; readonly partials: PartialState[] }>();
   for (const { labels, partial } of partials) {
     const key = seriesKey(labels);
@@ -198,13 +200,14 @@ function mergePartials({ aggregation }: Leaf, partials: readonly GroupPartial[])
     if (existing === undefined) groups.set(key, { labels, partials: [partial] });
     else existing.partials.push(partial);
   }
-  const aggregator = new Aggregator(aggregation.operator);
-  aggregator.clear(groups.size);
-  return [...groups.values()].flatMap(({ labels, partials: groupPartials }, group) => {
-    for (const partial of groupPartials) aggregator.merge(group, partial);
-    const value = aggregator.resultOf(group);
-    return value === undefined ? [] : [{ labels, value }];
-  });
+  const elements: Element[] = [];
+  for (const group of groups.values()) {
+    const aggregator = singleAggregator(aggregation.operator);
+    for (const partial of group.partials) aggregator.merge(0, partial);
+    const value = aggregator.resultOf(0);
+    if (value !== undefined) elements.push({ labels: group.labels, value });
+  }
+  return elements;
 }
 
 function singleSeries(partials: readonly GroupPartial[]): readonly Element[] {

@@ -2,7 +2,7 @@ import { formatDecimal, formatShortest } from '@tandem/go/strconv';
 import { formatHistogram } from '@tandem/prometheus/histogram';
 import { compareText, type Label } from '@tandem/prometheus/series';
 
-import { Aggregator } from '../aggregate/aggregator.ts';
+import { singleAggregator } from '../aggregate/aggregator.ts';
 import { MERGEABLE } from '../aggregate/operators.ts';
 import { filterLabels, type LabelFilter, seriesKey } from '../grouping.ts';
 import { compareValues, type Element, EvaluationError, quantileOf } from '../value.ts';
@@ -25,13 +25,15 @@ export function aggregate(elements: readonly Element[], aggregation: VectorAggre
   if (aggregation.operator === 'topk' || aggregation.operator === 'bottomk') checkCount(aggregation.parameter);
   const groups = new Map<string, Group>();
   for (const element of elements) {
-    const labels = filterLabels(element.labels, aggregation.by);
-    const key = seriesKey(labels);
+    const key = seriesKey(element.labels, aggregation.by);
     const existing = groups.get(key);
-    if (existing === undefined) groups.set(key, { labels, elements: [element] });
+    if (existing === undefined)
+      groups.set(key, { labels: filterLabels(element.labels, aggregation.by), elements: [element] });
     else existing.elements.push(element);
   }
-  return [...groups.values()].flatMap((group) => aggregateGroup(group, aggregation));
+  const results: Element[] = [];
+  for (const group of groups.values()) for (const result of aggregateGroup(group, aggregation)) results.push(result);
+  return results;
 }
 
 function aggregateGroup(group: Group, aggregation: VectorAggregation): readonly Element[] {
@@ -46,8 +48,7 @@ function aggregateGroup(group: Group, aggregation: VectorAggregation): readonly 
 }
 
 function aggregateMergeable({ labels, elements }: Group, operator: string): readonly Element[] {
-  const aggregator = new Aggregator(operator);
-  aggregator.clear(1);
+  const aggregator = singleAggregator(operator);
   for (const { value } of elements) aggregator.add(0, value);
   const value = aggregator.resultOf(0);
   return value === undefined ? [] : [{ labels, value }];

@@ -1,7 +1,7 @@
 import { type BinaryOperator, isSetOperator, type Matching } from '@tandem/prometheus/promql';
-import { compareText, type Label } from '@tandem/prometheus/series';
+import type { Label } from '@tandem/prometheus/series';
 
-import { filterLabels, type LabelFilter, seriesKey, WITHOUT_METADATA } from '../grouping.ts';
+import { filterLabels, type LabelFilter, seriesKey, withLabels, WITHOUT_METADATA } from '../grouping.ts';
 import { type Element, EvaluationError } from '../value.ts';
 import { applyOperator, changesMetric } from './binary-operators.ts';
 
@@ -33,22 +33,22 @@ export function combineVectors(
   const [manySide, oneSide] = isSwapped ? [rights, lefts] : [lefts, rights];
   const partners = indexByMatchKey(oneSide, combination, isSwapped ? 'left' : 'right');
   const seen = new Set<string>();
-  return manySide.flatMap((element) => {
-    const key = seriesKey(filterLabels(element.labels, combination.by));
+  const { operator, bool, by, group } = combination;
+  const results: Element[] = [];
+  for (const element of manySide) {
+    const key = seriesKey(element.labels, by);
     const partner = partners.get(key);
-    if (partner === undefined) return [];
-    const [left, right] = isSwapped ? [partner, element] : [element, partner];
-    const value = applyOperator(combination.operator, left.value, right.value, { bool: combination.bool });
+    if (partner === undefined) continue;
+    const left = isSwapped ? partner.value : element.value;
+    const right = isSwapped ? element.value : partner.value;
+    const value = applyOperator(operator, left, right, { bool });
     // A match is ambiguous even if its comparison is false, but not if the operator does not apply to the values.
-    if (
-      value === undefined &&
-      applyOperator(combination.operator, left.value, right.value, { bool: true }) === undefined
-    )
-      return [];
+    if (value === undefined && applyOperator(operator, left, right, { bool: true }) === undefined) continue;
     const labels = resultLabels(element.labels, partner.labels, combination);
-    checkUniqueMatch(seen, combination.group === undefined ? key : seriesKey(labels), combination);
-    return value === undefined ? [] : [{ labels, value }];
-  });
+    checkUniqueMatch(seen, group === undefined ? key : seriesKey(labels), combination);
+    if (value !== undefined) results.push({ labels, value });
+  }
+  return results;
 }
 
 function checkUniqueMatch(seen: Set<string>, identity: string, { group }: Combination): void {
@@ -70,7 +70,7 @@ function indexByMatchKey(
 ): ReadonlyMap<string, Element> {
   const partners = new Map<string, Element>();
   for (const element of oneSide) {
-    const key = seriesKey(filterLabels(element.labels, by));
+    const key = seriesKey(element.labels, by);
     if (partners.has(key)) {
       throw new EvaluationError(
         `found duplicate series for the match group on the ${side} hand-side of the operation: many-to-many matching not allowed`,
@@ -90,9 +90,8 @@ function resultLabels(
   const baseLabels = changesMetric(operator, bool) ? filterLabels(labels, WITHOUT_METADATA) : labels;
   if (group === undefined) return filterLabels(baseLabels, written);
   if (group.include.length === 0) return baseLabels;
-  const retained = baseLabels.filter(({ name }) => !group.include.includes(name));
-  const included = partner.filter(({ name }) => group.include.includes(name));
-  return [...retained, ...included].sort((a, b) => compareText(a.name, b.name));
+  const retained = filterLabels(baseLabels, { mode: 'without', labels: group.include });
+  return withLabels(retained, filterLabels(partner, { mode: 'by', labels: group.include }));
 }
 
 function combineSets(
@@ -100,7 +99,9 @@ function combineSets(
   rights: readonly Element[],
   { operator, by }: Combination,
 ): readonly Element[] {
-  const keyOf = ({ labels }: Element): string => seriesKey(filterLabels(labels, by));
+  if (lefts.length === 0) return operator === 'or' ? rights : lefts;
+  if (rights.length === 0) return operator === 'and' ? rights : lefts;
+  const keyOf = ({ labels }: Element): string => seriesKey(labels, by);
   if (operator === 'or') {
     const keys = new Set(lefts.map(keyOf));
     return [...lefts, ...rights.filter((element) => !keys.has(keyOf(element)))];

@@ -1,7 +1,7 @@
 import { createTemplateExpander } from '@tandem/go/regexp';
-import { compareText, compilePattern, type Label, type Outcome, success } from '@tandem/prometheus/series';
+import { compilePattern, type Label, type Outcome, sharedLabel, success } from '@tandem/prometheus/series';
 
-import { distinct, filterLabels, labelValue, WITHOUT_METADATA } from '../grouping.ts';
+import { distinct, filterLabels, labelValue, withLabels, WITHOUT_METADATA } from '../grouping.ts';
 import type { Element } from '../value.ts';
 
 /** Computes a label's value from other labels. Returning `undefined` leaves it unchanged. */
@@ -32,7 +32,7 @@ export function joinedValue(separator: string, sources: readonly string[]): Labe
 export function relabel(elements: readonly Element[], name: string, makeValue: LabelValue): readonly Element[] {
   const relabeled = elements.map(({ labels, value }) => {
     const text = makeValue((label) => labelValue(labels, label));
-    return { labels: text === undefined ? labels : withLabel(labels, { name, value: text }), value };
+    return { labels: text === undefined ? labels : withLabel(labels, sharedLabel({ name, value: text })), value };
   });
   return distinct(relabeled);
 }
@@ -55,6 +55,5 @@ export function withoutMetadata(elements: readonly Element[]): readonly Element[
 
 /** Sets a label. An empty value removes it. */
 export function withLabel(labels: readonly Label[], label: Label): readonly Label[] {
-  const others = labels.filter(({ name }) => name !== label.name);
-  return label.value === '' ? others : [...others, label].sort((a, b) => compareText(a.name, b.name));
+  return withLabels(labels, [label]);
 }

@@ -1,9 +1,13 @@
 import type { InstanceReport } from '@tandem/records';
 
+import type { MetricName } from '../../setup/status/reported-metrics.ts';
+
 /** After a change, every turn is a look for this long, because its findings may take a while to show. */
 const ALERT_MS = 30_000;
 /** The pairs' states change no more often than this by default. */
 const QUIET_LOOK_MS = 15_000;
+/** Its labels hold samples, and so change with every request. Only the number of senders counts. */
+const SAMPLED_SENDERS: MetricName = 'tandem_ingest_sampled_senders';
 
 /** Says when to read the state of the whole installation, which takes several requests for each partition. */
 export class LookSchedule {
@@ -13,8 +17,10 @@ export class LookSchedule {
 
   /** A change is a metric series that comes or goes, or a counter that begins to count. The time is monotonic. */
   isDue({ metrics, notReady }: Pick<InstanceReport, 'metrics' | 'notReady'>, nowMs: number): boolean {
-    const series = metrics.flatMap(({ name, series: all }) =>
-      all.map(({ labels, grewAtMs }) => `${name}${JSON.stringify(labels)}${grewAtMs > 0}`),
+    const series = metrics.flatMap(({ name, series: all, omitted }) =>
+      name === SAMPLED_SENDERS
+        ? `${name}${all.length + omitted}`
+        : all.map(({ labels, grewAtMs }) => `${name}${JSON.stringify(labels)}${grewAtMs > 0}`),
     );
     const shape = [...series.sort(), notReady.length].join();
     if (shape !== this.#shape) this.#changedAtMs = nowMs;

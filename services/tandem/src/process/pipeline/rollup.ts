@@ -4,7 +4,12 @@ import { TandemError } from '@tandem/runtime/errors';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import { loggedInstances } from '../../operations/context.ts';
-import { federationSettings, lookbackOf, readRules, rollupSettings } from '../../setup/config/rollup-settings.ts';
+import {
+  federationSettings,
+  longestLookbackOf,
+  readRules,
+  rollupSettings,
+} from '../../setup/config/rollup-settings.ts';
 import { ruleConfigOf } from '../../setup/config/rule-files.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { logGate } from '../../setup/log/stream-gate.ts';
@@ -65,7 +70,7 @@ export function createRollupParts(options: ProcessOptions, log: RepartitionedLog
     },
     onReloaded: reload,
     packedRules: rulePacker(() => api.reported(), Date.now),
-    rulesLookbackMs: () => rules.groups.reduce((longest, group) => Math.max(longest, lookbackOf(group)), 0),
+    rulesLookbackMs: () => longestLookbackOf(rules.groups),
     readRules: async (changed) => {
       // The log's settings cannot be reloaded, so only the rollup section and the tenants' labels are replaced.
       const next = {

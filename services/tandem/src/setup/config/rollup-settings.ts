@@ -154,8 +154,18 @@ function federationGroups({ rollup }: RuleConfig): readonly RuleGroup[] {
 }
 
 /** Returns how far back a group reads the log after a restart, in ms. */
-export function lookbackOf({ group, leaves, historyLeaves }: PlannedGroup): number {
+function lookbackOf({ group, leaves, historyLeaves }: PlannedGroup): number {
   return reachOf([...leaves, ...historyLeaves]) + group.intervalMs + group.queryOffsetMs + RETENTION_MARGIN_MS;
+}
+
+const longestLookbacks = new WeakMap<readonly PlannedGroup[], number>();
+
+/** The log asks for this once per topic whenever it measures its size. */
+export function longestLookbackOf(groups: readonly PlannedGroup[]): number {
+  const longestMs =
+    longestLookbacks.get(groups) ?? groups.reduce((most, group) => Math.max(most, lookbackOf(group)), 0);
+  longestLookbacks.set(groups, longestMs);
+  return longestMs;
 }
 
 /** Windows are rebuilt from the log after a restart, so the retention must cover them. */
