@@ -3,6 +3,7 @@ import type { Label } from '@tandem/prometheus/series';
 import { labelValue } from '../engine/grouping.ts';
 import { RESOLVED_RETENTION_MS } from './alert-board.ts';
 import type { Activity, ClusterActivity } from './cluster-activity.ts';
+import { isConstant, quietFrom, silenceBehind } from './cluster-silence.ts';
 import type { DedupProgress } from './dedup-progress.ts';
 import type { Announced, AnnouncedAlerts } from './announced-alerts.ts';
 import { alertIdOf, labelsOf } from './outgoing-labels.ts';
@@ -47,7 +48,6 @@ const SILENT_CLUSTER_ALERT = 'TandemClusterSilent';
 const REFILL_MS = 60_000;
 /** The resolution of a silent cluster's alert has reached the destinations after this time. */
 const DELIVERY_MS = 60_000;
-const CONSTANT = /^[\s(]*(?:vector\s*\(\s*[\d.]+\s*\)|[\d.]+)[\s)]*$/u;
 
 /** The hold on a resolved alert. Once its cluster sends again, it lasts up to an evaluation time. */
 type Hold = { readonly silentSinceMs: number; untilMs?: number } | 'free';
@@ -90,7 +90,7 @@ export class Notices {
       const isGroupLate = group.isLate(nowMs);
       for (const announced of group.announced.values()) {
         const { id, announcedAtMs, endedAtMs, rule, alert, isPendingAgain } = announced;
-        const isDeadMansSwitch = CONSTANT.test(rule.expression);
+        const isDeadMansSwitch = isConstant(rule.expression);
         const isHeld = endedAtMs !== undefined && !isDeadMansSwitch && this.#isHeld(announced, group, view, nowMs);
         if (isHeld) held.push(announced);
         else if (nowMs - (endedAtMs ?? nowMs) > RESOLVED_RETENTION_MS) continue;
@@ -121,15 +121,10 @@ export class Notices {
   #isHeld(announced: Announced, { present, newest }: AnnouncedAlerts, view: View, nowMs: number): boolean {
     if (this.#holds.get(announced) === 'free') return false;
     const { alert, endedAtMs = nowMs, isPendingAgain } = announced;
-    const cluster = labelValue(alert.labels, view.settings.clusterLabelOf(present.tenant));
-    const sources = view.clusters.sourcesOf(present.tenant, cluster);
-    const heardAtMs = Math.max(...sources.map((source) => source.heardAtMs));
-    const quietFromMs = Math.max(...sources.map((source) => quietFrom(source, view.settings)));
-    const isQuiet = sources.length > 0 && nowMs > quietFromMs;
+    const { heardAtMs, isQuiet, isCause } = silenceBehind(alert, present.tenant, view, nowMs);
     const { aliveAtMs, heldSinceMs = Infinity } = this.#before;
     const wasResolved = endedAtMs < Math.min(aliveAtMs, heldSinceMs);
-    const isCaused = isQuiet && alert.activeAtMs < quietFromMs && (alert.resolvedAtMs ?? 0) > heardAtMs && !wasResolved;
-    const hold: Hold = this.#holds.get(announced) ?? (isCaused ? { silentSinceMs: heardAtMs } : 'free');
+    const hold: Hold = this.#holds.get(announced) ?? (isCause && !wasResolved ? { silentSinceMs: heardAtMs } : 'free');
     let isHeld = hold !== 'free' && !newest.isFinal && nowMs < endedAtMs + view.settings.alerting.silent_cluster.hold;
     if (hold !== 'free' && !isQuiet) {
       hold.untilMs ??= heardAtMs + Math.min(REFILL_MS, heardAtMs - hold.silentSinceMs);
@@ -183,9 +178,4 @@ function whyPage(labels: readonly Label[], tenant: string, firedAtMs: number): s
     at: new Date(firedAtMs).toISOString(),
   };
   return `#/rules/why?${new URLSearchParams(query).toString()}`;
-}
-
-/** Returns the time from which a cluster that has not been heard again is known to have paused. */
-function quietFrom({ heardAtMs, usualGapMs }: Activity, { announceMs }: NotifierSettings): number {
-  return heardAtMs + announceMs + usualGapMs;
 }

@@ -19,7 +19,7 @@ import { agreesWith, type Supplier, Suppliers } from './suppliers.ts';
 const MAX_POINTS = 360;
 const MAX_OTHER_TENANTS = 10;
 
-/** It consists of plain data, apart from the groups. Times are Unix ms. */
+/** Times are Unix ms. */
 export interface BacktestOptions {
   /** All groups in their order. Of those that are not tried, only the rules run that the tried ones read. */
   readonly groups: readonly RuleGroup[];
@@ -28,6 +28,8 @@ export interface BacktestOptions {
   readonly fromMs: number;
   readonly toMs: number;
   readonly defaultStepMs: number;
+  /** Whether a stream aggregation records a metric. A rule that reads one is refused, as in the service. */
+  readonly isAggregated?: (metric: string) => boolean;
   readonly external?: External | undefined;
   readonly maxDecodedBytes: number;
   /** The most episodes or series to list for each rule. */
@@ -89,7 +91,7 @@ export class Backtest {
   #evaluatedMs: number | undefined;
 
   constructor(options: BacktestOptions) {
-    const { groups, isTried, fromMs, defaultStepMs, listed } = options;
+    const { groups, isTried, fromMs, defaultStepMs, listed, isAggregated = () => false } = options;
     this.#options = options;
     this.#suppliers = options.about && new Suppliers(options.about);
     const tried = groups.filter(isTried).flatMap(({ rules }) => rules);
@@ -102,7 +104,7 @@ export class Backtest {
     }));
     const plan = planGroups(
       running.filter(({ rules }) => rules.length > 0),
-      { maxWindowMs: Infinity, defaultStepMs },
+      { maxWindowMs: Infinity, defaultStepMs, isAggregated },
     );
     this.#runner = new RuleRunner(plan.groups);
     this.#planned = new Map(plan.groups.flatMap(({ rules }) => rules.map((planned) => [planned.rule, planned])));

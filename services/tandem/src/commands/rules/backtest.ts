@@ -7,7 +7,7 @@ import { createLogger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { CommandExit } from '../../command-exit.ts';
 import { backtestRules, backtestSettings } from '../../operations/rules/backtest.ts';
-import { readRuleGroups } from '../../setup/config/rule-files.ts';
+import { aggregatedAs, readAggregations, readRuleGroups } from '../../setup/config/rule-files.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { counted } from '../../text/words.ts';
 import { countFlag, tenantFlag, timeFlag } from '../parsing/flags.ts';
@@ -54,6 +54,7 @@ export function backtest(args: readonly string[], flags: BacktestFlags): Promise
       const display = new ProgressDisplay(process.stderr, () => performance.now());
       const outcome = await backtestRules(log, backtestSettings(config), {
         ...{ tried, running, tenant, fromMs, toMs, nowMs, listed },
+        isAggregated: aggregatedAs(readAggregations(config, NO_LOGGER).names),
         signal: AbortSignal.any([interrupted, tooLarge.signal]),
         onProgress: (done, samples) => {
           if (Date.now() > nowMs + QUIET_MS) display.update({ done, total: 1 }, `${counted(samples, 'sample')} read`);

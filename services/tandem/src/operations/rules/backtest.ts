@@ -45,6 +45,8 @@ export interface BacktestRequest extends BacktestLimits {
   readonly tried: readonly RuleGroup[];
   /** The rules that run already. A tried rule takes the place of one with its name and labels. */
   readonly running: readonly RuleGroup[];
+  /** Whether a stream aggregation records a metric. */
+  readonly isAggregated?: (metric: string) => boolean;
   readonly tenant: string;
   readonly fromMs: number;
   readonly toMs: number;
@@ -122,7 +124,9 @@ export function ruleWarnings(rule: TestedRule, { logBeginsMs = -Infinity, range 
       : []),
     ...unmatched.map((selector) => `no series matches ${selector}`),
     ...(reachMs > LOOKBACK_MS && fullMs > range.fromMs
-      ? [`it looks back ${formatSpan(reachMs)}, so ${until} samples from before the log begins`]
+      ? [
+          `it looks back ${formatSpan(reachMs)}, so ${until} samples from before the log begins: a backtest reads no stored long windows`,
+        ]
       : []),
   ];
 }

@@ -1,6 +1,6 @@
 import { TENANT_LABEL } from '@tandem/alertmanager';
 import type { AlertWhy, KnownEpisode, WhyEvaluation } from '@tandem/console/api/why';
-import { type RecordReader, topicName } from '@tandem/log';
+import { LogError, type RecordReader, topicName } from '@tandem/log';
 import type { Label } from '@tandem/prometheus/series';
 import { type AlertHistory, alertIdOf, type PastAlert, readAlertHistory } from '@tandem/rollup/offline';
 
@@ -16,6 +16,7 @@ import type { ReplayRequest } from '../rules/replay-rules.ts';
 import { episodeOf, type RuleRuns } from '../rules/rule-runs.ts';
 import type { Running } from '../rules/running-rules.ts';
 import { labelsAsSent, traceDelivery } from './delivery.ts';
+import { describeHold } from './hold.ts';
 import type { WhyQuestion } from './question.ts';
 import { type FoundRule, ofAlert, withoutAlert, withoutRule } from './verdict.ts';
 
@@ -75,8 +76,13 @@ export async function explainAlert(sources: WhySources, question: WhyQuestion): 
     alert?.firedAtMs === undefined ? undefined : await traceDelivery(log, config, alert, question, nowMs);
   const [found] = rules;
   const complete = runs?.isFinished === true ? runs : undefined;
+  const hold = await (alert && describeHold(sources, tenant, alert, found))?.catch((error: unknown) => {
+    if (!(error instanceof LogError)) throw error;
+    notes.push(`whether it is held for a silent cluster is unknown: ${error.message}`);
+    return '';
+  });
   const verdict = alert
-    ? ofAlert(alert, found, delivery)
+    ? ofAlert(alert, found, delivery, hold)
     : found
       ? withoutAlert(question, found, last, complete)
       : withoutRule(question, running);

@@ -45,7 +45,13 @@ export function withoutRule({ name }: WhyQuestion, { groups, problem }: Running)
   return { cause: 'no rule', verdict: `No running rule has the name ${name}. ${hint}` };
 }
 
-export function ofAlert(alert: PastAlert, found: FoundRule | undefined, delivery: Delivery | undefined): Verdict {
+/** @param hold a sentence about a resolution that is held back, if it is */
+export function ofAlert(
+  alert: PastAlert,
+  found: FoundRule | undefined,
+  delivery: Delivery | undefined,
+  hold = '',
+): Verdict {
   const { activeAtMs, firedAtMs, evaluations, end } = alert;
   const failure = end ?? evaluations.at(-1);
   const fails =
@@ -57,7 +63,8 @@ export function ofAlert(alert: PastAlert, found: FoundRule | undefined, delivery
     const pending = activeAtMs < firedAtMs ? `was pending from ${formatTime(activeAtMs)} and ` : '';
     const fired = `It ${pending}fired at ${formatTime(firedAtMs)}${value === undefined ? '' : ` with the value ${roundedValue(value)}`}.`;
     const ended = end === undefined ? '' : ` It ended at ${formatTime(alert.resolvedAtMs ?? end.timeMs)}.`;
-    return { cause: delivery.cause, verdict: `${fired}${ended} ${delivery.outcome}${fails}` };
+    const outcome = hold === '' ? delivery.outcome : `${hold} ${delivery.outcome}`;
+    return { cause: delivery.cause, verdict: `${fired}${ended} ${outcome}${fails}` };
   }
   const forMs = (found?.rule.duration ?? 0) * 1000;
   const needs = found === undefined ? '' : `, and "for" asks for ${formatSpan(forMs)}`;

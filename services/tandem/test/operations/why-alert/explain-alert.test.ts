@@ -8,6 +8,7 @@ import { replayRules } from '../../../src/operations/rules/replay-rules.ts';
 import { explainAlert, type WhySources } from '../../../src/operations/why-alert/explain-alert.ts';
 import { readAlert } from '../../../src/operations/why-alert/question.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
+import { clusterOutput } from '../../commands/ha/ha-log.ts';
 import { SENT } from '../../commands/nflog/sent-decision.ts';
 import { at, CONFIG, END, NO_LIMITS, rulesLog, RUNNING, time } from '../rules/rules-log.ts';
 
@@ -141,4 +142,17 @@ describe('an alert that fired', () => {
 
 it.each([[''], ['job=~"a"'], ['{']])('the labels %j are refused without a name', (labels) => {
   expect(() => readAlert('', [labels])).toThrow(Refused);
+});
+
+describe('an alert that has ended in minute 50', () => {
+  it.each<[string, number, number, unknown]>([
+    ['is still sent while its cluster is silent', 45, 60, expect.stringContaining(`returns, or until ${time(110)}.`)],
+    ['was held for an hour at most', 45, 120, expect.stringContaining(`was held back until ${time(110)}.`)],
+    ['is not held if its cluster fell silent only later', 55, 60, expect.not.stringContaining('has sent nothing')],
+  ])('%s', async (_, heardMinute, nowMinute, verdict) => {
+    const silent = await rulesLog(55);
+    await silent.append([clusterOutput({ heardAtMs: at(heardMinute) })]);
+    expect(await why('Busy', 49, { log: silent, nowMs: at(nowMinute) })).toMatchObject({ verdict });
+    await silent.close();
+  });
 });
