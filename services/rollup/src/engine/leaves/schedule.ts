@@ -47,7 +47,7 @@ export class Schedule {
   newestMs = -Infinity;
   /** The newest watermark of any group. */
   #watermarkMs: number | undefined;
-  #convoys: readonly Convoy[] | undefined;
+  #knownConvoys: readonly Convoy[] | undefined;
   readonly #beginsAfterMs: number;
   /** The ids of groups that were added and that have not run yet. No sample is late for them. */
   readonly #waiting: Set<string>;
@@ -77,6 +77,10 @@ export class Schedule {
     this.#updateNewest();
   }
 
+  get #convoys(): readonly Convoy[] {
+    return (this.#knownConvoys ??= convoysOf(this.#groups));
+  }
+
   /** Returns the newly due evaluations, ordered by time and then by group. */
   advance(watermarkMs: number, completeMs?: Completeness): readonly Evaluation[] {
     const due: Evaluation[] = [];
@@ -100,23 +104,34 @@ export class Schedule {
 
   /** Whether {@link advance} would start a group or return an evaluation. */
   hasDue(watermarkMs: number, completeMs?: Completeness): boolean {
-    const marks = this.#marksOf(watermarkMs, completeMs);
-    return this.#groups.some((planned, index) => {
-      const markMs = marks[index] ?? -Infinity;
-      return markMs !== -Infinity && lastDue(planned, markMs) > (this.#lastMs[index] ?? -Infinity);
+    const isDue = ([index, planned]: Convoy[number], markMs: number): boolean =>
+      markMs !== -Infinity && lastDue(planned, markMs) > (this.#lastMs[index] ?? -Infinity);
+    return this.#convoys.some((convoy) => {
+      let markMs = Infinity;
+      // This is asked twice a second, and the first group that is not complete mostly decides for its convoy.
+      for (const member of convoy) {
+        markMs = Math.min(markMs, this.#markOf(member, watermarkMs, completeMs));
+        if (!convoy.some((each) => isDue(each, markMs))) return false;
+      }
+      return true;
     });
   }
 
-  /** Returns each group's own watermark. A group begins at the partition's, so that an early start skips nothing. */
+  /** Returns each group's watermark, which is the earliest in its convoy. */
   #marksOf(watermarkMs: number, completeMs: Completeness | undefined): readonly number[] {
     const marks = this.#groups.map(() => watermarkMs);
-    if (completeMs === undefined) return marks;
-    for (const convoy of (this.#convoys ??= convoysOf(this.#groups))) {
-      const ownMs = convoy.map(([index, group]) => (this.#lastMs[index] === undefined ? -Infinity : completeMs(group)));
-      const markMs = Math.max(watermarkMs, Math.min(...ownMs));
+    for (const convoy of this.#convoys) {
+      const markMs = Math.min(...convoy.map((member) => this.#markOf(member, watermarkMs, completeMs)));
       for (const [index] of convoy) marks[index] = markMs;
     }
     return marks;
+  }
+
+  /** A group begins at the partition's watermark, so that an early start skips nothing. */
+  #markOf([index, group]: Convoy[number], watermarkMs: number, completeMs: Completeness | undefined): number {
+    return completeMs === undefined || this.#lastMs[index] === undefined
+      ? watermarkMs
+      : Math.max(watermarkMs, completeMs(group));
   }
 
   /** The progress to hand over on a reload, so that unchanged groups skip no evaluation. */

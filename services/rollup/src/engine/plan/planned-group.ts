@@ -70,7 +70,9 @@ export function lastEvaluation({ intervalMs, evaluationOffsetMs }: GroupSettings
 
 /** Returns the last evaluation or subquery step at or before a time. */
 export function lastTick({ group, stepsMs }: PlannedGroup, timeMs: number): number {
-  return Math.max(lastEvaluation(group, timeMs), ...stepsMs.map((stepMs) => Math.floor(timeMs / stepMs) * stepMs));
+  let lastMs = lastEvaluation(group, timeMs);
+  for (const stepMs of stepsMs) lastMs = Math.max(lastMs, Math.floor(timeMs / stepMs) * stepMs);
+  return lastMs;
 }
 
 /** Returns the first evaluation or subquery step after a time. */
