@@ -1,5 +1,6 @@
 import { afterAll, describe, expect, it } from '@jest/globals';
 import type { AlertWhy } from '@tandem/console/api/why';
+import type { OutgoingRecord } from '@tandem/log';
 import { type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
 
 import { whyText } from '../../../src/commands/rules/why.ts';
@@ -22,10 +23,13 @@ function decision(minute: number, changes: Partial<NotificationDecision['alerts'
   const alerts = SENT.alerts.map((alert) => ({ ...alert, labels: LABELS, ...changes }));
   return { ...SENT, sequence: minute, tickMs: at(minute), decidedAtMs: at(minute), outcome, alerts };
 }
+
+function decisionRecord(each: NotificationDecision): OutgoingRecord {
+  return { topic: 'tandem.notifications', partition: 0, key: null, ...notificationDecisionRecord.encode(each) };
+}
+
 await log.append(
-  [decision(44, {}), decision(104, { silencedBy: ['s1'] }), decision(180, { inhibitedBy: 'f1' })].map((each) => ({
-    ...{ topic: 'tandem.notifications', partition: 0, key: null, ...notificationDecisionRecord.encode(each) },
-  })),
+  [decision(44, {}), decision(104, { silencedBy: ['s1'] }), decision(180, { inhibitedBy: 'f1' })].map(decisionRecord),
 );
 
 function why(text: string, minute: number, changes: Partial<WhySources> = {}, id?: string): Promise<AlertWhy> {
@@ -145,14 +149,14 @@ it.each([[''], ['job=~"a"'], ['{']])('the labels %j are refused without a name',
 });
 
 describe('an alert that has ended in minute 50', () => {
-  it.each<[string, number, number, unknown]>([
-    ['is still sent while its cluster is silent', 45, 60, expect.stringContaining(`returns, or until ${time(110)}.`)],
-    ['was held for an hour at most', 45, 120, expect.stringContaining(`was held back until ${time(110)}.`)],
-    ['is not held if its cluster fell silent only later', 55, 60, expect.not.stringContaining('has sent nothing')],
-  ])('%s', async (_, heardMinute, nowMinute, verdict) => {
+  it.each([
+    [45, 60, `is still sent as firing until the cluster returns, or until ${time(110)}. team`],
+    [45, 120, `its resolution was held back until ${time(110)}. team`],
+    [55, 60, `It ended at ${time(50)}. team`],
+  ])('with a cluster that is silent from minute %d says in minute %d: %s', async (heard, now, sentence) => {
     const silent = await rulesLog(55);
-    await silent.append([clusterOutput({ heardAtMs: at(heardMinute) })]);
-    expect(await why('Busy', 49, { log: silent, nowMs: at(nowMinute) })).toMatchObject({ verdict });
+    await silent.append([clusterOutput({ heardAtMs: at(heard) }), decisionRecord(decision(44, {}))]);
+    expect((await why('Busy', 49, { log: silent, nowMs: at(now) })).verdict).toContain(sentence);
     await silent.close();
   });
 });
