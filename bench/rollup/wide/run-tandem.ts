@@ -21,8 +21,8 @@ export interface TandemWideRun extends WideRun {
 const POLL_MS = 100;
 const PROBE_MS = 50;
 const MAX_BODY_BYTES = 1 << 26;
-/** Without this, the wall clock would take the place of the watermarks on a slow machine. */
-const PATIENCE = 'dedup: { watermark_patience: 1h }\n';
+/** The scrapes are of the past, so the wall clock must not take the place of the watermarks. */
+const PATIENCE = 'dedup: { watermark_patience: 1h, watermark_early: false }\n';
 
 /** Runs `tandem rollup` through one past scrape for each evaluation. Throws if a result is missing or wrong. */
 export async function runTandem(scrapes: Scrapes): Promise<TandemWideRun> {

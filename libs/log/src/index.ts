@@ -46,6 +46,7 @@ export {
   type Position,
   type RecordBatch,
   type RecordHeaders,
+  transientBufferOf,
 } from './record.ts';
 export { TOPICS, topicName, topicSettings, type TopicId, type TopicOptions, type TopicSettings } from './topics.ts';
 export { TextCache } from './text-cache.ts';

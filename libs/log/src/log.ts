@@ -29,6 +29,8 @@ export interface ReadRequest {
    * needs this: a key that is written again meanwhile vanishes below `until` and appears above it.
    */
   readonly catchUp?: boolean;
+  /** The reader uses no bytes of a batch once it has asked for the next, so they may be freed at once. */
+  readonly isTransient?: boolean;
   /** The size limit of a batch. A larger record is returned in its own batch. Default 4 MiB. */
   readonly maxBatchBytes?: number;
   /** Ends the iteration, without an error. */

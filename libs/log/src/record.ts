@@ -10,6 +10,17 @@ export interface OutgoingRecord {
   /** `null` is a tombstone: on a compacted topic it removes the key. */
   readonly value: Uint8Array | null;
   readonly headers?: RecordHeaders;
+  /** The caller gives the value away. The log may free it once it is stored, if it has a buffer to itself. */
+  readonly isTransient?: boolean;
+}
+
+/** Returns the buffer that the writer of a record has given away, if any. */
+export function transientBufferOf({
+  isTransient,
+  value,
+}: Pick<OutgoingRecord, 'value' | 'isTransient'>): ArrayBuffer | undefined {
+  const isWhole = isTransient === true && value !== null && value.length === value.buffer.byteLength;
+  return isWhole ? (value.buffer as ArrayBuffer) : undefined;
 }
 
 /** A record read from the log. The reader may keep it, but must not modify it, because others may share its bytes. */

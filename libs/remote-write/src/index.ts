@@ -9,7 +9,7 @@ export {
   shardBySeries,
 } from './operations/divide.ts';
 export { merge } from './operations/merge.ts';
-export { encode, type SampleInput, type SeriesInput } from './operations/encode.ts';
+export { encode, encodeCompressed, type SampleInput, type SeriesInput } from './operations/encode.ts';
 export {
   compress,
   declaredLength,

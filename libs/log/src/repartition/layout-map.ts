@@ -62,8 +62,7 @@ export class LayoutMap {
 
   /** Readdresses a record to its physical topic. */
   outgoing(record: OutgoingRecord): OutgoingRecord {
-    const { partition, key, value, headers } = record;
-    return { topic: this.nameOf(record.topic), partition, key, value, ...(headers === undefined ? {} : { headers }) };
+    return { ...record, topic: this.nameOf(record.topic) };
   }
 
   /** Returns the settings of the physical topic. */

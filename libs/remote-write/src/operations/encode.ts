@@ -14,6 +14,7 @@ import { writeHistogram } from '../protobuf/histogram-message.ts';
 import { SAMPLE, V1, V2 } from '../protobuf/tags.ts';
 import { Writer } from '../protobuf/writer.ts';
 import type { Protocol } from '../protocol.ts';
+import { compress } from '../snappy/snappy.ts';
 
 export interface SampleInput {
   readonly value: number;
@@ -39,7 +40,19 @@ export interface SeriesInput {
 
 /** Encodes an uncompressed request body, with labels sorted by name. */
 export function encode(protocol: Protocol, series: readonly SeriesInput[]): Uint8Array {
-  return protocol === 'v1' ? encodeV1(series) : encodeV2(series);
+  return protocol === 'v1' ? encodeV1(series, new Writer(series.length * SERIES_BYTES)).toBytes() : encodeV2(series);
+}
+
+/** A buffer that has grown beyond this is not used again. */
+const MAX_KEPT_BYTES = 2 * 1_048_576;
+let reused = new Writer();
+
+/** Encodes and compresses a body of version 1.0, and leaves no other buffer for the garbage collector. */
+export function encodeCompressed(series: readonly SeriesInput[]): Uint8Array {
+  reused.clear();
+  const body = compress(encodeV1(series, reused).view());
+  if (reused.length > MAX_KEPT_BYTES) reused = new Writer();
+  return body;
 }
 
 /** The size of a typical series, from which the buffer starts. */
@@ -63,8 +76,7 @@ const V1_LABEL: LabelFormat = {
   },
 };
 
-function encodeV1(series: readonly SeriesInput[]): Uint8Array {
-  const request = new Writer(series.length * SERIES_BYTES);
+function encodeV1(series: readonly SeriesInput[], request: Writer): Writer {
   const block = new LabelBlock(V1_LABEL);
   const points = new Writer();
   const part = new Writer();
@@ -83,7 +95,7 @@ function encodeV1(series: readonly SeriesInput[]): Uint8Array {
     request.raw(encoded);
     request.copy(points, 0, points.length);
   }
-  return request.toBytes();
+  return request;
 }
 
 function encodeV2(series: readonly SeriesInput[]): Uint8Array {

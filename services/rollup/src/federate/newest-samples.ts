@@ -154,10 +154,8 @@ export class NewestSamples {
   #open(tenant: TenantSeries, { high, low }: Fingerprint, labels: readonly Label[]): CachedSeries | undefined {
     if (this.#size >= this.#options.maxSeries) return undefined;
     const metric = labelValue(labels, METRIC_NAME);
-    const series = new CachedSeries(
-      metric,
-      labels.filter(({ name }) => name !== METRIC_NAME),
-    );
+    // Unlike a filtered list, a copy has no spare room.
+    const series = new CachedSeries(metric, labels.filter(({ name }) => name !== METRIC_NAME).slice());
     const index = tenant.free.pop() ?? tenant.all.length;
     tenant.all[index] = series;
     tenant.byFingerprint.set(high, low, index);

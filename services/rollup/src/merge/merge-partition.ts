@@ -126,7 +126,7 @@ export class MergePartition {
         this.#endSeries(group, lastEvaluation(planned.group, recordedMs) + planned.group.intervalMs);
     }
     await this.#commit(this.#committed);
-    for await (const batch of log.read({ topic, partition, from: this.#committed, signal })) {
+    for await (const batch of log.read({ topic, partition, from: this.#committed, isTransient: true, signal })) {
       for (const record of batch.records) await this.#consume(record);
       await this.#commit(batch.nextOffset);
     }

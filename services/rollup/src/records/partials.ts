@@ -14,6 +14,8 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /** A record ends with the group that brings it to this size, which leaves it well below the limit. */
 const PIECE_BYTES = 400_000;
+/** A wide rule has hundreds of megabytes of records from this size on, which must not wait for the garbage collector. */
+const TRANSIENT_BYTES = 131_072;
 
 /** An array is a sequence of blocks, each with its count of items. An empty block ends it. */
 const ONE_ITEM = 1;
@@ -62,6 +64,7 @@ export function* encodePartials(
       key: encoder.encode(group),
       value,
       headers: { ...headers, [HEADER.piece]: String(piece++) },
+      ...(value.length >= TRANSIENT_BYTES && { isTransient: true }),
     };
   };
   begin();
@@ -156,6 +159,9 @@ export function decodePartials(record: LogRecord): DecodedPartials {
 
 class PartialsReader extends ByteReader {
   readonly #labels: LabelReader;
+  /** The labels of the last group, and the offsets between them. Neighbours have most of them in common. */
+  #previous: readonly Label[] = [];
+  readonly #previousBounds: number[] = [];
 
   constructor(bytes: Uint8Array) {
     super(bytes);
@@ -206,14 +212,27 @@ class PartialsReader extends ByteReader {
   /** Every writer puts the items of a list into one block. A list of known length takes no spare memory. */
   #labelList(): readonly Label[] {
     const labels = new Array<Label>(this.#count() / 2);
+    const previous = this.#previous;
+    const bounds = this.#previousBounds;
+    let previousFrom = bounds[0] ?? 0;
+    bounds[0] = this.at;
     for (let index = 0; index < labels.length; index++) {
-      const nameBytes = this.#count();
-      const nameTo = (this.at += nameBytes);
-      const valueBytes = this.#count();
-      this.at += valueBytes;
-      labels[index] = this.#labels.read(index, nameTo - nameBytes, nameTo, this.at - valueBytes, this.at);
+      const known = previous[index];
+      const previousTo = bounds[index + 1] ?? 0;
+      labels[index] = known !== undefined && this.skipRepeat(previousFrom, previousTo) ? known : this.#label(index);
+      bounds[index + 1] = this.at;
+      previousFrom = previousTo;
     }
+    this.#previous = labels;
     return this.#ended(labels);
+  }
+
+  #label(index: number): Label {
+    const nameBytes = this.#count();
+    const nameTo = (this.at += nameBytes);
+    const valueBytes = this.#count();
+    this.at += valueBytes;
+    return this.#labels.read(index, nameTo - nameBytes, nameTo, this.at - valueBytes, this.at);
   }
 
   #numbers(type: 'float' | 'signed'): readonly number[] {

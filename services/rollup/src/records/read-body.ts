@@ -35,5 +35,9 @@ export function readBody(
 
 /** Sorts labels by name and drops empty ones. */
 export function sortedLabels(labels: readonly Label[]): readonly Label[] {
+  // Nearly all senders have done both.
+  const isInOrder = ({ name, value }: Label, at: number): boolean =>
+    value !== '' && (at === 0 || compareText(labels[at - 1]?.name ?? '', name) <= 0);
+  if (labels.every(isInOrder)) return labels;
   return labels.filter(({ value }) => value !== '').sort((a, b) => compareText(a.name, b.name));
 }

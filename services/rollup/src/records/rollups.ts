@@ -8,7 +8,7 @@ import {
 import { toMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
 import { encodeDedupedHeaders, HEADER, rollupProgressRecord } from '@tandem/records';
-import { compress, encode, type SeriesInput } from '@tandem/remote-write';
+import { encodeCompressed, type SeriesInput } from '@tandem/remote-write';
 
 import type { Element } from '../engine/value.ts';
 
@@ -79,7 +79,7 @@ export function encodeRecorded(
 function encodeBodies(
   series: readonly SeriesInput[],
 ): readonly { readonly value: Uint8Array; readonly samples: number }[] {
-  const value = compress(encode('v1', series));
+  const value = encodeCompressed(series);
   if (value.length <= MAX_BODY_BYTES || series.length === 1) return [{ value, samples: series.length }];
   const middle = Math.ceil(series.length / 2);
   return [series.slice(0, middle), series.slice(middle)].flatMap(encodeBodies);

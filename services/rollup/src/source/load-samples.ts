@@ -66,7 +66,7 @@ export async function replaySamples(
   range: { readonly from: number; readonly until: number },
   { log, claim: { topic, partition, signal }, maxDecodedBytes }: ReplaySource,
 ): Promise<void> {
-  for await (const batch of log.read({ topic, partition, ...range, signal })) {
+  for await (const batch of log.read({ topic, partition, ...range, isTransient: true, signal })) {
     for (const record of batch.records) {
       if (!isWatermark(record.headers)) loadRecord(record, evaluator, maxDecodedBytes);
     }

@@ -5,7 +5,7 @@ import type { SourceEvaluation } from '../engine/leaves/source-evaluator.ts';
 import { homePartitionOf } from '../engine/plan/planned-group.ts';
 import type { Leaf } from '../engine/plan/program.ts';
 import { sourceLeavesOf } from '../engine/plan/twins.ts';
-import { mergePartitionOf } from '../engine/results/merge-stage.ts';
+import { partitionerOf } from '../engine/results/merge-stage.ts';
 import { encodePartials } from '../records/partials.ts';
 
 /** A transaction is committed once it has this many records or bytes. */
@@ -86,8 +86,9 @@ function divide(
   if (partials.length === 0) return [];
   if (leaf.partitionBy.mode === 'by' && leaf.partitionBy.labels.length === 0) return [[home, partials]];
   const lists = new Map<number, GroupPartial[]>();
+  const partitionOf = partitionerOf(leaf, partitions, home);
   for (const partial of partials) {
-    const partition = mergePartitionOf(leaf, partial.labels, partitions, home);
+    const partition = partitionOf(partial.labels);
     if (lists.get(partition)?.push(partial) === undefined) lists.set(partition, [partial]);
   }
   return lists;

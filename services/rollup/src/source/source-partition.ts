@@ -131,7 +131,7 @@ export class SourcePartition {
     try {
       const { topic, partition } = claim;
       const signal = AbortSignal.any([claim.signal, failed.signal]);
-      for await (const batch of log.read({ topic, partition, from: claim.position, signal })) {
+      for await (const batch of log.read({ topic, partition, from: claim.position, isTransient: true, signal })) {
         await this.#queue.run(() => this.#consumeBatch(batch));
       }
     } finally {

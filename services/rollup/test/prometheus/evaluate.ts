@@ -5,7 +5,7 @@ import { labelsKey } from '../../src/engine/grouping.ts';
 import { SourceStage, UNSELECTED } from '../../src/engine/leaves/source-stage.ts';
 import { planGroups } from '../../src/engine/plan/plan-groups.ts';
 import type { PlannedGroup } from '../../src/engine/plan/planned-group.ts';
-import { evaluateRules, mergePartitionOf } from '../../src/engine/results/merge-stage.ts';
+import { evaluateRules, partitionerOf } from '../../src/engine/results/merge-stage.ts';
 import { RecordedHistory } from '../../src/engine/results/recorded-history.ts';
 import type { Value } from '../../src/engine/value.ts';
 import { RecordedSeries } from '../../src/merge/group-state.ts';
@@ -79,7 +79,7 @@ export function partialsAt(
   const partitions = Array.from({ length: MERGE_PARTITIONS }, () => new Map<number, GroupPartial[]>());
   for (const [index, leaf] of group.leaves.entries()) {
     for (const partial of sources.flatMap((source) => source.evaluate(timeMs, leaf))) {
-      const partition = partitions[mergePartitionOf(leaf, partial.labels, MERGE_PARTITIONS, HOME_PARTITION)];
+      const partition = partitions[partitionerOf(leaf, MERGE_PARTITIONS, HOME_PARTITION)(partial.labels)];
       partition?.set(index, [...(partition.get(index) ?? []), partial]);
     }
   }

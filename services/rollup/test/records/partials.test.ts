@@ -76,6 +76,14 @@ describe('the partials of a source', () => {
     expect(decodePartials({ ...record, value: record.value.subarray(0, -100) }).ok).toBe(false);
   });
 
+  test('keep labels that differ from their neighbours in any one byte, or in their place', () => {
+    const same = { name: 'path', value: 'x'.repeat(11) };
+    const changed = Array.from(same.value, (_, at) => ({ ...same, value: `${'x'.repeat(at)}y`.padEnd(11, 'x') }));
+    const lists = [...changed, { ...same, name: 'Path' }].flatMap((label) => [[same], [label], [label, same], []]);
+    const groups = lists.map((labels) => ({ labels, partial: { numbers: [1] } }));
+    expect(roundTrip(groups).got).toEqual(groups);
+  });
+
   test('take one record when empty, because the merge partition waits for it', () => {
     expect(roundTrip([])).toEqual({ got: [], sizes: [expect.any(Number)] });
   });

@@ -1,5 +1,7 @@
+import { freeBuffers } from '@tandem/runtime/buffers';
+
 import { LogError } from '../../log-error.ts';
-import type { OutgoingRecord, Position } from '../../record.ts';
+import { type OutgoingRecord, type Position, transientBufferOf } from '../../record.ts';
 import { type EncodedRecord, encodeRecord } from '../files/frame-body.ts';
 import type { RowReader } from '../journal/tables.ts';
 import type { Transaction } from '../journal/transaction.ts';
@@ -45,7 +47,10 @@ export function prepare(rows: RowReader, sources: readonly OutgoingRecord[]): Pr
   return { records, bytes };
 }
 
-/** Adds records to a transaction, and hands those that compaction cannot remove to readers once they are durable. */
+/**
+ * Adds records to a transaction. Once they are durable, it frees the transient ones, and hands the others to readers
+ * unless compaction can remove them.
+ */
 export function appendAll(
   transaction: Transaction,
   { records }: PreparedRecords,
@@ -54,7 +59,9 @@ export function appendAll(
   const appended: AppendedRecord[] = [];
   const positions = records.map((prepared) => {
     const { offset, timeMs } = transaction.append(prepared);
-    if (prepared.key === undefined) appended.push({ prepared, offset, timeMs });
+    const buffer = transientBufferOf(prepared.source);
+    if (buffer !== undefined) transaction.whenDurable.push(() => freeBuffers([buffer]));
+    else if (prepared.key === undefined) appended.push({ prepared, offset, timeMs });
     return { topic: prepared.source.topic, partition: prepared.source.partition, offset };
   });
   if (appended.length > 0) transaction.whenDurable.push(() => handover.deliver(appended));

@@ -1,3 +1,5 @@
+import { freeBuffers } from '@tandem/runtime/buffers';
+
 import type { TopicPartition } from '../../assignment.ts';
 import { LogError } from '../../log-error.ts';
 import type { PartitionBounds, ReadRequest } from '../../log.ts';
@@ -5,6 +7,7 @@ import { endOfRead } from '../../read.ts';
 import type { LogRecord, RecordBatch } from '../../record.ts';
 import { decodeRecord } from '../files/record-codec.ts';
 import type { Entry, Segment } from '../files/segment.ts';
+import { hasOwnBuffer } from '../files/slab.ts';
 import type { Journal } from '../journal/journal.ts';
 import type { ChangeFeed } from './change-feed.ts';
 import type { DamageRegister } from './damage-register.ts';
@@ -62,10 +65,12 @@ export class PartitionReader {
           await this.#waitFor(from, inbox, signal);
           continue;
         }
-        const batch = this.#fromMemory(inbox, request, next, until) ?? (await this.#fromFiles(request, next, until));
+        const shared = this.#fromMemory(inbox, request, next, until);
+        const batch = shared ?? (await this.#fromFiles(request, next, until));
         next = batch.nextOffset;
         inbox.advance(next);
         if (batch.records.length > 0 || batch.lostFrom !== undefined || batch.isCompacted === true) yield batch;
+        if (request.isTransient === true && shared === undefined) freeValues(batch);
         // The reader yields to the event loop after each batch, so that a large backlog does not starve other work.
         if (until === Infinity && this.#end(inbox) <= next) await this.#waitFor(next, inbox, signal);
         else await new Promise(setImmediate);
@@ -147,6 +152,10 @@ export class PartitionReader {
     }
     return { ...found, nextOffset: expected ?? limit };
   }
+}
+
+function freeValues({ records }: RecordBatch): void {
+  freeBuffers(records.flatMap(({ value }) => (value !== null && hasOwnBuffer(value) ? [value.buffer] : [])));
 }
 
 interface StoredRecords extends Pick<RecordBatch, 'records' | 'nextOffset' | 'end'> {

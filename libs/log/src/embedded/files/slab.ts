@@ -29,6 +29,11 @@ export class Slab {
   }
 }
 
+/** Whether a value that was read into room from a slab has a buffer to itself. */
+export function hasOwnBuffer({ length }: Uint8Array): boolean {
+  return length > LARGE_BYTES;
+}
+
 /** Returns the same bytes, or a copy if keeping them would pin more memory than a value that was read into a slab. */
 export function shareOrCopy(bytes: Uint8Array): Buffer {
   const { buffer, byteOffset, length } = bytes;

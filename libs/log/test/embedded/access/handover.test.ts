@@ -46,6 +46,26 @@ test('readers that have caught up get a value without a copy', async () => {
   for (const next of readers) expect((await next())[0]?.value).toBe(value);
 });
 
+test('a transient value is freed once it is stored, and its readers still get it', async () => {
+  const next = await tail();
+  const value = Buffer.alloc(200_000, 1);
+  await log.append([{ topic, partition: 0, key: null, value, isTransient: true }]);
+  expect([value.length, (await next())[0]?.value?.length]).toEqual([0, 200_000]);
+});
+
+test('a transient read frees the large values that it alone has, once it moves on', async () => {
+  const next = await tail({ isTransient: true });
+  await append([Buffer.alloc(200_000)]);
+  const records = [...(await next())];
+  const stored = { topic, partition: 0, key: null, isTransient: true };
+  await log.append([50_000, 200_000].map((bytes) => ({ ...stored, value: Buffer.alloc(bytes) })));
+  records.push(...(await next()));
+  const lengths = (): readonly unknown[] => records.map(({ value }) => value?.length);
+  expect(lengths()).toEqual([200_000, 50_000, 200_000]);
+  await Promise.all([next(), append([Buffer.from('last')])]);
+  expect(lengths()).toEqual([200_000, 50_000, 0]);
+});
+
 test('a value that is a small part of its buffer does not pin that buffer', async () => {
   const next = await tail();
   const value = Buffer.alloc(MIB, 1).subarray(0, 50_000);

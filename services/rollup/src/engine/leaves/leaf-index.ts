@@ -1,6 +1,7 @@
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
 
+import { labelValue } from '../grouping.ts';
 import type { LeafState } from './leaf-state.ts';
 
 /**
@@ -24,12 +25,12 @@ export class LeafIndex {
 
   /** The same leaves always come in the same order. */
   selecting(labels: readonly Label[]): readonly LeafState[] {
-    const values = new Map(labels.map(({ name, value }) => [name, value]));
+    const own = labelValue(labels, METRIC_NAME);
     const found: LeafState[] = [];
-    for (const metric of new Set([values.get(METRIC_NAME) ?? '', ''])) {
+    for (const metric of own === '' ? [''] : [own, '']) {
       for (const [name, byValue] of this.#leaves.get(metric) ?? []) {
-        for (const leaf of byValue.get(name === '' ? '' : (values.get(name) ?? '')) ?? []) {
-          if (leaf.selects(labels, values)) found.push(leaf);
+        for (const leaf of byValue.get(name === '' ? '' : labelValue(labels, name)) ?? []) {
+          if (leaf.selects(labels)) found.push(leaf);
         }
       }
     }

@@ -8,7 +8,7 @@ import {
   type PartialState,
   ValueLists,
 } from '../aggregate/aggregator.ts';
-import { filterLabels, seriesKey, WITHOUT_METADATA } from '../grouping.ts';
+import { filterLabels, labelValue, seriesKey, WITHOUT_METADATA } from '../grouping.ts';
 import type { PastWindow } from '../part-format/past-window.ts';
 import { keyOfWindow, sealedUntil } from '../part-format/spans.ts';
 import type { Leaf } from '../plan/program.ts';
@@ -46,10 +46,9 @@ export class LeafState {
     return this.#groups.length;
   }
 
-  /** Whether the leaf selects a series. `values` holds the same labels by name. */
-  selects(labels: readonly Label[], values: ReadonlyMap<string, string>): boolean {
+  selects(labels: readonly Label[]): boolean {
     const { program, relabel } = this.leaf;
-    const isSelected = program.matchers.every(({ name, matches }) => matches(values.get(name) ?? ''));
+    const isSelected = program.matchers.every(({ name, matches }) => matches(labelValue(labels, name)));
     return isSelected && (relabel === undefined || relabel(labels, this.#tenant) !== undefined);
   }
 

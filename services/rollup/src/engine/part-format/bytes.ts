@@ -90,6 +90,19 @@ export class ByteReader {
     return this.#view.getFloat64(this.at - 8, true);
   }
 
+  /** Skips the next bytes if they repeat an earlier range of at least four bytes. Returns whether they do. */
+  skipRepeat(from: number, to: number): boolean {
+    const view = this.#view;
+    const distance = this.at - from;
+    const last = to - 4;
+    if (last < from || to + distance > this.#bytes.length) return false;
+    if (view.getInt32(last, true) !== view.getInt32(last + distance, true)) return false;
+    for (let at = from; at < last; at += 4)
+      if (view.getInt32(at, true) !== view.getInt32(at + distance, true)) return false;
+    this.at = to + distance;
+    return true;
+  }
+
   /** Returns a view, without copying. */
   raw(length: number): Uint8Array {
     this.at += length;

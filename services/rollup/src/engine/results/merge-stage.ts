@@ -216,20 +216,30 @@ function singleSeries(partials: readonly GroupPartial[]): readonly Element[] {
   );
 }
 
-/** Returns the merge partition of a leaf's group. Groups that may be combined get the same partition. */
-export function mergePartitionOf(
-  { partitionBy }: Pick<Leaf, 'partitionBy'>,
-  labels: readonly Label[],
+/** Returns a function that gives the merge partition of a leaf's group. Groups that may be combined get the same. */
+export function partitionerOf(
+  { partitionBy: { mode, labels: names } }: Pick<Leaf, 'partitionBy'>,
   partitions: number,
   homePartition = 0,
-): number {
-  const { mode, labels: names } = partitionBy;
-  // This is the low half of the fingerprint of those labels, without a list of them for every partial.
-  let low: number | undefined;
-  for (const label of labels) {
-    // Arithmetic drops the type and the unit, so series that differ in them may still meet.
-    if (label.value === '' || TYPE_AND_UNIT.includes(label.name)) continue;
-    if (names.includes(label.name) === (mode === 'by')) low = ((low ?? 0) + sharedLabel(label).low) | 0;
-  }
-  return low === undefined ? homePartition : (low >>> 0) % partitions;
+): (labels: readonly Label[]) => number {
+  // Arithmetic drops the type and the unit, so series that differ in them may still meet.
+  const counts = ({ name, value }: Label): boolean =>
+    value !== '' && !TYPE_AND_UNIT.includes(name) && names.includes(name) === (mode === 'by');
+  // Neighbouring groups have most labels in common, so the last at each index is kept, with its hash if it counts.
+  const previous: Label[] = [];
+  const hashes: (number | undefined)[] = [];
+  return (labels) => {
+    // This is the low half of the fingerprint of the labels that count.
+    let low: number | undefined;
+    for (let index = 0; index < labels.length; index++) {
+      const label = labels[index];
+      if (label !== undefined && label !== previous[index]) {
+        previous[index] = label;
+        hashes[index] = counts(label) ? sharedLabel(label).low : undefined;
+      }
+      const hash = hashes[index];
+      if (hash !== undefined) low = ((low ?? 0) + hash) | 0;
+    }
+    return low === undefined ? homePartition : (low >>> 0) % partitions;
+  };
 }

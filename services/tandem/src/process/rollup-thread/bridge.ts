@@ -21,9 +21,9 @@ type Message =
   | { readonly id: number; readonly result: unknown }
   | { readonly id: number; readonly error: SentError };
 
-/** A value with this property is sent without copying that buffer, which the sender thereby loses. */
+/** A value with this property is sent without copying those buffers, which the sender thereby loses. */
 export interface Moved {
-  readonly moved: ArrayBuffer;
+  readonly moved: readonly ArrayBuffer[];
 }
 
 /** Lets two threads call each other. Calls and answers arrive in the order in which they were sent. */

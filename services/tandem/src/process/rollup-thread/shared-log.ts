@@ -7,8 +7,10 @@ import {
   type OutgoingRecord,
   type ReadRequest,
   type RecordBatch,
+  transientBufferOf,
 } from '@tandem/log';
 import type { RollupOptions } from '@tandem/rollup';
+import { freeBuffers } from '@tandem/runtime/buffers';
 
 import { type Bridge, type Moved, receivedError, type SentError, sentError } from './bridge.ts';
 
@@ -38,19 +40,32 @@ interface Packed<Record> extends Moved {
   readonly records: readonly Record[];
 }
 
-/** Copies the bytes of records into one buffer. A clone would copy the whole buffer of which each is a part. */
-function pack<Record extends Pick<OutgoingRecord, 'key' | 'value'>>(records: readonly Record[]): Packed<Record> {
-  const size = records.reduce((sum, { key, value }) => sum + (key?.length ?? 0) + (value?.length ?? 0), 0);
-  const moved = Buffer.allocUnsafeSlow(size).buffer;
+type Bytes = Pick<OutgoingRecord, 'key' | 'value' | 'isTransient'>;
+
+/**
+ * Copies the bytes of records into one buffer. A clone would copy the whole buffer of which each is a part. A transient
+ * value is sent in its own buffer instead.
+ */
+function pack<Record extends Bytes>(records: readonly Record[]): Packed<Record> {
+  const sizeOf = (each: Bytes): number =>
+    (each.key?.length ?? 0) + (transientBufferOf(each) ? 0 : (each.value?.length ?? 0));
+  const { buffer } = Buffer.allocUnsafeSlow(records.reduce((sum, each) => sum + sizeOf(each), 0));
   let end = 0;
   const copyOf = (bytes: Uint8Array | null): Uint8Array | null => {
     if (bytes === null) return null;
-    const copy = new Uint8Array(moved, end, bytes.length);
+    const copy = new Uint8Array(buffer, end, bytes.length);
     copy.set(bytes);
     end += bytes.length;
     return copy;
   };
-  return { moved, records: records.map((each) => ({ ...each, key: copyOf(each.key), value: copyOf(each.value) })) };
+  return {
+    moved: [buffer, ...records.flatMap((each) => transientBufferOf(each) ?? [])],
+    records: records.map((each) => ({
+      ...each,
+      key: copyOf(each.key),
+      value: transientBufferOf(each) ? each.value : copyOf(each.value),
+    })),
+  };
 }
 
 /** Serves a log to another thread. Its reads end when `signal` aborts. */
@@ -150,6 +165,7 @@ export function borrowLog(bridge: Bridge<LogOwner>): SharedLog {
         for (let batch = await bridge.call('nextBatch', id); batch; batch = await bridge.call('nextBatch', id)) {
           if (signal?.aborted) return;
           yield batch;
+          if (request.isTransient === true) freeBuffers(batch.moved);
         }
       } finally {
         signal?.removeEventListener('abort', end);

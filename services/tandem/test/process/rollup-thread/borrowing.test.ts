@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
@@ -59,6 +60,26 @@ test('a borrowed claim commits outputs with its offset, and is fenced once it ha
   await membership.leave();
   const refusal = await held?.commit(1).catch((error: unknown) => error);
   expect([held?.signal.aborted, refusal instanceof LogError && refusal.reason]).toEqual([true, 'fenced']);
+});
+
+test('transient bytes leave the thread with their commit, and when their reader moves on', async () => {
+  const borrowed = borrowLog(thread);
+  const value = Uint8Array.of(5, 6, 7);
+  const onClaim = async (claim: Claim): Promise<void> => {
+    await claim.commit(0, [{ topic: OUTPUT, partition: 0, key: null, value, isTransient: true }]);
+    await once(claim.signal, 'abort');
+  };
+  await borrowed.join({ group: 'g', topics: [INPUT], onClaim });
+  const seen: unknown[] = [];
+  for (const isTransient of [true, false]) {
+    let kept: Uint8Array | null | undefined;
+    for await (const { records } of borrowed.read({ topic: OUTPUT, partition: 0, from: 0, until: 1, isTransient })) {
+      kept = records[0]?.value;
+      seen.push([...(kept ?? [])]);
+    }
+    seen.push(kept?.length);
+  }
+  expect([value.length, ...seen]).toEqual([0, [5, 6, 7], 0, [5, 6, 7], 3]);
 });
 
 test('a borrowed read that waits for records ends with its signal', async () => {
