@@ -46,6 +46,14 @@ export function wasSentBefore(one: Spare, other: Spare): boolean {
   return (one.record.offset - other.record.offset || one.position - other.position) < 0;
 }
 
+/**
+ * Checks whether a sample was scraped after the series' last one. That is certain enough if the last one had arrived
+ * before its own time, and this one has not.
+ */
+export function wasScrapedLater({ timestampMs, record }: Spare, { lastMs, seenMs }: Series): boolean {
+  return lastMs > seenMs + SEEN_PRECISION_MS && timestampMs <= record.arrivedMs;
+}
+
 function withValue({ timestampMs, isStale, isDown, record, position }: Spare, value: number): Spare {
   return { timestampMs, value, isStale, isDown, record, position };
 }

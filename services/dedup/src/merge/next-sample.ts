@@ -2,7 +2,7 @@
 import { HOLE_INTERVALS, SHORTEST_INTERVAL_MS } from '@tandem/prometheus/series';
 
 import { ON_TIME_MS } from '../election/clock-ahead.ts';
-import { wasSentBefore } from './copy.ts';
+import { wasScrapedLater, wasSentBefore } from './copy.ts';
 import type { ReplicaProgress } from './replica-watch.ts';
 import { type Copy, dueMs, GRACE_MS, isNoticed, type Series, type Situation, type Spare } from './series.ts';
 
@@ -224,7 +224,8 @@ class Continuation {
         // The last value may be another replica's, from before this one's marker. A restarted target falls further.
         const followsOther = hasEnded && hasJustSwitched && sample.value > value / 2;
         const isOtherClock = isSwitch || followsOther || sample.timestampMs > sample.record.arrivedMs + ON_TIME_MS;
-        const isBehind = (isOtherClock && this.#seemsToFall(copy, at)) || (isSwitch && this.#mayPrecedeReset(copy, at));
+        const isOdd = (isOtherClock && this.#seemsToFall(copy, at)) || (isSwitch && this.#mayPrecedeReset(copy, at));
+        const isBehind = isOdd && !wasScrapedLater(sample, this.#series);
         // A counter's pace may explain a leap later on. Then no reset has come, and nothing is left out.
         if (!isBehind)
           return onlyRises(value, [...held, sample]) ? candidate(held[0] ?? sample, 0) : candidate(sample, held.length);

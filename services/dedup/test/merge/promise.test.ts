@@ -214,6 +214,17 @@ describe('a counter', () => {
     expect(Math.max(...distancesOf(x))).toBeLessThanOrEqual(1.5);
   });
 
+  test.each([262, 270, 279])(
+    'shows a reset soon after a replica with a clock ahead has died at %i s',
+    async (until) => {
+      const ofElected = scrapes('a', 'x', { every: 1, from: 240, until, delay: -20 });
+      const ofStandby = scrapes('b', 'x', { every: 1, from: 240.6, until: 345 });
+      const x = (await merge(counted([...ofElected, ...ofStandby], (at) => at % 70))).get('x_total') ?? [];
+      expect(Math.max(...distancesOf(x))).toBeLessThanOrEqual(1.5);
+      expect(fallsIn(x)).toHaveLength(1);
+    },
+  );
+
   test('has no gap if the standby, whose clock is behind, has seen a burst earlier', async () => {
     const requests = counted([...ofA(15, 301), ...ofB(15, 5, 9)], (at) => (at < 302 ? 1 : 1000));
     expect(Math.max(...distancesOf((await merge(requests)).get('x_total') ?? []))).toBeLessThanOrEqual(22.5);
