@@ -7,7 +7,7 @@ import { syncDisk } from '@tandem/system-tests/harness/measure/sync-time';
 import { originOfNow, rotated } from '../ingest/run.ts';
 import type { SubjectId } from '../ingest/subject.ts';
 import { withBroker } from '../ingest/tandem-subject.ts';
-import { joinLoads, Pairs, type PairsLoad, seriesPerPair, SHAPE } from './pairs.ts';
+import { Pairs, type PairsLoad, seriesPerPair, SHAPE } from './pairs.ts';
 import { type Relay, type RouteId, ROUTES, tandemRelay, vmagentRelay } from './relays.ts';
 import { describeRun, type PathResult, type PathRun, pathTables } from './report.ts';
 import { sendLoad } from './send.ts';
@@ -19,6 +19,11 @@ interface PathOptions {
   readonly subjects: readonly SubjectId[];
   readonly routes: readonly RouteId[];
   readonly report: (line: string) => void;
+}
+
+interface Subject extends Relay {
+  /** Dedup reads the standby too, for three minutes after a series of a pair has begun or ended. */
+  readonly hasNewSeries?: boolean;
 }
 
 /** Measures the way from HA pairs to a store, through `tandem up` and through vmagent in the same rounds. */
@@ -33,9 +38,11 @@ export async function benchPath(options: PathOptions): Promise<PathResult> {
 
 async function measureAll(options: PathOptions, broker?: KafkaProcess): Promise<readonly PathRun[]> {
   const { subjects, routes } = options;
-  const relays: Relay[] = [];
+  const relays: Subject[] = [];
   try {
     if (subjects.includes('tandem-embedded')) for (const route of routes) relays.push(await tandemRelay(route));
+    if (subjects.includes('tandem-embedded') && routes.includes('1.0'))
+      relays.push({ ...(await tandemRelay('1.0')), hasNewSeries: true });
     if (broker !== undefined) for (const route of routes) relays.push(await tandemRelay(route, { broker }));
     if (subjects.includes('vmagent-zstd')) relays.push(await vmagentRelay('zstd'));
     if (subjects.includes('vmagent-snappy')) relays.push(await vmagentRelay('snappy'));
@@ -49,27 +56,29 @@ async function measureAll(options: PathOptions, broker?: KafkaProcess): Promise<
 }
 
 /**
- * Node and Java optimise code after thousands of calls. Small requests get there in seconds, and a few full scrapes then
- * introduce the measured series.
+ * Node and Java optimise code after thousands of calls. Small requests of other pairs get there in seconds, and a few
+ * full scrapes then introduce the measured series.
  */
 const WARM_UP = { shape: { ...SHAPE, samplesPerRequest: 20 }, smallScrapes: 60, fullScrapes: 3 };
 
 /** Gives every program the same samples in turn. */
-async function measureRounds(relays: readonly Relay[], options: PathOptions): Promise<readonly PathRun[]> {
+async function measureRounds(subjects: readonly Subject[], options: PathOptions): Promise<readonly PathRun[]> {
   const scrapes = Math.ceil(options.samplesPerRun / (2 * SHAPE.pairs * seriesPerPair(SHAPE)));
   const { seed } = originOfNow();
   const startMs = Date.now() - (WARM_UP.fullScrapes + options.rounds * scrapes) * SCRAPE_INTERVAL_MS;
   const earlier = { seed: seed + 1, startMs: startMs - WARM_UP.smallScrapes * SCRAPE_INTERVAL_MS };
-  const groups = [...new Set(relays.map(({ route }) => ROUTES[route].from))].map((protocol) => ({
+  const groups = [...new Set(subjects.map(({ route }) => ROUTES[route].from))].map((protocol) => ({
     protocol,
     pairs: new Pairs(protocol, SHAPE, { seed, startMs }),
-    receivers: relays.filter(({ route }) => ROUTES[route].from === protocol),
+    receivers: subjects.filter(({ route }) => ROUTES[route].from === protocol),
   }));
   for (const { protocol, pairs, receivers } of groups) {
-    const small = new Pairs(protocol, WARM_UP.shape, earlier).next(WARM_UP.smallScrapes);
-    const load = joinLoads(small, pairs.next(WARM_UP.fullScrapes));
+    const small = new Pairs(protocol, WARM_UP.shape, earlier, 'warm').next(WARM_UP.smallScrapes);
+    // Series do not count as new if the standby joins after two scrapes. That spares the run three minutes of waiting.
+    const settled = [pairs.next(2, 1), pairs.next(WARM_UP.fullScrapes - 2)];
+    const fresh = new Pairs(protocol, SHAPE, { seed, startMs }).next(WARM_UP.fullScrapes);
     for (const relay of receivers) {
-      await measure(relay, load);
+      for (const load of [small, ...(relay.hasNewSeries ? [fresh] : settled)]) await measure(relay, load);
       options.report(`warm-up: ${relay.subject} ${relay.route}`);
     }
   }
@@ -87,23 +96,23 @@ async function measureRounds(relays: readonly Relay[], options: PathOptions): Pr
   return runs;
 }
 
-async function measure(relay: Relay, load: PairsLoad): Promise<Omit<PathRun, 'round'>> {
-  const { subject, route, version, pid, brokerPid } = relay;
+async function measure(relay: Subject, load: PairsLoad): Promise<Omit<PathRun, 'round'>> {
+  const { subject, route, version, pid, brokerPid, hasNewSeries = false } = relay;
   await syncDisk();
   const delivery = await relay.begin();
-  const sent = { ...load, samplesOfOne: load.samples / 2 };
   const readCpu = () => Promise.all([cpuOf(pid), brokerPid === undefined ? undefined : cpuOf(brokerPid)]);
   const memory = watchMemory(pid, 100);
   const [before, brokerBefore] = await readCpu();
   await sendLoad(relay.writeUrl, load);
-  await delivery.idle(sent);
+  await delivery.idle(load);
   const [after, brokerAfter] = await readCpu();
   const peakMemoryBytes = Math.max(...(await memory.end()));
-  await delivery.verify(sent);
+  await delivery.verify(load);
   return {
     subject,
     route,
     version,
+    hasNewSeries,
     samples: load.samples,
     bytes: load.bytes,
     cpu: cpuBetween(before, after),

@@ -38,20 +38,8 @@ export interface PairsLoad {
   readonly requests: number;
   readonly samples: number;
   readonly bytes: number;
-}
-
-/** Appends a later load of the same connections. */
-export function joinLoads(first: PairsLoad, second: PairsLoad): PairsLoad {
-  return {
-    protocol: first.protocol,
-    shards: first.shards.map(({ replica, bodies }, i) => ({
-      replica,
-      bodies: bodies.concat(second.shards[i]?.bodies ?? []),
-    })),
-    requests: first.requests + second.requests,
-    samples: first.samples + second.samples,
-    bytes: first.bytes + second.bytes,
-  };
+  /** The samples of the first replicas. */
+  readonly samplesOfOne: number;
 }
 
 interface Template {
@@ -67,12 +55,12 @@ export class Pairs {
   readonly #shards: { readonly replica: number; readonly templates: readonly Template[] }[] = [];
   #scrapes = 0;
 
-  constructor(protocol: Protocol, shape: PairsShape, { seed, startMs }: Origin) {
+  constructor(protocol: Protocol, shape: PairsShape, { seed, startMs }: Origin, name = 'prod') {
     this.#protocol = protocol;
     this.#shape = shape;
     const random = new Random(seed);
     for (let shard = 0; shard < shape.pairs * shape.shards; shard++) {
-      const external = { cluster: `prod-eu-west-1-0${shard % shape.pairs}`, prometheus: 'monitoring/k8s' };
+      const external = { cluster: `${name}-eu-west-1-0${shard % shape.pairs}`, prometheus: 'monitoring/k8s' };
       const requests = Array.from({ length: shape.requests }, () => {
         const series = seriesOf(random, external, shape.samplesPerRequest);
         return { series, steps: series.map(() => stepOf(random)) };
@@ -87,19 +75,23 @@ export class Pairs {
     }
   }
 
-  /** Returns the requests of the next scrapes. */
-  next(scrapes: number): PairsLoad {
+  /** Returns the requests of the next scrapes, of both replicas or only of the first. */
+  next(scrapes: number, replicas = 2): PairsLoad {
     const numbers = Array.from({ length: scrapes }, () => this.#scrapes++);
     const shards = this.#shards.map(({ replica, templates }) => ({
       replica,
-      bodies: numbers.flatMap((scrape) => templates.map((template) => stamp(template, scrape))),
+      bodies: (replica < replicas ? numbers : []).flatMap((scrape) =>
+        templates.map((template) => stamp(template, scrape)),
+      ),
     }));
     const bodies = shards.flatMap((shard) => shard.bodies);
+    const { samplesPerRequest, pairs } = this.#shape;
     return {
       protocol: this.#protocol,
       shards,
       requests: bodies.length,
-      samples: bodies.length * this.#shape.samplesPerRequest,
+      samples: bodies.length * samplesPerRequest,
+      samplesOfOne: scrapes * pairs * seriesPerPair(this.#shape),
       bytes: bodies.reduce((sum, body) => sum + body.length, 0),
     };
   }

@@ -11,6 +11,7 @@ export interface PathRun {
   readonly subject: SubjectId;
   readonly route: RouteId;
   readonly version: string;
+  readonly hasNewSeries?: boolean;
   /** The samples and compressed bytes received from both replicas. */
   readonly samples: number;
   readonly bytes: number;
@@ -37,9 +38,13 @@ function brokerCost({ brokerCpu, samples }: PathRun): number {
   return brokerCpu === undefined ? 0 : (cpuSeconds(brokerCpu) * 1e6) / samples;
 }
 
+function titleOf({ route, subject, hasNewSeries }: Pick<PathRun, 'route' | 'subject' | 'hasNewSeries'>): string {
+  return `${route}, ${subject}${hasNewSeries ? ', new' : ''}`;
+}
+
 export function describeRun(run: PathRun): string {
   return [
-    `${run.subject} ${run.route}`,
+    titleOf(run),
     `${ownCost(run).toFixed(3)} cpu-s/M`,
     `${((run.cpu.systemSeconds * 1e6) / run.samples).toFixed(3)} of it in the kernel`,
     ...(run.brokerCpu === undefined ? [] : [`${brokerCost(run).toFixed(3)} in the broker`]),
@@ -50,11 +55,12 @@ export function describeRun(run: PathRun): string {
 /** Returns the table of costs, and that of ratios if both Tandem and vmagent ran. */
 export function pathTables(runs: readonly PathRun[]): readonly string[] {
   const rows = ROUTE_IDS.flatMap((route) =>
-    SUBJECTS.map((subject) => ({
-      subject,
-      title: `${route}, ${subject}`,
-      own: runs.filter((run) => run.subject === subject && run.route === route),
-    })),
+    SUBJECTS.flatMap((subject) =>
+      [false, true].map((hasNewSeries) => {
+        const title = titleOf({ route, subject, hasNewSeries });
+        return { subject, title, own: runs.filter((run) => titleOf(run) === title) };
+      }),
+    ),
   ).filter(({ own }) => own.length > 0);
   const costs = table(
     ['', 'CPU s/M', 'broker CPU s/M', 'peak MiB', 'bytes/sample'],
@@ -96,6 +102,8 @@ one. vmagent ${version} responds from memory and delivers both, with zstd by def
 need. It does not accept 2.0, so all ratios use its cost for 1.0. In \`2.0-to-1.0\` the pairs send 2.0 and the sink
 receives 1.0. Memory excludes mapped files and the broker. The single, unpinned broker also serves the two Tandems that
 are waiting for their turn.`,
+    `In the row \`new\`, the series have only just begun, so dedup reads the standby too. It does that for three minutes
+after any series of a pair begins or ends, so go by this row if pods come and go all day.`,
     ...pathTables(runs),
   ];
 }
