@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
@@ -8,11 +8,11 @@ import {
   createTopics,
   delay,
   freePort,
+  httpOk,
   kafkaProcess,
   type KafkaProcess,
   launchAlerts,
   launchTandem,
-  ROOT,
   runTandem,
   settlesWithin,
   startKafka,
@@ -28,9 +28,11 @@ import {
 import { requires } from '@tandem/testing/suites';
 
 import { SteadySender } from '../../harness/load/steady-sender.ts';
+import { bodyOf, post } from '../../harness/load/write-request.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';
 import { metric, readiness } from '../../harness/stage/tandem-api.ts';
+import { aclsOf, READ, WRITE } from './documented-acls.ts';
 
 const SERVICES = ['ingest', 'dedup', 'rollup', 'forward'];
 const USERS = [...SERVICES, 'alerts'];
@@ -41,48 +43,6 @@ const PROPERTIES = {
   'connections.max.reauth.ms': String(SESSION_MS),
   'listener.name.secured0.plain.sasl.jaas.config': `org.apache.kafka.common.security.plain.PlainLoginModule required ${USERS.map((user) => `user_${user}="horse"`).join(' ')};`,
 };
-/** These codes come from the Kafka protocol. */
-const TOPIC = 2;
-const GROUP = 3;
-const TRANSACTIONAL_ID = 5;
-const READ = 3;
-const WRITE = 4;
-const DESCRIBE = 8;
-const DESCRIBE_CONFIGS = 10;
-const ALLOW_PREFIXED = { permissionType: 3, resourcePatternType: 4, host: '*' };
-
-type Acl = typeof ALLOW_PREFIXED &
-  Record<'principal' | 'resourceName', string> &
-  Record<'resourceType' | 'operation', number>;
-
-/** The ACLs that the manual lists for a service, and no others. */
-function aclsOf(service: string, row = service): Acl[] {
-  const page = readFileSync(join(ROOT, 'docs/kafka.md'), 'utf8');
-  const cells =
-    page
-      .split('\n')
-      .find((line) => line.startsWith(`| ${row} `))
-      ?.split('|')
-      .slice(2) ?? [];
-  const [read = [], written = [], groups = []] = cells.map((cell) => cell.match(/[\w-]+/gu) ?? []);
-  const allow = (operation: number, resourceType: number, names: readonly string[]): Acl[] =>
-    names.map((name) => ({
-      ...ALLOW_PREFIXED,
-      principal: `User:${service}`,
-      operation,
-      resourceType,
-      resourceName: `tandem.${name}`,
-    }));
-  return [
-    allow(DESCRIBE, TOPIC, ['']),
-    allow(DESCRIBE_CONFIGS, TOPIC, ['']),
-    allow(DESCRIBE, GROUP, ['']),
-    allow(READ, TOPIC, read),
-    allow(WRITE, TOPIC, written),
-    allow(READ, GROUP, groups),
-    allow(WRITE, TRANSACTIONAL_ID, groups),
-  ].flat();
-}
 
 const describeWith = await requires(kafkaProcess);
 
@@ -180,6 +140,32 @@ ${forwardTo({ recorder: target })}
     await until(() => lines().length > 0, { what: 'the line in the log' });
     expect(lines()).toHaveLength(1);
     expect((await readiness(urlOf('ingest'))).status).toBe(200);
+  });
+
+  test('a limit on series works with the ACL that the manual lists, and a new instance knows the series', async () => {
+    const config = `${configOf('ingest')}ingest: { overrides: [{ tenant: limited, max_series_per_cluster: 1 }] }`;
+    const limited = await launchTandem({ command: 'ingest', name: 'limited', config, untilReady: false });
+    peers.set('limited', limited);
+    const send = async (name: string, replica: string): Promise<number> => {
+      const body = bodyOf({ metric: name, cluster: 'limited', replica, timestampsMs: [Date.now()] });
+      return (await post(limited.url, body, { 'x-scope-orgid': 'limited' })).status;
+    };
+    const untilReady = (): Promise<unknown> => until(() => httpOk(`${limited.url}/-/ready`), { what: 'readiness' });
+    await until(() => /cannot read.*tandem.samples.*ACL is missing/u.test(limited.process.output.text), {
+      what: 'why',
+    });
+    expect([await send('known', 'a'), (await readiness(limited.url)).status]).toEqual([503, 503]);
+    await withKafkaAdmin(broker.brokers, (admin) => admin.createAcls({ acl: aclsOf('ingest', 'series limits') }));
+    await untilReady();
+    expect(await send('known', 'a')).toBe(204);
+    await limited.process.kill();
+    await limited.process.start();
+    await untilReady();
+    expect([await send('new', 'a'), await send('known', 'b')]).toEqual([400, 204]);
+    const dropped = (): Promise<number> =>
+      metric(urlOf('dedup'), 'tandem_dedup_dropped_samples_total', { reason: 'series-limit' });
+    await until(async () => (await dropped()) === 1, { what: 'dedup to count the dropped sample' });
+    await limited.stop();
   });
 
   test('with `unsupported: skip`, rollup leaves out the long windows whose topics are missing', async () => {

@@ -46,16 +46,16 @@ export const BOMBS: readonly Bomb[] = [
   },
   {
     name: 'thousands of quantiles in each point',
-    make: () => {
+    make: (bytes) => {
       const point = { timeUnixNano: nanos(T0), quantileValues: Array.from({ length: 5000 }, () => ({})) };
-      return repeated(resourceWith({ summary: { dataPoints: [point] } }), 100_000);
+      return repeated(resourceWith({ summary: { dataPoints: [point] } }), bytes / 36);
     },
     ...SAMPLES,
   },
   {
     name: 'an hour between the points of each sender',
-    make: () => {
-      const dataPoints = Array.from({ length: 1000 }, (_, at) => ({
+    make: (bytes) => {
+      const dataPoints = Array.from({ length: (bytes / 4e6) ** 2 * 1000 }, (_, at) => ({
         attributes: attributes({ __replica__: String(at >> 1) }),
         timeUnixNano: nanos(at % 2 === 0 ? T0 - 3_600_000 : T0),
       }));

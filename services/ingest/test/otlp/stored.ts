@@ -87,20 +87,33 @@ export function linesOfRecords(records: readonly OutgoingRecord[]): string[] {
     .sort();
 }
 
+/** The type of a matcher in remote read. */
+const REGEX = 2;
+
 interface FoundExemplars {
   readonly seriesLabels: Record<string, string>;
   readonly exemplars: readonly { labels: Record<string, string>; value: string; timestamp: number }[];
 }
 
-/** Reads the series with a label by remote read, which unlike a query shows stale markers. */
+/** Reads the series whose label matches a regular expression, by remote read, which unlike a query shows stale markers. */
 export async function linesOfPrometheus(url: string, name: string, value: string): Promise<string[]> {
   const query = protobuf.Writer.create().uint32(0x0a).fork().uint32(0x10).int64(4e12);
-  query.uint32(0x1a).fork().uint32(0x12).string(name).uint32(0x1a).string(value).ldelim().ldelim();
+  query
+    .uint32(0x1a)
+    .fork()
+    .uint32(0x08)
+    .uint32(REGEX)
+    .uint32(0x12)
+    .string(name)
+    .uint32(0x1a)
+    .string(value)
+    .ldelim()
+    .ldelim();
   const read = await fetch(`${url}/api/v1/read`, { method: 'POST', body: compress(query.finish()) });
   const response = protobuf.Reader.create(inflated(new Uint8Array(await read.arrayBuffer())));
   // The one result has the layout of a request of remote write 1.0.
   const lines = linesOf('v1', response.skip(1).bytes());
-  const found = await fetch(`${url}/api/v1/query_exemplars?query={${name}="${value}"}`);
+  const found = await fetch(`${url}/api/v1/query_exemplars?query=${encodeURIComponent(`{${name}=~"${value}"}`)}`);
   for (const { seriesLabels, exemplars } of ((await found.json()) as { data: FoundExemplars[] }).data) {
     for (const { labels, value: number, timestamp } of exemplars) {
       const exemplar = `${Math.round(timestamp * 1000)} # ${braces(Object.entries(labels))} ${Number(number)}`;
