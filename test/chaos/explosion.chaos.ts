@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { compress, encode } from '@tandem/remote-write';
-import { launchTandem, runTandem, until } from '@tandem/testing';
+import { launchTandem, runTandem, until, untilPasses } from '@tandem/testing';
 
 import { countOf } from '../harness/data/samples.ts';
 import { post } from '../harness/load/write-request.ts';
@@ -64,5 +64,24 @@ test('a cluster that grows to a million series costs its old series and a quiet 
     expect(output).toContain('series of requests that have the label request_id');
   } finally {
     await Promise.all([tandem.stop(), target.stop()]);
+  }
+});
+
+test('without a limit, a cluster that triples is a finding, and its steady neighbour is none', async () => {
+  const tandem = await launchTandem({ command: 'up', config: '' });
+  try {
+    const startMs = Date.now() - 5 * 60_000;
+    for (let minute = 0; minute <= 5; minute++) {
+      const old = { metric: 'old', label: 'pod', from: 0, count: OLD };
+      for (const cluster of ['loud', 'quiet']) await scrape(tandem.url, { ...old, cluster }, startMs + minute * 60_000);
+    }
+    const grown = { cluster: 'loud', metric: 'requests', label: 'request_id', from: 0, count: 2 * OLD };
+    await scrape(tandem.url, grown, startMs + 5 * 60_000);
+    await untilPasses('the finding', async () => {
+      const { output } = await runTandem(['doctor', '--config.file=up.yaml'], { cwd: tandem.dir });
+      expect(output).toContain('The series of cluster loud have more than doubled within an hour.');
+    });
+  } finally {
+    await tandem.stop();
   }
 });

@@ -72,6 +72,7 @@ export {
   type SettingsScope,
   TENANT_RULE,
   tenantKey,
+  unescapeSegment,
   unpairedKey,
 } from './keys.ts';
 export {

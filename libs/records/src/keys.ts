@@ -124,7 +124,11 @@ export function alertsKey(alertsCluster: string, id: string): Uint8Array {
 
 /** Returns the cluster in an {@link alertsKey}. */
 export function alertsClusterOf(key: string): string {
-  const [escaped = ''] = key.split('/');
+  return unescapeSegment(key.split('/')[0] ?? '');
+}
+
+/** Returns the name that a part of a key stands for. */
+export function unescapeSegment(escaped: string): string {
   return escaped.replace(/%(?:u([\dA-F]{4})|([\dA-F]{2}))/giu, (_, wide?: string, narrow?: string) =>
     String.fromCharCode(Number.parseInt(wide ?? narrow ?? '', 16)),
   );

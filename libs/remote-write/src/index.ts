@@ -28,6 +28,7 @@ export {
   toSnappy,
 } from './compact/encodings.ts';
 export { type Relabeled, Relabeler } from './operations/relabel.ts';
+export { type Selected, selectSeries, type SeriesSelector } from './operations/select.ts';
 export { observe, rewrite, type Rewritten } from './operations/rewrite.ts';
 export { rewriteBlock, type RewrittenBlock } from './operations/rewrite-block.ts';
 export { type ItemView, SampleIndexFilter, type SeriesTracker } from './series-tracker.ts';

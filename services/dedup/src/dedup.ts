@@ -1,6 +1,6 @@
 import type { LeaseStore } from '@tandem/leases';
 import type { Claim, Log, Membership } from '@tandem/log';
-import type { SettingsScope } from '@tandem/records';
+import { type SettingsScope, unescapeSegment } from '@tandem/records';
 import { classify } from '@tandem/runtime/errors';
 import type { Component } from '@tandem/runtime/lifecycle';
 import { type Logger, type Metrics, throttleLogger } from '@tandem/runtime/telemetry';
@@ -12,6 +12,7 @@ import { LeaseKeeper } from './clusters/lease-keeper.ts';
 import { LeasePurge } from './clusters/lease-purge.ts';
 import type { ClaimState } from './clusters/restore-elections.ts';
 import { DEDUP_METRICS } from './metrics.ts';
+import { suddenGains } from './output/series-growth.ts';
 import type { ClaimStatus, ClaimWorker, WorkerContext } from './partition/claim-worker.ts';
 import { CommitBeat } from './partition/commit-beat.ts';
 import { type PartitionStatus, PartitionWorker } from './partition/partition-worker.ts';
@@ -128,6 +129,7 @@ class Dedup implements DedupService {
     };
     options.metrics.beforeRender(() => this.#collect());
     options.metrics.beforeRead(async () => {
+      this.#collectGrowth();
       await Promise.all([...this.#workers, ...this.#electors].map((worker) => worker.collectLag()));
     });
   }
@@ -270,6 +272,16 @@ class Dedup implements DedupService {
     metrics.waitingShards.set(Array.from(this.#workers).reduce((sum, worker) => sum + worker.external.waiting, 0));
     metrics.leasesHeld.set(leases.counts.held);
     metrics.leaseQueue.set(leases.counts.queued);
+  }
+
+  #collectGrowth(): void {
+    const { suddenGrowth } = this.#context.metrics;
+    suddenGrowth.reset();
+    const streams = [...this.#workers].flatMap(({ state }) => [...(state?.index.growths() ?? [])]);
+    for (const [clusterId, gain] of suddenGains(streams)) {
+      const [user = '', cluster = ''] = clusterId.split('/').map(unescapeSegment);
+      suddenGrowth.set({ user, cluster }, gain);
+    }
   }
 
   #collectClusters(): void {

@@ -207,6 +207,11 @@ export const DEDUP_METRICS = {
     labels: ['partition'],
   }),
   series: gauge({ name: 'tandem_dedup_series', help: 'Series in the series index.' }),
+  suddenGrowth: gauge({
+    name: 'tandem_dedup_sudden_growth_series',
+    help: 'Active series gained by each cluster whose series have more than doubled within an hour. An empty cluster stands for series without one.',
+    labels: CLUSTER,
+  }),
   seriesBytes: gauge({
     name: 'tandem_dedup_series_bytes',
     help: "Memory used by the series index and by the standbys' samples that are kept at hand.",

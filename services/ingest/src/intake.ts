@@ -12,7 +12,7 @@ import { planRequest, withDropped } from './plan/plan.ts';
 import type { PartialRefusal, Plan, PlanSettings } from './plan/records.ts';
 import { parseNamedPair } from './plan/request.ts';
 import { type Refusal, refuse } from './refusal.ts';
-import { missingLabel, SenderNotes } from './senders/sender-notes.ts';
+import { missingLabel, removedLabels, SenderNotes } from './senders/sender-notes.ts';
 import { originOf, SenderSamples } from './senders/sender-samples.ts';
 import type { IngestSettings, TenantSettings } from './settings.ts';
 import { tenantOfStore } from './write-paths.ts';
@@ -141,7 +141,10 @@ export class Intake {
     const { identity } = plan.summary;
     const lacks = missingLabel(identity);
     if (lacks !== undefined) this.#options.metrics.missingLabel.inc({ lacks });
-    const note = this.#notes.noteOf(identity, tenant, receivedAtMs, settings);
+    // What our own rules have done must not be reported as the sender's mistake.
+    const removed = removedLabels(plan);
+    for (const role of removed ?? []) this.#options.metrics.removedLabel.inc({ label: labels[`${role}Label`] });
+    const note = removed === undefined ? this.#notes.noteOf(identity, tenant, receivedAtMs, settings) : undefined;
     const failed = await this.#append(plan, decoder.name);
     if (note !== undefined) this.#appendNote(note);
     if (failed !== undefined) {
@@ -149,7 +152,7 @@ export class Intake {
       return failed;
     }
     this.#newest.observe(tenant, plan, receivedAtMs);
-    if (planned.partial === undefined) this.#senders.observe(origin, incoming, plan.summary);
+    if (planned.partial === undefined && removed === undefined) this.#senders.observe(origin, incoming, plan.summary);
     return plan;
   }
 

@@ -44,6 +44,11 @@ export const INGEST_METRICS = {
     name: 'tandem_ingest_relabel_dropped_samples_total',
     help: 'Samples and native histograms that ingest.relabel_configs dropped.',
   }),
+  removedLabel: counter({
+    name: 'tandem_ingest_relabel_unpaired_requests_total',
+    help: 'Requests that are not deduplicated because ingest.relabel_configs removed their cluster or replica label, by its name.',
+    labels: ['label'],
+  }),
   seriesLimitUsed: gauge({
     name: 'tandem_ingest_series_limit_used_ratio',
     help: 'Active series as a share of the limit, for each limited tenant (with an empty cluster) and for its fullest cluster.',

@@ -4,6 +4,7 @@ import type { Failure } from '../problem.ts';
 import { textOf } from '../protobuf/cursor.ts';
 import { readHistogram } from '../protobuf/histogram-message.ts';
 import type { Protocol } from '../protocol.ts';
+import { dataPointsOf } from '../wire/histogram-parts.ts';
 import { builderFor, copyMetadata } from '../wire/request-builder.ts';
 import { type LabelSpan, NATIVE } from '../wire/series-state.ts';
 import { type SeriesLimits, type Walker, walkOver } from '../wire/walker.ts';
@@ -14,6 +15,8 @@ export interface DroppedSeries {
   readonly series: number;
   /** Samples and histograms. */
   readonly samples: number;
+  /** The same as OpenTelemetry counts them. */
+  readonly points: number;
   /** Description of the first such series and its problem. */
   readonly first: string;
 }
@@ -73,9 +76,25 @@ function countDropped(
   walker: Walker,
   labels: readonly LabelSpan[],
 ): void {
-  const entry = dropped.get(problem) ?? { series: 0, samples: 0, first: `${formatSeries(walker, labels)} ${text}` };
+  const entry = dropped.get(problem) ?? {
+    series: 0,
+    samples: 0,
+    points: 0,
+    first: `${formatSeries(walker, labels)} ${text}`,
+  };
   const samples = entry.samples + walker.series.items.length;
-  dropped.set(problem, { ...entry, problem, series: entry.series + 1, samples });
+  dropped.set(problem, {
+    ...entry,
+    problem,
+    series: entry.series + 1,
+    samples,
+    points: entry.points + dataPointsOf(walker),
+  });
+}
+
+/** Formats the walker's current series, which must be valid. */
+export function describeSeries(walker: Walker): string {
+  return formatSeries(walker, readLabels(walker, Infinity));
 }
 
 /** Formats a series in PromQL notation, truncated if necessary. */

@@ -124,7 +124,7 @@ describe.each(['v1', 'v2'] as const)('in a %s request', (version) => {
     const data = bytesOf(version, { families: [], series: [...good.series, ...model(labels).series, ...good.series] });
     expect(suspectsIn(version, data)).toBeGreaterThan(0);
     const { body, dropped } = expectOk(toCanonical(version, data, LIMITS));
-    expect(dropped).toEqual([{ problem, series: 1, samples: 1, first: expect.any(String) }]);
+    expect(dropped).toEqual([{ problem, series: 1, samples: 1, points: 1, first: expect.any(String) }]);
     expect(readBack(version, body).series).toHaveLength(2);
   });
 

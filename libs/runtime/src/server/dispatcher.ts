@@ -9,6 +9,7 @@ import { type ByteBudget, Exchange, type IncomingExchange } from './exchange.ts'
 import type { HttpResponse, Route } from './http.ts';
 import type { SERVER_METRICS } from './metrics.ts';
 import { isOtlp, isRefusedAlertPost, isRemoteWrite, MAX_LOGGED_PATH } from './misdirected-writes.ts';
+import { otlpRefusal } from './otlp-refusal.ts';
 import { type Match, matchOf, type Router } from './router.ts';
 import type { Admission, ServerSecurity } from './security.ts';
 import { ResponseStreams, whileAdmitted } from './streams.ts';
@@ -67,7 +68,8 @@ export class Dispatcher {
     try {
       const request = { incoming, outgoing, path, queryText, expectsContinue, isAtSendersAddress };
       const result = await this.#respondTo(match, request);
-      const response = this.#withHeaders(result);
+      const isTextForOtlp = isOtlp(incoming.method ?? '', path) && isPlainRefusal(result);
+      const response = this.#withHeaders(isTextForOtlp ? otlpRefusal(result, incoming.headers) : result);
       if (isRefusedAlertPost(incoming, path, response.status)) this.#reportAlerts(incoming, path, response.status);
       const aborted = outgoing.destroyed;
       // A stream counts as answered once it has begun, because it may last for days.
@@ -201,6 +203,10 @@ function unmatchedResponse(match: Refused): HttpResponse {
 function templateOf(match: Match): string | undefined {
   if (match.outcome === 'not-found') return undefined;
   return match.outcome === 'found' ? match.route.template : match.template;
+}
+
+function isPlainRefusal({ status, headers }: HttpResponse): boolean {
+  return status >= 400 && (headers?.['content-type'] ?? TEXT).startsWith('text/');
 }
 
 function statusClass(status: number): string {

@@ -9,6 +9,7 @@ export {
 } from './http.ts';
 export { SERVER_METRICS } from './metrics.ts';
 export { type HttpServer, type ListenAddress, type ServerOptions } from './options.ts';
+export { otlpRefusal } from './otlp-refusal.ts';
 export { createServer } from './server.ts';
 export { reloadRoute, type ReloadAnswer, type ReloadRouteOptions } from './reload-route.ts';
 export { type Admission, type RequestHead, type ServerSecurity, type ServerTls } from './security.ts';

@@ -1,5 +1,6 @@
 import { SeriesTable } from '@tandem/prometheus/series';
 
+import { type Growth, SeriesGrowth } from './series-growth.ts';
 import { Sources } from './sources.ts';
 
 /** A table of at least this size is pruned each time it doubles. */
@@ -17,6 +18,7 @@ interface KeyEntry {
   /** This changes whenever the table's rows get other numbers. */
   generation: number;
   readonly sources: Sources;
+  readonly growth: SeriesGrowth;
   /** The far-ahead timestamps, if there were any. */
   ahead?: SeriesTable;
   /** A sample of an unknown series is new if it is later than this, Unix ms. Otherwise the log has to be checked. */
@@ -93,6 +95,7 @@ export class SeriesIndex {
   advanced(key: string, maxTimestampMs: number): void {
     const entry = this.#entry(key);
     entry.highMs = Math.max(entry.highMs, maxTimestampMs);
+    entry.growth.advanced(entry.table, entry.highMs);
   }
 
   /** Removes a key's old series if its table has grown. */
@@ -126,6 +129,14 @@ export class SeriesIndex {
     }
   }
 
+  /** Lists the growth of each key that has been sending for long enough. */
+  *growths(): Iterable<readonly [string, Growth]> {
+    for (const [key, { table, growth }] of this.#entries) {
+      const known = growth.of(table);
+      if (known !== undefined) yield [key, known];
+    }
+  }
+
   get size(): number {
     let size = 0;
     for (const { table } of this.#entries.values()) size += table.size;
@@ -147,6 +158,7 @@ export class SeriesIndex {
         table,
         generation: ++this.#generations,
         sources: new Sources(),
+        growth: new SeriesGrowth(),
         floorMs: this.#floorMs,
         highMs: -Infinity,
         lastSeenMs: -Infinity,

@@ -1,7 +1,7 @@
 import { gunzipSync } from 'node:zlib';
 
-import { compress, type NamedPair, Writer } from '@tandem/remote-write';
-import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
+import { compress, type NamedPair } from '@tandem/remote-write';
+import { type HttpRequest, type HttpResponse, otlpRefusal } from '@tandem/runtime/server';
 
 import type { Decoded, Decoder, Intake } from '../intake.ts';
 import { limitsOf } from '../limits.ts';
@@ -32,16 +32,12 @@ export async function handleOtlp(request: HttpRequest, intake: Intake): Promise<
   if (!plan.ok) {
     // Senders of OTLP drop a request on 500, and on the 400 for a body that came too slowly.
     const refusal = plan.status === 500 || plan.reason === 'aborted' ? { ...plan, status: 503 as const } : plan;
-    const body = statusBody(refusal, isJson);
-    return { status: refusal.status, headers: { ...headers, ...intake.refusalHeaders(refusal) }, body };
+    const { status, message: body } = refusal;
+    return otlpRefusal({ status, headers: intake.refusalHeaders(refusal), body }, request.headers);
   }
   const { partial } = plan;
   if (partial === undefined) return { status: 200, headers, body: isJson ? '{}' : '' };
-  // Planning counts samples, of which a classic histogram or a summary has several.
-  const rejected = Math.min(
-    decoder.points,
-    partial.dropped.reduce((sum, { samples }) => sum + samples, 0),
-  );
+  const rejected = partial.dropped.reduce((sum, { samples, points = samples }) => sum + points, 0);
   const response = { partialSuccess: { rejectedDataPoints: String(rejected), errorMessage: partial.message } };
   const body = isJson ? JSON.stringify(response) : RESPONSE.encode(response).finish();
   return { status: 200, headers: { ...headers, ...intake.refusalHeaders(partial) }, body };
@@ -57,26 +53,10 @@ function unsupported(type: string | undefined, encoding: string): Refusal | unde
   return refuse(415, 'unsupported-encoding', 'the Content-Encoding must be gzip, or absent');
 }
 
-/** The codes of `google.rpc.Code` for each status. */
-const RPC_CODES = { 400: 3, 413: 8, 415: 3, 429: 8, 500: 13, 503: 14 } as const;
-const STATUS_TAGS = { code: 0x08, message: 0x12 };
-
-/** Encodes a `google.rpc.Status`. */
-function statusBody({ status, message }: Refusal, isJson: boolean): string | Uint8Array {
-  if (isJson) return JSON.stringify({ code: RPC_CODES[status], message });
-  const body = new Writer();
-  body.uint32(STATUS_TAGS.code);
-  body.uint32(RPC_CODES[status]);
-  body.text(STATUS_TAGS.message, message);
-  return body.view();
-}
-
 /** Decodes one request. It never waits, so only one request at a time is in memory in its inflated form. */
 class OtlpDecoder implements Decoder {
   readonly name = 'otlp';
   readonly encoding: string;
-  /** The number of data points, once the request is decoded. */
-  points = 0;
   readonly #isJson: boolean;
   readonly #named: NamedPair;
 
@@ -91,7 +71,7 @@ class OtlpDecoder implements Decoder {
     const maxSamples = maxPoints * SAMPLES_PER_POINT;
     try {
       const resources = this.#read(bytes, settings.maxDecodedBytes, Math.max(maxPoints, MIN_DECODED_POINTS));
-      const { body, points, partial } = translate(resources, {
+      const { body, partial } = translate(resources, {
         config: settings.otlp,
         labels: settings.labelsOf(tenant),
         named: this.#named,
@@ -101,7 +81,6 @@ class OtlpDecoder implements Decoder {
         maxSamples,
         maxBytes: settings.maxDecodedBytes,
       });
-      this.points = points;
       // The Collector sends from ten workers at once, and each waits by itself after a failure.
       return { ok: true, protocol: 'v2', body: compress(body), isUnordered: true, maxSamples, partial };
     } catch (error) {

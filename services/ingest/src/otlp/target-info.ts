@@ -81,7 +81,11 @@ export class TargetInfo {
   }
 
   #add(own: readonly Label[], { cluster, replica, timesMs: pointsMs }: Span): void {
-    const pair = [label(this.#ha.clusterLabel, cluster, RANK.fixed), label(this.#ha.replicaLabel, replica, RANK.fixed)];
+    // A resource that names its cluster keeps it, as in Prometheus, whatever `cluster` means on its points.
+    const pair = [
+      label(this.#ha.clusterLabel, cluster, RANK.promoted),
+      label(this.#ha.replicaLabel, replica, RANK.fixed),
+    ];
     const labels = resolve([...own, ...pair.filter(({ value }) => value !== '')]);
     const key = JSON.stringify(labels.map(({ name, value }) => [name, value]));
     const series = this.#series.get(key) ?? { labels, timesMs: new Set<number>() };

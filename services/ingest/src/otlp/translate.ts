@@ -44,8 +44,6 @@ export interface TranslateOptions {
 export interface Translated {
   /** An uncompressed request of remote write 2.0. */
   readonly body: Uint8Array;
-  /** The number of data points, including the rejected ones. */
-  readonly points: number;
   /** The rejected data points, each of which counts as one sample. */
   readonly partial: PartialRefusal | undefined;
 }
@@ -84,6 +82,8 @@ class Translation {
   readonly #families = new Map<string, Family>();
   readonly #targets: TargetInfo;
   #points = 0;
+  /** The `target_info` among the rejected, which the sender does not count. */
+  #lostInfos = 0;
   /** The length of the labels that each point of the current scope inherits, and the sum over all points so far. */
   #inheritedLength = 0;
   #repeatedLength = 0;
@@ -109,15 +109,20 @@ class Translation {
     const { maxLabels } = this.#options;
     const isTooWide = attributes.length > maxLabels;
     if (isTooWide) this.#reject('target_info', 'too-many-labels', `it has more than ${maxLabels} attributes`);
+    if (isTooWide) this.#lostInfos++;
     this.#targets.endResource(isTooWide ? undefined : this.#labeler.ofTarget(attributes));
   }
 
   finish(): Translated {
     this.#targets.write();
-    const dropped = [...this.#rejected].map(([reason, { points }]) => ({ reason, samples: points }));
+    const dropped = [...this.#rejected].map(([reason, { points }]) => ({
+      reason,
+      samples: points,
+      points: reason === 'too-many-labels' ? points - this.#lostInfos : points,
+    }));
     const message = [...this.#rejected.values()].map(({ points, first }) => `${points} rejected, such as ${first}`);
     const partial = dropped[0] && { ...refuse(400, dropped[0].reason, message.join('; ')), dropped };
-    return { body: this.#out.finish(), points: this.#points, partial };
+    return { body: this.#out.finish(), partial };
   }
 
   #addMetric(metric: Metric, inherited: readonly Label[]): void {

@@ -78,7 +78,7 @@ function withInvalid(plan: Plan, dropped: readonly DroppedSeries[]): Plan {
   return withDropped(
     plan,
     refusal,
-    dropped.map(({ problem, samples }) => ({ reason: problem, samples })),
+    dropped.map(({ problem, samples, points }) => ({ reason: problem, samples, points })),
   );
 }
 

@@ -48,7 +48,8 @@ export interface Plan {
 }
 
 export interface PartialRefusal extends Refusal {
-  readonly dropped: readonly { readonly reason: RefusalReason; readonly samples: number }[];
+  /** `points` are OpenTelemetry's data points. By default each sample is one. */
+  readonly dropped: readonly { readonly reason: RefusalReason; readonly samples: number; readonly points?: number }[];
 }
 
 /** Cluster names end up in keys, headers and labels. This limit matches Mimir's maximum label value length. */

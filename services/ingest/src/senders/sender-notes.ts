@@ -2,7 +2,7 @@ import { type OutgoingRecord, partitionOf } from '@tandem/log';
 import { senderId, senderRecord, tenantKey } from '@tandem/records';
 import type { Identity } from '@tandem/remote-write';
 
-import type { PlanSettings } from '../plan/records.ts';
+import type { Plan, PlanSettings } from '../plan/records.ts';
 
 type MissingLabel = 'cluster' | 'replica';
 
@@ -12,6 +12,17 @@ export function missingLabel(identity: Identity): MissingLabel | undefined {
   const { cluster, replica } = identity;
   if ((cluster === undefined) === (replica === undefined)) return undefined;
   return cluster === undefined ? 'cluster' : 'replica';
+}
+
+/** Returns the HA labels that `ingest.relabel_configs` have taken from a sender that had both. */
+export function removedLabels({ relabeled, summary }: Plan): readonly MissingLabel[] | undefined {
+  if (relabeled === undefined || summary.series === 0) return undefined;
+  const { kind, cluster, replica } = relabeled.received.identity;
+  // The first series stands for a mixed request, and after a drop it may be another sender's.
+  if (cluster === undefined || replica === undefined || (kind === 'mixed' && relabeled.droppedSamples > 0))
+    return undefined;
+  const removed = (['cluster', 'replica'] as const).filter((label) => summary.identity[label] === undefined);
+  return removed.length === 0 ? undefined : removed;
 }
 
 const NOTE_INTERVAL_MS = 60_000;

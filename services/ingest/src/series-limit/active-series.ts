@@ -1,4 +1,4 @@
-import { SeriesTable } from '@tandem/prometheus/series';
+import { type Fingerprint, SeriesTable } from '@tandem/prometheus/series';
 
 import type { SeriesCaps } from '../limits.ts';
 
@@ -7,6 +7,9 @@ export const ACTIVE_MS = 900_000;
 /** A pause of the whole tenant counts for at most this much, so that an outage expires nothing. */
 const LONGEST_PAUSE_MS = 60_000;
 const SWEEP_MS = 60_000;
+
+/** To complete its histograms, a cluster or tenant may exceed its limit by as much again, and at least by this. */
+const LEAST_SLACK = 1000;
 
 export const NO_CAPS: SeriesCaps = { perCluster: 0, perTenant: 0 };
 
@@ -36,16 +39,37 @@ export class ActiveSeries {
     }
   }
 
-  /** Keeps a series active, or adds it if there is room. Returns whether it is active. */
-  admit(cluster: string, high: number, low: number, { perCluster, perTenant }: SeriesCaps): boolean {
+  /**
+   * Keeps a series active, or adds it if there is room. Returns whether it is active.
+   *
+   * Senders scatter the series of a classic histogram or summary over their requests, and half of one gives wrong
+   * quantiles. Its first series therefore also admits its `_count`, which then admits the others beyond the limit.
+   */
+  admit(
+    cluster: string,
+    high: number,
+    low: number,
+    countSeries: () => Fingerprint | undefined,
+    caps: SeriesCaps,
+  ): boolean {
     let table = this.clusters.get(cluster);
     if (table === undefined || table.find(high, low) < 0) {
-      if (perTenant > 0 && this.size >= perTenant) return false;
-      if (perCluster > 0 && cluster !== '' && (table?.size ?? 0) >= perCluster) return false;
+      const count = countSeries();
+      const isBegun = count !== undefined && table !== undefined && table.find(count.high, count.low) >= 0;
+      if (isFull(this.size, caps.perTenant, isBegun)) return false;
+      if (cluster !== '' && isFull(table?.size ?? 0, caps.perCluster, isBegun)) return false;
       if (table === undefined) this.clusters.set(cluster, (table = new SeriesTable({ capacity: 0 })));
       this.size++;
+      if (count !== undefined && !isBegun) {
+        table.advance(count.high, count.low, this.#sweptMs);
+        this.size++;
+      }
     }
     table.advance(high, low, this.#sweptMs);
     return true;
   }
+}
+
+function isFull(size: number, cap: number, hasSlack: boolean): boolean {
+  return cap > 0 && size >= cap + (hasSlack ? Math.max(cap, LEAST_SLACK) : 0);
 }

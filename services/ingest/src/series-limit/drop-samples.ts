@@ -1,34 +1,29 @@
 import type { OutgoingRecord } from '@tandem/log';
 import { encodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';
-import { compress, inflate, rewrite, SampleIndexFilter, throwIfNoMemory } from '@tandem/remote-write';
+import { compress, type HaLabels, scan, throwIfNoMemory } from '@tandem/remote-write';
 
 /**
- * Removes samples from a planned record, and counts them in its header `over-limit`. The record is kept even if nothing
- * is left, so that the ledger has the count.
- *
- * @param positions ascending
+ * Gives a planned record the body that the limit has left, and counts the other samples in its header `over-limit`. The
+ * record is kept even if nothing is left, so that the ledger has the count.
  */
 export function dropSamples(
   record: OutgoingRecord,
   { span: _span, encoding: _encoding, snappyBytes: _snappyBytes, ...headers }: SamplesHeaders,
-  positions: readonly number[],
+  body: Uint8Array,
+  labels: HaLabels,
 ): OutgoingRecord {
-  const options = { replicaLabel: null, series: new SampleIndexFilter(false, positions) };
-  const inflated = inflate(record.value ?? new Uint8Array(), Infinity, (data) => {
-    const kept = rewrite(headers.protocol === '1.0' ? 'v1' : 'v2', data, options);
-    return kept.ok ? { ...kept, body: compress(kept.body) } : kept;
-  });
-  const kept = inflated.ok ? inflated.value : inflated;
+  const kept = scan(headers.protocol === '1.0' ? 'v1' : 'v2', body, labels);
   if (!kept.ok) {
     throwIfNoMemory(kept.problem);
     throw new Error(`cannot drop series from a valid request: ${kept.problem.message}`);
   }
-  const { body: value, keptSamples: samples, minTimestampMs, maxTimestampMs } = kept;
+  const { minTimestampMs, maxTimestampMs } = kept.summary;
+  const samples = kept.summary.samples + kept.summary.histograms;
   const span =
     minTimestampMs === undefined || maxTimestampMs === undefined ? {} : { span: { minTimestampMs, maxTimestampMs } };
   return {
     ...record,
-    value,
-    headers: encodeSamplesHeaders({ ...headers, ...span, samples, overLimit: positions.length }),
+    value: compress(body),
+    headers: encodeSamplesHeaders({ ...headers, ...span, samples, overLimit: headers.samples - samples }),
   };
 }

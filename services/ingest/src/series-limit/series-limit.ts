@@ -1,6 +1,6 @@
 import type { OutgoingRecord, RecordReader } from '@tandem/log';
 import { decodeSamplesHeaders, isBody, type SamplesHeaders } from '@tandem/records';
-import { inflate, observe, throwIfNoMemory } from '@tandem/remote-write';
+import { inflate, type Selected, selectSeries, type SeriesSelector, throwIfNoMemory } from '@tandem/remote-write';
 import type { Component } from '@tandem/runtime/lifecycle';
 import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
 import { type Clock, withTimeout } from '@tandem/runtime/time';
@@ -102,25 +102,24 @@ export class SeriesLimit implements Component {
     if (following === undefined || isCounted !== true || following.stop.signal.aborted) {
       return refuse(503, 'counting-series', 'the active series are still being read from the log');
     }
+    const summary = { ...plan.summary };
     let dropped = 0;
+    let points = 0;
     let where = '';
     const records = plan.records.map((record) => {
       const headers = headersOf(record);
-      const refused = headers === undefined ? [] : this.#admit(record, headers, caps);
-      if (headers === undefined || refused.length === 0) return record;
-      dropped += refused.length;
-      where = this.#limitReached(tenant, headers.pair?.cluster, caps);
-      return dropSamples(record, headers, refused);
+      const selected = headers && this.#admit(record, headers, caps);
+      if (headers === undefined || selected?.body === undefined) return record;
+      const { body, leftOut } = selected;
+      for (const kind of ['samples', 'histograms', 'exemplars'] as const) summary[kind] -= leftOut[kind];
+      dropped += leftOut.samples + leftOut.histograms;
+      points += leftOut.points;
+      where ||= `${this.#limitReached(tenant, headers.pair?.cluster, caps)}; the first: ${leftOut.first}`;
+      return dropSamples(record, headers, body, this.#settings.labelsOf(tenant));
     });
-    if (dropped === 0) return plan;
-    const { samples, histograms } = plan.summary;
-    const summary = {
-      ...plan.summary,
-      samples: Math.max(0, samples - dropped),
-      histograms: histograms - Math.max(0, dropped - samples),
-    };
+    if (dropped === 0) return { ...plan, records, summary };
     const refusal = refuse(400, 'series-limit', `${dropped} samples of new series were dropped: ${where}`);
-    return withDropped({ ...plan, records, summary }, refusal, [{ reason: 'series-limit', samples: dropped }]);
+    return withDropped({ ...plan, records, summary }, refusal, [{ reason: 'series-limit', samples: dropped, points }]);
   }
 
   #limitReached(tenant: string, cluster: string | undefined, { perCluster, perTenant }: SeriesCaps): string {
@@ -137,29 +136,23 @@ export class SeriesLimit implements Component {
     return true;
   }
 
-  /** Returns the positions of the samples for which there is no room. */
-  #admit({ value }: Pick<OutgoingRecord, 'value'>, headers: SamplesHeaders, caps: SeriesCaps): readonly number[] {
+  /** Selects the series for which there is room. */
+  #admit({ value }: Pick<OutgoingRecord, 'value'>, headers: SamplesHeaders, caps: SeriesCaps): Selected | undefined {
     const { tenant, pair, protocol } = headers;
     const nowMs = this.#options.now();
     const active = this.#tenants.get(tenant) ?? new ActiveSeries(nowMs);
     this.#tenants.set(tenant, active);
     active.hear(nowMs);
-    const refused: number[] = [];
-    let position = 0;
-    const advance = (high: number, low: number): boolean => {
-      if (!active.admit(pair?.cluster ?? '', high, low, caps)) refused.push(position);
-      position++;
-      return true;
-    };
+    const isKept: SeriesSelector = (high, low, count) => active.admit(pair?.cluster ?? '', high, low, count, caps);
     // Without its replica label, a series is the same for both replicas.
     const replicaLabel = pair ? (headers.replicaLabel ?? this.#settings.labelsOf(tenant).replicaLabel) : null;
     const read = inflate(value ?? new Uint8Array(), Infinity, (data) =>
-      observe(protocol === '1.0' ? 'v1' : 'v2', data, { replicaLabel, series: { advance } }),
+      selectSeries(protocol === '1.0' ? 'v1' : 'v2', data, replicaLabel, isKept),
     );
     // Dedup reports a record that is unreadable for any other reason.
     const result = read.ok ? read.value : read;
     if (!result.ok) throwIfNoMemory(result.problem);
-    return refused;
+    return result.ok ? result : undefined;
   }
 
   #capsOf(tenant: string): SeriesCaps | undefined {

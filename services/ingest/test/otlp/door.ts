@@ -1,7 +1,7 @@
 // Ingest with a log in an array, and OTLP's requests and answers by OpenTelemetry's own `.proto` files.
 import { join } from 'node:path';
 
-import type { OutgoingRecord } from '@tandem/log';
+import { type OutgoingRecord, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
 import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
@@ -47,13 +47,14 @@ export class Door {
   readonly metrics: Metrics = createMetrics({ version: 'test', processMetrics: false });
   readonly ingest: Ingest;
   failure: Error | undefined;
+  readonly #reader = new MemoryLog(new MemoryLogStorage());
 
   /** @param keys the section `ingest` */
   constructor(keys: object = {}) {
     const config = ingestSection.parse(keys);
     const own = { limits: limitSettings(config), otlp: config.otlp, maxDecodedBytes: config.max_decoded_size };
     this.ingest = createIngest({
-      reader: new MemoryLog(new MemoryLogStorage()),
+      reader: this.#reader,
       log: {
         partitions: () => Promise.resolve(1),
         append: (records) => {
@@ -68,6 +69,17 @@ export class Door {
       clock: new VirtualClock(T0),
       now: () => T0,
     });
+  }
+
+  /** Only the limits on series need this. */
+  async start(): Promise<this> {
+    await this.#reader.createTopics(topicSettings({ prefix: 'tandem.', partitions: 1 }));
+    for (const component of this.ingest.components) await component.start(new AbortController().signal);
+    return this;
+  }
+
+  async stop(): Promise<void> {
+    for (const component of this.ingest.components) await component.stop();
   }
 
   /** Sends bytes or text as they are, and an object as JSON. */

@@ -130,6 +130,50 @@ describe('a partial success', () => {
     );
   });
 
+  const classic = (texts: Texts): object => ({
+    name: 'h',
+    histogram: {
+      aggregationTemporality: 2,
+      dataPoints: [point(texts, { sum: 1, explicitBounds: [1], bucketCounts: [0, 0] })],
+    },
+  });
+  const summary = (texts: Texts): object => ({
+    name: 's_count',
+    summary: { dataPoints: [point(texts, { quantileValues: [{}] })] },
+  });
+  const LONG = { a: 'x'.repeat(5000) };
+
+  it.each([
+    ['a histogram with a long label', {}, [classic(LONG)], {}, 1],
+    ['a summary with a long label', {}, [summary(LONG)], {}, 1],
+    [
+      'a histogram, a summary and target_info beyond a limit',
+      { max_series_per_tenant: 3 },
+      [classic({}), summary({})],
+      { zone: 'z' },
+      2,
+    ],
+    ['target_info with a long label', {}, [], LONG, 0],
+    ['target_info with too many labels', {}, [], many, 0],
+  ])('counts data points and not series for %s', async (_, keys, bad, resource, rejected) => {
+    const door = await new Door(keys).start();
+    const good = gauge(point(), point({ a: '1' }), point({ a: '2' }));
+    const response = await door.post(requestOf([good, ...bad], { 'service.name': 's', ...resource }));
+    await door.stop();
+    expect(jsonOf(response)).toMatchObject({ partialSuccess: { rejectedDataPoints: String(rejected) } });
+    expect(linesOfRecords(door.records)).toHaveLength(3);
+  });
+
+  it('leaves no label or exemplar of a series beyond a limit in the log', async () => {
+    const door = await new Door({ max_series_per_tenant: 1 }).start();
+    const dataPoints = ['known', 'beyond'].map((id) => point({ id }, { exemplars: [{ asInt: '1' }] }));
+    await door.post(requestOf([{ name: 'c', sum: { aggregationTemporality: 2, dataPoints } }]));
+    await door.stop();
+    const [stored] = door.records.map(written);
+    expect(stored?.symbols).not.toContain('beyond');
+    expect(stored?.timeseries).toMatchObject([{ exemplars: [{ value: 1 }] }]);
+  });
+
   it('is protobuf if the request is', async () => {
     const { body } = await new Door().post(toProtobuf(requestOf([delta])));
     const response = MESSAGES.lookupType('ExportMetricsServiceResponse').decode(body as Uint8Array);
@@ -189,6 +233,27 @@ describe('a collector of a pair', () => {
     await door.post(requestOf([gauge(point(own))], { 'service.name': 's', zone: 'z', ...resource }), {}, query);
     expect(door.records).toMatchObject([{ headers: { cluster: 'c', replica: 'a', unordered: 'true' } }]);
     expect(linesOfRecords(door.records)).toEqual([expect.stringContaining('"m"'), expect.stringContaining('zone')]);
+  });
+
+  test('that is named by its resource keeps that cluster in target_info, whatever its points have', async () => {
+    const door = new Door();
+    await door.post(requestOf([gauge(point({ cluster: 'redis' }))], { 'service.name': 's', ...PAIR }));
+    expect(linesOfRecords(door.records)).toEqual([
+      `{__name__="m",__replica__="a",cluster="redis",job="s"} ${T0} 1`,
+      `{__name__="target_info",__replica__="a",cluster="c",job="s"} ${T0} 1`,
+    ]);
+  });
+
+  test.each([
+    ['cluster', 'a rule', { action: 'labeldrop', regex: 'cluster' }, PAIR, 1],
+    ['__replica__', 'a rule', { action: 'labelkeep', regex: '__name__|cluster' }, PAIR, 1],
+    ['cluster', 'the sender', { action: 'labeldrop', regex: 'id' }, { __replica__: 'a' }, 0],
+  ])('that lacks %s because of %s is reported as that', async (label, _, rule, own, byRule) => {
+    const door = new Door({ relabel_configs: [rule] });
+    await door.post(requestOf([gauge(point(own))]));
+    const notes = door.records.filter(({ headers }) => headers?.['kind'] !== undefined);
+    const counted = (await door.metrics.render()).match(/(?<=^tandem_ingest_relabel_unpaired_requests_total).*/gmu);
+    expect([notes.length, counted]).toEqual(byRule === 1 ? [0, [`{label="${label}"} 1`]] : [1, null]);
   });
 
   test('that is named by its URL gets the cluster as a label, unless a point has its own', async () => {

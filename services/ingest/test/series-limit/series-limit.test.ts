@@ -20,8 +20,11 @@ const CONTENT_TYPES = {
 interface Instance {
   readonly metrics: Metrics;
   readonly reload: (config: object) => void;
-  /** Sends one series for each letter. */
-  readonly send: (names: string, from?: SeriesSpec & { readonly tenant?: string }) => Promise<HttpResponse>;
+  /** Sends one series for each letter, or for each entry of a list. */
+  readonly send: (
+    names: string | readonly SeriesSpec[],
+    from?: SeriesSpec & { readonly tenant?: string },
+  ) => Promise<HttpResponse>;
 }
 
 const stops: (() => unknown)[] = [];
@@ -62,8 +65,8 @@ class Site {
       stops.push(() => component.stop());
     }
     const send: Instance['send'] = async (names, { tenant = 't', ...from } = {}) => {
-      const specs = Array.from(names, (name) => ({
-        name,
+      const specs = Array.from<string | SeriesSpec, SeriesSpec>(names, (one) => ({
+        ...(typeof one === 'string' ? { name: one } : one),
         cluster: 'c',
         replica: 'a',
         timestampMs: this.nowMs,
@@ -107,7 +110,9 @@ describe.each<Protocol>(['v1', 'v2'])('a cluster at its limit, in %s', (protocol
     expect(await send('ab')).toMatchObject({ status: 204 });
     expect(await send('xyzab')).toMatchObject({
       status: 400,
-      body: '2 samples of new series were dropped: the cluster "c" has reached ingest.max_series_per_cluster (3)\n',
+      body:
+        '2 samples of new series were dropped: the cluster "c" has reached ingest.max_series_per_cluster (3); ' +
+        'the first: {__name__="y", __replica__="a", cluster="c"}\n',
     });
     await send('yz');
     expect(await site.stored()).toBe('abxab----');
@@ -116,6 +121,49 @@ describe.each<Protocol>(['v1', 'v2'])('a cluster at its limit, in %s', (protocol
     const rendered = await metrics.render();
     expect(rendered).toContain('tandem_ingest_dropped_samples_total{reason="series-limit"} 4');
     expect(rendered).toMatch(/tandem_ingest_series_limit_used_ratio\{user="t",cluster="\w+"\} 1/u);
+  });
+
+  const HISTOGRAM = [
+    { name: 'h_bucket', labels: { le: '1' } },
+    { name: 'h_bucket', labels: { le: '+Inf' } },
+    { name: 'h_sum' },
+    { name: 'h_count' },
+  ];
+  const SUMMARY = [
+    { name: 's', labels: { quantile: '0.5' } },
+    { name: 's', labels: { quantile: '0.9' } },
+    { name: 's_sum' },
+    { name: 's_count' },
+  ];
+
+  describe.each([
+    ['histogram', HISTOGRAM],
+    ['summary', SUMMARY],
+  ])('takes a %s whole or not at all', (_, parts) => {
+    const withId = (id: string): SeriesSpec[] => parts.map((part) => ({ ...part, labels: { ...part.labels, id } }));
+
+    test.each([0, 2, 3])(
+      'if its series %i comes first, and the others from another replica to another instance',
+      async (first) => {
+        const site = new Site(protocol);
+        const [one, two] = [withId('1'), withId('2')];
+        const { send } = await site.start({ max_series_per_cluster: 2 });
+        await send('a');
+        await send([one, two].flatMap((all) => all.slice(first, first + 1)));
+        const other = await site.start({ max_series_per_cluster: 2 });
+        await site.stored();
+        expect(await other.send(one, { replica: 'b' })).toMatchObject({ status: 204 });
+        await site.stored();
+        await other.send(two, { replica: 'b' });
+        expect(await site.stored()).toBe('----');
+      },
+    );
+  });
+
+  test('takes only so many buckets of a histogram whose bounds explode', async () => {
+    const { send } = await new Site(protocol).start({ max_series_per_cluster: 2 });
+    const buckets = Array.from({ length: 1010 }, (_, le) => ({ name: 'h_bucket', labels: { le: String(le) } }));
+    expect(await send(buckets)).toMatchObject({ body: expect.stringMatching(/^9 samples/u) });
   });
 
   test('counts the series of both replicas once', async () => {

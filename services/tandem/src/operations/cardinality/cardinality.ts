@@ -46,6 +46,8 @@ export async function findCardinality(
   const metrics = rank((census) => new Map(Array.from(census.metrics, ([name, { series }]) => [name, series])));
   const labels = rank((census) => census.labels);
   const why = before.isCutShort ? 'there were too many series' : 'the log lacks the samples from then';
+  const blame = blameOf(now, { metrics, labels }, query.cluster);
+  const isRuleWide = blame !== null && query.cluster !== undefined && now.clusterLabels?.length === 0;
   return {
     series: now.series,
     growth: isCompared ? now.series - before.series : null,
@@ -54,8 +56,9 @@ export async function findCardinality(
     labels: labels.slice(0, limit),
     grownMetrics: grown(metrics).slice(0, limit),
     grownLabels: grown(labels).slice(0, limit),
-    blame: blameOf(now, { metrics, labels }, query.cluster),
+    blame,
     notes: [
+      ...(isRuleWide ? ['the rule also applies to other clusters, because no label names this one'] : []),
       ...(now.isCutShort ? [`only the first ${now.series} series were counted`] : []),
       ...(isCompared || now.series === 0 ? [] : [`growth since ${formatSpan(sinceMs)} ago is unknown: ${why}`]),
       ...unreadableNote(topics.deduped, now.unreadable + before.unreadable),

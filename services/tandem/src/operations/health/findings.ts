@@ -116,6 +116,23 @@ const CHECKS: readonly Check[] = [
     link: '#/system',
   },
   {
+    metrics: ['tandem_ingest_relabel_unpaired_requests_total'],
+    when: grew,
+    health: 'failing',
+    problem: (list) => `ingest.relabel_configs remove the label ${list('label')}, so pairs are not deduplicated.`,
+    remedy: 'Change the rule so that it keeps the label, and reload. The senders are set up correctly.',
+  },
+  ...[true, false].map((isPair): Check => ({
+    metrics: ['tandem_dedup_sudden_growth_series'],
+    when: ({ labels }) => (labels['cluster'] !== '') === isPair,
+    health: 'warning',
+    problem: (list) =>
+      `The series of ${isPair ? `cluster ${list('cluster')}` : `senders of ${list('user')} that are no pair`} have more than doubled within an hour.`,
+    remedy:
+      'Run "tandem cardinality" for the label to blame, and a rule that drops it. If the growth is wanted, this ends an hour after it.',
+    link: '#/pairs',
+  })),
+  {
     metrics: ['tandem_ingest_series_limit_used_ratio'],
     when: ({ value }) => value >= NEAR_SERIES_LIMIT,
     health: 'warning',

@@ -9,7 +9,7 @@ import { parse } from 'yaml';
 
 import { blameOf } from '../../../src/operations/cardinality/blame.ts';
 import { type CardinalityQuery, findCardinality } from '../../../src/operations/cardinality/cardinality.ts';
-import { T0, TOPICS } from '../../commands/ha/ha-log.ts';
+import { clusterOutput, T0, TOPICS } from '../../commands/ha/ha-log.ts';
 import { SamplesLog } from '../../commands/ha/samples-log.ts';
 
 const HOUR_MS = 3_600_000;
@@ -91,6 +91,11 @@ test('the rule for one cluster spares the others, and covers any number of metri
   const isKept = (value: string): boolean =>
     relabel?.([...(seriesOf('m59', 'id', 1)[0] ?? []), { name: 'site', value }]) !== undefined;
   expect(['eu.1', 'euX1', 'us'].filter(isKept)).toEqual(['euX1', 'us']);
+});
+
+test('a rule that cannot spare the other clusters says so', async () => {
+  const records = [clusterOutput({ tenant: 't', cluster: 'prod' }), emitted('t', seriesOf('logins', 'session', 1000))];
+  expect((await count([], records, { cluster: 'prod' })).notes[0]).toMatch(/also applies to other clusters/u);
 });
 
 test('equal series of two tenants count twice, unless one tenant is asked for', async () => {

@@ -98,6 +98,12 @@ describe('a sender that has kept the path of its store', () => {
       status: 404,
       text: expect.stringContaining('with /v1/metrics, straight after the port'),
     });
+    const refusals = [post('/v1/metrics', 'stranger'), post('/v1/metrics', 'reader'), post('/x/v1/metrics', 'seven')];
+    expect((await Promise.all(refusals)).map(({ status, text }): unknown => [status, JSON.parse(text)])).toEqual([
+      [401, { code: 16, message: expect.stringMatching(/\w/u) }],
+      [403, { code: 7, message: expect.stringMatching(/\w/u) }],
+      [404, { code: 5, message: expect.stringContaining('OTLP is not accepted here') }],
+    ]);
     expect(await tenantsOf('otlp')).toEqual(['7', '7', '7']);
   });
 
