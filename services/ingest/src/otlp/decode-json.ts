@@ -11,7 +11,7 @@ const VALUES_PER_POINT = 16;
 const MAX_DEPTH = 100;
 
 /** Matches the integers that a double would round. A quote inside a text is escaped, so it matches nothing there. */
-const LONG_INTEGER = /((?:Nano|_nano|intValue|int_value)"\s*:\s*)(-?\d{16,20})(?=[\s,}])/gu;
+const LONG_INTEGER = /((?:Nano|_nano|intValue|int_value|asInt|as_int)"\s*:\s*)(-?\d{16,20})(?=[\s,}])/gu;
 
 const REQUEST = loadType('ExportMetricsServiceRequest');
 

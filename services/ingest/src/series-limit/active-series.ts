@@ -17,20 +17,17 @@ export const NO_CAPS: SeriesCaps = { perCluster: 0, perTenant: 0 };
 export class ActiveSeries {
   readonly clusters = new Map<string, SeriesTable>();
   size = 0;
-  /** Unix ms. */
-  heardAtMs: number;
+  /** When the count was last used, Unix ms. */
+  usedAtMs = 0;
+  #heardAtMs = Infinity;
   /** The time in which the tenant has been sending. */
   #clockMs = 0;
   #sweptMs = 0;
 
-  constructor(nowMs: number) {
-    this.heardAtMs = nowMs;
-  }
-
   /** Notes that the tenant sends at a time, Unix ms, and forgets the series that are no longer active. */
-  hear(nowMs: number): void {
-    this.#clockMs += Math.max(0, Math.min(nowMs - this.heardAtMs, LONGEST_PAUSE_MS));
-    this.heardAtMs = nowMs;
+  hear(atMs: number): void {
+    this.#clockMs += Math.max(0, Math.min(atMs - this.#heardAtMs, LONGEST_PAUSE_MS));
+    this.#heardAtMs = atMs;
     if (this.#clockMs < this.#sweptMs + SWEEP_MS) return;
     this.#sweptMs = this.#clockMs;
     for (const [cluster, table] of this.clusters) {

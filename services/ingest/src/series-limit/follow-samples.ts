@@ -1,6 +1,7 @@
+import { setMaxListeners } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 
-import { lastRecordBefore, type LogRecord, type RecordReader } from '@tandem/log';
+import { lastRecordBefore, type LogRecord, type PartitionSource, type RecordReader } from '@tandem/log';
 import type { Logger } from '@tandem/runtime/telemetry';
 import { type Clock, sleep } from '@tandem/runtime/time';
 
@@ -13,35 +14,73 @@ export interface Following {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /** Returns whether the record took any work. */
-  readonly apply: (record: LogRecord) => boolean;
+  readonly apply: (record: LogRecord, isPast: boolean) => boolean;
 }
 
 const RETRY_MS = 1000;
+/** The past is measured in so many steps, each from a record, so that an outage of any length costs only one. */
+const STEPS = 5;
 
-/** Reads the recent past of every partition and resolves. It goes on reading until the signal aborts. */
+/** Reads the recent past and resolves. It goes on reading until the signal aborts. */
 export async function followSamples(following: Following): Promise<void> {
-  const { log, topic } = following;
-  const partitions = await retried(following, () => log.partitions(topic));
-  await Promise.all(Array.from({ length: partitions ?? 0 }, (_, partition) => followPartition(following, partition)));
+  const ends = await retried(following, () => readPast(following));
+  for (const [partition, end] of ends?.entries() ?? []) void followPartition(following, partition, end);
 }
 
-async function followPartition(following: Following, partition: number): Promise<void> {
+/** Applies the records of all partitions in the order of their times, so that series expire as they did. */
+async function readPast({ log, topic, signal: stopping, apply }: Following): Promise<readonly number[]> {
+  const done = new AbortController();
+  const signal = AbortSignal.any([stopping, done.signal]);
+  setMaxListeners(Infinity, signal);
+  const open = async (_: unknown, partition: number): Promise<Cursor> => {
+    const { end } = await log.bounds(topic, partition);
+    const records = recentRecords(log, { topic, partition, signal }, end);
+    return { end, records, next: (await records.next()).value };
+  };
+  const timeOf = ({ next }: Cursor): number => next?.timestampMs ?? Infinity;
+  try {
+    const cursors = await Promise.all(Array.from({ length: await log.partitions(topic) }, open));
+    for (;;) {
+      const earliest = cursors.reduce((a, b) => (timeOf(b) < timeOf(a) ? b : a));
+      if (earliest.next === undefined || signal.aborted) return cursors.map(({ end }) => end);
+      if (apply(earliest.next, true)) await setImmediate();
+      earliest.next = (await earliest.records.next()).value;
+    }
+  } finally {
+    done.abort();
+  }
+}
+
+interface Cursor {
+  readonly end: number;
+  readonly records: AsyncIterator<LogRecord, undefined>;
+  next: LogRecord | undefined;
+}
+
+async function* recentRecords(
+  log: RecordReader,
+  source: PartitionSource,
+  until: number,
+): AsyncGenerator<LogRecord, undefined> {
+  let from = until;
+  for (let step = 0; step < STEPS; step++) {
+    const last = await lastRecordBefore(log, source, from);
+    if (last === undefined) break;
+    const fromMs = Math.max(0, last.timestampMs - ACTIVE_MS / STEPS);
+    from = Math.min(last.offset, await log.offsetAt(source.topic, source.partition, fromMs));
+  }
+  for await (const { records } of log.read({ ...source, from, until })) yield* records;
+}
+
+function followPartition(following: Following, partition: number, from: number): Promise<void> {
   const { log, topic, signal, apply } = following;
-  let next: number | undefined;
-  const read = async (from: number, range: { readonly until?: number }): Promise<void> => {
-    for await (const { records, nextOffset } of log.read({ topic, partition, signal, from, ...range })) {
-      for (const record of records) if (apply(record)) await setImmediate();
+  let next = from;
+  return retried(following, async () => {
+    for await (const { records, nextOffset } of log.read({ topic, partition, signal, from: next })) {
+      for (const record of records) if (apply(record, false)) await setImmediate();
       next = nextOffset;
     }
-  };
-  await retried(following, async () => {
-    const { end } = await log.bounds(topic, partition);
-    // The past is measured from the last record, because Tandem may have been down since.
-    const last = await lastRecordBefore(log, { topic, partition, signal }, end);
-    next ??= await log.offsetAt(topic, partition, Math.max(0, (last?.timestampMs ?? 0) - ACTIVE_MS));
-    await read(next, { until: end });
   });
-  void retried(following, () => read(next ?? 0, {}));
 }
 
 async function retried<T>({ logger, clock, signal }: Following, work: () => Promise<T>): Promise<T | undefined> {

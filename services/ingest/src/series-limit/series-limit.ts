@@ -1,4 +1,6 @@
-import type { OutgoingRecord, RecordReader } from '@tandem/log';
+import { setMaxListeners } from 'node:events';
+
+import type { LogRecord, OutgoingRecord, RecordReader } from '@tandem/log';
 import { decodeSamplesHeaders, isBody, type SamplesHeaders } from '@tandem/records';
 import { inflate, type Selected, selectSeries, type SeriesSelector, throwIfNoMemory } from '@tandem/remote-write';
 import type { Component } from '@tandem/runtime/lifecycle';
@@ -39,7 +41,7 @@ export class SeriesLimit implements Component {
   readonly #options: SeriesLimitOptions;
   readonly #tenants = new Map<string, ActiveSeries>();
   #settings: TenantSettings;
-  #following: { readonly scope: string; readonly stop: AbortController; readonly counted: Promise<true> } | undefined;
+  #following: { readonly stop: AbortController; readonly counted: Promise<true> } | undefined;
 
   constructor(options: SeriesLimitOptions) {
     this.#options = options;
@@ -54,24 +56,24 @@ export class SeriesLimit implements Component {
     this.#following?.stop.abort();
   }
 
-  /** Reads the log again if other tenants are limited than before. */
+  /** Reads the past again only if a further tenant is limited, because requests wait for that. */
   reload(settings: TenantSettings): void {
+    const before = this.#settings.limits;
     this.#settings = settings;
-    const { general, tenants } = settings.limits;
-    const all = [['', general] as const, ...tenants].map(([tenant, limits]) => [
-      tenant,
-      limits.seriesCaps !== undefined,
-    ]);
-    const scope = JSON.stringify(all);
-    if (scope === this.#following?.scope) return;
+    // The empty name stands for all tenants without an override.
+    const named = ['', ...before.tenants.keys(), ...settings.limits.tenants.keys()];
+    const limited = named.filter((tenant) => this.#capsOf(tenant) !== undefined);
+    const isCounted = (tenant: string): boolean => limitsOf(before, tenant).seriesCaps !== undefined;
+    if (this.#following !== undefined && limited.length > 0 && limited.every(isCounted)) return;
     this.stop();
+    this.#following = undefined;
+    if (limited.length === 0) return;
     const stop = new AbortController();
+    setMaxListeners(Infinity, stop.signal);
     const { reader: log, logger, clock, settings: own } = this.#options;
     const following = { log, logger: throttleLogger(logger), clock, topic: own.topic, signal: stop.signal };
-    const read = all.some(([, isLimited]) => isLimited === true)
-      ? followSamples({ ...following, apply: (record) => this.#learn(record) })
-      : Promise.resolve();
-    this.#following = { scope, stop, counted: read.then(() => true) };
+    const read = followSamples({ ...following, apply: (record, isPast) => this.#learn(record, isPast) });
+    this.#following = { stop, counted: read.then(() => true) };
   }
 
   /** Drops the samples of new series for which there is no room. Returns `undefined` if the tenant has no limit. */
@@ -83,9 +85,9 @@ export class SeriesLimit implements Component {
   /** Reports how full each tenant and its fullest cluster are. */
   collect(gauge: IngestMetrics['seriesLimitUsed']): void {
     gauge.reset();
-    for (const [user, { size, clusters, heardAtMs }] of this.#tenants) {
+    for (const [user, { size, clusters, usedAtMs }] of this.#tenants) {
       const caps = this.#capsOf(user);
-      if (caps === undefined || this.#options.now() > heardAtMs + FORGOTTEN_MS) {
+      if (caps === undefined || this.#options.now() > usedAtMs + FORGOTTEN_MS) {
         this.#tenants.delete(user);
         continue;
       }
@@ -129,20 +131,25 @@ export class SeriesLimit implements Component {
   }
 
   /** What is in the log is active, whatever the limit. */
-  #learn(record: Pick<OutgoingRecord, 'headers' | 'value'>): boolean {
+  #learn(record: LogRecord, isPast: boolean): boolean {
     const headers = headersOf(record);
     if (headers === undefined || this.#capsOf(headers.tenant) === undefined) return false;
-    this.#admit(record, headers, NO_CAPS);
+    this.#admit(record, headers, NO_CAPS, isPast ? record.timestampMs : undefined);
     return true;
   }
 
-  /** Selects the series for which there is room. */
-  #admit({ value }: Pick<OutgoingRecord, 'value'>, headers: SamplesHeaders, caps: SeriesCaps): Selected | undefined {
+  /** Selects the series for which there is room at a time, Unix ms. */
+  #admit(
+    { value }: Pick<OutgoingRecord, 'value'>,
+    headers: SamplesHeaders,
+    caps: SeriesCaps,
+    atMs = this.#options.now(),
+  ): Selected | undefined {
     const { tenant, pair, protocol } = headers;
-    const nowMs = this.#options.now();
-    const active = this.#tenants.get(tenant) ?? new ActiveSeries(nowMs);
+    const active = this.#tenants.get(tenant) ?? new ActiveSeries();
     this.#tenants.set(tenant, active);
-    active.hear(nowMs);
+    active.usedAtMs = this.#options.now();
+    active.hear(atMs);
     const isKept: SeriesSelector = (high, low, count) => active.admit(pair?.cluster ?? '', high, low, count, caps);
     // Without its replica label, a series is the same for both replicas.
     const replicaLabel = pair ? (headers.replicaLabel ?? this.#settings.labelsOf(tenant).replicaLabel) : null;

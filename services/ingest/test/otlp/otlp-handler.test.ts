@@ -53,6 +53,13 @@ describe('a request', () => {
     expect(linesOfRecords(door.records)).toEqual([`${labels} ${T0 - 1} -Infinity`]);
   });
 
+  it.each(['asInt', 'as_int'])('in JSON may have the largest %s as a number', async (key) => {
+    const door = new Door();
+    const metric = `{"name":"m","gauge":{"dataPoints":[{"timeUnixNano":${nanos(T0)},"${key}":9223372036854775807}]}}`;
+    await door.post(`{"resourceMetrics":[{"scopeMetrics":[{"metrics":[${metric}]}]}]}`);
+    expect(linesOfRecords(door.records)).toEqual([`{__name__="m"} ${T0} ${2 ** 63}`]);
+  });
+
   it('keeps start times, type, help and unit', async () => {
     const door = new Door();
     const data = { aggregationTemporality: 2, dataPoints: [point({}, { startTimeUnixNano: nanos(T0 - 5) })] };

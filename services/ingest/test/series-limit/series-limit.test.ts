@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { LogError, readToBarrier, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { decodeSamplesHeaders } from '@tandem/records';
@@ -207,6 +207,37 @@ test('a new instance knows a series that has been silent for twelve minutes', as
   expect(await site.stored()).toBe('abab-');
 });
 
+test('a second instance knows the series from before an outage, although some samples have come since', async () => {
+  const site = new Site();
+  await (await site.start({ max_series_per_cluster: 2 })).send('ab');
+  site.nowMs += 300 * MINUTE_MS;
+  const first = await site.start({ max_series_per_cluster: 2 });
+  await until(async () => (await first.metrics.render()).includes('cluster="c"} 1\n'), { what: 'a full cluster' });
+  await first.send('a');
+  await (await site.start({ max_series_per_cluster: 2 })).send('xb');
+  expect(await site.stored()).toBe('abab-');
+});
+
+test.each([
+  ['long ago in a partition of its own', 'gone', 30, 0],
+  ['shortly before it', 'c', 12, 6],
+])('a start does not revive a series that ended %s', async (_, cluster, minutesBefore, minutesAfter) => {
+  const site = new Site();
+  const scrape = async ({ send }: Instance, minutes: number): Promise<void> => {
+    for (let minute = 0; minute < minutes; minute++) {
+      site.nowMs += MINUTE_MS;
+      await send('a');
+    }
+  };
+  const first = await site.start({});
+  await first.send('b', { cluster });
+  await scrape(first, minutesBefore);
+  const second = await site.start({ max_series_per_tenant: 2 });
+  await second.send('a');
+  await scrape(second, minutesAfter);
+  expect(await second.send('x')).toMatchObject({ status: 204 });
+});
+
 test('an instance learns what another admits', async () => {
   const site = new Site();
   const first = await site.start({ max_series_per_cluster: 2 });
@@ -241,6 +272,35 @@ test('a limit that a reload sets keeps the series that flow, and one that it lif
   reload({});
   await send('x');
   expect(await site.stored()).toBe('abcabc-x');
+});
+
+test('a reload that limits no further tenant holds up no request', async () => {
+  const site = new Site();
+  const { send, reload } = await site.start({ max_series_per_cluster: 2 });
+  await send('ab');
+  const partitions = jest.spyOn(site.log, 'partitions');
+  reload({
+    max_series_per_cluster: 2,
+    overrides: [
+      { tenant: 'large', max_series_per_cluster: 3 },
+      { tenant: 'free', max_series_per_cluster: 0 },
+    ],
+  });
+  await send('xab');
+  expect(partitions).not.toHaveBeenCalled();
+  expect(await site.stored()).toBe('abab-');
+});
+
+test('a tenant that is limited again keeps the series that it has added meanwhile', async () => {
+  const site = new Site();
+  const { send, reload } = await site.start({ max_series_per_cluster: 2 });
+  await send('a');
+  reload({ max_series_per_cluster: 2, overrides: [{ tenant: 't', max_series_per_cluster: 0 }] });
+  await send('bc');
+  await site.stored();
+  reload({ max_series_per_cluster: 2 });
+  await send('xabc');
+  expect(await site.stored()).toBe('abc-');
 });
 
 test('a sender is asked to try again while the log cannot be read', async () => {

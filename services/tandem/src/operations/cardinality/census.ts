@@ -16,7 +16,7 @@ export interface CensusSource extends Scope {
   /** The topic `deduped`, and those of its partitions that can hold the scope. */
   readonly topic: string;
   readonly partitions: readonly number[];
-  /** The number of series and label values at which counting stops. */
+  /** The number of series, label values and labels of metrics at which counting stops. */
   readonly maxEntries?: number;
 }
 
@@ -41,6 +41,7 @@ export class Census {
   isGone = false;
   readonly #source: CensusSource;
   readonly #seen = new SeriesTable();
+  #metricLabels = 0;
 
   constructor(source: CensusSource) {
     this.#source = source;
@@ -100,6 +101,7 @@ export class Census {
     this.metrics.set(metricName, metric);
     metric.series++;
     for (const label of labels) {
+      if (!metric.labels.has(label.name)) this.#metricLabels++;
       metric.labels.add(label.name);
       const { high, low } = fingerprintOf([label]);
       if (this.#isNew(high, low)) this.labels.set(label.name, (this.labels.get(label.name) ?? 0) + 1);
@@ -109,7 +111,7 @@ export class Census {
   #isNew(high: number, low: number): boolean {
     const { size } = this.#seen;
     this.#seen.rowOf(high, low);
-    this.isCutShort = size >= (this.#source.maxEntries ?? MAX_ENTRIES);
+    this.isCutShort = size + this.#metricLabels >= (this.#source.maxEntries ?? MAX_ENTRIES);
     return this.#seen.size > size;
   }
 }

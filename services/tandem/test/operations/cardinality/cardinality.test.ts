@@ -104,6 +104,12 @@ test('equal series of two tenants count twice, unless one tenant is asked for', 
   expect(await count(records, records, { tenant: 'u' })).toMatchObject({ series: 503, clusters: [{ name: 'u/prod' }] });
 });
 
+test('the names of metrics and their labels count towards the bound on memory', async () => {
+  const named = Array.from({ length: 100 }, (_, at) => seriesOf(`user_${at}`, 'job', 1)).flat();
+  const { notes } = await count([], [emitted('t', named), emitted('t', STEADY)], { maxEntries: 300 });
+  expect(notes[0]).toBe('only the first 100 series were counted');
+});
+
 test.each([
   ['a log that is too young', [], {}, /growth since 1h.* ago is unknown/u],
   ['too many series', [emitted('t', STEADY)], { maxEntries: 100 }, /only the first 503 series/u],
