@@ -21,6 +21,7 @@ import { ENCODINGS, ROUTE_IDS } from './path/relays.ts';
 import { benchRollup } from './rollup/benchmark.ts';
 import { benchSlos } from './rollup/slo/benchmark.ts';
 import { benchWide } from './rollup/wide/benchmark.ts';
+import { benchWaits } from './rollup/wide/waits.ts';
 import { reportOf, type Result } from './sections.ts';
 import { benchStart } from './start/benchmark.ts';
 import { WORKLOADS } from './workloads.ts';
@@ -35,7 +36,7 @@ const INGEST_PARTS = {
 };
 type PartId = keyof typeof INGEST_PARTS;
 const PARTS = Object.keys(INGEST_PARTS) as PartId[];
-const ROLLUP_PARTS = ['rates', 'wide', 'slo'] as const;
+const ROLLUP_PARTS = ['rates', 'wide', 'waits', 'slo'] as const;
 const SLOS = 100;
 const SERIES = '100000,1000000';
 const CLUSTERS = '1,10,100';
@@ -66,10 +67,10 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
   --rules    a rule file, or a folder of them, for alerting (default bench/alerting/rules.yml)
   --parts    comma-separated parts of ingest: cost, latency, growth, memory, otlp
              (default all, or cost with --subjects or --workloads),
-             or of rollup: rates, wide, slo (default all, or slo with --slos)
+             or of rollup: rates, wide, waits, slo (default all, or slo with --slos)
 
 These flags change what is measured, so docs/benchmarks.md stays as it is. Lists are comma-separated:
-  --series     series counts for rates and wide of rollup (default ${SERIES});
+  --series     series counts for rates, wide and waits of rollup (default ${SERIES});
                a million needs two idle cores and a lot of memory;
                or per replica for paced (default ${PACED.series})
   --new-series the same for series that have just begun (default 1000000, or none with --series)
@@ -171,6 +172,7 @@ if (
 } else if (name === 'rollup') {
   if (rollupParts?.includes('rates')) await show(await benchRollup({ series, report }), values.series === undefined);
   if (rollupParts?.includes('wide')) await show(await benchWide(series, report), values.series === undefined);
+  if (rollupParts?.includes('waits')) await show(await benchWaits(series, report), values.series === undefined);
   if (rollupParts?.includes('slo')) await show(await benchSlos(slos, report), values.slos === undefined);
 } else if (name === 'start') {
   await show(await benchStart(rounds, report));

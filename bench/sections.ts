@@ -16,6 +16,7 @@ import { type PathResult, renderPath } from './path/report.ts';
 import { renderRollup, type RollupResult } from './rollup/benchmark.ts';
 import { renderSlos, type SloResult } from './rollup/slo/benchmark.ts';
 import { renderWide, type WideResult } from './rollup/wide/benchmark.ts';
+import { renderWaits, type WaitsResult } from './rollup/wide/waits.ts';
 import { renderStart, type StartResult } from './start/benchmark.ts';
 
 interface Results {
@@ -34,6 +35,7 @@ interface Results {
   readonly rollup: RollupResult;
   readonly 'rollup-slo': SloResult;
   readonly 'rollup-wide': WideResult;
+  readonly 'rollup-waits': WaitsResult;
   readonly start: StartResult;
 }
 
@@ -53,6 +55,7 @@ const SECTIONS: { [Name in keyof Results]: [title: string, render: (result: Resu
   rollup: ['Roll-ups', renderRollup],
   'rollup-slo': ['SLOs', renderSlos],
   'rollup-wide': ['Wide rules', renderWide],
+  'rollup-waits': ['Requests beside a wide rule', renderWaits],
   start: ['Start time', renderStart],
 };
 

@@ -5,14 +5,14 @@ import { MIB } from '@tandem/system-tests/harness/measure/process-usage';
 import { table } from '@tandem/system-tests/harness/report/markdown';
 import { Scrapes } from '../scrapes.ts';
 import { runPrometheus } from './run-prometheus.ts';
-import { runTandem, type TandemWideRun } from './run-tandem.ts';
+import { runTandem } from './run-tandem.ts';
 import { EVALUATIONS, EXPRESSION, METRIC, type WideRun } from './work.ts';
 
 interface WideSize {
   readonly series: number;
   /** The machine's load average in the minute before each run. */
   readonly loadBefore: { readonly tandem: number; readonly prometheus: number };
-  readonly tandem: TandemWideRun;
+  readonly tandem: WideRun;
   readonly prometheus: WideRun & { readonly version: string };
 }
 
@@ -33,7 +33,7 @@ export async function benchWide(counts: readonly number[], report: (line: string
     const [firstLoad = 0] = loadavg();
     const scrapes = new Scrapes('v1', { series, scrapeMs: SCRAPE_MS, metric: METRIC });
     const tandem = await runTandem(scrapes);
-    report(`tandem, ${series} results: ${cellsOf(tandem).join(', ')}, ${tandem.longestWaitMs.toFixed(0)}`);
+    report(`tandem, ${series} results: ${cellsOf(tandem).join(', ')}`);
     const [secondLoad = 0] = loadavg();
     const prometheus = await runPrometheus(scrapes);
     report(`prometheus, ${series} results: ${cellsOf(prometheus).join(', ')}`);
@@ -44,16 +44,15 @@ export async function benchWide(counts: readonly number[], report: (line: string
 
 export function renderWide({ sizes }: WideResult): readonly string[] {
   const rows = sizes.flatMap(({ series, loadBefore, tandem, prometheus }) => [
-    [`Tandem, ${series}`, ...cellsOf(tandem), tandem.longestWaitMs.toFixed(0), loadBefore.tandem.toFixed(0)],
-    [`Prometheus ${prometheus.version}, ${series}`, ...cellsOf(prometheus), '', loadBefore.prometheus.toFixed(0)],
-    ['ratio', ...FIGURES.map((figure) => (tandem[figure] / prometheus[figure]).toFixed(2)), '', ''],
+    [`Tandem, ${series}`, ...cellsOf(tandem), loadBefore.tandem.toFixed(0)],
+    [`Prometheus ${prometheus.version}, ${series}`, ...cellsOf(prometheus), loadBefore.prometheus.toFixed(0)],
+    ['ratio', ...FIGURES.map((figure) => (tandem[figure] / prometheus[figure]).toFixed(2)), ''],
   ]);
   return [
     `\`npm run bench -- rollup --parts=wide\` records \`${EXPRESSION}\` over series with 11 labels. The CPU is that of the
 first evaluation, and the mean of the next ${EVALUATIONS}. Tandem's includes reading a scrape from an embedded log and
-filling \`/federate\`. Prometheus has stored one scrape beforehand, and stores the results. The wait is the most that
-Tandem's main thread worked while one health check waited.`,
-    table(['results', 'first, CPU s', 'later, CPU s', 'peak, MiB', 'wait, ms', 'load average'], rows),
+filling \`/federate\`. Prometheus has stored one scrape beforehand, and stores the results.`,
+    table(['results', 'first, CPU s', 'later, CPU s', 'peak, MiB', 'load average'], rows),
   ];
 }
 

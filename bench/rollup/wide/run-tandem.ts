@@ -1,4 +1,4 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { type Log, topicName } from '@tandem/log';
@@ -11,21 +11,15 @@ import { readTopic } from '@tandem/system-tests/harness/stage/topics';
 import { openLogOf, PREFIX } from '../../log.ts';
 import { appendScrape, CONFIG, RULE_FILE, untilPlaced, untilRecorded, watermarksAt } from '../run-tandem.ts';
 import type { Scrapes } from '../scrapes.ts';
-import { EVALUATIONS, ruleFile, type WideRun } from './work.ts';
-
-export interface TandemWideRun extends WideRun {
-  /** The most that the main thread worked while one health check waited. A busy machine does not lengthen it. */
-  readonly longestWaitMs: number;
-}
+import { EVALUATIONS, mainThreadMs, ruleFile, type WideRun } from './work.ts';
 
 const POLL_MS = 100;
-const PROBE_MS = 50;
 const MAX_BODY_BYTES = 1 << 26;
 /** The scrapes are of the past, so the wall clock must not take the place of the watermarks. */
 const PATIENCE = 'dedup: { watermark_patience: 1h, watermark_early: false }\n';
 
 /** Runs `tandem rollup` through one past scrape for each evaluation. Throws if a result is missing or wrong. */
-export async function runTandem(scrapes: Scrapes): Promise<TandemWideRun> {
+export async function runTandem(scrapes: Scrapes): Promise<WideRun> {
   const dir = tempDir('bench-wide');
   await writeFile(join(dir.path, RULE_FILE), ruleFile(scrapes.shape.scrapeMs));
   const log = await openLogOf(dir.path);
@@ -42,25 +36,19 @@ export async function runTandem(scrapes: Scrapes): Promise<TandemWideRun> {
   }
 }
 
-async function measure(peer: TandemPeer, log: Log, scrapes: Scrapes): Promise<TandemWideRun> {
+async function measure(peer: TandemPeer, log: Log, scrapes: Scrapes): Promise<WideRun> {
   const { pid } = peer.process;
   const { scrapeMs } = scrapes.shape;
   const fromMs = (Math.floor(Date.now() / scrapeMs) - EVALUATIONS - 1) * scrapeMs;
   await untilPlaced(peer, log);
   // Evaluations begin after the first watermark.
   await log.append(watermarksAt(fromMs));
-  const probing = new AbortController();
-  const longestWait = probeHealth(peer, probing.signal);
   const cpu = [cpuSeconds(await cpuOf(pid))];
-  try {
-    for (let scrape = 0; scrape <= EVALUATIONS; scrape++) {
-      await appendScrape(log, scrapes, scrape, fromMs + scrape * scrapeMs);
-      await untilRecorded(peer, log, fromMs + (scrape + 1) * scrapeMs, POLL_MS);
-      await untilFederated(pid);
-      cpu.push(cpuSeconds(await cpuOf(pid)));
-    }
-  } finally {
-    probing.abort();
+  for (let scrape = 0; scrape <= EVALUATIONS; scrape++) {
+    await appendScrape(log, scrapes, scrape, fromMs + scrape * scrapeMs);
+    await untilRecorded(peer, log, fromMs + (scrape + 1) * scrapeMs, POLL_MS);
+    await untilFederated(pid);
+    cpu.push(cpuSeconds(await cpuOf(pid)));
   }
   await expectResults(log, scrapes, fromMs + (EVALUATIONS + 1) * scrapeMs);
   const [before = NaN, first = NaN] = cpu;
@@ -68,33 +56,17 @@ async function measure(peer: TandemPeer, log: Log, scrapes: Scrapes): Promise<Ta
     firstCpuSeconds: first - before,
     cpuSeconds: ((cpu.at(-1) ?? NaN) - first) / EVALUATIONS,
     peakBytes: await peakMemoryOf(pid),
-    longestWaitMs: await longestWait,
   };
 }
 
 /** `/federate` reads the results after they are recorded, so this waits until the main thread has become idle. */
 async function untilFederated(pid: number): Promise<void> {
   const isIdle = async (): Promise<boolean> => {
-    const beforeMs = await mainThreadMs(pid);
+    const beforeMs = mainThreadMs(pid);
     await delay(500);
-    return (await mainThreadMs(pid)) - beforeMs < 15;
+    return mainThreadMs(pid) - beforeMs < 15;
   };
   await until(isIdle, { what: 'an idle main thread', timeoutMs: 300_000 });
-}
-
-async function probeHealth({ url, process }: TandemPeer, signal: AbortSignal): Promise<number> {
-  let longestMs = 0;
-  while (!signal.aborted) {
-    const beforeMs = await mainThreadMs(process.pid);
-    await (await fetch(`${url}/-/healthy`)).text();
-    longestMs = Math.max(longestMs, (await mainThreadMs(process.pid)) - beforeMs);
-    await delay(PROBE_MS);
-  }
-  return longestMs;
-}
-
-async function mainThreadMs(pid: number): Promise<number> {
-  return Number.parseInt(await readFile(`/proc/${pid}/task/${pid}/schedstat`, 'utf8'), 10) / 1e6;
 }
 
 /** All values are integers, so their sum is exact. */

@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+
 export const METRIC = 'http_requests_total';
 export const RECORD = 'pod:http_requests:doubled';
 export const EXPRESSION = `${METRIC} * 2`;
@@ -16,4 +18,9 @@ export interface WideRun {
 export function ruleFile(intervalMs: number): string {
   const rules = [{ record: RECORD, expr: EXPRESSION }];
   return JSON.stringify({ groups: [{ name: 'wide', interval: `${intervalMs}ms`, rules }] });
+}
+
+/** Returns the CPU time of a process' main thread. */
+export function mainThreadMs(pid: number): number {
+  return Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/schedstat`, 'utf8'), 10) / 1e6;
 }

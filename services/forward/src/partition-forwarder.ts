@@ -176,13 +176,12 @@ export class PartitionForwarder {
     const startMs = now();
     const busyBeforeMs = busyMs();
     const start = this.#position;
-    const sending = this.#rounds.send({
+    const round = await this.#rounds.send({
       claimedAt: this.#firstEnd ?? 0,
       inherited: this.#inherited,
+      onTaken: this.#room.wake,
       commit: (progress) => this.#checkpoint(start, progress),
     });
-    this.#room.wake();
-    const round = await sending;
     if (claim.signal.aborted) return;
     const rejected = round.rejected();
     await this.#commit(

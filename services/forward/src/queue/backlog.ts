@@ -20,6 +20,10 @@ export class Backlog {
   #bytes = 0;
   #heldBytes = 0;
 
+  get length(): number {
+    return this.#waiting.length;
+  }
+
   get first(): Waiting | undefined {
     return this.#waiting[0];
   }

@@ -1,4 +1,4 @@
-import { sleep, TurnBudget } from '@tandem/runtime/time';
+import { sleep } from '@tandem/runtime/time';
 
 /** A rebalance that waits for a dead member or a broker must not hold up the partitions that stay. */
 const MAX_PAUSE_MS = 6000;
@@ -7,8 +7,6 @@ const MAX_PAUSE_MS = 6000;
 export class RoundGate {
   readonly #running = new Set<Promise<void>>();
   readonly #stopping: AbortSignal;
-  /** A wide rule gives every partition a round at the same moment, and relabeling new series takes long. */
-  readonly #turns = new TurnBudget();
   #paused: Promise<void> | undefined;
 
   constructor(stopping: AbortSignal) {
@@ -18,7 +16,7 @@ export class RoundGate {
   /** Runs a round with its commit. During a pause it waits instead, and the caller must try again. */
   async pass(round: () => Promise<void>): Promise<void> {
     if (this.#paused !== undefined) return this.#paused;
-    const running = this.#turns.run(round);
+    const running = round();
     this.#running.add(running);
     await running.finally(() => this.#running.delete(running));
   }

@@ -1,5 +1,6 @@
 import type { LogRecord } from '@tandem/log';
 import { HEADER } from '@tandem/records';
+import type { TurnBudget } from '@tandem/runtime/time';
 
 import type { Target } from '../config/target.ts';
 import type { DeliveryOptions, DeliverySignals, Sender } from '../delivery.ts';
@@ -26,6 +27,8 @@ export interface RoundSenderOptions extends DeliverySignals {
   readonly limits: TargetLimits;
   readonly preparer: Preparer;
   readonly observer: PartitionObserver;
+  /** A backlog or a wide rule gives every partition a large round at once, which must not hold up the process. */
+  readonly turns: TurnBudget;
   readonly pace?: Pace | undefined;
   readonly watch?: Pick<TenantWatch, 'failed' | 'settled'>;
   /** Wall clock, Unix ms. */
@@ -38,6 +41,8 @@ export interface RoundContext {
   readonly claimedAt: number;
   /** What earlier owners have had accepted. */
   readonly inherited: Progress;
+  /** Called once the round's records have left the backlog. */
+  readonly onTaken: () => void;
   /** Commits progress in the middle of the round. Calls do not overlap, and none outlives the round. */
   readonly commit: (progress: Progress) => Promise<void>;
 }
@@ -90,15 +95,16 @@ export class RoundSender {
   }
 
   /**
-   * Sends the next round. It takes its records from the backlog synchronously.
+   * Sends the next round, from the records that the backlog has now.
    *
    * @throws {InterruptedError}
    */
-  async send({ claimedAt, inherited, commit }: RoundContext): Promise<Round> {
-    const { preparer, limits, observer, target, stopping, abandon, now } = this.#options;
+  async send({ claimedAt, inherited, onTaken, commit }: RoundContext): Promise<Round> {
+    const { preparer, limits, observer, target, stopping, abandon, turns, now } = this.#options;
     const { max } = this.#shards;
     const round = new Round(preparer, inherited);
-    const { pieces, metadata } = this.#take(round);
+    const { pieces, metadata } = await this.#take(round);
+    onTaken();
     const isEarly = this.#sentSamples < max * target.queue.maxSamplesPerSend;
     const mayBeRepeated = ({ offset }: LogRecord): boolean => isEarly && offset < claimedAt;
     this.#sentSamples += sizeOf(pieces).samples;
@@ -132,10 +138,20 @@ export class RoundSender {
         onSettled,
         onProbe,
       };
-      return { round, checkpoint, delivery, limits, observer, mayBeRepeated, maxShards: max, budget: this.#budget };
+      return {
+        round,
+        checkpoint,
+        delivery,
+        limits,
+        observer,
+        turns,
+        mayBeRepeated,
+        maxShards: max,
+        budget: this.#budget,
+      };
     };
     const groups = this.#byTenant(pieces);
-    const shards = this.#shards.assign(groups, limits.request);
+    const shards = await this.#shards.assign(groups, limits.request, turns);
     observer.setShards(Math.min(max, shards.length));
     const width = Math.max(1, Math.floor(max / shards.length));
     this.#expireRefused();
@@ -161,18 +177,21 @@ export class RoundSender {
     });
   }
 
-  #take(round: Round): { readonly pieces: Piece[]; readonly metadata: Piece[] } {
+  async #take(round: Round): Promise<{ readonly pieces: Piece[]; readonly metadata: Piece[] }> {
+    const { turns, limits } = this.#options;
+    const { protocol } = limits;
+    const available = Math.min(MAX_RECORDS, this.#backlog.length);
     const capacity = this.#capacity;
     const pieces: Piece[] = [];
     const metadata: Piece[] = [];
     let size = sizeOf([]);
-    for (let count = 0; count < MAX_RECORDS; count++) {
+    for (let count = 0; count < available; count++) {
       const { first } = this.#backlog;
       if (first === undefined) break;
       if (count > 0 && !fits(add(size, first), capacity)) break;
       if (count > 0 && this.#options.pace?.holds(first.record) === true) break;
       this.#backlog.shift();
-      const prepared = round.add(first.record, this.#options.limits.protocol);
+      const prepared = await turns.run(() => round.add(first.record, protocol));
       for (const piece of prepared) (piece.isMetadata === true ? metadata : pieces).push(piece);
       size = add(size, sizeOf(prepared));
     }

@@ -1,3 +1,5 @@
+import type { TurnBudget } from '@tandem/runtime/time';
+
 import type { QueueSettings } from '../config/queue.ts';
 import { shardsOf } from './divide.ts';
 import { type Piece, type Size, sizeOf } from './piece.ts';
@@ -49,9 +51,18 @@ export class Shards {
   }
 
   /** Divides each group of a round into as few shards as hold it. Groups never share a shard. */
-  assign(groups: readonly (readonly Piece[])[], request: Size): readonly (readonly Piece[])[] {
+  async assign(
+    groups: readonly (readonly Piece[])[],
+    request: Size,
+    turns: TurnBudget,
+  ): Promise<readonly (readonly Piece[])[]> {
     this.#used = this.#countFor(groups.flat(), request);
-    return groups.flatMap((pieces) => this.#divide(pieces, this.#countFor(pieces, request)));
+    const shards: (readonly Piece[])[] = [];
+    for (const pieces of groups) {
+      const count = this.#countFor(pieces, request);
+      shards.push(...(count === 1 ? [pieces] : await this.#divide(pieces, count, turns)));
+    }
+    return shards;
   }
 
   #countFor(pieces: readonly Piece[], request: Size): number {
@@ -62,11 +73,10 @@ export class Shards {
     return count;
   }
 
-  #divide(pieces: readonly Piece[], count: number): readonly (readonly Piece[])[] {
-    if (count === 1) return [pieces];
+  async #divide(pieces: readonly Piece[], count: number, turns: TurnBudget): Promise<readonly (readonly Piece[])[]> {
     const shards = Array.from({ length: count }, (): Piece[] => []);
     for (const piece of pieces) {
-      const parts = shardsOf(piece, count);
+      const parts = await turns.run(() => shardsOf(piece, count));
       if (parts.length === 0) shards[0]?.push(piece);
       // Even a single part replaces the piece, because only the part tells progress its shard.
       for (const part of parts) shards[part.index]?.push(part);

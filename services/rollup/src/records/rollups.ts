@@ -12,8 +12,8 @@ import { encodeCompressed, type SeriesInput } from '@tandem/remote-write';
 
 import type { Element } from '../engine/value.ts';
 
-/** This keeps a typical body to a few hundred KiB before compression. */
-const SERIES_PER_RECORD = 1000;
+/** The main thread federates and relabels a record in one go, and a write waits for several such steps. */
+const SERIES_PER_RECORD = 500;
 /** A record is limited to 1 MiB, including its key and headers. */
 const MAX_BODY_BYTES = 900_000;
 

@@ -127,7 +127,12 @@ export function isForeignCall(
   return isCrossSite(headers, externalUrl);
 }
 
+/** Reading a file takes several turns of the event loop, which are long while the process is busy. */
+const texts = new Map<string, string>();
+
 async function read(name: string, scope: Scope): Promise<string> {
-  const text = await readFile(new URL(`../../dist/bundle/console-${name}`, import.meta.url), 'utf8');
+  const text =
+    texts.get(name) ?? (await readFile(new URL(`../../dist/bundle/console-${name}`, import.meta.url), 'utf8'));
+  texts.set(name, text);
   return name === 'index.html' ? text.replace('data-scope="all"', `data-scope="${scope}"`) : text;
 }

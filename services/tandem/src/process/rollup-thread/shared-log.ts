@@ -9,7 +9,7 @@ import {
   type RecordBatch,
   transientBufferOf,
 } from '@tandem/log';
-import type { RollupOptions } from '@tandem/rollup';
+import { type RollupOptions, SerialQueue } from '@tandem/rollup';
 import { freeBuffers } from '@tandem/runtime/buffers';
 
 import { type Bridge, type Moved, receivedError, type SentError, sentError } from './bridge.ts';
@@ -18,6 +18,8 @@ type SharedLog = RollupOptions['log'];
 
 /** The main thread reads and copies a batch in one go. */
 const MAX_BATCH_BYTES = 1_048_576;
+/** Commits from this size on take turns, so that a write never queues behind those of all partitions. */
+const LARGE_COMMIT_BYTES = 1_048_576;
 
 /** What the main thread offers. The other thread numbers its reads and memberships, and the main thread the claims. */
 export interface LogOwner extends Pick<SharedLog, 'bounds' | 'offsetAt' | 'partitions' | 'committed'> {
@@ -73,6 +75,7 @@ export function lendLog(log: SharedLog, bridge: Bridge<LogBorrower>, signal: Abo
   const reads = new Map<number, { readonly batches: AsyncIterator<RecordBatch>; readonly ending: AbortController }>();
   const memberships = new Map<number, Membership>();
   const claims = new Map<number, Claim>();
+  const largeCommits = new SerialQueue();
   let nextClaim = 0;
   const endRead = (id: number): void => {
     const read = reads.get(id);
@@ -117,10 +120,14 @@ export function lendLog(log: SharedLog, bridge: Bridge<LogBorrower>, signal: Abo
       memberships.set(member, await log.join({ ...request, onClaim: (claim) => runClaim(member, claim), onError }));
     },
     leave: async (member) => memberships.get(member)?.leave(),
-    commit: async (id, next, { records }, progress) => {
-      const claim = claims.get(id);
-      if (claim === undefined) throw new LogError('fenced', 'cannot commit: the claim has ended');
-      await claim.commit(next, records, progress);
+    commit: (id, next, { records, moved }, progress) => {
+      const commit = async (): Promise<void> => {
+        const claim = claims.get(id);
+        if (claim === undefined) throw new LogError('fenced', 'cannot commit: the claim has ended');
+        await claim.commit(next, records, progress);
+      };
+      const bytes = moved.reduce((sum, { byteLength }) => sum + byteLength, 0);
+      return bytes < LARGE_COMMIT_BYTES ? commit() : largeCommits.run(commit);
     },
   });
 }
