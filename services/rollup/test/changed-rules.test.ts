@@ -100,6 +100,35 @@ test('only series that a changed rule relabels go stale, just before the new one
   );
 });
 
+test('a reload that renames a group misses no evaluation of its history, and ends the alerts of the old name', async () => {
+  const counted = { record: 'load:counted', expr: 'sum(count_over_time(job:load:sum[2m]))' };
+  const rules = [SUM, counted, { alert: 'Loaded', expr: 'sum(load) > 0' }];
+  const pipeline = new Pipeline({ groups: [{ name: 'a', rules }] });
+  const listed = (): readonly unknown[] =>
+    Array.from({ length: PARTITIONS }, (_, partition) => pipeline.storage.partition('rollups', partition).records)
+      .flatMap((records) => JSON.parse(records.at(-1)?.headers['alerts'] ?? '[]') as [string, number][])
+      .map(([name]) => name);
+  let minute = 0;
+  await pipeline.startInstance();
+  try {
+    for (; minute < 10 || pipeline.isChanging; minute++) {
+      if (minute === 4 || minute === 5) pipeline.change({ groups: [{ name: `renamed at ${minute}`, rules }] });
+      pipeline.reload();
+      await load(pipeline, minute);
+      const isRecorded = async (): Promise<boolean> =>
+        (await pipeline.progress()).every((groups) => [...groups.values()].includes(START_MS + (minute + 1) * MINUTE));
+      if (minute > 0) await until(isRecorded, { what: `minute ${minute + 1}`, intervalMs: 2 });
+    }
+  } finally {
+    await pipeline.endAll();
+  }
+  const values = Array.from({ length: minute - 2 }, (_, at) =>
+    pipeline.recorded().get(`${at + 3} __name__ load:counted `),
+  );
+  expect(values).toEqual(values.map(() => [2 * JOBS.length]));
+  expect(listed()).toEqual(['rules.yml;renamed at 5']);
+});
+
 test('a group that changes while its instances are replaced one by one records each evaluation once', async () => {
   const steady = { name: 'steady', rules: [{ record: 'load:sum', expr: 'sum by (job) (load)' }] };
   const counted = { record: 'load:counted', expr: 'sum(count_over_time(load[3m]))' };
@@ -162,6 +191,15 @@ describe('a group without results at a restart', () => {
   test('continues where it stopped under another name', async () => {
     const renamed = { ...added, name: 'renamed', query_offset: '2m' };
     expect(await minutesOf([added], [renamed], 9)).toEqual([2, 3, 4, 5, 6, 7, 8]);
+  });
+
+  test('continues where it stopped under another name, with other rules', async () => {
+    const renamed = { name: 'renamed', rules: [SUM, ...added.rules] };
+    expect(await minutesOf([added], [renamed], 8)).toEqual([2, 3, 4, 5, 6, 7, 8, 9, 10]);
+  });
+
+  test('does not continue an unrelated group that goes at the same time', async () => {
+    expect(await minutesOf([steady], [added], 8)).toEqual([9, 10]);
   });
 
   test('has those of the outage if it was there before', async () => {

@@ -16,12 +16,12 @@ const STEADY = [
   { record: 'load:max', expr: 'max(max_over_time(job:load:sum[4m]))' },
 ];
 /** The changed group records its version number for each job. */
-const versionOf = (version: number, timing: object = {}): unknown => ({
+const versionOf = (version: number, settings: object = {}): unknown => ({
   groups: [
     { name: 'steady', rules: STEADY },
     {
       name: 'changed',
-      ...timing,
+      ...settings,
       rules: [
         { record: 'job:version', expr: `max by (job) (max_over_time(load[${version + 3}m])) * 0 + ${version}` },
         { record: `job:only${version}`, expr: 'count by (job) (load)' },
@@ -85,7 +85,8 @@ describe('reloaded rules', () => {
       const random = randomOf(seed);
       const values = await run(
         async (pipeline, minute) => {
-          if (minute === 4) pipeline.change(versionOf(2));
+          // A third of the runs also rename the group.
+          if (minute === 4) pipeline.change(versionOf(2, seed % 3 === 0 ? { name: 'renamed' } : {}));
           if (minute >= 4) pipeline.reload(() => minute === ALL_READ || random() < 0.2);
           if (random() < 0.1 && pipeline.instances > 1)
             await pipeline.endInstance(random() < 0.5 ? 'stopped' : 'killed');

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { RecordReader } from '@tandem/log';
 
-import { groupNameOf, lastEvaluation, lastTick, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { lastEvaluation, lastTick, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { readAllProgress } from '../records/rollups.ts';
 import type { RollupSettings } from '../settings.ts';
 import { RecordedOutput } from './last-recorded.ts';
@@ -16,6 +16,8 @@ interface HandoverOptions {
   readonly settings: Pick<RollupSettings, 'topics' | 'maxDecodedBytes'>;
   /** The configured groups. */
   readonly groups: readonly PlannedGroup[];
+  /** Returns the name that all versions of a group id share. */
+  readonly nameOf: (id: string) => string;
   readonly signal: AbortSignal;
   /** Called if a partition has not caught up in time. */
   readonly onLate: (partition: number) => void;
@@ -30,10 +32,13 @@ interface HandoverOptions {
 export async function takeOver(
   planned: PlannedGroup,
   timeMs: number,
-  { log, settings, groups, signal, onLate }: HandoverOptions,
+  { log, settings, groups, nameOf, signal, onLate }: HandoverOptions,
 ): Promise<RecordedOutput | undefined> {
   const topic = settings.topics.rollups;
   const neighbours = groups.filter(({ home }) => home === planned.home);
+  /** Returns the last ticks that other versions of a group have recorded in a partition, Unix ms. */
+  const otherVersions = ({ id }: PlannedGroup, progress: ReadonlyMap<string, number>): readonly number[] =>
+    [...progress].flatMap(([other, lastMs]) => (other !== id && nameOf(other) === nameOf(id) ? [lastMs] : []));
   const isBehind = (progress: ReadonlyMap<string, number>): boolean =>
     neighbours.some(
       (group) =>
@@ -48,16 +53,10 @@ export async function takeOver(
   const earlierMs = all.flatMap((progress) => otherVersions(planned, progress));
   if (earlierMs.length === 0) return undefined;
   const fromMs = lastEvaluation(planned.group, Math.min(timeMs - 1, ...earlierMs));
-  const isEarlier = (id: string): boolean => id !== planned.id && groupNameOf(id) === groupNameOf(planned.id);
+  const isEarlier = (id: string): boolean => id !== planned.id && nameOf(id) === nameOf(planned.id);
   const output = new RecordedOutput(settings.maxDecodedBytes);
   for (const partition of all.keys()) {
     await output.read(log, { topic, partition, signal }, fromMs, (id, atMs) => atMs >= fromMs && isEarlier(id));
   }
   return output;
-}
-
-/** Returns the last ticks that other versions of a group have recorded in a partition, Unix ms. */
-function otherVersions({ id }: PlannedGroup, progress: ReadonlyMap<string, number>): readonly number[] {
-  const name = groupNameOf(id);
-  return [...progress].flatMap(([other, timeMs]) => (other !== id && groupNameOf(other) === name ? [timeMs] : []));
 }

@@ -13,6 +13,7 @@ import {
   isEvaluation,
   lastEvaluation,
   type PlannedGroup,
+  sharedNames,
 } from '../engine/plan/planned-group.ts';
 import { longReachOf } from '../engine/plan/program.ts';
 import type { TickOutcome } from '../engine/results/merge-stage.ts';
@@ -75,6 +76,7 @@ export class MergePartition {
   /** The progress that was found in `rollups`, by group id. */
   #restored: ReadonlyMap<string, number> = new Map();
   #addedMs: ReadonlyMap<string, number> = new Map();
+  #nameOf = groupNameOf;
 
   constructor(options: MergePartitionOptions) {
     this.#options = options;
@@ -117,9 +119,7 @@ export class MergePartition {
     const previous = [...this.#groups.values()];
     await this.#alerts.restore(rules.external);
     this.#replaceGroups(await this.#restoreGroups());
-    const resolved = this.#alerts.retire(rules.groups);
-    this.#outputs.push(...(resolved ?? []));
-    this.#hasRecorded ||= resolved !== undefined;
+    this.#resolveAlertsOfGone();
     for (const group of previous) {
       const { recordedMs = -Infinity, planned } = group;
       if (!this.#has(group))
@@ -140,6 +140,12 @@ export class MergePartition {
       this.results.forget(planned);
       this.#options.observer.gone(planned);
     }
+  }
+
+  #resolveAlertsOfGone(): void {
+    const resolved = this.#alerts.retire(Array.from(this.#groups.values(), ({ planned }) => planned));
+    this.#outputs.push(...(resolved ?? []));
+    this.#hasRecorded ||= resolved !== undefined;
   }
 
   /** Whether any version of a group is being evaluated. */
@@ -216,26 +222,27 @@ export class MergePartition {
     const source = { topic: rollups, partition: claim.partition, signal: claim.signal };
     const recorded = await readProgress(log, source);
     this.#restored = recorded;
-    this.#addedMs = await readAddedGroups(log, source, all, this.#options.loadedAtMs());
+    this.#addedMs = await readAddedGroups(log, source, all, this.#options.loadedAtMs(), settings);
     await this.#tenants.restore(log, source);
     const series = await readLastRecorded(log, source, recorded, all, settings.maxDecodedBytes);
     const partitions = await log.partitions(partials);
     const atHome = new Set(all.filter((planned) => homePartitionOf(planned, partitions) === claim.partition));
     this.#history = this.#createHistory(all, atHome, Math.max(-Infinity, ...recorded.values()));
+    const nameOf = (this.#nameOf = sharedNames(all));
     const lastByName = new Map<string, LastEvaluation>();
     for (const [id, timeMs] of recorded) {
-      const last = lastByName.get(groupNameOf(id));
-      if (last === undefined || last.timeMs < timeMs) lastByName.set(groupNameOf(id), { timeMs });
+      const last = lastByName.get(nameOf(id));
+      if (last === undefined || last.timeMs < timeMs) lastByName.set(nameOf(id), { timeMs });
     }
     const groups = new Map<string, GroupState>();
     const started = new Set<string>();
     for (const planned of all) {
-      const name = groupNameOf(planned.id);
+      const name = nameOf(planned.id);
       if (started.has(name)) continue;
       const isHome = atHome.has(planned);
       const hasBegun = recorded.has(planned.id);
       // Without a reload, the earlier home may have stopped before this partition, so the sources say where to begin.
-      const isAlone = all.every((other) => other === planned || groupNameOf(other.id) !== name);
+      const isAlone = all.every((other) => other === planned || nameOf(other.id) !== name);
       if (isHome && planned.home !== undefined && !hasBegun && isAlone) lastByName.delete(name);
       const last = lastByName.get(name) ?? { timeMs: -Infinity };
       lastByName.set(name, last);
@@ -317,6 +324,7 @@ export class MergePartition {
       log,
       settings,
       groups: rules.configured,
+      nameOf: this.#nameOf,
       signal: claim.signal,
       onLate,
     });
@@ -341,18 +349,18 @@ export class MergePartition {
     if (group.recordedMs === recordedMs) return;
     this.#hasRecorded = true;
     this.results.note(planned, timeMs, evaluated, this.#options.now());
-    for (const id of this.#replacedBy(group)) {
-      const replaced = this.#groups.get(id);
-      this.#groups.delete(id);
-      if (replaced !== undefined) this.#endSeries(replaced, timeMs, group, evaluated);
-    }
+    const replaced = this.#replacedBy(group);
+    if (replaced.length === 0) return;
+    for (const old of replaced) this.#endSeries(old, timeMs, group, evaluated);
+    this.#replaceGroups(new Map([...this.#groups].filter(([, each]) => !replaced.includes(each))));
+    this.#resolveAlertsOfGone();
   }
 
   /** Returns the older versions of a group, which follow it in the list. */
-  #replacedBy({ planned }: GroupState): readonly string[] {
-    const ids = [...this.#groups.keys()];
-    const later = ids.slice(ids.indexOf(planned.id) + 1);
-    return later.filter((id) => groupNameOf(id) === groupNameOf(planned.id));
+  #replacedBy(group: GroupState): readonly GroupState[] {
+    const all = [...this.#groups.values()];
+    const name = this.#nameOf(group.planned.id);
+    return all.slice(all.indexOf(group) + 1).filter(({ planned }) => this.#nameOf(planned.id) === name);
   }
 
   #reportFailures(planned: PlannedGroup, { outcomes, steps }: TickOutcome): void {

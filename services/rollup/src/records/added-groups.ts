@@ -1,20 +1,37 @@
-import { lastRecordBefore, type PartitionSource, type RecordHeaders, type RecordReader } from '@tandem/log';
-import { rollupProgressRecord } from '@tandem/records';
+import {
+  lastRecordBefore,
+  type PartitionSource,
+  readToBarrier,
+  type RecordHeaders,
+  type RecordReader,
+} from '@tandem/log';
+import { METRIC_NAME } from '@tandem/prometheus/promql';
+import { isFederated, rollupProgressRecord } from '@tandem/records';
+import type { SampleReader } from '@tandem/remote-write';
 
+import { labelValue } from '../engine/grouping.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { isRecordedAs, type RecordedAs } from '../engine/plan/rule.ts';
+import { CLOCK_SKEW_MS, readBody } from './read-body.ts';
 
 /** The header of a progress record that has the groups without results, as a query string of names and times. */
 const HEADER = 'added-groups';
+
+/** What a reader returns for a series whose samples it does not want. */
+const SKIPPED = -1;
+
+type Reader = Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
 
 /**
  * Finds the groups that have no result under their name, and returns by name when each was added (Unix ms). That tells
  * one whose first evaluation fell into an outage from one that a restart brings. The first rules of a log have time 0.
  */
 export async function readAddedGroups(
-  log: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>,
+  log: Reader,
   { topic, signal }: Pick<PartitionSource, 'topic' | 'signal'>,
   groups: readonly PlannedGroup[],
   loadedAtMs: number,
+  { maxDecodedBytes }: { readonly maxDecodedBytes: number },
 ): Promise<ReadonlyMap<string, number>> {
   const recordedMs = new Map<string, number>();
   const addedMs = new Map<string, number>();
@@ -23,7 +40,7 @@ export async function readAddedGroups(
     const last = await lastRecordBefore(log, { topic, partition, signal }, end);
     const progress = last && rollupProgressRecord.decode(last);
     for (const [id, timeMs] of progress?.ok === true ? Object.entries(progress.value.groups) : []) {
-      recordedMs.set(groupNameOf(id), Math.max(timeMs, recordedMs.get(groupNameOf(id)) ?? -Infinity));
+      recordedMs.set(id, Math.max(timeMs, recordedMs.get(id) ?? -Infinity));
     }
     for (const [name, time] of new URLSearchParams(last?.headers[HEADER])) {
       addedMs.set(name, Math.min(Number(time), addedMs.get(name) ?? Infinity));
@@ -31,16 +48,69 @@ export async function readAddedGroups(
   };
   await Promise.all(Array.from({ length: await log.partitions(topic) }, read));
   const byName = new Map(groups.map((planned) => [groupNameOf(planned.id), planned]));
-  const goneMs = Math.max(...[...recordedMs].flatMap(([name, timeMs]) => (byName.has(name) ? [] : [timeMs])));
-  const startOf = ({ group, rules }: PlannedGroup): number => {
+  const recorded = new Set([...recordedMs.keys()].map(groupNameOf));
+  const gone = new Map([...recordedMs].filter(([id]) => !byName.has(groupNameOf(id))));
+  const added = [...byName].filter(([name]) => !recorded.has(name));
+  const unknown = added.flatMap(([name, planned]) => (addedMs.has(name) ? [] : [planned]));
+  const continuedMs = await findContinued(log, { topic, signal }, gone, unknown, maxDecodedBytes);
+  const startOf = (planned: PlannedGroup): number => {
     if (recordedMs.size + addedMs.size === 0) return 0;
-    // It may be a group that is gone under a new name, whose series must neither repeat a time nor miss one.
-    const afterMs = goneMs + group.queryOffsetMs;
-    const mayContinue = goneMs > -Infinity && rules.every(({ rule }) => rule.alerting === undefined);
-    return mayContinue ? afterMs : Math.max(loadedAtMs, afterMs);
+    const { group, rules } = planned;
+    // The series of a group that it continues must neither repeat a time nor miss one.
+    const ownMs = continuedMs.get(planned);
+    if (ownMs !== undefined && rules.every(({ rule }) => rule.alerting === undefined))
+      return ownMs + group.queryOffsetMs;
+    return Math.max(loadedAtMs, Math.max(...gone.values()) + group.queryOffsetMs);
   };
-  const added = [...byName].filter(([name]) => !recordedMs.has(name));
   return new Map(added.map(([name, planned]) => [name, addedMs.get(name) ?? startOf(planned)]));
+}
+
+/**
+ * Finds the added groups that continue one that is gone, and returns the last tick of that (Unix ms). They have the
+ * same rules, or record a series of its last results.
+ *
+ * @param gone the last ticks, by group id
+ */
+async function findContinued(
+  log: Reader,
+  { topic, signal }: Pick<PartitionSource, 'topic' | 'signal'>,
+  gone: ReadonlyMap<string, number>,
+  added: readonly PlannedGroup[],
+  maxDecodedBytes: number,
+): Promise<ReadonlyMap<PlannedGroup, number>> {
+  const continuedMs = new Map<PlannedGroup, number>();
+  if (gone.size === 0 || added.length === 0) return continuedMs;
+  const note = (planned: PlannedGroup, timeMs: number): unknown =>
+    continuedMs.set(planned, Math.max(timeMs, continuedMs.get(planned) ?? -Infinity));
+  const rulesOf = (id: string): string => id.slice(groupNameOf(id).length);
+  for (const [id, timeMs] of gone)
+    for (const planned of added) if (rulesOf(planned.id) === rulesOf(id)) note(planned, timeMs);
+  const byMetric = new Map<string, { readonly planned: PlannedGroup; readonly rule: RecordedAs }[]>();
+  for (const planned of added.filter((each) => !continuedMs.has(each))) {
+    for (const { rule } of planned.rules)
+      byMetric.set(rule.record, [...(byMetric.get(rule.record) ?? []), { planned, rule }]);
+  }
+  if (byMetric.size === 0) return continuedMs;
+  const readerOf = (timeMs: number): SampleReader => ({
+    series: (_high, _low, readLabels) => {
+      const labels = readLabels();
+      for (const { planned, rule } of byMetric.get(labelValue(labels, METRIC_NAME)) ?? []) {
+        if (isRecordedAs(rule, labels)) note(planned, timeMs);
+      }
+      return SKIPPED;
+    },
+    ...{ sample: () => undefined, stale: () => undefined, histogram: () => undefined },
+  });
+  const decoder = new TextDecoder();
+  for (let partition = (await log.partitions(topic)) - 1; partition >= 0; partition--) {
+    const from = await log.offsetAt(topic, partition, Math.min(...gone.values()) - CLOCK_SKEW_MS);
+    await readToBarrier(log, { topic, partition, signal }, from, (record) => {
+      const timeMs = gone.get(decoder.decode(record.key ?? undefined));
+      if (timeMs !== undefined && isFederated(record.headers))
+        readBody(record, maxDecodedBytes, () => readerOf(timeMs));
+    });
+  }
+  return continuedMs;
 }
 
 /** Returns the header for those of the added groups that are still waiting for a result. */

@@ -155,7 +155,7 @@ export class SourcePartition {
     const beginsAfterMs = last && last.timestampMs - settings.watermarkDelayMs - settings.usedIdleAfterMs;
     const replacedMs = progressOfReplaced(this.#groups, recordedMs);
     const rollups = { topic: settings.topics.rollups, signal };
-    const addedMs = await readAddedGroups(log, rollups, this.#groups, this.#options.loadedAtMs());
+    const addedMs = await readAddedGroups(log, rollups, this.#groups, this.#options.loadedAtMs(), settings);
     const progress = { watermarkMs, recordedMs, replacedMs, beginsAfterMs, addedMs };
     const evaluator = new SourceEvaluator(this.#groups, progress);
     const fromMs = Math.min(watermarkMs ?? Math.min(...recordedMs.values()), ...replacedMs.values());

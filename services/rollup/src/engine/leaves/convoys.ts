@@ -14,8 +14,8 @@ export function convoysOf(groups: readonly PlannedGroup[]): readonly Convoy[] {
   return [...new Set(byTie.values())].map((members) => [...groups.entries()].filter(([index]) => members.has(index)));
 }
 
-function tiesOf({ id, home, leaves }: PlannedGroup): readonly string[] {
-  const ties = [`name ${groupNameOf(id)}`];
+function tiesOf({ id, renamedTo, home, leaves }: PlannedGroup): readonly string[] {
+  const ties = [`name ${renamedTo ?? groupNameOf(id)}`];
   if (home !== undefined) ties.push(`home ${home}`);
   return longReachOf(leaves) > 0 ? [...ties, 'long'] : ties;
 }

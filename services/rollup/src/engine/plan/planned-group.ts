@@ -33,6 +33,8 @@ export interface PlannedGroup {
   /** The id is the same on every instance and changes whenever a rule does. */
   readonly id: string;
   readonly group: GroupSettings;
+  /** The `file;name` under which a reload has continued it. It then counts as an old version of that group. */
+  readonly renamedTo?: string | undefined;
   /** The hash that selects its home, if any of its rules needs one. Groups that share a history have the same. */
   readonly home?: number;
   readonly rules: readonly PlannedRule[];
@@ -56,6 +58,12 @@ export function homePartitionOf({ home = 0 }: Pick<PlannedGroup, 'home'>, partit
 /** Returns the `file;name` prefix of a group id, which stays the same when the rules change. */
 export function groupNameOf(id: string): string {
   return id.slice(0, id.lastIndexOf(';'));
+}
+
+/** Returns a function that gives the name which all versions of a group id share, also across a rename. */
+export function sharedNames(groups: readonly PlannedGroup[]): (id: string) => string {
+  const renamed = new Map(groups.map(({ id, renamedTo }) => [groupNameOf(id), renamedTo]));
+  return (id) => renamed.get(groupNameOf(id)) ?? groupNameOf(id);
 }
 
 /** Whether a replay cannot reproduce the last output, so that a partition's next owner must read it back. */
