@@ -142,32 +142,6 @@ ${forwardTo({ recorder: target })}
     expect((await readiness(urlOf('ingest'))).status).toBe(200);
   });
 
-  test('a limit on series works with the ACL that the manual lists, and a new instance knows the series', async () => {
-    const config = `${configOf('ingest')}ingest: { overrides: [{ tenant: limited, max_series_per_cluster: 1 }] }`;
-    const limited = await launchTandem({ command: 'ingest', name: 'limited', config, untilReady: false });
-    peers.set('limited', limited);
-    const send = async (name: string, replica: string): Promise<number> => {
-      const body = bodyOf({ metric: name, cluster: 'limited', replica, timestampsMs: [Date.now()] });
-      return (await post(limited.url, body, { 'x-scope-orgid': 'limited' })).status;
-    };
-    const untilReady = (): Promise<unknown> => until(() => httpOk(`${limited.url}/-/ready`), { what: 'readiness' });
-    await until(() => /cannot read.*tandem.samples.*ACL is missing/u.test(limited.process.output.text), {
-      what: 'why',
-    });
-    expect([await send('known', 'a'), (await readiness(limited.url)).status]).toEqual([503, 503]);
-    await withKafkaAdmin(broker.brokers, (admin) => admin.createAcls({ acl: aclsOf('ingest', 'series limits') }));
-    await untilReady();
-    expect(await send('known', 'a')).toBe(204);
-    await limited.process.kill();
-    await limited.process.start();
-    await untilReady();
-    expect([await send('new', 'a'), await send('known', 'b')]).toEqual([400, 204]);
-    const dropped = (): Promise<number> =>
-      metric(urlOf('dedup'), 'tandem_dedup_dropped_samples_total', { reason: 'series-limit' });
-    await until(async () => (await dropped()) === 1, { what: 'dedup to count the dropped sample' });
-    await limited.stop();
-  });
-
   test('with `unsupported: skip`, rollup leaves out the long windows whose topics are missing', async () => {
     const rules = [
       { record: 'short', expr: 'sum(steady)', labels: { cluster: 'skipping' } },
@@ -249,6 +223,33 @@ ${forwardTo({ recorder: target })}
       await Promise.all([alerts.process.stop(), webhook.stop()]);
     }
     await restartRollup();
+  });
+
+  // Its cluster then falls silent, and rules would wait for that. So it comes after their tests.
+  test('a limit on series works with the ACL that the manual lists, and a new instance knows the series', async () => {
+    const config = `${configOf('ingest')}ingest: { overrides: [{ tenant: limited, max_series_per_cluster: 1 }] }`;
+    const limited = await launchTandem({ command: 'ingest', name: 'limited', config, untilReady: false });
+    peers.set('limited', limited);
+    const send = async (name: string, replica: string): Promise<number> => {
+      const body = bodyOf({ metric: name, cluster: 'limited', replica, timestampsMs: [Date.now()] });
+      return (await post(limited.url, body, { 'x-scope-orgid': 'limited' })).status;
+    };
+    const untilReady = (): Promise<unknown> => until(() => httpOk(`${limited.url}/-/ready`), { what: 'readiness' });
+    await until(() => /cannot read.*tandem.samples.*ACL is missing/u.test(limited.process.output.text), {
+      what: 'why',
+    });
+    expect([await send('known', 'a'), (await readiness(limited.url)).status]).toEqual([503, 503]);
+    await withKafkaAdmin(broker.brokers, (admin) => admin.createAcls({ acl: aclsOf('ingest', 'series limits') }));
+    await untilReady();
+    expect(await send('known', 'a')).toBe(204);
+    await limited.process.kill();
+    await limited.process.start();
+    await untilReady();
+    expect([await send('new', 'a'), await send('known', 'b')]).toEqual([400, 204]);
+    const dropped = (): Promise<number> =>
+      metric(urlOf('dedup'), 'tandem_dedup_dropped_samples_total', { reason: 'series-limit' });
+    await until(async () => (await dropped()) === 1, { what: 'dedup to count the dropped sample' });
+    await limited.stop();
   });
 
   test('without READ a service warns, counts and is not ready, until the ACL is back', async () => {
