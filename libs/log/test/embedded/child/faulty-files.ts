@@ -37,7 +37,7 @@ function listTooSlowly(): void {
   replace({
     readdirSync: (): string[] => {
       if (++faults > 50) throw new Error('starved');
-      return [`0000000001-${faults}.log`];
+      return [`0000000000-${faults}.log`];
     },
   });
 }
