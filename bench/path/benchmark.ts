@@ -21,11 +21,6 @@ interface PathOptions {
   readonly report: (line: string) => void;
 }
 
-interface Subject extends Relay {
-  /** Dedup reads the standby too, for three minutes after a series of a pair has begun or ended. */
-  readonly hasNewSeries?: boolean;
-}
-
 /** Measures the way from HA pairs to a store, through `tandem up` and through vmagent in the same rounds. */
 export async function benchPath(options: PathOptions): Promise<PathResult> {
   const environment = await describeEnvironment();
@@ -38,11 +33,9 @@ export async function benchPath(options: PathOptions): Promise<PathResult> {
 
 async function measureAll(options: PathOptions, broker?: KafkaProcess): Promise<readonly PathRun[]> {
   const { subjects, routes } = options;
-  const relays: Subject[] = [];
+  const relays: Relay[] = [];
   try {
     if (subjects.includes('tandem-embedded')) for (const route of routes) relays.push(await tandemRelay(route));
-    if (subjects.includes('tandem-embedded') && routes.includes('1.0'))
-      relays.push({ ...(await tandemRelay('1.0')), hasNewSeries: true });
     if (broker !== undefined) for (const route of routes) relays.push(await tandemRelay(route, { broker }));
     if (subjects.includes('vmagent-zstd')) relays.push(await vmagentRelay('zstd'));
     if (subjects.includes('vmagent-snappy')) relays.push(await vmagentRelay('snappy'));
@@ -62,23 +55,22 @@ async function measureAll(options: PathOptions, broker?: KafkaProcess): Promise<
 const WARM_UP = { shape: { ...SHAPE, samplesPerRequest: 20 }, smallScrapes: 60, fullScrapes: 3 };
 
 /** Gives every program the same samples in turn. */
-async function measureRounds(subjects: readonly Subject[], options: PathOptions): Promise<readonly PathRun[]> {
+async function measureRounds(relays: readonly Relay[], options: PathOptions): Promise<readonly PathRun[]> {
   const scrapes = Math.ceil(options.samplesPerRun / (2 * SHAPE.pairs * seriesPerPair(SHAPE)));
   const { seed } = originOfNow();
   const startMs = Date.now() - (WARM_UP.fullScrapes + options.rounds * scrapes) * SCRAPE_INTERVAL_MS;
   const earlier = { seed: seed + 1, startMs: startMs - WARM_UP.smallScrapes * SCRAPE_INTERVAL_MS };
-  const groups = [...new Set(subjects.map(({ route }) => ROUTES[route].from))].map((protocol) => ({
+  const groups = [...new Set(relays.map(({ route }) => ROUTES[route].from))].map((protocol) => ({
     protocol,
     pairs: new Pairs(protocol, SHAPE, { seed, startMs }),
-    receivers: subjects.filter(({ route }) => ROUTES[route].from === protocol),
+    receivers: relays.filter(({ route }) => ROUTES[route].from === protocol),
   }));
   for (const { protocol, pairs, receivers } of groups) {
     const small = new Pairs(protocol, WARM_UP.shape, earlier, 'warm').next(WARM_UP.smallScrapes);
     // Series do not count as new if the standby joins after two scrapes. That spares the run three minutes of waiting.
     const settled = [pairs.next(2, 1), pairs.next(WARM_UP.fullScrapes - 2)];
-    const fresh = new Pairs(protocol, SHAPE, { seed, startMs }).next(WARM_UP.fullScrapes);
     for (const relay of receivers) {
-      for (const load of [small, ...(relay.hasNewSeries ? [fresh] : settled)]) await measure(relay, load);
+      for (const load of [small, ...settled]) await measure(relay, load);
       options.report(`warm-up: ${relay.subject} ${relay.route}`);
     }
   }
@@ -96,8 +88,8 @@ async function measureRounds(subjects: readonly Subject[], options: PathOptions)
   return runs;
 }
 
-async function measure(relay: Subject, load: PairsLoad): Promise<Omit<PathRun, 'round'>> {
-  const { subject, route, version, pid, brokerPid, hasNewSeries = false } = relay;
+async function measure(relay: Relay, load: PairsLoad): Promise<Omit<PathRun, 'round'>> {
+  const { subject, route, version, pid, brokerPid } = relay;
   await syncDisk();
   const delivery = await relay.begin();
   const readCpu = () => Promise.all([cpuOf(pid), brokerPid === undefined ? undefined : cpuOf(brokerPid)]);
@@ -112,7 +104,6 @@ async function measure(relay: Subject, load: PairsLoad): Promise<Omit<PathRun, '
     subject,
     route,
     version,
-    hasNewSeries,
     samples: load.samples,
     bytes: load.bytes,
     cpu: cpuBetween(before, after),

@@ -11,7 +11,6 @@ export interface PathRun {
   readonly subject: SubjectId;
   readonly route: RouteId;
   readonly version: string;
-  readonly hasNewSeries?: boolean;
   /** The samples and compressed bytes received from both replicas. */
   readonly samples: number;
   readonly bytes: number;
@@ -38,13 +37,9 @@ function brokerCost({ brokerCpu, samples }: PathRun): number {
   return brokerCpu === undefined ? 0 : (cpuSeconds(brokerCpu) * 1e6) / samples;
 }
 
-function titleOf({ route, subject, hasNewSeries }: Pick<PathRun, 'route' | 'subject' | 'hasNewSeries'>): string {
-  return `${route}, ${subject}${hasNewSeries ? ', new' : ''}`;
-}
-
 export function describeRun(run: PathRun): string {
   return [
-    titleOf(run),
+    `${run.subject} ${run.route}`,
     `${ownCost(run).toFixed(3)} cpu-s/M`,
     `${((run.cpu.systemSeconds * 1e6) / run.samples).toFixed(3)} of it in the kernel`,
     ...(run.brokerCpu === undefined ? [] : [`${brokerCost(run).toFixed(3)} in the broker`]),
@@ -55,12 +50,11 @@ export function describeRun(run: PathRun): string {
 /** Returns the table of costs, and that of ratios if both Tandem and vmagent ran. */
 export function pathTables(runs: readonly PathRun[]): readonly string[] {
   const rows = ROUTE_IDS.flatMap((route) =>
-    SUBJECTS.flatMap((subject) =>
-      [false, true].map((hasNewSeries) => {
-        const title = titleOf({ route, subject, hasNewSeries });
-        return { subject, title, own: runs.filter((run) => titleOf(run) === title) };
-      }),
-    ),
+    SUBJECTS.map((subject) => ({
+      subject,
+      title: `${route}, ${subject}`,
+      own: runs.filter((run) => run.subject === subject && run.route === route),
+    })),
   ).filter(({ own }) => own.length > 0);
   const costs = table(
     ['', 'CPU s/M', 'broker CPU s/M', 'peak MiB', 'bytes/sample'],
@@ -96,14 +90,13 @@ export function renderPath({ rounds, shape, runs }: PathResult): readonly string
 everything, per million samples received from both replicas. Each pair has ${seriesPerPair(shape)} generated
 Kubernetes series without metadata. A replica sends ${shape.samplesPerRequest} samples per request over
 ${shape.shards} connections, as fast as they are accepted. In each of ${rounds} rounds after a warm-up, the programs
-take turns with the same ${(runs[0]?.samples ?? 0) / 1e6} million samples.`,
+take turns with the same ${(runs[0]?.samples ?? 0) / 1e6} million samples. No series begins or ends meanwhile, so dedup skips the standby's bodies. The rows "new" at a sender's pace show the
+other case.`,
     `The programs do different work. \`tandem up\`, with its defaults, stores both copies before it responds and delivers
 one. vmagent ${version} responds from memory and delivers both, with zstd by default or with snappy as other stores
 need. It does not accept 2.0, so all ratios use its cost for 1.0. In \`2.0-to-1.0\` the pairs send 2.0 and the sink
 receives 1.0. Memory excludes mapped files and the broker. The single, unpinned broker also serves the two Tandems that
 are waiting for their turn.`,
-    `In the row \`new\`, the series have only just begun, so dedup reads the standby too. It does that for three minutes
-after any series of a pair begins or ends, so go by this row if pods come and go all day.`,
     ...pathTables(runs),
   ];
 }
