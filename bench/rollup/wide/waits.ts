@@ -30,7 +30,8 @@ export interface WaitsResult {
 const INTERVAL_MS = 20_000;
 const EVALUATIONS = 2;
 const PROBE_MS = 50;
-const TIMEOUT_MS = 240_000;
+/** Relabeling a million new series takes most of a minute, for each evaluation. */
+const TIMEOUT_MS = 900_000;
 const PROBE = { metric: 'probe', cluster: 'probe', replica: 'a' };
 
 const REQUESTS: Readonly<Record<string, (url: string) => Promise<void>>> = {
