@@ -36,8 +36,13 @@ export async function append(log: Log, topic: string, pauseMs: number): Promise<
     for (;;) {
       const i = next++;
       const value = `${process.pid}/${i}`;
-      const [position] = await log.append([record(topic, i % partitions, `${value} ${padding}`), ...replacing(i)]);
-      printLine(`ack ${i % partitions} ${position?.offset ?? -1} ${value}`);
+      try {
+        const [position] = await log.append([record(topic, i % partitions, `${value} ${padding}`), ...replacing(i)]);
+        printLine(`ack ${i % partitions} ${position?.offset ?? -1} ${value}`);
+      } catch (error) {
+        // A process that is suspended within a commit cannot tell afterwards whether it counts. Callers go on then.
+        if (!(error instanceof LogError && error.retryable && error.message.endsWith('during a commit'))) throw error;
+      }
       if (pauseMs > 0) await delay(pauseMs);
     }
   };
