@@ -30,7 +30,7 @@ export interface WaitsResult {
 const INTERVAL_MS = 20_000;
 const EVALUATIONS = 2;
 const PROBE_MS = 50;
-/** Relabeling a million new series takes most of a minute, for each evaluation. */
+/** Forward needs most of a minute to relabel a million new series. */
 const TIMEOUT_MS = 900_000;
 const PROBE = { metric: 'probe', cluster: 'probe', replica: 'a' };
 

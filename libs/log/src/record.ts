@@ -14,7 +14,7 @@ export interface OutgoingRecord {
   readonly isTransient?: boolean;
 }
 
-/** Returns the buffer that the writer of a record has given away, if any. */
+/** Returns the buffer that the log may free: that of a transient value which shares it with nothing else. */
 export function transientBufferOf({
   isTransient,
   value,

@@ -43,7 +43,7 @@ export async function compareAlertingRules(
   const rules = findRules(folder, count).filter(({ place }) => place.includes(match));
   for (let from = 0; from < rules.length; from += RULES_PER_RUN) {
     const trials = rules.slice(from, from + RULES_PER_RUN).flatMap(({ place, rule }) => {
-      // The seed comes from the rule's place in its file, so --match does not change the series that it is tried on.
+      // Each rule's place in its file seeds its random series, so it gets the same ones with or without --match.
       const trial = tryRule(rule, new Random(testSeed() + fingerprintOf([{ name: 'rule', value: place }]).low));
       if (typeof trial !== 'string') return [{ place, ...trial }];
       report(`${place}: refused: ${trial}`);

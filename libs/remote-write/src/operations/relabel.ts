@@ -10,7 +10,7 @@ import { type Edit, RelabelCache } from './relabel-cache.ts';
 
 export interface Relabeled {
   readonly ok: true;
-  /** Uncompressed, and owned by the caller. It is `undefined` if nothing changed, and empty if nothing remains. */
+  /** The caller owns this uncompressed body. It is `undefined` if nothing changed, and empty if nothing remains. */
   readonly body: Uint8Array | undefined;
   /** Float samples and histograms of the dropped series. */
   readonly droppedSamples: number;

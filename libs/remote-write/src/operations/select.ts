@@ -28,7 +28,7 @@ export interface LeftOut {
 
 export interface Selected {
   readonly ok: true;
-  /** Uncompressed, and owned by the caller. It is `undefined` if every series is kept. */
+  /** The caller owns this uncompressed body. It is `undefined` if the selector kept every series. */
   readonly body: Uint8Array | undefined;
   readonly leftOut: LeftOut;
 }

@@ -71,8 +71,8 @@ export function countSeriesOf(walker: Walker): () => Fingerprint | undefined {
 }
 
 /**
- * Counts the current series' samples as OpenTelemetry counts data points: a histogram or summary by its `_count` alone,
- * and `target_info` not at all. It needs the types of 2.0.
+ * Returns the number of OpenTelemetry data points in the current series. A histogram or summary counts only through its
+ * `_count` series, and `target_info` does not count. This needs the metric types of remote write 2.0.
  */
 export function dataPointsOf(walker: Walker): number {
   const { items, typeAt, metricFrom, metricTo } = walker.series;

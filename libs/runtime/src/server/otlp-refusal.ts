@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 
 import type { HttpResponse } from './http.ts';
 
-/** The codes of `google.rpc.Code` by status. The others are `INVALID_ARGUMENT`. */
+/** Maps an HTTP status to its `google.rpc.Code`. Any other status gets `INVALID_ARGUMENT`. */
 const RPC_CODES: Readonly<Record<number, number>> = { 401: 16, 403: 7, 404: 5, 413: 8, 429: 8, 503: 14 };
 const INVALID_ARGUMENT = 3;
 const TAGS = { code: 0x08, message: 0x12 };

@@ -21,7 +21,7 @@ const RETRY_MS = 1000;
 /** The past is measured in so many steps, each from a record, so that an outage of any length costs only one. */
 const STEPS = 5;
 
-/** Reads the recent past and resolves. It goes on reading until the signal aborts. */
+/** Resolves once it has read the recent records of `samples`, and follows the topic until the signal aborts. */
 export async function followSamples(following: Following): Promise<void> {
   const ends = await retried(following, () => readPast(following));
   for (const [partition, end] of ends?.entries() ?? []) void followPartition(following, partition, end);

@@ -56,7 +56,7 @@ export async function readAddedGroups(
   const startOf = (planned: PlannedGroup): number => {
     if (recordedMs.size + addedMs.size === 0) return 0;
     const { group, rules } = planned;
-    // The series of a group that it continues must neither repeat a time nor miss one.
+    // A renamed group starts where the old one stopped, so that it neither repeats nor misses an evaluation.
     const ownMs = continuedMs.get(planned);
     if (ownMs !== undefined && rules.every(({ rule }) => rule.alerting === undefined))
       return ownMs + group.queryOffsetMs;

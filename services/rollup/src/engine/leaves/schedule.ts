@@ -108,7 +108,7 @@ export class Schedule {
       markMs !== -Infinity && lastDue(planned, markMs) > (this.#lastMs[index] ?? -Infinity);
     return this.#convoys.some((convoy) => {
       let markMs = Infinity;
-      // This is asked twice a second, and the first group that is not complete mostly decides for its convoy.
+      // Rollup runs this twice a second. The first group that lacks samples usually holds back its whole convoy.
       for (const member of convoy) {
         markMs = Math.min(markMs, this.#markOf(member, watermarkMs, completeMs));
         if (!convoy.some((each) => isDue(each, markMs))) return false;

@@ -222,7 +222,7 @@ export function partitionerOf(
   partitions: number,
   homePartition = 0,
 ): (labels: readonly Label[]) => number {
-  // Arithmetic drops the type and the unit, so series that differ in them may still meet.
+  // Arithmetic drops `__type__` and `__unit__`, so series that differ only in those need the same partition.
   const counts = ({ name, value }: Label): boolean =>
     value !== '' && !TYPE_AND_UNIT.includes(name) && names.includes(name) === (mode === 'by');
   // Neighbouring groups have most labels in common, so the last at each index is kept, with its hash if it counts.
