@@ -57,6 +57,11 @@ const alertingSection = section({
     .boolean()
     .default(false)
     .describe('Whether the alerting rules of rule_files are evaluated. While it is off, they are passed over.'),
+  max_delay: duration({ min: '1s', max: '1h' })
+    .optional()
+    .describe(
+      'Longest time for which alerting rules wait for late clusters and series, except after an outage of Tandem. Without it, they wait as long as recording rules do.',
+    ),
   ...notifierKeys,
 });
 

@@ -18,6 +18,8 @@ export interface RollupSettings {
   readonly watermarkDelayMs: number;
   /** Whether a group runs ahead of the watermark once its senders have shown that its samples are complete. */
   readonly isEarly: boolean;
+  /** How long alerts wait at most for samples that are no backlog of an outage. */
+  readonly alertDelayMs?: number | undefined;
   /** The time for which the rules of a tenant go on after its last samples. Those of the default tenant never end. */
   readonly silentTenants: { readonly forMs: number; readonly defaultTenant?: string };
   /** The idle time after which the wall clock advances the watermark of an unused partition. */

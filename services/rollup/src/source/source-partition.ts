@@ -307,9 +307,10 @@ export class SourcePartition {
   /** A new sender is expected to be as fast as the fastest that this instance knows. */
   #horizonAt(atMs: number): Horizon | undefined {
     const { settings, peers } = this.#options;
-    if (!settings.isEarly) return undefined;
+    const { isEarly, alertDelayMs = Infinity } = settings;
+    if (!isEarly && alertDelayMs === Infinity) return undefined;
     const delays = Array.from(peers, (peer) => peer.#evaluator.senders.shortestDelayMs);
-    return { atMs, newcomerDelayMs: Math.min(USUAL_DELAY_MS, ...delays) };
+    return { atMs, alertDelayMs, newcomerDelayMs: isEarly ? Math.min(USUAL_DELAY_MS, ...delays) : Infinity };
   }
 }
 

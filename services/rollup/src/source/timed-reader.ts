@@ -27,11 +27,14 @@ export function timedReader(options: TimedReaderOptions): SampleReader {
   const mayAddLate = observer !== undefined && evaluator.addsLate(oldestMs);
   /** The current sample's value, which is NaN for a marker or a histogram. */
   let value = NaN;
+  /** Prometheus backdates the markers of a target that is gone, so its own rules do not see them in time either. */
+  let isMarker = false;
   /** Labels can only be decoded when their series begins. */
   let name: { readonly fingerprint: string; readonly labels: readonly Label[] } | undefined;
   const reportLate = (series: number, timeMs: number): void => {
     for (const { group, timeMs: evaluatedMs } of evaluator.missedBy(stage, series, timeMs)) {
       observer?.late(group.id);
+      if (isMarker) continue;
       if (sender.missedMs.get(group.id) !== evaluatedMs) observer?.incomplete(sender.name);
       sender.missedMs.set(group.id, evaluatedMs);
       if (name === undefined) continue;
@@ -68,7 +71,9 @@ export function timedReader(options: TimedReaderOptions): SampleReader {
     },
     stale: (series, timeMs) => {
       value = NaN;
+      isMarker = true;
       reader.stale(series, timeMs);
+      isMarker = false;
       pace.end(series, timeMs);
     },
     histogram: (series, timeMs, message) => {

@@ -8,6 +8,6 @@ test('groups advance together if a history, long windows or a name connects them
   const rules = expressions.map((expr, at) => ({ name: `g${at}`, rules: [{ record: `r${at}`, expr }] }));
   const { groups } = new Pipeline({ groups: rules });
   const older = groups.slice(0, 1).map((group) => ({ ...group, id: `${group.id}0` }));
-  const convoys = convoysOf([...groups, ...older]).map((convoy) => convoy.map(([index]) => index).join());
+  const convoys = convoysOf([...groups, ...older]).map(({ members }) => members.map(([index]) => index).join());
   expect(convoys.sort()).toEqual(['0,5', '1,2,3', '4']);
 });

@@ -1,5 +1,5 @@
 import { groupNameOf, lastTick, nextTick, type PlannedGroup } from '../plan/planned-group.ts';
-import { type Convoy, convoysOf } from './convoys.ts';
+import { type Convoy, convoysOf, type Member } from './convoys.ts';
 
 export interface Evaluation {
   readonly group: PlannedGroup;
@@ -7,8 +7,12 @@ export interface Evaluation {
   readonly timeMs: number;
 }
 
-/** Returns the time up to which a group has all of its samples, Unix ms. It may be ahead of the watermark. */
-export type Completeness = (group: PlannedGroup) => number;
+/**
+ * Returns the time up to which a group has all of its samples, Unix ms. It may be ahead of the watermark.
+ *
+ * @param isUrgent whether alerts wait for the group
+ */
+export type Completeness = (group: PlannedGroup, isUrgent: boolean) => number;
 
 /** The progress of a source partition, from which its schedule resumes. */
 export interface SourceProgress {
@@ -104,14 +108,14 @@ export class Schedule {
 
   /** Whether {@link advance} would start a group or return an evaluation. */
   hasDue(watermarkMs: number, completeMs?: Completeness): boolean {
-    const isDue = ([index, planned]: Convoy[number], markMs: number): boolean =>
+    const isDue = ([index, planned]: Member, markMs: number): boolean =>
       markMs !== -Infinity && lastDue(planned, markMs) > (this.#lastMs[index] ?? -Infinity);
-    return this.#convoys.some((convoy) => {
+    return this.#convoys.some(({ members, isUrgent }) => {
       let markMs = Infinity;
       // Rollup runs this twice a second. The first group that lacks samples usually holds back its whole convoy.
-      for (const member of convoy) {
-        markMs = Math.min(markMs, this.#markOf(member, watermarkMs, completeMs));
-        if (!convoy.some((each) => isDue(each, markMs))) return false;
+      for (const member of members) {
+        markMs = Math.min(markMs, this.#markOf(member, isUrgent, watermarkMs, completeMs));
+        if (!members.some((each) => isDue(each, markMs))) return false;
       }
       return true;
     });
@@ -120,18 +124,18 @@ export class Schedule {
   /** Returns each group's watermark, which is the earliest in its convoy. */
   #marksOf(watermarkMs: number, completeMs: Completeness | undefined): readonly number[] {
     const marks = this.#groups.map(() => watermarkMs);
-    for (const convoy of this.#convoys) {
-      const markMs = Math.min(...convoy.map((member) => this.#markOf(member, watermarkMs, completeMs)));
-      for (const [index] of convoy) marks[index] = markMs;
+    for (const { members, isUrgent } of this.#convoys) {
+      const markMs = Math.min(...members.map((member) => this.#markOf(member, isUrgent, watermarkMs, completeMs)));
+      for (const [index] of members) marks[index] = markMs;
     }
     return marks;
   }
 
   /** A group begins at the partition's watermark, so that an early start skips nothing. */
-  #markOf([index, group]: Convoy[number], watermarkMs: number, completeMs: Completeness | undefined): number {
+  #markOf([index, group]: Member, isUrgent: boolean, watermarkMs: number, completeMs?: Completeness): number {
     return completeMs === undefined || this.#lastMs[index] === undefined
       ? watermarkMs
-      : Math.max(watermarkMs, completeMs(group));
+      : Math.max(watermarkMs, completeMs(group, isUrgent));
   }
 
   /** The progress to hand over on a reload, so that unchanged groups skip no evaluation. */

@@ -1,4 +1,5 @@
 import type { PlannedGroup } from '../plan/planned-group.ts';
+import type { Completeness } from './schedule.ts';
 import { type Delivery, MARGIN_MS, Sender, type SenderName, USUAL_DELAY_MS } from './sender.ts';
 import { SeriesPace } from './series-pace.ts';
 import type { SourceStage } from './source-stage.ts';
@@ -7,14 +8,19 @@ import type { SourceStage } from './source-stage.ts';
 export interface Horizon {
   /** Everything that had arrived by this time has been read. */
   readonly atMs: number;
-  /** The delay that is expected of a sender which has not been heard yet. */
+  /** The delay that is expected of a sender which has not been heard yet. With ∞, no pace is trusted. */
   readonly newcomerDelayMs: number;
+  /** How long alerts wait at most for samples that are no backlog of an outage, or ∞. */
+  readonly alertDelayMs: number;
 }
 
 /** If the horizon moves further in one step, Tandem may have been away. */
 const PAUSE_MS = 20_000;
 /** A sender is forgotten once the watermark is this far past its newest sample. */
 const FORGET_MS = 900_000;
+/** By default, dedup's watermark trails its slowest sender by the first time, and waits for a lag up to the second. */
+const TRAIL_MS = 70_000;
+const LONGEST_LAG_MS = 600_000;
 
 /** Tells from the senders of a partition how far each group's samples are complete (SPEC.md, "Time"). */
 export class Senders {
@@ -24,6 +30,8 @@ export class Senders {
   horizonMs = -Infinity;
   /** The end of the last pause. */
   #resumedMs = -Infinity;
+  /** The senders that have no backlog from the pauses so far, so their silence is their own. */
+  readonly #withoutBacklog = new Set<Sender>();
   #watermarkMs = -Infinity;
   #isSurveyed = false;
 
@@ -36,12 +44,22 @@ export class Senders {
     return [...this.#byKey.values()].reduce((leastMs, { delayMs }) => Math.min(leastMs, delayMs), Infinity);
   }
 
+  /** Where groups begin without a watermark, or −∞. Dedup writes none for a sender that has sent only once. */
+  get beginningMs(): number {
+    if (this.size === 0) return -Infinity;
+    const oldestMs = Math.min(...Array.from(this.#byKey.values(), (sender) => sender.completeMs(-Infinity)));
+    return Math.max(oldestMs, this.horizonMs - LONGEST_LAG_MS) - TRAIL_MS;
+  }
+
   /** Notes a record, and returns its sender. */
   heard(key: string, name: SenderName, delivery: Delivery): Sender {
     const sender = this.#byKey.get(key) ?? new Sender(name);
+    this.reach(delivery.receivedAtMs);
     this.#byKey.set(key, sender);
     sender.note(delivery);
-    this.reach(delivery.receivedAtMs);
+    const hasCaughtUp = sender.delayMs <= USUAL_DELAY_MS || sender.completeMs(-Infinity) >= this.#resumedMs;
+    if (hasCaughtUp) this.#withoutBacklog.add(sender);
+    else this.#withoutBacklog.delete(sender);
     this.#isSurveyed = false;
     return sender;
   }
@@ -73,7 +91,12 @@ export class Senders {
 
   /** Moves the horizon. */
   reach(horizonMs: number): void {
-    if (horizonMs > this.horizonMs + PAUSE_MS) this.#resumedMs = horizonMs;
+    if (horizonMs > this.horizonMs + PAUSE_MS) {
+      this.#resumedMs = horizonMs;
+      for (const sender of this.#withoutBacklog) {
+        if (!sender.isBehind(this.horizonMs - USUAL_DELAY_MS)) this.#withoutBacklog.delete(sender);
+      }
+    }
     this.horizonMs = Math.max(this.horizonMs, horizonMs);
   }
 
@@ -83,30 +106,38 @@ export class Senders {
     this.#watermarkMs = watermarkMs;
     this.#isSurveyed = false;
     const gone = [...this.#byKey].filter(([, { newestMs }]) => newestMs + FORGET_MS < watermarkMs);
-    for (const [key] of gone) this.#byKey.delete(key);
+    for (const [key, sender] of gone) {
+      this.#byKey.delete(key);
+      this.#withoutBacklog.delete(sender);
+    }
     return gone.map(([, { name }]) => name);
   }
 
   /** Returns a function that gives the time up to which a group has all of its samples, Unix ms. */
-  completeness(stages: Iterable<SourceStage>, { atMs, newcomerDelayMs }: Horizon): (group: PlannedGroup) => number {
+  completeness(stages: Iterable<SourceStage>, { atMs, newcomerDelayMs, alertDelayMs }: Horizon): Completeness {
     this.#survey(stages);
-    const limits: { readonly sender: Sender; readonly completeMs: number }[] = [];
+    const limits: { readonly sender: Sender; readonly completeMs: number; readonly isGivenUp: boolean }[] = [];
     let allMs = atMs - newcomerDelayMs - MARGIN_MS;
+    let backlogMs = Infinity;
     for (const sender of this.#byKey.values()) {
       sender.settle(atMs);
       const completeMs = sender.completeMs(atMs);
+      const isGivenUp = sender.isBehind(this.#watermarkMs);
+      const hasBacklog = completeMs < this.#resumedMs && !isGivenUp && !this.#withoutBacklog.has(sender);
       // Any sender may begin a series that a group selects. Only one that falls behind on its own is not waited for.
-      if (completeMs < this.#resumedMs) allMs = Math.min(allMs, completeMs);
+      if (hasBacklog) backlogMs = Math.min(backlogMs, completeMs);
       else if (sender.delayMs <= USUAL_DELAY_MS) allMs = Math.min(allMs, atMs - sender.delayMs - MARGIN_MS);
       if (!sender.isBehind(atMs - USUAL_DELAY_MS)) allMs = Math.min(allMs, sender.heldFromMs);
-      limits.push({ sender, completeMs });
+      limits.push({ sender, completeMs, isGivenUp });
     }
-    return (group) => {
+    return (group, isUrgent) => {
       let leastMs = allMs;
-      for (const { sender, completeMs } of limits) {
+      for (const { sender, completeMs, isGivenUp } of limits) {
+        // Other groups keep the watermark's distance, so that they lose less if the sender returns.
+        if (isGivenUp && isUrgent) continue;
         for (const { nextMs } of sender.readBy(group)) leastMs = Math.min(leastMs, completeMs, nextMs);
       }
-      return leastMs - 1;
+      return Math.min(backlogMs, isUrgent ? Math.max(leastMs, atMs - alertDelayMs) : leastMs) - 1;
     };
   }
 

@@ -82,7 +82,13 @@ export class SourceEvaluator {
   hasDue(watermarkMs: number, horizon?: Horizon): boolean {
     // The clock alone mostly gives the answer, which spares a look at every series.
     if (!this.#schedule.hasDue(Math.max(watermarkMs, horizon?.atMs ?? -Infinity))) return false;
-    return this.#schedule.hasDue(watermarkMs, this.#completenessAt(horizon));
+    return this.#schedule.hasDue(this.#markOf(watermarkMs, horizon), this.#completenessAt(horizon));
+  }
+
+  /** Every merge partition waits for this source, so it must begin even if no watermark comes. */
+  #markOf(watermarkMs: number, horizon: Horizon | undefined): number {
+    const isStuck = watermarkMs === -Infinity && horizon !== undefined && this.#schedule.newestMs === -Infinity;
+    return isStuck ? this.senders.beginningMs : watermarkMs;
   }
 
   #completenessAt(horizon: Horizon | undefined): Completeness | undefined {
@@ -95,7 +101,7 @@ export class SourceEvaluator {
    * @param horizon lets groups whose samples are complete run ahead of the watermark
    */
   *advance(watermarkMs: number, horizon?: Horizon): Generator<DueEvaluation, void, void> {
-    const due = this.#schedule.advance(watermarkMs, this.#completenessAt(horizon));
+    const due = this.#schedule.advance(this.#markOf(watermarkMs, horizon), this.#completenessAt(horizon));
     if (due.length === 0) return;
     const nextMs = this.#schedule.oldestMs;
     for (const { group, timeMs } of due) {

@@ -45,6 +45,7 @@ export function rollupSettings(config: TandemConfig): RollupSettings {
     dedupGroup: dedupSettings(config).group,
     watermarkDelayMs: dedup.watermark_delay,
     isEarly: dedup.watermark_early,
+    alertDelayMs: config.rollup.alerting.max_delay,
     silentTenants: {
       forMs: dedup.forget_after === 0 ? Infinity : dedup.forget_after,
       defaultTenant: ingest.default_tenant,

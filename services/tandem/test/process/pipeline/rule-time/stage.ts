@@ -21,13 +21,14 @@ import { recordOf, type Request, START_MS } from './senders.ts';
 import { replacing, TestClock } from './test-clock.ts';
 
 export interface StageOptions {
-  /** Each rule has a group of its own, with its name. */
+  /** Each rule has a group of its own, with its name. A capital letter begins the name of an alert. */
   readonly rules: Readonly<Record<string, string>>;
   readonly interval: string;
   readonly requests: readonly Request[];
   /** The section `stream` of a real log. The default is a log in memory. */
   readonly stream?: object;
   readonly dedup?: object;
+  readonly alerting?: object;
   /** The limit on pending evaluations. */
   readonly maxPending?: number;
 }
@@ -57,16 +58,18 @@ export class Stage {
   #log: Log;
   #stop: () => Promise<unknown> = () => Promise.resolve();
 
-  constructor({ rules, interval, requests, stream, dedup, maxPending = 5000 }: StageOptions) {
+  constructor({ rules, interval, requests, stream, dedup, alerting, maxPending = 5000 }: StageOptions) {
     const { path } = this.#folder;
-    const groups = Object.entries(rules).map(([name, expr]) => ({ name, interval, rules: [{ record: name, expr }] }));
+    const groups = Object.entries(rules).map(([name, expr]) => {
+      return { name, interval, rules: [{ [/^[A-Z]/u.test(name) ? 'alert' : 'record']: name, expr }] };
+    });
     writeFileSync(join(path, 'rules.yml'), JSON.stringify({ groups }));
     this.#config = configFromText(
       JSON.stringify({
         storage: { path },
         stream: { ...stream, partitions: PARTITIONS },
         dedup: { commit_interval: '1ms', ...dedup },
-        rollup: { rule_files: [join(path, 'rules.yml')] },
+        rollup: { rule_files: [join(path, 'rules.yml')], alerting: { enabled: true, ...alerting } },
       }),
     );
     this.#isReal = stream !== undefined;
@@ -139,6 +142,13 @@ export class Stage {
   async stop(): Promise<void> {
     await this.#stop();
     this.#stop = () => Promise.resolve();
+  }
+
+  /** Stops the services, and starts them again at a later time. */
+  async restartAt(seconds: number): Promise<void> {
+    await this.stop();
+    await this.jumpTo(seconds);
+    await this.start();
   }
 
   /** Sets the clock without delivering anything. */

@@ -1,0 +1,57 @@
+import { describe, expect, test } from '@jest/globals';
+
+import { expectRight } from './expected.ts';
+import { batched, EVERY, pair, stalled, targets, within, XS } from './pairs.ts';
+import { type Queue, requestsOf } from './senders.ts';
+import { Stage } from './stage.ts';
+
+const STEADY = pair('c', 0, targets('x', 5, 0), batched);
+const ENDING = pair(
+  'c',
+  0,
+  [...targets('x', 15, 0), { metric: 'x', every: 15, offset: 4, absent: [31, 600] }],
+  batched,
+);
+
+/** `xs` advances with the alert that reads its history, and `apart` does not. */
+function stageOf(queues: readonly Queue[], dedup = {}): Stage {
+  const rules = { xs: 'sum(x)', Low: 'min_over_time(xs[1m]) < 0', apart: 'count(x)' };
+  const alerting = { max_delay: '10s' };
+  return new Stage({ rules, interval: `${EVERY}s`, requests: requestsOf(queues), dedup, alerting });
+}
+
+describe('with max_delay', () => {
+  test.each<[string, readonly Queue[], object]>([
+    ['a series that ends', ENDING, {}],
+    ['a cluster that stalls', [...STEADY, ...pair('slow', 0, targets('x', 5, 1), stalled(30, 600))], {}],
+    ['a watermark delay that is set', STEADY, { watermark_delay: '40s' }],
+  ])('%s holds back only the groups that no alert reads', async (_, queues, dedup) => {
+    const stage = stageOf(queues, dedup);
+    await stage.run(async () => {
+      await stage.passTo(20, 5);
+      await stage.passTo(70, 5, within(stage, 'Low', 11));
+      expect(await stage.progressOf('apart')).toBeLessThan(50);
+    });
+  });
+
+  test('a cluster that misses an evaluation is named', async () => {
+    const stage = stageOf([...STEADY, ...pair('slow', 0, targets('x', 5, 1), stalled(20, 600))]);
+    await stage.run(async () => {
+      await stage.passTo(50, 5);
+      await stage.untilRecorded('Low', 35);
+      const counted = (await stage.metrics.render()).match(/^tandem_rollup_incomplete_evaluations_total\{.*\}/gmu);
+      expect(counted).toEqual([expect.stringContaining('cluster="slow"')]);
+    });
+  });
+
+  test('the backlog of an outage is still waited for', async () => {
+    const stage = stageOf(pair('c', 0, targets('x', 5, 0), stalled(20, 75)));
+    await stage.run(async () => {
+      await stage.passTo(20, 5);
+      await stage.restartAt(60);
+      await stage.passTo(95, 5);
+      await stage.untilRecorded('xs', 80);
+      await expectRight(stage, XS, { from: 5, until: 80, every: EVERY });
+    });
+  });
+});
