@@ -162,6 +162,7 @@ export class SourcePartition {
     if (last !== undefined) await replayWindows(evaluator, last, this.#replaySource, fromMs);
     // A partition that has inherited only watermarks from an earlier layout has no sender to wait for.
     if (watermarkMs !== undefined || evaluator.senders.size > 0) this.#clock.heard();
+    evaluator.senders.recall([...recordedMs.values()]);
     return evaluator;
   }
 

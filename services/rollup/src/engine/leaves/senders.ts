@@ -32,6 +32,8 @@ export class Senders {
   #resumedMs = -Infinity;
   /** The senders that have no backlog from the pauses so far, so their silence is their own. */
   readonly #withoutBacklog = new Set<Sender>();
+  /** Tandem was at work until this time at least, although the replayed records may end sooner. */
+  #workedMs = -Infinity;
   #watermarkMs = -Infinity;
   #isSurveyed = false;
 
@@ -93,11 +95,21 @@ export class Senders {
   reach(horizonMs: number): void {
     if (horizonMs > this.horizonMs + PAUSE_MS) {
       this.#resumedMs = horizonMs;
-      for (const sender of this.#withoutBacklog) {
-        if (!sender.isBehind(this.horizonMs - USUAL_DELAY_MS)) this.#withoutBacklog.delete(sender);
-      }
+      for (const sender of this.#withoutBacklog) if (!this.#wasBehind(sender)) this.#withoutBacklog.delete(sender);
     }
     this.horizonMs = Math.max(this.horizonMs, horizonMs);
+  }
+
+  /** After a replay, notes the last recorded evaluation of each group. A sender that they have passed was silent. */
+  recall(recordedMs: readonly number[]): void {
+    if (recordedMs.length === 0) return;
+    this.pass(Math.min(...recordedMs));
+    this.#workedMs = Math.max(...recordedMs);
+    for (const sender of this.#byKey.values()) if (sender.isBehind(this.#workedMs)) this.#withoutBacklog.add(sender);
+  }
+
+  #wasBehind(sender: Sender): boolean {
+    return sender.isBehind(Math.max(this.horizonMs - USUAL_DELAY_MS, this.#workedMs));
   }
 
   /** Notes a watermark, and returns the senders that are forgotten with it. */

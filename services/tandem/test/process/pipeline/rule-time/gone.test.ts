@@ -22,10 +22,11 @@ describe('a cluster that is gone delays no rule that never read it', () => {
     });
   });
 
-  test('if it went before an outage of Tandem', async () => {
-    const stage = stageOf([...STEADY, ...goneAt(20, 0)]);
+  test.each([0, 1])('if it went before an outage of Tandem, from partition %d', async (partition) => {
+    const stage = stageOf([...STEADY, ...goneAt(20, partition)]);
     await stage.run(async () => {
       await stage.passTo(50, 5);
+      await within(stage, 'xs', 15)();
       await stage.restartAt(80);
       await stage.passTo(100, 5);
       await stage.passTo(110, 5, within(stage, 'xs', 15));
