@@ -189,8 +189,13 @@ export interface Cardinality {
   /** These are sorted by growth. */
   readonly grownMetrics: readonly Ranked[];
   readonly grownLabels: readonly Ranked[];
-  /** The likeliest cause, with a relabeling rule in YAML that drops its series. */
-  readonly blame: { readonly label: string; readonly metrics: readonly string[]; readonly rule: string } | null;
+  /** The likeliest cause, with a relabeling rule in YAML that drops its series, and the only tenant that it is for. */
+  readonly blame: {
+    readonly label: string;
+    readonly metrics: readonly string[];
+    readonly rule: string;
+    readonly tenant?: string | undefined;
+  } | null;
   readonly notes: readonly string[];
 }
 

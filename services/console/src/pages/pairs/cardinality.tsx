@@ -46,8 +46,9 @@ function Counts({ found }: { readonly found: Cardinality }): JSX.Element {
       {blame && (
         <>
           <p>
-            This rule in <code>ingest.relabel_configs</code> drops the series of{' '}
-            {plural(blame.metrics.length, 'metric')} that have the label <bdi>{blame.label}</bdi>:
+            In <code>ingest.overrides</code>, this rule in the <code>relabel_configs</code> of the tenant{' '}
+            <bdi>{blame.tenant}</bdi> drops the series of {plural(blame.metrics.length, 'metric')} that have the label{' '}
+            <bdi>{blame.label}</bdi>:
           </p>
           <Snippet label="Relabeling rule" text={blame.rule} />
         </>

@@ -37,9 +37,9 @@ function formatCardinality(found: Omit<Cardinality, 'notes'>, { window, since }:
     const cells = rows.map((row) => [row.name, String(row.count), signed(row.growth)]);
     return rows.length === 0 ? [] : [formatTable([name, unit, `IN ${since}`], cells)];
   };
-  const advice = ({ label, metrics, rule }: NonNullable<Cardinality['blame']>): string =>
+  const advice = ({ label, metrics, rule, tenant }: NonNullable<Cardinality['blame']>): string =>
     printable(
-      `To drop the series of ${firstFew(metrics, 3)} that have the label ${label}, add to ingest.relabel_configs:`,
+      `To drop the series of ${firstFew(metrics, 3)} that have the label ${label}, add to ${placeOf(tenant)}:`,
     ) + `\n  ${printable(rule)}`;
   return [
     `${series} series in the last ${window}${growth === null ? '' : `, ${signed(growth)} in ${since}`}.`,
@@ -50,6 +50,10 @@ function formatCardinality(found: Omit<Cardinality, 'notes'>, { window, since }:
     ...table('LABEL THAT GREW', 'VALUES', found.grownLabels),
     ...(blame === null ? [] : [advice(blame)]),
   ].join('\n\n');
+}
+
+function placeOf(tenant: string | undefined): string {
+  return tenant === undefined ? 'ingest.relabel_configs' : `relabel_configs of tenant ${tenant} in ingest.overrides`;
 }
 
 function signed(growth: number | null): string {

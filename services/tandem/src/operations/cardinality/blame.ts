@@ -1,6 +1,6 @@
 import type { Cardinality, Ranked } from '@tandem/console/api/pairs';
 
-import type { Census } from './census.ts';
+import type { Census, Scope } from './census.ts';
 
 /** Dropping the series that have one of these would drop what works as intended. */
 const INNOCENT: ReadonlySet<string> = new Set(['__name__', 'instance', 'job', 'le', 'quantile']);
@@ -12,12 +12,12 @@ const LEAST_VALUES = 1000;
 /**
  * Names the label that stands out, if one does, with a rule that drops the series that it has multiplied.
  *
- * @param cluster the only one that the rule may concern
+ * @param scope the only tenant and cluster that the rule may concern
  */
 export function blameOf(
   census: Pick<Census, 'metrics' | 'labels' | 'clusterLabels'>,
   ranked: Pick<Cardinality, 'metrics' | 'labels'>,
-  cluster: string | undefined,
+  { tenant, cluster }: Scope,
 ): Cardinality['blame'] {
   const leastValues = Math.max(LEAST_VALUES, 10 * (census.labels.get('instance') ?? 0));
   const standsOut = (label: Ranked): boolean =>
@@ -33,7 +33,7 @@ export function blameOf(
   if (cluster !== undefined && clusterLabel !== undefined) conditions.set(clusterLabel, escaped(cluster));
   const sources = JSON.stringify([...conditions.keys()]);
   const regex = JSON.stringify([...conditions.values()].join(';'));
-  return { label, metrics, rule: `- { action: drop, source_labels: ${sources}, regex: ${regex} }` };
+  return { label, metrics, tenant, rule: `- { action: drop, source_labels: ${sources}, regex: ${regex} }` };
 }
 
 function hasDoubled({ count, growth }: Ranked): boolean {

@@ -46,7 +46,7 @@ export async function findCardinality(
   const metrics = rank((census) => new Map(Array.from(census.metrics, ([name, { series }]) => [name, series])));
   const labels = rank((census) => census.labels);
   const why = before.isCutShort ? 'there were too many series' : 'the log lacks the samples from then';
-  const blame = blameOf(now, { metrics, labels }, query.cluster);
+  const blame = blameOf(now, { metrics, labels }, source);
   const isRuleWide = blame !== null && query.cluster !== undefined && now.clusterLabels?.length === 0;
   return {
     series: now.series,

@@ -79,6 +79,11 @@ test.each([
   expect(found).toMatchObject({ blame });
 });
 
+test('the rule for one tenant names it', async () => {
+  const found = await count([], [emitted('t', seriesOf('logins', 'session', 1000))], { tenant: 't' });
+  expect(found.blame).toMatchObject({ label: 'session', tenant: 't' });
+});
+
 test('the rule for one cluster spares the others, and covers any number of metrics', () => {
   const metrics = Array.from({ length: 60 }, (_, at) => ({ name: `m${at}`, count: 100, growth: 99 }));
   const census = {
@@ -86,7 +91,7 @@ test('the rule for one cluster spares the others, and covers any number of metri
     labels: new Map([['id', 100]]),
     clusterLabels: ['site'],
   };
-  const blame = blameOf(census, { metrics, labels: [{ name: 'id', count: 100, growth: 99 }] }, 'eu.1');
+  const blame = blameOf(census, { metrics, labels: [{ name: 'id', count: 100, growth: 99 }] }, { cluster: 'eu.1' });
   const relabel = relabelingOf(relabelConfigs.parse(parse(blame?.rule ?? '')));
   const isKept = (value: string): boolean =>
     relabel?.([...(seriesOf('m59', 'id', 1)[0] ?? []), { name: 'site', value }]) !== undefined;
