@@ -1,22 +1,34 @@
 import { compareText, type Label } from '../series/index.ts';
 
-/** The labels of a series while it is relabeled. An empty label is the same as a missing one. */
+/**
+ * The labels of a series while it is relabeled. An empty label is the same as a missing one. A series has so few
+ * labels that searching a list is much faster than filling a map.
+ */
 export class LabelBuilder {
-  readonly #original = new Map<string, string>();
-  readonly #written = new Map<string, string>();
+  /** The untouched labels, and then the written ones. */
+  readonly #labels: Label[];
+  #untouched: number;
 
+  /** @param labels with distinct names */
   constructor(labels: readonly Label[]) {
-    for (const { name, value } of labels) if (value !== '') this.#original.set(name, value);
+    this.#labels = labels.filter(({ value }) => value !== '');
+    this.#untouched = this.#labels.length;
   }
 
   get(name: string): string {
-    return this.#written.get(name) ?? this.#original.get(name) ?? '';
+    return this.#labels.find((label) => label.name === name)?.value ?? '';
   }
 
   set(name: string, value: string): void {
-    this.#original.delete(name);
-    if (name === '' || value === '') this.#written.delete(name);
-    else this.#written.set(name, value);
+    const index = this.#labels.findIndex((label) => label.name === name);
+    const isEmpty = name === '' || value === '';
+    if (index >= this.#untouched && !isEmpty) {
+      this.#labels[index] = { name, value };
+      return;
+    }
+    if (index >= 0) this.#labels.splice(index, 1);
+    if (index >= 0 && index < this.#untouched) this.#untouched--;
+    if (!isEmpty) this.#labels.push({ name, value });
   }
 
   delete(name: string): void {
@@ -24,14 +36,12 @@ export class LabelBuilder {
   }
 
   /** Returns a copy. Written labels come last, so they win a `labelmap` collision as they do in Prometheus. */
-  entries(): readonly (readonly [name: string, value: string])[] {
-    return [...this.#original, ...this.#written];
+  list(): readonly Label[] {
+    return this.#labels.slice();
   }
 
-  /** Returns the labels sorted by name. */
+  /** Returns the labels sorted by name. Untouched ones are the objects that came in. */
   build(): readonly Label[] {
-    return this.entries()
-      .map(([name, value]) => ({ name, value }))
-      .sort((a, b) => compareText(a.name, b.name));
+    return this.#labels.toSorted((a, b) => compareText(a.name, b.name));
   }
 }

@@ -90,24 +90,29 @@ function compileRule(rule: RelabelRule): Outcome<CompiledRule> {
     const matcher = pattern.matcher(text);
     return matcher.find() ? matcher : undefined;
   };
-  // An unanchored match moves on through its text, so it cannot be reused.
-  const cached = UNANCHORED_ACTIONS.has(action) ? match : withCache(match);
-  return success({ ...rule, match: cached, expand: createTemplateExpander(pattern) });
+  const expand = createTemplateExpander(pattern);
+  const rewrite = (text: string, template = rule.replacement): Label | null => {
+    const found = match(text);
+    return found === undefined ? null : { name: expand(rule.targetLabel, found), value: expand(template, found) };
+  };
+  const matches = withCache((text) => match(text) !== undefined);
+  return success({ ...rule, match, expand, rewrite, matches, rewritten: withCache(rewrite) });
 }
 
 const MAX_CACHED_MATCHES = 1024;
 const MAX_CACHED_LENGTH = 256;
 
 /** Label names, metric names and instances repeat from one series to the next. */
-function withCache(match: CompiledRule['match']): CompiledRule['match'] {
-  const cache = new Map<string, Match | undefined>();
+function withCache<Result extends boolean | Label | null>(compute: (text: string) => Result): (text: string) => Result {
+  const cache = new Map<string, Result>();
   return (text) => {
-    if (text.length > MAX_CACHED_LENGTH) return match(text);
-    if (!cache.has(text)) {
+    if (text.length > MAX_CACHED_LENGTH) return compute(text);
+    let result = cache.get(text);
+    if (result === undefined) {
       if (cache.size >= MAX_CACHED_MATCHES) cache.clear();
-      cache.set(text, match(text));
+      cache.set(text, (result = compute(text)));
     }
-    return cache.get(text);
+    return result;
   };
 }
 
@@ -116,6 +121,11 @@ interface CompiledRule extends RelabelRule {
   /** Returns the first match, if any. */
   readonly match: (text: string) => Match | undefined;
   readonly expand: (template: string, match: Match) => string;
+  readonly matches: (text: string) => boolean;
+  /** Expands the target label and a template with the first match, if any. */
+  readonly rewrite: (text: string, template: string) => Label | null;
+  /** Does the same for the rule's own replacement, and remembers the results. */
+  readonly rewritten: (text: string) => Label | null;
 }
 
 /** Modifies labels in place. Returns `false` to drop the series. */
@@ -128,8 +138,8 @@ const APPLY: Readonly<Record<RelabelAction, Apply>> = {
     const value = replaceEach(source, rule);
     if (value !== source) labels.set(rule.targetLabel, value);
   }),
-  keep: (labels, rule) => rule.match(joinSourceValues(labels, rule)) !== undefined,
-  drop: (labels, rule) => rule.match(joinSourceValues(labels, rule)) === undefined,
+  keep: (labels, rule) => rule.matches(joinSourceValues(labels, rule)),
+  drop: (labels, rule) => !rule.matches(joinSourceValues(labels, rule)),
   keepequal: (labels, rule) => joinSourceValues(labels, rule) === labels.get(rule.targetLabel),
   dropequal: (labels, rule) => joinSourceValues(labels, rule) !== labels.get(rule.targetLabel),
   keep_if_equal: areEqual,
@@ -137,21 +147,21 @@ const APPLY: Readonly<Record<RelabelAction, Apply>> = {
   keep_if_contains: containsAll,
   drop_if_contains: (labels, rule) => !containsAll(labels, rule),
   labelmap: mutating((labels, rule) => {
-    for (const [name, value] of labels.entries()) {
-      const match = rule.match(name);
-      if (match !== undefined) labels.set(rule.expand(rule.replacement, match), value);
+    for (const { name, value } of labels.list()) {
+      const renamed = rule.rewritten(name);
+      if (renamed !== null) labels.set(renamed.value, value);
     }
   }),
   labelmap_all: mutating((labels, rule) => {
-    const renamed = labels.entries().map(([name, value]) => [replaceEach(name, rule), value] as const);
-    for (const [name] of labels.entries()) labels.delete(name);
+    const renamed = labels.list().map(({ name, value }) => [replaceEach(name, rule), value] as const);
+    for (const { name } of labels.list()) labels.delete(name);
     for (const [name, value] of renamed) labels.set(name, value);
   }),
   labeldrop: mutating((labels, rule) => {
-    for (const [name] of labels.entries()) if (rule.match(name) !== undefined) labels.delete(name);
+    for (const { name } of labels.list()) if (rule.matches(name)) labels.delete(name);
   }),
   labelkeep: mutating((labels, rule) => {
-    for (const [name] of labels.entries()) if (rule.match(name) === undefined) labels.delete(name);
+    for (const { name } of labels.list()) if (!rule.matches(name)) labels.delete(name);
   }),
   lowercase: deriving(toLower),
   uppercase: deriving(toUpper),
@@ -175,13 +185,13 @@ function deriving(derive: (source: string, rule: CompiledRule) => string): Apply
 }
 
 function replace(labels: LabelBuilder, rule: CompiledRule): void {
-  const match = rule.match(joinSourceValues(labels, rule));
-  if (match === undefined) return;
+  const source = joinSourceValues(labels, rule);
   const template =
     rule.expandsLabels === true
       ? rule.replacement.replaceAll(/\{\{(.*?)\}\}/gsu, (_, name: string) => labels.get(name))
       : rule.replacement;
-  labels.set(rule.expand(rule.targetLabel, match), rule.expand(template, match));
+  const label = template === rule.replacement ? rule.rewritten(source) : rule.rewrite(source, template);
+  if (label !== null) labels.set(label.name, label.value);
 }
 
 function replaceEach(text: string, { match, expand, replacement }: CompiledRule): string {
@@ -206,5 +216,7 @@ function containsAll(labels: LabelBuilder, { sourceLabels, targetLabel }: Compil
 }
 
 function joinSourceValues(labels: LabelBuilder, { sourceLabels, separator }: CompiledRule): string {
+  // A label's own text already has its hash, which the caches need.
+  if (sourceLabels.length === 1) return labels.get(sourceLabels[0] ?? '');
   return sourceLabels.map((name) => labels.get(name)).join(separator);
 }

@@ -86,3 +86,20 @@ test.each<[string, Partial<RelabelRule>, string, string]>([
 ])('a rule %s', (_, rule, before, after) => {
   expect(relabel(rule, before)).toBe(after);
 });
+
+test('written labels win a collision in the order in which they were first written', () => {
+  const base = { action: 'replace', sourceLabels: [], separator: ';' } as const;
+  const set = (targetLabel: string, replacement: string): RelabelRule => ({ ...base, targetLabel, replacement });
+  const collide: RelabelRule = { ...set('', 'z'), action: 'labelmap' };
+  const created = createRelabeling(set('b', 'first'), set('a', 'second'), set('b', 'third'), set('d', ''), collide);
+  const labels = ['a', 'b', 'c', 'd'].map((name) => ({ name, value: 'old' }));
+  const values = created.ok ? created.value(labels)?.map(({ value }) => value) : undefined;
+  expect(values).toEqual(['second', 'third', 'old', 'second']);
+});
+
+test('a replacement with labels in it is expanded for each series', () => {
+  const rule = { action: 'replace', sourceLabels: [], separator: ';', targetLabel: 'b', expandsLabels: true } as const;
+  const created = createRelabeling({ ...rule, replacement: '{{a}}' });
+  const copies = ['1', '2'].map((value) => created.ok && created.value([{ name: 'a', value }])?.at(-1)?.value);
+  expect(copies).toEqual(['1', '2']);
+});

@@ -8,9 +8,11 @@ export type Edit = 'keep' | 'drop' | readonly LabelSource[];
 
 /** A slot holds the two halves of a fingerprint, and an edit's number from 1 up. */
 const STRIDE = 3;
-const INITIAL_SLOTS = 1024;
-/** The table is at most half full, so this takes 48 MiB. */
-const MAX_SERIES = 2 ** 21;
+const INITIAL_SLOTS = 16;
+/** A table grows in one go, which would hold up the process if it had all series. */
+const TABLE_BITS = 6;
+/** The tables are at most half full, so this takes 48 MiB. */
+const MAX_SERIES = 2_000_000;
 const MAX_EDIT_BYTES = 64 * 1024 * 1024;
 /**
  * Series come round in a cycle, so evicting the oldest would miss every time. A full cache instead keeps what it has,
@@ -23,7 +25,8 @@ export class RelabelCache {
   readonly #maxSeries: number;
   readonly #numbers = new Map<string, number>();
   #edits: Edit[] = [];
-  #slots = new Int32Array(INITIAL_SLOTS * STRIDE);
+  #lastNumber = 0;
+  #tables: (Table | undefined)[] = [];
   #series = 0;
   #editBytes = 0;
   #misses = 0;
@@ -33,7 +36,7 @@ export class RelabelCache {
   }
 
   get(high: number, low: number): Edit | undefined {
-    const number = this.#slots[this.#find(high, low) + 2] ?? 0;
+    const number = this.#tables[high >>> (32 - TABLE_BITS)]?.get(high, low) ?? 0;
     return number === 0 ? undefined : this.#edits[number - 1];
   }
 
@@ -43,8 +46,10 @@ export class RelabelCache {
       if (++this.#misses < this.#series * MISSES_PER_ENTRY) return;
       this.#clear();
     }
-    if (++this.#series * 2 * STRIDE > this.#slots.length) this.#grow();
-    this.#put(high, low, this.#numberOf(edit));
+    this.#series++;
+    // Neighbouring series usually have the same edit.
+    if (!isSame(edit, this.#edits[this.#lastNumber - 1])) this.#lastNumber = this.#numberOf(edit);
+    (this.#tables[high >>> (32 - TABLE_BITS)] ??= new Table()).add(high, low, this.#lastNumber);
   }
 
   #numberOf(edit: Edit): number {
@@ -55,6 +60,38 @@ export class RelabelCache {
     this.#editBytes += 128 + key.length * 4;
     this.#numbers.set(key, this.#edits.push(edit));
     return this.#edits.length;
+  }
+
+  #clear(): void {
+    this.#tables = [];
+    this.#numbers.clear();
+    this.#edits = [];
+    this.#series = this.#editBytes = this.#misses = this.#lastNumber = 0;
+  }
+}
+
+function isSame(a: Edit, b: Edit | undefined): boolean {
+  if (typeof a !== 'object' || typeof b !== 'object') return a === b;
+  const isSameAt = (x: LabelSource, index: number): boolean => {
+    const y = b[index];
+    return typeof x === 'object' && typeof y === 'object' ? x.name === y.name && x.value === y.value : x === y;
+  };
+  return a.length === b.length && a.every(isSameAt);
+}
+
+/** Maps fingerprints to numbers from 1 up. */
+class Table {
+  #slots = new Int32Array(INITIAL_SLOTS * STRIDE);
+  #size = 0;
+
+  /** Returns 0 for an unknown series. */
+  get(high: number, low: number): number {
+    return this.#slots[this.#find(high, low) + 2] ?? 0;
+  }
+
+  add(high: number, low: number, number: number): void {
+    if (++this.#size * 2 * STRIDE > this.#slots.length) this.#grow();
+    this.#put(high, low, number);
   }
 
   /** Returns the offset of the series' slot, or of the free one where it belongs. */
@@ -81,12 +118,5 @@ export class RelabelCache {
       const number = old[at + 2] ?? 0;
       if (number !== 0) this.#put(old[at] ?? 0, old[at + 1] ?? 0, number);
     }
-  }
-
-  #clear(): void {
-    this.#slots.fill(0);
-    this.#numbers.clear();
-    this.#edits = [];
-    this.#series = this.#editBytes = this.#misses = 0;
   }
 }

@@ -1,5 +1,5 @@
 import type { Relabeling } from '@tandem/prometheus/relabel';
-import type { Label } from '@tandem/prometheus/series';
+import { type Label, LabelReader } from '@tandem/prometheus/series';
 
 import type { Failure } from '../problem.ts';
 import type { Protocol } from '../protocol.ts';
@@ -17,6 +17,7 @@ export interface Relabeled {
 }
 
 const WALK = { clusterLabel: null, replicaLabel: null };
+const NON_ASCII = /[\u0080-\uffff]/;
 
 /** Relabels requests. It evaluates the rules once per series and remembers the result. */
 export class Relabeler {
@@ -32,9 +33,10 @@ export class Relabeler {
   relabel(protocol: Protocol, data: Uint8Array): Relabeled | Failure {
     return walkOver(protocol, data, { ...WALK, fingerprints: true }, (walker): Relabeled => {
       const edits: Edit[] = [];
+      const reader = new LabelReader(walker.cursor.data);
       let droppedSamples = 0;
       while (walker.next()) {
-        const edit = this.#editOf(walker);
+        const edit = this.#editOf(walker, reader);
         if (edit === 'drop') droppedSamples += walker.series.items.length;
         edits.push(edit);
       }
@@ -46,11 +48,11 @@ export class Relabeler {
     });
   }
 
-  #editOf(walker: Walker): Edit {
+  #editOf(walker: Walker, reader: LabelReader): Edit {
     const { high, low } = walker.series;
     const cached = this.#cache.get(high, low);
     if (cached !== undefined) return cached;
-    const labels = decodeLabels(walker);
+    const labels = decodeLabels(walker, reader);
     const edit = editBetween(labels, this.#relabeling(labels));
     this.#cache.add(high, low, edit);
     return edit;
@@ -59,15 +61,18 @@ export class Relabeler {
 
 function editBetween(before: readonly Label[], after: readonly Label[] | undefined): Edit {
   if (after === undefined) return 'drop';
-  const sources = after.map(({ name, value }): LabelSource => {
-    const index = before.findIndex((old) => old.name === name && old.value === value);
+  const sources = after.map((label): LabelSource => {
+    // Rules pass on the labels that they leave alone, so most are found without comparing texts.
+    const { name, value } = label;
+    let index = before.indexOf(label);
+    if (index < 0) index = before.findIndex((old) => old.name === name && old.value === value);
     return index >= 0 ? index : { name: toByteString(name), value: toByteString(value) };
   });
   return sources.length === before.length && sources.every((source, index) => source === index) ? 'keep' : sources;
 }
 
 function toByteString(text: string): string {
-  return Buffer.from(text).toString('latin1');
+  return NON_ASCII.test(text) ? Buffer.from(text).toString('latin1') : text;
 }
 
 function applyEdits(walker: Walker, edits: readonly Edit[]): Uint8Array {

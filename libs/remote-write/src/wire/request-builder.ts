@@ -1,5 +1,6 @@
 import { V1, V2 } from '../protobuf/tags.ts';
 import { Writer } from '../protobuf/writer.ts';
+import type { LabelSpan } from './series-state.ts';
 import type { Walker } from './walker.ts';
 
 /** The index of one of a series' labels, or a new label with one character per UTF-8 byte. */
@@ -37,6 +38,7 @@ class BuilderV1 implements RequestBuilder {
   readonly #out = new Writer();
   readonly #message = new Writer();
   readonly #part = new Writer();
+  readonly #label: LabelSpan = { nameFrom: 0, nameTo: 0, valueFrom: 0, valueTo: 0 };
 
   constructor(walker: Walker) {
     this.#walker = walker;
@@ -49,22 +51,39 @@ class BuilderV1 implements RequestBuilder {
       return;
     }
     this.#message.clear();
-    for (const source of order) this.#writeLabel(source);
+    this.#writeLabels(order);
     this.#copyFields();
     this.#out.field(V1.request.series, this.#message.view());
   }
 
-  #writeLabel(source: LabelSource): void {
+  /** Neighbouring labels in the standard layout are copied in one piece. */
+  #writeLabels(order: readonly LabelSource[]): void {
+    const { data } = this.#walker.cursor;
+    const label = this.#label;
+    let from = 0;
+    let to = 0;
+    for (const source of order) {
+      if (typeof source === 'number') this.#walker.readLabel(source, label);
+      const start = typeof source === 'number' ? standardStart(data, label) : -1;
+      if (start !== to) {
+        this.#message.span(data, from, to);
+        from = to = Math.max(0, start);
+      }
+      if (start >= 0) to = label.valueTo;
+      else this.#encodeLabel(source);
+    }
+    this.#message.span(data, from, to);
+  }
+
+  /** A label of the series must have been read into `#label`. */
+  #encodeLabel(source: LabelSource): void {
     const part = this.#part;
     part.clear();
     if (typeof source === 'number') {
-      const label = { nameFrom: 0, nameTo: 0, valueFrom: 0, valueTo: 0 };
-      this.#walker.readLabel(source, label);
       const { data } = this.#walker.cursor;
-      part.header(V1.label.name, label.nameTo - label.nameFrom);
-      part.span(data, label.nameFrom, label.nameTo);
-      part.header(V1.label.value, label.valueTo - label.valueFrom);
-      part.span(data, label.valueFrom, label.valueTo);
+      const { nameFrom, nameTo, valueFrom, valueTo } = this.#label;
+      part.field(V1.label.name, data.subarray(nameFrom, nameTo));
+      part.field(V1.label.value, data.subarray(valueFrom, valueTo));
     } else {
       part.byteString(V1.label.name, source.name);
       part.byteString(V1.label.value, source.value);
@@ -121,6 +140,21 @@ class BuilderV1 implements RequestBuilder {
   build(): Uint8Array {
     return this.#out.toBytes();
   }
+}
+
+/** Returns where a short 1.0 label's field begins, or -1 unless it has exactly the bytes that encoding would give. */
+function standardStart(data: Uint8Array, { nameFrom, nameTo, valueFrom, valueTo }: LabelSpan): number {
+  const length = valueTo - nameFrom + 2;
+  const isStandard =
+    valueFrom === nameTo + 2 &&
+    length < 0x80 &&
+    data[nameFrom - 4] === V1.series.label &&
+    data[nameFrom - 3] === length &&
+    data[nameFrom - 2] === V1.label.name &&
+    data[nameFrom - 1] === nameTo - nameFrom &&
+    data[nameTo] === V1.label.value &&
+    data[nameTo + 1] === valueTo - valueFrom;
+  return isStandard ? nameFrom - 4 : -1;
 }
 
 /** Builds a new symbol table of only the used symbols and remaps all references. */

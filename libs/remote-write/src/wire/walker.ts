@@ -69,6 +69,9 @@ export const REQUEST_FIELD = {
   recodedLength: 23,
   valuesAt: 24,
 } as const;
+/** These are read for every label, where a look-up by name would cost more than the rest of the work. */
+const LABELS_AT = REQUEST + REQUEST_FIELD.labelsAt;
+const SYMBOLS_AT = REQUEST + REQUEST_FIELD.symbolsAt;
 
 const encoder = new TextEncoder();
 /** Caches encoded label names, which rarely differ between requests. */
@@ -189,7 +192,7 @@ export class Walker {
 
   /** Returns label reference `index` of the current 2.0 series. */
   ref(index: number): number {
-    return this.#words[this.field('labelsAt') / 4 + index] ?? 0;
+    return this.#words[(this.#words[LABELS_AT] ?? 0) / 4 + index] ?? 0;
   }
 
   get symbols(): number {
@@ -205,11 +208,11 @@ export class Walker {
   }
 
   #labelAt(index: number): number {
-    return this.field('labelsAt') / 4 + index * 8;
+    return (this.#words[LABELS_AT] ?? 0) / 4 + index * 8;
   }
 
   #symbolAt(symbol: number): number {
-    return this.field('symbolsAt') / 4 + symbol * 4;
+    return (this.#words[SYMBOLS_AT] ?? 0) / 4 + symbol * 4;
   }
 
   #skipMetadata(first: number): boolean {

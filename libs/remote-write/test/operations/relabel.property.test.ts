@@ -5,6 +5,7 @@ import fc from 'fast-check';
 
 import { encode, Relabeler } from '../../src/index.ts';
 import { bytesOf, type Pair, request, type SeriesModel } from '../arbitraries.ts';
+import { message, request as requestOf, text } from '../bytes.ts';
 import { io } from '../generated/remote-write-v2.js';
 import { asCarried, expectOk, readBack, timesOf } from '../oracle.ts';
 
@@ -85,4 +86,35 @@ it('leaves neither removed text nor duplicates among the symbols of 2.0', () => 
   const bytes = encode('v2', [{ labels, samples: [{ value: 1, timestampMs: 1 }] }]);
   const { body = bytes } = expectOk(new Relabeler(edit).relabel('v2', bytes));
   expect(io.prometheus.write.v2.Request.decode(body).symbols).toEqual(['', 'job', 'é', 'ünï']);
+});
+
+it('keeps the 1.0 labels around one that is long, has its value first, or has an unknown field', () => {
+  const label = (name: string, value: string, ...more: number[][]): number[] =>
+    message(1, text(1, name), text(2, value), ...more);
+  const long = 'x'.repeat(200);
+  const reversed = message(1, text(2, '4'), text(1, 'e'));
+  const labels = [label('a', '0'), label('b', '1'), label('c', long), label('d', '3'), reversed, label('f', '5')];
+  const bytes = requestOf(message(1, ...labels, label('g', '6', text(9, '?')), label('h', '7'), label('i', '8')));
+  const { body = bytes } = expectOk(new Relabeler(([, ...rest]) => rest).relabel('v1', bytes));
+  expect(readBack('v1', body).series[0]?.labels.join(' ')).toBe(`b,1 c,${long} d,3 e,4 f,5 g,6 h,7 i,8`);
+});
+
+it('gives neighbouring series their own edits, also from the cache', () => {
+  const values = ['a', 'a', 'b', 'a'];
+  const samples = [{ value: 1, timestampMs: 1 }];
+  const bytes = encode(
+    'v1',
+    values.map((value, id) => ({
+      labels: toLabels([
+        ['id', String(id)],
+        ['v', value],
+      ]),
+      samples,
+    })),
+  );
+  const relabeler = new Relabeler(edit);
+  for (let pass = 0; pass < 2; pass++) {
+    const { body = bytes } = expectOk(relabeler.relabel('v1', bytes));
+    expect(readBack('v1', body).series.map(({ labels }) => labels.at(-1)?.[1])).toEqual(values);
+  }
 });
