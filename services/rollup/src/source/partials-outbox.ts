@@ -8,7 +8,7 @@ import { sourceLeavesOf } from '../engine/plan/twins.ts';
 import { partitionerOf } from '../engine/results/merge-stage.ts';
 import { encodePartials } from '../records/partials.ts';
 
-/** A transaction is committed once it has this many records or bytes. */
+/** A transaction is committed once it has this many records or bytes. A write to the embedded log waits for it. */
 const MAX_RECORDS = 500;
 const MAX_BYTES = 2 * 1_048_576;
 /**
@@ -48,12 +48,24 @@ export class PartialsOutbox {
     const { source, topic, partitions } = destination;
     for (const [partition, tenants] of distribute(evaluation, partitions).entries()) {
       if (this.#bytes >= MAX_BYTES) await commit();
+      const undivided: OutgoingRecord[] = [];
+      let shareBytes = 0;
       for (const record of encodePartials(group.id, { source, timeMs, tenants }, topic, partition)) {
-        if (this.#bytes >= MAX_BYTES + MAX_SHARE_BYTES) await commit();
-        this.#records.push(record);
-        this.#bytes += record.value?.length ?? 0;
+        undivided.push(record);
+        shareBytes += record.value?.length ?? 0;
+        if (shareBytes <= MAX_SHARE_BYTES) continue;
+        for (const each of undivided.splice(0)) {
+          if (this.#bytes >= MAX_BYTES) await commit();
+          this.#push(each);
+        }
       }
+      for (const each of undivided) this.#push(each);
     }
+  }
+
+  #push(record: OutgoingRecord): void {
+    this.#records.push(record);
+    this.#bytes += record.value?.length ?? 0;
   }
 }
 

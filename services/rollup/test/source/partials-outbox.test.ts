@@ -6,13 +6,14 @@ import { decodePartials } from '../../src/records/partials.ts';
 import { PartialsOutbox } from '../../src/source/partials-outbox.ts';
 import { planOf, SETTINGS } from '../pipeline.ts';
 
-const SERIES = 300;
+const SERIES = 200;
 const FILLER = { name: 'filler', value: 'x'.repeat(50_000) };
 
-test('a wide evaluation leaves in bounded transactions, and counts once if it is interrupted and sent again', async () => {
+/** Returns the transactions in which one merge partition gets an evaluation of series that have 50 KB each. */
+async function transactionsOf(length: number): Promise<readonly (readonly OutgoingRecord[])[]> {
   const [group] = planOf({ groups: [{ name: 'g', rules: [{ record: 'y', expr: 'x * 2' }] }] });
   if (group === undefined) throw new Error('there is no group');
-  const partials = Array.from({ length: SERIES }, (_, index) => ({
+  const partials = Array.from({ length }, (_, index) => ({
     labels: [{ name: 'a', value: String(index) }, FILLER],
     partial: { numbers: [1, index, 0] },
   }));
@@ -22,9 +23,17 @@ test('a wide evaluation leaves in bounded transactions, and counts once if it is
   const evaluation = { group, timeMs: 60_000, tenants: new Map([['t', new Map([[0, partials]])]]) };
   await outbox.add(evaluation, { source: 0, topic: 'partials', partitions: 1 }, commit);
   await commit();
+  return transactions;
+}
 
+test('a share of up to 8 MiB leaves in one transaction, as earlier releases need it', async () => {
+  expect(await transactionsOf(160)).toHaveLength(1);
+});
+
+test('a wide evaluation leaves in bounded transactions, and counts once if it is interrupted and sent again', async () => {
+  const transactions = await transactionsOf(SERIES);
   const sizes = transactions.map((records) => records.reduce((sum, { value }) => sum + (value?.length ?? 0), 0));
-  expect(Math.max(...sizes)).toBeLessThan(11 * 1_048_576);
+  expect(Math.max(...sizes)).toBeLessThan(2.5 * 1_048_576);
   const pending = new PendingEvaluations(1, SETTINGS.pending, -Infinity);
   const complete = [...(transactions[0] ?? []), ...transactions.flat()].flatMap(
     ({ headers = {}, ...record }, offset) => {
