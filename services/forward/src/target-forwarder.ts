@@ -4,7 +4,6 @@ import { Readable } from 'node:stream';
 
 import type { Claim, ConsumerGroups, LogRecord, Membership, OutgoingRecord, RecordReader } from '@tandem/log';
 import { type Instruments, type Logger, Note } from '@tandem/runtime/telemetry';
-import { TurnBudget } from '@tandem/runtime/time';
 
 import type { Target } from './config/target.ts';
 import { isSent, mergedTenants } from './config/tenants.ts';
@@ -74,7 +73,6 @@ export class TargetForwarder {
   readonly #families = new FamilyCache();
   readonly #limits: TargetLimits;
   readonly #stopping = new AbortController();
-  readonly #turns = new TurnBudget();
   readonly #gate = new RoundGate(this.#stopping.signal);
   readonly #abandon = new AbortController();
   readonly #running = new Set<Promise<void>>();
@@ -238,7 +236,6 @@ export class TargetForwarder {
     const { name, sender, settings, now } = this.#options;
     const { claim } = lane;
     await new PartitionForwarder({
-      turns: this.#turns,
       ...lane,
       pace: lane.selection.pace,
       sender,

@@ -3,4 +3,4 @@ export { Backoff, backoffMs, type BackoffPolicy } from './backoff.ts';
 export { type Clock, every, MAX_TIMER_MS, sleep, SYSTEM_CLOCK, WALL_CLOCK } from './clock.ts';
 export { Deadline } from './deadline.ts';
 export { runWithin, withTimeout } from './timeout.ts';
-export { TurnBudget } from './turn-budget.ts';
+export { inTurn } from './turn-budget.ts';

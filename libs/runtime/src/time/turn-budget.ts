@@ -1,30 +1,67 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-const TURN_MS = 5;
+import { type Clock, SYSTEM_CLOCK } from './clock.ts';
 
-/** Lets the process serve requests between the steps of tasks that all have work at the same moment. */
-export class TurnBudget {
-  readonly #now: () => number;
-  #spentMs = 0;
-  #pause: Promise<void> | undefined;
+/** A write takes about five turns of the event loop, so it waits for several of these. */
+const MIN_TURN_MS = 4;
+const MAX_TURN_MS = 16;
 
-  /** @param now a monotonic clock, in ms */
-  constructor(now = (): number => performance.now()) {
-    this.#now = now;
+/**
+ * Long tasks queue for the event loop. The first runs until it waits for something else or has used up the turn, so a
+ * task with many short steps gets as much time as one with a few long ones.
+ */
+class TurnBudget {
+  readonly #clock: Pick<Clock, 'now'>;
+  readonly #waiting: (() => void)[] = [];
+  #leftMs = MIN_TURN_MS;
+  #isServing = false;
+
+  constructor(clock: Pick<Clock, 'now'>) {
+    this.#clock = clock;
   }
 
-  /** Runs a step, at once unless earlier ones have used up this turn. Only its synchronous part counts. */
   async run<Result>(step: () => Result | Promise<Result>): Promise<Result> {
-    while (this.#spentMs > TURN_MS) await (this.#pause ??= this.#giveWay());
-    const startedMs = this.#now();
+    if (this.#leftMs < 0) await new Promise<void>((resume) => this.#waiting.push(resume));
+    const startedMs = this.#clock.now();
     const result = step();
-    this.#spentMs += this.#now() - startedMs;
+    this.#leftMs -= this.#clock.now() - startedMs;
+    if (this.#leftMs < 0 && !this.#isServing) void this.#serve();
     return result;
   }
 
-  async #giveWay(): Promise<void> {
-    await nextTurn();
-    this.#spentMs = 0;
-    this.#pause = undefined;
+  async #serve(): Promise<void> {
+    this.#isServing = true;
+    do {
+      const pausedMs = this.#clock.now();
+      // Node.js runs all that follows from one immediate before the next, although they belong to the same turn.
+      const [first, ...others] = [nextTurn(), ...this.#waiting.slice(1).map(() => nextTurn())];
+      await first;
+      // The tasks get half as long as the other work took, so that a flood of requests does not starve them.
+      this.#leftMs = Math.min(MAX_TURN_MS, Math.max(MIN_TURN_MS, (this.#clock.now() - pausedMs) / 2));
+      this.#waiting.shift()?.();
+      for (const other of others) {
+        await other;
+        if (this.#leftMs >= 0) this.#waiting.shift()?.();
+      }
+    } while (this.#waiting.length > 0 || this.#leftMs < 0);
+    this.#isServing = false;
   }
+}
+
+const budgets = new WeakMap<Pick<Clock, 'now'>, TurnBudget>();
+
+/**
+ * Runs one step of a long task, after giving way to requests if such steps have used up this turn of the event loop.
+ * All tasks on a clock share one budget, because a budget for each partition or service would multiply the wait.
+ * Only the synchronous part of a step counts.
+ *
+ * @param clock monotonic
+ */
+export function inTurn<Result>(
+  step: () => Result | Promise<Result>,
+  clock: Pick<Clock, 'now'> = SYSTEM_CLOCK,
+): Promise<Result> {
+  let budget = budgets.get(clock);
+  if (budget === undefined) budgets.set(clock, (budget = new TurnBudget(clock)));
+  return budget.run(step);
 }

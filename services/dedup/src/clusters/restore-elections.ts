@@ -1,5 +1,6 @@
 import { type Claim, lastRecordBefore, type LogRecord, type RecordReader } from '@tandem/log';
 import type { SettingsScope } from '@tandem/records';
+import { type Clock, inTurn } from '@tandem/runtime/time';
 
 import { ElectionTable } from '../election/election-table.ts';
 import type { ClusterName } from '../replica-record.ts';
@@ -22,6 +23,7 @@ export interface ClaimState {
 export interface TakeOverOptions {
   readonly reader: RecordReader;
   readonly claim: Claim;
+  readonly clock: Clock;
   readonly topics: DedupTopics;
   readonly settings: WorkSettings;
   /** The initial settings for a partition that has none. */
@@ -74,7 +76,7 @@ interface ReplayRange {
   readonly untilMs: number;
 }
 
-interface HeaderReplayOptions extends Pick<TakeOverOptions, 'reader' | 'claim'> {
+interface HeaderReplayOptions extends Pick<TakeOverOptions, 'reader' | 'claim' | 'clock'> {
   readonly state: ClaimState;
   readonly recall: RecordReplayer;
 }
@@ -117,7 +119,7 @@ export class HeaderReplay {
 
   /** Reads from an offset until every range that began along the way has ended. */
   async #read(from: number): Promise<void> {
-    const { reader, claim } = this.#options;
+    const { reader, claim, clock, recall } = this.#options;
     const { topic, partition, signal, position } = claim;
     this.#openRanges(from);
     for await (const batch of reader.read({ topic, partition, from, until: position, signal })) {
@@ -125,7 +127,7 @@ export class HeaderReplay {
         this.#clockMs = Math.max(this.#clockMs, record.timestampMs);
         this.#openRanges(record.offset);
         if (this.#clockMs >= this.#untilMs) return;
-        this.#options.recall(record, this.#clockMs, this.#isOpen);
+        await inTurn(() => recall(record, this.#clockMs, this.#isOpen), clock);
       }
     }
     signal.throwIfAborted();

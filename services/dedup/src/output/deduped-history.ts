@@ -9,6 +9,7 @@ import {
 import { SeriesTable } from '@tandem/prometheus/series';
 import { decodeDedupedHeaders, type DedupedHeaders, isWatermark, watermarkOf } from '@tandem/records';
 import { inflate, observe, type SeriesTracker, throwIfNoMemory } from '@tandem/remote-write';
+import { type Clock, inTurn } from '@tandem/runtime/time';
 
 import { isFarAhead } from '../election/clock-ahead.ts';
 import { keyText } from '../replica-record.ts';
@@ -21,6 +22,7 @@ interface HistoryOptions {
   readonly reader: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt'>;
   /** The partition of `deduped`. */
   readonly source: PartitionSource;
+  readonly clock: Clock;
   readonly replayWindowMs: number;
   readonly watermark: WatermarkSettings;
   readonly maxDecodedBytes: number;
@@ -161,14 +163,15 @@ export class DedupedHistory {
     end: number,
     visit: (record: LogRecord, headers: DedupedHeaders) => 'enough' | undefined,
   ): Promise<boolean> {
-    const { reader, source, onUnreadable } = this.#options;
-    for await (const batch of reader.read({ ...source, from, until: end })) {
-      for (const record of batch.records) {
-        if (isWatermark(record.headers)) continue;
-        const decoded = decodeDedupedHeaders(record.headers);
-        if (!decoded.ok) onUnreadable(record.offset, decoded.problem);
-        else if (visit(record, decoded.headers) === 'enough') return true;
-      }
+    const { reader, source, clock, onUnreadable } = this.#options;
+    const isEnough = (record: LogRecord): boolean => {
+      if (isWatermark(record.headers)) return false;
+      const decoded = decodeDedupedHeaders(record.headers);
+      if (!decoded.ok) onUnreadable(record.offset, decoded.problem);
+      return decoded.ok && visit(record, decoded.headers) === 'enough';
+    };
+    for await (const { records } of reader.read({ ...source, from, until: end })) {
+      for (const record of records) if (await inTurn(() => isEnough(record), clock)) return true;
     }
     source.signal.throwIfAborted();
     return false;

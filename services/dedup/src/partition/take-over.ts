@@ -20,7 +20,7 @@ import type { PartitionState } from './partition-state.ts';
  * `samples`, and the series index comes from `deduped`. The claim has fenced the previous owner, so nothing is missed.
  */
 export async function takeOver(options: TakeOverOptions, external: ExternalStreams): Promise<PartitionState> {
-  const { reader, claim, topics, settings, onUnreadable } = options;
+  const { reader, claim, topics, settings, clock, onUnreadable } = options;
   const { partition, signal } = claim;
   const { state: claimState, clusters, senders, checkpoints } = await restoreElections(options, 'samples', external);
   const { elections } = claimState;
@@ -45,11 +45,12 @@ export async function takeOver(options: TakeOverOptions, external: ExternalStrea
     if (externalId !== undefined || hasSlot(elections.get(streamId), judged.replica))
       stream?.watch.observe(headers, clockMs, stream.elected?.replica);
   };
-  await new HeaderReplay({ reader, claim, state: claimState, recall }, allCheckpoints).run();
+  await new HeaderReplay({ reader, claim, clock, state: claimState, recall }, allCheckpoints).run();
 
   const history = new DedupedHistory({
     reader,
     source: { topic: topics.deduped, partition, signal },
+    clock,
     replayWindowMs: settings.replayWindowMs,
     watermark: settings.watermark,
     maxDecodedBytes: settings.maxDecodedBytes,

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { createMetrics } from '@tandem/runtime/telemetry';
+import { SYSTEM_CLOCK } from '@tandem/runtime/time';
 
 import type { ElectionSettings } from '../../src/election/settings.ts';
 import {
@@ -12,6 +13,7 @@ import {
   T0,
   type TestRequest,
   TOPICS,
+  waitFor,
 } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage } from '../support/simulated-log.ts';
@@ -46,6 +48,25 @@ const fromA = (at: number, seconds = at, series = 'x'): TestRequest => ({
 const fromB = (at: number): TestRequest => ({ at, replica: 'b', samples: [['x', at]] });
 
 describe('partition takeover', () => {
+  test('gives way between the records of both topics that it reads again', async () => {
+    const storage = new SimulatedStorage();
+    const requests = Array.from({ length: 30 }, (_, index) => fromA(0, 0, `x${index}`));
+    await process(storage, requests);
+    // By this clock, every record takes longer than a turn of the event loop may.
+    let nowMs = 0;
+    const clock = { ...SYSTEM_CLOCK, now: () => (nowMs += 20) };
+    const metrics = createMetrics({ version: 'test', processMetrics: false });
+    const service = createInstance({ log: new SimulatedLog(storage), leases: new ScriptedLeases(), metrics, clock });
+    await service.start(new AbortController().signal);
+    let turns = 0;
+    await waitFor(async () => {
+      turns++;
+      return (await metrics.render()).includes('take_over_duration_seconds_count 1');
+    }, 'the takeover');
+    await service.stop();
+    expect(turns).toBeGreaterThan(1.5 * requests.length);
+  });
+
   test('keeps the elected replica', async () => {
     const storage = new SimulatedStorage();
     await process(storage, [fromA(0)]);

@@ -12,6 +12,7 @@ import {
 } from '@tandem/records';
 import { compress, decode, decompress, encode } from '@tandem/remote-write';
 import { createMetrics, type Logger, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import type { Clock } from '@tandem/runtime/time';
 
 import { createDedup, type DedupService, type DedupSettings, dedupTopics } from '../../src/index.ts';
 import { CountingClock } from './counting-clock.ts';
@@ -171,6 +172,7 @@ export function emittedByCluster(storage: SimulatedStorage): ReadonlyMap<string,
 }
 
 export interface InstanceOptions {
+  readonly clock?: Clock;
   readonly log: SimulatedLog;
   readonly leases: LeaseStore;
   readonly settings?: DedupSettings;
@@ -200,7 +202,7 @@ export function createInstance({
     instance,
     logger: more.logger ?? NO_LOGGER,
     metrics: more.metrics ?? createMetrics({ version: 'test', processMetrics: false }),
-    clock: new CountingClock(),
+    clock: more.clock ?? new CountingClock(),
     now: more.now ?? tick,
   });
 }

@@ -1,6 +1,6 @@
 import type { LogRecord } from '@tandem/log';
 import { HEADER } from '@tandem/records';
-import type { TurnBudget } from '@tandem/runtime/time';
+import { inTurn } from '@tandem/runtime/time';
 
 import type { Target } from '../config/target.ts';
 import type { DeliveryOptions, DeliverySignals, Sender } from '../delivery.ts';
@@ -27,8 +27,6 @@ export interface RoundSenderOptions extends DeliverySignals {
   readonly limits: TargetLimits;
   readonly preparer: Preparer;
   readonly observer: PartitionObserver;
-  /** A backlog or a wide rule gives every partition a large round at once, which must not hold up the process. */
-  readonly turns: TurnBudget;
   readonly pace?: Pace | undefined;
   readonly watch?: Pick<TenantWatch, 'failed' | 'settled'>;
   /** Wall clock, Unix ms. */
@@ -100,7 +98,7 @@ export class RoundSender {
    * @throws {InterruptedError}
    */
   async send({ claimedAt, inherited, onTaken, commit }: RoundContext): Promise<Round> {
-    const { preparer, limits, observer, target, stopping, abandon, turns, now } = this.#options;
+    const { preparer, limits, observer, target, stopping, abandon, now } = this.#options;
     const { max } = this.#shards;
     const round = new Round(preparer, inherited);
     const { pieces, metadata } = await this.#take(round);
@@ -144,14 +142,13 @@ export class RoundSender {
         delivery,
         limits,
         observer,
-        turns,
         mayBeRepeated,
         maxShards: max,
         budget: this.#budget,
       };
     };
     const groups = this.#byTenant(pieces);
-    const shards = await this.#shards.assign(groups, limits.request, turns);
+    const shards = await this.#shards.assign(groups, limits.request);
     observer.setShards(Math.min(max, shards.length));
     const width = Math.max(1, Math.floor(max / shards.length));
     this.#expireRefused();
@@ -178,7 +175,7 @@ export class RoundSender {
   }
 
   async #take(round: Round): Promise<{ readonly pieces: Piece[]; readonly metadata: Piece[] }> {
-    const { turns, limits } = this.#options;
+    const { limits } = this.#options;
     const { protocol } = limits;
     const available = Math.min(MAX_RECORDS, this.#backlog.length);
     const capacity = this.#capacity;
@@ -191,7 +188,8 @@ export class RoundSender {
       if (count > 0 && !fits(add(size, first), capacity)) break;
       if (count > 0 && this.#options.pace?.holds(first.record) === true) break;
       this.#backlog.shift();
-      const prepared = await turns.run(() => round.add(first.record, protocol));
+      // A backlog or a wide rule gives every partition a large round at once, which must not hold up the process.
+      const prepared = await inTurn(() => round.add(first.record, protocol));
       for (const piece of prepared) (piece.isMetadata === true ? metadata : pieces).push(piece);
       size = add(size, sizeOf(prepared));
     }

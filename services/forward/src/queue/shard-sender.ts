@@ -1,5 +1,5 @@
 import type { LogRecord } from '@tandem/log';
-import type { TurnBudget } from '@tandem/runtime/time';
+import { inTurn } from '@tandem/runtime/time';
 
 import { deliver, type DeliveryOptions } from '../delivery.ts';
 import type { PartitionObserver } from '../observer.ts';
@@ -23,7 +23,6 @@ export interface ShardSenderOptions {
   /** Whether the partition's previous owner may have sent a record, in up to `maxShards` shards. */
   readonly mayBeRepeated: (record: LogRecord) => boolean;
   readonly maxShards: number;
-  readonly turns: TurnBudget;
   /** The requests that a search may have in flight. */
   readonly width: number;
   /** Its series are withheld from the requests, and it learns those that a search isolates. */
@@ -198,12 +197,12 @@ export class ShardSender {
 
   /** Returns a setback if smaller requests might succeed. Otherwise the pieces are settled. */
   async #request(pieces: readonly Piece[]): Promise<Setback | undefined> {
-    const { round, checkpoint, delivery, limits, budget, observer, turns } = this.#options;
+    const { round, checkpoint, delivery, limits, budget, observer } = this.#options;
     if (limits.protocol === 'v1' && pieces.some(({ protocol }) => protocol === 'v2')) {
       await this.send(pieces.flatMap((piece) => (piece.protocol === 'v1' ? piece : round.toV1(piece))));
       return undefined;
     }
-    const body = await turns.run(() => join(pieces));
+    const body = await inTurn(() => join(pieces));
     if (body === undefined) {
       const { samples } = sizeOf(pieces);
       return { ...unexplained({ samples }, 'a body is damaged'), kind: 'rolled-back', missing: samples };

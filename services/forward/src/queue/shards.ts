@@ -1,4 +1,4 @@
-import type { TurnBudget } from '@tandem/runtime/time';
+import { inTurn } from '@tandem/runtime/time';
 
 import type { QueueSettings } from '../config/queue.ts';
 import { shardsOf } from './divide.ts';
@@ -51,16 +51,12 @@ export class Shards {
   }
 
   /** Divides each group of a round into as few shards as hold it. Groups never share a shard. */
-  async assign(
-    groups: readonly (readonly Piece[])[],
-    request: Size,
-    turns: TurnBudget,
-  ): Promise<readonly (readonly Piece[])[]> {
+  async assign(groups: readonly (readonly Piece[])[], request: Size): Promise<readonly (readonly Piece[])[]> {
     this.#used = this.#countFor(groups.flat(), request);
     const shards: (readonly Piece[])[] = [];
     for (const pieces of groups) {
       const count = this.#countFor(pieces, request);
-      shards.push(...(count === 1 ? [pieces] : await this.#divide(pieces, count, turns)));
+      shards.push(...(count === 1 ? [pieces] : await this.#divide(pieces, count)));
     }
     return shards;
   }
@@ -73,10 +69,10 @@ export class Shards {
     return count;
   }
 
-  async #divide(pieces: readonly Piece[], count: number, turns: TurnBudget): Promise<readonly (readonly Piece[])[]> {
+  async #divide(pieces: readonly Piece[], count: number): Promise<readonly (readonly Piece[])[]> {
     const shards = Array.from({ length: count }, (): Piece[] => []);
     for (const piece of pieces) {
-      const parts = await turns.run(() => shardsOf(piece, count));
+      const parts = await inTurn(() => shardsOf(piece, count));
       if (parts.length === 0) shards[0]?.push(piece);
       // Even a single part replaces the piece, because only the part tells progress its shard.
       for (const part of parts) shards[part.index]?.push(part);

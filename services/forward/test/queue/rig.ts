@@ -1,3 +1,5 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
 import { afterEach, beforeEach, jest } from '@jest/globals';
 import type { Claim, JoinRequest, LogRecord, OutgoingRecord, ReadRequest, RecordBatch } from '@tandem/log';
 import { encodeDedupedHeaders, HEADER, type Reject, rejectRecord } from '@tandem/records';
@@ -16,7 +18,9 @@ export const V2 = { protobuf_message: 'io.prometheus.write.v2.Request' };
 export const SOURCE = { topic: 'deduped', partition: 0 };
 
 export function useFakeClock(): void {
-  beforeEach(() => {
+  beforeEach(async () => {
+    // An earlier test on the real clock may have used up this turn of the event loop.
+    await nextTurn();
     jest.useFakeTimers({ doNotFake: ['nextTick'] });
   });
   afterEach(() => {

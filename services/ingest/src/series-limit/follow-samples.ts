@@ -1,9 +1,8 @@
 import { setMaxListeners } from 'node:events';
-import { setImmediate } from 'node:timers/promises';
 
 import { lastRecordBefore, type LogRecord, type PartitionSource, type RecordReader } from '@tandem/log';
 import type { Logger } from '@tandem/runtime/telemetry';
-import { type Clock, sleep } from '@tandem/runtime/time';
+import { type Clock, inTurn, sleep } from '@tandem/runtime/time';
 
 import { ACTIVE_MS } from './active-series.ts';
 
@@ -13,8 +12,7 @@ export interface Following {
   readonly logger: Logger;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** Returns whether the record took any work. */
-  readonly apply: (record: LogRecord, isPast: boolean) => boolean;
+  readonly apply: (record: LogRecord, isPast: boolean) => void;
 }
 
 const RETRY_MS = 1000;
@@ -28,7 +26,7 @@ export async function followSamples(following: Following): Promise<void> {
 }
 
 /** Applies the records of all partitions in the order of their times, so that series expire as they did. */
-async function readPast({ log, topic, signal: stopping, apply }: Following): Promise<readonly number[]> {
+async function readPast({ log, topic, clock, signal: stopping, apply }: Following): Promise<readonly number[]> {
   const done = new AbortController();
   const signal = AbortSignal.any([stopping, done.signal]);
   setMaxListeners(Infinity, signal);
@@ -42,8 +40,9 @@ async function readPast({ log, topic, signal: stopping, apply }: Following): Pro
     const cursors = await Promise.all(Array.from({ length: await log.partitions(topic) }, open));
     for (;;) {
       const earliest = cursors.reduce((a, b) => (timeOf(b) < timeOf(a) ? b : a));
-      if (earliest.next === undefined || signal.aborted) return cursors.map(({ end }) => end);
-      if (apply(earliest.next, true)) await setImmediate();
+      const record = earliest.next;
+      if (record === undefined || signal.aborted) return cursors.map(({ end }) => end);
+      await inTurn(() => apply(record, true), clock);
       earliest.next = (await earliest.records.next()).value;
     }
   } finally {
@@ -73,11 +72,11 @@ async function* recentRecords(
 }
 
 function followPartition(following: Following, partition: number, from: number): Promise<void> {
-  const { log, topic, signal, apply } = following;
+  const { log, topic, clock, signal, apply } = following;
   let next = from;
   return retried(following, async () => {
     for await (const { records, nextOffset } of log.read({ topic, partition, signal, from: next })) {
-      for (const record of records) if (apply(record, false)) await setImmediate();
+      for (const record of records) await inTurn(() => apply(record, false), clock);
       next = nextOffset;
     }
   });

@@ -131,11 +131,10 @@ export class SeriesLimit implements Component {
   }
 
   /** What is in the log is active, whatever the limit. */
-  #learn(record: LogRecord, isPast: boolean): boolean {
+  #learn(record: LogRecord, isPast: boolean): void {
     const headers = headersOf(record);
-    if (headers === undefined || this.#capsOf(headers.tenant) === undefined) return false;
+    if (headers === undefined || this.#capsOf(headers.tenant) === undefined) return;
     this.#admit(record, headers, NO_CAPS, isPast ? record.timestampMs : undefined);
-    return true;
   }
 
   /** Selects the series for which there is room at a time, Unix ms. */

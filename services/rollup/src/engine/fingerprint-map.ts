@@ -59,15 +59,20 @@ export class FingerprintMap {
     this.#lastHit = at;
   }
 
-  /** Removes the series whose id satisfies the predicate, which is called once per series in insertion order. */
-  prune(shouldRemove: (id: number) => boolean): void {
+  /**
+   * Removes the series whose id satisfies the predicate, which is called once per series in insertion order. `from`
+   * and `to` limit it to some places in that order. Returns whether there are later ones.
+   */
+  prune(shouldRemove: (id: number) => boolean, from = 0, to = Infinity): boolean {
     const entries = this.#entries;
-    for (let at = 0; at < this.#end; at += WORDS) {
+    const end = Math.min(this.#end, to * WORDS);
+    for (let at = from * WORDS; at < end; at += WORDS) {
       const id = entries[at + 2] ?? REMOVED;
       if (id === REMOVED || !shouldRemove(id)) continue;
       entries[at + 2] = REMOVED;
       this.#size--;
     }
+    return end < this.#end;
   }
 
   /** Returns the fingerprint's slot, or the empty slot where it belongs. */

@@ -1,5 +1,3 @@
-import { setImmediate } from 'node:timers/promises';
-
 import {
   type ExpositionFormat,
   type ExpositionWriter,
@@ -11,6 +9,7 @@ import { hasCustomBuckets } from '@tandem/prometheus/histogram';
 import { formatProblem, METRIC_NAME, parseSelector, type Selector } from '@tandem/prometheus/promql';
 import { compareText, type Label, type Matcher, patternSizeProblem } from '@tandem/prometheus/series';
 import type { HttpRequest, HttpResponse, ReadinessCheck, Route } from '@tandem/runtime/server';
+import { inTurn } from '@tandem/runtime/time';
 
 import { labelValue } from '../engine/grouping.ts';
 import type { FederationSettings } from '../settings.ts';
@@ -170,25 +169,22 @@ function typeOf(value: WrittenSample['value'], entry: MetricMetadata | undefined
   return value.resetHint === 'gauge' ? 'gaugehistogram' : 'histogram';
 }
 
-/** The longest time that a response may block the event loop. */
-const SLICE_MS = 10;
+/** A series takes too little time to read the clock for each. */
+const STEPS_PER_SLICE = 32;
 
-/** Runs steps and periodically yields to the event loop. Returns false on a timeout or an abort. */
+/** Runs steps, and gives way to other work in between. Returns false on a timeout or an abort. */
 async function runInSlices(
   steps: Iterable<unknown>,
   timeoutMs: number,
   signal: AbortSignal,
   now: () => number,
 ): Promise<boolean> {
-  let sliceMs = now();
-  const deadlineMs = sliceMs + timeoutMs;
+  const deadlineMs = now() + timeoutMs;
   const remaining = steps[Symbol.iterator]();
-  while (remaining.next().done !== true) {
-    const nowMs = now();
-    if (nowMs < sliceMs + SLICE_MS) continue;
-    if (nowMs >= deadlineMs || signal.aborted) return false;
-    await setImmediate();
-    sliceMs = now();
-  }
-  return true;
+  const isDone = (): boolean => {
+    for (let step = 0; step < STEPS_PER_SLICE; step++) if (remaining.next().done === true) return true;
+    return false;
+  };
+  while (now() < deadlineMs && !signal.aborted) if (await inTurn(isDone)) return true;
+  return false;
 }

@@ -77,7 +77,7 @@ export function createFederation({ log, settings, rules, logger, metrics, now }:
     readiness,
     start() {
       reader.start();
-      stopEvicting = every(EVICT_INTERVAL_MS, () => samples.evict());
+      stopEvicting = every(EVICT_INTERVAL_MS, () => void samples.evict());
       return Promise.resolve();
     },
     async stop() {

@@ -3,6 +3,7 @@ import { type FloatHistogram, fromMessage } from '@tandem/prometheus/histogram';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Fingerprint, Label } from '@tandem/prometheus/series';
 import type { SampleReader } from '@tandem/remote-write';
+import { inTurn } from '@tandem/runtime/time';
 
 import { FingerprintMap } from '../engine/fingerprint-map.ts';
 import { labelValue } from '../engine/grouping.ts';
@@ -38,6 +39,7 @@ interface TenantSeries {
 /** The return values of `SampleReader.series`. */
 const ACCEPTED = 0;
 const SKIPPED = -1;
+const SERIES_PER_STEP = 4096;
 const NO_SERIES: ReadonlyMap<string, ReadonlySet<CachedSeries>> = new Map();
 
 /**
@@ -83,11 +85,11 @@ export class NewestSamples {
     if (problem !== undefined) observer.unreadable(problem);
   }
 
-  /** Evicts series that have no sample within the lookback. */
-  evict(): void {
+  /** Evicts series that have no sample within the lookback. One that moves in its table meanwhile goes next time. */
+  async evict(): Promise<void> {
     const oldestMs = this.#options.now() - this.#options.lookbackMs;
     for (const [tenant, { byFingerprint, all, free, byMetric }] of this.#tenants) {
-      byFingerprint.prune((index) => {
+      const remove = (index: number): boolean => {
         const series = all[index];
         if (series === undefined || series.lastMs >= oldestMs) return false;
         all[index] = undefined;
@@ -97,8 +99,10 @@ export class NewestSamples {
         if (others?.size === 0) byMetric.delete(series.metric);
         this.#size--;
         return true;
-      });
-      if (byFingerprint.size === 0) this.#tenants.delete(tenant);
+      };
+      let from = 0;
+      while (await inTurn(() => byFingerprint.prune(remove, from, (from += SERIES_PER_STEP))));
+      if (this.#tenants.get(tenant)?.byFingerprint.size === 0) this.#tenants.delete(tenant);
     }
   }
 

@@ -1,5 +1,5 @@
 import type { LogRecord, ReadRequest, RecordReader } from '@tandem/log';
-import { sleep, TurnBudget } from '@tandem/runtime/time';
+import { inTurn, sleep } from '@tandem/runtime/time';
 
 interface TopicFollowerOptions {
   readonly log: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>;
@@ -20,7 +20,6 @@ export class TopicFollower {
   readonly #stopping = new AbortController();
   /** Partitions that have been read to their end. */
   readonly #complete = new Set<number>();
-  readonly #turns = new TurnBudget();
   #partitions: number | undefined;
   #running: Promise<unknown> = Promise.resolve();
 
@@ -63,12 +62,12 @@ export class TopicFollower {
     });
   }
 
-  /** Returns the offset to resume from. All partitions give way together, since a wide rule writes to all at once. */
+  /** Returns the offset to resume from. */
   async #read(request: ReadRequest): Promise<number> {
     const { log, take } = this.#options;
     let next = request.from;
     for await (const { records, nextOffset } of log.read(request)) {
-      for (const record of records) await this.#turns.run(() => take(record, request.partition));
+      for (const record of records) await inTurn(() => take(record, request.partition));
       next = nextOffset;
     }
     return next;

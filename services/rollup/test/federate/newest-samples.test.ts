@@ -13,7 +13,7 @@ function recordOf(job: string, timeMs: number): LogRecord {
   return { offset: 0, timestampMs: timeMs, key, value, headers };
 }
 
-test('series that are silent for the lookback go, and make room for others', () => {
+test('series that are silent for the lookback go, and make room for others', async () => {
   let nowMs = LOOKBACK_MS;
   let refused = 0;
   const samples = new NewestSamples({
@@ -33,15 +33,34 @@ test('series that are silent for the lookback go, and make room for others', () 
   samples.addRecord(recordOf('a', 1));
   samples.addRecord(recordOf('b', nowMs));
   samples.addRecord(recordOf('c', nowMs));
-  samples.evict();
+  await samples.evict();
   expect([jobs(), refused]).toEqual([['a', 'b'], 1]);
 
   nowMs += 2;
-  samples.evict();
+  await samples.evict();
   samples.addRecord(recordOf('c', nowMs));
   expect([jobs(), refused]).toEqual([['b', 'c'], 1]);
 
   nowMs += LOOKBACK_MS + 1;
-  samples.evict();
+  await samples.evict();
   expect([samples.size, samples.of('anonymous').size]).toEqual([0, 0]);
+});
+
+test('an eviction works in steps, and reaches every series', async () => {
+  const series = Array.from({ length: 5000 }, (_, job) => seriesOf({ __name__: 'up', job: String(job) }, [[1, 1]]));
+  const { key, value, headers = {} } = bodyRecord(series, { topic: 'rollups', partition: 0, receivedAtMs: 1 });
+  let nowMs = 1;
+  const samples = new NewestSamples({
+    lookbackMs: LOOKBACK_MS,
+    maxSeries: series.length,
+    maxDecodedBytes: 1 << 20,
+    now: () => nowMs,
+    observer: { refused: () => undefined, unreadable: () => undefined },
+  });
+  samples.addRecord({ offset: 0, timestampMs: 1, key, value, headers });
+  nowMs += LOOKBACK_MS + 1;
+  const evicting = samples.evict();
+  expect(samples.size).toBeGreaterThan(0);
+  await evicting;
+  expect(samples.size).toBe(0);
 });

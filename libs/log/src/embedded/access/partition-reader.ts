@@ -1,4 +1,5 @@
 import { freeBuffers } from '@tandem/runtime/buffers';
+import { inTurn } from '@tandem/runtime/time';
 
 import type { TopicPartition } from '../../assignment.ts';
 import { LogError } from '../../log-error.ts';
@@ -15,6 +16,11 @@ import { type Handover, Inbox } from './handover.ts';
 import { checkedKey, topicOf } from './topic-catalogue.ts';
 
 const DEFAULT_BATCH_BYTES = 4 * 1_048_576;
+/**
+ * A batch of this size is read at once, whereas a larger one takes turns with other long work. The first batch of a read
+ * is never larger, so a look-up does not queue, and partitions that start together do not hold up the event loop.
+ */
+const SMALL_BATCH_BYTES = 262_144;
 /** A topic with few records has some in thousands of segments, and a batch holds up the event loop. */
 const MAX_BATCH_SEGMENTS = 32;
 
@@ -66,7 +72,8 @@ export class PartitionReader {
           continue;
         }
         const shared = this.#fromMemory(inbox, request, next, until);
-        const batch = shared ?? (await this.#fromFiles(request, next, until));
+        const batch = shared ?? (await this.#fromFiles(request, next, until, signal));
+        if (batch === undefined) return;
         next = batch.nextOffset;
         inbox.advance(next);
         if (batch.records.length > 0 || batch.lostFrom !== undefined || batch.isCompacted === true) yield batch;
@@ -98,10 +105,20 @@ export class PartitionReader {
     return { topic, partition, records, nextOffset: from + records.length, end: this.#end(inbox) };
   }
 
-  async #fromFiles(request: ReadRequest, from: number, until: number): Promise<RecordBatch> {
-    const { topic, partition } = request;
+  /** Returns `undefined` if the signal aborts while the read waits for its turn. */
+  async #fromFiles(
+    request: ReadRequest,
+    from: number,
+    until: number,
+    signal: AbortSignal,
+  ): Promise<RecordBatch | undefined> {
+    const { topic, partition, maxBatchBytes = DEFAULT_BATCH_BYTES } = request;
     const { journal, damage } = this.#options;
-    const found = await journal.reading(() => this.#readRecords(request, from, until));
+    const maxBytes = from === request.from ? Math.min(maxBatchBytes, SMALL_BATCH_BYTES) : maxBatchBytes;
+    const read = (): Promise<StoredRecords> | undefined =>
+      signal.aborted ? undefined : journal.reading(() => this.#readRecords(request, from, until, maxBytes));
+    const found = await (maxBytes > SMALL_BATCH_BYTES ? inTurn(read) : read());
+    if (found === undefined) return undefined;
     const { records, damaged, nextOffset, end } = found;
     damage.reportRecords(damaged);
     const first = records[0]?.offset ?? nextOffset;
@@ -120,7 +137,7 @@ export class PartitionReader {
   }
 
   /** Whatever is lost comes before the first record, so the batch ends where the next loss begins. */
-  #readRecords(request: ReadRequest, from: number, until: number): StoredRecords {
+  #readRecords(request: ReadRequest, from: number, until: number, maxBytes: number): StoredRecords {
     const { journal, isExpired } = this.#options;
     const { contents } = journal;
     const { start, end } = this.bounds(request);
@@ -142,7 +159,7 @@ export class PartitionReader {
       }
       bytes += entry.length;
       segments.add(entry.segment);
-      const isOver = bytes > (request.maxBatchBytes ?? DEFAULT_BATCH_BYTES) || segments.size > MAX_BATCH_SEGMENTS;
+      const isOver = bytes > maxBytes || segments.size > MAX_BATCH_SEGMENTS;
       const isFull = isOver && records.length + damaged.length > 0;
       const stored = isFull ? undefined : entry.segment.read(entry);
       if (stored !== undefined) records.push(decodeRecord(stored, offset, entry.timeMs));

@@ -101,3 +101,10 @@ test('a record that compaction has removed is not read', async () => {
   await append([Buffer.from('old'), Buffer.from('new')], 'compacted');
   expect((await next()).map(({ offset }) => offset)).toEqual([2]);
 });
+
+test('a read of a backlog begins with a small batch, and goes on with large ones', async () => {
+  await append(Array.from({ length: 12 }, () => Buffer.alloc(100_000)));
+  const sizes: number[] = [];
+  for await (const { records } of log.read({ topic, partition: 0, from: 0, until: 12 })) sizes.push(records.length);
+  expect(sizes).toEqual([2, 10]);
+});

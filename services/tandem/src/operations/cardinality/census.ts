@@ -1,9 +1,8 @@
-import { setImmediate } from 'node:timers/promises';
-
 import type { LogRecord, RecordReader } from '@tandem/log';
 import { fingerprintOf, type Label, SeriesTable } from '@tandem/prometheus/series';
 import { decodeDedupedHeaders, isBody } from '@tandem/records';
 import { inflate, readSamples, type SampleReader } from '@tandem/remote-write';
+import { inTurn } from '@tandem/runtime/time';
 
 /** What is counted. Without a tenant or a cluster, all of them are. */
 export interface Scope {
@@ -59,25 +58,23 @@ export class Census {
         for (const record of records) {
           if (this.isCutShort) return this;
           // The console counts in the process that takes the writes.
-          if (this.#count(record)) await setImmediate();
+          await inTurn(() => this.#count(record));
         }
       }
     }
     return this;
   }
 
-  /** Returns whether it has decoded the record. */
-  #count({ headers, value }: LogRecord): boolean {
+  #count({ headers, value }: LogRecord): void {
     const decoded = isBody(headers) && value !== null ? decodeDedupedHeaders(headers) : undefined;
     if (decoded?.ok === false) this.unreadable++;
-    if (decoded?.ok !== true || value === null) return false;
+    if (decoded?.ok !== true || value === null) return;
     const { tenant, pair, protocol } = decoded.headers;
     const scope = this.#source;
-    if ((scope.tenant ?? tenant) !== tenant || (scope.cluster ?? pair?.cluster) !== pair?.cluster) return false;
+    if ((scope.tenant ?? tenant) !== tenant || (scope.cluster ?? pair?.cluster) !== pair?.cluster) return;
     const reader = this.#readerOf(`${tenant}/${pair?.cluster ?? ''}`);
     const read = inflate(value, MAX_BODY_BYTES, (data) => readSamples(protocol === '1.0' ? 'v1' : 'v2', data, reader));
     if (!read.ok || !read.value.ok) this.unreadable++;
-    return true;
   }
 
   #readerOf(cluster: string): SampleReader {
