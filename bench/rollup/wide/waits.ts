@@ -20,18 +20,24 @@ interface Wait {
   readonly workMs: number;
 }
 
+interface Row {
+  readonly series: number;
+  readonly during: 'replay' | 'rule';
+  readonly load: number;
+  readonly waits: readonly Wait[];
+}
+
 /** The contents of `results/requests-beside-a-wide-rule.json`. */
 export interface WaitsResult {
   readonly benchmark: 'rollup-waits';
   readonly environment: Environment;
-  readonly sizes: readonly { readonly series: number; readonly load: number; readonly waits: readonly Wait[] }[];
+  readonly rows: readonly Row[];
 }
 
 const INTERVAL_MS = 20_000;
 const EVALUATIONS = 2;
 const PROBE_MS = 50;
-/** Forward needs most of a minute to relabel a million new series. */
-const TIMEOUT_MS = 900_000;
+const TIMEOUT_MS = 300_000;
 const PROBE = { metric: 'probe', cluster: 'probe', replica: 'a' };
 
 const REQUESTS: Readonly<Record<string, (url: string) => Promise<void>>> = {
@@ -42,16 +48,17 @@ const REQUESTS: Readonly<Record<string, (url: string) => Promise<void>>> = {
 
 /** Measures how long `tandem up` lets requests wait while it evaluates a wide rule and forwards the results. */
 export async function benchWaits(counts: readonly number[], report: (line: string) => void): Promise<WaitsResult> {
-  const sizes: WaitsResult['sizes'][number][] = [];
+  const rows: Row[] = [];
   for (const series of counts) {
-    const waits = await run(new Scrapes('v1', { series, scrapeMs: 0, metric: METRIC }));
-    report(`${series} results: ${waits.map((wait) => `${wait.request} ${cellOf(wait)}`).join(', ')}`);
-    sizes.push({ series, load: loadavg()[0] ?? 0, waits });
+    await run(new Scrapes('v1', { series, scrapeMs: 0, metric: METRIC }), (during, waits) => {
+      report(`${series} series, ${during}: ${waits.map((wait) => `${wait.request} ${cellOf(wait)}`).join(', ')}`);
+      rows.push({ series, during, load: loadavg()[0] ?? 0, waits });
+    });
   }
-  return { benchmark: 'rollup-waits', environment: { ...(await describeEnvironment()), pinned: false }, sizes };
+  return { benchmark: 'rollup-waits', environment: { ...(await describeEnvironment()), pinned: false }, rows };
 }
 
-async function run(scrapes: Scrapes): Promise<readonly Wait[]> {
+async function run(scrapes: Scrapes, add: (during: Row['during'], waits: readonly Wait[]) => void): Promise<void> {
   const { series } = scrapes.shape;
   const dir = tempDir('bench-waits');
   const file = join(dir.path, RULE_FILE);
@@ -72,8 +79,14 @@ async function run(scrapes: Scrapes): Promise<readonly Wait[]> {
     }
     await untilForwarded(series);
     await writeFile(file, ruleFile(INTERVAL_MS));
-    process.kill(peer.process.pid, 'SIGHUP');
-    return await probeDuring(peer, untilForwarded((1 + EVALUATIONS) * series));
+    // Unlike a reload, a restart begins to evaluate at once, and has every service read the log again.
+    await peer.stop();
+    peer = await launchTandem({ command: 'up', config: configOf(sink), dir: dir.path });
+    // A sample of the same sender comes through only once dedup has replayed its partition.
+    await postOrThrow(`${peer.url}/api/v1/write`, scrapes.body(0, 1, Date.now()).value);
+    const delivered = series + series / scrapes.bodies;
+    add('replay', await probeDuring(peer, untilForwarded(delivered)));
+    add('rule', await probeDuring(peer, untilForwarded(delivered + EVALUATIONS * series)));
   } finally {
     await peer?.stop();
     await sink.stop();
@@ -122,13 +135,16 @@ async function get(url: string): Promise<void> {
   if (!response.ok) throw new Error(`cannot get ${url}: ${response.status}`);
 }
 
-export function renderWaits({ sizes }: WaitsResult): readonly string[] {
-  const rows = sizes.map(({ series, load, waits }) => [String(series), ...waits.map(cellOf), load.toFixed(0)]);
+export function renderWaits({ rows }: WaitsResult): readonly string[] {
   return [
-    `\`npm run bench -- rollup --parts=waits\` has \`tandem up\` record \`${EXPRESSION}\` ${EVALUATIONS} times, and relabel and
-forward the results. The table has the longest wait of each request in ms, and in brackets the most that the main thread
-worked during one.`,
-    table(['results', ...Object.keys(REQUESTS), 'load average'], rows),
+    `\`npm run bench -- rollup --parts=waits\` restarts \`tandem up\` with a scrape in its log and the rule
+\`${EXPRESSION}\`. The replay lasts from the start until a new sample is forwarded. The rule is then recorded
+${EVALUATIONS} times, and forward relabels and sends the results. The table has the longest wait of each request in ms, and in
+brackets the most that the main thread worked during one.`,
+    table(
+      ['series, work', ...Object.keys(REQUESTS), 'load average'],
+      rows.map(({ series, during, load, waits }) => [`${series}, ${during}`, ...waits.map(cellOf), load.toFixed(0)]),
+    ),
   ];
 }
 
