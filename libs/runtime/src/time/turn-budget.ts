@@ -2,8 +2,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { type Clock, SYSTEM_CLOCK } from './clock.ts';
 
-/** A write takes about five turns of the event loop, so it waits for several of these. */
-const MIN_TURN_MS = 4;
+/** A write takes several turns of the event loop, and a turn costs next to nothing, so they are short. */
+const MIN_TURN_MS = 1;
 const MAX_TURN_MS = 16;
 
 /**
@@ -36,8 +36,8 @@ class TurnBudget {
       // Node.js runs all that follows from one immediate before the next, although they belong to the same turn.
       const [first, ...others] = [nextTurn(), ...this.#waiting.slice(1).map(() => nextTurn())];
       await first;
-      // The tasks get half as long as the other work took, so that a flood of requests does not starve them.
-      this.#leftMs = Math.min(MAX_TURN_MS, Math.max(MIN_TURN_MS, (this.#clock.now() - pausedMs) / 2));
+      // The tasks get a share of what the other work took, so that a flood of requests does not starve them.
+      this.#leftMs = Math.min(MAX_TURN_MS, Math.max(MIN_TURN_MS, (this.#clock.now() - pausedMs) / 4));
       this.#waiting.shift()?.();
       for (const other of others) {
         await other;

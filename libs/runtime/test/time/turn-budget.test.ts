@@ -35,19 +35,19 @@ async function turnsOf(tasks: Readonly<Record<string, readonly number[]>>, reque
 const times = (count: number, durationMs: number): number[] => Array.from({ length: count }, () => durationMs);
 
 test('short steps run at once, and other work comes between long ones', async () => {
-  expect(await turnsOf({ a: [1], b: [50], c: [50], d: [1] })).toEqual(['ab', 'c', 'd']);
+  expect(await turnsOf({ a: [0.5], b: [50], c: [50], d: [0.5] })).toEqual(['ab', 'c', 'd']);
 });
 
 test('a task with short steps gets as much of a turn as one with long steps', async () => {
-  expect(await turnsOf({ a: times(3, 5), b: times(10, 1) })).toEqual(['a', 'bbbbb', 'a', 'bbbbb', 'a']);
+  expect(await turnsOf({ a: times(3, 5), b: times(10, 0.25) })).toEqual(['a', 'bbbbb', 'a', 'bbbbb', 'a']);
 });
 
 test('waiting tasks share a turn as far as it lasts', async () => {
-  expect(await turnsOf({ a: [5], b: [5], c: [2], d: [2], e: [2], f: [2] })).toEqual(['a', 'b', 'cde', 'f']);
+  expect(await turnsOf({ a: [5], b: [5], c: [0.5], d: [0.5], e: [0.5], f: [0.5] })).toEqual(['a', 'b', 'cde', 'f']);
 });
 
 test.each([
-  [20, 11],
+  [20, 6],
   [1000, 17],
 ])('after %i ms of requests, a turn has %i steps of a millisecond', async (requestsMs, steps) => {
   const [, second] = await turnsOf({ a: times(40, 1) }, requestsMs);
