@@ -181,7 +181,7 @@ function createStages(
       rebuilding.delete(claim);
     };
     const onInterval = (step: () => void): (() => void) => every(checkIntervalOf(settings), step);
-    const observer = observeSource(telemetry);
+    const observer = { ...observeSource(telemetry), isExact: settings.alertDelayMs === undefined };
     const lag = new LagTracker(log, claim, now);
     const label = { partition: String(claim.partition) };
     lags.set(lag, label);
@@ -227,7 +227,7 @@ function groupLabel({ group }: PlannedGroup): string {
 }
 
 /** Reports a source partition's events as metrics and log lines. */
-function observeSource({ metrics, logger, partition }: PartitionTelemetry): PartitionObserver {
+function observeSource({ metrics, logger, partition }: PartitionTelemetry): Omit<PartitionObserver, 'isExact'> {
   const label = { partition: String(partition) };
   return {
     late: (group) => {

@@ -9,7 +9,7 @@ import { wasSentBefore } from './copy.ts';
 import { type Moment, noteChoice } from './moment.ts';
 import { type Candidate, nextSample } from './next-sample.ts';
 import { markOrphans } from './orphan-marker.ts';
-import { type Copy, isOrphan, mayBeOrphan, type Series, type SpareRecord } from './series.ts';
+import { type Copy, GRACE_MS, isOrphan, mayBeOrphan, type Series, type Spare, type SpareRecord } from './series.ts';
 
 /** The spare samples of one record that are emitted together. */
 interface Selection {
@@ -79,7 +79,7 @@ export class Decisions {
       next = nextSample(series, copies, situation);
       previous = sample;
     }
-    this.#hold(series, copies);
+    this.#hold(series, copies, next === 'wait');
     view.spares.trim(row, -Infinity);
     if (marksOrphans && isOrphan(series, copies, situation)) {
       this.#orphans.push(row);
@@ -94,15 +94,24 @@ export class Decisions {
     this.waitingFromMs = Math.min(this.waitingFromMs, lastMs);
   }
 
-  #hold({ isLive, hasEnded, lastMs, intervalMs }: Series, copies: readonly Copy[]): void {
+  #hold(series: Series, copies: readonly Copy[], isTimed: boolean): void {
+    const { isLive, hasEnded, lastMs, intervalMs } = series;
     const isRunning = isLive && !hasEnded;
     for (const { samples, newerFrom } of copies) {
       // Another replica's marker may follow a sample at any distance.
       const first = samples.find(({ isStale }, at) => at >= newerFrom && isStale === isRunning);
       if (first === undefined || (isRunning && first.timestampMs >= lastMs + intervalMs / 2)) continue;
+      if (!isRunning && !isTimed && !this.#mayStart(series, first, samples)) continue;
       const kind = isRunning ? 'markerMs' : 'sampleMs';
       this.held[kind] = Math.min(this.held[kind], first.timestampMs);
     }
+  }
+
+  /** Checks whether a spare that no decision waits on may still start its series before the watermark passes it. */
+  #mayStart({ isLive }: Series, first: Spare, samples: readonly Spare[]): boolean {
+    const ageMs = this.#moment.situation.nowMs - first.record.arrivedMs;
+    // A standby's new series needs a second sample, and then the grace period.
+    return isLive ? ageMs <= WAITED_FOR_MS : ageMs + GRACE_MS <= WAITED_FOR_MS && samples.at(-1)?.isStale === false;
   }
 
   #countReleased(): void {

@@ -12,6 +12,8 @@ interface ClusterSilence {
   readonly isQuiet: boolean;
   /** Whether the alert has resolved only since they fell silent. */
   readonly isCause: boolean;
+  /** Whether it began only after they fell silent, as one of `absent` does. */
+  readonly isSymptom: boolean;
 }
 
 export function silenceBehind(
@@ -27,8 +29,8 @@ export function silenceBehind(
   const heardAtMs = Math.max(...sources.map((source) => source.heardAtMs));
   const quietFromMs = Math.max(...sources.map((source) => quietFrom(source, view.settings)));
   const isQuiet = sources.length > 0 && nowMs > quietFromMs;
-  const isCause = isQuiet && alert.activeAtMs < quietFromMs && (alert.resolvedAtMs ?? 0) > heardAtMs;
-  return { heardAtMs, isQuiet, isCause };
+  const isCause = isQuiet && (alert.resolvedAtMs ?? 0) > heardAtMs;
+  return { heardAtMs, isQuiet, isCause, isSymptom: alert.activeAtMs >= quietFromMs };
 }
 
 /** Returns the time from which a cluster that has not been heard again is known to have paused. */

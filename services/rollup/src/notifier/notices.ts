@@ -121,10 +121,12 @@ export class Notices {
   #isHeld(announced: Announced, { present, newest }: AnnouncedAlerts, view: View, nowMs: number): boolean {
     if (this.#holds.get(announced) === 'free') return false;
     const { alert, endedAtMs = nowMs, isPendingAgain } = announced;
-    const { heardAtMs, isQuiet, isCause } = silenceBehind(alert, present.tenant, view, nowMs);
+    const { heardAtMs, isQuiet, isCause, isSymptom } = silenceBehind(alert, present.tenant, view, nowMs);
     const { aliveAtMs, heldSinceMs = Infinity } = this.#before;
     const wasResolved = endedAtMs < Math.min(aliveAtMs, heldSinceMs);
-    const hold: Hold = this.#holds.get(announced) ?? (isCause && !wasResolved ? { silentSinceMs: heardAtMs } : 'free');
+    // The cluster's return ends what its silence has caused, so such an alert waits for no window to fill.
+    const first = { silentSinceMs: heardAtMs, ...(isSymptom && { untilMs: -Infinity }) };
+    const hold: Hold = this.#holds.get(announced) ?? (isCause && !wasResolved ? first : 'free');
     let isHeld = hold !== 'free' && !newest.isFinal && nowMs < endedAtMs + view.settings.alerting.silent_cluster.hold;
     if (hold !== 'free' && !isQuiet) {
       hold.untilMs ??= heardAtMs + Math.min(REFILL_MS, heardAtMs - hold.silentSinceMs);

@@ -1,6 +1,7 @@
 import type { Claim, LogRecord, RecordReader } from '@tandem/log';
 import { isWatermark } from '@tandem/records';
 
+import { MARGIN_MS } from '../engine/leaves/sender.ts';
 import type { SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import type { SourceObserver } from './source-observer.ts';
@@ -27,13 +28,28 @@ export function loadRecord(
     if (pair !== undefined) stage.clusters.markSeen(pair.cluster, minTimestampMs, maxTimestampMs);
     const name = { tenant, cluster: pair?.cluster ?? '' };
     const receivedAtMs = Math.min(headers.receivedAtMs, record.timestampMs);
-    const delivery = { oldestMs: minTimestampMs, newestMs: maxTimestampMs, receivedAtMs, heldFromMs, heldMarkerMs };
-    const sender = evaluator.senders.heard(JSON.stringify([tenant, name.cluster, shard]), name, delivery);
-    return timedReader({ evaluator, stage, sender, oldestMs: minTimestampMs, observer, onSelected: () => selected++ });
+    const key = JSON.stringify([tenant, name.cluster, shard]);
+    // Prometheus backdates the markers of a removed target by two intervals, which says nothing about its queue.
+    const isSlower = receivedAtMs - minTimestampMs > evaluator.senders.delayOf(key) + MARGIN_MS;
+    const oldestMs = isSlower ? oldestSampleOf(record, maxDecodedBytes) : minTimestampMs;
+    const delivery = { oldestMs, newestMs: maxTimestampMs, receivedAtMs, heldFromMs, heldMarkerMs };
+    const sender = evaluator.senders.heard(key, name, delivery);
+    const source = { sender, oldestMs: minTimestampMs, isFill: headers.fill !== undefined };
+    return timedReader({ ...source, evaluator, stage, observer, onSelected: () => selected++ });
   });
   if (problem !== undefined) observer?.unreadable(problem);
   observer?.selected(selected);
   return hasSamples;
+}
+
+/** Returns the oldest timestamp that is not a stale marker's (Unix ms), or ∞. */
+function oldestSampleOf(record: LogRecord, maxDecodedBytes: number): number {
+  let oldestMs = Infinity;
+  const note = (_series: number, timeMs: number): void => {
+    oldestMs = Math.min(oldestMs, timeMs);
+  };
+  readBody(record, maxDecodedBytes, () => ({ series: () => 0, sample: note, histogram: note, stale: () => undefined }));
+  return oldestMs;
 }
 
 export interface ReplaySource {

@@ -5,6 +5,8 @@ export interface SourceObserver {
   late(group: string): void;
   /** An evaluation lacks samples of a sender. */
   incomplete(sender: SenderName): void;
+  /** Whether that includes stale markers and a standby's samples, which a replica's own rules would lack too. */
+  readonly isExact: boolean;
   /** A record or native histogram could not be decoded. */
   unreadable(problem: string): void;
   /** A sample was not newer than the last one of its series. */

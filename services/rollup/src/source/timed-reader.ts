@@ -14,6 +14,8 @@ interface TimedReaderOptions {
   readonly sender: Sender;
   /** The record's oldest timestamp, Unix ms. */
   readonly oldestMs: number;
+  /** Whether dedup has held the record's samples back, or taken them from a standby. */
+  readonly isFill: boolean;
   /** Replays have none, so that nothing is counted twice. */
   readonly observer: SourceObserver | undefined;
   readonly onSelected: () => void;
@@ -21,20 +23,19 @@ interface TimedReaderOptions {
 
 /** Returns a reader that adds samples to a tenant's windows, learns their pace and deals with the late ones. */
 export function timedReader(options: TimedReaderOptions): SampleReader {
-  const { evaluator, stage, sender, oldestMs, observer, onSelected } = options;
+  const { evaluator, stage, sender, oldestMs, isFill, observer, onSelected } = options;
   const { tenant, cluster } = sender.name;
   const pace = evaluator.senders.paceOf(stage);
   const mayAddLate = observer !== undefined && evaluator.addsLate(oldestMs);
   /** The current sample's value, which is NaN for a marker or a histogram. */
   let value = NaN;
-  /** Prometheus backdates the markers of a target that is gone, so its own rules do not see them in time either. */
   let isMarker = false;
   /** Labels can only be decoded when their series begins. */
   let name: { readonly fingerprint: string; readonly labels: readonly Label[] } | undefined;
   const reportLate = (series: number, timeMs: number): void => {
     for (const { group, timeMs: evaluatedMs } of evaluator.missedBy(stage, series, timeMs)) {
       observer?.late(group.id);
-      if (isMarker) continue;
+      if ((isMarker || isFill) && observer?.isExact === false && !group.isCumulative) continue;
       if (sender.missedMs.get(group.id) !== evaluatedMs) observer?.incomplete(sender.name);
       sender.missedMs.set(group.id, evaluatedMs);
       if (name === undefined) continue;

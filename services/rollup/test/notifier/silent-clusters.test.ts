@@ -52,6 +52,15 @@ describe('a cluster that stops sending', () => {
     expect(rig.changes.slice(2)).toEqual([`600 resolved ${SILENT}`, ...expected]);
   });
 
+  test('keeps an alert that its silence has caused, and ends it once it returns', async () => {
+    const rig = rigWithSilence(600);
+    await rig.evaluate(700, [{ name: 'Absent', labels: { cluster: 'eu' }, fires: 160, resolves: 400 }]);
+    expect(rig.changes.filter((change) => change.includes('Absent'))).toEqual([
+      '162 firing Absent,eu',
+      '600 resolved Absent,eu',
+    ]);
+  });
+
   test('and returns while no instance runs has its alert resolved', async () => {
     const rig = rigWithSilence(310);
     await rig.evaluate(300, []);

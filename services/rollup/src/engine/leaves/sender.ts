@@ -10,6 +10,7 @@ export interface SenderName {
 
 /** What the headers of a record say about its sender. Times are Unix ms. */
 export interface Delivery {
+  /** This is ∞ for a record of nothing but backdated stale markers. */
   readonly oldestMs: number;
   readonly newestMs: number;
   readonly receivedAtMs: number;
@@ -100,6 +101,9 @@ export class Sender {
 
   note(delivery: Delivery): void {
     const { oldestMs, newestMs, receivedAtMs, heldFromMs = Infinity, heldMarkerMs = Infinity } = delivery;
+    this.heldFromMs = heldFromMs;
+    this.heldMarkerMs = heldMarkerMs;
+    if (oldestMs === Infinity) return;
     this.#beforeLast = this.#last;
     this.#last = delivery;
     this.#noteBacklog(receivedAtMs - oldestMs, receivedAtMs);
@@ -118,8 +122,6 @@ export class Sender {
     this.#closestMs = Math.min(this.#closestMs, oldestMs - this.newestMs);
     this.newestMs = Math.max(this.newestMs, Math.min(newestMs, receivedAtMs));
     this.#heardAtMs = Math.max(this.#heardAtMs, receivedAtMs);
-    this.heldFromMs = heldFromMs;
-    this.heldMarkerMs = heldMarkerMs;
   }
 
   /**

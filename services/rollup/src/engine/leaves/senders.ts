@@ -53,16 +53,22 @@ export class Senders {
     return Math.max(oldestMs, this.horizonMs - LONGEST_LAG_MS) - TRAIL_MS;
   }
 
+  /** Returns a sender's delay, or ∞ if it is unknown. */
+  delayOf(key: string): number {
+    return this.#byKey.get(key)?.delayMs ?? Infinity;
+  }
+
   /** Notes a record, and returns its sender. */
   heard(key: string, name: SenderName, delivery: Delivery): Sender {
     const sender = this.#byKey.get(key) ?? new Sender(name);
     this.reach(delivery.receivedAtMs);
     this.#byKey.set(key, sender);
+    this.#isSurveyed = false;
     sender.note(delivery);
+    if (delivery.oldestMs === Infinity) return sender;
     const hasCaughtUp = sender.delayMs <= USUAL_DELAY_MS || sender.completeMs(-Infinity) >= this.#resumedMs;
     if (hasCaughtUp) this.#withoutBacklog.add(sender);
     else this.#withoutBacklog.delete(sender);
-    this.#isSurveyed = false;
     return sender;
   }
 

@@ -34,11 +34,11 @@ describe('with max_delay', () => {
     });
   });
 
-  test('a cluster that misses an evaluation is named', async () => {
-    const stage = stageOf([...STEADY, ...pair('slow', 0, targets('x', 5, 1), stalled(20, 600))]);
+  test('a cluster that misses an evaluation is named, but none whose series merely ends', async () => {
+    const stage = stageOf([...ENDING, ...pair('slow', 0, targets('x', 5, 1), stalled(20, 600))]);
     await stage.run(async () => {
-      await stage.passTo(50, 5);
-      await stage.untilRecorded('Low', 35);
+      await stage.passTo(100, 5);
+      await stage.untilRecorded('Low', 85);
       const counted = (await stage.metrics.render()).match(/^tandem_rollup_incomplete_evaluations_total\{.*\}/gmu);
       expect(counted).toEqual([expect.stringContaining('cluster="slow"')]);
     });

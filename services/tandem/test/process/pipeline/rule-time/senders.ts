@@ -12,6 +12,8 @@ export interface Target {
   readonly offset?: number;
   /** It is not exposed in this span, which begins with a stale marker unless it begins at 0. */
   readonly absent?: readonly [from: number, until: number];
+  /** Whether discovery removes it. Prometheus then writes the marker two intervals after its time. */
+  readonly isRemoved?: boolean;
 }
 
 /** One queue of a replica. */
@@ -31,6 +33,7 @@ interface Scraped {
   readonly instance: string;
   readonly at: number;
   readonly isStale: boolean;
+  readonly writtenAt: number;
 }
 
 export interface Request {
@@ -44,7 +47,7 @@ export function requestsOf(queues: readonly Queue[]): Request[] {
   const requests = queues.flatMap((queue) => {
     const byArrival = new Map<number, Request>();
     for (const sample of queue.targets.flatMap((target) => scrapesOf(target, queue)).sort((a, b) => a.at - b.at)) {
-      const at = queue.arrival(sample.at);
+      const at = queue.arrival(sample.writtenAt);
       const request = byArrival.get(at) ?? { at, queue, samples: [] };
       byArrival.set(at, request);
       request.samples.push(sample);
@@ -55,13 +58,15 @@ export function requestsOf(queues: readonly Queue[]): Request[] {
 }
 
 /** The second replica scrapes six tenths of an interval after the first, which is the soonest that a seam may come. */
-function scrapesOf({ metric, every, offset = 0, absent = [0, 0] }: Target, { replica, until }: Queue): Scraped[] {
+function scrapesOf(target: Target, { replica, until }: Queue): Scraped[] {
+  const { metric, every, offset = 0, absent = [0, 0], isRemoved = false } = target;
   const [goneFrom, goneUntil] = absent;
   const scrapes: Scraped[] = [];
   for (let at = 1 + offset + (replica === 'a' ? 0 : Math.ceil(0.6 * every)); at < until; at += every) {
     const isStale = at >= goneFrom && at < goneUntil;
     const isFirstMiss = goneFrom > 0 && at - every < goneFrom;
-    if (!isStale || isFirstMiss) scrapes.push({ metric, instance: `${every}+${offset}`, at, isStale });
+    const writtenAt = isStale && isRemoved ? at + 2 * every : at;
+    if (!isStale || isFirstMiss) scrapes.push({ metric, instance: `${every}+${offset}`, at, isStale, writtenAt });
   }
   return scrapes;
 }
