@@ -31,11 +31,10 @@ export function adviseOnRules(all: readonly RuleGroup[]): readonly Advice[] {
   const chains = new RuleChains(all.flatMap(recordingRulesOf));
   const seen = new Map<string, string>();
   return all.flatMap((group) =>
-    recordingRulesOf(group).flatMap((rule) =>
+    group.rules.flatMap((rule) =>
       [
         checkDuplicate(rule, group, chains, seen),
-        checkInstanceLabel(rule, chains),
-        checkChainLength(rule, chains),
+        ...(rule.alerting === undefined ? [checkInstanceLabel(rule, chains), checkChainLength(rule, chains)] : []),
       ].flatMap((text) => (text === undefined ? [] : [{ group, rule, text }])),
     ),
   );
@@ -52,16 +51,18 @@ function checkDuplicate(
   chains: RuleChains,
   seen: Map<string, string>,
 ): string | undefined {
-  const { record, labels, line, expression } = rule;
+  const { record, labels, line, expression, alerting } = rule;
   const kept = collectSelectors(expression)
     .flatMap(({ matchers }) => matchers)
     .filter(({ name }) => name !== METRIC_NAME && chains.mayHaveLabel(rule, name))
     .map(({ name, type, value }) => JSON.stringify([name, type, value]));
   const names = labels.map(({ name, value }) => [name, value]).sort();
-  const key = JSON.stringify([record, names, [...new Set(kept)].sort()]);
+  const key = JSON.stringify([record, alerting?.name, alerting?.labels, names, [...new Set(kept)].sort()]);
   const firstLocation = seen.get(key);
   if (firstLocation === undefined) seen.set(key, `${file}:${line}`);
-  return firstLocation && `records the same metric with the same labels as ${firstLocation}: their series may collide`;
+  const [same, results] =
+    alerting === undefined ? ['records the same metric', 'series'] : ['has the same name', 'alerts'];
+  return firstLocation && `${same} with the same labels as ${firstLocation}: their ${results} may collide`;
 }
 
 function checkInstanceLabel(rule: RecordingRule, chains: RuleChains): string | undefined {

@@ -85,10 +85,8 @@ export function checkTogether(
   const warnings = new Map<RecordingRule, string[]>();
   for (const { rule, text } of adviseOnRules(groups)) warnings.set(rule, [...(warnings.get(rule) ?? []), text]);
   for (const [rule, problems] of plan.queryProblems) {
-    warnings.set(
-      rule,
-      problems.map((problem) => `a query in a template will yield an error: ${problem}`),
-    );
+    const texts = problems.map((problem) => `a query in a template will yield an error: ${problem}`);
+    warnings.set(rule, [...(warnings.get(rule) ?? []), ...texts]);
   }
   return parsedFiles.map(({ groups: fileGroups, ...rest }) => ({
     ...rest,

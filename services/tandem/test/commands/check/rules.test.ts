@@ -95,6 +95,19 @@ rules.yml:10: group "node", "Down": an alerting rule, on the stream, about 1.1 M
     expect(rules).toMatchObject([{ verdict: 'alerting', warnings: [expect.stringContaining(problem)] }]);
   });
 
+  it.each([
+    [{ expr: 'sum(b)' }, [expect.stringMatching(/^has the same name .*rules.yml:1: their alerts may collide$/u)]],
+    [{ expr: 'sum(b)', labels: { severity: 'page' } }, []],
+    [{ expr: 'sum(b)', alert: 'Other' }, []],
+    [{ expr: 'b{job="b"}' }, []],
+  ])('judges whether %j repeats an alerting rule', (second, warnings) => {
+    const rules = [{ expr: 'sum(a)' }, second].map((rule) => ({ alert: 'A', ...rule }));
+    expect(check(JSON.stringify({ groups: [{ name: 'a', rules }] })).rules).toMatchObject([
+      { warnings: [] },
+      { warnings },
+    ]);
+  });
+
   it('gives the size in the log for a long window', () => {
     const { report } = check(recording({ x: 'sum(rate(y[30d]))', z: 'vector(1)' }));
     expect(report).toContain('"x": on the stream, about 2.8 MiB of memory and 380 MiB in the log per 1000 series');
