@@ -1,4 +1,4 @@
-import type { Label } from '@tandem/prometheus/series';
+import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 
 import { labelValue } from '../engine/grouping.ts';
 import { RESOLVED_RETENTION_MS } from './alert-board.ts';
@@ -41,6 +41,8 @@ export interface Handover {
   readonly heldSinceMs?: number | undefined;
   /** When it last reported a silent cluster. */
   readonly silentAtMs?: number | undefined;
+  /** The hashes of the clusters that it had lately reported, unless they were too many. */
+  readonly silentHashes?: readonly number[] | undefined;
 }
 
 const SILENT_CLUSTER_ALERT = 'TandemClusterSilent';
@@ -48,6 +50,8 @@ const SILENT_CLUSTER_ALERT = 'TandemClusterSilent';
 const REFILL_MS = 60_000;
 /** The resolution of a silent cluster's alert has reached the destinations after this time. */
 const DELIVERY_MS = 60_000;
+/** This many hashes fit into a claim's progress. */
+const MAX_SILENT_HASHES = 200;
 
 /** The hold on a resolved alert. Once its cluster sends again, it lasts up to an evaluation time. */
 type Hold = { readonly silentSinceMs: number; untilMs?: number } | 'free';
@@ -66,11 +70,14 @@ export class Notices {
   readonly #holds = new WeakMap<Announced, Hold>();
   #held: readonly Announced[] = [];
   #silentAtMs: number | undefined;
+  /** When each cluster was last reported as silent, by its hash. */
+  readonly #reportedAtMs: Map<number, number>;
 
   constructor(before: Handover, startedAtMs: number) {
     this.#before = before;
     this.#startedAtMs = startedAtMs;
     this.#silentAtMs = before.silentAtMs;
+    this.#reportedAtMs = new Map(before.silentHashes?.map((hash) => [hash, before.silentAtMs ?? 0]));
   }
 
   get held(): number {
@@ -79,7 +86,14 @@ export class Notices {
 
   handover(nowMs: number): Handover {
     const sinceMs = this.#held.reduce((oldest, { endedAtMs = nowMs }) => Math.min(oldest, endedAtMs), Infinity);
-    return { aliveAtMs: nowMs, heldSinceMs: this.held > 0 ? sinceMs : undefined, silentAtMs: this.#silentAtMs };
+    const reported = this.#reportedAtMs;
+    for (const [hash, atMs] of reported) if (atMs <= nowMs - DELIVERY_MS) reported.delete(hash);
+    return {
+      aliveAtMs: nowMs,
+      heldSinceMs: this.held > 0 ? sinceMs : undefined,
+      silentAtMs: this.#silentAtMs,
+      silentHashes: reported.size > MAX_SILENT_HASHES ? undefined : [...reported.keys()],
+    };
   }
 
   current(view: View, nowMs: number): readonly Notice[] {
@@ -141,8 +155,8 @@ export class Notices {
     const { after: afterMs, labels: extra } = settings.alerting.silent_cluster;
     const { tenant, cluster, heardAtMs } = activity;
     const firedAtMs = Math.max(heardAtMs + afterMs, quietFrom(activity, settings));
-    const { aliveAtMs, silentAtMs = -Infinity } = this.#before;
-    const hadSilent = silentAtMs > aliveAtMs - DELIVERY_MS;
+    const { aliveAtMs, silentAtMs = -Infinity, silentHashes } = this.#before;
+    const hadSilent = silentAtMs > aliveAtMs - DELIVERY_MS && (silentHashes?.includes(hashOf(id)) ?? true);
     // After an outage of Tandem itself every cluster looks silent, until its senders have tried again.
     const isWatched = (hadSilent && firedAtMs < aliveAtMs) || nowMs - this.#startedAtMs > firedAtMs - heardAtMs;
     const isSilent =
@@ -151,10 +165,12 @@ export class Notices {
       nowMs > firedAtMs &&
       isWatched &&
       dedup.hasRead(activity.partition, firedAtMs);
-    // Only the sender before this one knew for which clusters the alert was firing.
     const mayHaveFired = hadSilent && nowMs <= firedAtMs && nowMs - this.#startedAtMs < DELIVERY_MS;
     if (!isSilent && !mayHaveFired) return [];
-    if (isSilent) this.#silentAtMs = nowMs;
+    if (isSilent) {
+      this.#silentAtMs = nowMs;
+      this.#reportedAtMs.set(hashOf(id), nowMs);
+    }
     const labels = { ...extra, alertname: SILENT_CLUSTER_ALERT, [settings.clusterLabelOf(tenant)]: cluster };
     const annotations = {
       summary: `No replica of cluster ${cluster} is sending samples.`,
@@ -170,6 +186,10 @@ export class Notices {
     const end = { resolvedAtMs: atMs, endedAtMs: atMs, isRepeated: false };
     return [{ ...notice, firedAtMs: atMs - 1, announcedAtMs: -Infinity, end }];
   }
+}
+
+function hashOf(clusterId: string): number {
+  return fingerprintOf([{ name: 'cluster', value: clusterId }]).low;
 }
 
 function whyPage(labels: readonly Label[], tenant: string, firedAtMs: number): string {

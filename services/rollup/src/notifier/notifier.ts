@@ -23,6 +23,7 @@ const handoverSchema = z.object({
   aliveAtMs: z.number(),
   heldSinceMs: z.number().optional(),
   silentAtMs: z.number().optional(),
+  silentHashes: z.array(z.number()).optional(),
 });
 
 export interface NotifierOptions extends TermOptions {

@@ -69,6 +69,7 @@ describe('a cluster that stops sending', () => {
     rig.start();
     await rig.evaluate(330, []);
     expect(rig.changes).toEqual([`221 firing ${SILENT}`, `321 resolved ${SILENT}`]);
+    expect(JSON.stringify(rig.posts.map(({ alert }) => alert.labels))).not.toContain('"us"');
   });
 
   test('does not revive an alert that had resolved before, at a restart', async () => {
