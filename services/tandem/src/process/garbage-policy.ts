@@ -51,3 +51,11 @@ export function followGarbagePolicy(): void {
   observer = new PerformanceObserver(apply);
   observer.observe({ entryTypes: ['gc'] });
 }
+
+/**
+ * Makes V8 collect a heap once it has doubled. Rules work in bursts, which mislead its own estimate: a small heap gets
+ * so little room that it is collected several times in one evaluation, and that of a wide rule far too much.
+ */
+export function letHeapsDouble(): void {
+  setFlagsFromString('--heap-growing-percent=100');
+}

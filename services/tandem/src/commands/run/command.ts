@@ -2,7 +2,7 @@ import { logProcessWarnings, runUntilSignal } from '@tandem/runtime/lifecycle';
 import { createLogger } from '@tandem/runtime/telemetry';
 
 import { processBasics } from '../../process/assemble.ts';
-import { followGarbagePolicy } from '../../process/garbage-policy.ts';
+import { followGarbagePolicy, letHeapsDouble } from '../../process/garbage-policy.ts';
 import { composeProcess } from '../../process/pipeline/compose.ts';
 import type { ProcessOptions, ServiceName } from '../../process/pipeline/service-parts.ts';
 import { RestartableProcess } from '../../process/restartable.ts';
@@ -80,6 +80,7 @@ async function runOnce(
   });
   // Changing a flag makes V8 reject Node's cached code, so this comes after the imports. Alerts and the
   // series of rules live on the heap, and the flags hold for all threads.
-  if (!services.includes('alerts') && !services.includes('rollup')) followGarbagePolicy();
+  if (services.includes('rollup')) letHeapsDouble();
+  else if (!services.includes('alerts')) followGarbagePolicy();
   return runUntilSignal(app, { logger, reload, host });
 }
