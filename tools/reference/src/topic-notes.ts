@@ -67,7 +67,8 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
   partials: note(
     'rule group: file;name;hash',
     'This partition’s share of the partial results that one partition of deduped produced for an evaluation, in' +
-      ' Avro (`proto/avro/parts.avsc`). The header `piece` numbers the records of a share from 0.',
+      ' Avro (`proto/avro/parts.avsc`). The header `piece` numbers the records of a share from 0. ' +
+      '`due-ts`, here and on snapshots, is when the evaluation became due, unless it followed an outage or a backlog.',
   ),
   rollups: note(
     'rule group: file;name;hash',

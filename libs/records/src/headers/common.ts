@@ -28,6 +28,8 @@ export const HEADER = {
   resumed: 'resumed',
   /** The number of a record of `partials` among those of one source and evaluation, from 0. */
   piece: 'piece',
+  /** When an evaluation became due, unless it followed an outage or a backlog. */
+  due: 'due-ts',
   unordered: 'unordered',
   overLimit: 'over-limit',
   snappyBytes: 'snappy-bytes',

@@ -3,6 +3,7 @@ import type { Label } from '@tandem/prometheus/series';
 import { type AlertSnapshot, alertSnapshotRecord, HEADER } from '@tandem/records';
 import { compress, inflate } from '@tandem/remote-write';
 
+import { dueHeaderOf, dueOf } from '../records/due-header.ts';
 import type { Alert, RuleAlerts, Snapshot } from './evaluation/alert.ts';
 
 export { type Alert, type RuleAlerts, type Snapshot, stateOf } from './evaluation/alert.ts';
@@ -35,7 +36,7 @@ export function encodeSnapshot(
       partition,
       key,
       value: compress(value),
-      headers: { ...headers, [HEADER.maxTimestamp]: String(snapshot.timeMs) },
+      headers: { ...headers, ...dueHeaderOf(snapshot.dueAtMs), [HEADER.maxTimestamp]: String(snapshot.timeMs) },
     };
   });
 }
@@ -129,7 +130,8 @@ export class SnapshotDecoder {
     }
     this.#nextPiece = (piece + 1) % pieces;
     if (this.#nextPiece > 0) return undefined;
-    return { tenant, file, group, timeMs, intervalMs, isFinal, rules: [...this.#rules.values()] };
+    const dueAtMs = dueOf(record.headers);
+    return { tenant, file, group, timeMs, dueAtMs, intervalMs, isFinal, rules: [...this.#rules.values()] };
   }
 
   #decode({ value, headers }: Pick<LogRecord, 'value' | 'headers'>): AlertSnapshot | undefined {

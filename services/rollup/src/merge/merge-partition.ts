@@ -333,14 +333,14 @@ export class MergePartition {
 
   #record(group: GroupState, evaluation: CompleteEvaluation): void {
     const { planned, recordedMs } = group;
-    const { timeMs } = evaluation;
+    const { timeMs, dueAtMs } = evaluation;
     group.twins.note(planned, evaluation);
     const evaluated = group.evaluate(evaluation, group.isHome ? this.#history?.current : undefined);
     for (const { tenant, outcomes, steps, elements, ended, alerts } of evaluated) {
       this.#reportFailures(planned, { outcomes, steps });
       for (const { rule, problem } of alerts?.templateFailures ?? [])
         this.#options.observer.templateFailed(planned, rule, problem);
-      if (alerts !== undefined) this.#outputs.push(...this.#alerts.encode(planned, alerts.snapshot));
+      if (alerts !== undefined) this.#outputs.push(...this.#alerts.encode(planned, { ...alerts.snapshot, dueAtMs }));
       if (isEvaluation(planned, timeMs)) this.#options.observer.recorded(planned, timeMs, elements.length);
       const stepElements = steps.flatMap(({ outcome }) => (outcome.ok ? outcome.elements : []));
       this.#encode(group, { tenant, timeMs, elements: stepElements, ended: [] }, SUBQUERY_KIND);

@@ -16,6 +16,8 @@ export interface Arrival {
   readonly timeMs: number;
   readonly appendedAtMs: number;
   readonly intervalMs: number;
+  /** When it became due, unless it followed an outage or a backlog. */
+  readonly dueAtMs?: number | undefined;
 }
 
 /** Whether the next evaluation should have followed by now. */
@@ -55,13 +57,14 @@ export class Pace {
   }
 
   add(arrival: Arrival): void {
-    const { timeMs, appendedAtMs, intervalMs } = arrival;
+    const { timeMs, appendedAtMs, intervalMs, dueAtMs = -Infinity } = arrival;
     this.#followLag(arrival);
     // The pause before this evaluation says nothing about the speed of those that follow it.
     if (this.isCatchingUp && isOverdue(this.#newest, appendedAtMs)) this.#window = { startMs: appendedAtMs, timeMs };
     const excessMs = delayOf(arrival) - this.#usualDelayMs - intervalMs;
-    if (excessMs > JITTER_MS) this.#window ??= { startMs: appendedAtMs, timeMs };
-    else if (excessMs < CLOSE_MS) this.#window = undefined;
+    // Waiting for a series that ends is routine, and must cost no page.
+    if (excessMs < CLOSE_MS || appendedAtMs - dueAtMs < JITTER_MS) this.#window = undefined;
+    else if (excessMs > JITTER_MS) this.#window ??= { startMs: appendedAtMs, timeMs };
     const driftMs = this.isCatchingUp ? 0 : (timeMs - this.#newest.timeMs) * DRIFT;
     this.#usualDelayMs = Math.min(delayOf(arrival), this.#usualDelayMs + driftMs);
     this.#newest = arrival;

@@ -126,10 +126,10 @@ class Collector {
     return { evaluations, alerts, isCut: this.#isCut };
   }
 
-  add({ timeMs, intervalMs, rules: all }: Snapshot, group: string, appendedAtMs: number): void {
+  add({ timeMs, dueAtMs, intervalMs, rules: all }: Snapshot, group: string, appendedAtMs: number): void {
     const rules = all.filter(({ name }) => name === this.#query.name);
     if (rules.length === 0 && this.#query.groups.length === 0 && !this.#paces.has(group)) return;
-    const arrival = { timeMs, appendedAtMs, intervalMs };
+    const arrival = { timeMs, dueAtMs, appendedAtMs, intervalMs };
     const before = this.#paces.get(group);
     const pace = before === undefined || before.timeMs > timeMs ? new Pace(arrival, false) : before.pace;
     pace.add(arrival);

@@ -8,6 +8,7 @@ import { HEADER, partsRecord } from '@tandem/records';
 import type { GroupPartial } from '../engine/aggregate/aggregator.ts';
 import { ByteReader, ByteWriter } from '../engine/part-format/bytes.ts';
 import type { SourcePartials } from '../engine/results/pending-evaluations.ts';
+import { dueHeaderOf, dueOf } from './due-header.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
@@ -35,12 +36,12 @@ const labelBlock = new LabelBlock({
 });
 
 /** The partials that one source partition sends to one merge partition. */
-type OutgoingPartials = Pick<SourcePartials, 'source' | 'timeMs' | 'tenants'>;
+type OutgoingPartials = Pick<SourcePartials, 'source' | 'timeMs' | 'dueAtMs' | 'tenants'>;
 
 /** Encodes partials into as many records as needed, and always at least one. */
 export function* encodePartials(
   group: string,
-  { source, timeMs, tenants }: OutgoingPartials,
+  { source, timeMs, dueAtMs, tenants }: OutgoingPartials,
   topic: string,
   partition: number,
 ): Generator<OutgoingRecord, void, void> {
@@ -63,7 +64,7 @@ export function* encodePartials(
       partition,
       key: encoder.encode(group),
       value,
-      headers: { ...headers, [HEADER.piece]: String(piece++) },
+      headers: { ...headers, ...dueHeaderOf(dueAtMs), [HEADER.piece]: String(piece++) },
       ...(value.length >= TRANSIENT_BYTES && { isTransient: true }),
     };
   };
@@ -154,7 +155,12 @@ export function decodePartials(record: LogRecord): DecodedPartials {
   const decoded = partsRecord.decodeWith(record, (body) => new PartialsReader(body).read());
   if (!decoded.ok) return decoded;
   const { group, ...partials } = decoded.value;
-  return { ok: true, group, partials: { ...partials, isFirst: record.headers[HEADER.piece] === '0' } };
+  const { headers } = record;
+  return {
+    ok: true,
+    group,
+    partials: { ...partials, isFirst: headers[HEADER.piece] === '0', dueAtMs: dueOf(headers) },
+  };
 }
 
 class PartialsReader extends ByteReader {

@@ -21,6 +21,7 @@ interface Destination {
   readonly source: number;
   readonly topic: string;
   readonly partitions: number;
+  readonly dueAtMs?: number | undefined;
 }
 
 /** Holds a source's partials until they are committed, and keeps its transactions small. */
@@ -45,12 +46,12 @@ export class PartialsOutbox {
    */
   async add(evaluation: SourceEvaluation, destination: Destination, commit: () => Promise<void>): Promise<void> {
     const { group, timeMs } = evaluation;
-    const { source, topic, partitions } = destination;
+    const { source, topic, partitions, dueAtMs } = destination;
     for (const [partition, tenants] of distribute(evaluation, partitions).entries()) {
       if (this.#bytes >= MAX_BYTES) await commit();
       const undivided: OutgoingRecord[] = [];
       let shareBytes = 0;
-      for (const record of encodePartials(group.id, { source, timeMs, tenants }, topic, partition)) {
+      for (const record of encodePartials(group.id, { source, timeMs, dueAtMs, tenants }, topic, partition)) {
         undivided.push(record);
         shareBytes += record.value?.length ?? 0;
         if (shareBytes <= MAX_SHARE_BYTES) continue;

@@ -72,6 +72,7 @@ export class SourcePartition {
   /** All records before this offset have been consumed, and the evaluations they made due have been emitted. */
   #position: number;
   #committed: number;
+  readonly #startedAtMs: number;
   readonly #clock: SourceClock;
   readonly #lead: SourceLead;
   #checks = 0;
@@ -91,6 +92,7 @@ export class SourcePartition {
     this.#evaluator = new SourceEvaluator(this.#groups, { recordedMs: new Map() });
     this.#position = options.claim.position;
     this.#committed = options.claim.position;
+    this.#startedAtMs = options.now();
     this.#clock = new SourceClock(options);
     this.#lead = new SourceLead({ ...options, signal: options.claim.signal });
     const { log, claim, settings, parts, observer } = options;
@@ -234,11 +236,15 @@ export class SourcePartition {
     const { observer, claim, settings } = this.#options;
     const { senders } = this.#evaluator;
     const destination = { source: claim.partition, topic: settings.topics.partials, partitions: this.#mergePartitions };
+    const nowMs = this.#options.now();
     let hasEmitted = false;
     for (const due of this.#evaluator.advance(watermarkMs, horizon)) {
       hasEmitted = true;
       await this.#prepare(due, watermarkMs);
-      await this.#outbox.add(due.run(), destination, () => this.#commitMidway([]));
+      const isPrompt = due.timeMs >= this.#startedAtMs && senders.isPrompt(due.timeMs, nowMs);
+      await this.#outbox.add(due.run(), { ...destination, dueAtMs: isPrompt ? nowMs : undefined }, () =>
+        this.#commitMidway([]),
+      );
       const missing = isEvaluation(due.group, due.timeMs) ? senders.missing(due.group, due.timeMs) : [];
       for (const sender of missing) observer.incomplete(sender);
       // Either way, other partitions get their turn between evaluations.

@@ -197,6 +197,19 @@ describe('evaluations that stop', () => {
   });
 });
 
+test.each([
+  ['pages for what fired meanwhile, if it was only for a series', 0, ['firing Brief', 'resolved Brief']],
+  ['is a catch-up if the results then took long', 30, []],
+])('a wait of a minute %s', async (_, seconds, expected) => {
+  const episodes = [{ name: 'Brief', fires: 40, resolves: 70 }];
+  const rig = new Rig();
+  await rig.evaluate(35, episodes);
+  await rig.run(100);
+  for (let at = 40; at < 100; at += 10) rig.write(snapshotAt(at, episodes, { dueAtMs: (100 - seconds) * 1000 }));
+  await rig.evaluate(130, episodes);
+  expect(rig.changes.map((change) => change.replace(/^\d+ /u, ''))).toEqual(expected);
+});
+
 describe('after an outage', () => {
   const episodes: readonly Episode[] = [
     LASTING,

@@ -36,6 +36,8 @@ export interface Snapshot {
   readonly group: string;
   /** The evaluation time, Unix ms. */
   readonly timeMs: number;
+  /** When the evaluation became due (Unix ms), unless it followed an outage or a backlog. */
+  readonly dueAtMs?: number | undefined;
   readonly intervalMs: number;
   /** Whether the group has lost its alerting rules. All its alerts are resolved then, and no snapshot follows. */
   readonly isFinal: boolean;

@@ -27,11 +27,8 @@ interface Habit {
   longestStepMs: number;
 }
 
-/** The late samples that follow a sender's pause, and how it behaved before. */
-interface Backlog extends Pick<Habit, 'delayMs' | 'longestStepMs'> {
-  /** When the last of them arrived, Unix ms. */
-  lateAtMs: number;
-}
+/** How a sender behaved before the late samples that follow its pause. */
+type Backlog = Pick<Habit, 'delayMs' | 'longestStepMs'>;
 
 /** The selections of a sender, found by following their leaves. */
 interface Branch {
@@ -63,6 +60,8 @@ export class Sender {
   readonly missedMs = new Map<string, number>();
   /** Its newest timestamp, but no later than the arrival. */
   newestMs = -Infinity;
+  /** When the last sample of a backlog arrived. */
+  backlogAtMs = -Infinity;
   heldFromMs = Infinity;
   heldMarkerMs = Infinity;
   readonly #share: number;
@@ -143,7 +142,8 @@ export class Sender {
   /** Forgets the delay of a backlog once all of it has arrived, because that says nothing about later samples. */
   settle(horizonMs: number): void {
     if (this.#backlog === undefined) return;
-    const { delayMs, longestStepMs, lateAtMs } = this.#backlog;
+    const { delayMs, longestStepMs } = this.#backlog;
+    const lateAtMs = this.backlogAtMs;
     const waitMs = delayMs + MARGIN_MS;
     if (horizonMs < lateAtMs + RETRY_MS || this.newestMs + longestStepMs + waitMs < horizonMs) return;
     if (this.selections.some(({ nextMs, intervalMs }) => nextMs + intervalMs + waitMs < lateAtMs)) return;
@@ -156,10 +156,9 @@ export class Sender {
     const usualMs = this.#backlog?.delayMs ?? this.delayMs;
     if (delayMs <= Math.max(USUAL_DELAY_MS, usualMs + MARGIN_MS) || this.#heardAtMs === -Infinity) return;
     const longestStepMs = this.#longestStepMs;
-    if (this.#backlog !== undefined) this.#backlog.lateAtMs = atMs;
-    else if (atMs - this.#heardAtMs > usualMs + longestStepMs + MARGIN_MS) {
-      this.#backlog = { delayMs: usualMs, longestStepMs, lateAtMs: atMs };
-    }
+    if (atMs - this.#heardAtMs > usualMs + longestStepMs + MARGIN_MS)
+      this.#backlog ??= { delayMs: usualMs, longestStepMs };
+    if (this.#backlog !== undefined) this.backlogAtMs = atMs;
   }
 
   get #longestStepMs(): number {

@@ -159,6 +159,14 @@ export class Senders {
     };
   }
 
+  /** Checks whether an evaluation that is due now has waited only for series or silence, and not for any backlog. */
+  isPrompt(timeMs: number, nowMs: number): boolean {
+    if (timeMs < this.#resumedMs || nowMs > this.horizonMs + USUAL_DELAY_MS) return false;
+    for (const { backlogAtMs, delayMs } of this.#byKey.values())
+      if (backlogAtMs > timeMs || delayMs > TRAIL_MS) return false;
+    return true;
+  }
+
   /** Returns the senders that a group reads and that have not come as far as its evaluation. */
   missing(group: PlannedGroup, timeMs: number): readonly SenderName[] {
     const missing = new Map<string, SenderName>();

@@ -9,12 +9,16 @@ export interface SourcePartials {
   readonly isOpen: boolean;
   /** Whether this is the first of them. A source that was interrupted sends all of them again. */
   readonly isFirst?: boolean;
+  /** When it became due in the source (Unix ms), unless it followed an outage or a backlog. */
+  readonly dueAtMs?: number | undefined;
   readonly tenants: ReadonlyMap<string, PartialsByLeaf>;
 }
 
 /** An evaluation that has the partials of all source partitions. */
 export interface CompleteEvaluation {
   readonly timeMs: number;
+  /** The latest such time of the sources, if each has one. */
+  readonly dueAtMs?: number | undefined;
   /** The partials by tenant and leaf, ordered by source partition. */
   readonly tenants: ReadonlyMap<string, PartialsByLeaf>;
 }
@@ -118,7 +122,7 @@ export class PendingEvaluations {
       this.#lastMs = timeMs;
       if (isComplete) {
         this.#lastFrom = pending.from;
-        complete.push({ timeMs, tenants: combineSources(pending.partials) });
+        complete.push({ timeMs, dueAtMs: latestDueOf(pending.partials), tenants: combineSources(pending.partials) });
       } else if (timeMs > this.#recordedMs && (this.#hasBegun || timeMs > reachedMs)) skipped++;
     }
     return { complete, skipped };
@@ -133,6 +137,11 @@ export class PendingEvaluations {
     const waitedMs = this.#activeMs - Math.max(sinceMs, this.#movedAtMs);
     return waitedMs <= this.#limits.timeoutMs && this.#waiting.size <= this.#limits.maxPending;
   }
+}
+
+function latestDueOf(partials: readonly SourcePartials[]): number | undefined {
+  const latestMs = partials.reduce((latest, { dueAtMs = Infinity }) => Math.max(latest, dueAtMs), 0);
+  return latestMs === Infinity ? undefined : latestMs;
 }
 
 function combineSources(partials: readonly SourcePartials[]): CompleteEvaluation['tenants'] {

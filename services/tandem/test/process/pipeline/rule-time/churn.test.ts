@@ -1,8 +1,9 @@
 import { expect, test } from '@jest/globals';
 
 import { expectRight } from './expected.ts';
-import { batched, EVERY, pair, stageOf, targets, within, XS, YS } from './pairs.ts';
-import type { Queue, Target } from './senders.ts';
+import { batched, EVERY, pair, stageOf, stalled, targets, within, XS, YS } from './pairs.ts';
+import { type Queue, requestsOf, type Target } from './senders.ts';
+import { Stage } from './stage.ts';
 
 const [ELECTED, STANDBY] = pair('c', 0, targets('x', 5, 0), batched) as [Queue, Queue];
 const BRIEF: Target = { metric: 'y', every: 15, offset: 20 };
@@ -39,5 +40,21 @@ test('a series that only the standby has is waited for once dedup has seen it', 
     await stage.passTo(110, 5);
     await stage.untilRecorded('xs', 50);
     await expectRight(stage, XS, { from: 35, until: 50, every: EVERY });
+  });
+});
+
+test.each<[string, readonly Queue[], readonly number[]]>([
+  [
+    'a removed target is no',
+    pair('c', 0, [...ELECTED.targets, { ...BRIEF, absent: [50, Infinity], isRemoved: true }], batched),
+    [60, 65],
+  ],
+  ['a sender that stalls is a', pair('c', 0, ELECTED.targets, stalled(50, 90)), []],
+])('for alerts, the wait for %s catch-up', async (_, queues, prompt) => {
+  const stage = new Stage({ rules: { Any: 'x or y' }, interval: `${EVERY}s`, requests: requestsOf(queues) });
+  await stage.run(async () => {
+    await stage.passTo(150, 5);
+    await stage.untilRecorded('Any', 65);
+    expect((await stage.promptEvaluations()).filter((at) => at >= 60 && at <= 65)).toEqual(prompt);
   });
 });

@@ -3,9 +3,16 @@ import { join } from 'node:path';
 
 import { createDedup, dedupTopics } from '@tandem/dedup';
 import { MemoryLeaseStore } from '@tandem/leases/memory';
-import { lastRecordBefore, type Log, type ReadRequest, type RecordBatch, topicSettings } from '@tandem/log';
+import {
+  lastRecordBefore,
+  type Log,
+  type LogRecord,
+  type ReadRequest,
+  type RecordBatch,
+  topicSettings,
+} from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-import { isBody, rollupProgressRecord } from '@tandem/records';
+import { HEADER, isBody, rollupProgressRecord } from '@tandem/records';
 import { decode, decompress } from '@tandem/remote-write';
 import { ActiveRules, createRollup, type RollupSettings } from '@tandem/rollup';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
@@ -195,15 +202,27 @@ export class Stage {
 
   /** Returns the series of a topic by their label values, which are joined by spaces. */
   async read(id: 'deduped' | 'rollups'): Promise<ReadonlyMap<string, Points>> {
-    const topic = this.#settings.topics[id];
     const all = new Map<string, Points>();
+    for await (const { value, headers } of this.#records(id))
+      if (value !== null && isBody(headers)) addBody(all, value);
+    return all;
+  }
+
+  /** Returns the evaluations of alerts that are not marked as following an outage or a backlog. */
+  async promptEvaluations(): Promise<readonly number[]> {
+    const times: number[] = [];
+    for await (const { headers } of this.#records('rollups')) {
+      if (HEADER.due in headers) times.push((Number(headers[HEADER.maxTimestamp]) - START_MS) / 1000);
+    }
+    return times;
+  }
+
+  async *#records(id: 'deduped' | 'rollups'): AsyncGenerator<LogRecord> {
+    const topic = this.#settings.topics[id];
     for (let partition = 0; partition < PARTITIONS; partition++) {
       const { start, end } = await this.#log.bounds(topic, partition);
-      for await (const { records } of this.#log.read({ topic, partition, from: start, until: end })) {
-        for (const { value, headers } of records) if (value !== null && isBody(headers)) addBody(all, value);
-      }
+      for await (const { records } of this.#log.read({ topic, partition, from: start, until: end })) yield* records;
     }
-    return all;
   }
 
   /** A source that has begun two looks at the log has finished one at the present time. */
