@@ -107,7 +107,7 @@ export class Decisions {
     }
   }
 
-  /** Checks whether a spare that no decision waits on may still start its series before the watermark passes it. */
+  /** Checks whether dedup may still start a series with this spare before the watermark passes it. */
   #mayStart({ isLive }: Series, first: Spare, samples: readonly Spare[]): boolean {
     const ageMs = this.#moment.situation.nowMs - first.record.arrivedMs;
     // A standby's new series needs a second sample, and then the grace period.

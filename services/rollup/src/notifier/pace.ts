@@ -16,7 +16,7 @@ export interface Arrival {
   readonly timeMs: number;
   readonly appendedAtMs: number;
   readonly intervalMs: number;
-  /** When it became due, unless it followed an outage or a backlog. */
+  /** When the sources ran the evaluation. They leave this out after an outage or a backlog. */
   readonly dueAtMs?: number | undefined;
 }
 

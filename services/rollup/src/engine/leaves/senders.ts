@@ -46,7 +46,7 @@ export class Senders {
     return [...this.#byKey.values()].reduce((leastMs, { delayMs }) => Math.min(leastMs, delayMs), Infinity);
   }
 
-  /** Where groups begin without a watermark, or −∞. Dedup writes none for a sender that has sent only once. */
+  /** The time at which groups begin if dedup has written no watermark, as after a single request, or −∞. */
   get beginningMs(): number {
     if (this.size === 0) return -Infinity;
     const oldestMs = Math.min(...Array.from(this.#byKey.values(), (sender) => sender.completeMs(-Infinity)));

@@ -9,7 +9,7 @@ export interface SourcePartials {
   readonly isOpen: boolean;
   /** Whether this is the first of them. A source that was interrupted sends all of them again. */
   readonly isFirst?: boolean;
-  /** When it became due in the source (Unix ms), unless it followed an outage or a backlog. */
+  /** When the source ran the evaluation, Unix ms. It leaves this out after an outage or a backlog. */
   readonly dueAtMs?: number | undefined;
   readonly tenants: ReadonlyMap<string, PartialsByLeaf>;
 }
