@@ -40,7 +40,7 @@ export class LabelBuilder {
     return this.#labels.slice();
   }
 
-  /** Returns the labels sorted by name. Untouched ones are the objects that came in. */
+  /** Returns the labels sorted by name. A label that no rule has written is the caller's own object. */
   build(): readonly Label[] {
     return this.#labels.toSorted((a, b) => compareText(a.name, b.name));
   }

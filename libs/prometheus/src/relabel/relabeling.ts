@@ -124,7 +124,7 @@ interface CompiledRule extends RelabelRule {
   readonly matches: (text: string) => boolean;
   /** Expands the target label and a template with the first match, if any. */
   readonly rewrite: (text: string, template: string) => Label | null;
-  /** Does the same for the rule's own replacement, and remembers the results. */
+  /** Calls `rewrite` with the rule's own replacement, and caches the results. */
   readonly rewritten: (text: string) => Label | null;
 }
 

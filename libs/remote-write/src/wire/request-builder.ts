@@ -56,7 +56,7 @@ class BuilderV1 implements RequestBuilder {
     this.#out.field(V1.request.series, this.#message.view());
   }
 
-  /** Neighbouring labels in the standard layout are copied in one piece. */
+  /** Copies neighbouring labels in one piece if the sender encoded them in the usual way. */
   #writeLabels(order: readonly LabelSource[]): void {
     const { data } = this.#walker.cursor;
     const label = this.#label;

@@ -5,7 +5,7 @@ export interface SourceObserver {
   late(group: string): void;
   /** An evaluation lacks samples of a sender. */
   incomplete(sender: SenderName): void;
-  /** Whether that includes stale markers and a standby's samples, which a replica's own rules would lack too. */
+  /** Whether a late stale marker or a late sample of a standby also makes an evaluation incomplete. */
   readonly isExact: boolean;
   /** A record or native histogram could not be decoded. */
   unreadable(problem: string): void;

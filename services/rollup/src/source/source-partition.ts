@@ -241,7 +241,7 @@ export class SourcePartition {
     for (const due of this.#evaluator.advance(watermarkMs, horizon)) {
       hasEmitted = true;
       await this.#prepare(due, watermarkMs);
-      const isPrompt = due.timeMs >= this.#startedAtMs && senders.isPrompt(due.timeMs, nowMs);
+      const isPrompt = due.timeMs >= this.#startedAtMs && senders.isPrompt(due.group, due.timeMs, nowMs);
       await this.#outbox.add(due.run(), { ...destination, dueAtMs: isPrompt ? nowMs : undefined }, () =>
         this.#commitMidway([]),
       );

@@ -14,7 +14,7 @@ interface TimedReaderOptions {
   readonly sender: Sender;
   /** The record's oldest timestamp, Unix ms. */
   readonly oldestMs: number;
-  /** Whether dedup has held the record's samples back, or taken them from a standby. */
+  /** Whether dedup emitted the record to fill a hole, or after waiting for a standby to fill one. */
   readonly isFill: boolean;
   /** Replays have none, so that nothing is counted twice. */
   readonly observer: SourceObserver | undefined;

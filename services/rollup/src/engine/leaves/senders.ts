@@ -160,11 +160,10 @@ export class Senders {
   }
 
   /** Checks whether an evaluation that is due now has waited only for series or silence, and not for any backlog. */
-  isPrompt(timeMs: number, nowMs: number): boolean {
+  isPrompt(group: PlannedGroup, timeMs: number, nowMs: number): boolean {
     if (timeMs < this.#resumedMs || nowMs > this.horizonMs + USUAL_DELAY_MS) return false;
-    for (const { backlogAtMs, delayMs } of this.#byKey.values())
-      if (backlogAtMs > timeMs || delayMs > TRAIL_MS) return false;
-    return true;
+    const isLate = ({ backlogAtMs, delayMs }: Sender): boolean => backlogAtMs > timeMs || delayMs > TRAIL_MS;
+    return ![...this.#byKey.values()].some((sender) => isLate(sender) && sender.readBy(group).length > 0);
   }
 
   /** Returns the senders that a group reads and that have not come as far as its evaluation. */

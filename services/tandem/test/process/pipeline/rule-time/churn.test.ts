@@ -49,6 +49,11 @@ test.each<[string, readonly Queue[], readonly number[]]>([
     pair('c', 0, [...ELECTED.targets, { ...BRIEF, absent: [50, Infinity], isRemoved: true }], batched),
     [60, 65],
   ],
+  [
+    'its own samples, while a cluster that they never read stalls, is no',
+    [ELECTED, STANDBY, ...pair('other', 0, targets('z', 5, 0), stalled(30, 70))],
+    [60, 65],
+  ],
   ['a sender that stalls is a', pair('c', 0, ELECTED.targets, stalled(50, 90)), []],
 ])('for alerts, the wait for %s catch-up', async (_, queues, prompt) => {
   const stage = new Stage({ rules: { Any: 'x or y' }, interval: `${EVERY}s`, requests: requestsOf(queues) });

@@ -208,7 +208,7 @@ export class Stage {
     return all;
   }
 
-  /** Returns the evaluations of alerts that are not marked as following an outage or a backlog. */
+  /** Returns the times of the snapshots that the notifier will not take for a catch-up. */
   async promptEvaluations(): Promise<readonly number[]> {
     const times: number[] = [];
     for await (const { headers } of this.#records('rollups')) {
