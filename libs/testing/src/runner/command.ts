@@ -39,6 +39,11 @@ export function inBackground(command: Command): Command {
   return ['nice', '-n', '7', ...command];
 }
 
+/** Builds the image, and runs a command in a network namespace with a container engine of its own. */
+export function withContainerEngine(command: Command): Command {
+  return [process.execPath, join(ROOT, 'libs/testing/dist/containers/main.js'), ...command];
+}
+
 /** Prints a line. */
 export function say(line: string): void {
   process.stdout.write(`${line}\n`);

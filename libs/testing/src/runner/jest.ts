@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 
 import { tempDir } from '../launch/temp-dir.ts';
 import { SHORT_RUN_FLAGS } from '../launch/v8-flags.ts';
-import { type Command, inBackground, ROOT, run } from './command.ts';
+import { type Command, ROOT, run } from './command.ts';
 import { withoutExtraCertificates } from './extra-certificates.ts';
 import { failure, type Result } from './results.ts';
 
@@ -13,7 +13,7 @@ const JEST = [
   '--experimental-vm-modules',
   '--no-warnings=ExperimentalWarning',
   join(ROOT, 'node_modules/jest/bin/jest.js'),
-  '--testMatch=<rootDir>/**/*.{test,itest,e2e,chaos,timed}.ts',
+  '--testMatch=<rootDir>/**/*.{test,itest,e2e,chaos,containers,timed}.ts',
 ];
 
 export interface JestOptions {
@@ -21,7 +21,8 @@ export interface JestOptions {
   /** Further flags of Jest. */
   readonly flags: readonly string[];
   readonly env?: NodeJS.ProcessEnv;
-  readonly background?: boolean;
+  /** Turns Jest's command into one that runs it, such as with a lower priority. */
+  readonly wrap?: (command: Command) => Command;
 }
 
 /** One file of the report that `jest --json` writes. */
@@ -52,10 +53,10 @@ export async function runJest(files: readonly string[], options: JestOptions): P
     ...options.flags,
   ];
   const env = { ...options.env, ...withoutExtraCertificates() };
-  const { ok } = await run(options.background === true ? inBackground(command) : command, env);
+  const { ok } = await run(options.wrap?.(command) ?? command, env);
   const text = await readFile(report, 'utf8').catch(() => undefined);
   await folder.remove();
-  if (text === undefined) return [failure('jest', 'it ended without a report')];
+  if (text === undefined) return files.map((name) => failure(name, 'Jest did not start, or ended without a report'));
   return resultsOf(files, (JSON.parse(text) as { testResults: ReportedFile[] }).testResults, ok);
 }
 
@@ -82,6 +83,7 @@ const SUFFIXES = {
   integration: '.itest.ts',
   e2e: '.e2e.ts',
   chaos: '.chaos.ts',
+  containers: '.containers.ts',
   timed: '.timed.ts',
 } as const;
 
@@ -89,7 +91,7 @@ export type Lane = keyof typeof SUFFIXES;
 
 export const LANES = Object.keys(SUFFIXES) as readonly Lane[];
 
-/** The lanes of every check; the others belong to the release check. */
+/** The lanes of `npm test`. `.ci/run` runs the others after them. */
 export const CHECK_LANES: readonly Lane[] = ['unit', 'integration', 'e2e'];
 
 /** Keeps the files of some lanes. */

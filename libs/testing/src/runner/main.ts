@@ -1,14 +1,15 @@
 // npm test, and with --static npm run check.
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 
 import { acquireKafka, kafka, type Kafka } from '../kafka/acquire.ts';
 import { availability } from '../launch/requirement.ts';
 import { testSeed } from '../random.ts';
 import { acquireRedis, redis, type RedisEndpoint } from '../redis/standalone.ts';
-import { say } from './command.ts';
+import { inBackground, say, withContainerEngine } from './command.ts';
 import { inLanes, listTestFiles, runJest } from './jest.ts';
 import { type Options, parseOptions, USAGE } from './options.ts';
-import { failure, hasFailed, type Result, summary } from './results.ts';
+import { failure, hasFailed, type Result, summary, withSecondRuns } from './results.ts';
 import { build, checkGenerated, checkStyle } from './static-checks.ts';
 
 const CORES = availableParallelism();
@@ -31,9 +32,17 @@ async function main(): Promise<number> {
     return 2;
   }
   if (options.help) return 0;
-  const results = await check(options);
+  const results = addToTally(await check(options), options.tally);
   say(`\n${summary(results, options.slowest ? Infinity : 10)}`);
   return hasFailed(results) ? 1 : 0;
+}
+
+/** Returns the results of earlier runs with the same tally, and these. */
+function addToTally(results: readonly Result[], file: string | undefined): readonly Result[] {
+  if (file === undefined) return results;
+  const all = [...(existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Result[]) : []), ...results];
+  writeFileSync(file, JSON.stringify(all));
+  return all;
 }
 
 async function check(options: Options): Promise<Result[]> {
@@ -42,25 +51,33 @@ async function check(options: Options): Promise<Result[]> {
   return results;
 }
 
-/** Runs two tracks side by side: one that mostly waits, and one that computes in the time left over. */
-async function runLanes(options: Options): Promise<Result[]> {
-  const { lanes, patterns, jestFlags: flags } = options;
+async function runLanes({ lanes, patterns, jestFlags: flags, static: isStatic }: Options): Promise<Result[]> {
   const files = inLanes(listTestFiles(patterns), lanes);
   if (files.length === 0) return [failure(lanes.join(', '), `no test file matches ${patterns.join(' or ')}`)];
+  const results = (await Promise.all([isStatic ? checkStatically() : [], runFiles(files, flags)])).flat();
+  if (files.length === 1) return results;
+  return withSecondRuns(results, async (name) => {
+    if (!files.includes(name)) return [];
+    say(`\n${name} has failed, and runs once more by itself.`);
+    return runFiles([name], flags);
+  });
+}
 
-  const compute = async (): Promise<Result[]> => [
-    ...(options.static ? [...(await checkGenerated()), ...(await checkStyle())] : []),
-    ...(await runJest(inLanes(files, ['unit']), { workers: CORES, flags, background: true })),
-  ];
-  const tracks = await Promise.all([
-    compute(),
+async function checkStatically(): Promise<Result[]> {
+  return [...(await checkGenerated()), ...(await checkStyle())];
+}
+
+/** Runs two lanes side by side where one of them mostly waits. */
+async function runFiles(files: readonly string[], flags: readonly string[]): Promise<Result[]> {
+  const quick = await Promise.all([
+    runJest(inLanes(files, ['unit']), { workers: CORES, flags, wrap: inBackground }),
     runOnSharedServers(inLanes(files, ['e2e', 'integration']), WAITING_WORKERS, flags),
   ]);
-  return [
-    ...tracks.flat(),
-    ...(await runOnSharedServers(inLanes(files, ['chaos']), CORES, flags)),
-    ...(await runJest(inLanes(files, ['timed']), { workers: 1, flags })),
-  ];
+  const slow = await Promise.all([
+    runJest(inLanes(files, ['containers']), { workers: 1, flags, wrap: withContainerEngine }),
+    runOnSharedServers(inLanes(files, ['chaos']), CORES, flags),
+  ]);
+  return [...quick.flat(), ...slow.flat(), ...(await runJest(inLanes(files, ['timed']), { workers: 1, flags }))];
 }
 
 /**

@@ -6,6 +6,7 @@ export const USAGE = `usage: npm test -- [options] [patterns of paths] [-- flags
 
   --lane=NAME  Run this lane; may be repeated: ${LANES.join(', ')}. Default: ${CHECK_LANES.join(', ')}.
   --built      Do not build first. Nx sets this, because it has built what the package needs.
+  --tally=FILE Add the results to those in this file, and sum all of them up.
   --slowest    List the time of every file, not only of the slowest ten.
   --static     Also check generated files, lint and format, as npm run check does.`;
 
@@ -14,6 +15,7 @@ export interface Options {
   readonly patterns: readonly string[];
   readonly jestFlags: readonly string[];
   readonly built: boolean;
+  readonly tally?: string;
   readonly slowest: boolean;
   readonly static: boolean;
   readonly help: boolean;
@@ -26,7 +28,14 @@ export function parseOptions(argv: readonly string[]): Options {
   const { values, positionals: patterns } = parseArgs({
     args: argv.slice(0, end),
     allowPositionals: true,
-    options: { lane: { type: 'string', multiple: true }, built: flag, slowest: flag, static: flag, help: flag },
+    options: {
+      lane: { type: 'string', multiple: true },
+      tally: { type: 'string' },
+      built: flag,
+      slowest: flag,
+      static: flag,
+      help: flag,
+    },
   });
   const jestFlags = argv.slice(end + 1);
   return { ...values, patterns, jestFlags, lanes: values.lane?.map(laneOf) ?? CHECK_LANES };

@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 
 import { ROOT } from '../../src/runner/command.ts';
 import { type ReportedFile, resultsOf } from '../../src/runner/jest.ts';
-import { summary } from '../../src/runner/results.ts';
+import { failure, hasFailed, type Result, summary, withSecondRuns } from '../../src/runner/results.ts';
 
 function reported(name: string, status: string, tests: readonly string[], durationMs = 0): ReportedFile {
   const assertionResults = tests.map((outcome) => ({ status: outcome, fullName: `a ${outcome} test` }));
@@ -46,4 +46,23 @@ test.each([
   ['an error of Jest itself', [reported('a', 'passed', ['passed'])], false],
 ])('%s counts as one failure', (_case, files, ok) => {
   expect(summary(resultsOf(['a'], files, ok), 0)).toMatch(/ passed, 1 failed, 0 skipped$/);
+});
+
+test('a file that passes its second run is named as flaky, and one that fails again fails the run', async () => {
+  const passing = (name: string): Result => ({ name, durationMs: 0, passed: 2, failed: [], skipped: [] });
+  const again: Record<string, Result[]> = { flaky: [passing('flaky')], broken: [failure('broken', 'again')], lint: [] };
+  const asked: string[] = [];
+  const first = [passing('good'), failure('flaky', 'a race'), failure('broken', 'at first'), failure('lint', 'a rule')];
+  const results = await withSecondRuns(first, (name) => {
+    asked.push(name);
+    return Promise.resolve(again[name] ?? []);
+  });
+  expect(asked).toEqual(['flaky', 'broken', 'lint']);
+  expect(summary(results, 0).split('\n').slice(-4)).toEqual([
+    'flaky in flaky: a race',
+    'failed in broken: again',
+    'failed in lint: a rule',
+    '4 passed, 2 failed, 0 skipped',
+  ]);
+  expect(hasFailed(results.slice(0, 2))).toBe(false);
 });
