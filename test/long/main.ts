@@ -4,6 +4,7 @@ import { parseArgs } from 'node:util';
 import { publish } from '../harness/report/publish.ts';
 import { settleAll } from '../harness/stage/cleanup.ts';
 import { compareAlertingRules } from './alerting-rules/compare.ts';
+import { measureClicks } from './console/clicks.ts';
 import { runMixed } from './pairs/mixed/outcome.ts';
 import { mixedReport } from './pairs/mixed/report.ts';
 import { type Outcome, outcomeOf } from './pairs/outcome.ts';
@@ -13,7 +14,7 @@ import { runPair } from './pairs/run.ts';
 import { launchStage, type Stage } from './pairs/setup.ts';
 import { runWebhookPlans, webhooksReport } from './webhooks/report.ts';
 
-const USAGE = `usage: npm run long -- [mixed|alerts] [--faults=<list>] [--intervals=<list>] [--parallel=<n>]
+const USAGE = `usage: npm run long -- [mixed|alerts|console] [--faults=<list>] [--intervals=<list>] [--parallel=<n>]
        npm run long -- rules <folder> [--match=<text>]
 
 Runs real Prometheus pairs through Tandem on Kafka and Redis, injects a fault into each elected replica, and compares
@@ -22,6 +23,7 @@ faults or intervals are chosen, the mixed run goes beside them, and the results 
 
   mixed        only run a Prometheus pair and a vmagent pair with mixed jobs through many faults (twenty minutes)
   alerts       run tandem alerts and Alertmanager against a slow and a failing webhook instead (ten minutes)
+  console      measure how soon the console answers clicks in a large installation instead (two minutes)
   rules        compare the alerting rules in a folder with promtool, over random series (TANDEM_SEED) instead
   --match      only the rules whose file or name contains this text
   --faults     ${FAULTS.join(', ')} (default all)
@@ -58,6 +60,8 @@ if (command === 'rules' && folder !== undefined && more.length === 1) {
   const outcomes = await runWebhookPlans(report);
   for (const { id, findings } of outcomes) for (const finding of findings) fail(`${id}: ${finding}\n`);
   await publish(await webhooksReport(outcomes), true);
+} else if (command === 'console') {
+  await publish(await measureClicks(), true);
 } else if (command === 'mixed') {
   await runMixedPairs();
 } else if (command === undefined) {

@@ -9,6 +9,6 @@ export const SHORT_RUN_FLAGS = process.versions.node.startsWith('20.') ? [...COM
 
 /**
  * The flags for a server under test. It keeps the collector of production, because tests measure its memory. Outside
- * the check, as in the benchmarks and the timed lane, there are none.
+ * the check, as in the benchmarks, there are none.
  */
 export const SERVER_FLAGS = COMPILER.filter((flag) => process.execArgv.includes(flag));

@@ -13,7 +13,7 @@ const JEST = [
   '--experimental-vm-modules',
   '--no-warnings=ExperimentalWarning',
   join(ROOT, 'node_modules/jest/bin/jest.js'),
-  '--testMatch=<rootDir>/**/*.{test,itest,e2e,chaos,containers,timed}.ts',
+  '--testMatch=<rootDir>/**/*.{test,itest,e2e,chaos,containers}.ts',
 ];
 
 export interface JestOptions {
@@ -84,7 +84,6 @@ const SUFFIXES = {
   e2e: '.e2e.ts',
   chaos: '.chaos.ts',
   containers: '.containers.ts',
-  timed: '.timed.ts',
 } as const;
 
 export type Lane = keyof typeof SUFFIXES;

@@ -77,7 +77,7 @@ async function runFiles(files: readonly string[], flags: readonly string[]): Pro
     runJest(inLanes(files, ['containers']), { workers: 1, flags, wrap: withContainerEngine }),
     runOnSharedServers(inLanes(files, ['chaos']), CORES, flags),
   ]);
-  return [...quick.flat(), ...slow.flat(), ...(await runJest(inLanes(files, ['timed']), { workers: 1, flags }))];
+  return [...quick, ...slow].flat();
 }
 
 /**

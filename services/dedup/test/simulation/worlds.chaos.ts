@@ -1,0 +1,25 @@
+import { setMaxListeners } from 'node:events';
+
+import { expect, test } from '@jest/globals';
+
+import { simulate } from './simulation.ts';
+import { violationText } from './trace.ts';
+
+const WORLDS_PER_TEST = 100;
+/** The unit tests have the seeds below these. */
+const FIRST_SEEDS = Array.from({ length: 10 }, (_, index) => (index + 1) * WORLDS_PER_TEST);
+
+// The simulated log adds a listener to the claim's signal at every wait.
+setMaxListeners(0);
+
+test.each(FIRST_SEEDS)(
+  `the ${WORLDS_PER_TEST} worlds from seed %i keep the promise for every series`,
+  async (first) => {
+    const broken: string[] = [];
+    for (let seed = first; seed < first + WORLDS_PER_TEST; seed++) {
+      const [violation] = (await simulate(seed)).violations;
+      if (violation !== undefined) broken.push(`npm run simulate -- --seed=${seed}: ${violationText(violation)}`);
+    }
+    expect(broken).toEqual([]);
+  },
+);
