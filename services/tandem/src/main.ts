@@ -20,19 +20,19 @@ try {
 }
 
 /** Help and usage errors do without `node:tls`. */
-async function setUpTrust(): Promise<void> {
-  (await import('@tandem/runtime/trust')).trustSystemCertificates();
+async function setUpDialing(): Promise<void> {
+  (await import('@tandem/runtime/dial')).setUpDialing();
 }
 
 async function runAlerts(): Promise<void> {
-  const [{ runAlerts: run }] = await Promise.all([import('./commands/alerts/command.ts'), setUpTrust()]);
+  const [{ runAlerts: run }] = await Promise.all([import('./commands/alerts/command.ts'), setUpDialing()]);
   process.exitCode = await run(argv, async () => (await import('./console/routes.ts')).alertsConsoleRoutes);
 }
 
 async function runProgram(): Promise<void> {
   const [{ CommanderError }, { createProgram }] = await Promise.all([import('commander'), import('./program.ts')]);
   try {
-    await createProgram().hook('preAction', setUpTrust).parseAsync();
+    await createProgram().hook('preAction', setUpDialing).parseAsync();
   } catch (error) {
     // Commander has already printed its error, and the exit code is set.
     if (!(error instanceof CommanderError)) throw error;

@@ -42,18 +42,27 @@ const [file, dir, extra, unknown] = await Promise.all([
 const env = { SSL_CERT_FILE: file.caFile, SSL_CERT_DIR: dir.path, NODE_EXTRA_CA_CERTS: extra.caFile };
 writeFileSync(join(dir.path, 'a-damaged.crt'), '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n');
 
+/** On this network, localhost is 400 ms away, and also has an IPv6 address without a route. */
+const farAway = { ...env, NODE_OPTIONS: `--import=${new URL('slow-network.mjs', import.meta.url).href}` };
+
+interface Listener {
+  readonly address: string;
+  /** The name in the handshake of a client that has sent data. */
+  serverName?: unknown;
+}
+
 /** A client sends nothing to a server that it does not trust, whatever its protocol is. */
-async function listener(greeting = ''): Promise<{ readonly address: string; isTrusted: boolean }> {
+async function listener(greeting = ''): Promise<Listener> {
   const server = createServer(file.server, (socket) => {
     socket.on('error', () => undefined).write(greeting);
     socket.once('data', () => {
-      state.isTrusted = true;
+      state.serverName = Reflect.get(socket, 'servername');
       socket.destroy();
     });
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   cleanups.push(() => server.close());
-  const state = { address: `127.0.0.1:${(server.address() as AddressInfo).port}`, isTrusted: false };
+  const state: Listener = { address: `localhost:${(server.address() as AddressInfo).port}` };
   return state;
 }
 
@@ -80,14 +89,19 @@ test('a target trusts the system and Node, unless it has a ca_file', async () =>
   expect(accepted).toEqual(['file', 'dir', 'extra', 'with-key']);
 });
 
-test('the clients of Kafka, Redis, OAuth 2 and Azure trust the system', async () => {
+test('the clients of stores, Kafka, Redis, proxies and token endpoints reach, name and trust a far server', async () => {
+  const [store, proxy, aws] = await Promise.all([listener(), listener(), listener()]);
+  const role = { region: 'eu-west-1', access_key: 'key', secret_key: 'secret', role_arn: 'arn:aws:iam::1:role/a' };
   const [kafka, redis, oauth, azure] = await Promise.all([listener(), listener(), listener(), listener()]);
   const application = { client_id: '11111111-1111-1111-1111-111111111111', client_secret: 'secret' };
   const config = {
     stream: { driver: 'kafka', kafka: { brokers: [kafka.address], tls: { enabled: true } } },
-    lease: { driver: 'redis', redis: { url: `rediss://${redis.address}` } },
+    lease: { driver: 'redis', redis: { url: `rediss://${redis.address}`, timeout: '1m' } },
     forward: {
       targets: [
+        { name: 'store', url: `https://${store.address}`, enable_http2: true },
+        { name: 'proxy', url: file.store.url, proxy_url: `https://${proxy.address}` },
+        { name: 'aws', url: file.store.url, sigv4: role },
         { name: 'oauth', url: file.store.url, oauth2: { ...application, token_url: `https://${oauth.address}` } },
         { name: 'azure', url: file.store.url, azuread: { oauth: { ...application, tenant_id: 'tenant' } } },
       ],
@@ -102,32 +116,37 @@ test('the clients of Kafka, Redis, OAuth 2 and Azure trust the system', async ()
     // The proxy keeps a request to any other host on this machine.
     env: {
       ...withoutTestVariables(),
-      ...env,
+      ...farAway,
+      AWS_CA_BUNDLE: '',
+      AWS_ENDPOINT_URL: `https://${aws.address}`,
       AZURE_AUTHORITY_HOST: `https://${azure.address}`,
       HTTPS_PROXY: unknown.store.url,
-      NO_PROXY: '127.0.0.1',
+      NO_PROXY: '127.0.0.1,localhost',
     },
   });
   cleanups.push(() => doctor.stop());
-  await expectTrusted({ kafka, redis, oauth, azure });
+  await expectReached({ store, proxy, aws, kafka, redis, oauth, azure });
 });
 
-test('the receivers of tandem alerts trust the system', async () => {
+test('the receivers of tandem alerts reach, name and trust a far server', async () => {
   const [webhook, smtp] = await Promise.all([listener(), listener('220 ready\r\n')]);
   const mail = { to: 'a@example.org', from: 'b@example.org', smarthost: smtp.address, force_implicit_tls: true };
   const config = JSON.stringify({
     route: { receiver: 'all', group_wait: '0s' },
     receivers: [{ name: 'all', webhook_configs: [{ url: `https://${webhook.address}` }], email_configs: [mail] }],
   });
-  const alerts = await launchAlerts({ config, dir: folder.path, env });
+  const alerts = await launchAlerts({ config, dir: folder.path, env: farAway });
   cleanups.push(() => alerts.process.stop());
   const headers = { 'content-type': 'application/json' };
   const body = '[{"labels":{"alertname":"Down"}}]';
   await fetch(`${alerts.url}/api/v2/alerts`, { method: 'POST', headers, body });
-  await expectTrusted({ webhook, smtp });
+  await expectReached({ webhook, smtp });
 });
 
-async function expectTrusted(servers: Readonly<Record<string, { readonly isTrusted: boolean }>>): Promise<void> {
-  const untrusted = (): string[] => Object.entries(servers).flatMap(([name, one]) => (one.isTrusted ? [] : name));
-  await until(() => untrusted().length === 0, { what: 'data from each client', detail: () => untrusted().join() });
+async function expectReached(servers: Readonly<Record<string, Listener>>): Promise<void> {
+  const without = (isMissing: (serverName: unknown) => boolean): string[] =>
+    Object.entries(servers).flatMap(([name, { serverName }]) => (isMissing(serverName) ? name : []));
+  const unreached = (): string[] => without((serverName) => serverName === undefined);
+  await until(() => unreached().length === 0, { what: 'data from each client', detail: () => unreached().join() });
+  expect(without((serverName) => serverName !== 'localhost')).toEqual([]);
 }

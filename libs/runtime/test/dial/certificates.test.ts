@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 
 import { afterAll, expect, test } from '@jest/globals';
 
-import { trustedCertificates } from '../../src/trust/certificates.ts';
+import { trustedCertificates } from '../../src/dial/certificates.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'trust-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import { syncBuiltinESMExports } from 'node:module';
-import tls, { type ConnectionOptions, type SecureContext, type TLSSocket } from 'node:tls';
+import tls, { type ConnectionOptions, type SecureContext } from 'node:tls';
 
 import { trustedCertificates } from './certificates.ts';
 
@@ -25,27 +24,15 @@ const CONTEXT_OPTIONS = [
 const MAX_CONTEXTS = 32;
 
 /**
- * Makes every TLS client of the process trust the system's certificates too, unless it names its own authorities.
- * Nothing is read before the first such connection. Servers are not affected.
- *
- * Node 20 has no setting for this, and the cloud SDKs do not pass TLS options on to all their connections. All of them
- * end in `tls.connect`, which is therefore wrapped. Call this once.
+ * Returns a function that makes a TLS client trust the system's certificates too, unless it names its own authorities.
+ * Nothing is read before the first such connection.
  */
-export function trustSystemCertificates(): void {
-  const connect = tls.connect as (...args: unknown[]) => TLSSocket;
+export function systemTrust(): (options: ConnectionOptions) => ConnectionOptions {
   const contextFor = contextCache();
-  const withTrust = (options: ConnectionOptions): ConnectionOptions =>
+  return (options) =>
     Boolean(options.ca) || options.secureContext !== undefined || options.rejectUnauthorized === false
       ? options
       : { ...options, secureContext: contextFor(options) };
-  tls.connect = (...args: unknown[]): TLSSocket => {
-    // The options follow the port and host, if those are given apart, and precede the listener.
-    const at = args.findIndex((arg) => typeof arg !== 'number' && typeof arg !== 'string');
-    const [before, rest] = at < 0 ? [args, []] : [args.slice(0, at), args.slice(at)];
-    const options = typeof rest[0] === 'function' ? undefined : (rest.shift() as ConnectionOptions | undefined);
-    return connect(...before, withTrust(options ?? {}), ...rest);
-  };
-  syncBuiltinESMExports();
 }
 
 /** Building a context parses every trusted certificate, which is too slow to do for each connection. */
