@@ -19,7 +19,10 @@ export interface InstanceReport {
   readonly sentAtMs: number;
   /** Where it listens, with the host name in place of a wildcard address. */
   readonly url: string;
-  /** Hash of its configuration without secrets and without the sections web, log and storage. */
+  /**
+   * Hash of its configuration without secrets and without the keys that may differ by instance. A number and a
+   * hyphen before it name the method.
+   */
   readonly configHash: string;
   /** The reasons that /-/ready lists, as check: reason. Empty if it is ready. */
   readonly notReady: readonly string[];

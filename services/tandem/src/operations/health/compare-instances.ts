@@ -2,6 +2,7 @@
 import type { Finding } from '@tandem/console/api/common';
 import { formatSeconds } from '@tandem/console/format';
 
+import { hashMethod } from '../../setup/status/config-hash.ts';
 import type { Instance } from '../../setup/status/instances.ts';
 import { groupBy } from '../group-by.ts';
 
@@ -31,8 +32,10 @@ function nameOf({ report }: Instance): string {
 /** Returns the running instances whose configuration is not the most common one. In a tie, the oldest one's counts. */
 export function oddlyConfigured(instances: readonly Instance[]): readonly Instance[] {
   const running = instances.filter(({ isSilent }) => !isSilent);
-  // `tandem alerts` has a configuration of its own.
-  const kinds = groupBy(running, ({ report }) => (report.services.join() === 'alerts' ? 'alerts' : 'stream'));
+  // `tandem alerts` has a configuration of its own, and another version may hash the same file differently.
+  const kinds = groupBy(running, ({ report }) =>
+    [report.services.join() === 'alerts', report.version, hashMethod(report.configHash)].join(),
+  );
   return [...kinds.values()].flatMap((kind) => {
     const oldestFirst = kind.toSorted((a, b) => a.report.startedAtMs - b.report.startedAtMs);
     const alike = [...groupBy(oldestFirst, ({ report }) => report.configHash).values()];
@@ -51,7 +54,7 @@ export function differenceFindings(instances: readonly Instance[]): readonly Fin
     findings.push({
       health: 'warning',
       problem: `The instances have different configurations: see ${nameOf(odd)}${others}.`,
-      remedy: 'Give all of them the same file, and reload or restart them. Only web, log and storage may differ.',
+      remedy: 'Give all of them the same file, and reload or restart them. Local keys, such as the zone, may differ.',
     });
   }
   const versions = new Set(instances.flatMap(({ isSilent, report }) => (isSilent ? [] : report.version)));

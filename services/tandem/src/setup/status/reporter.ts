@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { hostname } from 'node:os';
 
 import { type InstanceReport, instanceReportRecord } from '@tandem/records';
@@ -8,6 +7,7 @@ import type { HttpServer } from '@tandem/runtime/server';
 import type { Logger, Metrics } from '@tandem/runtime/telemetry';
 import { runWithin, sleep } from '@tandem/runtime/time';
 
+import { configHash } from './config-hash.ts';
 import { type InstancesTopic, isUnusable } from './instances-topic.ts';
 import { RateHistory, REPORT_INTERVAL_MS } from './rate-history.ts';
 import { MetricSampler } from './reported-metrics.ts';
@@ -42,8 +42,6 @@ const RETRY_UNUSABLE_MS = 60_000;
 /** Without its tombstone an instance merely looks silent, which is not worth a slow stop. */
 const LEAVE_MS = 250;
 const MAX_REASON_LENGTH = 1000;
-/** These sections differ between instances for good reasons. */
-const LOCAL_SECTIONS = new Set(['web', 'log', 'reload', 'storage']);
 
 /** Writes this process' report to the topic `instances`. Its failures affect nothing else. It starts after the server. */
 export class Reporter implements Component, OwnReports {
@@ -155,10 +153,4 @@ export class Reporter implements Component, OwnReports {
 
 function advertisedUrl({ url, address }: Pick<HttpServer, 'url' | 'address'>): string {
   return ['', '::', '0.0.0.0'].includes(address?.host ?? '') ? url.replace('127.0.0.1', hostname()) : url;
-}
-
-/** Secrets are masked when they are serialised, so the hash does not help to guess them. */
-function configHash(config: object): string {
-  const shared = Object.entries(config).filter(([section]) => !LOCAL_SECTIONS.has(section));
-  return createHash('sha256').update(JSON.stringify(shared)).digest('hex').slice(0, 12);
 }

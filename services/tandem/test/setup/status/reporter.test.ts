@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { LogError } from '@tandem/log';
-import { Secret } from '@tandem/runtime/config';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { Reporter } from '../../../src/setup/status/reporter.ts';
@@ -8,7 +7,7 @@ import { Reporter } from '../../../src/setup/status/reporter.ts';
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
 
-function startReporter(answer: () => Promise<void>, config: object = {}) {
+function startReporter(answer: () => Promise<void>) {
   const writes: string[] = [];
   const info = jest.fn();
   const write = (ids: readonly string[], { value }: { readonly value: unknown }): Promise<void> => {
@@ -16,7 +15,7 @@ function startReporter(answer: () => Promise<void>, config: object = {}) {
     return answer();
   };
   const reporter = new Reporter({
-    ...{ id: 'one', services: ['dedup'], version: '1', config: () => config, now: () => Date.now() },
+    ...{ id: 'one', services: ['dedup'], version: '1', config: () => ({}), now: () => Date.now() },
     server: () => ({
       url: 'http://10.0.0.1:1',
       address: { host: '10.0.0.1', port: 1 },
@@ -55,13 +54,4 @@ test.each(['unknown-topic', 'misconfigured'] as const)('%s is logged once, and t
   await reporter.stop();
   expect(writes).toEqual(['report of one', 'report of one', 'report of one']);
   expect(info).toHaveBeenCalledTimes(1);
-});
-
-test('the hash of the configuration ignores addresses and secrets', async () => {
-  const hash = async (port: number, password: string, partitions: number): Promise<string> => {
-    const config = { web: { port }, stream: { partitions, password: new Secret(password) } };
-    return (await startReporter(() => Promise.resolve(), config).reporter.latest()).configHash;
-  };
-  expect(await hash(1, 'a', 8)).toBe(await hash(2, 'b', 8));
-  expect(await hash(1, 'a', 8)).not.toBe(await hash(1, 'a', 9));
 });
