@@ -1,3 +1,4 @@
+export { type AgeLimit, ageLimitOf } from './config/age-limits.ts';
 export { type TargetConfig } from './config/index.ts';
 export { type Target, targetSettings } from './config/target.ts';
 export { mergedTenants, tenancyOf } from './config/tenants.ts';

@@ -4,6 +4,7 @@ import type { Relabeling } from '@tandem/prometheus/relabel';
 import type { Protocol } from '@tandem/remote-write';
 import type { RemoteWriteClientOptions } from '@tandem/remote-write/client';
 
+import { type AgeLimit, ageLimitOf } from './age-limits.ts';
 import { clientOptions } from './client-options.ts';
 import type { TargetConfig } from './index.ts';
 import { type QueueSettings, queueSettings } from './queue.ts';
@@ -26,6 +27,7 @@ export interface Target {
   readonly maxRetryAfterMs: number;
   /** How far partitions may get apart in sample time. 0 is no limit. */
   readonly maxLeadMs: number;
+  readonly ageLimit?: AgeLimit | undefined;
 }
 
 export function targetSettings(config: TargetConfig): Target {
@@ -47,5 +49,6 @@ export function targetSettings(config: TargetConfig): Target {
     sendNativeHistograms: config.send_native_histograms,
     maxRetryAfterMs: config.max_retry_after,
     maxLeadMs: config.max_lead,
+    ageLimit: ageLimitOf(config),
   };
 }

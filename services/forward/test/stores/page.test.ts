@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { formatProblem, parseConfig, section } from '@tandem/runtime/config';
 
+import { ageLimitOf } from '../../src/config/age-limits.ts';
 import { forwardSection } from '../../src/config/index.ts';
 import type { Meaning } from '../../src/stores/answers.ts';
 import { REAL_ANSWERS, type RealAnswer } from './real-answers.ts';
@@ -28,6 +29,17 @@ function actionOn({ meaning, status, protocol, headers }: RealAnswer): string {
   if (headers?.['content-type']?.startsWith('text/html') === true) return 'broken';
   return protocol === 'v2' ? 'sends 1.0' : 'goes on';
 }
+
+it.each([
+  ['Azure', 20],
+  ['Amazon', 60],
+  ['Mimir', undefined],
+])('the entry for %s in the manual has an age limit of %s minutes', (store, minutes) => {
+  const [, text = ''] = /^```yaml\n([^`]+)```/mu.exec(sectionOf('stores.md', store)) ?? [];
+  const parsed = parseConfig(section({ forward: forwardSection }), { text, file: 'tandem.yaml', argv: [], env: {} });
+  const limits = parsed.ok && parsed.config.forward.targets.map((target) => ageLimitOf(target)?.maxAgeMs);
+  expect(limits).toEqual([minutes && minutes * 60_000]);
+});
 
 describe.each([...new Set(REAL_ANSWERS.map(({ store }) => store))])('the manual on %s', (store) => {
   it('has entries that are valid', () => {

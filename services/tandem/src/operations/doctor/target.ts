@@ -1,5 +1,5 @@
 import type { Finding } from '@tandem/console/api/common';
-import { likelyPaths, recognize, type TargetConfig, targetSettings, tenancyOf } from '@tandem/forward';
+import { ageLimitOf, likelyPaths, recognize, type TargetConfig, targetSettings, tenancyOf } from '@tandem/forward';
 import { compress, encode, type Protocol } from '@tandem/remote-write';
 import { RemoteWriteClient, type WriteOutcome } from '@tandem/remote-write/client';
 import { describeError } from '@tandem/runtime/errors';
@@ -24,9 +24,12 @@ export async function checkTarget(config: TargetConfig, defaultTenant: string, t
     }),
   );
   const url = String(config.url);
-  if (outcome.outcome === 'delivered') return { summary: `${url} accepts an empty request`, findings: [] };
+  // The limit is no finding, because nothing can be done about it.
+  const limit = ageLimitOf(config);
+  const note = limit === undefined ? '' : `; ${limit.text}, so a longer outage leaves a gap`;
+  if (outcome.outcome === 'delivered') return { summary: `${url} accepts an empty request${note}`, findings: [] };
   const problem = `An empty request${tenant === undefined ? '' : ` of the tenant ${tenant}`} failed: ${outcome.message}`;
-  return { summary: url, findings: [{ problem, ...adviceOn(outcome) }] };
+  return { summary: url + note, findings: [{ problem, ...adviceOn(outcome) }] };
 }
 
 /** A target that is told of tenants refuses a request without one. */

@@ -1,6 +1,6 @@
 import type { Finding } from '@tandem/console/api/common';
 import type { Overview } from '@tandem/console/api/overview';
-import { type Target, tenancyOf } from '@tandem/forward';
+import { type AgeLimit, ageLimitOf, type Target, tenancyOf } from '@tandem/forward';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { hasRollups } from '../../setup/config/service-settings.ts';
@@ -16,6 +16,7 @@ export interface Facts extends Instances, Pick<Overview, 'log' | 'senders' | 'al
     readonly targets: readonly string[];
     /** By the target's name. */
     readonly tenancies: ReadonlyMap<string, Target['tenancy']>;
+    readonly ageLimits: ReadonlyMap<string, AgeLimit | undefined>;
     readonly hasRollups: boolean;
     readonly servesIngest: boolean;
     readonly sendersPort?: number | undefined;
@@ -33,8 +34,10 @@ export function configuredFacts(config: TandemConfig, servesIngest: boolean): Fa
   const { cluster_label: clusterLabel, replica_label: replicaLabel } = config.dedup;
   const targets = config.forward.targets.map(({ name }) => name);
   const tenancies = new Map(config.forward.targets.map((target) => [target.name, tenancyOf(target)]));
+  const ageLimits = new Map(config.forward.targets.map((target) => [target.name, ageLimitOf(target)]));
   const sendersPort = config.web.senders_listen_address?.port;
-  return { targets, tenancies, hasRollups: hasRollups(config), servesIngest, sendersPort, clusterLabel, replicaLabel };
+  const ofTargets = { targets, tenancies, ageLimits };
+  return { ...ofTargets, hasRollups: hasRollups(config), servesIngest, sendersPort, clusterLabel, replicaLabel };
 }
 
 const LATELY_MS = 5 * 60_000;

@@ -40,6 +40,21 @@ export function lossFindings({ instances }: Facts, target: string): readonly Fin
   ];
 }
 
+/** A hosted store may drop old samples without saying so, so only the lag shows the loss. */
+export function ageLimitFindings({ instances, configured }: Facts, target: string): readonly Finding[] {
+  const limit = configured.ageLimits.get(target);
+  const lags = seriesOf(instances, 'tandem_forward_lag_seconds', { target });
+  if (limit === undefined || lags.every(({ value }) => value * 1000 <= limit.maxAgeMs)) return [];
+  return [
+    {
+      health: 'failing',
+      problem: `Target ${target} will have a gap: ${limit.text}, and it is further behind.`,
+      remedy: 'Fix the cause of the lag. Only another store can still take these samples, with "tandem replay".',
+      link: '#/system',
+    },
+  ];
+}
+
 /** For each reason that loses samples against the operator's will: what has happened, and what to do. */
 const DROPS: ReadonlyMap<string, readonly [string, string]> = new Map([
   ['refused', ['it has refused them', 'Remove the cause, and send them again with "tandem rejects retry".']],

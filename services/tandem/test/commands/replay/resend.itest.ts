@@ -159,6 +159,14 @@ describe('a replay', () => {
     expect((await run({ fromMs })).warnings).toEqual([expect.stringContaining('over an hour old')]);
   });
 
+  test('names the limit of a hosted store', async () => {
+    targetKeys = `url: "${store.url}/streams/Microsoft-PrometheusMetrics/api/v1/write"`;
+    await scrape(1);
+    expect((await run()).warnings).toEqual([]);
+    await scrape(1);
+    expect((await run()).warnings).toEqual([expect.stringContaining('no samples older than 20 minutes')]);
+  });
+
   test('warns about recent samples only if the target has had newer ones', async () => {
     await scrape(2);
     expect((await run()).warnings).toEqual([]);

@@ -31,6 +31,7 @@ const SILENT_PAIR = {
 const CONFIGURED = {
   targets: ['store'],
   tenancies: new Map(),
+  ageLimits: new Map(),
   hasRollups: false,
   servesIngest: true,
   clusterLabel: 'c',
@@ -68,6 +69,15 @@ const twoTenants = (keys: string): Partial<Facts> => ({
     true,
   ),
 });
+
+const behind = (seconds: number, keys: string): Partial<Facts> => ({
+  ...running({ tandem_forward_lag_seconds: [{ labels, value: seconds }] }),
+  configured: configuredFacts(configFromText(`forward: { targets: [{ name: store, ${keys} }] }`), true),
+});
+const AZURE = 'url: "http://proxy/dataCollectionRules/dcr-1/streams/Microsoft-PrometheusMetrics/api/v1/write"';
+const AMAZON = 'url: "http://proxy/workspaces/ws-1/api/v1/remote_write"';
+const AZURE_GAP =
+  'failing: Target store will have a gap: Azure Monitor takes no samples older than 20 minutes, and it is further behind (and 1 more finding).';
 
 function judge(facts: Partial<Facts>) {
   return judgeOverview({
@@ -115,6 +125,12 @@ const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: s
   ['a target that throttles', running({ tandem_forward_lag_seconds: [{ labels, value: 61 }], tandem_forward_retries_total: lately({ reason: 'throttled' }) }), 'warning: Target store is behind: it asks Tandem to slow down.'],
   ['a broken target, before it lags', running(failure('misconfigured')), 'failing: Target store is broken: it takes no samples at this URL.'],
   ['a target that denies access', running({ ...STOPPED, ...failure('not-accepted') }), 'failing: Target store is broken: it does not accept the requests.'],
+  ['Azure Monitor without a lag', behind(0, AZURE), WELL],
+  ['Azure Monitor beyond its limit', behind(1201, AZURE), AZURE_GAP],
+  ['a store with a token for Azure Monitor', behind(1201, 'url: "http://s", azuread: { sdk: {} }'), AZURE_GAP],
+  ['a store with a token of another scope', behind(9000, 'url: "http://s", azuread: { sdk: {}, scope: own }'), 'warning: Target store is behind.'],
+  ['Amazon within its limit', behind(3600, AMAZON), 'warning: Target store is behind.'],
+  ['Amazon beyond its limit', behind(3601, AMAZON), 'failing: Target store will have a gap: Amazon takes no samples older than an hour, and it is further behind (and 1 more finding).'],
   ['a short outage', running(failure('network')), WELL],
   ['tenants in one place', twoTenants(''), 'warning: Several tenants end up in one place at store, where their equal series become one: a, b.'],
   ['tenants that are meant to be merged', twoTenants('merge_tenants: true'), WELL],
