@@ -12,14 +12,8 @@ interface GroupTimeouts {
   readonly requestTimeoutMs: number;
 }
 
-export interface Generation {
-  readonly memberId: string;
-  readonly generationId: number;
-}
-
-type Joined = Generation & { readonly assigned: readonly TopicPartition[] };
-
 const PROTOCOL = 'tandem-sticky';
+const UNKNOWN_MEMBER_ID = 25;
 const INVALID_SESSION_TIMEOUT = 26;
 const MEMBER_ID_REQUIRED = 79;
 
@@ -29,6 +23,12 @@ export class GroupClient {
   readonly #group: string;
   readonly #topics: readonly string[];
   readonly #timeouts: GroupTimeouts;
+  /**
+   * It is kept from when the coordinator names it until the coordinator disowns it. A join under another id would
+   * leave a member behind, for which the whole group waits a session timeout.
+   */
+  #memberId = '';
+  #generationId = -1;
   #connection: BrokerConnection | undefined;
   #connecting: Promise<BrokerConnection> | undefined;
 
@@ -39,8 +39,8 @@ export class GroupClient {
     this.#timeouts = timeouts;
   }
 
-  /** Joins (again) and waits for the assignment. `memberId` is empty for a new member. */
-  async join(memberId: string, owned: readonly TopicPartition[]): Promise<Joined> {
+  /** Joins (again) and waits for the assignment. */
+  async join(owned: readonly TopicPartition[]): Promise<readonly TopicPartition[]> {
     const { session, requestTimeoutMs } = this.#timeouts;
     const connection = await this.#coordinator();
     const sessionTimeoutMs = session.ms;
@@ -52,13 +52,14 @@ export class GroupClient {
       groupProtocols: [{ name: PROTOCOL, metadata: encodeSubscription({ topics: this.#topics, owned }) }],
     } as const;
     const joinTimeoutMs = requestTimeoutMs + 2 * sessionTimeoutMs;
-    let joined = await connection.call('JoinGroup', { ...fields, memberId }, joinTimeoutMs);
-    if (joined.errorCode === MEMBER_ID_REQUIRED) {
-      joined = await connection.call('JoinGroup', { ...fields, memberId: joined.memberId }, joinTimeoutMs);
+    const joined = await connection.call('JoinGroup', { ...fields, memberId: this.#memberId }, joinTimeoutMs);
+    if (joined.errorCode === MEMBER_ID_REQUIRED && this.#memberId !== joined.memberId) {
+      this.#memberId = joined.memberId;
+      return this.join(owned);
     }
-    if (joined.errorCode === INVALID_SESSION_TIMEOUT && session.refused(sessionTimeoutMs))
-      return this.join(memberId, owned);
-    expectOk(joined.errorCode);
+    if (joined.errorCode === INVALID_SESSION_TIMEOUT && session.refused(sessionTimeoutMs)) return this.join(owned);
+    this.#expectOk(joined.errorCode);
+    this.#memberId = joined.memberId;
     session.accepted(sessionTimeoutMs);
     const isLeader = joined.leaderId === joined.memberId;
     const synced = await connection.call(
@@ -71,9 +72,14 @@ export class GroupClient {
       },
       joinTimeoutMs,
     );
-    expectOk(synced.errorCode);
-    const { memberId: id, generationId } = joined;
-    return { memberId: id, generationId, assigned: decodeAssignment(synced.memberAssignment) };
+    this.#expectOk(synced.errorCode);
+    this.#generationId = joined.generationId;
+    return decodeAssignment(synced.memberAssignment);
+  }
+
+  #expectOk(errorCode: number): void {
+    if (errorCode === UNKNOWN_MEMBER_ID) this.#memberId = '';
+    expectOk(errorCode);
   }
 
   async #assign(
@@ -95,14 +101,16 @@ export class GroupClient {
   }
 
   /** Sends a heartbeat, and throws if the group is rebalancing or has a newer generation. */
-  async heartbeat({ memberId, generationId }: Generation): Promise<void> {
+  async heartbeat(): Promise<void> {
+    const fields = { groupId: this.#group, groupGenerationId: this.#generationId, memberId: this.#memberId };
     const connection = await this.#coordinator();
-    const fields = { groupId: this.#group, groupGenerationId: generationId, memberId };
-    expectOk((await connection.call('Heartbeat', fields, this.#timeouts.session.ms)).errorCode);
+    this.#expectOk((await connection.call('Heartbeat', fields, this.#timeouts.session.ms)).errorCode);
   }
 
   /** Leaves, so that the others take over at once. */
-  async leave(memberId: string): Promise<void> {
+  async leave(): Promise<void> {
+    const memberId = this.#memberId;
+    if (memberId === '') return;
     const connection = await this.#coordinator();
     await connection.call('LeaveGroup', { groupId: this.#group, memberId }, this.#timeouts.session.ms);
   }

@@ -10,7 +10,7 @@ import type { Offsets } from '../read/offsets.ts';
 import { asLogError, BrokerError, isTransient } from '../wire/errors.ts';
 import { FIRST_BACKOFF_MS } from '../wire/retry.ts';
 import { ClaimRunner } from './claim-runner.ts';
-import { type Generation, GroupClient, isEvicted, isRebalance } from './group-client.ts';
+import { GroupClient, isEvicted, isRebalance } from './group-client.ts';
 import type { SessionTimeout } from './session-timeout.ts';
 
 export interface MembershipContext {
@@ -27,7 +27,6 @@ const MAX_BACKOFF_MS = 2000;
 const MAX_HEARTBEAT_MS = 1000;
 /** If LeaveGroup takes longer, the coordinator evicts the member after its session timeout. */
 const LEAVE_TIMEOUT_MS = 3000;
-const NO_GENERATION: Generation = { memberId: '', generationId: -1 };
 
 /**
  * A member of a Kafka consumer group. The group only assigns partitions. Claims read and commit offsets themselves,
@@ -43,7 +42,6 @@ export class GroupMembership implements Membership {
   readonly #leaving = new AbortController();
   readonly #stopped = new AbortController();
   readonly #loop: Promise<void>;
-  #generation: Generation = NO_GENERATION;
   #stable = false;
   /** The time at which the coordinator last confirmed the membership, in monotonic ms. */
   #confirmedAt = performance.now();
@@ -88,8 +86,7 @@ export class GroupMembership implements Membership {
     if (this.#isStopped()) return;
     this.#stable = false;
     const owned = [...this.#runners.values()].map((runner) => runner.source);
-    const { assigned, ...generation } = await this.#client.join(this.#generation.memberId, owned);
-    this.#generation = generation;
+    const assigned = await this.#client.join(owned);
     this.#confirmedAt = performance.now();
     this.#stable = true;
     if (!this.#leaving.signal.aborted) this.#reconcile(assigned);
@@ -106,7 +103,7 @@ export class GroupMembership implements Membership {
 
   async #heartbeat(): Promise<void> {
     const sentAt = performance.now();
-    await this.#client.heartbeat(this.#generation);
+    await this.#client.heartbeat();
     this.#confirmedAt = sentAt;
   }
 
@@ -115,7 +112,6 @@ export class GroupMembership implements Membership {
     if (isRebalance(error)) return;
     const silentMs = performance.now() - this.#confirmedAt;
     const lost = isEvicted(error) || silentMs > this.#context.session.ms;
-    if (isEvicted(error)) this.#generation = NO_GENERATION;
     if (lost) this.#reconcile([]);
     if (!(error instanceof BrokerError) || error.transient) this.#client.reset();
     // A coordinator move or restart is routine unless it takes longer than the session timeout.
@@ -180,13 +176,9 @@ export class GroupMembership implements Membership {
     // This cancels a blocked JoinGroup or SyncGroup request.
     this.#client.close();
     await this.#loop;
-    if (this.#generation.memberId !== '') await this.#sendLeave(this.#generation.memberId);
-    this.#client.close();
-  }
-
-  async #sendLeave(memberId: string): Promise<void> {
-    const sending = this.#client.leave(memberId).catch(() => undefined);
+    const sending = this.#client.leave().catch(() => undefined);
     await withTimeout(sending, LEAVE_TIMEOUT_MS, () => undefined);
+    this.#client.close();
   }
 }
 
