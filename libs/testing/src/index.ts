@@ -30,6 +30,7 @@ export { acquireKafka, kafka, type Kafka, kafkaProcess, uniquePrefix } from './k
 export { KafkaCluster, withKafkaAdmin } from './kafka/cluster.ts';
 export { KAFKA_VERSIONS, type KafkaVersion } from './kafka/artifacts.ts';
 export { type KafkaOptions, KafkaProcess, startKafka } from './kafka/process.ts';
+export { type KafkaApi, KafkaProxy, type ProxiedRequest } from './kafka/proxy.ts';
 export { type KafkaSecurity, type SaslMechanism, type SecuredListener, unsignedToken } from './kafka/security.ts';
 export {
   alertmanager34,

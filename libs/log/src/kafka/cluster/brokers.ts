@@ -2,6 +2,7 @@ import { LogError } from '../../log-error.ts';
 import { type Address, BrokerConnection, type ConnectionSettings } from '../wire/connection.ts';
 import { BrokerError } from '../wire/errors.ts';
 import { hedge } from '../wire/retry.ts';
+import { ConnectBackoff } from './connect-backoff.ts';
 
 /** A request that any broker can answer, and that may be sent to several. */
 export type BrokerQuery<T> = (broker: BrokerConnection) => Promise<T>;
@@ -18,6 +19,7 @@ export class Brokers {
   readonly #connections = new Set<BrokerConnection>();
   /** The time at which each address last failed or was slow, in monotonic ms. A response clears the entry. */
   readonly #failedAt = new Map<string, number>();
+  readonly #backoffs = new Map<string, ConnectBackoff>();
   #brokers = new Map<number, Address>();
   #closed = false;
 
@@ -125,7 +127,13 @@ export class Brokers {
 
   async #open(address: Address): Promise<BrokerConnection> {
     this.#expectOpen();
-    const connection = await BrokerConnection.open(address, this.#settings);
+    const backoff = this.#backoffs.get(formatAddress(address)) ?? new ConnectBackoff();
+    this.#backoffs.set(formatAddress(address), backoff);
+    const connection = await backoff.open(() => {
+      this.#expectOpen();
+      const onTimeout = (askedAt: number): void => this.#closeIdle(address, askedAt);
+      return BrokerConnection.open(address, { ...this.#settings, onTimeout });
+    });
     for (const candidate of this.#connections) if (!candidate.alive) this.#connections.delete(candidate);
     this.#connections.add(connection);
     if (this.#closed) {
@@ -133,6 +141,17 @@ export class Brokers {
       this.#expectOpen();
     }
     return connection;
+  }
+
+  /**
+   * A firewall or load balancer that forgets connections forgets them all, and may tell nobody. Otherwise each idle one
+   * would cost its next user a whole timeout, one after the other.
+   */
+  #closeIdle(address: Address, since: number): void {
+    for (const connection of this.#connections) {
+      if (formatAddress(connection.address) === formatAddress(address) && connection.isIdleSince(since))
+        connection.close();
+    }
   }
 
   /** Closes every connection, failing any requests in flight. Idempotent. */

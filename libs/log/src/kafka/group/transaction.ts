@@ -6,8 +6,8 @@ import type { OutgoingRecord } from '../../record.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Turn } from '../cluster/connection-pool.ts';
 import { QUOTAS } from '../cluster/throttling.ts';
-import type { BrokerConnection } from '../wire/connection.ts';
-import { BrokerError, expectOk } from '../wire/errors.ts';
+import { type BrokerConnection, NotSentError } from '../wire/connection.ts';
+import { BrokerError, expectOk, isFailedLogin } from '../wire/errors.ts';
 import { groupBy } from '../wire/group-by.ts';
 import { initProducer } from '../wire/init-producer.ts';
 import type { Producer } from '../wire/messages.ts';
@@ -66,7 +66,10 @@ const NOT_ATTEMPTED = 55;
 /** The previous transaction usually completes within milliseconds of its commit. */
 const FIRST_PAUSE_MS = 3;
 
-const isSafeToRetry = (error: unknown): boolean => error instanceof BrokerError && SAFE_TO_RETRY.has(error.type);
+function isSafeToRetry(error: unknown): boolean {
+  if (error instanceof BrokerError) return SAFE_TO_RETRY.has(error.type);
+  return error instanceof NotSentError || isFailedLogin(error);
+}
 
 /**
  * The current producer of a transactional id. Opening it fences the previous producer and ends that producer's

@@ -8,6 +8,7 @@ import apiKeys from 'kafkajs/src/protocol/requests/apiKeys.js';
 import protocol from 'kafkajs/src/protocol/requests/index.js';
 
 import { messageOf } from '../../log-error.ts';
+import { expectOk } from './errors.ts';
 import { stopIdlePolling } from './idle-queue.ts';
 import type { Exchanges, RequestName } from './messages.ts';
 import { BearerLogin, type BearerSasl } from './oauth-bearer.ts';
@@ -44,6 +45,8 @@ export interface ConnectionSettings {
   readonly sockets?: SocketFactory | undefined;
   /** Called for each response in which the broker asks the client to wait. */
   readonly onThrottled?: (apiName: string, waitMs: number) => void;
+  /** Called when a request has timed out, with the time at which it was made, in monotonic ms. */
+  readonly onTimeout?: (askedAt: number) => void;
 }
 
 /** A request that we encode ourselves, because kafkajs is too slow or lacks the version. */
@@ -68,6 +71,11 @@ export class ConnectionLostError extends Error {
   override readonly name = 'ConnectionLostError';
 }
 
+/** The connection was lost before the request was written. */
+export class NotSentError extends ConnectionLostError {}
+
+class NoAnswerError extends ConnectionLostError {}
+
 /**
  * An authenticated TCP connection to a broker. Brokers serve each connection sequentially, so blocking requests
  * (Fetch, JoinGroup) need their own. A timeout closes the connection, so no later request on it can overtake.
@@ -83,6 +91,8 @@ export class BrokerConnection {
   #throttledUntil = -Infinity;
   /** Requests wait for the same renewal, which keeps them in order. */
   #renewal: Promise<void> | undefined;
+  #inFlight = 0;
+  #answeredAt = -Infinity;
 
   private constructor(address: Address, settings: ConnectionSettings) {
     this.address = address;
@@ -125,8 +135,10 @@ export class BrokerConnection {
     const request = protocol.requests['ApiVersions']?.protocol({ version: 1 });
     if (request === undefined) throw new Error('kafkajs cannot ask for versions');
     const response = (await this.#exchange(request({}), this.#settings.connectTimeoutMs)) as {
+      readonly errorCode: number;
       readonly apiVersions: readonly { apiKey: number; minVersion: number; maxVersion: number }[];
     };
+    expectOk(response.errorCode);
     this.#versions = Object.fromEntries(response.apiVersions.map((entry) => [entry.apiKey, entry]));
     this.#connection.setVersions(this.#versions);
     this.#connection.setSupportAuthenticationProtocol(apiKey('SaslAuthenticate') in this.#versions);
@@ -151,7 +163,7 @@ export class BrokerConnection {
       await this.#logIn();
     } catch (error) {
       this.close();
-      throw new ConnectionLostError(`cannot renew the session with ${this.#name}: ${messageOf(error)}`);
+      throw new NotSentError(`cannot renew the session with ${this.#name}: ${messageOf(error)}`);
     } finally {
       this.#renewal = undefined;
     }
@@ -164,7 +176,13 @@ export class BrokerConnection {
 
   /** Whether requests may still be sent. */
   get alive(): boolean {
-    return this.#connection.isConnected();
+    // For kafkajs a connection that it is still closing is connected.
+    return this.#connection.isConnected() && this.#connection.socket?.destroyed === false;
+  }
+
+  /** Whether no request is in flight, and none has been answered since that time, in monotonic ms. */
+  isIdleSince(time: number): boolean {
+    return this.#inFlight === 0 && this.#answeredAt < time;
   }
 
   /** The time for which a quota still holds requests back. Their timeouts start after it. */
@@ -211,14 +229,25 @@ export class BrokerConnection {
   }
 
   async #send(frame: Frame, timeoutMs: number): Promise<Buffer> {
-    return (await this.#withTimeout(timeoutMs, frame.apiName, this.#request(frame))).payload;
+    const askedAt = performance.now();
+    this.#inFlight += 1;
+    try {
+      const { payload } = await this.#withTimeout(timeoutMs, frame.apiName, this.#request(frame));
+      this.#answeredAt = performance.now();
+      return payload;
+    } catch (error) {
+      if (error instanceof NoAnswerError) this.#settings.onTimeout?.(askedAt);
+      throw error;
+    } finally {
+      this.#inFlight -= 1;
+    }
   }
 
   async #request(frame: Frame): Promise<{ readonly payload: Buffer }> {
     if (this.#hasLoggedIn && this.alive && !this.#connection.isAuthenticated()) this.#renewal ??= this.#renewSession();
     if (this.#renewal !== undefined) await this.#renewal;
     return new Promise((resolve, reject) => {
-      if (!this.alive) throw new ConnectionLostError(`the connection to ${this.#name} is closed`);
+      if (!this.alive) throw new NotSentError(`the connection to ${this.#name} is closed`);
       const correlationId = this.#connection.nextCorrelationId();
       this.#connection.requestQueue.push({
         entry: {
@@ -249,7 +278,7 @@ export class BrokerConnection {
     return withTimeout(response, waitMs, () => {
       const restMs = this.#throttledUntil + timeoutMs - performance.now();
       if (restMs > 0) return this.#withTimeout(timeoutMs, operation, response, restMs);
-      const error = new ConnectionLostError(`no answer to ${operation} from ${this.#name} within ${timeoutMs} ms`);
+      const error = new NoAnswerError(`no answer to ${operation} from ${this.#name} within ${timeoutMs} ms`);
       this.#abandon(error);
       return Promise.reject(error);
     });

@@ -23,9 +23,9 @@ export class BrokerError extends Error {
 /** A token was unavailable or rejected. Requests retry in both cases, because the next token may work. */
 export class LoginError extends Error {
   override readonly name = 'LoginError';
-  readonly reason: LogErrorReason;
+  readonly reason: 'misconfigured' | 'unavailable';
 
-  constructor(reason: 'misconfigured' | 'unavailable', message: string) {
+  constructor(reason: LoginError['reason'], message: string) {
     super(message);
     this.reason = reason;
   }
@@ -85,8 +85,25 @@ const REASONS: Readonly<Record<string, LogErrorReason>> = {
 /** Matches the Node and OpenSSL codes for certificate and handshake failures. */
 const TLS_CODE = /^(CERT_|ERR_TLS|ERR_SSL|ERR_OSSL|UNABLE_TO_|DEPTH_ZERO|SELF_SIGNED)/;
 
-/** kafkajs reports a connection that is lost during a login as a failed login, and keeps only its text. */
-const CONNECTION_LOST = /Closed connection|Connection (error|timeout)|Not connected|was closed|no answer to/;
+/** Of those, these say that the peer is in trouble or has hung up, and nothing about our settings. */
+const PASSING_TLS_CODE = /INTERNAL_ERROR|USER_CANCELLED|UNEXPECTED_EOF|HANDSHAKE_TIMEOUT/;
+
+/** How Kafka, Amazon MSK, Confluent Cloud and kafkajs word a login that is wrong. */
+const WRONG_LOGIN = [
+  /\b(invalid|insufficient)[ _]/iu,
+  /denied|unauthori[sz]ed|not authori[sz]ed|expired|verification failed/iu,
+  /not specified|not supported|less than the minimum/iu,
+  /authentication failed\.?$/iu,
+];
+
+/**
+ * Judges a failed login by its text, because brokers have one error code for a wrong password and for their own
+ * trouble, such as "Too many connects". An unknown text counts as an outage: that is retried and logged, whereas a
+ * wrong login ends a start.
+ */
+export function reasonOfRefusal(text: string): LoginError['reason'] {
+  return WRONG_LOGIN.some((wording) => wording.test(text)) ? 'misconfigured' : 'unavailable';
+}
 
 /** Converts any error to a LogError with the message `cannot <action>: <cause>`. */
 export function asLogError(error: unknown, action: string): LogError {
@@ -95,14 +112,18 @@ export function asLogError(error: unknown, action: string): LogError {
   return new LogError(reasonOf(cause), `cannot ${action}: ${cause.message}`, { cause });
 }
 
+export function isFailedLogin(error: unknown): boolean {
+  return error instanceof LoginError || (error instanceof Error && error.name === 'KafkaJSSASLAuthenticationError');
+}
+
 function reasonOf(error: Error): LogErrorReason {
   if (error instanceof BrokerError) return REASONS[error.type] ?? 'unavailable';
   if (error instanceof LoginError) return error.reason;
   if ('type' in error && error.type === 'UNSUPPORTED_SASL_MECHANISM') return 'misconfigured';
-  if (error.name === 'KafkaJSSASLAuthenticationError')
-    return CONNECTION_LOST.test(error.message) ? 'unavailable' : 'misconfigured';
-  const { code } = error as NodeJS.ErrnoException;
-  return TLS_CODE.test(code ?? '') ? 'misconfigured' : 'unavailable';
+  // kafkajs keeps only the text of whatever fails during a login, even of a lost connection.
+  if (isFailedLogin(error)) return reasonOfRefusal(error.message);
+  const { code = '' } = error as NodeJS.ErrnoException;
+  return TLS_CODE.test(code) && !PASSING_TLS_CODE.test(code) ? 'misconfigured' : 'unavailable';
 }
 
 /**

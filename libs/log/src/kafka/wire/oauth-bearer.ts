@@ -1,7 +1,7 @@
 import { withTimeout } from '@tandem/runtime/time';
 
 import { messageOf } from '../../log-error.ts';
-import { LoginError } from './errors.ts';
+import { LoginError, reasonOfRefusal } from './errors.ts';
 
 /** Supplies a token for every login, so it should cache. */
 export interface TokenSource {
@@ -70,8 +70,10 @@ export class BearerLogin {
     const pairs = Object.entries(extensions).map(([key, value]) => `${key}=${value}`);
     const rejection = await rejectionOf(send, ['n,,', `auth=Bearer ${this.#token}`, ...pairs, '', ''].join(SEPARATOR));
     if (rejection === undefined) return;
-    tokens.rejected?.(this.#token);
     const reason = rejection.replaceAll(this.#token, '<secret>');
+    if (reasonOfRefusal(reason) === 'unavailable')
+      throw new LoginError('unavailable', `the broker takes no login for now: ${reason}`);
+    tokens.rejected?.(this.#token);
     throw new LoginError('misconfigured', `the broker rejected the token from ${tokens.name}: ${reason}`);
   }
 }

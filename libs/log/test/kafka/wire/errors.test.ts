@@ -30,9 +30,28 @@ describe('a Kafka error', () => {
     expect(isTransient(new LogError('closed', 'x'))).toBe(false);
   });
 
-  test('from TLS counts as misconfiguration', () => {
-    const refused = Object.assign(new Error('self-signed certificate'), { code: 'DEPTH_ZERO_SELF_SIGNED_CERT' });
-    expect(asLogError(refused, 'reach Kafka').reason).toBe('misconfigured');
+  test.each([
+    ['DEPTH_ZERO_SELF_SIGNED_CERT', 'misconfigured'],
+    ['ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE', 'misconfigured'],
+    ['ERR_SSL_TLSV1_ALERT_INTERNAL_ERROR', 'unavailable'],
+  ])('from TLS with code %s becomes "%s"', (code, reason) => {
+    expect(asLogError(Object.assign(new Error('TLS'), { code }), 'reach Kafka').reason).toBe(reason);
+  });
+
+  test.each([
+    ['Authentication failed: Invalid username or password', 'misconfigured'],
+    ['Authentication failed during authentication due to invalid credentials with SASL mechanism X', 'misconfigured'],
+    ['Authentication failed', 'misconfigured'],
+    ['[7d0ab893]: Access denied', 'misconfigured'],
+    ['[446c81dc]: Too many connects', 'unavailable'],
+    ['Authentication failed: credentials for user could not be verified', 'unavailable'],
+    ['Request is not valid given the current SASL state', 'unavailable'],
+    ['Closed connection', 'unavailable'],
+    ['the connection to kafka.invalid:9092 was closed', 'unavailable'],
+  ])('from a login that says "%s" becomes "%s"', (text, reason) => {
+    const error = new Error(`SASL PLAIN authentication failed: ${text}`);
+    error.name = 'KafkaJSSASLAuthenticationError';
+    expect(asLogError(error, 'reach Kafka')).toMatchObject({ reason, message: expect.stringContaining(text) });
   });
 
   test('that is already a LogError is returned unchanged', () => {

@@ -12,6 +12,7 @@ import {
   freePort,
   type Kafka,
   kafka,
+  KafkaProxy,
   launchAlerts,
   postAlert,
   runToEnd,
@@ -143,6 +144,21 @@ describeWithKafka('the kafka receiver', () => {
     expect(await send()).toEqual({ outcome: 'failed', reason: 'configError', message: `there is no topic "${topic}"` });
     await createTopic(broker.brokers, topic);
     expect(await send()).toMatchObject({ outcome: 'sent' });
+  });
+
+  it('tries again later if the broker throttles its login', async () => {
+    const proxy = await KafkaProxy.start(broker);
+    try {
+      proxy.refuseLogin = () => '[446c81dc]: Too many connects';
+      const sasl = { mechanism: 'plain', username: 'tandem', password: 'horse' };
+      const { send, read } = await setUp({ brokers: proxy.brokers, sasl });
+      expect(await send()).toMatchObject({ outcome: 'retry', message: expect.stringContaining('Too many connects') });
+      proxy.refuseLogin = () => undefined;
+      await until(async () => (await send()).outcome === 'sent', { what: 'a delivery' });
+      expect(await read()).not.toEqual([]);
+    } finally {
+      await proxy.stop();
+    }
   });
 
   it('does not retry a record that is too large, and sends the next', async () => {
