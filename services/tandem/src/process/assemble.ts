@@ -11,7 +11,7 @@ import { defined } from '../setup/config/defined.ts';
 import type { TandemConfig } from '../setup/config/schema.ts';
 import { type LogConfig, openLog } from '../setup/log/drivers.ts';
 import { LogHealth } from '../setup/log/health.ts';
-import { streamGate, type StreamGateOptions } from '../setup/log/stream-gate.ts';
+import { behindGate, streamGate, type StreamGateOptions } from '../setup/log/stream-gate.ts';
 import { InstancesTopic } from '../setup/status/instances-topic.ts';
 import { type OwnReports, Reporter, type ReporterOptions } from '../setup/status/reporter.ts';
 import { VERSION } from '../version.ts';
@@ -123,7 +123,7 @@ function assembleOn(log: Log, parts: ProcessParts, options: AssemblyOptions): Om
       ...(pollIntervalMs > 0 ? [autoReload(reloadables, pollIntervalMs)] : []),
       // A gate that creates the topics has to go first. That only applies to the embedded log, which is always there.
       ...(createTopics ? [gate, ...failOpen] : [...failOpen, gate]),
-      ...components,
+      ...components.map(behindGate),
     ],
     logger: logger.child({ component: 'process' }),
     ...defined({ drainDeadlineMs }),

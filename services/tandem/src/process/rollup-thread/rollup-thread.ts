@@ -55,7 +55,7 @@ export interface RollupWorker {
 
 interface RollupThreadOptions extends FixedOptions, Pick<RollupOptions, 'log' | 'logger' | 'isReceiving'> {
   readonly metrics: Metrics;
-  /** It is only called after the log has been used. */
+  /** It is called at the start, when the gate has loaded the layout. */
   readonly layout: () => Layout;
 }
 
@@ -109,10 +109,8 @@ export class RollupThread implements Component {
   }
 
   async start(): Promise<void> {
-    const { log, settings, layout } = this.#options;
     this.#worker.ref();
-    await log.partitions(settings.topics.deduped);
-    await this.#bridge.call('start', layout());
+    await this.#bridge.call('start', this.#options.layout());
   }
 
   async stop(): Promise<void> {

@@ -6,6 +6,7 @@ import type { Logger } from '@tandem/runtime/telemetry';
 import { MAX_TIMER_MS, sleep } from '@tandem/runtime/time';
 
 import { firstFew } from '../../text/words.ts';
+import { defined } from '../config/defined.ts';
 
 export interface StreamGateOptions {
   readonly log: Pick<Log, 'ping' | 'createTopics' | 'checkTopics' | 'bounds' | 'partitions' | 'read'>;
@@ -47,6 +48,17 @@ export function logGate(name: string, logger: Logger, check: LogCheck): Componen
     startDeadlineMs: MAX_TIMER_MS,
     start: (signal) => waitForLog(check, logger, signal),
     stop: () => undefined,
+  };
+}
+
+/** Lifts the start deadline of a component that uses the log, which may fail again after the gate has passed. */
+export function behindGate(component: Component): Component {
+  return {
+    name: component.name,
+    startDeadlineMs: MAX_TIMER_MS,
+    start: (signal) => component.start(signal),
+    stop: () => component.stop(),
+    ...defined({ stopDeadlineMs: component.stopDeadlineMs }),
   };
 }
 

@@ -10,11 +10,13 @@ import {
   settingsKey,
   shardKey,
 } from '@tandem/records';
+import { App } from '@tandem/runtime/lifecycle';
 import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { sleep } from '@tandem/runtime/time';
 
 import { examineLog } from '../../../src/operations/health/stores.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
-import { streamGate } from '../../../src/setup/log/stream-gate.ts';
+import { behindGate, streamGate } from '../../../src/setup/log/stream-gate.ts';
 
 const PREFIX = 'tandem.';
 const CLUSTERS = topicName(PREFIX, 'clusters');
@@ -147,4 +149,12 @@ test('a weak topic is named at the start and in a finding, and stops nothing', a
     isReadable: true,
     findings: [{ health: 'warning', problem: expect.stringContaining(settings) }],
   });
+});
+
+test('a component behind the gate may wait for the log beyond the deadline of a start', async () => {
+  const slow = { name: 'slow', start: () => sleep(20).then(() => undefined), stop: jest.fn<() => void>() };
+  const app = new App({ components: [behindGate(slow)], logger: NO_LOGGER, startDeadlineMs: 1 });
+  await app.start();
+  await app.stop();
+  expect(slow.stop).toHaveBeenCalledTimes(1);
 });
