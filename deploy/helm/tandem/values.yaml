@@ -8,7 +8,7 @@ image:
   repository: ''
   # Defaults to the chart's appVersion.
   tag: ''
-  # sha256:…, which takes the place of the tag.
+  # sha256:…, which decides instead of the tag.
   digest: ''
   pullPolicy: IfNotPresent
   pullSecrets: []
@@ -150,8 +150,10 @@ ingress:
   hosts: []
   # Entries of the Ingress' tls. One without hosts is for all of them: [{ secretName: tandem-tls }]
   tls: []
-  # What each host serves, if it runs: the console, the alerts API and remote write.
+  # What each host serves, if it runs: the console, the alerts API, and writes (remote write and OTLP).
   expose: { console: true, alerts: true, writes: false }
+  # With sendersPort, the hosts above refuse posted alerts. These further hosts take only writes and posted alerts.
+  sendersHosts: []
 
 serviceAccount:
   create: true

@@ -1,4 +1,5 @@
 export { type ClusterStatus, type DedupStatus } from '@tandem/dedup';
+export { OTLP_PATHS_OF_STORES, PATHS_OF_STORES } from '@tandem/ingest';
 
 // `tools/reference` renders `docs/reference` from these definitions.
 export { ALERT_FLAGS } from './commands/alerts/alert-flags.ts';

@@ -16,12 +16,12 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end }}
 
-{{/* Takes a list of the root context, a name, and labels to add. */}}
+{{/* Takes a list of the root context, a name, and labels to add or replace. */}}
 {{- define "tandem.metadata" -}}
 {{- $root := first . -}}
 name: {{ index . 1 }}
 namespace: {{ $root.Release.Namespace | quote }}
-labels: {{- merge (include "tandem.labels" $root | fromYaml) (last . | default dict) | toYaml | nindent 2 }}
+labels: {{- mergeOverwrite (include "tandem.labels" $root | fromYaml) (last . | default dict) | toYaml | nindent 2 }}
 {{- end }}
 
 {{- define "tandem.serviceAccount" -}}

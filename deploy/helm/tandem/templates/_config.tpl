@@ -1,6 +1,7 @@
 {{/* The text of tandem.yaml: config, and the chart's defaults for what it leaves out. */}}
 {{- define "tandem.config" -}}
-{{- $config := set (deepCopy .Values.config) "storage" (dict "path" "/var/lib/tandem") -}}
+{{- $config := deepCopy .Values.config -}}
+{{- $_ := set $config "storage" (set ($config.storage | default dict) "path" "/var/lib/tandem") -}}
 {{- if and (eq .Values.mode "split") ($config.alerts).config_file -}}
   {{- /* Unlike `tandem up`, `tandem alerts` does not drop the replica label by itself. */ -}}
   {{- $replicaLabel := (include "tandem.haLabels" $config | fromJson).replica -}}

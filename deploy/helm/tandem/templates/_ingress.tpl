@@ -1,28 +1,47 @@
 {{/*
-The paths of the Ingress, as a JSON list. Each part is listed by its own paths, because a prefix of / would also publish
-the writes, /metrics and /federate of the single pod.
+The paths of each part, as JSON. A prefix of / would also publish the writes, /metrics and /federate of the single pod.
+Writes are remote write and OTLP, also under the paths of the stores that senders come from.
 */}}
-{{- define "tandem.ingressRoutes" -}}
-{{- $expose := dict "console" true "alerts" true -}}
-{{- range $part, $isExposed := .Values.ingress.expose }}{{ $_ := set $expose $part $isExposed }}{{ end -}}
-{{- $paths := dict
+{{- define "tandem.ingressPaths" -}}
+{{- $writes := dict "/insert" "Prefix" "/workspaces" "Prefix" -}}
+{{- range list "/api/v1/write" "/api/v1/push" "/api/prom/push" "/api/v1/receive" "/prometheus/api/v1/write"
+  "/prometheus/api/v1/push" "/v1/metrics" "/otlp/v1/metrics" "/api/v1/otlp/v1/metrics" -}}
+  {{- $_ := set $writes . "Exact" -}}
+{{- end -}}
+{{- dict
   "console" (dict "/" "Exact" "/console" "Prefix" "/api/v1/console" "Prefix")
   "alerts" (dict "/api/v2" "Prefix")
-  "writes" (dict "/api/v1/write" "Exact")
--}}
+  "postedAlerts" (dict "/api/v2/alerts" "Exact")
+  "writes" $writes
+  | toJson -}}
+{{- end }}
+
+{{/* Takes a list of the root context and a map that is true for the parts to serve. Returns their routes as JSON. */}}
+{{- define "tandem.routesOf" -}}
+{{- $expose := last . -}}
+{{- $paths := include "tandem.ingressPaths" . | fromJson -}}
 {{- $routes := list -}}
-{{- range $component := include "tandem.components" . | fromJsonArray -}}
-  {{- range $part := .serves -}}
+{{- range $component := include "tandem.components" (first .) | fromJsonArray -}}
+  {{- range $part := has "alerts" .serves | ternary (append .serves "postedAlerts") .serves -}}
+    {{- $service := dict "name" $component.name "port" (dict "name" "http") -}}
+    {{- if eq $part "postedAlerts" -}}
+      {{- $service = dict "name" (print $component.name "-headless") "port" (dict "name" "senders") -}}
+    {{- else if and (eq $part "writes") $component.sendersService -}}
+      {{- $service = dict "name" $component.sendersService "port" (dict "name" "senders") -}}
+    {{- end -}}
     {{- range $path, $type := get $expose $part | empty | ternary dict (get $paths $part) -}}
-      {{- $service := dict "name" $component.name "port" (dict "name" "http") -}}
-      {{- if and (eq $part "writes") $component.sendersService -}}
-        {{- $service = dict "name" $component.sendersService "port" (dict "name" "senders") -}}
-      {{- end -}}
       {{- $routes = append $routes (dict "path" $path "pathType" $type "backend" (dict "service" $service)) -}}
     {{- end -}}
   {{- end -}}
 {{- end -}}
 {{- toJson $routes -}}
+{{- end }}
+
+{{/* The routes of ingress.hosts, as a JSON list. */}}
+{{- define "tandem.ingressRoutes" -}}
+{{- $expose := dict "console" true "alerts" true -}}
+{{- range $part, $isExposed := .Values.ingress.expose }}{{ $_ := set $expose $part $isExposed }}{{ end -}}
+{{- include "tandem.routesOf" (list . $expose) -}}
 {{- end }}
 
 {{/* The URL of the first host of the Ingress that is no wildcard, or nothing. */}}

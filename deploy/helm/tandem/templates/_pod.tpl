@@ -5,21 +5,20 @@
 {{- $values := $root.Values -}}
 {{- $pod := $component.pod -}}
 {{- $createsTopics := and $values.createTopics (eq (dig "stream" "driver" "" $values.config) "kafka") -}}
+{{- $annotations := dict "kubectl.kubernetes.io/default-container" "tandem" -}}
+{{- if $values.scrapeAnnotations -}}
+  {{- $_ := merge $annotations (dict
+    "prometheus.io/scrape" "true"
+    "prometheus.io/port" (toString $component.port)
+    "prometheus.io/path" "/metrics"
+    "prometheus.io/scheme" (eq $values.probes.protocol "HTTPS" | ternary "https" "http")
+  ) -}}
+{{- end -}}
+{{- $_ := mergeOverwrite $annotations ($pod.annotations | default dict) -}}
+{{- $labels := mergeOverwrite (include "tandem.labels" $root | fromYaml) ($pod.labels | default dict) $component.selector -}}
 metadata:
-  labels: {{- merge (include "tandem.labels" $root | fromYaml) $component.selector $pod.labels | toYaml | nindent 4 }}
-  annotations:
-    checksum/config: {{ include "tandem.checksum" . | quote }}
-    kubectl.kubernetes.io/default-container: tandem
-    {{- $annotations := deepCopy ($pod.annotations | default dict) }}
-    {{- if $values.scrapeAnnotations }}
-    {{- $annotations = merge $annotations (dict
-      "prometheus.io/scrape" "true"
-      "prometheus.io/port" (toString $component.port)
-      "prometheus.io/path" "/metrics"
-      "prometheus.io/scheme" (eq $values.probes.protocol "HTTPS" | ternary "https" "http")
-    ) }}
-    {{- end }}
-    {{- with $annotations }}{{ toYaml . | nindent 4 }}{{ end }}
+  labels: {{- toYaml $labels | nindent 4 }}
+  annotations: {{- merge $annotations (dict "checksum/config" (include "tandem.checksum" .)) | toYaml | nindent 4 }}
 spec:
   serviceAccountName: {{ include "tandem.serviceAccount" $root | quote }}
   automountServiceAccountToken: false
@@ -111,8 +110,8 @@ spec:
 {{- $root := first . -}}
 {{- $pod := (last .).pod -}}
 {{- $image := $root.Values.image -}}
-{{- $version := empty $image.digest | ternary (print ":" ($image.tag | default $root.Chart.AppVersion)) (print "@" $image.digest) -}}
-image: {{ print $image.repository $version | quote }}
+{{- $tag := $image.tag | default (empty $image.digest | ternary $root.Chart.AppVersion "") -}}
+image: {{ list (list $image.repository $tag | compact | join ":") $image.digest | compact | join "@" | quote }}
 imagePullPolicy: {{ $image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 env:

@@ -23,6 +23,7 @@
   (list (not $hasLagScaler) (list "keda") "needs autoscaling.enabled: true for dedup, rollup or forward")
   (list (not $values.serviceAccount.create) (list "serviceAccount.annotations") "needs serviceAccount.create: true")
   (list (eq (include "tandem.probeProtocol" $values) "TCP") (list "probes.httpHeaders") "needs probes.protocol: HTTP or HTTPS")
+  (list (and ($values.ingress).sendersHosts (not ($values.ingress).hosts)) (list "ingress.expose") "needs ingress.hosts")
   (list (not $values.prometheusRule.file) (list "prometheusRule") "needs prometheusRule.file")
 -}}
 {{- range list "ingress" "serviceMonitor" "networkPolicy" "ingest.autoscaling" "dedup.autoscaling" "rollup.autoscaling" "forward.autoscaling" -}}

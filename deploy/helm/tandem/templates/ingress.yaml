@@ -1,6 +1,9 @@
 {{- $ingress := .Values.ingress | default dict }}
 {{- if $ingress.enabled }}
 {{- $routes := include "tandem.ingressRoutes" . | fromJsonArray }}
+{{- $sendersRoutes := include "tandem.routesOf" (list . (dict "writes" true "postedAlerts" true)) | fromJsonArray }}
+{{- $sendersHosts := $ingress.sendersHosts | default list }}
+{{- $hosts := concat ($ingress.hosts | default list) $sendersHosts }}
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
@@ -15,13 +18,13 @@ spec:
   {{- with $ingress.tls }}
   tls:
     {{- range . }}
-    - {{ merge (deepCopy .) (dict "hosts" $ingress.hosts) | toJson }}
+    - {{ merge (deepCopy .) (dict "hosts" $hosts) | toJson }}
     {{- end }}
   {{- end }}
   rules:
-    {{- range $ingress.hosts }}
+    {{- range $hosts }}
     - host: {{ quote . }}
       http:
-        paths: {{- toYaml $routes | nindent 10 }}
+        paths: {{- has . $sendersHosts | ternary $sendersRoutes $routes | toYaml | nindent 10 }}
     {{- end }}
 {{- end }}

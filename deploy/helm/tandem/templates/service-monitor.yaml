@@ -9,5 +9,5 @@ spec:
       {{- include "tandem.selector" . | nindent 6 }}
       # Headless Services lack this label, so no pod is scraped twice.
       tandem/scrape: 'true'
-  endpoints: {{- list (merge (dict "port" "http" "path" "/metrics") $monitor.endpoint) | toYaml | nindent 4 }}
+  endpoints: {{- list (mergeOverwrite (dict "port" "http" "path" "/metrics") ($monitor.endpoint | default dict)) | toYaml | nindent 4 }}
 {{- end }}

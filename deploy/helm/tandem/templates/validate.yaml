@@ -29,8 +29,13 @@
 {{- end -}}
 
 {{- if (.Values.ingress).enabled -}}
-  {{- if not .Values.ingress.hosts }}{{ fail "ingress.enabled needs ingress.hosts" }}{{ end -}}
-  {{- if not (include "tandem.ingressRoutes" . | fromJsonArray) -}}
+  {{- $hosts := .Values.ingress.hosts | default list -}}
+  {{- if not (or $hosts .Values.ingress.sendersHosts) }}{{ fail "ingress.enabled needs ingress.hosts" }}{{ end -}}
+  {{- range .Values.ingress.sendersHosts -}}
+    {{- if not $.Values.sendersPort }}{{ fail "ingress.sendersHosts needs sendersPort" }}{{ end -}}
+    {{- if has . $hosts }}{{ fail (print . " is in both ingress.hosts and ingress.sendersHosts") }}{{ end -}}
+  {{- end -}}
+  {{- if and $hosts (not (include "tandem.ingressRoutes" . | fromJsonArray)) -}}
     {{- fail "ingress.expose names nothing that runs" -}}
   {{- end -}}
 {{- end -}}

@@ -95,6 +95,14 @@ export function ingressRoutes(manifests: readonly Manifest[], host: string): Ing
   return rules.flatMap((rule) => (rule.host === host ? rule.http.paths : []));
 }
 
+/** Returns the Service and port to which an ingress controller sends a request: the longest match wins. */
+export function backendOf(manifests: readonly Manifest[], host: string, wanted: string): string | undefined {
+  const [route] = ingressRoutes(manifests, host)
+    .filter(({ path, pathType }) => wanted === path || (pathType === 'Prefix' && wanted.startsWith(`${path}/`)))
+    .toSorted((a, b) => b.path.length - a.path.length);
+  return route && `${route.backend.service.name}:${route.backend.service.port.name}`;
+}
+
 /** Returns the rendered tandem.yaml. */
 export function configOf(manifests: readonly Manifest[]): { web: Record<string, unknown> } {
   const encoded = named(ofKind(manifests, 'Secret'), 'tandem-config').data['tandem.yaml'] ?? '';

@@ -316,6 +316,12 @@ describeWith('the Helm chart', () => {
     ['sendersPort sets it', { config: { web: { senders_listen_address: ':9470' } } }],
     ['sendersPort is already the port of tandem-alerts', { sendersPort: 9093 }],
     ['ingress.enabled needs ingress.hosts', { ingress: ON }],
+    ['ingress.sendersHosts needs sendersPort', { ingress: { ...ON, sendersHosts: ['a'] } }],
+    ['a is in both', { sendersPort: 9470, ingress: { ...ON, hosts: ['a'], sendersHosts: ['a'] } }],
+    [
+      'ingress.expose.writes needs',
+      { sendersPort: 9470, ingress: { ...ON, sendersHosts: ['a'], expose: { writes: true } } },
+    ],
     ['ingress.expose names nothing', { ingress: { ...ON, hosts: ['a'], expose: { console: false, alerts: false } } }],
     ['is 512m, but must be at least 128Mi', { pod: { resources: { limits: { memory: '512m' } } } }],
     ['cover the request of 256Mi', { pod: { resources: { limits: { memory: '200Mi' } } } }],

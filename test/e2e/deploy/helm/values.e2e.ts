@@ -2,11 +2,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { describe, expect, test } from '@jest/globals';
+import { OTLP_PATHS_OF_STORES, PATHS_OF_STORES } from '@tandem/tandem';
+import { documentedRoutes } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 import { parse } from 'yaml';
 
 import { helm, HELM_FOLDER, type Release, render } from './chart.ts';
-import { configOf, ingressRoutes, named, ofKind, workloadsOf } from './manifests.ts';
+import { backendOf, configOf, ingressRoutes, type Manifest, named, ofKind, workloadsOf } from './manifests.ts';
 
 const describeWith = await requires(helm);
 
@@ -192,17 +194,11 @@ describeWith('the values of the Helm chart', () => {
       [
         'each part from its service',
         'split',
-        { expose: { writes: true }, tls: [{ hosts: ['*.example.org'] }] },
-        ['/api/v1/write tandem-ingest', '/api/v2 tandem-alerts', ...to('tandem-console', CONSOLE)],
+        { tls: [{ hosts: ['*.example.org'] }] },
+        ['/api/v2 tandem-alerts', ...to('tandem-console', CONSOLE)],
         'https://tandem.example.org',
       ],
-      [
-        'writes alone',
-        'split',
-        { expose: { console: false, alerts: false, writes: true } },
-        ['/api/v1/write tandem-ingest'],
-        undefined,
-      ],
+      ['the alerts API alone', 'split', { expose: { console: false } }, ['/api/v2 tandem-alerts'], undefined],
     ])('publish %s, and link to the console', async (_title, example, ingress, routes, url) => {
       const manifests = await render({ example, values: { ingress: { ...ON, hosts, ...ingress } } });
       for (const host of hosts) {
@@ -211,6 +207,38 @@ describeWith('the values of the Helm chart', () => {
         );
       }
       expect(configOf(manifests).web['external_url']).toBe(url);
+    });
+
+    const HOST = 'tandem.example.org';
+    const config = { alerts: { config_file: '/alertmanager.yml' } };
+    const ofIngest = documentedRoutes().flatMap(({ path, by }) => (by === 'ingest' ? [path] : []));
+    const writes = [...ofIngest, ...PATHS_OF_STORES, ...OTLP_PATHS_OF_STORES].map((path) => path.replace(/:\w+/, '7'));
+    const others = documentedRoutes().flatMap(({ path, by }) => (by === 'ingest' ? [] : [path]));
+    const published = (manifests: readonly Manifest[], paths: readonly string[]) =>
+      new Set(paths.flatMap((path) => to(path, [backendOf(manifests, HOST, path) ?? []].flat())));
+    const leading = (paths: readonly string[], backend: string) => paths.map((path) => `${backend} ${path}`);
+
+    test.each([
+      ['single', 0, 'tandem:http'],
+      ['split', 0, 'tandem-ingest:http'],
+      ['single', 9470, 'tandem-senders:senders'],
+      ['split', 9470, 'tandem-senders:senders'],
+    ] as const)('lead all writes and nothing else in mode %s with sendersPort %d to %s', async (example, port, end) => {
+      const ingress = { ...ON, hosts: [HOST], expose: { console: false, alerts: false, writes: true } };
+      const manifests = await render({ example, values: { config, ingress, sendersPort: port } });
+      expect(published(manifests, [...writes, ...others])).toEqual(new Set(leading(writes, end)));
+    });
+
+    test.each([
+      ['single', 'tandem-headless:senders'],
+      ['split', 'tandem-alerts-headless:senders'],
+    ] as const)('give senders a host for their writes and alerts in mode %s', async (example, end) => {
+      const ingress = { ...ON, sendersHosts: [HOST], tls: [{ secretName: 'tls' }] };
+      const manifests = await render({ example, values: { config, ingress, sendersPort: 9470 } });
+      expect(published(manifests, [...writes, ...others])).toEqual(
+        new Set([...leading(writes, 'tandem-senders:senders'), ...leading(['/api/v2/alerts'], end)]),
+      );
+      expect(ofKind(manifests, 'Ingress')).toMatchObject([{ spec: { tls: [{ hosts: [HOST] }] } }]);
     });
   });
 
