@@ -52,7 +52,12 @@ spec:
       labels: { app.kubernetes.io/name: agents }
     spec:
       serviceAccountName: agents
-      securityContext: { runAsNonRoot: true, runAsUser: 65534, fsGroup: 65534 }
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65534
+        runAsGroup: 65534
+        fsGroup: 65534
+        seccompProfile: { type: RuntimeDefault }
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -69,6 +74,10 @@ spec:
             - name: POD_NAME
               valueFrom:
                 fieldRef: { fieldPath: metadata.name }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
           readinessProbe:
             httpGet: { port: 9090, path: /-/ready }
           volumeMounts:

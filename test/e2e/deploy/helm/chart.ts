@@ -17,27 +17,35 @@ export interface Release {
   readonly example?: 'single' | 'split' | undefined;
   /** These override the example's values. */
   readonly values?: object;
+  /** Another version of `deploy/helm`. */
+  readonly folder?: string;
+  /** The cluster to use. Without it, only commands that need none may run. */
+  readonly kubeconfig?: string;
 }
 
 /** Runs a Helm command on the chart and returns its output, or throws with it. */
-export async function runHelm(command: readonly string[], { example, values }: Release): Promise<string> {
-  const folder = tempDir('helm');
-  const file = join(folder.path, 'values.json');
+export async function runHelm(command: readonly string[], release: Release): Promise<string> {
+  const { example, values, folder = HELM_FOLDER, kubeconfig } = release;
+  const scratch = tempDir('helm');
+  const file = join(scratch.path, 'values.json');
   await writeFile(file, JSON.stringify({ image: { repository: 'registry.example.org/tandem' }, ...values }));
-  const files = example === undefined ? [file] : [join(HELM_FOLDER, 'examples', `${example}.yaml`), file];
+  const files = example === undefined ? [file] : [join(folder, 'examples', `${example}.yaml`), file];
   const { exit, output } = await runToEnd({
     name: 'helm',
     command: await acquireBinary(HELM),
     args: [
       ...command,
-      join(HELM_FOLDER, 'tandem'),
+      join(folder, 'tandem'),
       `--namespace=${NAMESPACE}`,
-      '--kube-version=1.30.0',
+      ...(kubeconfig === undefined ? ['--kube-version=1.30.0'] : []),
       ...files.map((path) => `--values=${path}`),
     ],
-    env: { KUBECONFIG: join(folder.path, 'no-cluster') },
+    env: {
+      KUBECONFIG: kubeconfig ?? join(scratch.path, 'no-cluster'),
+      KUBECACHEDIR: kubeconfig && `${kubeconfig}-cache`,
+    },
   });
-  await folder.remove();
+  await scratch.remove();
   if (exit.code !== 0) throw new Error(output);
   return output;
 }

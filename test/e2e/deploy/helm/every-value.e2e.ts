@@ -129,10 +129,7 @@ describeWith('the Helm chart drops no value', () => {
       .filter(([key]) => !/^(?:storage\.path|web\.\w*listen_address)$/.test(key))
       .filter(([key], _, all) => !all.some(([other]) => other.startsWith(`${key}.`)));
     expect(entries.length).toBeGreaterThan(100);
-    const wanted = entries.map(([key, value]): Entry => [
-      key,
-      Array.isArray(value) ? expect.arrayContaining(value) : value,
-    ]);
+    const wanted = entries.map(allowingMoreItems);
     expect(configOf(await render({ example, values: { config: nest(entries) } }))).toMatchObject(nest(wanted));
   });
 
@@ -170,4 +167,10 @@ describeWith('the Helm chart drops no value', () => {
 
 function refusalToIgnore(error: unknown): undefined {
   expect(String(error)).toContain('these values would be ignored');
+}
+
+/** The chart adds items of its own to some lists. */
+function allowingMoreItems([key, value]: Entry): Entry {
+  const items = expect.arrayContaining([value].flat());
+  return [key, Array.isArray(value) ? items : value];
 }

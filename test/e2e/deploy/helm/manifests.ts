@@ -41,6 +41,7 @@ export interface Workload extends Manifest {
     template: {
       metadata: { labels: Strings; annotations: Strings };
       spec: {
+        serviceAccountName: string;
         initContainers?: Container[];
         containers: [MainContainer];
         volumes: { name: string; secret?: { secretName: string } }[];

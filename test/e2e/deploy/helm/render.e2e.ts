@@ -2,94 +2,27 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { prometheus, promtool3, ROOT, runPromtoolOn } from '@tandem/testing';
+import { promtool3, ROOT, runPromtoolOn } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 import { parse } from 'yaml';
 
-import { AGENT_CONFIG, AGENTS } from './agents.ts';
-import { helm, HELM_FOLDER, type Release, render, runHelm } from './chart.ts';
-import { ingressRoutes, type Manifest, named, ofKind, selects, workloadsOf } from './manifests.ts';
-import { kubernetesSchemas, loadValidator } from './schemas.ts';
+import { AGENT_CONFIG } from './agents.ts';
+import { helm, HELM_FOLDER, render, runHelm } from './chart.ts';
+import { configOf, ingressRoutes, type Manifest, named, ofKind, selects, workloadsOf } from './manifests.ts';
+import { CLIENT, documentedValues, EVERYTHING, ON, RELEASES, RULES, SCRAPER, stackValues, VIEWER } from './releases.ts';
 
-const describeWith = await requires(helm, kubernetesSchemas, prometheus);
+const describeWith = await requires(helm);
 // Debian builds Prometheus without Kubernetes' service discovery.
 const describeWithDiscovery = await requires(promtool3);
 
-const ON = { enabled: true };
-const CLIENT = { ipBlock: { cidr: '192.0.2.0/24' } };
-const SCRAPER = { podSelector: { matchLabels: { app: 'prometheus' } } };
-const VIEWER = { namespaceSelector: { matchLabels: { team: 'ingress' } } };
 const podsOf = (component: string) => ({
   podSelector: { matchLabels: { 'app.kubernetes.io/name': 'tandem', 'app.kubernetes.io/component': component } },
 });
-const RULES = readFileSync(join(ROOT, 'deploy/prometheus/tandem.rules.yml'), 'utf8');
-
-const EVERYTHING = {
-  image: { repository: 'tandem', digest: `sha256:${'0'.repeat(64)}`, pullSecrets: ['registry'] },
-  config: { stream: { partitions: 16 } },
-  existingConfigMaps: ['on'],
-  rackLabel: 'topology.kubernetes.io/zone',
-  pod: {
-    labels: { team: 'metrics', 'app.kubernetes.io/component': 'must-not-win' },
-    annotations: { owner: 'metrics' },
-    envFrom: [{ secretRef: { name: 'passwords' } }],
-    extraContainers: [{ name: 'proxy', image: 'proxy' }],
-    nodeSelector: { pool: 'metrics' },
-    tolerations: [{ operator: 'Exists' }],
-    topologySpreadConstraints: [{ maxSkew: 1, topologyKey: 'rack', whenUnsatisfiable: 'DoNotSchedule' }],
-    priorityClassName: 'high',
-  },
-  ingest: { autoscaling: ON, pod: { affinity: { nodeAffinity: {} } } },
-  dedup: { autoscaling: ON, pod: { resources: { requests: { memory: '2Gi' } } } },
-  rollup: { autoscaling: { ...ON, maxReplicas: 4 } },
-  forward: { autoscaling: ON },
-  alerts: { pod: { extraArgs: ['--data.retention=240h'] } },
-  keda: { prometheusUrl: 'http://prometheus', authenticationRef: { name: 'keda' }, metadata: { authModes: 'basic' } },
-  service: { type: 'LoadBalancer', annotations: { internal: 'true' } },
-  ingress: {
-    ...ON,
-    className: 'nginx',
-    annotations: { 'cert-manager.io/cluster-issuer': 'acme' },
-    hosts: ['tandem.example.org'],
-    tls: [{ secretName: 'tandem-tls' }],
-    expose: { writes: true },
-  },
-  scrapeAnnotations: true,
-  serviceAccount: { annotations: { role: 'tandem' } },
-  probes: { protocol: 'HTTPS', httpHeaders: [{ name: 'X-Probe', value: '1' }] },
-  podDisruptionBudget: { maxUnavailable: '25%' },
-  serviceMonitor: { ...ON, labels: { release: 'stack' }, endpoint: { scheme: 'https' } },
-  prometheusRule: { file: RULES },
-  networkPolicy: {
-    ...ON,
-    clients: [CLIENT],
-    viewers: [VIEWER],
-    scrapers: [SCRAPER],
-    egress: [{ ports: [{ port: 9092 }] }],
-  },
-};
-
-interface StackValues {
-  prometheus: {
-    prometheusSpec: { remoteWrite: [{ url: string }]; alertingEndpoints: [{ name: string; port: string }] };
-  };
-}
-
-const RELEASES: Record<string, Release> = {
-  'the defaults': {},
-  'an existing claim': { values: { persistence: { existingClaim: 'old' }, serviceAccount: { create: false } } },
-  'no volume': { values: { persistence: { enabled: false }, serviceMonitor: ON, networkPolicy: ON } },
-  'a storage class': { example: 'single', values: { persistence: { storageClass: 'ssd' } } },
-  'the longest release name': { example: 'split', name: 'x'.repeat(53) },
-  'every option': { example: 'split', values: EVERYTHING },
-};
 
 describeWith('the Helm chart', () => {
-  let violations: (manifest: Manifest) => string[];
   let full: Manifest[];
 
   beforeAll(async () => {
-    violations = await loadValidator();
     full = await render({ example: 'split', values: EVERYTHING });
   });
 
@@ -103,14 +36,6 @@ describeWith('the Helm chart', () => {
     expect(chart).toMatchObject({ appVersion: version });
   });
 
-  test.each(['Deployment', 'ScaledObject', 'ServiceMonitor'] as const)(
-    'is checked for unknown fields in a %s',
-    (kind) => {
-      const misspelled = ofKind(full, kind).map((each) => ({ ...each, spec: { ...each.spec, misspelled: 1 } }));
-      expect(misspelled.flatMap(violations).join()).toContain('misspelled');
-    },
-  );
-
   describe.each(Object.entries(RELEASES))('with %s', (_title, release) => {
     let manifests: Manifest[];
 
@@ -118,8 +43,7 @@ describeWith('the Helm chart', () => {
       manifests = await render(release);
     });
 
-    test('meets the schemas, with unique names of a valid length', () => {
-      expect(manifests.flatMap(violations)).toEqual([]);
+    test('has unique names of a valid length', () => {
       expect(new Set(manifests.map(({ kind, metadata }) => `${kind}/${metadata.name}`)).size).toBe(manifests.length);
       expect(
         manifests.filter(({ kind, metadata }) => metadata.name.length > (kind === 'StatefulSet' ? 52 : 63)),
@@ -191,7 +115,6 @@ describeWith('the Helm chart', () => {
 
   test('moves clients, the load balancer and the Ingress’ writes to the senders’ port', async () => {
     const manifests = await render({ example: 'split', values: { ...EVERYTHING, sendersPort: 9470 } });
-    expect(manifests.flatMap(violations)).toEqual([]);
     const senders = { name: 'senders', port: 9470, targetPort: 'senders' };
     const services = ofKind(manifests, 'Service');
     expect(services.filter(({ spec }) => spec.type === 'LoadBalancer')).toMatchObject([
@@ -269,34 +192,25 @@ describeWith('the Helm chart', () => {
     });
   });
 
-  test('comes with valid agents', () => {
-    expect(AGENTS.flatMap(violations)).toEqual([]);
-  });
-
   test('has the Services that the values for kube-prometheus-stack name', async () => {
-    const page = readFileSync(join(ROOT, 'docs/prometheus-operator.md'), 'utf8');
-    const valuesOf = (chart: string): unknown => parse(page.split(`# values of ${chart}\n`)[1]?.split('```')[0] ?? '');
-    const manifests = await render({ example: 'single', values: valuesOf('Tandem') as object });
-    const { prometheus: stack } = valuesOf('kube-prometheus-stack') as StackValues;
-    // The stack passes these values on to its Prometheus, under the same names but for this one.
-    const { alertingEndpoints: alertmanagers, ...rest } = stack.prometheusSpec;
-    const spec = { ...rest, alerting: { alertmanagers } };
-    const resource = { apiVersion: 'monitoring.coreos.com/v1', kind: 'Prometheus', metadata: { name: 'k8s' }, spec };
-    expect(violations(resource)).toEqual([]);
+    const [values] = documentedValues('Tandem');
+    const manifests = await render({ example: 'single', values: { ...values } });
+    const { prometheus, grafana } = stackValues();
+    const { remoteWrite, alertingEndpoints } = prometheus.prometheusSpec;
     const portsOf = (name?: string) => named(ofKind(manifests, 'Service'), name).spec.ports;
-    const { hostname, port } = new URL(rest.remoteWrite[0].url);
-    expect(portsOf(hostname.split('.')[0])).toMatchObject([{ port: Number(port) }]);
-    expect(portsOf(alertmanagers[0].name)).toMatchObject([{ name: alertmanagers[0].port }]);
+    for (const { url } of [...remoteWrite, grafana.sidecar.datasources.alertmanager]) {
+      const { hostname, port } = new URL(url);
+      expect(portsOf(hostname.split('.')[0])).toMatchObject([{ port: Number(port) }]);
+      expect(configOf(manifests).web['allowed_hosts']).toContain(hostname);
+    }
+    expect(portsOf(alertingEndpoints[0].name)).toMatchObject([{ name: alertingEndpoints[0].port }]);
     expect(named(ofKind(manifests, 'ServiceMonitor'), 'tandem').metadata.labels).toHaveProperty('release');
   });
 
-  test('has only valid values and resources in its README', async () => {
-    const blocks = [...readFileSync(join(HELM_FOLDER, 'README.md'), 'utf8').matchAll(/```yaml\n(.*?)```/gs)];
-    expect(blocks).not.toHaveLength(0);
-    for (const [, text = ''] of blocks) {
-      const values = parse(text) as object;
-      const manifests = 'kind' in values ? [values as Manifest] : await render({ example: 'split', values });
-      expect(manifests.flatMap(violations)).toEqual([]);
+  test('has values for that stack which clear the Operator’s cluster label exactly where they set their own', () => {
+    const blocks = documentedValues('kube-prometheus-stack') as ReturnType<typeof stackValues>[];
+    for (const { prometheusSpec: spec } of blocks.map(({ prometheus }) => prometheus)) {
+      expect(spec.prometheusExternalLabelNameClear ?? false).toBe(spec.externalLabels?.prometheus !== undefined);
     }
   });
 
