@@ -1,8 +1,8 @@
 // Programs outside Jest import this file too, so nothing here may import @jest/globals. See ./suites.ts for that.
 export { VirtualClock } from './clock.ts';
+export { DOCKER, DOCKER_COMPOSE, IMAGE_COMMIT, laneEngine } from './containers/lane.ts';
 export { acquireBinary, findBinary, installPackage, type Program, program } from './launch/binary.ts';
 export { type Certificates, createCertificates, type KeyPair } from './launch/certificates.ts';
-export { containerEngineAnswers } from './launch/container-engine.ts';
 export { withFileLock } from './launch/file-lock.ts';
 export { type Output } from './launch/output.ts';
 export { freePort, freePorts, httpOk, portOpen } from './launch/ports.ts';
@@ -28,6 +28,7 @@ export { withExtraCertificates } from './runner/extra-certificates.ts';
 export { Random, testRuns, testSeed } from './random.ts';
 export { acquireKafka, kafka, type Kafka, kafkaProcess, uniquePrefix } from './kafka/acquire.ts';
 export { KafkaCluster, withKafkaAdmin } from './kafka/cluster.ts';
+export { type KafkaContainer, startKafkaContainer } from './kafka/container.ts';
 export { KAFKA_VERSIONS, type KafkaVersion } from './kafka/artifacts.ts';
 export { type KafkaOptions, KafkaProcess, startKafka } from './kafka/process.ts';
 export { type KafkaApi, KafkaProxy, type ProxiedRequest } from './kafka/proxy.ts';
@@ -74,6 +75,7 @@ export { TokenServer } from './peers/token-server.ts';
 export { Webhook, type WebhookBehaviour, type WebhookDelivery } from './peers/webhook.ts';
 export { type RedisCluster, startRedisCluster } from './redis/cluster.ts';
 export { type RedisAddress, redisCommand, type RedisReply, RedisReplyError } from './redis/command.ts';
+export { type RedisContainer, startRedisContainer } from './redis/container.ts';
 export { type RedisSentinels, startRedisSentinels } from './redis/sentinel.ts';
 export {
   type RedisControl,

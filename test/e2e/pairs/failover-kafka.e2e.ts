@@ -27,6 +27,7 @@ import { dedupStatus, metric } from '../../harness/stage/tandem-api.ts';
 import { readTopic } from '../../harness/stage/topics.ts';
 import {
   describeFailovers,
+  excuseResends,
   launchSurroundings,
   pipelineConfig,
   SPREAD,
@@ -36,19 +37,6 @@ import {
 } from './failover-scenario.ts';
 
 const describeWith = await requires(kafka, redis, prometheus, nodeExporter, victoriaMetrics);
-
-/**
- * Forward delivers at least once. On a busy machine its commit to Kafka can time out, and it then sends that round
- * again. The wait is for its warning, which travels through another pipe than the request.
- */
-function isResending(forward: TandemPeer): Promise<boolean> {
-  const hasReason = async (): Promise<boolean> =>
-    forward.process.output.text
-      .split('\n')
-      .some((line) => line.includes('forwarding interrupted') && line.includes('recorder')) ||
-    (await metric(forward.url, 'tandem_forward_retries_total', { target: 'recorder' })) > 0;
-  return until(hasReason, { what: 'a reason to resend', timeoutMs: 10_000 }).catch(() => false);
-}
 
 describeWith('a pair writing to separate services, on Kafka and Redis', () => {
   const folder = tempDir('e2e-kafka');
@@ -68,7 +56,7 @@ describeWith('a pair writing to separate services, on Kafka and Redis', () => {
     created = await runTandem(['topics', 'create', `--config.file=${await writeConfig(folder, config)}`]);
     dedup = await launchTandem({ command: 'dedup', config });
     const forward = await launchTandem({ command: 'forward', config });
-    surroundings.recorder.excuseResends(() => isResending(forward));
+    excuseResends(surroundings, forward);
     ingest = await launchTandem({ command: 'ingest', config });
     running.push(ingest, dedup, forward);
   });

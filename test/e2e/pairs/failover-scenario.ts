@@ -66,6 +66,19 @@ forward:
 `;
 }
 
+/**
+ * Forward delivers at least once. On a busy machine its commit to Kafka can time out, and it then sends that round
+ * again. The wait is for its warning, which travels through another pipe than the request.
+ */
+export function excuseResends({ recorder }: Surroundings, forward: TandemPeer): void {
+  const hasReason = async (): Promise<boolean> =>
+    forward.process.output.text
+      .split('\n')
+      .some((line) => line.includes('forwarding interrupted') && line.includes('recorder')) ||
+    (await metric(forward.url, 'tandem_forward_retries_total', { target: 'recorder' })) > 0;
+  recorder.excuseResends(() => until(hasReason, { what: 'a reason to resend', timeoutMs: 10_000 }).catch(() => false));
+}
+
 /** Waits until both targets have all of a cluster's scrapes up to `afterMs`. */
 async function untilDelivered({ store, recorder }: Surroundings, cluster: string, afterMs: number): Promise<void> {
   const what = (target: string): string =>

@@ -196,28 +196,32 @@ function listeners(layout: BrokerLayout, security: readonly PreparedListener[]):
 }
 
 /** Internal topics are small and new groups do not wait for members, so that tests start quickly. */
+export const QUICK_PROPERTIES: Readonly<Record<string, string>> = {
+  'auto.create.topics.enable': 'false',
+  'default.replication.factor': '1',
+  'offsets.topic.replication.factor': '1',
+  'offsets.topic.num.partitions': '4',
+  'transaction.state.log.replication.factor': '1',
+  'transaction.state.log.min.isr': '1',
+  'transaction.state.log.num.partitions': '4',
+  // A killed broker may register again only when its session is over: 9 s by default.
+  'broker.session.timeout.ms': '4000',
+  // A shorter interval makes heartbeats time out on a busy machine, and the broker is fenced.
+  'broker.heartbeat.interval.ms': '1000',
+  'group.initial.rebalance.delay.ms': '0',
+  'group.min.session.timeout.ms': '1000',
+  'log.retention.check.interval.ms': '1000',
+  'log.cleaner.backoff.ms': '1000',
+  'log.cleaner.dedupe.buffer.size': '16777216',
+  'controlled.shutdown.enable': 'false',
+};
+
 function baseProperties({ nodeId, dataPath, controllerPorts }: BrokerLayout): Record<string, string> {
   return {
     'process.roles': 'broker,controller',
     'node.id': String(nodeId),
     'controller.quorum.voters': controllerPorts.map((port, index) => `${index + 1}@127.0.0.1:${port}`).join(','),
     'log.dirs': dataPath,
-    'auto.create.topics.enable': 'false',
-    'default.replication.factor': '1',
-    'offsets.topic.replication.factor': '1',
-    'offsets.topic.num.partitions': '4',
-    'transaction.state.log.replication.factor': '1',
-    'transaction.state.log.min.isr': '1',
-    'transaction.state.log.num.partitions': '4',
-    // A killed broker may register again only when its session is over: 9 s by default.
-    'broker.session.timeout.ms': '4000',
-    // A shorter interval makes heartbeats time out on a busy machine, and the broker is fenced.
-    'broker.heartbeat.interval.ms': '1000',
-    'group.initial.rebalance.delay.ms': '0',
-    'group.min.session.timeout.ms': '1000',
-    'log.retention.check.interval.ms': '1000',
-    'log.cleaner.backoff.ms': '1000',
-    'log.cleaner.dedupe.buffer.size': '16777216',
-    'controlled.shutdown.enable': 'false',
+    ...QUICK_PROPERTIES,
   };
 }

@@ -7,15 +7,24 @@ const SOCKETS = [
   `${process.env['XDG_RUNTIME_DIR'] ?? ''}/podman/podman.sock`,
 ];
 
-let answer: Promise<boolean> | undefined;
-
-/** Checks once per process whether a container engine answers at `DOCKER_HOST` or on one of the usual sockets. */
-export function containerEngineAnswers(): Promise<boolean> {
-  answer ??= ask();
-  return answer;
+/**
+ * Chooses where a server runs. A process comes first, so that tests run alike with and without a container engine.
+ *
+ * @param acquireProgram finds or installs the server's program
+ * @throws {Error} with the reason why the program is missing, if no engine answers either
+ */
+export async function processOrContainer(acquireProgram: () => Promise<unknown>): Promise<'process' | 'container'> {
+  try {
+    await acquireProgram();
+    return 'process';
+  } catch (cause) {
+    if (await engineAnswers()) return 'container';
+    throw new Error(`${(cause as Error).message}, and no container engine answers`, { cause });
+  }
 }
 
-async function ask(): Promise<boolean> {
+/** Asks at `DOCKER_HOST`, or on the usual sockets. */
+async function engineAnswers(): Promise<boolean> {
   const host = process.env['DOCKER_HOST'] ?? '';
   if (host.startsWith('tcp://')) return ping(new URL('/_ping', host.replace('tcp:', 'http:')));
   const sockets = host.startsWith('unix://') ? [host.slice('unix://'.length)] : SOCKETS;

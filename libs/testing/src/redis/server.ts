@@ -1,10 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import type { StartedTestContainer } from 'testcontainers';
-
 import { acquireBinary } from '../launch/binary.ts';
-import { containerEngineAnswers } from '../launch/container-engine.ts';
 import { freePort } from '../launch/ports.ts';
 import { LaunchedProcess } from '../launch/process.ts';
 import type { Requirement } from '../launch/requirement.ts';
@@ -12,7 +9,7 @@ import { type TempDir, tempDir } from '../launch/temp-dir.ts';
 import { until } from '../until.ts';
 import { type RedisAddress, redisCommand } from './command.ts';
 
-/** Controls a server, whether it runs as a process or in a container. */
+/** Controls a server's process. */
 export interface RedisControl {
   start(): Promise<void>;
   /** SIGTERM. */
@@ -49,13 +46,8 @@ export interface RedisServerOptions {
 
 const PROGRAM = { binary: 'redis-server', debianPackage: 'redis-server' };
 
-/** A Redis server a test may configure and kill: in a container where an engine answers, else a local process. */
-export const redisServer: Requirement = {
-  name: 'redis',
-  acquire: async () => {
-    if (!(await containerEngineAnswers())) await acquireBinary(PROGRAM);
-  },
-};
+/** A Redis server that a test may configure and kill. */
+export const redisServer: Requirement = { name: 'redis', acquire: () => acquireBinary(PROGRAM) };
 
 /** Starts a server on the loopback and waits until it answers. */
 export async function startRedisServer(options: RedisServerOptions): Promise<RedisServer> {
@@ -63,9 +55,7 @@ export async function startRedisServer(options: RedisServerOptions): Promise<Red
   const folder = tempDir(options.name);
   const args = await configure(options, port, folder.path);
   const admin = typeof options.admin === 'function' ? options.admin() : options.admin;
-  const control = (await containerEngineAnswers())
-    ? createContainerControl(args, folder.path)
-    : await createProcessControl(options.name, args);
+  const control = await createProcessControl(options.name, args);
   const server = assemble(control, { port, ...admin }, folder);
   await server.start();
   return server;
@@ -119,48 +109,4 @@ async function createProcessControl(name: string, args: readonly string[]): Prom
       return Promise.resolve();
     },
   };
-}
-
-const IMAGE = 'redis:7.2-alpine';
-
-/**
- * Runs a server in a container on the host's network, with its directory mounted at the same path. The configuration
- * of a local process then works unchanged, even for clusters and Sentinels, which announce their addresses.
- */
-function createContainerControl(args: readonly string[], dir: string): RedisControl {
-  let running: StartedTestContainer | undefined;
-  const end = async (timeoutMs: number) => {
-    const container = running;
-    running = undefined;
-    await container?.stop({ timeout: timeoutMs });
-  };
-  return {
-    start: async () => {
-      const { GenericContainer, Wait } = await import('testcontainers');
-      running = await new GenericContainer(IMAGE)
-        .withNetworkMode('host')
-        .withBindMounts([{ source: dir, target: dir, mode: 'rw' }])
-        .withUser(`${process.getuid?.() ?? 0}:${process.getgid?.() ?? 0}`)
-        .withEntrypoint(['redis-server'])
-        .withCommand([...args])
-        .withWaitStrategy(Wait.forLogMessage(/Ready to accept connections|monitor master/))
-        .start();
-    },
-    stop: () => end(10_000),
-    kill: () => end(0),
-    pause: () => withEngine(running, (container) => container.pause()),
-    resume: () => withEngine(running, (container) => container.unpause()),
-  };
-}
-
-interface Pausable {
-  pause(): Promise<unknown>;
-  unpause(): Promise<unknown>;
-}
-
-async function withEngine(running: StartedTestContainer | undefined, act: (container: Pausable) => Promise<unknown>) {
-  if (running === undefined) return;
-  const { getContainerRuntimeClient } = await import('testcontainers');
-  const client = await getContainerRuntimeClient();
-  await act(client.container.getById(running.getId()));
 }

@@ -1,6 +1,8 @@
 import { type Certificates, createCertificates } from '../launch/certificates.ts';
+import { processOrContainer } from '../launch/container-engine.ts';
 import { freePort } from '../launch/ports.ts';
 import type { Requirement } from '../launch/requirement.ts';
+import { startRedisContainer } from './container.ts';
 import { type RedisServer, redisServer, startRedisServer } from './server.ts';
 
 export interface RedisEndpoint {
@@ -14,14 +16,15 @@ export interface RedisEndpoint {
 export const redis: Requirement = {
   name: 'redis',
   acquire: async () => {
-    if (givenUrl() === undefined) await redisServer.acquire();
+    if (givenUrl() === undefined) await processOrContainer(redisServer.acquire);
   },
 };
 
-/** Returns the Redis in `REDIS_URL`, or starts one. */
+/** Returns the Redis in `REDIS_URL`, or starts one: as a process if possible, else in a container. */
 export async function acquireRedis(): Promise<RedisEndpoint> {
   const url = givenUrl();
   if (url !== undefined) return { url, close: () => Promise.resolve() };
+  if ((await processOrContainer(redisServer.acquire)) === 'container') return startRedisContainer();
   const server = await startRedisServer({ name: 'redis' });
   return { url: `redis://127.0.0.1:${server.port}`, close: () => server.close() };
 }

@@ -1,4 +1,4 @@
-import { type Kafka, type KafkaOptions, type KafkaProcess, startKafka } from '@tandem/testing';
+import type { Kafka } from '@tandem/testing';
 
 import { KafkaLog } from '../../../src/kafka/kafka-log.ts';
 import type { Log } from '../../../src/log.ts';
@@ -9,25 +9,31 @@ import { SeverableSockets } from './severable-sockets.ts';
 /** Short enough to wait for in a test; the launcher's brokers allow it. */
 export const SESSION_TIMEOUT_MS = 4000;
 
+/** A process or a container. */
+interface Broker extends Kafka {
+  kill(): Promise<unknown>;
+  restart(): Promise<void>;
+}
+
 /** Runs the contract suite on a real broker. */
 export class KafkaHarness implements LogHarness {
   readonly announcesRebalances = true;
   readonly durability = { prove: (): Promise<DurabilityProof> => this.#prove() };
-  readonly #options: KafkaOptions;
+  readonly #startBroker: () => Promise<Broker>;
   readonly #sockets = new Map<Log, SeverableSockets>();
-  #broker: KafkaProcess | undefined;
+  #broker: Broker | undefined;
 
-  constructor(options: KafkaOptions) {
-    this.#options = options;
+  constructor(startBroker: () => Promise<Broker>) {
+    this.#startBroker = startBroker;
   }
 
-  get broker(): KafkaProcess {
+  get broker(): Broker {
     if (this.#broker === undefined) throw new Error('the broker was not started');
     return this.#broker;
   }
 
   async start(): Promise<void> {
-    this.#broker = await startKafka(this.#options);
+    this.#broker = await this.#startBroker();
   }
 
   async open(): Promise<Log> {
