@@ -42,9 +42,10 @@ services:
       KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 1
     volumes: ['kafka:/var/lib/kafka/data']
     healthcheck:
-      test: [CMD, /opt/kafka/bin/kafka-broker-api-versions.sh, --bootstrap-server, 'kafka:9092']
-      interval: 30s
-      start_period: 2m
+      # The broker opens its port when it is ready. Kafka's own tools would start a JVM for each check.
+      test: [CMD, bash, -c, '</dev/tcp/kafka/9092']
+      interval: 5s
+      start_period: 5m
 
   redis:
     image: redis:7.4-alpine
