@@ -77,10 +77,12 @@ const PEM_KEYS: ReadonlySet<string> = new Set(['ca_file', 'cert_file', 'key_file
 
 const PEM_PATH = /\.azuread\.certificate\.\w+_path$/u;
 const TEXT_PATH = /_file(?:_path)?$|\.http_headers\..+\.files\[\d+\]$/u;
+/** The user chooses the keys of these maps, so a label such as `log_file` names no file. */
+const USERS_KEYS = /(?:labels|\.(?:tenant_ids|tags|claims|extensions|endpoint_params|headers))$/u;
 
 /** Opens the file of every key that names one, and returns the problems. */
 export function unreadableFiles(config: unknown, path = ''): readonly ConfigProblem[] {
-  if (typeof config !== 'object' || config === null) return [];
+  if (typeof config !== 'object' || config === null || USERS_KEYS.test(path)) return [];
   return Object.entries(config).flatMap(([key, value]: [string, unknown]) => {
     const where = Array.isArray(config) ? `${path}[${key}]` : path === '' ? key : `${path}.${key}`;
     if (typeof value !== 'string') return unreadableFiles(value, where);

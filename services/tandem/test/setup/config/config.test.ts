@@ -162,6 +162,14 @@ describe('the configuration', () => {
     expect(() => configFromText(text)).toThrow('forward.targets[0].tls.ca_file: cannot read the file: ENOENT');
   });
 
+  it.each([
+    'rollup: { federate: { external_labels: { log_file: none } } }',
+    'rollup: { alerting: { silent_cluster: { labels: { runbook_file: none } } } }',
+    'forward: { targets: [{ name: a, url: "http://h", tenant_ids: { team_file: none } }] }',
+  ])('takes a name that the user chose for no file: %s', (text) => {
+    expect(() => configFromText(text)).not.toThrow();
+  });
+
   it('describes every key', () => {
     expect(
       configKeys(tandemSchema)
