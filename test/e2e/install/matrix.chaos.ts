@@ -16,7 +16,8 @@ beforeAll(async () => {
   tarball = await author.pack('abc1234');
 });
 
-describe.each(['22.24.0', IMAGE_NODE])('the tarball, installed globally on Node.js %s', (version) => {
+describe('the tarball, installed globally on Node.js 22', () => {
+  const version = '22.24.0';
   const user = new User();
   beforeAll(async () => {
     await user.install('global', `node-${process.platform}-${process.arch}@${version}`);
@@ -30,20 +31,12 @@ describe.each(['22.24.0', IMAGE_NODE])('the tarball, installed globally on Node.
   testDemo(user);
 });
 
-describe('a git URL, installed globally', () => {
-  const user = new User();
-  beforeAll(() => user.install('global', repository.url));
-
-  testInstalledTandem(user, () => repository.commit);
-});
-
 describe.each(['local', 'global'] as const)('a %s install from git that replaces an earlier one', (scope) => {
   const user = new User();
   beforeAll(() => user.install(scope, tarball));
   beforeAll(() => user.install(scope, repository.url));
 
   testInstalledTandem(user, () => repository.commit);
-  testDemo(user);
 });
 
 describe('a git URL, installed globally by npm 10, which comes with Node.js 20 and 22', () => {

@@ -1,4 +1,4 @@
-// npm run check:release: everything that is too slow for each change, on new seeds.
+// npm run check:release: what `.ci/run` cannot show. That is new seeds, and faults that take minutes.
 import { execFileSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 
@@ -22,10 +22,10 @@ interface StepResult extends Step {
   readonly tally: string;
 }
 
-/** These steps need the machine to themselves. */
+/** These steps need the machine to themselves. The other chaos tests are the same with every seed. */
 function exclusiveSteps(seed: number): Step[] {
   return [
-    { title: 'Chaos and deadlines', command: `TANDEM_SEED=${seed} npm test -- --lane=chaos --lane=timed` },
+    { title: 'Chaos', command: `TANDEM_SEED=${seed} npm test -- --lane=chaos test/chaos/ services/ingest/` },
     {
       title: 'Both logs',
       command: `TANDEM_SEED=${seed} npm test -- libs/log/test/embedded/ libs/log/test/kafka/contract-4`,
