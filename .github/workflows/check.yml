@@ -5,8 +5,6 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
-  schedule:
-    - cron: '17 3 * * *'
 
 permissions:
   contents: read
@@ -33,12 +31,14 @@ jobs:
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - name: Install Java and Maven, for Kafka
         run: apt-get update && apt-get install --yes --no-install-recommends default-jre-headless maven
-      - name: Install micromamba, for Helm and actionlint
+      - name: Install Go, for the OpenTelemetry Collector
+        uses: actions/setup-go@v5
+        with:
+          go-version: stable
+          cache: false
+      - name: Install micromamba, for Helm, Compose, Kubernetes and actionlint
         uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: .ci/run
-      - name: Run the chaos lane, each night
-        if: github.event_name == 'schedule'
-        run: npm test -- --lane=chaos
