@@ -1,7 +1,7 @@
 // Programs outside Jest import this file too, so nothing here may import @jest/globals. See ./suites.ts for that.
 export { VirtualClock } from './clock.ts';
 export { DOCKER, DOCKER_COMPOSE, IMAGE_COMMIT, laneEngine } from './containers/lane.ts';
-export { acquireBinary, findBinary, installPackage, type Program, program } from './launch/binary.ts';
+export { acquireBinary, findBinary, installPackage, type Program, program, TOOLS_CACHE } from './launch/binary.ts';
 export { type Certificates, createCertificates, type KeyPair } from './launch/certificates.ts';
 export { withFileLock } from './launch/file-lock.ts';
 export { type Output } from './launch/output.ts';

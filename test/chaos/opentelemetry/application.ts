@@ -1,8 +1,17 @@
 // An application that is instrumented with OpenTelemetry's JavaScript SDK, which is installed only for this test.
-import { writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { launch, type LaunchedProcess, runToEnd } from '@tandem/testing';
+import {
+  digest,
+  launch,
+  type LaunchedProcess,
+  type Requirement,
+  runToEnd,
+  TOOLS_CACHE,
+  withFileLock,
+} from '@tandem/testing';
 
 const PACKAGES = [
   '@opentelemetry/api@1.9.1',
@@ -22,7 +31,7 @@ export interface Application {
 const SOURCE = `
 const { MeterProvider, MetricReader } = require('@opentelemetry/sdk-metrics');
 const { resourceFromAttributes } = require('@opentelemetry/resources');
-const { endpoints, pushes, intervalMs } = JSON.parse(process.argv[2]);
+const { endpoints, pushes, intervalMs } = JSON.parse(process.argv[1]);
 const exporters = endpoints.map(({ url, type }) => {
   const { OTLPMetricExporter } = require('@opentelemetry/exporter-metrics-otlp-' + type);
   return new OTLPMetricExporter({ url });
@@ -32,23 +41,42 @@ const resource = resourceFromAttributes({ 'service.name': 'shop', 'host.name': '
 const meter = new MeterProvider({ resource, readers: [reader] }).getMeter('shop');
 const requests = meter.createCounter('app.requests');
 const wait = meter.createHistogram('app.wait', { unit: 'ms' });
+let sent = exporters.map(() => Promise.resolve());
 (async () => {
   for (let push = 1; push <= pushes; push++) {
     requests.add(1, { 'http.route': '/' });
     wait.record(push);
     const { resourceMetrics } = await reader.collect();
-    for (const exporter of exporters) exporter.export(resourceMetrics, () => undefined);
+    // An exporter sends one push at a time, so that none overtakes another.
+    const send = (exporter) => new Promise((resolve) => exporter.export(resourceMetrics, resolve));
+    sent = exporters.map((exporter, at) => sent[at].then(() => send(exporter)));
     await new Promise((resolve) => setTimeout(resolve, intervalMs));
   }
 })();
 `;
 
-/** Installs the application in a folder and starts it. It ends after its last push. */
-export async function launchApplication(dir: string, application: Application): Promise<LaunchedProcess> {
-  const args = ['install', '--prefix=.', '--ignore-scripts', '--no-audit', '--no-fund', ...PACKAGES];
-  const { exit, output } = await runToEnd({ name: 'npm', command: 'npm', args, cwd: dir, timeoutMs: 120_000 });
-  if (exit.code !== 0) throw new Error(`cannot install the SDK: ${output}`);
-  const script = join(dir, 'application.cjs');
-  await writeFile(script, SOURCE);
-  return launch({ name: 'application', command: process.execPath, args: [script, JSON.stringify(application)] });
+const FOLDER = join(TOOLS_CACHE, `opentelemetry-sdk-${digest(PACKAGES)}`);
+const INSTALL_TIMEOUT_MS = 15 * 60 * 1000;
+
+/** The SDK stays installed for later runs. */
+export const sdk: Requirement = {
+  name: 'opentelemetry-sdk',
+  acquire: async () => {
+    await mkdir(FOLDER, { recursive: true });
+    await withFileLock(join(FOLDER, 'lock'), INSTALL_TIMEOUT_MS, async () => {
+      const complete = join(FOLDER, 'complete');
+      if (existsSync(complete)) return;
+      const args = ['install', '--prefix=.', '--ignore-scripts', '--no-audit', '--no-fund', ...PACKAGES];
+      const install = { name: 'npm', command: 'npm', args, cwd: FOLDER, timeoutMs: INSTALL_TIMEOUT_MS };
+      const { exit, output } = await runToEnd(install);
+      if (exit.code !== 0) throw new Error(`cannot install the SDK (${String(exit.code ?? exit.signal)}): ${output}`);
+      await writeFile(complete, '');
+    });
+  },
+};
+
+/** Starts the application, which needs {@link sdk}. It ends after its last push. */
+export function launchApplication(application: Application): Promise<LaunchedProcess> {
+  const args = ['--input-type=commonjs', '--eval', SOURCE, JSON.stringify(application)];
+  return launch({ name: 'application', command: process.execPath, args, cwd: FOLDER });
 }

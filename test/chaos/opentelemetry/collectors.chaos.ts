@@ -18,11 +18,13 @@ import { requires } from '@tandem/testing/suites';
 
 import { REPLICA_LABEL } from '../../harness/data/samples.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';
+import { settleAll } from '../../harness/stage/cleanup.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';
 import { clusterStatus, untilElected } from '../../harness/stage/tandem-api.ts';
-import { launchApplication } from './application.ts';
+import { stoppedAfterAll } from '../stopped-after-all.ts';
+import { launchApplication, sdk } from './application.ts';
+import { COLLECTOR } from './collector-build.ts';
 
-const COLLECTOR = { binary: 'otelcol' };
 const PUSHES = 30;
 const REQUESTS = '{"__name__":"app_requests_total","http_route":"/","job":"shop"}';
 
@@ -56,18 +58,22 @@ async function launchCollector(dir: string, tandemUrl: string, replica: string):
   return { process, url: `http://127.0.0.1:${port}/v1/metrics` };
 }
 
-const describeWith = await requires({ ...program(COLLECTOR), optional: true });
+const describeWith = await requires(program(COLLECTOR), sdk);
 
 describeWith("OpenTelemetry's SDK and a pair of collectors", () => {
+  const started = stoppedAfterAll();
+
   test('deliver each push once, as the SDK alone does, although the elected collector is killed', async () => {
     const folder = tempDir('collectors');
-    const target = await new Recorder().start();
-    const tandem = await launchTandem({ command: 'up', config: forwardTo({ recorder: target }) });
-    const [a, b] = await Promise.all([
+    started({ stop: () => folder.remove() });
+    const target = started(await new Recorder().start());
+    const tandem = started(await launchTandem({ command: 'up', config: forwardTo({ recorder: target }) }));
+    const [a, b] = await settleAll([
       launchCollector(folder.path, tandem.url, 'a'),
       launchCollector(folder.path, tandem.url, 'b'),
     ]);
-    const application = await launchApplication(folder.path, {
+    for (const { process } of [a, b]) started(process);
+    const application = await launchApplication({
       endpoints: [
         { url: a.url, type: 'proto' },
         { url: b.url, type: 'proto' },
@@ -77,27 +83,23 @@ describeWith("OpenTelemetry's SDK and a pair of collectors", () => {
       pushes: PUSHES,
       intervalMs: 2000,
     });
-    try {
-      const totals = (): readonly number[] =>
-        target
-          .samples('pair')
-          .get(REQUESTS)
-          ?.map(({ value }) => value) ?? [];
-      await until(() => totals().length >= 6, { what: 'the first pushes' });
-      const isA = (await clusterStatus(tandem.url, 'pair'))?.elected?.replica === 'a';
-      await (isA ? a : b).process.kill();
-      await untilElected(tandem.url, 'pair', isA ? 'b' : 'a');
-      await untilPasses('every push in the store', () => {
-        expect(totals()).toEqual(Array.from({ length: PUSHES }, (_, push) => push + 1));
-        expect(target.samples('pair')).toEqual(target.samples('json'));
-        expect(target.samples('pair')).toEqual(target.samples('protobuf'));
-        return Promise.resolve();
-      });
-      expect([...target.samples('pair').keys()].join('')).toMatch(/app_wait_milliseconds_bucket.*target_info/u);
-      expect([target.disorder, target.labels.includes(REPLICA_LABEL)]).toEqual([[], false]);
-    } finally {
-      await Promise.all([application, a.process, b.process].map((process) => process.kill()));
-      await Promise.all([tandem.stop(), target.stop(), folder.remove()]);
-    }
+    started(application);
+    const totals = (): readonly number[] =>
+      target
+        .samples('pair')
+        .get(REQUESTS)
+        ?.map(({ value }) => value) ?? [];
+    await until(() => totals().length >= 6, { what: 'the first pushes' });
+    const isA = (await clusterStatus(tandem.url, 'pair'))?.elected?.replica === 'a';
+    await (isA ? a : b).process.kill();
+    await untilElected(tandem.url, 'pair', isA ? 'b' : 'a');
+    await untilPasses('every push in the store', () => {
+      expect(totals()).toEqual(Array.from({ length: PUSHES }, (_, push) => push + 1));
+      expect(target.samples('pair')).toEqual(target.samples('json'));
+      expect(target.samples('pair')).toEqual(target.samples('protobuf'));
+      return Promise.resolve();
+    });
+    expect([...target.samples('pair').keys()].join('')).toMatch(/app_wait_milliseconds_bucket.*target_info/u);
+    expect([target.disorder, target.labels.includes(REPLICA_LABEL)]).toEqual([[], false]);
   });
 });

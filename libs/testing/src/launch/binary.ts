@@ -4,6 +4,7 @@ import { homedir, tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 
 import { withFileLock } from './file-lock.ts';
+import { buildWithGo, type GoBuild } from './go-build.ts';
 import { runToEnd } from './process.ts';
 import type { Requirement } from './requirement.ts';
 
@@ -13,11 +14,16 @@ export interface Program {
   readonly debianPackage?: string;
   /** The conda-forge package that has it, if Debian has none. Installing it needs `micromamba`. */
   readonly condaPackage?: string;
+  /** How to build it, if no package has it. That needs `go`. */
+  readonly goBuild?: GoBuild;
   /** Use the Debian package even if `TANDEM_PEERS` has another version. */
   readonly packaged?: boolean;
 }
 
 const SYSTEM_FOLDERS = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
+
+/** What the tests install or build stays here for later runs. */
+export const TOOLS_CACHE = join(homedir(), '.cache', 'tandem-tools');
 
 /** Looks for a program in `TANDEM_PEERS`, unless `packaged` is set, and then in `PATH`. */
 export async function findBinary(binary: string, packaged = false): Promise<string | undefined> {
@@ -38,14 +44,16 @@ export async function findBinary(binary: string, packaged = false): Promise<stri
 }
 
 /**
- * Finds a program, and installs its package if necessary.
+ * Finds a program, and installs or builds it if necessary.
  *
  * @throws {Error} if it is missing and cannot be installed
  */
-export async function acquireBinary({ binary, debianPackage, condaPackage, packaged }: Program): Promise<string> {
+export async function acquireBinary(wanted: Program): Promise<string> {
+  const { binary, debianPackage, condaPackage, goBuild, packaged } = wanted;
   const found = await findBinary(binary, packaged);
   if (found !== undefined) return found;
   if (condaPackage !== undefined) return installFromCondaForge(condaPackage, binary);
+  if (goBuild !== undefined) return buildWithGo(binary, goBuild, { go: await findBinary('go'), cache: TOOLS_CACHE });
   if (debianPackage === undefined) throw new Error(`no "${binary}" in TANDEM_PEERS or PATH, and no package has it`);
   await installPackage(debianPackage);
   const installed = await findBinary(binary, packaged);
@@ -130,7 +138,7 @@ async function withoutServices(body: () => Promise<void>): Promise<void> {
 
 /** Installs a package into an environment of its own in the user's cache, and returns the path of its program. */
 async function installFromCondaForge(spec: string, binary: string): Promise<string> {
-  const prefix = join(homedir(), '.cache', 'tandem-tools', spec.replaceAll(/[^\w.-]/g, '-'));
+  const prefix = join(TOOLS_CACHE, spec.replaceAll(/[^\w.-]/g, '-'));
   const path = join(prefix, 'bin', binary);
   const complete = join(prefix, 'complete');
   if (existsSync(complete)) return path;
