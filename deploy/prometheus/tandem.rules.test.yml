@@ -375,6 +375,10 @@ tests:
         values: 0+4x35
       - series: tandem_dedup_sender_verdict{cluster="only-strays",replica="a",verdict="alone"}
         values: _x15 1x20
+      - series: tandem_ha_tracker_elected_replica_status{cluster="region",replica="tandem"}
+        values: 1x35
+      - series: tandem_dedup_sender_verdict{cluster="region",replica="tandem",verdict="alone"}
+        values: 1x35
     alert_rule_test:
       - { alertname: TandemNoStandby, eval_time: 24m, exp_alerts: [] }
       - alertname: TandemNoStandby

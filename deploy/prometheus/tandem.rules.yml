@@ -194,11 +194,16 @@ groups:
           summary: 'The audit found gaps in the output of cluster {{ or $labels.exported_cluster $labels.cluster }}.'
           runbook: docs/runbook.md#tandemgapsinoutput
 
+      # The replica "tandem" is the Tandem of a region, which has no standby.
       - alert: TandemNoStandby
         expr: |
-          group by (cluster, namespace, job, user, exported_cluster) (tandem_ha_tracker_elected_replica_status)
+          group by (cluster, namespace, job, user, exported_cluster) (
+            tandem_ha_tracker_elected_replica_status{replica!="tandem"}
+          )
           unless sum by (cluster, namespace, job, user, exported_cluster) (rate(tandem_dedup_deduped_samples_total[5m])) > 0
-          or group by (cluster, namespace, job, user, exported_cluster) (tandem_dedup_sender_verdict{verdict="alone"})
+          or group by (cluster, namespace, job, user, exported_cluster) (
+            tandem_dedup_sender_verdict{verdict="alone",replica!="tandem"}
+          )
         for: 15m
         labels: { severity: warning }
         annotations:
