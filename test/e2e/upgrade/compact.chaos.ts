@@ -10,12 +10,12 @@ import { kafkaConfig } from '../../harness/stage/backend.ts';
 import { runAllSteps } from '../../harness/stage/cleanup.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';
 import { metric } from '../../harness/stage/tandem-api.ts';
-import { OLD_COMMITS, oldBuild } from './old-build.ts';
+import { has, OLD_COMMITS, oldBuild } from './old-build.ts';
 
 const ends: (() => unknown)[] = [];
 afterEach(() => runAllSteps(ends.splice(0)));
 
-for (const commit of OLD_COMMITS) {
+for (const commit of OLD_COMMITS.filter((old) => !has(old, 'compact'))) {
   const describeWith = await requires(oldBuild(commit), kafka);
 
   describeWith(`stream.encoding compact beside a forward of ${commit}`, () => {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 
 import { ROOT } from '@tandem/testing';
 
+import type { RuleAlert } from './held-work.ts';
 import type { OldCommit } from './old-build.ts';
 import type { Faults } from './open-work.ts';
 import type { Surface } from './surface.ts';
@@ -26,6 +27,10 @@ export interface Recording {
   readonly lastRollupMs: number;
   /** The faults that were going on at the end, if the recording has open work. */
   readonly faults?: Faults;
+  /** The alerts of the rules and the audit of `prod`, if the recording has held work. */
+  readonly held?: { readonly alerts: Readonly<Record<string, RuleAlert>>; readonly audit: object | null };
+  /** How many records of each newer format the log holds. No test reads this. */
+  readonly formats?: Readonly<Record<string, number>>;
   /** The JSON that commands printed, by their arguments. */
   readonly reports: Readonly<Record<string, object>>;
   /** The JSON that the API returned, by path. */

@@ -1,17 +1,46 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-import { type Requirement, ROOT, withFileLock, withExtraCertificates } from '@tandem/testing';
+import { type Requirement, ROOT, withExtraCertificates, withFileLock } from '@tandem/testing';
 
 /** The commits that today's build must stay compatible with, oldest first. */
-export const OLD_COMMITS = ['3a42f4e', 'b42d96ef'] as const;
+export const OLD_COMMITS = ['3a42f4e', 'b42d96ef', '5a7df2f6'] as const;
 export type OldCommit = (typeof OLD_COMMITS)[number];
 
+/** The first release with each feature that the scenarios depend on. */
+const SINCE = {
+  /** Long windows, subqueries, fills, retries of rejects and replays. */
+  openWork: 'b42d96ef',
+  /** Format 2 of the embedded log. */
+  journal: '5a7df2f6',
+  compact: '5a7df2f6',
+  /** Alerting rules, forward's lanes and the audit. */
+  heldWork: '5a7df2f6',
+} as const satisfies Record<string, OldCommit>;
+
+export function has(commit: OldCommit, feature: keyof typeof SINCE): boolean {
+  return OLD_COMMITS.indexOf(commit) >= OLD_COMMITS.indexOf(SINCE[feature]);
+}
+
 const CACHE = join(homedir(), '.cache', 'tandem-tools');
+const BUNDLERS: Partial<Record<OldCommit, string>> = {
+  b42d96ef: 'tools/bundle.mjs',
+  '5a7df2f6': 'tools/build/bundle.mjs',
+};
+
+/** The oldest commit has no bundler, and starts several times as slowly from single modules. */
+const FIRST_BUNDLE = {
+  input: 'services/tandem/src/main.ts',
+  platform: 'node',
+  tsconfig: false,
+  resolve: { conditionNames: ['@tandem/source', 'node', 'default'] },
+  external: ['@node-rs/crc32', 'lmdb', 'snappy'],
+  output: { dir: 'services/tandem/dist', keepNames: true },
+};
 
 interface OldBuild extends Requirement {
   readonly root: string;
@@ -19,32 +48,48 @@ interface OldBuild extends Requirement {
   readonly script: string;
 }
 
-/** Builds an old commit from git history, with its own lock file and compiler, and caches the result. */
+/** Bundles an old commit from git history, with the libraries of its own lock file, and caches the result. */
 export function oldBuild(commit: OldCommit): OldBuild {
-  const root = join(CACHE, `tandem-${commit}`);
+  const root = join(CACHE, `release-${commit}`);
   return {
     name: 'old-build',
     root,
     script: join(root, 'services/tandem/bin/tandem.js'),
     acquire: async () => {
+      if (existsSync(root)) return;
       await mkdir(CACHE, { recursive: true });
-      await withFileLock(`${root}.lock`, 900_000, () => build(commit, root));
+      await withFileLock(`${root}.lock`, 900_000, async () => {
+        if (existsSync(root)) return;
+        // The folder gets its name last, so nobody sees half a build.
+        const draft = await mkdtemp(`${root}.draft-`);
+        try {
+          await build(commit, draft);
+          await rename(draft, root);
+        } finally {
+          await rm(draft, { recursive: true, force: true });
+        }
+      });
     },
   };
 }
 
 async function build(commit: OldCommit, root: string): Promise<void> {
-  const complete = join(root, 'complete');
-  if (existsSync(complete)) return;
-  await rm(root, { recursive: true, force: true });
-  await mkdir(root);
   const run = (command: string, ...args: string[]): Promise<unknown> =>
     promisify(execFile)(command, args, { cwd: root, env: { ...process.env, ...withExtraCertificates() } });
   await run('git', '-C', ROOT, 'archive', `--output=${root}/source.tar`, commit).catch((cause: unknown) => {
     throw new Error(`cannot read commit ${commit}: run "git fetch --unshallow" if the clone is shallow`, { cause });
   });
   await run('tar', '-xf', 'source.tar');
-  await run('npm', 'ci', '--include=dev', '--ignore-scripts', '--no-audit', '--prefer-offline');
-  await run('node_modules/.bin/tsc', '--build', 'services/tandem/tsconfig.lib.json');
-  await writeFile(complete, '');
+  await rm(join(root, 'source.tar'));
+  const flags = ['--workspace=services/tandem', '--omit=dev', '--ignore-scripts', '--no-audit', '--prefer-offline'];
+  await run('npm', 'ci', ...flags);
+  const bundler = BUNDLERS[commit];
+  if (bundler !== undefined) {
+    await run(process.execPath, bundler);
+    return;
+  }
+  await writeFile(join(root, 'rolldown.config.mjs'), `export default ${JSON.stringify(FIRST_BUNDLE)};`);
+  await run(join(ROOT, 'node_modules/.bin/rolldown'), '--config=rolldown.config.mjs');
+  // The pages of alerts are looked for two folders above the code.
+  await symlink('alerts/assets', join(root, 'services/assets'));
 }

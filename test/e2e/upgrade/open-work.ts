@@ -2,6 +2,7 @@ import { compress, encode, REQUEST_HEADERS } from '@tandem/remote-write';
 
 import { post } from '../../harness/load/write-request.ts';
 import type { Recorder } from '../../harness/servers/recorder.ts';
+import { settleAll } from '../../harness/stage/cleanup.ts';
 
 /** In `seam` the elected replica dies, and in `fill` it loses its target. */
 export const FAULTY_CLUSTERS = ['seam', 'fill'] as const;
@@ -11,6 +12,8 @@ const STANDBY_LATER_MS = 300;
 export const SLOW_EVERY = 8;
 /** The one sample of `early` is this old, so rollup moves it to the topic `windows`. */
 const EARLY_MS = 6_000_000;
+
+export const SUBQUERY_STEPS = 240;
 
 /** The results of the first rule are 1 while the long window has its sample. Those of the second count its steps. */
 export const LATER_RULES = `
@@ -38,7 +41,7 @@ export class OpenWork {
   }
 
   async send(url: string, number: number, timestampMs: number): Promise<void> {
-    for (const cluster of FAULTY_CLUSTERS) {
+    const sendOf = async (cluster: string): Promise<void> => {
       for (const replica of ['a', 'b']) {
         const atMs = timestampMs + (replica === 'b' ? STANDBY_LATER_MS : 0);
         const series = this.#scrape(cluster, replica, number, atMs);
@@ -46,7 +49,8 @@ export class OpenWork {
         const { status, text } = await post(url, compress(encode('v1', series)), REQUEST_HEADERS.v1);
         if (status !== 204) throw new Error(`cannot send scrape ${number} of ${cluster}: ${status} ${text}`);
       }
-    }
+    };
+    await settleAll(FAULTY_CLUSTERS.map(sendOf));
   }
 
   #scrape(cluster: string, replica: string, number: number, timestampMs: number): readonly Series[] {

@@ -1,31 +1,45 @@
 // Runs an old build and saves what it offers and what it stores. test/README.md has the command.
 import { execFileSync } from 'node:child_process';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { cp, mkdir, writeFile } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { dirname, join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 
-import { redisCommand, type RedisServer, startKafka, startRedisServer, until, Webhook } from '@tandem/testing';
+import { openEmbeddedLog } from '@tandem/log/embedded';
+import { openKafkaLog } from '@tandem/log/kafka';
+import {
+  redisCommand,
+  type RedisServer,
+  startKafka,
+  startRedisServer,
+  type TandemPeer,
+  until,
+  Webhook,
+} from '@tandem/testing';
 
+import { inflateBody } from '../../harness/data/decode-body.ts';
 import { LoopbackServer, readBody } from '../../harness/servers/loopback-server.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';
+import { settleAll } from '../../harness/stage/cleanup.ts';
 import { getJson } from '../../harness/stage/query.ts';
 import { metric, untilSeen } from '../../harness/stage/tandem-api.ts';
 import { type Driver, fixturesOf, type Recording } from './fixtures.ts';
-import { OLD_COMMITS, oldBuild } from './old-build.ts';
+import { countFormats } from './formats.ts';
+import { auditOf, HeldWork, recordedGroups, ruleAlerts, ThrottlingRecorder } from './held-work.ts';
+import { has, OLD_COMMITS, oldBuild, type OldCommit } from './old-build.ts';
 import { FAULTY_CLUSTERS, OpenWork, scrapesIn, SLOW_EVERY } from './open-work.ts';
-import { pastClock } from './past-clock.ts';
+import { type PastClock, pastClock } from './past-clock.ts';
 import { rollupsIn, Scrapes } from './scrapes.ts';
 import { Site, untilFlushed } from './site.ts';
-import { type Page, surfaceOf } from './surface.ts';
+import { referenceOf, surfaceOf } from './surface.ts';
 
-const commit = OLD_COMMITS.find((known) => known === process.argv[2]);
-if (commit === undefined) throw new Error(`cannot record: name one of the commits ${OLD_COMMITS.join(', ')}`);
+const named = OLD_COMMITS.find((known) => known === process.argv[2]);
+if (named === undefined) throw new Error(`cannot record: name one of the commits ${OLD_COMMITS.join(', ')}`);
+const commit: OldCommit = named;
 const OLD_BUILD = oldBuild(commit);
 const OLD_TANDEM = OLD_BUILD.script;
 const FIXTURES = fixturesOf(commit);
-/** The oldest build lacks long windows, subqueries, retries and replays. */
-const IS_LATER = commit !== OLD_COMMITS[0];
+const HAS_OPEN_WORK = has(commit, 'openWork');
+const HAS_HELD_WORK = has(commit, 'heldWork');
 
 /** A fixture is older than every retention from the start, so a test that depends on its age fails at once. */
 const RECORDED_AT_MS = Date.parse('2024-01-01T12:00:00Z');
@@ -33,9 +47,9 @@ const REPORTS = [
   'ha history prod --json',
   'ha ledger prod --json',
   'nflog search --json',
-  ...(IS_LATER ? ['rejects list --cluster=seam --include-retried --json'] : []),
+  ...(HAS_OPEN_WORK ? ['rejects list --cluster=seam --include-retried --limit=1000 --json'] : []),
 ];
-const PATHS = ['/api/v2/silences', '/api/v2/alerts'];
+const PATHS = ['/api/v2/silences', '/api/v2/alerts?filter=alertname=~"Notified|Silenced"'];
 /** These hold wording, list all settings that a build knows, or depend on when the command ran. */
 const UNSTABLE_FIELDS = new Set(['summary', 'detail', 'changes', 'from', 'until']);
 
@@ -44,8 +58,9 @@ class StatusServer extends LoopbackServer {
   isRepaired = false;
 
   protected async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    await readBody(request);
-    response.writeHead(this.isRepaired ? 204 : Number(request.url?.slice(1))).end();
+    // Forward retries if an empty request is refused too.
+    const isEmpty = inflateBody(await readBody(request)).length === 0;
+    response.writeHead(this.isRepaired || isEmpty ? 204 : Number(request.url?.slice(1))).end();
   }
 }
 
@@ -55,25 +70,41 @@ async function record(driver: Driver, site: Site): Promise<void> {
   const redis = site.own(await startRedisServer({ name: 'redis' }));
   const store = site.own(await new Recorder().start());
   const failing = site.own(await new StatusServer().start());
+  const throttling = site.own(await new ThrottlingRecorder().start());
+  const webhook = site.own(await Webhook.start());
   await site.configure({
+    commit,
     clock,
-    hasLaterRules: IS_LATER,
+    groups: recordedGroups(commit),
     servers: kafka && { brokers: kafka.brokers, redisUrl: `redis://127.0.0.1:${redis.port}` },
-    targets: { store: store.writeUrl, down: `${failing.url}/503`, rejecting: `${failing.url}/400` },
-    webhook: site.own(await Webhook.start()),
+    targets: {
+      store: store.writeUrl,
+      down: `${failing.url}/503`,
+      rejecting: `${failing.url}/400`,
+      ...(HAS_HELD_WORK && { throttling: throttling.writeUrl }),
+    },
+    webhook,
   });
   await site.run('topics create', OLD_TANDEM);
-  // Scrapes from the past can be sent faster than they were taken.
-  const scrapes = new Scrapes(clock.now() - 45_000, 0, IS_LATER ? new OpenWork() : undefined);
-  const responses = await runPipeline(site, scrapes, store);
+  const openWork = HAS_OPEN_WORK ? new OpenWork() : undefined;
+  const others = [...(openWork ? [openWork] : []), ...(HAS_HELD_WORK ? [new HeldWork()] : [])];
+  // On empty partitions rollup would follow the wall clock, and seal the long window before it has its sample.
+  const ingest = await site.launch('ingest', OLD_TANDEM);
+  const scrapes = new Scrapes(clock.now(), { others, now: clock.now });
+  await scrapes.send(ingest.url);
+  await ingest.stop();
+  const up = await site.launch('up', OLD_TANDEM);
+  await site.raiseAlerts(up.url);
+  const seen = await runPipeline(up, { site, scrapes, openWork, store, throttling, webhook });
   const delivered = scrapes.count;
   const lastRollupMs = rollupsIn(store).at(-1)?.timestampMs ?? 0;
-  if (IS_LATER) {
+  if (HAS_OPEN_WORK) {
     failing.isRepaired = true;
     await resend(site);
   }
   await leaveBacklog(site, scrapes);
   const reports = await collect(REPORTS, async (command) => JSON.parse(await site.run(command, OLD_TANDEM)) as object);
+  const formats = HAS_HELD_WORK && { formats: await formatsIn(site, clock, kafka?.brokers) };
   await kafka?.kill();
   await save(driver, {
     firstScrapeMs: scrapes.firstMs,
@@ -81,9 +112,10 @@ async function record(driver: Driver, site: Site): Promise<void> {
     scrapes: scrapes.count,
     delivered,
     lastRollupMs,
-    ...(scrapes.openWork && { faults: { ...scrapes.openWork.faults, recoveredScrape: scrapes.count + 4 } }),
+    ...(openWork && { faults: { ...openWork.faults, recoveredScrape: scrapes.count + 4 } }),
     reports,
-    responses,
+    ...seen,
+    ...formats,
     redis: await hashesOf(redis),
   } satisfies Recording);
   // A broker rebuilds its indexes, which take 10 MB each.
@@ -91,45 +123,74 @@ async function record(driver: Driver, site: Site): Promise<void> {
   execFileSync('tar', ['-czf', join(FIXTURES, `${driver}.tar.gz`), ...flags, 'data']);
 }
 
-async function runPipeline(site: Site, scrapes: Scrapes, store: Recorder): Promise<Recording['responses']> {
-  const up = await site.launch('up', OLD_TANDEM);
-  await site.raiseAlerts(up.url);
+interface Stage {
+  readonly site: Site;
+  readonly scrapes: Scrapes;
+  readonly openWork: OpenWork | undefined;
+  readonly store: Recorder;
+  readonly throttling: Recorder;
+  readonly webhook: Webhook;
+}
+
+async function runPipeline(up: TandemPeer, stage: Stage): Promise<Pick<Recording, 'responses' | 'held'>> {
+  const { site, scrapes, store, throttling } = stage;
   await scrapes.send(up.url);
   await untilSeen(up.url, 'prod', 'b');
   await scrapes.sendUntilRolledUp(up.url, store);
   await site.run('ha pin prod b --why=maintenance', OLD_TANDEM);
   await scrapes.sendUntilRolledUp(up.url, store);
-  if (scrapes.openWork) await openFaults(site, up.url, scrapes, store);
+  if (HAS_HELD_WORK) await untilPagedAndAudited(stage, up.url);
+  await openFaults(stage, up.url);
   await scrapes.untilDelivered(store);
+  if (HAS_HELD_WORK) await scrapes.untilDelivered(throttling);
   await untilFlushed(up.url);
   await until(async () => (await metric(up.url, 'tandem_forward_lag_records', { target: 'rejecting' })) === 0, {
     what: 'all records to be rejected',
+    timeoutMs: 300_000,
+    intervalMs: 1000,
   });
   const responses = await collect(PATHS, async (path) => (await getJson(up.url + path)) as object);
+  const held = HAS_HELD_WORK && { held: { alerts: await ruleAlerts(up.url), audit: await auditOf(up.url) } };
   await up.stop();
-  return responses;
+  return { responses, ...held };
+}
+
+/** The audit has its first result after two minutes. */
+async function untilPagedAndAudited({ scrapes, webhook }: Stage, url: string): Promise<void> {
+  await scrapes.sendUntil(url, 'the pages', () => ['Firing', 'Ending'].every((name) => webhook.about(name).length > 0));
+  await scrapes.sendUntil(url, 'a result of the audit', () => auditOf(url), 300_000);
+}
+
+/** Today's build reads a copy of the data folder, so that it leaves no trace in the fixture. */
+async function formatsIn(site: Site, { now }: PastClock, brokers?: readonly string[]): Promise<Record<string, number>> {
+  if (brokers !== undefined) return countFormats(site.own(await openKafkaLog({ brokers, clientId: 'record' })));
+  await cp(join(site.dir, 'data/log'), join(site.dir, 'copy'), { recursive: true });
+  return countFormats(site.own(await openEmbeddedLog({ path: join(site.dir, 'copy'), now })));
 }
 
 /** Starts a failover and a fill. It returns before the slow series' next scrape, so that one is still to be joined. */
-async function openFaults(site: Site, url: string, scrapes: Scrapes, store: Recorder): Promise<void> {
-  while (scrapes.count % SLOW_EVERY !== 1) await scrapes.send(url);
-  if (scrapes.openWork) scrapes.openWork.faults = { firstScrape: scrapes.count, recoveredScrape: Infinity };
-  for (let i = 0; i < 3; i++) await scrapes.send(url);
+async function openFaults({ site, scrapes, openWork, store }: Stage, url: string): Promise<void> {
+  if (openWork === undefined) return;
+  await scrapes.sendUntil(url, 'a scrape of the slow series', () => scrapes.count % SLOW_EVERY === 1);
+  openWork.faults = { firstScrape: scrapes.count, recoveredScrape: Infinity };
+  await scrapes.sendUntil(url, 'three scrapes', () => scrapes.count % SLOW_EVERY === 4);
   await site.run('ha failover seam b', OLD_TANDEM);
-  for (let i = 0; i < 2; i++) await scrapes.send(url);
+  await scrapes.sendUntil(url, 'two more scrapes', () => scrapes.count % SLOW_EVERY === 6);
   for (const cluster of FAULTY_CLUSTERS) {
     await until(() => scrapesIn(store, cluster, 'fast').at(-1) === scrapes.count - 1, {
       what: `the standby of ${cluster}`,
     });
   }
   for (const name of ['tandem_dedup_fills_open', 'tandem_rollup_long_window_written_bytes_total']) {
-    if ((await metric(url, name)) === 0) throw new Error(`cannot record: ${name} is 0`);
+    await until(() => metric(url, name), { what: `${name} to be above 0`, timeoutMs: 60_000 });
   }
 }
 
 /** Leaves a closed reject and a finished replay. */
 async function resend(site: Site): Promise<void> {
-  const [reject] = JSON.parse(await site.run('rejects list --cluster=seam --json', OLD_TANDEM)) as { id: string }[];
+  const [reject] = JSON.parse(await site.run('rejects list --cluster=seam --limit=1000 --json', OLD_TANDEM)) as {
+    id: string;
+  }[];
   await site.run(`rejects retry ${reject?.id ?? ''}`, OLD_TANDEM);
   await site.run('replay --target=rejecting --from=1h --cluster=prod', OLD_TANDEM);
 }
@@ -158,11 +219,11 @@ function save(name: string, content: object): Promise<void> {
 
 await OLD_BUILD.acquire();
 await mkdir(FIXTURES, { recursive: true });
-const entry = pathToFileURL(join(OLD_BUILD.root, 'services/tandem/dist/index.js'));
-const old = (await import(entry.href)) as { renderReference: () => readonly Page[] };
-await save('surface', surfaceOf(old.renderReference()));
-for (const driver of ['embedded', 'kafka'] as const) {
-  const site = new Site();
-  await record(driver, site).finally(() => site.stop());
-  process.stdout.write(`recorded ${driver}\n`);
-}
+await save('surface', surfaceOf(referenceOf(OLD_BUILD.root)));
+await settleAll(
+  (['embedded', 'kafka'] as const).map(async (driver) => {
+    const site = new Site();
+    await record(driver, site).finally(() => site.stop());
+    process.stdout.write(`recorded ${driver}\n`);
+  }),
+);

@@ -1,18 +1,19 @@
-import { appendFile, cp, rename, rm } from 'node:fs/promises';
+import { cp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import type { Log } from '@tandem/log';
 import { openKafkaLog } from '@tandem/log/kafka';
 import { auditRecord, clusterKey } from '@tandem/records';
-import { acquireKafka, acquireRedis, kafka, redis, uniquePrefix, until, Webhook } from '@tandem/testing';
+import { acquireKafka, acquireRedis, kafka, redis, uniquePrefix, until, untilPasses, Webhook } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import type { Sample } from '../../harness/data/samples.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';
 import { settleAll } from '../../harness/stage/cleanup.ts';
-import { clusterStatus, untilSeen } from '../../harness/stage/tandem-api.ts';
-import { oldBuild, type OldCommit } from './old-build.ts';
+import { clusterStatus, metric, untilSeen } from '../../harness/stage/tandem-api.ts';
+import { type RuleAlert, ruleAlerts } from './held-work.ts';
+import { has, oldBuild, type OldCommit } from './old-build.ts';
 import { ORDER, Rollout } from './rollout.ts';
 import { CLUSTERS, rollupsIn } from './scrapes.ts';
 import { Site, untilFlushed } from './site.ts';
@@ -26,6 +27,12 @@ const READING_GROUP = `
     rules:
       - { record: 'all:series', expr: 'count(scrape_number)', labels: { cluster: read } }
       - { record: 'all:evaluations', expr: 'sum(count_over_time(all:series[30m]))', labels: { cluster: reading } }
+`;
+
+const ALERTING_GROUP = `
+  - name: alerting
+    interval: 1s
+    rules: [{ alert: Firing, expr: 'count(scrape_number) > 0', labels: { cluster: alerting } }]
 `;
 
 /** Drops exact repeats, and keeps the order of first arrival. */
@@ -47,6 +54,7 @@ async function storeAudits(log: Log, topic: string): Promise<void> {
 }
 
 interface Stage {
+  readonly commit: OldCommit;
   readonly site: Site;
   readonly store: Recorder;
   readonly webhook: Webhook;
@@ -54,19 +62,23 @@ interface Stage {
   readonly prefix: string;
   /** The time of the last roll-up before the upgrade. */
   readonly oldRollupMs: number;
+  /** The alerts of the rules before the upgrade, if the old build has such rules. */
+  readonly oldAlerts: Record<string, RuleAlert> | undefined;
 }
 
 /** Starts the old build's services under load, with a pin, an alert and a silence. */
 async function startOld(
   site: Site,
-  oldTandem: string,
+  commit: OldCommit,
   servers?: { brokers: readonly string[]; redisUrl: string },
 ): Promise<Stage> {
+  const oldTandem = oldBuild(commit).script;
+  const hasAlertingRules = has(commit, 'heldWork');
   const store = site.own(await new Recorder().start());
   const webhook = site.own(await Webhook.start());
   const prefix = uniquePrefix('upgrade');
-  await site.configure({ servers, prefix, targets: { store: store.writeUrl }, webhook });
-  await appendFile(join(site.dir, 'rules.yml'), READING_GROUP);
+  const groups = READING_GROUP + (hasAlertingRules ? ALERTING_GROUP : '');
+  await site.configure({ commit, servers, prefix, groups, targets: { store: store.writeUrl }, webhook });
   await site.run('topics create', oldTandem);
   const rollout = new Rollout(site, store, webhook);
   await settleAll(ORDER.filter((service) => service !== 'rollup').map((service) => rollout.start(service, oldTandem)));
@@ -74,19 +86,35 @@ async function startOld(
   await rollout.scrapes.send(rollout.url('ingest'));
   await rollout.scrapes.untilDelivered(store);
   await rollout.start('rollup', oldTandem);
+  await site.raiseAlerts(rollout.url('alerts'));
   await rollout.flow();
   await untilSeen(rollout.url('dedup'), 'prod', 'b');
   await site.run('ha pin prod b --force --timeout=1m', oldTandem);
-  await site.raiseAlerts(rollout.url('alerts'));
+  if (hasAlertingRules) await rollout.sendDuring(webhook.waitForDeliveries('Firing', 1));
   await untilFlushed(rollout.url('alerts'));
-  return { site, store, webhook, rollout, prefix, oldRollupMs: rollupsIn(store).at(-1)?.timestampMs ?? 0 };
+  const oldAlerts = hasAlertingRules ? await ruleAlerts(rollout.url('rollup')) : undefined;
+  const oldRollupMs = rollupsIn(store).at(-1)?.timestampMs ?? 0;
+  return { commit, site, store, webhook, rollout, prefix, oldRollupMs, oldAlerts };
 }
 
 function counted(store: Recorder): Sample[] {
   return distinct([...store.samples('reading').values()].flat());
 }
 
-async function expectUpgraded({ store, rollout, oldRollupMs }: Stage): Promise<void> {
+/** Compact records are still written, and the alert of the rule has fired since the same time. */
+async function expectFeaturesKept({ commit, rollout, oldAlerts }: Stage): Promise<void> {
+  if (has(commit, 'compact'))
+    await until(() => metric(rollout.url('ingest'), 'tandem_stream_writes_compact'), { what: 'compact records' });
+  if (oldAlerts === undefined) return;
+  expect(oldAlerts).toMatchObject({ Firing: { state: 'firing' } });
+  await untilPasses('the alert of the rule', async () => {
+    expect(await ruleAlerts(rollout.url('rollup'))).toEqual(oldAlerts);
+  });
+}
+
+async function expectUpgraded(stage: Stage): Promise<void> {
+  const { store, rollout, oldRollupMs } = stage;
+  await expectFeaturesKept(stage);
   expect(await clusterStatus(rollout.url('dedup'), 'prod')).toMatchObject({
     epoch: 2,
     elected: { replica: 'b', pinned: true },
@@ -99,8 +127,16 @@ async function expectUpgraded({ store, rollout, oldRollupMs }: Stage): Promise<v
   expect(counted(store)).toEqual(counted(store).map((_, at) => ({ timestampMs: firstMs + at * 1000, value: at + 1 })));
 }
 
-async function expectNothingLost({ site, store, webhook, rollout }: Stage, sinceMs: number): Promise<void> {
+/** Waits for the roll-ups of all scrapes so far. That takes the watermark's delay, in which other checks can run. */
+async function expectNothingLost(
+  { site, store, webhook, rollout, oldAlerts }: Stage,
+  meanwhile?: () => Promise<void>,
+): Promise<void> {
   const { scrapes } = rollout;
+  const sinceMs = scrapes.newestMs;
+  if (meanwhile) await rollout.sendDuring(meanwhile());
+  await rollout.flowPast(sinceMs);
+  await scrapes.untilDelivered(store);
   expect(rollout.problems).toEqual([]);
   for (const cluster of CLUSTERS) {
     const stored = Array.from(store.samples(cluster), ([series, samples]) => [series, distinct(samples)] as const);
@@ -108,15 +144,18 @@ async function expectNothingLost({ site, store, webhook, rollout }: Stage, since
   }
   const results = distinct(rollupsIn(store));
   expect(results).toEqual(scrapes.expectedRollups(results[0]?.timestampMs ?? 0, results.length));
-  expect(counted(store).at(-1)?.timestampMs).toBeGreaterThan(sinceMs);
+  await until(() => counted(store).some(({ timestampMs }) => timestampMs > sinceMs), { what: 'the reading group' });
   await site.resolveAlert(rollout.url('alerts'));
   await webhook.waitForDeliveries('Notified', 2);
-  expect(webhook.deliveries).toMatchObject([{ status: 'firing' }, { status: 'resolved' }]);
+  expect(webhook.about('Notified')).toMatchObject([{ status: 'firing' }, { status: 'resolved' }]);
+  expect(webhook.about('Firing')).toMatchObject(oldAlerts === undefined ? [] : [{ status: 'firing' }]);
+  expect(webhook.deliveries).toHaveLength(2 + webhook.about('Firing').length);
 }
 
-async function expectRollingUpgrade(site: Site, oldTandem: string): Promise<void> {
+async function expectRollingUpgrade(site: Site, commit: OldCommit): Promise<void> {
+  const oldTandem = oldBuild(commit).script;
   const { brokers } = site.own(await acquireKafka());
-  const stage = await startOld(site, oldTandem, { brokers, redisUrl: site.own(await acquireRedis()).url });
+  const stage = await startOld(site, commit, { brokers, redisUrl: site.own(await acquireRedis()).url });
   const { rollout, prefix } = stage;
   await site.run('check config');
   await site.run('topics create');
@@ -130,28 +169,32 @@ async function expectRollingUpgrade(site: Site, oldTandem: string): Promise<void
   // The output includes any note about records that cannot be read.
   expect(await site.run('ha history prod --json', oldTandem)).toBe(history);
   for (const service of ORDER.toReversed()) await rollout.replace(service, oldTandem);
-  const rolledBackMs = rollout.scrapes.newestMs;
-  await rollout.flow();
-  await rollout.flow();
-  expect(await clusterStatus(rollout.url('dedup'), 'prod')).toMatchObject({
-    epoch: 3,
-    elected: { replica: 'a', pinned: true },
+  await expectNothingLost(stage, async () => {
+    expect(await clusterStatus(rollout.url('dedup'), 'prod')).toMatchObject({
+      epoch: 3,
+      elected: { replica: 'a', pinned: true },
+    });
+    await expectFeaturesKept(stage);
+    await site.run('ha whatif prod --failover-timeout=1m', oldTandem);
+    await site.run('ha release prod --timeout=1m', oldTandem);
   });
-
-  await site.run('ha whatif prod --failover-timeout=1m', oldTandem);
-  await site.run('ha release prod --timeout=1m', oldTandem);
-  await expectNothingLost(stage, rolledBackMs);
 }
 
-async function expectUpgradeAtOnce(site: Site, oldTandem: string): Promise<void> {
-  const stage = await startOld(site, oldTandem);
-  const { rollout, store } = stage;
+/** Neither a command nor a service of a build opens the data folder. */
+async function expectRefusal(site: Site, reason: RegExp, service: string, script?: string): Promise<void> {
+  await expect(site.run('ha history prod', script)).rejects.toThrow(reason);
+  await expect(site.launch(service, script)).rejects.toThrow(reason);
+}
+
+async function expectUpgradeAtOnce(site: Site, commit: OldCommit): Promise<void> {
+  const oldTandem = oldBuild(commit).script;
+  const isConverted = !has(commit, 'journal');
+  const stage = await startOld(site, commit);
+  const { rollout } = stage;
   const data = join(site.dir, 'data');
   const history = await site.run('ha history prod --json', oldTandem);
   await site.run('check config');
-  const inUse = /an older version of Tandem is using it.*Stop all processes/s;
-  await expect(site.run('ha history prod')).rejects.toThrow(inUse);
-  await expect(site.launch('forward')).rejects.toThrow(inUse);
+  if (isConverted) await expectRefusal(site, /an older version of Tandem is using it.*Stop all processes/s, 'forward');
   await rollout.flow();
 
   await rollout.stopAll();
@@ -161,14 +204,8 @@ async function expectUpgradeAtOnce(site: Site, oldTandem: string): Promise<void>
   await rollout.flow();
   await expectUpgraded(stage);
 
-  const isNewer = /has format 2, (?:but )?this version/;
-  await expect(site.run('ha history prod', oldTandem)).rejects.toThrow(isNewer);
-  await expect(site.launch('up', oldTandem)).rejects.toThrow(isNewer);
-  const refusedMs = rollout.scrapes.newestMs;
-  await rollout.flow();
-  await rollout.flow();
-  await rollout.scrapes.untilDelivered(store);
-  await expectNothingLost(stage, refusedMs);
+  if (isConverted) await expectRefusal(site, /has format 2, (?:but )?this version/, 'up', oldTandem);
+  await expectNothingLost(stage);
 
   await rollout.stopAll();
   await rm(data, { recursive: true });
@@ -176,28 +213,24 @@ async function expectUpgradeAtOnce(site: Site, oldTandem: string): Promise<void>
   expect(await site.run('ha history prod --json', oldTandem)).toBe(history);
 }
 
-/** Each commit has a test file that calls this, because an upgrade takes minutes and files run side by side. */
-export async function describeUpgrades(commit: OldCommit): Promise<void> {
-  const build = oldBuild(commit);
-  const onEmbedded = await requires(build);
-  const onKafka = await requires(build, kafka, redis);
-  let site: Site;
-  beforeEach(() => {
-    site = new Site();
-  });
-  afterEach(() => site.stop());
+async function onSite(commit: OldCommit, scenario: (site: Site, commit: OldCommit) => Promise<void>): Promise<void> {
+  const site = new Site();
+  await scenario(site, commit).finally(() => site.stop());
+}
 
-  onEmbedded(`an upgrade from ${commit} on the embedded log, with all processes stopped`, () => {
-    test(
-      'loses no sample, roll-up, pin or silence, notifies once, and keeps the versions apart',
-      () => expectUpgradeAtOnce(site, build.script),
+/** Each commit has a test file that calls this. An upgrade mostly waits, so files and tests run side by side. */
+export async function describeUpgrades(commit: OldCommit): Promise<void> {
+  const describeWith = await requires(oldBuild(commit), kafka, redis);
+
+  describeWith(`an upgrade from ${commit} loses no sample, roll-up, pin or silence, and notifies once`, () => {
+    test.concurrent(
+      'on the embedded log, with all processes stopped',
+      () => onSite(commit, expectUpgradeAtOnce),
       TIMEOUT_MS,
     );
-  });
-  onKafka(`a rolling upgrade from ${commit} and its rollback, on Kafka`, () => {
-    test(
-      'loses no sample, roll-up, pin or silence, and notifies once',
-      () => expectRollingUpgrade(site, build.script),
+    test.concurrent(
+      'on Kafka, service by service and back again',
+      () => onSite(commit, expectRollingUpgrade),
       TIMEOUT_MS,
     );
   });

@@ -1,20 +1,19 @@
 import { delay, launchAlerts, type TandemPeer, until, type Webhook } from '@tandem/testing';
 
 import type { Recorder } from '../../harness/servers/recorder.ts';
-import { rollupsIn, Scrapes, SEND_PAUSE_MS } from './scrapes.ts';
+import { deliveredMs, rollupsIn, Scrapes, WATERMARK_DELAY_MS } from './scrapes.ts';
 import { alertmanagerConfig, type Site, untilFlushed } from './site.ts';
 
 /** The order of docs/upgrading.md. */
 export const ORDER = ['forward', 'rollup', 'dedup', 'ingest', 'alerts'] as const;
-/** Scrapes start this far in the past, so that they can be sent faster than they were taken. */
-const BACKLOG_MS = 300_000;
 
 type Service = (typeof ORDER)[number];
 type Running = Pick<TandemPeer, 'url' | 'process'>;
 
 /** One process per service, under steady load. */
 export class Rollout {
-  readonly scrapes = new Scrapes(Date.now() - BACKLOG_MS);
+  /** They start in the past, so that the first roll-up is due at once. */
+  readonly scrapes = new Scrapes(Date.now() - WATERMARK_DELAY_MS);
   readonly problems: string[] = [];
   readonly #running = new Map<Service, Running[]>();
   readonly #site: Site;
@@ -43,13 +42,14 @@ export class Rollout {
   /** Starts the other build beside the running one, lets both work, and stops the earlier one. */
   async replace(service: Service, script?: string): Promise<void> {
     const repeats = this.#store.disorder.length;
-    const started = await this.#sendDuring(this.start(service, script));
-    await this.#sendDuring(service === 'alerts' ? untilFlushed(started.url) : untilWorking(service, started.url));
-    await this.flow();
+    const started = await this.sendDuring(this.start(service, script));
+    await this.sendDuring(service === 'alerts' ? untilFlushed(started.url) : untilWorking(service, started.url));
+    if (service !== 'alerts') await this.flow();
     const leaving = this.#running.get(service)?.shift();
-    const exit = leaving && (await this.#sendDuring(leaving.process.stop()));
+    const exit = leaving && (await this.sendDuring(leaving.process.stop()));
     if (exit?.code !== 0) this.problems.push(`${service} stopped with ${JSON.stringify(exit)}`);
-    await this.flow();
+    // No sample passes through alerts.
+    if (service !== 'alerts') await this.flow();
     await this.scrapes.untilDelivered(this.#store);
     // The old build of forward does not commit before a partition moves.
     if (service === 'forward') return;
@@ -67,23 +67,24 @@ export class Rollout {
     }
   }
 
-  /** Sends until new samples have passed through all services. */
-  async flow(): Promise<void> {
-    const { newestMs } = this.scrapes;
-    await this.#sendDuring(
-      until(() => rollupsIn(this.#store).some(({ timestampMs }) => timestampMs > newestMs), { what: 'a new roll-up' }),
-    );
+  /** Sends until the store has a scrape that had not been sent, and a roll-up that had not been due. */
+  flow(): Promise<void> {
+    return this.flowPast(this.scrapes.newestMs - WATERMARK_DELAY_MS);
   }
 
-  async #sendDuring<T>(work: Promise<T>): Promise<T> {
+  /** Sends until the store has a scrape that had not been sent, and a roll-up that is later than a time. */
+  async flowPast(rollupMs: number): Promise<void> {
+    const { newestMs } = this.scrapes;
+    const isPast = (): boolean =>
+      deliveredMs(this.#store) > newestMs && rollupsIn(this.#store).some(({ timestampMs }) => timestampMs > rollupMs);
+    await this.sendDuring(until(isPast, { what: 'a new scrape and a new roll-up', intervalMs: 50 }));
+  }
+
+  /** Sends each scrape when it is due, until the work has ended. */
+  async sendDuring<T>(work: Promise<T>): Promise<T> {
     const ended = Promise.allSettled([work]);
-    do await this.scrapes.send(this.url('ingest'));
-    while (
-      !(await Promise.race([
-        ended,
-        delay(Math.max(SEND_PAUSE_MS, this.scrapes.newestMs - Date.now())).then(() => false),
-      ]))
-    );
+    while (!(await Promise.race([ended, delay(this.scrapes.pauseMs).then(() => false)])))
+      await this.scrapes.send(this.url('ingest'));
     return work;
   }
 

@@ -5,11 +5,15 @@ import { launchTandem, runTandem, type TandemPeer, tempDir, until, type Webhook 
 
 import { runAllSteps } from '../../harness/stage/cleanup.ts';
 import { metric } from '../../harness/stage/tandem-api.ts';
-import { LATER_RULES } from './open-work.ts';
+import { has, type OldCommit } from './old-build.ts';
 import type { PastClock } from './past-clock.ts';
-import { RULES } from './scrapes.ts';
+import { RULES, WATERMARK_DELAY_MS } from './scrapes.ts';
+
+export const TENANT_HEADER = 'x-scope-orgid';
 
 interface SiteOptions {
+  /** The configuration uses the features of this commit. */
+  readonly commit: OldCommit;
   /** Without them, the log and the leases are embedded. */
   readonly servers: { readonly brokers: readonly string[]; readonly redisUrl: string } | undefined;
   readonly prefix?: string;
@@ -17,8 +21,8 @@ interface SiteOptions {
   readonly targets: Readonly<Record<string, string>>;
   readonly webhook: Webhook;
   readonly clock?: PastClock;
-  /** Adds a long window and a subquery, which the oldest build lacks. */
-  readonly hasLaterRules?: boolean;
+  /** Rule groups beside {@link RULES}. */
+  readonly groups: string;
 }
 
 export function alertmanagerConfig({ url }: Webhook): string {
@@ -29,10 +33,12 @@ receivers: [{ name: team, webhook_configs: [{ url: "${url}" }] }]
 }
 
 /** A rule group is known by the absolute path of its file, and `/proc/self/cwd` is the same path in every folder. */
-function tandemConfig({ servers, prefix = 'tandem.', targets }: SiteOptions): string {
+function tandemConfig({ commit, servers, prefix = 'tandem.', targets }: SiteOptions): string {
+  const hasHeldWork = has(commit, 'heldWork');
   return JSON.stringify({
     stream: {
       partitions: 2,
+      ...(has(commit, 'compact') && { encoding: 'compact' }),
       spread: [{ cluster: 'wide', shards: 2 }],
       ...(servers && {
         driver: 'kafka',
@@ -40,9 +46,27 @@ function tandemConfig({ servers, prefix = 'tandem.', targets }: SiteOptions): st
       }),
     },
     ...(servers && { lease: { driver: 'redis', redis: { url: servers.redisUrl, key_prefix: prefix } } }),
-    dedup: { watermark_delay: '10s', watermark_patience: '10m', failover_timeout: '5m', handover: false },
-    rollup: { rule_files: ['/proc/self/cwd/rules.yml'], federate: { lookback: '1h' } },
-    forward: { targets: Object.entries(targets).map(([name, url]) => ({ name, url })) },
+    dedup: {
+      watermark_delay: `${WATERMARK_DELAY_MS}ms`,
+      watermark_patience: '10m',
+      failover_timeout: '5m',
+      handover: false,
+      // The first result of the audit waits for this window.
+      ...(hasHeldWork && { seam_window: '30s' }),
+    },
+    rollup: {
+      rule_files: ['/proc/self/cwd/rules.yml'],
+      federate: { lookback: '1h' },
+      // An alert is valid for four resend delays, which must outlast the start of a broker on a busy machine.
+      ...(hasHeldWork && { alerting: { enabled: true, resend_delay: '10m' } }),
+    },
+    forward: {
+      targets: Object.entries(targets).map(([name, url]) => ({
+        name,
+        url,
+        ...(hasHeldWork && { tenant_header: TENANT_HEADER }),
+      })),
+    },
     alerts: { config_file: 'alertmanager.yml' },
   });
 }
@@ -59,7 +83,7 @@ export class Site {
     this.#config = tandemConfig(options);
     this.#clock = options.clock ?? this.#clock;
     await writeFile(join(this.dir, 'tandem.yaml'), this.#config);
-    await writeFile(join(this.dir, 'rules.yml'), options.hasLaterRules === true ? RULES + LATER_RULES : RULES);
+    await writeFile(join(this.dir, 'rules.yml'), RULES + options.groups);
     await writeFile(join(this.dir, 'alertmanager.yml'), alertmanagerConfig(options.webhook));
   }
 

@@ -22,15 +22,16 @@ import {
 import { requires } from '@tandem/testing/suites';
 
 import { decodeBody } from '../../harness/data/decode-body.ts';
-import { countOf } from '../../harness/data/samples.ts';
+import { countOf, type Sample } from '../../harness/data/samples.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';
 import { settleAll } from '../../harness/stage/cleanup.ts';
 import { getJson } from '../../harness/stage/query.ts';
 import { clusterStatus, metric } from '../../harness/stage/tandem-api.ts';
 import { readTopic } from '../../harness/stage/topics.ts';
 import { oldSurface, type Recording, unpack } from './fixtures.ts';
-import { OLD_COMMITS, type OldCommit } from './old-build.ts';
-import { FAULTY_CLUSTERS, OpenWork, scrapesIn, SLOW_EVERY } from './open-work.ts';
+import { auditOf, HeldWork, recordedGroups, ruleAlerts, THROTTLED } from './held-work.ts';
+import { has, type OldCommit } from './old-build.ts';
+import { FAULTY_CLUSTERS, OpenWork, scrapesIn, SLOW_EVERY, SUBQUERY_STEPS } from './open-work.ts';
 import { faketime, type PastClock, pastClock } from './past-clock.ts';
 import { CLUSTERS, rollupsIn, Scrapes } from './scrapes.ts';
 import { Site, untilFlushed } from './site.ts';
@@ -63,7 +64,9 @@ async function rejectedSamples(log: Log): Promise<number> {
     const { sourceTopic, headers, value } = reject.value;
     if (sourceTopic !== 'tandem.deduped' || value === null || !CLUSTERS.some((name) => name === headers['cluster']))
       continue;
-    count += decodeBody(headers['protocol'] === '2.0' ? 'v2' : 'v1', value).flatMap(({ samples }) => samples).length;
+    count += decodeBody(headers['protocol']?.startsWith('2.0') === true ? 'v2' : 'v1', value).flatMap(
+      ({ samples }) => samples,
+    ).length;
   }
   return count;
 }
@@ -79,6 +82,9 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
     const store = new Recorder();
     const down = new Recorder();
     const rejecting = new Recorder();
+    const throttling = new Recorder();
+    const hasHeldWork = has(commit, 'heldWork');
+    const targets = { store, down, rejecting, ...(hasHeldWork && { throttling }) };
     const reports: Record<string, unknown> = {};
     let site: Site;
     let old: Recording;
@@ -88,16 +94,18 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
     let oldLeases: Awaited<ReturnType<LeaseStore['list']>>;
     let scrapes: Scrapes;
     let url: string;
+    let clock: PastClock;
+    let audit: object | null;
 
     beforeAll(async () => {
       site = new Site();
       old = unpack(commit, driver, site.dir);
-      const clock = await pastClock(old.endedAtMs);
+      clock = await pastClock(old.endedAtMs);
       const servers = driver === 'kafka' ? await restoreServers(site, old, clock) : undefined;
-      for (const target of [store, down, rejecting]) site.own(await target.start());
+      for (const target of Object.values(targets)) site.own(await target.start());
       webhook = site.own(await Webhook.start());
-      const targets = { store: store.writeUrl, down: down.writeUrl, rejecting: rejecting.writeUrl };
-      await site.configure({ clock, servers, targets, webhook, hasLaterRules: old.faults !== undefined });
+      const urls = Object.fromEntries(Object.entries(targets).map(([name, { writeUrl }]) => [name, writeUrl]));
+      await site.configure({ commit, clock, servers, targets: urls, webhook, groups: recordedGroups(commit) });
 
       await settleAll(
         Object.keys(old.reports).map(async (command) => {
@@ -116,6 +124,8 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
       oldLeases = await leases.list();
 
       ({ url } = await site.launch('up'));
+      // Today's audit adds to the results after a minute.
+      if (hasHeldWork) audit = await auditOf(url);
       log = site.own(
         servers
           ? await openKafkaLog({ brokers: servers.brokers, clientId: 'audit' })
@@ -123,11 +133,19 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
       );
     });
     beforeAll(async () => {
-      scrapes = new Scrapes(old.firstScrapeMs, old.scrapes, old.faults && new OpenWork(old.faults));
+      const others = [
+        ...(old.faults ? [new OpenWork(old.faults)] : []),
+        ...(hasHeldWork ? [new HeldWork(old.scrapes)] : []),
+      ];
+      scrapes = new Scrapes(old.firstScrapeMs, { count: old.scrapes, others, now: clock.now });
       // The slow series must be scraped again, and the lost target must recover.
       while (scrapes.count < (old.faults?.recoveredScrape ?? 0) + SLOW_EVERY) await scrapes.send(url);
       await scrapes.sendUntilRolledUp(url, store);
-      for (const target of [store, down, rejecting]) await scrapes.untilDelivered(target);
+      if (hasHeldWork) {
+        const isPaged = (): boolean => ['Beginning', 'Ending'].every((name) => webhook.about(name).length > 0);
+        if (!isPaged()) await scrapes.sendUntil(url, 'the pages of the rules', isPaged);
+      }
+      for (const target of Object.values(targets)) await scrapes.untilDelivered(target);
     });
     afterAll(() => site.stop());
 
@@ -137,7 +155,7 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
     });
 
     test('rejected samples stay readable and are not sent again', async () => {
-      const rejected = new Scrapes(old.firstScrapeMs, old.delivered).expected();
+      const rejected = new Scrapes(old.firstScrapeMs, { count: old.delivered }).expected();
       expect(await rejectedSamples(log)).toBe(countOf(rejected) * CLUSTERS.length);
       expect(rejecting.samples('prod')).toEqual(scrapes.expected(old.delivered));
     });
@@ -154,9 +172,11 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
     test('leases are read and taken over', async () => {
       const elected = [
         ...(old.faults ? [{ cluster: 'anonymous/fill', replica: 'a', epoch: 1 }] : []),
+        ...(hasHeldWork ? [{ cluster: 'anonymous/late', replica: 'a', epoch: 1 }] : []),
         { cluster: 'anonymous/prod', replica: 'b', epoch: 2 },
         ...(old.faults ? [{ cluster: 'anonymous/seam', replica: 'b', epoch: 2 }] : []),
         { cluster: 'anonymous/wide', replica: 'a', epoch: 1 },
+        ...(hasHeldWork ? [{ cluster: `${THROTTLED}/${THROTTLED}`, replica: 'a', epoch: 1 }] : []),
       ];
       expect(oldLeases).toMatchObject(elected);
       await untilPasses('the leases to change owner', async () => {
@@ -182,7 +202,7 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
       expect(results).toEqual(scrapes.expectedRollups(Math.ceil(old.firstScrapeMs / 1000) * 1000, results.length));
     });
 
-    if (commit !== OLD_COMMITS[0]) {
+    if (has(commit, 'openWork')) {
       test.each(FAULTY_CLUSTERS)('the %s that was open goes on without a gap, a double or an end', async (cluster) => {
         const numbers = Array.from({ length: scrapes.count }, (_, number) => number);
         await until(() => scrapesIn(down, cluster, 'fast').at(-1) === numbers.at(-1), { what: 'the newest scrape' });
@@ -201,7 +221,55 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
           });
         }
         expect(new Set(results('window'))).toEqual(new Set([1]));
-        expect(results('subquery')).toEqual(results('subquery').map((_, index) => index + 1));
+        expect(results('subquery')).toEqual(results('subquery').map((_, index) => Math.min(index + 1, SUBQUERY_STEPS)));
+      });
+    }
+
+    if (hasHeldWork) {
+      test('a tenant that was refused catches up, and the other tenant gets nothing again', async () => {
+        const numbers = Array.from({ length: scrapes.count }, (_, number) => number);
+        const caughtUp = (): readonly number[] => scrapesIn(throttling, THROTTLED, 'fast');
+        await until(() => caughtUp().at(-1) === numbers.at(-1), { what: 'the newest scrape of the tenant' });
+        expect(caughtUp()).toEqual(numbers);
+        for (const cluster of CLUSTERS) expect(throttling.samples(cluster)).toEqual(scrapes.expected(old.delivered));
+      });
+
+      test('an average is right at every evaluation, also where the old build had computed a part of it', async () => {
+        const results = (): readonly Sample[] =>
+          rollupsIn(down, 'average').filter(({ timestampMs }) => timestampMs >= old.firstScrapeMs);
+        await until(() => results().length > old.scrapes, { what: 'the averages of all old scrapes' });
+        // Twelve series have the number of the scrape, and one has 0.
+        expect(results()).toEqual(
+          results().map((_, number) => ({
+            timestampMs: (Math.ceil(old.firstScrapeMs / 1000) + number) * 1000,
+            value: expect.closeTo((number * 12) / 13, 9),
+          })),
+        );
+      });
+
+      test('alerts of rules keep their state, and only those that change are paged', async () => {
+        const { Firing, Pending } = old.held?.alerts ?? {};
+        expect(await ruleAlerts(url)).toEqual({
+          Firing: { ...Firing, state: 'firing' },
+          Pending: { ...Pending, state: 'pending' },
+          Beginning: { activeAt: expect.any(String), state: 'firing' },
+        });
+        const pages = webhook.deliveries.map(({ alerts, status }) => `${alerts[0]?.labels['alertname']} ${status}`);
+        expect(pages.toSorted()).toEqual(['Beginning firing', 'Ending resolved']);
+      });
+
+      test('the series ALERTS of a firing alert goes on without a gap or a double', async () => {
+        const timesMs = (): number[] =>
+          [...down.samples('late')]
+            .filter(([series]) => series.includes('Firing') && series.includes('firing'))
+            .flatMap(([, samples]) => samples.map(({ timestampMs }) => timestampMs));
+        await until(() => timesMs().some((timeMs) => timeMs > old.lastRollupMs + 2000), { what: 'new evaluations' });
+        const firedAtMs = Date.parse(old.held?.alerts['Firing']?.activeAt ?? '') + 2000;
+        expect(timesMs()).toEqual(timesMs().map((_, index) => firedAtMs + index * 1000));
+      });
+
+      test('the console shows the results of the old audit', () => {
+        expect(audit).toMatchObject({ faults: 0, ...old.held?.audit });
       });
     }
 
@@ -212,7 +280,9 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
       await until(async () => (await fetchDecisions({ url }, 'Notified')).some(({ outcome }) => outcome === 'sent'), {
         what: 'the old decision in the index',
       });
-      expect(webhook.deliveries).toEqual([]);
+      expect(
+        hasHeldWork ? ['Notified', 'Silenced'].flatMap((name) => webhook.about(name)) : webhook.deliveries,
+      ).toEqual([]);
       await site.resolveAlert(url);
       expect(await webhook.waitForDeliveries('Notified', 1)).toMatchObject([{ status: 'resolved' }]);
     });

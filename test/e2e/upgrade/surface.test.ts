@@ -1,19 +1,11 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-
 import { describe, expect, test } from '@jest/globals';
 import { ROOT } from '@tandem/testing';
 
 import { oldSurface } from './fixtures.ts';
 import { OLD_COMMITS } from './old-build.ts';
-import { surfaceOf, withdrawn } from './surface.ts';
+import { referenceOf, surfaceOf, withdrawn } from './surface.ts';
 
-// Only the generated pages count, and the check fails if they are not what the code generates.
-const REFERENCE = join(ROOT, 'docs/reference');
-const GENERATED = ['cli.md', 'config.md', 'errors.md', 'http.md', 'metrics.md', 'topics.md'];
-const pages = GENERATED.map((path) => ({ path, text: readFileSync(join(REFERENCE, path), 'utf8') })).filter(
-  ({ text }) => text.includes('Made by `npm run generate`'),
-);
+const pages = referenceOf(ROOT);
 
 describe.each(OLD_COMMITS)('what %s offered', (commit) => {
   const before = oldSurface(commit);

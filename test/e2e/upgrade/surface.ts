@@ -1,3 +1,6 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
 /** What users can rely on, such as `topic samples`, each with its properties, such as `retention 6h`. */
 export type Surface = Readonly<Record<string, readonly string[]>>;
 
@@ -29,6 +32,15 @@ const READERS: Readonly<Record<string, RowReader>> = {
   ],
   code: () => [],
 };
+
+const GENERATED = ['cli.md', 'config.md', 'errors.md', 'http.md', 'metrics.md', 'topics.md'];
+
+/** Only the generated pages of a checkout count, and the check fails if they are not what the code generates. */
+export function referenceOf(root: string): readonly Page[] {
+  return GENERATED.map((path) => ({ path, text: readFileSync(join(root, 'docs/reference', path), 'utf8') })).filter(
+    ({ text }) => text.includes('Made by `npm run generate`'),
+  );
+}
 
 /** Reads the reference pages that a build renders from its own definitions. */
 export function surfaceOf(pages: readonly Page[]): Surface {
