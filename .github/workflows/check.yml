@@ -21,7 +21,10 @@ jobs:
     # The tests install Debian's Prometheus, Redis and browser as root, and mount a small disk to fill it.
     container:
       image: node:${{ matrix.node }}-bookworm
-      options: --init --privileged
+      # Podman's store cannot lie on the job's own overlay.
+      options: --init --privileged --volume /tmp --volume /cache
+      env:
+        XDG_CACHE_HOME: /cache
     steps:
       - uses: actions/checkout@v4
         with:
@@ -31,7 +34,7 @@ jobs:
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - name: Install Java and Maven, for Kafka
         run: apt-get update && apt-get install --yes --no-install-recommends default-jre-headless maven
-      - name: Install Go, for the OpenTelemetry Collector
+      - name: Install Go, for the OpenTelemetry Collector and Telegraf
         uses: actions/setup-go@v5
         with:
           go-version: stable
