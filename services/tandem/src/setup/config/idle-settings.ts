@@ -1,5 +1,6 @@
 import type { ConfigProblem } from '@tandem/runtime/config';
 
+import { usesTls } from './lease-section.ts';
 import type { TandemConfig } from './schema.ts';
 
 /** Warns of settings that do nothing until another one switches them on. */
@@ -14,7 +15,7 @@ export function idleSettings({ storage, stream, lease }: TandemConfig): readonly
     [stream.driver === 'kafka' && storage.max_size !== undefined, 'storage.max_size', 'stream.driver: embedded'],
     [lease.driver === 'embedded' && hasRedis, 'lease.redis', 'lease.driver: redis'],
     [hasIdleTls(kafka.tls), 'stream.kafka.tls', 'stream.kafka.tls.enabled: true'],
-    [hasIdleTls(redis.tls), 'lease.redis.tls', 'lease.redis.tls.enabled: true'],
+    [!usesTls(redis) && hasIdleTls(redis.tls), 'lease.redis.tls', 'lease.redis.tls.enabled: true'],
   ];
   return cases
     .filter(([isIdle]) => isIdle)

@@ -9,6 +9,7 @@ import { readPemFile } from '@tandem/runtime/config/text-file';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import { defined, type Defined } from '../config/defined.ts';
+import { usesTls } from '../config/lease-section.ts';
 import type { TandemConfig } from '../config/schema.ts';
 import { withActiveLayout } from './active-layout.ts';
 import type { LogHealth } from './health.ts';
@@ -102,7 +103,7 @@ export async function openLeases(config: TandemConfig, logger: Logger): Promise<
       sentinelPassword: redis.sentinel_password?.reveal(),
       keyPrefix: redis.key_prefix,
       timeoutMs: redis.timeout,
-      tls: redis.tls.enabled ? tlsOf(redis.tls) : undefined,
+      tls: usesTls(redis) ? tlsOf(redis.tls) : undefined,
       logger,
     }),
   );
