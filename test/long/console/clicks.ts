@@ -57,7 +57,9 @@ async function measurePage({ title, address, loaded, clicks, launch }: LargePage
 
 async function longestAnswerMs(url: string): Promise<number> {
   let longestMs = 0;
-  for (const endMs = performance.now() + WATCH_MS; performance.now() < endMs; await delay(10)) {
+  const endMs = performance.now() + WATCH_MS;
+  while (performance.now() < endMs) {
+    await delay(10);
     const beganMs = performance.now();
     await (await fetch(url)).text();
     longestMs = Math.max(longestMs, performance.now() - beganMs);

@@ -165,7 +165,7 @@ describe('the configuration', () => {
   it.each([
     'rollup: { federate: { external_labels: { log_file: none } } }',
     'rollup: { alerting: { silent_cluster: { labels: { runbook_file: none } } } }',
-    'forward: { targets: [{ name: a, url: "http://h", tenant_ids: { team_file: none } }] }',
+    'forward: { targets: [{ name: a, url: "http://h/{tenant}", tenant_ids: { team_file: none } }] }',
   ])('takes a name that the user chose for no file: %s', (text) => {
     expect(() => configFromText(text)).not.toThrow();
   });
