@@ -18,7 +18,10 @@ import type { Labels } from './prometheus-api.ts';
 export const OUTAGE_ALERTS = ['TandemLogUnavailable', 'TandemDedupPartitionFailing'];
 
 /** These series appear only after minutes. The tests of the audit and of the senders' verdicts move the clock for them. */
-const LATE_SELECTORS = ['tandem_audit_last_fault_timestamp_seconds', 'tandem_dedup_sender_verdict{verdict="alone"}'];
+const LATE_SELECTORS = [
+  'tandem_audit_last_fault_timestamp_seconds',
+  'tandem_dedup_sender_verdict{replica!="tandem",verdict="alone"}',
+];
 
 /** Only the embedded log has these series. */
 const EMBEDDED_SERIES = /\btandem_log_(?:(?:size|limit|undelivered)_bytes|bridgeable_outage_seconds|damaged_ranges)\b/;
