@@ -1,6 +1,6 @@
 import type { ConfigProblem } from '@tandem/runtime/config';
 
-import { usesTls } from './lease-section.ts';
+import { usesTls } from './redis-tls.ts';
 import type { TandemConfig } from './schema.ts';
 
 /** Warns of settings that do nothing until another one switches them on. */

@@ -23,11 +23,6 @@ const redisSection = section({
   tls: tlsSection,
 });
 
-/** A `rediss://` URL switches TLS on, as `tls.enabled` does. */
-export function usesTls({ url, tls }: Pick<z.output<typeof redisSection>, 'url' | 'tls'>): boolean {
-  return tls.enabled || /^rediss:/iu.test(url?.reveal() ?? '');
-}
-
 /** Configures the lease store, where elections are announced. */
 export const leaseSection = section({
   driver: z

@@ -9,7 +9,7 @@ import { readPemFile } from '@tandem/runtime/config/text-file';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import { defined, type Defined } from '../config/defined.ts';
-import { usesTls } from '../config/lease-section.ts';
+import { usesTls } from '../config/redis-tls.ts';
 import type { TandemConfig } from '../config/schema.ts';
 import { withActiveLayout } from './active-layout.ts';
 import type { LogHealth } from './health.ts';
