@@ -1,5 +1,11 @@
 import { once } from 'node:events';
-import { createServer, type IncomingHttpHeaders, type RequestListener, type Server } from 'node:http';
+import {
+  createServer,
+  type IncomingHttpHeaders,
+  type RequestListener,
+  type Server,
+  type ServerResponse,
+} from 'node:http';
 import { createServer as createTlsServer, type ServerOptions } from 'node:https';
 import type { AddressInfo } from 'node:net';
 
@@ -20,6 +26,8 @@ export type Reply =
 export class Target {
   readonly received: Received[] = [];
   reply: Reply = { status: 204 };
+  /** The responses that were not given because of `hang`. */
+  readonly hanging: ServerResponse[] = [];
   connections = 0;
   readonly #server: Server;
   readonly #scheme: string;
@@ -33,7 +41,8 @@ export class Target {
         const { method, url, headers } = request;
         this.received.push({ method, url, headers, body: Buffer.concat(chunks) });
         if (this.reply === 'reset') response.destroy();
-        else if (this.reply !== 'hang') response.writeHead(this.reply.status, this.reply.headers).end(this.reply.body);
+        else if (this.reply === 'hang') this.hanging.push(response);
+        else response.writeHead(this.reply.status, this.reply.headers).end(this.reply.body);
       });
     };
     this.#scheme = tls === undefined ? 'http' : 'https';

@@ -15,7 +15,7 @@ export interface ClientContext {
   readonly environment: Environment;
   /** Collects every secret that is sent. */
   readonly redactor: Redactor;
-  /** The wall clock in Unix ms, for token expiry. */
+  /** The wall clock in Unix ms, for the age of tokens and connections. */
   readonly now: () => number;
   /** Connections per origin, or 0 for no limit. Default 16. */
   readonly maxConnections?: number;
@@ -24,6 +24,8 @@ export interface ClientContext {
 /** The same timeout as Go's default dialer. */
 const CONNECT_TIMEOUT_MS = 30_000;
 const DEFAULT_MAX_CONNECTIONS = 16;
+/** Only a new connection looks its name up, and a busy one never ends by itself. */
+const MAX_AGE_MS = 60_000;
 
 interface ConnectionsOptions extends ClientContext {
   readonly proxy: ProxyConfig;
@@ -31,13 +33,19 @@ interface ConnectionsOptions extends ClientContext {
   readonly http2: boolean;
 }
 
-/** The direct and proxied connection pools of one `http_config`. They are recreated when a TLS file changes. */
+/**
+ * The direct and proxied connection pools of one `http_config`. They are replaced after a minute, after a request that
+ * got no answer in time, and when a TLS file changes.
+ */
 export class Connections {
   readonly #options: ConnectionsOptions;
   readonly #material: TlsMaterial;
   readonly #proxyFor: ProxyRule;
   /** Keyed by target scheme and proxy, so the map stays small. */
   #dispatchers = new Map<string, Dispatcher>();
+  /** Replaced pools, whose requests are still in flight. */
+  readonly #closing = new Set<Dispatcher>();
+  #openedAtMs = -Infinity;
   #tls: TlsOptions | undefined;
   #undici: Promise<typeof Undici> | undefined;
   #isDestroyed = false;
@@ -56,23 +64,27 @@ export class Connections {
 
   /** @throws Error if there is no response, a TLS file is unreadable or the proxy scheme is unsupported */
   async send(request: OutgoingRequest, deadline: Deadline): Promise<HttpResponse> {
-    return exchange(this.#poolFor(request.url, await this.load(), await this.#material.read()), request, deadline);
+    const pool = this.#poolFor(request.url, await this.load(), await this.#material.read());
+    const pools = this.#dispatchers;
+    try {
+      return await exchange(pool, request, deadline);
+    } catch (error) {
+      // A timeout closes only one stream of HTTP/2, and the connections that lay idle may be just as dead.
+      if (deadline.error?.reason === 'timeout' && pools === this.#dispatchers) this.#replacePools();
+      throw error;
+    }
   }
 
   /** Closes the pools for good, failing any requests in flight. */
   async destroy(): Promise<void> {
     this.#isDestroyed = true;
-    await Promise.all([...this.#dispatchers.values()].map((dispatcher) => dispatcher.destroy()));
+    await Promise.all([...this.#dispatchers.values(), ...this.#closing].map((dispatcher) => dispatcher.destroy()));
   }
 
   #poolFor(url: URL, undici: typeof Undici, tls: TlsOptions): Dispatcher {
     if (this.#isDestroyed) throw new Error('the client was closed');
-    if (tls !== this.#tls) {
-      // Requests in flight finish on their existing connections.
-      for (const dispatcher of this.#dispatchers.values()) void dispatcher.close();
-      this.#dispatchers = new Map();
-      this.#tls = tls;
-    }
+    if (tls !== this.#tls || Math.abs(this.#options.now() - this.#openedAtMs) >= MAX_AGE_MS) this.#replacePools();
+    this.#tls = tls;
     const proxy = this.#proxyFor(url);
     const key = proxy === undefined ? '' : `${url.protocol}${proxy.href}`;
     const cached = this.#dispatchers.get(key);
@@ -80,6 +92,16 @@ export class Connections {
     const dispatcher = this.#createPool(undici, url, proxy, tls);
     this.#dispatchers.set(key, dispatcher);
     return dispatcher;
+  }
+
+  /** Requests in flight finish on their existing connections. */
+  #replacePools(): void {
+    for (const dispatcher of this.#dispatchers.values()) {
+      this.#closing.add(dispatcher);
+      dispatcher.close(() => this.#closing.delete(dispatcher));
+    }
+    this.#dispatchers = new Map();
+    this.#openedAtMs = this.#options.now();
   }
 
   #createPool(undici: typeof Undici, url: URL, proxy: URL | undefined, tls: TlsOptions): Dispatcher {
