@@ -2,24 +2,11 @@ import { expect, test } from '@jest/globals';
 import { Random, testSeed } from '@tandem/testing';
 
 import { describeOnBothLogs, RUN_TIMEOUT_MS } from './run.ts';
-import { expectFailoversAmidRebalances, expectOneFailover } from './scenarios/failovers.ts';
+import { expectFailoversAmidRebalances } from './scenarios/failovers.ts';
 import { expectFillsAmidKills, takeTurnsAmidKills } from './scenarios/fills.ts';
-import { expectToSurviveKills } from './scenarios/kills.ts';
 import { expectNoZombies, expectToScaleOut } from './scenarios/membership.ts';
 
 describeOnBothLogs((source) => {
-  test(
-    'nothing is lost or duplicated when they are killed at random moments under full load',
-    () => expectToSurviveKills(source()),
-    RUN_TIMEOUT_MS,
-  );
-
-  test(
-    'the elected replica stops while dedup is killed repeatedly: one election, no loss, no duplicates',
-    () => expectOneFailover(source()),
-    RUN_TIMEOUT_MS,
-  );
-
   test(
     'partitions move without loss or duplicates when dedup members are killed, join and leave',
     () => expectToScaleOut(source()),

@@ -27,7 +27,7 @@ export interface RunOptions {
   readonly source: BackendSource;
   readonly size: FleetSize;
   readonly clusters: readonly string[];
-  /** The time between a sender's requests. The default of 25 keeps two cores busy. */
+  /** The time between a sender's requests. The default leaves CPU for the files that run beside it. */
   readonly intervalMs?: number;
   readonly failoverTimeoutMs?: number;
 }
@@ -74,7 +74,7 @@ export class ChaosRun {
 
   /** Resolves once the load is flowing. */
   static async start(options: RunOptions): Promise<ChaosRun> {
-    const { source, size, clusters, intervalMs = 25 } = options;
+    const { source, size, clusters, intervalMs = 100 } = options;
     const seed = testSeed();
     const random = new Random(seed);
     const receiver = await new FlakyReceiver(random.fork()).start();

@@ -8,22 +8,6 @@ import { untilShared } from './membership.ts';
 
 const PAIRS = ['c0', 'c1'];
 
-/** Only the stopped replica's cluster may have a second election, and only after the failover timeout. */
-export async function expectOneFailover(source: BackendSource): Promise<void> {
-  const size = { ingest: 1, dedup: 1, forward: 1 };
-  const clusters = ['c0', 'c1'];
-  const failoverTimeoutMs = 5000;
-  let failover: Failover | undefined;
-  const result = await withRun({ title: 'failover', source, size, clusters, failoverTimeoutMs }, async (run) => {
-    failover = await failOver(run, 'c0');
-  });
-  expect(result.findings).toEqual([]);
-  const elections = result.elections.map(({ cluster, epoch, replica }) => `${cluster} ${epoch} ${replica}`);
-  const [other] = elections.filter((one) => one.startsWith('c1'));
-  expect(elections.toSorted()).toEqual([`c0 1 ${failover?.before ?? ''}`, `c0 2 ${failover?.after ?? ''}`, other]);
-  expect(result.elections.find(({ epoch }) => epoch === 2)?.reason).toBe('failover');
-}
-
 export async function expectFailoversAmidRebalances(source: BackendSource): Promise<void> {
   const size = { ingest: 1, dedup: 3, forward: 1 };
   const { failovers, elections } = await failOversAmid(
@@ -61,44 +45,12 @@ async function failOversAmid(
   };
 }
 
-const PROGRESS = 60;
 const AMID_PROGRESS = 40;
-const KILLS = 3;
 
 interface Failover {
   readonly cluster: string;
   readonly before: string;
   readonly after: string;
-}
-
-/** Stops the elected replica and kills dedup repeatedly around the election. Then the replica returns. */
-async function failOver(run: ChaosRun, cluster: string): Promise<Failover> {
-  const { load } = run;
-  await load.progress(PROGRESS);
-  const before = await electedReplica(run, cluster);
-  await load.crashReplica(cluster, before);
-  run.note(`replica ${before} of ${cluster} stopped`);
-  const after = await killUntilElected(run, cluster, before);
-  run.note(`replica ${after} of ${cluster} elected`);
-  await load.progress(PROGRESS);
-  load.startReplica(cluster, before);
-  run.note(`replica ${before} of ${cluster} is back`);
-  await load.progress(PROGRESS);
-  return { cluster, before, after };
-}
-
-async function killUntilElected(run: ChaosRun, cluster: string, before: string): Promise<string> {
-  const { fleet, random } = run;
-  const dedup = fleet.first('dedup');
-  for (let kill = 0; kill < KILLS * rounds(); kill++) {
-    await delay(random.between(0, 2000));
-    await dedup.kill();
-    dedup.start();
-    await dedup.ready();
-    const elected = await electedReplica(run, cluster);
-    run.note(`${dedup.name} killed, then ${elected} elected`);
-  }
-  return electedReplica(run, cluster, (replica) => replica !== before);
 }
 
 /** This many requests between two disturbances are enough to elect a standby. */

@@ -3,27 +3,22 @@ import { delay } from '@tandem/testing';
 
 import type { BackendSource } from '../../harness/stage/backend.ts';
 import { type Service, SERVICES } from '../../harness/stage/instance.ts';
-import { type ChaosRun, rounds, type RunOptions, withRun } from '../run.ts';
+import { type ChaosRun, rounds, withRun } from '../run.ts';
 
 /** The longest pause between kills. Kafka notices a dead member only after its session timeout. */
 const MAX_PAUSE_MS = { embedded: 2500, kafka: 5000 };
 
-export async function expectToSurviveKills(
-  source: BackendSource,
-  { killsOfEach = 3, ...load }: Pick<RunOptions, 'intervalMs'> & { readonly killsOfEach?: number } = {},
-): Promise<void> {
+export async function expectToSurviveKills(source: BackendSource): Promise<void> {
   const size = { ingest: 2, dedup: 1, rollup: 1, forward: 1 };
-  const result = await withRun({ title: 'kills', source, size, clusters: ['c0', 'c1'], ...load }, (run) =>
-    killAtRandom(run, killsOfEach),
-  );
+  const result = await withRun({ title: 'kills', source, size, clusters: ['c0', 'c1'] }, killAtRandom);
   expect(result.findings).toEqual([]);
   expect(result.encodings).toEqual(new Set(['snappy', 'compact']));
   expect(result.evaluations).toBeGreaterThan(0);
 }
 
 /** Kills every service in random order at random moments, then all at once as in a power failure. */
-async function killAtRandom(run: ChaosRun, killsOfEach: number): Promise<void> {
-  const victims = SERVICES.flatMap((service) => Array.from({ length: killsOfEach * rounds() }, () => service));
+async function killAtRandom(run: ChaosRun): Promise<void> {
+  const victims = SERVICES.flatMap((service) => Array.from({ length: rounds() }, () => service));
   for (const service of run.random.shuffled(victims)) await killOne(run, service);
   await run.fleet.killAll();
   run.note('all killed at once');

@@ -5,7 +5,7 @@ import { describeLogContract } from '../contract/log-contract.ts';
 
 const directory = tempDir('log-embedded');
 
-// durability.itest.ts and kill.itest.ts cover durability and crashes, which need separate processes.
+// durability.itest.ts and kill.chaos.ts cover durability and crashes, which need separate processes.
 describeLogContract('the embedded log', {
   open: () => openEmbeddedLog({ path: directory.path, heartbeatMs: 200, revokeTimeoutMs: 1500 }),
   announcesRebalances: true,

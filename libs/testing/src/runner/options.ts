@@ -1,10 +1,11 @@
 import { parseArgs } from 'node:util';
 
-import { CHECK_LANES, type Lane, LANES } from './jest.ts';
+import { CHECK_LANES, inLanes, type Lane, LANES } from './jest.ts';
 
 export const USAGE = `usage: npm test -- [options] [patterns of paths] [-- flags of Jest]
 
-  --lane=NAME  Run this lane; may be repeated: ${LANES.join(', ')}. Default: ${CHECK_LANES.join(', ')}.
+  --lane=NAME  Run this lane; may be repeated: ${LANES.join(', ')}.
+               Default: ${CHECK_LANES.join(', ')}, and that of a file that you name.
   --built      Do not build first. Nx sets this, because it has built what the package needs.
   --tally=FILE Add the results to those in this file, and sum all of them up.
   --slowest    List the time of every file, not only of the slowest ten.
@@ -38,7 +39,8 @@ export function parseOptions(argv: readonly string[]): Options {
     },
   });
   const jestFlags = argv.slice(end + 1);
-  return { ...values, patterns, jestFlags, lanes: values.lane?.map(laneOf) ?? CHECK_LANES };
+  const named = LANES.filter((lane) => CHECK_LANES.includes(lane) || inLanes(patterns, [lane]).length > 0);
+  return { ...values, patterns, jestFlags, lanes: values.lane?.map(laneOf) ?? named };
 }
 
 function laneOf(name: string): Lane {

@@ -28,7 +28,7 @@ function exclusiveSteps(seed: number): Step[] {
     { title: 'Chaos', command: `TANDEM_SEED=${seed} npm test -- --lane=chaos test/chaos/ services/ingest/` },
     {
       title: 'Both logs',
-      command: `TANDEM_SEED=${seed} npm test -- libs/log/test/embedded/ libs/log/test/kafka/contract-4`,
+      command: `TANDEM_SEED=${seed} npm test -- --lane=unit --lane=integration --lane=chaos libs/log/test/embedded/ libs/log/test/kafka/contract-4`,
     },
   ];
 }
@@ -44,6 +44,7 @@ function seededSteps(seed: number): Step[] {
   return [
     { title: 'Simulation', command: `nice npm run simulate -- --runs=${WORLDS} --seed=${seed}` },
     { title: 'Random long windows', command: `TANDEM_SEED=${seed} TANDEM_RUNS=4 nice npm test -- long-windows.itest` },
+    { title: 'Random rules', command: `TANDEM_SEED=${seed} nice npm test -- --lane=chaos rollup/test/prometheus/` },
     ...Array.from({ length: UNIT_SEEDS }, (_, index) => ({
       title: 'Unit tests and properties',
       command: `TANDEM_SEED=${seed + index} TANDEM_RUNS=4 nice npm test -- --lane=unit`,

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { ROOT } from '@tandem/testing';
 
 import { type GitServer, serveOverHttps } from './git-server.ts';
 import { IMAGE_NODE, testDemo, testInstalledTandem } from './installed-tandem.ts';
@@ -14,6 +17,18 @@ beforeAll(async () => {
   author.copySources();
   repository = await author.commit();
   tarball = await author.pack('abc1234');
+});
+
+test('the tarball is built without the compiler and the test tools', () => {
+  const tools = ['rolldown', 'typescript', 'jest', 'nx', 'testcontainers', 'playwright-core'];
+  expect(tools.filter((name) => existsSync(join(author.home, 'node_modules', name)))).toEqual(['rolldown']);
+});
+
+describe('the tarball, installed in an empty folder', () => {
+  const user = new User();
+  beforeAll(() => user.install('local', tarball));
+
+  testInstalledTandem(user, () => 'abc1234');
 });
 
 describe('the tarball, installed globally on Node.js 22', () => {
@@ -31,17 +46,18 @@ describe('the tarball, installed globally on Node.js 22', () => {
   testDemo(user);
 });
 
-describe.each(['local', 'global'] as const)('a %s install from git that replaces an earlier one', (scope) => {
+describe('a local install from git that replaces an earlier one', () => {
   const user = new User();
-  beforeAll(() => user.install(scope, tarball));
-  beforeAll(() => user.install(scope, repository.url));
+  beforeAll(() => user.install('local', tarball));
+  beforeAll(() => user.install('local', repository.url));
 
   testInstalledTandem(user, () => repository.commit);
 });
 
-describe('a git URL, installed globally by npm 10, which comes with Node.js 20 and 22', () => {
+describe('a git URL, installed globally over an earlier one by npm 10, which comes with Node.js 20 and 22', () => {
   const user = new User();
   beforeAll(async () => {
+    await user.install('global', tarball);
     await user.install('global', 'npm@10.9.11');
     assert.equal(await user.run('npm', ['--version']), '10.9.11');
     await user.install('global', repository.url);
@@ -68,8 +84,11 @@ describe('a git+https URL, installed globally by npm 12 on Node.js 24', () => {
   });
   afterAll(() => server.stop());
 
+  test('runs on the version of the image', async () => {
+    const major = /^FROM node:(\d+)/mu.exec(readFileSync(join(ROOT, 'deploy/Dockerfile'), 'utf8'))?.[1];
+    expect(await user.run('node', ['--version'])).toMatch(new RegExp(`^v${major}\\.`, 'u'));
+  });
   testInstalledTandem(user, () => repository.commit);
-  testDemo(user);
 });
 
 test('npm run demo installs, builds and passes in a fresh checkout, where npx then finds tandem', async () => {
