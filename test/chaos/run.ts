@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, describe } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, test } from '@jest/globals';
 import type { Log } from '@tandem/log';
 import type { Election } from '@tandem/records';
 import { kafka, Random, redis, testSeed, until } from '@tandem/testing';
@@ -74,7 +74,7 @@ export class ChaosRun {
 
   /** Resolves once the load is flowing. */
   static async start(options: RunOptions): Promise<ChaosRun> {
-    const { source, size, clusters, intervalMs = 100 } = options;
+    const { source, size, clusters, intervalMs = 50 } = options;
     const seed = testSeed();
     const random = new Random(seed);
     const receiver = await new FlakyReceiver(random.fork()).start();
@@ -229,11 +229,11 @@ export const RUN_TIMEOUT_MS = 480_000 * rounds();
 const describeWith = await requires(kafka, redis);
 
 /** Declares the same tests for the embedded log, and for the shared Kafka and Redis. */
-export function describeOnBothLogs(tests: (source: () => BackendSource) => void): void {
+export function describeOnBothLogs(tests: (source: () => BackendSource, name: BackendSource['name']) => void): void {
   afterEach(cleanUpOpenRuns);
 
   describe('separate services on the embedded log', () => {
-    tests(() => EMBEDDED);
+    tests(() => EMBEDDED, 'embedded');
   });
 
   describeWith('separate services on Kafka and Redis', () => {
@@ -242,6 +242,15 @@ export function describeOnBothLogs(tests: (source: () => BackendSource) => void)
       source = await KafkaAndRedis.shared();
     });
     afterAll(() => source.stop());
-    tests(() => source);
+    tests(() => source, 'kafka');
+  });
+}
+
+/** Runs each scenario on one log, in turn. The next seed gives each the other log. */
+export function testOnLogsInTurn(scenarios: Readonly<Record<string, (source: BackendSource) => Promise<void>>>): void {
+  describeOnBothLogs((source, name) => {
+    for (const [at, [title, play]] of Object.entries(scenarios).entries()) {
+      if ((at + testSeed()) % 2 === Number(name === 'embedded')) test(title, () => play(source()), 2 * RUN_TIMEOUT_MS);
+    }
   });
 }

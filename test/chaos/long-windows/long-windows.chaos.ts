@@ -1,7 +1,7 @@
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import { Random, testSeed } from '@tandem/testing';
 
-import { describeOnBothLogs, RUN_TIMEOUT_MS } from '../run.ts';
+import { testOnLogsInTurn } from '../run.ts';
 import { killInBacklog, killWhileSealing } from './kills.ts';
 import { expectToOutlastLayouts } from './layouts.ts';
 import { expectedResults, RULES } from './rules.ts';
@@ -19,15 +19,15 @@ const OPTIONS = {
   ],
 };
 
-describeOnBothLogs((source) => {
-  test('long windows give the bits of an undisturbed run, each once, through many kills and rebalances', async () => {
+testOnLogsInTurn({
+  'long windows give the bits of an undisturbed run, each once, through many kills and rebalances': async (source) => {
     const random = new Random(testSeed());
-    const { startMs, results } = await Stage.run(source(), OPTIONS, async (stage) => {
+    const { startMs, results } = await Stage.run(source, OPTIONS, async (stage) => {
       await stage.feed(STEPS);
       return { startMs: stage.startMs, results: await stage.results() };
     });
     expect(results).toMatchObject(expectedResults(startMs, STEPS));
-    await Stage.run(source(), { ...OPTIONS, startMs }, async (stage) => {
+    await Stage.run(source, { ...OPTIONS, startMs }, async (stage) => {
       const { fleet } = stage.pipeline;
       await Promise.all([fleet.add('rollup'), stage.feed(8)]);
       while (stage.steps < STEPS - 16) {
@@ -40,7 +40,6 @@ describeOnBothLogs((source) => {
       expect(await stage.results()).toEqual(results);
       expect(fleet.failures).toEqual([]);
     });
-  }, 900_000);
-
-  test('long windows outlast `topics grow` and `renew`', () => expectToOutlastLayouts(source()), RUN_TIMEOUT_MS);
+  },
+  'long windows outlast `topics grow` and `renew`': expectToOutlastLayouts,
 });

@@ -11,6 +11,7 @@ import { type Backend, type BackendSource, PARTITIONS } from '../../harness/stag
 import { runAllSteps } from '../../harness/stage/cleanup.ts';
 import { launchPipeline, type Pipeline } from '../../harness/stage/pipeline.ts';
 import { committedOffsets, readTopic } from '../../harness/stage/topics.ts';
+import { RUN_TIMEOUT_MS } from '../run.ts';
 import { type Destination, type FedSeries, recordsOfStep, STEP_MS, TENANT, watermarks } from './feed.ts';
 import { CLUSTERS, type Results, RULES, SERIES } from './rules.ts';
 
@@ -130,7 +131,11 @@ export class Stage {
       }
       return done.size === PARTITIONS;
     };
-    await until(isRecorded, { what: `the results of step ${this.steps - 1}`, intervalMs: 250 });
+    await until(isRecorded, {
+      what: `the results of step ${this.steps - 1}`,
+      intervalMs: 500,
+      timeoutMs: RUN_TIMEOUT_MS,
+    });
   }
 
   /** Waits for the last step, and returns all that was recorded in all layouts. */

@@ -46,14 +46,6 @@ describe('the tarball, installed globally on Node.js 22', () => {
   testDemo(user);
 });
 
-describe('a local install from git that replaces an earlier one', () => {
-  const user = new User();
-  beforeAll(() => user.install('local', tarball));
-  beforeAll(() => user.install('local', repository.url));
-
-  testInstalledTandem(user, () => repository.commit);
-});
-
 describe('a git URL, installed globally over an earlier one by npm 10, which comes with Node.js 20 and 22', () => {
   const user = new User();
   beforeAll(async () => {

@@ -75,7 +75,7 @@ async function runFiles(files: readonly string[], flags: readonly string[]): Pro
   ]);
   const slow = await Promise.all([
     runJest(inLanes(files, ['containers']), { workers: 1, flags, wrap: withContainerEngine }),
-    runOnSharedServers(inLanes(files, ['chaos']), WAITING_WORKERS, flags),
+    runOnSharedServers(inLanes(files, ['chaos']), CORES + 1, flags),
   ]);
   return [...quick, ...slow].flat();
 }

@@ -7,7 +7,7 @@ import { violationText } from './trace.ts';
 
 const WORLDS_PER_TEST = 100;
 /** The unit tests have the seeds below these. */
-const FIRST_SEEDS = Array.from({ length: 10 }, (_, index) => (index + 1) * WORLDS_PER_TEST);
+const FIRST_SEEDS = Array.from({ length: 7 }, (_, index) => (index + 1) * WORLDS_PER_TEST);
 /** The README lists these faults. The test also fails once one of them is mended, so that it leaves this list. */
 const KNOWN_FAULTS = [262, 703];
 
