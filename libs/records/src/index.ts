@@ -75,6 +75,7 @@ export {
   unescapeSegment,
   unpairedKey,
 } from './keys.ts';
+export { differingHeader, differingOf, type DifferingTarget } from './headers/audit-headers.ts';
 export {
   bodyProtocolOf,
   decodeDedupedHeaders,
@@ -82,6 +83,8 @@ export {
   encodeDedupedHeaders,
   encodeSamplesHeaders,
   MAX_DOWN_TARGETS,
+  MERGE_REASONS,
+  type MergeReason,
   type BodyProtocol,
   type DedupedHeaders,
   type HaPair,

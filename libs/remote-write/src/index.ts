@@ -57,6 +57,7 @@ export {
   type SplitResult,
 } from './operations/split.ts';
 export { staleMarkers } from './operations/stale-markers.ts';
+export { formatRuns, isUpKey, parseRuns, type TargetRuns, targetRuns } from './operations/target-runs.ts';
 export { type Exemplar } from './operations/exemplars.ts';
 export { encodeFamilies, type Family } from './operations/families.ts';
 export { removeBlanked } from './operations/remove-blanked.ts';

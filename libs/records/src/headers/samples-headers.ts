@@ -61,6 +61,8 @@ export interface SamplesHeaders {
   readonly overLimit?: number;
   /** The size that a compact value had as a snappy block. It helps to recognise a request that is sent again. */
   readonly snappyBytes?: number;
+  /** The target of each sample, as `formatRuns` writes it. It only spares a reader a look at the body. */
+  readonly targets?: string;
 }
 
 export function encodeSamplesHeaders(headers: SamplesHeaders): RecordHeaders {
@@ -76,6 +78,7 @@ export function encodeSamplesHeaders(headers: SamplesHeaders): RecordHeaders {
   if (headers.overLimit !== undefined) encoded[HEADER.overLimit] = String(headers.overLimit);
   if (headers.unordered) encoded[HEADER.unordered] = 'true';
   if (headers.snappyBytes !== undefined) encoded[HEADER.snappyBytes] = String(headers.snappyBytes);
+  if (headers.targets !== undefined) encoded[HEADER.targets] = headers.targets;
   return encoded;
 }
 
@@ -103,8 +106,25 @@ export function decodeSamplesHeaders(headers: RecordHeaders): HeaderResult<Sampl
   if (overLimit !== undefined) decoded.overLimit = overLimit;
   const snappyBytes = reader.integer(HEADER.snappyBytes, 0);
   if (snappyBytes !== undefined) decoded.snappyBytes = snappyBytes;
+  const targets = reader.text(HEADER.targets);
+  if (targets !== undefined) decoded.targets = targets;
   return reader.problem ?? { ok: true, headers: decoded };
 }
+
+/** The reasons for which dedup emits samples that did not pass on arrival. */
+export const MERGE_REASONS = {
+  elected: 'the elected replica has the next scrape of its target',
+  stays: 'its target stays with the replica that had the last scrape',
+  missed: 'the source of its target missed a scrape that this replica has',
+  ended: 'no replica continues its target',
+  hole: 'no replica has the scrapes of its target before it',
+  earlier: 'this replica had its target before the elected one',
+  'standby-only': 'only a standby has its target',
+  lacking: 'its target moved to a replica that lacks the series',
+  orphan: 'the only replica that had its target is gone',
+} as const;
+
+export type MergeReason = keyof typeof MERGE_REASONS;
 
 /** The headers of a `deduped` record. `pair.replica` sent its samples, and need not be the elected replica. */
 export interface DedupedHeaders extends CommonHeaders {
@@ -123,6 +143,8 @@ export interface DedupedHeaders extends CommonHeaders {
    * for that.
    */
   readonly fill?: number;
+  /** This is absent if the samples passed on arrival, or if a later version has a reason that this one lacks. */
+  readonly reason?: MergeReason;
   /** The newest timestamp that the replica had sent by then, Unix ms. It shows how far each sample is delayed. */
   readonly seenTimestampMs?: number;
   /** The partition's latest watermark before this record, Unix ms. */
@@ -142,6 +164,7 @@ export function encodeDedupedHeaders(headers: DedupedHeaders): RecordHeaders {
   encoded[HEADER.sourceOffset] = String(headers.sourceOffset);
   if (headers.highTimestampMs !== undefined) encoded[HEADER.highTimestamp] = String(headers.highTimestampMs);
   if (headers.fill !== undefined) encoded[HEADER.fill] = String(headers.fill);
+  if (headers.reason !== undefined) encoded[HEADER.reason] = headers.reason;
   if (headers.seenTimestampMs !== undefined) encoded[HEADER.seenTimestamp] = String(headers.seenTimestampMs);
   if (headers.watermarkMs !== undefined) encoded[HEADER.watermark] = String(headers.watermarkMs);
   if (headers.heldFromMs !== undefined) encoded[HEADER.heldFrom] = String(headers.heldFromMs);
@@ -174,6 +197,8 @@ export function decodeDedupedHeaders(headers: RecordHeaders): HeaderResult<Dedup
   if (epoch !== undefined) decoded.epoch = epoch;
   if (highTimestampMs !== undefined) decoded.highTimestampMs = highTimestampMs;
   if (fill !== undefined) decoded.fill = fill;
+  const reason = reader.text(HEADER.reason) ?? '';
+  if (isMergeReason(reason)) decoded.reason = reason;
   if (seenTimestampMs !== undefined) decoded.seenTimestampMs = seenTimestampMs;
   if (watermarkMs !== undefined) decoded.watermarkMs = watermarkMs;
   if (heldFromMs !== undefined) decoded.heldFromMs = heldFromMs;
@@ -182,12 +207,24 @@ export function decodeDedupedHeaders(headers: RecordHeaders): HeaderResult<Dedup
   return reader.problem ?? { ok: true, headers: decoded };
 }
 
+function isMergeReason(text: string): text is MergeReason {
+  return text !== '' && Object.hasOwn(MERGE_REASONS, text);
+}
+
 /** Headers are decoded for every record, and assignment is several times faster than object spread. */
 type Writable<T> = { -readonly [Property in keyof T]: T[Property] };
 
 type CommonHeaders = Omit<
   SamplesHeaders,
-  'downTargets' | 'upSamples' | 'downSamples' | 'replicaLabel' | 'resumed' | 'unordered' | 'overLimit' | 'snappyBytes'
+  | 'downTargets'
+  | 'upSamples'
+  | 'downSamples'
+  | 'replicaLabel'
+  | 'resumed'
+  | 'unordered'
+  | 'overLimit'
+  | 'snappyBytes'
+  | 'targets'
 >;
 
 function encodeCommon(headers: CommonHeaders): Record<string, string> {

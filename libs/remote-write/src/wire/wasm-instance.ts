@@ -35,6 +35,8 @@ export interface WalkExports {
   rewriteNext(dropped: number): number;
   /** Lists the next batch of items, optionally rewriting their series. Returns 0 at the end. */
   nextBatch(writes: number): number;
+  /** Lists the next runs of samples of one target. Returns 0 at the end. */
+  nextRuns(): number;
   /** Makes a {@link nextBatch} that does not write also compress a 1.0 request without its replica label, if it can. */
   beginRecode(): number;
   /** Returns the end of the block's elements, or 0 if there is no block. */

@@ -11,6 +11,7 @@ import * as recode from './recode';
 import * as rewriter from './rewriter';
 import * as series from './series';
 import * as fastScan from './fast-scan';
+import * as targetRuns from './target-runs';
 import * as text from './text';
 import * as v1 from './v1';
 import * as v2 from './v2';
@@ -157,6 +158,11 @@ function noteTimes(to: u32): void {
   store<i32>(REQUEST, metadata, 52);
   store<f64>(TIMES, oldest);
   store<f64>(TIMES, newest, 8);
+}
+
+/** Fills the batch with the next runs of samples of one target, and returns their number, or 0 at the end. */
+export function nextRuns(): i32 {
+  return targetRuns.list(isV2, stop, BATCH_SIZE);
 }
 
 /** Makes `nextBatch` also write a 1.0 request as a snappy block. Returns false if it cannot. */
