@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { type Log, type OutgoingRecord, partitionOf, topicName, topicSettings } from '@tandem/log';
 import { openEmbeddedLog } from '@tandem/log/embedded';
 import { clusterKey, encodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';
+import { formatRuns, inflate, targetRuns } from '@tandem/remote-write';
 
 export const PARTITIONS = 8;
 
@@ -18,12 +19,16 @@ type BodyContent = Required<Pick<SamplesHeaders, 'pair' | 'protocol' | 'samples'
 export function samplesRecord(value: Uint8Array, content: BodyContent): OutgoingRecord {
   const key = clusterKey(TENANT, content.pair.cluster);
   const receivedAtMs = content.span.maxTimestampMs;
+  const protocol = content.protocol === '1.0' ? 'v1' : 'v2';
+  const read = inflate(value, Infinity, (data) => targetRuns(protocol, data, '__replica__'));
+  const targets = read.ok && read.value.ok ? formatRuns(read.value) : undefined;
+  const listed = targets === undefined ? {} : { targets };
   return {
     topic: SAMPLES_TOPIC,
     partition: partitionOf(key, PARTITIONS),
     key,
     value,
-    headers: encodeSamplesHeaders({ ...content, tenant: TENANT, receivedAtMs, downTargets: [] }),
+    headers: encodeSamplesHeaders({ ...content, ...listed, tenant: TENANT, receivedAtMs, downTargets: [] }),
   };
 }
 

@@ -96,7 +96,7 @@ export const DEDUP_METRICS = {
   }),
   orphans: counter({
     name: 'tandem_dedup_orphan_stale_markers_total',
-    help: 'Stale markers written for series that only the previous replica had.',
+    help: 'Stale markers written for series that only the previous source of their target had.',
   }),
   seams: counter({ name: 'tandem_dedup_seams_total', help: 'Failovers after which the series were continued.' }),
   waitingShards: gauge({
@@ -122,11 +122,16 @@ export const DEDUP_METRICS = {
   }),
   standbysRead: gauge({
     name: 'tandem_dedup_standbys_read',
-    help: "Clusters and shards whose standbys' samples are decoded, because a series began, ended or had a hole in the last minutes.",
+    help: "Clusters and shards whose standbys' samples are decoded, because a target began, ended or has a hole.",
   }),
   filledSamples: counter({
     name: 'tandem_dedup_filled_samples_total',
     help: 'Samples emitted by fills. They come from a standby (counted as standby on arrival), or from the elected replica after waiting for a gap to be filled (counted as fill on arrival).',
+  }),
+  moves: counter({
+    name: 'tandem_dedup_target_moves_total',
+    help: 'Times that a target moved to another replica, by the reason for which that replica’s scrape was chosen.',
+    labels: ['reason'],
   }),
   fills: counter({
     name: 'tandem_dedup_fill_steps_total',
@@ -139,7 +144,7 @@ export const DEDUP_METRICS = {
   }),
   fillMarkers: counter({
     name: 'tandem_dedup_fill_stale_markers_total',
-    help: 'Stale markers that waited for the other replicas: held, suppressed (a replica continued the series), released (no replica did).',
+    help: 'Stale markers that waited for the other replicas: held, suppressed (a replica continued the target), released (no replica did).',
     labels: ['verdict'],
   }),
   fillReportsOverlooked: counter({

@@ -19,6 +19,8 @@ export interface SeriesCase {
   /** Each replica's samples in order of arrival, including repeats. The list is empty if it lacks the series. */
   readonly replicas: readonly (readonly Delivered[])[];
   readonly output: readonly Sample[];
+  /** The timestamps of the other series of its target in the output. A scrape that came out may lack this one. */
+  readonly scrapesMs?: readonly number[];
   /** Samples that arrived later may still be on their way to the output. By default all are due. */
   readonly dueAtMs?: number;
   /** Compares an output value with a sent one, for stores that round. */
@@ -114,7 +116,9 @@ class SeriesJudge {
     if (next !== undefined) this.#add('a series ends while a replica has it', last, marker, next);
     const isNear = ({ timestampMs }: Sample): boolean => Math.abs(timestampMs - last.timestampMs) < this.#intervalMs;
     const holders = this.#real.filter((own) => own.some(isNear));
-    if (marker.sources.length === 0 && holders.length > 1) this.#add('a stale marker that no replica sent', marker);
+    const isLacking = this.#given.scrapesMs?.includes(marker.timestampMs) === true;
+    if (marker.sources.length === 0 && holders.length > 1 && !isLacking)
+      this.#add('a stale marker that no replica sent', marker);
   }
 
   #judgeChange(a: Traced, b: Traced): void {
@@ -131,7 +135,7 @@ class SeriesJudge {
     const fromMs = Math.min(Math.max(...startsMs), Math.min(...startsMs) + DISCOVERY_MS);
     const untilMs = (first?.timestampMs ?? Infinity) - this.#widestMs;
     const missed = this.#due(this.#real.flat()).find(
-      ({ timestampMs }) => timestampMs >= fromMs && timestampMs < untilMs,
+      (sample) => sample.timestampMs >= fromMs && sample.timestampMs < untilMs && this.#isOwed(sample),
     );
     if (missed !== undefined) this.#add(first === undefined ? 'a series is missing' : 'a series begins late', missed);
   }
@@ -140,7 +144,7 @@ class SeriesJudge {
     if (last === undefined) return;
     const isLeft = (sample: Sample): boolean =>
       sample.timestampMs - last.timestampMs > this.#widestMs && this.#fits(last, sample);
-    const left = this.#due(this.#real.flatMap((own) => own.slice(2))).find(isLeft);
+    const left = this.#due(this.#real.flatMap((own) => own.slice(2))).find((one) => isLeft(one) && this.#isOwed(one));
     if (left !== undefined) this.#add('a series stops while a replica delivers it', last, left);
     const newest = this.#given.replicas.flatMap((sent) => sent.slice(-1));
     const haveEnded = this.#due(newest).filter(isMarker).length === newest.length;
@@ -155,8 +159,15 @@ class SeriesJudge {
       return (this.#real[replica] ?? [])
         .slice(2)
         .filter(({ timestampMs }) => timestampMs >= last.timestampMs + this.#intervalMs / 2)
-        .filter((sample) => sample.arrivedAtMs <= deadlineMs && this.#fits(last, sample));
+        .filter((sample) => this.#isOwed(sample) && sample.arrivedAtMs <= deadlineMs && this.#fits(last, sample));
     });
+  }
+
+  /** A sample is not owed where the output has a scrape of its target that lacks the series. */
+  #isOwed(sample: Sample): boolean {
+    const { scrapesMs = [], output } = this.#given;
+    const has = (atMs: number): boolean => output.some((own) => own.timestampMs === atMs && !isMarker(own));
+    return !scrapesMs.some((atMs) => Math.abs(atMs - sample.timestampMs) < this.#intervalMs && !has(atMs));
   }
 
   #due(samples: readonly Delivered[]): readonly Delivered[] {

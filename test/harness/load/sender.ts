@@ -102,14 +102,17 @@ export class Sender {
     const all = [...scrapes].flatMap(([target, timesMs]) =>
       this.#options.sources.flatMap((source) => {
         const taken = timesMs.map((timestampMs) => ({ timestampMs, value: this.#valueAt(timestampMs, source) }));
-        return source.series.map((name) => ({ source, series: `${name}-of-${target}`, taken }));
+        return source.series.map((name) => ({ source, target, series: `${name}-of-${target}`, taken }));
       }),
     );
     return {
       samples: all.flatMap(({ source: { pair }, series, taken }) =>
         taken.map((one) => ({ series: seriesName(pair?.cluster, series), replica: pair?.replica ?? '', ...one })),
       ),
-      input: all.map(({ source, series, taken }) => ({ labels: labelsOf(source, series), samples: taken })),
+      input: all.map(({ source, target, series, taken }) => ({
+        labels: labelsOf(source, target, series),
+        samples: taken,
+      })),
     };
   }
 
@@ -156,9 +159,11 @@ export class Sender {
   }
 }
 
-function labelsOf({ pair }: Source, series: string): SeriesInput['labels'] {
+function labelsOf({ pair }: Source, target: number, series: string): SeriesInput['labels'] {
   return [
     { name: '__name__', value: 'chaos_total' },
+    { name: 'instance', value: String(target) },
+    { name: 'job', value: 'chaos' },
     { name: 'series', value: series },
     ...(pair === undefined
       ? []

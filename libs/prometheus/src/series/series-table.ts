@@ -101,25 +101,13 @@ export class SeriesTable extends SeriesRows {
     return this.lastMs(row) + 1000 * ((this.words[row * WORDS + STATE] ?? 0) >> 16);
   }
 
-  /** Checks whether the two newest samples have different sources. */
-  hasJustSwitched(row: number): boolean {
-    return (this.words[row * WORDS + FIRST_DISTANCE] ?? 0) < 0;
-  }
-
-  /** Returns the timestamp before the newest one, or the newest if there is none since the last break. */
-  previousMs(row: number): number {
-    const distanceMs = (this.words[row * WORDS + FIRST_DISTANCE] ?? 0) & MAX_DISTANCE_MS;
-    return this.lastMs(row) - (distanceMs > LONGEST_INTERVAL_MS ? 0 : distanceMs);
-  }
-
-  /** Returns the oldest remembered timestamp since the last break, or if asked since the last boundary. */
-  oldestMs(row: number, stopsAtBoundary: boolean): number {
+  /** Returns the oldest remembered timestamp since the last break. */
+  oldestMs(row: number): number {
     let oldestMs = this.lastMs(row);
     for (let at = row * WORDS + FIRST_DISTANCE; at <= row * WORDS + LAST_DISTANCE; at++) {
       const word = this.words[at] ?? 0;
       if ((word & MAX_DISTANCE_MS) > LONGEST_INTERVAL_MS) break;
       oldestMs -= word & MAX_DISTANCE_MS;
-      if (stopsAtBoundary && word < 0) break;
     }
     return oldestMs;
   }
@@ -134,11 +122,6 @@ export class SeriesTable extends SeriesRows {
     const ratio = medianMs / shortestMs;
     const isMultiple = ratio > HOLE_INTERVALS && ratio < MOST_MISSED && Math.abs(ratio - Math.round(ratio)) < 0.1;
     return isMultiple ? shortestMs : medianMs;
-  }
-
-  /** Returns the second shortest of those distances, or NaN if there is none. */
-  secondDistanceMs(row: number): number {
-    return this.#readDistances(row) < 2 ? NaN : (DISTANCES[1] ?? NaN);
   }
 
   /** Classifies a sample without recording it. The first sample of a series is `newer`. */
@@ -159,7 +142,11 @@ export class SeriesTable extends SeriesRows {
   /** Records a batch of accepted samples in order. */
   recordAll(samples: SampleList): void {
     const { words, doubles, from, length, valuesFrom } = samples;
-    for (let i = this.continueAll(samples, 0, false); i < length; i = this.continueAll(samples, i + 1, false)) {
+    for (
+      let i = this.continueAll(samples, 0, length, false);
+      i < length;
+      i = this.continueAll(samples, i + 1, length, false)
+    ) {
       const at = (from + i) * 4;
       const valueAt = valuesFrom + i;
       const isStale = isStaleAt(words, valueAt);
@@ -176,26 +163,30 @@ export class SeriesTable extends SeriesRows {
   /** Like {@link advance} for a batch. `onOther` receives the index of each sample that is not newer. */
   advanceAll(samples: SampleList, onOther: (index: number) => void): void {
     const { words, doubles, from, length } = samples;
-    for (let i = this.continueAll(samples, 0, false); i < length; i = this.continueAll(samples, i + 1, false)) {
+    for (
+      let i = this.continueAll(samples, 0, length, false);
+      i < length;
+      i = this.continueAll(samples, i + 1, length, false)
+    ) {
       const at = (from + i) * 4;
       if (!this.advance(words[at] ?? 0, words[at + 1] ?? 0, doubles[at / 2 + 1] ?? 0)) onOther(i);
     }
   }
 
   /**
-   * Records samples from an index on for as long as each plainly continues its series: it is newer, has the same
+   * Records the samples between two indexes for as long as each plainly continues its series: it is newer, has the same
    * source, and neither it nor the previous one is a stale marker. If series arrive in an unexpected order, cache misses
    * dominate, so rows are prefetched a block at a time.
    *
    * @param stopsAtHoles whether it also stops after a hole, or where the interval is unknown
-   * @returns the index of the first sample that is left to the caller, or the length of the batch
+   * @returns the index of the first sample that is left to the caller, or `end`
    */
-  continueAll(samples: SampleList, start: number, stopsAtHoles: boolean): number {
+  continueAll(samples: SampleList, start: number, end: number, stopsAtHoles: boolean): number {
     if (start === 0) this.#blockEnd = 0;
     let i = start;
-    while (i < samples.length) {
+    while (i < end) {
       if (i >= this.#blockEnd) {
-        this.#blockEnd = Math.min(samples.length, i + BLOCK);
+        this.#blockEnd = Math.min(end, i + BLOCK);
         if (this.misses > PREFETCH_THRESHOLD) this.prefetch(samples, i, this.#blockEnd);
         this.misses = 0;
       }
@@ -205,34 +196,6 @@ export class SeriesTable extends SeriesRows {
       i++;
     }
     return i;
-  }
-
-  /**
-   * Skips the rows of one source that have three regular distances, and whose next sample is not due before a time.
-   *
-   * @param bounds is lowered to the earliest time at which one of them may be due, and to their oldest timestamp
-   * @returns the first row from `start` on that is not like that, or the size of the table
-   */
-  skipRegular(start: number, source: number, sinceMs: number, bounds: { nextMs: number; oldestMs: number }): number {
-    const { words, doubles, size } = this;
-    let { nextMs, oldestMs } = bounds;
-    let row = start;
-    for (let at = row * WORDS; row < size; row++, at += WORDS) {
-      const a = words[at + FIRST_DISTANCE] ?? 0;
-      const b = words[at + FIRST_DISTANCE + 1] ?? 0;
-      const c = words[at + LAST_DISTANCE] ?? 0;
-      const state = words[at + STATE] ?? 0;
-      const shortestMs = Math.min(a, b, c);
-      const lastMs = doubles[row * DOUBLES + 1] ?? 0;
-      const rowNextMs = lastMs + 1000 * (state >> 16) + shortestMs;
-      if ((state & (SOURCE_MASK | ENDED)) !== source || !areRegular(a, b, c)) break;
-      if (shortestMs < SHORTEST_INTERVAL_MS || rowNextMs < sinceMs) break;
-      if (rowNextMs < nextMs) nextMs = rowNextMs;
-      if (lastMs - a - b - c < oldestMs) oldestMs = lastMs - a - b - c;
-    }
-    bounds.nextMs = nextMs;
-    bounds.oldestMs = oldestMs;
-    return row;
   }
 
   /** Checks whether a sample of the current source predates all four timestamps, so that a repeat is undetectable. */
@@ -248,7 +211,11 @@ export class SeriesTable extends SeriesRows {
 
   /** Removes the series that were last seen before a time, frees their memory and returns their number. */
   prune(beforeMs: number): number {
-    return this.retain((row) => Math.max(this.lastMs(row), this.seenMs(row)) >= beforeMs);
+    return this.retain((row) => this.isSeenSince(row, beforeMs));
+  }
+
+  isSeenSince(row: number, sinceMs: number): boolean {
+    return Math.max(this.lastMs(row), this.seenMs(row)) >= sinceMs;
   }
 
   /**

@@ -57,7 +57,7 @@ function listOf(samples: readonly ListedSample[]): SampleList {
 function rowsOf(table: SeriesTable): string {
   const facts = (row: number): readonly unknown[] => [
     [table.high(row), table.lastMs(row), table.value(row), table.hasEnded(row), table.source(row)],
-    [table.seenMs(row), table.intervalMs(row), table.oldestMs(row, true), table.oldestMs(row, false)],
+    [table.seenMs(row), table.intervalMs(row), table.oldestMs(row)],
   ];
   return Array.from({ length: table.size }, (_, row) => facts(row).join()).join('\n');
 }
@@ -113,35 +113,6 @@ describe('a series table', () => {
     );
   });
 
-  it('skips only running series of one source that are not due, and bounds them like their rows', () => {
-    const sample = fc.record({
-      distanceMs: fc.constantFrom(15_000, 15_000, 15_000, 15_000, 14_000, 60_000, 5, 700_000),
-      source: fc.constantFrom(1, 1, 1, 1, 1, 1, 2),
-      isStale: fc.constantFrom(false, false, false, false, false, false, true),
-    });
-    let skipped = 0;
-    fc.assert(
-      fc.property(fc.array(sample, { minLength: 4, maxLength: 9 }), fc.nat(200_000), (samples, sinceMs) => {
-        const table = new SeriesTable();
-        const row = table.rowOf(1, ~1);
-        let timestampMs = 0;
-        for (const { distanceMs, source, isStale } of samples) {
-          table.setSource(source, (timestampMs += distanceMs) + 3000);
-          table.record(row, timestampMs, 0, isStale);
-        }
-        const bounds = { nextMs: Infinity, oldestMs: Infinity };
-        if (table.skipRegular(0, 1, sinceMs, bounds) === 0) return;
-        skipped++;
-        expect([table.source(row), table.hasEnded(row)]).toEqual([1, false]);
-        expect(bounds.oldestMs).toBe(table.oldestMs(row, false));
-        expect(bounds.nextMs).toBeGreaterThanOrEqual(sinceMs);
-        expect(bounds.nextMs).toBeLessThanOrEqual(table.seenMs(row) + table.intervalMs(row));
-      }),
-      { numRuns: 500 },
-    );
-    expect(skipped).toBeGreaterThan(0);
-  });
-
   it('stops a batch exactly at the samples that follow a hole', () => {
     const distances = fc.array(fc.constantFrom(1000, 14_000, 15_000, 22_500, 30_000, 600_000, 700_000), {
       maxLength: 9,
@@ -154,7 +125,7 @@ describe('a series table', () => {
         for (const distanceMs of all) {
           const timestampMs = table.lastMs(row) + distanceMs;
           const isOnTime = distanceMs <= 1.5 * table.intervalMs(row);
-          expect(table.continueAll(listOf([{ high: 1, timestampMs, value: 0 }]), 0, true)).toBe(Number(isOnTime));
+          expect(table.continueAll(listOf([{ high: 1, timestampMs, value: 0 }]), 0, 1, true)).toBe(Number(isOnTime));
           table.record(row, timestampMs);
         }
       }),

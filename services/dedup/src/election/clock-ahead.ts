@@ -3,9 +3,9 @@ import { scoresOf } from './score.ts';
 import type { ElectionSettings } from './settings.ts';
 
 /** A timestamp more than this after its arrival is "far ahead", which means that its clock is wrong. */
-const FAR_AHEAD_MS = 30_000;
+export const FAR_AHEAD_MS = 30_000;
 /** A clock that is at most this far ahead is correct. The gap between the two bounds avoids flapping. */
-export const ON_TIME_MS = 10_000;
+const ON_TIME_MS = 10_000;
 const MAX_LAG_MS = 30_000;
 
 export function isFarAhead(timestampMs: number | undefined, arrivedAtMs: number): boolean {

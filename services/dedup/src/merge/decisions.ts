@@ -1,178 +1,231 @@
-import { SampleIndexFilter } from '@tandem/remote-write';
+import { HOLE_INTERVALS } from '@tandem/prometheus/series';
 
-import { BodyRewriter } from '../output/body-rewriter.ts';
-import { writeDeduped } from '../output/deduped-output.ts';
-import { tallyKeyOf } from '../output/tally.ts';
+import type { TallyCount } from '../output/tally.ts';
 import { NOTHING_HELD } from '../output/watermark.ts';
-import { keyText, type ReplicaRecord } from '../replica-record.ts';
-import { wasSentBefore } from './copy.ts';
-import { type Moment, noteChoice } from './moment.ts';
-import { type Candidate, nextSample } from './next-sample.ts';
-import { markOrphans } from './orphan-marker.ts';
-import { type Copy, GRACE_MS, isOrphan, mayBeOrphan, type Series, type Spare, type SpareRecord } from './series.ts';
+import { keyText } from '../replica-record.ts';
+import { Comparison } from './comparison.ts';
+import { Emission } from './emission.ts';
+import type { Moment } from './moment.ts';
+import { type Choice, isOrphan, mayBeOrphan, nextScrape, type Question, shownIntervalMs } from './next-scrape.ts';
+import type { OpenTarget } from './open-target.ts';
+import type { OpenTargets } from './open-targets.ts';
+import type { Piece } from './piece.ts';
+import { type Copies, GRACE_MS, type Target } from './situation.ts';
+import { TargetWriter } from './target-writer.ts';
 
-/** The spare samples of one record that are emitted together. */
-interface Selection {
-  readonly record: SpareRecord;
-  readonly positions: number[];
-  /** Whether they continue series from before the election. Otherwise they fill holes. */
-  readonly isCaughtUp: boolean;
-}
-
-/** The watermark waits for series up to this interval and delay. Slower ones would stall it for minutes. */
+/** The watermark waits for targets up to this interval and delay. Slower ones would stall it for minutes. */
 const WAITED_FOR_MS = 66_000;
 
-/** Decides on the open series of a stream at one moment, and emits the chosen samples. */
+const CHOSEN = { arrivedFromMs: Infinity, isHeld: false };
+
+/** One target while it is being decided. */
+interface Case {
+  readonly open: OpenTarget;
+  readonly writer: TargetWriter;
+  readonly copies: Copies;
+  readonly refused: Map<string, number>;
+  /** The samples of the scrapes that were behind. They are counted once, when the target moves. */
+  leftOut: number;
+}
+
+/** Decides on the open targets of a stream at one moment, and emits the chosen scrapes. */
 export class Decisions {
-  readonly #moment: Moment;
-  /** A series' samples may have to leave in another order than their records came, so each round is in log order. */
-  readonly #rounds: Map<number, Selection>[] = [];
-  readonly #orphans: number[] = [];
-  /** Whether a series waits for time to pass. */
+  /** Whether a target waits for time to pass. */
   isWaiting = false;
-  /** The oldest last sample among the waiting series that the watermark waits for, Unix ms. */
+  /** The oldest last sample among the waiting targets that the watermark waits for, Unix ms. */
   waitingFromMs = Infinity;
-  /** What waits although the pace of its series does not announce it. */
+  /** What waits although the pace of its series may not announce it. */
   readonly held = { ...NOTHING_HELD };
-  /** The earliest time that a replica had reached with an emitted sample, Unix ms. */
-  seenFromMs = Infinity;
-  /** Whether a series has changed its source or has ended. */
-  hasSwitched = false;
+  /** The number of series that each standby supplies. */
+  readonly filled = new Map<string, number>();
+  readonly #moment: Moment;
+  readonly #emission: Emission;
+  readonly #counters = new Map<number, readonly boolean[]>();
 
   constructor(moment: Moment) {
     this.#moment = moment;
+    this.#emission = new Emission(moment);
   }
 
-  /** @param marksOrphans whether series without a replica get their stale markers now */
-  async run(marksOrphans: boolean): Promise<void> {
-    const { view, situation, options, stream } = this.#moment;
-    for (const row of view.open) {
-      this.#decide(row, marksOrphans);
-      if (!view.isOpen(row, situation)) view.open.delete(row);
+  async run(targets: OpenTargets): Promise<void> {
+    const { view, options, stream } = this.#moment;
+    for (const open of targets.all.values()) {
+      const writer = new TargetWriter(this.#moment, this.#emission, open);
+      const one = { open, writer, copies: open.copies(view.situation), refused: new Map<string, number>(), leftOut: 0 };
+      const isWaiting = await this.#decide(one);
+      this.#flush(one, isWaiting);
+      if (!this.#remainsOpen(one, isWaiting)) targets.all.delete(open.key);
     }
     options.state.watermark.noteHeld(keyText(stream.key), this.held.sampleMs, this.held.markerMs);
-    for (const round of this.#rounds) await this.#emit(round);
-    if (this.#orphans.length > 0) await markOrphans(this.#moment, this.#orphans);
+    await this.#emission.write();
   }
 
-  #decide(row: number, marksOrphans: boolean): void {
-    const { view, situation, elected } = this.#moment;
-    let series = view.seriesOf(row, situation);
-    const wasCurrent = series.isCurrent;
-    let copies = view.copiesOf(row, series, situation);
-    let next = nextSample(series, copies, situation);
-    let round = 0;
-    for (let previous: Candidate['sample'] | undefined; typeof next === 'object';) {
-      const { sample } = next;
-      const { record, position, timestampMs, value, isStale } = sample;
-      if (previous !== undefined && wasSentBefore(sample, previous)) round++;
-      this.#select(round, record, position, !wasCurrent && record.replica === elected.replica);
-      if (noteChoice(this.#moment, series, copies, next)) this.hasSwitched = true;
-      if (isStale) this.#countReleased();
-      view.table.setSource(view.sources.idOf(elected.epoch, record.replica), this.#seenMs(record));
-      view.table.record(row, timestampMs, value, isStale);
-      for (const copy of copies)
-        while ((copy.samples[copy.newerFrom]?.timestampMs ?? Infinity) <= timestampMs) copy.newerFrom++;
-      series = view.seriesOf(row, situation);
-      // A sample that a wrong clock stamped after the marker must not bring the series back.
-      if (isStale) copies = view.copiesOf(row, series, situation);
-      next = nextSample(series, copies, situation);
-      previous = sample;
-    }
-    this.#hold(series, copies, next === 'wait');
-    view.spares.trim(row, -Infinity);
-    if (marksOrphans && isOrphan(series, copies, situation)) {
-      this.#orphans.push(row);
-      this.hasSwitched = true;
-    } else if (next === 'wait' || (copies.length === 0 && mayBeOrphan(series, situation)))
-      this.#wait(series, next === 'wait');
-  }
-
-  #wait({ isLive, hasEnded, lastMs, seenMs, intervalMs }: Series, isTimed: boolean): void {
-    this.isWaiting ||= isTimed;
-    if (!isLive || hasEnded || !(intervalMs <= WAITED_FOR_MS) || seenMs - lastMs > WAITED_FOR_MS) return;
-    this.waitingFromMs = Math.min(this.waitingFromMs, lastMs);
-  }
-
-  #hold(series: Series, copies: readonly Copy[], isTimed: boolean): void {
-    const { isLive, hasEnded, lastMs, intervalMs } = series;
-    const isRunning = isLive && !hasEnded;
-    for (const { samples, newerFrom } of copies) {
-      // Another replica's marker may follow a sample at any distance.
-      const first = samples.find(({ isStale }, at) => at >= newerFrom && isStale === isRunning);
-      if (first === undefined || (isRunning && first.timestampMs >= lastMs + intervalMs / 2)) continue;
-      if (!isRunning && !isTimed && !this.#mayStart(series, first, samples)) continue;
-      const kind = isRunning ? 'markerMs' : 'sampleMs';
-      this.held[kind] = Math.min(this.held[kind], first.timestampMs);
+  /** Takes scrape after scrape. Returns whether the target then waits for time to pass. */
+  async #decide(one: Case): Promise<boolean> {
+    for (;;) {
+      const question = this.#ask(one);
+      const { target, situation } = question;
+      const next = nextScrape(question);
+      if (next === undefined && isOrphan(target, situation)) this.#endOrphan(one, target);
+      if (typeof next !== 'object') return next === 'wait';
+      const isMove = next.replica !== target.source && target.lastMs !== -Infinity;
+      if (!isMove) this.#take(one, next, target);
+      else if ((await this.#move(one, next, target)) === 'wait') return true;
+      // A scrape of which nothing could be emitted is not offered again.
+      one.refused.set(next.replica, Math.max(next.scrape.timeMs, one.refused.get(next.replica) ?? -Infinity));
     }
   }
 
-  /** Checks whether dedup may still start a series with this spare before the watermark passes it. */
-  #mayStart({ isLive }: Series, first: Spare, samples: readonly Spare[]): boolean {
-    const ageMs = this.#moment.situation.nowMs - first.record.arrivedMs;
-    // A standby's new series needs a second sample, and then the grace period.
-    return isLive ? ageMs <= WAITED_FOR_MS : ageMs + GRACE_MS <= WAITED_FOR_MS && samples.at(-1)?.isStale === false;
+  #ask({ open, copies, refused }: Case): Question {
+    const { view } = this.#moment;
+    const known = view.describe(open.key);
+    const target = known.intervalMs > 0 ? known : { ...known, intervalMs: shownIntervalMs(copies) };
+    return { target, copies, refused, situation: view.situation };
   }
 
-  #countReleased(): void {
-    const { transaction, options } = this.#moment;
-    transaction.afterCommit(() => options.metrics.fillMarkers.inc({ verdict: 'released' }));
-  }
-
-  #select(round: number, record: SpareRecord, position: number, isCaughtUp: boolean): void {
-    const selections = (this.#rounds[round] ??= new Map());
-    const key = 2 * record.offset + Number(!isCaughtUp);
-    const selection = selections.get(key);
-    if (selection === undefined) selections.set(key, { record, positions: [position], isCaughtUp });
-    else selection.positions.push(position);
-  }
-
-  #seenMs({ replica, arrivedMs }: SpareRecord): number {
-    const progress = this.#moment.situation.replicas.find((other) => other.replica === replica);
-    return Math.min(progress?.reachedMs ?? arrivedMs, arrivedMs);
-  }
-
-  async #emit(round: ReadonlyMap<number, Selection>): Promise<void> {
-    const { reader, stream } = this.#moment;
-    const selections = [...round].sort(([a], [b]) => a - b).map(([, selection]) => selection);
-    const offsets = selections.map(({ record }) => record.offset);
-    let at = 0;
-    for await (const entry of reader.fetch(stream, offsets)) {
-      const selection = selections[at++];
-      if (selection === undefined || entry === undefined || !this.#write(entry, selection)) this.#countLost();
+  #take({ writer, copies, refused }: Case, { replica, scrape, reason }: Choice, target: Target): void {
+    const isSource = replica === target.source;
+    let untilMs = scrape.timeMs;
+    // Nothing is preferred to the elected replica's scrapes, so all that fit are taken at once.
+    if (replica === this.#moment.elected.replica && scrape.kind === 'data') {
+      for (const { timeMs, kind } of copies.get(replica) ?? []) {
+        if (kind === 'data' && timeMs > untilMs && timeMs <= untilMs + HOLE_INTERVALS * target.intervalMs)
+          untilMs = timeMs;
+      }
     }
+    const afterMs = isSource ? -Infinity : (refused.get(replica) ?? -Infinity);
+    const fromMs = isSource ? target.lastMs + 1 : scrape.timeMs;
+    writer.take({ ...CHOSEN, replica, reason, fromMs, untilMs, afterMs, intervalMs: target.intervalMs });
   }
 
-  #write(entry: ReplicaRecord, { record: spare, positions, isCaughtUp }: Selection): boolean {
-    const { options, reader, transaction, elected, offset } = this.#moment;
-    const { record, headers } = entry;
-    const body = new BodyRewriter(options.settings).rewrite({
-      protocol: headers.protocol,
-      value: record.value ?? new Uint8Array(),
-      replicaLabel: reader.replicaLabelOf(entry),
-      series: new SampleIndexFilter(
-        true,
-        positions.toSorted((a, b) => a - b),
-      ),
-      onlyKept: true,
+  /** Moves a target to another replica, unless the two copies speak against that. */
+  async #move(one: Case, choice: Choice, target: Target): Promise<'wait' | undefined> {
+    const { view, elected } = this.#moment;
+    const { open, writer, copies, refused } = one;
+    const { replica, scrape, reason } = choice;
+    const emitted = view.targets.open(open.key);
+    const isJustEnded = (row: number): boolean => !target.isRunning && view.table.lastMs(row) === target.lastMs;
+    const rows = view.targets.rowsOf(emitted).filter((row) => !view.table.hasEnded(row) || isJustEnded(row));
+    const comparison = new Comparison({ view, target, choice, rows, pieces: open.pieces });
+    const last = copies.get(target.source)?.find(({ timeMs }) => timeMs === target.lastMs);
+    const hadTime = view.situation.nowMs >= Math.max(scrape.arrivedMs, last?.arrivedMs ?? 0) + GRACE_MS;
+    if (!hadTime && !comparison.isWhole) return 'wait';
+    await this.#learnCounters(comparison.offsets);
+    const verdict = scrape.kind === 'end' ? 'same' : comparison.verdict((offset) => this.#counters.get(offset));
+    if (verdict === 'differs' && replica !== elected.replica) refused.set(replica, Infinity);
+    if (verdict === 'behind') one.leftOut += scrape.samples;
+    if (verdict === 'behind' || refused.get(replica) === Infinity) return undefined;
+    const { epoch } = emitted;
+    const lacking = comparison.lacking();
+    const afterMs = refused.get(replica) ?? -Infinity;
+    const { timeMs } = scrape;
+    writer.take({
+      ...CHOSEN,
+      replica,
+      reason,
+      fromMs: timeMs,
+      untilMs: timeMs,
+      afterMs,
+      intervalMs: target.intervalMs,
     });
-    if (!body.ok) return false;
-    const { epoch } = elected;
-    const emitted = { headers, epoch, seenMs: this.#seenMs(spare), fill: isCaughtUp ? undefined : offset };
-    this.seenFromMs = Math.min(this.seenFromMs, emitted.seenMs);
-    for (const part of body.parts) writeDeduped(options, transaction, record, { ...emitted, part });
-    const samples = body.keptSamples;
-    if (isCaughtUp)
-      transaction.tally.count(tallyKeyOf(record, headers, epoch), { emitted: samples, caughtUp: samples });
-    else transaction.tally.count(tallyKeyOf(record, headers), { emitted: samples, filled: samples });
-    return true;
+    if (emitted.source !== replica && scrape.kind !== 'end') return undefined;
+    writer.end(lacking, timeMs, writer.originOf({ replica, arrivedMs: scrape.arrivedMs }), 'lacking');
+    const widestSeamMs = target.isRunning && scrape.kind === 'data' ? timeMs - target.lastMs : 0;
+    this.#count(choice, epoch, { widestSeamMs, held: one.leftOut });
+    one.leftOut = 0;
+    this.#countMove(one, choice, target);
+    return undefined;
   }
 
-  #countLost(): void {
-    const { transaction, options, stream } = this.#moment;
+  /** Emits the source's samples of scrapes that have passed: those of a slower queue, and those that had to wait. */
+  #flush(one: Case, isHeld: boolean): void {
+    const { writer, copies } = one;
+    const { lastMs, source: replica, intervalMs } = this.#ask(one).target;
+    const scrapes = copies.get(replica);
+    if (scrapes === undefined) return;
+    const arrivedMs = scrapes.find(({ timeMs }) => timeMs === lastMs)?.arrivedMs ?? Infinity;
+    const arrivedFromMs = arrivedMs - (intervalMs || 0) / 2;
+    writer.take({
+      replica,
+      reason: 'stays',
+      fromMs: lastMs,
+      untilMs: lastMs,
+      afterMs: -Infinity,
+      arrivedFromMs,
+      intervalMs,
+      isHeld,
+    });
+  }
+
+  #endOrphan({ open, writer }: Case, { lastMs, intervalMs }: Target): void {
+    const { view, elected } = this.#moment;
+    const target = view.targets.open(open.key);
+    const series = new Map<number, Piece>();
+    for (const piece of open.pieces) {
+      for (let at = 0; at < piece.length; at++) {
+        const row = view.table.find(piece.high(at), piece.low(at));
+        if (view.isSeriesRunning(target, row) && view.table.lastMs(row) >= lastMs - GRACE_MS) series.set(row, piece);
+      }
+    }
+    writer.end(series, Math.round(lastMs + intervalMs), { ...elected, seenMs: target.seenMs + intervalMs }, 'orphan');
+  }
+
+  /** Notes what the watermark has to know of a target. Returns false if deciding on it again would change nothing. */
+  #remainsOpen(one: Case, isTimed: boolean): boolean {
+    const { view, elected } = this.#moment;
+    const { target, copies, situation } = this.#ask(one);
+    const { lastMs, seenMs, intervalMs, isRunning, source } = target;
+    const emitted = view.live(one.open.key);
+    const isFilled = isRunning && source !== elected.replica;
+    if (isFilled && emitted?.epoch === elected.epoch) {
+      this.filled.set(source, (this.filled.get(source) ?? 0) + target.series);
+    }
+    const isWaiting = isTimed || one.writer.waitingFromMs !== Infinity;
+    this.isWaiting ||= isWaiting;
+    const isWaitedFor = isRunning && intervalMs <= WAITED_FOR_MS && seenMs - lastMs <= WAITED_FOR_MS;
+    if (isWaitedFor && (isWaiting || mayBeOrphan(target, situation))) {
+      const fromMs = Math.max(lastMs - 2 * WAITED_FOR_MS, Math.min(lastMs, one.writer.waitingFromMs));
+      this.waitingFromMs = Math.min(this.waitingFromMs, fromMs);
+    }
+    const isOverdue = emitted !== undefined && view.isOverdue(emitted);
+    let hasOffers = false;
+    for (const [replica, scrapes] of copies) {
+      const first = scrapes.find(({ timeMs, kind }) => timeMs > lastMs && (isRunning || kind !== 'end'));
+      if (first === undefined || (isRunning && !isOverdue && !isWaiting && replica !== source)) continue;
+      hasOffers = true;
+      if (!isWaiting && (isRunning || situation.nowMs > first.arrivedMs + WAITED_FOR_MS - GRACE_MS)) continue;
+      const kind = first.kind === 'end' ? 'markerMs' : 'sampleMs';
+      if (!isRunning || first.timeMs < lastMs + intervalMs / 2)
+        this.held[kind] = Math.min(this.held[kind], first.timeMs);
+    }
+    if (isWaiting || isFilled || hasOffers) return true;
+    if (emitted !== undefined) emitted.isGivenUp = isOverdue;
+    return false;
+  }
+
+  async #learnCounters(offsets: readonly number[]): Promise<void> {
+    const { reader, stream } = this.#moment;
+    const unknown = offsets.filter((offset) => !this.#counters.has(offset));
+    for await (const entry of reader.fetch(stream, unknown)) {
+      if (entry !== undefined) this.#counters.set(entry.record.offset, reader.countersOf(entry));
+    }
+  }
+
+  /** @param epoch that of the target's last scrape */
+  #count({ replica, scrape }: Choice, epoch: number, count: TallyCount): void {
+    const { transaction, stream, elected } = this.#moment;
+    const { tenant, cluster } = stream.name;
+    const seam = epoch === elected.epoch ? undefined : elected.epoch;
+    transaction.tally.count({ tenant, pair: { cluster, replica }, timestampMs: scrape.arrivedMs, epoch: seam }, count);
+  }
+
+  #countMove({ copies }: Case, { reason, scrape }: Choice, { source, lastMs }: Target): void {
+    const { transaction, options } = this.#moment;
+    const passed = copies.get(source)?.find(({ timeMs }) => timeMs > lastMs);
+    const suppressed = passed?.kind === 'end' && scrape.kind !== 'end' ? passed.samples : 0;
     transaction.afterCommit(() => {
-      options.metrics.fillForgotten.inc();
-      options.logger.warn({ ...stream.name }, 'cannot fill a hole: the record with its samples can no longer be read');
+      options.metrics.moves.inc({ reason });
+      if (suppressed > 0) options.metrics.fillMarkers.inc({ verdict: 'suppressed' }, suppressed);
     });
   }
 }

@@ -1,101 +1,143 @@
 import { HOLE_INTERVALS } from '@tandem/prometheus/series';
+import type { TargetRuns } from '@tandem/remote-write';
 
 import type { BodySamples } from '../output/body-samples.ts';
+import { type EmittedTarget, scrapeTimeMs } from '../output/emitted-targets.ts';
 import type { HoldReason, SampleGate } from '../output/repeat-tracker.ts';
-import { keyText, type ReplicaRecord } from '../replica-record.ts';
-import { type Moment, noteChoice } from './moment.ts';
-import { nextSample } from './next-sample.ts';
-import { reachMs, type Series, type SpareRecord } from './series.ts';
-import { spareRecordOf } from './spare-reader.ts';
-import { UP } from './spare-samples.ts';
+import { NOTHING_HELD } from '../output/watermark.ts';
+import type { OpenTargets } from './open-targets.ts';
+import type { Candidate, OutputView } from './output-view.ts';
+import { reachMs } from './situation.ts';
 
-/** A sample this many intervals after the last one waits for the next second, so that a backlog is not judged sample by sample. */
-const FAR_INTERVALS = 32;
+/** How far the samples of one target in a body may pass. */
+interface Pass {
+  readonly key: number;
+  readonly target: EmittedTarget | undefined;
+  /** The time of the newest scrape that passes. */
+  untilMs: number;
+  isRunning: boolean;
+  /** Whether earlier samples wait, so that no newer scrape may pass. */
+  readonly isBlocked: boolean;
+  /** Whether any samples wait. */
+  isHeld: boolean;
+}
 
-/** Lets a sample of the elected replica pass on arrival if the merge would pick it next, and else keeps it as a spare. */
+/** Lets the elected replica's scrapes pass on arrival where they plainly continue their target, and holds the others. */
 export class ElectedGate implements SampleGate {
-  readonly #moment: Moment;
-  readonly #entry: ReplicaRecord;
-  readonly #record: SpareRecord;
-  readonly #cover: (fromMs: number) => Promise<void> | undefined;
-  readonly seesAll: boolean;
-  hasHeld = false;
-  hasSwitched = false;
+  /** The targets of which samples were held. */
+  readonly heldKeys = new Set<number>();
+  /** The oldest sample and marker among them that the pace of their series does not announce. */
+  readonly held = { ...NOTHING_HELD };
   heldMarkers = 0;
+  readonly #view: OutputView;
+  readonly #open: OpenTargets;
+  readonly #sent: Candidate['sent'];
+  readonly #epoch: number;
+  #passes: readonly Pass[] = [];
 
-  /** @param cover makes the spares complete from a log time on */
-  constructor(moment: Moment, entry: ReplicaRecord, cover: (fromMs: number) => Promise<void> | undefined) {
-    this.#moment = moment;
-    this.#entry = entry;
-    this.#record = spareRecordOf(entry);
-    this.#cover = cover;
-    // The table cannot tell an `up` of 0 from any other sample.
-    this.seesAll = moment.situation.fillsUp && entry.headers.downTargets.length > 0;
+  constructor(view: OutputView, open: OpenTargets, sent: Candidate['sent'], epoch: number) {
+    this.#view = view;
+    this.#open = open;
+    this.#sent = sent;
+    this.#epoch = epoch;
   }
 
-  prepare(row: number, samples: BodySamples, index: number): Promise<void> | undefined {
-    const { view, situation } = this.#moment;
-    if (samples.timestampMs(index) <= view.table.lastMs(row) || this.#passes(row, samples, index)) return undefined;
-    const series = view.seriesOf(row, situation);
-    return series.isLive || situation.fills ? this.#cover(reachMs(series, situation)) : undefined;
+  plan(samples: BodySamples, { keys, counts }: TargetRuns): void {
+    const byKey = new Map<number, Pass>();
+    let from = 0;
+    this.#passes = keys.map((key, run) => {
+      const pass = byKey.get(key) ?? this.#begin(key);
+      byKey.set(key, pass);
+      const to = Math.min(samples.length, from + (counts[run] ?? 0));
+      if (!pass.isBlocked) this.#advance(pass, samples, from, to);
+      from = to;
+      return pass;
+    });
   }
 
-  hold(row: number, samples: BodySamples, index: number): HoldReason | undefined {
-    const { view, situation, reader, options } = this.#moment;
-    const isNewer = samples.timestampMs(index) > view.table.lastMs(row);
-    if (isNewer ? this.#passes(row, samples, index) : view.table.source(row) === view.electedId) return undefined;
-    const before = view.seriesOf(row, situation);
-    if (!isNewer && before.source === situation.elected) return undefined;
-    if (isNewer && (view.spares.isFull || (!before.isLive && !view.spares.hasNewer(row)))) return undefined;
-    if (isNewer && this.#isPlainSecond(row, before, samples, index)) return undefined;
-    if (!view.spares.isFull) view.spares.add(row, samples, index, this.#record);
-    if (isNewer) {
-      this.#learnKind(row);
-      if (this.#isNext(row, view.seriesOf(row, situation), samples, index)) return undefined;
-      view.open.add(row);
-      reader.keep(this.#entry);
-      this.hasHeld = true;
-      if (samples.isStale(index)) this.heldMarkers++;
-      else if (!before.isLive || before.hasEnded)
-        options.state.watermark.noteHeld(keyText(this.#entry.record.key), samples.timestampMs(index));
+  passesWhole(run: number, samples: BodySamples, from: number, to: number): boolean {
+    const pass = this.#passes[run];
+    if (pass === undefined) return true;
+    for (let position = from; position < to; position++) {
+      const timestampMs = samples.timestampMs(position);
+      if (timestampMs <= pass.untilMs) continue;
+      pass.isHeld ||= scrapeTimeMs(timestampMs, this.#sent.receivedAtMs) > pass.untilMs;
+      return false;
     }
-    return before.isCurrent ? 'fill' : 'seam';
+    return !pass.isHeld;
   }
 
-  /** Checks whether a newer sample passes whatever the other replicas have. */
-  #passes(row: number, samples: BodySamples, index: number): boolean {
-    const { view, situation } = this.#moment;
-    const { table } = view;
-    if (table.source(row) !== view.electedId) return false;
-    if (!situation.fills) return true;
-    if (!this.seesAll || samples.isStale(index) || table.hasEnded(row)) return false;
-    if (!(samples.timestampMs(index) - table.lastMs(row) <= HOLE_INTERVALS * table.intervalMs(row))) return false;
-    if (samples.value(index) !== 0) return true;
-    this.#learnKind(row);
-    return view.spares.kind(row) !== UP;
+  hold(run: number, row: number, samples: BodySamples, position: number): HoldReason | undefined {
+    const view = this.#view;
+    const pass = this.#passes[run];
+    if (pass === undefined) return undefined;
+    const { key, target, untilMs, isHeld } = pass;
+    const reason = target === undefined || target.epoch === this.#epoch ? 'fill' : 'seam';
+    const sent = this.#sent;
+    const timestampMs = samples.timestampMs(position);
+    if (timestampMs <= view.table.lastMs(row)) return view.sourceOf(row) === sent.replica ? undefined : reason;
+    const isStale = samples.isStale(position);
+    const isDue = scrapeTimeMs(timestampMs, sent.receivedAtMs) <= untilMs;
+    const verdict = isDue ? view.admit(target, { sent, row, timestampMs, isStale }, isHeld, NaN) : 'wait';
+    if (verdict === 'emit') return undefined;
+    if (isStale) this.heldMarkers++;
+    if (verdict === 'drop') return reason;
+    this.heldKeys.add(key);
+    if (isStale) this.held.markerMs = Math.min(this.held.markerMs, timestampMs);
+    else if (!view.isSeriesRunning(target, row)) this.held.sampleMs = Math.min(this.held.sampleMs, timestampMs);
+    return reason;
   }
 
-  /** Every series has a second sample, so the usual case does not go through the rule: no replica shows an interval. */
-  #isPlainSecond(row: number, series: Series, samples: BodySamples, index: number): boolean {
-    const { view, situation } = this.#moment;
-    const isSecond = series.isLive && !series.hasEnded && !series.hasJustSwitched && Number.isNaN(series.intervalMs);
-    if (!isSecond || view.table.source(row) !== view.electedId || this.seesAll || samples.isStale(index)) return false;
-    return !view.spares.hasSeveral(row) && !view.spares.hasNewer(row, situation.elected);
+  #begin(key: number): Pass {
+    const view = this.#view;
+    const target = view.live(key);
+    const isRunning = target !== undefined && view.isRunning(key, target);
+    const lastMs = target?.lastMs ?? -Infinity;
+    const isOwn = target === undefined || target.source === this.#sent.replica;
+    if (this.#open.isFull || (isOwn && !view.situation.fills && !this.#sent.isUnordered)) {
+      return { key, target, isRunning, untilMs: Infinity, isBlocked: true, isHeld: false };
+    }
+    const isBlocked = !isOwn || (target !== undefined && !isRunning) || this.#hasOffers(key, lastMs, isRunning);
+    return { key, target, isRunning, untilMs: isOwn ? lastMs : -Infinity, isBlocked, isHeld: isBlocked };
   }
 
-  #isNext(row: number, series: Series, samples: BodySamples, index: number): boolean {
-    const { view, situation } = this.#moment;
-    const isContinued = series.isLive && !series.hasEnded;
-    if (isContinued && samples.timestampMs(index) - series.lastMs > FAR_INTERVALS * series.intervalMs) return false;
-    const copies = view.copiesOf(row, series, situation);
-    const next = nextSample(series, copies, situation);
-    if (typeof next !== 'object' || next.sample.record !== this.#record || next.sample.position !== index) return false;
-    if (noteChoice(this.#moment, series, copies, next)) this.hasSwitched = true;
-    return true;
+  /** Checks whether the elected replica has scrapes that wait, or a standby has some that would start the target. */
+  #hasOffers(key: number, lastMs: number, isRunning: boolean): boolean {
+    const open = this.#open.all.get(key);
+    if (open === undefined) return false;
+    const { situation } = this.#view;
+    open.trim(reachMs(this.#view.describe(key), situation));
+    return [...open.copies(situation)].some(([replica, scrapes]) =>
+      scrapes.some(
+        ({ timeMs, kind }) => timeMs > lastMs && (isRunning ? replica === situation.elected : kind !== 'end'),
+      ),
+    );
   }
 
-  #learnKind(row: number): void {
-    const { view, reader } = this.#moment;
-    if (view.spares.kind(row) === 0) reader.learnKinds(this.#entry, view);
+  /** Follows the scrapes for as long as each has data and leaves no hole. Their stale markers then pass too. */
+  #advance(pass: Pass, samples: BodySamples, from: number, to: number): void {
+    const { key, target } = pass;
+    for (let position = from; position < to; position++) {
+      const timestampMs = samples.timestampMs(position);
+      if (timestampMs <= pass.untilMs || samples.isStale(position)) continue;
+      const timeMs = scrapeTimeMs(timestampMs, this.#sent.receivedAtMs);
+      const isData = timeMs === timestampMs && (samples.value(position) !== 0 || !this.#view.isZeroPoor(key));
+      if (timeMs <= pass.untilMs || (pass.isRunning && !isData)) continue;
+      if (pass.isRunning && target !== undefined) {
+        const row = this.#view.table.find(samples.high(position), samples.low(position));
+        if (!(timeMs - pass.untilMs <= this.#widestStepMs(target, row))) continue;
+      }
+      pass.untilMs = timeMs;
+      pass.isRunning = isData;
+    }
+  }
+
+  /** Returns the distance after which a series has a hole. Only the first two scrapes pass without a known interval. */
+  #widestStepMs(target: EmittedTarget, row: number): number {
+    const { table, targets } = this.#view;
+    const isKnown = targets.isMember(target, row);
+    const intervalMs = (isKnown && table.intervalMs(row)) || targets.shapeOf(target).intervalMs;
+    const isYoung = !isKnown || table.oldestMs(row) === table.lastMs(row);
+    return HOLE_INTERVALS * intervalMs || (isYoung ? Infinity : 0);
   }
 }

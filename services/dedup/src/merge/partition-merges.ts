@@ -7,11 +7,11 @@ import type { Transaction } from '../output/transaction.ts';
 import type { WatermarkHold } from '../output/watermark.ts';
 import { keyText } from '../replica-record.ts';
 import { type FillChoices, type FillSettingsOf, fillSettingsResolver } from '../settings/output-settings.ts';
-import { GRACE_MS } from './series.ts';
-import { SpareReader } from './spare-reader.ts';
+import { SampleReader } from './sample-reader.ts';
+import { GRACE_MS } from './situation.ts';
 import { streamState } from './stored-merge.ts';
 import { type MergeOptions, type Position, StreamMerge } from './stream-merge.ts';
-import type { Stream, StreamOptions, StreamState } from './stream.ts';
+import { observeRecord, type Stream, type StreamOptions, type StreamState } from './stream.ts';
 
 interface PartitionMergesOptions extends StreamOptions {
   readonly filter: RecordFilter;
@@ -28,8 +28,6 @@ interface ElectionKind {
 
 /** Decisions are taken after the partition's first record in each second of log time. */
 const TICK_MS = 1000;
-/** Orphans are marked less often, because one scan of `deduped` finds the labels for all of them. */
-const ORPHAN_TICK_MS = 15_000;
 
 /** Holds the merges of a partition's streams and gives them their ticks. */
 export class PartitionMerges {
@@ -45,7 +43,7 @@ export class PartitionMerges {
     this.#streams = streams;
     this.#options = {
       ...options,
-      spareReader: new SpareReader(options),
+      sampleReader: new SampleReader(options),
       fillSettingsOf: (tenant, clusterId) => this.#fillSettingsOf()(tenant, clusterId),
       onFill: (state, step, transaction) => {
         options.store(state.stream.id, transaction);
@@ -85,7 +83,7 @@ export class PartitionMerges {
     this.#streams.delete(streamId);
   }
 
-  /** Applies an election to a stream, whose series then continue right after the current record. */
+  /** Applies an election to a stream, whose targets then continue right after the current record. */
   elect(merge: StreamMerge, elected: Source, { isSeam, hasBacklog = false }: ElectionKind): void {
     merge.follow(elected, hasBacklog);
     this.#elected.set(merge, isSeam);
@@ -93,10 +91,10 @@ export class PartitionMerges {
 
   /** Notes how far a record's replica has come. */
   observe(merge: StreamMerge, headers: SamplesHeaders, transaction: Transaction): void {
-    const { watch, elected } = merge.state;
+    const { watch } = merge.state;
     const isFurther = watch.size > 1 && !watch.has(headers.pair?.replica ?? '');
-    const overlooked = watch.observe(headers, this.#options.state.elections.nowMs, elected?.replica);
-    // The spares lack the earlier records of a replica that was over the limit.
+    const overlooked = observeRecord(merge.state, headers, this.#options.state.elections.nowMs);
+    // The merge lacks the earlier records of a replica that was over the limit.
     if (isFurther && headers.samples > 0) merge.reset();
     if (overlooked > 0) transaction.afterCommit(() => this.#options.metrics.fillReportsOverlooked.inc(overlooked));
   }
@@ -113,23 +111,19 @@ export class PartitionMerges {
   beforeRecord(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
     const position = this.positionOf(record, transaction);
     if (record.timestampMs - position.nowMs <= GRACE_MS) return undefined;
-    return tickAll(this.all, { ...position, nowMs: record.timestampMs }, false);
+    return tickAll(this.all, { ...position, nowMs: record.timestampMs });
   }
 
   /** Emits the waiting samples that are due after a record. `beforeMs` is the partition's clock before the record. */
   afterRecord(record: LogRecord, beforeMs: number, transaction: Transaction): Promise<void> | undefined {
     const { nowMs } = this.#options.state.elections;
-    const passes = (intervalMs: number): boolean => Math.floor(nowMs / intervalMs) > Math.floor(beforeMs / intervalMs);
-    if (!passes(TICK_MS) && this.#elected.size === 0) return undefined;
-    const due = passes(TICK_MS) ? this.all : [...this.#elected.keys()];
+    const isTick = Math.floor(nowMs / TICK_MS) > Math.floor(beforeMs / TICK_MS);
+    if (!isTick && this.#elected.size === 0) return undefined;
+    const due = isTick ? this.all : [...this.#elected.keys()];
     for (const [{ state }, isSeam] of this.#elected) if (isSeam) this.#reportSeam(state, record, transaction);
     this.#elected.clear();
-    this.#options.spareReader.evict(nowMs);
-    return tickAll(
-      due,
-      { transaction, nowMs, offset: record.offset, until: record.offset + 1 },
-      passes(ORPHAN_TICK_MS),
-    );
+    this.#options.sampleReader.evict(nowMs);
+    return tickAll(due, { transaction, nowMs, offset: record.offset, until: record.offset + 1 });
   }
 
   #reportSeam({ stream, elected }: StreamState, { offset }: LogRecord, transaction: Transaction): void {
@@ -162,15 +156,10 @@ export class PartitionMerges {
 
 const FILLED = 'series that the elected replica does not send are filled from a standby';
 
-function tickAll(
-  merges: readonly StreamMerge[],
-  position: Position,
-  marksOrphans: boolean,
-  from = 0,
-): Promise<void> | undefined {
+function tickAll(merges: readonly StreamMerge[], position: Position, from = 0): Promise<void> | undefined {
   for (let at = from; at < merges.length; at++) {
-    const ticking = merges[at]?.tick(position, marksOrphans);
-    if (ticking !== undefined) return ticking.then(() => tickAll(merges, position, marksOrphans, at + 1));
+    const ticking = merges[at]?.tick(position);
+    if (ticking !== undefined) return ticking.then(() => tickAll(merges, position, at + 1));
   }
   return undefined;
 }

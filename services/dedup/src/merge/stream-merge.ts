@@ -1,6 +1,6 @@
 import { clusterIdOf } from '@tandem/records';
+import type { TargetRuns } from '@tandem/remote-write';
 
-import { replicaStateOf } from '../election/cluster-state.ts';
 import type { RecordFilter } from '../output/record-filter.ts';
 import type { Source } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
@@ -9,21 +9,21 @@ import { keyText, type ReplicaRecord } from '../replica-record.ts';
 import type { FillSettingsOf } from '../settings/output-settings.ts';
 import { Decisions } from './decisions.ts';
 import { ElectedGate } from './elected-gate.ts';
-import type { Moment } from './moment.ts';
-import { SeriesView, type Survey } from './series-view.ts';
-import { adoptionReachMs, GRACE_MS, type Situation, startReachMs } from './series.ts';
-import { type SpareReader, spareRecordOf } from './spare-reader.ts';
-import { offsetAt, readStream, type StreamOptions, type StreamState } from './stream.ts';
+import { OpenTargets } from './open-targets.ts';
+import { OutputView } from './output-view.ts';
+import type { SampleReader } from './sample-reader.ts';
+import { GRACE_MS, NEW_TARGET, reachMs, situationOf } from './situation.ts';
+import type { StreamOptions, StreamState } from './stream.ts';
 
 export interface MergeOptions extends StreamOptions {
   readonly filter: RecordFilter;
-  readonly spareReader: SpareReader;
+  readonly sampleReader: SampleReader;
   readonly fillSettingsOf: FillSettingsOf;
   /** Reports a fill that has opened, changed or closed. */
   readonly onFill: (state: StreamState, step: 'open' | 'extend' | 'close', transaction: Transaction) => void;
 }
 
-/** A position in the partition: the spares hold the records before `until`. */
+/** A position in the partition: the merge has been given the records before `until`. */
 export interface Position {
   readonly transaction: Transaction;
   /** The partition's clock, Unix ms. */
@@ -33,31 +33,24 @@ export interface Position {
   readonly until: number;
 }
 
-/** The standbys are no longer decoded once no series has needed them for as long as starting again would read back. */
-const READING_MS = 180_000;
-
 /**
- * Merges the replicas of one stream, series by series (SPEC.md, "Merge"). The output is defined as if every record were
- * decoded. Most of the time no series needs the standbys, so their records are skipped, and read again once one does.
+ * Merges the replicas of one stream, target by target (SPEC.md, "Merge"). The output is defined as if every target were
+ * decided at every tick. A target is open only while that could change anything.
  */
 export class StreamMerge {
   readonly state: StreamState;
-  readonly #options: MergeOptions;
-  readonly #key: string;
-  /** This is absent if the spares have to be rebuilt, as after a takeover. */
-  #view: SeriesView | undefined;
-  #generation = 0;
-  /** The spares are complete from this log time on, Unix ms. While it is `Infinity`, the standbys are not read. */
-  #coveredFromMs = Infinity;
-  #neededAtMs = -Infinity;
-  #surveyed: Pick<Survey, 'dueMs' | 'reachMs'> = { dueMs: -Infinity, reachMs: Infinity };
-  /** Whether records may wait in the log although the elected replica is alone, as after a shard's first barrier. */
-  #hasBacklog = false;
-  #isWaiting = false;
-  /** The oldest last sample among the series that wait for a standby, Unix ms, or `Infinity`. */
+  /** The oldest last sample among the targets that wait for a standby, Unix ms, or `Infinity`. */
   waitingFromMs = Infinity;
   /** Whether the log is being read again. */
   isReading = false;
+  readonly #options: MergeOptions;
+  readonly #key: string;
+  /** This is absent until the recent records have been read, as after a takeover, and while there is nothing to merge. */
+  #open: OpenTargets | undefined;
+  /** Whether the elected replica's records may wait in the log although it is alone, as after an election. */
+  #hasBacklog = false;
+  #isWaiting = false;
+  #surveyedAtMs = -Infinity;
 
   constructor(options: MergeOptions, state: StreamState) {
     this.#options = options;
@@ -66,12 +59,12 @@ export class StreamMerge {
   }
 
   get memoryBytes(): number {
-    return this.#view?.spares.memoryBytes ?? 0;
+    return this.#open?.memoryBytes ?? 0;
   }
 
-  /** Whether the standbys' records are being decoded. */
+  /** Whether any records of the standbys are being decoded. */
   get readsStandbys(): boolean {
-    return this.#coveredFromMs !== Infinity;
+    return (this.#open?.all.size ?? 0) > 0;
   }
 
   /** Applies an election, or with `undefined` a vacancy. */
@@ -79,23 +72,12 @@ export class StreamMerge {
     this.state.elected = elected;
     if (elected !== undefined) this.state.watch.expect(elected.replica);
     this.#hasBacklog = hasBacklog;
-    if (elected === undefined || hasBacklog || !this.#hasAllSpares(elected)) this.reset();
-    else {
-      this.#view?.follow(elected);
-      this.#expectSurvey(-Infinity);
-    }
-  }
-
-  /** Checks whether the spares already hold what an election would read again, as they do while series come and go. */
-  #hasAllSpares(elected: Source): boolean {
-    const situation = this.#situationAt(elected, this.#options.state.elections.nowMs);
-    return this.#isCurrent && situation.fills && this.#coveredFromMs <= startReachMs(situation);
+    this.reset();
   }
 
   /** Discards everything that depends on the elected replica, the other replicas or the settings. */
   reset(): void {
-    this.#view = undefined;
-    this.#coveredFromMs = Infinity;
+    this.#open = undefined;
     this.#isWaiting = false;
     this.waitingFromMs = Infinity;
   }
@@ -105,90 +87,128 @@ export class StreamMerge {
     const { elected, watch } = this.state;
     if (elected === undefined) return undefined;
     const { record, headers } = entry;
-    const { filter } = this.#options;
+    const { filter, sampleReader } = this.#options;
     const preparing = filter.prepare(record, headers) ?? this.#prepare(elected, position);
     if (preparing !== undefined) return preparing.then(() => this.accept(entry, position));
-    const moment = this.#momentAt(elected, position);
-    const gate = this.#merges
-      ? new ElectedGate(moment, entry, (fromMs) => this.#cover(moment, fromMs, position))
-      : undefined;
+    const runs = sampleReader.runsOf(entry);
+    const open = this.#open;
+    const sent = {
+      offset: record.offset,
+      replica: elected.replica,
+      arrivedMs: record.timestampMs,
+      receivedAtMs: headers.receivedAtMs,
+      isUnordered: headers.unordered === true,
+    };
+    const gate = open && new ElectedGate(this.#viewAt(elected, position), open, sent, elected.epoch);
     const seenMs = watch.reachedMs(elected.replica);
-    const context = { headers, epoch: elected.epoch, gate, ...(seenMs === -Infinity ? {} : { seenMs }) };
+    const context = { headers, runs, epoch: elected.epoch, gate, ...(seenMs === -Infinity ? {} : { seenMs }) };
     const passing = filter.pass(record, position.transaction, context);
-    if (passing !== undefined) return passing.then(() => this.#accepted(gate, seenMs, position));
-    this.#accepted(gate, seenMs, position);
-    return undefined;
+    const after = (): Promise<void> | undefined => this.#accepted(entry, runs, gate, position);
+    return passing === undefined ? after() : passing.then(after);
   }
 
-  #accepted(gate: ElectedGate | undefined, seenMs: number, { transaction }: Position): void {
-    if (gate === undefined) return;
-    const { hasHeld, hasSwitched, heldMarkers } = gate;
-    this.#isWaiting ||= hasHeld;
-    this.#expectSurvey(hasSwitched ? -Infinity : seenMs + GRACE_MS);
+  #accepted(
+    entry: ReplicaRecord,
+    runs: TargetRuns,
+    gate: ElectedGate | undefined,
+    position: Position,
+  ): Promise<void> | undefined {
+    const { state, metrics } = this.#options;
+    if (gate === undefined) return this.#add(entry, runs, [], position);
+    const { heldKeys, heldMarkers, held } = gate;
     if (heldMarkers > 0)
-      transaction.afterCommit(() => this.#options.metrics.fillMarkers.inc({ verdict: 'held' }, heldMarkers));
+      position.transaction.afterCommit(() => metrics.fillMarkers.inc({ verdict: 'held' }, heldMarkers));
+    if (heldKeys.size > 0) state.watermark.noteHeld(this.#key, held.sampleMs, held.markerMs);
+    return this.#add(entry, runs, [...heldKeys], position);
   }
 
   /** Processes a record of a standby. Returns a promise only if it has to read the log. */
   keep(entry: ReplicaRecord, position: Position): Promise<void> | undefined {
     const { elected } = this.state;
     this.#options.state.index.touch(this.#key, entry.record.timestampMs);
-    // Spares that are about to be rebuilt will have this record too.
-    if (elected === undefined || !this.#isCurrent || !this.#merges || entry.headers.samples === 0) return undefined;
-    if (!this.readsStandbys && !spareRecordOf(entry).isSpotChecked) return undefined;
-    const { view, situation } = this.#momentAt(elected, position);
-    if (!situation.fills) return undefined;
-    const unknownMs = this.#options.spareReader.collect(entry, view, situation, !this.readsStandbys);
-    this.#isWaiting ||= view.open.size > 0;
-    return unknownMs === Infinity ? undefined : this.#options.filter.lookBack(this.#key, unknownMs);
+    // A merge that has yet to read the recent records will find this one too.
+    if (elected === undefined || this.#open === undefined) return undefined;
+    const view = this.#viewAt(elected, position);
+    if (!view.situation.fills) return undefined;
+    const runs = this.#options.sampleReader.runsOf(entry);
+    const isNeeded = (key: number): boolean => {
+      const target = view.live(key);
+      return target?.source !== elected.replica || target.isGivenUp || !view.isRunning(key, target);
+    };
+    return this.#add(entry, runs, runs.keys.filter(isNeeded), position);
+  }
+
+  /** Remembers a record, and opens some of its targets. */
+  #add(entry: ReplicaRecord, runs: TargetRuns, keys: readonly number[], position: Position): Promise<void> | undefined {
+    const { elected } = this.state;
+    const open = this.#open;
+    if (elected === undefined || open === undefined || runs.keys.length === 0) return undefined;
+    const closed = keys.filter((key) => !open.all.has(key));
+    if (closed.length === 0) {
+      open.add(entry, runs);
+      this.#isWaiting ||= keys.length > 0;
+      return undefined;
+    }
+    const view = this.#viewAt(elected, position);
+    const known = closed.filter((key) => view.live(key) !== undefined);
+    for (const key of closed) if (view.live(key) === undefined) open.openEmpty(key);
+    open.add(entry, runs);
+    this.#isWaiting = true;
+    this.#options.sampleReader.keep(entry);
+    return known.length === 0 ? undefined : this.#read(open, view, known, position.offset + 1);
   }
 
   /** Takes the decisions that are due. Returns a promise only if there may be any. */
-  tick(position: Position, marksOrphans: boolean): Promise<void> | undefined {
+  tick(position: Position): Promise<void> | undefined {
     const { elected } = this.state;
-    if (elected === undefined) {
-      this.#reportFill(undefined, position);
-      this.#options.state.watermark.setHeld(this.#key, NOTHING_HELD);
-      return undefined;
+    if (elected !== undefined) {
+      const preparing = this.#prepare(elected, position) ?? this.#openDue(elected, position);
+      if (preparing !== undefined) return preparing.then(() => this.tick(position));
+      this.#survey(elected, position);
+      if (this.#open !== undefined && this.#open.all.size > 0) return this.#decide(elected, this.#open, position);
     }
-    const preparing = this.#prepare(elected, position);
-    if (preparing !== undefined) return preparing.then(() => this.tick(position, marksOrphans));
-    const moment = this.#momentAt(elected, position);
-    const { view, situation } = moment;
-    if (situation.clockMs > this.#surveyed.dueMs) this.#survey(moment, position, false);
-    const covering = this.#merges ? this.#cover(moment, this.#neededFromMs(moment), position) : undefined;
-    if (covering !== undefined) return covering.then(() => this.tick(position, marksOrphans));
-    if (this.readsStandbys && position.nowMs > this.#neededAtMs + READING_MS) this.#stopReading(view);
-    this.#isWaiting = false;
-    this.waitingFromMs = Infinity;
-    if (view.open.size > 0) return this.#decide(moment, position, marksOrphans);
-    this.#options.state.watermark.setHeld(this.#key, NOTHING_HELD);
+    this.#finish(undefined, position);
     return undefined;
   }
 
   /** Checks whether a decision may fall due without any further record. */
   awaitsTime(nowMs: number): boolean {
     const { elected, watch } = this.state;
-    if (elected === undefined || !this.#merges) return false;
-    if (this.#isWaiting || !this.#isCurrent) return true;
+    if (elected === undefined || !(this.#merges || this.#isWaiting)) return false;
+    if (this.#isWaiting || this.#open === undefined) return true;
     if (nowMs >= watch.heardAtMs + GRACE_MS) return false;
-    const situation = this.#situationAt(elected, nowMs);
-    const latestMs = situation.clockMs + watch.heardAtMs + GRACE_MS - nowMs;
-    if (this.#surveyed.dueMs >= latestMs) return false;
-    // The stored time is only a lower bound, and a needless record would wake every reader of the log.
-    const { dueMs, reachMs } = this.#view?.survey(situation, false) ?? this.#surveyed;
-    this.#surveyed = { dueMs, reachMs };
-    return dueMs < latestMs;
+    const view = this.#viewAt(elected, { nowMs });
+    const latestMs = view.situation.clockMs + watch.heardAtMs + GRACE_MS - nowMs;
+    // A needless record would wake every reader of the log.
+    return this.#overdue(view, latestMs).length > 0;
   }
 
-  async #decide(moment: Moment, position: Position, marksOrphans: boolean): Promise<void> {
-    const decisions = new Decisions(moment);
-    await decisions.run(marksOrphans);
-    this.#isWaiting = decisions.isWaiting;
-    this.waitingFromMs = decisions.waitingFromMs;
-    this.#options.state.watermark.setHeld(this.#key, decisions.held);
-    if (decisions.hasSwitched) this.#survey(moment, position, false);
-    else this.#expectSurvey(decisions.seenFromMs + GRACE_MS);
+  async #decide(elected: Source, open: OpenTargets, position: Position): Promise<void> {
+    const options = this.#options;
+    const { transaction, offset } = position;
+    const view = this.#viewAt(elected, position);
+    const { stream } = this.state;
+    const decisions = new Decisions({
+      options,
+      stream,
+      elected,
+      view,
+      reader: options.sampleReader,
+      transaction,
+      offset,
+    });
+    await decisions.run(open);
+    this.#finish(decisions, position);
+  }
+
+  #finish(decisions: Decisions | undefined, position: Position): void {
+    this.#isWaiting = decisions?.isWaiting ?? false;
+    this.waitingFromMs = decisions?.waitingFromMs ?? Infinity;
+    this.#options.state.watermark.setHeld(this.#key, decisions?.held ?? NOTHING_HELD);
+    this.#reportFill(decisions?.filled ?? [], position);
+    this.#open?.sweep(position.nowMs);
+    this.#hasBacklog = false;
+    if (!this.#merges && !this.#isWaiting) this.#open = undefined;
   }
 
   /** A window of 0 turns the merge off. */
@@ -196,107 +216,77 @@ export class StreamMerge {
     return this.state.watch.mayFillHoles && this.#options.state.activeSettings.current.seamWindowMs > 0;
   }
 
-  /** Rows are renumbered when the series index prunes or replaces a table. */
-  get #isCurrent(): boolean {
-    return this.#view !== undefined && this.#generation === this.#options.state.index.generation(this.#key);
-  }
-
+  /** Makes the series table cover the live targets and what is open. Returns a promise only if it has to read the log. */
   #prepare(elected: Source, position: Position): Promise<void> | undefined {
-    if (this.#isCurrent) return undefined;
-    const { index } = this.#options.state;
-    index.touch(this.#key, position.nowMs);
-    if (index.floorMs(this.#key) >= this.state.historyMs)
-      return this.#options.filter.lookBack(this.#key, this.state.historyMs);
-    this.reset();
-    this.#view = new SeriesView(index.table(this.#key), index.sources(this.#key), elected);
-    this.#generation = index.generation(this.#key);
-    const moment = this.#momentAt(elected, position);
-    const reachMs = this.#survey(moment, position, this.#merges);
-    return this.#merges || this.#hasBacklog ? this.#rebuild(moment, reachMs, position) : undefined;
+    const { state, filter } = this.#options;
+    state.index.touch(this.#key, position.nowMs);
+    const sinceMs = Math.min(this.state.historyMs, this.#open?.oldestMs ?? Infinity);
+    if (this.#open !== undefined) this.#open.oldestMs = Infinity;
+    if (state.index.floorMs(this.#key) >= sinceMs) return filter.lookBack(this.#key, sinceMs);
+    return this.#open === undefined && (this.#merges || this.#hasBacklog)
+      ? this.#rebuild(elected, position)
+      : undefined;
   }
 
-  /** Reads the spares of every live series, because any of them may have samples that wait. */
-  async #rebuild(moment: Moment, reachMs: number, { until }: Position): Promise<void> {
-    const { situation } = moment;
-    const fromMs = Math.min(reachMs, startReachMs(situation));
-    const unknownMs = await this.#read(moment, Math.min(fromMs, adoptionReachMs(situation)), fromMs, until);
-    this.#coveredFromMs = fromMs;
-    this.#surveyed = { dueMs: -Infinity, reachMs: Infinity };
-    if (unknownMs !== Infinity) await this.#options.filter.lookBack(this.#key, unknownMs);
-    else this.#hasBacklog = false;
-    // Until the next decisions, any of these records may have samples that wait.
-    if (moment.view.open.size > 0) this.#options.state.watermark.noteHeld(this.#key, Math.floor(fromMs));
-  }
-
-  /** Makes the spares complete from a log time on. Returns a promise only if it has to read the log. */
-  #cover(moment: Moment, fromMs: number, { until, nowMs }: Position): Promise<void> | undefined {
-    if (fromMs === Infinity) return undefined;
-    this.#neededAtMs = nowMs;
-    return fromMs >= this.#coveredFromMs ? undefined : this.#extend(moment, fromMs - GRACE_MS, until);
-  }
-
-  async #extend(moment: Moment, fromMs: number, until: number): Promise<void> {
-    const covered = this.readsStandbys ? await offsetAt(this.#options, this.#coveredFromMs) : until;
-    await this.#read(moment, fromMs, fromMs, Math.min(covered, until));
-    this.#coveredFromMs = fromMs;
-  }
-
-  /** Reads records from one log time on, and only spot-checks them before another. Returns what `collect` does. */
-  async #read(
-    { view, situation, stream }: Moment,
-    checkedFromMs: number,
-    fromMs: number,
-    until: number,
-  ): Promise<number> {
-    const { spareReader } = this.#options;
-    const usable = new Set([situation.elected, ...situation.replicas.map(({ replica }) => replica)]);
-    let unknownMs = Infinity;
+  /** Opens every recent target, because any of them may have samples that wait. */
+  async #rebuild(elected: Source, position: Position): Promise<void> {
+    const { sampleReader, state } = this.#options;
+    const view = this.#viewAt(elected, position);
+    const open = new OpenTargets(this.#options, this.state.stream, sampleReader, view.situation.fillsUp);
+    const keys = new Set([...view.targets.all.keys()].filter((key) => view.live(key) !== undefined));
     this.isReading = true;
-    const from = await offsetAt(this.#options, checkedFromMs);
-    for await (const entries of readStream(this.#options, stream, { from, until })) {
-      for (const entry of entries) {
-        const { replica, arrivedMs, isSpotChecked } = spareRecordOf(entry);
-        const onlyNew = arrivedMs < fromMs;
-        if (!usable.has(replica) || (onlyNew && (!isSpotChecked || replica === situation.elected))) continue;
-        unknownMs = Math.min(unknownMs, spareReader.collect(entry, view, situation, onlyNew));
-      }
+    for (const sent of await open.listedFrom(reachMs(NEW_TARGET, view.situation), position.until)) {
+      for (const key of sent.keys) keys.add(key);
     }
+    await this.#read(open, view, keys, position.until);
+    this.#open = open;
+    // Until the next decisions, any of these records may have samples that wait.
+    if (open.oldestMs !== Infinity) state.watermark.noteHeld(this.#key, open.oldestMs);
+  }
+
+  /** Opens the targets that have become overdue, and gives each open one the records within its reach. */
+  #openDue(elected: Source, position: Position): Promise<void> | undefined {
+    const open = this.#open;
+    if (open === undefined) return undefined;
+    const view = this.#viewAt(elected, position);
+    const { situation } = view;
+    const keys = this.#overdue(view, situation.clockMs).filter((key) => !open.all.has(key));
+    for (const target of open.all.values()) {
+      const fromMs = reachMs(view.describe(target.key), situation);
+      if (fromMs < target.fromMs) keys.push(target.key);
+      else target.trim(fromMs);
+    }
+    return keys.length === 0 ? undefined : this.#read(open, view, keys, position.until);
+  }
+
+  #overdue(view: OutputView, clockMs: number): number[] {
+    const keys: number[] = [];
+    if (!view.situation.fills) return keys;
+    for (const [key, target] of view.targets.all) {
+      const isWatched = target.hasData && !target.isGivenUp && target.seenMs > view.situation.liveSinceMs;
+      if (isWatched && view.isOverdue(target, clockMs)) keys.push(key);
+    }
+    return keys;
+  }
+
+  async #read(open: OpenTargets, view: OutputView, keys: Iterable<number>, until: number): Promise<void> {
+    this.isReading = true;
+    await open.open(new Map(Array.from(keys, (key) => [key, reachMs(view.describe(key), view.situation)])), until);
     this.isReading = false;
-    return unknownMs;
   }
 
-  #neededFromMs({ view, situation }: Moment): number {
-    let fromMs = this.#surveyed.reachMs;
-    if (situation.replicas.some(({ replica }) => replica !== situation.elected && situation.adoptsFrom(replica))) {
-      fromMs = Math.min(fromMs, adoptionReachMs(situation));
-    }
-    for (const row of view.open) fromMs = Math.min(fromMs, view.neededFromMs(row, situation));
-    return fromMs;
+  /** Notes how much of `deduped` a takeover has to read. A time that is out of date only makes it read more. */
+  #survey(elected: Source, position: Position): void {
+    if (position.nowMs < this.#surveyedAtMs + GRACE_MS && this.state.historyMs !== Infinity) return;
+    this.#surveyedAtMs = position.nowMs;
+    const { targets, situation } = this.#viewAt(elected, position);
+    this.state.historyMs = targets.historyMs(situation.liveSinceMs);
   }
 
-  /** Frees the spares, except those of new series, which a spot check may have found. */
-  #stopReading(view: SeriesView): void {
-    this.#coveredFromMs = Infinity;
-    view.keepOnlyOpen();
-  }
-
-  /** Returns the reach that the survey found. */
-  #survey(moment: Moment, position: Position, reachesAll: boolean): number {
-    const { dueMs, reachMs, historyMs, filled } = moment.view.survey(moment.situation, reachesAll);
-    this.#surveyed = { dueMs, reachMs };
-    this.state.historyMs = historyMs;
-    this.#reportFill(filled, position);
-    return reachMs;
-  }
-
-  #expectSurvey(dueMs: number): void {
-    if (dueMs < this.#surveyed.dueMs) this.#surveyed = { ...this.#surveyed, dueMs };
-  }
-
-  #reportFill(filled: Survey['filled'] | undefined, { transaction, offset, nowMs }: Position): void {
+  #reportFill(filled: Iterable<readonly [string, number]>, { transaction, offset, nowMs }: Position): void {
     const { state } = this;
     const before = state.fill;
-    const [most] = [...(filled ?? [])].sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1));
+    const [most] = [...filled].sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1));
     if (most === undefined) state.fill = undefined;
     else {
       const [standby, series] = most;
@@ -310,58 +300,12 @@ export class StreamMerge {
     }
   }
 
-  #momentAt(elected: Source, { transaction, offset, nowMs }: Position): Moment {
-    const options = this.#options;
-    const view = this.#view;
-    if (view === undefined) throw new Error('cannot merge a stream before it is prepared');
-    const situation = this.#situationAt(elected, nowMs);
-    return {
-      options,
-      stream: this.state.stream,
-      elected,
-      situation,
-      view,
-      reader: options.spareReader,
-      transaction,
-      offset,
-    };
-  }
-
-  #situationAt({ replica: elected }: Source, nowMs: number): Situation {
-    const { watch, stream } = this.state;
-    const { tenant, cluster } = stream.name;
+  #viewAt({ replica }: Source, { nowMs }: Pick<Position, 'nowMs'>): OutputView {
+    const { index, activeSettings } = this.#options.state;
+    const { tenant, cluster } = this.state.stream.name;
     const { enabled: fills, up } = this.#options.fillSettingsOf(tenant, clusterIdOf(tenant, cluster));
-    const windowMs = this.#options.state.activeSettings.current.seamWindowMs;
-    const replicas = watch.progress().filter(({ replica }) => fills || replica === elected);
-    let fastestMs = -Infinity;
-    let slowestMs = Infinity;
-    for (const { reachedMs, silentMs } of replicas) {
-      fastestMs = Math.max(fastestMs, reachedMs);
-      if (silentMs <= windowMs) slowestMs = Math.min(slowestMs, reachedMs);
-    }
-    const adopted = new Map<string, boolean>();
-    const adoptsFrom = (replica: string): boolean => {
-      let adopts = adopted.get(replica);
-      adopts ??= watch.reachedMs(elected) < fastestMs - GRACE_MS || watch.downOnlyFor(elected, replica).length > 0;
-      adopted.set(replica, adopts);
-      return adopts;
-    };
-    return {
-      nowMs,
-      elected,
-      replicas,
-      clockMs: fastestMs + Math.min(GRACE_MS, Math.max(0, nowMs - watch.heardAtMs)),
-      slowestMs: Math.min(slowestMs, fastestMs),
-      windowMs,
-      fills,
-      fillsUp: fills && up === 'any',
-      adoptsFrom,
-      sendsItsShare: (replica) => {
-        const clusterState = this.#options.state.elections.get(stream.id);
-        return (
-          clusterState?.kind !== 'elected' || (replicaStateOf(clusterState, replica)?.pulse.witnessDebt ?? 0) === 0
-        );
-      },
-    };
+    const settings = { windowMs: activeSettings.current.seamWindowMs, fills, fillsUp: fills && up === 'any' };
+    const situation = situationOf(this.state.watch, replica, settings, nowMs);
+    return new OutputView(index.targets(this.#key), index.sources(this.#key), situation);
   }
 }

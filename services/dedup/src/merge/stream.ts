@@ -44,6 +44,13 @@ export interface StreamState {
   fill: Fill | undefined;
 }
 
+/** Notes a record in a stream's state. Returns the number of its down reports that exceeded the limit. */
+export function observeRecord(state: StreamState, headers: SamplesHeaders, nowMs: number): number {
+  // Any of its samples may be the first of a series.
+  state.historyMs = Math.min(state.historyMs, headers.span?.minTimestampMs ?? Infinity);
+  return state.watch.observe(headers, nowMs, state.elected?.replica);
+}
+
 export interface StreamOptions extends OutputOptions {
   readonly reader: Pick<RecordReader, 'read' | 'offsetAt'>;
 }

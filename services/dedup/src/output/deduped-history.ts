@@ -14,6 +14,9 @@ import { type Clock, inTurn } from '@tandem/runtime/time';
 import { isFarAhead } from '../election/clock-ahead.ts';
 import { keyText } from '../replica-record.ts';
 import type { WatermarkSettings } from '../settings/output-settings.ts';
+import { BodySamples } from './body-samples.ts';
+import { runsOf } from './body-targets.ts';
+import { EmittedTargets } from './emitted-targets.ts';
 import { SeriesIndex } from './series-index.ts';
 import type { Sources } from './sources.ts';
 import { Watermark } from './watermark.ts';
@@ -69,6 +72,7 @@ export class DedupedHistory {
   readonly #options: HistoryOptions;
   /** The append time of the last known record, Unix ms. Windows are measured back from it. */
   #lastMs = 0;
+  readonly #samples = new BodySamples();
 
   constructor(options: HistoryOptions) {
     this.#options = options;
@@ -91,7 +95,7 @@ export class DedupedHistory {
     await this.#scan(from, end, (record, headers): undefined => {
       const key = keyText(record.key);
       index.touch(key, record.timestampMs);
-      this.#recall(record, headers, index.table(key), index.sources(key));
+      this.#recall(record, headers, index.targets(key), index.sources(key));
       this.noteAhead(record, headers, index, key);
       const timestampMs = headers.span?.maxTimestampMs;
       highTimestampMs = Math.max(highTimestampMs, timestampMs ?? -Infinity, headers.highTimestampMs ?? -Infinity);
@@ -105,12 +109,12 @@ export class DedupedHistory {
   /** Rebuilds the index of one key so that it covers samples from `sinceMs` on. */
   async lookBack(range: HistoryRange, index: SeriesIndex): Promise<void> {
     const { key } = range;
-    const table = new SeriesTable({ capacity: 0 });
+    const targets = new EmittedTargets(new SeriesTable({ capacity: 0 }));
     const floorMs = await this.forEach(range, (record, headers): undefined => {
-      this.#recall(record, headers, table, index.sources(key));
+      this.#recall(record, headers, targets, index.sources(key));
       this.noteAhead(record, headers, index, key);
     });
-    index.replace(key, table, floorMs);
+    index.replace(key, targets, floorMs);
   }
 
   /** Visits a key's records in order, including all with samples from `sinceMs` on. Returns the floor. */
@@ -192,12 +196,20 @@ export class DedupedHistory {
   }
 
   /** Adds a record's samples to a table, as they were recorded when it was written. */
-  #recall(record: HistoryRecord, headers: DedupedHeaders, table: SeriesTable, sources: Sources): void {
+  #recall(record: HistoryRecord, headers: DedupedHeaders, targets: EmittedTargets, sources: Sources): void {
+    const { table } = targets;
     const { epoch, pair, span, receivedAtMs, seenTimestampMs } = headers;
     // Earlier versions did not store how far the replica had come.
     const assumedMs = pair === undefined ? NaN : Math.min(span?.maxTimestampMs ?? NaN, receivedAtMs);
-    table.setSource(sources.idOf(epoch, pair?.replica), seenTimestampMs ?? assumedMs);
-    this.observe(record, headers, { advance: () => true, advanceAll: (samples) => table.recordAll(samples) });
+    const seenMs = seenTimestampMs ?? assumedMs;
+    const samples = this.#samples.clear();
+    this.observe(record, headers, samples);
+    table.setSource(sources.idOf(epoch, pair?.replica), seenMs);
+    table.recordAll(samples);
+    if (pair === undefined || epoch === undefined || samples.length === 0) return;
+    const runs = runsOf({ headers, value: record.value, replicaLabel: null }, this.#options.maxDecodedBytes);
+    const dropped = headers.outOfOrder === true ? Array.from({ length: samples.length }, (_, at) => at) : [];
+    targets.noteBody(samples, runs, { replica: pair.replica, epoch, seenMs }, receivedAtMs, dropped);
   }
 
   /** Feeds one record's samples to a tracker. */

@@ -1,5 +1,11 @@
 import type { LogRecord } from '@tandem/log';
-import { type DedupedHeaders, encodeDedupedHeaders, encodeWatermark, type SamplesHeaders } from '@tandem/records';
+import {
+  type DedupedHeaders,
+  encodeDedupedHeaders,
+  encodeWatermark,
+  type MergeReason,
+  type SamplesHeaders,
+} from '@tandem/records';
 import { encodingOf } from '@tandem/remote-write';
 
 import type { ElectionTable } from '../election/election-table.ts';
@@ -41,6 +47,8 @@ interface EmittedPart {
   readonly seenMs?: number | undefined;
   /** The offset at which it was decided, if the part fills a hole or has waited for that. */
   readonly fill?: number | undefined;
+  /** Why the merge has emitted it, unless it passed on arrival. */
+  readonly reason?: MergeReason;
   /** Whether the samples of the part are older than their series' last one. */
   readonly outOfOrder?: boolean;
 }
@@ -107,7 +115,7 @@ export function writeWatermark(
 }
 
 function buildHeaders({ partition, state }: OutputOptions, source: Source, passed: EmittedPart): OpenHeaders {
-  const { headers, epoch, part, outOfOrder, fill, seenMs } = passed;
+  const { headers, epoch, part, outOfOrder, fill, seenMs, reason } = passed;
   const { pair, shard } = headers;
   const { minTimestampMs, maxTimestampMs } = part;
   const output: OpenHeaders = {
@@ -127,6 +135,7 @@ function buildHeaders({ partition, state }: OutputOptions, source: Source, passe
   if (minTimestampMs !== undefined && maxTimestampMs !== undefined) output.span = { minTimestampMs, maxTimestampMs };
   if (state.highTimestampMs !== -Infinity) output.highTimestampMs = state.highTimestampMs;
   if (fill !== undefined) output.fill = fill;
+  if (reason !== undefined) output.reason = reason;
   if (seenMs !== undefined) output.seenTimestampMs = seenMs;
   if (state.watermark.currentMs !== -Infinity) output.watermarkMs = state.watermark.currentMs;
   if (outOfOrder === true) output.outOfOrder = true;

@@ -1,14 +1,16 @@
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
 import type { SeriesTable } from '@tandem/prometheus/series';
 import { clusterIdOf, type SamplesHeaders } from '@tandem/records';
-import { SampleIndexFilter } from '@tandem/remote-write';
+import { SampleIndexFilter, type TargetRuns } from '@tandem/remote-write';
 
 import type { SettingsOf } from '../election/overrides.ts';
 import { keyText } from '../replica-record.ts';
 import { type OutOfOrderRule, outOfOrderResolver, type OutOfOrderSettings } from '../settings/output-settings.ts';
 import { type BodyRewrite, BodyRewriter, type RewrittenBody, type Unreadable } from './body-rewriter.ts';
 import { BodySamples } from './body-samples.ts';
+import { runsOf } from './body-targets.ts';
 import { type OutputOptions, writeDeduped } from './deduped-output.ts';
+import type { Origin } from './emitted-targets.ts';
 import { writeReject } from './rejects.ts';
 import { RepeatTracker, type SampleGate } from './repeat-tracker.ts';
 import { tallyKeyOf } from './tally.ts';
@@ -29,6 +31,8 @@ interface FilterContext {
   readonly epoch?: number;
   /** The newest timestamp that the replica has sent, Unix ms. */
   readonly seenMs?: number;
+  /** The targets of the samples, if the caller has looked them up. */
+  readonly runs?: TargetRuns;
   /** Lets the merge hold samples back. Without it, every sample that is newer than its series' last one passes. */
   readonly gate?: SampleGate | undefined;
   /** The record waited in the log for an election, and its samples were counted as dropped on arrival. */
@@ -111,10 +115,12 @@ export class RecordFilter {
     table.setSource(index.sources(key).idOf(epoch, headers.pair?.replica), context.seenMs);
     const rule = this.#resolveRule(outOfOrder, context);
     const { receivedAtMs } = headers;
-    const order = new RepeatTracker({ table, samples, gate, rule, ahead: index.ahead(key), receivedAtMs });
-    const judging = order.judge();
-    if (judging === undefined) return this.#emit(record, transaction, context, { body, whole, order });
-    return judging.then(() => this.#emit(record, transaction, context, { body, whole, order }));
+    const origin = originOf(context);
+    const runs = origin && (context.runs ?? runsOf({ headers, ...body }, this.#options.settings.maxDecodedBytes));
+    const order = new RepeatTracker({ table, samples, gate, runs, rule, ahead: index.ahead(key), receivedAtMs });
+    order.judge();
+    if (origin && runs) index.targets(key).noteBody(samples, runs, origin, receivedAtMs, order.dropped);
+    return this.#emit(record, transaction, context, { body, whole, order });
   }
 
   #emit(
@@ -219,4 +225,10 @@ export class RecordFilter {
     if (repeated > 0) watches.repeated(clusterId, pair.replica, repeated);
     watches.checkSpacing(clusterId, pair.replica, timestampMs, state.index.table(keyText(key)));
   }
+}
+
+/** Returns `undefined` for a non-HA record, and for one without samples. */
+function originOf({ headers: { pair, span, receivedAtMs }, epoch, seenMs }: FilterContext): Origin | undefined {
+  if (pair === undefined || epoch === undefined || span === undefined) return undefined;
+  return { replica: pair.replica, epoch, seenMs: seenMs ?? Math.min(span.maxTimestampMs, receivedAtMs) };
 }

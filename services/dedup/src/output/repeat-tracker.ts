@@ -1,4 +1,5 @@
 import type { SampleOrder, SeriesTable } from '@tandem/prometheus/series';
+import type { TargetRuns } from '@tandem/remote-write';
 
 import { isFarAhead } from '../election/clock-ahead.ts';
 import type { OutOfOrderRule } from '../settings/output-settings.ts';
@@ -8,23 +9,24 @@ import type { PossibleRepeat } from './emitted-samples.ts';
 /** Under `pass`, a sample may be at most this much older than the newest in its series. */
 const OUT_OF_ORDER_WINDOW_MS = 3_600_000;
 
-/** A sample is held back as `seam` while its series still has a source from an earlier epoch, and else as `fill`. */
+/** A sample is held back as `seam` while its target still has a source from an earlier epoch, and else as `fill`. */
 export type HoldReason = 'seam' | 'fill';
 
-/** Decides on the samples of the elected replica that do not plainly continue their series. */
+/** Decides which samples of the elected replica pass on arrival. A run is an index into the body's `TargetRuns`. */
 export interface SampleGate {
-  /** Whether it has to see the plain samples of this body too. */
-  readonly seesAll: boolean;
-  /** Returns a promise if it has to read the log before it can decide on a sample. */
-  prepare(row: number, samples: BodySamples, index: number): Promise<void> | undefined;
+  /** Looks at a body before any of it is recorded. */
+  plan(samples: BodySamples, runs: TargetRuns): void;
+  /** Checks whether those samples of a run pass that plainly continue their series. `hold` decides on the others. */
+  passesWhole(run: number, samples: BodySamples, from: number, to: number): boolean;
   /** Returns the reason for holding a sample back, or `undefined` to leave it to the filter. */
-  hold(row: number, samples: BodySamples, index: number): HoldReason | undefined;
+  hold(run: number, row: number, samples: BodySamples, index: number): HoldReason | undefined;
 }
 
 interface RepeatTrackerOptions {
   readonly table: SeriesTable;
   readonly samples: BodySamples;
   readonly gate: SampleGate | undefined;
+  readonly runs: TargetRuns | undefined;
   /** The key's far-ahead timestamps. */
   readonly ahead: SeriesTable | undefined;
   readonly receivedAtMs: number;
@@ -49,24 +51,34 @@ export class RepeatTracker {
     this.#options = options;
   }
 
-  /** Judges the samples from a position on. Returns a promise only if the gate has to read the log. */
-  judge(start = 0): Promise<void> | undefined {
-    const { table, samples, gate } = this.#options;
-    for (let position = start; ; position++) {
-      if (gate?.seesAll !== true) position = table.continueAll(samples, position, gate !== undefined);
-      if (position >= samples.length) return undefined;
-      const row = table.rowOf(samples.high(position), samples.low(position));
-      const preparing = gate?.prepare(row, samples, position);
-      if (preparing !== undefined) return preparing.then(() => this.judge(position));
-      this.#judgeOne(row, position);
+  judge(): void {
+    const { samples, gate, runs } = this.#options;
+    let from = 0;
+    if (gate !== undefined && runs !== undefined) {
+      gate.plan(samples, runs);
+      for (const [run, count] of runs.counts.entries()) {
+        const to = Math.min(samples.length, from + count);
+        this.#judgeRun(run, from, to, gate.passesWhole(run, samples, from, to));
+        from = to;
+      }
+    }
+    this.#judgeRun(-1, from, samples.length, true);
+  }
+
+  #judgeRun(run: number, from: number, to: number, passes: boolean): void {
+    const { table, samples } = this.#options;
+    for (let position = from; position < to; position++) {
+      if (passes) position = table.continueAll(samples, position, to, run >= 0);
+      if (position < to) this.#judgeOne(run, position);
     }
   }
 
-  #judgeOne(row: number, position: number): void {
+  #judgeOne(run: number, position: number): void {
     const { table, samples, gate } = this.#options;
+    const row = table.rowOf(samples.high(position), samples.low(position));
     const timestampMs = samples.timestampMs(position);
     const order = table.orderOf(row, timestampMs);
-    const reason = gate?.hold(row, samples, position);
+    const reason = gate?.hold(run, row, samples, position);
     if (order === 'newer' && reason === undefined) {
       table.record(row, timestampMs, samples.value(position), samples.isStale(position));
       return;

@@ -1,11 +1,12 @@
 import { SeriesTable } from '@tandem/prometheus/series';
 
+import { EmittedTargets } from './emitted-targets.ts';
 import { type Growth, SeriesGrowth } from './series-growth.ts';
 import { Sources } from './sources.ts';
 
 /** A table of at least this size is pruned each time it doubles. */
 const PRUNE_FROM = 20_000;
-/** After each pruning the merge reads the log again, so prunings keep this distance in log time. */
+/** Prunings keep this distance in log time, because each copies the table. */
 const PRUNE_INTERVAL_MS = 600_000;
 /** Series silent for this long before the newest sample of their key may be forgotten, ms. */
 const KEEP_MS = 3_600_000;
@@ -14,9 +15,8 @@ const SWEEP_INTERVAL_MS = 60_000;
 
 /** The series of one record key. */
 interface KeyEntry {
-  table: SeriesTable;
-  /** This changes whenever the table's rows get other numbers. */
-  generation: number;
+  /** It has the key's series table. */
+  targets: EmittedTargets;
   readonly sources: Sources;
   readonly growth: SeriesGrowth;
   /** The far-ahead timestamps, if there were any. */
@@ -40,7 +40,6 @@ export class SeriesIndex {
   readonly #entries = new Map<string, KeyEntry>();
   #floorMs: number;
   #sweptMark = -Infinity;
-  #generations = 0;
 
   /** @param floorMs the newest emitted sample that the index will not be given, Unix ms, or `-Infinity` */
   constructor(floorMs: number) {
@@ -49,12 +48,12 @@ export class SeriesIndex {
 
   /** Returns a key's table, which is valid for samples later than its floor. */
   table(key: string): SeriesTable {
-    return this.#entry(key).table;
+    return this.#entry(key).targets.table;
   }
 
-  /** Returns a number that changes whenever the rows of a key's table are renumbered. */
-  generation(key: string): number {
-    return this.#entries.get(key)?.generation ?? 0;
+  /** Returns the rows of a key's table by target. Only those of an HA pair have one. */
+  targets(key: string): EmittedTargets {
+    return this.#entry(key).targets;
   }
 
   /** Returns the numbering of the sources in a key's table. */
@@ -83,32 +82,30 @@ export class SeriesIndex {
   }
 
   /** Replaces a key's table with a rebuilt one. */
-  replace(key: string, table: SeriesTable, floorMs: number): void {
+  replace(key: string, targets: EmittedTargets, floorMs: number): void {
     const entry = this.#entry(key);
-    entry.table = table;
-    entry.generation = ++this.#generations;
+    entry.targets = targets;
     entry.floorMs = floorMs;
-    entry.pruneAt = Math.max(PRUNE_FROM, table.size * 2);
+    entry.pruneAt = Math.max(PRUNE_FROM, targets.table.size * 2);
   }
 
   /** Notes a key's newest emitted sample. */
   advanced(key: string, maxTimestampMs: number): void {
     const entry = this.#entry(key);
     entry.highMs = Math.max(entry.highMs, maxTimestampMs);
-    entry.growth.advanced(entry.table, entry.highMs);
+    entry.growth.advanced(entry.targets.table, entry.highMs);
   }
 
   /** Removes a key's old series if its table has grown. */
   prune(key: string): void {
     const entry = this.#entry(key);
-    if (entry.table.size < entry.pruneAt || entry.lastSeenMs < entry.prunedAtMs + PRUNE_INTERVAL_MS) return;
+    if (entry.targets.table.size < entry.pruneAt || entry.lastSeenMs < entry.prunedAtMs + PRUNE_INTERVAL_MS) return;
     entry.prunedAtMs = entry.lastSeenMs;
     const beforeMs = entry.highMs - KEEP_MS;
-    if (entry.table.prune(beforeMs) + (entry.ahead?.prune(beforeMs) ?? 0) > 0) {
+    if (entry.targets.prune(beforeMs) + (entry.ahead?.prune(beforeMs) ?? 0) > 0) {
       entry.floorMs = Math.max(entry.floorMs, beforeMs - 1);
-      entry.generation = ++this.#generations;
     }
-    entry.pruneAt = Math.max(PRUNE_FROM, entry.table.size * 2);
+    entry.pruneAt = Math.max(PRUNE_FROM, entry.targets.table.size * 2);
   }
 
   /** Marks a key as active at a log time. */
@@ -131,21 +128,21 @@ export class SeriesIndex {
 
   /** Lists the growth of each key that has been sending for long enough. */
   *growths(): Iterable<readonly [string, Growth]> {
-    for (const [key, { table, growth }] of this.#entries) {
-      const known = growth.of(table);
+    for (const [key, { targets, growth }] of this.#entries) {
+      const known = growth.of(targets.table);
       if (known !== undefined) yield [key, known];
     }
   }
 
   get size(): number {
     let size = 0;
-    for (const { table } of this.#entries.values()) size += table.size;
+    for (const { targets } of this.#entries.values()) size += targets.table.size;
     return size;
   }
 
   get memoryBytes(): number {
     let bytes = 0;
-    for (const { table } of this.#entries.values()) bytes += table.memoryBytes;
+    for (const { targets } of this.#entries.values()) bytes += targets.table.memoryBytes + targets.memoryBytes;
     return bytes;
   }
 
@@ -155,8 +152,7 @@ export class SeriesIndex {
       // Most keys have few series, and the smallest table takes only 256 bytes.
       const table = new SeriesTable({ capacity: 0 });
       entry = {
-        table,
-        generation: ++this.#generations,
+        targets: new EmittedTargets(table),
         sources: new Sources(),
         growth: new SeriesGrowth(),
         floorMs: this.#floorMs,

@@ -99,8 +99,8 @@ export class Watermark {
   passed(key: string, { minTimestampMs, maxTimestampMs }: SampleSpan, nowMs: number): void {
     const frontier = this.#frontiers.get(key) ?? this.#open(key);
     const dueMs = nowMs - this.#settings.delayMs;
-    // A series whose timestamps are always too old says nothing about its queue.
-    const fromMs = minTimestampMs > this.#currentMs ? minTimestampMs : maxTimestampMs;
+    // A series whose timestamps are always too old says nothing about its queue. The first watermark tells them apart.
+    const fromMs = minTimestampMs > this.#currentMs && this.#currentMs !== -Infinity ? minTimestampMs : maxTimestampMs;
     if (fromMs > this.#currentMs && fromMs < dueMs) {
       if (frontier.newestMs < dueMs || fromMs < nowMs - MAX_LAG_MS) frontier.behindAtMs = this.#activeMs;
       if (this.#activeMs - frontier.behindAtMs < MAX_LAG_MS) this.#noteBacklog(frontier, fromMs);

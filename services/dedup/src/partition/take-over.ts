@@ -7,7 +7,7 @@ import {
   type TakeOverOptions,
 } from '../clusters/restore-elections.ts';
 import { streamState } from '../merge/stored-merge.ts';
-import { clusterStream, type StreamState } from '../merge/stream.ts';
+import { clusterStream, observeRecord, type StreamState } from '../merge/stream.ts';
 import { DedupedHistory } from '../output/deduped-history.ts';
 import { EmittedSamples } from '../output/emitted-samples.ts';
 import { readOpenLedger } from '../output/ledger-records.ts';
@@ -42,8 +42,8 @@ export async function takeOver(options: TakeOverOptions, external: ExternalStrea
     if (!isOpen(streamId)) return;
     if (externalId === undefined) elections.recall(judged);
     const stream = streams.get(streamId);
-    if (externalId !== undefined || hasSlot(elections.get(streamId), judged.replica))
-      stream?.watch.observe(headers, clockMs, stream.elected?.replica);
+    if (stream !== undefined && (externalId !== undefined || hasSlot(elections.get(streamId), judged.replica)))
+      observeRecord(stream, headers, clockMs);
   };
   await new HeaderReplay({ reader, claim, clock, state: claimState, recall }, allCheckpoints).run();
 

@@ -17,7 +17,7 @@ export const fillKeys = {
     .boolean()
     .default(true)
     .describe(
-      'Whether a series that the elected replica misses, for whatever reason, is filled from a standby. Without it, only the samples of the elected replica are used.',
+      'Whether a scrape that the elected replica misses, for whatever reason, is filled from a standby. Without it, only the samples of the elected replica are used.',
     ),
   fill_up: up()
     .default('leader')

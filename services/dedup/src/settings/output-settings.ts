@@ -8,7 +8,7 @@ export type FillUp =
   | 'any';
 
 export interface FillSettings {
-  /** Whether series that the elected replica misses are filled from a standby. */
+  /** Whether scrapes that the elected replica misses are filled from a standby. */
   readonly enabled: boolean;
   readonly up: FillUp;
 }

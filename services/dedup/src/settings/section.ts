@@ -22,7 +22,7 @@ const writtenSection = section({
   seam_window: duration({ max: '1h' })
     .prefault('2m')
     .describe(
-      'The time for which a series with a hole waits for the samples of another replica. It need not match any scrape interval. 0s turns fills and seams off, so that a failover leaves a hole.',
+      'The time for which a target with a hole waits for the scrapes of another replica. It need not match any scrape interval. 0s turns fills and seams off, so that a failover leaves a hole.',
     ),
   ...dedupedKeys,
   commit_interval: duration({ min: '1ms', max: '10s' })

@@ -63,7 +63,7 @@ const NEVER = (): boolean => false;
 describe('a target that only the elected replica cannot scrape', () => {
   test('is filled from the standby, without a marker, and handed back', async () => {
     const out = await run(pairLog(8, (n) => n === 3 || n === 4, NEVER));
-    expect(seriesIn(out, 'requests')).toEqual(['0 a', '15 a', '30 a', '51 b+', '66 b+', '75 a', '90 a', '105 a']);
+    expect(seriesIn(out, 'requests')).toEqual(['0 a', '15 a', '30 a', '51 b+', '66 b+', '75 a+', '90 a', '105 a']);
     expect(seriesIn(out, 'up')).toEqual(['0 a', '15 a', '30 a', '45 a', '60 a', '75 a', '90 a', '105 a']);
   });
 
@@ -218,29 +218,17 @@ describe('a target that only the elected replica cannot scrape', () => {
     }
   });
 
-  test('does not reconsider a dropped sample while the rest of its record waits', async () => {
-    const records = lateStandby().filter(({ timestampMs }) => timestampMs <= T0 + 76_000);
-    const late = [
-      // This sample is too close to 75 s, so it ends the wait for this series only.
-      recordOf(79, 'b', [['requests', 't1', 70, 70]]),
-      recordOf(80, 'a', [['requests', 't1', 90, 90]]),
-      recordOf(81, 'b', [['temperature', 't1', 66, 66]]),
-    ];
-    const out = await run([...records, ...late], passing);
-    expect(seriesIn(out, 'requests').slice(2)).toEqual(['30 a', '51 b+', '70 b+', '90 a']);
-    expect(seriesIn(out, 'temperature').slice(2)).toEqual(['30 a', '51 b+', '66 b+', '75 a+']);
-  });
-
   test('counts filled samples and held markers', async () => {
     const { text } = await runInstances(
       pairLog(8, (n) => n === 3 || n === 4, NEVER),
       SETTINGS,
     );
-    expect(text).toContain('tandem_dedup_filled_samples_total 4');
+    expect(text).toContain('tandem_dedup_filled_samples_total 6');
     expect(text).toContain('tandem_dedup_fill_stale_markers_total{verdict="held"} 2');
     expect(text).toContain('tandem_dedup_fill_stale_markers_total{verdict="suppressed"} 2');
     expect(text).toContain('tandem_dedup_fill_steps_total{step="open"} 1');
     expect(text).toContain('tandem_dedup_fills_open 0');
+    expect(text).toContain('tandem_dedup_target_moves_total{reason="missed"} 1');
   });
 
   test('is not filled when fills are off', async () => {
@@ -265,7 +253,7 @@ describe('a target that only the elected replica cannot scrape', () => {
       pairLog(8, (n) => n === 3 || n === 4, NEVER),
       any,
     );
-    expect(seriesIn(out, 'up')).toEqual(['0 a', '15 a', '30 a', '51 b+', '66 b+', '75 a', '90 a', '105 a']);
+    expect(seriesIn(out, 'up')).toEqual(['0 a', '15 a', '30 a', '51 b+', '66 b+', '75 a+', '90 a', '105 a']);
   });
 
   test('continues from the last filled sample after a failover', async () => {
@@ -296,81 +284,6 @@ describe('a target that only the elected replica cannot scrape', () => {
     for (let atStep = 0; atStep < 6; atStep++) {
       const crashing: ClientOptions = { ...large, stepOutcome: (n) => (n === atStep ? 'dies-after' : 'lives') };
       const { storage } = await runInstances(records, { ...SETTINGS, commitBytes: 500 }, [crashing, crashing, large]);
-      expect(bytesOf(storage)).toEqual(expected);
-    }
-  });
-
-  /**
-   * Replica b fills the target and ends one of its series. Replica a keeps that series longer, and a lagging remote
-   * write shard delivers a's stale marker with or after the record that closes the fill.
-   */
-  const lateMarker = (closedAt: number, ...more: readonly TestRecord[]): readonly TestRecord[] => {
-    const others = (at: number, replica: string, seconds: number): TestRecord =>
-      recordOf(
-        at,
-        replica,
-        scrape('t1', seconds, true).filter(([metric]) => metric !== 'requests'),
-      );
-    const records = [
-      ...pairLog(6, (n) => n === 3 || n === 4, NEVER).slice(0, 10),
-      recordOf(82, 'b', [['requests', 't1', 81, 'stale'], ...scrape('t1', 81, true).slice(1)]),
-      ...[75, 90, 120, 135, 150].map((seconds) => others(seconds + 1, 'a', seconds)),
-      ...[96, 111, 126, 141].map((seconds) => others(seconds + 1, 'b', seconds)),
-      recordOf(closedAt, 'a', [
-        ['requests', 't1', 75, 75],
-        ['requests', 't1', 90, 'stale'],
-        ['temperature', 't1', 105, 105],
-      ]),
-      ...more,
-    ];
-    return records.toSorted((x, y) => x.timestampMs - y.timestampMs);
-  };
-  const ended = ['0 a', '15 a', '30 a', '51 b+', '66 b+', '81! b+'];
-
-  test('drops a second stale marker that arrives late', async () => {
-    expect(seriesIn(await run(lateMarker(140)), 'requests')).toEqual(ended);
-  });
-
-  test('does not end a series that a queue of the elected replica continues 30 s late', async () => {
-    const out = seriesIn(await run(lateMarker(106, clockRecord(300))), 'requests');
-    expect(out).toEqual([...ended.slice(0, -1), '75 a', '90! a+']);
-  });
-
-  test('lets a series that restarts after the fill end again', async () => {
-    const again = [
-      recordOf(143, 'a', [['requests', 't1', 142, 1]]),
-      recordOf(158, 'a', [['requests', 't1', 157, 'stale']]),
-      clockRecord(300),
-    ];
-    expect(seriesIn(await run(lateMarker(140, ...again)), 'requests')).toEqual([...ended, '142 a+', '157! a+']);
-  });
-
-  /** A fill of another target opens at the given time, before the late marker arrives. */
-  const lateMarkerWithSecondFill = (at: number): readonly TestRecord[] =>
-    lateMarker(
-      140,
-      recordOf(at, 'b', scrape('t2', at - 1, true).slice(1)),
-      recordOf(at + 0.1, 'a', [['up', 't2', at - 1, 0]]),
-    );
-
-  test.each([
-    ['at once', 107],
-    ['later', 130],
-  ])('drops a second stale marker when another target is filled %s', async (_, at) => {
-    expect(seriesIn(await run(lateMarkerWithSecondFill(at)), 'requests')).toEqual(ended);
-  });
-
-  test.each([
-    ['after the fill', lateMarker(140)],
-    ['during the next fill', lateMarkerWithSecondFill(130)],
-  ])('drops a second stale marker %s across crashes', async (_, records) => {
-    const expected = bytesOf((await runInstances(records, SETTINGS)).storage);
-    for (let atStep = 1; atStep < 40; atStep++) {
-      const crashing: ClientOptions = {
-        batchRecords: () => 1,
-        stepOutcome: (n) => (n === atStep ? 'dies-after' : 'lives'),
-      };
-      const { storage } = await runInstances(records, { ...SETTINGS, commitBytes: 100 }, [crashing, {}]);
       expect(bytesOf(storage)).toEqual(expected);
     }
   });

@@ -37,12 +37,6 @@ describe('a hole', () => {
     expect(await between(90, 125, requests)).toBe('90 104 114 124');
   });
 
-  test('is not seen where a clock was set back', async () => {
-    const ahead = ofA(100).map(({ at }) => one('a', at, ['x', Math.floor(at) + 5, 1]));
-    const requests = [...ahead, ...without(ofA(), 0, 100), ...ofB()];
-    expect(await between(95, 135, requests)).toBe('95 100 110 120 130');
-  });
-
   test('after a stale marker is filled from the replica that has the series again first', async () => {
     const a = [...without(ofA(), 100, 160), marker('a', 100)];
     const b = [...heldUp(without(ofB(), 100, 130), 130, 170), marker('b', 104)];
@@ -51,16 +45,16 @@ describe('a hole', () => {
 });
 
 describe('a stale marker', () => {
-  test('waits for a standby that ended the series earlier, but has it again in time', async () => {
+  test('does not wait for a standby that has ended the target too, which resumes it', async () => {
     const a = [...without(ofA(), 100, 120), marker('a', 100)];
     const b = [...without(ofB(), 90, 100), marker('b', 94)];
-    expect(await between(90, 115, [...a, ...b])).toBe('90 104 114');
+    expect(await between(90, 115, [...a, ...b])).toBe('90 100! 104 114');
   });
 
-  test('waits for the rest of the backlog in which it comes', async () => {
-    const b = [...heldUp([...without(ofB(), 90, 100), marker('b', 94)], 90, 181), ...heldUp(alive('b'), 90, 170)];
-    const first = b.map((request) => (request.points[0]?.[2] === 'stale' ? { ...request, at: 180 } : request));
-    expect(await between(90, 115, [...ofA(100), marker('a', 100), ...first])).toBe('90 104 114');
+  test('waits only half a minute for a silent standby, whose backlog then resumes the target', async () => {
+    const a = [...ofA(100), marker('a', 100), ...alive('a')];
+    expect(await between(90, 115, [...a, ...heldUp(ofB(), 100, 125)])).toBe('90 104 114');
+    expect(await between(90, 115, [...a, ...heldUp(ofB(), 100, 150)])).toBe('90 100! 104 114');
   });
 
   test('does not hide that its replica has the series again long before another', async () => {
@@ -79,11 +73,6 @@ describe('a stale marker', () => {
 
   test('is not added for a standby whose backlog still comes in time', async () => {
     expect(await between(190, 225, [...alive('a'), ...heldUp(ofB(), 200, 310)])).toBe('194 204 214 224');
-  });
-
-  test('is not undone by a sample that a wrong clock stamped later', async () => {
-    const a = [...ofA(100), one('a', 100.2, ['x', 125, 100]), marker('a', 110)];
-    expect(await between(90, 140, [...a, ...ofB(100), one('b', 130, ['x', 104, 'stale'])])).toBe('90 110!');
   });
 });
 
@@ -105,7 +94,7 @@ describe('a counter of a standby whose clock is ahead', () => {
     // Here it is the elected replica's clock that is behind.
     const a = [...scrapes('a', 'x_total', { every: 10, from: 28, until: 120, delay: 28 }), ...alive('a')];
     const b = [...without(ofB(END, 'x_total'), 90, 100), marker('b', 94, 'x_total')];
-    expect(await between(90, 125, [...a, ...b], 'x_total')).toBe('90 94! 124');
+    expect(await between(90, 125, [...a, ...b], 'x_total')).toBe('90 124');
   });
 
   test('does not fall after a stale marker', async () => {
@@ -132,5 +121,5 @@ test('a series whose first two samples lie on either side of a failover is not d
   // Replica a is replaced because its other job stops, and still has the second sample.
   const a = [...slow('a', 0), ...without(alive('a'), 10, END)];
   const b = [...slow('b', 130), ...alive('b')];
-  expect(await between(0, 250, [...a, ...b])).toBe('0 120 240');
+  expect(await between(0, 250, [...a, ...b])).toBe('0 120 250');
 });

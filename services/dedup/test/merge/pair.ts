@@ -5,7 +5,7 @@ import { bodiesOf, clockRecord, createInstance, runToEnd, SETTINGS, T0, TOPICS }
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type TestRecord } from '../support/simulated-log.ts';
 
-/** Times are in seconds from T0. */
+/** Times are in seconds from T0. A series is a name, or `name@instance` in the job `j`. */
 export type Point = readonly [series: string, at: number, value: number | 'stale'];
 
 export interface Request {
@@ -40,12 +40,15 @@ export function heldUp(requests: readonly Request[], from: number, until: number
   return requests.map((request) => (request.at >= from && request.at < until ? { ...request, at: until } : request));
 }
 
+function labelsOf(series: string, replica: string): { readonly name: string; readonly value: string }[] {
+  const [name = '', instance] = series.split('@');
+  const labels = { __name__: name, __replica__: replica, cluster: 'c', ...(instance && { instance, job: 'j' }) };
+  return Object.entries(labels).map(([label, value]) => ({ name: label, value }));
+}
+
 function recordOf({ at, replica, points, unordered }: Request): TestRecord {
   const series = points.map(([name, seconds, value]) => ({
-    labels: Object.entries({ __name__: name, __replica__: replica, cluster: 'c' }).map(([name, value]) => ({
-      name,
-      value,
-    })),
+    labels: labelsOf(name, replica),
     samples: [{ value: value === 'stale' ? NaN : value, stale: value === 'stale', timestampMs: T0 + seconds * 1000 }],
   }));
   const body = encode('v1', series);
@@ -105,7 +108,10 @@ function outputOf(storage: SimulatedStorage): ReadonlyMap<string, readonly Emitt
     const decoded = body.ok ? decode('v1', body.data) : body;
     if (!decoded.ok || !headers.ok) throw new Error('dedup wrote an unreadable record');
     for (const { labels, samples } of decoded.series) {
-      const name = labels[0]?.value ?? '';
+      const name = labels
+        .filter((label) => ['__name__', 'instance'].includes(label.name))
+        .map(({ value }) => value)
+        .join('@');
       const replica = headers.headers.pair?.replica ?? '';
       const emitted = samples.map(({ timestampMs, value, stale }): Emitted => {
         return { at: (timestampMs - T0) / 1000, value: stale ? 'stale' : value, replica };

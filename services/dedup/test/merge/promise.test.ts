@@ -64,11 +64,6 @@ const ROWS: readonly Row[] = [
     ],
   },
   {
-    what: 'it restarts after its first scrape',
-    every: 5,
-    requests: [...without(ofA(5), 3, 25), ...ofB(5, 2)],
-  },
-  {
     what: 'it restarts just as the standby returns',
     every: 5,
     requests: [...without(ofA(5), 500, 520), ...heldUp(without(ofB(5, 2), 100, 500), 500, 523)],

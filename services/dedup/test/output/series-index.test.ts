@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { SeriesTable } from '@tandem/prometheus/series';
 
+import { EmittedTargets } from '../../src/output/emitted-targets.ts';
 import { SeriesIndex } from '../../src/output/series-index.ts';
 
 const HOUR = 3_600_000;
@@ -9,7 +10,7 @@ describe('SeriesIndex', () => {
   test('uses the shared floor for a key until it has been looked up', () => {
     const index = new SeriesIndex(1000);
     expect(index.floorMs('k')).toBe(1000);
-    index.replace('k', new SeriesTable(), 200);
+    index.replace('k', new EmittedTargets(new SeriesTable()), 200);
     expect([index.floorMs('k'), index.floorMs('other')]).toEqual([200, 1000]);
   });
 
@@ -54,9 +55,12 @@ describe('SeriesIndex', () => {
     expect(index.floorMs('k')).toBe(-Infinity);
     for (let i = 0; i < 10_000; i++) table.advance(i, 2, 3 * HOUR);
     index.advanced('k', 3 * HOUR);
-    const generation = index.generation('k');
+    const targets = index.targets('k');
+    for (let row = 0; row < table.size; row++) targets.link(targets.open(row < 5 ? 0 : 1 + (row % 2)), row);
     index.prune('k');
-    expect(index.generation('k')).not.toBe(generation);
+    expect([...targets.all.keys()].sort()).toEqual([1, 2]);
+    expect(new Set(targets.rowsOf(targets.open(2)).map((row) => table.high(row) % 2))).toEqual(new Set([1]));
+    expect(targets.rowsOf(targets.open(2))).toHaveLength(5000);
     expect(index.size).toBe(10_000);
     expect(index.floorMs('k')).toBe(2 * HOUR - 1);
     expect(index.table('k').get(5, 2)).toBe(3 * HOUR);

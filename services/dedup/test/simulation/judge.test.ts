@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { type Delivery, type Emitted, judge } from './judge.ts';
+import { type Delivery, type Emitted, judgeSeries, judgeTarget } from './judge.ts';
 
 /**
  * Parses samples such as `a10 b25=7 a30! b35+60`. Each has a replica and a timestamp in seconds. It may go on with a
@@ -29,7 +29,10 @@ function rulesBroken(sent: string, emitted: string, resetsFromMs = Infinity): re
     ]),
   );
   const truth = { interval: { shortestMs: 10_000, longestMs: 10_000 }, isCounter: true, endMs: 1_000_000 };
-  return judge({ ...truth, deliveries, heardMs }, parse(`a0 a10 ${emitted}`)).map(({ rule }) => rule);
+  const output = parse(`a0 a10 ${emitted}`);
+  return [judgeSeries, judgeTarget]
+    .flatMap((judge) => judge({ ...truth, deliveries, heardMs }, output))
+    .map(({ rule }) => rule);
 }
 
 describe('the judge', () => {
@@ -78,7 +81,7 @@ describe('the judge', () => {
     const gapsBefore = (seconds: number): number => {
       const deliveries = parse(Array.from({ length: seconds / 10 + 1 }, (_, i) => `b${i * 10}`).join(' '));
       const truth = { interval: { shortestMs: 10_000, longestMs: 10_000 }, isCounter: false, endMs: 1_000_000 };
-      return judge({ ...truth, deliveries, heardMs: new Map() }, deliveries.slice(-1)).length;
+      return judgeTarget({ ...truth, deliveries, heardMs: new Map() }, deliveries.slice(-1)).length;
     };
     expect([gapsBefore(120), gapsBefore(300)]).toEqual([0, 1]);
   });

@@ -1,4 +1,4 @@
-// The promise for one series, stated from what the replicas delivered. Nothing here knows how dedup decides.
+// The promises of order for a series and of no gap for a target, stated from what the replicas delivered. Nothing here knows how dedup decides.
 import type { Interval } from './world/scrapes.ts';
 
 interface Sample {
@@ -46,6 +46,8 @@ const TOLERANCE = 0.05;
 /** A sample is in time for this long after the one that ends the gap, if its replica was sending when the gap began. */
 const IN_TIME_MS = 120_000;
 const IN_TIME_AFTER_SILENCE_MS = 10_000;
+/** The end of a target waits this long for a replica that has not ended it. */
+const END_WAITS_MS = 30_000;
 /** A replica is sending if one of its requests arrived this recently. */
 const SENDING_MS = 30_000;
 /** A series whose output does not show its interval yet may miss this much, plus two intervals. */
@@ -76,28 +78,41 @@ interface Stretch {
   readonly isPromised: boolean;
 }
 
-/** Returns every way in which the output of a series, in the order of the log, breaks the promise. */
-export function judge(truth: SeriesTruth, output: readonly Emitted[]): readonly Breach[] {
+/** Returns every way in which the output of a series, in the order of the log, is out of order, doubled or invented. */
+export function judgeSeries(truth: SeriesTruth, output: readonly Emitted[]): readonly Breach[] {
+  const traced = trace(truth, output);
+  const doubles = stretchesOf(truth, traced).flatMap((stretch) => judgeDouble(stretch) ?? []);
+  return [...judgeOrder(truth, traced), ...doubles];
+}
+
+/** Returns every gap and wrong end of a target, given one sample of each of its scrapes. */
+export function judgeTarget(truth: SeriesTruth, output: readonly Emitted[]): readonly Breach[] {
+  const stretches = stretchesOf(truth, trace(truth, output));
+  return stretches.flatMap((stretch) => judgeEnd(truth, stretch) ?? judgeGap(truth, stretch) ?? []);
+}
+
+function trace(truth: SeriesTruth, output: readonly Emitted[]): readonly Traced[] {
   const byTimestamp = new Map<number, Delivery[]>();
   for (const each of truth.deliveries)
     byTimestamp.set(each.timestampMs, [...(byTimestamp.get(each.timestampMs) ?? []), each]);
-  const traced = output.map(({ timestampMs, value, stale, replica, outOfOrder }) => {
+  return output.map(({ timestampMs, value, stale, replica, outOfOrder }) => {
     const sources = byTimestamp.get(timestampMs)?.filter((each) => Object.is(each.value, value)) ?? [];
     return { timestampMs, value, stale, replica, outOfOrder, sources };
   });
-  const breaches = judgeOrder(truth, traced);
+}
+
+function stretchesOf(truth: SeriesTruth, traced: readonly Traced[]): readonly Stretch[] {
+  const stretches: Stretch[] = [];
   let [from, real]: (Traced | undefined)[] = [];
   let isPromised = false;
   for (const to of [...traced.toSorted((x, y) => x.timestampMs - y.timestampMs), undefined]) {
-    const stretch = { from, to, real, isPromised };
-    const breach = judgeDouble(stretch) ?? judgeEnd(truth, stretch) ?? judgeGap(truth, stretch);
-    if (breach !== undefined) breaches.push(breach);
+    stretches.push({ from, to, real, isPromised });
     if (to !== undefined && isBreak(from, to)) isPromised = false;
     else if (to?.stale === false) isPromised ||= from?.stale === false && showsInterval(truth.interval, from, to);
     if (to?.stale === false) real = to;
     from = to;
   }
-  return breaches;
+  return stretches;
 }
 
 function isBreak(from: Sample | undefined, to: Sample): boolean {
@@ -182,7 +197,18 @@ function judgeEnd(truth: SeriesTruth, stretch: Stretch): Breach | undefined {
   if (to?.stale === true) {
     const earliestMs = (longestMs / 2) * (1 + TOLERANCE);
     const latestMs = 1.5 * shortestMs * (1 - TOLERANCE);
-    const [next] = usable(truth, stretch, timestampMs + earliestMs, timestampMs + latestMs);
+    const hadEnded = ({ replica }: Delivery): boolean =>
+      truth.deliveries.some(
+        (each) =>
+          each.replica === replica &&
+          each.stale &&
+          each.timestampMs > timestampMs - longestMs &&
+          each.timestampMs <= to.timestampMs + longestMs,
+      );
+    const knownMs = (to.sources[0]?.arrivedMs ?? Infinity) + END_WAITS_MS;
+    const next = usable(truth, stretch, timestampMs + earliestMs, timestampMs + latestMs).find(
+      (each) => each.arrivedMs <= knownMs && !hadEnded(each),
+    );
     return next && { rule: 'false-end', timestampMs, detail: `${text(to)} ends it, despite ${delivered(next)}` };
   }
   const untilMs = to?.timestampMs ?? Infinity;

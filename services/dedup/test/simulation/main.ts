@@ -34,7 +34,10 @@ for (; runs < maxRuns && performance.now() - beganMs < minutes * 60_000; runs++)
   const [first] = violations;
   if (first === undefined) continue;
   if (++failed <= MAX_TRACES) print(`${traceOf(simulation, lines)}\nagain: npm run simulate -- --seed=${world.seed}\n`);
-  else print(`seed ${world.seed} (${world.stories.join(', ')}): ${violationText(first).split('\n')[0] ?? ''}`);
+  else
+    print(
+      `seed ${world.seed} (${[...world.stories, world.twist ?? ''].join(', ')}): ${violationText(first).split('\n')[0] ?? ''}`,
+    );
 }
 for (const name of [...counts.keys()].sort()) print(`${String(counts.get(name)).padStart(9)} ${name}`);
 print(`${runs} runs, ${failed} failed, ${Math.round((performance.now() - beganMs) / 1000)} s`);

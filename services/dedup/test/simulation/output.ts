@@ -11,6 +11,9 @@ export interface OutputSample extends Emitted {
   readonly epoch: number | undefined;
   /** Whether its record has the header `fill`. */
   readonly isFill: boolean;
+  /** The log time at which it came out, and why if it had waited. */
+  readonly decidedMs: number;
+  readonly reason: string | undefined;
   /** The newest watermark before it in its partition. */
   readonly watermarkMs: number;
 }
@@ -28,9 +31,10 @@ export function outputOf(storage: SimulatedStorage): Output {
   const series = new SeriesReader();
   const watermarks = Array.from({ length: storage.partitions }, (_, partition) => {
     const found: number[] = [];
+    const decidedMs = decisionTimes(storage, partition);
     for (const record of storage.records(TOPICS.deduped, partition)) {
       if (isWatermark(record.headers)) found.push((watermarkOf(record.headers) ?? NaN) - T0);
-      else series.read(record, found.at(-1) ?? -Infinity);
+      else series.read(record, found.at(-1) ?? -Infinity, decidedMs.get(record) ?? NaN);
     }
     return found;
   });
@@ -42,6 +46,23 @@ export function outputOf(storage: SimulatedStorage): Output {
   return { series: new Map(series.all), watermarks, elections };
 }
 
+/**
+ * Returns the time of the record of `samples` that caused each record of `deduped`. One that continues a target after an
+ * election does not name it, and counts as late as its successor.
+ */
+function decisionTimes(storage: SimulatedStorage, partition: number): ReadonlyMap<LogRecord, number> {
+  const arrivals = new Map(storage.records(TOPICS.samples, partition).map((each) => [each.offset, each.timestampMs]));
+  const times = new Map<LogRecord, number>();
+  let laterMs = Math.max(...arrivals.values()) - T0;
+  for (const record of storage.records(TOPICS.deduped, partition).toReversed()) {
+    const { fill, reason = 'lacking', 'source-offset': source } = record.headers;
+    const offset = fill ?? (['lacking', 'orphan'].includes(reason) ? source : undefined);
+    if (offset !== undefined) laterMs = (arrivals.get(Number(offset)) ?? NaN) - T0;
+    times.set(record, laterMs);
+  }
+  return times;
+}
+
 export function recordsOf(storage: SimulatedStorage, topic: string): readonly LogRecord[] {
   return Array.from({ length: storage.partitions }, (_, partition) => storage.records(topic, partition)).flat();
 }
@@ -51,15 +72,26 @@ class SeriesReader {
   readonly all: (readonly [id: string, samples: OutputSample[]])[] = [];
   readonly #places = new Map<number, number>();
 
-  read(record: LogRecord, watermarkMs: number): void {
+  read(record: LogRecord, watermarkMs: number, decidedMs: number): void {
     const decoded = decodeDedupedHeaders(record.headers);
     if (!decoded.ok) throw new Error(`cannot read a record of deduped: ${decoded.problem}`);
-    const { protocol, epoch, fill, outOfOrder = false } = decoded.headers;
+    const { protocol, epoch, fill, reason, outOfOrder = false } = decoded.headers;
     const replica = record.headers['replica'] ?? '';
     const isFill = fill !== undefined;
     const add = (place: number, atMs: number, value: number, stale = false): void => {
       const timestampMs = atMs - T0;
-      this.all[place]?.[1].push({ timestampMs, value, stale, replica, outOfOrder, epoch, isFill, watermarkMs });
+      this.all[place]?.[1].push({
+        timestampMs,
+        value,
+        stale,
+        replica,
+        outOfOrder,
+        epoch,
+        isFill,
+        watermarkMs,
+        decidedMs,
+        reason,
+      });
     };
     const body = decompress(record.value ?? new Uint8Array(), 1_000_000);
     const result = body.ok
@@ -75,10 +107,10 @@ class SeriesReader {
 
   #open(fingerprint: number, labels: readonly { readonly name: string; readonly value: string }[]): number {
     const valueOf = (label: string): string | undefined => labels.find(({ name }) => name === label)?.value;
-    const [name = '', cluster = '', job = ''] = ['__name__', 'cluster', 'job'].map(valueOf);
+    const [name = '', cluster = '', job = '', variant = ''] = ['__name__', 'cluster', 'job', 'variant'].map(valueOf);
     const isIntact = valueOf('__replica__') === undefined;
     this.#places.set(fingerprint, this.all.length);
-    return this.all.push([isIntact ? idOf({ name, cluster, job }) : JSON.stringify(labels), []]) - 1;
+    return this.all.push([isIntact ? idOf({ name, cluster, job, variant }) : JSON.stringify(labels), []]) - 1;
   }
 }
 

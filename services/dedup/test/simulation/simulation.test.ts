@@ -7,13 +7,14 @@ import { simulate } from './simulation.ts';
 import { traceOf } from './trace.ts';
 import { makeWorld } from './world/make-world.ts';
 import { STORIES } from './world/stories.ts';
+import { TWISTS } from './world/twists.ts';
 
 /** Use `npm run simulate` to try other seeds. */
 const SEEDS = Array.from({ length: 40 }, (_, i) => i + 1);
 /** These worlds combine faults in ways that few seeds do, such as a takeover after a long pause. */
 const RARE_SEEDS = [
-  83, 269, 395, 825, 1057, 1094, 2225, 2544, 3219, 3342, 3944, 10_280, 30_393, 41_178, 41_387, 41_875, 41_943, 60_368,
-  60_386, 60_888, 61_131, 61_466, 70_845, 71_437, 71_976, 90_981, 91_424, 201_398,
+  67, 83, 150, 192, 208, 216, 223, 262, 380, 395, 627, 1094, 5013, 5340, 2225, 3944, 41_178, 200_599, 201_306, 201_398,
+  300_536,
 ];
 
 // The simulated log adds a listener to the claim's signal at every wait.
@@ -21,17 +22,18 @@ setMaxListeners(0);
 
 describe('a simulated world', () => {
   test.each([...SEEDS.slice(0, testRuns(15)), ...RARE_SEEDS])(
-    'with seed %i keeps the promise for every series',
+    'with seed %i keeps both promises for every target',
     async (seed) => {
       const simulation = await simulate(seed);
       expect(simulation.violations.length === 0 ? '' : traceOf(simulation)).toBe('');
     },
   );
 
-  test('has each story, a healthy pair and a spread cluster under one of these seeds', () => {
+  test('has each story and twist, a healthy pair and a spread cluster under one of these seeds', () => {
     const worlds = SEEDS.map((seed) => makeWorld(seed));
     const stories = new Set(worlds.flatMap((world) => (world.stories.length === 0 ? ['healthy'] : world.stories)));
     expect(stories).toEqual(new Set([...Object.keys(STORIES), 'vacancy', 'strays', 'healthy']));
+    expect(new Set(worlds.map(({ twist }) => twist))).toEqual(new Set([...Object.keys(TWISTS), undefined]));
     expect(worlds.some(({ clusters }) => clusters.some(({ shards }) => shards > 1))).toBe(true);
   });
 

@@ -5,8 +5,8 @@ import { SETTINGS } from '../support/pipeline.ts';
 import { SimulatedStorage } from '../support/simulated-log.ts';
 import { consume, type Consumer, replay, roughConsumer } from './consumer.ts';
 import { checkHealthy, checkLedger, checkReplay, checkWatermarks, type Violation } from './invariants.ts';
-import { judge } from './judge.ts';
 import { type Output, outputOf } from './output.ts';
+import { checkPromises } from './promises.ts';
 import { type History, historyOf } from './world/history.ts';
 import { inputOf } from './world/ingest.ts';
 import { makeWorld } from './world/make-world.ts';
@@ -36,7 +36,7 @@ export async function simulate(seed: number, changes: Partial<DedupSettings> = {
     const smooth = await replay(rough, settings);
     const output = outputOf(rough);
     const violations = [
-      ...checkPromise(history, output),
+      ...checkPromises(world, history, output),
       ...checkReplay(rough, smooth),
       ...(await checkLedger(rough, smooth, history, output)),
       ...checkWatermarks(output),
@@ -47,15 +47,6 @@ export async function simulate(seed: number, changes: Partial<DedupSettings> = {
     const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
     const output = { series: new Map(), watermarks: [], elections: [] };
     return { world, history, consumer, output, violations: [{ rule: 'error', detail }] };
-  }
-}
-
-function* checkPromise({ truths }: History, output: Output): Iterable<Violation> {
-  for (const [series, truth] of truths) {
-    for (const breach of judge(truth, output.series.get(series) ?? [])) yield { ...breach, series };
-  }
-  for (const series of output.series.keys()) {
-    if (!truths.has(series)) yield { rule: 'invented', detail: `no replica has the series ${series}` };
   }
 }
 

@@ -15,7 +15,7 @@ export function traceOf(simulation: Simulation, lines = 30): string {
   const first = violations.find(({ series }) => series !== undefined);
   const deaths = consumer.deaths.map(({ atMs }) => (atMs - T0) / 1000).join(', ');
   return [
-    `seed ${world.seed}: ${world.stories.join(', ') || 'healthy'}; ${world.durationMs / 1000} s`,
+    `seed ${world.seed}: ${world.stories.join(', ') || 'healthy'}; ${world.twist ?? 'no twist'}; ${world.durationMs / 1000} s`,
     ...world.outages.map((outage) => `  outage ${rangeText(outage)}`),
     ...world.clusters.flatMap(clusterLines),
     `  dedup crashes near ${deaths}`,
@@ -80,6 +80,6 @@ function seriesLines({ history, output }: Simulation, violation: Violation, line
   ];
 }
 
-function outText({ epoch, isFill, outOfOrder }: OutputSample, index: number): string {
-  return ` #${index} in epoch ${epoch ?? '-'}${isFill ? ', fill' : ''}${outOfOrder ? ', out of order' : ''}`;
+function outText({ epoch, reason, decidedMs, outOfOrder }: OutputSample, index: number): string {
+  return ` #${index} in epoch ${epoch ?? '-'}${reason === undefined ? '' : `, ${reason} at ${decidedMs / 1000}`}${outOfOrder ? ', out of order' : ''}`;
 }

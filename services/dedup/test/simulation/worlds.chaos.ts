@@ -8,21 +8,15 @@ import { violationText } from './trace.ts';
 const WORLDS_PER_TEST = 100;
 /** The unit tests have the seeds below these. */
 const FIRST_SEEDS = Array.from({ length: 7 }, (_, index) => (index + 1) * WORLDS_PER_TEST);
-/** The README lists these faults. The test also fails once one of them is mended, so that it leaves this list. */
-const KNOWN_FAULTS = [262, 703];
 
 // The simulated log adds a listener to the claim's signal at every wait.
 setMaxListeners(0);
 
-test.each(FIRST_SEEDS)(
-  `the ${WORLDS_PER_TEST} worlds from seed %i keep the promise for every series, apart from known faults`,
-  async (first) => {
-    const broken: string[] = [];
-    for (let seed = first; seed < first + WORLDS_PER_TEST; seed++) {
-      const [violation] = (await simulate(seed)).violations;
-      if (violation !== undefined) broken.push(`npm run simulate -- --seed=${seed}: ${violationText(violation)}`);
-    }
-    const known = KNOWN_FAULTS.filter((seed) => seed >= first && seed < first + WORLDS_PER_TEST);
-    expect(broken).toEqual(known.map((seed): unknown => expect.stringContaining(`--seed=${seed}: watermark`)));
-  },
-);
+test.each(FIRST_SEEDS)(`the ${WORLDS_PER_TEST} worlds from seed %i keep both promises`, async (first) => {
+  const broken: string[] = [];
+  for (let seed = first; seed < first + WORLDS_PER_TEST; seed++) {
+    const [violation] = (await simulate(seed)).violations;
+    if (violation !== undefined) broken.push(`npm run simulate -- --seed=${seed}: ${violationText(violation)}`);
+  }
+  expect(broken).toEqual([]);
+});

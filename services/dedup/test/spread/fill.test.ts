@@ -105,7 +105,7 @@ function emittedTimes(storage: SimulatedStorage, name: string): readonly string[
   );
 }
 
-const FILLED = '10 20 30 42+ 52+ 62+ 72+ 82+ 92+ 100 110'.split(' ');
+const FILLED = '10 20 30 42+ 52+ 62+ 72+ 82+ 92+ 100+ 110'.split(' ');
 
 beforeAll(() => setMaxListeners(0));
 

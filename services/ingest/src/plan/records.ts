@@ -4,11 +4,13 @@ import {
   compress,
   compressAs,
   encodingOf,
+  formatRuns,
   type Group,
   type GroupKey,
   scan,
   splitBySize,
   type Summary,
+  targetRuns,
 } from '@tandem/remote-write';
 
 import { type Refusal, type RefusalReason, refuse, toRefusal } from '../refusal.ts';
@@ -41,7 +43,7 @@ export interface Plan {
   readonly summary: Summary;
   /** True if the request is appended as received, in whichever encoding. */
   readonly untouched: boolean;
-  /** This is set if the tenant has relabeling rules. */
+  /** This is set if the tenant has relabeling rules, or several replica labels. */
   readonly relabeled?: { readonly received: Summary; readonly droppedSamples: number };
   /** The response to send after appending, if part of the request was dropped. */
   readonly partial?: PartialRefusal;
@@ -68,7 +70,7 @@ export function planRecords(
   const isWhole =
     key !== undefined && (key.kind !== 'pair' || settings.partitioner.hasOneKey(request.tenant, key.cluster));
   if (isWhole && request.body.length <= settings.maxRecordBytes) {
-    const whole = buildRecord(request, data, buildHeaders(request, key, summary), key, settings);
+    const whole = buildRecord(request, data, buildHeaders(request, data, key, summary), key, settings);
     return { ok: true, records: [whole], parts: [], summary, untouched: true };
   }
   return planSplit(request, data, summary, settings);
@@ -119,7 +121,7 @@ function addGroup(
   if (isTooLong(group.key)) return refuseTooLong();
   const body = compress(group.body);
   if (body.length <= settings.maxRecordBytes) {
-    const headers = buildHeaders(request, group.key, group.summary);
+    const headers = buildHeaders(request, group.body, group.key, group.summary);
     records.push(buildRecord({ ...request, body }, group.body, headers, group.key, settings));
     parts.push({ headers, sizeBytes: body.length });
     return undefined;
@@ -174,6 +176,7 @@ function buildRecordKey(tenant: string, key: GroupKey, partitioner: Partitioner)
 /** This runs for every request, and assignment is several times faster than object spread. */
 function buildHeaders(
   { tenant, labels, protocol, receivedAtMs, isResuming, isUnordered }: IncomingRequest,
+  data: Uint8Array,
   key: GroupKey,
   summary: Summary,
 ): SamplesHeaders {
@@ -191,6 +194,9 @@ function buildHeaders(
     if (labels.defaults !== undefined) headers.replicaLabel = labels.replicaLabel;
     if (isResuming === true) headers.resumed = true;
     if (isUnordered === true) headers.unordered = true;
+    const runs = targetRuns(protocol, data, labels.replicaLabel);
+    const targets = runs.ok ? formatRuns(runs) : undefined;
+    if (targets !== undefined) headers.targets = targets;
   }
   if (minTimestampMs !== undefined && maxTimestampMs !== undefined) headers.span = { minTimestampMs, maxTimestampMs };
   if (upSamples > 0) headers.upSamples = upSamples;

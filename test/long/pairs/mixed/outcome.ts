@@ -97,6 +97,12 @@ function casesOf(
     }
   }
   const byJob = new Map<string, SeriesCase[]>();
+  const scrapes = new Map<string, Set<number>>();
+  for (const { key, labels } of recording.series) {
+    const timesMs = scrapes.get(targetOf(labels)) ?? new Set();
+    scrapes.set(targetOf(labels), timesMs);
+    for (const { timestampMs, value } of stored.get(key) ?? []) if (!Number.isNaN(value)) timesMs.add(timestampMs);
+  }
   for (const [number, { key, labels }] of recording.series.entries()) {
     // VictoriaMetrics drops such samples, which would look like gaps.
     if (recording.hasNaN(number)) continue;
@@ -109,6 +115,7 @@ function casesOf(
       isCounter: /_(total|count|sum|bucket)$/.test(metric),
       replicas: [...(sent[number]?.values() ?? [])],
       output,
+      scrapesMs: [...(scrapes.get(targetOf(labels)) ?? [])],
       isSameValue: roundingOf(output),
     });
   }
@@ -138,4 +145,8 @@ function figuresOf(cases: readonly SeriesCase[]): Omit<JobFigures, 'sender' | 'j
 
 function widestMs(samples: readonly Sample[]): number {
   return Math.max(0, ...neighbours(samples).map(([a, b]) => b.timestampMs - a.timestampMs));
+}
+
+function targetOf({ __name__: metric = '', job, instance, cluster }: Readonly<Record<string, string>>): string {
+  return [cluster, job, instance, /^(?:up$|scrape_)/u.exec(metric)?.[0]].join(' ');
 }

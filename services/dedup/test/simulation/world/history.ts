@@ -1,8 +1,10 @@
 import type { Delivery, SeriesTruth } from '../judge.ts';
 import { type Request, send } from './queues.ts';
 import { Random } from './random.ts';
-import { scrapeCluster } from './scrapes.ts';
+import { scrapeCluster, type Scraped } from './scrapes.ts';
 import { idOf, type Series, type World } from './world.ts';
+
+const QUEUES_APART_MS = 30_000;
 
 /** Everything that the senders of a world did. */
 export interface History {
@@ -10,11 +12,14 @@ export interface History {
   readonly requests: readonly Request[];
   /** What the judge knows about each series, by its ID. */
   readonly truths: ReadonlyMap<string, SeriesTruth>;
+  /** The timestamps of each series that came long after the rest of their scrape, or never. */
+  readonly lostMs: ReadonlyMap<string, readonly number[]>;
 }
 
 export function historyOf(world: World): History {
   const random = new Random(world.seed ^ 0x5eed);
   const truths = new Map<string, SeriesTruth>();
+  const lostMs = new Map<string, number[]>();
   const all = world.clusters.flatMap((cluster) => {
     const { samples, intervals } = scrapeCluster(cluster, world.durationMs, random);
     const requests = [...samples].flatMap(([replica, scraped]) => send(world, cluster, replica, scraped, random));
@@ -26,10 +31,24 @@ export function historyOf(world: World): History {
       for (const sample of sent)
         deliveries.get(sample.series)?.push({ ...sample, replica: replica.name, arrivedMs: atMs });
     }
+    const arrivals = new Map(
+      requests.toReversed().flatMap(({ atMs, samples: sent }) => sent.map((each) => [each, atMs] as const)),
+    );
+    for (const scraped of samples.values()) {
+      const firstMs = new Map<number, number>();
+      const arrivalOf = (each: Scraped): number => arrivals.get(each) ?? Infinity;
+      for (const each of scraped)
+        firstMs.set(each.scrapedMs, Math.min(firstMs.get(each.scrapedMs) ?? Infinity, arrivalOf(each)));
+      for (const { series, timestampMs } of scraped.filter(
+        (each) => arrivalOf(each) > (firstMs.get(each.scrapedMs) ?? 0) + QUEUES_APART_MS,
+      )) {
+        lostMs.set(idOf(series), [...(lostMs.get(idOf(series)) ?? []), timestampMs]);
+      }
+    }
     for (const [series, interval] of intervals) {
       truths.set(idOf(series), {
         interval,
-        isCounter: series.name.endsWith('_total'),
+        isCounter: /_(?:total|bucket)$/u.test(series.name),
         deliveries: deliveries.get(series) ?? [],
         heardMs,
         endMs: world.durationMs,
@@ -37,5 +56,5 @@ export function historyOf(world: World): History {
     }
     return requests;
   });
-  return { requests: all.sort((x, y) => x.atMs - y.atMs), truths };
+  return { requests: all.sort((x, y) => x.atMs - y.atMs), truths, lostMs };
 }

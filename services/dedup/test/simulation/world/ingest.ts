@@ -9,7 +9,16 @@ import {
   type SamplesHeaders,
   shardKey,
 } from '@tandem/records';
-import { compress, encode, type Group, scan, type SeriesInput, split } from '@tandem/remote-write';
+import {
+  compress,
+  encode,
+  formatRuns,
+  type Group,
+  scan,
+  type SeriesInput,
+  split,
+  targetRuns,
+} from '@tandem/remote-write';
 
 import { clockRecord, T0, TOPICS } from '../../support/pipeline.ts';
 import type { TestRecord } from '../../support/simulated-log.ts';
@@ -96,7 +105,11 @@ function partsOf(request: Request, shardsOf: (cluster: string) => number, isResu
   return groupsOf(request, shardsOf).map(({ key, body, summary }) => {
     if (key.kind !== 'pair') throw new Error('cannot ingest a request: a series belongs to no pair');
     const { minTimestampMs = 0, maxTimestampMs = 0, samples, downTargets, upSamples, downSamples } = summary;
+    const runs = targetRuns(protocol, body, '__replica__');
+    // An older ingest lists no targets.
+    const targets = runs.ok && request.atMs % 4 > 0 ? formatRuns(runs) : undefined;
     const headers: SamplesHeaders = {
+      ...(targets === undefined ? {} : { targets }),
       tenant: TENANT,
       pair: { cluster: key.cluster, replica: key.replica },
       protocol: protocol === 'v1' ? '1.0' : '2.0',
@@ -125,7 +138,9 @@ function bodyOf({ replica, samples }: Request): readonly SeriesInput[] {
         { name: '__name__', value: series.name },
         { name: '__replica__', value: replica.name },
         { name: 'cluster', value: series.cluster },
+        { name: 'instance', value: 'host' },
         { name: 'job', value: series.job },
+        ...(series.variant === undefined ? [] : [{ name: 'variant', value: series.variant }]),
       ];
       body.push({ labels, samples: entry });
     }

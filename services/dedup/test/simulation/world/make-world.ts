@@ -1,5 +1,6 @@
 import { Random } from './random.ts';
 import { IDLE_MS, type Stage, STORIES, vacate } from './stories.ts';
+import { twist } from './twists.ts';
 import type { Cluster, Job, OwnStamps, Replica, TimeRange, World } from './world.ts';
 
 /** No story begins this close to the end, so that its consequences can be judged. */
@@ -46,7 +47,8 @@ export function makeWorld(seed: number): World {
   unpinWrongClocks(cluster);
   const partitions = cluster.shards > 1 ? random.int(1, 2) : 1;
   const ticksEveryMs = random.pick([9000, Infinity, Infinity]);
-  return { seed, stories, durationMs, partitions, ticksEveryMs, clusters, outages };
+  const twisted = twist(new Random(seed ^ 0x7157), cluster, beginMs);
+  return { seed, stories, twist: twisted, durationMs, partitions, ticksEveryMs, clusters, outages };
 }
 
 /** A pinned replica's timestamps come out even if they are far ahead, so that is outside the promise. */

@@ -27,6 +27,9 @@ export interface Scrapes {
   readonly intervals: ReadonlyMap<Series, Interval>;
 }
 
+/** The counters of a target that differs by replica are this far apart. */
+const OWN_COUNT = 100_000_000;
+
 /** One scrape that is due, and the time of the reading that it would find. */
 interface Visit {
   readonly atMs: number;
@@ -114,9 +117,10 @@ function scrapeJob(replica: Replica, job: Job, up: Series, visits: readonly Visi
     };
     const hasFailed = has('failed');
     for (const series of job.series) {
+      if (series.only?.includes(replica.name) === false) continue;
       if (!hasFailed && !series.absences.some((absence) => isWithin(absence, atMs))) {
         const count = readingMs - (resets.at(-1) ?? -1_000_000);
-        const value = series.name.endsWith('_total') ? count : (count * 7919) % 1009;
+        const value = valueOf(series, count + (job.isOwn === true ? OWN_COUNT * replica.name.charCodeAt(0) : 0));
         queue(series, job.stamps === undefined ? clockMs : readingMs - job.stamps.delayMs, value);
         exposed.add(series);
       } else if (exposed.delete(series) && (isVmagent || job.stamps === undefined)) {
@@ -125,4 +129,10 @@ function scrapeJob(replica: Replica, job: Job, up: Series, visits: readonly Visi
     }
     queue(up, clockMs, hasFailed ? 0 : 1);
   }
+}
+
+/** Counters gain one per millisecond, and the lowest bucket three quarters of that. */
+function valueOf({ name, variant }: Series, count: number): number {
+  if (name.endsWith('_bucket')) return variant === '+Inf' ? count : 0.75 * count;
+  return name.endsWith('_total') ? count : (count * 7919) % 1009;
 }

@@ -3,6 +3,7 @@ export interface World {
   readonly seed: number;
   /** The names of the stories that happen in it. A healthy world has none. */
   readonly stories: readonly string[];
+  readonly twist: string | undefined;
   readonly durationMs: number;
   readonly partitions: number;
   /** Log time moves on this often even if no replica sends, and at the end. */
@@ -45,6 +46,8 @@ export interface Job {
   readonly series: Series[];
   /** The times at which its counters restart from zero, ascending. */
   readonly resetsAtMs: readonly number[];
+  /** Whether each replica finds another process there, with other counters. */
+  isOwn?: boolean;
 }
 
 export interface OwnStamps {
@@ -61,6 +64,9 @@ export interface Series {
   /** Its `cluster` label. That of a stray series names another pair than the one that scrapes it. */
   readonly cluster: string;
   readonly job: string;
+  /** A further label, and the only replicas that have the series. */
+  readonly variant?: string;
+  readonly only?: readonly string[];
   /** The times at which the target does not expose it. */
   readonly absences: TimeRange[];
 }
@@ -108,6 +114,11 @@ export function shiftAt(faults: readonly Fault[], atMs: number): number {
   return faults.reduce((sum, fault) => sum + (isWithin(fault, atMs) ? (fault.byMs ?? 0) : 0), 0);
 }
 
-export function idOf({ cluster, name, job }: Pick<Series, 'cluster' | 'name' | 'job'>): string {
-  return `${cluster}/${name}{${job}}`;
+export function idOf({
+  cluster,
+  name,
+  job,
+  variant = '',
+}: Pick<Series, 'cluster' | 'name' | 'job' | 'variant'>): string {
+  return `${cluster}/${name}{${job}${variant === '' ? '' : `,${variant}`}}`;
 }

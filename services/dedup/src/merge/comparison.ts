@@ -1,0 +1,186 @@
+// Compares two replicas' copies of a target before it moves from one to the other (SPEC.md, "Moves").
+import { HOLE_INTERVALS } from '@tandem/prometheus/series';
+
+import type { Choice } from './next-scrape.ts';
+import type { OutputView } from './output-view.ts';
+import type { Piece } from './piece.ts';
+import type { Target } from './situation.ts';
+
+/** The clocks of two replicas may differ by this much. */
+const CLOCKS_APART_MS = 60_000;
+/** The replicas count different things if this share of their counters are further apart than clocks explain. */
+const APART_SHARE = 0.1;
+/** A series of unknown type counts as a counter if it never falls, and rises this often in each copy. */
+const RISES = 2;
+
+export interface Move {
+  readonly view: OutputView;
+  readonly target: Target;
+  readonly choice: Choice;
+  /** The rows of the target's series that have not ended, or that ended with it. */
+  readonly rows: readonly number[];
+  readonly pieces: readonly Piece[];
+}
+
+/** One replica's recent values of one series. */
+class Values {
+  fromMs = Infinity;
+  untilMs = -Infinity;
+  last = NaN;
+  least = Infinity;
+  most = -Infinity;
+  rises = 0;
+  #gain = 0;
+  #gainMs = 0;
+  /** The value before its last fall, and the time of that. */
+  fellFrom = NaN;
+  fellAtMs = NaN;
+
+  add(timeMs: number, value: number): void {
+    if (timeMs <= this.untilMs) return;
+    if (value > this.last) this.rises++;
+    if (value >= this.last) {
+      this.#gain += value - this.last;
+      this.#gainMs += timeMs - this.untilMs;
+    }
+    if (value < this.last) {
+      this.fellFrom = this.last;
+      this.fellAtMs = timeMs;
+    }
+    this.fromMs = Math.min(this.fromMs, timeMs);
+    this.untilMs = timeMs;
+    this.last = value;
+    this.least = Math.min(this.least, value);
+    this.most = Math.max(this.most, value);
+  }
+
+  get hasFallen(): boolean {
+    return !Number.isNaN(this.fellFrom);
+  }
+
+  /** Per millisecond. */
+  get pace(): number {
+    return this.#gain / this.#gainMs || 0;
+  }
+}
+
+/** What the two replicas have of one series. */
+class Trace {
+  /** The source's values up to the last scrape, and the new replica's up to the chosen one. */
+  readonly old = new Values();
+  readonly fresh = new Values();
+  /** Whether the new replica has the series at the chosen scrape, and whether it has sent it from there on. */
+  isHad = false;
+  isContinued = false;
+  /** The new replica's newest sample up to the chosen scrape. */
+  piece: Piece | undefined;
+  position = 0;
+  /** A piece that has its labels. */
+  labels: Piece | undefined;
+}
+
+/** Reads both copies of a target, series by series. */
+export class Comparison {
+  readonly #move: Move;
+  readonly #traces = new Map<number, Trace>();
+
+  constructor(move: Move) {
+    this.#move = move;
+    for (const piece of move.pieces) this.#read(piece);
+  }
+
+  /** Whether the source has delivered every series of its last scrape, and the new replica continues or ends them all. */
+  get isWhole(): boolean {
+    const { view, target, rows } = this.#move;
+    const sinceMs = target.lastMs - (target.intervalMs || 0) / 2;
+    return rows.every((row) => view.table.lastMs(row) >= sinceMs && this.#traces.get(row)?.isContinued === true);
+  }
+
+  /** The records that have to tell which series are counters. */
+  get offsets(): readonly number[] {
+    const offsets = new Set<number>();
+    for (const { old, piece } of this.#traces.values())
+      if (piece !== undefined && old.untilMs > -Infinity) offsets.add(piece.sent.offset);
+    return [...offsets].sort((a, b) => a - b);
+  }
+
+  /**
+   * Judges the move by the target's counters. The chosen scrape is `behind` if it was taken before the last one,
+   * whatever its timestamp says. The target `differs` if each replica scrapes another thing under the same labels.
+   *
+   * @param countersAt tells for each sample of the record at an offset whether it is declared a counter
+   */
+  verdict(countersAt: (offset: number) => readonly boolean[] | undefined): 'same' | 'behind' | 'differs' {
+    const { target, choice } = this.#move;
+    const count = { compared: 0, apart: 0, moved: 0, behind: 0 };
+    for (const { old, fresh, piece, position } of this.#traces.values()) {
+      if (piece === undefined || old.untilMs === -Infinity) continue;
+      const onlyRises = !old.hasFallen && !fresh.hasFallen;
+      const looksLikeOne = onlyRises && old.rises >= RISES && fresh.rises >= RISES;
+      if (!looksLikeOne && countersAt(piece.sent.offset)?.[position] !== true) continue;
+      if (fresh.fromMs <= old.untilMs) {
+        const slack = CLOCKS_APART_MS * Math.max(old.pace, fresh.pace);
+        count.compared += Number(slack > 0);
+        count.apart += Number(slack > 0 && (fresh.least > old.most + slack || old.least > fresh.most + slack));
+      }
+      if (fresh.untilMs <= old.untilMs) continue;
+      count.moved += Number(fresh.last !== old.last);
+      count.behind += Number(isBehind(old, fresh));
+    }
+    if (count.apart > APART_SHARE * count.compared) return 'differs';
+    const isNear = choice.scrape.timeMs - target.lastMs <= CLOCKS_APART_MS;
+    return isNear && count.behind > count.moved / 2 ? 'behind' : 'same';
+  }
+
+  /** Returns the series of the last scrape that the new replica lacks, each with a piece that has its labels. */
+  lacking(): readonly (readonly [row: number, labels: Piece])[] {
+    const { view, target, rows } = this.#move;
+    const { table } = view;
+    const holeMs = HOLE_INTERVALS * target.intervalMs;
+    return rows.flatMap((row) => {
+      const trace = this.#traces.get(row);
+      const isOfScrape = !(table.lastMs(row) < target.lastMs - holeMs) && !(table.intervalMs(row) > holeMs);
+      return isOfScrape && trace?.labels !== undefined && !trace.isHad ? [[row, trace.labels] as const] : [];
+    });
+  }
+
+  #read(piece: Piece): void {
+    const { view, target, choice } = this.#move;
+    const isFresh = piece.sent.replica === choice.replica;
+    const isOld = piece.sent.replica === target.source;
+    const chosenMs = choice.scrape.timeMs;
+    for (let at = 0; at < piece.length; at++) {
+      const row = view.table.find(piece.high(at), piece.low(at));
+      if (row < 0) continue;
+      let trace = this.#traces.get(row);
+      if (trace === undefined) this.#traces.set(row, (trace = new Trace()));
+      trace.labels = piece;
+      const timeMs = piece.timeMs(at);
+      const isReal = !piece.isStale(at);
+      if (piece.isFarAhead(at)) trace.isHad ||= isFresh;
+      else if (isOld && isReal && timeMs <= target.lastMs) trace.old.add(timeMs, piece.value(at));
+      if (!isFresh || piece.isFarAhead(at)) continue;
+      trace.isContinued ||= timeMs >= chosenMs;
+      // The series of a target that stamps its own samples are a little apart.
+      if (timeMs > chosenMs) trace.isHad ||= isReal && timeMs < chosenMs + target.intervalMs / 2;
+      else if (timeMs > trace.fresh.untilMs) trace.isHad = isReal;
+      if (!isReal || timeMs > chosenMs || timeMs <= trace.fresh.untilMs) continue;
+      trace.fresh.add(timeMs, piece.value(at));
+      trace.piece = piece;
+      trace.position = piece.position(at);
+    }
+  }
+}
+
+/** A counter is behind if it would fall without a reset, or would go back to before a reset that the source has shown. */
+function isBehind(old: Values, fresh: Values): boolean {
+  const explained = Math.max(old.pace, fresh.pace) * (fresh.untilMs - old.untilMs + CLOCKS_APART_MS);
+  if (fresh.last >= old.last) {
+    return old.hasFallen && !fresh.hasFallen && fresh.last > Math.max(old.last + explained, old.fellFrom / 2);
+  }
+  // The source has shown the new replica's reset if it fell at about that time, or was never near the value before it.
+  const isShown = old.hasFallen
+    ? fresh.fellAtMs - old.fellAtMs <= CLOCKS_APART_MS
+    : fresh.fellFrom > old.last + explained;
+  return !fresh.hasFallen || isShown;
+}

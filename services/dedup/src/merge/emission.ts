@@ -1,0 +1,181 @@
+import type { MergeReason } from '@tandem/records';
+import {
+  compressAs,
+  encodingOf,
+  inflate,
+  SampleIndexFilter,
+  staleMarkers,
+  throwIfNoMemory,
+} from '@tandem/remote-write';
+
+import { BodyRewriter } from '../output/body-rewriter.ts';
+import { writeDeduped } from '../output/deduped-output.ts';
+import type { Origin } from '../output/emitted-targets.ts';
+import { tallyKeyOf } from '../output/tally.ts';
+import type { ReplicaRecord } from '../replica-record.ts';
+import type { Moment } from './moment.ts';
+
+/** Why and in whose name some samples are emitted. */
+export interface Cause {
+  readonly reason: MergeReason;
+  readonly origin: Origin;
+  /** Whether they continue a target from before the election. Otherwise they have waited, or fill a hole. */
+  readonly isCaughtUp: boolean;
+}
+
+/** What is emitted from one record: some of its samples, or stale markers for some of its series. */
+interface Selection extends Cause {
+  readonly offset: number;
+  /** Orders the selections of one record. */
+  readonly name: string;
+  readonly round: number;
+  readonly positions: number[];
+  /** The timestamp for each row. */
+  readonly markers: Map<number, number>;
+}
+
+/** Collects what the decisions of one moment emit, and writes it record by record. */
+export class Emission {
+  readonly #moment: Moment;
+  /** A series' samples may have to leave in another order than their records came, so each round is in log order. */
+  readonly #selections = new Map<string, Selection>();
+  /** The selection with each row's newest sample, and its position there. */
+  readonly #newest = new Map<number, Selection>();
+  readonly #positions = new Map<number, number>();
+  #current: readonly [Cause, Selection] | undefined;
+
+  constructor(moment: Moment) {
+    this.#moment = moment;
+  }
+
+  addSample(row: number, offset: number, position: number, cause: Cause): void {
+    let selection = this.#select(row, offset, cause, 'samples');
+    // Within a record, a series' samples leave in the order in which they came.
+    if (this.#newest.get(row) === selection && position < (this.#positions.get(row) ?? 0)) {
+      selection = this.#open(selection.round + 1, offset, cause, 'samples');
+    }
+    selection.positions.push(position);
+    this.#positions.set(row, position);
+    this.#newest.set(row, selection);
+  }
+
+  /** @param offset that of a record with the series' labels */
+  addMarker(row: number, offset: number, timestampMs: number, cause: Cause): void {
+    const selection = this.#select(row, offset, cause, `markers ${cause.origin.replica} ${cause.origin.seenMs}`);
+    selection.markers.set(row, timestampMs);
+    this.#newest.set(row, selection);
+  }
+
+  async write(): Promise<void> {
+    const { reader, stream } = this.#moment;
+    const all = [...this.#selections.values()].filter(({ positions, markers }) => positions.length + markers.size > 0);
+    all.sort((a, b) => a.round - b.round || compare(a, b));
+    for (let from = 0, to = 0; from < all.length; from = to) {
+      while (all[to]?.round === all[from]?.round) to++;
+      const round = all.slice(from, to);
+      const offsets = round.map(({ offset }) => offset);
+      for await (const entry of reader.fetch(stream, offsets)) {
+        const selection = round.shift();
+        if (selection === undefined || entry === undefined || !this.#write(entry, selection)) this.#countLost();
+      }
+    }
+  }
+
+  #select(row: number, offset: number, cause: Cause, kind: string): Selection {
+    const before = this.#newest.get(row);
+    const selection = this.#open(before?.round ?? 0, offset, cause, kind);
+    if (before === undefined || compare(before, selection) <= 0) return selection;
+    return this.#open(before.round + 1, offset, cause, kind);
+  }
+
+  #open(round: number, offset: number, cause: Cause, kind: string): Selection {
+    const [currentCause, current] = this.#current ?? [];
+    if (
+      currentCause === cause &&
+      current?.offset === offset &&
+      current.round === round &&
+      current.name.startsWith(kind)
+    )
+      return current;
+    const name = `${kind} ${cause.reason} ${cause.isCaughtUp}`;
+    const id = `${round} ${offset} ${name}`;
+    const selection = this.#selections.get(id) ?? { ...cause, offset, name, round, positions: [], markers: new Map() };
+    this.#selections.set(id, selection);
+    this.#current = [cause, selection];
+    return selection;
+  }
+
+  #write(entry: ReplicaRecord, selection: Selection): boolean {
+    return selection.markers.size > 0 ? this.#writeMarkers(entry, selection) : this.#writeSamples(entry, selection);
+  }
+
+  #writeSamples(entry: ReplicaRecord, { positions, origin, reason, isCaughtUp }: Selection): boolean {
+    const { options, reader, transaction, offset } = this.#moment;
+    const { record, headers } = entry;
+    const body = new BodyRewriter(options.settings).rewrite({
+      protocol: headers.protocol,
+      value: record.value ?? new Uint8Array(),
+      replicaLabel: reader.replicaLabelOf(entry),
+      series: new SampleIndexFilter(
+        true,
+        positions.toSorted((a, b) => a - b),
+      ),
+      onlyKept: true,
+    });
+    if (!body.ok) return false;
+    const { epoch, seenMs } = origin;
+    const emitted = { headers, epoch, seenMs, reason, fill: isCaughtUp ? undefined : offset };
+    for (const part of body.parts) writeDeduped(options, transaction, record, { ...emitted, part });
+    const samples = body.keptSamples;
+    if (isCaughtUp)
+      transaction.tally.count(tallyKeyOf(record, headers, epoch), { emitted: samples, caughtUp: samples });
+    else transaction.tally.count(tallyKeyOf(record, headers), { emitted: samples, filled: samples });
+    return true;
+  }
+
+  /** Writes the stale markers that no replica has: for a dead one, or for series that the new source never had. */
+  #writeMarkers(entry: ReplicaRecord, { markers: waiting, origin, reason }: Selection): boolean {
+    const { options, reader, stream, view, transaction, offset } = this.#moment;
+    const value = entry.record.value ?? new Uint8Array();
+    const markerOf = (high: number, low: number): number | undefined => {
+      const row = view.table.find(high, low);
+      const timestampMs = waiting.get(row);
+      waiting.delete(row);
+      return timestampMs;
+    };
+    const protocol = entry.headers.protocol === '1.0' ? 'v1' : 'v2';
+    const inflated = inflate(value, options.settings.maxDecodedBytes, (data) =>
+      staleMarkers(protocol, data, { replicaLabel: reader.replicaLabelOf(entry), markerOf }),
+    );
+    const result = inflated.ok ? inflated.value : inflated;
+    if (!result.ok) throwIfNoMemory(result.problem);
+    if (!result.ok) return false;
+    const { markers, minTimestampMs, maxTimestampMs } = result;
+    const { replica, epoch, seenMs } = origin;
+    const { nowMs } = view.situation;
+    const part = {
+      value: compressAs(encodingOf(value), result.body),
+      samples: markers,
+      minTimestampMs,
+      maxTimestampMs,
+    };
+    const headers = { ...entry.headers, pair: { cluster: stream.name.cluster, replica }, receivedAtMs: nowMs };
+    const cause = { offset, key: stream.key, timestampMs: nowMs };
+    writeDeduped(options, transaction, cause, { headers, epoch, seenMs, reason, part });
+    transaction.tally.count(tallyKeyOf(cause, headers, epoch), { emitted: markers, markers });
+    transaction.afterCommit(() => options.metrics.orphans.inc(markers));
+    return true;
+  }
+
+  #countLost(): void {
+    const { transaction, options, stream } = this.#moment;
+    transaction.afterCommit(() => {
+      options.metrics.fillForgotten.inc();
+      options.logger.warn({ ...stream.name }, 'cannot fill a hole: the record with its samples can no longer be read');
+    });
+  }
+}
+
+function compare(one: Selection, other: Selection): number {
+  return one.offset - other.offset || Number(one.name > other.name) - Number(one.name < other.name);
+}

@@ -1,0 +1,212 @@
+// The rule that picks a target's next scrape from the copies of all replicas (SPEC.md, "Merge"). It is pure.
+import { HOLE_INTERVALS, SHORTEST_INTERVAL_MS } from '@tandem/prometheus/series';
+import type { MergeReason } from '@tandem/records';
+
+import { medianOf } from '../output/emitted-targets.ts';
+import type { ReplicaProgress } from './replica-watch.ts';
+import { type Copies, dueMs, GRACE_MS, overtakenMs, type Scrape, type Situation, type Target } from './situation.ts';
+
+/** The scrape with which one replica could continue a target. */
+interface Offer {
+  readonly replica: string;
+  readonly scrape: Scrape;
+  /** Whether it has data, and leaves no hole. */
+  readonly fits: boolean;
+}
+
+export interface Choice extends Offer {
+  readonly reason: MergeReason;
+}
+
+/** `wait` means that time alone will settle the target, and `undefined` that it will not. */
+export type Next = Choice | 'wait' | undefined;
+
+export interface Question {
+  readonly target: Target;
+  readonly copies: Copies;
+  readonly situation: Situation;
+  /** For some replicas, the time up to which their scrapes cannot be used. */
+  readonly refused: ReadonlyMap<string, number>;
+}
+
+/** Two batch deadlines: the time for the rest of a scrape, or for a replica that was silent before a hole began. */
+const BATCHES_MS = 10_000;
+/** Another replica's scrape fits even if jitter puts it this share of an interval too late. */
+const JITTER = 0.03;
+
+/** What the rows of the table look at. An offer is absent if its replica has nothing after the last scrape. */
+interface Facts extends Question {
+  readonly elected: Offer | undefined;
+  readonly source: Offer | undefined;
+  /** All offers, the earliest first. */
+  readonly offers: readonly Offer[];
+}
+
+/** A row gives an offer to take, `wait`, or `undefined` to leave the decision to the next row. */
+type Row = readonly [MergeReason, (facts: Facts) => Offer | 'wait' | undefined];
+
+/** Decides on a target that the output has. The first row that applies wins. */
+const KNOWN: readonly Row[] = [
+  ['elected', (facts) => fitting(facts.elected) ?? waitFor(facts, facts.situation.elected)],
+  ['stays', (facts) => fitting(facts.source) ?? waitFor(facts, facts.target.source)],
+  ['missed', ({ offers }) => offers.find(({ fits }) => fits)],
+  ['elected', ({ target, offers, elected }) => (target.isRunning || offers.some(hasData) ? undefined : elected)],
+  ['ended', (facts) => acrossHole(facts, true)],
+  ['hole', (facts) => acrossHole(facts, false)],
+];
+
+/** Decides on a target that is new to the output. */
+const NEW: readonly Row[] = [
+  ['earlier', earlierOnStandby],
+  ['elected', ({ elected }) => elected],
+  ['standby-only', onlyOnStandby],
+];
+
+export function nextScrape(question: Question): Next {
+  const { target, copies, situation } = question;
+  const offers = Array.from(copies.keys(), (replica) => offerOf(question, replica))
+    .filter((offer) => offer !== undefined)
+    .sort((a, b) => a.scrape.timeMs - b.scrape.timeMs || (a.replica < b.replica ? -1 : 1));
+  if (offers.length === 0) return undefined;
+  const elected = offers.find(({ replica }) => replica === situation.elected);
+  const source = offers.find(({ replica }) => replica === target.source);
+  const facts = { ...question, offers, elected, source };
+  for (const [reason, decide] of target.lastMs === -Infinity ? NEW : KNOWN) {
+    const decision = decide(facts);
+    if (decision !== undefined) return decision === 'wait' ? decision : { ...decision, reason };
+  }
+  return undefined;
+}
+
+/** Returns the interval that the replicas' own scrapes show, or NaN. */
+export function shownIntervalMs(copies: Copies): number {
+  const distances = [...copies.values()].flatMap((scrapes) =>
+    scrapes.map(({ timeMs }, at) => timeMs - (scrapes[at - 1]?.timeMs ?? NaN)),
+  );
+  return medianOf(distances.filter((distanceMs) => distanceMs >= SHORTEST_INTERVAL_MS));
+}
+
+/** Checks whether a target's source may never end it, because it is a standby, or was elected and has died. */
+export function mayBeOrphan(
+  { isRunning, source, intervalMs, seenMs, lastMs }: Target,
+  { elected }: Situation,
+): boolean {
+  // Prometheus never ends a series with timestamps of its own.
+  return isRunning && source !== elected && intervalMs > 0 && Math.abs(seenMs - lastMs) <= GRACE_MS;
+}
+
+/** Checks whether a target for which nobody has a scrape needs stale markers. A backlog may still come for a window. */
+export function isOrphan(target: Target, situation: Situation): boolean {
+  const pastMs = dueMs(target.seenMs, 2 * target.intervalMs);
+  const { elected, windowMs } = situation;
+  const hasPassed = ({ replica, reachedMs, silentMs }: ReplicaProgress): boolean =>
+    reachedMs >= pastMs + (replica === target.source ? windowMs : 0) ||
+    (replica !== elected && silentMs >= HOLE_INTERVALS * target.intervalMs + windowMs);
+  return mayBeOrphan(target, situation) && situation.replicas.every(hasPassed);
+}
+
+/** A replica offers its first scrape after the last one, or a later one that fits. */
+function offerOf(question: Question, replica: string): Offer | undefined {
+  const { target, copies, refused } = question;
+  const { lastMs, intervalMs, source } = target;
+  const afterMs = Math.max(lastMs, refused.get(replica) ?? -Infinity);
+  const holeMs = lastMs + (HOLE_INTERVALS + (replica === source ? 0 : JITTER)) * intervalMs;
+  const usable = copies
+    .get(replica)
+    ?.filter((scrape) => scrape.timeMs > afterMs && isUsable(question, replica, scrape));
+  const fit = usable?.find(({ kind, timeMs }) => kind === 'data' && (lastMs === -Infinity || !(timeMs > holeMs)));
+  const scrape = fit ?? usable?.[0];
+  return scrape && { replica, scrape, fits: fit !== undefined };
+}
+
+function isUsable({ target, situation }: Question, replica: string, { kind, timeMs }: Scrape): boolean {
+  const { lastMs, seenMs, intervalMs, isRunning, source } = target;
+  const delayMs = Math.max(0, seenMs - lastMs);
+  // vmagent stamps the end of a delayed target with the time of the scrape, which would block its next samples.
+  if (kind === 'end') return isRunning && timeMs <= situation.clockMs - delayMs + GRACE_MS;
+  if (!isRunning || replica === source) return true;
+  if (intervalMs > 0) return timeMs >= lastMs + intervalMs / 2;
+  // While the source was still sending, another replica's scrape is just the twin of the last one.
+  const reachedMs = situation.replicas.find((other) => other.replica === source)?.reachedMs ?? -Infinity;
+  return replica === situation.elected && timeMs + delayMs > reachedMs;
+}
+
+function hasData({ scrape }: Offer): boolean {
+  return scrape.kind === 'data';
+}
+
+function fitting(offer: Offer | undefined): Offer | undefined {
+  return offer?.fits === true ? offer : undefined;
+}
+
+function waitFor(facts: Facts, replica: string): 'wait' | undefined {
+  return facts.target.isRunning && isExpected(facts, replica) ? 'wait' : undefined;
+}
+
+/** Checks whether a replica had the target a moment ago, and its next scrape may still come. */
+function isExpected({ target, copies, offers, situation }: Facts, replica: string): boolean {
+  const offer = offers.find((other) => other.replica === replica);
+  if (offer !== undefined) {
+    // Stale markers may be the first piece of a scrape that has data too.
+    const { kind, samples, arrivedMs } = offer.scrape;
+    const isPartial = replica === target.source && kind !== 'data' && samples < target.series;
+    return isPartial && situation.nowMs < arrivedMs + BATCHES_MS;
+  }
+  const newest = copies.get(replica)?.at(-1);
+  const hasIt = newest?.kind === 'data' && newest.timeMs > target.lastMs - target.intervalMs / 2;
+  return (hasIt || replica === target.source) && situation.clockMs <= dueMs(target.seenMs, target.intervalMs);
+}
+
+/** Takes the earliest offer once every replica has had its chance to fill the hole before it. */
+function acrossHole(facts: Facts, isEnd: boolean): Offer | 'wait' | undefined {
+  const { offers, source, elected, target, situation } = facts;
+  const [earliest] = offers;
+  if (earliest === undefined || (earliest.scrape.kind === 'end') !== isEnd) return undefined;
+  const { kind, timeMs } = earliest.scrape;
+  const isAsGood = (offer: Offer | undefined): boolean =>
+    offer?.scrape.kind === kind && offer.scrape.timeMs < timeMs + target.intervalMs / (kind === 'data' ? 2 : 1);
+  const choice = (isEnd ? [source, elected] : [elected, source]).find(isAsGood) ?? earliest;
+  return situation.replicas.every((other) => hasHadItsChance(facts, other, choice)) ? choice : 'wait';
+}
+
+function hasHadItsChance({ target, copies, situation }: Facts, other: ReplicaProgress, choice: Offer): boolean {
+  const { lastMs, seenMs, intervalMs } = target;
+  const { timeMs, kind, arrivedMs } = choice.scrape;
+  const waitedMs = situation.nowMs - arrivedMs;
+  if (Number.isNaN(intervalMs)) return true;
+  const holeMs = lastMs + HOLE_INTERVALS * intervalMs;
+  if (other.isUnordered && target.isRunning && timeMs > holeMs && waitedMs < overtakenMs(situation)) return false;
+  // A replica sends a target's scrapes in order, so only its next one is still to come.
+  const untilMs = Math.max(timeMs - intervalMs / 2, kind === 'data' ? -Infinity : holeMs);
+  const newest = copies.get(other.replica)?.at(-1);
+  if (newest !== undefined && newest.timeMs + (1 - JITTER) * intervalMs > untilMs) return true;
+  // A target that lingers is counted twice beside its successor, so a last end waits for little.
+  if (kind === 'end' && newest?.kind === 'end') return true;
+  const isFinal = kind === 'end' && copies.get(choice.replica)?.at(-1)?.kind === 'end';
+  const hasGoneOn = other.reachedMs >= untilMs + Math.max(0, seenMs - lastMs) + GRACE_MS;
+  const hasEnded = newest === undefined || (newest.kind !== 'data' && situation.nowMs >= newest.arrivedMs + GRACE_MS);
+  const lacksIt = isFinal ? hasGoneOn || other.silentMs >= GRACE_MS : hasGoneOn && hasEnded;
+  const isGone = !target.isRunning && other.silentMs >= situation.windowMs;
+  const wasSilent = isGone || other.heardAtMs < seenMs - intervalMs - GRACE_MS;
+  return waitedMs >= Math.min(situation.windowMs, wasSilent ? BATCHES_MS : lacksIt ? GRACE_MS : Infinity);
+}
+
+/** One scrape alone may be the twin of the elected replica's, so it takes two to show that this one is missing any. */
+function earlierOnStandby(facts: Facts): Offer | undefined {
+  const { offers, elected } = facts;
+  if (elected === undefined) return undefined;
+  return offers.find((offer) => offer.fits && (scrapeAfter(facts, offer)?.timeMs ?? Infinity) < elected.scrape.timeMs);
+}
+
+/** The elected replica has had its chance once a standby's second scrape has been in the log for the grace period. */
+function onlyOnStandby(facts: Facts): Offer | 'wait' | undefined {
+  const { offers, situation } = facts;
+  const usable = offers.filter(({ fits }) => fits);
+  const dueAtMs = (offer: Offer): number => (scrapeAfter(facts, offer)?.arrivedMs ?? Infinity) + GRACE_MS;
+  const settled = usable.find((offer) => situation.nowMs > dueAtMs(offer));
+  return settled ?? (usable.some((offer) => dueAtMs(offer) !== Infinity) ? 'wait' : undefined);
+}
+
+function scrapeAfter({ copies }: Facts, { replica, scrape }: Offer): Scrape | undefined {
+  return copies.get(replica)?.find(({ timeMs }) => timeMs > scrape.timeMs);
+}

@@ -1,0 +1,55 @@
+import { addScrape, type Piece } from './piece.ts';
+import type { Copies, Scrape, Situation } from './situation.ts';
+
+/** A target on which a decision may be due, with what all replicas have sent of it. */
+export class OpenTarget {
+  readonly key: number;
+  /** The pieces are complete from this log time on, Unix ms. */
+  fromMs: number;
+  #pieces: Piece[] = [];
+  #copies: Copies | undefined;
+
+  constructor(key: number, fromMs: number) {
+    this.key = key;
+    this.fromMs = fromMs;
+  }
+
+  /** In the order of the log. */
+  get pieces(): readonly Piece[] {
+    return this.#pieces;
+  }
+
+  add(piece: Piece): void {
+    this.#pieces.push(piece);
+    this.#copies = undefined;
+  }
+
+  /** Forgets what arrived before a log time. No decision then depends on how long the target has been open. */
+  trim(fromMs: number): void {
+    if (fromMs <= this.fromMs) return;
+    this.fromMs = fromMs;
+    if (this.#pieces.every(({ sent }) => sent.arrivedMs >= fromMs)) return;
+    this.#pieces = this.#pieces.filter(({ sent }) => sent.arrivedMs >= fromMs);
+    this.#copies = undefined;
+  }
+
+  /** Returns the scrapes of the replicas that may be used. */
+  copies({ replicas }: Situation): Copies {
+    this.#copies ??= this.#gather();
+    const isUsable = (name: string): boolean => replicas.some(({ replica }) => replica === name);
+    if ([...this.#copies.keys()].every(isUsable)) return this.#copies;
+    return new Map([...this.#copies].filter(([name]) => isUsable(name)));
+  }
+
+  #gather(): Copies {
+    const copies = new Map<string, Map<number, Scrape>>();
+    for (const piece of this.#pieces) {
+      const scrapes = copies.get(piece.sent.replica) ?? new Map<number, Scrape>();
+      copies.set(piece.sent.replica, scrapes);
+      for (const part of piece.scrapes) addScrape(scrapes, part);
+    }
+    const inOrder = (scrapes: Map<number, Scrape>): Scrape[] =>
+      [...scrapes.values()].sort((a, b) => a.timeMs - b.timeMs);
+    return new Map(Array.from(copies, ([replica, scrapes]) => [replica, inOrder(scrapes)]));
+  }
+}

@@ -1,0 +1,158 @@
+import { setMaxListeners } from 'node:events';
+
+import { describe, expect, test } from '@jest/globals';
+
+import { SETTINGS } from '../support/pipeline.ts';
+import { type Emitted, merge, type Point, type Request, without } from './pair.ts';
+
+// The simulated log adds an abort listener for each wait.
+setMaxListeners(0);
+
+const END = 400;
+type Shown = Readonly<Record<string, number>> | 'down';
+
+/** Scrapes a target every 15 s as Prometheus does, with stale markers. Replica a does so at 3 s, and b at 10 s. */
+function scraped(replica: 'a' | 'b', shows: (at: number) => Shown, { ahead = 0, of = '@api' } = {}): Request[] {
+  const requests: Request[] = [];
+  let before: readonly string[] = [];
+  for (let at = replica === 'a' ? 3 : 10; at < END; at += 15) {
+    const shown = shows(at);
+    const values = shown === 'down' ? {} : shown;
+    const points = [
+      ...Object.entries(values).map(([name, value]): Point => [name + of, at + ahead, value]),
+      ...before.filter((name) => !(name in values)).map((name): Point => [name + of, at + ahead, 'stale']),
+    ];
+    before = Object.keys(values);
+    requests.push({ at: at + 0.2, replica, points: [...points, ['steady', at + ahead, 1]] });
+  }
+  return requests;
+}
+
+/** Returns the series that an instant query finds, each with the replica that sent its sample. */
+function instant(output: ReadonlyMap<string, readonly Emitted[]>, at: number): readonly string[] {
+  return [...output]
+    .flatMap(([name, samples]) => {
+      const sample = samples.findLast((each) => each.at <= at);
+      const isFound = name !== 'steady' && sample !== undefined && sample.value !== 'stale';
+      return isFound ? [`${name.replace(/@.*/u, '')} ${sample.replica}`] : [];
+    })
+    .sort();
+}
+
+/** Returns the different answers that a query gives in turn, second by second. */
+function answers(output: ReadonlyMap<string, readonly Emitted[]>, from = 20, until = END): readonly string[] {
+  const all = Array.from({ length: until - from }, (_, i) => instant(output, from + i).join(', '));
+  return all.filter((answer, at) => answer !== all[at - 1]);
+}
+
+const valuesOf = (samples: readonly Emitted[] = []): number[] =>
+  samples.flatMap(({ value }) => (value === 'stale' ? [] : [value]));
+
+describe.each([1, 7])('with %i instances in turn', (takeovers) => {
+  const run = (...requests: readonly Request[][]): ReturnType<typeof merge> =>
+    merge(requests.flat(), SETTINGS, takeovers, 20);
+
+  test('a series that ends in a scrape that succeeded ends at once, also while the standby is dead', async () => {
+    const shows = (at: number): Shown => ({ [at < 150 ? 'old_info' : 'new_info']: 1 });
+    const output = await merge(
+      [...without(scraped('a', shows), 154, END), ...without(scraped('b', shows), 140, END)],
+      SETTINGS,
+      takeovers,
+      0,
+    );
+    expect(answers(output)).toEqual(['old_info a', 'new_info a']);
+  });
+
+  describe('a target whose series the replicas spell differently', () => {
+    const spelled = (name: string, fails = -1): ((at: number) => Shown) => {
+      return (at) => (at === fails ? 'down' : { [name]: at, count: at });
+    };
+
+    test('has one spelling while both replicas are well', async () => {
+      const output = await run(scraped('a', spelled('le_1')), scraped('b', spelled('le_1_0')));
+      expect(answers(output)).toEqual(['count a, le_1 a']);
+    });
+
+    test('moves whole to the standby for a failed scrape, and back', async () => {
+      const output = await run(scraped('a', spelled('le_1', 153)), scraped('b', spelled('le_1_0')));
+      expect(answers(output)).toEqual(['count a, le_1 a', 'count b, le_1_0 b', 'count a, le_1 a']);
+    });
+
+    test('moves whole at a failover', async () => {
+      const output = await run(without(scraped('a', spelled('le_1')), 150, END), scraped('b', spelled('le_1_0')));
+      expect(answers(output)).toEqual(['count a, le_1 a', 'count b, le_1_0 b']);
+    });
+  });
+
+  describe('a target that each replica has for itself', () => {
+    const own = (base: number, fails = -1): ((at: number) => Shown) => {
+      return (at) => (at === fails ? 'down' : { appended_total: base + 185 * at });
+    };
+
+    test('is not filled from the standby', async () => {
+      const output = await run(scraped('a', own(250e6, 153)), scraped('b', own(4e5)));
+      expect(answers(output)).toEqual(['appended_total a', '', 'appended_total a']);
+    });
+
+    test('follows a failover', async () => {
+      const output = await run(without(scraped('a', own(250e6)), 150, END), scraped('b', own(4e5)));
+      expect(answers(output)).toEqual(['appended_total a', 'appended_total b']);
+    });
+  });
+
+  test('a target that only the standby has arrives whole, from its first scrape on', async () => {
+    const pod = scraped('b', (at) => (at > 100 && at < 280 ? { low: at, high: at } : 'down'));
+    // Its series travel in two queues, one of them eight seconds late.
+    const queues = pod.flatMap(({ at, replica, points }) => [
+      { at, replica, points: points.filter(([name]) => name !== 'high@api') },
+      { at: at + 8, replica, points: points.filter(([name]) => name === 'high@api') },
+    ]);
+    const output = await run(
+      scraped('a', () => 'down'),
+      queues.filter(({ points }) => points.length > 0),
+    );
+    expect(answers(output)).toEqual(['', 'high b, low b', '']);
+    expect(output.get('high@api')?.[0]?.at).toBe(115);
+  });
+
+  test('a counter that has no name of one does not fall where the clocks differ', async () => {
+    const shows = (fails: number) => (at: number) => (at === fails ? 'down' : { xact_commit: 8e7 + 100 * at });
+    const output = await run(scraped('a', shows(258), { ahead: -18 }), scraped('b', shows(-1)));
+    const values = valuesOf(output.get('xact_commit@api'));
+    expect(values).toEqual(values.toSorted((x, y) => x - y));
+    expect(values.at(-1)).toBeGreaterThan(8e7 + 100 * 350);
+  });
+
+  test.each([
+    ['topk', 'top:load'],
+    ['an alerting rule', 'ALERTS'],
+  ])('the result of %s is that of one replica', async (_, name) => {
+    const result = (replica: 'a' | 'b', pods: readonly string[]): Request[] =>
+      scraped(replica, () => Object.fromEntries(pods.map((pod) => [`${name}@${pod}`, 1])), { of: '' });
+    const output = await run(without(result('a', ['x', 'y']), 200, END), result('b', ['x', 'z']));
+    expect(answers(output)).toEqual([`${name} a, ${name} a`, `${name} b, ${name} b`]);
+  });
+
+  test('a scrape of which a dying replica sent only a part is continued without a gap', async () => {
+    const shows = (at: number): Shown => ({ first: at, second: at });
+    const a = without(scraped('a', shows), 160, END).map((request) =>
+      request.at > 150 ? { ...request, points: request.points.slice(0, 1) } : request,
+    );
+    const output = await run(a, scraped('b', shows));
+    const times = (name: string): unknown => valuesOf(output.get(name)).filter((at) => at > 130 && at < 195);
+    expect(times('first@api')).toEqual([138, 153, 175, 190]);
+    expect(times('second@api')).toEqual([138, 160, 175, 190]);
+  });
+
+  test('of two samples with one timestamp the first counts, also in a fill', async () => {
+    const b = scraped('b', (at) => ({ load: at }));
+    const again = b.map(({ at, replica }): Request => ({ at: at + 1, replica, points: [['load@api', at - 0.2, -1]] }));
+    const output = await run(
+      scraped('a', (at) => (at === 153 ? 'down' : { load: at })),
+      b,
+      again,
+    );
+    expect(valuesOf(output.get('load@api'))).toContain(160);
+    expect(valuesOf(output.get('load@api'))).not.toContain(-1);
+  });
+});

@@ -1,0 +1,83 @@
+// Applies the judges to every series and target of a world.
+import type { Violation } from './invariants.ts';
+import { type Delivery, judgeSeries, judgeTarget } from './judge.ts';
+import type { Output } from './output.ts';
+import { askIncrease, askInstant, askLive, type TargetData } from './queries.ts';
+import type { History } from './world/history.ts';
+import { type Cluster, idOf, type Job, type Series, type World } from './world/world.ts';
+
+/** What arrived this shortly before the log ends may still be waiting. */
+const UNDECIDED_MS = 150_000;
+
+export function* checkPromises(world: World, history: History, output: Output): Iterable<Violation> {
+  for (const [series, truth] of history.truths) {
+    for (const breach of judgeSeries(truth, output.series.get(series) ?? [])) {
+      // The counter of a target that differs by replica has to jump at an election, which `askIncrease` allows for.
+      if (breach.rule !== 'false-reset' || world.twist !== 'own-target') yield { ...breach, series };
+    }
+  }
+  for (const series of output.series.keys()) {
+    if (!history.truths.has(series)) yield { rule: 'invented', detail: `no replica has the series ${series}` };
+  }
+  for (const cluster of world.clusters) {
+    for (const job of cluster.jobs) {
+      const up: Series = { name: 'up', cluster: cluster.name, job: job.name, absences: [] };
+      const own = job.series.filter((series) => series.cluster === cluster.name);
+      for (const target of [[up], own]) yield* checkScrapes(cluster, job, target, history, output);
+      if (job.stamps === undefined) yield* checkQueries(world, cluster, own, history, output);
+    }
+  }
+}
+
+/** The promise of no gap. A target's scrapes are judged like the samples of a series, with the value of its counter. */
+function* checkScrapes(cluster: Cluster, job: Job, target: readonly Series[], history: History, output: Output) {
+  const ids = target.map(idOf);
+  const [series = ''] = ids;
+  const truth = history.truths.get(series);
+  // A target that differs by replica is not filled, and the shards of a spread cluster each have a part of a target.
+  // Where a target stamps its own samples, the marker of one series is apart from the rest of its scrape.
+  const isSplit =
+    (cluster.shards > 1 || job.stamps !== undefined) &&
+    target.some(({ absences, only }) => absences.length > 0 || only !== undefined);
+  if (truth === undefined || (job.isOwn === true && truth.isCounter) || isSplit) return;
+  const deliveries = scrapesOf(ids.map((id) => history.truths.get(id)?.deliveries ?? []));
+  const emitted = scrapesOf(ids.map((id) => output.series.get(id) ?? []));
+  deliveries.sort((x, y) => x.arrivedMs - y.arrivedMs);
+  for (const breach of judgeTarget({ ...truth, deliveries }, emitted)) yield { ...breach, series } satisfies Violation;
+}
+
+/** Keeps one sample of each scrape: that of the first series that has a real one, with the value of the first series. */
+function scrapesOf<Sample extends Pick<Delivery, 'replica' | 'timestampMs' | 'stale' | 'value'>>(
+  series: readonly (readonly Sample[])[],
+): Sample[] {
+  const scrapes = new Map<string, Sample>();
+  for (const [at, samples] of series.entries()) {
+    for (const sample of samples) {
+      const name = `${sample.replica} ${sample.timestampMs}`;
+      if (scrapes.get(name)?.stale !== false) scrapes.set(name, at === 0 ? sample : { ...sample, value: NaN });
+    }
+  }
+  return [...scrapes.values()];
+}
+
+function* checkQueries(world: World, cluster: Cluster, target: readonly Series[], history: History, output: Output) {
+  const [series = ''] = target.map(idOf);
+  const interval = history.truths.get(series)?.interval;
+  if (interval === undefined) return;
+  const byName = <Sample>(of: (id: string) => readonly Sample[] | undefined): ReadonlyMap<string, readonly Sample[]> =>
+    new Map(target.map((each) => [[each.name, each.variant ?? ''].join(' ').trim(), of(idOf(each)) ?? []]));
+  const shifts = cluster.replicas.flatMap(({ faults }) => faults.filter(({ kind }) => kind === 'clock'));
+  const data: TargetData = {
+    interval,
+    skewMs: shifts.reduce((sum, { byMs = 0 }) => sum + Math.abs(byMs), 0),
+    sent: byName((id) => history.truths.get(id)?.deliveries),
+    output: byName((id) => output.series.get(id)),
+    untilMs: world.durationMs - UNDECIDED_MS,
+    tornMs: target.flatMap((each) => history.lostMs.get(idOf(each)) ?? []),
+  };
+  const elections = output.elections.filter((election) => election.cluster === cluster.name).length;
+  // A clock that jumps back reorders a replica's own samples, and shards move a target each by itself.
+  const isWhole = cluster.shards === 1 && !world.stories.includes('clock-jump');
+  const answers = isWhole ? [askInstant(data), askLive(data), askIncrease(data, elections)] : [];
+  for (const wrong of answers) if (wrong !== undefined) yield { ...wrong, series } satisfies Violation;
+}
