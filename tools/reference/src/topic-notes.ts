@@ -14,6 +14,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
       'Headers: version, tenant, cluster, replica, shard, protocol, samples, min-ts, max-ts, received-at, ' +
       'down-targets, resumed (ingest started or recovered within 15 s), unordered (the sender’s requests may overtake each other), ' +
       'over-limit (samples that a series limit has removed), ' +
+      'targets (the target of each run of samples, as hash,count,… in base 36; it may be absent, and only spares a look at the body), ' +
       'and replica-label (the label to remove, if the tenant has its own). If protocol ends in `+compact`, the value ' +
       'has [that encoding](../encoding.md), and snappy-bytes is its size as snappy. Other records have a ' +
       'kind header. `command` is an operator command (`proto/avro/command.avsc`). `settings`, with the key ' +
@@ -26,9 +27,9 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
     'as in samples',
     'A remote-write body without the replica label and without duplicates. In a 2.0 body the label may instead ' +
       'be empty, which readers must treat as absent, like Prometheus does. It has the headers of samples except ' +
-      'replica-label and snappy-bytes, plus epoch, source-partition, source-offset, high-ts, watermark and seen-ts (the newest ' +
+      'replica-label, targets and snappy-bytes, plus epoch, source-partition, source-offset, high-ts, watermark and seen-ts (the newest ' +
       'timestamp that the replica had sent). `replica` may be a standby. `fill` is set on samples that close a hole ' +
-      'or have waited for that, and is the offset at which this was decided. `held-ts` is the oldest sample of a new or returning series that still waits, and `held-marker-ts` the oldest stale marker that waits and lies close to its series’ last sample. `out-of-order: true` means that' +
+      'or have waited for that, and is the offset at which this was decided. `reason` says [why](../tracing-samples.md#reasons) samples that did not pass on arrival were emitted. `held-ts` is the oldest sample of a new or returning series that still waits, and `held-marker-ts` the oldest stale marker that waits and lies close to its series’ last sample. `out-of-order: true` means that' +
       ' every sample is older than the last one of its series. A record of kind `watermark` has no key or value, ' +
       'only the headers version, kind and watermark (Unix ms). Subsequent samples are newer than the watermark ' +
       'unless they are late, which their min-ts shows. A record of kind `carried` holds samples already emitted ' +
@@ -53,7 +54,8 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
     'tenant/cluster; //settings; //settings/heartbeats',
     'An operator command with its author, time, reason and outcome, in Avro (`proto/avro/command.avsc`). Kind ' +
       '`settings` holds the outcome of a settings record in samples or heartbeats (`proto/avro/settings.avsc`), and ' +
-      'kind `audit` a result of the audit (`proto/avro/audit.avsc`).',
+      'kind `audit` a result of the audit (`proto/avro/audit.avsc`). Its header `differing` names the targets that ' +
+      'differ by replica.',
   ),
   ledger: note(
     'tenant/cluster; tenant/ (unpaired series)',

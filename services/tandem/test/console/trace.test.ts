@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals';
 
 import { seriesChoice } from '../../src/console/pairs/series-choice.ts';
-import { plainVerdictText, type Verdict, verdictText } from '../../src/operations/explain/verdict.ts';
+import type { Verdict } from '../../src/operations/explain/verdict.ts';
+import { plainVerdictText, verdictText } from '../../src/operations/explain/verdict-text.ts';
 import { parseSelector } from '../../src/text/series-selector.ts';
 import { matches, type Matchers } from '../../src/text/series.ts';
 

@@ -11,11 +11,12 @@ import {
   conclusion,
   type Explanation,
   type JudgedCopy,
-  ORIGINS,
+  originText,
   type Unmatched,
 } from '../../operations/explain/explanation.ts';
 import { formatValue, type SampleKind, type SeriesSample } from '../../operations/explain/samples.ts';
-import { verdictText } from '../../operations/explain/verdict.ts';
+import { isEmitted, type Nearest } from '../../operations/explain/verdict.ts';
+import { verdictText } from '../../operations/explain/verdict-text.ts';
 import type { HaLog, HaTopics } from '../../setup/log/existing-log.ts';
 import { parseSelector } from '../../text/series-selector.ts';
 import { formatSpan, formatTime, NOTHING, rfc3339 } from '../../text/times.ts';
@@ -83,6 +84,7 @@ function explanationJson(explanation: Explanation): string {
       deduped_offset: output.offset,
       source_offset: output.sourceOffset,
       origin: output.origin,
+      reason: output.reason ?? null,
     })),
     conclusion: conclusion(explanation),
   });
@@ -102,8 +104,15 @@ function copyJson(copy: JudgedCopy, partition: number): unknown {
     epoch: 'epoch' in verdict ? verdict.epoch : null,
     deduped_offset: 'deduped' in verdict ? verdict.deduped : null,
     repeat_of_offset: verdict.kind === 'repeat' ? verdict.of : null,
+    reason: isEmitted(verdict) ? (verdict.reason ?? null) : null,
+    nearest_output: 'nearest' in verdict && verdict.nearest !== undefined ? nearestJson(verdict.nearest) : null,
     detail: verdictText(verdict, partition),
   };
+}
+
+function nearestJson({ of, output }: Nearest): unknown {
+  const { timestampMs, kind, replica, epoch, offset, reason = null } = output;
+  return { of, time: rfc3339(timestampMs), kind, replica, epoch, deduped_offset: offset, reason };
 }
 
 function valueJson(sample: SeriesSample): { readonly value: string | null; readonly kind: SampleKind } {
@@ -148,7 +157,7 @@ function unmatchedTable(unmatched: readonly Unmatched[], partition: number): str
     output.epoch === null ? NOTHING : String(output.epoch),
     `${partition}/${output.offset}`,
     `${partition}/${output.sourceOffset}`,
-    ORIGINS[output.origin],
+    originText(output),
   ]);
   return formatTable(['TIME', 'VALUE', 'EPOCH', 'DEDUPED', 'BY', 'ORIGIN'], rows);
 }

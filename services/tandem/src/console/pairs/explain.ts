@@ -3,9 +3,10 @@ import { parseTime } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import { explainSettings, findExplanation, SeveralSeries } from '../../operations/explain/explain.ts';
-import { conclusion, type Explanation, ORIGINS } from '../../operations/explain/explanation.ts';
+import { conclusion, type Explanation, originText } from '../../operations/explain/explanation.ts';
 import { formatValue } from '../../operations/explain/samples.ts';
-import { isEmitted, plainVerdictText, verdictText } from '../../operations/explain/verdict.ts';
+import { isEmitted } from '../../operations/explain/verdict.ts';
+import { plainVerdictText, verdictText } from '../../operations/explain/verdict-text.ts';
 import { Refused } from '../../operations/refused.ts';
 import { haTopics } from '../../setup/log/existing-log.ts';
 import { parseSelector } from '../../text/series-selector.ts';
@@ -83,7 +84,7 @@ function fatesOf({ copies, unmatched, partition }: Explanation, hasOffsets: bool
       ...{ isEmitted: isEmitted(copy.verdict), reason: describe(copy.verdict, partition) },
     })),
     ...unmatched.map((output) => ({
-      ...{ timeMs: output.timestampMs, value: formatValue(output), isEmitted: true, reason: ORIGINS[output.origin] },
+      ...{ timeMs: output.timestampMs, value: formatValue(output), isEmitted: true, reason: originText(output) },
       replica: output.origin.startsWith('made-') ? null : output.replica,
     })),
   ];

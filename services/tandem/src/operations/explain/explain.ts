@@ -14,7 +14,7 @@ import { readElections } from '../clusters/read-elections.ts';
 import { type Explanation, findUnmatched, judgeCopies } from './explanation.ts';
 import { findSeriesCluster, isWholeSeries, type SeriesQuery, shardsOfSeries } from './locate-series.ts';
 import { readSeries, type SeriesRead } from './read-series.ts';
-import { FoundSeries } from './samples.ts';
+import { FoundSeries, type SeriesSample } from './samples.ts';
 import { shardElections } from './shard-elections.ts';
 import type { Evidence } from './verdict.ts';
 
@@ -31,13 +31,12 @@ export interface ExplainSettings {
   readonly labelsOf: LabelsOf;
   /** Dedup's consumer group. */
   readonly group: string;
-  readonly seamWindowMs: number;
   readonly maxDecodedBytes: number;
 }
 
 export function explainSettings(config: TandemConfig): ExplainSettings {
-  const { group, seamWindowMs, maxDecodedBytes } = dedupSettings(config);
-  return { labelsOf: labelsOfTenants(config.dedup), group, seamWindowMs, maxDecodedBytes };
+  const { group, maxDecodedBytes } = dedupSettings(config);
+  return { labelsOf: labelsOfTenants(config.dedup), group, maxDecodedBytes };
 }
 
 const MAX_LISTED = 20;
@@ -78,17 +77,10 @@ export async function findExplanation(
   const { found, read, location } = result;
   const applicable = applicableElections(result, findSpreadState(state.clusters, name), elected.elections);
   const { outputs } = found;
-  const shown = outputs.filter(({ timestampMs }) => Math.abs(timestampMs - timeMs) <= windowMs);
-  const { reached, hasMoreDeduped } = read;
-  const { seamWindowMs } = settings;
-  const evidence = {
-    ...applicable.evidence,
-    outputs,
-    position: result.position,
-    reached,
-    hasMoreDeduped,
-    seamWindowMs,
-  };
+  const isShown = ({ timestampMs }: SeriesSample): boolean => Math.abs(timestampMs - timeMs) <= windowMs;
+  const { reached, targetOutputs, hasMoreDeduped } = read;
+  const position = Math.max(result.position ?? 0, reached + 1);
+  const evidence = { ...applicable.evidence, outputs, targetOutputs, position, hasMoreDeduped };
   const explanation: Explanation = {
     name,
     partition: location.partition,
@@ -97,7 +89,7 @@ export async function findExplanation(
     timeMs,
     windowMs,
     copies: judgeCopies(found.copies, evidence),
-    unmatched: findUnmatched(shown, found.copies, read.samples),
+    unmatched: findUnmatched(outputs, found.copies, read.samples).filter(isShown),
     elections: applicable.reported,
   };
   const notes = [

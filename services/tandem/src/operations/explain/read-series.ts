@@ -1,7 +1,6 @@
 import type { LogRecord, RecordReader } from '@tandem/log';
 import {
   barrierRecord,
-  type BodyProtocol,
   clusterKey,
   decodeDedupedHeaders,
   decodeSamplesHeaders,
@@ -11,11 +10,11 @@ import {
   type SampleSpan,
   shardKey,
 } from '@tandem/records';
-import { decode, type DecodedSeries, decompress } from '@tandem/remote-write';
 
 import type { HaTopics } from '../../setup/log/existing-log.ts';
 import type { ClusterName } from '../clusters/cluster-name.ts';
-import { type FoundSeries, samplesOf, type SeriesSample } from './samples.ts';
+import { decodeBody, type TargetSeries } from './decode-body.ts';
+import { type FoundSeries, type SampleOutput, samplesOf, type SeriesSample } from './samples.ts';
 import type { LoggedBarrier } from './shard-elections.ts';
 
 /** The tolerated skew between sample timestamps and log time. */
@@ -54,8 +53,10 @@ export interface SeriesRead {
   readonly barriers: readonly LoggedBarrier[];
   /** Whether `deduped` has records after the range read. */
   readonly hasMoreDeduped: boolean;
-  /** The highest `samples` offset from which something was emitted, by epoch. */
-  readonly reached: ReadonlyMap<number, number>;
+  /** The highest `samples` offset from which something was emitted, or -1. */
+  readonly reached: number;
+  /** For each record of `deduped` with the series' target, the samples of one of the target's series. */
+  readonly targetOutputs: readonly SampleOutput[];
   /** The cluster's samples around the time that a series limit has dropped. */
   readonly overLimit: number;
   readonly unreadable: { readonly samples: number; readonly deduped: number };
@@ -70,13 +71,14 @@ export async function readSeries(reader: RecordReader, request: SeriesRequest): 
   const deduped = await forEachRecord(reader, request, request.topics.deduped, (record) => {
     search.onDedupedRecord(record);
   });
-  const { reached, barriers, overLimit, unreadable } = search;
+  const { reached, targetOutputs, barriers, overLimit, unreadable } = search;
   return {
     samples,
     fromMs: searchStartMs(request),
     barriers,
     hasMoreDeduped: deduped.hasMore,
     reached,
+    targetOutputs,
     overLimit,
     unreadable,
   };
@@ -109,7 +111,10 @@ const latin1 = new TextDecoder('latin1');
 class SeriesSearch {
   readonly #request: SeriesRequest;
   readonly #streamId: string;
-  readonly reached = new Map<number, number>();
+  /** The key of the series' target, once a copy has been found. */
+  #target: number | undefined;
+  reached = -1;
+  readonly targetOutputs: SampleOutput[] = [];
   readonly barriers: LoggedBarrier[] = [];
   overLimit = 0;
   readonly unreadable = { samples: 0, deduped: 0 };
@@ -138,8 +143,10 @@ class SeriesSearch {
     const { offset, timestampMs: appendedMs } = record;
     if (this.#overlapsWindow({ minTimestampMs: appendedMs, maxTimestampMs: appendedMs }))
       this.overLimit += decoded.headers.overLimit ?? 0;
-    for (const series of this.#decodeMatching(record, decoded.headers, 'samples')) {
+    for (const series of this.#decode(record, decoded.headers, replicaLabel, 'samples')) {
+      if (!found.isMatch(series)) continue;
       const shown = samplesOf(series).filter((sample) => this.#isShown(sample));
+      if (shown.length > 0) this.#target = series.target;
       found.addCopies(
         { ...series, labels: series.labels.filter((label) => label.name !== replicaLabel) },
         shown.map((sample) => ({ ...sample, replica: pair.replica, appendedMs, offset })),
@@ -167,19 +174,23 @@ class SeriesSearch {
       return;
     }
     const { headers } = decoded;
-    const { epoch = null, pair, sourceOffset, fill, outOfOrder = false } = headers;
-    if (epoch !== null) this.reached.set(epoch, Math.max(sourceOffset, this.reached.get(epoch) ?? -1));
-    for (const series of this.#decodeMatching(record, headers, 'deduped')) {
-      const outputs = samplesOf(series).map((sample) => {
-        const location = { offset: record.offset, sourceOffset, filled: fill !== undefined, outOfOrder };
-        return { ...sample, epoch, replica: pair?.replica ?? null, ...location };
-      });
-      this.#request.found.addOutputs(
+    const { epoch = null, pair, sourceOffset, fill, reason, outOfOrder = false } = headers;
+    const { found } = this.#request;
+    if (epoch !== null) this.reached = Math.max(sourceOffset, this.reached);
+    const origin = { epoch, replica: pair?.replica ?? null, offset: record.offset, sourceOffset };
+    const outputsOf = (series: TargetSeries): readonly SampleOutput[] =>
+      samplesOf(series).map((sample) => ({ ...sample, ...origin, filled: fill !== undefined, reason, outOfOrder }));
+    const all = this.#decode(record, headers, null, 'deduped');
+    for (const series of all.filter((each) => found.isMatch(each))) {
+      const outputs = outputsOf(series);
+      found.addOutputs(
         series,
         outputs,
         outputs.some((sample) => this.#isShown(sample)),
       );
     }
+    const sibling = all.find((series) => series.target === this.#target && !found.isMatch(series));
+    if (sibling !== undefined) this.targetOutputs.push(...outputsOf(sibling));
   }
 
   #isShown({ timestampMs }: SeriesSample): boolean {
@@ -192,24 +203,16 @@ class SeriesSearch {
     return span !== undefined && span.minTimestampMs <= timeMs + aroundMs && span.maxTimestampMs >= timeMs - aroundMs;
   }
 
-  #decodeMatching(
+  #decode(
     { value }: LogRecord,
     { protocol, span }: SamplesHeaders | DedupedHeaders,
+    replicaLabel: string | null,
     topic: 'samples' | 'deduped',
-  ): readonly DecodedSeries[] {
+  ): readonly TargetSeries[] {
     if (!this.#overlapsWindow(span)) return [];
-    const series = value === null ? undefined : decodeBody(value, protocol, this.#request.maxDecodedBytes);
-    if (series === undefined) {
-      this.unreadable[topic]++;
-      return [];
-    }
-    return this.#request.found.matching(series);
+    const series =
+      value === null ? undefined : decodeBody(value, protocol, replicaLabel, this.#request.maxDecodedBytes);
+    if (series === undefined) this.unreadable[topic]++;
+    return series ?? [];
   }
-}
-
-function decodeBody(value: Uint8Array, protocol: BodyProtocol, maxBytes: number): readonly DecodedSeries[] | undefined {
-  const inflated = decompress(value, maxBytes);
-  if (!inflated.ok) return undefined;
-  const decoded = decode(protocol === '1.0' ? 'v1' : 'v2', inflated.data);
-  return decoded.ok ? decoded.series : undefined;
 }

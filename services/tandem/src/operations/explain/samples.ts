@@ -1,3 +1,4 @@
+import type { MergeReason } from '@tandem/records';
 import type { DecodedSeries } from '@tandem/remote-write';
 
 import { formatSeries, type Matchers, matches } from '../../text/series.ts';
@@ -31,6 +32,8 @@ export interface SampleOutput extends SeriesSample {
   readonly sourceOffset: number;
   /** Whether it closed a hole in its series, or was emitted after waiting for that. */
   readonly filled: boolean;
+  /** Absent if it passed on arrival, and in the records of older builds. */
+  readonly reason: MergeReason | undefined;
   /** Whether its record is marked as out of order. */
   readonly outOfOrder: boolean;
 }
@@ -82,8 +85,8 @@ export class FoundSeries {
     return this.#outputs;
   }
 
-  matching(series: readonly DecodedSeries[]): readonly DecodedSeries[] {
-    return series.filter(({ labels }) => matches(this.#matchers, labels));
+  isMatch({ labels }: DecodedSeries): boolean {
+    return matches(this.#matchers, labels);
   }
 
   /** The series must not include the replica label. */

@@ -40,8 +40,7 @@ function ask(series = WHOLE, json = true): Promise<Report> {
   const window = { timeMs: T0 + 60 * SECOND, windowMs: 30 * SECOND, searchMs: 600 * SECOND };
   const settings = { labelsOf: () => ({ clusterLabel: 'cluster', replicaLabel: '__replica__' }), group: GROUP };
   const query = { tenant: undefined, json, matchers: read.matchers, ...window };
-  const limits = { seamWindowMs: 120 * SECOND, maxDecodedBytes: 1_000_000 };
-  return explainSeries(stage.log, TOPICS, query, { ...settings, ...limits });
+  return explainSeries(stage.log, TOPICS, query, { ...settings, maxDecodedBytes: 1_000_000 });
 }
 
 interface Explained {

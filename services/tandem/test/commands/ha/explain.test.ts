@@ -14,7 +14,6 @@ const SECOND = 1000;
 const SETTINGS = {
   labelsOf: () => ({ clusterLabel: 'cluster', replicaLabel: '__replica__' }),
   group: 'tandem.dedup',
-  seamWindowMs: 120 * SECOND,
   maxDecodedBytes: 1_000_000,
 };
 
@@ -140,7 +139,7 @@ describe('tandem ha explain', () => {
     expect(await verdicts()).toEqual(['a 40 emitted', 'a 50 waiting']);
   });
 
-  it('shows the filled and held samples of a filled target', async () => {
+  it('shows the filled and held samples of a record without a reason', async () => {
     await stage.at(40_000, a(40), out('a', 1, 0, 40), first);
     await stage.at(44_000, b(44));
     await stage.at(50_000, a(50, 'stale'));
@@ -149,7 +148,7 @@ describe('tandem ha explain', () => {
     commit(4);
     expect(await verdicts()).toEqual(['a 40 emitted', 'b 44 standby', 'a 50 held-in-fill', 'b 54 filled']);
     const { text: people } = await ask(undefined, { json: false });
-    expect(people).toContain('held back: the series was filled from b (epoch 1)');
+    expect(people).toContain('held back: its target was filled from b (epoch 1)');
     expect(people).toContain('1 from b (epoch 1, filled)');
   });
 
@@ -171,11 +170,9 @@ describe('tandem ha explain', () => {
       /^2026-03-01T12:00:40.000Z +40 +a +2026-03-01T12:00:40.000Z +0\/0 +emitted under epoch 1: deduped 0\/0$/m,
     );
     expect(text).toMatch(
-      / b .* 0\/1 +standby: a was elected \(epoch 1\); at the seam of epoch 2 an equal or newer timestamp had been emitted$/m,
+      / b .* 0\/1 +standby: a was elected \(epoch 1\); nearest output: a sample from a, 4\.0s earlier$/m,
     );
-    expect(text).toMatch(
-      / 0\/3 +held back at the seam of epoch 2: 4\.0s after the last sample; either that is under half an interval or a counter would have decreased$/m,
-    );
+    expect(text).toMatch(/ 0\/3 +held back at the seam of epoch 2; nearest output: a sample from a, 4\.0s earlier$/m);
     expect(text).toMatch(/ 0\/4 +emitted, read again at the seam of epoch 2: deduped 0\/2$/m);
     expect(text.split('\n').at(-1)).toBe(
       'Emitted within 30.0s of 2026-03-01T12:01:00.000Z: 2 from a (epoch 1), 1 from b (epoch 2, read again at its seam), ' +
@@ -190,14 +187,6 @@ describe('tandem ha explain', () => {
     expect(conclusion).toContain(
       '1 from b (epoch 2, read again at its seam). b was elected at 2026-03-01T12:01:14.000Z',
     );
-  });
-
-  it('does not mention a seam for a standby sample outside any seam', async () => {
-    await stage.at(50_000, a(50), out('a', 1, 0, 50), first);
-    await stage.at(54_000, b(54));
-    commit(2);
-    const { text } = await ask(undefined, { json: false });
-    expect(text).toMatch(/standby: a was elected \(epoch 1\)$/m);
   });
 
   it('distinguishes a repeat from an out-of-order sample', async () => {
@@ -275,12 +264,12 @@ describe('tandem ha explain', () => {
     expect(await verdicts()).toEqual(['a 50 emitted']);
   });
 
-  it('does not assume that a seam was read until a later sample has been emitted', async () => {
+  it('does not call a copy held back at a seam until a later sample has been emitted', async () => {
     await stage.at(50_000, a(50), out('a', 1, 0, 50), first);
     await stage.at(60_000, b(60));
     await stage.at(80_000, b(80), failover(2, 50, 80));
     commit(3);
-    expect(await verdicts()).toEqual(['a 50 emitted', 'b 60 unknown', 'b 80 unknown']);
+    expect(await verdicts()).toEqual(['a 50 emitted', 'b 60 standby', 'b 80 waiting']);
   });
 
   it('reports a record that precedes all retained elections', async () => {
@@ -289,7 +278,7 @@ describe('tandem ha explain', () => {
     expect(parsed(await ask()).copies[0]?.detail).toContain('the log retains no earlier election of the cluster');
   });
 
-  it('shows received stale markers and those generated at a seam', async () => {
+  it('shows received stale markers and those that an older build generated at a seam', async () => {
     await stage.at(40_000, a(40, 'stale'), out('a', 1, 0, [40, 'stale']), first);
     await stage.at(
       50_000,

@@ -9,6 +9,7 @@ import {
   encodeSamplesHeaders,
   type HaPair,
   HEADER,
+  type MergeReason,
   type SampleSpan,
   shardKey,
 } from '@tandem/records';
@@ -82,6 +83,7 @@ export function dedupedOutput(
     readonly epoch: number;
     readonly sourceOffset: number;
     readonly fill?: number;
+    readonly reason?: MergeReason;
     readonly outOfOrder?: true;
   },
   samples: readonly SampleInput[],
