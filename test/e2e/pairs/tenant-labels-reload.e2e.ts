@@ -14,7 +14,7 @@ const TENANT = 'new-team';
 const SENT_MS = Date.now();
 
 function bodyOf(name: string, own: Readonly<Record<string, string>>): Uint8Array {
-  const labels = Object.entries({ __name__: name, ...own, zone: 'prod' });
+  const labels = Object.entries({ __name__: name, zone: 'prod', ...own });
   const samples = [{ timestampMs: SENT_MS, value: 1 }];
   return compress(encode('v1', [{ labels: labels.map(([label, value]) => ({ name: label, value })), samples }]));
 }
@@ -74,5 +74,16 @@ ${forwardTo({ recorder: target })}
     await sendAs('restarted', { server: 'a' });
     await until(() => arrived().length > 3, { what: 'the sample' });
     expect(arrived().at(-1)).toEqual({ __name__: 'restarted', zone: 'prod' });
+  });
+
+  test('has one copy stored without any of its several replica labels', async () => {
+    const own = `{ tenant: ${TENANT}, cluster_label: zone, replica_label: server, extra_replica_labels: [site] }`;
+    writeFileSync(path.join(folder.path, 'up.yaml'), `${config}dedup: { overrides: [${own}] }\n`);
+    expect((await fetch(`${tandem.url}/-/reload`, { method: 'POST' })).status).toBe(200);
+    for (const site of ['x', 'y']) await sendAs('several', { zone: 'both', server: 'a', site });
+    await sendAs('then', { zone: 'both', server: 'a', site: 'x' });
+    await until(() => JSON.stringify(arrived()).includes('"then"'), { what: 'the last sample' });
+    await until(() => arrived().length > 5, { what: 'the sample before it' });
+    expect(arrived().slice(4)).toEqual(['several', 'then'].map((name) => ({ __name__: name, zone: 'both' })));
   });
 });

@@ -5,7 +5,8 @@
 {{- if and (eq .Values.mode "split") ($config.alerts).config_file -}}
   {{- /* Unlike `tandem up`, `tandem alerts` does not drop the replica label by itself. */ -}}
   {{- $replicaLabel := (include "tandem.haLabels" $config | fromJson).replica -}}
-  {{- $_ := set $config.alerts "drop_labels" (append ($config.alerts.drop_labels | default list) $replicaLabel | uniq) -}}
+  {{- $extra := ($config.dedup).extra_replica_labels | default list -}}
+  {{- $_ := set $config.alerts "drop_labels" (concat ($config.alerts.drop_labels | default list) (list $replicaLabel) $extra | uniq) -}}
 {{- end -}}
 {{- $web := dict "allowed_hosts" (include "tandem.hosts" . | fromJsonArray) -}}
 {{- with ($config.web).allowed_hosts }}{{ $_ := set $config.web "allowed_hosts" (concat $web.allowed_hosts . | uniq) }}{{ end -}}

@@ -16,6 +16,8 @@ export interface HaLabels {
 
 /** A tenant's HA labels. */
 export interface TenantLabels extends HaLabels {
+  /** Further labels that name a replica, if there are any. Ingest folds them into the replica label. */
+  readonly extraReplicaLabels?: readonly string[];
   /** The default HA labels, present only if the tenant overrides them. */
   readonly defaults?: HaLabels;
 }

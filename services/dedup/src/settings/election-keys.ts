@@ -1,4 +1,4 @@
-import { derived, duration, durationOr } from '@tandem/runtime/config';
+import { type ConfigOf, derived, duration, durationOr } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import { EVALUATION_INTERVAL_MS } from '../election/replica-health.ts';
@@ -22,7 +22,7 @@ export const KEY_OF: Readonly<Record<keyof ElectionSettings, string>> = {
 };
 
 /** These keys identify or count clusters, so they cannot be set for a single cluster. */
-const TENANT_ONLY_KEYS = ['labels', 'cluster_label', 'replica_label', 'max_clusters'] as const;
+const TENANT_ONLY_KEYS = ['labels', 'cluster_label', 'replica_label', 'extra_replica_labels', 'max_clusters'] as const;
 
 const override = z
   .strictObject({
@@ -126,7 +126,7 @@ interface ElectionConfig {
   readonly handover_margin: number;
   readonly handover_after: number;
   readonly handover_cool_down: number;
-  readonly overrides: readonly z.output<typeof override>[];
+  readonly overrides: readonly ConfigOf<typeof override>[];
 }
 
 export function electionSettings(config: ElectionConfig): ElectionSettings {

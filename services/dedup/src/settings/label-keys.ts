@@ -6,6 +6,19 @@ import type { ScopeConfig } from './override-scope.ts';
 
 const label = (): z.ZodString => z.string().min(1);
 
+/** Without these, different series of one sender would become one. */
+const SERIES_LABELS: readonly string[] = ['__name__', 'job', 'instance', 'le', 'quantile'];
+
+const extraLabels = (): z.ZodArray<z.ZodString> =>
+  z.array(label()).superRefine((names, context) => {
+    for (const [index, name] of names.entries()) {
+      const refuse = (message: string): void => context.addIssue({ code: 'custom', path: [index], message });
+      if (names.indexOf(name) < index) refuse(`${name} is listed twice`);
+      else if (SERIES_LABELS.includes(name)) refuse(`${name} tells series apart, so it cannot be removed from them`);
+      else if (/[,=]/u.test(name)) refuse('must be the name of one label, without "," or "="');
+    }
+  });
+
 type LabelNames = Readonly<Record<'cluster_label' | 'replica_label', string>>;
 
 const DEFAULT_LABELS: LabelNames = { cluster_label: 'cluster', replica_label: '__replica__' };
@@ -25,6 +38,11 @@ export const labelKeys = {
   replica_label: derived(label(), DEFAULT_LABELS.replica_label).describe(
     'Label that names the replica of a series. It is removed from the output.',
   ),
+  extra_replica_labels: extraLabels()
+    .default([])
+    .describe(
+      'Further labels that name a replica. A sender may have any of them, with or without replica_label. Ingest folds them into replica_label, so they are removed too.',
+    ),
 };
 
 export const labelOverrideKeys = {
@@ -35,6 +53,9 @@ export const labelOverrideKeys = {
     .describe(
       "Overrides dedup.replica_label, for a whole tenant only. Alerts have no tenant, so tandem up also removes this label from any alert that has this tenant's cluster label.",
     ),
+  extra_replica_labels: extraLabels()
+    .optional()
+    .describe('Replaces dedup.extra_replica_labels, for a whole tenant only.'),
 };
 
 interface WrittenLabels {
@@ -69,36 +90,47 @@ export function refuseConflicts(written: WrittenLabels, context: z.RefinementCtx
 interface LabelConfig {
   readonly cluster_label: string;
   readonly replica_label: string;
-  readonly overrides: readonly (ScopeConfig & {
-    readonly cluster_label?: string | undefined;
-    readonly replica_label?: string | undefined;
-  })[];
+  readonly extra_replica_labels: readonly string[];
+  readonly overrides: readonly (ScopeConfig & OwnLabels)[];
+}
+
+interface OwnLabels {
+  readonly cluster_label?: string | undefined;
+  readonly replica_label?: string | undefined;
+  readonly extra_replica_labels?: readonly string[] | undefined;
 }
 
 /** Returns a tenant's label names, or the general names if no tenant is given. */
 export type LabelsOf = (tenant?: string) => TenantLabels;
 
 export function labelsOfTenants(config: LabelConfig): LabelsOf {
-  const general: HaLabels = { clusterLabel: config.cluster_label, replicaLabel: config.replica_label };
+  const general = labelsWith(config, {});
   const tenants = new Map<string | undefined, TenantLabels>(
-    ownLabels(config).map(({ tenant, ...own }) => [tenant, { ...own, defaults: general } satisfies TenantLabels]),
+    labelOverrides(config).map((own) => [own.tenant, { ...labelsWith(config, own), defaults: general }]),
   );
   return (tenant) => tenants.get(tenant) ?? general;
 }
 
-/** Returns the label names of the tenants that use their own replica label. */
+/** Returns each replica label that only some tenants use, with the cluster label of its tenant. */
 export function replicaLabelsOfTenants(config: LabelConfig): readonly HaLabels[] {
-  return ownLabels(config).filter(({ replicaLabel }) => replicaLabel !== config.replica_label);
+  const general = [config.replica_label, ...config.extra_replica_labels];
+  return labelOverrides(config).flatMap((own) => {
+    const { clusterLabel, replicaLabel, extraReplicaLabels = [] } = labelsWith(config, own);
+    const names = [replicaLabel, ...extraReplicaLabels].filter((name) => !general.includes(name));
+    return names.map((name) => ({ clusterLabel, replicaLabel: name }));
+  });
 }
 
-function ownLabels(config: LabelConfig): readonly (HaLabels & { readonly tenant: string })[] {
-  return config.overrides
-    .filter((own) => own.cluster_label !== undefined || own.replica_label !== undefined)
-    .map(({ tenant, cluster_label: clusterLabel, replica_label: replicaLabel }) => ({
-      tenant,
-      clusterLabel: clusterLabel ?? config.cluster_label,
-      replicaLabel: replicaLabel ?? config.replica_label,
-    }));
+function labelOverrides({ overrides }: LabelConfig): LabelConfig['overrides'] {
+  return overrides.filter((own) => (own.cluster_label ?? own.replica_label ?? own.extra_replica_labels) !== undefined);
+}
+
+function labelsWith(config: LabelConfig, own: OwnLabels): TenantLabels {
+  const clusterLabel = own.cluster_label ?? config.cluster_label;
+  const replicaLabel = own.replica_label ?? config.replica_label;
+  // A tenant's own replica label may be among those that it inherits.
+  const extra = (own.extra_replica_labels ?? config.extra_replica_labels).filter((name) => name !== replicaLabel);
+  return { clusterLabel, replicaLabel, ...(extra.length === 0 ? {} : { extraReplicaLabels: extra }) };
 }
 
 interface LabelProblem {
@@ -108,11 +140,24 @@ interface LabelProblem {
 }
 
 export function labelProblems(config: LabelConfig): readonly LabelProblem[] {
-  const message = 'must not be the cluster label: one label cannot name both';
-  if (config.cluster_label === config.replica_label) return [{ path: ['replica_label'], message }];
-  return config.overrides.flatMap((own, index) => {
-    const { cluster_label = config.cluster_label, replica_label = config.replica_label } = own;
+  const general = problemOf(config, config, []);
+  if (general.length > 0) return general;
+  return config.overrides.flatMap((own, index) => problemOf(config, own, ['overrides', index]));
+}
+
+function problemOf(config: LabelConfig, own: OwnLabels, path: LabelProblem['path']): readonly LabelProblem[] {
+  const { clusterLabel, replicaLabel, extraReplicaLabels = [] } = labelsWith(config, own);
+  const at = (key: keyof OwnLabels, message: string): readonly LabelProblem[] => [{ path: [...path, key], message }];
+  const both = 'one label cannot name both';
+  if (clusterLabel === replicaLabel) {
     const key = own.replica_label === undefined ? 'cluster_label' : 'replica_label';
-    return cluster_label === replica_label ? [{ path: ['overrides', index, key], message }] : [];
-  });
+    return at(key, `must not be the cluster label: ${both}`);
+  }
+  if (own.extra_replica_labels?.includes(replicaLabel) === true) {
+    return at('extra_replica_labels', `must not have ${replicaLabel}, which is the replica_label already`);
+  }
+  if (!extraReplicaLabels.includes(clusterLabel)) return [];
+  return own.extra_replica_labels === undefined
+    ? at('cluster_label', `must not be one of dedup.extra_replica_labels: ${both}`)
+    : at('extra_replica_labels', `must not have the cluster label ${clusterLabel}: ${both}`);
 }

@@ -67,6 +67,17 @@ describe('configuration', () => {
       'must not be above update_timeout',
     ],
     [{ cluster_label: '' }, 'cluster_label', ''],
+    [{ extra_replica_labels: ['a', 'a'] }, 'extra_replica_labels.1', 'a is listed twice'],
+    [{ extra_replica_labels: ['le'] }, 'extra_replica_labels.0', 'tells series apart'],
+    [{ extra_replica_labels: ['a,b'] }, 'extra_replica_labels.0', 'the name of one label'],
+    [{ extra_replica_labels: ['cluster'] }, 'extra_replica_labels', 'must not have the cluster label'],
+    [{ extra_replica_labels: ['__replica__'] }, 'extra_replica_labels', 'is the replica_label already'],
+    [
+      { extra_replica_labels: ['z'], overrides: [{ cluster_label: 'z' }] },
+      'overrides.0.cluster_label',
+      'not be one of',
+    ],
+    [{ overrides: [{ cluster: 'c', extra_replica_labels: [] }] }, 'overrides.0.extra_replica_labels', 'for a tenant'],
     [{ overrides: [{ replica_label: 'cluster' }] }, 'overrides.0.replica_label', 'must not be the cluster label'],
     [{ overrides: [{ cluster_label: '__replica__' }] }, 'overrides.0.cluster_label', 'must not be the cluster label'],
     [{ overrides: [{ cluster: 'c', replica_label: 'r' }] }, 'overrides.0.replica_label', 'for a tenant'],
@@ -163,6 +174,21 @@ describe('configuration', () => {
       expect.objectContaining({ clusterLabel: 'k8s_cluster', replicaLabel: 'prometheus_replica' }),
       expect.objectContaining({ clusterLabel: 'cluster', replicaLabel: 'prometheus_replica' }),
     ]);
+  });
+
+  test('a tenant inherits, replaces or turns off the further replica labels, and dedup stores none', () => {
+    const config = dedupSection.parse({
+      extra_replica_labels: ['site', 'ruler'],
+      overrides: [
+        { tenant: 'inherits', replica_label: 'ruler' },
+        { tenant: 'replaces', extra_replica_labels: ['zone'] },
+        { tenant: 'off', extra_replica_labels: [] },
+      ],
+    });
+    const labels = ['other', 'inherits', 'replaces', 'off'].map(labelsOfTenants(config));
+    expect(labels.map((own) => own.extraReplicaLabels)).toEqual([['site', 'ruler'], ['site'], ['zone'], undefined]);
+    expect(replicaLabelsOfTenants(config)).toEqual([{ clusterLabel: 'cluster', replicaLabel: 'zone' }]);
+    expect(settingsDocument(dedupSettings(config, ENVIRONMENT)).json).not.toMatch(/site|ruler|zone/u);
   });
 
   test('the settings record has no keys unknown to the previous version', () => {

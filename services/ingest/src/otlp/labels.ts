@@ -1,5 +1,5 @@
 import { formatGoJson, UnsupportedValueError } from '@tandem/go/json';
-import type { HaLabels } from '@tandem/remote-write';
+import type { TenantLabels } from '@tandem/remote-write';
 
 import type { OtlpConfig } from '../config.ts';
 import type { AnyValue, KeyValue, ScopeMetrics } from './messages.ts';
@@ -15,13 +15,13 @@ const IDENTIFYING: ReadonlySet<string> = new Set(Object.values(SERVICE));
 /** Turns the attributes of one request into labels. A label without a name stands for an invalid attribute. */
 export class Labeler {
   readonly #config: OtlpConfig;
-  readonly #ha: HaLabels;
+  readonly #ha: TenantLabels;
   readonly #external: readonly Label[];
   readonly #names = new Map<string, string>();
   readonly #labels = new Map<KeyValue, Label>();
 
   /** @param cluster the one in the URL. OTLP has no external labels, so without it two clusters would send equal series. */
-  constructor(config: OtlpConfig, ha: HaLabels, cluster: string | undefined) {
+  constructor(config: OtlpConfig, ha: TenantLabels, cluster: string | undefined) {
     this.#external = cluster === undefined ? [] : [label(ha.clusterLabel, cluster, RANK.external)];
     this.#config = config;
     this.#ha = ha;
@@ -75,7 +75,8 @@ export class Labeler {
   }
 
   #isOfPair(name: string): boolean {
-    return name === this.#ha.clusterLabel || name === this.#ha.replicaLabel;
+    const { clusterLabel, replicaLabel, extraReplicaLabels } = this.#ha;
+    return name === clusterLabel || name === replicaLabel || extraReplicaLabels?.includes(name) === true;
   }
 
   #lastOfEachName(attributes: readonly KeyValue[], prefix: string, rank: number): readonly Label[] {

@@ -1,4 +1,4 @@
-import { type HaLabels, METRIC_TYPE, type NamedPair } from '@tandem/remote-write';
+import { METRIC_TYPE, type NamedPair, type TenantLabels } from '@tandem/remote-write';
 
 import { RANK, resolve } from './labels.ts';
 import { Family } from './points.ts';
@@ -16,7 +16,9 @@ const MAX_FILLED_MS = 3_600_000;
 /** The times of the points of one resource and one sender. */
 interface Span {
   readonly cluster: string;
+  /** Tells senders apart by all their replica labels. */
   readonly replica: string;
+  readonly replicaLabels: readonly Label[];
   readonly timesMs: number[];
 }
 
@@ -26,7 +28,7 @@ interface Span {
  */
 export class TargetInfo {
   readonly #out: SeriesWriter;
-  readonly #ha: HaLabels;
+  readonly #ha: TenantLabels;
   readonly #named: NamedPair;
   /** By their labels, because a batch may have a resource several times. */
   readonly #series = new Map<string, { readonly labels: readonly Label[]; readonly timesMs: Set<number> }>();
@@ -37,7 +39,7 @@ export class TargetInfo {
   #bytes = 0;
 
   /** @param named the names in the URL */
-  constructor(out: SeriesWriter, ha: HaLabels, named: NamedPair) {
+  constructor(out: SeriesWriter, ha: TenantLabels, named: NamedPair) {
     this.#named = named;
     this.#out = out;
     this.#ha = ha;
@@ -48,14 +50,16 @@ export class TargetInfo {
     let replica = '';
     for (const { name, value } of labels) {
       if (name === this.#ha.clusterLabel) cluster = value;
-      else if (name === this.#ha.replicaLabel) replica = value;
+      else if (name === this.#ha.replicaLabel) replica += value;
+      else if (this.#isExtra(name)) replica += `\0${name}\0${value}\0`;
     }
     // Without a replica, or beside a cluster in the URL, `cluster` is a label like any other.
     if ((replica === '' && this.#named.replica === undefined) || this.#named.cluster !== undefined) cluster = '';
     let span = this.#span;
     if (span?.cluster !== cluster || span.replica !== replica) {
       const key = JSON.stringify([cluster, replica]);
-      span = this.#span = this.#spans.get(key) ?? { cluster, replica, timesMs: [] };
+      const replicaLabels = labels.filter(({ name }) => name === this.#ha.replicaLabel || this.#isExtra(name));
+      span = this.#span = this.#spans.get(key) ?? { cluster, replica, replicaLabels, timesMs: [] };
       this.#spans.set(key, span);
     }
     if (span.timesMs.at(-1) !== timeMs) span.timesMs.push(timeMs);
@@ -80,11 +84,15 @@ export class TargetInfo {
     }
   }
 
-  #add(own: readonly Label[], { cluster, replica, timesMs: pointsMs }: Span): void {
+  #isExtra(name: string): boolean {
+    return this.#ha.extraReplicaLabels?.includes(name) === true;
+  }
+
+  #add(own: readonly Label[], { cluster, replicaLabels, timesMs: pointsMs }: Span): void {
     // A resource that names its cluster keeps it, as in Prometheus, whatever `cluster` means on its points.
     const pair = [
       label(this.#ha.clusterLabel, cluster, RANK.promoted),
-      label(this.#ha.replicaLabel, replica, RANK.fixed),
+      ...replicaLabels.map(({ name, value }) => label(name, value, RANK.fixed)),
     ];
     const labels = resolve([...own, ...pair.filter(({ value }) => value !== '')]);
     const key = JSON.stringify(labels.map(({ name, value }) => [name, value]));

@@ -1,4 +1,4 @@
-import { type HaLabels, METRIC_TYPE, type NamedPair } from '@tandem/remote-write';
+import { type TenantLabels, METRIC_TYPE, type NamedPair } from '@tandem/remote-write';
 
 import type { OtlpConfig } from '../config.ts';
 import type { PartialRefusal } from '../plan/records.ts';
@@ -29,7 +29,7 @@ import { TargetInfo } from './target-info.ts';
 
 export interface TranslateOptions {
   readonly config: OtlpConfig;
-  readonly labels: HaLabels;
+  readonly labels: TenantLabels;
   /** The names in the URL. */
   readonly named: NamedPair;
   /** Later points are rejected. Unix ms. */

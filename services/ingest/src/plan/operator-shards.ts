@@ -3,8 +3,8 @@
 // would collide in the store. Each further shard therefore gets a value of its own.
 import { type Failure, type HaLabels, type Protocol, type Relabeled, Relabeler } from '@tandem/remote-write';
 
-/** The pods of the first shard have no shard in their names. */
-const SHARD_POD = /^(?:prometheus|prom-agent)-(.+)(-shard-\d+)-\d+$/u;
+/** The pods of the first shard have no shard in their names. The pod may be one part of a folded replica name. */
+const SHARD_POD = /(?:^|=)(?:prometheus|prom-agent)-([^,]+)(-shard-\d+)-\d+(?:,|$)/u;
 
 interface Sender {
   readonly cluster?: string | undefined;

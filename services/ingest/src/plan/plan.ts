@@ -11,6 +11,7 @@ import {
 
 import { limitsOf, tooManyEntries } from '../limits.ts';
 import { type Refusal, refuse, toRefusal } from '../refusal.ts';
+import { withFold } from './fold-replicas.ts';
 import { clusterOfShard, separateShards } from './operator-shards.ts';
 import { type PartialRefusal, type Plan, planRecords, type PlanSettings } from './records.ts';
 import { relabelRequest } from './relabel.ts';
@@ -19,8 +20,9 @@ import { type IncomingRequest, scanRequest } from './request.ts';
 /** Validates a request and turns it into log records, reusing the received body if possible. It performs no I/O. */
 export function planRequest(request: IncomingRequest, settings: PlanSettings): Plan | Refusal {
   const limits = limitsOf(settings.limits, request.tenant);
-  if (limits.relabeling === undefined) return planBody(request, settings);
-  const relabeled = relabelRequest(request, limits.relabeling, limits, settings.maxDecodedBytes);
+  const relabeling = withFold(limits.relabeling, request.labels);
+  if (relabeling === undefined) return planBody(request, settings);
+  const relabeled = relabelRequest(request, relabeling, limits, settings.maxDecodedBytes);
   if (!relabeled.ok) return relabeled;
   const { body, received, droppedSamples, invalid } = relabeled;
   const plan = planBody({ ...request, body }, settings);

@@ -13,7 +13,7 @@ import { type TenantLimits, tooManyEntries } from '../limits.ts';
 import { type Refusal, toRefusal } from '../refusal.ts';
 import { type IncomingRequest, scanRequest } from './request.ts';
 
-/** A request after `ingest.relabel_configs`. */
+/** A request after `ingest.relabel_configs` and the fold of its replica labels. */
 export interface RelabeledRequest {
   readonly ok: true;
   /** Snappy block. */

@@ -18,6 +18,8 @@ export interface SampledSender {
   readonly replica: string | null;
   readonly clusterLabel: string;
   readonly replicaLabel: string;
+  /** Absent if the tenant has one replica label. The series have these folded into that. */
+  readonly extraReplicaLabels?: readonly string[] | undefined;
   /** Whether the tenant overrides the label names. */
   readonly hasOwnLabels: boolean;
   /** Whether the sender is Tandem. */

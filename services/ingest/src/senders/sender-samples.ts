@@ -11,6 +11,7 @@ import {
 import type { HttpRequest } from '@tandem/runtime/server';
 
 import type { IngestMetrics } from '../metrics.ts';
+import { foldReplicas } from '../plan/fold-replicas.ts';
 import type { IncomingRequest } from '../plan/request.ts';
 import type { SampledSender } from './sampled-sender.ts';
 import { HIGHEST_HASH, SeriesSample } from './series-sample.ts';
@@ -135,12 +136,12 @@ export class SenderSamples {
     const known = this.#senders.get(id);
     if (known !== undefined || this.#senders.size >= MAX_SENDERS) return known;
     const { tenant, named, isRelay, labels } = origin;
-    const { clusterLabel, replicaLabel, defaults } = labels;
+    const { clusterLabel, replicaLabel, extraReplicaLabels, defaults } = labels;
     const cluster = named.cluster ?? names.cluster ?? null;
     const replica = named.replica ?? names.replica ?? null;
     if (Math.max(cluster?.length ?? 0, replica?.length ?? 0) > MAX_NAME_LENGTH) return undefined;
     const hasOwnLabels = defaults !== undefined;
-    const about = { tenant, cluster, replica, clusterLabel, replicaLabel, hasOwnLabels, isRelay };
+    const about = { tenant, cluster, replica, clusterLabel, replicaLabel, extraReplicaLabels, hasOwnLabels, isRelay };
     const sender = { about, sample: emptySample(about), hasTargets: false, sinceMs: nowMs, decodedAtMs: 0 };
     this.#senders.set(id, sender);
     return sender;
@@ -159,7 +160,7 @@ export class SenderSamples {
 /** The label names are part of it, because a reload can change them. */
 function idOf({ tenant, address, isRelay, labels, named }: Origin, { cluster = '', replica = '' }: Names): string {
   const names = `${labels.clusterLabel}\n${named.cluster ?? cluster}\n${labels.replicaLabel}\n${named.replica ?? replica}`;
-  return `${tenant}\n${address}\n${isRelay}\n${names}`;
+  return `${tenant}\n${address}\n${isRelay}\n${names}\n${labels.extraReplicaLabels?.join() ?? ''}`;
 }
 
 function isPaired({ cluster, replica }: Sender['about']): boolean {
@@ -175,7 +176,7 @@ function valueOf({ labels }: Series, wanted: string): string | undefined {
 }
 
 /** Series of 2.0 can share huge symbols, so the labels are bounded apart from the body. */
-function decodeSeries({ protocol, body }: IncomingRequest): readonly Series[] {
+function decodeSeries({ protocol, body, labels: names }: IncomingRequest): readonly Series[] {
   const all: { labels: Series['labels']; samples: DecodedSample[] }[] = [];
   let decodedLength = 0;
   const reader: SampleReader = {
@@ -184,7 +185,7 @@ function decodeSeries({ protocol, body }: IncomingRequest): readonly Series[] {
       const labels = readLabels();
       const length = labels.reduce((sum, { name, value }) => sum + name.length + value.length, 0);
       decodedLength += length;
-      return length > MAX_SERIES_LENGTH ? -1 : all.push({ labels, samples: [] }) - 1;
+      return length > MAX_SERIES_LENGTH ? -1 : all.push({ labels: foldReplicas(labels, names), samples: [] }) - 1;
     },
     sample: (series, timestampMs, value) => void all[series]?.samples.push({ timestampMs, value, stale: false }),
     stale: () => undefined,

@@ -30,6 +30,12 @@ describeWith('the Helm chart', () => {
     expect(await runHelm(['lint', '--strict'], { example })).toContain('0 chart(s) failed');
   });
 
+  test('has the alerts service drop every replica label', async () => {
+    const dedup = { labels: 'prometheus-operator', extra_replica_labels: ['site'] };
+    const manifests = await render({ example: 'split', values: { config: { dedup } } });
+    expect(configOf(manifests)).toMatchObject({ alerts: { drop_labels: ['prometheus_replica', 'site'] } });
+  });
+
   test('asks for the image of this version of Tandem', () => {
     const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
     const chart: unknown = parse(readFileSync(join(HELM_FOLDER, 'tandem', 'Chart.yaml'), 'utf8'));

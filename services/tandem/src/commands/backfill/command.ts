@@ -59,9 +59,10 @@ export function runBackfill(args: readonly string[], flags: BackfillFlags): Prom
       userAgent: `tandem/${VERSION}`,
       onRetry: (problem) => logger.warn({ problem }, 'the store did not answer a query, trying again'),
     });
+    const { clusterLabel, replicaLabel, extraReplicaLabels = [] } = labelsOfTenants(config.dedup)(tenant);
     const backfill = new Backfill({
-      ...{ ...common, log, client, selections, tenant, dropLabels, fromMs },
-      ...labelsOfTenants(config.dedup)(tenant),
+      ...{ ...common, log, client, selections, tenant, clusterLabel, replicaLabel, fromMs },
+      dropLabels: [...dropLabels, ...extraReplicaLabels],
       settings: rollupSettings(config),
       layout: () => ({ version: log.layoutVersion, shardsOf: shardCountLookup(spread) }),
     });

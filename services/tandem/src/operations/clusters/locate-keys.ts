@@ -1,7 +1,7 @@
 import { partitionOf } from '@tandem/log';
 import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
 import { clusterKey, shardCountLookup, shardKey, type SpreadCluster } from '@tandem/records';
-import type { HaLabels } from '@tandem/remote-write';
+import type { TenantLabels } from '@tandem/remote-write';
 
 import { CommandExit } from '../../command-exit.ts';
 import { parseSelector } from '../../text/series-selector.ts';
@@ -14,7 +14,7 @@ export interface PartitionQuery {
 }
 
 /** The labels are those of the queried tenant. */
-export interface PartitionSettings extends HaLabels {
+export interface PartitionSettings extends TenantLabels {
   readonly partitions: number;
   readonly spread: readonly SpreadCluster[];
 }
@@ -47,7 +47,7 @@ export function locationsOf(
 function fingerprint(
   series: string,
   cluster: string,
-  { clusterLabel, replicaLabel }: PartitionSettings,
+  { clusterLabel, replicaLabel, extraReplicaLabels = [] }: PartitionSettings,
 ): { readonly high: number } {
   const parsed = parseSelector(series);
   if (!parsed.ok) throw CommandExit.usage(`cannot read SERIES: ${parsed.problem}`);
@@ -56,6 +56,7 @@ function fingerprint(
     throw CommandExit.usage(`SERIES belongs to cluster ${JSON.stringify(seriesCluster)}`);
   }
   const labels = new Map([...parsed.matchers, [clusterLabel, cluster]]);
+  for (const name of extraReplicaLabels) labels.delete(name);
   return fingerprintOf(
     Array.from(labels, ([name, value]) => ({ name, value })),
     replicaLabel,

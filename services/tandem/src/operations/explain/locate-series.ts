@@ -23,9 +23,10 @@ export interface SeriesQuery {
 export function findSeriesCluster(known: readonly ClusterName[], query: SeriesQuery, labelsOf: LabelsOf): ClusterName {
   const { tenant, cluster = '', matchers } = query;
   const name = cluster === '' ? clusterOfSeries(known, query, labelsOf) : findCluster(known, { tenant, cluster });
-  const { replicaLabel } = labelsOf(name.tenant);
-  if (matchers.has(replicaLabel)) {
-    const replica = JSON.stringify(replicaLabel);
+  const { replicaLabel, extraReplicaLabels = [] } = labelsOf(name.tenant);
+  const named = [replicaLabel, ...extraReplicaLabels].find((label) => matchers.has(label));
+  if (named !== undefined) {
+    const replica = JSON.stringify(named);
     throw CommandExit.usage(`SERIES must not name a replica (label ${replica}): all of them are shown`);
   }
   return name;

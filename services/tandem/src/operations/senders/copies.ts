@@ -17,6 +17,7 @@ const REPORT = z.object({
   replica: z.string().nullable(),
   clusterLabel: z.string(),
   replicaLabel: z.string(),
+  extraReplicaLabels: z.array(z.string()).optional(),
   hasOwnLabels: z.boolean(),
   isRelay: z.boolean(),
   reach: z.number(),

@@ -7,7 +7,8 @@ import { type Twins, valueOf } from './twins.ts';
 
 type Advice = Pick<Finding, 'remedy' | 'paste'>;
 
-export function twinsFinding(twins: Twins): Finding {
+/** @param hasPairs whether any sender of the tenant has the configured labels, which must then keep working */
+export function twinsFinding(twins: Twins, hasPairs: boolean): Finding {
   const { copies, labels } = twins;
   const differences = labels.map((label) => {
     const values = copies.map((copy) => shorten(valueOf(copy, label) ?? 'missing'));
@@ -16,7 +17,7 @@ export function twinsFinding(twins: Twins): Finding {
   const differ = `They differ in the label${labels.length > 1 ? 's' : ''} ${differences.join(' and ')}.`;
   return failing(
     `${twoSenders(copies[0])} write the same series, and both copies are passed on. ${differ}`,
-    adviceOn(twins),
+    adviceOn(twins, hasPairs),
   );
 }
 
@@ -41,9 +42,9 @@ function twoSenders({ sender }: Copy): string {
   return `Two senders of the tenant ${shorten(sender.tenant)}`;
 }
 
-function adviceOn({ copies, labels }: Twins): Advice {
+function adviceOn({ copies, labels }: Twins, hasPairs: boolean): Advice {
   const [one, other] = copies;
-  const { clusterLabel, replicaLabel } = one.sender;
+  const { clusterLabel, replicaLabel, extraReplicaLabels = [] } = one.sender;
   const label = labels.find(isReplicaLike) ?? labels[0] ?? '';
   const inPrometheus = (remedy: string, cluster: string | null): Advice => ({
     remedy: `${remedy} Put this into prometheus.yml:`,
@@ -58,13 +59,16 @@ function adviceOn({ copies, labels }: Twins): Advice {
     );
   }
   if (isPaired(one.sender) && isPaired(other.sender) && one.sender.replica !== other.sender.replica) {
-    return dropAdvice(labels, replicaLabel);
+    return dropAdvice(labels, [replicaLabel, ...extraReplicaLabels]);
   }
   if (label === replicaLabel || copies.some((copy) => valueOf(copy, label) === undefined)) {
     const remedy = `Give both the external labels ${clusterLabel} and ${replicaLabel}, and check that their write_relabel_configs keep them.`;
     const named = label === replicaLabel && one.sender.cluster === null ? clusterLabelOf(one, labels) : undefined;
     if (named !== undefined) return settingsAdvice(one, { cluster_label: named }, []);
     return inPrometheus(remedy, one.sender.cluster ?? other.sender.cluster);
+  }
+  if (one.sender.cluster !== null && (hasPairs || extraReplicaLabels.length > 0)) {
+    return settingsAdvice(one, { extra_replica_labels: [...new Set([...extraReplicaLabels, ...labels])] }, []);
   }
   const others = labels.filter((name) => name !== label);
   if (one.sender.cluster !== null) return settingsAdvice(one, { replica_label: label }, others);
@@ -84,10 +88,12 @@ function clusterLabelOf({ senderLabels }: Copy, differing: readonly string[]): s
 
 function settingsAdvice(
   { sender }: Copy,
-  settings: Readonly<Record<string, string>>,
+  settings: Readonly<Record<string, string | readonly string[]>>,
   others: readonly string[],
 ): Advice {
-  const lines = Object.entries(settings).map(([key, value]) => `${key}: ${scalar(value)}`);
+  const lines = Object.entries(settings).map(
+    ([key, value]) => `${key}: ${typeof value === 'string' ? scalar(value) : `[${value.map(scalar).join(', ')}]`}`,
+  );
   const inDedup = sender.hasOwnLabels
     ? ['overrides:', `  - tenant: ${scalar(sender.tenant)}`, ...lines.map((line) => `    ${line}`)]
     : lines;
@@ -99,9 +105,9 @@ function settingsAdvice(
   };
 }
 
-function dropAdvice(labels: readonly string[], replicaLabel: string): Advice {
+function dropAdvice(labels: readonly string[], replicaLabels: readonly string[]): Advice {
   return {
-    remedy: `The external labels of a pair may differ only in ${replicaLabel}. Remove the other from both, or add this to their remote_write entry:`,
+    remedy: `The external labels of a pair may differ only in ${replicaLabels.join(' and ')}. Remove the other from both, list it in dedup.extra_replica_labels, or add this to their remote_write entry:`,
     paste: ['write_relabel_configs:', '  - action: labeldrop', `    regex: ${scalar(labels.join('|'))}`].join('\n'),
   };
 }

@@ -78,8 +78,9 @@ function summarise(mistakes: readonly Mistake[]): readonly Finding[] {
 
 /** @param copies those of one tenant */
 function doubles(copies: readonly Copy[]): readonly Mistake[] {
+  const hasPairs = copies.some(({ sender }) => isPaired(sender));
   const twins = findTwins(copies).map((one) => ({
-    finding: twinsFinding(one),
+    finding: twinsFinding(one, hasPairs),
     senders: one.copies.map(({ sender }) => sender),
   }));
   const unpaired = groupBy(

@@ -36,9 +36,10 @@ function sharedOptions(config: TandemConfig, file: string, address: ListenAddres
   };
 }
 
-/** Both replicas of a pair send the same alert, differing only in the replica label. */
+/** Both replicas of a pair send the same alert, differing only in the replica labels. */
 export function labelDrops(config: TandemConfig): Pick<AlertsOptions['settings'], 'dropLabels' | 'dropBeside'> {
-  const dropLabels = new Set([...config.alerts.drop_labels, config.dedup.replica_label]);
+  const { replica_label, extra_replica_labels } = config.dedup;
+  const dropLabels = new Set([...config.alerts.drop_labels, replica_label, ...extra_replica_labels]);
   return { dropLabels, dropBeside: tenantLabelDrops(config) };
 }
 

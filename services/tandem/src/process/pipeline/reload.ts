@@ -13,6 +13,7 @@ const RESTART_KEYS: ReadonlySet<string> = new Set([
   'dedup.labels',
   'dedup.cluster_label',
   'dedup.replica_label',
+  'dedup.extra_replica_labels',
   'dedup.replay_window',
   'dedup.commit_interval',
   'dedup.commit_spacing',
@@ -144,13 +145,13 @@ export class RunningConfig {
   }
 
   #withInitialLabels(config: TandemConfig): TandemConfig {
-    const { cluster_label, replica_label } = this.#initial.dedup;
-    const dedup = { ...config.dedup, cluster_label, replica_label };
+    const { cluster_label, replica_label, extra_replica_labels } = this.#initial.dedup;
+    const dedup = { ...config.dedup, cluster_label, replica_label, extra_replica_labels };
     const [problem] = labelProblems(dedup);
     if (problem === undefined) return { ...config, dedup };
     const { path, message } = problem;
     throw new Error(
-      `dedup.${path.join('.')}: ${message} (dedup.cluster_label and replica_label need a restart to change)`,
+      `dedup.${path.join('.')}: ${message} (dedup.cluster_label, replica_label and extra_replica_labels need a restart to change)`,
     );
   }
 }

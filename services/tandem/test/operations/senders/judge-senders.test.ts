@@ -103,6 +103,27 @@ test('a tenant with labels of its own gets an override to paste', async () => {
   ]);
 });
 
+describe('with several replica labels', () => {
+  const config = 'dedup: { extra_replica_labels: [rule_replica] }';
+  const rulers = (label: string): Server[] =>
+    two({ cluster: 'r', [label]: '0' }, { cluster: 'r', [label]: '1' }, { metrics: { load: 1 } });
+
+  test('nothing is said about pairs that use either, with or without up', async () => {
+    const scrapers = two({ cluster: 's', rule_replica: '0' }, { cluster: 's', rule_replica: '1' });
+    const site = new Site([...pair('c'), ...scrapers, ...rulers('rule_replica')], undefined, config);
+    expect(await firstSaid(site, 57)).toBe('');
+  });
+
+  test.each([
+    ['beside a pair that works', [...pair('c'), ...rulers('replica')], '', ['replica']],
+    ['beside the replica label', two({ ...A, site: 'x' }, { ...A, site: 'y' }), '', ['site']],
+    ['to those that are listed', rulers('replica'), config, ['rule_replica', 'replica']],
+  ])('the lines to paste add a label %s', async (_name, servers, text, labels) => {
+    const [, paste = ''] = /\n(dedup:.*)$/su.exec(await firstSaid(new Site(servers, undefined, text), 57)) ?? [];
+    expect(configFromText(paste).dedup).toMatchObject({ replica_label: '__replica__', extra_replica_labels: labels });
+  });
+});
+
 test('a label’s name stays text in the lines to paste', async () => {
   const name = 'x: {y\n\u009B';
   const [, paste = ''] =

@@ -86,6 +86,13 @@ describe('a configuration reload', () => {
     ]);
   });
 
+  test('keeps the further replica labels from startup', async () => {
+    const { tenants, config } = running('dedup: { extra_replica_labels: [one] }');
+    const changed = configFromText('dedup: { extra_replica_labels: [two], overrides: [{ replica_label: own }] }');
+    expect(await config.apply(changed)).toMatchObject({ restart: ['dedup.extra_replica_labels'] });
+    expect(tenants.map(({ dedup }) => labelsOfTenants(dedup)('anonymous').extraReplicaLabels)).toEqual([['one']]);
+  });
+
   test('fails if a tenant label collides with a default label from startup', async () => {
     const { dedupConfigs, tenants, config } = running('');
     const overrides = '[{ tenant: t, replica_label: cluster }]';
