@@ -47,6 +47,8 @@ export interface DedupService extends Component {
    */
   reload(settings: DecisionSettings): void;
   status(): DedupStatus;
+  /** The number of series that this instance keeps track of. */
+  seriesCount(): number;
   /** Whether this instance holds a partition of `samples`. */
   holds(partition: number): boolean;
   /** Returns the reason why the service is not ready, if any. A degraded instance is ready. */
@@ -207,6 +209,10 @@ class Dedup implements DedupService {
     return [...this.#workers].some(({ status }) => status.partition === partition);
   }
 
+  seriesCount(): number {
+    return [...this.#workers].reduce((sum, { state }) => sum + (state?.index.size ?? 0), 0);
+  }
+
   status(): DedupStatus {
     const workers = [...this.#workers].sort((a, b) => a.status.partition - b.status.partition);
     const clusters = [...workers, ...this.#electors].flatMap((worker) => worker.clusters);
@@ -262,7 +268,7 @@ class Dedup implements DedupService {
     metrics.claims.set(this.#workers.size);
     const foreign = this.#foreignPartitions();
     metrics.settingsForeign.set(foreign.samples.length + foreign.heartbeats.length);
-    metrics.series.set(indexes.reduce((sum, index) => sum + (index?.size ?? 0), 0));
+    metrics.series.set(this.seriesCount());
     const merges = [...this.#workers].flatMap((worker) => worker.merges);
     metrics.seriesBytes.set([...indexes, ...merges].reduce((sum, part) => sum + (part?.memoryBytes ?? 0), 0));
     metrics.seamsOpen.set(merges.filter(({ isReading }) => isReading).length);

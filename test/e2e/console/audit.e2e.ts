@@ -8,7 +8,7 @@ import { requires } from '@tandem/testing/suites';
 import { write } from '../../harness/load/write-request.ts';
 import { browserProgram, openBrowser } from './browser.ts';
 
-const CONFIG = 'dedup: { fill: false, audit_budget: 10 }';
+const CONFIG = 'dedup: { fill: false }';
 const describeWith = await requires(browserProgram);
 
 describeWith('a gap that dedup was told not to fill', () => {
@@ -51,11 +51,11 @@ describeWith('a gap that dedup was told not to fill', () => {
   });
   afterAll(() => tandem.stop());
 
-  test('is listed by ha audit, which exits with 1, and is a finding of doctor', async () => {
+  test('is listed by ha audit, which exits with 1, and is an error of doctor', async () => {
     const [audit, doctor] = await Promise.all([run('ha', 'audit', 'prod', '-o', 'json'), run('doctor')]);
-    expect(audit.exit.code).toBe(1);
+    expect([audit.exit.code, doctor.exit.code]).toEqual([1, 1]);
     expect(audit.output).toMatch(/"series": 2,.*"kind": "gap",\s+"series": "load\{/su);
-    expect(doctor.output).toMatch(/^warning +audit: 1 fault in 1 of 1 cluster .*\n.*anonymous\/prod has had gaps/mu);
+    expect(doctor.output).toMatch(/^FAILING +audit: 1 fault in 1 of 1 cluster .*\n.*anonymous\/prod has had gaps/mu);
   });
 
   test('is in the metric that the shipped alert reads', async () => {

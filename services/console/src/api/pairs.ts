@@ -93,6 +93,8 @@ export interface PairAudit {
   readonly faults: number;
   /** The newest come first. */
   readonly examples: readonly AuditFault[];
+  /** What is no fault of the output but needs mending: targets that differ by replica. */
+  readonly findings: readonly Finding[];
 }
 
 export interface PairDetail {

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import type { AuditFault, PairAudit } from '../../api/pairs.ts';
 import { auditScope, formatSeconds, plural, UNKNOWN } from '../../format.ts';
 import { linkWith } from '../../live/address.ts';
-import { Badge } from '../../ui/figures.tsx';
+import { Badge, Findings } from '../../ui/figures.tsx';
 import { Card, Empty } from '../../ui/page.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { RelativeTime } from '../../ui/times.tsx';
@@ -17,6 +17,10 @@ const KINDS = new Map([
   ['double', 'a double'],
   ['false-reset', 'a false counter reset'],
   ['invented', 'a sample that nobody sent'],
+  ['mixed', 'a target mixed from two replicas'],
+  ['two-spellings', 'two replicas’ spellings together'],
+  ['spliced', 'another replica’s counter spliced in'],
+  ['late-end', 'a late stale marker'],
 ]);
 
 function widthSeconds({ fromMs, toMs }: AuditFault): number | null {
@@ -52,17 +56,17 @@ export function Audit({ audit }: { readonly audit: PairAudit | null }): JSX.Elem
     return (
       <Card title="Audit">
         <Empty>
-          Not audited in the last 24 h. The audit may be off, or waiting for samples or its budget.{' '}
-          <code>tandem ha audit</code> checks every series now.
+          Not checked yet. The first result takes about four minutes of samples, and longer above 5,000 series. There is
+          none if <code>dedup.audit</code> is off. <code>tandem ha audit</code> checks every series now.
         </Empty>
       </Card>
     );
   }
-  const { faults, examples, untilMs } = audit;
+  const { faults, examples, findings, untilMs } = audit;
   const rows = examples.map((fault, index) => ({ ...fault, key: String(index) }));
   const verdict = faults === 0 ? 'No gap' : plural(faults, 'fault');
   return (
-    <Card title="Audit" aside={<Badge health={faults === 0 ? 'ok' : 'warning'}>{verdict.toLowerCase()}</Badge>}>
+    <Card title="Audit" aside={<Badge health={faults === 0 ? 'ok' : 'failing'}>{verdict.toLowerCase()}</Badge>}>
       <p>
         <strong>{verdict}</strong> in what was checked: {auditScope(audit)}, up to <RelativeTime timeMs={untilMs} />.
       </p>
@@ -72,6 +76,7 @@ export function Audit({ audit }: { readonly audit: PairAudit | null }): JSX.Elem
           These are examples. <code>tandem ha audit</code> checks every series.
         </small>
       )}
+      {findings.length > 0 && <Findings findings={findings} />}
     </Card>
   );
 }

@@ -4,7 +4,8 @@ import { clusterIdOf, shardId } from '@tandem/records';
 import type { ClusterName } from '../clusters/cluster-name.ts';
 import type { FaultKind } from './judge.ts';
 import { type AuditSource, LONGEST_INTERVAL_MS, type NamedFault, PartitionAudit } from './partition-audit.ts';
-import type { AuditSettings, FaultCounts, Slice } from './stream-audit.ts';
+import { type Slice, WHOLE } from './slice.ts';
+import type { AuditSettings, FaultCounts } from './stream-audit.ts';
 
 export interface AuditRequest extends ClusterName, AuditSource, AuditSettings {
   readonly shards: number;
@@ -40,7 +41,7 @@ export async function auditCluster(request: AuditRequest): Promise<ClusterAudit>
   const partitions = await log.partitions(topics.samples);
   const passes = Array.from({ length: shards }, (_, shard): { streamId: string; slice: Slice } => ({
     streamId: shards === 1 ? clusterIdOf(tenant, cluster) : shardId(tenant, cluster, shard),
-    slice: { ending: 0, bits: 0 },
+    slice: WHOLE,
   }));
   const total = { fromMs: request.fromMs, toMs: request.toMs, series: 0, unreadable: 0 };
   const counts: FaultCounts = {};
@@ -51,21 +52,20 @@ export async function auditCluster(request: AuditRequest): Promise<ClusterAudit>
   for (let pass = passes.pop(); pass !== undefined; pass = passes.pop()) {
     const { streamId, slice } = pass;
     const weight = 1 / shards / 2 ** slice.bits;
-    const bitsNeeded = (): number => audit.streams.get(streamId)?.bits ?? slice.bits;
+    const needed = (): Slice => audit.streams.get(streamId)?.slice ?? slice;
     const audit: PartitionAudit = new PartitionAudit({
       ...{ maxPoints: MAX_POINTS, ...request, ...pass, leadMs: 3 * LONGEST_INTERVAL_MS },
       ...{ partition: partitionOf(Buffer.from(streamId), partitions), maxListed: maxListed - faults.length },
       goesOn: (atMs) => {
         const share = (atMs - request.fromMs) / (request.toMs - request.fromMs);
         request.onProgress?.(done + weight * Math.min(1, Math.max(0, share)));
-        return bitsNeeded() === slice.bits;
+        return needed() === slice;
       },
     });
     await audit.advance(true);
-    if (bitsNeeded() > slice.bits) {
-      const bits = bitsNeeded();
-      for (let ending = slice.ending; ending < 2 ** bits; ending += 2 ** slice.bits) {
-        passes.push({ streamId, slice: { ending, bits } });
+    if (needed() !== slice) {
+      for (let ending = slice.ending; ending < 2 ** needed().bits; ending += 2 ** slice.bits) {
+        passes.push({ streamId, slice: { ...needed(), ending } });
       }
       continue;
     }

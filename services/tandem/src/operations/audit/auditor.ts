@@ -22,6 +22,8 @@ interface AuditorOptions extends Pick<WatchContext, 'log' | 'logger' | 'now' | '
     readonly clusters: readonly { readonly epoch: number }[];
     readonly shards: readonly { readonly epoch: number }[];
   };
+  /** The number of series that dedup holds in this process. */
+  readonly series: () => number;
   readonly metrics: Metrics;
   /** Returns the CPU time of the process so far. */
   readonly cpuMs: () => number;
@@ -34,6 +36,8 @@ const AROUND_ELECTION_MS = 120_000;
 /** The samples in memory for all partitions together, and at least for each. A series at 15 s counts as 80. */
 const POINTS = 120_000;
 const MIN_POINTS = 20_000;
+/** A process with so few series is audited whole, in this memory and CPU time a round, unless its budget is 0. */
+const SMALL = { series: 5000, points: 1_000_000, cpuMs: 2000 } as const;
 
 /** Audits the partitions that dedup holds in this process. Its failures affect nothing else. */
 export class Auditor implements Component {
@@ -108,10 +112,13 @@ export class Auditor implements Component {
       return entry.position === position ? [] : [{ partition, watch: entry.watch }];
     });
     if (moved.length === 0) return;
+    const isSmall = this.#config.dedup.audit_budget > 0 && this.#options.series() <= SMALL.series;
+    if (isSmall) budget.allow(SMALL.cpuMs);
     const costMs = await budget.spend(async () => {
       if (this.#epochs.some((known) => known !== epochs))
         await this.#readElections(epochs).catch((error: unknown) => this.#failed(error));
-      const common = { ...auditSettings(this.#config), maxPoints: Math.max(MIN_POINTS, POINTS / moved.length) };
+      const maxPoints = isSmall ? SMALL.points : Math.max(MIN_POINTS, POINTS / moved.length);
+      const common = { ...auditSettings(this.#config), maxPoints };
       const isContested = moved.some(({ watch }) => watch.isWaiting);
       for (const { partition, watch } of moved.toSorted((a, b) => a.watch.rank - b.watch.rank)) {
         const mayBegin = !moved.some((other) => other.watch.isPaused);

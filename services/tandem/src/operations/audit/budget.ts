@@ -1,4 +1,4 @@
-/** This much is granted before it is earned, so that a small installation is audited from its first minutes on. */
+/** This much is granted before it is earned, so that an audit can begin in the first minutes. */
 const ADVANCE_MS = 100;
 /** The audits of elections may overdraw the budget by this much. */
 const MAX_DEBT_MS = 120_000;
@@ -33,6 +33,11 @@ export class Budget {
     this.#advanceMs -= repaidMs;
     this.#creditMs = Math.min(MAX_CREDIT_MS, this.#creditMs + earnedMs - repaidMs);
     return this.#creditMs;
+  }
+
+  /** Raises the credit to an amount that need not be earned. */
+  allow(creditMs: number): void {
+    this.#creditMs = Math.max(creditMs, this.#settle());
   }
 
   get canBorrow(): boolean {

@@ -1,5 +1,7 @@
-// The promise for one series, stated without any of dedup's rules. Where the samples leave room for doubt, the judge
-// finds nothing, because a false alarm would teach people to ignore the true ones.
+// The promise of no gap, stated without any of dedup's rules. It holds for targets, and is checked in each of their
+// series. Where the samples leave room for doubt, the judge finds nothing, because a false alarm would teach people to
+// ignore the true ones.
+import type { Scrapes } from './scrapes.ts';
 
 /** A sample or stale marker that a replica sent, or that came out. Times are Unix ms. */
 export interface Point {
@@ -13,7 +15,10 @@ export interface Point {
   readonly atMs: number;
 }
 
-export const FAULT_KINDS = ['gap', 'stopped', 'false-end', 'missing', 'double', 'false-reset', 'invented'] as const;
+export const FAULT_KINDS = [
+  ...(['gap', 'stopped', 'false-end', 'missing', 'double', 'false-reset', 'invented'] as const),
+  ...(['mixed', 'two-spellings', 'spliced', 'late-end'] as const),
+] as const;
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
 export interface Fault {
@@ -25,7 +30,26 @@ export interface Fault {
   readonly proof: Point;
 }
 
+/** Shares of the counters that would change if a target moved from one replica's scrape to another's. */
+export interface Falls {
+  readonly lower: number;
+  /** Those that are out of order by more than a scrape, in either direction. */
+  readonly farOff: number;
+}
+
+/** What the series of one target show together. */
+export interface TargetFacts {
+  readonly scrapes: Scrapes;
+  /** Whether the replicas scrape different things under its labels, and whether any counter suggests so. */
+  readonly differs: boolean;
+  readonly mayDiffer: boolean;
+  falls(from: Point, to: Point): Falls;
+  /** Whether a replica sends a series that another one does not. */
+  hasMore(replica: number, than: number): boolean;
+}
+
 export interface Evidence {
+  readonly target: TargetFacts;
   /** What each replica sent, in ascending order and without repeats. */
   readonly sent: readonly (readonly Point[])[];
   readonly isCounter: boolean;
@@ -40,7 +64,7 @@ export interface Evidence {
 }
 
 /** The output from one real sample to the next. */
-interface Stretch {
+export interface Stretch {
   readonly before: Point;
   readonly marker: Point | undefined;
   /** Undefined after the last sample. */
@@ -50,15 +74,15 @@ interface Stretch {
 }
 
 const JITTER = 0.05;
-const WIDEST_STEP = 1.5 * (1 + JITTER);
+export const WIDEST_STEP = 1.5 * (1 + JITTER);
 /** A replica that had been silent is waited for this long. */
 const GRACE_MS = 10_000;
 /** The queues of one sender are at most this far apart. */
-const QUEUE_SKEW_MS = 30_000;
+export const QUEUE_SKEW_MS = 30_000;
 /** A timestamp that is further ahead of its arrival comes from a wrong clock. */
 export const FAR_AHEAD_MS = 30_000;
 /** The clocks of two replicas are at most this far apart. */
-const CLOCKS_APART_MS = 60_000;
+export const CLOCKS_APART_MS = 60_000;
 /** A series that pauses for longer than two of the longest intervals begins anew. */
 export const BREAK_MS = 600_000;
 /** So many steps on each side of a gap show the interval. */
@@ -83,9 +107,13 @@ export function judgeStretch(stretch: Stretch, shortestMs: number, evidence: Evi
   return stepMs > WIDEST_STEP * shortestMs ? judgeHole(stretch, shortestMs, evidence) : undefined;
 }
 
-/** A fall is false if no replica saw a reset, and the new source was only behind by what clocks can differ. */
-function isFalseReset(before: Point, after: Point, { isCounter, sent }: Evidence): boolean {
-  if (!isCounter || after.value >= before.value) return false;
+/**
+ * A fall is false if no replica saw a reset, and the new source was only behind by what clocks can differ. Then nearly
+ * all counters of the target fall with it.
+ */
+function isFalseReset(before: Point, after: Point, { isCounter, sent, target }: Evidence): boolean {
+  if (!isCounter || after.value >= before.value || target.mayDiffer || target.falls(before, after).lower <= 0.75)
+    return false;
   const own = sent[after.replica] ?? [];
   const hasReset = sent.some((points) =>
     points.some(({ value }, index) => !(value >= (points[index - 1]?.value ?? 0))),
@@ -97,20 +125,36 @@ function isFalseReset(before: Point, after: Point, { isCounter, sent }: Evidence
 
 function judgeHole(stretch: Stretch, shortestMs: number, evidence: Evidence): Fault | undefined {
   const { before, marker, after, isNew } = stretch;
-  const intervalMs = intervalAround(stretch, evidence.sent);
+  const { scrapes } = evidence.target;
+  const { intervalMs, isIrregular } = intervalAround(stretch, evidence.sent);
   if (intervalMs === 0) return undefined;
   const marginMs = ((1 + JITTER) * intervalMs) / 2;
+  const isStamped = scrapes.areStamped(shortestMs);
+  // A series with timestamps of its own may miss one scrape, and the others of its target are a little off.
+  const widestMs = (WIDEST_STEP + Number(isStamped || isIrregular)) * intervalMs;
+  const offMs = isStamped ? marginMs : 0;
+  const isOfTarget = (scrapes.lastBefore((after?.timeMs ?? Infinity) - offMs) ?? Infinity) <= before.timeMs + offMs;
+  const isOwed = (point: Point): boolean =>
+    isOfTarget
+      ? couldMoveTo(point, before, evidence.target)
+      : !isStamped &&
+        isOfSource(point, shortestMs, scrapes) &&
+        point.atMs < (after ? arrivalOf(after, evidence) : Infinity);
   const dueMs = evidence.decidedMs - patienceMs(evidence.seamWindowMs, intervalMs);
   const offers = evidence.sent
     .flat()
-    .filter((point) => point.timeMs >= before.timeMs + marginMs && isSpare(point, stretch, evidence));
+    .filter(({ timeMs }) => timeMs >= before.timeMs + marginMs && timeMs <= (after?.timeMs ?? Infinity))
+    .filter((point) => isOwed(point) && isSpare(point, stretch, evidence));
   const toMs = after?.timeMs ?? null;
   if (marker !== undefined && !isNew) {
     // Before dedup makes up a marker, it has to wait until the series is overdue.
     const endedMs = originOf(marker, evidence.sent)?.atMs ?? arrivalOf(before, evidence) + 1.5 * shortestMs;
     const latestMs = before.timeMs + 1.5 * (1 - JITTER) * shortestMs;
     const proof = offers.find(
-      (spare) => spare.timeMs <= latestMs && isInTime(spare, before, endedMs, intervalMs, evidence),
+      (spare) =>
+        spare.timeMs <= latestMs &&
+        spare.atMs < endedMs + QUEUE_SKEW_MS &&
+        isInTime(spare, before, endedMs, intervalMs, evidence),
     );
     if (proof !== undefined) return { kind: 'false-end', fromMs: before.timeMs, toMs, proof };
   }
@@ -119,15 +163,34 @@ function judgeHole(stretch: Stretch, shortestMs: number, evidence: Evidence): Fa
   const end = after !== undefined && after.timeMs - from.timeMs <= BREAK_MS ? after : undefined;
   const proof = offers.find((spare) => {
     if (spare.timeMs < from.timeMs + marginMs || spare.timeMs > (toMs ?? Infinity) - marginMs) return false;
-    if ((end ?? spare).timeMs - from.timeMs <= WIDEST_STEP * intervalMs) return false;
+    if ((end ?? spare).timeMs - from.timeMs <= widestMs) return false;
+    // A target that has ended resumes without waiting for anyone.
+    if (marker !== undefined && after !== undefined && spare.atMs >= arrivalOf(after, evidence)) return false;
     const isDue =
       after === undefined
         ? spare.atMs <= dueMs
         : isInTime(spare, from, arrivalOf(after, evidence), intervalMs, evidence);
     const hasPaused = Math.max(spare.timeMs - from.timeMs, spare.atMs - arrivalOf(from, evidence)) > BREAK_MS;
-    return isDue && (!(isNew || hasPaused) || isThirdAfter(from, spare, evidence));
+    return isDue && (!(isNew || hasPaused || marker !== undefined) || isThirdAfter(from, spare, evidence));
   });
   return proof && { kind: after === undefined ? 'stopped' : 'gap', fromMs: from.timeMs, toMs, proof };
+}
+
+/** A target need not move to a replica whose counters do not continue its own. */
+function couldMoveTo(spare: Point, before: Point, target: TargetFacts): boolean {
+  if (spare.replica === before.replica) return true;
+  if (target.mayDiffer) return false;
+  const { lower, farOff } = target.falls(before, spare);
+  return lower <= 0.25 && farOff <= 0.05;
+}
+
+/** Returns whether the rest of a sample's scrape came out, and the target was still with its replica when it arrived. */
+function isOfSource(point: Point, shortestMs: number, scrapes: Scrapes): boolean {
+  const isOwn = ({ replica, atMs }: Pick<Point, 'replica' | 'atMs'>): boolean =>
+    replica === point.replica || atMs > point.atMs + QUEUE_SKEW_MS;
+  return (
+    scrapes.of(point) !== undefined && scrapes.between(point.timeMs - WIDEST_STEP * shortestMs, Infinity).every(isOwn)
+  );
 }
 
 function isThirdAfter(start: Point, { replica, timeMs }: Point, { sent }: Evidence): boolean {
@@ -167,7 +230,9 @@ function isInTime(spare: Point, before: Point, endedMs: number, intervalMs: numb
   const beganMs = arrivalOf(before, evidence);
   const isWithin = (spanMs: number, atMs: number): boolean => atMs <= beganMs && atMs >= beganMs - spanMs;
   // The requests alone prove nothing, because stray series of another pair may come under the same name.
-  const hadSeries = evidence.sent[spare.replica]?.some(({ atMs }) => isWithin(intervalMs + QUEUE_SKEW_MS, atMs));
+  const hadSeries = evidence.sent[spare.replica]?.some(
+    ({ atMs, isStale }) => !isStale && isWithin(intervalMs + QUEUE_SKEW_MS, atMs),
+  );
   return hadSeries === true && evidence.heardMs[spare.replica]?.some((atMs) => isWithin(QUEUE_SKEW_MS, atMs)) === true;
 }
 
@@ -189,15 +254,20 @@ export function judgeOrigin(output: Point, evidence: Evidence): Fault | undefine
 }
 
 /**
- * Judges a series without any output. The elected replica has it if two replicas have. One that only a standby has is
- * found by spot checks, so it is owed only once these `areOverdue`.
+ * Judges a series without any output. It is owed if its target's source has it, or if the target has no output either.
+ * One replica alone may only be repeating old samples, unless it has gone on for long, which `hasLasted` says.
  */
-export function judgeAbsence(areOverdue: boolean, shortestMs: number, evidence: Evidence): Fault | undefined {
+export function judgeAbsence(hasLasted: boolean, shortestMs: number, evidence: Evidence): Fault | undefined {
+  const { scrapes, mayDiffer } = evidence.target;
   const dueMs = evidence.decidedMs - patienceMs(evidence.seamWindowMs, shortestMs);
-  const proofs = evidence.sent.flatMap(
-    (own) => own.slice(2).find((point) => point.atMs <= dueMs && isUsable(point, evidence)) ?? [],
+  const due = evidence.sent.map((own) =>
+    own.slice(2).filter((point) => point.atMs <= dueMs && isUsable(point, evidence)),
   );
-  const proof = proofs.length > 1 || areOverdue ? proofs[0] : undefined;
+  const silentFromMs = (scrapes.lastBefore(Infinity) ?? -Infinity) + CLOCKS_APART_MS + 3 * shortestMs;
+  const unanswered = mayDiffer ? [] : due.flatMap((own) => own.find(({ timeMs }) => timeMs > silentFromMs) ?? []);
+  const proof =
+    (unanswered.length > 1 || hasLasted ? unanswered[0] : undefined) ??
+    (scrapes.areStamped(shortestMs) ? undefined : due.flat().find((point) => isOfSource(point, shortestMs, scrapes)));
   return proof && { kind: 'missing', fromMs: null, toMs: null, proof };
 }
 
@@ -217,7 +287,10 @@ function stepsOf(own: readonly Point[]): number[] {
  * so that a changed interval is no gap. An exporter's own timestamps are irregular, and get half as much again as their
  * mean step, so that a point which falls between two scrapes is no gap either.
  */
-function intervalAround({ before, after }: Stretch, sent: Evidence['sent']): number {
+function intervalAround(
+  { before, after }: Stretch,
+  sent: Evidence['sent'],
+): { readonly intervalMs: number; readonly isIrregular: boolean } {
   const sides = sent.flatMap((own) => [
     stepsOf(own.filter(({ timeMs }) => timeMs <= before.timeMs)).slice(-STEPS),
     stepsOf(own.filter(({ timeMs }) => timeMs >= (after ?? before).timeMs)).slice(0, STEPS),
@@ -230,9 +303,10 @@ function intervalAround({ before, after }: Stretch, sent: Evidence['sent']): num
     const beatMs = median(steps);
     return steps.filter((step) => Math.abs(step / beatMs - Math.round(step / beatMs)) > JITTER);
   });
-  if (offBeat.length * 5 <= known.flat().length) return intervalMs;
+  if (offBeat.length * 5 <= known.flat().length) return { intervalMs, isIrregular: false };
   const usual = known.flat().filter((step) => step <= 2.5 * intervalMs);
-  return Math.max(intervalMs, (1.5 * usual.reduce((sum, step) => sum + step, 0)) / usual.length);
+  const meanMs = usual.reduce((sum, step) => sum + step, 0) / usual.length;
+  return { intervalMs: Math.max(intervalMs, 1.5 * meanMs), isIrregular: true };
 }
 
 function median(steps: readonly number[]): number {

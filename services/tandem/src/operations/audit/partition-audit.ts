@@ -1,12 +1,13 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { firstRecordFrom, LogError, type LogRecord, partitionOf } from '@tandem/log';
-import { fingerprintOf } from '@tandem/prometheus/series';
+import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 import {
   bodyProtocolOf,
   CARRIED_KIND,
   decodeDedupedHeaders,
   decodeSamplesHeaders,
+  type DifferingTarget,
   HEADER,
   isBody,
   type SamplesHeaders,
@@ -16,7 +17,8 @@ import { decode, inflate } from '@tandem/remote-write';
 import type { HaLog, HaTopics } from '../../setup/log/existing-log.ts';
 import { formatSeries } from '../../text/series.ts';
 import { type FaultKind, patienceMs } from './judge.ts';
-import { type FoundFault, MAX_SLICE_BITS, seriesId, StreamAudit, type StreamOptions } from './stream-audit.ts';
+import { MAX_SLICE_BITS } from './slice.ts';
+import { type FoundFault, type FoundSeries, seriesId, StreamAudit, type StreamOptions } from './stream-audit.ts';
 
 export interface AuditSource {
   readonly log: HaLog;
@@ -131,18 +133,46 @@ export class PartitionAudit {
 
   /** Looks up the labels of the faults' series, which are not kept in memory. */
   async name(faults: readonly FoundFault[]): Promise<NamedFault[]> {
-    const named: NamedFault[] = [];
-    let known = { offset: -1, names: new Map<number, string>() };
-    for (const { fault, offset, replica, ...found } of faults.toSorted((a, b) => a.offset - b.offset)) {
-      if (offset !== known.offset) known = { offset, names: await this.#namesAt(offset) };
+    const labelled = await this.#withLabels(faults);
+    return labelled.map(([{ fault, replica }, labels]) => {
       const { kind, fromMs, toMs, proof } = fault;
-      const series = known.names.get(found.seriesId) ?? null;
-      named.push({ kind, series, fromMs, toMs, replica, sampleMs: proof.timeMs });
-    }
-    return named;
+      return {
+        kind,
+        series: labels === undefined ? null : formatSeries(labels),
+        fromMs,
+        toMs,
+        replica,
+        sampleMs: proof.timeMs,
+      };
+    });
   }
 
-  async #namesAt(offset: number): Promise<Map<number, string>> {
+  /** Names the targets of some series. The results of rules are left out, because no label of a target helps them. */
+  async nameTargets(series: readonly FoundSeries[]): Promise<DifferingTarget[]> {
+    const targets = new Map<string, DifferingTarget>();
+    for (const [, labels = []] of await this.#withLabels(series)) {
+      const valueOf = (wanted: string): string => labels.find(({ name }) => name === wanted)?.value ?? '';
+      const target = { job: valueOf('job'), instance: valueOf('instance') };
+      const isScraped = target.job !== '' && target.instance !== '' && !valueOf('__name__').includes(':');
+      if (isScraped) targets.set(JSON.stringify(target), target);
+    }
+    return [...targets.values()];
+  }
+
+  async #withLabels<Found extends FoundSeries>(
+    all: readonly Found[],
+  ): Promise<[Found, readonly Label[] | undefined][]> {
+    const labelled: [Found, readonly Label[] | undefined][] = [];
+    let known = { offset: -1, labels: new Map<number, readonly Label[]>() };
+    for (const found of all.toSorted((a, b) => a.offset - b.offset)) {
+      const { offset } = found;
+      if (offset !== known.offset) known = { offset, labels: await this.#labelsAt(offset) };
+      labelled.push([found, known.labels.get(found.seriesId)]);
+    }
+    return labelled;
+  }
+
+  async #labelsAt(offset: number): Promise<Map<number, readonly Label[]>> {
     const { log, topics, partition, signal, maxDecodedBytes } = this.#options;
     const range = { from: offset, until: offset + 1 };
     const record = await firstRecordFrom(log, { topic: topics.samples, partition, signal }, range);
@@ -151,10 +181,12 @@ export class PartitionAudit {
     const protocol = bodyProtocolOf(headers) === '1.0' ? 'v1' : 'v2';
     const body = inflate(value ?? new Uint8Array(), maxDecodedBytes, (data) => decode(protocol, data));
     const replicaLabel = headers[HEADER.replicaLabel] ?? this.#options.replicaLabel;
-    const entries = (body.ok && body.value.ok ? body.value.series : []).map(({ labels }): [number, string] => {
-      const { high, low } = fingerprintOf(labels, replicaLabel);
-      return [seriesId(high, low), formatSeries(labels.filter(({ name }) => name !== replicaLabel))];
-    });
+    const entries = (body.ok && body.value.ok ? body.value.series : []).map(
+      ({ labels }): [number, readonly Label[]] => {
+        const { high, low } = fingerprintOf(labels, replicaLabel);
+        return [seriesId(high, low), labels.filter(({ name }) => name !== replicaLabel)];
+      },
+    );
     return new Map(entries);
   }
 
@@ -248,6 +280,7 @@ export class PartitionAudit {
       points += stream.points;
       if (stream.points > (largest?.points ?? 0)) largest = stream;
     }
-    if (points > this.#options.maxPoints && largest !== undefined && largest.bits < MAX_SLICE_BITS) largest.halve();
+    if (points > this.#options.maxPoints && largest !== undefined && largest.slice.bits < MAX_SLICE_BITS)
+      largest.halve();
   }
 }

@@ -1,5 +1,12 @@
 import { readToBarrier, type RecordAppender } from '@tandem/log';
-import { type Audit, auditRecord, clusterIdOf, clusterKey } from '@tandem/records';
+import {
+  type Audit,
+  auditRecord,
+  clusterIdOf,
+  clusterKey,
+  type DifferingTarget,
+  differingHeader,
+} from '@tandem/records';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { HaTopics } from '../../setup/log/existing-log.ts';
@@ -7,6 +14,7 @@ import type { Budget } from './budget.ts';
 import type { AuditMetrics } from './metrics.ts';
 import { type AuditSource, PartitionAudit } from './partition-audit.ts';
 import { hasFault, REMEMBERED_MS } from './results.ts';
+import { WHOLE } from './slice.ts';
 import type { AuditSettings, StreamAudit } from './stream-audit.ts';
 
 export interface WatchContext extends AuditSource {
@@ -52,6 +60,7 @@ const LEAD_MS = 5 * MINUTE_MS;
 const WORTHWHILE_MS = 22 * MINUTE_MS;
 /** After this time other series or another partition have their turn. */
 const TURN_MS = 60 * MINUTE_MS;
+/** Results are stored this often, and more often while little has been checked. */
 const STORE_EVERY_MS = 15 * MINUTE_MS;
 const MAX_EXAMPLES = 10;
 /** A result must fit into a record, whatever the labels. */
@@ -115,7 +124,7 @@ export class PartitionWatch {
     const { audit } = running;
     const creditMs = budget.creditMs;
     running.isPaused = !this.#mayGoOn() || !(await audit.advance(false));
-    const isSample = [...audit.streams.values()].some(({ bits }) => bits > 0);
+    const isSample = [...audit.streams.values()].some(({ slice }) => slice.bits > 0);
     const isTurnOver = owed === undefined && now() - running.beganMs > TURN_MS && (isSample || turn.isContested);
     // An audit that the budget cannot keep up with ends, and the next one begins once enough is saved up.
     const isBehind = running.isPaused && now() - running.caughtUpMs >= REACH_MS;
@@ -139,7 +148,7 @@ export class PartitionWatch {
     const { random, now } = this.#context;
     const audit = new PartitionAudit({
       ...{ ...this.#context, ...turn, partition: this.#partition, fromMs, toMs: Infinity, leadMs: LEAD_MS },
-      ...{ slice: { ending: Math.floor(random() * 2 ** 31), bits: 0 }, maxListed: MAX_EXAMPLES },
+      ...{ slice: { ...WHOLE, ending: Math.floor(random() * 2 ** 31) }, maxListed: MAX_EXAMPLES },
       goesOn: () => this.#mayGoOn(),
     });
     return {
@@ -155,13 +164,14 @@ export class PartitionWatch {
 
   async #store({ audit, storedUntilMs, ...running }: Running, storesAll: boolean): Promise<void> {
     const { log, topics, metrics, logger } = this.#context;
-    const results: Audit[] = [];
+    const results: (Audit & { readonly differing: readonly DifferingTarget[] })[] = [];
     for (const [streamId, stream] of audit.streams) {
       const { tenant, cluster, shard, lost, size } = stream;
       const { counts, listed } = stream.takeFaults();
-      const fromMs = storedUntilMs.get(stream) ?? Math.max(running.fromMs, stream.firstHeardMs);
+      const startMs = Math.max(running.fromMs, stream.firstHeardMs);
+      const fromMs = storedUntilMs.get(stream) ?? startMs;
       const toMs = Math.max(fromMs, Math.min(audit.checkedUntilMs, stream.heardMs));
-      const isDue = storesAll || size === 0 || !storedUntilMs.has(stream) || toMs - fromMs >= STORE_EVERY_MS;
+      const isDue = storesAll || size === 0 || toMs - fromMs >= Math.min(STORE_EVERY_MS, fromMs - startMs);
       if (size === 0) audit.streams.delete(streamId);
       if (listed.length === 0 && !(isDue && toMs > fromMs)) continue;
       storedUntilMs.set(stream, toMs);
@@ -171,13 +181,22 @@ export class PartitionWatch {
         (fault.series?.length ?? 0) > MAX_SELECTOR_LENGTH ? { ...fault, series: null } : fault,
       );
       if (faults > 0) logger.warn({ tenant, cluster, faults, series: examples[0]?.series }, 'the audit found faults');
-      results.push({ tenant, cluster, shard, fromMs, toMs, oneIn: 2 ** stream.bits, faults, lost, examples });
+      const differing = await audit.nameTargets(stream.differing.slice(0, MAX_EXAMPLES));
+      const oneIn = 2 ** stream.slice.bits;
+      results.push({ tenant, cluster, shard, fromMs, toMs, oneIn, faults, lost, examples, differing });
     }
     for (const result of results) this.#note(result);
-    const records = results.map((result) => ({
-      ...{ topic: topics.commands, partition: this.#partition, key: clusterKey(result.tenant, result.cluster) },
-      ...auditRecord.encode(result),
-    }));
+    const records = results.map(({ differing, ...result }) => {
+      const { value, headers } = auditRecord.encode(result);
+      const key = clusterKey(result.tenant, result.cluster);
+      return {
+        topic: topics.commands,
+        partition: this.#partition,
+        key,
+        value,
+        headers: { ...headers, ...differingHeader(differing) },
+      };
+    });
     if (records.length > 0) await log.append(records);
   }
 

@@ -12,6 +12,10 @@ export class PointList {
     return this.#field(index, 0);
   }
 
+  value(index: number): number {
+    return this.#field(index, 1);
+  }
+
   atMs(index: number): number {
     return this.#field(index, 2);
   }
@@ -27,7 +31,7 @@ export class PointList {
   point(index: number): Point | undefined {
     if (index < 0 || index >= this.length) return undefined;
     const timeMs = this.timeMs(index);
-    const value = this.#field(index, 1);
+    const value = this.value(index);
     const atMs = this.atMs(index);
     return { timeMs, value, atMs, replica: this.replica(index), isStale: this.isStale(index) };
   }

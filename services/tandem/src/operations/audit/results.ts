@@ -1,10 +1,16 @@
+import type { Finding } from '@tandem/console/api/common';
 import type { PairAudit } from '@tandem/console/api/pairs';
 import type { LogRecord } from '@tandem/log';
-import { type Audit, auditRecord, clusterIdOf } from '@tandem/records';
+import { type Audit, auditRecord, clusterIdOf, type DifferingTarget, differingOf } from '@tandem/records';
+
+import { firstFew, shorten } from '../../text/words.ts';
 
 /** Results are shown for a day. */
 export const REMEMBERED_MS = 86_400_000;
 const MAX_EXAMPLES = 20;
+const MAX_NAMED = 10;
+
+type Result = Audit & { readonly differing: readonly DifferingTarget[] };
 
 export function hasFault({ faults, lost }: Audit): boolean {
   return faults + lost > 0;
@@ -12,7 +18,7 @@ export function hasFault({ faults, lost }: Audit): boolean {
 
 /** Each cluster's stored audits of the last day. */
 export class AuditResults {
-  readonly #clusters = new Map<string, Audit[]>();
+  readonly #clusters = new Map<string, Result[]>();
 
   /** Takes any record of `commands`. */
   apply(record: LogRecord): void {
@@ -21,7 +27,7 @@ export class AuditResults {
     const clusterId = clusterIdOf(decoded.value.tenant, decoded.value.cluster);
     const audits = this.#clusters.get(clusterId) ?? [];
     this.#clusters.set(clusterId, audits);
-    audits.push(decoded.value);
+    audits.push({ ...decoded.value, differing: differingOf(record.headers) });
   }
 
   expire(nowMs: number): void {
@@ -62,6 +68,34 @@ export class AuditResults {
         .flatMap(({ examples }) => examples)
         .slice(-MAX_EXAMPLES)
         .reverse(),
+      findings: differingFindings(state, differingIn(audits)),
     };
   }
+}
+
+/** A result that covers every series replaces the earlier ones of its shard, so a target that is mended disappears. */
+function differingIn(audits: readonly Result[]): readonly DifferingTarget[] {
+  const shards = new Map<number | null, readonly DifferingTarget[]>();
+  for (const { shard, oneIn, differing } of audits) {
+    shards.set(shard, oneIn === 1 ? differing : [...differing, ...(shards.get(shard) ?? [])]);
+  }
+  return [...shards.values()].flat();
+}
+
+function differingFindings(
+  { tenant, cluster }: Pick<Audit, 'tenant' | 'cluster'>,
+  targets: readonly DifferingTarget[],
+): readonly Finding[] {
+  const names = new Set(targets.map(({ job, instance }) => `{job="${shorten(job)}", instance="${shorten(instance)}"}`));
+  if (names.size === 0) return [];
+  return [
+    {
+      health: 'warning',
+      problem: `Cluster ${shorten(tenant)}/${shorten(cluster)} has targets that differ by replica, so their counters jump at a failover: ${firstFew([...names].sort(), MAX_NAMED)}.`,
+      remedy:
+        'Each replica scrapes something else under these labels, such as itself. In the scrape configuration of each such job, put the replica’s own name into the instance label. Both copies are then stored.',
+      paste:
+        'relabel_configs:\n  - source_labels: [__address__]\n    target_label: instance\n    replacement: a/$1 # b/$1 on the other replica',
+    },
+  ];
 }

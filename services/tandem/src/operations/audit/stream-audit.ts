@@ -1,9 +1,11 @@
 import type { LogRecord } from '@tandem/log';
 import type { DedupedHeaders, SamplesHeaders } from '@tandem/records';
-import { inflate, type ItemView, observe } from '@tandem/remote-write';
+import { inflate, type ItemView, observe, targetRuns } from '@tandem/remote-write';
 
 import { AuditedSeries, type Terms } from './audited-series.ts';
-import type { Fault, FaultKind, Point } from './judge.ts';
+import { AuditedTarget, WEIGHTS } from './audited-target.ts';
+import { FAR_AHEAD_MS, type Fault, type FaultKind, type Point } from './judge.ts';
+import { DIVISIBLE_SERIES, halved, isInSlice, type Slice } from './slice.ts';
 
 export interface AuditSettings {
   /** The label of the tenants that have none of their own. */
@@ -12,23 +14,20 @@ export interface AuditSettings {
   readonly maxDecodedBytes: number;
 }
 
-/** The series whose fingerprints end in the lowest `bits` bits of `ending`. */
-export interface Slice {
-  readonly ending: number;
-  readonly bits: number;
-}
-
 export interface StreamOptions extends AuditSettings, Pick<Terms, 'fromMs' | 'toMs'> {
   readonly slice: Slice;
   /** Further faults are only counted. */
   readonly maxListed: number;
 }
 
-/** A fault, and the way to the labels of its series. */
-export interface FoundFault {
-  readonly fault: Fault;
+/** The way to the labels of a series. */
+export interface FoundSeries {
   readonly seriesId: number;
   readonly offset: number;
+}
+
+export interface FoundFault extends FoundSeries {
+  readonly fault: Fault;
   readonly replica: string;
 }
 
@@ -39,16 +38,13 @@ export function seriesId(high: number, low: number): number {
   return high * 2 ** 21 + (low >>> 11);
 }
 
-/** A series takes as much memory as so many points, before it has any. */
-const SERIES_POINTS = 20;
-export const MAX_SLICE_BITS = 20;
 /** Dedup keeps far fewer replicas at a time, so this is reached only if their names keep changing. */
 const MAX_REPLICAS = 256;
 /** One request of a replica in so much time shows that it was sending. Half an hour of these is kept. */
 const HEARD_EVERY_MS = 5000;
 const MAX_HEARD = 360;
 
-/** Audits a slice of the series of one stream, which is a cluster or a shard. */
+/** Audits a slice of one stream, which is a cluster or a shard. */
 export class StreamAudit {
   readonly tenant: string;
   readonly cluster: string;
@@ -66,26 +62,36 @@ export class StreamAudit {
   lost = 0;
   unreadable = 0;
   readonly #options: StreamOptions;
-  readonly #series = new Map<number, AuditedSeries>();
+  readonly #targets = new Map<number, AuditedTarget>();
   readonly #replicas: string[] = [];
   readonly #heardMs: number[][] = [];
-  #bits: number;
+  #slice: Slice;
+  /** The replica whose samples last passed without a fill, and their epoch. */
+  #elected: { readonly replica: number; readonly epoch: number | undefined } | undefined;
   #listed: FoundFault[] = [];
   #counts: FaultCounts = {};
 
   constructor(name: Pick<StreamAudit, 'tenant' | 'cluster' | 'shard'>, options: StreamOptions) {
     ({ tenant: this.tenant, cluster: this.cluster, shard: this.shard } = name);
     this.#options = options;
-    this.#bits = options.slice.bits;
+    this.#slice = options.slice;
   }
 
-  /** One series in 2 to the power of this is audited. */
-  get bits(): number {
-    return this.#bits;
+  get slice(): Slice {
+    return this.#slice;
   }
 
+  /** The number of series. */
   get size(): number {
-    return this.#series.size;
+    return [...this.#targets.values()].reduce((sum, { series }) => sum + series.size, 0);
+  }
+
+  /** The newest series of each target that differs by replica. */
+  get differing(): readonly FoundSeries[] {
+    return [...this.#targets.values()].flatMap(({ differs, series }) => {
+      const sent = differs ? Array.from(series, ([id, { offset }]) => ({ seriesId: id, offset })) : [];
+      return sent.sort((a, b) => b.offset - a.offset).slice(0, 1);
+    });
   }
 
   addSent(record: LogRecord, headers: SamplesHeaders, atMs: number): void {
@@ -98,15 +104,22 @@ export class StreamAudit {
     this.#walk(record, headers, headers.replicaLabel ?? this.#options.replicaLabel, (series, timeMs, item) => {
       if (series.offset < 0) series.isCounter = item.monotonic;
       series.offset = record.offset;
-      series.addSent({ timeMs, value: item.value, isStale: item.stale, replica, atMs }, headers.samples);
+      series.addSent({ timeMs, value: item.value, isStale: item.stale, replica, atMs });
     });
   }
 
   /** Carried records repeat the output from before a change of the shards, whose input is not here. */
   addOutput(record: LogRecord, headers: DedupedHeaders, atMs: number, isCarried: boolean): void {
     const replica = isCarried ? -1 : this.#numberOf(headers.pair?.replica);
-    this.#walk(record, headers, null, (series, timeMs, item, id) => {
+    const { epoch, fill, reason } = headers;
+    const isPrompt = !isCarried && fill === undefined && reason === undefined;
+    const isStandby = fill !== undefined && this.#elected?.epoch === epoch && this.#elected?.replica !== replica;
+    const elected = { replica, epoch };
+    const origin = { replica, atMs, isPrompt, isStandby };
+    this.#walk(record, headers, null, (series, timeMs, item, id, { scrapes }) => {
       const point: Point = { timeMs, value: item.value, isStale: item.stale, replica, atMs };
+      if (!point.isStale && timeMs <= atMs + FAR_AHEAD_MS) scrapes.addSample(timeMs, origin);
+      if (!point.isStale && isPrompt) this.#elected = elected;
       const fault = series.addOutput(point, isCarried || headers.outOfOrder === true, this.#options);
       if (fault !== undefined) this.#report(fault, id, series);
     });
@@ -117,24 +130,28 @@ export class StreamAudit {
     const terms = { decidedMs, seamWindowMs, fromMs, toMs, heardMs: this.#heardMs };
     this.points = 0;
     this.lost = 0;
-    for (const [id, series] of this.#series) {
-      const isIdle = series.isIdle(decidedMs - seamWindowMs);
-      series.sweep(terms, isLast || isIdle, (fault) => this.#report(fault, id, series));
-      if (isIdle) this.#series.delete(id);
-      else {
-        this.points = this.points + SERIES_POINTS + series.points;
-        this.lost = this.lost + Number(series.isLost);
-      }
+    for (const [key, target] of this.#targets) {
+      target.sweep(terms, isLast, (fault, id, series) => this.#report(fault, id, series));
+      if (target.series.size === 0) this.#targets.delete(key);
+      else this.points += target.points;
+      for (const series of target.series.values()) this.lost += Number(series.isLost);
     }
   }
 
-  /** Gives up half of the series. */
+  /** Gives up about half of the series. */
   halve(): void {
-    this.#bits++;
-    for (const [id, series] of this.#series) {
-      if (this.#isInSlice(series.low)) continue;
-      this.#series.delete(id);
-      this.points -= SERIES_POINTS + series.points;
+    const large = [...this.#targets].filter(
+      ([, { series, points }]) => series.size >= DIVISIBLE_SERIES && points > this.points / 8,
+    );
+    this.#slice = halved(
+      this.#slice,
+      large.map(([key]) => key),
+    );
+    this.points = 0;
+    for (const [key, target] of this.#targets) {
+      for (const [id, { low }] of target.series) if (!isInSlice(this.#slice, key, low)) target.series.delete(id);
+      if (target.series.size === 0) this.#targets.delete(key);
+      else this.points += target.points;
     }
   }
 
@@ -157,32 +174,44 @@ export class StreamAudit {
     return known >= 0 || this.#replicas.length >= MAX_REPLICAS ? known : this.#replicas.push(replica) - 1;
   }
 
-  #isInSlice(low: number): boolean {
-    return ((low ^ this.#options.slice.ending) & ((1 << this.#bits) - 1)) === 0;
-  }
-
   #walk(
     { value }: LogRecord,
     { protocol }: Pick<SamplesHeaders, 'protocol'>,
     replicaLabel: string | null,
-    add: (series: AuditedSeries, timeMs: number, item: ItemView, id: number) => void,
+    add: (series: AuditedSeries, timeMs: number, item: ItemView, id: number, target: AuditedTarget) => void,
   ): void {
-    const advance = (high: number, low: number, timeMs: number, item: ItemView): boolean => {
-      if (!this.#isInSlice(low)) return true;
-      const id = seriesId(high, low);
-      let series = this.#series.get(id);
-      if (series === undefined) {
-        this.#series.set(id, (series = new AuditedSeries(low)));
-        this.seen++;
-        this.points += SERIES_POINTS;
-      }
-      this.points++;
-      add(series, timeMs, item, id);
-      return true;
-    };
-    const walked = inflate(value ?? new Uint8Array(), this.#options.maxDecodedBytes, (data) =>
-      observe(protocol === '1.0' ? 'v1' : 'v2', data, { replicaLabel, series: { advance } }),
-    );
+    const version = protocol === '1.0' ? 'v1' : 'v2';
+    const walked = inflate(value ?? new Uint8Array(), this.#options.maxDecodedBytes, (data) => {
+      const runs = targetRuns(version, data, replicaLabel);
+      if (!runs.ok) return runs;
+      let run = -1;
+      let left = 0;
+      const advance = (high: number, low: number, timeMs: number, item: ItemView): boolean => {
+        if (left === 0) left = runs.counts[++run] ?? 0;
+        left--;
+        const key = runs.keys[run] ?? 0;
+        if (!isInSlice(this.#slice, key, low)) return true;
+        const id = seriesId(high, low);
+        const target = this.#targets.get(key) ?? this.#follow(key);
+        let series = target.series.get(id);
+        if (series === undefined) {
+          target.series.set(id, (series = new AuditedSeries(low)));
+          this.seen++;
+          this.points += WEIGHTS.series;
+        }
+        this.points++;
+        add(series, timeMs, item, id, target);
+        return true;
+      };
+      return observe(version, data, { replicaLabel, series: { advance } });
+    });
     if (!walked.ok || !walked.value.ok) this.unreadable++;
+  }
+
+  #follow(key: number): AuditedTarget {
+    const target = new AuditedTarget();
+    this.#targets.set(key, target);
+    this.points += WEIGHTS.target;
+    return target;
   }
 }

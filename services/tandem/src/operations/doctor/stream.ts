@@ -23,7 +23,7 @@ import { judgeOverview, notCheckedYet, uncheckedOf } from '../health/judge-overv
 import { damageFindings, spaceFacts, spaceFindings } from '../health/log-space.ts';
 import { examineDisk, examineLog, logFinding } from '../health/stores.ts';
 import { type ConsumerLag, measureLag } from '../lag/measure-lag.ts';
-import { pairFindings } from '../pairs/findings.ts';
+import { MAX_LISTED, pairFindings } from '../pairs/findings.ts';
 import { PairsReader, type PairsSnapshot } from '../pairs/pairs-reader.ts';
 import { type Check, checkOf, type Outcome, outcomeOfStore, runCheck } from './check.ts';
 import { measureClock } from './clock.ts';
@@ -175,9 +175,9 @@ function judgeSenders({ pairs, counts, strays }: PairsSnapshot): Outcome {
   return { summary, findings: [...pairFindingsOn(pairs, 'senders'), ...strays] };
 }
 
-function judgeAudit({ dedup }: TandemConfig, { pairs, auditOf }: PairsSnapshot): Outcome {
+export function judgeAudit({ dedup }: TandemConfig, { pairs, auditOf }: PairsSnapshot): Outcome {
   const audits = pairs.flatMap((pair) => auditOf(pair) ?? []);
-  if (audits.length === 0) return { summary: dedup.audit ? 'nothing checked yet' : 'switched off', findings: [] };
+  if (audits.length === 0) return { skipped: dedup.audit ? 'not checked yet' : 'switched off' };
   const sum = (valueOf: (audit: PairAudit) => number): number => audits.reduce((all, one) => all + valueOf(one), 0);
   const faults = sum((audit) => audit.faults);
   const checkedMs = sum((audit) => audit.checkedMs);
@@ -185,7 +185,9 @@ function judgeAudit({ dedup }: TandemConfig, { pairs, auditOf }: PairsSnapshot):
   const scope = auditScope({ checkedMs: checkedMs / audits.length, seriesShare });
   const clusters = `${audits.length} of ${plural(pairs.length, 'cluster')}`;
   const summary = `${faults === 0 ? 'no gap' : plural(faults, 'fault')} in ${clusters} (${scope})`;
-  return { summary, findings: pairFindingsOn(pairs, 'audit') };
+  const differing = audits.flatMap(({ findings }) => findings);
+  const more = differing.length > MAX_LISTED ? `; targets differ by replica in ${differing.length} clusters` : '';
+  return { summary: summary + more, findings: [...pairFindingsOn(pairs, 'audit'), ...differing.slice(0, MAX_LISTED)] };
 }
 
 /** The checks that have a verdict of their own. The others are those of `senders`. */

@@ -30,7 +30,7 @@ const VERDICTS = {
     remedy: 'The other shards lose samples. Put $(SHARD) into the value of the cluster label in externalLabels.',
   },
   gaps: {
-    health: 'warning',
+    health: 'failing',
     says: 'had gaps or other faults in its output within 24 hours',
     remedy: 'The pair’s page lists the series that the audit found. Run "tandem ha audit" to check all of them.',
   },

@@ -132,6 +132,7 @@ async function dedup(options: ProcessOptions, log: RepartitionedLog): Promise<Pa
   const auditor = new Auditor({
     ...{ log, config, metrics, logger: logger.child({ component: 'audit' }), now: Date.now, random: Math.random },
     status: () => service.status(),
+    series: () => service.seriesCount(),
     cpuMs: () => {
       const { user, system } = process.cpuUsage();
       return (user + system) / 1000;

@@ -81,7 +81,10 @@ describe('a gap', () => {
   test('is not filled by samples that would make a counter fall', async () => {
     const behind = (name: string): Sent[] =>
       HOLE.map((one) => ({ ...one, name, value: one.replica === 'b' ? one.at - 100 : one.at }));
-    expect(await audited([...behind('requests_total'), ...behind('gauge')])).toEqual(['gap gauge 585-630']);
+    const gauge = HOLE.map((one) => ({ ...one, name: 'gauge', value: one.replica === 'b' ? 1 : 2 }));
+    expect(await audited([...behind('requests_total'), ...behind('requests'), ...gauge])).toEqual([
+      'gap gauge 585-630',
+    ]);
   });
 
   test('is not filled by a lower count of another replica, even if the counter had a reset before', async () => {
@@ -115,11 +118,11 @@ describe('a gap', () => {
     expect(await audited(kept)).toEqual([]);
   });
 
-  test('is none between irregular timestamps, but a restart leaves one', async () => {
+  test('is none between irregular timestamps that miss a scrape, but a restart leaves one', async () => {
     const names = Array.from({ length: 60 }, (_, index) => `container_${index}`);
     const sent = names.flatMap((name, index) => irregular(name, 7919 * (index + 1)));
-    expect(await audited(sent, newerOfA())).toEqual([]);
-    expect(await audited(without(sent, 'a', 600, 660), newerOfA())).toHaveLength(names.length);
+    expect(await audited(without(sent, 'a', 600, 601), newerOfA())).toEqual([]);
+    expect(await audited(without(sent, 'a', 600, 675), newerOfA())).toHaveLength(names.length);
   });
 });
 
@@ -146,10 +149,25 @@ describe('the end of a series', () => {
     expect(await audited(sent)).toEqual([]);
   });
 
-  test('is no excuse for coming back late', async () => {
-    const sent = [...without(without(LOAD, 'a', 600, 660), 'b', 600, 650), marker('a', 600), marker('b', 605)];
-    expect(await audited(sent)).toEqual(['gap load 600-660']);
-    expect(await audited(without(sent, 'a', 601))).toEqual(['stopped load 600-']);
+  test('waits only 30 s for a silent standby', async () => {
+    const until = (at: number): Sent[] =>
+      [...ended, ...scrapes('other', 15)].flatMap((one) => {
+        if (one.replica === 'a' || one.at < 600) return [one];
+        if (one.name === 'load' && one.at > 610) return one.at === 620 ? [marker('b', Math.max(620, at))] : [];
+        return [{ ...one, at: Math.max(one.at, at) }];
+      });
+    expect([await audited(until(625)), await audited(until(635))]).toEqual([['false-end load 585-'], []]);
+  });
+
+  test('may last for two scrapes after a standby has it again, and no longer', async () => {
+    const sent = (backAt: number): Sent[] => [
+      ...without(without(LOAD, 'a', 600, backAt), 'b', 600, 650),
+      marker('a', 600),
+      marker('b', 605),
+    ];
+    expect(await audited(sent(675))).toEqual([]);
+    expect(await audited(sent(690))).toEqual(['gap load 600-690']);
+    expect(await audited(sent(Infinity))).toEqual(['stopped load 600-']);
   });
 
   test('is a gap if the series comes back after the fault was found', async () => {

@@ -5,10 +5,12 @@ import { auditRecord } from '@tandem/records';
 import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { Auditor } from '../../../src/operations/audit/auditor.ts';
+import { type Check, checkOf } from '../../../src/operations/doctor/check.ts';
+import { judgeAudit } from '../../../src/operations/doctor/stream.ts';
 import { tandemSchema } from '../../../src/setup/config/schema.ts';
 import { PairsReader, type PairsSnapshot } from '../../../src/operations/pairs/pairs-reader.ts';
 import { clusterOutput, electionOutput, T0, TOPICS } from '../../commands/ha/ha-log.ts';
-import { onlyA, PairLog, scrapes, type Sent, type Shape, without } from './pair-log.ts';
+import { onlyA, PairLog, scrapes, selfScrape, type Sent, type Shape, without } from './pair-log.ts';
 
 const PROD = { tenant: 't', cluster: 'prod' };
 const LOAD = scrapes('load', 15, { end: 5400 });
@@ -21,6 +23,8 @@ class Site {
   metrics: Metrics = createMetrics({ version: 'test', processMetrics: false });
   isLogDown = false;
   epoch = 1;
+  /** The number of series that dedup claims to hold. */
+  series = 100_000;
   readonly #sent: readonly Sent[];
   readonly #partitions: number;
   #auditor: Auditor | undefined;
@@ -42,6 +46,7 @@ class Site {
     this.#auditor = new Auditor({
       ...{ config: tandemSchema.parse({ dedup, stream: { spread } }), metrics: this.metrics, logger: NO_LOGGER },
       ...{ now: () => this.log.nowMs, random: () => 0, cpuMs: () => cpu.usedMs + cpu.auditMs },
+      series: () => this.series,
       status: () => ({
         partitions: partitions.map((partition) => ({
           partition,
@@ -79,6 +84,10 @@ class Site {
   pairs(nowMs = this.log.nowMs): Promise<PairsSnapshot> {
     const { signal } = new AbortController();
     return new PairsReader({ log: this.log.log, topics: TOPICS, now: () => nowMs, signal }).read();
+  }
+
+  async doctor(dedup: object = {}): Promise<Check> {
+    return checkOf('audit', judgeAudit(tandemSchema.parse({ dedup }), await this.pairs()));
   }
 
   async metric(name: string): Promise<number | undefined> {
@@ -125,6 +134,17 @@ describe('the audit beside dedup', () => {
     expect(checkedMs).toBeLessThan(2_400_000);
   });
 
+  test.each([
+    [{}, 950_000],
+    [{ audit_budget: 0 }, undefined],
+  ])('checks a small installation whole, beyond its share of the CPU, with %j', async (dedup, checkedMs) => {
+    const site = await new Site(LOAD).start(dedup);
+    site.series = 5000;
+    site.cpu.recordMs = 50;
+    await site.runUntil(20);
+    expect((await site.pairs()).auditOf(PROD)?.checkedMs).toBe(checkedMs);
+  });
+
   test('spends a small budget on one partition at a time, so that it gets a result', async () => {
     const sent = Array.from({ length: 12 }, (_, index) => scrapes(`s${index}`, 15, { end: 1020 })).flat();
     const site = await new Site(sent, { shards: 8 }).start();
@@ -162,6 +182,48 @@ describe('the audit beside dedup', () => {
     for (const site of [off, idle]) site.cpu.recordMs = 1;
     await Promise.all([off.runUntil(15), idle.runUntil(15)]);
     expect([off.cpu.auditMs, idle.cpu.auditMs, (await off.pairs()).auditOf(PROD)]).toEqual([0, 0, null]);
+  });
+});
+
+describe('doctor', () => {
+  test('does not pass the audit before it has checked, then says how much, and fails for a fault', async () => {
+    const site = await (await new Site(HOLE).start()).runUntil(3);
+    expect(await site.doctor()).toMatchObject({ state: 'skipped', summary: 'not checked yet' });
+    expect(await site.doctor({ audit: false })).toMatchObject({ state: 'skipped', summary: 'switched off' });
+    await site.runUntil(7);
+    expect(await site.doctor()).toMatchObject({
+      state: 'ok',
+      summary: expect.stringMatching(/^no gap in 1 of 1 cluster \(all series for 3m/u),
+    });
+    await site.runUntil(14);
+    expect(await site.doctor()).toMatchObject({ state: 'failing' });
+  });
+
+  test('names a target that differs by replica, and no other, until it has a label for each', async () => {
+    const own = selfScrape(3000).map((one) => (one.at < 300 ? one : { ...one, instance: one.replica }));
+    const shared = scrapes('requests_total', 15, { end: 3000 }).map((one) => ({ ...one, instance: 'api:80' }));
+    const rule = selfScrape(3000).map((one) => ({ ...one, name: `job:${one.name}`, instance: 'rule' }));
+    const site = await (await new Site([...without(own, 'b', 300), ...shared, ...rule]).start()).runUntil(5);
+    expect(await site.doctor()).toMatchObject({
+      state: 'warning',
+      findings: [
+        {
+          problem: expect.stringMatching(/differ by replica.*: \{job="api", instance="localhost:9090"\}\.$/u),
+          paste: expect.stringContaining('target_label: instance'),
+        },
+      ],
+    });
+    await site.runUntil(35);
+    expect(await site.doctor()).toMatchObject({ state: 'ok' });
+  });
+
+  test('does not blame the targets for a replica whose clock is wrong', async () => {
+    const sent = scrapes('requests_total', 15).map((one) => ({
+      ...one,
+      instance: 'api:80',
+      time: one.time - (one.replica === 'b' ? 100 : 0),
+    }));
+    expect(await (await (await new Site(sent).start()).runUntil(12)).doctor()).toMatchObject({ state: 'ok' });
   });
 });
 

@@ -23,6 +23,11 @@ export interface Sent {
   readonly time: number;
   readonly at: number;
   readonly value: number | 'stale';
+  /** Without an instance, each name is a target of its own, like the result of a rule. */
+  readonly instance?: string;
+  /** For output that did not pass on arrival. */
+  readonly isFill?: boolean;
+  readonly epoch?: number;
 }
 
 /** Replica a scrapes on the interval, and b a third of it later. */
@@ -32,6 +37,19 @@ export function scrapes(name: string, every: number, { end = 1200, delay = 0 } =
       return { name, replica: second === 0 ? 'a' : 'b', time: at - delay, at, value: at };
     }),
   );
+}
+
+/** Both replicas scrape these series of one target every 15 s. */
+export function target(names: readonly string[], instance = 'api:80', end = 1200): Sent[] {
+  return names.flatMap((name) => scrapes(name, 15, { end })).map((one) => ({ ...one, instance }));
+}
+
+/** Each replica scrapes itself, and b has run for longer. */
+export function selfScrape(end = 1200): Sent[] {
+  return target(['appended_total', 'goroutines'], 'localhost:9090', end).map((one) => ({
+    ...one,
+    value: one.name === 'goroutines' ? 30 : one.at + (one.replica === 'b' ? 1e6 : 0),
+  }));
 }
 
 /** Leaves out what a replica would have sent in a span of time. */
@@ -73,7 +91,8 @@ export class PairLog extends SamplesLog {
       const atMs = Math.round((request[0]?.at ?? 0) * 1000);
       const offset = await this.at(atMs, this.#record(request));
       const output = request.flatMap((one) => emit?.(one) ?? []);
-      if (output.length > 0) await this.at(atMs, this.#record(output, offset));
+      for (const part of groupBy(output, ({ replica }) => replica).values())
+        await this.at(atMs, this.#record(part, offset));
     }
     if (emit !== undefined) await this.commit();
     return this;
@@ -128,9 +147,13 @@ export class PairLog extends SamplesLog {
     const { protocol = '1.0', replicaLabel, shards = 1, isHistogram = false } = this.#shape;
     const [first] = sent;
     if (first === undefined) throw new Error('a request needs a sample');
-    const series = sent.map(({ name, replica, time, value }) => {
+    const series = sent.map(({ name, replica, time, value, instance }) => {
       const own = sourceOffset === undefined ? { [replicaLabel ?? '__replica__']: replica } : {};
-      const labels = Object.entries({ __name__: name, ...own }).map(([label, text]) => ({ name: label, value: text }));
+      const target = instance === undefined ? {} : { instance, job: 'api' };
+      const labels = Object.entries({ __name__: name, ...own, ...target }).map(([label, text]) => ({
+        name: label,
+        value: text,
+      }));
       const timestampMs = T0 + Math.round(time * 1000);
       if (value === 'stale') return { labels, samples: [{ timestampMs, value: NaN, stale: true }] };
       if (!isHistogram) return { labels, samples: [{ timestampMs, value }] };
@@ -147,7 +170,13 @@ export class PairLog extends SamplesLog {
     const headers =
       sourceOffset === undefined
         ? encodeSamplesHeaders({ ...common, downTargets: [], ...(replicaLabel === undefined ? {} : { replicaLabel }) })
-        : encodeDedupedHeaders({ ...common, epoch: 1, sourcePartition: partition, sourceOffset });
+        : encodeDedupedHeaders({
+            ...common,
+            epoch: first.epoch ?? 1,
+            sourcePartition: partition,
+            sourceOffset,
+            ...(first.isFill === true ? { fill: sourceOffset } : {}),
+          });
     const value = compress(encode(protocol === '1.0' ? 'v1' : 'v2', series));
     return { topic: sourceOffset === undefined ? TOPICS.samples : TOPICS.deduped, partition, key, value, headers };
   }
@@ -161,5 +190,9 @@ export function onlyA(one: Sent): readonly Sent[] {
 /** Lists faults as `kind series from-to`, in seconds after T0. */
 export function faultsOf({ faults }: { readonly faults: ClusterAudit['faults'] }): string[] {
   const seconds = (timeMs: number | null): string => (timeMs === null ? '' : String((timeMs - T0) / 1000));
-  return faults.map(({ kind, series, fromMs, toMs }) => `${kind} ${series} ${seconds(fromMs)}-${seconds(toMs)}`).sort();
+  return faults
+    .map(
+      ({ kind, series, fromMs, toMs }) => `${kind} ${series?.replace(/\{.*/u, '')} ${seconds(fromMs)}-${seconds(toMs)}`,
+    )
+    .sort();
 }
