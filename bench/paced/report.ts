@@ -75,8 +75,7 @@ after ${warmUpSeconds} s. \`tandem up\` stores both copies before it responds, a
 vmagent${version === undefined ? '' : ` ${version}`} always gets 1.0, responds from memory and delivers both. A load that
 is too large for all of them goes to one Tandem alone.`,
     pacedTable(runs),
-    `- **New** series make dedup read the standby too, for three minutes after any series of a pair begins or ends. Go by
-  these rows if pods come and go all day.
+    `- **New** series have yet to show their interval, which costs dedup more.
 - **CPU %** is of one core, for Tandem + its single broker, without Java's compilers. **Ratio** is vmagent's CPU divided by that sum.${
       idleBrokerCores === undefined ? '' : ` Without a client the broker took ${percent(idleBrokerCores)} %.`
     }

@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, describe, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe } from '@jest/globals';
 import type { Log } from '@tandem/log';
 import type { Election } from '@tandem/records';
 import { kafka, Random, redis, testSeed, until } from '@tandem/testing';
@@ -246,11 +246,9 @@ export function describeOnBothLogs(tests: (source: () => BackendSource, name: Ba
   });
 }
 
-/** Runs each scenario on one log, in turn. The next seed gives each the other log. */
-export function testOnLogsInTurn(scenarios: Readonly<Record<string, (source: BackendSource) => Promise<void>>>): void {
-  describeOnBothLogs((source, name) => {
-    for (const [at, [title, play]] of Object.entries(scenarios).entries()) {
-      if ((at + testSeed()) % 2 === Number(name === 'embedded')) test(title, () => play(source()), 2 * RUN_TIMEOUT_MS);
-    }
-  });
+export type Scenario = readonly [title: string, play: (source: BackendSource) => Promise<void>];
+
+/** Returns every second scenario, so that each runs on one log. The next seed gives each the other log. */
+export function turnOf(log: BackendSource['name'], scenarios: readonly Scenario[]): Scenario[] {
+  return scenarios.filter((_, at) => (at + testSeed()) % 2 === Number(log === 'embedded'));
 }

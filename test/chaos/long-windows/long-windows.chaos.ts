@@ -1,7 +1,8 @@
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { Random, testSeed } from '@tandem/testing';
 
-import { testOnLogsInTurn } from '../run.ts';
+import type { BackendSource } from '../../harness/stage/backend.ts';
+import { describeOnBothLogs, RUN_TIMEOUT_MS, type Scenario, turnOf } from '../run.ts';
 import { killInBacklog, killWhileSealing } from './kills.ts';
 import { expectToOutlastLayouts } from './layouts.ts';
 import { expectedResults, RULES } from './rules.ts';
@@ -19,27 +20,33 @@ const OPTIONS = {
   ],
 };
 
-testOnLogsInTurn({
-  'long windows give the bits of an undisturbed run, each once, through many kills and rebalances': async (source) => {
-    const random = new Random(testSeed());
-    const { startMs, results } = await Stage.run(source, OPTIONS, async (stage) => {
-      await stage.feed(STEPS);
-      return { startMs: stage.startMs, results: await stage.results() };
-    });
-    expect(results).toMatchObject(expectedResults(startMs, STEPS));
-    await Stage.run(source, { ...OPTIONS, startMs }, async (stage) => {
-      const { fleet } = stage.pipeline;
-      await Promise.all([fleet.add('rollup'), stage.feed(8)]);
-      while (stage.steps < STEPS - 16) {
-        await killWhileSealing(stage);
-        await killInBacklog(stage, random.between(6, 12), random);
-        if (random.next() < 0.5) await stage.untilRecorded();
-        await fleet.startAll();
-      }
-      await stage.feed(STEPS - stage.steps);
-      expect(await stage.results()).toEqual(results);
-      expect(fleet.failures).toEqual([]);
-    });
-  },
-  'long windows outlast `topics grow` and `renew`': expectToOutlastLayouts,
+const SCENARIOS: readonly Scenario[] = [
+  ['long windows give the bits of an undisturbed run, each once, through many kills and rebalances', expectSameBits],
+  ['long windows outlast `topics grow` and `renew`', expectToOutlastLayouts],
+];
+
+describeOnBothLogs((source, log) => {
+  test.each(turnOf(log, SCENARIOS))('%s', (_, expectScenario) => expectScenario(source()), 2 * RUN_TIMEOUT_MS);
 });
+
+async function expectSameBits(source: BackendSource): Promise<void> {
+  const random = new Random(testSeed());
+  const { startMs, results } = await Stage.run(source, OPTIONS, async (stage) => {
+    await stage.feed(STEPS);
+    return { startMs: stage.startMs, results: await stage.results() };
+  });
+  expect(results).toMatchObject(expectedResults(startMs, STEPS));
+  await Stage.run(source, { ...OPTIONS, startMs }, async (stage) => {
+    const { fleet } = stage.pipeline;
+    await Promise.all([fleet.add('rollup'), stage.feed(8)]);
+    while (stage.steps < STEPS - 16) {
+      await killWhileSealing(stage);
+      await killInBacklog(stage, random.between(6, 12), random);
+      if (random.next() < 0.5) await stage.untilRecorded();
+      await fleet.startAll();
+    }
+    await stage.feed(STEPS - stage.steps);
+    expect(await stage.results()).toEqual(results);
+    expect(fleet.failures).toEqual([]);
+  });
+}

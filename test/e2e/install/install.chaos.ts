@@ -46,10 +46,17 @@ describe('the tarball, installed globally on Node.js 22', () => {
   testDemo(user);
 });
 
-describe('a git URL, installed globally over an earlier one by npm 10, which comes with Node.js 20 and 22', () => {
+describe('a global install from git that replaces an earlier one', () => {
+  const user = new User();
+  beforeAll(() => user.install('global', tarball));
+  beforeAll(() => user.install('global', repository.url));
+
+  testInstalledTandem(user, () => repository.commit);
+});
+
+describe('a git URL, installed globally by npm 10, which comes with Node.js 20 and 22', () => {
   const user = new User();
   beforeAll(async () => {
-    await user.install('global', tarball);
     await user.install('global', 'npm@10.9.11');
     assert.equal(await user.run('npm', ['--version']), '10.9.11');
     await user.install('global', repository.url);

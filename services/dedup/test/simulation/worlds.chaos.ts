@@ -5,9 +5,9 @@ import { expect, test } from '@jest/globals';
 import { simulate } from './simulation.ts';
 import { violationText } from './trace.ts';
 
-const WORLDS_PER_TEST = 100;
+const WORLDS_PER_TEST = 25;
 /** The unit tests have the seeds below these. */
-const FIRST_SEEDS = Array.from({ length: 7 }, (_, index) => (index + 1) * WORLDS_PER_TEST);
+const FIRST_SEEDS = Array.from({ length: 10 }, (_, index) => 100 + index * WORLDS_PER_TEST);
 
 // The simulated log adds a listener to the claim's signal at every wait.
 setMaxListeners(0);

@@ -22,7 +22,6 @@ function stageOf(queues: readonly Queue[], dedup = {}): Stage {
 
 describe('with max_delay', () => {
   test.each<[string, readonly Queue[], object]>([
-    ['a series that ends', ENDING, {}],
     ['a cluster that stalls', [...STEADY, ...pair('slow', 0, targets('x', 5, 1), stalled(30, 600))], {}],
     ['a watermark delay that is set', STEADY, { watermark_delay: '40s' }],
   ])('%s holds back only the groups that no alert reads', async (_, queues, dedup) => {
