@@ -193,7 +193,9 @@ export class Decisions {
       const first = scrapes.find(({ timeMs, kind }) => timeMs > lastMs && (isRunning || kind !== 'end'));
       if (first === undefined || (isRunning && !isOverdue && !isWaiting && replica !== source)) continue;
       hasOffers = true;
-      if (!isWaiting && (isRunning || situation.nowMs > first.arrivedMs + WAITED_FOR_MS - GRACE_MS)) continue;
+      // A standby's new target needs a second scrape, and then the grace period.
+      const mayStart = scrapes.at(-1)?.kind !== 'end' && situation.nowMs + GRACE_MS <= first.arrivedMs + WAITED_FOR_MS;
+      if (!isWaiting && (isRunning || !mayStart)) continue;
       const kind = first.kind === 'end' ? 'markerMs' : 'sampleMs';
       if (!isRunning || first.timeMs < lastMs + intervalMs / 2)
         this.held[kind] = Math.min(this.held[kind], first.timeMs);

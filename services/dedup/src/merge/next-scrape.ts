@@ -208,5 +208,5 @@ function onlyOnStandby(facts: Facts): Offer | 'wait' | undefined {
 }
 
 function scrapeAfter({ copies }: Facts, { replica, scrape }: Offer): Scrape | undefined {
-  return copies.get(replica)?.find(({ timeMs }) => timeMs > scrape.timeMs);
+  return copies.get(replica)?.find(({ timeMs, kind }) => timeMs > scrape.timeMs && kind !== 'end');
 }

@@ -22,20 +22,17 @@ test('the backdated markers of removed targets delay only the groups that select
   });
 });
 
-test.each<[string, Queue]>([
-  ['with a marker', { ...STANDBY, targets: [{ ...BRIEF, absent: [31, Infinity] }] }],
-  ['without one', { ...STANDBY, targets: [BRIEF], until: 31 }],
-])(
-  'a series that only the standby has, and that ends after one sample %s, is waited for under a minute',
-  async (_, queue) => {
-    const stage = stageOf([ELECTED, STANDBY, queue]);
-    await stage.run(async () => {
-      await stage.passTo(80, 5);
-      await within(stage, 'xs', 15)();
-      await expectRight(stage, XS, { from: 5, until: 65, every: EVERY });
-    });
-  },
-);
+test.each<[string, Queue, number]>([
+  ['with a marker', { ...STANDBY, targets: [{ ...BRIEF, absent: [31, Infinity] }] }, 60],
+  ['without one', { ...STANDBY, targets: [BRIEF], until: 31 }, 80],
+])('a series that only the standby has, and that ends after one sample %s, is given up', async (_, queue, seconds) => {
+  const stage = stageOf([ELECTED, STANDBY, queue]);
+  await stage.run(async () => {
+    await stage.passTo(seconds, 5);
+    await within(stage, 'xs', 15)();
+    await expectRight(stage, XS, { from: 5, until: seconds - 15, every: EVERY });
+  });
+});
 
 test('a series that only the standby has is waited for once dedup has seen it', async () => {
   const stage = stageOf([ELECTED, STANDBY, { ...STANDBY, targets: [{ ...BRIEF, metric: 'x' }] }]);
