@@ -163,7 +163,7 @@ class SeriesJudge {
     });
   }
 
-  /** A sample is not owed where the output has a scrape of its target that lacks the series. */
+  /** Dedup need not emit a sample if it emitted a scrape of that target nearby which lacks the series. */
   #isOwed(sample: Sample): boolean {
     const { scrapesMs = [], output } = this.#given;
     const has = (atMs: number): boolean => output.some((own) => own.timestampMs === atMs && !isMarker(own));

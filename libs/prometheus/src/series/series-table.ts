@@ -101,7 +101,7 @@ export class SeriesTable extends SeriesRows {
     return this.lastMs(row) + 1000 * ((this.words[row * WORDS + STATE] ?? 0) >> 16);
   }
 
-  /** Returns the oldest remembered timestamp since the last break. */
+  /** Returns the oldest of a series' four newest timestamps, but none from before a pause of over 10.5 minutes. */
   oldestMs(row: number): number {
     let oldestMs = this.lastMs(row);
     for (let at = row * WORDS + FIRST_DISTANCE; at <= row * WORDS + LAST_DISTANCE; at++) {

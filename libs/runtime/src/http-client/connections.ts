@@ -15,7 +15,7 @@ export interface ClientContext {
   readonly environment: Environment;
   /** Collects every secret that is sent. */
   readonly redactor: Redactor;
-  /** The wall clock in Unix ms, for the age of tokens and connections. */
+  /** Returns Unix ms. The client expires tokens and replaces connections by it. */
   readonly now: () => number;
   /** Connections per origin, or 0 for no limit. Default 16. */
   readonly maxConnections?: number;

@@ -137,7 +137,7 @@ export class Decisions {
     return undefined;
   }
 
-  /** Emits the source's samples of scrapes that have passed: those of a slower queue, and those that had to wait. */
+  /** Emits the rest of scrapes that are partly in the output, such as what a slower remote-write queue sent later. */
   #flush(one: Case, isHeld: boolean): void {
     const { writer, copies } = one;
     const { lastMs, source: replica, intervalMs } = this.#ask(one).target;

@@ -25,7 +25,7 @@ export interface Question {
   readonly target: Target;
   readonly copies: Copies;
   readonly situation: Situation;
-  /** For some replicas, the time up to which their scrapes cannot be used. */
+  /** By replica: dedup has already taken or rejected its scrapes up to this time in this tick. */
   readonly refused: ReadonlyMap<string, number>;
 }
 
@@ -105,7 +105,7 @@ export function isOrphan(target: Target, situation: Situation): boolean {
   return mayBeOrphan(target, situation) && situation.replicas.every(hasPassed);
 }
 
-/** A replica offers its first scrape after the last one, or a later one that fits. */
+/** Returns a replica's next scrape with data if that leaves no hole in the output, or else its next of any kind. */
 function offerOf(question: Question, replica: string): Offer | undefined {
   const { target, copies, refused } = question;
   const { lastMs, intervalMs, source } = target;
