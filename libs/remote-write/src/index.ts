@@ -57,7 +57,8 @@ export {
   type SplitResult,
 } from './operations/split.ts';
 export { staleMarkers } from './operations/stale-markers.ts';
-export { formatRuns, isUpKey, parseRuns, type TargetRuns, targetRuns } from './operations/target-runs.ts';
+export { declaredTypes, formatCounters, listedCounters } from './operations/declared-counters.ts';
+export { formatRuns, isUpKey, nameRuns, parseRuns, type TargetRuns, targetRuns } from './operations/target-runs.ts';
 export { type Exemplar } from './operations/exemplars.ts';
 export { encodeFamilies, type Family } from './operations/families.ts';
 export { removeBlanked } from './operations/remove-blanked.ts';

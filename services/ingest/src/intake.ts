@@ -4,6 +4,7 @@ import type { Encoding, Protocol, Summary } from '@tandem/remote-write';
 import type { BodyRefusal, HttpRequest, HttpResponse } from '@tandem/runtime/server';
 import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
 
+import { KnownCounters } from './known-counters.ts';
 import { ActiveTenants, limitsOf, RateLimiter } from './limits.ts';
 import type { IngestMetrics } from './metrics.ts';
 import { NewestSamples } from './newest-samples.ts';
@@ -70,6 +71,7 @@ export class Intake {
   readonly #rate = new RateLimiter();
   readonly #tenants = new ActiveTenants();
   readonly #newest = new NewestSamples();
+  readonly #counters: KnownCounters;
   #settings: IngestSettings;
   /** Cached after the log first responds, because partition counts are fixed for the life of the process. */
   #planSettings: PlanSettings | undefined;
@@ -79,6 +81,7 @@ export class Intake {
   constructor(options: IntakeOptions) {
     this.#options = options;
     this.#logger = throttleLogger(options.logger);
+    this.#counters = new KnownCounters(options.metrics);
     this.#settings = options.settings;
   }
 
@@ -127,6 +130,7 @@ export class Intake {
       isResuming: receivedAtMs - this.#resumedAtMs < RESUMING_MS,
       isUnordered: decoded.isUnordered,
       sampler: this.#senders.samplerOf(origin),
+      counters: this.#counters,
       encoding: this.#options.encoding?.(),
     };
     const planned = planRequest(incoming, withMaxSamples(settings, tenant, decoded.maxSamples));
@@ -152,6 +156,7 @@ export class Intake {
       return failed;
     }
     this.#newest.observe(tenant, plan, receivedAtMs);
+    if (decoded.protocol === 'v1' && plan.summary.metadata > 0) this.#counters.learn(tenant, decoded.body);
     if (planned.partial === undefined && removed === undefined) this.#senders.observe(origin, incoming, plan.summary);
     return plan;
   }

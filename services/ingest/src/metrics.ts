@@ -74,6 +74,11 @@ export const INGEST_METRICS = {
     help: 'Requests that are not deduplicated because their series have only one of the cluster and replica labels, by missing label.',
     labels: ['lacks'],
   }),
+  countersOverLimit: counter({
+    name: 'tandem_ingest_counter_names_over_limit_total',
+    help: 'Names that remote write 1.0 declared as counters and that dedup is not told about, by limit: memory (20,000 of a tenant, 200,000 in all) or record (512 in one).',
+    labels: ['limit'],
+  }),
   heartbeats: counter({
     name: 'tandem_ingest_heartbeats_total',
     help: 'Heartbeats of spread clusters, by outcome: appended, failed (retried before newer ones), or dropped (too many replicas in one second).',

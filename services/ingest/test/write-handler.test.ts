@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { LogError, type OutgoingRecord, type Position, type RecordAppender } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-import { compress, decompress } from '@tandem/remote-write';
+import { compress, decompress, encodeFamilies, listedCounters, METRIC_TYPE } from '@tandem/remote-write';
 import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
 import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { compressZstd } from '@tandem/runtime/zstd';
@@ -77,6 +77,19 @@ function setup(): Setup {
     write: async (bytes, headers, query) => handler(request(bytes, headers, query)),
   };
 }
+
+it('the metadata of 1.0 makes the later records of its tenant list their counters', async () => {
+  const { write, log } = setup();
+  const samples = body(['commits', 'backends', 'commits'].map((name) => ({ name, cluster: 'c1', replica: 'a' })));
+  await write(samples);
+  await write(compress(encodeFamilies([{ name: 'commits', type: METRIC_TYPE.counter, help: '', unit: '' }])));
+  await write(samples, { 'x-scope-orgid': 'other' });
+  await write(samples);
+  const headers = log.records.map((record) => record.headers?.['counters']);
+  expect(headers).toEqual([undefined, undefined, undefined, expect.any(String)]);
+  const plain = decompress(samples, Infinity);
+  expect(plain.ok && listedCounters(plain.data, headers[3] ?? '')).toEqual([true, false, true]);
+});
 
 describe('a request of vmagent', () => {
   const plain = decompress(body(PAIR), Infinity);

@@ -63,6 +63,8 @@ export interface SamplesHeaders {
   readonly snappyBytes?: number;
   /** The target of each sample, as `formatRuns` writes it. It only spares a reader a look at the body. */
   readonly targets?: string;
+  /** The metrics of a 1.0 body that earlier metadata has declared as counters, as `formatCounters` writes them. */
+  readonly counters?: string;
 }
 
 export function encodeSamplesHeaders(headers: SamplesHeaders): RecordHeaders {
@@ -79,6 +81,7 @@ export function encodeSamplesHeaders(headers: SamplesHeaders): RecordHeaders {
   if (headers.unordered) encoded[HEADER.unordered] = 'true';
   if (headers.snappyBytes !== undefined) encoded[HEADER.snappyBytes] = String(headers.snappyBytes);
   if (headers.targets !== undefined) encoded[HEADER.targets] = headers.targets;
+  if (headers.counters !== undefined) encoded[HEADER.counters] = headers.counters;
   return encoded;
 }
 
@@ -108,6 +111,8 @@ export function decodeSamplesHeaders(headers: RecordHeaders): HeaderResult<Sampl
   if (snappyBytes !== undefined) decoded.snappyBytes = snappyBytes;
   const targets = reader.text(HEADER.targets);
   if (targets !== undefined) decoded.targets = targets;
+  const counters = reader.text(HEADER.counters);
+  if (counters !== undefined) decoded.counters = counters;
   return reader.problem ?? { ok: true, headers: decoded };
 }
 
@@ -225,6 +230,7 @@ type CommonHeaders = Omit<
   | 'overLimit'
   | 'snappyBytes'
   | 'targets'
+  | 'counters'
 >;
 
 function encodeCommon(headers: CommonHeaders): Record<string, string> {

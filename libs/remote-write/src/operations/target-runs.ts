@@ -23,17 +23,32 @@ export function isUpKey(key: number): boolean {
   return key % 4 === 1;
 }
 
+type RunsResult = ({ readonly ok: true } & TargetRuns) | Failure;
+
+/** What a run counts. The numbers must match `target-runs.as`. */
+const MODES = { samplesOfTarget: 0, seriesOfTarget: 1, samplesOfName: 2 } as const;
+
 /** Lists the runs of an uncompressed request. */
-export function targetRuns(
-  protocol: Protocol,
-  data: Uint8Array,
-  replicaLabel: string | null,
-): ({ readonly ok: true } & TargetRuns) | Failure {
+export function targetRuns(protocol: Protocol, data: Uint8Array, replicaLabel: string | null): RunsResult {
+  return listRuns(protocol, data, replicaLabel, MODES.samplesOfTarget);
+}
+
+/** Counts series in place of samples, also those that have only exemplars. */
+export function targetRunsOfSeries(protocol: Protocol, data: Uint8Array, replicaLabel: string | null): RunsResult {
+  return listRuns(protocol, data, replicaLabel, MODES.seriesOfTarget);
+}
+
+/** Lists the runs of samples with one metric name. The keys are hashes of the names. */
+export function nameRuns(protocol: Protocol, data: Uint8Array): RunsResult {
+  return listRuns(protocol, data, null, MODES.samplesOfName);
+}
+
+function listRuns(protocol: Protocol, data: Uint8Array, replicaLabel: string | null, mode: number): RunsResult {
   return walkOver(protocol, data, { clusterLabel: null, replicaLabel }, (walker) => {
     const keys: number[] = [];
     const counts: number[] = [];
     const from = walker.field('listAt') / 8;
-    for (let listed = walker.walk.nextRuns(); listed > 0; listed = walker.walk.nextRuns()) {
+    for (let listed = walker.walk.nextRuns(mode); listed > 0; listed = walker.walk.nextRuns(mode)) {
       const { doubles } = walker.instance;
       for (let at = from; at < from + 2 * listed; at += 2) {
         const key = doubles[at] ?? 0;

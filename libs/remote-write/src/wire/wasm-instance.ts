@@ -35,8 +35,8 @@ export interface WalkExports {
   rewriteNext(dropped: number): number;
   /** Lists the next batch of items, optionally rewriting their series. Returns 0 at the end. */
   nextBatch(writes: number): number;
-  /** Lists the next runs of samples of one target. Returns 0 at the end. */
-  nextRuns(): number;
+  /** Lists the next runs of one target or name. Returns 0 at the end. */
+  nextRuns(mode: number): number;
   /** Makes a {@link nextBatch} that does not write also compress a 1.0 request without its replica label, if it can. */
   beginRecode(): number;
   /** Returns the end of the block's elements, or 0 if there is no block. */

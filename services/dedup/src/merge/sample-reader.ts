@@ -1,4 +1,11 @@
-import { inflate, observe, type SeriesTracker, type TargetRuns, throwIfNoMemory } from '@tandem/remote-write';
+import {
+  inflate,
+  listedCounters,
+  observe,
+  type SeriesTracker,
+  type TargetRuns,
+  throwIfNoMemory,
+} from '@tandem/remote-write';
 
 import { BodySamples } from '../output/body-samples.ts';
 import { runsOf } from '../output/body-targets.ts';
@@ -33,11 +40,16 @@ export class SampleReader {
     return undefined;
   }
 
-  /** Tells for each sample of a record whether its name or type makes it a counter. That takes a slower walk. */
+  /** Tells for each sample of a record whether its name, its type or the header `counters` makes it a counter. */
   countersOf(entry: ReplicaRecord): readonly boolean[] {
     const counters: boolean[] = [];
     this.#walk(entry, { advance: (_high, _low, _timestampMs, { monotonic }) => counters.push(monotonic) > 0 });
-    return counters;
+    const { record, headers } = entry;
+    const names = headers.counters;
+    if (names === undefined || record.value === null) return counters;
+    const listed = inflate(record.value, this.#options.settings.maxDecodedBytes, (data) => listedCounters(data, names));
+    if (!listed.ok) throwIfNoMemory(listed.problem);
+    return listed.ok ? counters.map((isCounter, at) => isCounter || listed.value[at] === true) : counters;
   }
 
   /** Keeps a record at hand for a while. */

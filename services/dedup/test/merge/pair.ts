@@ -14,6 +14,8 @@ export interface Request {
   readonly replica: string;
   readonly points: readonly Point[];
   readonly unordered?: true;
+  /** The header of that name. */
+  readonly counters?: string;
 }
 
 interface Schedule {
@@ -46,7 +48,7 @@ function labelsOf(series: string, replica: string): { readonly name: string; rea
   return Object.entries(labels).map(([label, value]) => ({ name: label, value }));
 }
 
-function recordOf({ at, replica, points, unordered }: Request): TestRecord {
+function recordOf({ at, replica, points, unordered, counters }: Request): TestRecord {
   const series = points.map(([name, seconds, value]) => ({
     labels: labelsOf(name, replica),
     samples: [{ value: value === 'stale' ? NaN : value, stale: value === 'stale', timestampMs: T0 + seconds * 1000 }],
@@ -65,6 +67,7 @@ function recordOf({ at, replica, points, unordered }: Request): TestRecord {
     receivedAtMs: timestampMs,
     downTargets,
     ...(unordered && { unordered }),
+    ...(counters !== undefined && { counters }),
   });
   return { timestampMs, key: clusterKey('t', 'c'), value: compress(body), headers };
 }

@@ -175,7 +175,7 @@ function buildRecordKey(tenant: string, key: GroupKey, partitioner: Partitioner)
 
 /** This runs for every request, and assignment is several times faster than object spread. */
 function buildHeaders(
-  { tenant, labels, protocol, receivedAtMs, isResuming, isUnordered }: IncomingRequest,
+  { tenant, labels, protocol, receivedAtMs, isResuming, isUnordered, counters }: IncomingRequest,
   data: Uint8Array,
   key: GroupKey,
   summary: Summary,
@@ -197,6 +197,8 @@ function buildHeaders(
     const runs = targetRuns(protocol, data, labels.replicaLabel);
     const targets = runs.ok ? formatRuns(runs) : undefined;
     if (targets !== undefined) headers.targets = targets;
+    const listed = protocol === 'v1' ? counters?.headerOf(tenant, data) : undefined;
+    if (listed !== undefined) headers.counters = listed;
   }
   if (minTimestampMs !== undefined && maxTimestampMs !== undefined) headers.span = { minTimestampMs, maxTimestampMs };
   if (upSamples > 0) headers.upSamples = upSamples;

@@ -9,6 +9,8 @@ import {
   type TenantLabels,
 } from '@tandem/remote-write';
 
+import type { KnownCounters } from '../known-counters.ts';
+
 /** A request with valid headers. */
 export interface IncomingRequest {
   readonly protocol: Protocol;
@@ -28,6 +30,8 @@ export interface IncomingRequest {
   readonly encoding?: Encoding | undefined;
   /** Chooses the `up` series that the summary lists. */
   readonly sampler?: TargetSampler;
+  /** Lists the counters of a 1.0 body. */
+  readonly counters?: Pick<KnownCounters, 'headerOf'>;
 }
 
 /** A label that no series has. */

@@ -160,9 +160,9 @@ function noteTimes(to: u32): void {
   store<f64>(TIMES, newest, 8);
 }
 
-/** Fills the batch with the next runs of samples of one target, and returns their number, or 0 at the end. */
-export function nextRuns(): i32 {
-  return targetRuns.list(isV2, stop, BATCH_SIZE);
+/** Fills the batch with the next runs of one target or name, and returns their number, or 0 at the end. */
+export function nextRuns(mode: i32): i32 {
+  return targetRuns.list(isV2, stop, BATCH_SIZE, mode);
 }
 
 /** Makes `nextBatch` also write a 1.0 request as a snappy block. Returns false if it cannot. */

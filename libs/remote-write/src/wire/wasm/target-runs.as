@@ -1,5 +1,5 @@
-// Lists the runs of neighbouring samples that belong to one target. `target-runs.ts` says what a target is. This reads
-// no more of a series than that takes.
+// Lists the runs of neighbouring samples that belong to one target, or have one name. `target-runs.ts` says what a
+// target is. This reads no more of a series than that takes.
 import * as batch from './batch';
 import * as cursor from './cursor';
 import { fail, LISTED, REPLICA, sameBytes, SYMBOL, UP } from './memory';
@@ -22,6 +22,10 @@ const SERIES_KIND: u64 = 0;
 const UP_KIND: u64 = 1;
 const REPORT_KIND: u64 = 2;
 
+/** What a run counts, if not the samples of a target. They must match `target-runs.ts`. */
+const SERIES_OF_TARGET: i32 = 1;
+const SAMPLES_OF_NAME: i32 = 2;
+
 /** Many 2.0 series can share one huge symbol, so only this much of a value counts. */
 const MAX_HASHED: u32 = 512;
 
@@ -39,8 +43,8 @@ let lastInstance: u64 = 0;
 let lastPath: u64 = 0;
 let lastHash: u64 = 0;
 
-/** Fills the batch with up to `most` pairs of doubles, a key and a number of samples. Returns how many there are. */
-export function list(isV2: bool, stop: u32, most: u32): i32 {
+/** Fills the batch with up to `most` pairs of doubles, a key and a count. Returns how many there are. */
+export function list(isV2: bool, stop: u32, most: u32, mode: i32): i32 {
   const enough = batch.listAt + most * LISTED;
   let listed = batch.listAt;
   lastJob = 0;
@@ -50,28 +54,30 @@ export function list(isV2: bool, stop: u32, most: u32): i32 {
       cursor.skip(tag, stop);
       continue;
     }
-    const samples = readSeries(isV2, cursor.end(stop));
-    if (samples == 0) continue;
-    const key = <f64>keyOfSeries();
+    const samples = readSeries(isV2, cursor.end(stop), mode == SAMPLES_OF_NAME);
+    const count = mode == SERIES_OF_TARGET ? 1 : samples;
+    if (count == 0) continue;
+    const key = <f64>(mode == SAMPLES_OF_NAME ? keyOf(hash(0, name), SERIES_KIND) : keyOfSeries());
     if (listed == batch.listAt || load<f64>(listed - LISTED) != key) {
       store<f64>(listed, key);
       store<f64>(listed, 0, 8);
       listed += LISTED;
     }
-    store<f64>(listed - 8, load<f64>(listed - 8) + <f64>samples);
+    store<f64>(listed - 8, load<f64>(listed - 8) + <f64>count);
   }
   return <i32>((listed - batch.listAt) / LISTED);
 }
 
 /** Notes the labels that name a series' target, and returns the number of its samples. */
-function readSeries(isV2: bool, to: u32): u32 {
+function readSeries(isV2: bool, to: u32, isNameEnough: bool): u32 {
   name = job = instance = path = 0;
   pendingName = 0;
   let samples: u32 = 0;
   while (cursor.at < to) {
     const tag = cursor.tag();
     if (tag == SERIES_LABELS) {
-      if (isV2) readReferences(cursor.end(to));
+      if (isNameEnough && name != 0) cursor.moveTo(cursor.end(to));
+      else if (isV2) readReferences(cursor.end(to));
       else readLabel(cursor.end(to));
     } else if (tag == SERIES_SAMPLE || tag == (isV2 ? HISTOGRAM_V2 : HISTOGRAM_V1)) {
       samples++;
@@ -201,7 +207,7 @@ function hasColon(from: u32, to: u32): bool {
   return (i8x16.bitmask(i8x16.eq(v128.load(at), colons)) & ((1 << (to - at)) - 1)) != 0;
 }
 
-/** Keys are stored in headers, so this must never change. */
+/** Keys are stored in headers and choose shards, so this must never change. */
 function hash(seed: u64, span: u64): u64 {
   const to = <u32>span + <u32>(span >> 32);
   let at = <u32>span;
