@@ -18,7 +18,6 @@ import { expectFillsAmidKills } from './scenarios/fills.ts';
 import { restartLeaseStore, rollUpAmidOutages } from './scenarios/outages.ts';
 
 const SIZE = { ingest: 2, dedup: 1, forward: 1 };
-const CLUSTERS = ['c0', 'c1'];
 /** Rules are evaluated once a second throughout the run. */
 const EVALUATIONS = 15;
 
@@ -38,23 +37,10 @@ describeWith('separate services during outages of Kafka and Redis', () => {
   test(
     'every sample and evaluation comes out once while the broker restarts and rollup members join and die',
     async () => {
-      const options = { title: 'broker', source, size: { ...SIZE, rollup: 1 }, clusters: CLUSTERS };
+      const options = { title: 'broker', source, size: { ...SIZE, rollup: 1 }, clusters: ['c0', 'c1'] };
       const { findings, evaluations } = await withRun(options, (run) => rollUpAmidOutages(run, broker));
       expect(findings).toEqual([]);
       expect(evaluations).toBeGreaterThan(EVALUATIONS);
-    },
-    RUN_TIMEOUT_MS,
-  );
-
-  test(
-    'samples keep flowing and leases are rebuilt when Redis is killed and flushed',
-    async () => {
-      const options = { title: 'leases', source, size: SIZE, clusters: CLUSTERS };
-      const { findings } = await withRun(options, async (run) => {
-        const leases = source.openLeases(run.backend);
-        await restartLeaseStore(run, redis, leases).finally(() => leases.close());
-      });
-      expect(findings).toEqual([]);
     },
     RUN_TIMEOUT_MS,
   );
@@ -69,10 +55,13 @@ describeWith('separate services during outages of Kafka and Redis', () => {
   );
 
   test(
-    'no sample is lost or duplicated when Redis is killed and flushed repeatedly during failovers',
+    'leases are rebuilt when Redis is killed and flushed, and no sample is lost or duplicated in a failover meanwhile',
     async () => {
-      const options = { title: 'leases in failovers', source, size: SIZE, clusters: CLUSTERS };
-      await expectFailoversAmid(options, leaseStoreLoss(redis));
+      const options = { title: 'leases', source, size: SIZE, clusters: ['c0'] };
+      await expectFailoversAmid(options, leaseStoreLoss(redis), async (run) => {
+        const leases = source.openLeases(run.backend);
+        await restartLeaseStore(run, redis, leases).finally(() => leases.close());
+      });
     },
     RUN_TIMEOUT_MS,
   );

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe } from '@jest/globals';
 import type { Log } from '@tandem/log';
 import type { Election } from '@tandem/records';
-import { kafka, Random, redis, testSeed, until } from '@tandem/testing';
+import { kafka, Random, redis, testRuns, testSeed, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { Findings } from '../harness/judge/findings.ts';
@@ -21,14 +21,14 @@ import { RollupProgress } from '../harness/stage/topics.ts';
 /** The shortest timeout that the election settings allow. */
 const FAILOVER_TIMEOUT_MS = 3000;
 export const TARGET = 'receiver';
+/** The time between a sender's requests. A dense load takes most of a run's CPU, so it needs `TANDEM_RUNS`. */
+const LOAD_INTERVAL_MS = Math.max(50, 250 / testRuns(1));
 
 export interface RunOptions {
   readonly title: string;
   readonly source: BackendSource;
   readonly size: FleetSize;
   readonly clusters: readonly string[];
-  /** The time between a sender's requests. The default leaves CPU for the files that run beside it. */
-  readonly intervalMs?: number;
   readonly failoverTimeoutMs?: number;
 }
 
@@ -74,7 +74,7 @@ export class ChaosRun {
 
   /** Resolves once the load is flowing. */
   static async start(options: RunOptions): Promise<ChaosRun> {
-    const { source, size, clusters, intervalMs = 50 } = options;
+    const { source, size, clusters } = options;
     const seed = testSeed();
     const random = new Random(seed);
     const receiver = await new FlakyReceiver(random.fork()).start();
@@ -85,7 +85,7 @@ export class ChaosRun {
       const pipeline = await launchAlternating(backend, pipelineConfig(options, receiver, random) + rules, size);
       ends.unshift(() => pipeline.stop({ keepOutput: true }));
       const ports = pipeline.fleet.of('ingest').map(({ port }) => port);
-      const load = await Load.open({ clusters, random: random.fork(), ports, intervalMs });
+      const load = await Load.open({ clusters, random: random.fork(), ports, intervalMs: LOAD_INTERVAL_MS });
       load.start();
       return new ChaosRun(options, { seed, random, receiver, pipeline, load });
     } catch (error) {

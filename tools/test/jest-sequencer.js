@@ -1,8 +1,33 @@
 import sequencer from '@jest/test-sequencer';
 
+/** The longest files of the lane `chaos`. Those that mostly wait go first, beside the linter and the containers. */
+const LONGEST = [
+  'install/install',
+  'long-windows/long-windows',
+  'alerting/agents',
+  'outages/kafka-access',
+  'chaos/outages',
+  'outages/broker',
+  'chaos/members',
+  'chaos/alerts-kafka',
+  'prometheus/slo',
+  'chaos/brokers',
+  'kafka/secured',
+  'otlp/prometheus',
+  'upgrade/rolling-5a7df2f6',
+  'kafka/broker-limits',
+  'simulation/worlds',
+  'upgrade/rolling-b42d96ef',
+  'kafka/contract-3.9',
+  'upgrade/stored-5a7df2f6',
+  'monitoring/services',
+  'upgrade/rolling-3a42f4e',
+  'forward/answers',
+];
+
 const SLOWEST_FIRST = [
-  /\/(?:members|long-windows|install)\.chaos\.ts$/u,
-  /\/(?:chaos|upgrade|simulation)\/.*\.chaos\.ts$|\.e2e\.ts$|\/(?:kafka|redis)\/[^/]+\.itest\.ts$/u,
+  ...LONGEST.map((name) => new RegExp(`/${name}\\.chaos\\.ts$`, 'u')),
+  /\/(?:chaos|upgrade)\/.*\.chaos\.ts$|\.e2e\.ts$|\/(?:kafka|redis)\/[^/]+\.itest\.ts$/u,
   /./u,
 ];
 

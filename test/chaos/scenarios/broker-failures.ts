@@ -20,7 +20,7 @@ export type BrokerFailure = readonly [who: 'a broker' | 'the controller', what: 
 export async function expectToSurviveBrokers(
   cluster: KafkaCluster,
   failures: readonly BrokerFailure[],
-  options: Pick<RunOptions, 'size' | 'clusters' | 'intervalMs'>,
+  options: Pick<RunOptions, 'size' | 'clusters'>,
 ): Promise<AuditResult> {
   const redis = await acquireRedis();
   const source = new KafkaAndRedis(cluster, redis);

@@ -19,9 +19,13 @@ export async function expectFailoversAmidRebalances(source: BackendSource): Prom
   expect(elections.toSorted()).toEqual([...firsts, ...seconds].toSorted());
 }
 
-/** Expects every cluster to fail over without loss while Kafka or Redis is disrupted. */
-export async function expectFailoversAmid(options: RunOptions, disturb: Disturbance): Promise<void> {
-  const { failovers, elections } = await failOversAmid(options, disturb);
+/** Expects every cluster to fail over without loss while Kafka or Redis is disrupted, after an optional prelude. */
+export async function expectFailoversAmid(
+  options: RunOptions,
+  disturb: Disturbance,
+  prelude?: Disturbance,
+): Promise<void> {
+  const { failovers, elections } = await failOversAmid(options, disturb, prelude);
   // Extra elections are allowed, because a sender that waits for the broker can be silent for the failover timeout.
   for (const { cluster, before, after } of failovers) {
     expect(after).not.toBe(before);
@@ -32,9 +36,11 @@ export async function expectFailoversAmid(options: RunOptions, disturb: Disturba
 async function failOversAmid(
   options: RunOptions,
   disturb: Disturbance,
+  prelude?: Disturbance,
 ): Promise<{ readonly failovers: readonly Failover[]; readonly elections: readonly string[] }> {
   let failovers: readonly Failover[] = [];
   const result = await withRun(options, async (run) => {
+    await prelude?.(run);
     failovers = await failOverAmid(run, disturb);
   });
   expect(result.findings).toEqual([]);

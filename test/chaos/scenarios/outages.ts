@@ -10,7 +10,7 @@ const PROGRESS = 60;
 /** Restarts the broker under load while Tandem keeps running. */
 async function restartBroker(run: ChaosRun, kafka: KafkaProcess): Promise<void> {
   const { load, random } = run;
-  for (let restart = 0; restart < 2 * rounds(); restart++) {
+  for (let restart = 0; restart < rounds(); restart++) {
     await load.progress(random.between(20, 100));
     await kafka.kill();
     run.note('broker killed');

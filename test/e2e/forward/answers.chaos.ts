@@ -1,4 +1,4 @@
-import { describe, test } from '@jest/globals';
+import { test } from '@jest/globals';
 import { acquireKafka, kafkaProcess } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
@@ -7,14 +7,9 @@ import { BEHAVIOURS, expectDeliveryAcrossKill, HEALTHY } from './answers-scenari
 
 const describeWith = await requires(kafkaProcess);
 
-describe.each(BEHAVIOURS)('a target that $name gets every sample in order across kill -9', (behaviour) => {
-  test('alone', async () => {
-    await expectDeliveryAcrossKill(await EMBEDDED.open(), [behaviour]);
-  });
-
-  test('as one of two', async () => {
-    await expectDeliveryAcrossKill(await EMBEDDED.open(), [behaviour, HEALTHY]);
-  });
+// `answers.e2e.ts` has each of these targets beside others.
+test.each(BEHAVIOURS)('the only target, which $name, gets every sample in order across kill -9', async (behaviour) => {
+  await expectDeliveryAcrossKill(await EMBEDDED.open(), [behaviour]);
 });
 
 describeWith('on Kafka', () => {

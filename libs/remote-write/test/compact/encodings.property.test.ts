@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { compressZstd, decompressZstd } from '@tandem/runtime/zstd';
+import { testRuns } from '@tandem/testing';
 import fc from 'fast-check';
 
 import {
@@ -98,13 +99,13 @@ function podScrape(series: number): Uint8Array {
 
 describe('the compact encoding', () => {
   it('restores every byte of series that resemble each other', () => {
-    fc.assert(fc.property(scrape, expectRoundTrip), { numRuns: 300 });
+    fc.assert(fc.property(scrape, expectRoundTrip), { numRuns: testRuns(100) });
   });
 
   it('restores every byte of requests of both protocols, damaged or not', () => {
     const intact = fc.tuple(protocol, requestModel).map(([version, model]) => bytesOf(version, model));
     const broken = damaged.map(([, bytes]) => bytes);
-    fc.assert(fc.property(fc.oneof(intact, broken), expectRoundTrip), { numRuns: 200 });
+    fc.assert(fc.property(fc.oneof(intact, broken), expectRoundTrip), { numRuns: testRuns(70) });
   });
 
   it.each<[string, () => Uint8Array]>([

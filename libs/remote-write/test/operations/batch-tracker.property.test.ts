@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { isStaleAt, SeriesTable } from '@tandem/prometheus/series';
+import { testRuns } from '@tandem/testing';
 import fc from 'fast-check';
 
 import { encode, observe, type Protocol, rewrite, type SeriesTracker } from '../../src/index.ts';
@@ -95,7 +96,7 @@ describe('a batch tracker', () => {
         const bytes = bytesOf(version, model);
         expect(rewritten(version, bytes, how, listed)).toEqual(rewritten(version, bytes, how, each));
       }),
-      { numRuns: 300 },
+      { numRuns: testRuns(100) },
     );
   });
 
@@ -104,7 +105,7 @@ describe('a batch tracker', () => {
       fc.property(damaged, options, ([version, bytes], how) => {
         expect(rewritten(version, bytes, how, listed)).toEqual(rewritten(version, bytes, how, each));
       }),
-      { numRuns: 500 },
+      { numRuns: testRuns(170) },
     );
   });
 
@@ -127,7 +128,7 @@ describe('a batch tracker', () => {
         });
         expect(seen(asLists)).toEqual(seen((advance) => ({ advance })));
       }),
-      { numRuns: 300 },
+      { numRuns: testRuns(100) },
     );
   });
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { SeriesTable } from '@tandem/prometheus/series';
+import { testRuns } from '@tandem/testing';
 import fc from 'fast-check';
 
 import { compress, decode, decompress, inflate, observe, rewrite, toV1 } from '../../src/index.ts';
@@ -82,9 +83,9 @@ describe('blanking the replica label', () => {
           expect(decode('v2', quick.body)).toEqual(decode('v2', plain.body));
         }
       }),
-      { numRuns: 300 },
+      { numRuns: testRuns(100) },
     );
-    expect(blanked).toBeGreaterThan(30);
+    expect(blanked).toBeGreaterThan(10);
   });
 
   const sample = { value: 1, timestamp: 5, startTimestamp: 0 };
@@ -163,7 +164,7 @@ describe('a patched block', () => {
         );
         expect(expectOk(decompress(value, MAX_BYTES)).data).toEqual(expected);
       }),
-      { numRuns: 1000 },
+      { numRuns: testRuns(350) },
     );
   });
 

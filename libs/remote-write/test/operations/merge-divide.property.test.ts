@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals';
+import { testRuns } from '@tandem/testing';
 import fc from 'fast-check';
 
 import {
@@ -50,7 +51,7 @@ it('merges requests without changing their series or metadata', () => {
         models.map((model) => bytesOf(version, model)),
       );
     }),
-    { numRuns: 50 },
+    { numRuns: testRuns(15) },
   );
 });
 
@@ -106,7 +107,7 @@ it('compresses literal blocks, alone or merged', () => {
         Buffer.from(expectOk(merge('v2', bodies.map(pack))).block).toString('hex');
       expect(merged(literalBlock)).toBe(merged(compress));
     }),
-    { numRuns: 30 },
+    { numRuns: testRuns(10) },
   );
 });
 
@@ -127,7 +128,7 @@ it('shards and halves a request without losing anything or separating a series',
         expect(new Set(names).size).toBe(names.length);
       }
     }),
-    { numRuns: 50 },
+    { numRuns: testRuns(15) },
   );
 });
 
@@ -140,6 +141,6 @@ it('halves a request by time without losing anything', () => {
       expect(halves).toHaveLength(model.series.flatMap(timesOf).length < 2 ? 0 : 2);
       expect(Math.max(...earlier)).toBeLessThanOrEqual(Math.min(...later));
     }),
-    { numRuns: 50 },
+    { numRuns: testRuns(15) },
   );
 });

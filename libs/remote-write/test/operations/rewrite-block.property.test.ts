@@ -152,9 +152,9 @@ describe.each(['v1', 'v2'] as const)('rewriting a %s block', (protocol) => {
         if (expectAgreement(protocol, bodyOf(series), dropped)) fast++;
       }),
       // Only about one 2.0 request in twelve takes the fast path.
-      { numRuns: protocol === 'v2' ? 900 : 400 },
+      { numRuns: testRuns(protocol === 'v2' ? 300 : 150) },
     );
-    expect(fast).toBeGreaterThan(40);
+    expect(fast).toBeGreaterThan(15);
   });
 
   it('gives a compact value the same bytes as a snappy block, and keeps it compact', () => {

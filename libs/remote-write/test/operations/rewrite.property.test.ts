@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { fingerprintOf, SeriesTable } from '@tandem/prometheus/series';
+import { testRuns } from '@tandem/testing';
 import fc from 'fast-check';
 
 import { observe, rewrite } from '../../src/index.ts';
@@ -62,7 +63,7 @@ describe('rewriting', () => {
           });
         }
       }),
-      { numRuns: 150 },
+      { numRuns: testRuns(50) },
     );
   });
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { testRuns } from '@tandem/testing';
 import fc from 'fast-check';
 
 import { decode, type Identity, scan, type Summary } from '../../src/index.ts';
@@ -54,7 +55,7 @@ describe('a scan', () => {
           .map((s) => JSON.stringify([labelOf(s, 'job'), labelOf(s, 'instance')]));
         expect(downTargets).toHaveLength(new Set(down).size);
       }),
-      { numRuns: 200 },
+      { numRuns: testRuns(70) },
     );
   });
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
+import { testRuns } from '@tandem/testing';
 import fc from 'fast-check';
 
 import { type GroupKey, scan, split, splitBySize } from '../../src/index.ts';
@@ -50,7 +51,7 @@ describe('a split', () => {
           expect(summary.series + summary.metadata).toBeGreaterThan(0);
         }
       }),
-      { numRuns: 100 },
+      { numRuns: testRuns(35) },
     );
   });
 
@@ -96,7 +97,7 @@ describe('a split', () => {
           ),
         );
       }),
-      { numRuns: 100 },
+      { numRuns: testRuns(35) },
     );
   });
 
@@ -126,7 +127,7 @@ describe('a split by size', () => {
         expect(result.ok ? parts.flatMap(({ families }) => families) : expected.families).toEqual(expected.families);
         expect(result.ok || result.problem.code === 'too-large').toBe(true);
       }),
-      { numRuns: 100 },
+      { numRuns: testRuns(35) },
     );
   });
 

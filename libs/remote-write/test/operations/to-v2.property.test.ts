@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { testRuns } from '@tandem/testing';
 import fc from 'fast-check';
 
 import { type Protocol, removeBlanked, strip, toV2 } from '../../src/index.ts';
@@ -33,7 +34,7 @@ describe('converting to 2.0', () => {
         const series = asCarried(from, model).series.filter((one) => timesOf(one).length > 0);
         expect(convert(from, { series })).toEqual(series.flatMap(inV2));
       }),
-      { numRuns: 200 },
+      { numRuns: testRuns(70) },
     );
   });
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { testRuns } from '@tandem/testing';
 import fc from 'fast-check';
 
 import { compress, decompress, type DecompressResult, inflate, type InflateResult } from '../../src/index.ts';
@@ -92,7 +93,7 @@ describe('inflate', () => {
       fc.property(arbitrary, (block) => {
         expect(outcome(inflate(block, LIMIT, copied))).toBe(outcome(ownOf(decompress(block, LIMIT))));
       }),
-      { numRuns: 500 },
+      { numRuns: testRuns(170) },
     );
   });
 
@@ -147,7 +148,7 @@ describe('the WebAssembly decoder', () => {
       fc.property(data, (bytes) => {
         expect(inflated(compress(bytes), bytes.length)?.equals(bytes)).toBe(true);
       }),
-      { numRuns: 500 },
+      { numRuns: testRuns(170) },
     );
   });
 

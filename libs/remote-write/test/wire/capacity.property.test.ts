@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { testRuns } from '@tandem/testing';
 import fc from 'fast-check';
 
 import { type Protocol, rewrite, scan } from '../../src/index.ts';
@@ -68,7 +69,7 @@ describe('the memory for a walk', () => {
         expect(counted).toEqual(walked(instance, version, bytes, false));
         expect(counted.inBounds).toBe(true);
       }),
-      { numRuns: 500 },
+      { numRuns: testRuns(170) },
     );
   });
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { testRuns } from '@tandem/testing';
 import fc from 'fast-check';
 
 import { type ItemView, observe, type Protocol, rewrite, type SeriesTracker } from '../../src/index.ts';
@@ -147,7 +148,7 @@ describe('ItemView', () => {
           }
         },
       ),
-      { numRuns: 300 },
+      { numRuns: testRuns(100) },
     );
   });
 });

@@ -25,8 +25,9 @@ export interface KafkaOptions {
 
 const CLUSTER_ID = 'dGFuZGVtLXRlc3RzLTAwMQ';
 const JVM = [
-  '-Xms128m',
+  '-Xms192m',
   '-Xmx512m',
+  '-Xmn96m',
   '-XX:+UseSerialGC',
   '-XX:TieredStopAtLevel=1',
   // A start would otherwise have several full collections, and a timer would wake an idle broker 20 times a second.
@@ -36,6 +37,13 @@ const JVM = [
   // A start is mostly the loading of classes, and these need no verifying.
   '-XX:+UnlockDiagnosticVMOptions',
   '-XX:-BytecodeVerificationRemote',
+  // Most code of a start runs too rarely to repay compiling.
+  '-XX:Tier3InvocationThreshold=1000',
+  '-XX:Tier3MinInvocationThreshold=500',
+  '-XX:Tier3CompileThreshold=10000',
+  // A broker would write a thousand lines at its start, and some for every partition. One of them says that it is ready.
+  '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn',
+  '-Dorg.slf4j.simpleLogger.log.kafka.server.KafkaRaftServer=info',
 ];
 
 /** A broker as a process of this machine: it can be killed and started again on the same ports and data. */

@@ -41,7 +41,7 @@ export async function runJest(files: readonly string[], options: JestOptions): P
   const report = join(folder.path, 'report.json');
   const command: Command = [
     process.execPath,
-    ...(inLanes(files, CHECK_LANES).length > 0 ? SHORT_RUN_FLAGS : []),
+    ...SHORT_RUN_FLAGS,
     ...JEST,
     '--runTestsByPath',
     ...files,

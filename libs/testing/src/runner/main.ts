@@ -71,11 +71,11 @@ async function checkStatically(): Promise<Result[]> {
 async function runFiles(files: readonly string[], flags: readonly string[]): Promise<Result[]> {
   const quick = await Promise.all([
     runJest(inLanes(files, ['unit']), { workers: CORES, flags, wrap: inBackground }),
-    runOnSharedServers(inLanes(files, ['e2e', 'integration']), WAITING_WORKERS, flags),
+    runOnSharedServers(inLanes(files, ['e2e', 'integration']), flags),
   ]);
   const slow = await Promise.all([
     runJest(inLanes(files, ['containers']), { workers: 1, flags, wrap: withContainerEngine }),
-    runOnSharedServers(inLanes(files, ['chaos']), CORES + 1, flags),
+    runOnSharedServers(inLanes(files, ['chaos']), flags),
   ]);
   return [...quick, ...slow].flat();
 }
@@ -84,11 +84,8 @@ async function runFiles(files: readonly string[], flags: readonly string[]): Pro
  * Starts one Kafka and one Redis for all files. A single file starts only what it needs, by itself; a server that
  * cannot be had is reported by the tests that need it.
  */
-async function runOnSharedServers(
-  files: readonly string[],
-  workers: number,
-  flags: readonly string[],
-): Promise<Result[]> {
+async function runOnSharedServers(files: readonly string[], flags: readonly string[]): Promise<Result[]> {
+  const workers = WAITING_WORKERS;
   if (files.length <= 1) return runJest(files, { workers, flags });
   let broker: Kafka | undefined;
   let leases: RedisEndpoint | undefined;

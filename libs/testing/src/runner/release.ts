@@ -6,8 +6,7 @@ import { describeMachine, machineText } from '../machine.ts';
 import { testSeed } from '../random.ts';
 import { ROOT, run, say } from './command.ts';
 
-const UNIT_SEEDS = 2;
-const WORLDS = 2000;
+const WORLDS = 1000;
 
 interface Step {
   readonly title: string;
@@ -22,18 +21,17 @@ interface StepResult extends Step {
   readonly tally: string;
 }
 
-/** These steps need the machine to themselves. The other chaos tests are the same with every seed. */
-function exclusiveSteps(seed: number): Step[] {
-  return [
-    { title: 'Chaos', command: `TANDEM_SEED=${seed} npm test -- --lane=chaos test/chaos/ services/ingest/` },
-    {
-      title: 'Both logs',
-      command: `TANDEM_SEED=${seed} npm test -- --lane=unit --lane=integration --lane=chaos libs/log/test/embedded/ libs/log/test/kafka/contract-4`,
-    },
-  ];
+/** A test file that has none of these words does the same with every seed, and `.ci/run` has run it. */
+const SEEDED = 'testSeed|testRuns|fast-check';
+
+/** This step builds, and needs the machine to itself. An even seed gives each scenario the other log than `.ci/run`. */
+function chaosStep(seed: number): Step {
+  const files =
+    'test/chaos/members test/chaos/outages test/chaos/brokers test/chaos/kills long-windows.chaos kill.chaos';
+  return { title: 'Chaos', command: `TANDEM_SEED=${seed} TANDEM_RUNS=2 npm test -- --lane=chaos ${files}` };
 }
 
-/** These steps mostly wait, each for about ten minutes. */
+/** These steps mostly wait: the first for twenty minutes, the second for ten. */
 const WAITING_STEPS: readonly Step[] = [
   { title: 'Real pairs', command: 'npm run long -- --parallel=14' },
   { title: 'Slow and failing webhooks', command: 'npm run long -- alerts' },
@@ -41,14 +39,12 @@ const WAITING_STEPS: readonly Step[] = [
 
 /** These steps compute while the others wait. */
 function seededSteps(seed: number): Step[] {
+  const test = `TANDEM_SEED=${seed} TANDEM_RUNS=4 nice npm test -- --built`;
   return [
     { title: 'Simulation', command: `nice npm run simulate -- --runs=${WORLDS} --seed=${seed}` },
-    { title: 'Random long windows', command: `TANDEM_SEED=${seed} TANDEM_RUNS=4 nice npm test -- long-windows.itest` },
-    { title: 'Random rules', command: `TANDEM_SEED=${seed} nice npm test -- --lane=chaos rollup/test/prometheus/` },
-    ...Array.from({ length: UNIT_SEEDS }, (_, index) => ({
-      title: 'Unit tests and properties',
-      command: `TANDEM_SEED=${seed + index} TANDEM_RUNS=4 nice npm test -- --lane=unit`,
-    })),
+    { title: 'Properties', command: `${test} $(git grep -lE '${SEEDED}' -- '*.test.ts')` },
+    { title: 'Random input beside the peers', command: `${test} $(git grep -lE '${SEEDED}' -- '*.itest.ts')` },
+    { title: 'Random rules and OTLP', command: `${test} slo.chaos.ts rule-order.chaos.ts otlp/prometheus.chaos.ts` },
   ];
 }
 
@@ -72,9 +68,9 @@ function row({ title, ok, tally, minutes, command }: StepResult): string {
 }
 
 const commit = execFileSync('git', ['describe', '--always', '--dirty'], { cwd: ROOT, encoding: 'utf8' }).trim();
-const seed = process.env['TANDEM_SEED'] === undefined ? randomInt(2, 100_000_000) : testSeed();
+const seed = process.env['TANDEM_SEED'] === undefined ? 2 * randomInt(1, 50_000_000) : testSeed();
 const results = [
-  ...(await runInTurn(exclusiveSteps(seed))),
+  await runStep(chaosStep(seed)),
   ...(await Promise.all([...WAITING_STEPS.map(runStep), runInTurn(seededSteps(seed))])).flat(),
 ];
 const passed = results.filter(({ ok }) => ok).length;

@@ -9,6 +9,7 @@ import {
   SilenceTable,
 } from '@tandem/alertmanager';
 import type { LogRecord } from '@tandem/log';
+import { testRuns } from '@tandem/testing';
 import fc from 'fast-check';
 
 import type { EncodedRecord } from '../../src/log/keys.ts';
@@ -239,7 +240,7 @@ describe('with arbitrary posts and read delays', () => {
         const [first, ...others] = play.readers;
         for (const other of others) expect(other.known()).toEqual(first?.known());
       }),
-      { numRuns: 1500 },
+      { numRuns: testRuns(500) },
     );
   });
 
@@ -258,7 +259,7 @@ describe('with arbitrary posts and read delays', () => {
           }
         }
       }),
-      { numRuns: 1000 },
+      { numRuns: testRuns(350) },
     );
   });
 
@@ -272,7 +273,7 @@ describe('with arbitrary posts and read delays', () => {
         for (const record of play.log.compacted()) late.apply(record);
         expect(late.known()).toEqual(play.readers[0]?.known());
       }),
-      { numRuns: 1500 },
+      { numRuns: testRuns(500) },
     );
   });
 });
@@ -302,7 +303,7 @@ describe('when every instance reads each post before the next', () => {
         }
         expect(many.readers.map((reader) => reader.known())).toEqual(many.readers.map(() => one.readers[0]?.known()));
       }),
-      { numRuns: 500 },
+      { numRuns: testRuns(170) },
     );
   });
 });

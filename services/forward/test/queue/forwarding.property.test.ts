@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals';
 import type { Protocol } from '@tandem/remote-write';
+import { testRuns } from '@tandem/testing';
 import fc from 'fast-check';
 
 import { pass, Rig, samplesOfReject, scrape, sorted, useFakeClock, V2 } from './rig.ts';
@@ -77,7 +78,7 @@ it('stores every good sample and keeps every bad one, whatever the responses, de
       // One round is in flight, two are read ahead, and a batch of the log has four records.
       expect(rig.maxUncommitted).toBeLessThanOrEqual((3 * MAX_SHARDS * perRequest) / SERIES + 4);
     }),
-    { numRuns: 40 },
+    { numRuns: testRuns(15) },
   );
 });
 
@@ -152,6 +153,6 @@ it('repeats no committed answer and loses nothing, however the settings change b
       expect(rejected).toEqual([...new Set(rejected)]);
       expect([rig.position, rig.progress]).toEqual([rig.records.length, undefined]);
     }),
-    { numRuns: 100 },
+    { numRuns: testRuns(35) },
   );
 });
