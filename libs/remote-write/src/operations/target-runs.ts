@@ -7,8 +7,8 @@ import { walkOver } from '../wire/walker.ts';
  *
  * A target is what a sender writes in one go:
  *
- * - the series with one `job`, `instance` and `metrics_path`. Their `up` is a target of its own, and so are their
- *   `scrape_*` series, because a failed scrape has those too.
+ * - the series with one `job`, `instance` and `metrics_path`. Their `up` forms a separate target, and their `scrape_*`
+ *   series form a third. Prometheus writes these even when a scrape fails, so they must not count as its data.
  * - the result of a rule: all series of one name, if that has a colon or the series lack `job` or `instance`. `ALERTS`
  *   and `ALERTS_FOR_STATE` are one result.
  */

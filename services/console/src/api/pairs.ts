@@ -93,7 +93,7 @@ export interface PairAudit {
   readonly faults: number;
   /** The newest come first. */
   readonly examples: readonly AuditFault[];
-  /** What is no fault of the output but needs mending: targets that differ by replica. */
+  /** Problems of the senders that the audit has found, such as targets that differ by replica. */
   readonly findings: readonly Finding[];
 }
 

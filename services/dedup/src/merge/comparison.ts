@@ -13,6 +13,8 @@ const APART_SHARE = 0.1;
 /** A series of unknown type counts as a counter if it never falls, and rises this often in each copy. */
 const RISES = 2;
 
+export type Verdict = 'same' | 'behind' | 'differs';
+
 export interface Move {
   readonly view: OutputView;
   readonly target: Target;
@@ -32,17 +34,23 @@ class Values {
   rises = 0;
   #gain = 0;
   #gainMs = 0;
+  #newest = NaN;
+  #newestMs = -Infinity;
   /** The value before its last fall, and the time of that. */
   fellFrom = NaN;
   fellAtMs = NaN;
 
-  add(timeMs: number, value: number): void {
-    if (timeMs <= this.untilMs) return;
-    if (value > this.last) this.rises++;
-    if (value >= this.last) {
-      this.#gain += value - this.last;
-      this.#gainMs += timeMs - this.untilMs;
+  /** A value after `limitMs` only tells the pace. */
+  add(timeMs: number, value: number, limitMs: number): void {
+    if (timeMs <= this.#newestMs) return;
+    if (value >= this.#newest) {
+      this.#gain += value - this.#newest;
+      this.#gainMs += timeMs - this.#newestMs;
     }
+    this.#newest = value;
+    this.#newestMs = timeMs;
+    if (timeMs > limitMs) return;
+    if (value > this.last) this.rises++;
     if (value < this.last) {
       this.fellFrom = this.last;
       this.fellAtMs = timeMs;
@@ -82,6 +90,7 @@ class Trace {
 /** Reads both copies of a target, series by series. */
 export class Comparison {
   readonly #move: Move;
+  /** By row. A series that the output does not have gets a negative number from its fingerprint. */
   readonly #traces = new Map<number, Trace>();
 
   constructor(move: Move) {
@@ -110,7 +119,7 @@ export class Comparison {
    *
    * @param countersAt tells for each sample of the record at an offset whether it is declared a counter
    */
-  verdict(countersAt: (offset: number) => readonly boolean[] | undefined): 'same' | 'behind' | 'differs' {
+  verdict(countersAt: (offset: number) => readonly boolean[] | undefined): Verdict {
     const { target, choice } = this.#move;
     const count = { compared: 0, apart: 0, moved: 0, behind: 0 };
     for (const { old, fresh, piece, position } of this.#traces.values()) {
@@ -118,10 +127,9 @@ export class Comparison {
       const onlyRises = !old.hasFallen && !fresh.hasFallen;
       const looksLikeOne = onlyRises && old.rises >= RISES && fresh.rises >= RISES;
       if (!looksLikeOne && countersAt(piece.sent.offset)?.[position] !== true) continue;
-      if (fresh.fromMs <= old.untilMs) {
-        const slack = CLOCKS_APART_MS * Math.max(old.pace, fresh.pace);
-        count.compared += Number(slack > 0);
-        count.apart += Number(slack > 0 && (fresh.least > old.most + slack || old.least > fresh.most + slack));
+      if (old.pace + fresh.pace > 0) {
+        count.compared++;
+        count.apart += Number(isFarBelow(old, fresh) || isFarBelow(fresh, old));
       }
       if (fresh.untilMs <= old.untilMs) continue;
       count.moved += Number(fresh.last !== old.last);
@@ -149,27 +157,37 @@ export class Comparison {
     const isFresh = piece.sent.replica === choice.replica;
     const isOld = piece.sent.replica === target.source;
     const chosenMs = choice.scrape.timeMs;
+    const holeMs = HOLE_INTERVALS * target.intervalMs;
     for (let at = 0; at < piece.length; at++) {
-      const row = view.table.find(piece.high(at), piece.low(at));
-      if (row < 0) continue;
+      const found = view.table.find(piece.high(at), piece.low(at));
+      const row = found >= 0 ? found : -1 - (piece.low(at) >>> 2);
       let trace = this.#traces.get(row);
       if (trace === undefined) this.#traces.set(row, (trace = new Trace()));
       trace.labels = piece;
       const timeMs = piece.timeMs(at);
       const isReal = !piece.isStale(at);
       if (piece.isFarAhead(at)) trace.isHad ||= isFresh;
-      else if (isOld && isReal && timeMs <= target.lastMs) trace.old.add(timeMs, piece.value(at));
+      else if (isOld && isReal) trace.old.add(timeMs, piece.value(at), target.lastMs);
       if (!isFresh || piece.isFarAhead(at)) continue;
-      trace.isContinued ||= timeMs >= chosenMs;
+      trace.isContinued ||=
+        timeMs >= chosenMs && !(piece.sent.isUnordered && timeMs > chosenMs + target.intervalMs / 2);
       // The series of a target that stamps its own samples are a little apart.
       if (timeMs > chosenMs) trace.isHad ||= isReal && timeMs < chosenMs + target.intervalMs / 2;
-      else if (timeMs > trace.fresh.untilMs) trace.isHad = isReal;
-      if (!isReal || timeMs > chosenMs || timeMs <= trace.fresh.untilMs) continue;
-      trace.fresh.add(timeMs, piece.value(at));
+      else if (timeMs > trace.fresh.untilMs) trace.isHad = isReal && !(chosenMs - timeMs > holeMs);
+      if (isReal) trace.fresh.add(timeMs, piece.value(at), chosenMs);
+      if (timeMs !== trace.fresh.untilMs) continue;
       trace.piece = piece;
       trace.position = piece.position(at);
     }
   }
+}
+
+/** Checks whether one copy of a counter is further below the other than their times, or a reset between them, explain. */
+function isFarBelow(low: Values, high: Values): boolean {
+  const betweenMs = Math.max(0, low.fromMs - high.untilMs, high.fromMs - low.untilMs);
+  const slack = (CLOCKS_APART_MS + betweenMs) * Math.max(low.pace, high.pace);
+  const mayBeReset = low.fromMs > high.untilMs && low.least <= slack;
+  return !mayBeReset && high.least > low.most + slack;
 }
 
 /** A counter is behind if it would fall without a reset, or would go back to before a reset that the source has shown. */

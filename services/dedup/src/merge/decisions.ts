@@ -3,7 +3,7 @@ import { HOLE_INTERVALS } from '@tandem/prometheus/series';
 import type { TallyCount } from '../output/tally.ts';
 import { NOTHING_HELD } from '../output/watermark.ts';
 import { keyText } from '../replica-record.ts';
-import { Comparison } from './comparison.ts';
+import { Comparison, type Verdict } from './comparison.ts';
 import { Emission } from './emission.ts';
 import type { Moment } from './moment.ts';
 import { type Choice, isOrphan, mayBeOrphan, nextScrape, type Question, shownIntervalMs } from './next-scrape.ts';
@@ -15,8 +15,6 @@ import { TargetWriter } from './target-writer.ts';
 
 /** The watermark waits for targets up to this interval and delay. Slower ones would stall it for minutes. */
 const WAITED_FOR_MS = 66_000;
-
-const CHOSEN = { arrivedFromMs: Infinity, isHeld: false };
 
 /** One target while it is being decided. */
 interface Case {
@@ -69,7 +67,9 @@ export class Decisions {
       if (next === undefined && isOrphan(target, situation)) this.#endOrphan(one, target);
       if (typeof next !== 'object') return next === 'wait';
       const isMove = next.replica !== target.source && target.lastMs !== -Infinity;
-      if (!isMove) this.#take(one, next, target);
+      if (next.reason === 'earlier' && (await this.#differs(one, next, target)))
+        one.refused.set(next.replica, Infinity);
+      else if (!isMove) this.#take(one, next, target);
       else if ((await this.#move(one, next, target)) === 'wait') return true;
       // A scrape of which nothing could be emitted is not offered again.
       one.refused.set(next.replica, Math.max(next.scrape.timeMs, one.refused.get(next.replica) ?? -Infinity));
@@ -95,7 +95,18 @@ export class Decisions {
     }
     const afterMs = isSource ? -Infinity : (refused.get(replica) ?? -Infinity);
     const fromMs = isSource ? target.lastMs + 1 : scrape.timeMs;
-    writer.take({ ...CHOSEN, replica, reason, fromMs, untilMs, afterMs, intervalMs: target.intervalMs });
+    const arrivedFromMs = isSource ? restFromMs(copies, target) : Infinity;
+    const { intervalMs } = target;
+    writer.take({ replica, reason, fromMs, untilMs, afterMs, arrivedFromMs, intervalMs, isHeld: false });
+  }
+
+  /** Compares all that a standby and the elected replica have of a new target. */
+  async #differs({ open, copies }: Case, first: Choice, target: Target): Promise<boolean> {
+    const { view, elected } = this.#moment;
+    const choice = { ...first, scrape: copies.get(first.replica)?.at(-1) ?? first.scrape };
+    const asElected = { ...target, source: elected.replica, lastMs: Infinity };
+    const comparison = new Comparison({ view, target: asElected, choice, rows: [], pieces: open.pieces });
+    return (await this.#verdictOf(comparison)) === 'differs';
   }
 
   /** Moves a target to another replica, unless the two copies speak against that. */
@@ -110,8 +121,7 @@ export class Decisions {
     const last = copies.get(target.source)?.find(({ timeMs }) => timeMs === target.lastMs);
     const hadTime = view.situation.nowMs >= Math.max(scrape.arrivedMs, last?.arrivedMs ?? 0) + GRACE_MS;
     if (!hadTime && !comparison.isWhole) return 'wait';
-    await this.#learnCounters(comparison.offsets);
-    const verdict = scrape.kind === 'end' ? 'same' : comparison.verdict((offset) => this.#counters.get(offset));
+    const verdict = scrape.kind === 'end' ? 'same' : await this.#verdictOf(comparison);
     if (verdict === 'differs' && replica !== elected.replica) refused.set(replica, Infinity);
     if (verdict === 'behind') one.leftOut += scrape.samples;
     if (verdict === 'behind' || refused.get(replica) === Infinity) return undefined;
@@ -119,15 +129,8 @@ export class Decisions {
     const lacking = comparison.lacking();
     const afterMs = refused.get(replica) ?? -Infinity;
     const { timeMs } = scrape;
-    writer.take({
-      ...CHOSEN,
-      replica,
-      reason,
-      fromMs: timeMs,
-      untilMs: timeMs,
-      afterMs,
-      intervalMs: target.intervalMs,
-    });
+    const only = { fromMs: timeMs, untilMs: timeMs, arrivedFromMs: Infinity };
+    writer.take({ ...only, replica, reason, afterMs, intervalMs: target.intervalMs, isHeld: false });
     if (emitted.source !== replica && scrape.kind !== 'end') return undefined;
     writer.end(lacking, timeMs, writer.originOf({ replica, arrivedMs: scrape.arrivedMs }), 'lacking');
     const widestSeamMs = target.isRunning && scrape.kind === 'data' ? timeMs - target.lastMs : 0;
@@ -139,22 +142,11 @@ export class Decisions {
 
   /** Emits the rest of scrapes that are partly in the output, such as what a slower remote-write queue sent later. */
   #flush(one: Case, isHeld: boolean): void {
-    const { writer, copies } = one;
-    const { lastMs, source: replica, intervalMs } = this.#ask(one).target;
-    const scrapes = copies.get(replica);
-    if (scrapes === undefined) return;
-    const arrivedMs = scrapes.find(({ timeMs }) => timeMs === lastMs)?.arrivedMs ?? Infinity;
-    const arrivedFromMs = arrivedMs - (intervalMs || 0) / 2;
-    writer.take({
-      replica,
-      reason: 'stays',
-      fromMs: lastMs,
-      untilMs: lastMs,
-      afterMs: -Infinity,
-      arrivedFromMs,
-      intervalMs,
-      isHeld,
-    });
+    const { target, copies } = this.#ask(one);
+    const { lastMs, source: replica, intervalMs } = target;
+    if (!copies.has(replica)) return;
+    const rest = { fromMs: lastMs, untilMs: lastMs, afterMs: -Infinity, arrivedFromMs: restFromMs(copies, target) };
+    one.writer.take({ ...rest, replica, reason: 'stays', intervalMs, isHeld });
   }
 
   #endOrphan({ open, writer }: Case, { lastMs, intervalMs }: Target): void {
@@ -205,12 +197,13 @@ export class Decisions {
     return false;
   }
 
-  async #learnCounters(offsets: readonly number[]): Promise<void> {
+  async #verdictOf(comparison: Comparison): Promise<Verdict> {
     const { reader, stream } = this.#moment;
-    const unknown = offsets.filter((offset) => !this.#counters.has(offset));
+    const unknown = comparison.offsets.filter((offset) => !this.#counters.has(offset));
     for await (const entry of reader.fetch(stream, unknown)) {
       if (entry !== undefined) this.#counters.set(entry.record.offset, reader.countersOf(entry));
     }
+    return comparison.verdict((offset) => this.#counters.get(offset));
   }
 
   /** @param epoch that of the target's last scrape */
@@ -230,4 +223,10 @@ export class Decisions {
       if (suppressed > 0) options.metrics.fillMarkers.inc({ verdict: 'suppressed' }, suppressed);
     });
   }
+}
+
+/** Returns the log time from which the source's samples may be the rest of scrapes that are in the output. */
+function restFromMs(copies: Copies, { source, lastMs, intervalMs }: Target): number {
+  const arrivedMs = copies.get(source)?.find(({ timeMs }) => timeMs === lastMs)?.arrivedMs ?? Infinity;
+  return arrivedMs - (intervalMs || 0) / 2;
 }

@@ -97,7 +97,8 @@ export class ElectedGate implements SampleGate {
     if (this.#open.isFull || (isOwn && !view.situation.fills && !this.#sent.isUnordered)) {
       return { key, target, isRunning, untilMs: Infinity, isBlocked: true, isHeld: false };
     }
-    const isBlocked = !isOwn || (target !== undefined && !isRunning) || this.#hasOffers(key, lastMs, isRunning);
+    const continues = isOwn && (target === undefined || (isRunning && target.epoch === this.#epoch));
+    const isBlocked = !continues || this.#hasOffers(key, lastMs, isRunning);
     return { key, target, isRunning, untilMs: isOwn ? lastMs : -Infinity, isBlocked, isHeld: isBlocked };
   }
 

@@ -119,15 +119,19 @@ function offerOf(question: Question, replica: string): Offer | undefined {
   return scrape && { replica, scrape, fits: fit !== undefined };
 }
 
-function isUsable({ target, situation }: Question, replica: string, { kind, timeMs }: Scrape): boolean {
+function isUsable({ target, situation }: Question, replica: string, { kind, timeMs, samples }: Scrape): boolean {
   const { lastMs, seenMs, intervalMs, isRunning, source } = target;
   const delayMs = Math.max(0, seenMs - lastMs);
-  // vmagent stamps the end of a delayed target with the time of the scrape, which would block its next samples.
-  if (kind === 'end') return isRunning && timeMs <= situation.clockMs - delayMs + GRACE_MS;
+  const { reachedMs = -Infinity, silentMs = Infinity } = situation.replicas.find((one) => one.replica === source) ?? {};
+  if (kind === 'end') {
+    // A few markers of another replica may be just one queue's part of a scrape with data.
+    if (replica !== source && samples < target.series && silentMs < GRACE_MS) return false;
+    // vmagent stamps the end of a delayed target with the time of the scrape, which would block its next samples.
+    return isRunning && timeMs <= situation.clockMs - delayMs + GRACE_MS;
+  }
   if (!isRunning || replica === source) return true;
   if (intervalMs > 0) return timeMs >= lastMs + intervalMs / 2;
   // While the source was still sending, another replica's scrape is just the twin of the last one.
-  const reachedMs = situation.replicas.find((other) => other.replica === source)?.reachedMs ?? -Infinity;
   return replica === situation.elected && timeMs + delayMs > reachedMs;
 }
 

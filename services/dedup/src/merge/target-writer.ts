@@ -106,6 +106,7 @@ export class TargetWriter {
     const { view } = this.#moment;
     const target = view.live(this.#open.key);
     const picks: Picked[] = [];
+    const unpicked = new Set<number>();
     for (const piece of this.#open.pieces) {
       if (piece.isSpent || piece.sent.replica !== replica || piece.fromMs > untilMs) continue;
       piece.isSpent = true;
@@ -115,7 +116,9 @@ export class TargetWriter {
         if (row >= 0 && timestampMs <= view.table.lastMs(row)) continue;
         piece.isSpent = false;
         const timeMs = piece.timeMs(at);
-        if (timeMs > untilMs) continue;
+        if (timeMs > untilMs) unpicked.add(row);
+        // A timestamp that is far ahead counts as early, but must not overtake the samples before it.
+        if (timeMs > untilMs || (timeMs !== timestampMs && unpicked.has(row))) continue;
         const continues = (): boolean =>
           view.isSeriesRunning(target, row)
             ? timeMs > afterMs && (!piece.isStale(at) || target?.source === replica)

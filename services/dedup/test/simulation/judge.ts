@@ -13,6 +13,8 @@ export interface Delivery extends Sample {
   readonly arrivedMs: number;
   /** Whether a clock that had jumped ahead stamped it. */
   readonly hasJumped?: boolean;
+  /** Whether a part of its scrape came too late, or never. */
+  readonly isTorn?: boolean;
   /** The number of times that its counter had really been reset. */
   readonly resets: number;
 }
@@ -192,11 +194,11 @@ function judgeDouble({ from, to }: Stretch): Breach | undefined {
 function judgeEnd(truth: SeriesTruth, stretch: Stretch): Breach | undefined {
   const { from, to, isPromised } = stretch;
   if (from === undefined || from.stale || !isPromised || to?.outOfOrder === true) return undefined;
-  const { shortestMs, longestMs } = truth.interval;
+  const { longestMs } = truth.interval;
   const { timestampMs } = from;
   if (to?.stale === true) {
     const earliestMs = (longestMs / 2) * (1 + TOLERANCE);
-    const latestMs = 1.5 * shortestMs * (1 - TOLERANCE);
+    const latestMs = 1.5 * shownMs(truth, timestampMs) * (1 - TOLERANCE);
     const hadEnded = ({ replica }: Delivery): boolean =>
       truth.deliveries.some(
         (each) =>
@@ -261,7 +263,10 @@ function usable(truth: SeriesTruth, { from, to, real }: Stretch, fromMs: number,
   const isInTime = ({ replica, arrivedMs }: Delivery): boolean => {
     if (isOpen) return arrivedMs <= truth.endMs - UNDECIDED_MS;
     const wasSending = truth.heardMs.get(replica)?.some((atMs) => atMs <= beganMs && atMs >= beganMs - SENDING_MS);
-    return arrivedMs <= endedMs + (wasSending === true ? IN_TIME_MS : IN_TIME_AFTER_SILENCE_MS);
+    return (
+      arrivedMs <=
+      endedMs + (wasSending === true && from?.sources[0]?.isTorn !== true ? IN_TIME_MS : IN_TIME_AFTER_SILENCE_MS)
+    );
   };
   // A replica whose clock was set back can end a series with an older timestamp than that of its last sample.
   const end = from?.stale === true ? from.sources[0] : undefined;
@@ -277,6 +282,7 @@ function usable(truth: SeriesTruth, { from, to, real }: Stretch, fromMs: number,
       each.timestampMs >= fromMs &&
       each.timestampMs <= untilMs &&
       !each.stale &&
+      each.isTorn !== true &&
       !isFarAhead(each) &&
       !(each.hasJumped === true && each.timestampMs > each.arrivedMs) &&
       !isEnded(each) &&

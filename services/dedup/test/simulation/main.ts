@@ -11,7 +11,7 @@ const MAX_TRACES = 3;
 setMaxListeners(0);
 
 const text = { type: 'string' } as const;
-const { values } = parseArgs({ options: { runs: text, seed: text, minutes: text, lines: text } });
+const { values } = parseArgs({ options: { runs: text, seed: text, minutes: text, lines: text, series: text } });
 const firstSeed = numberOf('seed', 1);
 // A seed without `--runs` replays one world.
 const maxRuns = numberOf('runs', values.seed === undefined ? 500 : 1);
@@ -33,7 +33,8 @@ for (; runs < maxRuns && performance.now() - beganMs < minutes * 60_000; runs++)
   for (const rule of new Set(violations.map((violation) => violation.rule))) count(`worlds that break "${rule}"`, 1);
   const [first] = violations;
   if (first === undefined) continue;
-  if (++failed <= MAX_TRACES) print(`${traceOf(simulation, lines)}\nagain: npm run simulate -- --seed=${world.seed}\n`);
+  if (++failed <= MAX_TRACES)
+    print(`${traceOf(simulation, lines, values.series)}\nagain: npm run simulate -- --seed=${world.seed}\n`);
   else
     print(
       `seed ${world.seed} (${[...world.stories, world.twist ?? ''].join(', ')}): ${violationText(first).split('\n')[0] ?? ''}`,

@@ -40,21 +40,27 @@ function* checkScrapes(cluster: Cluster, job: Job, target: readonly Series[], hi
     (cluster.shards > 1 || job.stamps !== undefined) &&
     target.some(({ absences, only }) => absences.length > 0 || only !== undefined);
   if (truth === undefined || (job.isOwn === true && truth.isCounter) || isSplit) return;
-  const deliveries = scrapesOf(ids.map((id) => history.truths.get(id)?.deliveries ?? []));
+  const tornMs = new Set(ids.flatMap((id) => history.lostMs.get(id) ?? []));
+  const deliveries = scrapesOf(ids.map((id) => history.truths.get(id)?.deliveries ?? [])).map((each) => ({
+    ...each,
+    isTorn: tornMs.has(each.timestampMs),
+  }));
   const emitted = scrapesOf(ids.map((id) => output.series.get(id) ?? []));
   deliveries.sort((x, y) => x.arrivedMs - y.arrivedMs);
   for (const breach of judgeTarget({ ...truth, deliveries }, emitted)) yield { ...breach, series } satisfies Violation;
 }
 
-/** Keeps one sample of each scrape: that of the first series that has a real one, with the value of the first series. */
-function scrapesOf<Sample extends Pick<Delivery, 'replica' | 'timestampMs' | 'stale' | 'value'>>(
-  series: readonly (readonly Sample[])[],
-): Sample[] {
+/** Keeps one sample of each scrape, with the value of the first series: its first real one, or its earliest marker. */
+function scrapesOf<
+  Sample extends Pick<Delivery, 'replica' | 'timestampMs' | 'stale' | 'value'> & { arrivedMs?: number },
+>(series: readonly (readonly Sample[])[]): Sample[] {
   const scrapes = new Map<string, Sample>();
   for (const [at, samples] of series.entries()) {
     for (const sample of samples) {
       const name = `${sample.replica} ${sample.timestampMs}`;
-      if (scrapes.get(name)?.stale !== false) scrapes.set(name, at === 0 ? sample : { ...sample, value: NaN });
+      const known = scrapes.get(name);
+      const isBetter = known?.stale === true && (!sample.stale || (sample.arrivedMs ?? 0) < (known.arrivedMs ?? 0));
+      if (known === undefined || isBetter) scrapes.set(name, at === 0 ? sample : { ...sample, value: NaN });
     }
   }
   return [...scrapes.values()];

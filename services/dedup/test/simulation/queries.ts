@@ -52,7 +52,8 @@ export function askInstant(target: TargetData): WrongAnswer | undefined {
   const intervalMs = interval.longestMs;
   const store = inOrder(output);
   const answers = [...copiesOf(target.sent).values()].map((copy) =>
-    timesOf(copy).map((atMs) => ({ atMs, vector: vectorAt(copy, atMs) })),
+    // A replica that restarts cannot end the series that it no longer finds. The output may be without them.
+    timesOf(copy).map((atMs) => ({ atMs, vectors: [vectorAt(copy, atMs), vectorAt(copy, atMs, 1)] })),
   );
   for (const atMs of timesOf(store)) {
     const isTorn = tornMs.some((timeMs) => Math.abs(atMs - timeMs) <= 2.6 * intervalMs + skewMs);
@@ -61,7 +62,7 @@ export function askInstant(target: TargetData): WrongAnswer | undefined {
     const near = answers.flatMap((all) => {
       const from = all.findLastIndex((each) => each.atMs <= atMs - intervalMs);
       const held = all.slice(Math.max(0, from)).filter((each) => each.atMs <= atMs + intervalMs);
-      return [...(from < 0 ? [new Map<string, number>()] : []), ...held.map((each) => each.vector)];
+      return [...(from < 0 ? [new Map<string, number>()] : []), ...held.flatMap(({ vectors }) => vectors)];
     });
     for (const [query, ask] of Object.entries(QUERIES)) {
       const answer = ask(vector);
@@ -148,11 +149,11 @@ function timesOf(store: Store): readonly number[] {
   return [...times].sort((x, y) => x - y);
 }
 
-function vectorAt(store: Store, atMs: number): Vector {
+function vectorAt(store: Store, atMs: number, lookbackMs = LOOKBACK_MS): Vector {
   const vector = new Map<string, number>();
   for (const [name, points] of store) {
     const point = points.findLast(({ timestampMs }) => timestampMs <= atMs);
-    if (point?.stale === false && point.timestampMs > atMs - LOOKBACK_MS) vector.set(name, point.value);
+    if (point?.stale === false && point.timestampMs > atMs - lookbackMs) vector.set(name, point.value);
   }
   return vector;
 }

@@ -10,7 +10,7 @@ const MAX_VIOLATIONS = 5;
 const LINES_BEFORE = 8;
 
 /** Describes a world, its violations, and the samples of one series around the first of them. Times are in seconds. */
-export function traceOf(simulation: Simulation, lines = 30): string {
+export function traceOf(simulation: Simulation, lines = 30, series?: string): string {
   const { world, consumer, output, violations } = simulation;
   const first = violations.find(({ series }) => series !== undefined);
   const deaths = consumer.deaths.map(({ atMs }) => (atMs - T0) / 1000).join(', ');
@@ -24,7 +24,7 @@ export function traceOf(simulation: Simulation, lines = 30): string {
         `  epoch ${epoch} of ${cluster} at ${(electedAtMs - T0) / 1000}: ${replica} (${reason})`,
     ),
     ...violations.slice(0, MAX_VIOLATIONS).map(violationText),
-    ...(first === undefined ? [] : seriesLines(simulation, first, lines)),
+    ...(first === undefined ? [] : seriesLines(simulation, { ...first, ...(series && { series }) }, lines)),
   ].join('\n');
 }
 

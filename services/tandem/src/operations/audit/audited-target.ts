@@ -3,7 +3,7 @@ import { compareCopies, fallsBetween } from './copies.ts';
 import { type Falls, type Fault, patienceMs, type Point, type TargetFacts } from './judge.ts';
 import { Scrapes } from './scrapes.ts';
 
-/** A target differs by replica if more than this share of its rising counters are apart. */
+/** A target is reported as differing if the replicas disagree on more than this share of its rising counters. */
 const APART_SHARE = 0.2;
 /** A target, a series and a scrape take as much memory as so many points. */
 export const WEIGHTS = { target: 10, series: 20, scrape: 2 } as const;
