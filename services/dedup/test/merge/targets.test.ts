@@ -3,7 +3,7 @@ import { setMaxListeners } from 'node:events';
 import { describe, expect, test } from '@jest/globals';
 
 import { SETTINGS } from '../support/pipeline.ts';
-import { type Emitted, merge, type Point, type Request, without } from './pair.ts';
+import { type Emitted, heldUp, merge, type Point, type Request, scrapes, without } from './pair.ts';
 
 // The simulated log adds an abort listener for each wait.
 setMaxListeners(0);
@@ -131,6 +131,23 @@ describe.each([1, 7])('with %i instances in turn', (takeovers) => {
       scraped(replica, () => Object.fromEntries(pods.map((pod) => [`${name}@${pod}`, 1])), { of: '' });
     const output = await run(without(result('a', ['x', 'y']), 200, END), result('b', ['x', 'z']));
     expect(answers(output)).toEqual([`${name} a, ${name} a`, `${name} b, ${name} b`]);
+  });
+
+  test('the markers of a standby end nothing while the data of their scrape is still in another queue', async () => {
+    const a = scraped('a', () => ({ x: 1, y: 1, z: 1 }));
+    const b = scraped('b', (at) => ({ [at < 150 ? 'x' : 'w']: 1, y: 1, z: 1 }));
+    const isMarker = ([, , value]: Point): boolean => value === 'stale';
+    const markers = b.map((request) => ({ ...request, points: request.points.filter((point) => isMarker(point)) }));
+    const data = b.map((request) => ({ ...request, points: request.points.filter((point) => !isMarker(point)) }));
+    const busy = (replica: string): Request[] => scrapes(replica, 'busy', { every: 1, from: 0, until: END });
+    const output = await run(
+      heldUp(a, 160, 240),
+      heldUp(data, 160, 240),
+      markers.filter(({ points }) => points.length > 0),
+      busy('a'),
+      busy('b'),
+    );
+    expect(answers(output)).toEqual(['busy a, x a, y a, z a']);
   });
 
   test('a scrape of which a dying replica sent only a part is continued without a gap', async () => {
