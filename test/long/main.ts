@@ -1,4 +1,5 @@
 // The entry point of `npm run long`.
+import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 
 import { publish } from '../harness/report/publish.ts';
@@ -12,9 +13,13 @@ import { FAULTS, INTERVALS, type Plan, plansOf } from './pairs/plan.ts';
 import { describePrograms, pairsReport } from './pairs/report.ts';
 import { runPair } from './pairs/run.ts';
 import { launchStage, type Stage } from './pairs/setup.ts';
+import { verdictsOf } from './queries/outcome.ts';
+import { queriesReport } from './queries/report.ts';
+import { runQueries } from './queries/run.ts';
 import { runWebhookPlans, webhooksReport } from './webhooks/report.ts';
 
 const USAGE = `usage: npm run long -- [mixed|alerts|console] [--faults=<list>] [--intervals=<list>] [--parallel=<n>]
+       npm run long -- queries [--tandem=<file>]
        npm run long -- rules <folder> [--match=<text>]
 
 Runs real Prometheus pairs through Tandem on Kafka and Redis, injects a fault into each elected replica, and compares
@@ -22,9 +27,11 @@ the stored samples with other deduplication methods. A batch of --parallel runs 
 faults or intervals are chosen, the mixed run goes beside them, and the results go into docs/benchmarks.md.
 
   mixed        only run a Prometheus pair and a vmagent pair with mixed jobs through many faults (twenty minutes)
+  queries      compare queries on a store and on the replicas, through churn and faults, instead (eight minutes)
   alerts       run tandem alerts and Alertmanager against a slow and a failing webhook instead (ten minutes)
   console      measure how soon the console answers clicks in a large installation instead (two minutes)
   rules        compare the alerting rules in a folder with promtool, over random series (TANDEM_SEED) instead
+  --tandem     the bin/tandem.js of another build, whose results are only printed
   --match      only the rules whose file or name contains this text
   --faults     ${FAULTS.join(', ')} (default all)
   --intervals  ${INTERVALS.map(({ id }) => id).join(', ')} (default all)
@@ -38,6 +45,7 @@ const { values, positionals } = parseArgs({
     intervals: { type: 'string', default: INTERVALS.map(({ id }) => id).join(',') },
     match: { type: 'string', default: '' },
     parallel: { type: 'string', default: '2' },
+    tandem: { type: 'string' },
   },
 });
 const faults = chosen(values.faults, FAULTS, String);
@@ -50,6 +58,7 @@ if (command === 'rules' && folder !== undefined && more.length === 1) {
   if (!(await compareAlertingRules(folder, values.match, report))) fail('some rules differ, or there are none\n');
 } else if (
   more.length > 0 ||
+  (values.tandem !== undefined && command !== 'queries') ||
   faults === undefined ||
   intervals === undefined ||
   !Number.isSafeInteger(parallel) ||
@@ -62,6 +71,8 @@ if (command === 'rules' && folder !== undefined && more.length === 1) {
   await publish(await webhooksReport(outcomes), true);
 } else if (command === 'console') {
   await publish(await measureClicks(), true);
+} else if (command === 'queries') {
+  await compareQueries(values.tandem === undefined ? undefined : resolve(values.tandem));
 } else if (command === 'mixed') {
   await runMixedPairs();
 } else if (command === undefined) {
@@ -69,6 +80,13 @@ if (command === 'rules' && folder !== undefined && more.length === 1) {
   await settleAll([runAll(plansOf(faults, intervals)), isEverything ? runMixedPairs() : Promise.resolve()]);
 } else {
   fail(USAGE);
+}
+
+async function compareQueries(script: string | undefined): Promise<void> {
+  const run = await runQueries(script, report);
+  const verdicts = verdictsOf(run);
+  for (const { findings } of verdicts) for (const finding of findings) fail(`queries: ${finding}\n`);
+  await publish(queriesReport(run, verdicts, script === undefined), script === undefined);
 }
 
 async function runMixedPairs(): Promise<void> {
