@@ -67,9 +67,12 @@ function verdictOf(run: Run, pair: PairRun, question: Question, at: number): Ver
   return { topic: question.topic, ...counts, exempt, findings };
 }
 
-function exemptionsOf(outages: readonly Outage[], { elections }: PairRun, question: Question): readonly Span[] {
+function exemptionsOf(outages: readonly Outage[], pair: PairRun, question: Question): readonly Span[] {
+  if (question.spelling === 'spans') {
+    return respellingsOf(pair).map((atMs) => ({ fromMs: atMs - INTERVAL_MS, toMs: atMs + WINDOW_MS }));
+  }
   if (question.differsByReplica) {
-    return elections.slice(1).map(({ atMs }) => {
+    return pair.elections.slice(1).map(({ atMs }) => {
       const cause = outages.findLast(({ fromMs }) => fromMs <= atMs);
       return { fromMs: (cause?.fromMs ?? atMs) - UNSENT_MS, toMs: atMs + WINDOW_MS };
     });
@@ -77,6 +80,17 @@ function exemptionsOf(outages: readonly Outage[], { elections }: PairRun, questi
   // The store may end a target that no running replica has.
   const ofB = outages.filter(({ replica }) => question.isOnlyOnB && replica === 'b');
   return ofB.map(({ fromMs, toMs }) => ({ fromMs, toMs: toMs + 2 * INTERVAL_MS }));
+}
+
+/** Returns the times at which a target in the store changed from one replica's spelling to the other's. */
+function respellingsOf({ asked }: PairRun): readonly number[] {
+  const seriesOf = (answer: Answer): string => ('vector' in answer ? Object.keys(answer.vector).toSorted().join() : '');
+  return asked
+    .filter((_, at) => QUESTIONS[at]?.spelling === 'shows')
+    .flatMap(({ afterwards }) =>
+      afterwards.filter((answer, at) => seriesOf(answer) !== seriesOf(afterwards[at - 1] ?? answer)),
+    )
+    .map(({ atMs }) => atMs);
 }
 
 /** Returns the length of the outages that can still delay an answer. */

@@ -1,5 +1,5 @@
 import { RECORDED_TOP } from './stage.ts';
-import { NAMESPACES } from './targets.ts';
+import { JOBS, NAMESPACES } from './targets.ts';
 
 export const WINDOW_MS = 60_000;
 
@@ -17,6 +17,8 @@ export interface Question {
   readonly isOnlyOnB?: true;
   /** The replicas count different things under the same labels, so the counters jump at an election. */
   readonly differsByReplica?: true;
+  /** Its series show which spelling a target has, or its window is off if that changes within it. */
+  readonly spelling?: 'shows' | 'spans';
 }
 
 const RANGE = `[${WINDOW_MS / 1000}s]`;
@@ -34,18 +36,24 @@ export const QUESTIONS: readonly Question[] = [
   { topic: 'pod churn', text: (select) => `absent(${select('kube_pod_info', 'pod="shop-0"')})` },
 
   { topic: 'two spellings', text: (select) => `count(${select(BUCKET)})` },
-  { topic: 'two spellings', text: (select) => `sum by (le, zone) (${select(BUCKET, 'instance="api-0:8080"')})` },
+  ...JOBS.api.map((instance): Question => ({
+    topic: 'two spellings',
+    text: (select) => `sum by (le, zone) (${select(BUCKET, `instance="${instance}"`)})`,
+    spelling: 'shows',
+  })),
   { topic: 'two spellings', text: (select) => `sum(${select('http_in_flight')})` },
   { topic: 'two spellings', text: (select) => `histogram_quantile(0.75, sum by (le) (${select(BUCKET)}))` },
   {
     topic: 'two spellings, over a window',
     text: (select) => `histogram_quantile(0.75, sum by (le) (rate(${select(BUCKET)}${RANGE})))`,
     window: 'ratio',
+    spelling: 'spans',
   },
   {
     topic: 'two spellings, over a window',
     text: (select) => `sum(increase(${select('http_request_seconds_count')}${RANGE}))`,
     window: 'total',
+    spelling: 'spans',
   },
 
   { topic: 'counters', text: (select) => `sum(${select('sent_bytes')})` },

@@ -34,7 +34,7 @@ must be a replica's from at most an interval away, or lie between theirs. It may
 - A query over a window may be off by one interval of it, which is ${Math.round(100 * TOLERANCE)}%. If both replicas have a gap
   in the window, it is also compared with their earlier answers.
 - Self-scrapes are not judged around an election, where [they jump](audit.md#targets-that-differ-by-replica). Nor is a
-  target while its only replica is down.`,
+  target while its only replica is down, nor [a window in which a target changes its spelling](elections.md#limits-of-the-promises).`,
     table(['', 'wrong live', 'wrong afterwards', 'not judged'], rows),
     `Measured on ${new Date(run.beganMs).toISOString().slice(0, 10)}: ${machineText(environment)}, Prometheus
 ${run.versions.join(' and ')}.`,
