@@ -1,7 +1,7 @@
 import { type LogRecord, TextCache } from '@tandem/log';
 import { clusterIdOf, type SamplesHeaders } from '@tandem/records';
 
-import { type ClusterState, isElectable, replicaStateOf } from './election/cluster-state.ts';
+import { isElectable } from './election/cluster-state.ts';
 import type { JudgedRecord } from './election/election-table.ts';
 
 export interface ClusterName {
@@ -35,18 +35,13 @@ export function keyText(key: Uint8Array | null): string {
  */
 export function judgedRecord(
   { value }: Pick<LogRecord, 'value'>,
-  { tenant, pair, span, samples, upSamples = 0, downSamples = 0, resumed, snappyBytes }: SamplesHeaders,
+  headers: SamplesHeaders,
   timestampMs: number,
 ): JudgedRecord | undefined {
+  const { tenant, pair, span, samples, upSamples = 0, downSamples = 0 } = headers;
   if (pair === undefined || !isElectable(pair.replica)) return undefined;
   const clusterId = clusterIdOf(tenant, pair.cluster);
-  const sizeBytes = snappyBytes ?? value?.length ?? 0;
-  const { replica } = pair;
-  const isResumed = resumed === true;
-  return { tenant, clusterId, replica, timestampMs, samples, sizeBytes, upSamples, downSamples, isResumed, ...span };
-}
-
-/** Checks whether a replica is within the limits on clusters and replicas. Other replicas' samples are never used. */
-export function hasSlot(state: ClusterState | undefined, replica: string): boolean {
-  return state?.kind === 'elected' && replicaStateOf(state, replica) !== undefined;
+  const sizeBytes = headers.snappyBytes ?? value?.length ?? 0;
+  const sent = { replica: pair.replica, isResumed: headers.resumed === true, isUnordered: headers.unordered === true };
+  return { tenant, clusterId, timestampMs, samples, sizeBytes, upSamples, downSamples, ...sent, ...span };
 }

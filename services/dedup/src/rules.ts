@@ -2,8 +2,9 @@
 export { isElectable } from './election/cluster-state.ts';
 export { type Election, type OperatorCommand } from './election/decide.ts';
 export { ElectionTable, type JudgedRecord } from './election/election-table.ts';
+export { EVALUATION_INTERVAL_MS } from './election/observe-record.ts';
 export { settingsResolver } from './election/overrides.ts';
-export { EVALUATION_INTERVAL_MS, NO_HEALTH, usualStepOf } from './election/replica-health.ts';
+export { ReplicaLife } from './election/replica-life.ts';
 export { scoresOf, type ReplicaScore } from './election/score.ts';
 export {
   type ElectionSettings,

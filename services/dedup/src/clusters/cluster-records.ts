@@ -10,23 +10,24 @@ import {
   forgottenRecord,
 } from '@tandem/records';
 
-import type { ClusterState, ElectedState, ReplicaState } from '../election/cluster-state.ts';
+import type { ClusterState, ElectedState } from '../election/cluster-state.ts';
 import type { Election } from '../election/decide.ts';
-import { firstPulse, type Pulse } from '../election/pulse.ts';
+import type { Replicas } from '../election/replicas.ts';
 import { decodeMerge, encodeMerge, type StoredMerge } from '../merge/stored-merge.ts';
 import type { StreamState } from '../merge/stream.ts';
 import type { ClusterName, SourcePosition } from '../replica-record.ts';
 import type { SenderReport } from '../senders/sender-watch.ts';
 import type { SettingsSource } from '../settings/settings-records.ts';
 import type { DedupTopics } from '../settings/settings.ts';
-import { decodePulses, encodePulses, PULSES_HEADER } from './pulse-header.ts';
+import { decodeLives, encodeLives, PULSES_HEADER } from './stored-lives.ts';
 
 /** A cluster as read from the `clusters` topic. */
 export interface StoredCluster extends ClusterName {
   readonly state: ClusterState;
   /** The number of shards, which is 1 for an ordinary cluster. */
   readonly shards: number;
-  readonly merge: StoredMerge | undefined;
+  /** It has the same `replicas` as the state. */
+  readonly merge: StoredMerge;
   /** The offset of the input record at which this state was stored. */
   readonly sourceOffset: number;
 }
@@ -49,26 +50,18 @@ export function electionOutput(
   election: Election,
   source: SourcePosition,
 ): OutgoingRecord {
-  return {
-    topic,
-    partition: source.partition,
-    key: clusterKey(name.tenant, name.cluster),
-    ...electionRecord.encode({
-      tenant: name.tenant,
-      cluster: name.cluster,
-      epoch: election.epoch,
-      replica: election.replica,
-      reason: election.reason,
-      electedAtMs: election.electedAtMs,
-      fromTimestampMs: election.fromTimestampMs,
-      previousReplica: election.previous?.replica ?? null,
-      previousReceivedAtMs: election.previous?.receivedAtMs ?? null,
-      previousHighTimestampMs: election.previous?.highTimestampMs ?? null,
-      detail: election.detail ?? null,
-      sourcePartition: source.partition,
-      sourceOffset: source.offset,
-    }),
-  };
+  const { previous, detail = null } = election;
+  const record = electionRecord.encode({
+    ...name,
+    ...election,
+    detail,
+    previousReplica: previous?.replica ?? null,
+    previousReceivedAtMs: previous?.receivedAtMs ?? null,
+    previousHighTimestampMs: previous?.highTimestampMs ?? null,
+    sourcePartition: source.partition,
+    sourceOffset: source.offset,
+  });
+  return { topic, partition: source.partition, key: clusterKey(name.tenant, name.cluster), ...record };
 }
 
 /** Encodes a cluster's state for the `clusters` topic. */
@@ -77,30 +70,26 @@ export function clusterOutput(
   { tenant, cluster, state, merge, shards = 1, failoverTimeoutMs, verdicts }: WrittenCluster,
   source: SourcePosition,
 ): OutgoingRecord {
-  const { epoch, fromTimestampMs, heardAtMs } = state;
   const merged = encodeMerge(merge);
+  const { replicas, pulses } = encodeLives(state.replicas.slotted);
   const { value, headers } = clusterRecord.encode({
     tenant,
     cluster,
-    epoch,
-    fromTimestampMs,
-    heardAtMs,
-    ...(state.kind === 'elected' ? electedFields(state) : VACANT),
+    ...VACANT,
+    ...state,
+    replicas,
     failoverTimeoutMs,
     sourceOffset: source.offset,
     ...merged.fields,
     shards,
     verdicts,
   });
-  const pulses = state.kind === 'elected' && {
-    [PULSES_HEADER]: encodePulses(state.replicas.map(({ pulse }) => pulse)),
-  };
   return {
     topic,
     partition: source.partition,
     key: clusterKey(tenant, cluster),
     value,
-    headers: { ...headers, ...pulses, ...merged.headers },
+    headers: { ...headers, ...(state.kind === 'elected' && { [PULSES_HEADER]: pulses }), ...merged.headers },
   };
 }
 
@@ -112,14 +101,7 @@ const VACANT = {
   pinned: false,
   activeMs: 0,
   handedOverAtMs: null,
-  replicas: [],
 };
-
-function electedFields(state: ElectedState) {
-  const { replica, electedAtMs, receivedAtMs, silentMs, pinned, activeMs, handedOverAtMs } = state;
-  const replicas = state.replicas.map((member) => ({ ...member, highTimestampMs: member.highTimestampMs ?? null }));
-  return { replica, electedAtMs, receivedAtMs, silentMs, pinned, activeMs, handedOverAtMs, replicas };
-}
 
 /** Decodes a cluster's state, or returns an error message. */
 export function readCluster(record: Pick<LogRecord, 'value' | 'headers'>): StoredCluster | string {
@@ -129,37 +111,17 @@ export function readCluster(record: Pick<LogRecord, 'value' | 'headers'>): Store
   const known = replicas.map(({ replica, lastRecordMs, highTimestampMs }) => {
     return { replica, heardAtMs: lastRecordMs, highTimestampMs };
   });
-  const merge = decodeMerge(decoded.value, record.headers, known);
-  const state = toClusterState(decoded.value, decodePulses(record.headers[PULSES_HEADER]));
-  return { tenant, cluster, sourceOffset, shards, merge, state };
+  const merge = decodeMerge(decoded.value, record.headers, known, decodeLives(replicas, record.headers[PULSES_HEADER]));
+  return { tenant, cluster, sourceOffset, shards, merge, state: toClusterState(decoded.value, merge.replicas) };
 }
 
-function toClusterState(stored: Cluster, pulses: readonly (Pulse | undefined)[]): ClusterState {
-  const { epoch, replica, fromTimestampMs, electedAtMs, receivedAtMs, silentMs, pinned } = stored;
-  if (replica === null || electedAtMs === null || receivedAtMs === null) {
-    return { kind: 'vacant', epoch, fromTimestampMs, heardAtMs: stored.heardAtMs ?? 0 };
-  }
-  return {
-    kind: 'elected',
-    epoch,
-    replica,
-    electedAtMs,
-    receivedAtMs,
-    heardAtMs: stored.heardAtMs ?? receivedAtMs,
-    silentMs,
-    pinned,
-    announcedAtMs: stored.heardAtMs ?? receivedAtMs,
-    fromTimestampMs,
-    activeMs: stored.activeMs,
-    handedOverAtMs: stored.handedOverAtMs,
-    replicas: stored.replicas.map((member, i) => toReplicaState(member, pulses[i])),
-  };
-}
-
-/** A replica that was stored without a pulse counts as alive at its last record. */
-function toReplicaState({ highTimestampMs, ...member }: Cluster['replicas'][number], stored?: Pulse): ReplicaState {
-  const pulse = stored ?? firstPulse(member.lastRecordMs, member.health.heardActiveMs);
-  return highTimestampMs === null ? { ...member, pulse } : { ...member, pulse, highTimestampMs };
+function toClusterState(stored: Cluster, replicas: Replicas): ClusterState {
+  const { epoch, replica, fromTimestampMs, electedAtMs, receivedAtMs, silentMs, pinned, activeMs } = stored;
+  const heardAtMs = stored.heardAtMs ?? receivedAtMs ?? 0;
+  const known = { epoch, fromTimestampMs, heardAtMs, replicas };
+  if (replica === null || electedAtMs === null || receivedAtMs === null) return { kind: 'vacant', ...known };
+  const times = { electedAtMs, receivedAtMs, announcedAtMs: heardAtMs, handedOverAtMs: stored.handedOverAtMs };
+  return { kind: 'elected', ...known, ...times, replica, silentMs, pinned, activeMs };
 }
 
 export function leaseOf(name: ClusterName, state: ElectedState, owner: string): LeaseClaim {

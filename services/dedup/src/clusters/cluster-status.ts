@@ -1,9 +1,8 @@
-import type { ClusterState, ElectedState, ReplicaState } from '../election/cluster-state.ts';
+import type { ClusterState } from '../election/cluster-state.ts';
 import { type ReplicaScore, scoresOf } from '../election/score.ts';
 import type { StreamState } from '../merge/stream.ts';
 import type { ClusterName } from '../replica-record.ts';
-import type { SenderReport } from '../senders/sender-watch.ts';
-import type { SenderWatches } from '../senders/sender-watches.ts';
+import type { SenderReport, SenderWatch } from '../senders/sender-watch.ts';
 import type { ClaimState } from './restore-elections.ts';
 
 /** A cluster as this instance sees it. */
@@ -41,9 +40,12 @@ export interface FillStatus {
 }
 
 /** A replica's latest activity and score, and its verdict once it has one. */
-type ReplicaStatus = Omit<ReplicaState, 'health' | 'pulse'> &
-  ReplicaScore &
-  Partial<Pick<SenderReport, 'verdict' | 'aheadMs'>>;
+interface ReplicaStatus extends ReplicaScore, Partial<SenderReport> {
+  readonly replica: string;
+  /** Log time of its newest record that was not a stray, and its newest sample if any, Unix ms. */
+  readonly lastRecordMs: number;
+  readonly highTimestampMs?: number;
+}
 
 interface ElectedHere extends ClaimState {
   readonly streams?: ReadonlyMap<string, StreamState>;
@@ -54,18 +56,17 @@ interface ElectedHere extends ClaimState {
 export function clusterStatuses(
   partition: number,
   { elections, names, streams, shards }: ElectedHere,
-  watches: SenderWatches,
+  watches: ReadonlyMap<string, SenderWatch>,
 ): readonly ClusterStatus[] {
   const statuses: ClusterStatus[] = [];
   for (const { clusterId, state } of elections.entries()) {
     const name = names.get(clusterId);
     if (name === undefined) continue;
-    const status = buildStatus(state, elections.failoverTimeoutMs({ tenant: name.tenant, clusterId, state }));
-    const reports = new Map(watches.reports(clusterId).map(({ replica, ...report }) => [replica, report]));
-    const replicas = status.replicas.map((member) => ({ ...member, ...reports.get(member.replica) }));
+    const timeoutMs = elections.failoverTimeoutMs({ tenant: name.tenant, clusterId, state });
+    const replicas = replicaStatuses(state, watches.get(clusterId)?.reports() ?? []);
     const spread = shards?.get(clusterId);
     const more = { ...(spread === undefined ? {} : { shards: spread }), ...fillStatus(streams?.get(clusterId)) };
-    statuses.push({ ...name, partition, ...more, ...status, replicas });
+    statuses.push({ ...name, partition, ...more, epoch: state.epoch, ...electedStatus(state, timeoutMs), replicas });
   }
   return statuses;
 }
@@ -87,21 +88,16 @@ export function fillStatus(state: StreamState | undefined): { readonly fill?: Fi
   return { fill: { standby, series, targets: targets.length, sinceMs } };
 }
 
-function buildStatus(
-  state: ClusterState,
-  failoverTimeoutMs: number | null,
-): Pick<ClusterStatus, 'epoch' | 'elected' | 'replicas'> {
-  if (state.kind === 'vacant' || failoverTimeoutMs === null) return { epoch: state.epoch, replicas: [] };
-  const { epoch, replica, electedAtMs, receivedAtMs, pinned } = state;
-  const elected = { replica, sinceMs: electedAtMs, receivedAtMs, pinned, failoverTimeoutMs };
-  return { epoch, elected, replicas: replicaStatuses(state) };
+function electedStatus(state: ClusterState, failoverTimeoutMs: number | null): Pick<ClusterStatus, 'elected'> {
+  if (state.kind === 'vacant' || failoverTimeoutMs === null) return {};
+  const { replica, electedAtMs, receivedAtMs, pinned } = state;
+  return { elected: { replica, sinceMs: electedAtMs, receivedAtMs, pinned, failoverTimeoutMs } };
 }
 
-function replicaStatuses({ replicas, heardAtMs }: ElectedState): readonly ReplicaStatus[] {
-  const scores = scoresOf(replicas, heardAtMs);
-  return replicas.flatMap(({ replica, lastRecordMs, highTimestampMs }) => {
-    const score = scores.get(replica);
-    if (score === undefined) return [];
-    return [{ replica, lastRecordMs, ...(highTimestampMs === undefined ? {} : { highTimestampMs }), ...score }];
+function replicaStatuses({ replicas, heardAtMs }: ClusterState, reports: readonly SenderReport[]): ReplicaStatus[] {
+  const scores = scoresOf(replicas.slotted, heardAtMs);
+  return replicas.slotted.map(({ replica, lastRecordMs, highMs }) => {
+    const high = highMs === -Infinity ? {} : { highTimestampMs: highMs };
+    return { replica, lastRecordMs, ...high, ...scores(replica), ...reports.find((one) => one.replica === replica) };
   });
 }

@@ -11,7 +11,8 @@ import {
   shardCountLookup,
 } from '@tandem/records';
 
-import type { VacantState } from '../election/cluster-state.ts';
+import { vacate } from '../election/cluster-state.ts';
+import { Replicas } from '../election/replicas.ts';
 import { keyText } from '../replica-record.ts';
 import { type UnpairedSender, UnpairedSenders } from '../senders/unpaired-senders.ts';
 import type { StoredSettings } from '../settings/partition-settings.ts';
@@ -117,7 +118,7 @@ export function electedFrom(
 }
 
 function vacated(stored: StoredCluster): StoredCluster {
-  const { epoch, fromTimestampMs, heardAtMs } = stored.state;
-  const state: VacantState = { kind: 'vacant', epoch, fromTimestampMs, heardAtMs };
-  return { ...stored, shards: 1, merge: undefined, state };
+  const replicas = new Replicas();
+  const merge = { replicas, historyMs: Infinity, fill: undefined };
+  return { ...stored, shards: 1, merge, state: vacate({ ...stored.state, replicas }) };
 }

@@ -1,4 +1,5 @@
-import { type ElectedState, failoverTimeoutMs, type ObservedRecord, type ReplicaState } from './cluster-state.ts';
+import { type ElectedState, failoverTimeoutMs } from './cluster-state.ts';
+import type { ObservedRecord, ReplicaLife } from './replica-life.ts';
 import { scoresOf } from './score.ts';
 import type { ElectionSettings } from './settings.ts';
 
@@ -21,18 +22,15 @@ export function standbyWithRightClock(
   state: ElectedState,
   { timestampMs: nowMs, maxTimestampMs }: ObservedRecord,
   settings: ElectionSettings,
-): ReplicaState | undefined {
+): ReplicaLife | undefined {
   const { enabled, coolDownMs } = settings.handover;
   if (!isFarAhead(maxTimestampMs, nowMs) || !enabled || state.pinned) return undefined;
   if (nowMs - (state.handedOverAtMs ?? -Infinity) < coolDownMs) return undefined;
   const seenSinceMs = nowMs - failoverTimeoutMs(state, settings);
-  const scores = scoresOf(state.replicas, state.heardAtMs);
-  const scoreOf = ({ replica }: ReplicaState): number => scores.get(replica)?.score ?? 0;
-  return state.replicas
+  const { slotted } = state.replicas;
+  const scores = scoresOf(slotted, state.heardAtMs);
+  return slotted
     .filter(({ replica, lastRecordMs }) => replica !== state.replica && lastRecordMs >= seenSinceMs)
-    .filter(
-      ({ highTimestampMs = -Infinity, lastRecordMs }) =>
-        highTimestampMs <= lastRecordMs + ON_TIME_MS && highTimestampMs >= lastRecordMs - MAX_LAG_MS,
-    )
-    .toSorted((a, b) => scoreOf(b) - scoreOf(a) || (a.replica < b.replica ? -1 : 1))[0];
+    .filter(({ highMs, lastRecordMs }) => highMs <= lastRecordMs + ON_TIME_MS && highMs >= lastRecordMs - MAX_LAG_MS)
+    .sort((a, b) => scores(b.replica).score - scores(a.replica).score)[0];
 }

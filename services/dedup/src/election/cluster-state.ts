@@ -1,18 +1,7 @@
 import { Buffer } from 'node:buffer';
 
-import type { Pulse } from './pulse.ts';
-import { cadenceOf, type HealthRecord, type ReplicaHealth } from './replica-health.ts';
+import type { Replicas } from './replicas.ts';
 import type { ElectionSettings } from './settings.ts';
-
-export interface ReplicaState {
-  readonly replica: string;
-  /** Log time of its newest record that was not a stray, Unix ms. */
-  readonly lastRecordMs: number;
-  /** Its newest sample so far, Unix ms; absent until it sent one. */
-  readonly highTimestampMs?: number;
-  readonly health: ReplicaHealth;
-  readonly pulse: Pulse;
-}
 
 /** A cluster with an elected replica. */
 export interface ElectedState {
@@ -38,39 +27,22 @@ export interface ElectedState {
   readonly announcedAtMs: number;
   /** The start of the epoch in sample time, Unix ms. It is `null` for the first epoch, which has no lower bound. */
   readonly fromTimestampMs: number | null;
-  /** The known replicas, in no particular order. */
-  readonly replicas: readonly ReplicaState[];
+  /** Records change this in place. All states of a cluster and its merge share it. */
+  readonly replicas: Replicas;
 }
 
 /** A cluster that went idle and released its slot. Its epoch is kept so that no epoch is reused. */
-export interface VacantState {
+export interface VacantState extends Pick<ElectedState, 'epoch' | 'heardAtMs' | 'fromTimestampMs' | 'replicas'> {
   readonly kind: 'vacant';
-  readonly epoch: number;
-  /** Log time of the last record before the cluster became vacant, Unix ms, or 0 if unknown. */
-  readonly heardAtMs: number;
-  readonly fromTimestampMs: number | null;
 }
 
 /** Functions that take a state use `undefined` for an unknown cluster. */
 export type ClusterState = ElectedState | VacantState;
 
-/** The fields of a record that update its replica's state. */
-export interface ObservedRecord extends HealthRecord {
-  readonly replica: string;
-  /** Ingest had just started or recovered when it received the record. Default: false. */
-  readonly isResumed?: boolean;
-}
-
-export function replicaStateOf(
-  { replicas }: Pick<ElectedState, 'replicas'>,
-  replica: string,
-): ReplicaState | undefined {
-  return replicas.find((member) => member.replica === replica);
-}
-
-/** Checks whether a replica has been found dead, which makes the records under its name strays. */
-export function isLapsed(state: Pick<ElectedState, 'replicas'>, replica: string): boolean {
-  return replicaStateOf(state, replica)?.pulse.isLapsed === true;
+/** Returns a cluster as a vacant one, in which no replica has a slot. */
+export function vacate({ epoch, fromTimestampMs, heardAtMs, replicas }: ClusterState): VacantState {
+  replicas.release(replicas.slotted);
+  return { kind: 'vacant', epoch, fromTimestampMs, heardAtMs, replicas };
 }
 
 /** The learned timeout is this multiple of the replica's longest usual gap. */
@@ -81,19 +53,12 @@ const GAPS = 2;
  * records, within the bounds. The configured value applies until enough gaps were seen.
  */
 export function failoverTimeoutMs(
-  { replicas, replica: elected }: Pick<ElectedState, 'replica' | 'replicas'>,
+  state: ElectedState,
   { failoverTimeoutMs: chosenMs, learned }: ElectionSettings,
 ): number {
   if (learned === null) return chosenMs;
-  const member = replicas.find(({ replica }) => replica === elected);
-  const cadenceMs = member === undefined ? undefined : cadenceOf(member.health);
-  const targetMs = cadenceMs === undefined ? chosenMs : GAPS * cadenceMs;
-  return Math.min(Math.max(targetMs, learned.leastMs), learned.mostMs);
-}
-
-/** Returns how much of a pause of all replicas counts as silence of the elected replica. */
-export function longestPauseMs(state: Pick<ElectedState, 'replica' | 'replicas'>, settings: ElectionSettings): number {
-  return Math.floor(failoverTimeoutMs(state, settings) / 2);
+  const gapMs = state.replicas.get(state.replica)?.usualGapMs;
+  return Math.min(Math.max(gapMs === undefined ? chosenMs : GAPS * gapMs, learned.leastMs), learned.mostMs);
 }
 
 /** Longest replica name that is deduplicated, bytes of UTF-8 (the HA tracker's default for label values). */

@@ -1,32 +1,20 @@
 import { standbyWithRightClock } from './clock-ahead.ts';
-import {
-  type ClusterState,
-  type ElectedState,
-  isLapsed,
-  type ObservedRecord,
-  type ReplicaState,
-  type VacantState,
-} from './cluster-state.ts';
-import { coveringStandby, newestSampleMs, successionOf } from './failover-rules.ts';
-import { newReplicaState, observeRecord } from './observe-record.ts';
+import type { ClusterState, ElectedState, VacantState } from './cluster-state.ts';
+import { coveringStandby, successionOf } from './failover-rules.ts';
+import { admitRecord, count, observeRecord } from './observe-record.ts';
+import type { ObservedRecord } from './replica-life.ts';
+import { Replicas } from './replicas.ts';
 import type { ScoreDetail } from './score.ts';
 import type { ElectionSettings } from './settings.ts';
 
 /** The fields of a record that an election uses. */
 export interface RecordInput extends ObservedRecord {
-  readonly kind: 'record';
   /** This only seeds the jitter. */
   readonly clusterId: string;
   /** Counts the tenant's other clusters. It is called only when this cluster needs a slot. */
   readonly tenantClusters: () => number;
   /** The highest epoch among the partition's forgotten clusters, which may include this one, or 0. */
   readonly forgottenEpoch: number;
-}
-
-/** A periodic check for idle clusters, driven by log time. */
-interface SweepInput {
-  readonly kind: 'sweep';
-  readonly timestampMs: number;
 }
 
 export type OperatorCommand =
@@ -36,8 +24,6 @@ export type OperatorCommand =
   | { readonly kind: 'pin'; readonly replica: string }
   /** Removes the pin. */
   | { readonly kind: 'release' };
-
-type ElectionInput = RecordInput | SweepInput;
 
 /** Metrics, logs and the `elections` topic use these reasons verbatim. */
 type AcceptReason = 'elected' | 'first-seen' | 'failover' | 'score';
@@ -73,11 +59,7 @@ export interface Election {
 export type ElectionEffect =
   | { readonly kind: 'elect'; readonly election: Election }
   /** The state is due for another announcement. */
-  | { readonly kind: 'announce' }
-  /** The cluster has released its slot. */
-  | { readonly kind: 'vacate' }
-  /** The cluster's state must be deleted. */
-  | { readonly kind: 'forget' };
+  | { readonly kind: 'announce' };
 
 export type Decision =
   | {
@@ -92,62 +74,45 @@ export type Decision =
       readonly state: ClusterState | undefined;
       /** A dropped record can also cause an election, when it shows that the elected replica is faulty. */
       readonly effect?: ElectionEffect;
-    }
-  | {
-      readonly verdict: 'none';
-      readonly reason: 'idle' | 'forgotten' | 'heard';
-      readonly state: ClusterState | undefined;
-      readonly effect?: ElectionEffect;
     };
 
-/** Applies the election rules of SPEC.md to one input. The function is pure. */
-export function decide(state: ClusterState | undefined, input: ElectionInput, settings: ElectionSettings): Decision {
-  if (input.kind === 'sweep') return sweep(state, input.timestampMs, settings);
+/** Applies the election rules of SPEC.md to one record. It changes nothing but the lives of the cluster's replicas. */
+export function decide(state: ClusterState | undefined, input: RecordInput, settings: ElectionSettings): Decision {
   if (state?.kind !== 'elected') return firstSeen(state, input, settings);
+  if (!admitRecord(state, input, settings)) return { verdict: 'drop', reason: 'too-many-replicas', state };
+  if (input.replica === state.replica) return fromElected(state, input, settings);
   const next = observeRecord(state, input, settings);
-  if (next === undefined) return { verdict: 'drop', reason: 'too-many-replicas', state };
-  return input.replica === state.replica
-    ? fromElected(state, next, input, settings)
-    : fromStandby(state, next, input, settings);
-}
-
-function fromElected(
-  state: ElectedState,
-  next: ElectedState,
-  input: RecordInput,
-  settings: ElectionSettings,
-): Decision {
-  // A stray says nothing about the clock or the scrapes of the replica whose name it bears.
-  if (isLapsed(next, input.replica))
-    return { verdict: 'accept', reason: 'elected', ...announced(state, next, input, settings) };
-  const onTime = standbyWithRightClock(state, input, settings);
-  if (onTime !== undefined) return handOver(state, next, onTime, { reason: 'score', detail: 'clock-ahead' });
-  const covering = coveringStandby(state, next, input, settings);
-  if (covering !== undefined) return handOver(state, next, covering, { reason: 'lost-scrapes' });
-  return { verdict: 'accept', reason: 'elected', ...announced(state, next, input, settings) };
-}
-
-function fromStandby(
-  state: ElectedState,
-  next: ElectedState,
-  input: RecordInput,
-  settings: ElectionSettings,
-): Decision {
   const succession = successionOf(next, input, settings);
   return succession === undefined
-    ? { verdict: 'drop', reason: 'standby', ...announced(state, next, input, settings) }
-    : { verdict: 'accept', reason: succession.reason, ...elect(next, input, succession) };
+    ? { verdict: 'drop', reason: 'standby', ...announced(next, input, settings) }
+    : { verdict: 'accept', reason: succession.reason, ...elect(next, input, succession, previousOf(next)) };
+}
+
+/** Accepts a record of the elected replica, unless it shows a fault for which a standby is elected. */
+function fromElected(state: ElectedState, input: RecordInput, settings: ElectionSettings): Decision {
+  const onTime = standbyWithRightClock(state, input, settings);
+  const standby = onTime ?? coveringStandby(state, input, settings);
+  const previous = previousOf(state);
+  const next = observeRecord(state, input, settings);
+  // A stray says nothing about the clock or the scrapes of the replica whose name it bears.
+  if (standby === undefined || state.replicas.open(input.replica).isLapsed) {
+    return { verdict: 'accept', reason: 'elected', ...announced(next, input, settings) };
+  }
+  const candidate = { replica: standby.replica, timestampMs: next.heardAtMs, minTimestampMs: previous.highTimestampMs };
+  const why: Why = onTime === undefined ? { reason: 'lost-scrapes' } : { reason: 'score', detail: 'clock-ahead' };
+  return { verdict: 'drop', reason: 'standby', ...elect(next, candidate, why, previous) };
+}
+
+interface Step {
+  readonly state: ElectedState;
+  readonly effect?: ElectionEffect;
 }
 
 /** Returns the state after a record that causes no election, with an announcement if one is due. */
-function announced(
-  state: ElectedState,
-  next: ElectedState,
-  input: RecordInput,
-  settings: ElectionSettings,
-): { readonly state: ElectedState; readonly effect?: ElectionEffect } {
-  if (!isDue(state, input, settings)) return { state: next };
-  return { state: { ...next, announcedAtMs: input.timestampMs }, effect: { kind: 'announce' } };
+function announced(state: ElectedState, { clusterId, timestampMs }: RecordInput, settings: ElectionSettings): Step {
+  const dueMs = settings.updateTimeoutMs + jitterMs(clusterId, state.epoch, settings.updateTimeoutJitterMs);
+  if (timestampMs - state.announcedAtMs < dueMs) return { state };
+  return { state: { ...state, announcedAtMs: timestampMs }, effect: { kind: 'announce' } };
 }
 
 export interface CommandResult {
@@ -157,8 +122,7 @@ export interface CommandResult {
 }
 
 /**
- * Applies an operator's command to a cluster that has an elected replica. It ignores timeouts, needs no samples and is
- * pure like {@link decide}.
+ * Applies an operator's command to a cluster that has an elected replica. It ignores timeouts and needs no samples.
  *
  * @param timestampMs log time of the command, Unix ms
  */
@@ -179,24 +143,8 @@ export function applyOperatorCommand(
   }
   if (state.pinned) return { outcome: 'other-pinned', state };
   const candidate = { replica: command.replica, timestampMs, minTimestampMs: timestampMs };
-  const { state: next, effect } = elect(state, candidate, { reason: 'operator' });
+  const { state: next, effect } = elect(state, candidate, { reason: 'operator' }, previousOf(state));
   return { outcome: pinned ? 'pinned' : 'elected', state: { ...next, pinned }, effect };
-}
-
-function sweep(state: ClusterState | undefined, nowMs: number, settings: ElectionSettings): Decision {
-  if (state?.kind === 'vacant') return sweepVacant(state, nowMs, settings);
-  if (state === undefined || nowMs - state.receivedAtMs < settings.idleTimeoutMs) {
-    return { verdict: 'none', reason: 'heard', state };
-  }
-  const { epoch, fromTimestampMs, heardAtMs } = state;
-  const vacant: VacantState = { kind: 'vacant', epoch, fromTimestampMs, heardAtMs };
-  return { verdict: 'none', reason: 'idle', state: vacant, effect: { kind: 'vacate' } };
-}
-
-function sweepVacant(state: VacantState, nowMs: number, { forgetAfterMs }: ElectionSettings): Decision {
-  if (forgetAfterMs === 0 || nowMs - state.heardAtMs < forgetAfterMs)
-    return { verdict: 'none', reason: 'heard', state };
-  return { verdict: 'none', reason: 'forgotten', state: undefined, effect: { kind: 'forget' } };
 }
 
 function firstSeen(state: VacantState | undefined, input: RecordInput, settings: ElectionSettings): Decision {
@@ -204,92 +152,53 @@ function firstSeen(state: VacantState | undefined, input: RecordInput, settings:
     return { verdict: 'drop', reason: 'too-many-clusters', state };
   }
   if (input.minTimestampMs === undefined) return { verdict: 'drop', reason: 'no-samples', state };
-  return { verdict: 'accept', reason: 'first-seen', ...elect(state, input, { reason: 'first-seen' }) };
+  const { epoch, replicas = new Replicas() } = state ?? { epoch: input.forgottenEpoch };
+  const before = { epoch, fromTimestampMs: state?.fromTimestampMs, replicas, activeMs: 0, handedOverAtMs: null };
+  const first = elect(before, input, { reason: 'first-seen' });
+  count(first.state, input, { activeMs: 0, rate: 0, timeoutMs: 0 });
+  return { verdict: 'accept', reason: 'first-seen', ...first };
 }
 
-function isDue(state: ElectedState, input: RecordInput, settings: ElectionSettings): boolean {
-  const dueMs = settings.updateTimeoutMs + jitterMs(input.clusterId, state.epoch, settings.updateTimeoutJitterMs);
-  return input.timestampMs - state.announcedAtMs >= dueMs;
+type Why = Pick<Election, 'reason' | 'detail'>;
+
+/** What an election takes over from the state before it. Only an unknown cluster lacks `fromTimestampMs`. */
+interface Before extends Pick<ElectedState, 'epoch' | 'replicas' | 'activeMs' | 'handedOverAtMs'> {
+  readonly fromTimestampMs: number | null | undefined;
 }
 
-type Candidate = Pick<RecordInput, 'replica' | 'timestampMs' | 'minTimestampMs' | 'maxTimestampMs'> &
-  Partial<Pick<RecordInput, 'forgottenEpoch'>>;
+interface Candidate extends Pick<RecordInput, 'replica' | 'timestampMs'> {
+  readonly minTimestampMs?: number | undefined;
+}
 
-/** @param state the state that already includes the candidate's record */
-function elect(
-  state: ClusterState | undefined,
-  input: Candidate,
-  why: Pick<Election, 'reason' | 'detail'>,
-): { readonly state: ElectedState; readonly effect: ElectionEffect & { readonly kind: 'elect' } } {
-  const { replica, timestampMs: nowMs, forgottenEpoch = 0 } = input;
-  const before = state?.kind === 'elected' ? state : undefined;
-  const opened = { epoch: (state?.epoch ?? forgottenEpoch) + 1, replica, fromTimestampMs: intervalStart(state, input) };
-  const election: Election = {
-    ...opened,
-    ...why,
-    electedAtMs: nowMs,
-    ...(before === undefined ? {} : { previous: previousElection(before) }),
-  };
-  const isHandover = why.reason === 'score' || why.reason === 'operator';
-  const next: ElectedState = {
-    ...(before === undefined ? beginning(input) : continuing(before)),
+function elect(before: Before, candidate: Candidate, why: Why, previous?: Election['previous']): Required<Step> {
+  const { replica, timestampMs: nowMs, minTimestampMs } = candidate;
+  const { replicas, activeMs, fromTimestampMs: fromMs } = before;
+  // The first interval has no lower bound. Each later one starts at its first sample, but never before the previous.
+  const isBounded = fromMs !== undefined && minTimestampMs !== undefined;
+  const fromTimestampMs = isBounded ? Math.max(fromMs ?? -Infinity, minTimestampMs) : null;
+  const opened = { epoch: before.epoch + 1, replica, fromTimestampMs, electedAtMs: nowMs };
+  // Standbys now have to outscore the new replica.
+  for (const life of replicas.all) life.better = 0;
+  const state: ElectedState = {
     ...opened,
     kind: 'elected',
-    electedAtMs: nowMs,
     receivedAtMs: nowMs,
     heardAtMs: nowMs,
+    announcedAtMs: nowMs,
     silentMs: 0,
     pinned: false,
-    announcedAtMs: nowMs,
-    ...(isHandover ? { handedOverAtMs: nowMs } : {}),
+    handedOverAtMs: why.reason === 'score' || why.reason === 'operator' ? nowMs : before.handedOverAtMs,
+    activeMs,
+    replicas,
   };
-  return { state: next, effect: { kind: 'elect', election } };
+  return { state, effect: { kind: 'elect', election: { ...opened, ...why, ...(previous && { previous }) } } };
 }
 
-/** Elects a standby because of a record of the elected replica, and drops that record. */
-function handOver(
-  state: ElectedState,
-  next: ElectedState,
-  { replica }: ReplicaState,
-  why: Pick<Election, 'reason' | 'detail'>,
-): Decision {
-  const minTimestampMs = newestSampleMs(state);
-  const candidate = {
-    replica,
-    timestampMs: next.heardAtMs,
-    ...(minTimestampMs === undefined ? {} : { minTimestampMs }),
-  };
-  const { state: after, effect } = elect(state, candidate, why);
-  const { handedOverAtMs } = after;
-  return { verdict: 'drop', reason: 'standby', state: { ...after, ...continuing(next), handedOverAtMs }, effect };
-}
-
-/** The fields that survive an election. */
-type Carried = Pick<ElectedState, 'activeMs' | 'handedOverAtMs' | 'replicas'>;
-
-function beginning(input: Candidate): Carried {
-  return { activeMs: 0, handedOverAtMs: null, replicas: [newReplicaState(input, 0)] };
-}
-
-/** Resets the score streaks, because standbys now have to outscore the new replica. */
-function continuing({ activeMs, handedOverAtMs, replicas }: ElectedState): Carried {
-  return { activeMs, handedOverAtMs, replicas: replicas.map(withoutStreak) };
-}
-
-function previousElection(state: ElectedState): NonNullable<Election['previous']> {
-  const highTimestampMs = newestSampleMs(state);
-  const { replica, receivedAtMs } = state;
-  return { replica, receivedAtMs, ...(highTimestampMs === undefined ? {} : { highTimestampMs }) };
-}
-
-function withoutStreak(member: ReplicaState): ReplicaState {
-  return member.health.better === 0 ? member : { ...member, health: { ...member.health, better: 0 } };
-}
-
-/** The first interval has no lower bound. Each later one starts at its first sample, but never before the previous. */
-function intervalStart(state: ClusterState | undefined, input: Candidate): number | null {
-  if (state === undefined || input.minTimestampMs === undefined) return null;
-  return Math.max(state.fromTimestampMs ?? -Infinity, input.minTimestampMs);
+/** The elected replica's newest sample is capped by its recent lag, so that an old stray timestamp does not count. */
+function previousOf({ replica, receivedAtMs, replicas }: ElectedState): NonNullable<Election['previous']> {
+  const { highMs = -Infinity, delayMs = 0 } = replicas.inSlot(replica) ?? {};
+  const highTimestampMs = Math.min(highMs, receivedAtMs - delayMs);
+  return { replica, receivedAtMs, ...(highMs === -Infinity ? {} : { highTimestampMs }) };
 }
 
 /** Returns the jitter for a cluster's update timeout, in [-max, max]. It is an FNV-1a hash, so replays agree. */

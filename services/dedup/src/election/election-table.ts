@@ -1,4 +1,4 @@
-import { type ClusterState, failoverTimeoutMs, type VacantState } from './cluster-state.ts';
+import { type ClusterState, failoverTimeoutMs, vacate } from './cluster-state.ts';
 import {
   applyOperatorCommand,
   type CommandResult,
@@ -7,7 +7,7 @@ import {
   type OperatorCommand,
   type RecordInput,
 } from './decide.ts';
-import { observeRecord } from './observe-record.ts';
+import { admitRecord, observeRecord } from './observe-record.ts';
 import { type SettingsOf, settingsResolver } from './overrides.ts';
 import type { ElectionOverride, ElectionSettings } from './settings.ts';
 
@@ -15,7 +15,7 @@ import type { ElectionOverride, ElectionSettings } from './settings.ts';
 const SWEEP_INTERVAL_MS = 60_000;
 
 /** The input of {@link ElectionTable.judge}. */
-export type JudgedRecord = Omit<RecordInput, 'kind' | 'tenantClusters' | 'forgottenEpoch'> & {
+export type JudgedRecord = Omit<RecordInput, 'tenantClusters' | 'forgottenEpoch'> & {
   readonly tenant: string;
 };
 
@@ -25,17 +25,12 @@ interface ClusterEntry {
   readonly state: ClusterState;
 }
 
-/** A cluster that released its slot, with its last elected replica. */
-export interface VacatedCluster extends ClusterEntry {
-  readonly kind: 'vacated';
-  readonly state: VacantState;
-  readonly replica: string;
-}
-
-/** A cluster that was deleted after being vacant for too long. */
-export interface ForgottenCluster extends Pick<ClusterEntry, 'tenant' | 'clusterId'> {
-  readonly kind: 'forgotten';
+/** A cluster that has released its slot, or was deleted after being vacant for too long. */
+interface SilentCluster {
+  readonly clusterId: string;
   readonly epoch: number;
+  /** The last elected replica of a cluster that has become vacant. A forgotten one has none. */
+  readonly replica?: string;
 }
 
 interface ElectionTableOptions {
@@ -117,12 +112,13 @@ export class ElectionTable {
     this.recallTime(record.timestampMs);
     const entry = this.#entries.get(record.clusterId);
     if (entry?.state.kind !== 'elected') return;
-    const state = observeRecord(entry.state, record, this.#resolveSettings(entry.tenant, entry.clusterId));
-    if (state !== undefined) this.#put({ ...entry, state });
+    const settings = this.#resolveSettings(entry.tenant, entry.clusterId);
+    if (!admitRecord(entry.state, record, settings)) return;
+    this.#put({ ...entry, state: observeRecord(entry.state, record, settings) });
   }
 
   /** Moves the clock to the next record's append time. Returns the clusters that became vacant or were forgotten. */
-  advance(timestampMs: number): readonly (VacatedCluster | ForgottenCluster)[] {
+  advance(timestampMs: number): readonly SilentCluster[] {
     const beforeMs = this.#nowMs;
     this.#nowMs = Math.max(beforeMs, timestampMs);
     const mark = (ms: number): number => Math.floor(ms / SWEEP_INTERVAL_MS);
@@ -131,15 +127,11 @@ export class ElectionTable {
 
   /** Accepts or drops a replica's record. Call `advance` first. */
   judge(record: JudgedRecord): Decision {
-    const entry = this.#entries.get(record.clusterId);
-    const decision = decide(
-      entry?.state,
-      this.#toInput(record),
-      this.#resolveSettings(record.tenant, record.clusterId),
-    );
-    if (decision.state !== undefined) {
-      this.#put({ tenant: record.tenant, clusterId: record.clusterId, state: decision.state });
-    }
+    const { tenant, clusterId } = record;
+    const tenantClusters = (): number => this.#slotsTaken(record);
+    const input = { ...record, timestampMs: this.#nowMs, tenantClusters, forgottenEpoch: this.#forgottenEpoch };
+    const decision = decide(this.get(clusterId), input, this.#resolveSettings(tenant, clusterId));
+    if (decision.state !== undefined) this.#put({ tenant, clusterId, state: decision.state });
     return decision;
   }
 
@@ -154,25 +146,6 @@ export class ElectionTable {
     return this.occupied(tenant) + this.#clustersElsewhere(tenant, clusterId);
   }
 
-  #toInput(record: JudgedRecord): RecordInput {
-    const { clusterId, replica } = record;
-    const { samples = 0, sizeBytes = 0, upSamples = 0, downSamples = 0, isResumed = false } = record;
-    return {
-      kind: 'record',
-      clusterId,
-      replica,
-      timestampMs: this.#nowMs,
-      samples,
-      sizeBytes,
-      upSamples,
-      downSamples,
-      isResumed,
-      forgottenEpoch: this.#forgottenEpoch,
-      tenantClusters: () => this.#slotsTaken(record),
-      ...spanOf(record),
-    };
-  }
-
   /** Applies an operator's command. Call `advance` first. */
   applyOperatorCommand(
     { tenant, clusterId }: Pick<ClusterEntry, 'tenant' | 'clusterId'>,
@@ -183,29 +156,21 @@ export class ElectionTable {
     return result;
   }
 
-  #sweep(): readonly (VacatedCluster | ForgottenCluster)[] {
-    const silent: (VacatedCluster | ForgottenCluster)[] = [];
-    for (const entry of this.#entries.values()) {
-      const result = this.#checkSilence(entry);
-      if (result !== undefined) silent.push(result);
-    }
-    for (const result of silent) {
-      if (result.kind === 'forgotten') this.#forget(result);
-      else this.#put({ tenant: result.tenant, clusterId: result.clusterId, state: result.state });
+  #sweep(): readonly SilentCluster[] {
+    const silent: SilentCluster[] = [];
+    const { idleTimeoutMs, forgetAfterMs } = this.#settings;
+    for (const { tenant, clusterId, state } of this.#entries.values()) {
+      const { epoch } = state;
+      if (state.kind === 'elected' && this.#nowMs - state.receivedAtMs >= idleTimeoutMs) {
+        this.#put({ tenant, clusterId, state: vacate(state) });
+        silent.push({ clusterId, epoch, replica: state.replica });
+      } else if (state.kind === 'vacant' && forgetAfterMs > 0 && this.#nowMs - state.heardAtMs >= forgetAfterMs) {
+        this.#entries.delete(clusterId);
+        this.#forgottenEpoch = Math.max(this.#forgottenEpoch, epoch);
+        silent.push({ clusterId, epoch });
+      }
     }
     return silent;
-  }
-
-  #checkSilence({ tenant, clusterId, state: before }: ClusterEntry): VacatedCluster | ForgottenCluster | undefined {
-    const { effect, state } = decide(before, { kind: 'sweep', timestampMs: this.#nowMs }, this.#settings);
-    if (effect?.kind === 'forget') return { kind: 'forgotten', tenant, clusterId, epoch: before.epoch };
-    if (before.kind !== 'elected' || state?.kind !== 'vacant') return undefined;
-    return { kind: 'vacated', tenant, clusterId, state, replica: before.replica };
-  }
-
-  #forget({ clusterId, epoch }: ForgottenCluster): void {
-    this.#entries.delete(clusterId);
-    this.#forgottenEpoch = Math.max(this.#forgottenEpoch, epoch);
   }
 
   #put(entry: ClusterEntry): void {
@@ -218,12 +183,4 @@ export class ElectionTable {
     if (occupied === 0) this.#occupied.delete(tenant);
     else this.#occupied.set(tenant, occupied);
   }
-}
-
-function spanOf({
-  minTimestampMs,
-  maxTimestampMs,
-}: JudgedRecord): Pick<RecordInput, 'minTimestampMs' | 'maxTimestampMs'> {
-  if (minTimestampMs === undefined) return {};
-  return maxTimestampMs === undefined ? { minTimestampMs } : { minTimestampMs, maxTimestampMs };
 }

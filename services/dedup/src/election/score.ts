@@ -1,8 +1,4 @@
-import type { ReplicaState } from './cluster-state.ts';
-import { densityOf, lagOf, targetsUpOf } from './replica-health.ts';
-
-/** The fields of a replica that its score depends on. */
-type ScoredReplica = Pick<ReplicaState, 'replica' | 'lastRecordMs' | 'health'>;
+import type { ReplicaLife } from './replica-life.ts';
 
 /** A replica's score relative to the others in its cluster. The score and its factors range from 0 to 1. */
 export interface ReplicaScore {
@@ -28,27 +24,23 @@ const STALE_MS = 150_000;
 /** A replica silent for this long before the cluster's newest record is left out of comparisons. */
 export const COMPARED_WITHIN_MS = 120_000;
 
+/** Looks up a replica's score by its name. */
+export type Scores = (replica: string) => ReplicaScore;
+
 /**
- * Scores a cluster's replicas by name. A replica without samples scores 0, and other unknown factors count as 1.
+ * Scores a cluster's replicas. One that is unknown or has no samples scores 0, and other unknown factors count as 1.
  *
  * @param seenAtMs log time of the cluster's newest record, Unix ms
  */
-export function scoresOf(replicas: readonly ScoredReplica[], seenAtMs: number): ReadonlyMap<string, ReplicaScore> {
-  let densest = 0;
-  for (const { health, lastRecordMs } of replicas) {
-    if (seenAtMs - lastRecordMs <= COMPARED_WITHIN_MS) densest = Math.max(densest, densityOf(health) ?? 0);
-  }
-  return new Map(replicas.map((member) => [member.replica, scoreReplica(member, densest)]));
-}
-
-function scoreReplica({ health }: ScoredReplica, densest: number): ReplicaScore {
-  const lagMs = lagOf(health) ?? null;
-  // A replica that had samples and has no lag now sends only strays.
-  const density = lagMs === null && health.weighedToMs !== null ? 0 : densityOf(health);
-  const freshness = lagMs === null ? 0 : freshnessScore(lagMs);
-  const completeness = shareOf(density, densest);
-  const targetsUp = targetsUpOf(health) ?? 1;
-  return { score: freshness * completeness * targetsUp, freshness, completeness, targetsUp, lagMs };
+export function scoresOf(lives: readonly ReplicaLife[], seenAtMs: number): Scores {
+  const compared = lives.filter(({ lastRecordMs }) => seenAtMs - lastRecordMs <= COMPARED_WITHIN_MS);
+  const densest = Math.max(0, ...compared.map(({ density = 0 }) => density));
+  return (name) => {
+    const { delayMs: lagMs = null, density, targetsUp = 1 } = lives.find(({ replica }) => replica === name) ?? {};
+    const freshness = lagMs === null ? 0 : freshnessScore(lagMs);
+    const completeness = shareOf(density, densest);
+    return { score: freshness * completeness * targetsUp, freshness, completeness, targetsUp, lagMs };
+  };
 }
 
 function shareOf(density: number | undefined, densest: number): number {

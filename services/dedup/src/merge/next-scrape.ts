@@ -2,8 +2,8 @@
 import { HOLE_INTERVALS, SHORTEST_INTERVAL_MS } from '@tandem/prometheus/series';
 import type { MergeReason } from '@tandem/records';
 
+import type { ReplicaLife } from '../election/replica-life.ts';
 import { medianOf } from '../output/emitted-targets.ts';
-import type { ReplicaProgress } from './replica-watch.ts';
 import { type Copies, dueMs, GRACE_MS, overtakenMs, type Scrape, type Situation, type Target } from './situation.ts';
 
 /** The scrape with which one replica could continue a target. */
@@ -99,7 +99,7 @@ export function mayBeOrphan(
 export function isOrphan(target: Target, situation: Situation): boolean {
   const pastMs = dueMs(target.seenMs, 2 * target.intervalMs);
   const { elected, windowMs } = situation;
-  const hasPassed = ({ replica, reachedMs, silentMs }: ReplicaProgress): boolean =>
+  const hasPassed = ({ replica, reachedMs, silentMs }: ReplicaLife): boolean =>
     reachedMs >= pastMs + (replica === target.source ? windowMs : 0) ||
     (replica !== elected && silentMs >= HOLE_INTERVALS * target.intervalMs + windowMs);
   return mayBeOrphan(target, situation) && situation.replicas.every(hasPassed);
@@ -173,7 +173,7 @@ function acrossHole(facts: Facts, isEnd: boolean): Offer | 'wait' | undefined {
   return situation.replicas.every((other) => hasHadItsChance(facts, other, choice)) ? choice : 'wait';
 }
 
-function hasHadItsChance({ target, copies, situation }: Facts, other: ReplicaProgress, choice: Offer): boolean {
+function hasHadItsChance({ target, copies, situation }: Facts, other: ReplicaLife, choice: Offer): boolean {
   const { lastMs, seenMs, intervalMs } = target;
   const { timeMs, kind, arrivedMs } = choice.scrape;
   const waitedMs = situation.nowMs - arrivedMs;

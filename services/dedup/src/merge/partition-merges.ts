@@ -1,6 +1,7 @@
 import type { LogRecord } from '@tandem/log';
 import type { SamplesHeaders } from '@tandem/records';
 
+import type { Replicas } from '../election/replicas.ts';
 import type { RecordFilter } from '../output/record-filter.ts';
 import type { Source } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
@@ -68,10 +69,13 @@ export class PartitionMerges {
   }
 
   /** Returns a stream's merge, and starts one for an unknown stream. */
-  open(streamId: string, describe: () => Stream): StreamMerge {
+  open(streamId: string, describe: () => Stream, replicas?: Replicas): StreamMerge {
     let merge = this.#merges.get(streamId);
     if (merge === undefined) {
-      merge = new StreamMerge(this.#options, streamState({ stream: describe(), elected: undefined }));
+      merge = new StreamMerge(
+        this.#options,
+        streamState({ stream: describe(), elected: undefined }, replicas && { replicas }),
+      );
       this.#merges.set(streamId, merge);
       this.#streams.set(streamId, merge.state);
     }
@@ -91,11 +95,8 @@ export class PartitionMerges {
 
   /** Notes how far a record's replica has come. */
   observe(merge: StreamMerge, headers: SamplesHeaders, transaction: Transaction): void {
-    const { watch } = merge.state;
-    const isFurther = watch.size > 1 && !watch.has(headers.pair?.replica ?? '');
     const overlooked = observeRecord(merge.state, headers, this.#options.state.elections.nowMs);
-    // The merge lacks the earlier records of a replica that was over the limit.
-    if (isFurther && headers.samples > 0) merge.reset();
+    merge.noteArrivals();
     if (overlooked > 0) transaction.afterCommit(() => this.#options.metrics.fillReportsOverlooked.inc(overlooked));
   }
 

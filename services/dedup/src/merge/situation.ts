@@ -1,7 +1,8 @@
 // What the merge knows about a stream and one of its targets at a moment. Times are Unix ms.
 import { HOLE_INTERVALS, LONGEST_INTERVAL_MS } from '@tandem/prometheus/series';
 
-import type { ReplicaProgress, ReplicaWatch } from './replica-watch.ts';
+import type { ReplicaLife } from '../election/replica-life.ts';
+import type { Replicas } from '../election/replicas.ts';
 
 /** The queues of one sender may be this far apart, and so may a correct clock and the log's. */
 export const GRACE_MS = 30_000;
@@ -22,7 +23,7 @@ export interface Situation extends MergeSettings {
   readonly nowMs: number;
   readonly elected: string;
   /** The replicas whose samples may be used, sorted by name. */
-  readonly replicas: readonly ReplicaProgress[];
+  readonly replicas: readonly ReplicaLife[];
   /** The time that the fastest replica has reached. It runs on for the grace period while none is sending. */
   readonly clockMs: number;
   /** The targets that were last seen before this time start anew. */
@@ -66,16 +67,16 @@ export interface Scrape {
 /** Each replica's recent scrapes of one target, oldest first. */
 export type Copies = ReadonlyMap<string, readonly Scrape[]>;
 
-export function situationOf(watch: ReplicaWatch, elected: string, settings: MergeSettings, nowMs: number): Situation {
+export function situationOf(known: Replicas, elected: string, settings: MergeSettings, nowMs: number): Situation {
   const { windowMs, fills, fillsUp } = settings;
-  const replicas = watch.progress().filter(({ replica }) => fills || replica === elected);
+  const replicas = known.present.filter(({ replica }) => fills || replica === elected);
   let fastestMs = -Infinity;
   let slowestMs = Infinity;
   for (const { reachedMs, silentMs } of replicas) {
     fastestMs = Math.max(fastestMs, reachedMs);
     if (silentMs <= windowMs) slowestMs = Math.min(slowestMs, reachedMs);
   }
-  const clockMs = fastestMs + Math.min(GRACE_MS, Math.max(0, nowMs - watch.heardAtMs));
+  const clockMs = fastestMs + Math.min(GRACE_MS, Math.max(0, nowMs - known.heardAtMs));
   const liveSinceMs = Math.min(slowestMs, fastestMs) - LONGEST_INTERVAL_MS - GRACE_MS;
   return { nowMs, elected, replicas, clockMs, liveSinceMs, windowMs, fills, fillsUp };
 }

@@ -1,18 +1,17 @@
 import type { RecordHeaders } from '@tandem/log';
 import { type Cluster, HEADER } from '@tandem/records';
 
-import { ReplicaWatch, type WatchedReplica } from './replica-watch.ts';
-import type { Fill, StreamState } from './stream.ts';
+import { ReplicaLife } from '../election/replica-life.ts';
+import { Replicas } from '../election/replicas.ts';
+import type { StreamState } from './stream.ts';
 
 /** The fields that cluster and shard records of `clusters` have for the merge. */
 type MergeFields = Pick<Cluster, 'seams' | 'fills' | 'watch'>;
 
 /** A stream's state as read from `clusters`. */
-export interface StoredMerge {
-  readonly replicas: readonly WatchedReplica[];
-  readonly historyMs: number;
-  readonly fill: Fill | undefined;
-}
+export type StoredMerge = Pick<StreamState, 'replicas' | 'historyMs' | 'fill'>;
+
+type Watched = NonNullable<Cluster['watch']>['replicas'][number];
 
 /** Earlier versions did not store how much history the series need. This much shows any interval. */
 const ASSUMED_HISTORY_MS = 1_200_000;
@@ -20,18 +19,24 @@ const ASSUMED_HISTORY_MS = 1_200_000;
 /** Encodes a stream's state. The Avro schemas stay as released, so what they lack goes into headers. */
 export function encodeMerge(state: StreamState | undefined): { fields: MergeFields; headers: RecordHeaders } {
   if (state === undefined) return { fields: { seams: [], fills: [], watch: null }, headers: {} };
-  const { watch, historyMs, fill, elected } = state;
-  const replicas = watch.snapshot();
+  const { historyMs, fill, elected } = state;
+  const { present, heardAtMs: newestMs } = state.replicas;
+  const replicas = present.map(({ replica, heardAtMs, highMs, down }) => ({
+    replica,
+    heardAtMs,
+    highTimestampMs: highMs === -Infinity ? null : highMs,
+    down: Array.from(down, ([target, atMs]) => ({ target, atMs, intervalMs: null })),
+  }));
   const fills: MergeFields['fills'][number][] = [];
   if (fill !== undefined && elected !== undefined) {
     const { standby, offset, sinceMs: atMs, targets } = fill;
     fills.push({ kind: 'open', offset, atMs, epoch: elected.epoch, elected: elected.replica, standby, targets });
   }
   const headers = {
-    [HEADER.historyTimestamp]: String(Math.floor(Math.min(historyMs, Math.max(0, watch.heardAtMs)))),
-    [HEADER.silences]: replicas.map(({ silentMs }) => silentMs).join(','),
-    ...(replicas.some(({ isUnordered }) => isUnordered) && {
-      [HEADER.unordered]: replicas.map(({ isUnordered }) => isUnordered).join(','),
+    [HEADER.historyTimestamp]: String(Math.floor(Math.min(historyMs, Math.max(0, newestMs)))),
+    [HEADER.silences]: present.map(({ silentMs }) => silentMs).join(','),
+    ...(present.some(({ isUnordered }) => isUnordered) && {
+      [HEADER.unordered]: present.map(({ isUnordered }) => isUnordered).join(','),
     }),
     ...(fill === undefined ? {} : { [HEADER.filledSeries]: String(fill.series) }),
   };
@@ -43,23 +48,32 @@ export function encodeMerge(state: StreamState | undefined): { fields: MergeFiel
  * series that they would have continued.
  *
  * @param known the replicas to assume if the record has none, as an earlier version wrote it with fills turned off
+ * @param slotted the lives that an election has stored in the same record, which are completed
  */
 export function decodeMerge(
   { fills, watch }: MergeFields,
   headers: RecordHeaders,
-  known: readonly Omit<WatchedReplica, 'down'>[],
+  known: readonly Omit<Watched, 'down'>[],
+  slotted: readonly ReplicaLife[] = [],
 ): StoredMerge {
   const silences = (headers[HEADER.silences] ?? '').split(',');
   const unordered = (headers[HEADER.unordered] ?? '').split(',');
-  const replicas = (watch?.replicas ?? known.map((replica) => ({ ...replica, down: [] }))).map((replica, index) => {
-    return { ...replica, silentMs: Number(silences[index]) || 0, isUnordered: unordered[index] === 'true' };
+  const watched = watch?.replicas ?? known.map((replica) => ({ ...replica, down: [] }));
+  const present = watched.map(({ replica, heardAtMs, highTimestampMs, down }, at) => {
+    const life = slotted.find((other) => other.replica === replica) ?? new ReplicaLife(replica);
+    life.heardAtMs = heardAtMs;
+    life.highMs = highTimestampMs ?? life.highMs;
+    life.silentMs = Number(silences[at]) || 0;
+    life.isUnordered = unordered[at] === 'true';
+    life.down = new Map(down.map(({ target, atMs }) => [target, atMs]));
+    return life;
   });
-  const assumedMs = Math.min(...replicas.map(({ heardAtMs }) => heardAtMs)) - ASSUMED_HISTORY_MS;
+  const assumedMs = Math.min(...present.map(({ heardAtMs }) => heardAtMs)) - ASSUMED_HISTORY_MS;
   const step = fills.at(-1);
   const series = Number(headers[HEADER.filledSeries]) || 0;
   const isOpen = step !== undefined && series > 0;
   return {
-    replicas,
+    replicas: new Replicas([...new Set([...slotted, ...present])]),
     historyMs: Number(headers[HEADER.historyTimestamp]) || assumedMs,
     fill: isOpen
       ? { standby: step.standby, offset: step.offset, sinceMs: step.atMs, series, targets: step.targets }
@@ -70,8 +84,7 @@ export function decodeMerge(
 /** Creates the state of a stream, which is new unless it was stored. */
 export function streamState(
   { stream, elected }: Pick<StreamState, 'stream' | 'elected'>,
-  stored?: StoredMerge,
+  { replicas = new Replicas(), historyMs = Infinity, fill }: Partial<StoredMerge> = {},
 ): StreamState {
-  const watch = new ReplicaWatch(stored?.replicas);
-  return { stream, elected, watch, historyMs: stored?.historyMs ?? Infinity, fill: stored?.fill };
+  return { stream, elected, replicas, historyMs, fill };
 }

@@ -51,11 +51,13 @@ export class StreamMerge {
   #hasBacklog = false;
   #isWaiting = false;
   #surveyedAtMs = -Infinity;
+  #arrivals: number;
 
   constructor(options: MergeOptions, state: StreamState) {
     this.#options = options;
     this.state = state;
     this.#key = keyText(state.stream.key);
+    this.#arrivals = state.replicas.arrivals;
   }
 
   get memoryBytes(): number {
@@ -70,9 +72,16 @@ export class StreamMerge {
   /** Applies an election, or with `undefined` a vacancy. */
   follow(elected: Source | undefined, hasBacklog = false): void {
     this.state.elected = elected;
-    if (elected !== undefined) this.state.watch.expect(elected.replica);
+    if (elected !== undefined) this.state.replicas.expect(elected.replica);
     this.#hasBacklog = hasBacklog;
     this.reset();
+  }
+
+  /** Starts anew if a replica has arrived, because its earlier records were left out if it was over the limit. */
+  noteArrivals(): void {
+    const { arrivals } = this.state.replicas;
+    if (arrivals > this.#arrivals) this.reset();
+    this.#arrivals = arrivals;
   }
 
   /** Discards everything that depends on the elected replica, the other replicas or the settings. */
@@ -84,7 +93,7 @@ export class StreamMerge {
 
   /** Processes a record of the elected replica. Returns a promise only if it has to read the log. */
   accept(entry: ReplicaRecord, position: Position): Promise<void> | undefined {
-    const { elected, watch } = this.state;
+    const { elected, replicas } = this.state;
     if (elected === undefined) return undefined;
     const { record, headers } = entry;
     const { filter, sampleReader } = this.#options;
@@ -100,7 +109,7 @@ export class StreamMerge {
       isUnordered: headers.unordered === true,
     };
     const gate = open && new ElectedGate(this.#viewAt(elected, position), open, sent, elected.epoch);
-    const seenMs = watch.reachedMs(elected.replica);
+    const seenMs = replicas.get(elected.replica)?.reachedMs ?? -Infinity;
     const context = { headers, runs, epoch: elected.epoch, gate, ...(seenMs === -Infinity ? {} : { seenMs }) };
     const passing = filter.pass(record, position.transaction, context);
     const after = (): Promise<void> | undefined => this.#accepted(entry, runs, gate, position);
@@ -173,12 +182,12 @@ export class StreamMerge {
 
   /** Checks whether a decision may fall due without any further record. */
   awaitsTime(nowMs: number): boolean {
-    const { elected, watch } = this.state;
+    const { elected, replicas } = this.state;
     if (elected === undefined || !(this.#merges || this.#isWaiting)) return false;
     if (this.#isWaiting || this.#open === undefined) return true;
-    if (nowMs >= watch.heardAtMs + GRACE_MS) return false;
+    if (nowMs >= replicas.heardAtMs + GRACE_MS) return false;
     const view = this.#viewAt(elected, { nowMs });
-    const latestMs = view.situation.clockMs + watch.heardAtMs + GRACE_MS - nowMs;
+    const latestMs = view.situation.clockMs + replicas.heardAtMs + GRACE_MS - nowMs;
     // A needless record would wake every reader of the log.
     return this.#overdue(view, latestMs).length > 0;
   }
@@ -213,7 +222,9 @@ export class StreamMerge {
 
   /** A window of 0 turns the merge off. */
   get #merges(): boolean {
-    return this.state.watch.mayFillHoles && this.#options.state.activeSettings.current.seamWindowMs > 0;
+    const { present } = this.state.replicas;
+    const mayFillHoles = present.length > 1 || present[0]?.isUnordered === true;
+    return mayFillHoles && this.#options.state.activeSettings.current.seamWindowMs > 0;
   }
 
   /** Makes the series table cover the live targets and what is open. Returns a promise only if it has to read the log. */
@@ -290,7 +301,7 @@ export class StreamMerge {
     if (most === undefined) state.fill = undefined;
     else {
       const [standby, series] = most;
-      const targets = state.watch.downOnlyFor(state.elected?.replica ?? '', standby);
+      const targets = state.replicas.downOnlyFor(state.elected?.replica ?? '', standby);
       state.fill = { standby, series, targets, offset: before?.offset ?? offset, sinceMs: before?.sinceMs ?? nowMs };
     }
     if (before === undefined ? state.fill !== undefined : state.fill === undefined) {
@@ -305,7 +316,7 @@ export class StreamMerge {
     const { tenant, cluster } = this.state.stream.name;
     const { enabled: fills, up } = this.#options.fillSettingsOf(tenant, clusterIdOf(tenant, cluster));
     const settings = { windowMs: activeSettings.current.seamWindowMs, fills, fillsUp: fills && up === 'any' };
-    const situation = situationOf(this.state.watch, replica, settings, nowMs);
+    const situation = situationOf(this.state.replicas, replica, settings, nowMs);
     return new OutputView(index.targets(this.#key), index.sources(this.#key), situation);
   }
 }

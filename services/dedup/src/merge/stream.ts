@@ -4,10 +4,10 @@ import type { LogRecord, RecordReader } from '@tandem/log';
 import { clusterIdOf, clusterKey, decodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';
 
 import { isElectable } from '../election/cluster-state.ts';
+import type { Replicas } from '../election/replicas.ts';
 import type { OutputOptions } from '../output/deduped-output.ts';
 import type { Source } from '../output/sources.ts';
 import type { ClusterName, ReplicaRecord } from '../replica-record.ts';
-import type { ReplicaWatch } from './replica-watch.ts';
 
 /** The records under one key that follow one election. An ordinary cluster is exactly one stream. */
 export interface Stream {
@@ -36,7 +36,8 @@ export interface Fill {
 /** The part of a stream's merge that is stored in `clusters`. Everything else is rebuilt from the samples. */
 export interface StreamState {
   readonly stream: Stream;
-  readonly watch: ReplicaWatch;
+  /** An ordinary cluster shares these with its election. */
+  readonly replicas: Replicas;
   /** This is absent while the cluster is vacant, or the shard waits for an election. */
   elected: Source | undefined;
   /** The emitted samples from this time on show the interval of every live series, Unix ms. */
@@ -46,9 +47,16 @@ export interface StreamState {
 
 /** Notes a record in a stream's state. Returns the number of its down reports that exceeded the limit. */
 export function observeRecord(state: StreamState, headers: SamplesHeaders, nowMs: number): number {
+  const { pair, span, unordered: isUnordered = false, downTargets } = headers;
+  if (pair === undefined || span === undefined) return 0;
+  const { stream, replicas, elected } = state;
+  const { replica } = pair;
   // Any of its samples may be the first of a series.
-  state.historyMs = Math.min(state.historyMs, headers.span?.minTimestampMs ?? Infinity);
-  return state.watch.observe(headers, nowMs, state.elected?.replica);
+  state.historyMs = Math.min(state.historyMs, span.minTimestampMs);
+  // A shard has no election of its own that would have heard the record.
+  if (stream.shard !== undefined)
+    replicas.hear({ replica, timestampMs: nowMs, isUnordered, ...span }, elected?.replica);
+  return replicas.report(replica, downTargets);
 }
 
 export interface StreamOptions extends OutputOptions {

@@ -17,11 +17,8 @@ import { tallyKeyOf } from './tally.ts';
 import type { Transaction } from './transaction.ts';
 
 interface FilterOptions extends OutputOptions {
-  /** Receives the evidence for sender verdicts. */
-  readonly watches: {
-    repeated(clusterId: string, replica: string, samples: number): void;
-    checkSpacing(clusterId: string, replica: string, timestampMs: number, table: SeriesTable): void;
-  };
+  /** Receives the evidence for sender verdicts, by cluster id. */
+  readonly watches: ReadonlyMap<string, { filtered(replica: string, repeats: number, table: SeriesTable): void }>;
 }
 
 /** Describes why and how a record reaches the filter. */
@@ -214,16 +211,10 @@ export class RecordFilter {
     tally.dropped(tallyKey, 'fill', held.fill);
     tally.dropped(tallyKey, 'out-of-order', outOfOrder - passed);
     tally.dropped(tallyKey, 'repeat', notNewer - outOfOrder);
-    this.#watch(record, headers, notNewer - passed);
-  }
-
-  /** Reports repeats and sample spacing for the sender verdicts. */
-  #watch({ key, timestampMs }: LogRecord, { tenant, pair }: SamplesHeaders, repeated: number): void {
+    const { tenant, pair } = headers;
     if (pair === undefined) return;
-    const { watches, state } = this.#options;
-    const clusterId = clusterIdOf(tenant, pair.cluster);
-    if (repeated > 0) watches.repeated(clusterId, pair.replica, repeated);
-    watches.checkSpacing(clusterId, pair.replica, timestampMs, state.index.table(keyText(key)));
+    const table = this.#options.state.index.table(keyText(record.key));
+    this.#options.watches.get(clusterIdOf(tenant, pair.cluster))?.filtered(pair.replica, notNewer - passed, table);
   }
 }
 

@@ -15,7 +15,7 @@ import type { ElectedState } from '../election/cluster-state.ts';
 import type { DedupMetrics } from '../metrics.ts';
 import type { Transaction } from '../output/transaction.ts';
 import type { ClusterName } from '../replica-record.ts';
-import { SenderWatches } from '../senders/sender-watches.ts';
+import type { SenderWatch } from '../senders/sender-watch.ts';
 import type { ConfiguredSettings } from '../settings/partition-settings.ts';
 import type { DedupTopics, WorkSettings } from '../settings/settings.ts';
 import type { CommitBeat } from './commit-beat.ts';
@@ -69,7 +69,7 @@ export abstract class ClaimWorker<State extends ClaimState> implements LeaseHold
   protected readonly observer: DedupObserver;
   protected readonly runner: CommitLoop;
   readonly #scope: SettingsScope;
-  readonly #watches: SenderWatches;
+  readonly #watches = new Map<string, SenderWatch>();
   readonly #publisher: SettingsPublisher;
   readonly #lag: LagTracker;
   #hasEnded = false;
@@ -84,7 +84,6 @@ export abstract class ClaimWorker<State extends ClaimState> implements LeaseHold
     this.#position = claim.position;
     this.#lag = new LagTracker(context.reader, claim, context.now);
     this.observer = new DedupObserver(context.metrics, context.logger, context.limit);
-    this.#watches = new SenderWatches();
     this.runner = new CommitLoop({
       ...context,
       claim,

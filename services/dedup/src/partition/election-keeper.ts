@@ -12,14 +12,13 @@ import {
 } from '../clusters/cluster-records.ts';
 import type { DedupObserver } from '../clusters/observer.ts';
 import type { ClaimState } from '../clusters/restore-elections.ts';
-import { isLapsed } from '../election/cluster-state.ts';
 import type { CommandResult, Decision, Election } from '../election/decide.ts';
 import type { JudgedRecord } from '../election/election-table.ts';
 import type { PartitionContext } from '../output/partition-context.ts';
 import { writeReject } from '../output/rejects.ts';
 import type { Transaction } from '../output/transaction.ts';
 import type { ClusterName } from '../replica-record.ts';
-import type { SenderWatches, WatchedHeaders } from '../senders/sender-watches.ts';
+import { SenderWatch } from '../senders/sender-watch.ts';
 import { commandOutput, readCommand } from './operator-commands.ts';
 import { SettingsKeeper } from './settings-sync.ts';
 
@@ -30,7 +29,8 @@ export interface ClaimContext<State extends ClaimState = ClaimState> extends Par
   readonly instance: string;
   readonly observer: DedupObserver;
   readonly slots: Pick<ClusterSlots, 'reserve'>;
-  readonly watches: SenderWatches;
+  /** By cluster id. They are informational and do not survive a takeover. */
+  readonly watches: Map<string, SenderWatch>;
 }
 
 /** The cluster that changes, the offset of the record that causes it, and the transaction that stores it. */
@@ -73,12 +73,12 @@ export class ElectionKeeper {
   /** Moves log time to a record's, which may make silent clusters vacant or forget them. */
   advance({ offset, timestampMs }: LogRecord, transaction: Transaction): void {
     const { elections, names } = this.#context.state;
-    for (const silent of elections.advance(timestampMs)) {
-      const name = names.get(silent.clusterId);
+    for (const { clusterId, epoch, replica } of elections.advance(timestampMs)) {
+      const name = names.get(clusterId);
       if (name === undefined) continue;
-      const change = { clusterId: silent.clusterId, name, offset, transaction };
-      if (silent.kind === 'vacated') this.#vacate(change, silent.state.epoch, silent.replica);
-      else this.#forget(change, silent.epoch);
+      const change = { clusterId, name, offset, transaction };
+      if (replica === undefined) this.#forget(change, epoch);
+      else this.#vacate(change, epoch, replica);
     }
   }
 
@@ -98,12 +98,15 @@ export class ElectionKeeper {
   }
 
   /** Accepts or drops a replica's record, and watches its sender. Pass a decision that has an effect to `apply`. */
-  judge(judged: JudgedRecord, record: LogRecord, headers: WatchedHeaders): Decision {
+  judge(judged: JudgedRecord, { timestampMs }: LogRecord, { receivedAtMs }: { receivedAtMs: number }): Decision {
     const { state, watches } = this.#context;
     const decision = state.elections.judge(judged);
-    // Clusters without a slot are not tracked, because their number is unbounded.
-    if (decision.state?.kind === 'elected' && !isLapsed(decision.state, judged.replica)) {
-      watches.observe(judged.clusterId, record, headers);
+    // Replicas and clusters without a slot are not tracked, because their number is unbounded.
+    const life = decision.state?.replicas.inSlot(judged.replica);
+    if (life?.isLapsed === false) {
+      const watch = watches.get(judged.clusterId) ?? new SenderWatch();
+      watches.set(judged.clusterId, watch);
+      watch.observe({ ...judged, timestampMs, receivedAtMs, isRetry: life.isRetry });
     }
     return decision;
   }
@@ -133,7 +136,7 @@ export class ElectionKeeper {
     const state = elections.get(clusterId);
     if (name === undefined || state === undefined) return;
     const failoverTimeoutMs = elections.failoverTimeoutMs({ tenant: name.tenant, clusterId, state });
-    const verdicts = watches.reports(clusterId);
+    const verdicts = watches.get(clusterId)?.reports() ?? [];
     const written = { ...name, state, failoverTimeoutMs, verdicts, ...this.#follower.stateOf(clusterId) };
     transaction.writeCluster(clusterOutput(topics.clusters, written, { partition, offset }));
   }
@@ -144,7 +147,7 @@ export class ElectionKeeper {
     this.#follower.vacated(change, epoch);
     this.store(clusterId, offset, transaction);
     transaction.withdraw(clusterId);
-    watches.forget(clusterId);
+    watches.delete(clusterId);
     transaction.afterCommit(() => observer.vacated(name, replica));
   }
 

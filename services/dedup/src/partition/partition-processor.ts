@@ -13,7 +13,7 @@ import { RecordFilter } from '../output/record-filter.ts';
 import { writeReject } from '../output/rejects.ts';
 import { tallyKeyOf } from '../output/tally.ts';
 import type { Transaction } from '../output/transaction.ts';
-import { type ClusterName, hasSlot, judgedRecord, type ReplicaRecord } from '../replica-record.ts';
+import { type ClusterName, judgedRecord, type ReplicaRecord } from '../replica-record.ts';
 import { StandbyTargets } from '../senders/standby-targets.ts';
 import { UnpairedWatch } from '../senders/unpaired-watch.ts';
 import { ElectionKeeper } from './election-keeper.ts';
@@ -133,7 +133,7 @@ export class PartitionProcessor {
     const name = { tenant: headers.tenant, cluster: headers.pair?.cluster ?? '' };
     const { clusterId } = judged;
     const decision = this.#keeper.judge(judged, record, headers);
-    const merge = hasSlot(decision.state, judged.replica) ? this.#mergeOf(clusterId, name) : undefined;
+    const merge = decision.state?.replicas.inSlot(judged.replica) && this.#mergeOf(clusterId, name);
     // The stored state has to include how far this record's replica has come.
     if (merge !== undefined) this.merges.observe(merge, headers, transaction);
     if (decision.effect !== undefined) {
@@ -148,7 +148,11 @@ export class PartitionProcessor {
   }
 
   #mergeOf(clusterId: string, name: ClusterName): StreamMerge {
-    return this.merges.open(clusterId, () => clusterStream(name));
+    return this.merges.open(
+      clusterId,
+      () => clusterStream(name),
+      this.#options.state.elections.get(clusterId)?.replicas,
+    );
   }
 
   #drop(name: ClusterName, reason: DropReason, { record, headers }: ReplicaRecord, transaction: Transaction): void {

@@ -11,7 +11,7 @@ import { clusterStream, observeRecord, type StreamState } from '../merge/stream.
 import { DedupedHistory } from '../output/deduped-history.ts';
 import { EmittedSamples } from '../output/emitted-samples.ts';
 import { readOpenLedger } from '../output/ledger-records.ts';
-import { hasSlot, judgedRecord, keyText } from '../replica-record.ts';
+import { judgedRecord, keyText } from '../replica-record.ts';
 import type { ExternalStreams } from './external-streams.ts';
 import type { PartitionState } from './partition-state.ts';
 
@@ -42,8 +42,8 @@ export async function takeOver(options: TakeOverOptions, external: ExternalStrea
     if (!isOpen(streamId)) return;
     if (externalId === undefined) elections.recall(judged);
     const stream = streams.get(streamId);
-    if (stream !== undefined && (externalId !== undefined || hasSlot(elections.get(streamId), judged.replica)))
-      observeRecord(stream, headers, clockMs);
+    const isCounted = externalId !== undefined || stream?.replicas.inSlot(judged.replica) !== undefined;
+    if (stream !== undefined && isCounted) observeRecord(stream, headers, clockMs);
   };
   await new HeaderReplay({ reader, claim, clock, state: claimState, recall }, allCheckpoints).run();
 

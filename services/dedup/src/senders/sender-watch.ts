@@ -1,10 +1,10 @@
-import { digestOf } from '../election/replica-health.ts';
+import type { SeriesTable } from '@tandem/prometheus/series';
 
 export type SenderVerdict =
   | 'ok'
   /** No other replica of the cluster was seen recently, so none could take over. */
   | 'alone'
-  /** Two senders use the same replica name (see {@link SharedTally}). */
+  /** Two senders use the same replica name (see {@link isShared}). */
   | 'shared'
   /** It is a standby and scrapes targets that the elected replica does not have, so their samples go nowhere. */
   | 'other-targets'
@@ -25,12 +25,10 @@ interface WatchedRecord {
   readonly timestampMs: number;
   /** When ingest received it. */
   readonly receivedAtMs: number;
-  /** Its oldest and its newest sample; absent where it has none. */
-  readonly minTimestampMs?: number;
+  /** Its newest sample; absent where it has none. */
   readonly maxTimestampMs?: number;
-  readonly samples: number;
-  /** The body size, which helps to identify retries. */
-  readonly sizeBytes?: number;
+  readonly samples?: number;
+  readonly isRetry: boolean;
 }
 
 /** A verdict is based on one to two windows of this much log time. */
@@ -40,27 +38,30 @@ const CLOCK_TOLERANCE_MS = 5_000;
 /** Beyond this many replicas per cluster, the least recently seen is evicted. */
 const MAX_WATCHED = 16;
 
+/** Sample spacing is checked this often, on this many series. */
+const CHECK_INTERVAL_MS = 60_000;
+const SAMPLED_SERIES = 64;
+
 /** A replica's statistics for one window. */
 interface Tally {
   /** The least delay from a record's newest sample to its receipt, which is the latency minus the clock's lead. */
   floorMs: number;
-  readonly shared: SharedTally;
-  active: boolean;
+  /** The number of samples received, excluding retries, and of repeats among them. */
+  samples: number;
+  repeats: number;
+  /** The number of spacing checks that had enough series, and of positive ones among them. */
+  checks: number;
+  unevenChecks: number;
+  checkedAtMs: number;
   hasOtherTargets: boolean;
 }
 
 interface Sender {
-  current: Tally;
+  /** This is absent until it sends in the current window. */
+  current: Tally | undefined;
   before: Tally | undefined;
-  /** A ring of the latest records' digests, which identifies retries. */
-  readonly digests: Int32Array;
-  turn: number;
-  heardAtMs: number;
-  isRetry: boolean;
+  last: WatchedRecord;
 }
-
-/** A sender retries before it continues, so a few digests are enough. */
-const MAX_DIGESTS = 64;
 
 /** Checks one cluster's senders for misconfiguration in windows of log time. Verdicts never affect the output. */
 export class SenderWatch {
@@ -70,56 +71,42 @@ export class SenderWatch {
 
   /** Observes a record of any replica. */
   observe(record: WatchedRecord): void {
-    const { replica, timestampMs, receivedAtMs, maxTimestampMs, samples } = record;
+    const { replica, timestampMs, receivedAtMs, maxTimestampMs = -Infinity, samples = 0, isRetry } = record;
     this.#turn(timestampMs);
-    const sender = this.#getOrCreateSender(replica);
-    sender.heardAtMs = timestampMs;
-    const { current } = sender;
-    current.active = true;
-    recordDigest(sender, digestOf(record));
-    if (!sender.isRetry) current.shared.samples += samples;
-    if (maxTimestampMs !== undefined) current.floorMs = Math.min(current.floorMs, receivedAtMs - maxTimestampMs);
+    const sender = this.#senders.get(replica) ?? this.#add(record);
+    const current = (sender.current ??= { ...NOTHING });
+    sender.last = record;
+    if (!isRetry) current.samples += samples;
+    current.floorMs = Math.min(current.floorMs, receivedAtMs - maxTimestampMs);
   }
 
-  /** Counts the repeated samples of the last observed record, unless it was a retry. */
-  repeated(replica: string, samples: number): void {
-    const sender = this.#senders.get(replica);
-    if (sender !== undefined && !sender.isRetry) sender.current.shared.repeats += samples;
-  }
-
-  /** Checks whether a replica's sample spacing is due for a check at this log time, Unix ms. */
-  isCheckDue(replica: string, timestampMs: number): boolean {
-    return this.#senders.get(replica)?.current.shared.isCheckDue(timestampMs) === true;
-  }
-
-  /**
-   * Records the sample spacing of some of a replica's series.
-   *
-   * @param distancesMs the last three distances of each series, newest first
-   */
-  recordSpacing(
-    replica: string,
-    timestampMs: number,
-    distancesMs: readonly (readonly [number, number, number])[],
-  ): void {
-    this.#senders.get(replica)?.current.shared.checkSpacing(timestampMs, distancesMs);
+  /** Counts the repeats in a replica's last record, and checks the spacing of the emitted samples if that is due. */
+  filtered(replica: string, repeats: number, table: Pick<SeriesTable, 'distances'>): void {
+    const { current, last } = this.#senders.get(replica) ?? {};
+    if (current === undefined || last === undefined) return;
+    if (!last.isRetry) current.repeats += repeats;
+    if (last.timestampMs - current.checkedAtMs < CHECK_INTERVAL_MS) return;
+    current.checkedAtMs = last.timestampMs;
+    const series = table.distances(SAMPLED_SERIES);
+    if (series.length < ENOUGH_SERIES) return;
+    current.checks++;
+    if (series.filter(isUneven).length >= UNEVEN_SHARE * series.length) current.unevenChecks++;
   }
 
   /** Notes that a standby has targets that the elected replica lacks. */
   foundOtherTargets(replica: string): void {
-    const sender = this.#senders.get(replica);
-    if (sender !== undefined) sender.current.hasOtherTargets = true;
+    const current = this.#senders.get(replica)?.current;
+    if (current !== undefined) current.hasOtherTargets = true;
   }
 
   /** Returns a verdict for each replica once the first window has ended. */
   reports(): readonly SenderReport[] {
     if (this.#windows === 0) return [];
-    const seen = [...this.#senders].map(([replica, { before, current }]) => ({ replica, ...merge(before, current) }));
-    const active = seen.filter((tally) => tally.active);
-    const slowestMs = Math.max(0, ...active.map(({ floorMs }) => floorMs).filter(Number.isFinite));
-    return active.map((tally) => {
-      const aheadMs = Number.isFinite(tally.floorMs) ? aheadBy(tally.floorMs, slowestMs) : 0;
-      return { replica: tally.replica, aheadMs, verdict: decideVerdict(tally, aheadMs, active.length) };
+    const seen = [...this.#senders].map(([replica, { before, current }]) => ({ replica, ...sum(before, current) }));
+    const slowestMs = Math.max(0, ...seen.map(({ floorMs }) => floorMs).filter(Number.isFinite));
+    return seen.map((tally) => {
+      const aheadMs = aheadBy(tally.floorMs, slowestMs);
+      return { replica: tally.replica, verdict: decideVerdict(tally, aheadMs, seen.length), aheadMs };
     });
   }
 
@@ -131,42 +118,39 @@ export class SenderWatch {
     this.#windowFromMs = timestampMs;
     this.#windows = stale ? 0 : this.#windows + 1;
     for (const [replica, sender] of this.#senders) {
-      if (stale || !sender.current.active) this.#senders.delete(replica);
+      if (stale || sender.current === undefined) this.#senders.delete(replica);
       sender.before = sender.current;
-      sender.current = emptyTally();
+      sender.current = undefined;
     }
   }
 
-  #getOrCreateSender(replica: string): Sender {
-    let sender = this.#senders.get(replica);
-    if (sender === undefined) {
-      const newestFirst = [...this.#senders].toSorted(([, a], [, b]) => b.heardAtMs - a.heardAtMs);
-      for (const [silent] of newestFirst.slice(MAX_WATCHED - 1)) this.#senders.delete(silent);
-      const digests = new Int32Array(MAX_DIGESTS);
-      sender = { current: emptyTally(), before: undefined, digests, turn: 0, heardAtMs: 0, isRetry: false };
-      this.#senders.set(replica, sender);
-    }
+  #add(last: WatchedRecord): Sender {
+    const newestFirst = [...this.#senders].toSorted(([, a], [, b]) => b.last.timestampMs - a.last.timestampMs);
+    for (const [silent] of newestFirst.slice(MAX_WATCHED - 1)) this.#senders.delete(silent);
+    const sender = { current: undefined, before: undefined, last };
+    this.#senders.set(last.replica, sender);
     return sender;
   }
 }
 
-function recordDigest(sender: Sender, digest: number): void {
-  sender.isRetry = sender.digests.includes(digest);
-  if (sender.isRetry) return;
-  sender.digests[sender.turn] = digest;
-  sender.turn = (sender.turn + 1) % MAX_DIGESTS;
-}
+const NOTHING: Readonly<Tally> = {
+  floorMs: Infinity,
+  samples: 0,
+  repeats: 0,
+  checks: 0,
+  unevenChecks: 0,
+  checkedAtMs: -Infinity,
+  hasOtherTargets: false,
+};
 
-function emptyTally(): Tally {
-  return { floorMs: Infinity, shared: new SharedTally(), active: false, hasOtherTargets: false };
-}
-
-function merge(before: Tally | undefined, current: Tally): Tally {
-  if (before === undefined) return current;
+function sum(before = NOTHING, current = NOTHING): Tally {
   return {
     floorMs: Math.min(before.floorMs, current.floorMs),
-    shared: before.shared.plus(current.shared),
-    active: before.active || current.active,
+    samples: before.samples + current.samples,
+    repeats: before.repeats + current.repeats,
+    checks: before.checks + current.checks,
+    unevenChecks: before.unevenChecks + current.unevenChecks,
+    checkedAtMs: current.checkedAtMs,
     hasOtherTargets: before.hasOtherTargets || current.hasOtherTargets,
   };
 }
@@ -180,9 +164,9 @@ function aheadBy(floorMs: number, slowestMs: number): number {
   return floorMs < 0 && aheadMs > CLOCK_TOLERANCE_MS ? aheadMs : 0;
 }
 
-function decideVerdict({ shared, hasOtherTargets }: Tally, aheadMs: number, replicas: number): SenderVerdict {
-  if (isShared(shared)) return 'shared';
-  if (hasOtherTargets) return 'other-targets';
+function decideVerdict(tally: Tally, aheadMs: number, replicas: number): SenderVerdict {
+  if (isShared(tally)) return 'shared';
+  if (tally.hasOtherTargets) return 'other-targets';
   if (aheadMs > 0) return 'clock-ahead';
   return replicas === 1 ? 'alone' : 'ok';
 }
@@ -190,8 +174,6 @@ function decideVerdict({ shared, hasOtherTargets }: Tally, aheadMs: number, repl
 /** The share of repeats is meaningful from this many samples on. */
 const ENOUGH_SAMPLES = 100;
 const REPEATED_SHARE = 0.1;
-/** Sample spacing is checked this often. */
-const CHECK_INTERVAL_MS = 60_000;
 /** A check needs at least this many series. */
 const ENOUGH_SERIES = 4;
 /** A check is positive if this share of the series is unevenly spaced. */
@@ -211,47 +193,13 @@ const MIN_FRACTION = 0.05;
 export type Distances = readonly [number, number, number];
 
 /**
- * Collects evidence that two senders share a replica name. If they scrape at the same moments or one lags, many
+ * Looks for evidence that two senders share a replica name. If they scrape at the same moments or one lags, many
  * samples are repeats without being retries. If they scrape at different offsets, as Prometheus does, short and long
  * distances alternate. A single sender with parallel queues shows neither, because each series stays in one queue.
  */
-class SharedTally {
-  /** The number of samples received, excluding retries, and of repeats among them. */
-  samples = 0;
-  repeats = 0;
-  #checks = 0;
-  #unevenChecks = 0;
-  #checkedAtMs = -Infinity;
-
-  /** The number of checks that had enough series, and of positive checks among them. */
-  get looks(): { readonly all: number; readonly uneven: number } {
-    return { all: this.#checks, uneven: this.#unevenChecks };
-  }
-
-  isCheckDue(timestampMs: number): boolean {
-    return timestampMs - this.#checkedAtMs >= CHECK_INTERVAL_MS;
-  }
-
-  checkSpacing(timestampMs: number, series: readonly Distances[]): void {
-    this.#checkedAtMs = timestampMs;
-    if (series.length < ENOUGH_SERIES) return;
-    this.#checks++;
-    if (series.filter(isUneven).length >= UNEVEN_SHARE * series.length) this.#unevenChecks++;
-  }
-
-  plus(later: SharedTally): SharedTally {
-    const sum = new SharedTally();
-    sum.samples = this.samples + later.samples;
-    sum.repeats = this.repeats + later.repeats;
-    sum.#checks = this.#checks + later.#checks;
-    sum.#unevenChecks = this.#unevenChecks + later.#unevenChecks;
-    return sum;
-  }
-}
-
-function isShared({ samples, repeats, looks }: SharedTally): boolean {
+function isShared({ samples, repeats, checks, unevenChecks }: Tally): boolean {
   if (samples >= ENOUGH_SAMPLES && repeats / samples >= REPEATED_SHARE) return true;
-  return looks.all >= MIN_CHECKS && looks.uneven >= UNEVEN_CHECKS * looks.all;
+  return checks >= MIN_CHECKS && unevenChecks >= UNEVEN_CHECKS * checks;
 }
 
 /** Checks whether two distances alternate in a way that missed scrapes cannot explain. */

@@ -4,7 +4,7 @@ import { inflate, observe, type SeriesTracker } from '@tandem/remote-write';
 import type { OutputOptions } from '../output/deduped-output.ts';
 import type { SeriesIndex } from '../output/series-index.ts';
 import { keyText, type ReplicaRecord } from '../replica-record.ts';
-import type { SenderWatches } from './sender-watches.ts';
+import type { SenderWatch } from './sender-watch.ts';
 
 /** An `up` series of a standby that the elected replica has not sent recently. */
 interface Suspect {
@@ -35,11 +35,11 @@ const MANY = 0.1;
 
 /** Spot-checks standbys' targets to find unrelated servers that share a cluster label. It never affects the output. */
 export class StandbyTargets {
-  readonly #options: OutputOptions & { readonly watches: SenderWatches };
+  readonly #options: OutputOptions & { readonly watches: ReadonlyMap<string, SenderWatch> };
   /** The entries are ordered by the start of their period. */
   readonly #standbys = new Map<string, Standby>();
 
-  constructor(options: OutputOptions & { readonly watches: SenderWatches }) {
+  constructor(options: OutputOptions & { readonly watches: ReadonlyMap<string, SenderWatch> }) {
     this.#options = options;
   }
 
@@ -52,7 +52,7 @@ export class StandbyTargets {
     standby.samplesLeft -= headers.samples;
     this.#findSuspects(standby, { record, headers }, elected);
     if (this.#confirm(standby, key, elected))
-      this.#options.watches.foundOtherTargets(clusterIdOf(tenant, pair.cluster), pair.replica);
+      this.#options.watches.get(clusterIdOf(tenant, pair.cluster))?.foundOtherTargets(pair.replica);
   }
 
   #findSuspects(standby: Standby, { record, headers }: ReplicaRecord, elected: string): void {

@@ -1,7 +1,7 @@
 import { type ConfigOf, derived, duration, durationOr } from '@tandem/runtime/config';
 import { z } from 'zod';
 
-import { EVALUATION_INTERVAL_MS } from '../election/replica-health.ts';
+import { EVALUATION_INTERVAL_MS } from '../election/observe-record.ts';
 import { DEFAULT_ELECTION_SETTINGS, type ElectionOverride, type ElectionSettings } from '../election/settings.ts';
 import { labelOverrideKeys, presetOf, refuseConflicts } from './label-keys.ts';
 import { fillOverrideKeys, outOfOrderOverrideKeys } from './output-keys.ts';

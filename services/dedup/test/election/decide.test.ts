@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { type ElectedState, isElectable } from '../../src/election/cluster-state.ts';
+import { type ElectedState, isElectable, vacate } from '../../src/election/cluster-state.ts';
 import { applyOperatorCommand, decide, type RecordInput } from '../../src/election/decide.ts';
 import { ElectionTable } from '../../src/election/election-table.ts';
 import { DEFAULT_ELECTION_SETTINGS } from '../../src/election/settings.ts';
@@ -9,7 +9,7 @@ const SETTINGS = DEFAULT_ELECTION_SETTINGS;
 
 function withoutSamples(replica: string, seconds: number): RecordInput {
   const of = { clusterId: 'user/c', tenantClusters: () => 0, forgottenEpoch: 0 };
-  return { kind: 'record', ...of, replica, timestampMs: seconds * 1000 };
+  return { ...of, replica, timestampMs: seconds * 1000 };
 }
 
 function record(replica: string, seconds: number, more: Partial<RecordInput> = {}): RecordInput {
@@ -44,9 +44,9 @@ describe('decide', () => {
   });
 
   test('fails over exactly at the failover timeout', () => {
-    const { state } = decide(elected('a', 100), record('b', 115), SETTINGS);
-    expect(decide(state, record('b', 129.999), SETTINGS)).toMatchObject({ verdict: 'drop', reason: 'standby' });
-    expect(decide(state, record('b', 130), SETTINGS)).toMatchObject({
+    const silent = () => decide(elected('a', 100), record('b', 115), SETTINGS).state;
+    expect(decide(silent(), record('b', 129.999), SETTINGS)).toMatchObject({ verdict: 'drop', reason: 'standby' });
+    expect(decide(silent(), record('b', 130), SETTINGS)).toMatchObject({
       verdict: 'accept',
       reason: 'failover',
       state: { epoch: 2, replica: 'b', fromTimestampMs: 125_000 },
@@ -77,12 +77,10 @@ describe('decide', () => {
 
   test('tracks the standby’s latest record', () => {
     const { state } = decide(elected('a', 100), record('b', 101), SETTINGS);
-    expect(state).toMatchObject({
-      replicas: [
-        { replica: 'a', lastRecordMs: 100_000, highTimestampMs: 100_000 },
-        { replica: 'b', lastRecordMs: 101_000, highTimestampMs: 101_000 },
-      ],
-    });
+    expect(state?.replicas.slotted).toMatchObject([
+      { replica: 'a', lastRecordMs: 100_000, highMs: 100_000 },
+      { replica: 'b', lastRecordMs: 101_000, highMs: 101_000 },
+    ]);
   });
 
   test('ignores a replica over the limit until another is silent for the failover timeout', () => {
@@ -90,11 +88,12 @@ describe('decide', () => {
     for (let i = 1; i < 16; i++) state = decide(state, record(`r${i}`, 100 + i), SETTINGS).state;
     const refused = decide(state, record('further', 118), SETTINGS);
     expect(refused).toEqual({ verdict: 'drop', reason: 'too-many-replicas', state });
+    expect(state?.replicas.get('further')).toBeUndefined();
     state = decide(state, record('elected', 125), SETTINGS).state;
     expect(decide(state, record('further', 130.999), SETTINGS).reason).toBe('too-many-replicas');
     const taken = decide(state, record('further', 131), SETTINGS);
     expect(taken).toMatchObject({ verdict: 'drop', reason: 'standby' });
-    const names = taken.state?.kind === 'elected' ? taken.state.replicas.map(({ replica }) => replica) : [];
+    const names = taken.state?.kind === 'elected' ? taken.state.replicas.slotted.map(({ replica }) => replica) : [];
     expect(names).toHaveLength(16);
     expect(names).not.toContain('r1');
   });
@@ -111,7 +110,7 @@ describe('decide', () => {
       }
     }
     expect(reasons).toEqual(new Set(['first-seen', 'elected', 'standby']));
-    expect(state?.kind === 'elected' ? state.replicas.length : 0).toBeLessThanOrEqual(16);
+    expect(state?.kind === 'elected' ? state.replicas.slotted.length : 0).toBeLessThanOrEqual(16);
   });
 
   test('a replica elected by an operator gets a slot even in a full cluster', () => {
@@ -119,25 +118,13 @@ describe('decide', () => {
     for (let i = 1; i < 16; i++) state = decide(state, record(`r${i}`, 100 + i), SETTINGS).state;
     state = applyOperatorCommand(state, { kind: 'failover', replica: 'named' }, 120_000).state;
     const { verdict, state: after } = decide(state, record('named', 121), SETTINGS);
-    const names = after?.kind === 'elected' ? after.replicas.map(({ replica }) => replica) : [];
+    const names = after?.kind === 'elected' ? after.replicas.slotted.map(({ replica }) => replica) : [];
     expect([verdict, names.length, names.includes('named'), names.includes('elected')]).toEqual([
       'accept',
       16,
       true,
       false,
     ]);
-  });
-
-  test('a sweep ignores unknown clusters and keeps vacant clusters until forget_after', () => {
-    const vacant = { kind: 'vacant', epoch: 3, fromTimestampMs: 5, heardAtMs: 1000 } as const;
-    const sweptAt = (timestampMs: number, settings = SETTINGS) =>
-      decide(vacant, { kind: 'sweep', timestampMs }, settings);
-    expect(decide(undefined, { kind: 'sweep', timestampMs: 9e12 }, SETTINGS).state).toBeUndefined();
-    const known = { verdict: 'none', reason: 'heard', state: vacant };
-    expect(sweptAt(86_400_999)).toEqual(known);
-    const forgotten = { verdict: 'none', reason: 'forgotten', state: undefined, effect: { kind: 'forget' } };
-    expect(sweptAt(86_401_000)).toEqual(forgotten);
-    expect(sweptAt(9e12, { ...SETTINGS, forgetAfterMs: 0 })).toEqual(known);
   });
 });
 
@@ -166,6 +153,18 @@ describe('ElectionTable', () => {
     expect(table.judge(judged('b', 138.999))).toMatchObject({ verdict: 'drop' });
     table.advance(139_000);
     expect(table.judge(judged('b', 139))).toMatchObject({ reason: 'failover' });
+  });
+
+  test.each([
+    [86_459_999, SETTINGS, 'vacant'],
+    [86_460_000, SETTINGS, undefined],
+    [9e12, { ...SETTINGS, forgetAfterMs: 0 }, 'vacant'],
+  ])('a sweep at %i ms keeps a vacant cluster until forget_after', (timestampMs, settings, kind) => {
+    const table = new ElectionTable(settings);
+    table.restore({ tenant: 'user', clusterId: 'user/c', state: vacate(elected('a', 60)) });
+    table.advance(120_000);
+    table.advance(timestampMs);
+    expect(table.get('user/c')?.kind).toBe(kind);
   });
 
   test('clusters in other partitions count', () => {

@@ -42,7 +42,7 @@ function restored(table: ElectionTable): ElectionTable {
   return other;
 }
 
-const isForgotten = ({ silent }: StepResult): boolean => silent.some(({ kind }) => kind === 'forgotten');
+const isForgotten = ({ silent }: StepResult): boolean => silent.some(({ replica }) => replica === undefined);
 
 describe('forgetting', () => {
   test('no epoch of a cluster is used twice, however often it is forgotten', () => {

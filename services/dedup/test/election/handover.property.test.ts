@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { ElectionTable, type JudgedRecord } from '../../src/election/election-table.ts';
 import { DEFAULT_ELECTION_SETTINGS } from '../../src/election/settings.ts';
 import { elections, recordsOf, type Sender } from './senders.ts';
+import { restored } from './stored.ts';
 
 const LEARNED = { ...DEFAULT_ELECTION_SETTINGS, learned: { leastMs: 10_000, mostMs: 300_000 } };
 
@@ -106,7 +107,7 @@ describe('handovers', () => {
         const stored = new ElectionTable(LEARNED);
         const { recalled, rest } = cutAt(records, at, sinceMs);
         elections(whole, records.slice(0, recalled));
-        for (const entry of whole.entries()) stored.restore(JSON.parse(JSON.stringify(entry)) as typeof entry);
+        for (const entry of whole.entries()) stored.restore({ ...entry, state: restored(entry.state) });
         const kept = epochOf(whole);
         elections(whole, records.slice(recalled, rest));
         // An election in between would have stored a new state.

@@ -169,6 +169,6 @@ describe('an elected replica that lost scrapes', () => {
     }
     const state = table.get('user/c');
     expect(state).toMatchObject({ kind: 'elected', replica: 'b', epoch: 2 });
-    expect(state?.kind === 'elected' ? state.replicas.map(({ replica }) => replica) : []).toEqual(['a', 'b']);
+    expect(state?.replicas.slotted.map(({ replica }) => replica)).toEqual(['a', 'b']);
   });
 });

@@ -1,12 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { clusterOutput, readCluster } from '../../src/clusters/cluster-records.ts';
-import { type ClusterState, type ElectedState, isLapsed } from '../../src/election/cluster-state.ts';
+import type { ClusterState, ElectedState } from '../../src/election/cluster-state.ts';
 import { ElectionTable, type JudgedRecord } from '../../src/election/election-table.ts';
 import { scoresOf } from '../../src/election/score.ts';
 import { DEFAULT_ELECTION_SETTINGS } from '../../src/election/settings.ts';
 import { Random } from '../simulation/world/random.ts';
 import { elections, type ElectionSummary, outage, recordsOf, type Sender, START_MS } from './senders.ts';
+import { restored } from './stored.ts';
 
 const NO_TARGETS = (): readonly [number, number] => [0, 0];
 const ONE_TARGET: Partial<Sender> = { up: () => [1, 0] };
@@ -30,6 +30,10 @@ function stateAfter(records: readonly JudgedRecord[]): ElectedState {
   const state = table.get('user/c');
   if (state?.kind !== 'elected') throw new Error('nobody is elected');
   return state;
+}
+
+function isLapsed({ replicas }: ElectedState, replica: string): boolean {
+  return replicas.get(replica)?.isLapsed === true;
 }
 
 /** Returns a pair whose elected replica sends for the last time at this second. */
@@ -107,8 +111,8 @@ describe('a dead replica with stray series under its name', () => {
   test('scores 0 and was last heard at its last real request, for hours', () => {
     for (const seconds of [640, 4 * 3600]) {
       const { replicas, heardAtMs } = stateAfter(recordsOf([...dying(600), strays('a', 5, { from: 3 })], seconds));
-      expect(scoresOf(replicas, heardAtMs).get('a')).toMatchObject({ score: 0, completeness: 0, lagMs: null });
-      expect(replicas.find(({ replica }) => replica === 'a')?.lastRecordMs).toBe(START_MS + 600_000);
+      expect(scoresOf(replicas.slotted, heardAtMs)('a')).toMatchObject({ score: 0, completeness: 0, lagMs: null });
+      expect(replicas.get('a')?.lastRecordMs).toBe(START_MS + 600_000);
     }
   });
 
@@ -136,25 +140,9 @@ describe('a dead replica with stray series under its name', () => {
 
   test.each([undefined, 'not JSON', '{}', '[[1],null]'])('a stored cluster whose pulses are %s is alive', (pulses) => {
     const state = restored(stateAfter(recordsOf(dying(600), 300)), { pulses });
-    expect(state).toMatchObject({
-      replicas: [{ pulse: { signMs: START_MS + 285_000 } }, { pulse: { isLapsed: false } }],
-    });
+    expect(state.replicas.slotted).toMatchObject([{ signMs: START_MS + 285_000 }, { isLapsed: false }]);
   });
 });
-
-function restored(state: ClusterState, replaced: Record<string, string | undefined> = {}): ClusterState {
-  const rest = { seams: [], fills: [], watch: null, failoverTimeoutMs: null, verdicts: [] };
-  const written = clusterOutput(
-    'clusters',
-    { tenant: 'user', cluster: 'c', state, ...rest },
-    { partition: 0, offset: 0 },
-  );
-  const entries = Object.entries({ ...written.headers, ...replaced });
-  const headers = Object.fromEntries(entries.filter((entry): entry is [string, string] => entry[1] !== undefined));
-  const stored = readCluster({ value: written.value, headers });
-  if (typeof stored === 'string') throw new Error(stored);
-  return stored.state;
-}
 
 /** Returns up to twelve evenly spread moments of an interval, in seconds. */
 function phases(every: number): readonly number[] {
@@ -224,7 +212,7 @@ describe('a healthy pair', () => {
   test.each([130, 250])('is complete although a first request has only timestamps that are %i s old', (age) => {
     const first: Sender = { replica: 'a', every: 15, until: 1, lag: () => age };
     const { replicas, heardAtMs } = stateAfter(recordsOf([first, job('a', 15, 3, 100), job('b', 15, 6, 100)], 600));
-    expect([...scoresOf(replicas, heardAtMs).values()].map(({ completeness }) => completeness)).toEqual([
+    expect(['a', 'b'].map((replica) => scoresOf(replicas.slotted, heardAtMs)(replica).completeness)).toEqual([
       expect.closeTo(1, 1),
       expect.closeTo(1, 1),
     ]);

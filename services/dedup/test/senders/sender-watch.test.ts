@@ -10,6 +10,8 @@ interface SenderProfile {
   readonly repeats?: number;
 }
 
+const spaced = (series: Distances[]) => ({ distances: () => series });
+
 /** Feeds the watch a record from each sender every 15 s. */
 function watched(
   seconds: { readonly from: number; readonly to: number },
@@ -20,8 +22,8 @@ function watched(
     for (const { replica, delayMs = 500, repeats = 0 } of profiles) {
       const timestampMs = at * 1000;
       const maxTimestampMs = timestampMs - delayMs;
-      watch.observe({ replica, timestampMs, receivedAtMs: timestampMs, maxTimestampMs, samples: 100, sizeBytes: at });
-      watch.repeated(replica, repeats);
+      watch.observe({ replica, timestampMs, receivedAtMs: timestampMs, maxTimestampMs, samples: 100, isRetry: false });
+      watch.filtered(replica, repeats, spaced([]));
     }
   }
   return watch;
@@ -61,10 +63,10 @@ describe('SenderWatch', () => {
   test('does not mistake retries for a shared name', () => {
     const watch = new SenderWatch();
     for (let at = 0; at < 400; at += 15) {
-      const record = { replica: 'a', receivedAtMs: at * 1000, maxTimestampMs: at * 1000, samples: 100, sizeBytes: at };
-      watch.observe({ ...record, timestampMs: at * 1000 });
-      watch.observe({ ...record, timestampMs: at * 1000 + 5000 });
-      watch.repeated('a', 100);
+      const record = { replica: 'a', receivedAtMs: at * 1000, maxTimestampMs: at * 1000, samples: 100 };
+      watch.observe({ ...record, timestampMs: at * 1000, isRetry: false });
+      watch.observe({ ...record, timestampMs: at * 1000 + 5000, isRetry: true });
+      watch.filtered('a', 100, spaced([]));
     }
     expect(verdicts(watch)).toEqual({ a: 'alone' });
   });
@@ -88,14 +90,9 @@ describe('SenderWatch', () => {
         receivedAtMs: timestampMs,
         maxTimestampMs: timestampMs,
         samples: 10,
-        sizeBytes: at,
+        isRetry: false,
       });
-      if (watch.isCheckDue('a', timestampMs))
-        watch.recordSpacing(
-          'a',
-          timestampMs,
-          Array.from({ length: 10 }, () => distances),
-        );
+      watch.filtered('a', 0, spaced(Array.from({ length: 10 }, () => distances)));
     }
     expect(verdicts(watch)).toEqual({ a: verdict });
   });
@@ -112,14 +109,11 @@ describe('SenderWatch', () => {
         receivedAtMs: timestampMs,
         maxTimestampMs: timestampMs,
         samples: 10,
-        sizeBytes: at,
+        isRetry: false,
       });
-      watch.recordSpacing(
-        'a',
-        timestampMs,
-        Array.from({ length: 10 }, () => (at === 60 ? uneven : even)),
-      );
-      watch.recordSpacing('a', timestampMs, [uneven, uneven, uneven]);
+      // Only the first three checks have enough series, and one of them is uneven.
+      const series = Array.from({ length: at <= 120 ? 10 : 3 }, () => (at === 0 || at === 120 ? even : uneven));
+      watch.filtered('a', 0, spaced(series));
     }
     expect(verdicts(watch)).toEqual({ a: 'alone' });
   });

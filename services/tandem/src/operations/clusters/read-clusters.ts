@@ -1,4 +1,4 @@
-import { type ReplicaScore, scoresOf, UNPAIRED_SILENT_MS, usualStepOf } from '@tandem/dedup/election';
+import { ReplicaLife, type ReplicaScore, scoresOf, UNPAIRED_SILENT_MS } from '@tandem/dedup/election';
 import type { LogRecord, RecordReader } from '@tandem/log';
 import {
   type Cluster,
@@ -171,16 +171,18 @@ export interface ReplicaStatus extends ReplicaScore {
 
 /** Scores a cluster's replicas and sorts them by name. */
 function replicaStatuses({ replicas, heardAtMs, verdicts }: Cluster): readonly ReplicaStatus[] {
-  const seen = replicas.map(({ replica, lastRecordMs, health }) => ({ replica, lastRecordMs, health }));
+  const seen = replicas.map(({ replica, lastRecordMs, health }) =>
+    Object.assign(new ReplicaLife(replica), health, { lastRecordMs }),
+  );
   const scores = scoresOf(seen, heardAtMs ?? -Infinity);
   return seen
-    .flatMap(({ replica, lastRecordMs, health }) => {
-      const score = scores.get(replica);
+    .map((life) => {
+      const { replica, lastRecordMs } = life;
       const { verdict = null, aheadMs = 0 } = verdicts.find((entry) => entry.replica === replica) ?? {};
       // Until enough steps are known, the smallest is the one least likely to be a hole.
-      const usualStepMs = usualStepOf(health) ?? health.stepsMs.toSorted((a, b) => a - b)[0] ?? 0;
-      const pace = { longestGapMs: Math.max(health.openGapMs, ...health.gapsMs), usualStepMs };
-      return score === undefined ? [] : [{ replica, lastRecordMs, ...score, verdict, aheadMs, ...pace }];
+      const usualStepMs = life.usualStepMs ?? life.stepsMs.toSorted((a, b) => a - b)[0] ?? 0;
+      const pace = { longestGapMs: Math.max(life.openGapMs, ...life.gapsMs), usualStepMs };
+      return { replica, lastRecordMs, ...scores(replica), verdict, aheadMs, ...pace };
     })
     .toSorted((a, b) => (a.replica < b.replica ? -1 : 1));
 }

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { NO_HEALTH } from '@tandem/dedup/election';
+import { ReplicaLife } from '@tandem/dedup/election';
 import type { OutgoingRecord } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { clusterKey, forgottenKey, forgottenRecord, HEADER } from '@tandem/records';
@@ -211,7 +211,7 @@ describe('tandem ha show', () => {
   });
 
   it('shows the replicas’ health and the failover timeout', async () => {
-    const lagging = { ...NO_HEALTH, lagMs: 90_000, upSamples: 10, downSamples: 5 };
+    const lagging = Object.assign(new ReplicaLife('b'), { lagMs: 90_000, upSamples: 10, downSamples: 5 });
     const seen = { replica: 'b', lastRecordMs: T0, highTimestampMs: T0 - 90_000, health: lagging };
     await log.append([clusterOutput({ heardAtMs: T0, replicas: [seen] })]);
     const { text } = await show('prod');

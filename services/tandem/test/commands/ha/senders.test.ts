@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { NO_HEALTH } from '@tandem/dedup/election';
+import { ReplicaLife } from '@tandem/dedup/election';
 import type { OutgoingRecord } from '@tandem/log';
 import type { MemoryLog } from '@tandem/log/memory';
 import { type Sender, senderKey, senderRecord } from '@tandem/records';
@@ -37,7 +37,7 @@ describe('sender verdicts', () => {
       replica,
       lastRecordMs: T0,
       highTimestampMs: T0,
-      health: NO_HEALTH,
+      health: new ReplicaLife(replica),
     }));
     const verdict = (replica: string, said: string, aheadMs = 0) => ({ replica, verdict: said, aheadMs });
     const some = [verdict('a', 'ok'), verdict('b', 'shared'), verdict('c', 'clock-ahead', 21_000)];

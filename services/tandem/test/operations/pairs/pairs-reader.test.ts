@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { NO_HEALTH } from '@tandem/dedup/election';
+import { ReplicaLife } from '@tandem/dedup/election';
 import type { OutgoingRecord, RecordReader } from '@tandem/log';
 import { type Cluster, senderRecord } from '@tandem/records';
 
@@ -8,11 +8,15 @@ import { clusterOutput, electionOutput, emptyLog, T0, TOPICS } from '../../comma
 import { Site } from '../senders/site.ts';
 
 const NOW = T0 + 600_000;
-const HEALTH = { ...NO_HEALTH, gapsMs: [5000] };
 const { signal } = new AbortController();
 
 function replica(name: string, lastRecordMs = NOW, stepsMs: number[] = []): Cluster['replicas'][number] {
-  return { replica: name, lastRecordMs, highTimestampMs: lastRecordMs, health: { ...HEALTH, stepsMs } };
+  return {
+    replica: name,
+    lastRecordMs,
+    highTimestampMs: lastRecordMs,
+    health: Object.assign(new ReplicaLife(name), { gapsMs: [5000], stepsMs }),
+  };
 }
 
 function pair(over: Partial<Cluster> = {}): OutgoingRecord {

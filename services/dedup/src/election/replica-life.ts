@@ -1,0 +1,338 @@
+/** What a record says about its replica. It all comes from its headers, size and append time. Times are Unix ms. */
+export interface ObservedRecord {
+  readonly replica: string;
+  /** Log time. */
+  readonly timestampMs: number;
+  /** Its oldest and newest sample; both absent when it has none. */
+  readonly minTimestampMs?: number;
+  readonly maxTimestampMs?: number;
+  /** The number of samples, of `up` samples, and of those that are 0. The default of 0 does not affect the score. */
+  readonly samples?: number;
+  readonly upSamples?: number;
+  readonly downSamples?: number;
+  /** The body size, which distinguishes a retry from another request with as many samples. Default: 0. */
+  readonly sizeBytes?: number;
+  /** Ingest had just started or recovered when it received the record. */
+  readonly isResumed?: boolean;
+  /** Its sender's requests may overtake each other. */
+  readonly isUnordered?: boolean;
+}
+
+/** The state of a cluster at a record. */
+export interface Beat {
+  /** The time during which any replica was sending. */
+  readonly activeMs: number;
+  /** The cluster's samples per ms. */
+  readonly rate: number;
+  readonly timeoutMs: number;
+}
+
+/** The longest supported scrape interval, with room for jitter. A longer gap is an outage. */
+export const LONGEST_GAP_MS = 330_000;
+/** A replica is slow if its usual gap is at least this share of the failover timeout. */
+const SLOW_SHARE = 0.75;
+/** The number of windows whose longest gap and step are kept, and the number needed to know the usual one. */
+const MAX_WINDOWS = 20;
+const ENOUGH_WINDOWS = 8;
+/** A remote-write sender retries before it continues, and by default has at most 50 requests in flight. */
+const MAX_DIGESTS = 64;
+
+/** Samples are averaged over about this much sample time, which is far longer than any scrape interval. */
+const WEIGHED_SPAN_MS = 600_000;
+/** A longer advance is an outage and is left out of the average. */
+const HOLE_MS = 300_000;
+/** The density is unknown until it covers this much time. */
+const ENOUGH_SPAN_MS = 360_000;
+/** The queues of one sender may be this far apart. */
+const QUEUES_APART_MS = 30_000;
+/** The `up` counts decay by this factor after each window with samples, and are unknown below the least count. */
+const TARGETS_KEPT = 0.9;
+const MIN_UP_SAMPLES = 0.001;
+
+/** The shares of the cluster's rate that keep a replica alive, and that let it witness the death of another. */
+const LIFE_SHARE = 0.1;
+const WITNESS_SHARE = 0.5;
+/** A debt covers at most this many failover timeouts, so that a replica that returns soon pays it. */
+const DEBT_TIMEOUTS = 2;
+/** A replica's recent rate is averaged over about this much log time, and over at least the shorter one. */
+const RECENT_MS = 120_000;
+const LEAST_RECENT_MS = 15_000;
+/**
+ * Replicas scrape each target at independent moments, so the odds that one gets this many scrapes ahead by chance are
+ * about 2 to the power of minus this. A replica's own scrapes count double, because batches shift them.
+ */
+const MOST_MISSED_SCRAPES = 16;
+const OWN_SCRAPES = 2;
+
+/**
+ * All that is known of one replica (SPEC.md, "A replica's life"). The election and the merge read the same object. Its
+ * fields are stored under these names, and only basic arithmetic changes them, so that every replay gets the same bits.
+ * Points in time are Unix ms.
+ */
+export class ReplicaLife {
+  readonly replica: string;
+
+  // How far it has come. Every record with samples counts, stray or not.
+  /** Log time of the newest such record, or `-Infinity` if the replica is gone. */
+  heardAtMs = -Infinity;
+  /** The time for which others have been sending since. */
+  silentMs = 0;
+  /** Its newest sample. */
+  highMs = -Infinity;
+  isUnordered = false;
+  /** The targets that it cannot scrape, by hash, with the log time of the newest report, oldest first. */
+  down = new Map<string, number>();
+
+  // Whether it is alive. Another sender's series can arrive under its name, so a record alone does not show that.
+  /** It has been found dead. Until its next sign of life, its records are strays. */
+  isLapsed = false;
+  /** Log time of its first and of its newest record, stray or not. */
+  firstMs = -Infinity;
+  lastMs = -Infinity;
+  /** Log time and active time of its newest record that was not a stray. */
+  lastRecordMs = -Infinity;
+  heardActiveMs = 0;
+  /** Log time and active time of its last sign of life. */
+  signMs = -Infinity;
+  signActiveMs = 0;
+  /** The decayed count of its samples, and those that it lacks for a sign of life and for being a witness. */
+  samples = 0;
+  lifeDebt = 0;
+  witnessDebt = 0;
+  /** The longest active time between its signs of life, in the current period and in the one before. */
+  gapMs = 0;
+  earlierGapMs = 0;
+  /** The longest log time between its signs of life that ended lately, and when it ended. */
+  pauseMs = 0;
+  resumedMs = -Infinity;
+  /** Since its last sign of life: whether it has sent `up`, and a peer's decayed `up` samples less twice its own. */
+  hasTargets = false;
+  missedScrapes = 0;
+
+  // How good a source it is. Strays do not count. What is `open` belongs to the current window.
+  /** The least delay from newest sample to append time. It is negative for a fast clock. */
+  lagMs: number | null = null;
+  openLagMs: number | null = null;
+  /** The longest gap between its records in each of the last windows that had one, newest last. */
+  gapsMs: readonly number[] = [];
+  openGapMs = 0;
+  /** The same for the step from its newest sample to a later record's oldest. */
+  stepsMs: readonly number[] = [];
+  openStepMs = 0;
+  /** The decayed sample count, the decayed sample time that it covers, and where that ends. */
+  weighedSamples = 0;
+  weighedSpanMs = 0;
+  weighedToMs: number | null = null;
+  openSamples = 0;
+  /** The decayed counts of all `up` samples and of the ones that were 0. */
+  upSamples = 0;
+  downSamples = 0;
+  /** Digests of its latest records, which identify retries. */
+  digests: readonly number[] = [];
+  /** The number of consecutive evaluations in which it outscored the elected replica by the margin. */
+  better = 0;
+  #isRetry = false;
+
+  constructor(replica: string) {
+    this.replica = replica;
+  }
+
+  /** Whether it takes part in an election. Only then is more known of it than how far it has come. */
+  get hasSlot(): boolean {
+    return this.lastRecordMs !== -Infinity;
+  }
+
+  /** Whether it has been silent for so long that nothing waits for it any more. */
+  get isGone(): boolean {
+    return this.heardAtMs === -Infinity;
+  }
+
+  /** Whether its newest record repeats a recent one. */
+  get isRetry(): boolean {
+    return this.#isRetry;
+  }
+
+  /** Its newest sample, but no later than the arrival of its newest record. */
+  get reachedMs(): number {
+    return Math.min(this.highMs, this.heardAtMs);
+  }
+
+  /** Its latest lag, unless it has sent no samples or only strays. */
+  get delayMs(): number | undefined {
+    return this.openLagMs ?? this.lagMs ?? undefined;
+  }
+
+  /** The longest usual gap between its records, once there are enough windows. */
+  get usualGapMs(): number | undefined {
+    return usual(this.gapsMs);
+  }
+
+  /** The widest usual step between its records. Unlike the gap, it grows when samples are missing, not late. */
+  get usualStepMs(): number | undefined {
+    return usual(this.stepsMs);
+  }
+
+  /** Samples per ms of sample time, once enough was seen. */
+  get density(): number | undefined {
+    // A replica that had samples and has no lag now sends only strays.
+    if (this.delayMs === undefined && this.weighedToMs !== null) return 0;
+    const isKnown = this.weighedSpanMs >= ENOUGH_SPAN_MS && this.weighedSamples > 0;
+    return isKnown ? this.weighedSamples / this.weighedSpanMs : undefined;
+  }
+
+  /** Samples per ms. A backlog does not inflate the rate in sample time, and the one in log time shrinks sooner. */
+  get rate(): number {
+    if (this.weighedSpanMs === 0) return 0;
+    const recentMs = Math.max(LEAST_RECENT_MS, Math.min(this.lastMs - this.firstMs, RECENT_MS));
+    return Math.min(this.weighedSamples / this.weighedSpanMs, this.samples / recentMs);
+  }
+
+  /** The share of its targets that are up, or 1 if it has reported none. */
+  get targetsUp(): number {
+    return this.upSamples < MIN_UP_SAMPLES ? 1 : Math.max(0, 1 - this.downSamples / this.upSamples);
+  }
+
+  /** Returns the distance from its newest sample to a record's oldest, but at least 0. */
+  stepTo({ minTimestampMs = -Infinity }: ObservedRecord): number {
+    return this.highMs === -Infinity ? 0 : Math.max(0, minTimestampMs - this.highMs);
+  }
+
+  /** Gives it a slot, in which it counts as alive at this moment. */
+  begin(timestampMs: number, activeMs: number): void {
+    this.firstMs = this.lastMs = this.lastRecordMs = this.signMs = this.resumedMs = timestampMs;
+    this.heardActiveMs = this.signActiveMs = activeMs;
+    this.highMs = -Infinity;
+  }
+
+  /** Counts a record towards its signs of life and, unless that is a stray, towards its health. */
+  count(record: ObservedRecord, beat: Beat): void {
+    const { timestampMs, maxTimestampMs, samples = 0, upSamples = 0, downSamples = 0 } = record;
+    if (!this.hasSlot) this.begin(timestampMs, beat.activeMs);
+    this.#pay(record, beat);
+    if (this.isLapsed) {
+      this.#disbelieve();
+      return;
+    }
+    this.lastRecordMs = timestampMs;
+    this.openGapMs = Math.max(this.openGapMs, beat.activeMs - this.heardActiveMs);
+    this.heardActiveMs = beat.activeMs;
+    if (maxTimestampMs === undefined) return;
+    const lagMs = timestampMs - maxTimestampMs;
+    // The first records may have had only old timestamps. The empty time since would make the replica look incomplete.
+    const hasStartedEarly =
+      this.weighedSpanMs < 2 * QUEUES_APART_MS && (this.delayMs ?? lagMs) - Math.max(0, lagMs) > QUEUES_APART_MS;
+    // Retries count here, so a sender that is stuck on one request shows a growing lag.
+    this.openLagMs = Math.min(this.openLagMs ?? Infinity, lagMs);
+    const digest = digestOf(record);
+    this.#isRetry = this.digests.includes(digest);
+    if (this.#isRetry) return;
+    this.digests = [...this.digests.slice(1 - MAX_DIGESTS), digest];
+    this.openStepMs = Math.max(this.openStepMs, this.stepTo(record));
+    if (this.weighedToMs === null || hasStartedEarly) {
+      // This record's samples belong to the time before the measurement starts.
+      this.weighedToMs = Math.min(maxTimestampMs, timestampMs);
+      this.weighedSamples = this.weighedSpanMs = this.openSamples = 0;
+    } else this.openSamples += samples;
+    this.upSamples += upSamples;
+    this.downSamples += downSamples;
+  }
+
+  closeWindow(): void {
+    // Capping at log time keeps a far-ahead sample from suspending the average until the log reaches it.
+    const untilMs = Math.min(this.highMs, this.lastRecordMs);
+    const spanMs = untilMs - (this.weighedToMs ?? Infinity);
+    if (spanMs > 0) {
+      if (spanMs <= HOLE_MS) {
+        const decay = WEIGHED_SPAN_MS / (WEIGHED_SPAN_MS + spanMs);
+        this.weighedSamples = this.weighedSamples * decay + this.openSamples;
+        this.weighedSpanMs = this.weighedSpanMs * decay + spanMs;
+      }
+      this.weighedToMs = untilMs;
+      this.openSamples = 0;
+    }
+    if (this.openLagMs !== null) {
+      this.lagMs = this.openLagMs;
+      this.upSamples *= TARGETS_KEPT;
+      this.downSamples *= TARGETS_KEPT;
+    }
+    if (this.openGapMs > 0) this.gapsMs = [...this.gapsMs, this.openGapMs].slice(-MAX_WINDOWS);
+    if (this.openStepMs > 0) this.stepsMs = [...this.stepsMs, this.openStepMs].slice(-MAX_WINDOWS);
+    this.openLagMs = null;
+    this.openGapMs = this.openStepMs = 0;
+  }
+
+  /** Lapses if the record that another replica has just counted shows that this one is dead. */
+  witnessedBy(witness: ReplicaLife, { activeMs, timeoutMs }: Beat): void {
+    const overdueMs = activeMs - this.signActiveMs - timeoutMs;
+    if (overdueMs < 0 || this.isLapsed || witness.witnessDebt > 0) return;
+    // A new replica may have large and slow targets whose turn has not come, unless it misses too many scrapes for that.
+    const isNew = this.signMs - this.firstMs < LONGEST_GAP_MS;
+    if (isNew && this.hasTargets && this.missedScrapes < MOST_MISSED_SCRAPES && overdueMs < LONGEST_GAP_MS) return;
+    // If the witness has just paused too, the cause is a slow job or an outage of Tandem.
+    const usualMs = quietMs(Math.max(this.gapMs, this.earlierGapMs, witness.pauseMs), timeoutMs);
+    this.isLapsed = overdueMs >= usualMs && witness.lastMs - witness.firstMs >= usualMs + timeoutMs;
+    if (this.isLapsed && this.lastRecordMs > this.signMs) this.#disbelieve();
+  }
+
+  /** Takes back what strays have made of it, so that it scores like a replica without samples. */
+  #disbelieve(): void {
+    this.lastRecordMs = this.signMs;
+    this.lagMs = this.openLagMs = null;
+    this.weighedSamples = this.weighedSpanMs = this.openSamples = 0;
+  }
+
+  /** Pays its debts with a record's samples. Clearing the first is a sign of life. */
+  #pay({ timestampMs, samples = 0, upSamples = 0, downSamples = 0 }: ObservedRecord, beat: Beat): void {
+    const elapsedMs = Math.max(0, timestampMs - this.lastMs);
+    const decayed = (count: number): number => (count * RECENT_MS) / (RECENT_MS + elapsedMs);
+    const owed = (debt: number, rate: number): number =>
+      Math.max(0, Math.min(debt + rate * elapsedMs, rate * DEBT_TIMEOUTS * beat.timeoutMs) - samples);
+    this.lastMs = timestampMs;
+    this.samples = decayed(this.samples) + samples;
+    this.missedScrapes = decayed(this.missedScrapes) - OWN_SCRAPES * upSamples;
+    this.hasTargets ||= upSamples > 0;
+    // A replica that keeps scraping and reports targets as down explains why it sends little. Its score deals with that.
+    const isExcused = downSamples > 0 && this.missedScrapes <= 0;
+    this.lifeDebt = isExcused ? 0 : owed(this.lifeDebt, LIFE_SHARE * beat.rate);
+    this.witnessDebt = owed(this.witnessDebt, WITNESS_SHARE * beat.rate);
+    if (this.lifeDebt === 0) this.#noteSign(timestampMs, beat);
+  }
+
+  #noteSign(timestampMs: number, { activeMs, timeoutMs }: Beat): void {
+    if (Math.floor(activeMs / LONGEST_GAP_MS) > Math.floor(this.signActiveMs / LONGEST_GAP_MS)) {
+      this.earlierGapMs = this.gapMs;
+      this.gapMs = 0;
+    }
+    const gapMs = activeMs - this.signActiveMs;
+    if (gapMs <= LONGEST_GAP_MS) this.gapMs = Math.max(this.gapMs, gapMs);
+    const pauseMs = timestampMs - this.signMs;
+    if (pauseMs >= this.pauseMs || timestampMs - this.resumedMs >= timeoutMs) {
+      this.pauseMs = pauseMs;
+      this.resumedMs = timestampMs;
+    }
+    this.signMs = timestampMs;
+    this.signActiveMs = activeMs;
+    this.isLapsed = this.hasTargets = false;
+    this.missedScrapes = 0;
+  }
+}
+
+/** Returns for how long a replica with this usual gap is expected to be quiet. That is 0 unless it is slow. */
+export function quietMs(usualGapMs: number, timeoutMs: number): number {
+  return usualGapMs >= SLOW_SHARE * timeoutMs ? usualGapMs : 0;
+}
+
+/** Takes the second widest, to ignore a single outlier. */
+function usual(widest: readonly number[]): number | undefined {
+  return widest.length < ENOUGH_WINDOWS ? undefined : widest.toSorted((a, b) => b - a)[1];
+}
+
+/** Hashes what a retried request shares with the original to 32 bits with FNV-1a. */
+function digestOf({ minTimestampMs = 0, maxTimestampMs = 0, samples = 0, sizeBytes = 0 }: ObservedRecord): number {
+  let digest = 0x811c9dc5;
+  for (const word of [minTimestampMs, minTimestampMs / 2 ** 32, maxTimestampMs, samples, sizeBytes]) {
+    digest = Math.imul(digest ^ word, 0x01000193);
+    digest ^= digest >>> 15;
+  }
+  return digest;
+}
