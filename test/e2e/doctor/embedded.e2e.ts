@@ -63,6 +63,8 @@ test('finds nothing wrong with a healthy site, and changes nothing once that has
     expect(output).toMatch(/^skipped +audit: not checked yet$.*: 0 failing, 0 with warnings, 1 not checked$/msu);
     expect(exit.code).toBe(0);
   });
+  const unaudited = await runTandem(['doctor', '--config.file=up.yaml', '--dedup.audit=false'], { cwd: folder.path });
+  expect(unaudited.output).toMatch(/^ok +audit: switched off$.*\n\nAll is well\.$/msu);
   // This is an empty Snappy block.
   expect([...(target.received.at(-1)?.body ?? [])]).toEqual([0]);
   await tandem.stop();

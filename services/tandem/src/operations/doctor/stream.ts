@@ -177,17 +177,25 @@ function judgeSenders({ pairs, counts, strays }: PairsSnapshot): Outcome {
 
 export function judgeAudit({ dedup }: TandemConfig, { pairs, auditOf }: PairsSnapshot): Outcome {
   const audits = pairs.flatMap((pair) => auditOf(pair) ?? []);
-  if (audits.length === 0) return { skipped: dedup.audit ? 'not checked yet' : 'switched off' };
+  if (audits.length === 0) return judgeUnaudited(dedup);
   const sum = (valueOf: (audit: PairAudit) => number): number => audits.reduce((all, one) => all + valueOf(one), 0);
   const faults = sum((audit) => audit.faults);
   const checkedMs = sum((audit) => audit.checkedMs);
   const seriesShare = checkedMs === 0 ? 1 : sum((audit) => audit.seriesShare * audit.checkedMs) / checkedMs;
   const scope = auditScope({ checkedMs: checkedMs / audits.length, seriesShare });
   const clusters = `${audits.length} of ${plural(pairs.length, 'cluster')}`;
-  const summary = `${faults === 0 ? 'no gap' : plural(faults, 'fault')} in ${clusters} (${scope})`;
+  const off = dedup.audit ? '' : 'switched off; before that, ';
+  const summary = `${off}${faults === 0 ? 'no gap' : plural(faults, 'fault')} in ${clusters} (${scope})`;
   const differing = audits.flatMap(({ findings }) => findings);
   const more = differing.length > MAX_LISTED ? `; targets differ by replica in ${differing.length} clusters` : '';
   return { summary: summary + more, findings: [...pairFindingsOn(pairs, 'audit'), ...differing.slice(0, MAX_LISTED)] };
+}
+
+/** A result is waited for only if the settings lead to one. */
+function judgeUnaudited(dedup: TandemConfig['dedup']): Outcome {
+  if (!dedup.audit) return { summary: 'switched off', findings: [] };
+  if (dedup.audit_budget === 0) return { summary: 'set to check only around elections', findings: [] };
+  return { skipped: 'not checked yet' };
 }
 
 /** The checks that have a verdict of their own. The others are those of `senders`. */

@@ -189,7 +189,6 @@ describe('doctor', () => {
   test('does not pass the audit before it has checked, then says how much, and fails for a fault', async () => {
     const site = await (await new Site(HOLE).start()).runUntil(3);
     expect(await site.doctor()).toMatchObject({ state: 'skipped', summary: 'not checked yet' });
-    expect(await site.doctor({ audit: false })).toMatchObject({ state: 'skipped', summary: 'switched off' });
     await site.runUntil(7);
     expect(await site.doctor()).toMatchObject({
       state: 'ok',
@@ -199,7 +198,21 @@ describe('doctor', () => {
     expect(await site.doctor()).toMatchObject({ state: 'failing' });
   });
 
-  test('names a target that differs by replica, and no other, until it has a label for each', async () => {
+  test('waits for no result that the settings rule out, and still fails for a fault found before', async () => {
+    const site = await (await new Site(HOLE).start()).runUntil(3);
+    expect(await site.doctor({ audit: false })).toMatchObject({ state: 'ok', summary: 'switched off' });
+    expect(await site.doctor({ audit_budget: 0 })).toMatchObject({
+      state: 'ok',
+      summary: 'set to check only around elections',
+    });
+    await site.runUntil(14);
+    expect(await site.doctor({ audit: false })).toMatchObject({
+      state: 'failing',
+      summary: expect.stringMatching(/^switched off; before that, \d+ faults? in/u),
+    });
+  });
+
+  test('names a target that differs by replica, and no other, until each copy has an address of its own', async () => {
     const own = selfScrape(3000).map((one) => (one.at < 300 ? one : { ...one, instance: one.replica }));
     const shared = scrapes('requests_total', 15, { end: 3000 }).map((one) => ({ ...one, instance: 'api:80' }));
     const rule = selfScrape(3000).map((one) => ({ ...one, name: `job:${one.name}`, instance: 'rule' }));
