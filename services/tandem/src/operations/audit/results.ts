@@ -93,9 +93,9 @@ function differingFindings(
       health: 'warning',
       problem: `Cluster ${shorten(tenant)}/${shorten(cluster)} has targets that differ by replica, so their counters jump at a failover: ${firstFew([...names].sort(), MAX_NAMED)}.`,
       remedy:
-        'Each replica scrapes something else under these labels, such as itself. In the scrape configuration of each such job, put the replica’s own name into the instance label. Both copies are then stored.',
+        'Each replica scrapes something else under these labels, such as itself. In each such job, list both by addresses that mean the same on every replica, and let every replica scrape both. Both are then stored, and neither jumps.',
       paste:
-        'relabel_configs:\n  - source_labels: [__address__]\n    target_label: instance\n    replacement: a/$1 # b/$1 on the other replica',
+        'static_configs:\n  - targets: [prom-a:9090, prom-b:9090] # your hosts and port, the same on both replicas',
     },
   ];
 }

@@ -222,7 +222,7 @@ describe('doctor', () => {
       findings: [
         {
           problem: expect.stringMatching(/differ by replica.*: \{job="api", instance="localhost:9090"\}\.$/u),
-          paste: expect.stringContaining('target_label: instance'),
+          paste: expect.stringMatching(/^static_configs:\n.*targets: \[.+, .+\]/u),
         },
       ],
     });
