@@ -90,7 +90,7 @@ function partStore(
     index,
     topics: { deduped: topicName(PREFIX, 'deduped'), windows: topicName(PREFIX, 'windows') },
     author: { ...owner, layout: 0, writer: 'bench' },
-    shardsOf: () => 1,
+    spread: [],
     commit: async (records) => {
       for (const { value } of records) onBytes(value?.length ?? 0);
       await log.append(records);

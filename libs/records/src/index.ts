@@ -93,6 +93,7 @@ export {
 } from './headers/samples-headers.ts';
 export {
   barrierRecord,
+  bySeries,
   heartbeatRecord,
   shardId,
   shardKey,
@@ -100,6 +101,7 @@ export {
   shardCountLookup,
   type ShardsOf,
   type SpreadCluster,
+  spreadOf,
 } from './spread/shards.ts';
 export { encodeWatermark, isWatermark, watermarkOf, withPastWatermark } from './headers/watermark.ts';
 export {

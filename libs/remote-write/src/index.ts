@@ -56,6 +56,7 @@ export {
   type SplitOptions,
   type SplitResult,
 } from './operations/split.ts';
+export { type Sharding, shardOfLabels } from './operations/sharding.ts';
 export { staleMarkers } from './operations/stale-markers.ts';
 export { declaredTypes, formatCounters, listedCounters } from './operations/declared-counters.ts';
 export { formatRuns, isUpKey, nameRuns, parseRuns, type TargetRuns, targetRuns } from './operations/target-runs.ts';

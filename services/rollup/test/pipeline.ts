@@ -120,7 +120,7 @@ export class Pipeline {
       groupPrefix: '',
       settings: this.#settings,
       rules,
-      layout: () => ({ version: 0, shardsOf: () => 1 }),
+      layout: () => ({ version: 0, spread: [] }),
       logger: NO_LOGGER,
       metrics: this.metrics,
       now: () => this.nowMs,

@@ -1,7 +1,7 @@
 import { type OutgoingRecord, partitionOf } from '@tandem/log';
-import { fingerprintOf, type Label, shardOf } from '@tandem/prometheus/series';
+import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 import { clusterKey, encodeDedupedHeaders, encodeWatermark, shardKey, unpairedKey } from '@tandem/records';
-import { compress, encode } from '@tandem/remote-write';
+import { compress, encode, shardOfLabels } from '@tandem/remote-write';
 
 export const TENANT = 'anonymous';
 export const MINUTE_MS = 60_000;
@@ -85,6 +85,9 @@ function placeOf(labels: readonly Label[], cluster: string | undefined, { partit
     return { cluster, key: unpairedKey(TENANT, partition), partition };
   }
   const count = shards[cluster] ?? 1;
-  const key = count > 1 ? shardKey(TENANT, cluster, shardOf(fingerprint, count)) : clusterKey(TENANT, cluster);
+  const key =
+    count > 1
+      ? shardKey(TENANT, cluster, shardOfLabels(labels, null, { shards: count, by: 'target' }))
+      : clusterKey(TENANT, cluster);
   return { cluster, key, partition: partitionOf(key, partitions) };
 }

@@ -11,12 +11,14 @@ import type { GrowStage } from './grow-scenario.ts';
 
 const SERIES = 12;
 const INTERVAL_MS = 250;
-const spread = (shards: Readonly<Record<string, number>>): string =>
+/** Each of these has a single target, which is divided by series at first. */
+const ONE_TARGET = ['echo', 'bereft'];
+const spread = (shards: Readonly<Record<string, number>>, by = 'target'): string =>
   Object.entries(shards)
-    .map(([cluster, count]) => `{ cluster: ${cluster}, shards: ${count} }`)
+    .map(([cluster, count]) => `{ cluster: ${cluster}, shards: ${count}, by: ${by} }`)
     .join(', ');
 /** The initial `stream.spread`. */
-export const SPREAD_BEFORE = spread({ big: 2, echo: 2, bereft: 2, less: 4 });
+export const SPREAD_BEFORE = `${spread({ big: 2, less: 4 })}, ${spread({ echo: 2, bereft: 4 }, 'series')}`;
 const SPREAD_AFTER = spread({ big: 4, echo: 4, bereft: 4, more: 4 });
 
 interface RenewStage extends GrowStage {
@@ -24,7 +26,7 @@ interface RenewStage extends GrowStage {
   readonly configFiles: readonly string[];
 }
 
-/** Declares the tests that change the shard counts under load. */
+/** Declares the tests that change the shards under load. */
 export function describeRenewal(stage: () => RenewStage): void {
   const senders = new Map<string, SteadySender>();
   afterAll(() => {
@@ -36,7 +38,8 @@ export function describeRenewal(stage: () => RenewStage): void {
   };
   const start = (cluster: string, replica: string): void => {
     const options = { url: stage().ingestUrl, cluster, replica, intervalMs: INTERVAL_MS, series: SERIES };
-    senders.set(`${cluster} ${replica}`, new SteadySender(options).start());
+    const labels = ONE_TARGET.includes(cluster) ? { instance: 'host', job: 'node' } : {};
+    senders.set(`${cluster} ${replica}`, new SteadySender({ ...options, labels }).start());
   };
   const sent = (cluster: string, replica: string): readonly Sample[] =>
     senders.get(`${cluster} ${replica}`)?.sent ?? [];

@@ -11,6 +11,8 @@ interface SteadySenderOptions {
   readonly intervalMs: number;
   /** The number of series, named `steady`, `steady1` and so on. The default is 1. */
   readonly series?: number;
+  /** More labels for every series. */
+  readonly labels?: Readonly<Record<string, string>>;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
@@ -64,10 +66,10 @@ export class SteadySender {
   }
 
   #bodyAt(timestampMs: number): Uint8Array {
-    const { cluster, replica, series = 1 } = this.#options;
+    const { cluster, replica, series = 1, labels: more } = this.#options;
     const samples = [{ timestampMs, value: 0 }];
     const all = Array.from({ length: series }, (_, index) => {
-      const labels = Object.entries({ __name__: `steady${index || ''}`, __replica__: replica, cluster });
+      const labels = Object.entries({ __name__: `steady${index || ''}`, __replica__: replica, cluster, ...more });
       return { labels: labels.map(([name, value]) => ({ name, value })), samples };
     });
     return compress(encode('v1', all));

@@ -20,6 +20,8 @@ export interface SpreadClusterLayout {
   readonly tenant: string;
   readonly cluster: string;
   readonly shards: number;
+  /** What is hashed into the shards. `series` is the default, and is not stored. */
+  readonly by?: 'target' | 'series';
 }
 
 /** A superseded layout. Its topics are no longer written to. */
@@ -111,11 +113,14 @@ export const LAYOUT_PARTITION = 0;
 
 /** Builds the record that activates a layout. */
 export function layoutRecord(topic: string, layout: LogLayout): OutgoingRecord {
-  return { topic, partition: LAYOUT_PARTITION, key: KEY, value: new TextEncoder().encode(JSON.stringify(layout)) };
+  const json = JSON.stringify(layout, (key, value: unknown) =>
+    key === 'by' && value === 'series' ? undefined : value,
+  );
+  return { topic, partition: LAYOUT_PARTITION, key: KEY, value: new TextEncoder().encode(json) };
 }
 
 /**
- * Reads the active layout. Returns `undefined` if the log has never been repartitioned.
+ * Reads the active layout. Returns `undefined` if the log stores none.
  *
  * @param topic the full name of the `layout` topic
  * @throws {LogError} `unavailable`, or `misconfigured` if a newer version wrote the layout
@@ -139,7 +144,7 @@ export async function readLayout(
   return layout;
 }
 
-/** Waits for a layout newer than `version`. Returns `undefined` if the signal aborts first. */
+/** Waits for a layout newer than `version`, which is -1 for none. Returns `undefined` if the signal aborts first. */
 export async function waitForNewerLayout(
   log: Pick<RecordReader, 'read' | 'bounds'>,
   topic: string,
@@ -151,7 +156,7 @@ export async function waitForNewerLayout(
     // Older layouts are read first and may arrive in separate batches.
     const newer = records
       .map(({ value }) => decode(topic, value))
-      .findLast((layout) => (layout?.version ?? 0) > version);
+      .findLast((layout) => (layout?.version ?? -1) > version);
     if (newer !== undefined) return newer;
   }
   return undefined;

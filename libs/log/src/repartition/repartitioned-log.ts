@@ -1,19 +1,17 @@
-import { LogError } from '../log-error.ts';
 import type {
   CommittedProgress,
-  Claim,
   JoinRequest,
   Log,
   Membership,
   PartitionBounds,
   ReadRequest,
-  RecordAppender,
   TopicMismatch,
   TopicOutcome,
 } from '../log.ts';
 import { firstRecordFrom } from '../read.ts';
 import type { LogRecord, OutgoingRecord, Position, RecordBatch } from '../record.ts';
 import { topicName, type TopicSettings } from '../topics.ts';
+import { storeFirstLayout } from './first-layout.ts';
 import { LayoutMap, repartitionedTopicsByName } from './layout-map.ts';
 import {
   type LogLayout,
@@ -21,8 +19,10 @@ import {
   readLayout,
   type RepartitionedTopic,
   type Segment,
+  type SpreadClusterLayout,
   waitForNewerLayout,
 } from './layout.ts';
+import { logicalClaim } from './logical-claim.ts';
 
 /** A partition number together with the topic's partition count. */
 interface PartitionRef {
@@ -51,6 +51,8 @@ export interface RepartitionedLogOptions {
   /** The topic name prefix. */
   readonly prefix: string;
   readonly past: Readonly<Record<RepartitionedTopic, InheritanceRule>>;
+  /** The spread clusters that are stored if this creates the log. */
+  readonly firstSpread?: readonly SpreadClusterLayout[];
   /** Called when a stored layout is loaded, before any call that depends on it continues. */
   readonly onLayout?: (layout: LogLayout) => void;
 }
@@ -65,13 +67,17 @@ export interface RepartitionedLogOptions {
 export class RepartitionedLog implements Log {
   readonly #log: Log;
   readonly #past: RepartitionedLogOptions['past'];
+  readonly #prefix: string;
+  readonly #firstSpread: readonly SpreadClusterLayout[];
   readonly #layoutTopic: string;
   #layoutVersion = 0;
   readonly #topics: ReadonlyMap<string, RepartitionedTopic>;
   readonly #onLayout: RepartitionedLogOptions['onLayout'];
   #map: Promise<LayoutMap | undefined> | undefined;
 
-  constructor({ log, prefix, past, onLayout }: RepartitionedLogOptions) {
+  constructor({ log, prefix, past, firstSpread = [], onLayout }: RepartitionedLogOptions) {
+    this.#prefix = prefix;
+    this.#firstSpread = firstSpread;
     this.#onLayout = onLayout;
     this.#log = log;
     this.#past = past;
@@ -91,7 +97,7 @@ export class RepartitionedLog implements Log {
 
   /** Resolves to true when a newer layout becomes active, or to false if the signal aborts first. */
   async waitUntilOutdated(signal: AbortSignal): Promise<boolean> {
-    const version = (await this.#loadMap())?.layout.version ?? 0;
+    const version = (await this.#loadMap())?.layout.version ?? -1;
     return (await waitForNewerLayout(this.#log, this.#layoutTopic, version, signal)) !== undefined;
   }
 
@@ -260,10 +266,14 @@ export class RepartitionedLog implements Log {
   }
 
   async createTopics(topics: readonly TopicSettings[]): Promise<readonly TopicOutcome[]> {
+    const first = await storeFirstLayout(this.#log, this.#prefix, topics, this.#firstSpread);
+    if (first !== undefined) this.#map = undefined;
     const map = await this.#loadMap();
     if (map === undefined) return this.#log.createTopics(topics);
     const outcomes = await this.#log.createTopics(topics.map((topic) => map.settings(topic)));
-    return outcomes.map(({ outcome }, index) => ({ topic: topics[index]?.name ?? '', outcome }));
+    return outcomes.map(({ topic, outcome }, index) =>
+      topic === first?.topic ? first : { topic: topics[index]?.name ?? '', outcome },
+    );
   }
 
   /** Accepts any current or past partition count, because the configuration may be older than the layout. */
@@ -301,7 +311,7 @@ export class RepartitionedLog implements Log {
     return this.#log.close();
   }
 
-  /** Loads the layout once. Returns `undefined` if the log has never been repartitioned. */
+  /** Loads the layout once. Returns `undefined` if the log stores none. */
   #loadMap(): Promise<LayoutMap | undefined> {
     this.#map ??= readLayout(this.#log, this.#layoutTopic).then(
       (layout) => {
@@ -363,37 +373,4 @@ const decoder = new TextDecoder();
 
 function decodeKey(key: Uint8Array | null): string {
   return key === null ? '' : decoder.decode(key);
-}
-
-/**
- * Wraps a driver's claim so that it uses logical topic names and offsets. The driver cannot store an offset that
- * belongs to an earlier layout. Until those records are consumed, the committed offset stays unchanged and a new owner
- * reads them again. Progress in them is dropped too.
- *
- * @param position overrides the driver's start offset
- */
-function logicalClaim(
-  claim: Claim,
-  topic: string,
-  position: number | undefined,
-  map: LayoutMap,
-  log: RecordAppender,
-): Claim {
-  const { partition, signal } = claim;
-  const base = map.baseOf(topic, partition);
-  const stored = claim.position + base;
-  return {
-    topic,
-    partition,
-    signal,
-    position: position ?? stored,
-    progress: (position ?? stored) === stored ? claim.progress : undefined,
-    commit: async (next, outputs = [], progress) => {
-      const records = outputs.map((record) => map.outgoing(record));
-      if (next >= base) return claim.commit(next - base, records, progress);
-      if (signal.aborted)
-        throw new LogError('fenced', `cannot commit "${topic}" partition ${partition}: the claim has ended`);
-      if (records.length > 0) await log.append(records);
-    },
-  };
 }

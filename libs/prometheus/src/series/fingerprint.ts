@@ -32,8 +32,9 @@ export function toHex({ high, low }: Fingerprint): string {
 export const MAX_SHARDS = 64;
 
 /**
- * Returns a series' shard in a spread cluster. The fingerprint excludes the replica label, so all replicas agree. Only
- * the lowest bits of the high half are used. Hash tables use the other bits, so a shard still fills all slots.
+ * Returns a series' shard in a cluster that is spread by series. The fingerprint excludes the replica label, so all
+ * replicas agree. Only the lowest bits of the high half are used. Hash tables use the other bits, so a shard still
+ * fills all slots.
  *
  * @param shards a power of two, at most {@link MAX_SHARDS}
  */

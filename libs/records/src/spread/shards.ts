@@ -10,6 +10,18 @@ export interface SpreadCluster {
   readonly cluster: string;
   /** A power of two; 1 is the same as not being listed. */
   readonly shards: number;
+  /** What is hashed into the shards. The default is `series`. */
+  readonly by?: 'target' | 'series';
+}
+
+/** Returns a cluster's entry in the list, or one with a single shard. */
+export function spreadOf(list: readonly SpreadCluster[], tenant: string, cluster: string): SpreadCluster {
+  return list.find((entry) => entry.cluster === cluster && entry.tenant === tenant) ?? { tenant, cluster, shards: 1 };
+}
+
+/** Returns the list as it applies to a log that stores none. Its shards may have been filled by series. */
+export function bySeries<Entry extends SpreadCluster>(list: readonly Entry[]): (Entry & { readonly by: 'series' })[] {
+  return list.map((entry) => ({ ...entry, by: 'series' }));
 }
 
 /** Returns a cluster's shard count, which is 1 if it is not spread. */

@@ -7,6 +7,7 @@ import { builderFor, copyMetadata, type RequestBuilder } from '../wire/request-b
 import { WalkError } from '../wire/walk-error.ts';
 import { type Walker, walkOver } from '../wire/walker.ts';
 import { type HaLabels, scan, type Summary } from './scan.ts';
+import { type Sharding, shardOfTarget, targetsOfSeries } from './sharding.ts';
 
 const DEFAULT_MAX_GROUPS = 4096;
 
@@ -19,8 +20,8 @@ export interface NamedPair {
 export interface SplitOptions extends HaLabels {
   /** Series that lack cluster or replica are grouped by their fingerprint modulo this. */
   readonly partitions: number;
-  /** Returns a cluster's shard count, a power of two. Defaults to 1. */
-  readonly shardsOf?: (cluster: string) => number;
+  /** Says how a cluster is spread. By default none is. */
+  readonly shardingOf?: (cluster: string) => Sharding;
   readonly named?: NamedPair;
   /** More groups than this are refused (`too-many-groups`). Default 4096. */
   readonly maxGroups?: number;
@@ -56,7 +57,7 @@ export type SplitResult = { readonly ok: true; readonly groups: readonly Group[]
  */
 export function split(protocol: Protocol, data: Uint8Array, options: SplitOptions): SplitResult {
   const grouped = walkOver(protocol, data, { ...options, fingerprints: true, checkUtf8: true }, (walker): Parts => {
-    const grouping = new Grouping(walker, options);
+    const grouping = new Grouping(walker, options, () => targetsOfSeries(protocol, data, options.replicaLabel));
     while (walker.next()) grouping.add();
     return { ok: true, parts: grouping.parts() };
   });
@@ -86,30 +87,34 @@ interface OpenGroup {
 }
 
 /** Caches the previous series' pair, because most requests have only one. */
-interface CachedPair {
+interface CachedPair extends Sharding {
   readonly cluster: Uint8Array;
   readonly replica: Uint8Array;
   /** The groups seen so far, indexed by shard. */
   readonly groups: (OpenGroup | undefined)[];
-  readonly shards: number;
 }
 
 class Grouping {
   readonly #walker: Walker;
   readonly #partitions: number;
   readonly #maxGroups: number;
-  readonly #shardsOf: (cluster: string) => number;
+  readonly #shardingOf: (cluster: string) => Sharding;
+  readonly #readTargets: () => readonly number[];
   readonly #groups = new Map<string, OpenGroup>();
   /** Overrides from `named`, in UTF-8. */
   readonly #cluster: Uint8Array | undefined;
   readonly #replica: Uint8Array | undefined;
   #cachedPair: CachedPair | undefined;
+  /** The target of each series. It takes another walk, so it is read at the first series that needs it. */
+  #targets: readonly number[] | undefined;
+  #index = -1;
 
-  constructor(walker: Walker, options: SplitOptions) {
+  constructor(walker: Walker, options: SplitOptions, readTargets: () => readonly number[]) {
     this.#walker = walker;
     this.#partitions = options.partitions;
     this.#maxGroups = options.maxGroups ?? DEFAULT_MAX_GROUPS;
-    this.#shardsOf = options.shardsOf ?? (() => 1);
+    this.#shardingOf = options.shardingOf ?? (() => ({ shards: 1 }));
+    this.#readTargets = readTargets;
     const { cluster, replica } = options.named ?? {};
     this.#cluster = cluster === undefined ? undefined : Buffer.from(cluster);
     this.#replica = replica === undefined ? undefined : Buffer.from(replica);
@@ -118,14 +123,21 @@ class Grouping {
   /** Adds the current series to its group. */
   add(): void {
     const { series } = this.#walker;
+    this.#index++;
     const pair = this.#pairOfSeries();
     if (pair === undefined) {
       this.#getOrCreateGroup({ kind: 'series', partition: (series.low >>> 0) % this.#partitions }).builder.add();
       return;
     }
-    const shard = shardOf(series, pair.shards);
+    const shard = this.#shardOfSeries(pair);
     const group = (pair.groups[shard] ??= this.#getOrCreateGroup(keyOf(pair, shard)));
     group.builder.add();
+  }
+
+  #shardOfSeries({ shards, by }: Sharding): number {
+    if (by !== 'target' || shards === 1) return shardOf(this.#walker.series, shards);
+    this.#targets ??= this.#readTargets();
+    return shardOfTarget(this.#targets[this.#index] ?? 0, shards);
   }
 
   /** Returns the current series' pair if both cluster and replica are known. */
@@ -137,7 +149,7 @@ class Grouping {
     if (this.#cachedPair !== undefined && this.#belongsTo(this.#cachedPair)) return this.#cachedPair;
     const cluster = this.#cluster ?? cursor.data.slice(clusterFrom, clusterTo);
     const replica = this.#replica ?? cursor.data.slice(replicaFrom, replicaTo);
-    this.#cachedPair = { cluster, replica, groups: [], shards: this.#shardsOf(textOf(cluster, 0, cluster.length)) };
+    this.#cachedPair = { ...this.#shardingOf(textOf(cluster, 0, cluster.length)), cluster, replica, groups: [] };
     return this.#cachedPair;
   }
 

@@ -1,15 +1,16 @@
 import { describe, expect, it } from '@jest/globals';
-import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
+import { fingerprintOf } from '@tandem/prometheus/series';
 import { testRuns } from '@tandem/testing';
 import fc from 'fast-check';
 
-import { type GroupKey, scan, split, splitBySize } from '../../src/index.ts';
+import { type GroupKey, scan, shardOfLabels, split, splitBySize } from '../../src/index.ts';
 import { bytesOf, protocol, request, type RequestModel, type SeriesModel } from '../arbitraries.ts';
 import { io } from '../generated/remote-write-v2.js';
 import { expectOk, labelOf, readBack } from '../oracle.ts';
 
 const LABELS = { clusterLabel: 'cluster', replicaLabel: '__replica__' };
 const PARTITIONS = 3;
+const sharding = fc.record({ shards: fc.constantFrom(2, 4, 16), by: fc.constantFrom('series', 'target') });
 
 function keyOf(series: SeriesModel): GroupKey {
   const cluster = labelOf(series, 'cluster');
@@ -74,19 +75,19 @@ describe('a split', () => {
     );
   });
 
-  it('puts each series of a spread cluster into the shard of its fingerprint, the same for every replica', () => {
+  it('puts each series of a spread cluster into the shard of its labels, the same for every replica', () => {
     fc.assert(
-      fc.property(protocol, request, fc.constantFrom(2, 4, 16), (version, model, shards) => {
+      fc.property(protocol, request, sharding, (version, model, { shards, by }) => {
         const bytes = bytesOf(version, model);
-        const options = { ...LABELS, partitions: PARTITIONS, shardsOf: () => shards };
+        const options = { ...LABELS, partitions: PARTITIONS, shardingOf: () => ({ shards, by }) };
         const { groups } = expectOk(split(version, bytes, options));
         const paired = groups.flatMap(({ key, body }) => (key.kind === 'pair' ? [{ key, body }] : []));
         for (const { key, body } of paired) {
           for (const { labels } of readBack(version, body).series) {
             const named = labels.map(([name, value]) => ({ name, value }));
             const ofOther = named.map((label) => (label.name === '__replica__' ? { ...label, value: 'other' } : label));
-            expect(key.shard).toBe(shardOf(fingerprintOf(named, '__replica__'), shards));
-            expect(key.shard).toBe(shardOf(fingerprintOf(ofOther, '__replica__'), shards));
+            expect(key.shard).toBe(shardOfLabels(named, '__replica__', { shards, by }));
+            expect(key.shard).toBe(shardOfLabels(ofOther, '__replica__', { shards, by }));
           }
         }
         const unspread = expectOk(split(version, bytes, { ...LABELS, partitions: PARTITIONS })).groups;

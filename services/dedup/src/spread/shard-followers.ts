@@ -26,7 +26,7 @@ export interface FollowedShard {
 
 /**
  * Processes the shards of spread clusters in one partition. Shards hold no elections. They follow the elector's
- * barriers, and each merges its own series (SPEC.md, "Spread clusters").
+ * barriers, and each merges its own targets (SPEC.md, "Spread clusters").
  */
 export class ShardFollowers implements ExternalProcessor {
   readonly #shards: Map<string, FollowedShard>;

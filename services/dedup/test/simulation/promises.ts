@@ -23,22 +23,21 @@ export function* checkPromises(world: World, history: History, output: Output): 
     for (const job of cluster.jobs) {
       const up: Series = { name: 'up', cluster: cluster.name, job: job.name, absences: [] };
       const own = job.series.filter((series) => series.cluster === cluster.name);
-      for (const target of [[up], own]) yield* checkScrapes(cluster, job, target, history, output);
+      for (const target of [[up], own]) yield* checkScrapes(job, target, history, output);
       if (job.stamps === undefined) yield* checkQueries(world, cluster, own, history, output);
     }
   }
 }
 
 /** The promise of no gap. A target's scrapes are judged like the samples of a series, with the value of its counter. */
-function* checkScrapes(cluster: Cluster, job: Job, target: readonly Series[], history: History, output: Output) {
+function* checkScrapes(job: Job, target: readonly Series[], history: History, output: Output) {
   const ids = target.map(idOf);
   const [series = ''] = ids;
   const truth = history.truths.get(series);
-  // A target that differs by replica is not filled, and the shards of a spread cluster each have a part of a target.
+  // A target that differs by replica is not filled.
   // Where a target stamps its own samples, the marker of one series is apart from the rest of its scrape.
   const isSplit =
-    (cluster.shards > 1 || job.stamps !== undefined) &&
-    target.some(({ absences, only }) => absences.length > 0 || only !== undefined);
+    job.stamps !== undefined && target.some(({ absences, only }) => absences.length > 0 || only !== undefined);
   if (truth === undefined || (job.isOwn === true && truth.isCounter) || isSplit) return;
   const tornMs = new Set(ids.flatMap((id) => history.lostMs.get(id) ?? []));
   const deliveries = scrapesOf(ids.map((id) => history.truths.get(id)?.deliveries ?? [])).map((each) => ({
@@ -82,8 +81,8 @@ function* checkQueries(world: World, cluster: Cluster, target: readonly Series[]
     tornMs: target.flatMap((each) => history.lostMs.get(idOf(each)) ?? []),
   };
   const elections = output.elections.filter((election) => election.cluster === cluster.name).length;
-  // A clock that jumps back reorders a replica's own samples, and shards move a target each by itself.
-  const isWhole = cluster.shards === 1 && !world.stories.includes('clock-jump');
+  // A clock that jumps back reorders a replica's own samples.
+  const isWhole = !world.stories.includes('clock-jump');
   const answers = isWhole ? [askInstant(data), askLive(data), askIncrease(data, elections)] : [];
   for (const wrong of answers) if (wrong !== undefined) yield { ...wrong, series } satisfies Violation;
 }

@@ -1,4 +1,4 @@
-import { clusterKey, shardCountLookup, shardKey, type SpreadCluster } from '@tandem/records';
+import { clusterKey, shardCountLookup, shardKey, type SpreadCluster, spreadOf } from '@tandem/records';
 import { type Group, type GroupKey, split } from '@tandem/remote-write';
 import type { Component } from '@tandem/runtime/lifecycle';
 import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
@@ -50,7 +50,10 @@ export function shardPartitioner(clusters: readonly SpreadCluster[]): Partitione
     keyOf: (tenant, { cluster, shard }) =>
       shard === undefined ? clusterKey(tenant, cluster) : shardKey(tenant, cluster, shard),
     split(tenant, protocol, data, options) {
-      const result = split(protocol, data, { ...options, shardsOf: (cluster) => shardsOf(tenant, cluster) });
+      const result = split(protocol, data, {
+        ...options,
+        shardingOf: (cluster) => spreadOf(clusters, tenant, cluster),
+      });
       return result.ok ? { ok: true, groups: withAllDownTargets(result.groups) } : result;
     },
     // Down targets are listed once per shard, because two reports from one request would look like two scrapes.
@@ -61,7 +64,7 @@ export function shardPartitioner(clusters: readonly SpreadCluster[]): Partitione
 
 /**
  * Lists all of a replica's down targets in each of its shards, because a target's `up` series is in one shard while
- * its other series are in all of them.
+ * its other series may be in all of them.
  */
 function withAllDownTargets(groups: readonly Group[]): readonly Group[] {
   const reports = new Map<string, Set<string>>();

@@ -61,6 +61,22 @@ describe.each(['v1', 'v2'] as const)('a %s request of a spread cluster', (protoc
     expect(new Set(records.map(({ headers }) => headers?.['shard'])).size).toBe(4);
   });
 
+  it('keeps each target with its reports, and each result of a rule, in one shard if it is spread by target', () => {
+    const scraped = ['up', 'scrape_samples_scraped', 'load', 'requests_total'];
+    const specs = Array.from({ length: 20 }, (_, at) => ({ job: 'node', instance: `host${at}` })).flatMap((labels) =>
+      [...scraped, 'instance:load:max'].map((name) => ({ cluster: 'big', replica: 'a', name, labels })),
+    );
+    const partitioner = shardPartitioner([{ tenant: 't', cluster: 'big', shards: 4, by: 'target' }]);
+    const request = { protocol, ...SENDER, body: body(specs, protocol), receivedAtMs: T0 };
+    const plan = planRequest(request, { ...SETTINGS, partitioner });
+    if (!plan.ok) throw new Error(plan.message);
+    const shards = [...namesByShard(plan, protocol)].sort(([a], [b]) => a - b).map(([, names]) => names);
+    const counts = (name: string): number[] => shards.map((names) => names.filter((each) => each === name).length);
+    // Stored records depend on these numbers.
+    for (const name of scraped) expect(counts(name)).toEqual([7, 6, 2, 5]);
+    expect(counts('instance:load:max').filter((count) => count > 0)).toEqual([20]);
+  });
+
   it('is sharded by fingerprint identically for both replicas', () => {
     const ofA = namesByShard(planned(seriesOf('a'), protocol), protocol);
     const ofB = namesByShard(planned(seriesOf('b'), protocol), protocol);

@@ -82,10 +82,10 @@ export class SeriesPlaces {
     const known = this.find(labels);
     if (known !== undefined) return known;
     const { tenant, clusterLabel, layout, partitions, unpairedPartitions } = this.#options;
-    const { high, low } = fingerprintOf(labels);
+    const { low } = fingerprintOf(labels);
     const cluster = labelValue(labels, clusterLabel);
     if (cluster === '') return { cluster, partition: (low >>> 0) % unpairedPartitions };
-    return { cluster, partition: partitionOfSeries({ tenant, cluster, high }, layout.shardsOf, partitions) };
+    return { cluster, partition: partitionOfSeries({ tenant, cluster, labels }, layout.spread, partitions) };
   }
 
   #readerOf(tenant: string, place: Place): SampleReader {

@@ -20,7 +20,7 @@ export interface SharedParts {
   readonly onWritten: (stage: string, bytes: number) => void;
 }
 
-interface LongWindowsOptions extends SharedParts, Omit<PartStoreOptions, 'author' | 'shardsOf'> {
+interface LongWindowsOptions extends SharedParts, Omit<PartStoreOptions, 'author' | 'spread'> {
   readonly owner: Pick<Author, 'stage' | 'partition'> & Partial<Pick<Author, 'writer'>>;
   /** The longest window with which other owners may read this one's parts. */
   readonly sharedReachMs?: number;
@@ -45,14 +45,14 @@ export class LongWindows {
 
   constructor(options: LongWindowsOptions) {
     this.#options = options;
-    const { version: layout, shardsOf } = options.layout();
+    const { version: layout, spread } = options.layout();
     const commit: PartStoreOptions['commit'] = async (records) => {
       await options.commit(records);
       const bytes = records.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
       options.onWritten(options.owner.stage, bytes);
     };
     const author = { writer: SERVICE_WRITER, ...options.owner, layout };
-    this.#store = new PartStore({ ...options, shardsOf, commit, author });
+    this.#store = new PartStore({ ...options, spread, commit, author });
   }
 
   /** Makes the windows ready for an evaluation. Everything that it writes is committed when it resolves. */

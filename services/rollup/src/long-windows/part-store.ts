@@ -1,5 +1,5 @@
 import type { OutgoingRecord, RecordReader } from '@tandem/log';
-import type { ShardsOf } from '@tandem/records';
+import type { SpreadCluster } from '@tandem/records';
 
 import { decodeName, keyOfSeries, type PartSeries, PartSummariser } from '../engine/part-format/part-series.ts';
 import { type Span, spanAt, spansOf, TOP_LEVEL } from '../engine/part-format/spans.ts';
@@ -29,8 +29,8 @@ export interface PartStoreOptions {
   readonly topics: Pick<RollupSettings['topics'], 'deduped' | 'windows'>;
   readonly index: PartIndex;
   readonly author: Author;
-  /** The shard counts of the author's layout. */
-  readonly shardsOf: ShardsOf;
+  /** The spread clusters of the author's layout. */
+  readonly spread: readonly SpreadCluster[];
   /** Writes records durably. The service does so in a transaction of its claim. */
   readonly commit: (records: readonly OutgoingRecord[]) => Promise<void>;
   readonly signal: AbortSignal;
@@ -225,13 +225,13 @@ export class PartStore {
 
   /** A new layout moves the series of HA clusters. All others stay in their partition. */
   async #ownershipIn(part: IndexedPart): Promise<(series: PartSeries) => boolean> {
-    const { log, topics, author, shardsOf } = this.#options;
+    const { log, topics, author, spread } = this.#options;
     if (part.layout === author.layout) return () => true;
     const partitions = await log.partitions(topics.deduped);
-    return ({ tenant, high, name }) => {
-      const { cluster } = decodeName(name);
+    return ({ tenant, name }) => {
+      const { cluster, labels } = decodeName(name);
       const owner =
-        cluster === '' ? part.partition : partitionOfSeries({ tenant, cluster, high }, shardsOf, partitions);
+        cluster === '' ? part.partition : partitionOfSeries({ tenant, cluster, labels }, spread, partitions);
       return owner === author.partition;
     };
   }

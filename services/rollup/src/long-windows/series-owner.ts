@@ -1,21 +1,22 @@
 import { partitionOf } from '@tandem/log';
-import { shardOf } from '@tandem/prometheus/series';
-import { clusterKey, shardKey, type ShardsOf } from '@tandem/records';
+import type { Label } from '@tandem/prometheus/series';
+import { clusterKey, shardKey, type SpreadCluster, spreadOf } from '@tandem/records';
+import { shardOfLabels } from '@tandem/remote-write';
 
 /** The parts of the log's active layout that decide where a series goes. */
 export interface SeriesLayout {
   /** It starts at 0, and rises with each `tandem topics grow` or `renew`. */
   readonly version: number;
-  readonly shardsOf: ShardsOf;
+  readonly spread: readonly SpreadCluster[];
 }
 
-/** Returns the partition of `deduped` that has a series of an HA cluster. `high` is half of its fingerprint. */
+/** Returns the partition of `deduped` that has a series of an HA cluster. */
 export function partitionOfSeries(
-  { tenant, cluster, high }: { readonly tenant: string; readonly cluster: string; readonly high: number },
-  shardsOf: ShardsOf,
+  { tenant, cluster, labels }: { readonly tenant: string; readonly cluster: string; readonly labels: readonly Label[] },
+  spread: readonly SpreadCluster[],
   partitions: number,
 ): number {
-  const shards = shardsOf(tenant, cluster);
-  const key = shards > 1 ? shardKey(tenant, cluster, shardOf({ high }, shards)) : clusterKey(tenant, cluster);
-  return partitionOf(key, partitions);
+  const sharding = spreadOf(spread, tenant, cluster);
+  if (sharding.shards === 1) return partitionOf(clusterKey(tenant, cluster), partitions);
+  return partitionOf(shardKey(tenant, cluster, shardOfLabels(labels, null, sharding)), partitions);
 }

@@ -34,7 +34,7 @@ export async function runBackfill(pipeline: Pipeline, url: string, options: RunO
   const backfill = new Backfill({
     ...{ ...common, log, client },
     settings: SETTINGS,
-    layout: () => ({ version: 0, shardsOf: () => 1 }),
+    layout: () => ({ version: 0, spread: [] }),
     selections: selectionsOf(pipeline.groups, usesRecorded),
     tenant: 'anonymous',
     clusterLabel: 'cluster',

@@ -16,6 +16,7 @@ import {
   type Group,
   scan,
   type SeriesInput,
+  type Sharding,
   split,
   targetRuns,
 } from '@tandem/remote-write';
@@ -93,7 +94,10 @@ function groupsOf(request: Request, shardsOf: (cluster: string) => number): read
   const labels = { clusterLabel: 'cluster', replicaLabel: '__replica__' };
   const cluster = request.samples[0]?.series.cluster ?? '';
   const isWhole = shardsOf(cluster) === 1 && request.samples.every(({ series }) => series.cluster === cluster);
-  const result = isWhole ? scan(protocol, body, labels) : split(protocol, body, { ...labels, partitions: 1, shardsOf });
+  const shardingOf = (name: string): Sharding => ({ shards: shardsOf(name), by: 'target' });
+  const result = isWhole
+    ? scan(protocol, body, labels)
+    : split(protocol, body, { ...labels, partitions: 1, shardingOf });
   if (!result.ok) throw new Error(result.problem.message);
   return 'groups' in result
     ? result.groups

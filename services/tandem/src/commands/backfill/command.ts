@@ -1,7 +1,7 @@
 import { labelsOfTenants } from '@tandem/dedup';
 import type { LogLayout } from '@tandem/log';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
-import { shardCountLookup } from '@tandem/records';
+import { bySeries } from '@tandem/records';
 import { Backfill, type BackfillResult, QueryClient, type Selection, selectionsOf } from '@tandem/rollup/backfill';
 import { formatDuration } from '@tandem/runtime/config';
 import { type HttpConfig, oneLine } from '@tandem/runtime/http-client';
@@ -50,7 +50,7 @@ export function runBackfill(args: readonly string[], flags: BackfillFlags): Prom
   const selections = selectionsOf(readRules(config, logger).groups, flags.reevaluate !== true);
   if (selections.length === 0) return Promise.resolve(reportNoWindows(config, tenant, flags));
   return withInterruption(async (signal) => {
-    let spread: NonNullable<LogLayout['spread']> = config.stream.spread;
+    let spread: NonNullable<LogLayout['spread']> = bySeries(config.stream.spread);
     const log = await openExistingLog(config, logger, (layout) => (spread = layout.spread ?? spread));
     const common = { now: Date.now, signal };
     const client = new QueryClient({
@@ -64,7 +64,7 @@ export function runBackfill(args: readonly string[], flags: BackfillFlags): Prom
       ...{ ...common, log, client, selections, tenant, clusterLabel, replicaLabel, fromMs },
       dropLabels: [...dropLabels, ...extraReplicaLabels],
       settings: rollupSettings(config),
-      layout: () => ({ version: log.layoutVersion, shardsOf: shardCountLookup(spread) }),
+      layout: () => ({ version: log.layoutVersion, spread }),
     });
     try {
       return await fill(backfill, { tenant, selections, address: client.address }, flags);

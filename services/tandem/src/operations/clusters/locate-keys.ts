@@ -1,7 +1,7 @@
 import { partitionOf } from '@tandem/log';
-import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
-import { clusterKey, shardCountLookup, shardKey, type SpreadCluster } from '@tandem/records';
-import type { TenantLabels } from '@tandem/remote-write';
+import type { Label } from '@tandem/prometheus/series';
+import { clusterKey, shardKey, type SpreadCluster, spreadOf } from '@tandem/records';
+import { shardOfLabels, type TenantLabels } from '@tandem/remote-write';
 
 import { CommandExit } from '../../command-exit.ts';
 import { parseSelector } from '../../text/series-selector.ts';
@@ -31,24 +31,25 @@ export function locationsOf(
   { tenant, cluster, series }: PartitionQuery,
   settings: PartitionSettings,
 ): readonly KeyLocation[] {
-  const { partitions, spread } = settings;
-  const shards = shardCountLookup(spread)(tenant, cluster);
+  const { partitions, spread, replicaLabel } = settings;
+  const sharding = spreadOf(spread, tenant, cluster);
+  const { shards } = sharding;
   const location = (topic: KeyLocation['topic'], key: Uint8Array, shard: number | null): KeyLocation => {
     return { topic, key: new TextDecoder().decode(key), shard, partition: partitionOf(key, partitions) };
   };
   const shardLocation = (shard: number): KeyLocation => location('samples', shardKey(tenant, cluster, shard), shard);
-  const high = series === undefined ? undefined : fingerprint(series, cluster, settings).high;
+  const labels = series === undefined ? undefined : labelsOf(series, cluster, settings);
   if (shards === 1) return [location('samples', clusterKey(tenant, cluster), null)];
-  if (high !== undefined) return [shardLocation(shardOf({ high }, shards))];
+  if (labels !== undefined) return [shardLocation(shardOfLabels(labels, replicaLabel, sharding))];
   const all = Array.from({ length: shards }, (_, shard) => shardLocation(shard));
   return [...all, location('heartbeats', clusterKey(tenant, cluster), null)];
 }
 
-function fingerprint(
+function labelsOf(
   series: string,
   cluster: string,
-  { clusterLabel, replicaLabel, extraReplicaLabels = [] }: PartitionSettings,
-): { readonly high: number } {
+  { clusterLabel, extraReplicaLabels = [] }: PartitionSettings,
+): readonly Label[] {
   const parsed = parseSelector(series);
   if (!parsed.ok) throw CommandExit.usage(`cannot read SERIES: ${parsed.problem}`);
   const seriesCluster = parsed.matchers.get(clusterLabel);
@@ -57,8 +58,5 @@ function fingerprint(
   }
   const labels = new Map([...parsed.matchers, [clusterLabel, cluster]]);
   for (const name of extraReplicaLabels) labels.delete(name);
-  return fingerprintOf(
-    Array.from(labels, ([name, value]) => ({ name, value })),
-    replicaLabel,
-  );
+  return Array.from(labels, ([name, value]) => ({ name, value }));
 }

@@ -27,6 +27,7 @@ import { MAX_LISTED, pairFindings } from '../pairs/findings.ts';
 import { PairsReader, type PairsSnapshot } from '../pairs/pairs-reader.ts';
 import { type Check, checkOf, type Outcome, outcomeOfStore, runCheck } from './check.ts';
 import { measureClock } from './clock.ts';
+import { spreadFindings } from './spread.ts';
 
 /** Never rejects. */
 export async function checkStream(configured: TandemConfig, timeoutMs: number): Promise<readonly Check[]> {
@@ -45,8 +46,9 @@ export async function checkStream(configured: TandemConfig, timeoutMs: number): 
     return withoutLog({ summary: driver, findings: [logFinding(config, error), ...disk] });
   }
   const examined = await examineLog(config, log, timeoutMs);
+  const findings = [...examined.findings, ...spreadFindings(configured.stream.spread, config.stream.spread)];
   const checks = examined.isReadable
-    ? [checkOf('log', outcomeOfStore(examined)), ...(await checkContents(config, log, timeoutMs))]
+    ? [checkOf('log', outcomeOfStore({ ...examined, findings })), ...(await checkContents(config, log, timeoutMs))]
     : [...withoutLog(outcomeOfStore(examined))];
   const driver = embeddedDriverOf(log);
   // This comes last, so that it includes the damage that the other checks have met.

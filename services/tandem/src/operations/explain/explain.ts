@@ -167,9 +167,11 @@ async function searchPartitions(
 ): Promise<SearchResult> {
   let result = await search(first);
   const names = new Set(result.found.names);
+  const hasExact = ({ found }: SearchResult): boolean => found.names.some((series) => isWholeSeries(series, matchers));
   for (const location of others) {
-    if ([...names].some((series) => isWholeSeries(series, matchers))) break;
+    if (hasExact(result)) break;
     const next = await search(location);
+    if (hasExact(next)) names.clear();
     if (names.size === 0 && next.found.names.length > 0) result = next;
     for (const series of next.found.names) names.add(series);
   }

@@ -1,7 +1,7 @@
 import type { LabelsOf } from '@tandem/dedup';
 import { partitionOf } from '@tandem/log';
-import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
 import { shardKey } from '@tandem/records';
+import { shardOfLabels } from '@tandem/remote-write';
 
 import { CommandExit } from '../../command-exit.ts';
 import type { Matchers } from '../../text/series.ts';
@@ -75,18 +75,20 @@ interface ShardLayout {
   readonly replicaLabel: string;
 }
 
-/** Lists all shards of a cluster, starting with the shard of the series that has exactly the matched labels. */
+/** Lists all shards of a cluster, starting with those that can have the series with exactly the matched labels. */
 export function shardsOfSeries(
   { tenant, cluster }: ClusterName,
   matchers: Matchers,
   { shards, partitions, replicaLabel }: ShardLayout,
 ): readonly [ShardLocation, ...ShardLocation[]] {
   const labels = Array.from(matchers, ([name, value]) => ({ name, value }));
-  const likelyShard = shardOf(fingerprintOf(labels, replicaLabel), shards);
+  const likelyShard = shardOfLabels(labels, replicaLabel, { shards, by: 'target' });
+  const bySeries = shardOfLabels(labels, replicaLabel, { shards, by: 'series' });
   const location = (shard: number): ShardLocation => {
     return { shard, partition: partitionOf(shardKey(tenant, cluster, shard), partitions) };
   };
-  const others = Array.from({ length: shards }, (_, shard) => shard).filter((shard) => shard !== likelyShard);
+  const all = new Set([bySeries, ...Array.from({ length: shards }, (_, shard) => shard)]);
+  const others = [...all].filter((shard) => shard !== likelyShard);
   return [location(likelyShard), ...others.map(location)];
 }
 

@@ -9,26 +9,29 @@ import {
   topicName,
 } from '@tandem/log';
 import {
+  bySeries,
   CARRIED_KIND,
   clusterKey,
   decodeSamplesHeaders,
   HEADER,
-  isBody,
-  shardCountLookup,
   shardKey,
+  spreadOf,
   withPastWatermark,
 } from '@tandem/records';
-import { compressAs, type Group, inflate, split } from '@tandem/remote-write';
+import { compressAs, type Group, inflate, type Sharding, split } from '@tandem/remote-write';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import type { ClusterName } from '../clusters/cluster-name.ts';
 import { readClusters } from '../clusters/read-clusters.ts';
+import { readKeys } from './read-keys.ts';
 
-/** A cluster whose shard count changes in the next layout. */
+/** A cluster whose series move to other keys in the next layout. */
 export interface MovedCluster extends ClusterName {
   /** The old and new shard counts. 1 means that the cluster is not spread. */
   readonly before: number;
   readonly after: number;
+  /** What is hashed into the new shards. */
+  readonly by: NonNullable<Sharding['by']>;
 }
 
 interface CarryOptions {
@@ -49,20 +52,22 @@ interface CarryOptions {
 const MARGIN_MS = 300_000;
 const BATCH_BYTES = 4_194_304;
 
-/** Returns the clusters whose current shard count differs from the list. */
+/** Returns the clusters that the next list divides otherwise than they are divided now. */
 export async function movedClusters(
   log: RecordReader,
   prefix: string,
-  spread: readonly SpreadClusterLayout[],
+  active: readonly SpreadClusterLayout[],
+  next: readonly SpreadClusterLayout[],
 ): Promise<readonly MovedCluster[]> {
   const { clusters } = await readClusters(log, topicName(prefix, 'clusters'));
-  const shardsOf = shardCountLookup(spread);
-  return clusters
-    .map(({ tenant, cluster, shards }) => ({ tenant, cluster, before: shards, after: shardsOf(tenant, cluster) }))
-    .filter(({ before, after }) => before !== after);
+  return clusters.flatMap(({ tenant, cluster, shards: before }) => {
+    const { shards: after, by = 'series' } = spreadOf(next, tenant, cluster);
+    const isSame = before === after && (after === 1 || by === (spreadOf(active, tenant, cluster).by ?? 'series'));
+    return isSame ? [] : [{ tenant, cluster, before, after, by }];
+  });
 }
 
-/** Returns `stream.spread` with the clusters' actual shard counts, adding spread clusters that it omits. */
+/** Returns how the clusters of a log that stores no list are spread. Their shard counts override `stream.spread`. */
 export async function actualSpread(
   log: RecordReader,
   { stream }: Pick<TandemConfig, 'stream'>,
@@ -72,7 +77,7 @@ export async function actualSpread(
   const shards = new Map(clusters.map((entry) => [nameOf(entry), entry.shards]));
   const listed = new Set(stream.spread.map(nameOf));
   return [
-    ...stream.spread.map((entry) => ({ ...entry, shards: shards.get(nameOf(entry)) ?? entry.shards })),
+    ...bySeries(stream.spread).map((entry) => ({ ...entry, shards: shards.get(nameOf(entry)) ?? entry.shards })),
     ...clusters
       .filter((entry) => entry.shards > 1 && !listed.has(nameOf(entry)))
       .map(({ tenant, cluster, shards: count }) => ({ tenant, cluster, shards: count })),
@@ -102,30 +107,22 @@ export async function carryCluster(move: MovedCluster, options: CarryOptions): P
     ['deduped', Math.max(2 * windowMs, unsealedMs + MARGIN_MS)],
     ['samples', windowMs],
   ] as const) {
-    const topic = topicName(prefix, id);
-    for (const key of keysOf(move, move.before)) {
-      const partition = partitionOf(key, await from.partitions(topic));
-      const start = await from.offsetAt(topic, partition, Date.now() - reachMs);
-      const { end } = await from.bounds(topic, partition);
-      for await (const { records } of from.read({ topic, partition, from: start, until: end, signal })) {
-        const clusterRecords = records.filter((record) => isBody(record.headers) && isSameKey(record.key, key));
-        const parts = clusterRecords.flatMap((record) => splitByShard(record, move, config));
-        const carried = parts.map(({ shard, ...part }): OutgoingRecord => {
-          const targetKey = keysOf(move, move.after)[shard] ?? key;
-          const headers =
-            id === 'deduped' ? { ...withPastWatermark(part.headers), [HEADER.kind]: CARRIED_KIND } : part.headers;
-          return {
-            topic: nameOf(id),
-            partition: partitionOf(targetKey, partitions),
-            key: targetKey,
-            value: part.value,
-            headers,
-          };
-        });
-        await appendAll(to, carried);
-        if (id === 'samples') for (const { headers } of clusterRecords) updateNewest(highs, headers);
-      }
-      signal.throwIfAborted();
+    const source = { topic: topicName(prefix, id), fromMs: Date.now() - reachMs, signal };
+    const keys = keysOf(move, move.after);
+    for await (const records of readKeys(from, source, keysOf(move, move.before))) {
+      const parts = records.flatMap((record) => splitByShard(record, move, config));
+      const carried = parts.map(({ shard, value, headers }): OutgoingRecord => {
+        const key = keys[shard] ?? clusterKey(move.tenant, move.cluster);
+        return {
+          topic: nameOf(id),
+          partition: partitionOf(key, partitions),
+          key,
+          value,
+          headers: id === 'deduped' ? { ...withPastWatermark(headers), [HEADER.kind]: CARRIED_KIND } : headers,
+        };
+      });
+      await appendAll(to, carried);
+      if (id === 'samples') for (const { headers } of records) updateNewest(highs, headers);
     }
   }
   return highs;
@@ -146,18 +143,18 @@ interface CarriedPart {
 /** Splits a record by shard. Unreadable records are skipped, as dedup skipped them. */
 function splitByShard(
   record: LogRecord,
-  { after }: MovedCluster,
+  { after, by }: MovedCluster,
   { dedup, ingest }: TandemConfig,
 ): readonly CarriedPart[] {
   const decoded = decodeSamplesHeaders(record.headers);
   if (!decoded.ok || decoded.headers.pair === undefined || record.value === null) return [];
-  const { protocol, pair, encoding = 'snappy' } = decoded.headers;
+  const { protocol, pair, encoding = 'snappy', replicaLabel = dedup.replica_label } = decoded.headers;
   const inflated = inflate(record.value, ingest.max_decoded_size, (data) =>
     split(protocol === '1.0' ? 'v1' : 'v2', data, {
       clusterLabel: dedup.cluster_label,
-      replicaLabel: dedup.replica_label,
+      replicaLabel,
       partitions: 1,
-      shardsOf: () => after,
+      shardingOf: () => ({ shards: after, by }),
       named: pair,
     }),
   );
@@ -174,6 +171,7 @@ function partHeaders({ headers }: LogRecord, shard: number | undefined, summary:
   const replacedNames = new Set<string>([
     HEADER.shard,
     HEADER.snappyBytes,
+    HEADER.targets,
     HEADER.minTimestamp,
     HEADER.maxTimestamp,
     HEADER.upSamples,
@@ -207,8 +205,4 @@ async function appendAll(to: RecordAppender, records: readonly OutgoingRecord[])
     bytes = 0;
   }
   if (batch.length > 0) await to.append(batch);
-}
-
-function isSameKey(a: Uint8Array | null, b: Uint8Array): boolean {
-  return a !== null && Buffer.compare(a, b) === 0;
 }

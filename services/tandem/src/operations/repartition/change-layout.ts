@@ -139,7 +139,7 @@ async function drainedLayout(
     const ends = await waitUntilDrained(options);
     const next = await retryWhileUnavailable(signal, async () => {
       const spread = options.spread ?? current.spread ?? (await actualSpread(view, config));
-      const moved = await movedClusters(view, prefix, spread);
+      const moved = await movedClusters(view, prefix, current.spread ?? [], spread);
       const past: PastLayout = {
         version: current.version,
         partitions: current.partitions,

@@ -52,7 +52,7 @@ export async function populateLayout(options: PopulateOptions): Promise<void> {
   report(`${copied} cluster records were copied to the new partitions`);
 }
 
-/** Copies the recent samples of every cluster whose shard count changes. */
+/** Copies the recent samples of every cluster whose shards change. */
 async function carryAll({
   log: to,
   config,
@@ -67,7 +67,7 @@ async function carryAll({
   const nameOf = (id: 'samples' | 'deduped'): string => physicalName(config, next, id);
   const options = { from, to, nameOf, config, partitions: next.partitions, unsealedMs, signal };
   for (const move of moved) {
-    report(`moving the recent samples of ${move.cluster} from ${move.before} to ${move.after} shards`);
+    report(`moving the recent samples of ${move.cluster} from ${move.before} to ${move.after} shards, by ${move.by}`);
     // A retry is safe because dedup drops samples that were copied twice.
     const highs = await retryWhileUnavailable(signal, () => carryCluster(move, options));
     if (!changesElectionTopic(move)) continue;

@@ -6,6 +6,7 @@ import { type ReloadAnswer, reloadRoute } from '@tandem/runtime/server';
 
 import { loggedInstances } from '../../operations/context.ts';
 import { defined } from '../../setup/config/defined.ts';
+import type { TandemConfig } from '../../setup/config/schema.ts';
 import { followSpread, layoutWatch } from '../../setup/log/active-layout.ts';
 import { needsOf, type Readers } from '../../setup/log/needs.ts';
 import { requiredTopics } from '../../setup/log/window-topics.ts';
@@ -35,8 +36,9 @@ export async function composeProcess(options: ProcessOptions): Promise<TandemPro
     spread.onLayout(layout);
     readers.layoutVersion = layout.version;
   };
-  const assembled = await assembleProcess({ ...options, config, services, onLayout, needs: needsOf(readers) }, (log) =>
-    pipelineParts(log, { ...options, config }, readers),
+  const readConfig = (): TandemConfig => spread.reloaded(options.readConfig());
+  const assembled = await assembleProcess({ ...options, services, onLayout, needs: needsOf(readers) }, (log) =>
+    pipelineParts(log, { ...options, config, readConfig }, readers),
   );
   const { app, server, health } = assembled;
   server.addReadiness('process', () => (app.state === 'running' ? undefined : `the process is ${app.state}`));

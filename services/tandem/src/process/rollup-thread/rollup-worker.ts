@@ -1,7 +1,6 @@
 // The entry of the thread that evaluates rules.
 import { parentPort } from 'node:worker_threads';
 
-import { shardCountLookup } from '@tandem/records';
 import { ActiveRules, createRollup, type RollupService, type SeriesLayout } from '@tandem/rollup';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
@@ -17,7 +16,7 @@ const bridge = new Bridge<RollupHost>(parentPort);
 const metrics = new BorrowedMetrics(bridge);
 const rules = new ActiveRules({ groups: [], federatedOnly: new Set() });
 const loading = new AbortController();
-let layout: SeriesLayout = { version: 0, shardsOf: () => 1 };
+let layout: SeriesLayout = { version: 0, spread: [] };
 let service: RollupService | undefined;
 
 /** The main thread has planned the same text, and has reported its problems. */
@@ -36,7 +35,7 @@ bridge.offer<RollupWorker>({
   loadParts: async () => service?.loadParts(loading.signal),
   stopLoading: () => loading.abort(),
   start: async ({ version, spread }) => {
-    layout = { version, shardsOf: shardCountLookup(spread) };
+    layout = { version, spread };
     await service?.start();
   },
   stop: async () => service?.stop(),

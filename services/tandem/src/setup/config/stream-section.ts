@@ -14,6 +14,12 @@ const spreadCluster = z.strictObject({
     .max(MAX_SHARDS)
     .refine((shards) => (shards & (shards - 1)) === 0, 'expected a power of two')
     .describe('Number of shards for the cluster’s series, a power of two. 1 disables spreading.'),
+  by: z
+    .enum(['target', 'series'])
+    .default('target')
+    .describe(
+      'What is hashed into the shards. `series` also divides a target that is too big for one partition, but can mix its replicas. A log that an earlier version has created stays with `series` until `tandem topics renew`.',
+    ),
 });
 
 /** `stream.spread` lists the clusters that are too big for one partition. */
@@ -31,7 +37,7 @@ const spreadList = z
   })
   .default([])
   .describe(
-    'Clusters that are too big for one partition. Their series are spread over shards that share one election. Ingest and dedup need the same list. Run `tandem topics renew` to apply a change.',
+    'Clusters that are too big for one partition. Their targets are spread over shards that share one election. Ingest and dedup need the same list. Run `tandem topics renew` to apply a change.',
   );
 
 const kafkaSection = section({

@@ -8,7 +8,7 @@ import {
   RepartitionedLog,
   type RepartitionedLogOptions,
 } from '@tandem/log';
-import { isUnpairedKey, withPastWatermark } from '@tandem/records';
+import { bySeries, isUnpairedKey, withPastWatermark } from '@tandem/records';
 import type { Component } from '@tandem/runtime/lifecycle';
 import type { Logger } from '@tandem/runtime/telemetry';
 import { sleep } from '@tandem/runtime/time';
@@ -21,7 +21,13 @@ export function withActiveLayout(
   { stream }: Pick<TandemConfig, 'stream'>,
   onLayout: (layout: LogLayout) => void = () => undefined,
 ): RepartitionedLog {
-  return new RepartitionedLog({ log, prefix: stream.kafka.topic_prefix, past: PAST, onLayout });
+  return new RepartitionedLog({
+    log,
+    prefix: stream.kafka.topic_prefix,
+    past: PAST,
+    firstSpread: stream.spread,
+    onLayout,
+  });
 }
 
 /** Readers of these topics filter by cluster themselves. */
@@ -87,19 +93,30 @@ interface FollowingConfig {
   /** Services read `stream.spread` only after connecting to the log, by which time it has been updated. */
   readonly config: TandemConfig;
   readonly onLayout: (layout: LogLayout) => void;
+  /** Gives a reloaded configuration the list in force, unless its own has changed since the start. */
+  readonly reloaded: (config: TandemConfig) => TandemConfig;
 }
 
-/** Replaces `stream.spread` with the list stored in the log, if any, so that all instances agree. */
+/**
+ * Replaces `stream.spread` with the list stored in the log, so that all instances agree. If there is none, the
+ * configured clusters are spread by series, as an earlier version does that may run beside this one.
+ */
 export function followSpread(configured: TandemConfig, logger: Logger): FollowingConfig {
-  const spread = [...configured.stream.spread];
+  const spread: TandemConfig['stream']['spread'][number][] = bySeries(configured.stream.spread);
   return {
     config: { ...configured, stream: { ...configured.stream, spread } },
-    onLayout: ({ spread: active }) => {
-      if (active === undefined || isDeepStrictEqual(active, spread)) return;
+    reloaded: (config) =>
+      isDeepStrictEqual(config.stream.spread, configured.stream.spread)
+        ? { ...config, stream: { ...config.stream, spread } }
+        : config,
+    onLayout: (layout) => {
+      if (layout.spread === undefined) return;
+      const active = layout.spread.map(({ by = 'series', ...entry }) => ({ ...entry, by }));
+      spread.splice(0, spread.length, ...active);
+      if (isDeepStrictEqual(active, configured.stream.spread)) return;
       const message =
         'stream.spread differs from the active list in the log, which takes precedence; run "tandem topics renew" to apply it';
       logger.warn({ in_force: JSON.stringify(active) }, message);
-      spread.splice(0, spread.length, ...active);
     },
   };
 }

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type OutgoingRecord, partitionKey, partitionOf } from '@tandem/log';
-import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
 import { type Barrier, barrierRecord, shardKey } from '@tandem/records';
+import { type Sharding, shardOfLabels } from '@tandem/remote-write';
 
 import { explainSeries } from '../../../src/commands/ha/explain.ts';
 import type { Report } from '../../../src/commands/terminal/output.ts';
@@ -14,9 +14,12 @@ const SHARDS = 4;
 const PARTITIONS = 4;
 const GROUP = 'tandem.dedup';
 
-function placeOf(labels: Labels): { readonly shard: number; readonly partition: number } {
+function placeOf(
+  labels: Labels,
+  by: NonNullable<Sharding['by']> = 'target',
+): { readonly shard: number; readonly partition: number } {
   const all = Object.entries({ ...labels, cluster: 'prod' }).map(([name, value]) => ({ name, value }));
-  const shard = shardOf(fingerprintOf(all), SHARDS);
+  const shard = shardOfLabels(all, null, { shards: SHARDS, by });
   return { shard, partition: partitionOf(shardKey('t', 'prod', shard), PARTITIONS) };
 }
 
@@ -190,6 +193,15 @@ describe('tandem ha explain on a spread cluster', () => {
     await stage.at(40_000, sent('a', 40), sent('a', 40, ELSEWHERE));
     await expect(ask('load{cluster="prod"}')).rejects.toMatchObject({ exitCode: 2, message: /job=/u });
     expect(parsed(await ask()).copies).toHaveLength(1);
+  });
+
+  it('finds the exact match in a cluster that is spread by series, behind a shard with a wider match', async () => {
+    const place = placeOf(SERIES, 'series');
+    expect(place.shard).not.toBe(PLACE.shard);
+    const samples = [sample(40 * SECOND, 40)];
+    const wider = samplesOutput('a', samples, { labels: { ...SERIES, job: 'node' }, ...PLACE });
+    await stage.at(40_000, wider, samplesOutput('a', samples, { labels: SERIES, ...place }));
+    expect(parsed(await ask())).toMatchObject({ ...place, copies: [{ replica: 'a' }] });
   });
 
   it('reports the expected shard if nothing is found', async () => {

@@ -1,3 +1,5 @@
+import { setTimeout as delay } from 'node:timers/promises';
+
 import { expect, test } from '@jest/globals';
 import { type LogRecord, type OutgoingRecord, partitionOf, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
@@ -8,9 +10,10 @@ import {
   encodeSamplesHeaders,
   HEADER,
   isBody,
+  shardKey,
   shardRecord,
 } from '@tandem/records';
-import { compress, decode, decompress, encode } from '@tandem/remote-write';
+import { compress, decode, decompress, encode, split } from '@tandem/remote-write';
 
 import { configFromText } from '../../../src/setup/config/load.ts';
 import { withActiveLayout } from '../../../src/setup/log/active-layout.ts';
@@ -57,6 +60,21 @@ function recordsOf(timestampMs: number): readonly OutgoingRecord[] {
   ];
 }
 
+/** Returns the records of one scrape of one target, in four shards. */
+function bySeries(timestampMs: number): readonly OutgoingRecord[] {
+  const body = decompress(bodyOf(timestampMs, { __replica__: 'a', job: 'node', instance: 'host' }), Infinity);
+  const options = { clusterLabel: 'cluster', replicaLabel: '__replica__', partitions: 1 };
+  const result = body.ok ? split('v1', body.data, { ...options, shardingOf: () => ({ shards: 4 }) }) : body;
+  if (!result.ok) throw new Error(result.problem.message);
+  const headers = recordsOf(timestampMs)[0]?.headers;
+  return result.groups.map((group) => {
+    const shard = group.key.kind === 'pair' ? (group.key.shard ?? 0) : 0;
+    const key = shardKey(NAME.tenant, NAME.cluster, shard);
+    const place = { topic: topic('samples'), partition: partitionOf(key, PARTITIONS), key };
+    return { ...place, value: compress(group.body), headers: { ...headers, [HEADER.shard]: String(shard) } };
+  });
+}
+
 function seriesIn({ value }: LogRecord): readonly string[] {
   const body = decompress(value ?? new Uint8Array(), 1_000_000);
   const decoded = body.ok ? decode('v1', body.data) : undefined;
@@ -94,6 +112,32 @@ test('spreading a cluster copies its recent samples to the shards without forwar
   }
 });
 
+test('a cluster that was spread by series has each target in one shard afterwards, scrape after scrape', async () => {
+  const config = configFromText('stream: { partitions: 2, spread: [{ cluster: prod, shards: 4 }] }');
+  const log = new MemoryLog(new MemoryLogStorage());
+  await log.createTopics(topicSettings({ prefix: PREFIX, partitions: PARTITIONS }));
+  await log.append([clusterOutput({ ...NAME, shards: 4 }, partitionOf(KEY, PARTITIONS))]);
+  for (const timestampMs of [1000, 2000, 3000]) {
+    await log.append(bySeries(timestampMs));
+    // Scrapes differ in log time.
+    await delay(3);
+  }
+  await readAll(log, 'tandem.dedup', [topic('samples')]);
+  const signal = new AbortController().signal;
+  await growPartitions({ log, config, spread: config.stream.spread, report: () => undefined, signal, quietMs: 50 });
+  const view = withActiveLayout(log, config);
+  const carried: LogRecord[] = [];
+  for (let partition = 0; partition < PARTITIONS; partition++) {
+    const { start, end } = await view.bounds(topic('samples'), partition);
+    for await (const { records } of view.read({ topic: topic('samples'), partition, from: start, until: end })) {
+      carried.push(...records);
+    }
+  }
+  expect(new Set(carried.map(({ headers }) => headers[HEADER.shard])).size).toBe(1);
+  const times = carried.flatMap((record) => seriesIn(record).map(() => Number(record.headers[HEADER.minTimestamp])));
+  expect(times).toEqual([1000, 2000, 3000].flatMap((timestampMs) => SERIES.map(() => timestampMs)));
+});
+
 test('only a target that was not drained still sees a moved cluster’s old output', async () => {
   const config = configFromText('stream: { partitions: 2, spread: [{ cluster: prod, shards: 4 }] }');
   const log = new MemoryLog(new MemoryLogStorage());
@@ -125,7 +169,7 @@ test('spreading a cluster keeps its elected replica, and the shards follow it', 
     headers = {},
   } = clusterOutput({ ...NAME, epoch: 3, replica: 'b', electedAtMs: 5, receivedAtMs: 6 });
   const record = { offset: 0, timestampMs: 0, key, value, headers };
-  const moved = { ...NAME, before: 1, after: 2, highs: new Map([['b', 7]]) };
+  const moved = { ...NAME, before: 1, after: 2, by: 'target', highs: new Map([['b', 7]]) } as const;
   const place = { topic: 'clusters', partitions: 8, beginOf: (id: string) => (id === 'samples' ? 100 : 50) };
   const [cluster, ...shards] = movedElection(record, moved, place) ?? [];
   const asRead = (one: OutgoingRecord | undefined): LogRecord => {

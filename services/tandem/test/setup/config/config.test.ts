@@ -64,11 +64,11 @@ describe('the configuration', () => {
 
   it('gives ingest and dedup the same list of spread clusters', () => {
     const config = configFromText(
-      'stream: { spread: [{ cluster: big, shards: 4 }, { tenant: t, cluster: big, shards: 1 }] }',
+      'stream: { spread: [{ cluster: big, shards: 4 }, { tenant: t, cluster: big, shards: 1, by: series }] }',
     );
     const spread = [
-      { tenant: 'anonymous', cluster: 'big', shards: 4 },
-      { tenant: 't', cluster: 'big', shards: 1 },
+      { tenant: 'anonymous', cluster: 'big', shards: 4, by: 'target' },
+      { tenant: 't', cluster: 'big', shards: 1, by: 'series' },
     ];
     expect([ingestSettings(config).spread, dedupSettings(config).spread]).toEqual([spread, spread]);
   });

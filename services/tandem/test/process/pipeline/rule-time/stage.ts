@@ -134,7 +134,7 @@ export class Stage {
         },
       }),
       rules: new ActiveRules(readRules(config, NO_LOGGER)),
-      layout: () => ({ version: 0, shardsOf: () => 1 }),
+      layout: () => ({ version: 0, spread: [] }),
       isReceiving: () => Promise.resolve(this.isReceiving),
     });
     this.#stop = () => Promise.all([dedup.stop(), rollup.stop()]);

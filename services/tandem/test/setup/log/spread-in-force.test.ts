@@ -1,0 +1,69 @@
+import { describe, expect, test } from '@jest/globals';
+import { readLayout, topicSettings } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
+
+import { spreadFindings } from '../../../src/operations/doctor/spread.ts';
+import { growPartitions } from '../../../src/operations/repartition/change-layout.ts';
+import { configFromText } from '../../../src/setup/config/load.ts';
+import type { TandemConfig } from '../../../src/setup/config/schema.ts';
+import { followSpread, withActiveLayout } from '../../../src/setup/log/active-layout.ts';
+import { newLog, PREFIX, topic } from '../../operations/repartition/layout-fixture.ts';
+
+const TOPICS = topicSettings({ prefix: PREFIX, partitions: 2 });
+const listing = (more = ''): TandemConfig =>
+  configFromText(`stream: { partitions: 2, spread: [{ cluster: big, shards: 4${more} }] }`);
+const QUICKLY = { report: () => undefined, signal: new AbortController().signal, quietMs: 20 };
+
+/** Starts as a process does, and returns how it spreads the cluster. */
+async function start(log: MemoryLog, configured = listing()): Promise<TandemConfig['stream']['spread']> {
+  const { config, onLayout } = followSpread(configured, NO_LOGGER);
+  await withActiveLayout(log, configured, onLayout).createTopics(TOPICS);
+  return config.stream.spread;
+}
+
+describe('a new log', () => {
+  test('is spread by target, also for processes that start later with another list', async () => {
+    const log = new MemoryLog(new MemoryLogStorage());
+    expect(await start(log)).toMatchObject([{ shards: 4, by: 'target' }]);
+    expect(await start(log, listing(', by: series'))).toMatchObject([{ shards: 4, by: 'target' }]);
+  });
+
+  test('reports all its topics as created', async () => {
+    const outcomes = await withActiveLayout(new MemoryLog(new MemoryLogStorage()), listing()).createTopics(TOPICS);
+    expect(outcomes).toEqual(TOPICS.map(({ name }) => ({ topic: name, outcome: 'created' })));
+  });
+
+  test('restarts a process that looked for the list before it was stored', async () => {
+    const log = new MemoryLog(new MemoryLogStorage());
+    const early = withActiveLayout(log, listing());
+    await early.checkTopics(TOPICS);
+    await start(log);
+    expect(await early.waitUntilOutdated(QUICKLY.signal)).toBe(true);
+  });
+});
+
+describe('a log that stores no list, like that of an earlier version', () => {
+  test('stays spread by series, also when it grows, and the doctor says so until it is renewed', async () => {
+    const log = await newLog();
+    const config = listing();
+    const { spread } = config.stream;
+    expect(await start(log)).toMatchObject([{ by: 'series' }]);
+    await growPartitions({ ...QUICKLY, log, config, partitions: 4 });
+    // An earlier version must find the list that it knows.
+    expect((await readLayout(log, topic('layout')))?.spread).toEqual([
+      { tenant: 'anonymous', cluster: 'big', shards: 4 },
+    ]);
+    expect(spreadFindings(spread, await start(log))).toMatchObject([{ remedy: expect.stringContaining('renew') }]);
+    expect(spreadFindings(listing(', by: series').stream.spread, await start(log))).toEqual([]);
+    await growPartitions({ ...QUICKLY, log, config, spread });
+    expect(await start(log)).toMatchObject([{ by: 'target' }]);
+    expect(spreadFindings(spread, await start(log))).toEqual([]);
+  });
+
+  test('does not make an unchanged list look changed at a reload', () => {
+    const { config, reloaded } = followSpread(listing(), NO_LOGGER);
+    expect(reloaded(listing())).toEqual(config);
+    expect(reloaded(configFromText('stream: { partitions: 2 }')).stream.spread).toEqual([]);
+  });
+});
