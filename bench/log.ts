@@ -21,8 +21,7 @@ export function samplesRecord(value: Uint8Array, content: BodyContent): Outgoing
   const receivedAtMs = content.span.maxTimestampMs;
   const protocol = content.protocol === '1.0' ? 'v1' : 'v2';
   const read = inflate(value, Infinity, (data) => targetRuns(protocol, data, '__replica__'));
-  const targets = read.ok && read.value.ok ? formatRuns(read.value) : undefined;
-  const listed = targets === undefined ? {} : { targets };
+  const listed = read.ok ? formatRuns(read.value, content.span.minTimestampMs) : undefined;
   return {
     topic: SAMPLES_TOPIC,
     partition: partitionOf(key, PARTITIONS),

@@ -59,7 +59,17 @@ export {
 export { type Sharding, shardOfLabels } from './operations/sharding.ts';
 export { staleMarkers } from './operations/stale-markers.ts';
 export { declaredTypes, formatCounters, listedCounters } from './operations/declared-counters.ts';
-export { formatRuns, isUpKey, nameRuns, parseRuns, type TargetRuns, targetRuns } from './operations/target-runs.ts';
+export {
+  formatRuns,
+  isUpKey,
+  nameRuns,
+  parseRuns,
+  parseScrapes,
+  type RunScrape,
+  type RunScrapes,
+  type TargetRuns,
+  targetRuns,
+} from './operations/target-runs.ts';
 export { type Exemplar } from './operations/exemplars.ts';
 export { encodeFamilies, type Family } from './operations/families.ts';
 export { removeBlanked } from './operations/remove-blanked.ts';

@@ -15,6 +15,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
       'down-targets, resumed (ingest started or recovered within 15 s), unordered (the sender’s requests may overtake each other), ' +
       'over-limit (samples that a series limit has removed), ' +
       'targets (the target of each run of samples, as hash,count,… in base 36; it may be absent, and only spares a look at the body), ' +
+      'scrapes (for each of those runs, 0 if it has only stale markers, 1 if zeros too, or else 2, and then its timestamp minus min-ts in base 36; an entry is empty for several timestamps or a native histogram), ' +
       'counters (the metrics of a 1.0 body that earlier metadata declared as counters, as hashes of their names in base 36), ' +
       'and replica-label (the label to remove, if the tenant has its own). If protocol ends in `+compact`, the value ' +
       'has [that encoding](../encoding.md), and snappy-bytes is its size as snappy. Other records have a ' +
@@ -28,7 +29,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
     'as in samples',
     'A remote-write body without the replica label and without duplicates. In a 2.0 body the label may instead ' +
       'be empty, which readers must treat as absent, like Prometheus does. It has the headers of samples except ' +
-      'replica-label, targets, counters and snappy-bytes, plus epoch, source-partition, source-offset, high-ts, watermark and seen-ts (the newest ' +
+      'replica-label, targets, scrapes, counters and snappy-bytes, plus epoch, source-partition, source-offset, high-ts, watermark and seen-ts (the newest ' +
       'timestamp that the replica had sent). `replica` may be a standby. `fill` is set on samples that close a hole ' +
       'or have waited for that, and is the offset at which this was decided. `reason` says [why](../tracing-samples.md#reasons) samples that did not pass on arrival were emitted. `held-ts` is the oldest sample of a new or returning series that still waits, and `held-marker-ts` the oldest stale marker that waits and lies close to its series’ last sample. `out-of-order: true` means that' +
       ' every sample is older than the last one of its series. A record of kind `watermark` has no key or value, ' +

@@ -34,6 +34,7 @@ export const HEADER = {
   overLimit: 'over-limit',
   snappyBytes: 'snappy-bytes',
   targets: 'targets',
+  scrapes: 'scrapes',
   counters: 'counters',
   epoch: 'epoch',
   sourcePartition: 'source-partition',

@@ -61,8 +61,9 @@ export interface SamplesHeaders {
   readonly overLimit?: number;
   /** The size that a compact value had as a snappy block. It helps to recognise a request that is sent again. */
   readonly snappyBytes?: number;
-  /** The target of each sample, as `formatRuns` writes it. It only spares a reader a look at the body. */
+  /** The target of each sample, and when each was scraped, as `formatRuns` writes them. They spare a look at the body. */
   readonly targets?: string;
+  readonly scrapes?: string;
   /** The metrics of a 1.0 body that earlier metadata has declared as counters, as `formatCounters` writes them. */
   readonly counters?: string;
 }
@@ -81,6 +82,7 @@ export function encodeSamplesHeaders(headers: SamplesHeaders): RecordHeaders {
   if (headers.unordered) encoded[HEADER.unordered] = 'true';
   if (headers.snappyBytes !== undefined) encoded[HEADER.snappyBytes] = String(headers.snappyBytes);
   if (headers.targets !== undefined) encoded[HEADER.targets] = headers.targets;
+  if (headers.scrapes !== undefined) encoded[HEADER.scrapes] = headers.scrapes;
   if (headers.counters !== undefined) encoded[HEADER.counters] = headers.counters;
   return encoded;
 }
@@ -111,6 +113,8 @@ export function decodeSamplesHeaders(headers: RecordHeaders): HeaderResult<Sampl
   if (snappyBytes !== undefined) decoded.snappyBytes = snappyBytes;
   const targets = reader.text(HEADER.targets);
   if (targets !== undefined) decoded.targets = targets;
+  const scrapes = reader.text(HEADER.scrapes);
+  if (scrapes !== undefined) decoded.scrapes = scrapes;
   const counters = reader.text(HEADER.counters);
   if (counters !== undefined) decoded.counters = counters;
   return reader.problem ?? { ok: true, headers: decoded };
@@ -230,6 +234,7 @@ type CommonHeaders = Omit<
   | 'overLimit'
   | 'snappyBytes'
   | 'targets'
+  | 'scrapes'
   | 'counters'
 >;
 

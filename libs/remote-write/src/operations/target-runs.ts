@@ -23,7 +23,19 @@ export function isUpKey(key: number): boolean {
   return key % 4 === 1;
 }
 
-type RunsResult = ({ readonly ok: true } & TargetRuns) | Failure;
+/** What some samples hold: only stale markers, zeros too, or other values too. It must match `target-runs.as`. */
+const CONTENTS = ['markers', 'zeros', 'values'] as const;
+
+/** Describes a run of floats with one timestamp, as nearly all are. */
+export interface RunScrape {
+  readonly timestampMs: number;
+  readonly content: (typeof CONTENTS)[number];
+}
+
+/** An entry is absent for a run with several timestamps, or with a native histogram. */
+export type RunScrapes = readonly (RunScrape | undefined)[];
+
+type RunsResult = ({ readonly ok: true; readonly scrapes: RunScrapes } & TargetRuns) | Failure;
 
 /** What a run counts. The numbers must match `target-runs.as`. */
 const MODES = { samplesOfTarget: 0, seriesOfTarget: 1, samplesOfName: 2 } as const;
@@ -47,31 +59,63 @@ function listRuns(protocol: Protocol, data: Uint8Array, replicaLabel: string | n
   return walkOver(protocol, data, { clusterLabel: null, replicaLabel }, (walker) => {
     const keys: number[] = [];
     const counts: number[] = [];
+    const scrapes: (RunScrape | undefined)[] = [];
     const from = walker.field('listAt') / 8;
     for (let listed = walker.walk.nextRuns(mode); listed > 0; listed = walker.walk.nextRuns(mode)) {
       const { doubles } = walker.instance;
-      for (let at = from; at < from + 2 * listed; at += 2) {
+      for (let at = from; at < from + 4 * listed; at += 4) {
         const key = doubles[at] ?? 0;
-        const before = key === keys.at(-1) ? (counts.pop() ?? 0) : 0;
-        if (before === 0) keys.push(key);
-        counts.push(before + (doubles[at + 1] ?? 0));
+        const count = doubles[at + 1] ?? 0;
+        // A run that goes on from the batch before is not described.
+        if (key === keys.at(-1)) {
+          counts.push((counts.pop() ?? 0) + count);
+          scrapes[scrapes.length - 1] = undefined;
+          continue;
+        }
+        keys.push(key);
+        counts.push(count);
+        scrapes.push(scrapeOf(doubles[at + 2] ?? NaN, doubles[at + 3] ?? NaN));
       }
     }
-    return { ok: true, keys, counts };
+    return { ok: true, keys, counts, scrapes };
   });
+}
+
+function scrapeOf(timestampMs: number, index: number): RunScrape | undefined {
+  const content = CONTENTS[index];
+  return content === undefined || Number.isNaN(timestampMs) ? undefined : { timestampMs, content };
 }
 
 /** A header has at most this many runs. Whoever needs more reads the body. */
 const MAX_WRITTEN_RUNS = 256;
 const RADIX = 36;
 
-/** Writes runs as the text of a header, unless they are too many. */
-export function formatRuns({ keys, counts }: TargetRuns): string | undefined {
-  if (keys.length === 0 || keys.length > MAX_WRITTEN_RUNS) return undefined;
-  return keys.map((key, at) => `${key.toString(RADIX)},${(counts[at] ?? 0).toString(RADIX)}`).join(',');
+/** The headers that spare dedup a look at a body. */
+export interface RunHeaders {
+  readonly targets: string;
+  /** For each run, the index of its content and then its distance from the body's oldest timestamp. */
+  readonly scrapes: string;
 }
 
-/** Reads the text of a header. Returns `undefined` unless it accounts for exactly the body's samples. */
+/** Writes runs as the texts of headers, unless they are too many. `oldestMs` is the body's oldest timestamp. */
+export function formatRuns(runs: RunsResult, oldestMs: number): RunHeaders | undefined {
+  if (!runs.ok || runs.keys.length === 0 || runs.keys.length > MAX_WRITTEN_RUNS) return undefined;
+  const format = (scrape: RunScrape | undefined): string =>
+    scrape === undefined ? '' : CONTENTS.indexOf(scrape.content) + (scrape.timestampMs - oldestMs).toString(RADIX);
+  return {
+    targets: runs.keys.map((key, at) => `${key.toString(RADIX)},${(runs.counts[at] ?? 0).toString(RADIX)}`).join(','),
+    scrapes: runs.scrapes.map(format).join(','),
+  };
+}
+
+/** Reads the header `scrapes`. It describes no run unless it has an entry for each. */
+export function parseScrapes(text: string, { keys }: TargetRuns, oldestMs: number): RunScrapes {
+  const words = text.split(',');
+  if (words.length !== keys.length) return [];
+  return words.map((word) => scrapeOf(oldestMs + Number.parseInt(word.slice(1), RADIX), Number(word[0])));
+}
+
+/** Reads the header `targets`. Returns `undefined` unless it accounts for exactly the body's samples. */
 export function parseRuns(text: string, samples: number): TargetRuns | undefined {
   const words = text.split(',');
   const keys: number[] = [];

@@ -1,10 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { encode, formatRuns, isUpKey, parseRuns, type Protocol, type TargetRuns, targetRuns } from '../../src/index.ts';
+import { encode, formatRuns, isUpKey, parseRuns, parseScrapes, type Protocol, targetRuns } from '../../src/index.ts';
 
 type Labels = Readonly<Record<string, string>>;
 
-function runsOf(protocol: Protocol, series: readonly Labels[], samples = 1, replicaLabel = 'replica'): TargetRuns {
+type Runs = Extract<ReturnType<typeof targetRuns>, { ok: true }>;
+
+function runsOf(protocol: Protocol, series: readonly Labels[], samples = 1, replicaLabel = 'replica'): Runs {
   const body = encode(
     protocol,
     series.map((labels) => ({
@@ -14,7 +16,7 @@ function runsOf(protocol: Protocol, series: readonly Labels[], samples = 1, repl
   );
   const result = targetRuns(protocol, body, replicaLabel);
   if (!result.ok) throw new Error(result.problem.message);
-  return { keys: result.keys, counts: result.counts };
+  return result;
 }
 
 const of = (name: string, more: Labels = {}): Labels => ({ __name__: name, instance: 'h:1', job: 'api', ...more });
@@ -56,14 +58,41 @@ describe.each(['v1', 'v2'] as const)('in a request of %s', (protocol) => {
     const runs = runsOf(protocol, series);
     expect(runs.counts).toEqual(Array(3000).fill(2));
     expect(new Set(runs.keys).size).toBe(3000);
-    expect(formatRuns(runs)).toBeUndefined();
+    expect(formatRuns(runs, 0)).toBeUndefined();
   });
 
   test('the keys are those that the log already has', () => {
     const runs = runsOf(protocol, [of('a'), of('up'), of('x:y')], 40);
     expect(runs.keys.map(isUpKey)).toEqual([false, true, false]);
-    expect(formatRuns(runs)).toBe('x7nn7aa1w,14,x7nn7aa1x,14,zlm41ld94,14');
-    expect(parseRuns(formatRuns(runs) ?? '', 120)).toEqual(runs);
+    const targets = 'x7nn7aa1w,14,x7nn7aa1x,14,zlm41ld94,14';
+    expect(formatRuns(runs, 0)?.targets).toBe(targets);
+    expect(parseRuns(targets, 120)).toEqual({ keys: runs.keys, counts: runs.counts });
+  });
+
+  test('a header tells when each run was scraped and what it holds, unless it has several timestamps', () => {
+    const T = 1_800_000_000_000;
+    const run = (instance: string, ...samples: readonly (readonly [number, number | 'stale'])[]) =>
+      samples.map(([timestampMs, value], at) => ({
+        labels: Object.entries(of(`m${at}`, { instance })).map(([name, text]) => ({ name, value: text })),
+        samples: [{ timestampMs, value: value === 'stale' ? NaN : value, stale: value === 'stale' }],
+      }));
+    const body = encode(protocol, [
+      ...run('ended', [T, 'stale'], [T, 'stale']),
+      ...run('down', [T + 1, 0], [T + 1, 'stale'], [T + 1, -0]),
+      ...run('churning', [T + 5000, 'stale'], [T + 5000, NaN], [T + 5000, 0]),
+      ...run('stamping', [T, 1], [T + 1, 1], [T, 1]),
+    ]);
+    const runs = targetRuns(protocol, body, null);
+    if (!runs.ok) throw new Error(runs.problem.message);
+    expect(formatRuns(runs, T)?.scrapes).toBe('00,11,23uw,');
+    expect(parseScrapes('00,11,23uw,', runs, T)).toEqual([
+      { timestampMs: T, content: 'markers' },
+      { timestampMs: T + 1, content: 'zeros' },
+      { timestampMs: T + 5000, content: 'values' },
+      undefined,
+    ]);
+    expect(parseScrapes('00,11', runs, T)).toEqual([]);
+    expect(parseScrapes('30,2,x,2!', runs, T).filter((scrape) => scrape !== undefined)).toEqual([]);
   });
 
   test('a body that is cut off is a problem', () => {

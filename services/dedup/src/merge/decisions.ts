@@ -6,7 +6,15 @@ import { keyText } from '../replica-record.ts';
 import { Comparison, type Verdict } from './comparison.ts';
 import { Emission } from './emission.ts';
 import type { Moment } from './moment.ts';
-import { type Choice, isOrphan, mayBeOrphan, nextScrape, type Question, shownIntervalMs } from './next-scrape.ts';
+import {
+  type Choice,
+  isOrphan,
+  mayBeOrphan,
+  type Next,
+  nextScrape,
+  type Question,
+  shownIntervalMs,
+} from './next-scrape.ts';
 import type { OpenTarget } from './open-target.ts';
 import type { OpenTargets } from './open-targets.ts';
 import type { Piece } from './piece.ts';
@@ -26,6 +34,15 @@ interface Case {
   leftOut: number;
 }
 
+/** What is to be done with a target next, and the pieces whose samples that needs. */
+interface Step {
+  readonly target: Target;
+  readonly next: Next;
+  readonly isMove: boolean;
+  readonly endsOrphan: boolean;
+  readonly pieces: readonly Piece[];
+}
+
 /** Decides on the open targets of a stream at one moment, and emits the chosen scrapes. */
 export class Decisions {
   /** Whether a target waits for time to pass. */
@@ -37,22 +54,28 @@ export class Decisions {
   /** The number of series that each standby supplies. */
   readonly filled = new Map<string, number>();
   readonly #moment: Moment;
+  readonly #targets: OpenTargets;
   readonly #emission: Emission;
   readonly #counters = new Map<number, readonly boolean[]>();
 
-  constructor(moment: Moment) {
+  constructor(moment: Moment, targets: OpenTargets) {
     this.#moment = moment;
+    this.#targets = targets;
     this.#emission = new Emission(moment);
   }
 
-  async run(targets: OpenTargets): Promise<void> {
+  async run(): Promise<void> {
     const { view, options, stream } = this.#moment;
-    for (const open of targets.all.values()) {
+    const cases = Array.from(this.#targets.all.values(), (open): Case => {
       const writer = new TargetWriter(this.#moment, this.#emission, open);
-      const one = { open, writer, copies: open.copies(view.situation), refused: new Map<string, number>(), leftOut: 0 };
+      return { open, writer, copies: open.copies(view.situation), refused: new Map(), leftOut: 0 };
+    });
+    // One pass over the log serves the first step of every target.
+    await this.#targets.read(cases.flatMap((one) => this.#nextStep(one).pieces));
+    for (const one of cases) {
       const isWaiting = await this.#decide(one);
       this.#flush(one, isWaiting);
-      if (!this.#remainsOpen(one, isWaiting)) targets.all.delete(open.key);
+      if (!this.#remainsOpen(one, isWaiting)) this.#targets.all.delete(one.open.key);
     }
     options.state.watermark.noteHeld(keyText(stream.key), this.held.sampleMs, this.held.markerMs);
     await this.#emission.write();
@@ -61,12 +84,10 @@ export class Decisions {
   /** Takes scrape after scrape. Returns whether the target then waits for time to pass. */
   async #decide(one: Case): Promise<boolean> {
     for (;;) {
-      const question = this.#ask(one);
-      const { target, situation } = question;
-      const next = nextScrape(question);
-      if (next === undefined && isOrphan(target, situation)) this.#endOrphan(one, target);
+      const { target, next, isMove, endsOrphan, pieces } = this.#nextStep(one);
+      await this.#targets.read(pieces);
+      if (endsOrphan) this.#endOrphan(one, target);
       if (typeof next !== 'object') return next === 'wait';
-      const isMove = next.replica !== target.source && target.lastMs !== -Infinity;
       if (next.reason === 'earlier' && (await this.#differs(one, next, target)))
         one.refused.set(next.replica, Infinity);
       else if (!isMove) this.#take(one, next, target);
@@ -74,6 +95,19 @@ export class Decisions {
       // A scrape of which nothing could be emitted is not offered again.
       one.refused.set(next.replica, Math.max(next.scrape.timeMs, one.refused.get(next.replica) ?? -Infinity));
     }
+  }
+
+  #nextStep(one: Case): Step {
+    const question = this.#ask(one);
+    const { target, situation } = question;
+    const next = nextScrape(question);
+    const choice = typeof next === 'object' ? next : undefined;
+    const isMove = choice !== undefined && choice.replica !== target.source && target.lastMs !== -Infinity;
+    const endsOrphan = next === undefined && isOrphan(target, situation);
+    const needsAll = isMove || endsOrphan || choice?.reason === 'earlier';
+    const mayLeave = ({ sent, fromMs, isSpent }: Piece): boolean =>
+      !isSpent && (sent.replica === choice?.replica || (sent.replica === target.source && fromMs <= target.lastMs));
+    return { target, next, isMove, endsOrphan, pieces: needsAll ? one.open.pieces : one.open.pieces.filter(mayLeave) };
   }
 
   #ask({ open, copies, refused }: Case): Question {

@@ -29,6 +29,8 @@ export class ElectedGate implements SampleGate {
   /** The oldest sample and marker among them that the pace of their series does not announce. */
   readonly held = { ...NOTHING_HELD };
   heldMarkers = 0;
+  /** Whether every sample passed that is newer than the last of its series. */
+  passedAll = true;
   readonly #view: OutputView;
   readonly #open: OpenTargets;
   readonly #sent: Candidate['sent'];
@@ -80,6 +82,7 @@ export class ElectedGate implements SampleGate {
     const isDue = scrapeTimeMs(timestampMs, sent.receivedAtMs) <= untilMs;
     const verdict = isDue ? view.admit(target, { sent, row, timestampMs, isStale }, isHeld, NaN) : 'wait';
     if (verdict === 'emit') return undefined;
+    this.passedAll = false;
     if (isStale) this.heldMarkers++;
     if (verdict === 'drop') return reason;
     this.heldKeys.add(key);

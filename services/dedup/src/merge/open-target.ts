@@ -19,9 +19,10 @@ export class OpenTarget {
     return this.#pieces;
   }
 
-  add(piece: Piece): void {
+  add(piece: Piece): Piece {
     this.#pieces.push(piece);
     this.#copies = undefined;
+    return piece;
   }
 
   /** Forgets what arrived before a log time. No decision then depends on how long the target has been open. */
@@ -46,7 +47,7 @@ export class OpenTarget {
     for (const piece of this.#pieces) {
       const scrapes = copies.get(piece.sent.replica) ?? new Map<number, Scrape>();
       copies.set(piece.sent.replica, scrapes);
-      for (const part of piece.scrapes) addScrape(scrapes, part);
+      for (const part of piece.scrapes.values()) addScrape(scrapes, part);
     }
     const inOrder = (scrapes: Map<number, Scrape>): Scrape[] =>
       [...scrapes.values()].sort((a, b) => a.timeMs - b.timeMs);

@@ -1,9 +1,8 @@
-import { isUpKey, type TargetRuns } from '@tandem/remote-write';
+import { isUpKey, parseScrapes, type RunScrapes, type TargetRuns } from '@tandem/remote-write';
 
-import type { BodySamples } from '../output/body-samples.ts';
 import type { ReplicaRecord } from '../replica-record.ts';
 import { OpenTarget } from './open-target.ts';
-import { Piece, SAMPLE_BYTES, type Sent } from './piece.ts';
+import { type Listed, Piece, type Run, SAMPLE_BYTES } from './piece.ts';
 import type { SampleReader } from './sample-reader.ts';
 import { offsetAt, readStream, type Stream, type StreamOptions } from './stream.ts';
 
@@ -13,8 +12,8 @@ const MAX_SAMPLES = 1 << 25;
 const LISTED_MS = 480_000;
 
 /**
- * Keeps the samples of a stream's open targets. Of all other records it only lists which targets they have, so a
- * standby's bodies are read only for the targets that need them.
+ * Lists a stream's recent records by their headers, and gives the open targets their pieces. A body is decoded only
+ * if a decision needs its samples.
  */
 export class OpenTargets {
   readonly all = new Map<number, OpenTarget>();
@@ -25,7 +24,7 @@ export class OpenTargets {
   readonly #reader: SampleReader;
   readonly #fillsUp: boolean;
   /** The stream's records from a log time on, in order. */
-  #listed: Sent[] = [];
+  #listed: Listed[] = [];
   #listedFromMs = Infinity;
   #samples = 0;
 
@@ -37,20 +36,20 @@ export class OpenTargets {
   }
 
   get memoryBytes(): number {
-    return this.#listed.reduce((sum, { keys }) => sum + 8 * keys.length, SAMPLE_BYTES * this.#samples);
+    return this.#listed.reduce((sum, { runs }) => sum + 24 * runs.keys.length, SAMPLE_BYTES * this.#samples);
   }
 
   get isFull(): boolean {
     return this.#samples >= MAX_SAMPLES;
   }
 
-  /** Lists the stream's newest record, and keeps its samples of open targets. */
-  add(entry: ReplicaRecord, runs: TargetRuns): void {
-    const sent = sentOf(entry, runs);
+  /** Lists the stream's newest record. `isSpent` says that the output has passed all its samples. */
+  add(entry: ReplicaRecord, runs: TargetRuns, isSpent: boolean): void {
+    const sent = listedOf(entry, runs, isSpent);
     this.#listed.push(sent);
     if (this.all.size === 0 || !runs.keys.some((key) => this.all.has(key))) return;
     this.#reader.keep(entry);
-    this.#collect(entry, sent, runs, this.all);
+    if (this.#collect(sent, this.all).some(isUndescribed)) this.#decode(sent, entry);
   }
 
   /** Opens a target of which no replica has sent anything that still counts. */
@@ -58,29 +57,35 @@ export class OpenTargets {
     this.all.set(key, new OpenTarget(key, -Infinity));
   }
 
-  /** Opens some targets, each from its own log time on, and reads their samples again. */
+  /** Opens some targets, each from its own log time on. */
   async open(reaches: ReadonlyMap<number, number>, until: number): Promise<void> {
     const opened = new Map(Array.from(reaches, ([key, fromMs]) => [key, new OpenTarget(key, fromMs)]));
     const fromMs = [...reaches.values()].reduce((a, b) => Math.min(a, b), Infinity);
-    const listed = await this.listedFrom(fromMs, until);
-    const wanted = listed.filter(({ keys, arrivedMs }) => keys.some((key) => arrivedMs >= (reaches.get(key) ?? NaN)));
-    let at = 0;
+    const pieces = (await this.listedFrom(fromMs, until)).flatMap((sent) => this.#collect(sent, opened));
+    for (const [key, target] of opened) this.all.set(key, target);
+    await this.read(pieces.filter(isUndescribed));
+  }
+
+  /** Gives some pieces their samples, in one pass over the log. */
+  async read(pieces: readonly Piece[]): Promise<void> {
+    const unread = new Set(pieces.flatMap(({ isRead, sent }) => (isRead ? [] : sent)));
+    if (unread.size === 0) return;
+    const wanted = [...unread].sort((a, b) => a.offset - b.offset);
     const offsets = wanted.map(({ offset }) => offset);
+    let at = 0;
     for await (const entry of this.#reader.fetch(this.#stream, offsets)) {
       const sent = wanted[at++];
-      if (entry === undefined || sent === undefined) this.#options.metrics.fillForgotten.inc();
-      else this.#collect(entry, sent, this.#reader.runsOf(entry), opened);
+      if (sent !== undefined) this.#decode(sent, entry);
     }
-    for (const [key, target] of opened) this.all.set(key, target);
   }
 
   /** Returns the records from a log time on and before an offset. It reads those that are not listed. */
-  async listedFrom(fromMs: number, until: number): Promise<readonly Sent[]> {
+  async listedFrom(fromMs: number, until: number): Promise<readonly Listed[]> {
     if (fromMs < this.#listedFromMs) {
       const range = { from: await offsetAt(this.#options, fromMs), until: this.#listed[0]?.offset ?? until };
-      const earlier: Sent[] = [];
+      const earlier: Listed[] = [];
       for await (const entries of readStream(this.#options, this.#stream, range)) {
-        for (const entry of entries) earlier.push(sentOf(entry, this.#reader.runsOf(entry)));
+        for (const entry of entries) earlier.push(listedOf(entry, this.#reader.runsOf(entry), false));
       }
       this.#listed = [...earlier, ...this.#listed];
       this.#listedFromMs = fromMs;
@@ -100,39 +105,45 @@ export class OpenTargets {
     for (const { pieces } of this.all.values()) for (const { length } of pieces) this.#samples += length;
   }
 
-  #collect(entry: ReplicaRecord, sent: Sent, runs: TargetRuns, into: ReadonlyMap<number, OpenTarget>): void {
-    const samples = this.isFull ? undefined : this.#reader.decode(entry);
-    if (samples === undefined) {
-      this.#options.metrics.fillForgotten.inc();
-      return;
+  /** Gives some targets their pieces of a record, and returns those. */
+  #collect(sent: Listed, into: ReadonlyMap<number, OpenTarget>): readonly Piece[] {
+    const { keys, counts } = sent.runs;
+    const found = new Map<OpenTarget, Run[]>();
+    let scrapes: RunScrapes | undefined;
+    for (let at = 0, from = 0; at < keys.length; from += counts[at++] ?? 0) {
+      const target = into.get(keys[at] ?? 0);
+      if (target === undefined || sent.arrivedMs < target.fromMs) continue;
+      scrapes ??= parseScrapes(sent.scrapes, sent.runs, sent.oldestMs);
+      const runs = found.get(target) ?? [];
+      found.set(target, runs);
+      runs.push({ from, count: counts[at] ?? 0, scrape: scrapes[at] });
     }
-    this.oldestMs = Math.min(this.oldestMs, entry.headers.span?.minTimestampMs ?? Infinity);
-    for (const [target, positions] of positionsOf(samples, runs, into)) {
-      if (sent.arrivedMs < target.fromMs) continue;
-      target.add(new Piece(sent, samples, positions, this.#fillsUp && isUpKey(target.key)));
-      this.#samples += positions.length;
+    if (found.size > 0) this.oldestMs = Math.min(this.oldestMs, sent.oldestMs);
+    return Array.from(found, ([target, runs]) =>
+      target.add(new Piece(sent, runs, this.#fillsUp && isUpKey(target.key))),
+    );
+  }
+
+  /** Reads a record for all open targets at once. `entry` is absent if retention has removed it. */
+  #decode(sent: Listed, entry: ReplicaRecord | undefined): void {
+    const samples = entry === undefined || this.isFull ? undefined : this.#reader.decode(entry);
+    if (samples === undefined) this.#options.metrics.fillForgotten.inc();
+    for (const key of new Set(sent.runs.keys)) {
+      const piece = this.all.get(key)?.pieces.findLast((each) => each.sent === sent);
+      if (piece === undefined || piece.isRead) continue;
+      piece.read(samples);
+      this.#samples += piece.length;
     }
   }
 }
 
-function sentOf({ record, headers }: ReplicaRecord, { keys }: TargetRuns): Sent {
+function isUndescribed({ scrapes }: Piece): boolean {
+  return scrapes.size === 0;
+}
+
+function listedOf({ record, headers }: ReplicaRecord, runs: TargetRuns, isSpent: boolean): Listed {
   const { offset, timestampMs: arrivedMs } = record;
-  const { pair, receivedAtMs, unordered } = headers;
-  return { offset, arrivedMs, receivedAtMs, replica: pair?.replica ?? '', isUnordered: unordered === true, keys };
-}
-
-function positionsOf(
-  { length }: BodySamples,
-  { keys, counts }: TargetRuns,
-  targets: ReadonlyMap<number, OpenTarget>,
-): ReadonlyMap<OpenTarget, readonly number[]> {
-  const found = new Map<OpenTarget, number[]>();
-  for (let run = 0, from = 0; run < keys.length; from += counts[run++] ?? 0) {
-    const target = targets.get(keys[run] ?? 0);
-    if (target === undefined) continue;
-    const positions = found.get(target) ?? [];
-    found.set(target, positions);
-    for (let at = from; at < Math.min(length, from + (counts[run] ?? 0)); at++) positions.push(at);
-  }
-  return found;
+  const { pair, receivedAtMs, unordered, span, scrapes = '' } = headers;
+  const [replica, isUnordered, oldestMs] = [pair?.replica ?? '', unordered === true, span?.minTimestampMs ?? Infinity];
+  return { offset, arrivedMs, receivedAtMs, replica, isUnordered, runs, scrapes, oldestMs, isSpent };
 }

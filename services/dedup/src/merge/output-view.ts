@@ -9,7 +9,7 @@ import { dueMs, GRACE_MS, NEW_TARGET, overtakenMs, type Situation, type Target }
 
 /** A sample of a target's source, or of the replica that is becoming its source. */
 export interface Candidate {
-  readonly sent: Omit<Sent, 'keys'>;
+  readonly sent: Sent;
   readonly row: number;
   readonly timestampMs: number;
   readonly isStale: boolean;

@@ -1,3 +1,5 @@
+import type { RunScrape, TargetRuns } from '@tandem/remote-write';
+
 import { isFarAhead } from '../election/clock-ahead.ts';
 import type { BodySamples } from '../output/body-samples.ts';
 import { scrapeTimeMs } from '../output/emitted-targets.ts';
@@ -11,46 +13,78 @@ export interface Sent {
   readonly arrivedMs: number;
   readonly receivedAtMs: number;
   readonly isUnordered: boolean;
-  /** The targets of its samples. */
-  readonly keys: readonly number[];
+}
+
+/** A record with what its headers say of its samples. */
+export interface Listed extends Sent {
+  readonly runs: TargetRuns;
+  /** The header `scrapes`, and the oldest timestamp. */
+  readonly scrapes: string;
+  readonly oldestMs: number;
+  /** Whether it is known that the output has passed all its samples. */
+  readonly isSpent: boolean;
 }
 
 /** A sample takes one double each for its fingerprint, timestamp and value, and one for its position and stale flag. */
 const DOUBLES = 4;
 export const SAMPLE_BYTES = 8 * DOUBLES;
+const NO_DOUBLES = new Float64Array(0);
+const NO_WORDS = new Int32Array(0);
 
-/** The samples of one target in one record. */
+/** Neighbouring samples in a body, and what the header `scrapes` says of them. */
+export interface Run {
+  readonly from: number;
+  readonly count: number;
+  readonly scrape: RunScrape | undefined;
+}
+
+/** The samples of one target in one record. It has none until a decision needs them. */
 export class Piece {
-  readonly sent: Sent;
-  readonly length: number;
-  /** Its parts of scrapes, and the time of the earliest. */
-  readonly scrapes: readonly Scrape[];
-  readonly fromMs: number;
+  readonly sent: Listed;
+  length = 0;
+  /** Its parts of scrapes, and the time of the earliest. Unless the header tells them, they are known once it is read. */
+  readonly scrapes = new Map<number, Scrape>();
+  fromMs = Infinity;
   /** Whether the output has passed all its samples. This only saves looking at them again. */
-  isSpent = false;
-  readonly #doubles: Float64Array;
-  readonly #words: Int32Array;
+  isSpent: boolean;
+  readonly #isZeroPoor: boolean;
+  #unread: readonly Run[];
+  #doubles = NO_DOUBLES;
+  #words = NO_WORDS;
 
-  /**
-   * @param positions those of the target's samples in the body
-   * @param isZeroPoor whether it is an `up` whose 0 may be replaced
-   */
-  constructor(sent: Sent, samples: BodySamples, positions: readonly number[], isZeroPoor: boolean) {
+  /** @param isZeroPoor whether it is an `up` whose 0 may be replaced */
+  constructor(sent: Listed, runs: readonly Run[], isZeroPoor: boolean) {
     this.sent = sent;
-    this.length = positions.length;
-    this.#doubles = new Float64Array(DOUBLES * positions.length);
-    this.#words = new Int32Array(this.#doubles.buffer);
-    for (let at = 0; at < positions.length; at++) {
-      const position = positions[at] ?? 0;
-      this.#words[8 * at] = samples.high(position);
-      this.#words[8 * at + 1] = samples.low(position);
-      this.#doubles[DOUBLES * at + 1] = samples.timestampMs(position);
-      this.#doubles[DOUBLES * at + 2] = samples.value(position);
-      this.#words[8 * at + 6] = position;
-      this.#words[8 * at + 7] = Number(samples.isStale(position));
+    this.isSpent = sent.isSpent;
+    this.#unread = runs;
+    this.#isZeroPoor = isZeroPoor;
+    if (runs.some(({ scrape }) => scrape === undefined)) return;
+    for (const { scrape, count } of runs) if (scrape !== undefined) this.#note(scrape, count);
+  }
+
+  get isRead(): boolean {
+    return this.#unread.length === 0;
+  }
+
+  /** Takes its samples from those of the whole body, or none if that is lost. */
+  read(samples: BodySamples | undefined): void {
+    const runs = this.#unread;
+    this.#unread = [];
+    if (samples === undefined) return;
+    const doubles = (this.#doubles = new Float64Array(runs.reduce((sum, { count }) => sum + DOUBLES * count, 0)));
+    const words = (this.#words = new Int32Array(doubles.buffer));
+    for (const { from, count } of runs) {
+      for (let position = from; position < Math.min(samples.length, from + count); position++) {
+        const at = this.length++;
+        words[8 * at] = samples.high(position);
+        words[8 * at + 1] = samples.low(position);
+        doubles[DOUBLES * at + 1] = samples.timestampMs(position);
+        doubles[DOUBLES * at + 2] = samples.value(position);
+        words[8 * at + 6] = position;
+        words[8 * at + 7] = Number(samples.isStale(position));
+      }
     }
-    this.scrapes = this.#summarise(isZeroPoor);
-    this.fromMs = this.scrapes.reduce((leastMs, { timeMs }) => Math.min(leastMs, timeMs), Infinity);
+    if (this.scrapes.size === 0) this.#summarise();
   }
 
   high(at: number): number {
@@ -87,18 +121,24 @@ export class Piece {
     return isFarAhead(this.timestampMs(at), this.sent.receivedAtMs);
   }
 
-  #summarise(isZeroPoor: boolean): readonly Scrape[] {
-    const scrapes = new Map<number, Scrape>();
-    for (let from = 0, to = 1; from < this.length; from = to++) {
-      const timeMs = this.timeMs(from);
-      while (to < this.length && this.timeMs(to) === timeMs) to++;
-      let kind: Scrape['kind'] = 'end';
-      for (let at = from; at < to && kind !== 'data'; at++) {
-        if (!this.isStale(at)) kind = this.isFarAhead(at) || (isZeroPoor && this.value(at) === 0) ? 'poor' : 'data';
+  #summarise(): void {
+    for (let from = 0, to = 0; from < this.length; from = to) {
+      const timestampMs = this.timestampMs(from);
+      let content: RunScrape['content'] = 'markers';
+      for (; to < this.length && this.timestampMs(to) === timestampMs; to++) {
+        if (content !== 'values' && !this.isStale(to)) content = this.value(to) === 0 ? 'zeros' : 'values';
       }
-      addScrape(scrapes, { timeMs, kind, samples: to - from, arrivedMs: this.sent.arrivedMs });
+      this.#note({ timestampMs, content }, to - from);
     }
-    return [...scrapes.values()];
+  }
+
+  #note({ timestampMs, content }: RunScrape, samples: number): void {
+    const { receivedAtMs, arrivedMs } = this.sent;
+    const timeMs = scrapeTimeMs(timestampMs, receivedAtMs);
+    const isPoor = timeMs !== timestampMs || (this.#isZeroPoor && content === 'zeros');
+    const kind = content === 'markers' ? 'end' : isPoor ? 'poor' : 'data';
+    addScrape(this.scrapes, { timeMs, kind, samples, arrivedMs });
+    this.fromMs = Math.min(this.fromMs, timeMs);
   }
 }
 

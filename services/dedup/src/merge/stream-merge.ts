@@ -123,12 +123,12 @@ export class StreamMerge {
     position: Position,
   ): Promise<void> | undefined {
     const { state, metrics } = this.#options;
-    if (gate === undefined) return this.#add(entry, runs, [], position);
+    if (gate === undefined) return undefined;
     const { heldKeys, heldMarkers, held } = gate;
     if (heldMarkers > 0)
       position.transaction.afterCommit(() => metrics.fillMarkers.inc({ verdict: 'held' }, heldMarkers));
     if (heldKeys.size > 0) state.watermark.noteHeld(this.#key, held.sampleMs, held.markerMs);
-    return this.#add(entry, runs, [...heldKeys], position);
+    return this.#add(entry, runs, [...heldKeys], position, gate.passedAll);
   }
 
   /** Processes a record of a standby. Returns a promise only if it has to read the log. */
@@ -144,24 +144,30 @@ export class StreamMerge {
       const target = view.live(key);
       return target?.source !== elected.replica || target.isGivenUp || !view.isRunning(key, target);
     };
-    return this.#add(entry, runs, runs.keys.filter(isNeeded), position);
+    return this.#add(entry, runs, runs.keys.filter(isNeeded), position, false);
   }
 
   /** Remembers a record, and opens some of its targets. */
-  #add(entry: ReplicaRecord, runs: TargetRuns, keys: readonly number[], position: Position): Promise<void> | undefined {
+  #add(
+    entry: ReplicaRecord,
+    runs: TargetRuns,
+    keys: readonly number[],
+    position: Position,
+    isSpent: boolean,
+  ): Promise<void> | undefined {
     const { elected } = this.state;
     const open = this.#open;
     if (elected === undefined || open === undefined || runs.keys.length === 0) return undefined;
     const closed = keys.filter((key) => !open.all.has(key));
     if (closed.length === 0) {
-      open.add(entry, runs);
+      open.add(entry, runs, isSpent);
       this.#isWaiting ||= keys.length > 0;
       return undefined;
     }
     const view = this.#viewAt(elected, position);
     const known = closed.filter((key) => view.live(key) !== undefined);
     for (const key of closed) if (view.live(key) === undefined) open.openEmpty(key);
-    open.add(entry, runs);
+    open.add(entry, runs, isSpent);
     this.#isWaiting = true;
     this.#options.sampleReader.keep(entry);
     return known.length === 0 ? undefined : this.#read(open, view, known, position.offset + 1);
@@ -197,16 +203,19 @@ export class StreamMerge {
     const { transaction, offset } = position;
     const view = this.#viewAt(elected, position);
     const { stream } = this.state;
-    const decisions = new Decisions({
-      options,
-      stream,
-      elected,
-      view,
-      reader: options.sampleReader,
-      transaction,
-      offset,
-    });
-    await decisions.run(open);
+    const decisions = new Decisions(
+      {
+        options,
+        stream,
+        elected,
+        view,
+        reader: options.sampleReader,
+        transaction,
+        offset,
+      },
+      open,
+    );
+    await decisions.run();
     this.#finish(decisions, position);
   }
 
@@ -247,7 +256,7 @@ export class StreamMerge {
     const keys = new Set([...view.targets.all.keys()].filter((key) => view.live(key) !== undefined));
     this.isReading = true;
     for (const sent of await open.listedFrom(reachMs(NEW_TARGET, view.situation), position.until)) {
-      for (const key of sent.keys) keys.add(key);
+      for (const key of sent.runs.keys) keys.add(key);
     }
     await this.#read(open, view, keys, position.until);
     this.#open = open;

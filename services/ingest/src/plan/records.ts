@@ -194,9 +194,7 @@ function buildHeaders(
     if (labels.defaults !== undefined) headers.replicaLabel = labels.replicaLabel;
     if (isResuming === true) headers.resumed = true;
     if (isUnordered === true) headers.unordered = true;
-    const runs = targetRuns(protocol, data, labels.replicaLabel);
-    const targets = runs.ok ? formatRuns(runs) : undefined;
-    if (targets !== undefined) headers.targets = targets;
+    Object.assign(headers, formatRuns(targetRuns(protocol, data, labels.replicaLabel), minTimestampMs ?? 0));
     const listed = protocol === 'v1' ? counters?.headerOf(tenant, data) : undefined;
     if (listed !== undefined) headers.counters = listed;
   }

@@ -64,6 +64,7 @@ describe.each(['v1', 'v2'] as const)('planning a %s request', (protocol) => {
     ).records;
     expect(record && headersOf(record)).toEqual({
       targets: '292ivu93us,1,1iw2upb254,1',
+      scrapes: '20,2a',
       tenant: 't',
       pair: { cluster: 'c1', replica: 'a' },
       protocol: protocol === 'v1' ? '1.0' : '2.0',

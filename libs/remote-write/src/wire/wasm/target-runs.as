@@ -12,6 +12,9 @@ const SERIES_V2: u32 = 0x2a;
 const SERIES_LABELS: u32 = 0x0a;
 const SERIES_REF: u32 = 0x08;
 const SERIES_SAMPLE: u32 = 0x12;
+const SAMPLE_VALUE: u32 = 0x09;
+const SAMPLE_TIMESTAMP: u32 = 0x10;
+const STALE_MARKER: u64 = 0x7ff0_0000_0000_0002;
 const HISTOGRAM_V1: u32 = 0x22;
 const HISTOGRAM_V2: u32 = 0x1a;
 const LABEL_NAME: u32 = 0x0a;
@@ -22,9 +25,17 @@ const SERIES_KIND: u64 = 0;
 const UP_KIND: u64 = 1;
 const REPORT_KIND: u64 = 2;
 
-/** What a run counts, if not the samples of a target. They must match `target-runs.ts`. */
+/** What a run counts. They must match `target-runs.ts`. */
+const SAMPLES_OF_TARGET: i32 = 0;
 const SERIES_OF_TARGET: i32 = 1;
 const SAMPLES_OF_NAME: i32 = 2;
+
+/** A run is listed as four doubles: its key, its count, the timestamp of all its samples or NaN, and their content. */
+const RUN: u32 = 32;
+/** The content of some samples is the highest of theirs. The numbers must match `target-runs.ts`. */
+const MARKER: f64 = 0;
+const ZERO: f64 = 1;
+const VALUE: f64 = 2;
 
 /** Many 2.0 series can share one huge symbol, so only this much of a value counts. */
 const MAX_HASHED: u32 = 512;
@@ -34,6 +45,9 @@ let name: u64 = 0;
 let job: u64 = 0;
 let instance: u64 = 0;
 let path: u64 = 0;
+/** The timestamp and content of the current series' samples. */
+let timestamp: f64 = 0;
+let content: f64 = 0;
 /** The name of a 2.0 label whose value has yet to come, as the address of its symbol. */
 let pendingName: u32 = 0;
 
@@ -43,50 +57,79 @@ let lastInstance: u64 = 0;
 let lastPath: u64 = 0;
 let lastHash: u64 = 0;
 
-/** Fills the batch with up to `most` pairs of doubles, a key and a count. Returns how many there are. */
+/** Fills a batch that has room for `most` samples with runs. Returns how many there are. */
 export function list(isV2: bool, stop: u32, most: u32, mode: i32): i32 {
   const enough = batch.listAt + most * LISTED;
   let listed = batch.listAt;
   lastJob = 0;
-  while (cursor.at < stop && listed < enough) {
+  while (cursor.at < stop && listed + RUN <= enough) {
     const tag = cursor.tag();
     if (tag != (isV2 ? SERIES_V2 : SERIES_V1)) {
       cursor.skip(tag, stop);
       continue;
     }
-    const samples = readSeries(isV2, cursor.end(stop), mode == SAMPLES_OF_NAME);
+    const samples = readSeries(isV2, cursor.end(stop), mode);
     const count = mode == SERIES_OF_TARGET ? 1 : samples;
     if (count == 0) continue;
     const key = <f64>(mode == SAMPLES_OF_NAME ? keyOf(hash(0, name), SERIES_KIND) : keyOfSeries());
-    if (listed == batch.listAt || load<f64>(listed - LISTED) != key) {
+    if (listed == batch.listAt || load<f64>(listed - RUN) != key) {
       store<f64>(listed, key);
       store<f64>(listed, 0, 8);
-      listed += LISTED;
+      store<f64>(listed, timestamp, 16);
+      store<f64>(listed, MARKER, 24);
+      listed += RUN;
     }
-    store<f64>(listed - 8, load<f64>(listed - 8) + <f64>count);
+    const run = listed - RUN;
+    store<f64>(run, load<f64>(run, 8) + <f64>count, 8);
+    if (load<f64>(run, 16) != timestamp) store<f64>(run, NaN, 16);
+    if (load<f64>(run, 24) < content) store<f64>(run, content, 24);
   }
-  return <i32>((listed - batch.listAt) / LISTED);
+  return <i32>((listed - batch.listAt) / RUN);
 }
 
 /** Notes the labels that name a series' target, and returns the number of its samples. */
-function readSeries(isV2: bool, to: u32, isNameEnough: bool): u32 {
+function readSeries(isV2: bool, to: u32, mode: i32): u32 {
   name = job = instance = path = 0;
+  content = MARKER;
   pendingName = 0;
   let samples: u32 = 0;
   while (cursor.at < to) {
     const tag = cursor.tag();
     if (tag == SERIES_LABELS) {
-      if (isNameEnough && name != 0) cursor.moveTo(cursor.end(to));
+      if (mode == SAMPLES_OF_NAME && name != 0) cursor.moveTo(cursor.end(to));
       else if (isV2) readReferences(cursor.end(to));
       else readLabel(cursor.end(to));
+    } else if (tag == SERIES_SAMPLE && mode == SAMPLES_OF_TARGET) {
+      const own = readSample(cursor.end(to));
+      timestamp = samples++ == 0 || own == timestamp ? own : NaN;
     } else if (tag == SERIES_SAMPLE || tag == (isV2 ? HISTOGRAM_V2 : HISTOGRAM_V1)) {
       samples++;
+      timestamp = NaN;
       cursor.moveTo(cursor.end(to));
     } else if (isV2 && tag == SERIES_REF) noteReference(cursor.uint32());
     else cursor.skip(tag, to);
   }
   cursor.finish(to);
   return samples;
+}
+
+/** Notes a sample's content, and returns its timestamp. */
+@inline
+function readSample(to: u32): f64 {
+  let bits: u64 = 0;
+  let own: f64 = 0;
+  while (cursor.at < to) {
+    const tag = cursor.tag();
+    if (tag == SAMPLE_TIMESTAMP) own = cursor.int64();
+    else if (tag == SAMPLE_VALUE) {
+      bits = load<u64>(cursor.at);
+      cursor.moveTo(cursor.at + 8);
+    } else cursor.skip(tag, to);
+  }
+  cursor.finish(to);
+  if (bits << 1 != 0 && bits != STALE_MARKER) content = VALUE;
+  else if (bits != STALE_MARKER && content == MARKER) content = ZERO;
+  return own;
 }
 
 @inline

@@ -111,9 +111,9 @@ function partsOf(request: Request, shardsOf: (cluster: string) => number, isResu
     const { minTimestampMs = 0, maxTimestampMs = 0, samples, downTargets, upSamples, downSamples } = summary;
     const runs = targetRuns(protocol, body, '__replica__');
     // An older ingest lists no targets.
-    const targets = runs.ok && request.atMs % 4 > 0 ? formatRuns(runs) : undefined;
+    const listed = request.atMs % 4 > 0 ? formatRuns(runs, minTimestampMs) : undefined;
     const headers: SamplesHeaders = {
-      ...(targets === undefined ? {} : { targets }),
+      ...listed,
       tenant: TENANT,
       pair: { cluster: key.cluster, replica: key.replica },
       protocol: protocol === 'v1' ? '1.0' : '2.0',
