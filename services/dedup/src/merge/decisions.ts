@@ -71,9 +71,10 @@ export class Decisions {
       return { open, writer, copies: open.copies(view.situation), refused: new Map(), leftOut: 0 };
     });
     // One pass over the log serves the first step of every target.
-    await this.#targets.read(cases.flatMap((one) => this.#nextStep(one).pieces));
-    for (const one of cases) {
-      const isWaiting = await this.#decide(one);
+    const steps = new Map(cases.map((one) => [one, this.#nextStep(one)]));
+    await this.#targets.read([...steps.values()].flatMap(({ pieces }) => pieces));
+    for (const [one, first] of steps) {
+      const isWaiting = await this.#decide(one, first);
       this.#flush(one, isWaiting);
       if (!this.#remainsOpen(one, isWaiting)) this.#targets.all.delete(one.open.key);
     }
@@ -82,9 +83,9 @@ export class Decisions {
   }
 
   /** Takes scrape after scrape. Returns whether the target then waits for time to pass. */
-  async #decide(one: Case): Promise<boolean> {
-    for (;;) {
-      const { target, next, isMove, endsOrphan, pieces } = this.#nextStep(one);
+  async #decide(one: Case, first: Step): Promise<boolean> {
+    for (let step = first; ; step = this.#nextStep(one)) {
+      const { target, next, isMove, endsOrphan, pieces } = step;
       await this.#targets.read(pieces);
       if (endsOrphan) this.#endOrphan(one, target);
       if (typeof next !== 'object') return next === 'wait';
@@ -179,8 +180,8 @@ export class Decisions {
     const { target, copies } = this.#ask(one);
     const { lastMs, source: replica, intervalMs } = target;
     if (!copies.has(replica)) return;
-    const rest = { fromMs: lastMs, untilMs: lastMs, afterMs: -Infinity, arrivedFromMs: restFromMs(copies, target) };
-    one.writer.take({ ...rest, replica, reason: 'stays', intervalMs, isHeld });
+    const [fromMs, untilMs, afterMs, arrivedFromMs] = [lastMs, lastMs, -Infinity, restFromMs(copies, target)];
+    one.writer.take({ replica, reason: 'stays', fromMs, untilMs, afterMs, arrivedFromMs, intervalMs, isHeld });
   }
 
   #endOrphan({ open, writer }: Case, { lastMs, intervalMs }: Target): void {

@@ -14,7 +14,7 @@ interface Offer {
   readonly fits: boolean;
 }
 
-export interface Choice extends Offer {
+export interface Choice extends Omit<Offer, 'fits'> {
   readonly reason: MergeReason;
 }
 
@@ -63,17 +63,19 @@ const NEW: readonly Row[] = [
 ];
 
 export function nextScrape(question: Question): Next {
-  const { target, copies, situation } = question;
-  const offers = Array.from(copies.keys(), (replica) => offerOf(question, replica))
+  const { target, copies, situation, refused } = question;
+  const offers = [...copies.keys()]
+    .map((replica) => offerOf(question, replica))
     .filter((offer) => offer !== undefined)
     .sort((a, b) => a.scrape.timeMs - b.scrape.timeMs || (a.replica < b.replica ? -1 : 1));
   if (offers.length === 0) return undefined;
   const elected = offers.find(({ replica }) => replica === situation.elected);
   const source = offers.find(({ replica }) => replica === target.source);
-  const facts = { ...question, offers, elected, source };
+  const facts = { target, copies, situation, refused, offers, elected, source };
   for (const [reason, decide] of target.lastMs === -Infinity ? NEW : KNOWN) {
     const decision = decide(facts);
-    if (decision !== undefined) return decision === 'wait' ? decision : { ...decision, reason };
+    if (decision === 'wait') return decision;
+    if (decision !== undefined) return { replica: decision.replica, scrape: decision.scrape, reason };
   }
   return undefined;
 }

@@ -68,9 +68,9 @@ export class OpenTargets {
 
   /** Gives some pieces their samples, in one pass over the log. */
   async read(pieces: readonly Piece[]): Promise<void> {
-    const unread = new Set(pieces.flatMap(({ isRead, sent }) => (isRead ? [] : sent)));
-    if (unread.size === 0) return;
-    const wanted = [...unread].sort((a, b) => a.offset - b.offset);
+    const unread = pieces.filter(({ isRead }) => !isRead);
+    if (unread.length === 0) return;
+    const wanted = [...new Set(unread.map(({ sent }) => sent))].sort((a, b) => a.offset - b.offset);
     const offsets = wanted.map(({ offset }) => offset);
     let at = 0;
     for await (const entry of this.#reader.fetch(this.#stream, offsets)) {

@@ -83,8 +83,11 @@ export class OutputView {
     const { sent, row, timestampMs, isStale } = sample;
     const isAhead = isFarAhead(timestampMs, sent.receivedAtMs);
     if (isAhead && sent.replica !== situation.elected) return 'drop';
-    if (target === undefined || !this.targets.isMember(target, row)) return 'emit';
-    if (table.hasEnded(row)) return isStale ? 'drop' : 'emit';
+    if (target === undefined) return 'emit';
+    // Before the move, a series that only the new source has would stand beside those of the old one.
+    const starts = timestampMs < target.movedMs ? 'drop' : 'emit';
+    if (!this.targets.isMember(target, row)) return starts;
+    if (table.hasEnded(row)) return isStale ? 'drop' : starts;
     const distanceMs = timestampMs - table.lastMs(row);
     const intervalMs = table.intervalMs(row);
     const waitedMs = situation.nowMs - sent.arrivedMs;

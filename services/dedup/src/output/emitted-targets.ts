@@ -22,6 +22,8 @@ export class EmittedTarget {
   source = '';
   epoch = 0;
   seenMs = -Infinity;
+  /** The time of the first sample since the source last changed. */
+  movedMs = -Infinity;
   /** Whether any sample of that time is more than a stale marker, and not far ahead. */
   hasData = false;
   /** The merge has found it overdue, and no replica had anything for it. */
@@ -34,6 +36,7 @@ export class EmittedTarget {
     this.shape = undefined;
     if (timeMs < this.lastMs) return;
     const isNewer = timeMs > this.lastMs;
+    if (replica !== this.source && this.source !== '') this.movedMs = timeMs;
     this.lastMs = timeMs;
     this.source = replica;
     this.epoch = epoch;

@@ -78,6 +78,18 @@ describe.each([1, 7])('with %i instances in turn', (takeovers) => {
       expect(answers(output)).toEqual(['count a, le_1 a', 'count b, le_1_0 b', 'count a, le_1 a']);
     });
 
+    test('has one spelling before a failover, also if a slow queue of the standby delivers that time later', async () => {
+      const b = scraped('b', spelled('le_1_0'));
+      const queue = (isSlow: boolean): Request[] =>
+        b.map((request) => ({
+          ...request,
+          points: request.points.filter(([name]) => (name === 'le_1_0@api') === isSlow),
+        }));
+      const a = without(scraped('a', spelled('le_1')), 150, END);
+      const output = await run(a, queue(false), heldUp(queue(true), 100, 240));
+      expect(answers(output)).toEqual(['count a, le_1 a', 'count b, le_1_0 b']);
+    });
+
     test('moves whole at a failover', async () => {
       const output = await run(without(scraped('a', spelled('le_1')), 150, END), scraped('b', spelled('le_1_0')));
       expect(answers(output)).toEqual(['count a, le_1 a', 'count b, le_1_0 b']);
