@@ -147,7 +147,8 @@ export class Comparison {
     const holeMs = HOLE_INTERVALS * target.intervalMs;
     return rows.flatMap((row) => {
       const trace = this.#traces.get(row);
-      const isOfScrape = !(table.lastMs(row) < target.lastMs - holeMs) && !(table.intervalMs(row) > holeMs);
+      const behindMs = target.lastMs - table.lastMs(row);
+      const isOfScrape = behindMs === 0 || !(behindMs > holeMs || table.intervalMs(row) > holeMs);
       return isOfScrape && trace?.labels !== undefined && !trace.isHad ? [[row, trace.labels] as const] : [];
     });
   }

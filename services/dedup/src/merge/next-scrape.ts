@@ -198,10 +198,13 @@ function hasHadItsChance({ target, copies, situation }: Facts, other: ReplicaLif
 }
 
 /** One scrape alone may be the twin of the elected replica's, so it takes two to show that this one is missing any. */
-function earlierOnStandby(facts: Facts): Offer | undefined {
-  const { offers, elected } = facts;
+function earlierOnStandby(facts: Facts): Offer | 'wait' | undefined {
+  const { offers, elected, situation } = facts;
   if (elected === undefined) return undefined;
-  return offers.find((offer) => offer.fits && (scrapeAfter(facts, offer)?.timeMs ?? Infinity) < elected.scrape.timeMs);
+  const { timeMs, arrivedMs } = elected.scrape;
+  const earlier = offers.find((offer) => offer.fits && (scrapeAfter(facts, offer)?.timeMs ?? Infinity) < timeMs);
+  // The copies are compared first, which takes the rest of the elected replica's scrape.
+  return earlier !== undefined && situation.nowMs < arrivedMs + BATCHES_MS ? 'wait' : earlier;
 }
 
 /** The elected replica has had its chance once a standby's second scrape has been in the log for the grace period. */
