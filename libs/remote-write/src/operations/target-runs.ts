@@ -101,7 +101,7 @@ export interface RunHeaders {
 export function formatRuns(runs: RunsResult, oldestMs: number): RunHeaders | undefined {
   if (!runs.ok || runs.keys.length === 0 || runs.keys.length > MAX_WRITTEN_RUNS) return undefined;
   const format = (scrape: RunScrape | undefined): string =>
-    scrape === undefined ? '' : CONTENTS.indexOf(scrape.content) + (scrape.timestampMs - oldestMs).toString(RADIX);
+    scrape === undefined ? '' : `${CONTENTS.indexOf(scrape.content)}${(scrape.timestampMs - oldestMs).toString(RADIX)}`;
   return {
     targets: runs.keys.map((key, at) => `${key.toString(RADIX)},${(runs.counts[at] ?? 0).toString(RADIX)}`).join(','),
     scrapes: runs.scrapes.map(format).join(','),

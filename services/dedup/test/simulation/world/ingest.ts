@@ -114,6 +114,7 @@ function partsOf(request: Request, shardsOf: (cluster: string) => number, isResu
     const listed = request.atMs % 4 > 0 ? formatRuns(runs, minTimestampMs) : undefined;
     const headers: SamplesHeaders = {
       ...listed,
+      ...(request.replica.agent === 'vmagent' ? { unordered: true } : {}),
       tenant: TENANT,
       pair: { cluster: key.cluster, replica: key.replica },
       protocol: protocol === 'v1' ? '1.0' : '2.0',
