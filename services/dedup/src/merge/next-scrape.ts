@@ -182,12 +182,13 @@ function hasHadItsChance({ target, copies, situation }: Facts, other: ReplicaLif
   if (Number.isNaN(intervalMs)) return true;
   const holeMs = lastMs + HOLE_INTERVALS * intervalMs;
   if (other.isUnordered && target.isRunning && timeMs > holeMs && waitedMs < overtakenMs(situation)) return false;
-  // A replica sends a target's scrapes in order, so only its next one is still to come.
+  // A replica sends a series in order, so only its next scrape is still to come once most queues are past the hole.
   const untilMs = Math.max(timeMs - intervalMs / 2, kind === 'data' ? -Infinity : holeMs);
   const newest = copies.get(other.replica)?.at(-1);
-  if (newest !== undefined && newest.timeMs + (1 - JITTER) * intervalMs > untilMs) return true;
+  const past = copies.get(other.replica)?.find((scrape) => scrape.timeMs + (1 - JITTER) * intervalMs > untilMs);
+  if (past && (2 * past.samples > target.series || situation.nowMs >= past.arrivedMs + BATCHES_MS)) return true;
   // A target that lingers is counted twice beside its successor, so a last end waits for little.
-  if (kind === 'end' && newest?.kind === 'end') return true;
+  if (kind === 'end' && newest?.kind === 'end' && newest.timeMs > lastMs - intervalMs / 2) return true;
   const isFinal = kind === 'end' && copies.get(choice.replica)?.at(-1)?.kind === 'end';
   const hasGoneOn = other.reachedMs >= untilMs + Math.max(0, seenMs - lastMs) + GRACE_MS;
   const hasEnded = newest === undefined || (newest.kind !== 'data' && situation.nowMs >= newest.arrivedMs + GRACE_MS);

@@ -112,18 +112,13 @@ export class StreamMerge {
     const seenMs = replicas.get(elected.replica)?.reachedMs ?? -Infinity;
     const context = { headers, runs, epoch: elected.epoch, gate, ...(seenMs === -Infinity ? {} : { seenMs }) };
     const passing = filter.pass(record, position.transaction, context);
+    if (gate === undefined) return passing;
     const after = (): Promise<void> | undefined => this.#accepted(entry, runs, gate, position);
     return passing === undefined ? after() : passing.then(after);
   }
 
-  #accepted(
-    entry: ReplicaRecord,
-    runs: TargetRuns,
-    gate: ElectedGate | undefined,
-    position: Position,
-  ): Promise<void> | undefined {
+  #accepted(entry: ReplicaRecord, runs: TargetRuns, gate: ElectedGate, position: Position): Promise<void> | undefined {
     const { state, metrics } = this.#options;
-    if (gate === undefined) return undefined;
     const { heldKeys, heldMarkers, held } = gate;
     if (heldMarkers > 0)
       position.transaction.afterCommit(() => metrics.fillMarkers.inc({ verdict: 'held' }, heldMarkers));
@@ -199,22 +194,9 @@ export class StreamMerge {
   }
 
   async #decide(elected: Source, open: OpenTargets, position: Position): Promise<void> {
-    const options = this.#options;
-    const { transaction, offset } = position;
-    const view = this.#viewAt(elected, position);
-    const { stream } = this.state;
-    const decisions = new Decisions(
-      {
-        options,
-        stream,
-        elected,
-        view,
-        reader: options.sampleReader,
-        transaction,
-        offset,
-      },
-      open,
-    );
+    const [options, { stream }, { transaction, offset }] = [this.#options, this.state, position];
+    const moment = { options, stream, elected, view: this.#viewAt(elected, position), transaction, offset };
+    const decisions = new Decisions({ ...moment, reader: options.sampleReader }, open);
     await decisions.run();
     this.#finish(decisions, position);
   }

@@ -14,7 +14,7 @@ import { writeReject } from '../output/rejects.ts';
 import { tallyKeyOf } from '../output/tally.ts';
 import type { Transaction } from '../output/transaction.ts';
 import { type ClusterName, judgedRecord, type ReplicaRecord } from '../replica-record.ts';
-import { StandbyTargets } from '../senders/standby-targets.ts';
+import { checkTargets } from '../senders/standby-targets.ts';
 import { UnpairedWatch } from '../senders/unpaired-watch.ts';
 import { ElectionKeeper } from './election-keeper.ts';
 import type { ExternalProcessor, ExternalStreams } from './external-streams.ts';
@@ -28,7 +28,6 @@ export class PartitionProcessor {
   readonly #keeper: ElectionKeeper;
   readonly #ledger: PartitionLedger;
   readonly #unpaired: UnpairedWatch;
-  readonly #targets: StandbyTargets;
   readonly merges: PartitionMerges;
   readonly #externalStreams: ExternalStreams;
   readonly #external: ExternalProcessor;
@@ -38,7 +37,6 @@ export class PartitionProcessor {
   constructor(options: ProcessorOptions, externalStreams: ExternalStreams) {
     this.#options = options;
     this.#filter = new RecordFilter(options);
-    this.#targets = new StandbyTargets(options);
     this.#unpaired = new UnpairedWatch(options, options.state.senders);
     this.#ledger = new PartitionLedger({ ...options, open: options.state.ledger });
     const store = (streamId: string, transaction: Transaction): void => this.#store(streamId, transaction);
@@ -143,7 +141,7 @@ export class PartitionProcessor {
     if (decision.verdict !== 'drop') return this.#mergeOf(clusterId, name).accept(entry, position);
     this.#drop(name, decision.reason, entry, transaction);
     if (decision.reason === 'standby' && decision.state?.kind === 'elected')
-      this.#targets.check(entry, decision.state.replica);
+      checkTargets(this.#options, entry, decision.state.replica);
     return merge?.keep(entry, position);
   }
 

@@ -6,7 +6,7 @@ export type SenderVerdict =
   | 'alone'
   /** Two senders use the same replica name (see {@link isShared}). */
   | 'shared'
-  /** It is a standby and scrapes targets that the elected replica does not have, so their samples go nowhere. */
+  /** It is a standby and scrapes targets that the elected replica does not have. */
   | 'other-targets'
   /** Its timestamps are ahead of another replica's or of the time of receipt. */
   | 'clock-ahead';
@@ -61,6 +61,8 @@ interface Sender {
   current: Tally | undefined;
   before: Tally | undefined;
   last: WatchedRecord;
+  /** The first timestamp of each `up` that the elected replica may lack, by its key. */
+  readonly suspects: Map<number, number>;
 }
 
 /** Checks one cluster's senders for misconfiguration in windows of log time. Verdicts never affect the output. */
@@ -93,6 +95,10 @@ export class SenderWatch {
     if (series.filter(isUneven).length >= UNEVEN_SHARE * series.length) current.unevenChecks++;
   }
 
+  suspectsOf(replica: string): Map<number, number> | undefined {
+    return this.#senders.get(replica)?.suspects;
+  }
+
   /** Notes that a standby has targets that the elected replica lacks. */
   foundOtherTargets(replica: string): void {
     const current = this.#senders.get(replica)?.current;
@@ -119,6 +125,9 @@ export class SenderWatch {
     this.#windows = stale ? 0 : this.#windows + 1;
     for (const [replica, sender] of this.#senders) {
       if (stale || sender.current === undefined) this.#senders.delete(replica);
+      for (const [up, firstMs] of sender.suspects) {
+        if (firstMs < sender.last.timestampMs - 2 * WATCH_WINDOW_MS) sender.suspects.delete(up);
+      }
       sender.before = sender.current;
       sender.current = undefined;
     }
@@ -127,7 +136,7 @@ export class SenderWatch {
   #add(last: WatchedRecord): Sender {
     const newestFirst = [...this.#senders].toSorted(([, a], [, b]) => b.last.timestampMs - a.last.timestampMs);
     for (const [silent] of newestFirst.slice(MAX_WATCHED - 1)) this.#senders.delete(silent);
-    const sender = { current: undefined, before: undefined, last };
+    const sender = { current: undefined, before: undefined, last, suspects: new Map<number, number>() };
     this.#senders.set(last.replica, sender);
     return sender;
   }

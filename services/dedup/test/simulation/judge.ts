@@ -13,6 +13,8 @@ export interface Delivery extends Sample {
   readonly arrivedMs: number;
   /** Whether a clock that had jumped ahead stamped it. */
   readonly hasJumped?: boolean;
+  /** When the first part of its scrape arrived. */
+  readonly beganMs?: number;
   /** Whether a part of its scrape came too late, or never. */
   readonly isTorn?: boolean;
   /** The number of times that its counter had really been reset. */
@@ -257,7 +259,8 @@ function widestGapMs({ interval }: SeriesTruth): number {
 function usable(truth: SeriesTruth, { from, to, real }: Stretch, fromMs: number, untilMs: number): readonly Delivery[] {
   const beganMs = (from?.sources[0] ?? real?.sources[0])?.arrivedMs ?? 0;
   // A marker that dedup added stands for the scrape that did not come.
-  const endedMs = to === undefined ? Infinity : (to.sources[0]?.arrivedMs ?? beganMs + truth.interval.shortestMs);
+  const nextMs = to?.sources[0]?.beganMs ?? to?.sources[0]?.arrivedMs;
+  const endedMs = to === undefined ? Infinity : (nextMs ?? beganMs + truth.interval.shortestMs);
   // A timestamp from far ahead ends no gap, so the correct samples before it are still to come.
   const isOpen = to === undefined || to.sources.some(isFarAhead);
   const isInTime = ({ replica, arrivedMs }: Delivery): boolean => {

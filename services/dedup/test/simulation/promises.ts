@@ -40,8 +40,12 @@ function* checkScrapes(job: Job, target: readonly Series[], history: History, ou
     job.stamps !== undefined && target.some(({ absences, only }) => absences.length > 0 || only !== undefined);
   if (truth === undefined || (job.isOwn === true && truth.isCounter) || isSplit) return;
   const tornMs = new Set(ids.flatMap((id) => history.lostMs.get(id) ?? []));
-  const deliveries = scrapesOf(ids.map((id) => history.truths.get(id)?.deliveries ?? [])).map((each) => ({
+  const sent = ids.map((id) => history.truths.get(id)?.deliveries ?? []);
+  const latestFirst = sent.flat().sort((x, y) => y.arrivedMs - x.arrivedMs);
+  const beganMs = new Map(latestFirst.map((each) => [`${each.replica} ${each.timestampMs}`, each.arrivedMs]));
+  const deliveries = scrapesOf(sent).map((each) => ({
     ...each,
+    beganMs: beganMs.get(`${each.replica} ${each.timestampMs}`) ?? each.arrivedMs,
     isTorn: tornMs.has(each.timestampMs),
   }));
   const emitted = scrapesOf(ids.map((id) => output.series.get(id) ?? []));

@@ -79,7 +79,12 @@ export function recordOf({ at, replica, replicaLabel, samples, ...more }: TestRe
   const { tenant = 't', cluster = 'c', protocol = '1.0' } = more;
   const labels = (name: string) => [
     { name: '__name__', value: isUp(name) ? 'up' : name },
-    ...(isUp(name) ? [{ name: 'instance', value: name }] : []),
+    ...(isUp(name)
+      ? [
+          { name: 'instance', value: name },
+          { name: 'job', value: 'j' },
+        ]
+      : []),
     ...(replica === undefined
       ? []
       : [

@@ -41,7 +41,7 @@ const VERDICTS = {
   },
   'other targets': {
     health: 'warning',
-    says: 'replicas with different targets, which nobody could take over',
+    says: 'replicas with different targets, which only one of them scrapes',
     remedy:
       'Give each pair, and each Prometheus shard, its own value of the cluster label. If they are one pair, compare their service discovery.',
   },
