@@ -11,7 +11,7 @@ import { browserProgram, openBrowser } from './browser.ts';
 const CONFIG = 'dedup: { fill: false }';
 const describeWith = await requires(browserProgram);
 
-describeWith('a gap that dedup was told not to fill', () => {
+describeWith('a gap that dedup was told not to fill, beside a target that differs by replica', () => {
   const folder = tempDir('audit');
   const shiftFile = join(folder.path, 'shift');
   const run = (...args: readonly string[]): ReturnType<typeof runTandem> =>
@@ -41,6 +41,11 @@ describeWith('a gap that dedup was told not to fill', () => {
         const metrics = replica === 'a' && second === 180 ? ['up'] : ['up', 'load'];
         for (const metric of metrics)
           await write(tandem.url, { metric, cluster: 'prod', replica, timestampsMs: [timeMs] });
+        const own = {
+          labels: { instance: 'localhost:9090', job: 'self' },
+          firstValue: second + (replica === 'a' ? 1e6 : 0),
+        };
+        await write(tandem.url, { metric: 'queries_total', cluster: 'prod', replica, timestampsMs: [timeMs], ...own });
       }
     }
     setClock(Date.now());
@@ -54,7 +59,7 @@ describeWith('a gap that dedup was told not to fill', () => {
   test('is listed by ha audit, which exits with 1, and is an error of doctor', async () => {
     const [audit, doctor] = await Promise.all([run('ha', 'audit', 'prod', '-o', 'json'), run('doctor')]);
     expect([audit.exit.code, doctor.exit.code]).toEqual([1, 1]);
-    expect(audit.output).toMatch(/"series": 2,.*"kind": "gap",\s+"series": "load\{/su);
+    expect(audit.output).toMatch(/"series": 3,.*"kind": "gap",\s+"series": "load\{/su);
     expect(doctor.output).toMatch(/^FAILING +audit: 1 fault in 1 of 1 cluster .*\n.*anonymous\/prod has had gaps/mu);
   });
 
@@ -63,7 +68,7 @@ describeWith('a gap that dedup was told not to fill', () => {
     expect(metrics).toMatch(/^tandem_audit_last_fault_timestamp_seconds\{user="anonymous",cluster="prod"\} \d{10}/mu);
   });
 
-  test('is on the overview, and on the page of its pair with a link to its trace', async () => {
+  test('is on the overview, and on the page of its pair with a link to its trace and the name of that target', async () => {
     const browser = await openBrowser(tandem.url);
     const { page } = browser;
     try {
@@ -71,6 +76,7 @@ describeWith('a gap that dedup was told not to fill', () => {
       await page.getByText('has had gaps').first().waitFor();
       await browser.open('#/pairs/anonymous/prod');
       await page.getByText(/1 fault in what was checked: all series for .* of the last 24 h/u).waitFor();
+      await page.getByText(/differ by replica.*job="self", instance="localhost:9090"/u).waitFor();
       await page.getByRole('table', { name: 'Faults' }).getByRole('link').click();
       await page.getByRole('table', { name: 'Copies of the samples' }).getByText('not emitted').first().waitFor();
       expect([await browser.flaws(), browser.problems]).toEqual([[], []]);

@@ -6,8 +6,10 @@ interface WriteRequest {
   readonly metric: string;
   readonly cluster: string;
   readonly replica: string;
-  /** Timestamps in ascending order. Each sample's value is its index. */
+  /** Timestamps in ascending order. Each sample's value is its index plus `firstValue`. */
   readonly timestampsMs: readonly number[];
+  readonly firstValue?: number;
+  readonly labels?: Readonly<Record<string, string>>;
   /** The default is 1.0. */
   readonly protocol?: Protocol;
   /** The number of extra labels with 4 kB of random, incompressible text. */
@@ -15,12 +17,12 @@ interface WriteRequest {
 }
 
 export function bodyOf(request: WriteRequest): Uint8Array {
-  const { metric, cluster, replica, timestampsMs, protocol = 'v1', noise = 0 } = request;
-  const labels = Object.entries({ __name__: metric, __replica__: replica, cluster });
+  const { metric, cluster, replica, timestampsMs, protocol = 'v1', noise = 0, firstValue = 0 } = request;
+  const labels = Object.entries({ __name__: metric, __replica__: replica, cluster, ...request.labels });
   for (let i = 0; i < noise; i++) labels.push([`noise${i}`, randomBytes(2000).toString('hex')]);
   const series = {
     labels: labels.map(([name, value]) => ({ name, value })),
-    samples: timestampsMs.map((timestampMs, value) => ({ timestampMs, value })),
+    samples: timestampsMs.map((timestampMs, at) => ({ timestampMs, value: firstValue + at })),
   };
   return compress(encode(protocol, [series]));
 }
