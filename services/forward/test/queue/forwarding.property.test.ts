@@ -1,6 +1,5 @@
 import { expect, it } from '@jest/globals';
 import type { Protocol } from '@tandem/remote-write';
-import { testRuns } from '@tandem/testing';
 import fc from 'fast-check';
 
 import { pass, Rig, samplesOfReject, scrape, sorted, useFakeClock, V2 } from './rig.ts';
@@ -78,7 +77,7 @@ it('stores every good sample and keeps every bad one, whatever the responses, de
       // One round is in flight, two are read ahead, and a batch of the log has four records.
       expect(rig.maxUncommitted).toBeLessThanOrEqual((3 * MAX_SHARDS * perRequest) / SERIES + 4);
     }),
-    { numRuns: testRuns(15) },
+    { numRuns: 40 },
   );
 });
 
@@ -153,6 +152,6 @@ it('repeats no committed answer and loses nothing, however the settings change b
       expect(rejected).toEqual([...new Set(rejected)]);
       expect([rig.position, rig.progress]).toEqual([rig.records.length, undefined]);
     }),
-    { numRuns: testRuns(35) },
+    { numRuns: 100 },
   );
 });
