@@ -123,7 +123,8 @@ function electedReplica(
         .map(({ elected }) => elected?.replica ?? '')
         .find((replica) => replica !== '' && isWanted(replica));
     },
-    { what: `a replica of ${cluster} elected`, intervalMs: 100, detail: () => run.describe() },
+    // The wait may include several restarts of the broker, each of which can take a minute on a busy machine.
+    { what: `a replica of ${cluster} elected`, intervalMs: 100, timeoutMs: 300_000, detail: () => run.describe() },
   );
 }
 
