@@ -238,6 +238,33 @@ describe('exactly once', () => {
     );
   });
 
+  test('a takeover holds nothing back for a repeat that came just before a leap in time', async () => {
+    const sent = (
+      [
+        [9, 'a', 9],
+        [104, 'a', 104],
+        [104, 'bb', 104],
+        [104, 'a', 104],
+        [113, 'a', 113],
+        [113, 'a', 113, 's1'],
+        [3713, 'a', -287],
+        [3713, 'a', 3713],
+      ] as const
+    ).map(([at, replica, time, name = 's0']): TestRequest => ({ at, replica, samples: [[name, time]] }));
+    const settings = {
+      ...SETTINGS,
+      elections: { ...SETTINGS.elections, idleTimeoutMs: 120_000, forgetAfterMs: 240_000 },
+    };
+    const dies = (crashAt: number, chunk: number): ConfiguredInstance => ({
+      settings: { ...settings, seamWindowMs: 20_000 },
+      crashAt,
+      how: 'dies',
+      chunk,
+    });
+    const takenOver = await runConfigured(sent, [1], [dies(8, 7), dies(1, 1)]);
+    expect(contents(takenOver, TOPICS.deduped)).toEqual(contents(await runAgain(takenOver), TOPICS.deduped));
+  });
+
   test('a replay gives the same result regardless of instance configurations and crashes', async () => {
     const instance = fc.record({
       settings: configured,

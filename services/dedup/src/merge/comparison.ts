@@ -193,13 +193,16 @@ function isFarBelow(low: Values, high: Values): boolean {
 
 /** A counter is behind if it would fall without a reset, or would go back to before a reset that the source has shown. */
 function isBehind(old: Values, fresh: Values): boolean {
-  const explained = Math.max(old.pace, fresh.pace) * (fresh.untilMs - old.untilMs + CLOCKS_APART_MS);
+  const pace = Math.max(old.pace, fresh.pace);
+  const explained = pace * (fresh.untilMs - old.untilMs + CLOCKS_APART_MS);
   if (fresh.last >= old.last) {
     return old.hasFallen && !fresh.hasFallen && fresh.last > Math.max(old.last + explained, old.fellFrom / 2);
   }
-  // The source has shown the new replica's reset if it fell at about that time, or was never near the value before it.
+  // The source has shown the new replica's reset if it fell at about that time, or is nearer to the values after it.
+  const fromAfter = old.last - fresh.last + pace * (fresh.untilMs - old.untilMs);
+  const fromBefore = Math.abs(fresh.fellFrom - old.last + pace * (old.untilMs - fresh.fellAtMs));
   const isShown = old.hasFallen
     ? fresh.fellAtMs - old.fellAtMs <= CLOCKS_APART_MS
-    : fresh.fellFrom > old.last + explained;
+    : fromAfter < fromBefore || fresh.fellFrom > old.last + explained;
   return !fresh.hasFallen || isShown;
 }

@@ -101,15 +101,17 @@ export class ElectedGate implements SampleGate {
       return { key, target, isRunning, untilMs: Infinity, isBlocked: true, isHeld: false };
     }
     const continues = isOwn && (target === undefined || (isRunning && target.epoch === this.#epoch));
-    const isBlocked = !continues || this.#hasOffers(key, lastMs, isRunning);
+    const isBlocked = !continues || this.#hasOffers(key, isRunning);
     return { key, target, isRunning, untilMs: isOwn ? lastMs : -Infinity, isBlocked, isHeld: isBlocked };
   }
 
   /** Checks whether the elected replica has scrapes that wait, or a standby has some that would start the target. */
-  #hasOffers(key: number, lastMs: number, isRunning: boolean): boolean {
+  #hasOffers(key: number, isRunning: boolean): boolean {
     const open = this.#open.all.get(key);
     if (open === undefined) return false;
-    const { situation } = this.#view;
+    const { situation, targets } = this.#view;
+    // This also holds for a target that starts anew: what is no newer than its output does not wait.
+    const lastMs = targets.all.get(key)?.lastMs ?? -Infinity;
     open.trim(reachMs(this.#view.describe(key), situation));
     return [...open.copies(situation)].some(([replica, scrapes]) =>
       scrapes.some(
