@@ -8,6 +8,8 @@ import type { Target } from './situation.ts';
 
 /** The clocks of two replicas may differ by this much. */
 const CLOCKS_APART_MS = 60_000;
+/** A request may take this long even where its timestamps do not show it. */
+const LATENCY_MS = 5000;
 /** The replicas count different things if this share of their counters are further apart than clocks explain. */
 const APART_SHARE = 0.1;
 /** A series of unknown type counts as a counter if it never falls, and rises this often in each copy. */
@@ -39,9 +41,12 @@ class Values {
   /** The value before its last fall, and the time of that. */
   fellFrom = NaN;
   fellAtMs = NaN;
+  /** Its newest value that was surely read before the other replica's last one, and the time of that. */
+  earlier = NaN;
+  earlierMs = NaN;
 
   /** A value after `limitMs` only tells the pace. */
-  add(timeMs: number, value: number, limitMs: number): void {
+  add(timeMs: number, value: number, limitMs: number, earlierMs: number): void {
     if (timeMs <= this.#newestMs) return;
     if (value >= this.#newest) {
       this.#gain += value - this.#newest;
@@ -50,6 +55,7 @@ class Values {
     this.#newest = value;
     this.#newestMs = timeMs;
     if (timeMs > limitMs) return;
+    if (timeMs <= earlierMs) [this.earlier, this.earlierMs] = [value, timeMs];
     if (value > this.last) this.rises++;
     if (value < this.last) {
       this.fellFrom = this.last;
@@ -92,9 +98,18 @@ export class Comparison {
   readonly #move: Move;
   /** By row. A series that the output does not have gets a negative number from its fingerprint. */
   readonly #traces = new Map<number, Trace>();
+  /** The clocks are no further apart than their timestamps are from the arrivals. */
+  readonly #skewMs: number;
 
   constructor(move: Move) {
     this.#move = move;
+    const lagOf = (replica: string): number =>
+      move.pieces.reduce(
+        (mostMs, { sent, fromMs }) =>
+          Math.max(mostMs, sent.replica === replica ? Math.abs(sent.receivedAtMs - fromMs) : 0),
+        0,
+      );
+    this.#skewMs = lagOf(move.target.source) + lagOf(move.choice.replica) + LATENCY_MS;
     for (const piece of move.pieces) this.#read(piece);
   }
 
@@ -126,10 +141,12 @@ export class Comparison {
       if (piece === undefined || old.untilMs === -Infinity) continue;
       const onlyRises = !old.hasFallen && !fresh.hasFallen;
       const looksLikeOne = onlyRises && old.rises >= RISES && fresh.rises >= RISES;
-      if (!looksLikeOne && countersAt(piece.sent.offset)?.[position] !== true) continue;
+      const isDeclared = countersAt(piece.sent.offset)?.[position] === true;
+      if (!looksLikeOne && !isDeclared) continue;
       if (old.pace + fresh.pace > 0) {
         count.compared++;
-        count.apart += Number(isFarBelow(old, fresh) || isFarBelow(fresh, old));
+        const crosses = isDeclared && onlyRises && (this.#isAhead(old, fresh) || this.#isAhead(fresh, old));
+        count.apart += Number(crosses || isFarBelow(old, fresh) || isFarBelow(fresh, old));
       }
       if (fresh.untilMs <= old.untilMs) continue;
       count.moved += Number(fresh.last !== old.last);
@@ -153,6 +170,12 @@ export class Comparison {
     });
   }
 
+  /** One counter cannot have been higher at an earlier time, unless it was reset where neither replica looked. */
+  #isAhead(high: Values, low: Values): boolean {
+    const overlaps = low.fromMs + this.#skewMs <= high.untilMs;
+    return overlaps && high.earlierMs + this.#skewMs <= low.untilMs && high.earlier > low.last;
+  }
+
   #read(piece: Piece): void {
     const { view, target, choice } = this.#move;
     const isFresh = piece.sent.replica === choice.replica;
@@ -168,14 +191,14 @@ export class Comparison {
       const timeMs = piece.timeMs(at);
       const isReal = !piece.isStale(at);
       if (piece.isFarAhead(at)) trace.isHad ||= isFresh;
-      else if (isOld && isReal) trace.old.add(timeMs, piece.value(at), target.lastMs);
+      else if (isOld && isReal) trace.old.add(timeMs, piece.value(at), target.lastMs, chosenMs - this.#skewMs);
       if (!isFresh || piece.isFarAhead(at)) continue;
       trace.isContinued ||=
         timeMs >= chosenMs && !(piece.sent.isUnordered && timeMs > chosenMs + target.intervalMs / 2);
       // The series of a target that stamps its own samples are a little apart.
       if (timeMs > chosenMs) trace.isHad ||= isReal && timeMs < chosenMs + target.intervalMs / 2;
       else if (timeMs > trace.fresh.untilMs) trace.isHad = isReal && !(chosenMs - timeMs > holeMs);
-      if (isReal) trace.fresh.add(timeMs, piece.value(at), chosenMs);
+      if (isReal) trace.fresh.add(timeMs, piece.value(at), chosenMs, target.lastMs - this.#skewMs);
       if (timeMs !== trace.fresh.untilMs) continue;
       trace.piece = piece;
       trace.position = piece.position(at);

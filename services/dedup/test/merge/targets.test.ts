@@ -106,6 +106,11 @@ describe.each([1, 7])('with %i instances in turn', (takeovers) => {
       expect(answers(output)).toEqual(['appended_total a', '', 'appended_total a']);
     });
 
+    test.each([-30, 30])('is not filled either if the standby has run for %i s longer', async (seconds) => {
+      const output = await run(scraped('a', own(4e5, 153)), scraped('b', own(4e5 + 185 * seconds)));
+      expect(answers(output)).toEqual(['appended_total a', '', 'appended_total a']);
+    });
+
     test('follows a failover', async () => {
       const output = await run(without(scraped('a', own(250e6)), 150, END), scraped('b', own(4e5)));
       expect(answers(output)).toEqual(['appended_total a', 'appended_total b']);
