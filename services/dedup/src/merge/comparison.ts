@@ -135,7 +135,9 @@ export class Comparison {
    * @param countersAt tells for each sample of the record at an offset whether it is declared a counter
    */
   verdict(countersAt: (offset: number) => readonly boolean[] | undefined): Verdict {
-    const { target, choice } = this.#move;
+    const { view, target, choice } = this.#move;
+    // The elected replica gets the target in any case, so a near counter of its own is better waited for.
+    const isFill = choice.replica !== view.situation.elected;
     const count = { compared: 0, apart: 0, moved: 0, behind: 0 };
     for (const { old, fresh, piece, position } of this.#traces.values()) {
       if (piece === undefined || old.untilMs === -Infinity) continue;
@@ -145,7 +147,7 @@ export class Comparison {
       if (!looksLikeOne && !isDeclared) continue;
       if (old.pace + fresh.pace > 0) {
         count.compared++;
-        const crosses = isDeclared && onlyRises && (this.#isAhead(old, fresh) || this.#isAhead(fresh, old));
+        const crosses = isFill && isDeclared && onlyRises && (this.#isAhead(old, fresh) || this.#isAhead(fresh, old));
         count.apart += Number(crosses || isFarBelow(old, fresh) || isFarBelow(fresh, old));
       }
       if (fresh.untilMs <= old.untilMs) continue;

@@ -14,7 +14,7 @@ const SEEDS = Array.from({ length: 40 }, (_, i) => i + 1);
 /** These worlds combine faults in ways that few seeds do, such as a takeover after a long pause. */
 const RARE_SEEDS = [
   67, 83, 150, 192, 208, 216, 223, 262, 380, 395, 627, 1094, 5013, 5340, 2225, 3944, 41_178, 200_599, 201_306, 201_398,
-  300_536, 700_077, 700_100, 700_791, 810_213, 820_387, 820_791, 820_816,
+  300_536, 700_077, 700_100, 700_791, 810_213, 820_387, 820_791, 820_816, 821_066, 821_831, 900_789, 97_764_530,
 ];
 
 // The simulated log adds a listener to the claim's signal at every wait.
