@@ -100,16 +100,21 @@ export class Comparison {
   readonly #traces = new Map<number, Trace>();
   /** The clocks are no further apart than their timestamps are from the arrivals. */
   readonly #skewMs: number;
+  /** The time of the source's last scrape with data. */
+  readonly #dataMs: number = -Infinity;
 
   constructor(move: Move) {
     this.#move = move;
-    const lagOf = (replica: string): number =>
-      move.pieces.reduce(
-        (mostMs, { sent, fromMs }) =>
-          Math.max(mostMs, sent.replica === replica ? Math.abs(sent.receivedAtMs - fromMs) : 0),
-        0,
-      );
-    this.#skewMs = lagOf(move.target.source) + lagOf(move.choice.replica) + LATENCY_MS;
+    const { pieces, target, choice } = move;
+    const lagsMs = { old: 0, fresh: 0 };
+    for (const { sent, fromMs, scrapes } of pieces) {
+      const copy = sent.replica === target.source ? 'old' : sent.replica === choice.replica ? 'fresh' : undefined;
+      if (copy !== undefined) lagsMs[copy] = Math.max(lagsMs[copy], Math.abs(sent.receivedAtMs - fromMs));
+      for (const { timeMs, kind } of copy === 'old' ? scrapes.values() : []) {
+        if (kind === 'data' && timeMs <= target.lastMs) this.#dataMs = Math.max(this.#dataMs, timeMs);
+      }
+    }
+    this.#skewMs = lagsMs.old + lagsMs.fresh + LATENCY_MS;
     for (const piece of move.pieces) this.#read(piece);
   }
 
@@ -200,7 +205,7 @@ export class Comparison {
       // The series of a target that stamps its own samples are a little apart.
       if (timeMs > chosenMs) trace.isHad ||= isReal && timeMs < chosenMs + target.intervalMs / 2;
       else if (timeMs > trace.fresh.untilMs) trace.isHad = isReal && !(chosenMs - timeMs > holeMs);
-      if (isReal) trace.fresh.add(timeMs, piece.value(at), chosenMs, target.lastMs - this.#skewMs);
+      if (isReal) trace.fresh.add(timeMs, piece.value(at), chosenMs, this.#dataMs - this.#skewMs);
       if (timeMs !== trace.fresh.untilMs) continue;
       trace.piece = piece;
       trace.position = piece.position(at);

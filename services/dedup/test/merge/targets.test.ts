@@ -107,7 +107,8 @@ describe.each([1, 7])('with %i instances in turn', (takeovers) => {
     });
 
     test.each([-30, 30])('is not filled either if the standby has run for %i s longer', async (seconds) => {
-      const output = await run(scraped('a', own(4e5, 153)), scraped('b', own(4e5 + 185 * seconds)));
+      const a = scraped('a', (at) => (at > 150 && at < 200 ? 'down' : own(4e5)(at)));
+      const output = await run(a, scraped('b', own(4e5 + 185 * seconds)));
       expect(answers(output)).toEqual(['appended_total a', '', 'appended_total a']);
     });
 
