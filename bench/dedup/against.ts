@@ -12,6 +12,8 @@ export interface Comparison {
   readonly traffic: Traffic;
   /** One ratio for each round. */
   readonly cpu: readonly number[];
+  /** This build's CPU divided by its own with steady traffic. */
+  readonly ofSteady: readonly number[];
   readonly memory: number;
 }
 
@@ -35,33 +37,38 @@ export async function compareBuilds(
   const comparisons: Comparison[] = [];
   for (const traffic of TRAFFIC) {
     const log = await fillLog(recording, workload, 'pair', samplesPerRun, traffic);
+    const steady = await fillLog(recording, workload, 'pair', samplesPerRun);
     const cpu: number[] = [];
+    const ofSteady: number[] = [];
     try {
       for (let round = 0; round < rounds; round++) {
-        const [ours, theirs] = (await runTogether([log, { ...log, script }])).map(
-          (used) => used.cpuSeconds / used.samples,
+        const used = await runTogether([log, { ...log, script }, steady]);
+        const [ours = NaN, theirs = NaN, oursSteady = NaN] = used.map(
+          ({ cpuSeconds, samples }) => cpuSeconds / samples,
         );
-        cpu.push((ours ?? NaN) / (theirs ?? NaN));
+        cpu.push(ours / theirs);
+        ofSteady.push(ours / oursSteady);
       }
     } finally {
-      await log.dir.remove();
+      await Promise.all([log.dir.remove(), steady.dir.remove()]);
     }
     const growthOf = async (of?: string): Promise<number> => {
       const { idleBytes, loadedBytes } = await runMemory(recording, workload, MEMORY_CLUSTERS, { traffic, script: of });
       return loadedBytes - idleBytes;
     };
-    comparisons.push({ workload, traffic, cpu, memory: (await growthOf()) / (await growthOf(script)) });
+    comparisons.push({ workload, traffic, cpu, ofSteady, memory: (await growthOf()) / (await growthOf(script)) });
     report(JSON.stringify(comparisons.at(-1)));
   }
   return comparisons;
 }
 
 export function renderComparisons(comparisons: readonly Comparison[]): string {
-  const rows = comparisons.map(({ workload, traffic, cpu, memory }) => [
+  const rows = comparisons.map(({ workload, traffic, cpu, ofSteady, memory }) => [
     workload,
     traffic,
     formatSummary(summarize(cpu), 2),
     memory.toFixed(2),
+    formatSummary(summarize(ofSteady), 2),
   ]);
-  return table(['', 'traffic', 'CPU', 'memory'], rows);
+  return table(['', 'traffic', 'CPU', 'memory', 'CPU ÷ own steady'], rows);
 }
