@@ -31,7 +31,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
       'be empty, which readers must treat as absent, like Prometheus does. It has the headers of samples except ' +
       'replica-label, targets, scrapes, counters and snappy-bytes, plus epoch, source-partition, source-offset, high-ts, watermark and seen-ts (the newest ' +
       'timestamp that the replica had sent). `replica` may be a standby. `fill` is set on samples that close a hole ' +
-      'or have waited for that, and is the offset at which this was decided. `reason` says [why](../tracing-samples.md#reasons) samples that did not pass on arrival were emitted. `held-ts` is the oldest sample of a new or returning series that still waits, and `held-marker-ts` the oldest stale marker that waits and lies close to its series’ last sample. `out-of-order: true` means that' +
+      'or have waited for that, and is the offset at which this was decided. `reason` says [why](../tracing-samples.md#reasons) samples that did not pass on arrival were emitted. `held-ts` is the oldest sample of a new or returning series that still waits, and `held-marker-ts` the oldest stale marker that waits and lies close to its series’ last sample. `behind-ts` is set while the key works through a backlog: its in-order samples up to that time are in this record or before it. `out-of-order: true` means that' +
       ' every sample is older than the last one of its series. A record of kind `watermark` has no key or value, ' +
       'only the headers version, kind and watermark (Unix ms). Subsequent samples are newer than the watermark ' +
       'unless they are late, which their min-ts shows. A record of kind `carried` holds samples already emitted ' +

@@ -50,6 +50,7 @@ export const HEADER = {
   pastWatermark: 'past-watermark',
   heldFrom: 'held-ts',
   heldMarker: 'held-marker-ts',
+  behind: 'behind-ts',
   outOfOrder: 'out-of-order',
   alerts: 'alerts',
   withheld: 'withheld',

@@ -162,6 +162,11 @@ export interface DedupedHeaders extends CommonHeaders {
   readonly heldFromMs?: number;
   /** The oldest such stale marker, which concerns only a series that has no later sample. Unix ms. */
   readonly heldMarkerMs?: number;
+  /**
+   * Set while this key works through a backlog. Its in-order samples up to this time are in this record or before it.
+   * Unix ms.
+   */
+  readonly behindMs?: number;
   /** The record holds only samples that are older than their series' latest and were not emitted before. */
   readonly outOfOrder?: true;
 }
@@ -178,6 +183,7 @@ export function encodeDedupedHeaders(headers: DedupedHeaders): RecordHeaders {
   if (headers.watermarkMs !== undefined) encoded[HEADER.watermark] = String(headers.watermarkMs);
   if (headers.heldFromMs !== undefined) encoded[HEADER.heldFrom] = String(headers.heldFromMs);
   if (headers.heldMarkerMs !== undefined) encoded[HEADER.heldMarker] = String(headers.heldMarkerMs);
+  if (headers.behindMs !== undefined) encoded[HEADER.behind] = String(headers.behindMs);
   if (headers.outOfOrder === true) encoded[HEADER.outOfOrder] = 'true';
   return encoded;
 }
@@ -201,6 +207,7 @@ export function decodeDedupedHeaders(headers: RecordHeaders): HeaderResult<Dedup
   const watermarkMs = reader.integer(HEADER.watermark);
   const heldFromMs = reader.integer(HEADER.heldFrom);
   const heldMarkerMs = reader.integer(HEADER.heldMarker);
+  const behindMs = reader.integer(HEADER.behind);
   decoded.sourcePartition = reader.requiredInteger(HEADER.sourcePartition, 0);
   decoded.sourceOffset = reader.requiredInteger(HEADER.sourceOffset, 0);
   if (epoch !== undefined) decoded.epoch = epoch;
@@ -212,6 +219,7 @@ export function decodeDedupedHeaders(headers: RecordHeaders): HeaderResult<Dedup
   if (watermarkMs !== undefined) decoded.watermarkMs = watermarkMs;
   if (heldFromMs !== undefined) decoded.heldFromMs = heldFromMs;
   if (heldMarkerMs !== undefined) decoded.heldMarkerMs = heldMarkerMs;
+  if (behindMs !== undefined) decoded.behindMs = behindMs;
   if (reader.text(HEADER.outOfOrder) === 'true') decoded.outOfOrder = true;
   return reader.problem ?? { ok: true, headers: decoded };
 }

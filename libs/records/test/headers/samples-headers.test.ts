@@ -125,8 +125,8 @@ describe('headers of deduped', () => {
     expect(decodeDedupedHeaders(encodeDedupedHeaders(deduped))).toEqual({ ok: true, headers: deduped });
   });
 
-  test('the watermark and the out-of-order flag round-trip', () => {
-    const more = { ...deduped, watermarkMs: 1_699_999_930_000, outOfOrder: true as const };
+  test('the watermark, the time of a backlog and the out-of-order flag round-trip', () => {
+    const more = { ...deduped, watermarkMs: 1_699_999_930_000, behindMs: 1_699_999_000_000, outOfOrder: true as const };
     expect(decodeDedupedHeaders(encodeDedupedHeaders(more))).toEqual({ ok: true, headers: more });
   });
 
