@@ -101,7 +101,7 @@ export class DedupedHistory {
       highTimestampMs = Math.max(highTimestampMs, timestampMs ?? -Infinity, headers.highTimestampMs ?? -Infinity);
       if (headers.span === undefined) return;
       index.advanced(key, headers.span.maxTimestampMs);
-      if (headers.outOfOrder !== true) watermark.passed(key, headers.span, record.timestampMs);
+      watermark.recall(key, headers, record.timestampMs);
     });
     return { index, highTimestampMs, watermark };
   }

@@ -71,6 +71,8 @@ export function writeDeduped(
   const { sampleMs, markerMs } = state.watermark.heldBy(key);
   if (sampleMs !== Infinity) headers.heldFromMs = sampleMs;
   if (markerMs !== Infinity) headers.heldMarkerMs = markerMs;
+  const behindMs = state.watermark.passed(key, headers, state.elections.nowMs);
+  if (behindMs !== undefined) headers.behindMs = behindMs;
   const record = {
     topic: topics.deduped,
     partition,
@@ -95,7 +97,6 @@ export function writeDeduped(
   state.index.advanced(key, timestampMs);
   if (outOfOrder === true) return;
   if (minTimestampMs <= state.watermark.currentMs) transaction.afterCommit(() => metrics.late.inc());
-  state.watermark.passed(key, { minTimestampMs, maxTimestampMs: timestampMs }, state.elections.nowMs);
 }
 
 /** Writes a watermark to `deduped`, after everything emitted so far. */

@@ -1,6 +1,7 @@
-import type { SampleSpan } from '@tandem/records';
+import type { DedupedHeaders } from '@tandem/records';
 
 import type { WatermarkSettings } from '../settings/output-settings.ts';
+import { ClusterClock, type Delivery } from './cluster-clock.ts';
 
 /** A key has series that wait for a standby. None of their pending samples is at or before `lastMs`, Unix ms. */
 export interface WatermarkHold {
@@ -26,18 +27,15 @@ const MAX_LAG_MS = 600_000;
 const OUTAGE_MS = 70_000;
 /** After an outage the senders' clock runs this much faster, so a backlog that never shrinks is given up. */
 const CATCH_UP = 1.25;
-/** The queues of one sender resume within this time of each other. */
-const QUEUES_APART_MS = 30_000;
+/** A silent key keeps its clock for as long as Prometheus keeps a backlog. */
+const FORGET_MS = 2 * 3_600_000;
 
-/** The progress of a key that the watermark waits for. Times named `At` are active time. */
-interface Frontier {
-  /** Its newest sample, capped at the log time of emission, or `-Infinity` if unknown. */
-  newestMs: number;
+type Emitted = Pick<DedupedHeaders, 'span' | 'receivedAtMs' | 'outOfOrder' | 'reason' | 'behindMs'>;
+
+interface Key {
+  readonly clock: ClusterClock;
+  /** Active time. */
   passedAtMs: number;
-  /** When it was last behind as a whole, or far behind with one queue. Its queues are told apart for a while after. */
-  behindAtMs: number;
-  /** Where its recent records of a backlog began, ascending in both times. The first is its slowest queue. */
-  readonly backlog: { readonly atMs: number; readonly fromMs: number }[];
 }
 
 /**
@@ -47,7 +45,8 @@ interface Frontier {
 export class Watermark {
   readonly #held = new Map<string, Held>();
   readonly #settings: WatermarkSettings;
-  readonly #frontiers = new Map<string, Frontier>();
+  readonly #keys = new Map<string, Key>();
+  #holds = new Map<string, number>();
   #currentMs: number;
   #nowMs = -Infinity;
   /** The elapsed log time, with gaps capped at `LONGEST_PAUSE_MS`. */
@@ -65,11 +64,6 @@ export class Watermark {
   /** The latest watermark, Unix ms, or `-Infinity`. */
   get currentMs(): number {
     return this.#currentMs;
-  }
-
-  /** The number of keys that the watermark waits for. */
-  get size(): number {
-    return this.#frontiers.size;
   }
 
   /**
@@ -92,22 +86,29 @@ export class Watermark {
 
   /** Starts waiting for a key whose progress is unknown. */
   expect(key: string): void {
-    if (!this.#frontiers.has(key)) this.#open(key);
+    if (!this.#keys.has(key)) this.#keys.set(key, { clock: new ClusterClock(), passedAtMs: this.#activeMs });
   }
 
-  /** Notes some in-order samples that were emitted at log time `nowMs`. */
-  passed(key: string, { minTimestampMs, maxTimestampMs }: SampleSpan, nowMs: number): void {
-    const frontier = this.#frontiers.get(key) ?? this.#open(key);
-    const dueMs = nowMs - this.#settings.delayMs;
-    // A series whose timestamps are always too old says nothing about its queue. The first watermark tells them apart.
-    const fromMs = minTimestampMs > this.#currentMs && this.#currentMs !== -Infinity ? minTimestampMs : maxTimestampMs;
-    if (fromMs > this.#currentMs && fromMs < dueMs) {
-      if (frontier.newestMs < dueMs || fromMs < nowMs - MAX_LAG_MS) frontier.behindAtMs = this.#activeMs;
-      if (this.#activeMs - frontier.behindAtMs < MAX_LAG_MS) this.#noteBacklog(frontier, fromMs);
-    }
-    frontier.newestMs = Math.max(frontier.newestMs, Math.min(maxTimestampMs, nowMs));
-    frontier.passedAtMs = this.#activeMs;
-    // A new owner passes the last output again before it advances.
+  /** Notes a record that is emitted at log time `nowMs`. Returns how far its key is complete, if that is behind. */
+  passed(key: string, record: Emitted, nowMs: number): number | undefined {
+    const heldMs = Math.min(this.#holds.get(key) ?? Infinity, this.heldBy(key).sampleMs);
+    this.#note(key, record, nowMs, (clock, delivery) => clock.note(delivery, heldMs));
+    return this.#keys.get(key)?.clock.behindMs;
+  }
+
+  /** Notes a record of the previous owner. A new owner does so with the last output before it advances. */
+  recall(key: string, record: Emitted, nowMs: number): void {
+    this.#note(key, record, nowMs, (clock, delivery) => clock.recall(delivery, record.behindMs));
+  }
+
+  #note(key: string, record: Emitted, nowMs: number, note: (clock: ClusterClock, delivery: Delivery) => void): void {
+    const { span, receivedAtMs, outOfOrder, reason } = record;
+    // Dedup writes the stale markers of these two reasons itself, so their age says nothing about the sender.
+    if (span === undefined || outOfOrder === true || reason === 'orphan' || reason === 'lacking') return;
+    const known = this.#keys.get(key) ?? { clock: new ClusterClock(), passedAtMs: 0 };
+    this.#keys.set(key, known);
+    known.passedAtMs = this.#activeMs;
+    note(known.clock, { span, receivedAtMs, nowMs });
     if (this.#nowMs === -Infinity) this.#sendersMs = nowMs;
   }
 
@@ -120,9 +121,10 @@ export class Watermark {
       this.#sendersMs = Math.min(nowMs, this.#sendersMs + CATCH_UP * (gapMs > OUTAGE_MS ? LONGEST_PAUSE_MS : gapMs));
       this.#nowMs = nowMs;
     }
-    if (this.#nowMs < this.#checkedAtMs + INTERVAL_MS || this.#frontiers.size === 0) return undefined;
+    if (this.#nowMs < this.#checkedAtMs + INTERVAL_MS || this.#keys.size === 0) return undefined;
     this.#checkedAtMs = this.#nowMs;
-    const reachedMs = Math.floor(this.#reached([...holds()]));
+    this.#holds = new Map(Array.from(holds(), ({ key, lastMs }) => [key, lastMs]));
+    const reachedMs = Math.floor(this.#reached());
     if (reachedMs <= this.#currentMs) return undefined;
     this.#currentMs = reachedMs;
     return reachedMs;
@@ -136,42 +138,26 @@ export class Watermark {
     this.#nowMs = nowMs;
   }
 
-  #open(key: string): Frontier {
-    const frontier = { newestMs: -Infinity, passedAtMs: this.#activeMs, behindAtMs: -Infinity, backlog: [] };
-    this.#frontiers.set(key, frontier);
-    return frontier;
-  }
-
-  #noteBacklog({ backlog }: Frontier, fromMs: number): void {
-    const atMs = Math.ceil(this.#activeMs / INTERVAL_MS) * INTERVAL_MS;
-    while ((backlog.at(-1)?.fromMs ?? -Infinity) >= fromMs) backlog.pop();
-    if (backlog.at(-1)?.atMs !== atMs) backlog.push({ atMs, fromMs });
-  }
-
-  /** Returns how far the slowest queue of a key has come. */
-  #progressOf({ newestMs, backlog }: Frontier): number {
-    const sinceMs = this.#activeMs - Math.min(QUEUES_APART_MS, this.#settings.delayMs / 2);
-    while ((backlog[0]?.atMs ?? Infinity) < sinceMs) backlog.shift();
-    return Math.min(newestMs, backlog[0]?.fromMs ?? Infinity);
-  }
-
-  /** Returns the time up to which all keys are complete. */
-  #reached(holds: readonly WatermarkHold[]): number {
+  /** Returns the time up to which all keys that are not silent are complete. */
+  #reached(): number {
     const { delayMs, timeoutMs } = this.#settings;
     const floorMs = this.#sendersMs - MAX_LAG_MS;
     let slowestMs = Infinity;
+    let heldMs = Infinity;
     let isLagging = false;
-    for (const [key, frontier] of this.#frontiers) {
-      const progressMs = this.#progressOf(frontier);
-      if (this.#activeMs - frontier.passedAtMs >= timeoutMs) this.#frontiers.delete(key);
-      else if (progressMs < floorMs && progressMs !== -Infinity) isLagging = true;
-      else slowestMs = Math.min(slowestMs, progressMs);
+    for (const [key, { clock, passedAtMs }] of this.#keys) {
+      if (this.#activeMs - passedAtMs >= timeoutMs + FORGET_MS) this.#keys.delete(key);
+      if (this.#activeMs - passedAtMs >= timeoutMs) continue;
+      if (clock.reachedMs < floorMs && clock.reachedMs !== -Infinity) isLagging = true;
+      else slowestMs = Math.min(slowestMs, clock.reachedMs);
+      heldMs = Math.min(heldMs, this.#holds.get(key) ?? Infinity);
     }
-    if (this.#frontiers.size === 0) return -Infinity;
+    if (slowestMs === Infinity && !isLagging) return -Infinity;
     if (slowestMs !== Infinity) this.#sendersMs = Math.max(this.#sendersMs, slowestMs);
-    const limited = (timeMs: number): number => Math.max(timeMs, this.#sendersMs - MAX_LAG_MS);
-    const completeMs = Math.min(this.#nowMs, slowestMs, isLagging ? limited(floorMs) : Infinity) - delayMs;
-    const held = holds.filter(({ key }) => this.#frontiers.has(key));
-    return held.reduce((leastMs, { lastMs }) => Math.min(leastMs, limited(lastMs)), completeMs);
+    const limitMs = this.#sendersMs - MAX_LAG_MS;
+    return Math.min(
+      Math.min(this.#nowMs, slowestMs, isLagging ? limitMs : Infinity) - delayMs,
+      Math.max(heldMs, limitMs),
+    );
   }
 }

@@ -78,3 +78,29 @@ describe('watermarks', () => {
     expect(watermarksOf(storage)).toEqual([]);
   });
 });
+
+describe('the header behind-ts', () => {
+  /** Ten minutes are sent at ten times the speed of the clock. */
+  const backlog = Array.from({ length: 66 }, (_, i): TestRequest => {
+    return { at: 700 + i, replica: 'a', cluster: 'c', samples: [['x', 99 + i * 10]] };
+  });
+  const behindOf = (storage: SimulatedStorage, cluster: string): readonly number[] =>
+    bodiesOf(storage)
+      .filter(({ headers }) => headers['cluster'] === cluster && headers['behind-ts'] !== undefined)
+      .map(({ headers }) => (Number(headers['behind-ts']) - T0) / 1000);
+
+  test('is on the records of a backlog and on no others, and goes on after a restart', async () => {
+    const { storage } = await runDedup([
+      ...sending('a', 0, 100),
+      ...sending('b', 0, 730, 'd'),
+      ...backlog.slice(0, 30),
+    ]);
+    await runDedup([...backlog.slice(30), ...sending('a', 770, 800), ...sending('b', 730, 800, 'd')], storage);
+    const behind = behindOf(storage, 'c');
+    expect(behind.slice(0, 66)).toEqual(backlog.map((_, i) => Math.max(79, i <= 10 ? 0 : 89 + (i - 10) * 10)));
+    expect(
+      bodiesOf(storage).findLast(({ headers }) => headers['cluster'] === 'c')?.headers['behind-ts'],
+    ).toBeUndefined();
+    expect(behindOf(storage, 'd')).toEqual([]);
+  });
+});

@@ -6,7 +6,10 @@ import { Watermark, type WatermarkHold } from '../../src/output/watermark.ts';
 const SETTINGS = { delayMs: 70_000, timeoutMs: 120_000 };
 const NO_HOLDS = (): readonly WatermarkHold[] => [];
 
-const spanAt = (timeMs: number) => ({ minTimestampMs: timeMs, maxTimestampMs: timeMs });
+const recordAt = (timeMs: number, receivedAtMs: number) => ({
+  span: { minTimestampMs: timeMs, maxTimestampMs: timeMs },
+  receivedAtMs,
+});
 
 /** Drives a watermark with times in seconds. */
 class WatermarkHarness {
@@ -17,7 +20,7 @@ class WatermarkHarness {
   }
 
   passed(key: string, sample: number, now: number): this {
-    this.#watermark.passed(key, spanAt(sample * 1000), now * 1000);
+    this.#watermark.passed(key, recordAt(sample * 1000, now * 1000), now * 1000);
     return this;
   }
 
@@ -34,10 +37,6 @@ class WatermarkHarness {
   get current(): number {
     return this.#watermark.currentMs / 1000;
   }
-
-  get waitedFor(): number {
-    return this.#watermark.size;
-  }
 }
 
 const waiting = (key: string, last: number): WatermarkHold => ({ key, lastMs: last * 1000 });
@@ -51,7 +50,7 @@ describe('the watermark of a partition', () => {
         let nowMs = 10_000_000;
         const written = steps.flatMap(([gapMs, lateMs]) => {
           nowMs += gapMs;
-          watermark.passed('a', spanAt(9_000_000 - lateMs), nowMs);
+          watermark.passed('a', recordAt(9_000_000 - lateMs, nowMs), nowMs);
           return watermark.advance(nowMs, NO_HOLDS) ?? [];
         });
         expect(written.filter((timeMs) => !Number.isInteger(timeMs))).toEqual([]);
@@ -69,8 +68,8 @@ describe('the watermark of a partition', () => {
     expect(harness.at(502)).toBe(430);
     harness.passed('late', 450, 503);
     expect(harness.at(504)).toBeUndefined();
-    harness.passed('late', 502, 504).passed('a', 503, 505);
-    expect(harness.at(506)).toBe(432);
+    harness.passed('late', 502, 504).passed('late', 534, 535).passed('a', 533, 535);
+    expect(harness.at(536)).toBe(463);
   });
 
   test('advances at most once per second of log time', () => {
@@ -102,7 +101,7 @@ describe('the watermark of a partition', () => {
     expect(harness.at(500)).toBe(430);
     harness.passed('b', 5000, 5000);
     expect(harness.at(5001)).toBeUndefined();
-    expect(harness.waitedFor).toBe(2);
+    expect(harness.passed('b', 5002, 5002).at(5003)).toBeUndefined();
   });
 
   test.each([
@@ -164,11 +163,11 @@ describe('the watermark of a partition', () => {
           expect(reachedMs).toBeGreaterThan(beforeMs);
           const timestampMs = nowMs - age;
           expect(timestampMs).toBeGreaterThan(watermark.currentMs);
-          watermark.passed(key, spanAt(timestampMs), nowMs);
+          watermark.passed(key, recordAt(timestampMs, nowMs), nowMs);
         }
         for (let i = 0; i < 30; i++) {
           nowMs += 5000;
-          watermark.passed('a', spanAt(nowMs), nowMs);
+          watermark.passed('a', recordAt(nowMs, nowMs), nowMs);
           watermark.advance(nowMs, NO_HOLDS);
         }
         expect(watermark.currentMs).toBe(nowMs - SETTINGS.delayMs);

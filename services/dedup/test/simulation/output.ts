@@ -124,7 +124,7 @@ export function bytesByKey(storage: SimulatedStorage, topic: string): ReadonlyMa
     for (const { key, value, headers } of storage.records(topic, partition)) {
       if (isWatermark(headers)) continue;
       const own = Object.entries(headers).filter(
-        ([header]) => !['high-ts', 'watermark', 'held-ts', 'held-marker-ts'].includes(header),
+        ([header]) => !['high-ts', 'watermark', 'held-ts', 'held-marker-ts', 'behind-ts'].includes(header),
       );
       const name = Buffer.from(key ?? []).toString('utf8');
       found.set(name, found.get(name) ?? []);

@@ -1,0 +1,183 @@
+import type { SampleSpan } from '@tandem/records';
+
+/** Some in-order samples of one key, as they are emitted. Times are Unix ms. */
+export interface Delivery {
+  readonly span: SampleSpan;
+  /** When they reached ingest, which for a standby's samples is well before they are emitted. */
+  readonly receivedAtMs: number;
+  /** Log time. */
+  readonly nowMs: number;
+}
+
+/** A record is late if it is this much older than usual. A slow scrape puts a queue as far out of order. */
+const LATE_MS = 10_000;
+/** Each of Prometheus' queues has tried again after this time. */
+const RETRY_MS = 6000;
+/** The queues of any sender resume within this time of each other. */
+const QUEUES_APART_MS = 30_000;
+/** What is usual is learned in periods of this length, and a lag that has not changed for as long is usual. */
+const PERIOD_MS = 60_000;
+
+/** The greatest values of one period. */
+interface Habit {
+  /** The age of a record that has the key's newest sample, and of any record. */
+  delayMs: number;
+  oldestMs: number;
+  /** The time between two records. */
+  gapMs: number;
+}
+
+/** Follows the slowest queue of a backlog, which is the least newest sample among the recent records. */
+class SlowestQueue {
+  reachedMs: number;
+  readonly #windowMs: number;
+  /** Ascending in both times. */
+  readonly #marks: { readonly atMs: number; readonly timeMs: number }[];
+  #atMs = 0;
+
+  constructor(fromMs: number, windowMs: number) {
+    this.reachedMs = fromMs;
+    this.#windowMs = windowMs;
+    this.#marks = [{ atMs: 0, timeMs: fromMs }];
+  }
+
+  /** Returns false for samples that it has long passed: series whose timestamps are always old, or stale markers. */
+  note(timeMs: number, gapMs: number, limitMs = Infinity): boolean {
+    const marks = this.#marks;
+    // After a pause, the queues resume one by one again.
+    this.#atMs += Math.min(gapMs, RETRY_MS / 2);
+    if (timeMs <= this.reachedMs - LATE_MS) return false;
+    const atMs = Math.ceil(this.#atMs / 250) * 250;
+    while ((marks.at(-1)?.timeMs ?? -Infinity) >= timeMs) marks.pop();
+    if (marks.at(-1)?.atMs !== atMs) marks.push({ atMs, timeMs });
+    while ((marks[0]?.atMs ?? Infinity) < this.#atMs - this.#windowMs) marks.shift();
+    this.reachedMs = Math.max(this.reachedMs, Math.min(marks[0]?.timeMs ?? timeMs, limitMs));
+    return true;
+  }
+}
+
+interface Backlog {
+  /** For rules, which cannot wait long, and for the watermark, which also waits for a queue that resumes late. */
+  readonly prompt: SlowestQueue;
+  readonly patient: SlowestQueue;
+  /** Log time of the last late record. */
+  lateAtMs: number;
+  /** The least age of a late record since `sinceMs`, and in the half period before. */
+  lag: { readonly sinceMs: number; leastMs: number; readonly beforeMs: number };
+}
+
+/**
+ * Decides how far one key of `deduped` is complete, and whether it is behind (SPEC.md, "Clocks"). It knows nothing of
+ * other keys.
+ */
+export class ClusterClock {
+  /** Its newest sample, capped at the log time of emission. */
+  #newestMs = -Infinity;
+  #nowMs = -Infinity;
+  #isOnTime = true;
+  #backlog: Backlog | undefined;
+  #periodFromMs = -Infinity;
+  #habit: Habit = { delayMs: 0, oldestMs: 0, gapMs: PERIOD_MS };
+  #usual: Habit = { ...this.#habit };
+
+  /** While the key is behind, the time up to which its in-order samples have been emitted. It never goes back. */
+  get behindMs(): number | undefined {
+    const backlog = this.#backlog;
+    if (backlog === undefined || (this.#isOnTime && this.#nowMs - backlog.lateAtMs >= RETRY_MS)) return undefined;
+    return backlog.prompt.reachedMs - LATE_MS;
+  }
+
+  /** How far its slowest queue has come, or `-Infinity` before its first record. */
+  get reachedMs(): number {
+    return Math.min(this.#newestMs, this.#backlog?.patient.reachedMs ?? Infinity);
+  }
+
+  /** @param heldMs the oldest sample of the key that waits for a standby */
+  note({ span, receivedAtMs, nowMs }: Delivery, heldMs = Infinity): void {
+    const timeMs = Math.min(span.maxTimestampMs, nowMs);
+    const ageMs = receivedAtMs - timeMs;
+    const beforeMs = this.#newestMs;
+    const gapMs = beforeMs === -Infinity ? 0 : Math.max(0, nowMs - this.#nowMs);
+    const isAfterPause = gapMs > Math.max(this.#usual.gapMs, this.#habit.gapMs) + LATE_MS;
+    const isLate = ageMs > this.#usual.delayMs + LATE_MS;
+    if (this.#backlog !== undefined && isAfterPause && this.behindMs !== undefined) this.#backlog.lateAtMs = nowMs;
+    this.#moveTo(nowMs, gapMs);
+    const open = this.#backlog;
+    if (timeMs > beforeMs) {
+      this.#newestMs = timeMs;
+      this.#isOnTime = !isLate;
+      // One request may hold all that a queue has kept during the pause, while other queues have yet to resume.
+      const keptMs = isAfterPause ? receivedAtMs - Math.max(span.minTimestampMs, beforeMs) : 0;
+      if (isLate || keptMs > this.#usual.delayMs + LATE_MS) {
+        this.#backlog ??= backlogFrom(beforeMs === -Infinity ? Math.min(span.minTimestampMs, nowMs) : beforeMs, nowMs);
+        this.#backlog.lateAtMs = nowMs;
+      }
+      // A late record that follows no pause may be that of a slow target, which will be as late again.
+      if (open === undefined && !isAfterPause && ageMs <= PERIOD_MS) this.#learn(ageMs, 0);
+    }
+    const backlog = this.#backlog;
+    if (backlog === undefined) {
+      this.#learn(timeMs > beforeMs ? ageMs : 0, ageMs);
+      return;
+    }
+    backlog.prompt.note(timeMs, open === undefined ? 0 : gapMs, heldMs);
+    if (backlog.patient.note(timeMs, open === undefined ? 0 : gapMs) && isLate) this.#noteLate(backlog, ageMs);
+  }
+
+  /** Notes a record that an earlier owner wrote, and takes over its verdict. */
+  recall(delivery: Delivery, behindMs: number | undefined): void {
+    const reachedMs = (behindMs ?? Infinity) + LATE_MS;
+    this.note(delivery);
+    if (behindMs === undefined) {
+      if (this.behindMs !== undefined) this.#settle(delivery.receivedAtMs - delivery.span.maxTimestampMs);
+      return;
+    }
+    if (this.behindMs === undefined) this.#backlog = backlogFrom(reachedMs, delivery.nowMs);
+    if (this.#backlog !== undefined) this.#backlog.prompt.reachedMs = reachedMs;
+  }
+
+  #moveTo(nowMs: number, gapMs: number): void {
+    this.#nowMs = Math.max(this.#nowMs, nowMs);
+    if (this.#isOnTime && nowMs - (this.#backlog?.lateAtMs ?? Infinity) >= QUEUES_APART_MS) this.#backlog = undefined;
+    if (nowMs >= this.#periodFromMs + PERIOD_MS) {
+      this.#periodFromMs = nowMs;
+      // A backlog says nothing about the usual ages.
+      this.#usual = this.#habit;
+      this.#habit = this.#backlog === undefined ? { delayMs: 0, oldestMs: 0, gapMs } : { ...this.#usual, gapMs };
+    }
+    this.#habit.gapMs = Math.max(this.#habit.gapMs, gapMs);
+  }
+
+  #learn(delayMs: number, oldestMs: number, habit = this.#habit): void {
+    habit.delayMs = Math.max(habit.delayMs, delayMs);
+    habit.oldestMs = Math.max(habit.oldestMs, oldestMs);
+  }
+
+  #noteLate(backlog: Backlog, ageMs: number): void {
+    const isAlwaysOld = Math.abs(ageMs - Math.max(this.#usual.oldestMs, this.#habit.oldestMs)) <= LATE_MS;
+    if (this.#isOnTime && isAlwaysOld) return;
+    backlog.lateAtMs = this.#nowMs;
+    const { lag } = backlog;
+    lag.leastMs = Math.min(lag.leastMs, ageMs);
+    if (this.#nowMs < lag.sinceMs + PERIOD_MS / 2) return;
+    const isSteady = Math.abs(lag.leastMs - lag.beforeMs) <= RETRY_MS / 2 && ageMs <= lag.leastMs + LATE_MS;
+    if (isSteady) this.#settle(ageMs);
+    else backlog.lag = { sinceMs: this.#nowMs, leastMs: Infinity, beforeMs: lag.leastMs };
+  }
+
+  /** Takes the age of a late record as usual. */
+  #settle(ageMs: number): void {
+    for (const habit of [this.#usual, this.#habit]) this.#learn(this.#isOnTime ? 0 : ageMs, ageMs, habit);
+    this.#backlog = undefined;
+    this.#isOnTime = true;
+  }
+}
+
+function backlogFrom(fromMs: number, nowMs: number): Backlog {
+  return {
+    prompt: new SlowestQueue(fromMs, LATE_MS),
+    patient: new SlowestQueue(fromMs, QUEUES_APART_MS),
+    lateAtMs: nowMs,
+    lag: { sinceMs: nowMs, leastMs: Infinity, beforeMs: -Infinity },
+  };
+}
