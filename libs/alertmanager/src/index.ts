@@ -14,6 +14,8 @@ export {
   type Alert,
   type ConditionalLabelDrop,
   type IntakeSettings,
+  awaitsCopies,
+  isLateCopy,
   isResolved,
   type PostedAlert,
   mergeOrReplace,

@@ -95,7 +95,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
   alerts: note(
     'alerts cluster/fingerprint; alerts cluster/group/group id',
     'An alert’s current state, in Avro (`proto/avro/alert.avsc`), or a tombstone once it is resolved and no ' +
-      'longer needed. Kind `group` holds a group’s creation time, from which its ticks are counted ' +
+      'longer needed. The header `resolved-ts` is the end of its last episode that a sender resolved. Kind `group` holds a group’s creation time, from which its ticks are counted ' +
       '(`proto/avro/alert-group.avsc`).',
   ),
   silences: note(

@@ -112,6 +112,7 @@ function isSameState(a: Alert, b: Alert): boolean {
     a.startsAtMs === b.startsAtMs &&
     a.endsAtMs === b.endsAtMs &&
     a.timeout === b.timeout &&
+    a.resolvedAtMs === b.resolvedAtMs &&
     a.generatorUrl === b.generatorUrl &&
     isSameAnnotations(a.annotations, b.annotations)
   );

@@ -18,7 +18,14 @@ export interface Alert {
   readonly timeout: boolean;
   /** The link to the alert's source as posted, or "". */
   readonly generatorUrl: string;
+  /** The latest end that was posted as already past, in this episode or an earlier one. An expiry does not count. */
+  readonly resolvedAtMs?: number;
 }
+
+/** A sender that still fires this long after another one resolved the alert is not late: it disagrees. */
+const LATE_COPY_MS = 5 * 60_000;
+/** Prometheus repeats a resolution for this long. */
+const REPEATED_MS = 15 * 60_000;
 
 /** An alert resolves only by reaching its end time. */
 export function isResolved({ endsAtMs }: Pick<Alert, 'endsAtMs'>, nowMs: number): boolean {
@@ -60,6 +67,7 @@ export function acceptAlert(posted: PostedAlert, nowMs: number, settings: Intake
     updatedAtMs: nowMs,
     timeout: posted.endsAtMs === undefined,
     generatorUrl: posted.generatorUrl,
+    ...(posted.endsAtMs !== undefined && posted.endsAtMs <= nowMs && { resolvedAtMs: posted.endsAtMs }),
   };
   const problem = validateAlert(alert, settings.mode);
   return problem === undefined ? success(alert) : failure(problem);
@@ -92,12 +100,36 @@ function invalidPair(pairs: LabelSet, mode: MatcherMode): string | undefined {
 }
 
 /**
- * Merges a received alert with the stored one if their time ranges overlap, and replaces the stored one otherwise.
+ * Merges a received alert with the stored one if their time ranges overlap, and replaces the stored one otherwise. A
+ * late copy changes nothing.
  *
  * @param nowMs the receive time in log time, which decides whether either alert is resolved
  */
 export function mergeOrReplace(old: Alert | undefined, received: Alert, nowMs: number): Alert {
-  return old !== undefined && overlap(old, received) ? mergeAlerts(old, received, nowMs) : received;
+  if (old === undefined) return received;
+  if (isLateCopy(old, received, nowMs)) return old;
+  const merged = overlap(old, received) ? mergeAlerts(old, received, nowMs) : received;
+  const resolvedAtMs = Math.max(old.resolvedAtMs ?? -Infinity, received.resolvedAtMs ?? -Infinity);
+  return resolvedAtMs === -Infinity ? merged : { ...merged, resolvedAtMs };
+}
+
+/** Checks whether an alert belongs to an episode that was resolved, and would reopen it or end what came after it. */
+export function isLateCopy(old: Alert | undefined, received: Alert, nowMs: number): boolean {
+  if (old?.resolvedAtMs === undefined || received.startsAtMs >= old.resolvedAtMs) return false;
+  const { resolvedAtMs } = old;
+  const isRecent = nowMs < resolvedAtMs + LATE_COPY_MS;
+  // A firing alert that knows of the resolution is the record of an instance that has already reopened it.
+  if (received.resolvedAtMs !== received.endsAtMs)
+    return isRecent && (received.resolvedAtMs ?? -Infinity) < resolvedAtMs;
+  // A resolution that was posted without a start names no episode.
+  if (received.startsAtMs === received.endsAtMs) return false;
+  if (received.endsAtMs > resolvedAtMs) return isRecent && old.startsAtMs >= resolvedAtMs;
+  return old.endsAtMs > resolvedAtMs || received.endsAtMs <= old.startsAtMs;
+}
+
+/** Checks whether copies of an alert's last resolved episode may still come, so that it must not be forgotten. */
+export function awaitsCopies({ resolvedAtMs = -Infinity }: Alert, nowMs: number): boolean {
+  return nowMs <= resolvedAtMs + REPEATED_MS;
 }
 
 /** Checks whether the new alert starts or ends strictly inside the old one. */

@@ -46,7 +46,7 @@ export function createStores(
   const { name, address, version } = options.instance;
   const { cluster } = settings;
   const { logTimeoutMs, retryMs, memberTimeoutMs } = resolveTiming(options);
-  const { logErrors, unreadable, droppedEntries } = options.metrics.instruments(INTAKE_METRICS);
+  const { logErrors, unreadable, dropped, droppedEntries } = options.metrics.instruments(INTAKE_METRICS);
   const clock = new LogClock(options.clock);
 
   const common = { cluster, clock, reader: log, appender: log, timeoutMs: logTimeoutMs, retryMs, signal };
@@ -77,7 +77,9 @@ export function createStores(
   });
   const silencesTopic = follow(topics.silences, (record) => silences.apply(record));
 
-  const state = new AlertsState(name, silences.table, settings.perAlertnameLimit);
+  const state = new AlertsState(name, silences.table, settings.perAlertnameLimit, () =>
+    dropped.inc({ reason: 'late-copy' }),
+  );
   const codec = new AlertCodec(cluster, name);
   const writer: AlertsWriter = new AlertsWriter({
     ...common,

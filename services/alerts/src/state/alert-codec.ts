@@ -13,6 +13,8 @@ export type DecodedAlertRecord =
 
 /** Fingerprints are hexadecimal, so an alert's key never has this prefix. */
 const GROUP = 'group/';
+/** It is a header because earlier versions cannot read a value that has another field. */
+const RESOLVED_HEADER = 'resolved-ts';
 
 /** Encodes and decodes one cluster's records in the `alerts` topic. */
 export class AlertCodec {
@@ -25,14 +27,15 @@ export class AlertCodec {
   }
 
   alert(fingerprint: string, alert: Alert): EncodedRecord {
-    const { labels, annotations, ...rest } = alert;
-    const encoded = alertRecord.encode({
+    const { labels, annotations, resolvedAtMs, ...rest } = alert;
+    const { value, headers } = alertRecord.encode({
       ...rest,
       labels: Object.fromEntries(labels),
       annotations: Object.fromEntries(annotations),
       receivedBy: this.#instance,
     });
-    return { key: this.#keys.encode(fingerprint), ...encoded };
+    const resolved = resolvedAtMs === undefined ? {} : { [RESOLVED_HEADER]: String(resolvedAtMs) };
+    return { key: this.#keys.encode(fingerprint), value, headers: { ...headers, ...resolved } };
   }
 
   alertForgotten(fingerprint: string): EncodedRecord {
@@ -62,7 +65,9 @@ function decodeAlert(record: LogRecord, fingerprint: string): DecodedAlertRecord
   const decoded = alertRecord.decode(record);
   if (!decoded.ok) return { kind: 'unreadable', problem: decoded.problem };
   const { labels, annotations, receivedBy, ...rest } = decoded.value;
-  const alert = { ...rest, labels: toMap(labels), annotations: toMap(annotations) };
+  const resolvedAtMs = Number(record.headers[RESOLVED_HEADER]);
+  const resolved = Number.isFinite(resolvedAtMs) && { resolvedAtMs };
+  const alert = { ...rest, ...resolved, labels: toMap(labels), annotations: toMap(annotations) };
   return { kind: 'alert', fingerprint, alert, receivedBy };
 }
 

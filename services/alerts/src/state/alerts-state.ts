@@ -1,10 +1,12 @@
 import {
   type Alert,
   AlertTable,
+  awaitsCopies,
   type Group,
   GroupOpenings,
   type GroupTable,
   type Inhibitor,
+  isLateCopy,
   isResolved,
   isSameOpening,
   type SilenceTable,
@@ -44,6 +46,7 @@ export class AlertsState {
   readonly limit: AlertnameLimit;
   readonly #instance: string;
   readonly #silences: SilenceTable;
+  readonly #onLateCopy: (() => void) | undefined;
   /**
    * Local groups whose opening is missing from the log.
    * This map and the next three store when the gap was noticed.
@@ -59,7 +62,8 @@ export class AlertsState {
   readonly #incompleteGroups = new Map<string, number>();
   #grouping: Grouping | undefined;
 
-  constructor(instance: string, silences: SilenceTable, perAlertnameLimit: number) {
+  constructor(instance: string, silences: SilenceTable, perAlertnameLimit: number, onLateCopy?: () => void) {
+    this.#onLateCopy = onLateCopy;
     this.#instance = instance;
     this.#silences = silences;
     this.limit = new AlertnameLimit(perAlertnameLimit);
@@ -82,12 +86,17 @@ export class AlertsState {
 
   /** Accepts an alert that was posted to this instance. */
   receive(fingerprint: string, alert: Alert, nowMs: number): readonly TimerChange[] {
+    const before = this.alerts.get(fingerprint);
+    if (isLateCopy(before, alert, nowMs)) {
+      this.#onLateCopy?.();
+      return [];
+    }
     this.limit.add(fingerprint, alert);
     const merged = this.alerts.received(fingerprint, alert, nowMs);
     if (merged === undefined) return [];
     this.outbox.received(fingerprint);
     this.#incompleteAlerts.set(fingerprint, nowMs);
-    const changes = this.#put(fingerprint, merged, nowMs);
+    const changes = this.#put(fingerprint, before, merged, nowMs);
     for (const { kind, id } of changes) if (kind === 'opened') this.#queueOpening(id);
     return changes;
   }
@@ -134,7 +143,8 @@ export class AlertsState {
     this.openings.forgetEnded(nowMs - ENDED_MS);
     for (const id of this.openings.ids()) if (groups.get(id) === undefined) this.outbox.groupEnded(id);
     for (const [fingerprint, alert] of this.alerts.entries()) {
-      if (isResolved(alert, nowMs) && !groups.holds(alert, fingerprint)) this.outbox.forgotten(fingerprint);
+      const isOver = isResolved(alert, nowMs) && !awaitsCopies(alert, nowMs);
+      if (isOver && !groups.holds(alert, fingerprint)) this.outbox.forgotten(fingerprint);
     }
   }
 
@@ -142,13 +152,17 @@ export class AlertsState {
     { fingerprint, alert: record, receivedBy }: Extract<DecodedAlertRecord, { kind: 'alert' }>,
     appendedAtMs: number,
   ): readonly TimerChange[] {
+    const before = this.alerts.get(fingerprint);
+    const isLate = isLateCopy(before, record, appendedAtMs);
+    // Records that are read at startup have been counted before.
+    if (isLate && this.#grouping !== undefined) this.#onLateCopy?.();
     const { alert, isComplete: isWhole } = this.alerts.apply(fingerprint, record, appendedAtMs);
     if (!isWhole && receivedBy === this.#instance) this.outbox.incomplete(fingerprint);
     if (!isWhole || this.alerts.pending(fingerprint) !== undefined)
       this.#incompleteAlerts.set(fingerprint, appendedAtMs);
     else this.#incompleteAlerts.delete(fingerprint);
-    this.limit.add(fingerprint, record);
-    return this.#put(fingerprint, alert, appendedAtMs);
+    if (!isLate) this.limit.add(fingerprint, record);
+    return this.#put(fingerprint, before, alert, appendedAtMs);
   }
 
   #applyForgotten(fingerprint: string, appendedAtMs: number): void {
@@ -202,10 +216,13 @@ export class AlertsState {
     return [];
   }
 
-  #put(fingerprint: string, alert: Alert, atMs: number): readonly TimerChange[] {
+  #put(fingerprint: string, before: Alert | undefined, alert: Alert, atMs: number): readonly TimerChange[] {
     const grouping = this.#grouping;
     if (grouping === undefined) return [];
     grouping.inhibitor.put(fingerprint, alert);
+    // Another copy of a resolution must not bring the alert back to a group that has reported it.
+    const wasResolved = before !== undefined && isResolved(before, atMs) && alert.startsAtMs <= before.endsAtMs;
+    if (wasResolved && isResolved(alert, atMs)) return [];
     const opened = grouping.groups.put(alert, atMs, fingerprint);
     if (!isResolved(alert, atMs)) return this.#opened(opened, atMs);
     // An alert that has resolved by the time it is read still belongs to any of its groups that is open in the log.
