@@ -103,7 +103,14 @@ export {
   type SpreadCluster,
   spreadOf,
 } from './spread/shards.ts';
-export { encodeWatermark, isWatermark, watermarkOf, withPastWatermark } from './headers/watermark.ts';
+export {
+  behindOf,
+  encodeBehind,
+  encodeWatermark,
+  isWatermark,
+  watermarkOf,
+  withPastWatermark,
+} from './headers/watermark.ts';
 export {
   CARRIED_KIND,
   COMMAND_KIND,

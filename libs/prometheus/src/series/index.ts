@@ -18,12 +18,13 @@ export {
 export { failure, type Outcome, success } from '@tandem/go/outcome';
 export { SampleSet } from './sample-set.ts';
 export {
-  HOLE_INTERVALS,
+  ActiveTime,
+  CLOCKS_APART_MS,
+  FAR_AHEAD_MS,
   LONGEST_INTERVAL_MS,
-  MAX_SOURCES,
-  type SampleOrder,
-  SeriesTable,
-  SHORTEST_INTERVAL_MS,
-} from './series-table.ts';
+  QUEUES_APART_MS,
+  SLOWEST_SCRAPE_MS,
+} from './sender-times.ts';
+export { HOLE_INTERVALS, MAX_SOURCES, type SampleOrder, SeriesTable, SHORTEST_INTERVAL_MS } from './series-table.ts';
 export { isStaleMarker, STALE_MARKER_HIGH, STALE_MARKER_LOW } from './stale-marker.ts';
 export { isStaleAt, type SampleList } from './sample-list.ts';

@@ -1,3 +1,4 @@
+import { LONGEST_INTERVAL_MS } from './sender-times.ts';
 import { isStaleAt, type SampleList } from './sample-list.ts';
 import { DOUBLES, SeriesRows, WORDS } from './series-rows.ts';
 import { STALE_MARKER_HIGH } from './stale-marker.ts';
@@ -15,8 +16,6 @@ export interface SeriesTableOptions {
 
 /** Sources are numbered below this. */
 export const MAX_SOURCES = 1 << 14;
-/** A longer distance between two samples is a break in the series, and says nothing about its interval. */
-export const LONGEST_INTERVAL_MS = 630_000;
 /** Two samples that are closer than this are not two scrapes. */
 export const SHORTEST_INTERVAL_MS = 50;
 /** Two samples that are more than this many intervals apart have a hole between them. */

@@ -34,3 +34,12 @@ export function withPastWatermark(headers: RecordHeaders): RecordHeaders {
   const { [HEADER.watermark]: watermark, ...others } = headers;
   return watermark === undefined ? headers : { ...others, [HEADER.pastWatermark]: watermark };
 }
+
+/** Returns the header with which a record of `clusters` says how far a cluster or shard is complete while it is behind. */
+export function encodeBehind(behindMs: number | undefined): RecordHeaders {
+  return behindMs === undefined ? {} : { [HEADER.behind]: String(behindMs) };
+}
+
+export function behindOf(headers: RecordHeaders): number | undefined {
+  return new HeaderReader(headers).integer(HEADER.behind);
+}

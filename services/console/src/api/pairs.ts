@@ -32,6 +32,8 @@ export interface Pair extends PairName {
   readonly elected: string | null;
   readonly electedAtMs: number | null;
   readonly isPinned: boolean;
+  /** While it sends a backlog, the time up to which its samples are complete. */
+  readonly behindMs: number | null;
   readonly replicas: readonly Replica[];
   /** The newest record from any replica when dedup recorded this. */
   readonly heardAtMs: number | null;

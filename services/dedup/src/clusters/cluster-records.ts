@@ -6,6 +6,7 @@ import {
   clusterKey,
   clusterRecord,
   electionRecord,
+  encodeBehind,
   forgottenKey,
   forgottenRecord,
 } from '@tandem/records';
@@ -37,6 +38,8 @@ export interface WrittenCluster extends Omit<StoredCluster, 'sourceOffset' | 'sh
   /** A spread cluster has none, because each shard is merged by itself. */
   readonly merge?: StreamState | undefined;
   readonly shards?: number;
+  /** How far it is complete while it is behind, Unix ms. The shards of a spread cluster have their own. */
+  readonly behindMs?: number | undefined;
   /** The current failover timeout, or `null` when vacant. It is informational and is not read back. */
   readonly failoverTimeoutMs: number | null;
   /** The verdicts on its senders, which are also informational. */
@@ -67,7 +70,7 @@ export function electionOutput(
 /** Encodes a cluster's state for the `clusters` topic. */
 export function clusterOutput(
   topic: string,
-  { tenant, cluster, state, merge, shards = 1, failoverTimeoutMs, verdicts }: WrittenCluster,
+  { tenant, cluster, state, merge, shards = 1, failoverTimeoutMs, verdicts, behindMs }: WrittenCluster,
   source: SourcePosition,
 ): OutgoingRecord {
   const merged = encodeMerge(merge);
@@ -89,7 +92,12 @@ export function clusterOutput(
     partition: source.partition,
     key: clusterKey(tenant, cluster),
     value,
-    headers: { ...headers, ...(state.kind === 'elected' && { [PULSES_HEADER]: pulses }), ...merged.headers },
+    headers: {
+      ...headers,
+      ...(state.kind === 'elected' && { [PULSES_HEADER]: pulses }),
+      ...merged.headers,
+      ...encodeBehind(behindMs),
+    },
   };
 }
 

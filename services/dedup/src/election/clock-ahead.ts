@@ -1,10 +1,10 @@
+import { FAR_AHEAD_MS } from '@tandem/prometheus/series';
+
 import { type ElectedState, failoverTimeoutMs } from './cluster-state.ts';
 import type { ObservedRecord, ReplicaLife } from './replica-life.ts';
 import { scoresOf } from './score.ts';
 import type { ElectionSettings } from './settings.ts';
 
-/** A timestamp more than this after its arrival is "far ahead", which means that its clock is wrong. */
-export const FAR_AHEAD_MS = 30_000;
 /** A clock that is at most this far ahead is correct. The gap between the two bounds avoids flapping. */
 const ON_TIME_MS = 10_000;
 const MAX_LAG_MS = 30_000;

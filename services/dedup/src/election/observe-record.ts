@@ -1,8 +1,9 @@
 // Updates a cluster's state with a record without deciding anything. The result depends only on the stored state and
 // the records since, so a new owner can rebuild it.
+import { ActiveTime } from '@tandem/prometheus/series';
+
 import { type ElectedState, failoverTimeoutMs } from './cluster-state.ts';
 import { type Beat, LONGEST_GAP_MS, type ObservedRecord } from './replica-life.ts';
-import { LONGEST_PAUSE_MS } from './replicas.ts';
 import { COMPARED_WITHIN_MS, scoresOf } from './score.ts';
 import type { ElectionSettings } from './settings.ts';
 import { silenceAfter } from './silence.ts';
@@ -23,7 +24,7 @@ export function observeRecord(state: ElectedState, record: ObservedRecord, setti
   const { replicas } = state;
   const timeoutMs = failoverTimeoutMs(state, settings);
   const heardAtMs = Math.max(state.heardAtMs, record.timestampMs);
-  const activeMs = state.activeMs + Math.min(heardAtMs - state.heardAtMs, LONGEST_PAUSE_MS);
+  const activeMs = state.activeMs + ActiveTime.counted(heardAtMs - state.heardAtMs);
   const elected = replicas.inSlot(state.replica);
   const believedMs = elected?.lastRecordMs ?? -Infinity;
   let silentMs = silenceAfter(state, record, timeoutMs);

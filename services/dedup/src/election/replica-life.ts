@@ -1,3 +1,5 @@
+import { QUEUES_APART_MS, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
+
 /** What a record says about its replica. It all comes from its headers, size and append time. Times are Unix ms. */
 export interface ObservedRecord {
   readonly replica: string;
@@ -28,7 +30,7 @@ export interface Beat {
 }
 
 /** The longest supported scrape interval, with room for jitter. A longer gap is an outage. */
-export const LONGEST_GAP_MS = 330_000;
+export const LONGEST_GAP_MS = SLOWEST_SCRAPE_MS + QUEUES_APART_MS;
 /** A replica is slow if its usual gap is at least this share of the failover timeout. */
 const SLOW_SHARE = 0.75;
 /** The number of windows whose longest gap and step are kept, and the number needed to know the usual one. */
@@ -39,12 +41,8 @@ const MAX_DIGESTS = 64;
 
 /** Samples are averaged over about this much sample time, which is far longer than any scrape interval. */
 const WEIGHED_SPAN_MS = 600_000;
-/** A longer advance is an outage and is left out of the average. */
-const HOLE_MS = 300_000;
 /** The density is unknown until it covers this much time. */
 const ENOUGH_SPAN_MS = 360_000;
-/** The queues of one sender may be this far apart. */
-const QUEUES_APART_MS = 30_000;
 /** The `up` counts decay by this factor after each window with samples, and are unknown below the least count. */
 const TARGETS_KEPT = 0.9;
 const MIN_UP_SAMPLES = 0.001;
@@ -242,7 +240,7 @@ export class ReplicaLife {
     const untilMs = Math.min(this.highMs, this.lastRecordMs);
     const spanMs = untilMs - (this.weighedToMs ?? Infinity);
     if (spanMs > 0) {
-      if (spanMs <= HOLE_MS) {
+      if (spanMs <= SLOWEST_SCRAPE_MS) {
         const decay = WEIGHED_SPAN_MS / (WEIGHED_SPAN_MS + spanMs);
         this.weighedSamples = this.weighedSamples * decay + this.openSamples;
         this.weighedSpanMs = this.weighedSpanMs * decay + spanMs;

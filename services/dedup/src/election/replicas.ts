@@ -1,7 +1,7 @@
+import { ActiveTime } from '@tandem/prometheus/series';
+
 import { type ObservedRecord, ReplicaLife } from './replica-life.ts';
 
-/** A pause of all replicas is an outage of Tandem, and counts for at most this much of anyone's silence. */
-export const LONGEST_PAUSE_MS = 15_000;
 /** A replica is gone after this much silence, or when its write-ahead log can no longer hold its backlog. */
 const GONE_SILENT_MS = 1_800_000;
 const GONE_MS = 3 * 3_600_000;
@@ -87,7 +87,7 @@ export class Replicas {
     sender.isUnordered = isUnordered === true;
     for (const life of this.all) {
       if (life === sender || life.isGone) continue;
-      life.silentMs += Math.min(nowMs - beforeMs, LONGEST_PAUSE_MS);
+      life.silentMs += ActiveTime.counted(nowMs - beforeMs);
       const isGone = life.silentMs >= GONE_SILENT_MS || nowMs - life.heardAtMs >= GONE_MS;
       if (isGone && life.replica !== elected) this.#giveUp(life);
     }

@@ -1,3 +1,4 @@
+import { QUEUES_APART_MS } from '@tandem/prometheus/series';
 import type { SampleSpan } from '@tandem/records';
 
 /** Some in-order samples of one key, as they are emitted. Times are Unix ms. */
@@ -13,8 +14,6 @@ export interface Delivery {
 const LATE_MS = 10_000;
 /** Each of Prometheus' queues has tried again after this time. */
 const RETRY_MS = 6000;
-/** The queues of any sender resume within this time of each other. */
-const QUEUES_APART_MS = 30_000;
 /** What is usual is learned in periods of this length, and a lag that has not changed for as long is usual. */
 const PERIOD_MS = 60_000;
 

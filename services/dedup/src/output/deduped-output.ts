@@ -71,7 +71,8 @@ export function writeDeduped(
   const { sampleMs, markerMs } = state.watermark.heldBy(key);
   if (sampleMs !== Infinity) headers.heldFromMs = sampleMs;
   if (markerMs !== Infinity) headers.heldMarkerMs = markerMs;
-  const behindMs = state.watermark.passed(key, headers, state.elections.nowMs);
+  state.watermark.passed(key, headers, state.elections.nowMs);
+  const behindMs = state.watermark.behindMs(key);
   if (behindMs !== undefined) headers.behindMs = behindMs;
   const record = {
     topic: topics.deduped,

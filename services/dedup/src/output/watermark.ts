@@ -1,3 +1,4 @@
+import { ActiveTime } from '@tandem/prometheus/series';
 import type { DedupedHeaders } from '@tandem/records';
 
 import type { WatermarkSettings } from '../settings/output-settings.ts';
@@ -19,12 +20,8 @@ export const NOTHING_HELD: Held = { sampleMs: Infinity, markerMs: Infinity };
 
 /** The minimum log time between two watermarks. */
 const INTERVAL_MS = 1000;
-/** A gap between two records counts at most this much toward each key's timeout. */
-const LONGEST_PAUSE_MS = 10_000;
 /** A lagging key holds the watermark back by at most this much behind the senders' clock. */
 const MAX_LAG_MS = 600_000;
-/** A longer gap between two records may be an outage of Tandem, in which the senders' clock stands still. */
-const OUTAGE_MS = 70_000;
 /** After an outage the senders' clock runs this much faster, so a backlog that never shrinks is given up. */
 const CATCH_UP = 1.25;
 /** A silent key keeps its clock for as long as Prometheus keeps a backlog. */
@@ -49,8 +46,7 @@ export class Watermark {
   #holds = new Map<string, number>();
   #currentMs: number;
   #nowMs = -Infinity;
-  /** The elapsed log time, with gaps capped at `LONGEST_PAUSE_MS`. */
-  #activeMs = 0;
+  readonly #time = new ActiveTime();
   /** The time up to which senders have had the chance to deliver. It trails log time after an outage. */
   #sendersMs = -Infinity;
   #checkedAtMs = -Infinity;
@@ -86,14 +82,18 @@ export class Watermark {
 
   /** Starts waiting for a key whose progress is unknown. */
   expect(key: string): void {
-    if (!this.#keys.has(key)) this.#keys.set(key, { clock: new ClusterClock(), passedAtMs: this.#activeMs });
+    if (!this.#keys.has(key)) this.#keys.set(key, { clock: new ClusterClock(), passedAtMs: this.#time.elapsedMs });
   }
 
-  /** Notes a record that is emitted at log time `nowMs`. Returns how far its key is complete, if that is behind. */
-  passed(key: string, record: Emitted, nowMs: number): number | undefined {
+  /** Returns how far a key is complete, if it is behind. */
+  behindMs(key: string): number | undefined {
+    return this.#keys.get(key)?.clock.behindMs;
+  }
+
+  /** Notes a record that is emitted at log time `nowMs`. */
+  passed(key: string, record: Emitted, nowMs: number): void {
     const heldMs = Math.min(this.#holds.get(key) ?? Infinity, this.heldBy(key).sampleMs);
     this.#note(key, record, nowMs, (clock, delivery) => clock.note(delivery, heldMs));
-    return this.#keys.get(key)?.clock.behindMs;
   }
 
   /** Notes a record of the previous owner. A new owner does so with the last output before it advances. */
@@ -107,7 +107,7 @@ export class Watermark {
     if (span === undefined || outOfOrder === true || reason === 'orphan' || reason === 'lacking') return;
     const known = this.#keys.get(key) ?? { clock: new ClusterClock(), passedAtMs: 0 };
     this.#keys.set(key, known);
-    known.passedAtMs = this.#activeMs;
+    known.passedAtMs = this.#time.elapsedMs;
     note(known.clock, { span, receivedAtMs, nowMs });
     if (this.#nowMs === -Infinity) this.#sendersMs = nowMs;
   }
@@ -115,12 +115,8 @@ export class Watermark {
   /** Moves to the next record's log time. Returns the watermark to write before that record, if it has advanced. */
   advance(nowMs: number, holds: () => Iterable<WatermarkHold>): number | undefined {
     if (this.#nowMs === -Infinity) this.#resume(nowMs);
-    if (nowMs > this.#nowMs) {
-      const gapMs = nowMs - this.#nowMs;
-      this.#activeMs += Math.min(gapMs, LONGEST_PAUSE_MS);
-      this.#sendersMs = Math.min(nowMs, this.#sendersMs + CATCH_UP * (gapMs > OUTAGE_MS ? LONGEST_PAUSE_MS : gapMs));
-      this.#nowMs = nowMs;
-    }
+    this.#nowMs = Math.max(this.#nowMs, nowMs);
+    this.#sendersMs = Math.min(this.#nowMs, this.#sendersMs + CATCH_UP * this.#time.advance(this.#nowMs));
     if (this.#nowMs < this.#checkedAtMs + INTERVAL_MS || this.#keys.size === 0) return undefined;
     this.#checkedAtMs = this.#nowMs;
     this.#holds = new Map(Array.from(holds(), ({ key, lastMs }) => [key, lastMs]));
@@ -135,7 +131,6 @@ export class Watermark {
     const { delayMs, timeoutMs } = this.#settings;
     const waitingMs = this.#currentMs + delayMs + Math.max(0, MAX_LAG_MS - timeoutMs);
     this.#sendersMs = Math.min(...[nowMs, this.#sendersMs, waitingMs].filter(Number.isFinite));
-    this.#nowMs = nowMs;
   }
 
   /** Returns the time up to which all keys that are not silent are complete. */
@@ -146,8 +141,8 @@ export class Watermark {
     let heldMs = Infinity;
     let isLagging = false;
     for (const [key, { clock, passedAtMs }] of this.#keys) {
-      if (this.#activeMs - passedAtMs >= timeoutMs + FORGET_MS) this.#keys.delete(key);
-      if (this.#activeMs - passedAtMs >= timeoutMs) continue;
+      if (this.#time.elapsedMs - passedAtMs >= timeoutMs + FORGET_MS) this.#keys.delete(key);
+      if (this.#time.elapsedMs - passedAtMs >= timeoutMs) continue;
       if (clock.reachedMs < floorMs && clock.reachedMs !== -Infinity) isLagging = true;
       else slowestMs = Math.min(slowestMs, clock.reachedMs);
       heldMs = Math.min(heldMs, this.#holds.get(key) ?? Infinity);

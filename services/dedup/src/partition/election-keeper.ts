@@ -52,7 +52,7 @@ export interface ElectionFollower {
   /** Runs once new settings apply and all clusters are stored under them. */
   configured?(record: LogRecord, transaction: Transaction): void;
   /** Returns what the follower keeps in the cluster's record of `clusters`. */
-  stateOf(clusterId: string): Pick<WrittenCluster, 'merge' | 'shards'>;
+  stateOf(clusterId: string): Pick<WrittenCluster, 'merge' | 'shards' | 'behindMs'>;
 }
 
 /**

@@ -13,7 +13,7 @@ import { RecordFilter } from '../output/record-filter.ts';
 import { writeReject } from '../output/rejects.ts';
 import { tallyKeyOf } from '../output/tally.ts';
 import type { Transaction } from '../output/transaction.ts';
-import { type ClusterName, judgedRecord, type ReplicaRecord } from '../replica-record.ts';
+import { type ClusterName, judgedRecord, keyText, type ReplicaRecord } from '../replica-record.ts';
 import { checkTargets } from '../senders/standby-targets.ts';
 import { UnpairedWatch } from '../senders/unpaired-watch.ts';
 import { ElectionKeeper } from './election-keeper.ts';
@@ -52,7 +52,10 @@ export class PartitionProcessor {
         this.#external.writeAll(record, transaction);
         for (const merge of this.merges.all) merge.reset();
       },
-      stateOf: (clusterId) => ({ merge: options.state.streams.get(clusterId) }),
+      stateOf: (clusterId) => {
+        const merge = options.state.streams.get(clusterId);
+        return { merge, behindMs: merge && options.state.watermark.behindMs(keyText(merge.stream.key)) };
+      },
     });
   }
 

@@ -164,7 +164,8 @@ export class ShardFollowers implements ExternalProcessor {
       return;
     }
     followed.writtenAtMs = state.elections.nowMs;
-    const stored = { ...followed.name, state: followed.state, atMs: followed.writtenAtMs };
+    const behindMs = state.watermark.behindMs(keyText(shardStream(followed.name).key));
+    const stored = { ...followed.name, state: followed.state, atMs: followed.writtenAtMs, behindMs };
     transaction.writeCluster(shardOutput(topics.clusters, stored, state.streams.get(streamId), { partition, offset }));
   }
 

@@ -1,5 +1,5 @@
 import { type LogRecord, type OutgoingRecord, partitionOf } from '@tandem/log';
-import { type Barrier, barrierRecord, type Shard, shardId, shardKey, shardRecord } from '@tandem/records';
+import { type Barrier, barrierRecord, encodeBehind, type Shard, shardId, shardKey, shardRecord } from '@tandem/records';
 
 import type { ElectedState } from '../election/cluster-state.ts';
 import type { Election } from '../election/decide.ts';
@@ -31,6 +31,7 @@ export interface StoredShard extends ShardName {
   readonly sourceOffset: number;
 }
 
+type WrittenShard = Omit<StoredShard, 'sourceOffset' | 'merge'> & { readonly behindMs?: number | undefined };
 type ForgetInput = ShardInput & { readonly kind: 'forget' };
 
 interface ReceivedBarrier extends ShardName {
@@ -40,7 +41,7 @@ interface ReceivedBarrier extends ShardName {
 /** Encodes a shard's state for the `clusters` topic. */
 export function shardOutput(
   topic: string,
-  { tenant, cluster, shard, state, atMs }: Omit<StoredShard, 'sourceOffset' | 'merge'>,
+  { tenant, cluster, shard, state, atMs, behindMs }: WrittenShard,
   merge: StreamState | undefined,
   source: SourcePosition,
 ): OutgoingRecord {
@@ -62,7 +63,13 @@ export function shardOutput(
     steps: [],
   });
   const key = shardKey(tenant, cluster, shard);
-  return { topic, partition: source.partition, key, value: record.value, headers: { ...record.headers, ...headers } };
+  return {
+    topic,
+    partition: source.partition,
+    key,
+    value: record.value,
+    headers: { ...record.headers, ...headers, ...encodeBehind(behindMs) },
+  };
 }
 
 /** Decodes a shard's state, or returns an error message. */

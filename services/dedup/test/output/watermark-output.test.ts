@@ -102,5 +102,8 @@ describe('the header behind-ts', () => {
       bodiesOf(storage).findLast(({ headers }) => headers['cluster'] === 'c')?.headers['behind-ts'],
     ).toBeUndefined();
     expect(behindOf(storage, 'd')).toEqual([]);
+    const stored = storage.records(TOPICS.clusters, 0).flatMap(({ headers }) => headers['behind-ts'] ?? []);
+    expect(stored.length).toBeGreaterThan(1);
+    expect(behind).toEqual(expect.arrayContaining(stored.map((text) => (Number(text) - T0) / 1000)));
   });
 });

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 
 import type { LogRecord, OutgoingRecord, RecordReader } from '@tandem/log';
 import { decodeSamplesHeaders, isBody, type SamplesHeaders } from '@tandem/records';
-import { inflate, type Selected, selectSeries, type SeriesSelector, throwIfNoMemory } from '@tandem/remote-write';
+import { inflate, type Selected, selectSeries, throwIfNoMemory } from '@tandem/remote-write';
 import type { Component } from '@tandem/runtime/lifecycle';
 import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
 import { type Clock, withTimeout } from '@tandem/runtime/time';
@@ -85,15 +85,18 @@ export class SeriesLimit implements Component {
   /** Reports how full each tenant and its fullest cluster are. */
   collect(gauge: IngestMetrics['seriesLimitUsed']): void {
     gauge.reset();
-    for (const [user, { size, clusters, usedAtMs }] of this.#tenants) {
+    for (const [user, { present, usedAtMs }] of this.#tenants) {
       const caps = this.#capsOf(user);
       if (caps === undefined || this.#options.now() > usedAtMs + FORGOTTEN_MS) {
         this.#tenants.delete(user);
         continue;
       }
-      if (caps.perTenant > 0) gauge.set({ user, cluster: '' }, size / caps.perTenant);
-      const [fullest] = [...clusters].filter(([name]) => name !== '').sort(([, a], [, b]) => b.size - a.size);
-      if (caps.perCluster > 0 && fullest) gauge.set({ user, cluster: fullest[0] }, fullest[1].size / caps.perCluster);
+      if (caps.perTenant > 0) gauge.set({ user, cluster: '' }, present.size / caps.perTenant);
+      const named = [...present.clusters].flatMap(([name, { table }]) =>
+        name === '' ? [] : { name, size: table.size },
+      );
+      const [fullest] = named.sort((a, b) => b.size - a.size);
+      if (caps.perCluster > 0 && fullest) gauge.set({ user, cluster: fullest.name }, fullest.size / caps.perCluster);
     }
   }
 
@@ -125,7 +128,7 @@ export class SeriesLimit implements Component {
   }
 
   #limitReached(tenant: string, cluster: string | undefined, { perCluster, perTenant }: SeriesCaps): string {
-    return perTenant > 0 && (this.#tenants.get(tenant)?.size ?? 0) >= perTenant
+    return perTenant > 0 && (perCluster === 0 || (this.#tenants.get(tenant)?.present.size ?? 0) >= perTenant)
       ? `the tenant ${tenant} has reached ingest.max_series_per_tenant (${perTenant})`
       : `the cluster ${JSON.stringify(cluster)} has reached ingest.max_series_per_cluster (${perCluster})`;
   }
@@ -144,12 +147,11 @@ export class SeriesLimit implements Component {
     caps: SeriesCaps,
     atMs = this.#options.now(),
   ): Selected | undefined {
-    const { tenant, pair, protocol } = headers;
+    const { tenant, pair, protocol, span } = headers;
     const active = this.#tenants.get(tenant) ?? new ActiveSeries();
     this.#tenants.set(tenant, active);
     active.usedAtMs = this.#options.now();
-    active.hear(atMs);
-    const isKept: SeriesSelector = (high, low, count) => active.admit(pair?.cluster ?? '', high, low, count, caps);
+    const isKept = active.hear(pair?.cluster ?? '', span?.maxTimestampMs ?? atMs, atMs, caps);
     // Without its replica label, a series is the same for both replicas.
     const replicaLabel = pair ? (headers.replicaLabel ?? this.#settings.labelsOf(tenant).replicaLabel) : null;
     const read = inflate(value ?? new Uint8Array(), Infinity, (data) =>

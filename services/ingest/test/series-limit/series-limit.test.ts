@@ -263,6 +263,24 @@ test('a series that has ended makes room, but a pause of the whole tenant does n
   expect([...new Set(later.slice(0, 12)), ...new Set(later.slice(17))]).toEqual(['a-', 'xa']);
 });
 
+test('the backlogs of both replicas count as if they had come on time, and a flood in one is refused', async () => {
+  const site = new Site();
+  const { send } = await site.start({ max_series_per_cluster: 6 });
+  const scrape = async (replica: string, minute: number): Promise<number> => {
+    const pods = ['x', 'y'].map((name) => ({ name, labels: { pod: String(Math.floor(minute / 30)) } }));
+    return (await send(pods, { replica, timestampMs: T0 + minute * MINUTE_MS })).status;
+  };
+  await scrape('a', 0);
+  site.nowMs += 180 * MINUTE_MS;
+  const statuses = new Set<number>();
+  for (let minute = 1; minute <= 180; minute++) statuses.add(await scrape('a', minute));
+  for (let minute = 1; minute <= 120; minute++) statuses.add(await scrape('b', minute));
+  expect([...statuses]).toEqual([204]);
+  expect(await send('abcdefg', { timestampMs: T0 + 120 * MINUTE_MS })).toMatchObject({ status: 400 });
+  expect(await send('h')).toMatchObject({ status: 204 });
+  expect(await send('ijklmno')).toMatchObject({ status: 400 });
+});
+
 test('a limit that a reload sets keeps the series that flow, and one that it lifts is gone', async () => {
   const site = new Site();
   const { send, reload } = await site.start({});

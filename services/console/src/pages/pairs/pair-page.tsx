@@ -53,7 +53,7 @@ export function PairPage({ tenant, cluster }: PairName): JSX.Element {
 }
 
 function Replicas({ pair }: { readonly pair: Pair }): JSX.Element {
-  const { findings, fill, failoverTimeoutMs, electedAtMs } = pair;
+  const { findings, fill, failoverTimeoutMs, electedAtMs, behindMs } = pair;
   const percent = (share: number): string => `${Math.round(share * 100)} %`;
   const columns: readonly Column<Replica>[] = [
     { name: 'Replica', cell: ({ name }) => <strong>{name}</strong> },
@@ -68,6 +68,11 @@ function Replicas({ pair }: { readonly pair: Pair }): JSX.Element {
     <Card title="Replicas" aside={<Verdicts pair={pair} />}>
       {findings.length > 0 && <Findings findings={findings.map(({ link: _link, ...finding }) => finding)} />}
       <Countdown pair={pair} />
+      {behindMs !== null && (
+        <p class="notice idle">
+          Behind, complete up to <RelativeTime timeMs={behindMs} />.
+        </p>
+      )}
       {fill && (
         <p class="notice idle">
           Filled from <bdi>{fill.standby}</bdi>:{' '}

@@ -30,6 +30,7 @@ export function clusterJson(clusterState: ClusterState): object {
     failover_timeout_seconds: clusterState.failoverTimeoutMs === null ? null : clusterState.failoverTimeoutMs / 1000,
     replicas: clusterState.replicas.map(replicaJson),
     samples_from: rfc3339(clusterState.fromTimestampMs),
+    ...(clusterState.behindMs !== null && { behind_complete_up_to: rfc3339(clusterState.behindMs) }),
     shards: clusterState.shards,
     partition: clusterState.partition,
     offset: clusterState.sourceOffset,

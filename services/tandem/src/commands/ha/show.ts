@@ -61,6 +61,7 @@ export async function showCluster(reader: RecordReader, topics: HaTopics, query:
 }
 
 function clusterFields(clusterState: ClusterState, nowMs: number): readonly (readonly [name: string, value: string])[] {
+  const { behindMs } = clusterState;
   return [
     ['cluster', clusterState.cluster],
     ['tenant', clusterState.tenant],
@@ -72,6 +73,7 @@ function clusterFields(clusterState: ClusterState, nowMs: number): readonly (rea
       'failover timeout',
       clusterState.failoverTimeoutMs === null ? NOTHING : formatSpan(clusterState.failoverTimeoutMs),
     ],
+    ...(behindMs === null ? [] : [['behind', `complete up to ${formatTimeAndAge(behindMs, nowMs)}`] as const]),
     ['samples from', formatTime(clusterState.fromTimestampMs)],
     ['filled', fillText(clusterState.fill, nowMs)],
     ...(clusterState.shards > 1 ? [['shards', `${clusterState.shards}, elected from heartbeats`] as const] : []),

@@ -1,9 +1,10 @@
+import { SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
 import { partitionOf } from '@tandem/log';
 import { clusterIdOf, shardId } from '@tandem/records';
 
 import type { ClusterName } from '../clusters/cluster-name.ts';
 import type { FaultKind } from './judge.ts';
-import { type AuditSource, LONGEST_INTERVAL_MS, type NamedFault, PartitionAudit } from './partition-audit.ts';
+import { type AuditSource, type NamedFault, PartitionAudit } from './partition-audit.ts';
 import { type Slice, WHOLE } from './slice.ts';
 import type { AuditSettings, FaultCounts } from './stream-audit.ts';
 
@@ -54,7 +55,7 @@ export async function auditCluster(request: AuditRequest): Promise<ClusterAudit>
     const weight = 1 / shards / 2 ** slice.bits;
     const needed = (): Slice => audit.streams.get(streamId)?.slice ?? slice;
     const audit: PartitionAudit = new PartitionAudit({
-      ...{ maxPoints: MAX_POINTS, ...request, ...pass, leadMs: 3 * LONGEST_INTERVAL_MS },
+      ...{ maxPoints: MAX_POINTS, ...request, ...pass, leadMs: 3 * SLOWEST_SCRAPE_MS },
       ...{ partition: partitionOf(Buffer.from(streamId), partitions), maxListed: maxListed - faults.length },
       goesOn: (atMs) => {
         const share = (atMs - request.fromMs) / (request.toMs - request.fromMs);

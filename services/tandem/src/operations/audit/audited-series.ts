@@ -1,9 +1,10 @@
+import { SLOWEST_SCRAPE_MS, FAR_AHEAD_MS } from '@tandem/prometheus/series';
+
 import { compareCopies, type Copies } from './copies.ts';
 import { judgeEnd, judgeSplice, sourceAround } from './judge-source.ts';
 import {
   BREAK_MS,
   type Evidence,
-  FAR_AHEAD_MS,
   type Fault,
   isInRange,
   judgeAbsence,
@@ -22,8 +23,7 @@ export type Terms = Omit<Evidence, 'sent' | 'isCounter' | 'target'>;
 
 /** After so much time, a target that only one replica has must have come out. */
 const FIRST_MINUTES_MS = 300_000;
-/** Three times the longest interval. */
-const IDLE_MS = 900_000;
+const IDLE_MS = 3 * SLOWEST_SCRAPE_MS;
 
 /** The recent input and output of one series. It keeps only what has not been judged, and a few steps before that. */
 export class AuditedSeries implements Copies {

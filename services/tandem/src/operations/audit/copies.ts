@@ -1,5 +1,7 @@
 // Compares what the replicas have of one target's counters. A counter that all of them read never reads lower later.
-import { CLOCKS_APART_MS, type Falls, type Point } from './judge.ts';
+import { CLOCKS_APART_MS } from '@tandem/prometheus/series';
+
+import type { Falls, Point } from './judge.ts';
 import type { PointList } from './point-list.ts';
 
 export interface Copies {

@@ -1,14 +1,7 @@
 // The promise that the output of a target is one replica's at any time. Like the judge of gaps, it is silent in doubt.
-import {
-  BREAK_MS,
-  type Evidence,
-  type Fault,
-  isInRange,
-  type Point,
-  QUEUE_SKEW_MS,
-  type Stretch,
-  WIDEST_STEP,
-} from './judge.ts';
+import { QUEUES_APART_MS } from '@tandem/prometheus/series';
+
+import { BREAK_MS, type Evidence, type Fault, isInRange, type Point, type Stretch, WIDEST_STEP } from './judge.ts';
 import type { Scrapes } from './scrapes.ts';
 
 /** A stale marker may come out this much after it was due. */
@@ -28,7 +21,7 @@ export function sourceAround(sample: Point, shortestMs: number, scrapes: Scrapes
   if (own === undefined || own.replica < 0 || shortestMs === Infinity || scrapes.areStamped(shortestMs))
     return undefined;
   const widestMs = WIDEST_STEP * shortestMs;
-  const reachMs = Math.max(QUEUE_SKEW_MS, 1.05 * shortestMs);
+  const reachMs = Math.max(QUEUES_APART_MS, 1.05 * shortestMs);
   const near = scrapes.between(own.timeMs - reachMs - widestMs, own.timeMs + reachMs + widestMs);
   const others = new Set(
     near.map(({ replica }) => replica).filter((replica) => replica >= 0 && replica !== own.replica),
@@ -57,7 +50,7 @@ export function judgeSplice({ before, after }: Stretch, isApart: () => boolean, 
 export function judgeEnd(stretch: Stretch, shortestMs: number, evidence: Evidence): Fault | undefined {
   const { before, marker, after } = stretch;
   if (before.replica < 0 || shortestMs === Infinity || evidence.target.scrapes.areStamped(shortestMs)) return undefined;
-  const endedMs = (marker ?? after)?.atMs ?? evidence.decidedMs - QUEUE_SKEW_MS;
+  const endedMs = (marker ?? after)?.atMs ?? evidence.decidedMs - QUEUES_APART_MS;
   const proof =
     outlivesItsSource(stretch, endedMs, shortestMs, evidence) ?? outlivesAll(before, endedMs, shortestMs, evidence);
   if (proof === undefined || !isInRange(proof, evidence)) return undefined;
@@ -95,7 +88,7 @@ function outlivesAll(before: Point, endedMs: number, shortestMs: number, evidenc
     return last?.isStale === true ? last : undefined;
   });
   const lastMs = Math.max(before.atMs, ...markers.map((marker) => marker?.atMs ?? -Infinity));
-  const dueMs = lastMs + 1.5 * (shortestMs + QUEUE_SKEW_MS);
+  const dueMs = lastMs + 1.5 * (shortestMs + QUEUES_APART_MS);
   const wasHeard = (times: readonly number[], fromMs: number, toMs: number): boolean =>
     times.some((atMs) => atMs > fromMs && atMs < toMs);
   const areAll = heardMs.every(

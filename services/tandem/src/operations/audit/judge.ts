@@ -1,6 +1,8 @@
 // The promise of no gap, stated without any of dedup's rules. It holds for targets, and is checked in each of their
 // series. Where the samples leave room for doubt, the judge finds nothing, because a false alarm would teach people to
 // ignore the true ones.
+import { CLOCKS_APART_MS, FAR_AHEAD_MS, QUEUES_APART_MS, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
+
 import type { Scrapes } from './scrapes.ts';
 
 /** A sample or stale marker that a replica sent, or that came out. Times are Unix ms. */
@@ -77,20 +79,14 @@ const JITTER = 0.05;
 export const WIDEST_STEP = 1.5 * (1 + JITTER);
 /** A replica that had been silent is waited for this long. */
 const GRACE_MS = 10_000;
-/** The queues of one sender are at most this far apart. */
-export const QUEUE_SKEW_MS = 30_000;
-/** A timestamp that is further ahead of its arrival comes from a wrong clock. */
-export const FAR_AHEAD_MS = 30_000;
-/** The clocks of two replicas are at most this far apart. */
-export const CLOCKS_APART_MS = 60_000;
 /** A series that pauses for longer than two of the longest intervals begins anew. */
-export const BREAK_MS = 600_000;
+export const BREAK_MS = 2 * SLOWEST_SCRAPE_MS;
 /** So many steps on each side of a gap show the interval. */
 export const STEPS = 8;
 
 /** Returns how long dedup may hold a sample back, including the time that it allows a sender's queues to differ. */
 export function patienceMs(seamWindowMs: number, intervalMs: number): number {
-  return seamWindowMs + 1.5 * intervalMs + 2 * QUEUE_SKEW_MS;
+  return seamWindowMs + 1.5 * intervalMs + 2 * QUEUES_APART_MS;
 }
 
 /** Judges the output between two samples, or after the last one. `shortestMs` is the series' shortest step. */
@@ -153,7 +149,7 @@ function judgeHole(stretch: Stretch, shortestMs: number, evidence: Evidence): Fa
     const proof = offers.find(
       (spare) =>
         spare.timeMs <= latestMs &&
-        spare.atMs < endedMs + QUEUE_SKEW_MS &&
+        spare.atMs < endedMs + QUEUES_APART_MS &&
         isInTime(spare, before, endedMs, intervalMs, evidence),
     );
     if (proof !== undefined) return { kind: 'false-end', fromMs: before.timeMs, toMs, proof };
@@ -187,7 +183,7 @@ function couldMoveTo(spare: Point, before: Point, target: TargetFacts): boolean 
 /** Returns whether the rest of a sample's scrape came out, and the target was still with its replica when it arrived. */
 function isOfSource(point: Point, shortestMs: number, scrapes: Scrapes): boolean {
   const isOwn = ({ replica, atMs }: Pick<Point, 'replica' | 'atMs'>): boolean =>
-    replica === point.replica || atMs > point.atMs + QUEUE_SKEW_MS;
+    replica === point.replica || atMs > point.atMs + QUEUES_APART_MS;
   return (
     scrapes.of(point) !== undefined && scrapes.between(point.timeMs - WIDEST_STEP * shortestMs, Infinity).every(isOwn)
   );
@@ -231,9 +227,11 @@ function isInTime(spare: Point, before: Point, endedMs: number, intervalMs: numb
   const isWithin = (spanMs: number, atMs: number): boolean => atMs <= beganMs && atMs >= beganMs - spanMs;
   // The requests alone prove nothing, because stray series of another pair may come under the same name.
   const hadSeries = evidence.sent[spare.replica]?.some(
-    ({ atMs, isStale }) => !isStale && isWithin(intervalMs + QUEUE_SKEW_MS, atMs),
+    ({ atMs, isStale }) => !isStale && isWithin(intervalMs + QUEUES_APART_MS, atMs),
   );
-  return hadSeries === true && evidence.heardMs[spare.replica]?.some((atMs) => isWithin(QUEUE_SKEW_MS, atMs)) === true;
+  return (
+    hadSeries === true && evidence.heardMs[spare.replica]?.some((atMs) => isWithin(QUEUES_APART_MS, atMs)) === true
+  );
 }
 
 /** A sample from a wrong clock cannot end a gap before its time has come. */

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { firstRecordFrom, LogError, type LogRecord, partitionOf } from '@tandem/log';
-import { fingerprintOf, type Label } from '@tandem/prometheus/series';
+import { SLOWEST_SCRAPE_MS, fingerprintOf, type Label } from '@tandem/prometheus/series';
 import {
   bodyProtocolOf,
   CARRIED_KIND,
@@ -55,7 +55,6 @@ export interface NamedFault {
 /** The series are judged, and their old points dropped, after so much log time. */
 const STEP_MS = 90_000;
 const MAX_STEPS = 60;
-export const LONGEST_INTERVAL_MS = 300_000;
 /** A batch is not interrupted, so it bounds both the wait of a service in the same process and the overrun of a budget. */
 const BATCH_BYTES = 262_144;
 
@@ -264,7 +263,7 @@ export class PartitionAudit {
     const { toMs, seamWindowMs } = this.#options;
     this.#steps = [...this.#steps.slice(-MAX_STEPS), { offset, atMs: timestampMs }];
     for (const stream of this.streams.values()) stream.sweep(this.#decidedMs(stream), false);
-    this.#isStopped ||= this.#atMs > toMs + patienceMs(seamWindowMs, LONGEST_INTERVAL_MS) + STEP_MS;
+    this.#isStopped ||= this.#atMs > toMs + patienceMs(seamWindowMs, SLOWEST_SCRAPE_MS) + STEP_MS;
   }
 
   /** A shard that waits for its election has its output later than the rest of the partition. */

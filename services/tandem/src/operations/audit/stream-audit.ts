@@ -1,10 +1,11 @@
+import { FAR_AHEAD_MS } from '@tandem/prometheus/series';
 import type { LogRecord } from '@tandem/log';
 import type { DedupedHeaders, SamplesHeaders } from '@tandem/records';
 import { inflate, type ItemView, observe, targetRuns } from '@tandem/remote-write';
 
 import { AuditedSeries, type Terms } from './audited-series.ts';
 import { AuditedTarget, WEIGHTS } from './audited-target.ts';
-import { FAR_AHEAD_MS, type Fault, type FaultKind, type Point } from './judge.ts';
+import type { Fault, FaultKind, Point } from './judge.ts';
 import { DIVISIBLE_SERIES, halved, isInSlice, type Slice } from './slice.ts';
 
 export interface AuditSettings {

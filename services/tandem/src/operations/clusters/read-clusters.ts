@@ -1,6 +1,7 @@
 import { ReplicaLife, type ReplicaScore, scoresOf, UNPAIRED_SILENT_MS } from '@tandem/dedup/election';
 import type { LogRecord, RecordReader } from '@tandem/log';
 import {
+  behindOf,
   type Cluster,
   clusterRecord,
   forgottenRecord,
@@ -40,7 +41,11 @@ export interface ClusterState extends ClusterName {
   /** The offset that this state reflects, in `samples` or, for a spread cluster, in `heartbeats`. */
   readonly sourceOffset: number;
   readonly fill: ClusterFill | null;
+  /** While its clock says that it is behind, the time up to which its samples are complete. */
+  readonly behindMs: number | null;
 }
+
+type ShardState = Shard & { readonly behindMs: number | undefined };
 
 interface ClustersSnapshot {
   /** Sorted by tenant, then by cluster. */
@@ -62,7 +67,7 @@ export async function readClusters(reader: RecordReader, topic: string): Promise
 export class ClusterTable {
   readonly #newest = new Map<string, ClusterState | 'unreadable'>();
   readonly #senders = new Map<string, Sender>();
-  readonly #shards = new Map<string, Shard>();
+  readonly #shards = new Map<string, ShardState>();
 
   apply(record: LogRecord, partition: number): void {
     if (isSettings(record.headers) || forgottenRecord.is(record.headers)) return;
@@ -73,7 +78,7 @@ export class ClusterTable {
       this.#shards.delete(key);
     } else if (shardRecord.is(record.headers)) {
       const decoded = shardRecord.decode(record);
-      if (decoded.ok) this.#shards.set(key, decoded.value);
+      if (decoded.ok) this.#shards.set(key, { ...decoded.value, behindMs: behindOf(record.headers) });
     } else if (senderRecord.is(record.headers)) {
       const decoded = senderRecord.decode(record);
       if (decoded.ok) this.#senders.set(key, decoded.value);
@@ -95,32 +100,23 @@ function decodeState(record: LogRecord, partition: number): ClusterState | undef
   const { tenant, cluster, replica, pinned, epoch, electedAtMs, receivedAtMs, ...rest }: Cluster = decoded.value;
   const { fromTimestampMs, sourceOffset, shards, failoverTimeoutMs, heardAtMs, silentMs } = rest;
   return {
-    tenant,
-    cluster,
-    replica,
-    pinned,
-    epoch,
-    electedAtMs,
-    receivedAtMs,
-    heardAtMs,
-    silentMs,
-    failoverTimeoutMs,
+    ...{ tenant, cluster, replica, pinned, epoch, electedAtMs, receivedAtMs, heardAtMs, silentMs },
+    ...{ failoverTimeoutMs, fromTimestampMs, partition, shards, sourceOffset },
     replicas: replicaStatuses(decoded.value),
-    fromTimestampMs,
-    partition,
-    shards,
-    sourceOffset,
     fill: openFill([decoded.value]),
+    behindMs: behindOf(record.headers) ?? null,
   };
 }
 
-/** A spread cluster's fills are stored with its shards. */
-function withShards(state: ClusterState, shards: Iterable<Shard>): ClusterState {
+/** A spread cluster's fills and clocks are stored with its shards. */
+function withShards(state: ClusterState, shards: Iterable<ShardState>): ClusterState {
   if (state.shards === 1) return state;
   const { tenant, cluster, epoch } = state;
-  const isCurrentShard = (shard: Shard): boolean =>
-    shard.tenant === tenant && shard.cluster === cluster && shard.epoch === epoch;
-  return { ...state, fill: openFill(Array.from(shards).filter(isCurrentShard)) };
+  const own = Array.from(shards).filter(
+    (shard) => shard.tenant === tenant && shard.cluster === cluster && shard.epoch === epoch,
+  );
+  const behind = own.flatMap(({ shard, behindMs }) => (shard < state.shards ? (behindMs ?? []) : []));
+  return { ...state, fill: openFill(own), behindMs: behind.length === 0 ? null : Math.min(...behind) };
 }
 
 const latin1 = new TextDecoder('latin1');

@@ -2,7 +2,7 @@ import type { Finding } from '@tandem/console/api/common';
 import type { Pair, PairFinding } from '@tandem/console/api/pairs';
 import type { Sender } from '@tandem/records';
 
-import { formatSpan } from '../../text/times.ts';
+import { formatSpan, formatTime } from '../../text/times.ts';
 import { shorten } from '../../text/words.ts';
 import type { ClusterName } from '../clusters/cluster-name.ts';
 
@@ -33,6 +33,12 @@ const VERDICTS = {
     health: 'failing',
     says: 'had gaps or other faults in its output within 24 hours',
     remedy: 'The pair’s page lists the series that the audit found. Run "tandem ha audit" to check all of them.',
+  },
+  behind: {
+    health: 'warning',
+    says: 'fallen behind',
+    remedy:
+      'A backlog is being sent, and later samples follow. If it does not shrink, check the link and queue_config.',
   },
   overdue: {
     health: 'warning',
@@ -74,13 +80,18 @@ export interface Problem {
   /** The replica that it concerns, if any. */
   readonly replica?: string;
   readonly aheadMs?: number;
+  readonly completeMs?: number;
 }
 
-export function finding({ tenant, cluster }: ClusterName, { kind, replica, aheadMs }: Problem): PairFinding {
+export function finding(
+  { tenant, cluster }: ClusterName,
+  { kind, replica, aheadMs, completeMs }: Problem,
+): PairFinding {
   const { health, says, remedy } = VERDICTS[kind];
   const ahead = aheadMs === undefined ? '' : `, by ${formatSpan(aheadMs)}`;
   const detail = replica === undefined ? '' : ` (${shorten(replica)}${ahead})`;
-  const problem = `Cluster ${shorten(tenant)}/${shorten(cluster)} has ${says}${detail}.`;
+  const complete = completeMs === undefined ? '' : `, and is complete up to ${formatTime(completeMs)}`;
+  const problem = `Cluster ${shorten(tenant)}/${shorten(cluster)} has ${says}${detail}${complete}.`;
   const link = `#/pairs/${encodeURIComponent(tenant)}/${encodeURIComponent(cluster)}`;
   return { verdict: kind, health, problem, remedy, link };
 }

@@ -35,7 +35,7 @@ export function judgePair(state: ClusterState, circumstances: Circumstances): Pa
       : [
           ...(isSilent
             ? [{ kind: 'silent' } as const]
-            : withSampled(liveProblems(state, replicas), state, circumstances)),
+            : [...backlog(state), ...withSampled(liveProblems(state, replicas), state, circumstances)]),
           ...habits(state, circumstances),
         ];
   const findings = [...(circumstances.hasFaults ? [{ kind: 'gaps' } as const] : []), ...problems]
@@ -46,6 +46,7 @@ export function judgePair(state: ClusterState, circumstances: Circumstances): Pa
     ...{ tenant, cluster, elected, electedAtMs, replicas, heardAtMs, recordedEveryMs, failoverTimeoutMs, findings },
     health: findings[0]?.health ?? 'ok',
     isPinned: state.pinned,
+    behindMs: isSilent || elected === null ? null : state.behindMs,
     failoverAtMs: isCountingDown ? (heardAtMs ?? 0) + (failoverTimeoutMs ?? 0) - state.silentMs : null,
     failoversIn24h: circumstances.failoverTimesMs.length,
     fill: fill && { standby: fill.standby, targets: fill.targets },
@@ -55,6 +56,15 @@ export function judgePair(state: ClusterState, circumstances: Circumstances): Pa
 /** The longest normal silence. Senders with a long scrape interval exceed the failover timeout between scrapes. */
 function quietLimitMs({ failoverTimeoutMs, replicas }: ClusterState): number {
   return Math.max(failoverTimeoutMs ?? 0, ...replicas.map(({ usualStepMs }) => 2 * usualStepMs));
+}
+
+/** A shorter backlog is over before anybody has read of it. */
+const REPORTED_BACKLOG_MS = 60_000;
+
+function backlog({ behindMs: completeMs, heardAtMs }: ClusterState): readonly Problem[] {
+  return completeMs === null || (heardAtMs ?? 0) - completeMs < REPORTED_BACKLOG_MS
+    ? []
+    : [{ kind: 'behind', completeMs }];
 }
 
 function describeReplica(status: ReplicaStatus, state: ClusterState, isClusterSilent: boolean): Replica {

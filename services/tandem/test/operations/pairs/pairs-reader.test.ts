@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { ReplicaLife } from '@tandem/dedup/election';
 import type { OutgoingRecord, RecordReader } from '@tandem/log';
-import { type Cluster, senderRecord } from '@tandem/records';
+import { type Cluster, encodeBehind, senderRecord } from '@tandem/records';
 
 import { PairsReader, type PairsSnapshot } from '../../../src/operations/pairs/pairs-reader.ts';
 import { clusterOutput, electionOutput, emptyLog, T0, TOPICS } from '../../commands/ha/ha-log.ts';
@@ -63,6 +63,17 @@ describe('the reader of pairs', () => {
     ['a vacancy', { replica: null, replicas: [] }, ['vacant']],
   ])('judges %s', async (_name, over, expected) => {
     expect(verdicts(await read([pair(over)]))).toEqual(expected);
+  });
+
+  it('says how far a cluster that is behind is complete, until it falls silent', async () => {
+    const behind = (behindMs: number): OutgoingRecord[] => [
+      { ...pair(), headers: { ...pair().headers, ...encodeBehind(behindMs) } },
+    ];
+    expect((await read(behind(T0))).findings.map(({ problem }) => problem)).toEqual([
+      `Cluster t/prod has fallen behind, and is complete up to ${new Date(T0).toISOString()}.`,
+    ]);
+    expect((await read(behind(NOW - 30_000))).pairs).toMatchObject([{ behindMs: NOW - 30_000, health: 'ok' }]);
+    expect(verdicts(await read(behind(T0), NOW + 60_000))).toEqual(['silent']);
   });
 
   it('calls a cluster silent only once its next record is late, given its scrape interval', async () => {

@@ -1,0 +1,42 @@
+// What Tandem assumes of senders. The merge, the clocks, the series limit and the audit all rest on these bounds.
+
+/** The slowest supported scrape interval. */
+export const SLOWEST_SCRAPE_MS = 300_000;
+/** The queues of one sender are at most this far apart. */
+export const QUEUES_APART_MS = 30_000;
+/** A longer distance between two samples is a break in the series, and says nothing about its interval. */
+export const LONGEST_INTERVAL_MS = 2 * SLOWEST_SCRAPE_MS + QUEUES_APART_MS;
+/** A timestamp that is further ahead of its arrival comes from a wrong clock. */
+export const FAR_AHEAD_MS = 30_000;
+/** The clocks of two replicas are at most this far apart. */
+export const CLOCKS_APART_MS = 60_000;
+
+const LONGEST_PAUSE_MS = 15_000;
+
+/** Measures silence. A pause of all senders may be an outage of Tandem, so only its beginning counts. */
+export class ActiveTime {
+  #elapsedMs = 0;
+  #atMs = -Infinity;
+
+  /** Returns how much of a pause counts, for those who store the sum. */
+  static counted(pauseMs: number): number {
+    return Math.min(Math.max(0, pauseMs), LONGEST_PAUSE_MS);
+  }
+
+  get elapsedMs(): number {
+    return this.#elapsedMs;
+  }
+
+  /**
+   * Notes that some sender is heard at a time, Unix ms. Returns how much has elapsed by that.
+   *
+   * @param intervalMs how long that sender had nothing to send, which is no outage either
+   */
+  advance(atMs: number, intervalMs = 0): number {
+    const pauseMs = this.#atMs === -Infinity ? 0 : atMs - this.#atMs;
+    const stepMs = Math.max(ActiveTime.counted(pauseMs), Math.min(pauseMs, intervalMs));
+    this.#atMs = atMs;
+    this.#elapsedMs += stepMs;
+    return stepMs;
+  }
+}
