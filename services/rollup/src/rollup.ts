@@ -10,7 +10,8 @@ import type { PlannedGroup } from './engine/plan/planned-group.ts';
 import type { SharedParts } from './long-windows/long-windows.ts';
 import { PartIndex } from './long-windows/part-index.ts';
 import type { SeriesLayout } from './long-windows/series-owner.ts';
-import { type MergeObserver, MergePartition } from './merge/merge-partition.ts';
+import type { MergeObserver } from './merge/merge-observer.ts';
+import { MergePartition } from './merge/merge-partition.ts';
 import { ROLLUP_METRICS } from './metrics.ts';
 import { readCommonProgress } from './records/rollups.ts';
 import { checkIntervalOf, type RollupSettings } from './settings.ts';
@@ -181,7 +182,7 @@ function createStages(
       rebuilding.delete(claim);
     };
     const onInterval = (step: () => void): (() => void) => every(checkIntervalOf(settings), step);
-    const observer = { ...observeSource(telemetry), isExact: settings.alertDelayMs === undefined };
+    const observer = observeSource(telemetry);
     const lag = new LagTracker(log, claim, now);
     const label = { partition: String(claim.partition) };
     lags.set(lag, label);
@@ -227,7 +228,7 @@ function groupLabel({ group }: PlannedGroup): string {
 }
 
 /** Reports a source partition's events as metrics and log lines. */
-function observeSource({ metrics, logger, partition }: PartitionTelemetry): Omit<PartitionObserver, 'isExact'> {
+function observeSource({ metrics, logger, partition }: PartitionTelemetry): PartitionObserver {
   const label = { partition: String(partition) };
   return {
     late: (group) => {

@@ -8,6 +8,7 @@ import { until } from '@tandem/testing';
 
 import { NOTHING_EXTERNAL } from '../src/alerting/evaluation/group-alerts.ts';
 import { labelsKey } from '../src/engine/grouping.ts';
+import { levelAt, slowestOf } from '../src/engine/lanes.ts';
 import { planGroups } from '../src/engine/plan/plan-groups.ts';
 import { lastTick, type PlannedGroup } from '../src/engine/plan/planned-group.ts';
 import {
@@ -161,8 +162,9 @@ export class Pipeline {
   }
 
   /** Returns each merge partition's last ticks by group id. */
-  progress(): ReturnType<typeof readAllProgress> {
-    return readAllProgress(this.#writer, { topic: TOPICS.rollups, signal: new AbortController().signal });
+  async progress(): Promise<readonly ReadonlyMap<string, number>[]> {
+    const all = await readAllProgress(this.#writer, { topic: TOPICS.rollups, signal: new AbortController().signal });
+    return all.map((groups) => new Map(Array.from(groups, ([id, position]) => [id, slowestOf(position)])));
   }
 
   /** Waits until all merge partitions have recorded every group up to a watermark. */
@@ -171,7 +173,9 @@ export class Pipeline {
     const isRecorded = async (): Promise<boolean> => {
       const progress = await readCommonProgress(this.#writer, source);
       return this.groups.every(
-        (planned) => progress.get(planned.id) === lastTick(planned, watermarkMs - planned.group.queryOffsetMs),
+        (planned) =>
+          slowestOf(progress.get(planned.id) ?? levelAt(NaN)) ===
+          lastTick(planned, watermarkMs - planned.group.queryOffsetMs),
       );
     };
     await until(isRecorded, { what: `the evaluations up to ${watermarkMs}`, intervalMs: 2 });

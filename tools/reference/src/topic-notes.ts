@@ -71,7 +71,8 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
   partials: note(
     'rule group: file;name;hash',
     'This partition’s share of the partial results that one partition of deduped produced for an evaluation, in' +
-      ' Avro (`proto/avro/parts.avsc`). The header `piece` numbers the records of a share from 0. ' +
+      ' Avro (`proto/avro/parts.avsc`). The header `piece` numbers the records of a share from 0, after a + if other lanes of the evaluation came before. ' +
+      '`lanes`, here and on progress, has the tenants or clusters that are behind, in JSON. ' +
       '`due-ts`, here and on snapshots, is when the evaluation became due, unless it followed an outage or a backlog.',
   ),
   rollups: note(
@@ -79,6 +80,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
     'A snappy-compressed remote-write 1.0 body with the results of one rule group evaluation, including stale ' +
       'markers for series that ended. It has the headers of deduped. Kind `federated` is only served by /federate, and has the header withheld if it holds results that senders send too. Kind `subquery` holds steps of subqueries, and is not forwarded. ' +
       'Kind `alerts` holds the alerts of a group and tenant, snappy-compressed (`proto/avro/alert-snapshot.avsc`). ' +
+      'Kind `cluster-alerts` holds those of one cluster (header cluster), and kind `alerts` with the header lanes repeats all of them. ' +
       'Kind `progress` holds how far each group has' +
       ' been recorded (`proto/avro/rollup-progress.avsc`). Read committed transactions only.',
   ),

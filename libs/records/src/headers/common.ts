@@ -30,6 +30,8 @@ export const HEADER = {
   piece: 'piece',
   /** When an evaluation became due, unless it followed an outage or a backlog. */
   due: 'due-ts',
+  /** The lanes of rule groups that are behind. It also marks a snapshot of alerts that summarises all lanes. */
+  lanes: 'lanes',
   unordered: 'unordered',
   overLimit: 'over-limit',
   snappyBytes: 'snappy-bytes',
@@ -47,6 +49,7 @@ export const HEADER = {
   silences: 'silent-ms',
   filledSeries: 'filled-series',
   watermark: 'watermark',
+  ownWatermark: 'own-watermark',
   pastWatermark: 'past-watermark',
   heldFrom: 'held-ts',
   heldMarker: 'held-marker-ts',

@@ -162,6 +162,8 @@ export interface DedupedHeaders extends CommonHeaders {
   readonly heldFromMs?: number;
   /** The oldest such stale marker, which concerns only a series that has no later sample. Unix ms. */
   readonly heldMarkerMs?: number;
+  /** The watermark of its key alone, while other keys hold that of the partition back. */
+  readonly ownWatermarkMs?: number;
   /**
    * Set while this key works through a backlog. Its in-order samples up to this time are in this record or before it.
    * Unix ms.
@@ -183,6 +185,7 @@ export function encodeDedupedHeaders(headers: DedupedHeaders): RecordHeaders {
   if (headers.watermarkMs !== undefined) encoded[HEADER.watermark] = String(headers.watermarkMs);
   if (headers.heldFromMs !== undefined) encoded[HEADER.heldFrom] = String(headers.heldFromMs);
   if (headers.heldMarkerMs !== undefined) encoded[HEADER.heldMarker] = String(headers.heldMarkerMs);
+  if (headers.ownWatermarkMs !== undefined) encoded[HEADER.ownWatermark] = String(headers.ownWatermarkMs);
   if (headers.behindMs !== undefined) encoded[HEADER.behind] = String(headers.behindMs);
   if (headers.outOfOrder === true) encoded[HEADER.outOfOrder] = 'true';
   return encoded;
@@ -206,6 +209,7 @@ export function decodeDedupedHeaders(headers: RecordHeaders): HeaderResult<Dedup
   const seenTimestampMs = reader.integer(HEADER.seenTimestamp);
   const watermarkMs = reader.integer(HEADER.watermark);
   const heldFromMs = reader.integer(HEADER.heldFrom);
+  const ownWatermarkMs = reader.integer(HEADER.ownWatermark);
   const heldMarkerMs = reader.integer(HEADER.heldMarker);
   const behindMs = reader.integer(HEADER.behind);
   decoded.sourcePartition = reader.requiredInteger(HEADER.sourcePartition, 0);
@@ -218,6 +222,7 @@ export function decodeDedupedHeaders(headers: RecordHeaders): HeaderResult<Dedup
   if (seenTimestampMs !== undefined) decoded.seenTimestampMs = seenTimestampMs;
   if (watermarkMs !== undefined) decoded.watermarkMs = watermarkMs;
   if (heldFromMs !== undefined) decoded.heldFromMs = heldFromMs;
+  if (ownWatermarkMs !== undefined) decoded.ownWatermarkMs = ownWatermarkMs;
   if (heldMarkerMs !== undefined) decoded.heldMarkerMs = heldMarkerMs;
   if (behindMs !== undefined) decoded.behindMs = behindMs;
   if (reader.text(HEADER.outOfOrder) === 'true') decoded.outOfOrder = true;

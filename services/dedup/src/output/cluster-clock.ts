@@ -76,7 +76,7 @@ export class ClusterClock {
   #isOnTime = true;
   #backlog: Backlog | undefined;
   #periodFromMs = -Infinity;
-  #habit: Habit = { delayMs: 0, oldestMs: 0, gapMs: PERIOD_MS };
+  #habit: Habit = { delayMs: 0, oldestMs: 0, gapMs: 0 };
   #usual: Habit = { ...this.#habit };
 
   /** While the key is behind, the time up to which its in-order samples have been emitted. It never goes back. */

@@ -71,6 +71,8 @@ export function writeDeduped(
   const { sampleMs, markerMs } = state.watermark.heldBy(key);
   if (sampleMs !== Infinity) headers.heldFromMs = sampleMs;
   if (markerMs !== Infinity) headers.heldMarkerMs = markerMs;
+  const ownMs = state.watermark.aheadOf(key);
+  if (ownMs !== undefined) headers.ownWatermarkMs = ownMs;
   state.watermark.passed(key, headers, state.elections.nowMs);
   const behindMs = state.watermark.behindMs(key);
   if (behindMs !== undefined) headers.behindMs = behindMs;

@@ -80,6 +80,13 @@ export class Watermark {
     this.setHeld(key, { sampleMs: Math.min(sampleMs, known.sampleMs), markerMs: Math.min(markerMs, known.markerMs) });
   }
 
+  /** Returns the watermark that a key would have alone, if other keys hold the partition's back. */
+  aheadOf(key: string): number | undefined {
+    const reachedMs = (this.#keys.get(key)?.clock.reachedMs ?? -Infinity) - this.#settings.delayMs;
+    const ownMs = Math.floor(Math.min(reachedMs, this.#holds.get(key) ?? Infinity));
+    return ownMs > this.#currentMs + INTERVAL_MS ? ownMs : undefined;
+  }
+
   /** Starts waiting for a key whose progress is unknown. */
   expect(key: string): void {
     if (!this.#keys.has(key)) this.#keys.set(key, { clock: new ClusterClock(), passedAtMs: this.#time.elapsedMs });

@@ -68,7 +68,7 @@ describe('the watermark of a partition', () => {
     expect(harness.at(502)).toBe(430);
     harness.passed('late', 450, 503);
     expect(harness.at(504)).toBeUndefined();
-    harness.passed('late', 502, 504).passed('late', 534, 535).passed('a', 533, 535);
+    harness.passed('late', 502, 504).passed('late', 512, 513).passed('late', 534, 535).passed('a', 533, 535);
     expect(harness.at(536)).toBe(463);
   });
 

@@ -15,11 +15,19 @@ type EncodedAlert = EncodedRule['alerts'][number];
 const PIECE_BYTES = 400_000;
 const MAX_DECODED_BYTES = 8 * 2 ** 20;
 
+/** A release without lanes passes over the snapshots of this kind, and follows their summaries. */
+const CLUSTER_KIND = 'cluster-alerts';
+const SUMMARY = 'all';
+
 const encoder = new TextEncoder();
 
 /** Whether a record of `rollups` is a piece of a snapshot. */
 export function isSnapshot({ headers }: Pick<LogRecord, 'headers'>): boolean {
-  return alertSnapshotRecord.is(headers);
+  return alertSnapshotRecord.is(headers) || headers[HEADER.kind] === CLUSTER_KIND;
+}
+
+export function isSummary({ headers }: Pick<LogRecord, 'headers'>): boolean {
+  return headers[HEADER.lanes] === SUMMARY;
 }
 
 /** Encodes a snapshot into as many records as it needs. Their key is the group's id. */
@@ -29,6 +37,11 @@ export function encodeSnapshot(
 ): readonly OutgoingRecord[] {
   const pieces = piecesOf(snapshot.rules);
   const key = encoder.encode(group);
+  const { cluster, dueAtMs, timeMs } = snapshot;
+  const own = {
+    ...(cluster !== undefined && { [HEADER.kind]: CLUSTER_KIND, [HEADER.cluster]: cluster }),
+    ...(snapshot.isSummary === true && { [HEADER.lanes]: SUMMARY }),
+  };
   return pieces.map((rules, piece) => {
     const { value, headers } = alertSnapshotRecord.encode({ ...snapshot, piece, pieces: pieces.length, rules });
     return {
@@ -36,7 +49,7 @@ export function encodeSnapshot(
       partition,
       key,
       value: compress(value),
-      headers: { ...headers, ...dueHeaderOf(snapshot.dueAtMs), [HEADER.maxTimestamp]: String(snapshot.timeMs) },
+      headers: { ...headers, ...own, ...dueHeaderOf(dueAtMs), [HEADER.maxTimestamp]: String(timeMs) },
     };
   });
 }
@@ -130,8 +143,21 @@ export class SnapshotDecoder {
     }
     this.#nextPiece = (piece + 1) % pieces;
     if (this.#nextPiece > 0) return undefined;
-    const dueAtMs = dueOf(record.headers);
-    return { tenant, file, group, timeMs, dueAtMs, intervalMs, isFinal, rules: [...this.#rules.values()] };
+    const { headers } = record;
+    return {
+      ...{
+        tenant,
+        file,
+        group,
+        timeMs,
+        dueAtMs: dueOf(headers),
+        intervalMs,
+        isFinal,
+        rules: [...this.#rules.values()],
+      },
+      ...(headers[HEADER.kind] === CLUSTER_KIND && { cluster: headers[HEADER.cluster] ?? '' }),
+      ...(isSummary(record) && { isSummary: true }),
+    };
   }
 
   #decode({ value, headers }: Pick<LogRecord, 'value' | 'headers'>): AlertSnapshot | undefined {

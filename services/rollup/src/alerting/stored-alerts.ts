@@ -2,14 +2,15 @@ import { lastRecordBefore, type OutgoingRecord, type RecordHeaders, type RecordR
 import { HEADER } from '@tandem/records';
 import { z } from 'zod';
 
+import { hasAlertingRules } from '../engine/leaves/convoys.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { CLOCK_SKEW_MS } from '../records/read-body.ts';
 import { encodeRecorded } from '../records/rollups.ts';
-import { GroupAlerts, hasAlertingRules } from './evaluation/group-alerts.ts';
+import { GroupAlerts } from './evaluation/group-alerts.ts';
 import { encodeSnapshot, isSnapshot, type Snapshot, SnapshotDecoder } from './snapshot.ts';
 import type { External } from './templates/data.ts';
 
-/** The header of a progress record that lists the groups with alerting rules, each with its last snapshots' time. */
+/** The header of a progress record that lists the groups with alerting rules, each with the time of `GroupAlerts`. */
 const LISTING = z.array(z.tuple([z.string(), z.number()]));
 
 const decoder = new TextDecoder();
@@ -104,7 +105,9 @@ export class StoredAlerts {
     for await (const { records } of log.read({ topic, partition, from, until: end, signal })) {
       for (const record of records.filter(isSnapshot)) {
         const name = groupNameOf(decoder.decode(record.key ?? undefined));
-        if (record.headers[HEADER.maxTimestamp] !== String(listing.get(name))) continue;
+        // A cluster that is behind has snapshots with earlier times after the summary.
+        const isOld = Number(record.headers[HEADER.maxTimestamp]) < (listing.get(name) ?? Infinity);
+        if (!found.has(name) || (isOld && !(HEADER.cluster in record.headers))) continue;
         const snapshot = snapshots.add(record);
         if (snapshot !== undefined) found.get(name)?.push(snapshot);
       }

@@ -31,7 +31,7 @@ interface Upcoming {
   readonly leaves: readonly Leaf[];
   /** Unix ms. */
   readonly timeMs: number;
-  /** The time of the oldest evaluation that has not run, including this one. */
+  /** The time of the oldest evaluation with a long window that has not run in some lane, including this one. */
   readonly oldestMs: number;
 }
 
@@ -60,7 +60,7 @@ export class LongWindows {
     const { index } = this.#options;
     // Without long windows the topics need not exist. If they do, parts of earlier rules still expire.
     if (windows.longReachMs === 0 && !index.isLoaded) return;
-    if (sealedUntil(timeMs) > windows.sealedMs) await this.#seal(windows, sealedUntil(timeMs), oldestMs);
+    if (sealedUntil(oldestMs) > windows.sealedMs) await this.#seal(windows, sealedUntil(oldestMs), oldestMs);
     if (timeMs > this.#lastMs) {
       windows.forgetCovers(index.backfilled === this.#backfilled ? oldestMs : undefined);
       this.#backfilled = index.backfilled;

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { RecordReader } from '@tandem/log';
 
+import type { Position } from '../engine/lanes.ts';
 import { lastEvaluation, lastTick, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { readAllProgress } from '../records/rollups.ts';
 import type { RollupSettings } from '../settings.ts';
@@ -37,9 +38,9 @@ export async function takeOver(
   const topic = settings.topics.rollups;
   const neighbours = groups.filter(({ home }) => home === planned.home);
   /** Returns the last ticks that other versions of a group have recorded in a partition, Unix ms. */
-  const otherVersions = ({ id }: PlannedGroup, progress: ReadonlyMap<string, number>): readonly number[] =>
-    [...progress].flatMap(([other, lastMs]) => (other !== id && nameOf(other) === nameOf(id) ? [lastMs] : []));
-  const isBehind = (progress: ReadonlyMap<string, number>): boolean =>
+  const otherVersions = ({ id }: PlannedGroup, progress: ReadonlyMap<string, Position>): readonly number[] =>
+    [...progress].flatMap(([other, { atMs }]) => (other !== id && nameOf(other) === nameOf(id) ? [atMs] : []));
+  const isBehind = (progress: ReadonlyMap<string, Position>): boolean =>
     neighbours.some(
       (group) =>
         !progress.has(group.id) && otherVersions(group, progress).some((ms) => ms < lastTick(group, timeMs - 1)),

@@ -1,8 +1,10 @@
 import { type LogRecord, readToBarrier, type RecordReader } from '@tandem/log';
 import { HEADER, isBody, isSubquerySteps } from '@tandem/records';
 
+import { type Position, slowestOf, timeOf } from '../engine/lanes.ts';
+import { laneIn } from '../engine/leaves/schedule.ts';
 import { UNSELECTED } from '../engine/leaves/source-stage.ts';
-import { dueRules, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { dueRules, nextTick, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { RecordedHistory } from '../engine/results/recorded-history.ts';
 import type { LongWindows } from '../long-windows/long-windows.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
@@ -19,6 +21,8 @@ interface HomeHistoryOptions {
   readonly otherIds: ReadonlySet<string>;
   /** The newest evaluation that this partition has recorded (Unix ms), or −∞. */
   readonly recordedMs: number;
+  /** Returns how far a group has come. */
+  readonly positionOf: (planned: PlannedGroup) => Position | undefined;
   readonly longWindows: LongWindows;
   /** Commits the output so far. */
   readonly commit: () => Promise<void>;
@@ -61,10 +65,26 @@ export class HomeHistory {
     const isBehind = isFirst && isUsed && timeMs > this.#readAtMs;
     if (this.#history === undefined || isBehind) this.#history = await this.#read(timeMs);
     const { windows } = this.#history;
-    await this.#options.longWindows.prepare(windows, { leaves, timeMs, oldestMs: timeMs });
+    await this.#options.longWindows.prepare(windows, { leaves, timeMs, oldestMs: this.#oldestMs(timeMs) });
     if (timeMs <= this.#newestMs) return;
     this.#newestMs = timeMs;
-    windows.sweep(timeMs);
+    const readers = this.#readers();
+    const nextOf = (tenant: string, cluster: string): number[] =>
+      readers.map(([group, position]) => nextTick(group, timeOf(position, laneIn(group, tenant, cluster))));
+    windows.sweep((tenant, cluster) => Math.min(timeMs, ...nextOf(tenant, cluster)));
+  }
+
+  #readers(): readonly (readonly [PlannedGroup, Position])[] {
+    const { groups, positionOf } = this.#options;
+    return groups.flatMap((group) => {
+      const position = group.historyLeaves.length > 0 ? positionOf(group) : undefined;
+      return position === undefined ? [] : [[group, position] as const];
+    });
+  }
+
+  /** Returns the earliest time at which any lane may still read the history. */
+  #oldestMs(timeMs: number): number {
+    return Math.min(timeMs, ...this.#readers().map(([group, position]) => nextTick(group, slowestOf(position))));
   }
 
   /** Reads all partitions, because a rule has had no home before another read it, and homes move. */
@@ -75,7 +95,7 @@ export class HomeHistory {
     if (history.windows.reachMs === 0) return history;
     await commit();
     const { rollups: topic, partials } = settings.topics;
-    const lastMs = this.#newestMs === -Infinity ? timeMs : Math.min(timeMs, this.#newestMs);
+    const lastMs = this.#oldestMs(this.#newestMs === -Infinity ? timeMs : Math.min(timeMs, this.#newestMs));
     const fromMs = lastMs - history.windows.reachMs - this.#lagMs - CLOCK_SKEW_MS;
     const read = async (partition: number, onRecord: (record: LogRecord) => void): Promise<void> => {
       await readToBarrier(log, { topic, partition, signal }, await log.offsetAt(topic, partition, fromMs), onRecord);
@@ -88,16 +108,16 @@ export class HomeHistory {
         if (this.#isSelected(history, record)) elsewhere.push(record);
       });
     }
-    elsewhere.sort((a, b) => timeOf(b) - timeOf(a));
+    elsewhere.sort((a, b) => sampleTimeOf(b) - sampleTimeOf(a));
     const loadUntil = (untilMs: number): void => {
-      for (let next = elsewhere.at(-1); next !== undefined && timeOf(next) <= untilMs; next = elsewhere.at(-1)) {
+      for (let next = elsewhere.at(-1); next !== undefined && sampleTimeOf(next) <= untilMs; next = elsewhere.at(-1)) {
         this.#load(history, next);
         elsewhere.pop();
       }
     };
     await read(own, (record) => {
       // Other groups have their own query offset, so only the times of selected series are in order.
-      if (elsewhere.length > 0 && this.#isSelected(history, record)) loadUntil(timeOf(record));
+      if (elsewhere.length > 0 && this.#isSelected(history, record)) loadUntil(sampleTimeOf(record));
       this.#load(history, record);
     });
     loadUntil(Infinity);
@@ -147,6 +167,6 @@ const decoder = new TextDecoder();
 const ignore = (): void => undefined;
 
 /** All samples of a record in `rollups` have the same time, Unix ms. */
-function timeOf({ headers }: LogRecord): number {
+function sampleTimeOf({ headers }: LogRecord): number {
   return Number(headers[HEADER.maxTimestamp]) || 0;
 }

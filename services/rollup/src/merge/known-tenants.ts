@@ -42,18 +42,20 @@ export class KnownTenants {
   }
 
   /** Notes the tenants of an evaluation, and returns it with the silent ones added. */
-  complete(evaluation: CompleteEvaluation): CompleteEvaluation {
-    const { timeMs } = evaluation;
-    for (const tenant of evaluation.tenants.keys()) this.#note(tenant, timeMs, timeMs);
-    if (this.#known.size === evaluation.tenants.size) return evaluation;
-    const tenants = new Map(evaluation.tenants);
+  complete<Evaluation extends Pick<CompleteEvaluation, 'timeMs' | 'lanes' | 'includes'>>(
+    evaluation: Evaluation,
+  ): Evaluation {
+    const { timeMs, includes } = evaluation;
+    for (const tenant of evaluation.lanes.keys()) this.#note(tenant, timeMs, timeMs);
+    if (this.#known.size === evaluation.lanes.size) return evaluation;
+    const lanes = new Map(evaluation.lanes);
     for (const [tenant, known] of this.#known) {
-      if (tenants.has(tenant) || timeMs < known.firstMs) continue;
+      if (lanes.has(tenant) || !includes(tenant) || timeMs < known.firstMs) continue;
       if (timeMs > this.#untilMs(tenant, known)) this.#known.delete(tenant);
-      else if (this.#silentMs(tenant) > 0) tenants.set(tenant, new Map());
+      else if (this.#silentMs(tenant) > 0) lanes.set(tenant, new Map());
       known.isSilent ||= timeMs > known.lastMs;
     }
-    return { ...evaluation, tenants };
+    return { ...evaluation, lanes };
   }
 
   get headers(): RecordHeaders {

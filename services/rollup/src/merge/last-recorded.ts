@@ -4,7 +4,9 @@ import type { Label } from '@tandem/prometheus/series';
 import { HEADER, isFederated, isSubquerySteps } from '@tandem/records';
 import type { SampleReader } from '@tandem/remote-write';
 
-import { seriesKey } from '../engine/grouping.ts';
+import { labelValue, seriesKey } from '../engine/grouping.ts';
+import { type Lane, laneOf, levelAt, type Position, timeOf } from '../engine/lanes.ts';
+import { clusterLabelOf } from '../engine/plan/per-cluster.ts';
 import { dependsOnOutput, lastEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import type { Element, Value } from '../engine/value.ts';
 import { CLOCK_SKEW_MS, readBody, sortedLabels } from '../records/read-body.ts';
@@ -60,11 +62,15 @@ export class RecordedOutput {
   }
 
   /** Returns the series that had not ended before a time with their last values, by tenant. */
-  before(timeMs: number, group?: string): ReadonlyMap<string, readonly Element[]> {
+  before(
+    timeMs: number,
+    isWanted?: (sample: Sample, timeMs: number) => boolean,
+  ): ReadonlyMap<string, readonly Element[]> {
     const tenants = new Map<string, Map<string, Element>>();
     for (const atMs of [...this.#byTime.keys()].filter((each) => each < timeMs).sort((a, b) => a - b)) {
-      for (const { tenant, labels, value, ...sample } of this.#byTime.get(atMs) ?? []) {
-        if (group !== undefined && sample.group !== group) continue;
+      for (const sample of this.#byTime.get(atMs) ?? []) {
+        if (isWanted?.(sample, atMs) === false) continue;
+        const { tenant, labels, value } = sample;
         const series = tenants.get(tenant) ?? new Map<string, Element>();
         tenants.set(tenant, series);
         if (value === undefined) series.delete(seriesKey(labels));
@@ -81,23 +87,43 @@ export class RecordedOutput {
   }
 }
 
-/** Reads the last output of groups that depend on it from a partition of `rollups`. */
+export function laneOfResult({ hasClusterLanes, group }: PlannedGroup, tenant: string, labels: readonly Label[]): Lane {
+  const names = hasClusterLanes === true ? group.perCluster : undefined;
+  return laneOf(tenant, names && labelValue(labels, clusterLabelOf(names, tenant)));
+}
+
+/**
+ * Reads the last output that no replay shows from a partition of `rollups`: that of lanes which are behind, and of
+ * groups which depend on it. Returns a function that gives a group's, by tenant.
+ */
 export async function readLastRecorded(
   log: Reader,
   source: PartitionSource,
-  recorded: ReadonlyMap<string, number>,
+  recorded: ReadonlyMap<string, Position>,
   groups: readonly PlannedGroup[],
   maxDecodedBytes: number,
-): Promise<RecordedOutput> {
-  const evaluations = new Map<string, number>();
-  for (const { id, group } of groups.filter(dependsOnOutput)) {
-    const tickMs = recorded.get(id);
-    if (tickMs !== undefined) evaluations.set(id, lastEvaluation(group, tickMs));
+): Promise<(planned: PlannedGroup) => ReadonlyMap<string, readonly Element[]>> {
+  const evaluations = new Map<string, readonly number[]>();
+  for (const planned of groups) {
+    const { atMs, behind } = recorded.get(planned.id) ?? levelAt(Infinity);
+    const ticks = new Set([...behind.values(), ...(dependsOnOutput(planned) && atMs < Infinity ? [atMs] : [])]);
+    evaluations.set(
+      planned.id,
+      Array.from(ticks, (tickMs) => lastEvaluation(planned.group, tickMs)),
+    );
   }
   const output = new RecordedOutput(maxDecodedBytes);
-  if (evaluations.size === 0) return output;
-  await output.read(log, source, Math.min(...evaluations.values()), (id, timeMs) => evaluations.get(id) === timeMs);
-  return output;
+  const fromMs = [...evaluations.values()].flat().reduce((a, b) => Math.min(a, b), Infinity);
+  if (fromMs < Infinity)
+    await output.read(log, source, fromMs, (id, timeMs) => evaluations.get(id)?.includes(timeMs) === true);
+  return (planned) =>
+    output.before(Infinity, ({ group, tenant, labels }, timeMs) => {
+      const position = group === planned.id ? recorded.get(group) : undefined;
+      return (
+        position !== undefined &&
+        timeMs === lastEvaluation(planned.group, timeOf(position, laneOfResult(planned, tenant, labels)))
+      );
+    });
 }
 
 function readerOf(onSample: (labels: readonly Label[], value: Value | undefined) => void): SampleReader {

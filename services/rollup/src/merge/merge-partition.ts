@@ -1,11 +1,12 @@
 import type { Claim, LogRecord, OutgoingRecord, RecordReader } from '@tandem/log';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
-import { FEDERATED_KIND, rollupProgressRecord, SUBQUERY_KIND } from '@tandem/records';
+import { FEDERATED_KIND, SUBQUERY_KIND } from '@tandem/records';
 
 import type { ActiveRules } from '../active-rules.ts';
 import { StoredAlerts } from '../alerting/stored-alerts.ts';
 import { seriesKey } from '../engine/grouping.ts';
+import { type Lane, levelAt, type Position, tenantOf } from '../engine/lanes.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
 import {
   groupNameOf,
@@ -23,30 +24,15 @@ import { LongWindows, type SharedParts } from '../long-windows/long-windows.ts';
 import { HISTORY_PARTITION, historyWriterOf } from '../long-windows/part-index.ts';
 import { addedGroupsHeaders, readAddedGroups } from '../records/added-groups.ts';
 import { decodePartials } from '../records/partials.ts';
-import { encodeRecorded, readProgress, type Recorded } from '../records/rollups.ts';
+import { encodeProgress, encodeRecorded, readProgress, type Recorded } from '../records/rollups.ts';
 import type { RollupSettings } from '../settings.ts';
 import { MergeResults } from '../status/rule-status.ts';
-import { GroupState, type LastEvaluation, type TenantOutcome } from './group-state.ts';
+import { GroupState, type LastEvaluation, type LaneOutcome } from './group-state.ts';
 import { takeOver } from './handover.ts';
 import { HomeHistory } from './home-history.ts';
 import { KnownTenants } from './known-tenants.ts';
 import { readLastRecorded } from './last-recorded.ts';
-
-export interface MergeObserver {
-  recorded(group: PlannedGroup, timeMs: number, series: number): void;
-  failed(group: PlannedGroup, rule: string, problem: string): void;
-  templateFailed(group: PlannedGroup, rule: string, problem: string): void;
-  /** Results are not forwarded, because the stream has the same series. */
-  withheld(group: PlannedGroup, results: Recorded['elements']): void;
-  /** Evaluations were skipped because a source partition did not send its partials. */
-  skipped(group: PlannedGroup, evaluations: number): void;
-  /** A record, or a native histogram in it, could not be decoded. */
-  unreadable(topic: 'partials' | 'rollups' | 'windows', problem: string): void;
-  /** A home began a group although another partition had not recorded the evaluations before. */
-  beganEarly(group: PlannedGroup, behind: number): void;
-  /** A group is no longer evaluated in this partition. */
-  gone(group: PlannedGroup): void;
-}
+import type { MergeObserver } from './merge-observer.ts';
 
 interface MergePartitionOptions {
   readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
@@ -74,7 +60,7 @@ export class MergePartition {
   #outputs: OutgoingRecord[] = [];
   #hasRecorded = false;
   /** The progress that was found in `rollups`, by group id. */
-  #restored: ReadonlyMap<string, number> = new Map();
+  #restored: ReadonlyMap<string, Position> = new Map();
   #addedMs: ReadonlyMap<string, number> = new Map();
   #nameOf = groupNameOf;
 
@@ -121,9 +107,8 @@ export class MergePartition {
     this.#replaceGroups(await this.#restoreGroups());
     this.#resolveAlertsOfGone();
     for (const group of previous) {
-      const { recordedMs = -Infinity, planned } = group;
-      if (!this.#has(group))
-        this.#endSeries(group, lastEvaluation(planned.group, recordedMs) + planned.group.intervalMs);
+      const { recorded: { atMs } = levelAt(-Infinity), planned } = group;
+      if (!this.#has(group)) this.#endSeries(group, lastEvaluation(planned.group, atMs) + planned.group.intervalMs);
     }
     await this.#commit(this.#committed);
     for await (const batch of log.read({ topic, partition, from: this.#committed, isTransient: true, signal })) {
@@ -164,7 +149,7 @@ export class MergePartition {
     group: GroupState,
     timeMs: number,
     successor?: GroupState,
-    replacement: readonly TenantOutcome[] = [],
+    replacement: readonly LaneOutcome[] = [],
   ): void {
     if (group.isFederatedOnly) return;
     const rules = this.#options.rules.configured.flatMap((other) => other.rules.map(({ rule }) => rule.record));
@@ -172,19 +157,21 @@ export class MergePartition {
     const isNamed = group.planned.rules.every(({ rule }) => rule.record !== '');
     const mayContinue = (labels: readonly Label[]): boolean =>
       !isNamed || labels.some(({ name, value }) => name === METRIC_NAME && recorded.has(value));
-    for (const { tenant, ended } of group.retire()) {
-      const elements = replacement.find((outcome) => outcome.tenant === tenant)?.elements ?? [];
-      const continuedKeys = new Set(elements.map(({ labels }) => seriesKey(labels)));
-      const stale = ended.filter(
+    for (const { lane, ended: last } of group.retire()) {
+      const tenant = tenantOf(lane);
+      const own = replacement.filter((outcome) => outcome.lane === lane || [lane, outcome.lane].includes(tenant));
+      const continued = own.flatMap((outcome) => (outcome.tenant === tenant ? outcome.elements : []));
+      const continuedKeys = new Set(continued.map(({ labels }) => seriesKey(labels)));
+      const stale = (successor?.continueLane(lane, last) ?? last).filter(
         (labels) => !continuedKeys.has(seriesKey(labels)) && successor?.inherits(labels) !== true,
       );
-      this.#write(group, { tenant, timeMs: timeMs - 1, elements: [], ended: stale.filter(mayContinue) });
-      this.#write(group, { tenant, timeMs, elements: [], ended: stale.filter((labels) => !mayContinue(labels)) });
+      this.#write(group, lane, { tenant, timeMs: timeMs - 1, elements: [], ended: stale.filter(mayContinue) });
+      this.#write(group, lane, { tenant, timeMs, elements: [], ended: stale.filter((labels) => !mayContinue(labels)) });
     }
   }
 
-  #write(group: GroupState, recorded: Recorded): void {
-    const { forwarded, withheld } = group.twins.split(recorded);
+  #write(group: GroupState, lane: Lane, recorded: Recorded): void {
+    const { forwarded, withheld } = group.twins.split(lane, recorded);
     this.#encode(group, forwarded, group.isFederatedOnly ? FEDERATED_KIND : undefined);
     if (withheld !== undefined) {
       this.#encode(group, withheld, FEDERATED_KIND, true);
@@ -224,15 +211,15 @@ export class MergePartition {
     this.#restored = recorded;
     this.#addedMs = await readAddedGroups(log, source, all, this.#options.loadedAtMs(), settings);
     await this.#tenants.restore(log, source);
-    const series = await readLastRecorded(log, source, recorded, all, settings.maxDecodedBytes);
+    const lastOf = await readLastRecorded(log, source, recorded, all, settings.maxDecodedBytes);
     const partitions = await log.partitions(partials);
     const atHome = new Set(all.filter((planned) => homePartitionOf(planned, partitions) === claim.partition));
-    this.#history = this.#createHistory(all, atHome, Math.max(-Infinity, ...recorded.values()));
+    this.#history = this.#createHistory(all, atHome, Math.max(...Array.from(recorded.values(), ({ atMs }) => atMs)));
     const nameOf = (this.#nameOf = sharedNames(all));
     const lastByName = new Map<string, LastEvaluation>();
-    for (const [id, timeMs] of recorded) {
+    for (const [id, position] of recorded) {
       const last = lastByName.get(nameOf(id));
-      if (last === undefined || last.timeMs < timeMs) lastByName.set(nameOf(id), { timeMs });
+      if (last === undefined || last.position.atMs < position.atMs) lastByName.set(nameOf(id), { position });
     }
     const groups = new Map<string, GroupState>();
     const started = new Set<string>();
@@ -244,22 +231,13 @@ export class MergePartition {
       // Without a reload, the earlier home may have stopped before this partition, so the sources say where to begin.
       const isAlone = all.every((other) => other === planned || nameOf(other.id) !== name);
       if (isHome && planned.home !== undefined && !hasBegun && isAlone) lastByName.delete(name);
-      const last = lastByName.get(name) ?? { timeMs: -Infinity };
+      const last = lastByName.get(name) ?? { position: levelAt(-Infinity) };
       lastByName.set(name, last);
       if (hasBegun) started.add(name);
       const isFederatedOnly = rules.isFederatedOnly(planned);
-      const limits = settings.pending;
-      const group = new GroupState({
-        planned,
-        sources,
-        limits,
-        isHome,
-        last,
-        isFederatedOnly,
-        hasBegun,
-        alerts: this.#alerts.of(planned),
-      });
-      group.restore(series.before(Infinity, planned.id));
+      const options = { planned, sources, limits: settings.pending, isHome, last, isFederatedOnly, hasBegun };
+      const group = new GroupState({ ...options, alerts: this.#alerts.of(planned) });
+      group.restore(lastOf(planned));
       groups.set(planned.id, group);
     }
     return groups;
@@ -283,7 +261,8 @@ export class MergePartition {
     const unreadable = (problem: string): void => observer.unreadable('rollups', problem);
     const otherIds = new Set(rules.configured.map(({ id }) => id));
     for (const { id } of atHome) otherIds.delete(id);
-    const groups = { partition, groups: [...atHome], otherIds };
+    const positionOf = ({ id }: PlannedGroup): Position | undefined => this.#groups.get(id)?.recorded;
+    const groups = { partition, groups: [...atHome], otherIds, positionOf };
     return new HomeHistory({ log, settings, ...groups, recordedMs, longWindows, commit, signal, unreadable });
   }
 
@@ -301,17 +280,19 @@ export class MergePartition {
     // Until a new version starts, the old version records the evaluations that it misses.
     if (skipped > 0 && this.#replacedBy(group).length === 0) observer.skipped(group.planned, skipped);
     for (const evaluation of complete) {
-      const { planned, recordedMs } = group;
+      const { planned } = group;
       const { timeMs } = evaluation;
-      // A new version takes over at an evaluation of its rules, so that their series continue.
-      if (!isEvaluation(planned, timeMs) && this.#replacedBy(group).length > 0) continue;
-      if (group.isNew(timeMs)) {
-        const isFirst = recordedMs === undefined;
+      // A new version takes over for all lanes at an evaluation of its rules, so that their series continue.
+      const mayBegin = isEvaluation(planned, timeMs) && group.isAhead(timeMs);
+      if (!mayBegin && this.#replacedBy(group).length > 0) continue;
+      if (group.isNew(evaluation)) {
+        const isFirst = group.recorded === undefined;
         if (isFirst && group.isHome && planned.home !== undefined) await this.#takeOver(group, timeMs);
         if (isFirst) await this.#alerts.follow(planned, group.isHome);
         await this.#history?.prepare(planned, timeMs, isFirst);
       }
-      this.#record(group, group.isHome ? this.#tenants.complete(evaluation) : evaluation);
+      const hasConstants = group.isHome && planned.hasClusterLanes !== true;
+      this.#record(group, hasConstants ? this.#tenants.complete(evaluation) : evaluation);
     }
   }
 
@@ -332,23 +313,28 @@ export class MergePartition {
   }
 
   #record(group: GroupState, evaluation: CompleteEvaluation): void {
-    const { planned, recordedMs } = group;
+    const { observer, now } = this.#options;
+    const { planned } = group;
     const { timeMs, dueAtMs } = evaluation;
+    const [isNew, isAhead] = [group.isNew(evaluation), group.isAhead(timeMs)];
     group.twins.note(planned, evaluation);
     const evaluated = group.evaluate(evaluation, group.isHome ? this.#history?.current : undefined);
-    for (const { tenant, outcomes, steps, elements, ended, alerts } of evaluated) {
+    if (!isNew) return;
+    for (const { lane, tenant, outcomes, steps, elements, ended, alerts } of evaluated) {
       this.#reportFailures(planned, { outcomes, steps });
-      for (const { rule, problem } of alerts?.templateFailures ?? [])
-        this.#options.observer.templateFailed(planned, rule, problem);
+      for (const { rule, problem } of alerts?.templateFailures ?? []) observer.templateFailed(planned, rule, problem);
       if (alerts !== undefined) this.#outputs.push(...this.#alerts.encode(planned, { ...alerts.snapshot, dueAtMs }));
-      if (isEvaluation(planned, timeMs)) this.#options.observer.recorded(planned, timeMs, elements.length);
+      if (isEvaluation(planned, timeMs) && lane === tenant) observer.recorded(planned, timeMs, elements.length);
       const stepElements = steps.flatMap(({ outcome }) => (outcome.ok ? outcome.elements : []));
       this.#encode(group, { tenant, timeMs, elements: stepElements, ended: [] }, SUBQUERY_KIND);
-      this.#write(group, { tenant, timeMs, elements, ended });
+      this.#write(group, lane, { tenant, timeMs, elements, ended });
     }
-    if (group.recordedMs === recordedMs) return;
+    for (const summary of isAhead ? group.summarise(timeMs) : [])
+      this.#outputs.push(...this.#alerts.encode(planned, summary));
     this.#hasRecorded = true;
-    this.results.note(planned, timeMs, evaluated, this.#options.now());
+    this.results.note(planned, evaluation, evaluated, now());
+    if (isAhead && planned.hasClusterLanes === true && isEvaluation(planned, timeMs))
+      observer.recorded(planned, timeMs, this.results.of(planned)?.series.reduce((a, b) => a + b, 0) ?? 0);
     const replaced = this.#replacedBy(group);
     if (replaced.length === 0) return;
     for (const old of replaced) this.#endSeries(old, timeMs, group, evaluated);
@@ -377,15 +363,14 @@ export class MergePartition {
   /** Builds the last record of a transaction, which tells the next owner how far each group has got. */
   #progress(): OutgoingRecord {
     const { claim, settings } = this.#options;
-    const recorded = [...this.#groups.values()].flatMap(({ planned: { id }, recordedMs }) =>
-      recordedMs === undefined ? [] : [[id, recordedMs] as const],
+    const recorded = [...this.#groups.values()].flatMap(({ planned: { id }, recorded: position }) =>
+      position === undefined ? [] : [[id, position] as const],
     );
     // Until a group has recorded, the progress of its previous version tells the sources where to resume.
     const waiting = new Set([...this.#groups.keys()].map(groupNameOf));
     for (const [id] of recorded) waiting.delete(groupNameOf(id));
     const previous = [...this.#restored].filter(([id]) => waiting.has(groupNameOf(id)));
-    const groups = Object.fromEntries([...previous, ...recorded]);
-    const { value, headers } = rollupProgressRecord.encode({ groups });
+    const { value, headers } = encodeProgress(new Map([...previous, ...recorded]));
     const added = addedGroupsHeaders(this.#addedMs, waiting);
     return {
       topic: settings.topics.rollups,

@@ -1,6 +1,7 @@
 import type { Label } from '@tandem/prometheus/series';
 
 import { seriesKey } from '../engine/grouping.ts';
+import { type Lane, tenantOf } from '../engine/lanes.ts';
 import { CLUSTER, clusterLabelOf } from '../engine/plan/per-cluster.ts';
 import { isEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
@@ -8,24 +9,24 @@ import type { Recorded } from '../records/rollups.ts';
 
 /** Knows which results of a group the targets get from the stream already (see "Twins" in SPEC.md). */
 export class TwinSeries {
-  /** The keys of the twins at the last evaluation, by tenant. */
-  #byTenant = new Map<string, ReadonlySet<string>>();
+  /** The keys of the twins at the last evaluation, by lane. */
+  readonly #byLane = new Map<Lane, ReadonlySet<string>>();
 
-  note(planned: PlannedGroup, { timeMs, tenants }: CompleteEvaluation): void {
+  note(planned: PlannedGroup, { timeMs, lanes, includes }: CompleteEvaluation): void {
     if (!isEvaluation(planned, timeMs)) return;
-    this.#byTenant = new Map();
-    for (const [tenant, partials] of tenants) {
+    for (const lane of this.#byLane.keys()) if (includes(lane)) this.#byLane.delete(lane);
+    for (const [lane, partials] of lanes) {
       const twins = (planned.twinLeaves ?? []).flatMap((_, at) => partials.get(planned.leaves.length + at) ?? []);
       const { perCluster } = planned.group;
-      const cluster = perCluster && clusterLabelOf(perCluster, tenant);
+      const cluster = perCluster && clusterLabelOf(perCluster, tenantOf(lane));
       if (twins.length > 0)
-        this.#byTenant.set(tenant, new Set(twins.map(({ labels }) => seriesKey(asSent(labels, cluster)))));
+        this.#byLane.set(lane, new Set(twins.map(({ labels }) => seriesKey(asSent(labels, cluster)))));
     }
   }
 
   /** Divides output into what is forwarded, and what is withheld because it has a twin. */
-  split(recorded: Recorded): { readonly forwarded: Recorded; readonly withheld?: Recorded } {
-    const keys = this.#byTenant.get(recorded.tenant);
+  split(lane: Lane, recorded: Recorded): { readonly forwarded: Recorded; readonly withheld?: Recorded } {
+    const keys = this.#byLane.get(lane);
     if (keys === undefined) return { forwarded: recorded };
     const partOf = (isTwin: boolean): Recorded => {
       const isInPart = (labels: readonly Label[]): boolean => keys.has(seriesKey(labels)) === isTwin;

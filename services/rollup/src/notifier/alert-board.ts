@@ -1,11 +1,16 @@
 import type { LogRecord } from '@tandem/log';
 
-import { isSnapshot, type Snapshot, SnapshotDecoder } from '../alerting/snapshot.ts';
+import { splitSnapshot } from '../alerting/evaluation/lane-snapshots.ts';
+import { isSnapshot, isSummary, type Snapshot, SnapshotDecoder } from '../alerting/snapshot.ts';
+import { groupNameOf } from '../engine/plan/planned-group.ts';
 import { AnnouncedAlerts, type Stored } from './announced-alerts.ts';
+import { isOverdue } from './pace.ts';
 import type { NotifierSettings } from './settings.ts';
 
 /** Prometheus repeats a resolution for this long. */
 export const RESOLVED_RETENTION_MS = 15 * 60_000;
+
+const decoder = new TextDecoder();
 
 interface AlertBoardOptions {
   readonly settings: () => NotifierSettings;
@@ -24,18 +29,21 @@ interface PartitionState {
   settled: number;
 }
 
-/** The alerts of all rule groups and tenants, from all partitions of `rollups`, between which a group can move. */
+/** The alerts of all rule groups and lanes, from all partitions of `rollups`, between which a group can move. */
 export class AlertBoard {
   readonly #options: AlertBoardOptions;
-  readonly #groups = new Map<string, AnnouncedAlerts>();
+  /** By tenant and group, and then by cluster if that has a lane. */
+  readonly #groups = new Map<string, Map<string | undefined, AnnouncedAlerts>>();
   readonly #partitions = new Map<number, PartitionState>();
+  /** When each group with a lane for each cluster has last shown that it runs, by `file;name`. */
+  readonly #summarisedAtMs = new Map<string, number>();
 
   constructor(options: AlertBoardOptions) {
     this.#options = options;
   }
 
   get groups(): readonly AnnouncedAlerts[] {
-    return [...this.#groups.values()];
+    return [...this.#groups.values()].flatMap((lanes) => [...lanes.values()]);
   }
 
   /** Takes any record of `rollups`, and returns whether it completed a snapshot. */
@@ -45,9 +53,10 @@ export class AlertBoard {
       settled: record.offset,
     };
     this.#partitions.set(partition, state);
-    const snapshot = state.decoder.add(record);
+    if (isSnapshot(record) && isSummary(record)) this.#noteSummary(record);
+    const snapshot = isSummary(record) ? undefined : state.decoder.add(record);
     const offset = Math.min(state.settled, record.offset);
-    if (snapshot !== undefined || !isSnapshot(record)) state.settled = record.offset + 1;
+    if (snapshot !== undefined || !isSnapshot(record) || isSummary(record)) state.settled = record.offset + 1;
     if (snapshot !== undefined) this.#addSnapshot({ ...snapshot, appendedAtMs: record.timestampMs, partition, offset });
     return snapshot !== undefined;
   }
@@ -61,27 +70,51 @@ export class AlertBoard {
       .reduce((from, stored) => (stored.partition === partition ? Math.min(from, stored.offset) : from), settled);
   }
 
+  /** Whether a cluster's evaluations are late only because its clock is, while the group's go on. */
+  isStopped(group: AnnouncedAlerts, nowMs: number): boolean {
+    const { file, group: name, cluster, intervalMs } = group.newest;
+    const appendedAtMs = this.#summarisedAtMs.get(`${file};${name}`) ?? -Infinity;
+    return cluster !== undefined && group.isLate(nowMs) && !isOverdue({ appendedAtMs, intervalMs }, nowMs);
+  }
+
   /** Lets time pass. Call it only once the board has read all that the log had. */
   tick(nowMs: number): void {
     const { settings, isConfigured, startedAtMs } = this.#options;
-    const { outage_tolerance: toleranceMs, silent_cluster: silent } = settings().alerting;
-    for (const [id, group] of this.#groups) {
-      const { newest } = group;
-      // A group that was removed while no instance ran has no final snapshot.
-      if (group.isLate(nowMs) && nowMs - newest.appendedAtMs > 2 * newest.intervalMs && !isConfigured(newest)) {
-        group.add({ ...newest, timeMs: newest.timeMs + 1, isFinal: true, rules: [], appendedAtMs: nowMs });
+    const { outage_tolerance: toleranceMs } = settings().alerting;
+    for (const [id, lanes] of this.#groups) {
+      for (const [cluster, group] of lanes) {
+        const { newest } = group;
+        // A group that was removed while no instance ran has no final snapshot.
+        if (group.isLate(nowMs) && nowMs - newest.appendedAtMs > 2 * newest.intervalMs && !isConfigured(newest)) {
+          group.add({ ...newest, timeMs: newest.timeMs + 1, isFinal: true, rules: [], appendedAtMs: nowMs });
+        }
+        group.tick(nowMs, nowMs - RESOLVED_RETENTION_MS);
+        if (newest.rules.length > 0 && this.isStopped(group, nowMs)) group.heldAtMs = nowMs;
+        const quietMs = nowMs - Math.max(newest.appendedAtMs, group.heldAtMs, startedAtMs) - newest.intervalMs;
+        if (quietMs > RESOLVED_RETENTION_MS + (newest.isFinal ? 0 : toleranceMs)) lanes.delete(cluster);
       }
-      group.tick(nowMs, nowMs - RESOLVED_RETENTION_MS - silent.hold);
-      const quietMs = nowMs - Math.max(newest.appendedAtMs, startedAtMs) - newest.intervalMs;
-      if (quietMs > RESOLVED_RETENTION_MS + (newest.isFinal ? 0 : toleranceMs)) this.#groups.delete(id);
+      if (lanes.size === 0) this.#groups.delete(id);
     }
   }
 
+  #noteSummary({ key, timestampMs }: LogRecord): void {
+    this.#summarisedAtMs.set(groupNameOf(decoder.decode(key ?? undefined)), timestampMs);
+  }
+
   #addSnapshot(stored: Stored): void {
+    const { tenant, cluster } = stored;
+    const id = JSON.stringify([tenant, stored.file, stored.group]);
+    const lanes = this.#groups.get(id) ?? new Map<string | undefined, AnnouncedAlerts>();
+    this.#groups.set(id, lanes);
+    // A reload or an upgrade may have given the group the other kind of lanes. Its alerts go on.
+    const whole = cluster === undefined ? undefined : lanes.get(undefined);
+    const isRegrouped = whole !== undefined || (cluster === undefined && lanes.size > 0 && !lanes.has(undefined));
+    if (isRegrouped) lanes.clear();
+    for (const part of whole ? splitSnapshot(whole.present, this.#options.settings().clusterLabelOf(tenant)) : [])
+      lanes.set(part.cluster, new AnnouncedAlerts(id, part, true));
     const isInherited = stored.appendedAtMs < this.#options.startedAtMs;
-    const id = JSON.stringify([stored.tenant, stored.file, stored.group]);
-    const group = this.#groups.get(id);
-    if (group === undefined) this.#groups.set(id, new AnnouncedAlerts(id, stored, isInherited));
+    const group = lanes.get(cluster);
+    if (group === undefined) lanes.set(cluster, new AnnouncedAlerts(id, stored, isInherited || isRegrouped));
     else if (stored.timeMs > group.newest.timeMs || (stored.isFinal && stored.timeMs === group.newest.timeMs)) {
       const missed = group.add(stored);
       if (missed > 0 && !isInherited) this.#options.missed(missed);

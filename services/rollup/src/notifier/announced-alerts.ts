@@ -28,12 +28,14 @@ export interface Announced {
 const LAGGING_WAIT_MS = 1000;
 
 /**
- * What may be said about the alerts of one rule group and tenant. It stands still while the evaluations catch up, and
+ * What may be said about the alerts of one rule group and lane. It stands still while the evaluations catch up, and
  * then moves to the present in one step, which leaves out the alerts that fired and resolved in between.
  */
 export class AnnouncedAlerts {
   /** By the alerts' labels. */
   readonly announced = new Map<string, Announced>();
+  /** When its alerts were last held because the clock of their cluster stood still or was behind. */
+  heldAtMs = -Infinity;
   readonly #id: string;
   readonly #pace: Pace;
   #newest: Stored;
@@ -62,9 +64,10 @@ export class AnnouncedAlerts {
     return !this.#newest.isFinal && (this.#pace.isCatchingUp || isOverdue(this.#newest, nowMs));
   }
 
-  /** Whether being late is a fault. The snapshots of a tenant without series or alerts simply end. */
+  /** Whether being late is a fault. The snapshots of a lane without series or alerts simply end. */
   isBehind(nowMs: number): boolean {
-    return this.isLate(nowMs) && (this.#newest.rules.length > 0 || !isOverdue(this.#newest, nowMs));
+    const { rules, cluster } = this.#newest;
+    return this.isLate(nowMs) && (rules.length > 0 || (cluster === undefined && !isOverdue(this.#newest, nowMs)));
   }
 
   /** Returns the number of alerts that this snapshot resolves and that were never announced. */

@@ -1,5 +1,5 @@
 import type { LogRecord } from '@tandem/log';
-import { clusterIdOf, clusterRecord, HEADER, senderRecord } from '@tandem/records';
+import { clusterIdOf, clusterRecord, HEADER } from '@tandem/records';
 
 /** A sender's pauses vary, and so does the time that its samples take to reach dedup. */
 const GAP_MARGIN = 1.5;
@@ -21,15 +21,10 @@ const latin1 = new TextDecoder('latin1');
 /** Follows the records of `clusters`. */
 export class ClusterActivity {
   readonly #byKey = new Map<string, Activity>();
-  /** The tenant of each sender that is no HA replica. */
-  readonly #unpaired = new Map<string, string>();
   #byId: ReadonlyMap<string, Activity> | undefined;
 
   add(record: LogRecord, partition: number): void {
     const key = `${partition}/${latin1.decode(record.key ?? new Uint8Array())}`;
-    const sender = senderRecord.is(record.headers) ? senderRecord.decode(record) : undefined;
-    if (sender?.ok === true) this.#unpaired.set(key, sender.value.tenant);
-    else this.#unpaired.delete(key);
     if (record.headers[HEADER.kind] !== undefined) return;
     this.#byId = undefined;
     const decoded = record.value === null ? undefined : clusterRecord.decode(record);
@@ -61,12 +56,5 @@ export class ClusterActivity {
         .map((activity) => [clusterIdOf(activity.tenant, activity.cluster), activity]),
     );
     return this.#byId;
-  }
-
-  /** Returns the clusters from which a tenant's series can come, or none if they may also come from elsewhere. */
-  sourcesOf(tenant: string, cluster: string): readonly Activity[] {
-    if (cluster !== '') return [this.byId.get(clusterIdOf(tenant, cluster)) ?? []].flat();
-    if ([...this.#unpaired.values()].includes(tenant)) return [];
-    return [...this.byId.values()].filter((activity) => activity.tenant === tenant);
   }
 }

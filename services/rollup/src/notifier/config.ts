@@ -85,10 +85,14 @@ export const notifierKeys = {
   silent_cluster: section({
     after: duration({ max: '1d' })
       .default(120_000)
-      .describe('Time without samples from any replica after which TandemClusterSilent fires. 0s turns it off.'),
+      .describe(
+        'Time without samples from any replica after which TandemClusterSilent fires. 0s turns it off, and rules then go on without a silent cluster, so that absent fires.',
+      ),
     hold: duration({ max: '6h' })
       .default(3_600_000)
-      .describe('How long the alerts of a silent cluster are kept firing once their series have ended.'),
+      .describe(
+        'How long the alerts of a silent cluster stay as they were, beyond the five minutes for which its series last.',
+      ),
     labels: z
       .record(z.string().min(1), quotesOptional(z.string()))
       .default({ severity: 'critical' })

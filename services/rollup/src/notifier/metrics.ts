@@ -37,6 +37,6 @@ export const NOTIFIER_METRICS = {
   }),
   held: gauge({
     name: 'tandem_rollup_alerts_held',
-    help: 'Alerts that are kept firing because their cluster is silent.',
+    help: 'Alerts that are kept firing because their cluster is silent or behind.',
   }),
 };

@@ -21,7 +21,6 @@ const FIRST_LOOKBACK_MS = 5 * 60_000;
 
 const handoverSchema = z.object({
   aliveAtMs: z.number(),
-  heldSinceMs: z.number().optional(),
   silentAtMs: z.number().optional(),
   silentHashes: z.array(z.number()).optional(),
 });
@@ -139,11 +138,9 @@ export class Notifier {
   async #startOf(partition: number): Promise<number> {
     const { log, group, topics, clock } = this.#options;
     const topic = topics.rollups;
-    const committed = await log.committed(group, topic, partition);
-    const { heldSinceMs } = handoverOf((await log.committedProgress(group, topic, SENDING_PARTITION))?.progress);
-    const needed = committed ?? (await log.offsetAt(topic, partition, clock.now() - FIRST_LOOKBACK_MS));
-    // A snapshot soon loses a resolved alert, but the hold on it may last for hours.
-    return heldSinceMs === undefined ? needed : Math.min(needed, await log.offsetAt(topic, partition, heldSinceMs));
+    return (
+      (await log.committed(group, topic, partition)) ?? log.offsetAt(topic, partition, clock.now() - FIRST_LOOKBACK_MS)
+    );
   }
 
   async #hold(claim: Claim): Promise<void> {

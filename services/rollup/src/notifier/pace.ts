@@ -21,7 +21,7 @@ export interface Arrival {
 }
 
 /** Whether the next evaluation should have followed by now. */
-export function isOverdue({ appendedAtMs, intervalMs }: Arrival, nowMs: number): boolean {
+export function isOverdue({ appendedAtMs, intervalMs }: Omit<Arrival, 'timeMs'>, nowMs: number): boolean {
   return nowMs - appendedAtMs > intervalMs + JITTER_MS;
 }
 

@@ -153,7 +153,7 @@ export class Sender {
     const periodMs = Math.max(alerting.resend_delay, notice.intervalMs);
     const isKnown = told?.alert.startsAtMs === firedAtMs;
     const isTime = notice.evaluatedAtMs - (told?.evaluatedAtMs ?? -Infinity) >= alerting.resend_delay;
-    const toleratedMs = confirmedAtMs + alerting.outage_tolerance;
+    const toleratedMs = (notice.isHeld === true ? nowMs : confirmedAtMs) + alerting.outage_tolerance;
     const survivesMs = this.destination.config.survive_outages && !notice.isDeadMansSwitch ? toleratedMs : 0;
     const firing = { isFiring: true, endsAtMs: Math.max(nowMs + VALID_PERIODS * periodMs, survivesMs) };
     if (end === undefined) {

@@ -52,7 +52,7 @@ export class Term {
   readonly #dedup: DedupProgress;
   /** The settings that the discoveries were made from. */
   #followed: NotifierConfig | undefined;
-  /** Rounds wait for the clusters, without which held alerts would resolve, unless those cannot be read. */
+  /** Rounds wait for the clusters, without which a silent one's alert would resolve, unless those cannot be read. */
   #mayBegin = false;
   #handover: Handover;
   #woken = new AbortController();
@@ -120,17 +120,17 @@ export class Term {
     }
     this.#followed = alerting;
     const nowMs = clock.now();
-    const { groups } = board;
-    const notices = this.#notices.current({ groups, settings, clusters: this.#activity, dedup: this.#dedup }, nowMs);
+    const notices = this.#notices.current({ board, settings, clusters: this.#activity, dedup: this.#dedup }, nowMs);
     this.#destinations.send(notices, settings);
     if (isEnabled) this.#handover = this.#notices.handover(nowMs);
     metrics.held.set(this.#notices.held);
     metrics.nowhere.set(Number(isEnabled && this.#destinations.count === 0));
     const behind = new Map<string, number>();
-    for (const group of groups) {
+    for (const group of board.groups) {
       const { file, group: name, timeMs } = group.newest;
       const key = `${file};${name}`;
-      behind.set(key, Math.max(behind.get(key) ?? 0, group.isBehind(nowMs) ? nowMs - timeMs : 0));
+      const isBehind = group.isBehind(nowMs) && !board.isStopped(group, nowMs);
+      behind.set(key, Math.max(behind.get(key) ?? 0, isBehind ? nowMs - timeMs : 0));
     }
     metrics.lateGroups.reset();
     for (const [key, behindMs] of behind) metrics.lateGroups.set({ rule_group: key }, behindMs / 1000);

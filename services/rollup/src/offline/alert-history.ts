@@ -6,6 +6,7 @@ import { HEADER } from '@tandem/records';
 
 import { type Alert, isSnapshot, type Snapshot, SnapshotDecoder, stateOf } from '../alerting/snapshot.ts';
 import { labelsKey } from '../engine/grouping.ts';
+import { laneOf } from '../engine/lanes.ts';
 import { groupNameOf } from '../engine/plan/planned-group.ts';
 import { Pace } from '../notifier/pace.ts';
 import { CLOCK_SKEW_MS } from '../records/read-body.ts';
@@ -35,6 +36,8 @@ export interface HistoryQuery {
 
 export interface GroupEvaluation {
   readonly group: string;
+  /** It is set if the group has a lane for each cluster. */
+  readonly cluster?: string | undefined;
   readonly timeMs: number;
   /** When the log got its result. */
   readonly appendedAtMs: number;
@@ -93,7 +96,8 @@ export async function readAlertHistory(log: RecordReader, query: HistoryQuery): 
         const group = groupNameOf(decoder.decode(record.key ?? undefined));
         if (timeMs < fromMs || timeMs > toMs || (groups.length > 0 && !groups.includes(group))) continue;
         const snapshot = snapshots.add(record);
-        if (snapshot?.tenant === query.tenant) collector.add(snapshot, group, record.timestampMs);
+        if (snapshot?.tenant === query.tenant && snapshot.isSummary !== true)
+          collector.add(snapshot, group, record.timestampMs);
       }
       if (records.some(({ headers }) => Number(headers[HEADER.maxTimestamp]) > toMs + OVERRUN_MS)) break;
       await nextTurn();
@@ -119,22 +123,33 @@ class Collector {
     const alerts = Array.from(this.#alerts.values(), ({ alert, seenAtMs, hasFiredInPresent, ...rest }) => {
       const endMs = alert.resolvedAtMs ?? seenAtMs + 1;
       const own = rest.evaluations.toSorted((a, b) => a.timeMs - b.timeMs);
-      const end = evaluations.find(({ group, timeMs }) => group === rest.group && timeMs >= endMs);
+      const isOwn = ({ group, cluster }: GroupEvaluation): boolean =>
+        group === rest.group && cluster === own.at(-1)?.cluster;
+      const end = evaluations.find(
+        (each) => each.timeMs >= endMs && (own.length === 0 ? each.group === rest.group : isOwn(each)),
+      );
       const isOnlyInBacklog = !hasFiredInPresent && own.some(({ timeMs }) => timeMs === alert.firedAtMs);
       return { ...alert, ...rest, evaluations: own, end, isOnlyInBacklog };
     });
     return { evaluations, alerts, isCut: this.#isCut };
   }
 
-  add({ timeMs, dueAtMs, intervalMs, rules: all }: Snapshot, group: string, appendedAtMs: number): void {
+  add({ cluster, timeMs, dueAtMs, intervalMs, rules: all }: Snapshot, group: string, appendedAtMs: number): void {
     const rules = all.filter(({ name }) => name === this.#query.name);
-    if (rules.length === 0 && this.#query.groups.length === 0 && !this.#paces.has(group)) return;
+    const lane = laneOf(group, cluster);
+    if (rules.length === 0 && this.#query.groups.length === 0 && !this.#paces.has(lane)) return;
     const arrival = { timeMs, dueAtMs, appendedAtMs, intervalMs };
-    const before = this.#paces.get(group);
+    const before = this.#paces.get(lane);
     const pace = before === undefined || before.timeMs > timeMs ? new Pace(arrival, false) : before.pace;
     pace.add(arrival);
-    this.#paces.set(group, { pace, timeMs });
-    const evaluation = { group, timeMs, appendedAtMs, error: rules.find(({ error }) => error !== '')?.error ?? '' };
+    this.#paces.set(lane, { pace, timeMs });
+    const evaluation = {
+      group,
+      ...(cluster !== undefined && { cluster }),
+      timeMs,
+      appendedAtMs,
+      error: rules.find(({ error }) => error !== '')?.error ?? '',
+    };
     this.#evaluations.push(evaluation);
     for (const { key, error, alerts } of rules) {
       for (const alert of alerts.filter(({ labels }) => this.#query.isWanted(labels)))

@@ -1,11 +1,12 @@
 import { GroupAlerts } from '../alerting/evaluation/group-alerts.ts';
 import type { External } from '../alerting/templates/data.ts';
 import type { PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
+import { levelAt } from '../engine/lanes.ts';
 import { SourceStage } from '../engine/leaves/source-stage.ts';
 import { dueRules, nextTick, type PlannedGroup, type PlannedRule } from '../engine/plan/planned-group.ts';
 import { reachOf } from '../engine/plan/program.ts';
 import { RecordedHistory } from '../engine/results/recorded-history.ts';
-import { GroupState, type TenantOutcome } from '../merge/group-state.ts';
+import { GroupState, type LaneOutcome } from '../merge/group-state.ts';
 
 const TENANT = '';
 const NO_LIMITS = { timeoutMs: Infinity, maxPending: Infinity };
@@ -21,7 +22,7 @@ export interface RunOptions {
 }
 
 /** What a group has computed at an evaluation, or at a step of its subqueries. */
-export interface Tick extends TenantOutcome {
+export interface Tick extends LaneOutcome {
   readonly group: PlannedGroup;
   readonly timeMs: number;
 }
@@ -56,8 +57,10 @@ export class RuleRunner {
   begin({ fromMs, stepsFromMs = -Infinity, external }: RunOptions): void {
     const runOf = (group: PlannedGroup, planned: PlannedGroup, firstMs: number, untilMs: number): Run => {
       const state = new GroupState({
-        ...{ planned, sources: 1, limits: NO_LIMITS, isHome: true, isFederatedOnly: false, hasBegun: false },
-        last: { timeMs: -Infinity },
+        // All clusters have their samples at once here.
+        planned: { ...planned, hasClusterLanes: false },
+        ...{ sources: 1, limits: NO_LIMITS, isHome: true, isFederatedOnly: false, hasBegun: false },
+        last: { position: levelAt(-Infinity) },
         alerts: new GroupAlerts(external),
       });
       return { group, state, nextMs: nextTick(planned, firstMs - 1), untilMs };
@@ -74,13 +77,14 @@ export class RuleRunner {
   *advance(toMs: number): Generator<Tick, void, void> {
     for (let timeMs = this.#nextMs(); timeMs <= toMs; timeMs = this.#nextMs()) {
       this.input.sweep(timeMs);
-      this.#history.windows.sweep(timeMs);
+      this.#history.windows.sweep(() => timeMs);
       for (const run of this.#runs) {
         if (run.nextMs !== timeMs || timeMs >= run.untilMs) continue;
         const { planned } = run.state;
         run.nextMs = nextTick(planned, timeMs);
-        const tenants = new Map([[TENANT, this.#partialsAt(planned, timeMs)]]);
-        for (const outcome of run.state.evaluate({ timeMs, tenants }, this.#history)) {
+        const lanes = new Map([[TENANT, this.#partialsAt(planned, timeMs)]]);
+        const evaluation = { timeMs, lanes, includes: () => true, missing: [], position: levelAt(timeMs) };
+        for (const outcome of run.state.evaluate(evaluation, this.#history)) {
           yield { ...outcome, group: run.group, timeMs };
           this.#history.of(TENANT).add(timeMs, [], outcome.ended);
         }

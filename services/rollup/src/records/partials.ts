@@ -6,9 +6,11 @@ import { type Label, LabelBlock, LabelReader, setVarint, varintSize } from '@tan
 import { HEADER, partsRecord } from '@tandem/records';
 
 import type { GroupPartial } from '../engine/aggregate/aggregator.ts';
+import { levelAt, type Position, slowestOf } from '../engine/lanes.ts';
 import { ByteReader, ByteWriter } from '../engine/part-format/bytes.ts';
 import type { SourcePartials } from '../engine/results/pending-evaluations.ts';
 import { dueHeaderOf, dueOf } from './due-header.ts';
+import { positionsHeaderOf, positionsOf } from './positions.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
@@ -36,12 +38,20 @@ const labelBlock = new LabelBlock({
 });
 
 /** The partials that one source partition sends to one merge partition. */
-type OutgoingPartials = Pick<SourcePartials, 'source' | 'timeMs' | 'dueAtMs' | 'tenants'>;
+interface OutgoingPartials extends Pick<
+  SourcePartials,
+  'source' | 'timeMs' | 'dueAtMs' | 'tenants' | 'missing' | 'isSequel'
+> {
+  readonly position?: Position | undefined;
+}
 
-/** Encodes partials into as many records as needed, and always at least one. */
+/**
+ * Encodes partials into as many records as needed, and always at least one. A tick stays open until its last lane is
+ * sent, so a release without lanes takes all its steps as pieces of one evaluation.
+ */
 export function* encodePartials(
   group: string,
-  { source, timeMs, dueAtMs, tenants }: OutgoingPartials,
+  { source, timeMs, dueAtMs, tenants, missing = [], position = levelAt(timeMs), isSequel }: OutgoingPartials,
   topic: string,
   partition: number,
 ): Generator<OutgoingRecord, void, void> {
@@ -55,16 +65,19 @@ export function* encodePartials(
     isOpenAt = writer.length;
     writer.unsigned(0);
   };
-  const finish = (isOpen: boolean): OutgoingRecord => {
+  const finish = (isLast: boolean): OutgoingRecord => {
     writer.signed(END);
-    writer.written[isOpenAt] = Number(isOpen);
+    writer.written[isOpenAt] = Number(!isLast || slowestOf(position) < timeMs);
     const { value, headers } = partsRecord.wrap(writer.written);
     return {
       topic,
       partition,
       key: encoder.encode(group),
       value,
-      headers: { ...headers, ...dueHeaderOf(dueAtMs), [HEADER.piece]: String(piece++) },
+      headers: {
+        ...{ ...headers, ...dueHeaderOf(dueAtMs), [HEADER.piece]: `${isSequel === true ? '+' : ''}${piece++}` },
+        ...(isLast && positionsHeaderOf({ groups: new Map([['', position]]), missing })),
+      },
       ...(value.length >= TRANSIENT_BYTES && { isTransient: true }),
     };
   };
@@ -77,7 +90,7 @@ export function* encodePartials(
     for (const [leaf, groups] of leaves) {
       for (let next = 0; next < groups.length;) {
         if (writer.length >= PIECE_BYTES) {
-          yield finish(true);
+          yield finish(false);
           begin();
         }
         beginTenant(tenant);
@@ -86,7 +99,7 @@ export function* encodePartials(
       }
     }
   }
-  yield finish(false);
+  yield finish(true);
 }
 
 function beginTenant(tenant: string): void {
@@ -154,13 +167,13 @@ type DecodedPartials =
 export function decodePartials(record: LogRecord): DecodedPartials {
   const decoded = partsRecord.decodeWith(record, (body) => new PartialsReader(body).read());
   if (!decoded.ok) return decoded;
-  const { group, ...partials } = decoded.value;
+  const { group, isOpen, ...partials } = decoded.value;
   const { headers } = record;
-  return {
-    ok: true,
-    group,
-    partials: { ...partials, isFirst: headers[HEADER.piece] === '0', dueAtMs: dueOf(headers) },
-  };
+  const { groups, missing } = positionsOf(headers);
+  const position = groups.get('') ?? (isOpen ? undefined : levelAt(partials.timeMs));
+  const piece = headers[HEADER.piece];
+  const step = { isFirst: Number(piece) === 0, isSequel: piece?.startsWith('+'), dueAtMs: dueOf(headers) };
+  return { ok: true, group, partials: { ...partials, ...step, position, missing } };
 }
 
 class PartialsReader extends ByteReader {
@@ -175,7 +188,7 @@ class PartialsReader extends ByteReader {
   }
 
   /** @throws {RangeError} if the record is damaged */
-  read(): SourcePartials & { readonly group: string } {
+  read(): Pick<SourcePartials, 'source' | 'timeMs' | 'tenants'> & { readonly group: string; readonly isOpen: boolean } {
     const head = { group: this.#text(), source: this.signed(), timeMs: this.signed(), isOpen: this.unsigned() > 0 };
     const tenants = new Map<string, Map<number, GroupPartial[]>>();
     this.#each(() => {

@@ -1,5 +1,6 @@
 import {
   lastRecordBefore,
+  type LogRecord,
   type OutgoingRecord,
   type PartitionSource,
   type RecordHeaders,
@@ -10,7 +11,9 @@ import type { Label } from '@tandem/prometheus/series';
 import { encodeDedupedHeaders, HEADER, rollupProgressRecord } from '@tandem/records';
 import { encodeCompressed, type SeriesInput } from '@tandem/remote-write';
 
+import { joinPositions, levelAt, slowestOf } from '../engine/lanes.ts';
 import type { Element } from '../engine/value.ts';
+import { type Positions, positionsHeaderOf, positionsOf } from './positions.ts';
 
 /** The main thread federates and relabels a record in one go, and a write waits for several such steps. */
 const SERIES_PER_RECORD = 500;
@@ -90,35 +93,48 @@ function toSeriesInput({ labels, value }: Element, timestampMs: number): SeriesI
   return { labels, samples: [], histograms: [{ message: toMessage(value), timestampMs }] };
 }
 
-/** Reads the time of each group's last evaluation (Unix ms) in a partition of `rollups`, by group id. */
+/** Builds the last record of a transaction. A release without lanes reads from it how far all of them have come. */
+export function encodeProgress(positions: Positions['groups']): Pick<OutgoingRecord, 'value' | 'headers'> {
+  const groups = Object.fromEntries(Array.from(positions, ([id, position]) => [id, slowestOf(position)]));
+  const { value, headers } = rollupProgressRecord.encode({ groups });
+  return { value, headers: { ...headers, ...positionsHeaderOf({ groups: positions, missing: [] }) } };
+}
+
+/** Returns how far each group has come by its id, or nothing for any other record than a progress. */
+export function decodeProgress(record: LogRecord | undefined): Positions['groups'] {
+  const decoded = record && rollupProgressRecord.decode(record);
+  if (record === undefined || decoded?.ok !== true) return new Map();
+  const { groups } = positionsOf(record.headers);
+  return new Map(Object.entries(decoded.value.groups).map(([id, timeMs]) => [id, groups.get(id) ?? levelAt(timeMs)]));
+}
+
+/** Reads how far each group has come in a partition of `rollups`, by group id. */
 export async function readProgress(
   log: Pick<RecordReader, 'read' | 'bounds'>,
   source: PartitionSource,
-): Promise<ReadonlyMap<string, number>> {
+): Promise<Positions['groups']> {
   const { end } = await log.bounds(source.topic, source.partition);
-  const last = await lastRecordBefore(log, source, end);
-  const decoded = last === undefined ? undefined : rollupProgressRecord.decode(last);
-  return new Map(decoded?.ok === true ? Object.entries(decoded.value.groups) : []);
+  return decodeProgress(await lastRecordBefore(log, source, end));
 }
 
 /** Reads the progress of all partitions, in their order. */
 export async function readAllProgress(
   log: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>,
   { topic, signal }: Pick<PartitionSource, 'topic' | 'signal'>,
-): Promise<readonly ReadonlyMap<string, number>[]> {
+): Promise<readonly Positions['groups'][]> {
   const length = await log.partitions(topic);
   return Promise.all(Array.from({ length }, (_, partition) => readProgress(log, { topic, partition, signal })));
 }
 
-/** Reads each group's last evaluation that all partitions have. A group missing from any partition is omitted. */
+/** Reads what all partitions have of each group. A group missing from any partition is omitted. */
 export async function readCommonProgress(
   log: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>,
   source: Pick<PartitionSource, 'topic' | 'signal'>,
-): Promise<ReadonlyMap<string, number>> {
+): Promise<Positions['groups']> {
   const [first, ...others] = await readAllProgress(log, source);
-  const common = [...(first ?? [])].map(([group, timeMs]) => {
-    const all = [timeMs, ...others.map((other) => other.get(group) ?? -Infinity)];
-    return [group, Math.min(...all)] as const;
+  const common = [...(first ?? [])].map(([id, position]) => {
+    const all = others.map((other) => other.get(id) ?? levelAt(-Infinity));
+    return [id, all.reduce((least, each) => joinPositions(least, each, Math.min), position)] as const;
   });
-  return new Map(common.filter(([, timeMs]) => timeMs > -Infinity));
+  return new Map(common.filter(([, { atMs }]) => atMs > -Infinity));
 }

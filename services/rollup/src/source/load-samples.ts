@@ -1,9 +1,11 @@
 import type { Claim, LogRecord, RecordReader } from '@tandem/log';
-import { isWatermark } from '@tandem/records';
+import { HEADER, isWatermark } from '@tandem/records';
 
+import { laneOf } from '../engine/lanes.ts';
 import { MARGIN_MS } from '../engine/leaves/sender.ts';
 import type { SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
+import type { Kept } from './kept-windows.ts';
 import type { SourceObserver } from './source-observer.ts';
 import { timedReader } from './timed-reader.ts';
 
@@ -22,7 +24,7 @@ export function loadRecord(
   let selected = 0;
   const problem = readBody(record, maxDecodedBytes, (headers, { minTimestampMs, maxTimestampMs }) => {
     hasSamples = true;
-    const { tenant, pair, shard, heldFromMs, heldMarkerMs } = headers;
+    const { tenant, pair, shard, heldFromMs, heldMarkerMs, behindMs, ownWatermarkMs: watermarkMs } = headers;
     const stage = evaluator.windows.stageOf(tenant);
     stage.markSeen(minTimestampMs, maxTimestampMs);
     if (pair !== undefined) stage.clusters.markSeen(pair.cluster, minTimestampMs, maxTimestampMs);
@@ -30,9 +32,18 @@ export function loadRecord(
     const receivedAtMs = Math.min(headers.receivedAtMs, record.timestampMs);
     const key = JSON.stringify([tenant, name.cluster, shard]);
     // Prometheus backdates the markers of a removed target by two intervals, which says nothing about its queue.
-    const isSlower = receivedAtMs - minTimestampMs > evaluator.senders.delayOf(key) + MARGIN_MS;
+    const isSlower =
+      behindMs === undefined && receivedAtMs - minTimestampMs > evaluator.senders.delayOf(key) + MARGIN_MS;
     const oldestMs = isSlower ? oldestSampleOf(record, maxDecodedBytes) : minTimestampMs;
-    const delivery = { oldestMs, newestMs: maxTimestampMs, receivedAtMs, heldFromMs, heldMarkerMs };
+    const delivery = {
+      oldestMs,
+      newestMs: maxTimestampMs,
+      receivedAtMs,
+      heldFromMs,
+      heldMarkerMs,
+      behindMs,
+      watermarkMs,
+    };
     const sender = evaluator.senders.heard(key, name, delivery);
     const source = { sender, oldestMs: minTimestampMs, isFill: headers.fill !== undefined };
     return timedReader({ ...source, evaluator, stage, observer, onSelected: () => selected++ });
@@ -63,28 +74,40 @@ export interface ReplaySource {
  * Replays the samples that later evaluations need, up to and including the record `last`.
  *
  * @param watermarkMs the time (Unix ms) after which evaluations resume. The default is the record's own time.
+ * @param kept the clusters that need older samples
  */
 export async function replayWindows(
   evaluator: SourceEvaluator,
   last: LogRecord,
   source: ReplaySource,
   watermarkMs = Infinity,
+  kept?: Kept,
 ): Promise<void> {
   const { topic, partition } = source.claim;
-  const newestMs = Math.min(watermarkMs, last.timestampMs);
-  const from = await source.log.offsetAt(topic, partition, newestMs - evaluator.reachMs - CLOCK_SKEW_MS);
+  const offsetFor = (timeMs: number): Promise<number> =>
+    source.log.offsetAt(topic, partition, timeMs - evaluator.reachMs - CLOCK_SKEW_MS);
+  const usualMs = Math.min(watermarkMs, last.timestampMs);
+  const from = await offsetFor(usualMs);
+  if (kept !== undefined && kept.fromMs < usualMs) {
+    // While a lane is behind, no cluster's samples are moved into the parts of long windows.
+    const lanes = evaluator.windows.longReachMs > 0 ? undefined : kept.lanes;
+    await replaySamples(evaluator, { from: await offsetFor(kept.fromMs), until: from }, source, lanes);
+  }
   await replaySamples(evaluator, { from, until: last.offset + 1 }, source);
 }
 
-/** Replays the samples in a range of offsets. */
+/** Replays the samples in a range of offsets: those of some clusters and of senders that are no pair, or all. */
 export async function replaySamples(
   evaluator: SourceEvaluator,
   range: { readonly from: number; readonly until: number },
   { log, claim: { topic, partition, signal }, maxDecodedBytes }: ReplaySource,
+  lanes?: readonly string[],
 ): Promise<void> {
+  const isWanted = ({ [HEADER.tenant]: tenant = '', [HEADER.cluster]: cluster }: LogRecord['headers']): boolean =>
+    cluster === undefined || (lanes?.includes(laneOf(tenant, cluster)) ?? true);
   for await (const batch of log.read({ topic, partition, ...range, isTransient: true, signal })) {
     for (const record of batch.records) {
-      if (!isWatermark(record.headers)) loadRecord(record, evaluator, maxDecodedBytes);
+      if (!isWatermark(record.headers) && isWanted(record.headers)) loadRecord(record, evaluator, maxDecodedBytes);
     }
   }
 }

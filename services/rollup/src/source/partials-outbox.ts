@@ -1,6 +1,7 @@
 import type { OutgoingRecord } from '@tandem/log';
 
 import type { GroupPartial } from '../engine/aggregate/aggregator.ts';
+import type { Position } from '../engine/lanes.ts';
 import type { SourceEvaluation } from '../engine/leaves/source-evaluator.ts';
 import { homePartitionOf } from '../engine/plan/planned-group.ts';
 import type { Leaf } from '../engine/plan/program.ts';
@@ -22,6 +23,8 @@ interface Destination {
   readonly topic: string;
   readonly partitions: number;
   readonly dueAtMs?: number | undefined;
+  readonly position?: Position;
+  readonly isSequel?: boolean;
 }
 
 /** Holds a source's partials until they are committed, and keeps its transactions small. */
@@ -45,13 +48,13 @@ export class PartialsOutbox {
    * @param commit takes and commits the records so far, if the evaluation is too large for one transaction
    */
   async add(evaluation: SourceEvaluation, destination: Destination, commit: () => Promise<void>): Promise<void> {
-    const { group, timeMs } = evaluation;
-    const { source, topic, partitions, dueAtMs } = destination;
+    const { group, timeMs, missing } = evaluation;
+    const { topic, partitions, ...step } = destination;
     for (const [partition, tenants] of distribute(evaluation, partitions).entries()) {
       if (this.#bytes >= MAX_BYTES) await commit();
       const undivided: OutgoingRecord[] = [];
       let shareBytes = 0;
-      for (const record of encodePartials(group.id, { source, timeMs, dueAtMs, tenants }, topic, partition)) {
+      for (const record of encodePartials(group.id, { ...step, timeMs, tenants, missing }, topic, partition)) {
         undivided.push(record);
         shareBytes += record.value?.length ?? 0;
         if (shareBytes <= MAX_SHARE_BYTES) continue;
@@ -76,11 +79,13 @@ type Share = Map<string, Map<number, readonly GroupPartial[]>>;
 function distribute({ group, tenants }: SourceEvaluation, partitions: number): readonly Share[] {
   const shares = Array.from({ length: partitions }, (): Share => new Map());
   const home = homePartitionOf(group, partitions);
+  const leaves = sourceLeavesOf(group);
   for (const [tenant, partials] of tenants) {
     // The home emits constants, so it needs to know every tenant.
     shares[home]?.set(tenant, new Map());
-    for (const [index, leaf] of sourceLeavesOf(group).entries()) {
-      for (const [partition, list] of divide(partials.get(index) ?? [], leaf, partitions, home)) {
+    for (const [index, all] of partials) {
+      const leaf = leaves[index % leaves.length];
+      for (const [partition, list] of leaf === undefined ? [] : divide(all, leaf, partitions, home)) {
         const share = shares[partition];
         share?.set(tenant, (share.get(tenant) ?? new Map<number, readonly GroupPartial[]>()).set(index, list));
       }

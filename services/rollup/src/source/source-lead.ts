@@ -1,8 +1,9 @@
 import type { RecordReader } from '@tandem/log';
 import { sleep } from '@tandem/runtime/time';
 
-import type { Evaluation } from '../engine/leaves/schedule.ts';
-import { groupNameOf } from '../engine/plan/planned-group.ts';
+import { joinPositions, levelAt, type Lane, type Position, timeOf } from '../engine/lanes.ts';
+import type { Step } from '../engine/leaves/schedule.ts';
+import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { readCommonProgress } from '../records/rollups.ts';
 import { checkIntervalOf, type RollupSettings } from '../settings.ts';
 
@@ -14,46 +15,66 @@ interface SourceLeadOptions {
   readonly now: () => number;
 }
 
-/** Keeps a fast source so close to the recorded results that the merge partitions never have to skip an evaluation. */
+/**
+ * Keeps a fast source so close to the recorded results that the merge partitions never have to skip an evaluation. The
+ * source stands still only for what its watermark makes due. Otherwise two sources could wait for each other's lanes.
+ */
 export class SourceLead {
+  /** Whether a lane has been held back since the progress was read. */
+  isLimiting = false;
   readonly #options: SourceLeadOptions;
-  /** The time from which each group's lead is measured, by name. */
-  readonly #baseMs = new Map<string, number>();
+  /** The position from which each group's lead is measured, by name. */
+  readonly #bases = new Map<string, Position>();
 
   constructor(options: SourceLeadOptions) {
     this.#options = options;
   }
 
   /** Reads the progress, and returns it by group id. */
-  async refresh(): Promise<ReadonlyMap<string, number>> {
+  async refresh(): Promise<ReadonlyMap<string, Position>> {
     const { log, settings, signal } = this.#options;
-    const recordedMs = await readCommonProgress(log, { topic: settings.topics.rollups, signal });
-    for (const [id, timeMs] of recordedMs) {
-      const name = groupNameOf(id);
-      this.#baseMs.set(name, Math.max(timeMs, this.#baseMs.get(name) ?? -Infinity));
-    }
-    return recordedMs;
+    this.isLimiting = false;
+    const recorded = await readCommonProgress(log, { topic: settings.topics.rollups, signal });
+    for (const [id, position] of recorded) this.#raise(groupNameOf(id), position);
+    return recorded;
   }
 
-  isTooFar({ group, timeMs }: Evaluation): boolean {
+  #raise(name: string, position: Position): void {
+    this.#bases.set(name, joinPositions(this.#bases.get(name) ?? position, position, Math.max));
+  }
+
+  /** Limits the time up to which some groups may go in a lane, or in those that are unknown. */
+  limit(timeMs: number, groups: readonly PlannedGroup[], lane?: Lane): number {
+    const limitMs = groups.reduce((leastMs, group) => Math.min(leastMs, this.#limitOf(group, lane)), timeMs);
+    this.isLimiting ||= limitMs < timeMs;
+    return limitMs;
+  }
+
+  #limitOf({ id, group, stepsMs }: PlannedGroup, lane?: Lane): number {
+    const base = this.#bases.get(groupNameOf(id)) ?? levelAt(Infinity);
+    const ticksPerMs = [group.intervalMs, ...stepsMs].reduce((sum, stepMs) => sum + 1 / stepMs, 0);
+    const leadMs = this.#options.settings.pending.maxPending / 2 / ticksPerMs;
+    return (lane === undefined ? base.atMs : timeOf(base, lane)) + leadMs + group.queryOffsetMs;
+  }
+
+  isTooFar({ group, timeMs, lanes, position }: Step): boolean {
     const name = groupNameOf(group.id);
-    const baseMs = this.#baseMs.get(name) ?? timeMs;
-    this.#baseMs.set(name, baseMs);
-    const ticksPerMs = [group.group.intervalMs, ...group.stepsMs].reduce((sum, stepMs) => sum + 1 / stepMs, 0);
-    return (timeMs - baseMs) * ticksPerMs > this.#options.settings.pending.maxPending / 2;
+    if (!this.#bases.has(name)) this.#bases.set(name, position);
+    const own = [undefined, ...(group.hasClusterLanes === true ? [] : lanes)];
+    return own.some((lane) => timeMs + group.group.queryOffsetMs > this.#limitOf(group, lane));
   }
 
   /**
    * Waits until an evaluation may be sent. It gives up on results that stand still, because another source may have
    * begun the group at a later time.
    */
-  async waitFor(evaluation: Evaluation): Promise<void> {
+  async waitFor(evaluation: Step): Promise<void> {
     const { settings, signal, now } = this.#options;
     const name = groupNameOf(evaluation.group.id);
     const untilMs = now() + settings.pending.timeoutMs / 4;
     for (;;) {
       const isRecorded = [...(await this.refresh()).keys()].some((id) => groupNameOf(id) === name);
-      if (!isRecorded || now() >= untilMs) this.#baseMs.set(name, evaluation.timeMs);
+      if (!isRecorded || now() >= untilMs) this.#raise(name, levelAt(evaluation.timeMs));
       if (!this.isTooFar(evaluation)) return;
       await sleep(checkIntervalOf(settings), signal);
       signal.throwIfAborted();

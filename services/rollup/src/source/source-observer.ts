@@ -5,8 +5,6 @@ export interface SourceObserver {
   late(group: string): void;
   /** An evaluation lacks samples of a sender. */
   incomplete(sender: SenderName): void;
-  /** Whether a late stale marker or a late sample of a standby also makes an evaluation incomplete. */
-  readonly isExact: boolean;
   /** A record or native histogram could not be decoded. */
   unreadable(problem: string): void;
   /** A sample was not newer than the last one of its series. */

@@ -15,16 +15,18 @@ import type { LagTracker } from '@tandem/log/lag';
 import { isWatermark, watermarkOf } from '@tandem/records';
 
 import type { ActiveRules } from '../active-rules.ts';
+import { type Position, timeOf } from '../engine/lanes.ts';
+import type { Horizon, Waiting } from '../engine/leaves/lane-clocks.ts';
 import { type SenderName, USUAL_DELAY_MS } from '../engine/leaves/sender.ts';
-import type { Horizon } from '../engine/leaves/senders.ts';
+import { LACKING_MS } from '../engine/leaves/senders.ts';
 import { type DueEvaluation, SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
 import { groupNameOf, isEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
-import { longReachOf } from '../engine/plan/program.ts';
 import { LongWindows, type SharedParts } from '../long-windows/long-windows.ts';
 import { readAddedGroups } from '../records/added-groups.ts';
 import { SerialQueue } from '../serial-queue.ts';
 import { checkIntervalOf, type RollupSettings } from '../settings.ts';
+import { type Kept, keptOf, parseKept } from './kept-windows.ts';
 import { loadRecord, replaySamples, type ReplaySource, replayWindows } from './load-samples.ts';
 import { PartialsOutbox } from './partials-outbox.ts';
 import { SourceClock } from './source-clock.ts';
@@ -85,11 +87,27 @@ export class SourcePartition {
   #isReloading = false;
   readonly #longWindows: LongWindows;
   readonly #outbox = new PartialsOutbox();
+  /** What the evaluations after the committed ones need. */
+  #kept: Kept | undefined;
+
+  readonly #waiting = (): Waiting => {
+    const { settings, rules } = this.#options;
+    const { isEarly, watermarkDelayMs, usedIdleAfterMs: patienceMs, alertDelayMs = Infinity } = settings;
+    return {
+      isEarly,
+      watermarkDelayMs,
+      patienceMs,
+      alertDelayMs,
+      stopMs: rules.external.clusters?.stopMs ?? 0,
+      lead: this.#lead,
+    };
+  };
 
   constructor(options: SourcePartitionOptions) {
     this.#options = options;
     this.#groups = options.rules.groups;
-    this.#evaluator = new SourceEvaluator(this.#groups, { recordedMs: new Map() });
+    this.#evaluator = new SourceEvaluator(this.#groups, { recorded: new Map() });
+    this.#kept = parseKept(options.claim.progress);
     this.#position = options.claim.position;
     this.#committed = options.claim.position;
     this.#startedAtMs = options.now();
@@ -116,7 +134,7 @@ export class SourcePartition {
     const { log, claim, settings, onInterval } = this.#options;
     this.#mergePartitions = await log.partitions(settings.topics.partials);
     // This pins the starting offset for later owners if nothing has been committed yet.
-    await claim.commit(claim.position);
+    await this.#commit(claim.position);
     this.#evaluator = await this.#rebuild();
     this.#options.onRebuilt();
     const failed = new AbortController();
@@ -153,18 +171,22 @@ export class SourcePartition {
     const { topic, partition, position, signal } = claim;
     const last = await lastRecordBefore(log, { topic, partition, signal }, position);
     const watermarkMs = last === undefined ? undefined : watermarkOf(last.headers);
-    const recordedMs = await this.#lead.refresh();
+    const recorded = await this.#lead.refresh();
     const beginsAfterMs = last && last.timestampMs - settings.watermarkDelayMs - settings.usedIdleAfterMs;
-    const replacedMs = progressOfReplaced(this.#groups, recordedMs);
+    const replaced = progressOfReplaced(this.#groups, recorded);
     const rollups = { topic: settings.topics.rollups, signal };
     const addedMs = await readAddedGroups(log, rollups, this.#groups, this.#options.loadedAtMs(), settings);
-    const progress = { watermarkMs, recordedMs, replacedMs, beginsAfterMs, addedMs };
-    const evaluator = new SourceEvaluator(this.#groups, progress);
-    const fromMs = Math.min(watermarkMs ?? Math.min(...recordedMs.values()), ...replacedMs.values());
-    if (last !== undefined) await replayWindows(evaluator, last, this.#replaySource, fromMs);
+    const progress = { watermarkMs, recorded, replaced, beginsAfterMs, addedMs };
+    const evaluator = new SourceEvaluator(this.#groups, progress, this.#waiting);
+    const timesOf = (positions: typeof recorded): number[] => Array.from(positions.values(), ({ atMs }) => atMs);
+    const fromMs = Math.min(watermarkMs ?? Math.min(...timesOf(recorded)), ...timesOf(replaced));
+    if (last !== undefined) await replayWindows(evaluator, last, this.#replaySource, fromMs, this.#kept);
     // A partition that has inherited only watermarks from an earlier layout has no sender to wait for.
     if (watermarkMs !== undefined || evaluator.senders.size > 0) this.#clock.heard();
-    evaluator.senders.recall([...recordedMs.values()]);
+    const ofTenants = this.#groups.flatMap(({ id, hasClusterLanes }) =>
+      hasClusterLanes === true ? [] : (recorded.get(id) ?? replaced.get(id) ?? []),
+    );
+    evaluator.senders.recall((tenant) => ofTenants.map((each) => timeOf(each, tenant)));
     return evaluator;
   }
 
@@ -189,14 +211,14 @@ export class SourcePartition {
 
   async #replaceEvaluator(groups: readonly PlannedGroup[]): Promise<void> {
     const { topic, partition, signal } = this.#options.claim;
-    const next = new SourceEvaluator(groups, { recordedMs: new Map() });
+    const next = new SourceEvaluator(groups, { recorded: new Map() }, this.#waiting);
     const position = this.#position;
     const last = await lastRecordBefore(this.#options.log, { topic, partition, signal }, position);
-    if (last !== undefined) await replayWindows(next, last, this.#replaySource, watermarkOf(last.headers));
+    if (last !== undefined) await replayWindows(next, last, this.#replaySource, watermarkOf(last.headers), this.#kept);
     await this.#queue.run(async () => {
       await replaySamples(next, { from: position, until: this.#position }, this.#replaySource);
       signal.throwIfAborted();
-      next.takeOver(this.#evaluator, groups);
+      next.takeOver(this.#evaluator);
       this.#evaluator = next;
       this.#groups = groups;
     });
@@ -240,38 +262,39 @@ export class SourcePartition {
     let hasEmitted = false;
     for (const due of this.#evaluator.advance(watermarkMs, horizon)) {
       hasEmitted = true;
-      await this.#prepare(due, watermarkMs);
-      const isPrompt = due.timeMs >= this.#startedAtMs && senders.isPrompt(due.group, due.timeMs, nowMs);
-      await this.#outbox.add(due.run(), { ...destination, dueAtMs: isPrompt ? nowMs : undefined }, () =>
-        this.#commitMidway([]),
-      );
-      const missing = isEvaluation(due.group, due.timeMs) ? senders.missing(due.group, due.timeMs) : [];
-      for (const sender of missing) observer.incomplete(sender);
+      await this.#prepare(due);
+      const { group, timeMs, position, isSequel } = due;
+      const isPrompt = timeMs >= this.#startedAtMs && senders.isPrompt(due.senders, group, timeMs, nowMs);
+      const step = { ...destination, position, isSequel, dueAtMs: isPrompt ? nowMs : undefined };
+      await this.#outbox.add(due.run(), step, () => this.#commitMidway([]));
+      for (const sender of isEvaluation(group, timeMs) ? lackingIn(due) : []) observer.incomplete(sender);
       // Either way, other partitions get their turn between evaluations.
       await (this.#outbox.isFull ? this.#commitMidway([]) : nextTurn());
     }
-    for (const sender of senders.pass(watermarkMs)) observer.forgotten(sender);
+    for (const sender of senders.pass(watermarkMs, this.#waiting().stopMs)) observer.forgotten(sender);
     if (hasEmitted) {
       this.#committed = Math.max(at + 1, this.#position);
-      await claim.commit(this.#committed, this.#outbox.take());
+      this.#kept = keptOf(this.#evaluator.keptFromMs);
+      await this.#commit(this.#committed, this.#outbox.take());
     }
     observer.progress(this.#evaluator.windows.series);
   }
 
-  async #prepare(due: DueEvaluation, watermarkMs: number): Promise<void> {
+  async #prepare(due: DueEvaluation): Promise<void> {
     if (this.#lead.isTooFar(due)) {
       await this.#commitMidway([]);
       await this.#lead.waitFor(due);
     }
-    const { windows } = this.#evaluator;
-    // A group that runs ahead must not seal samples that the groups with long windows still wait for.
-    const isAhead = due.timeMs > watermarkMs && windows.longReachMs > 0 && longReachOf(due.group.leaves) === 0;
-    if (!isAhead) await this.#longWindows.prepare(windows, due);
+    await this.#longWindows.prepare(this.#evaluator.windows, due);
+  }
+
+  #commit(next: number, outputs?: readonly OutgoingRecord[]): Promise<void> {
+    return this.#options.claim.commit(next, outputs, this.#kept && JSON.stringify(this.#kept));
   }
 
   /** Commits the partials so far with other records, but not yet the watermark that made them due. */
   #commitMidway(records: readonly OutgoingRecord[]): Promise<void> {
-    return this.#options.claim.commit(this.#position, [...this.#outbox.take(), ...records]);
+    return this.#commit(this.#position, [...this.#outbox.take(), ...records]);
   }
 
   /** At most one check waits in the queue. */
@@ -286,6 +309,7 @@ export class SourcePartition {
   async #check(): Promise<void> {
     const { claim, settings, now } = this.#options;
     if (claim.signal.aborted) return;
+    if (this.#lead.isLimiting) await this.#lead.refresh();
     const isTick = ++this.#checks % Math.ceil(settings.tickMs / checkIntervalOf(settings)) === 0;
     const nowMs = now();
     const { senders } = this.#evaluator;
@@ -307,34 +331,43 @@ export class SourcePartition {
     if (isConfirmed || this.#evaluator.hasDue(-Infinity, horizon))
       await this.#advance(isConfirmed ? clockMs : -Infinity, this.#position - 1, horizon);
     if (!isTick || this.#position === this.#committed) return;
-    await claim.commit(this.#position);
+    await this.#commit(this.#position);
     this.#committed = this.#position;
   }
 
   /** A new sender is expected to be as fast as the fastest that this instance knows. */
-  #horizonAt(atMs: number): Horizon | undefined {
-    const { settings, peers } = this.#options;
-    const { isEarly, alertDelayMs = Infinity } = settings;
-    if (!isEarly && alertDelayMs === Infinity) return undefined;
-    const delays = Array.from(peers, (peer) => peer.#evaluator.senders.shortestDelayMs);
-    return { atMs, alertDelayMs, newcomerDelayMs: isEarly ? Math.min(USUAL_DELAY_MS, ...delays) : Infinity };
+  #horizonAt(atMs: number): Horizon {
+    const delays = Array.from(this.#options.peers, (peer) => peer.#evaluator.senders.shortestDelayMs);
+    return { atMs, newcomerDelayMs: Math.min(USUAL_DELAY_MS, ...delays) };
   }
+}
+
+/** Returns the senders that a group reads and that have not come as far as its evaluation. */
+function lackingIn({ group, timeMs, senders }: DueEvaluation): Iterable<SenderName> {
+  const lacking = new Map<string, SenderName>();
+  for (const sender of senders) {
+    if (!sender.isBehind(timeMs) || sender.heardAtMs + LACKING_MS < timeMs || sender.readBy(group).length === 0)
+      continue;
+    sender.missedMs.set(group.id, timeMs);
+    lacking.set(JSON.stringify(sender.name), sender.name);
+  }
+  return lacking.values();
 }
 
 /**
  * Finds the groups whose last results come from a version that this instance does not run, as after an upgrade or a
- * restart with other rules. Returns the time of those results by the new id, so that no evaluation is left out.
+ * restart with other rules. Returns the position of those results by the new id, so that nothing is left out.
  */
 function progressOfReplaced(
   groups: readonly PlannedGroup[],
-  recordedMs: ReadonlyMap<string, number>,
-): ReadonlyMap<string, number> {
-  const byName = new Map(Array.from(recordedMs, ([id, timeMs]) => [groupNameOf(id), timeMs]));
-  for (const { id } of groups) if (recordedMs.has(id)) byName.delete(groupNameOf(id));
+  recorded: ReadonlyMap<string, Position>,
+): ReadonlyMap<string, Position> {
+  const byName = new Map(Array.from(recorded, ([id, position]) => [groupNameOf(id), position]));
+  for (const { id } of groups) if (recorded.has(id)) byName.delete(groupNameOf(id));
   return new Map(
     groups.flatMap(({ id }) => {
-      const timeMs = byName.get(groupNameOf(id));
-      return timeMs === undefined ? [] : [[id, timeMs] as const];
+      const position = byName.get(groupNameOf(id));
+      return position === undefined ? [] : [[id, position] as const];
     }),
   );
 }

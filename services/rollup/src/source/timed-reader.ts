@@ -26,16 +26,17 @@ export function timedReader(options: TimedReaderOptions): SampleReader {
   const { evaluator, stage, sender, oldestMs, isFill, observer, onSelected } = options;
   const { tenant, cluster } = sender.name;
   const pace = evaluator.senders.paceOf(stage);
-  const mayAddLate = observer !== undefined && evaluator.addsLate(oldestMs);
+  const mayAddLate = observer !== undefined && evaluator.addsLate(tenant, oldestMs);
   /** The current sample's value, which is NaN for a marker or a histogram. */
   let value = NaN;
   let isMarker = false;
   /** Labels can only be decoded when their series begins. */
   let name: { readonly fingerprint: string; readonly labels: readonly Label[] } | undefined;
   const reportLate = (series: number, timeMs: number): void => {
-    for (const { group, timeMs: evaluatedMs } of evaluator.missedBy(stage, series, timeMs)) {
+    for (const { group, timeMs: evaluatedMs } of evaluator.missedBy(tenant, stage, series, timeMs)) {
       observer?.late(group.id);
-      if ((isMarker || isFill) && observer?.isExact === false && !group.isCumulative) continue;
+      // Alerts do not wait for a series that ends, or for a standby, so that is no fault of the cluster.
+      if ((isMarker || isFill) && !evaluator.isExact(group)) continue;
       if (sender.missedMs.get(group.id) !== evaluatedMs) observer?.incomplete(sender.name);
       sender.missedMs.set(group.id, evaluatedMs);
       if (name === undefined) continue;

@@ -1,8 +1,10 @@
 import type { ActiveRules } from '../active-rules.ts';
+import { type Lane, slowestOf } from '../engine/lanes.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
 import { isTemplateQuery } from '../engine/plan/alerting.ts';
 import { groupNameOf, isEvaluation, type PlannedGroup, type PlannedRule } from '../engine/plan/planned-group.ts';
 import type { TickOutcome } from '../engine/results/merge-stage.ts';
+import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
 import { recordOf } from '../notifier/outgoing-labels.ts';
 import { MAX_PROBLEM_LENGTH } from './alert-status.ts';
 import type { GroupReport, RuleReport } from './rules-report.ts';
@@ -17,37 +19,54 @@ interface LastResult {
   readonly problems: readonly (string | undefined)[];
 }
 
+type LaneResult = Pick<LastResult, 'series' | 'problems'>;
+
 /** The last results of one merge partition. */
 export class MergeResults {
   /** A new version of a group replaces the old one's entry. */
-  readonly #byName = new Map<string, LastResult>();
-  /** The problems since a rule's last evaluation. Its subqueries also run in between. */
+  readonly #byName = new Map<string, Omit<LastResult, keyof LaneResult> & { readonly lanes: Map<Lane, LaneResult> }>();
+  /** The problems of subqueries since their rule's last evaluation. */
   readonly #problems = new WeakMap<PlannedRule, string>();
 
-  /** Notes the outcomes of all tenants at a tick. Times are Unix ms. */
-  note(planned: PlannedGroup, timeMs: number, tenants: readonly TickOutcome[], nowMs: number): void {
-    const series = planned.rules.map(() => 0);
-    for (const { outcomes, steps } of tenants) {
-      for (const { of, outcome } of steps) if (outcome.problem !== undefined) this.#problems.set(of, outcome.problem);
-      for (const [index, rule] of planned.rules.entries()) {
-        const outcome = outcomes[index];
-        if (outcome?.problem !== undefined) this.#problems.set(rule, outcome.problem);
-        if (outcome?.ok === true) series[index] = (series[index] ?? 0) + outcome.elements.length;
-      }
-    }
+  /** Notes the outcomes of some lanes at a tick. Times are Unix ms. */
+  note(
+    planned: PlannedGroup,
+    { timeMs, includes, position }: CompleteEvaluation,
+    evaluated: readonly (TickOutcome & { readonly lane: Lane })[],
+    nowMs: number,
+  ): void {
+    const { id, rules, hasClusterLanes } = planned;
+    for (const { of, outcome } of evaluated.flatMap(({ steps }) => steps))
+      if (outcome.problem !== undefined) this.#problems.set(of, outcome.problem);
     if (!isEvaluation(planned, timeMs)) return;
-    const problems = planned.rules.map((rule) => this.#problems.get(rule)?.slice(0, MAX_PROBLEM_LENGTH));
-    for (const rule of planned.rules) this.#problems.delete(rule);
-    this.#byName.set(groupNameOf(planned.id), { id: planned.id, timeMs, delayMs: nowMs - timeMs, series, problems });
+    const known = this.#byName.get(groupNameOf(id));
+    const last = known?.id === id ? known : { id, timeMs: -Infinity, delayMs: 0, lanes: new Map<Lane, LaneResult>() };
+    for (const lane of last.lanes.keys()) if (includes(lane)) last.lanes.delete(lane);
+    for (const { lane, outcomes } of evaluated) {
+      const series = outcomes.map((outcome) => (outcome.ok ? outcome.elements.length : 0));
+      last.lanes.set(lane, {
+        series,
+        problems: rules.map((rule, at) => outcomes[at]?.problem ?? this.#problems.get(rule)),
+      });
+    }
+    if (evaluated.length > 0) for (const rule of rules) this.#problems.delete(rule);
+    // A group is as late as its slowest tenant. A cluster that is behind has findings of its own.
+    const isShown = hasClusterLanes === true ? timeMs >= last.timeMs : timeMs <= slowestOf(position);
+    this.#byName.set(groupNameOf(id), isShown ? { ...last, timeMs, delayMs: nowMs - timeMs } : last);
   }
 
   forget({ id }: PlannedGroup): void {
     this.#byName.delete(groupNameOf(id));
   }
 
-  of({ id }: PlannedGroup): LastResult | undefined {
+  of({ id, rules }: PlannedGroup): LastResult | undefined {
     const result = this.#byName.get(groupNameOf(id));
-    return result?.id === id ? result : undefined;
+    if (result?.id !== id || result.timeMs === -Infinity) return undefined;
+    const lanes = [...result.lanes.values()];
+    const series = rules.map((_, at) => lanes.reduce((sum, lane) => sum + (lane.series[at] ?? 0), 0));
+    const problemAt = (at: number): string | undefined =>
+      lanes.findLast(({ problems }) => problems[at] !== undefined)?.problems[at];
+    return { ...result, series, problems: rules.map((_, at) => problemAt(at)?.slice(0, MAX_PROBLEM_LENGTH)) };
   }
 }
 

@@ -80,7 +80,7 @@ describe('after an edit', () => {
     const alerts = new GroupAlerts();
     const snapshots = [before, before, after, after].flatMap((rules, minute) =>
       planOf({ rules }).map((group) => {
-        const evaluation = alerts.begin(group, START_MS + minute * MINUTE, true, ['t']).get('t');
+        const evaluation = alerts.begin(group, true, { timeMs: START_MS + minute * MINUTE, lanes: ['t'] }).get('t');
         for (const planned of group.rules) {
           const { text, alerting } = planned.rule;
           const found = text.endsWith('> 0') ? [{ labels: [{ name: 'of', value: text.charAt(0) }], value: 1 }] : [];

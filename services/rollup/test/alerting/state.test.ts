@@ -126,7 +126,9 @@ describe('alerts whose home moves at a restart', () => {
     const pipeline = new Pipeline(ALONE);
     const hasRecorded = async (partition: number, minute: number): Promise<boolean> => {
       const source = { topic: 'rollups', partition, signal: new AbortController().signal };
-      return [...(await readProgress(new MemoryLog(pipeline.storage), source)).values()].map(minuteOf).includes(minute);
+      return [...(await readProgress(new MemoryLog(pipeline.storage), source)).values()]
+        .map(({ atMs }) => minuteOf(atMs))
+        .includes(minute);
     };
     try {
       await pipeline.startInstance();

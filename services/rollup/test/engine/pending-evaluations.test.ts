@@ -1,7 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 
+import { levelAt } from '../../src/engine/lanes.ts';
 import { PendingEvaluations, type Progress } from '../../src/engine/results/pending-evaluations.ts';
 
+const GROUP = {
+  id: 'g',
+  group: { name: 'g', file: 'f', intervalMs: 10, evaluationOffsetMs: 0, queryOffsetMs: 0, limit: 0 },
+  ...{ rules: [], leaves: [], historyLeaves: [], stepsMs: [], isCumulative: false },
+};
 const TIMEOUTS = { timeoutMs: 100, maxPending: 3 };
 const ROOMY = { ...TIMEOUTS, maxPending: 100 };
 
@@ -11,11 +17,12 @@ class TestPartition {
   #position = 0;
 
   constructor(recordedMs = -Infinity, sources = 2, limits = TIMEOUTS) {
-    this.pending = new PendingEvaluations(sources, limits, recordedMs);
+    this.pending = new PendingEvaluations(GROUP, sources, limits, levelAt(recordedMs));
   }
 
   take(source: number, timeMs: number, { appendedMs = 0, isOpen = false } = {}): string {
-    return inWords(this.pending.add({ source, timeMs, isOpen, tenants: new Map() }, this.#position++, appendedMs));
+    const position = isOpen ? undefined : levelAt(timeMs);
+    return inWords(this.pending.add({ source, timeMs, position, tenants: new Map() }, this.#position++, appendedMs));
   }
 }
 

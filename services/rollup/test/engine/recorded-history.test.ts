@@ -26,7 +26,7 @@ test('the history is correct after a rule has failed for longer than the window'
   const sources = fill(group, series);
   const memory = memoryOf([group]);
   const counts = Array.from({ length: 8 }, (_, minute) => {
-    memory.history.windows.sweep(minute * MINUTE);
+    memory.history.windows.sweep(() => minute * MINUTE);
     const [sum, count = ''] = evaluate(group, sources, minute * MINUTE, memory);
     const byJob =
       typeof count === 'string'

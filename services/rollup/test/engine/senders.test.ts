@@ -2,9 +2,12 @@ import { describe, expect, test } from '@jest/globals';
 
 import { Sender } from '../../src/engine/leaves/sender.ts';
 
+const STOP_MS = 600_000;
+
 /** Notes a record whose samples lie between two seconds. */
-function deliver(sender: Sender, at: number, oldest: number, newest = oldest): void {
-  sender.note({ oldestMs: oldest * 1000, newestMs: newest * 1000, receivedAtMs: at * 1000, heldFromMs: undefined });
+function deliver(sender: Sender, at: number, oldest: number, newest = oldest, behind?: number): void {
+  const times = { oldestMs: oldest * 1000, newestMs: newest * 1000, receivedAtMs: at * 1000 };
+  sender.note({ ...times, heldFromMs: undefined, behindMs: behind && behind * 1000 });
 }
 
 /** Returns a sender whose samples have taken a second, and which pauses after second 21. */
@@ -14,50 +17,22 @@ function punctual(): Sender {
   return sender;
 }
 
-function completeAt(sender: Sender, second: number): number {
-  sender.settle(second * 1000);
-  return sender.completeMs(second * 1000) / 1000;
-}
+const completeAt = (sender: Sender, second: number): number => sender.completeMs(second * 1000) / 1000;
 
 describe('a sender that has paused', () => {
-  test('is as fast as before once no more of its backlog comes', () => {
+  test('is as complete as its clock says while it is behind, and then as fast as before', () => {
+    const sender = punctual();
+    deliver(sender, 121, 22, 120, 20);
+    const behind = completeAt(sender, 125);
+    deliver(sender, 127, 126);
+    expect([behind, completeAt(sender, 127)]).toEqual([20, 125]);
+  });
+
+  test('is waited for as long as its backlog took, if its records have no clock', () => {
     const sender = punctual();
     deliver(sender, 121, 22, 120);
-    const complete = [123, 125, 127].map((second) => {
-      deliver(sender, second, second - 1);
-      return completeAt(sender, second);
-    });
-    expect(complete).toEqual([23, 25, 125]);
-  });
-
-  test('is so too after a backlog that took minutes', () => {
-    const sender = punctual();
-    for (let at = 621; at <= 921; at++) deliver(sender, at, Math.min(at - 1, 22 + 3 * (at - 621)));
-    deliver(sender, 923, 922);
-    expect(completeAt(sender, 923)).toBe(921);
-  });
-
-  test('is waited for while one of its queues still delivers old samples', () => {
-    const sender = punctual();
-    for (let at = 121; at <= 141; at += 4) {
-      deliver(sender, at, at - 99);
-      deliver(sender, at + 1, at);
-    }
-    expect(completeAt(sender, 144)).toBeLessThan(45);
-  });
-
-  test('is waited for if its backlog stalls', () => {
-    const sender = punctual();
-    deliver(sender, 121, 22, 70);
-    expect(completeAt(sender, 140)).toBeLessThan(70);
-  });
-
-  test('is waited for while a selected series has not come back', () => {
-    const sender = punctual();
-    Object.assign(sender.selectionOf([]), { intervalMs: 2000, nextMs: 21_000 });
-    deliver(sender, 121, 22, 120);
-    deliver(sender, 131, 130);
-    expect(completeAt(sender, 131)).toBe(31);
+    deliver(sender, 127, 126);
+    expect(completeAt(sender, 127)).toBe(27);
   });
 });
 
@@ -65,4 +40,18 @@ test('a sender that always holds its samples for long has no backlog', () => {
   const sender = new Sender({ tenant: 't', cluster: 'c' });
   for (let at = 30; at <= 300; at += 30) deliver(sender, at, at - 29, at);
   expect(completeAt(sender, 320)).toBe(290);
+});
+
+test.each<[string, (sender: Sender) => void, number, readonly [number, boolean] | undefined]>([
+  ['has come so far', () => undefined, 22, undefined],
+  ['is silent', () => undefined, 60, [20, true]],
+  ['has been silent for too long', () => undefined, 700, undefined],
+  ['sends a backlog', (sender) => deliver(sender, 300, 22, 100, 90), 290, [20, true]],
+  ['has returned without its samples', (sender) => deliver(sender, 301, 300), 350, [20, true]],
+  ['is always late', (sender) => deliver(sender, 119, 22), 120, [22, false]],
+])('alerts know where a cluster stands that %s', (_, then, second, expected) => {
+  const sender = punctual();
+  then(sender);
+  const stand = sender.standAt(second * 1000, STOP_MS);
+  expect(stand && [stand.ms / 1000, stand.isMissing]).toEqual(expected);
 });

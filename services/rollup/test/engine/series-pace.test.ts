@@ -18,7 +18,7 @@ function expectedAfter(requests: readonly Request[], cluster: string, heldMarker
     for (const series of all) pace.add(series, timeMs, 1);
   }
   selection.nextMs = Infinity;
-  pace.survey(0);
+  pace.survey();
   return selection.nextMs / 1000;
 }
 

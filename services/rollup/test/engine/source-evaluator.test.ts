@@ -18,7 +18,7 @@ describe('a source', () => {
     const groups = [groupOf('now', 'sum(x)', 0), groupOf('later', 'count_over_time(x[10m])', 8 * MINUTE)];
     const evaluator = new SourceEvaluator(planGroups(groups, { maxWindowMs: 20 * MINUTE }).groups, {
       watermarkMs: 10 * MINUTE,
-      recordedMs: new Map(),
+      recorded: new Map(),
     });
     const stage = evaluator.windows.stageOf('t');
     const series = stage.open(1, 1, [{ name: '__name__', value: 'x' }]);
@@ -39,7 +39,7 @@ describe('a source', () => {
   const summing = (): SourceEvaluator =>
     new SourceEvaluator(planGroups([groupOf('sum', 'sum(x)', 0)], { maxWindowMs: 20 * MINUTE }).groups, {
       watermarkMs: 0,
-      recordedMs: new Map(),
+      recorded: new Map(),
     });
   const send = (evaluator: SourceEvaluator, tenant: string): object => {
     const stage = evaluator.windows.stageOf(tenant);

@@ -4,7 +4,7 @@ import { KnownTenants } from '../../src/merge/known-tenants.ts';
 
 function tenantsAt(known: KnownTenants, timeMs: number, ...reported: string[]): readonly string[] {
   const tenants = new Map(reported.map((tenant) => [tenant, new Map()]));
-  return [...known.complete({ timeMs, tenants }).tenants.keys()].sort();
+  return [...known.complete({ timeMs, lanes: tenants, includes: () => true }).lanes.keys()].sort();
 }
 
 test('a silent tenant is evaluated from its first report until it is forgotten', () => {

@@ -3,7 +3,7 @@ import type { FloatHistogram } from '@tandem/prometheus/histogram';
 
 import type { RuleOutcome } from '../../src/engine/results/merge-stage.ts';
 import type { Element } from '../../src/engine/value.ts';
-import { RecordedSeries } from '../../src/merge/group-state.ts';
+import { RecordedSeries } from '../../src/merge/recorded-series.ts';
 import { encodeRecorded } from '../../src/records/rollups.ts';
 
 const elementOf = (name: string, value: Element['value'] = 1): Element => ({
@@ -25,7 +25,7 @@ describe('rule output', () => {
     expect(names(series.replace('t', 2, [FAILED, recorded()]))).toEqual(['z']);
     expect(names(series.replace('t', 2, [recorded('y'), recorded()]))).toEqual(['x']);
     expect(names(series.replace('t', 2, []))).toEqual(['y']);
-    expect(series.tenants).toEqual([]);
+    expect(series.lanes).toEqual([]);
   });
 
   test('fits in records, even with a thousand large histograms', () => {

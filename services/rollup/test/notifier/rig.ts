@@ -87,10 +87,9 @@ export class Rig {
       unreadable: () => count('unreadable', 1),
       missed: (alerts) => count('missed', alerts),
     });
-    const { heldSinceMs = Infinity, aliveAtMs } = this.#handover;
+    const { aliveAtMs } = this.#handover;
     for (const [record, partition] of this.#log) {
-      const isNeeded = record.offset >= (this.#committed.get(partition) ?? 0) || record.timestampMs >= heldSinceMs;
-      if (isNeeded) board.add(record, partition);
+      if (record.offset >= (this.#committed.get(partition) ?? 0)) board.add(record, partition);
     }
     const destination = {
       name: 'test',
@@ -107,8 +106,12 @@ export class Rig {
   }
 
   write(snapshot: Snapshot, partition = 0): void {
-    for (const { value, headers = {} } of encodeSnapshot(snapshot, { group: 'id', topic: 'rollups', partition })) {
-      const record = { key: null, value, headers, offset: this.#log.length, timestampMs: this.second * 1000 };
+    for (const { key, value, headers = {} } of encodeSnapshot(snapshot, {
+      group: 'f;g;1',
+      topic: 'rollups',
+      partition,
+    })) {
+      const record = { key, value, headers, offset: this.#log.length, timestampMs: this.second * 1000 };
       this.#log.push([record, partition]);
       this.#running?.board.add(record, partition);
     }
@@ -150,11 +153,10 @@ export class Rig {
     });
     const clusters = {
       byId: new Map(all.map((activity) => [activity.cluster, activity])),
-      sourcesOf: (_: string, name: string) => all.filter(({ cluster }) => name === '' || cluster === name),
     };
     board.tick(nowMs);
     const view = {
-      groups: board.groups,
+      board,
       settings: this.settings,
       clusters,
       dedup: { hasRead: () => !this.isDedupBehind },

@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { type Episode, Rig } from './rig.ts';
+import { type Episode, Rig, snapshotAt } from './rig.ts';
 
 const SILENT = 'TandemClusterSilent,eu,critical';
-/** Its series end five minutes after the last sample. */
-const DISK: Episode = { name: 'Disk', labels: { cluster: 'eu' }, fires: 20, resolves: 400 };
+const DISK: Episode = { name: 'Disk', labels: { cluster: 'eu' }, fires: 20 };
+const WATCHDOG: Episode = { ...DISK, name: 'Watchdog', expression: 'vector(1)' };
 
 /** The cluster eu is silent from second 100, and us never. */
 function rigWithSilence(until = Infinity, alerting: object = {}): Rig {
@@ -14,51 +14,40 @@ function rigWithSilence(until = Infinity, alerting: object = {}): Rig {
   return rig;
 }
 
+/** Evaluates a group with a lane for each cluster. The clock of eu stops at a second, and the summaries go on. */
+function evaluateUntil(rig: Rig, until: number, episodes: readonly Episode[], stops = 100): Promise<void> {
+  return rig.run(until, (second) => {
+    if (second % 10 !== 2) return;
+    rig.write(snapshotAt(second - 2, episodes, { isSummary: true }));
+    if (second - 2 <= stops) rig.write(snapshotAt(second - 2, episodes, { cluster: 'eu' }));
+  });
+}
+
 describe('a cluster that stops sending', () => {
-  test('has one alert, and its own are held for the stated time, also through restarts', async () => {
-    const rig = rigWithSilence(Infinity, { silent_cluster: { hold: '30m' } });
-    const episodes = [DISK, { ...DISK, labels: { cluster: 'us' } }, { name: 'Global', fires: 20, resolves: 400 }];
-    for (const second of [300, 500, 1600, 2300, 2500]) {
-      await rig.evaluate(second, episodes);
+  test('has one alert, loses its dead man’s switch, and keeps its others beyond the tolerance and restarts', async () => {
+    const rig = rigWithSilence(Infinity, { outage_tolerance: '1m' });
+    for (const second of [300, 500, 1600, 2300]) {
+      await evaluateUntil(rig, second, [DISK, WATCHDOG]);
       rig.start();
     }
-    expect(rig.changes.slice(3)).toEqual([
-      `221 firing ${SILENT}`,
-      '402 resolved Disk,us',
-      '402 resolved Global',
-      '2202 resolved Disk,eu',
-    ]);
+    expect(rig.changes.slice(2)).toEqual([`221 firing ${SILENT}`, '322 expired Watchdog,eu']);
   });
 
-  test('loses its dead man’s switch', async () => {
+  test('has its alerts resolved once it counts as gone', async () => {
     const rig = rigWithSilence();
-    await rig.evaluate(500, [{ ...DISK, name: 'Watchdog', expression: 'vector(1)' }]);
-    expect(rig.changes.at(-1)).toBe('402 resolved Watchdog,eu');
+    await evaluateUntil(rig, 900, [DISK]);
+    rig.write(snapshotAt(110, [{ ...DISK, resolves: 110 }], { cluster: 'eu', isFinal: true }));
+    await rig.run(902);
+    expect(rig.changes.at(-1)).toBe('901 resolved Disk,eu');
   });
 
-  test('holds the alerts without a cluster if no other cluster sends', async () => {
-    const rig = rigWithSilence();
-    rig.heard.delete('us');
-    await rig.evaluate(1000, [{ name: 'Global', fires: 20, resolves: 400 }]);
-    expect(rig.changes).toEqual(['22 firing Global', `221 firing ${SILENT}`]);
-  });
-
-  test.each<[string, readonly Episode[], readonly string[]]>([
-    ['resolves what is over', [DISK], ['662 resolved Disk,eu']],
-    ['does not page again for what goes on', [DISK, { ...DISK, active: 620, fires: 900, resolves: 5000 }], []],
-  ])('and returns %s', async (_, episodes, expected) => {
-    const rig = rigWithSilence(600);
-    await rig.evaluate(1200, episodes);
-    expect(rig.changes.slice(2)).toEqual([`600 resolved ${SILENT}`, ...expected]);
-  });
-
-  test('keeps an alert that its silence has caused, and ends it once it returns', async () => {
-    const rig = rigWithSilence(600);
-    await rig.evaluate(700, [{ name: 'Absent', labels: { cluster: 'eu' }, fires: 160, resolves: 400 }]);
-    expect(rig.changes.filter((change) => change.includes('Absent'))).toEqual([
-      '162 firing Absent,eu',
-      '600 resolved Absent,eu',
-    ]);
+  test('keeps its alerts when its group gets a lane for each cluster, and when that ends', async () => {
+    const rig = new Rig();
+    const episodes = [DISK, { ...DISK, labels: { cluster: 'us' }, resolves: 300 }];
+    await rig.evaluate(100, episodes);
+    await evaluateUntil(rig, 200, [DISK], Infinity);
+    await rig.evaluate(400, episodes);
+    expect(rig.changes).toEqual(['22 firing Disk,eu', '22 firing Disk,us', '302 resolved Disk,us']);
   });
 
   test('and returns while no instance runs has its alert resolved', async () => {

@@ -8,7 +8,7 @@ import type { PlannedGroup } from '../../src/engine/plan/planned-group.ts';
 import { evaluateRules, partitionerOf } from '../../src/engine/results/merge-stage.ts';
 import { RecordedHistory } from '../../src/engine/results/recorded-history.ts';
 import type { Value } from '../../src/engine/value.ts';
-import { RecordedSeries } from '../../src/merge/group-state.ts';
+import { RecordedSeries } from '../../src/merge/recorded-series.ts';
 import { readRuleFile } from '../../src/rule-files/read-rule-file.ts';
 import type { TestSample, TestSeries } from './series.ts';
 

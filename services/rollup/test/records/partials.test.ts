@@ -4,6 +4,7 @@ import type { FloatHistogram } from '@tandem/prometheus/histogram';
 import { partsRecord } from '@tandem/records';
 
 import type { GroupPartial } from '../../src/engine/aggregate/aggregator.ts';
+import { levelAt } from '../../src/engine/lanes.ts';
 import { decodePartials, encodePartials } from '../../src/records/partials.ts';
 
 const BUCKETS = 160;
@@ -35,7 +36,7 @@ function roundTrip(groups: readonly GroupPartial[]): {
     return decodePartials(record);
   });
   const got = decoded.flatMap((one) => (one.ok ? [...(one.partials.tenants.get('t')?.get(0) ?? [])] : []));
-  expect(decoded.map((one) => one.ok && one.partials.isOpen)).toEqual(
+  expect(decoded.map((one) => one.ok && one.partials.position === undefined)).toEqual(
     records.map((_, index) => index < records.length - 1),
   );
   return { got, sizes: records.map(({ value }) => value?.length ?? 0) };
@@ -71,7 +72,7 @@ describe('the partials of a source', () => {
     expect(decodePartials(record)).toEqual({
       ok: true,
       group: 'f;g;1',
-      partials: { ...sent, isOpen: false, isFirst: false },
+      partials: { ...sent, position: levelAt(sent.timeMs), missing: [], isFirst: false },
     });
     expect(decodePartials({ ...record, value: record.value.subarray(0, -100) }).ok).toBe(false);
   });

@@ -1,18 +1,19 @@
 import { expect, test } from '@jest/globals';
 import type { OutgoingRecord } from '@tandem/log';
 
+import { levelAt } from '../../src/engine/lanes.ts';
+import type { PlannedGroup } from '../../src/engine/plan/planned-group.ts';
 import { PendingEvaluations } from '../../src/engine/results/pending-evaluations.ts';
 import { decodePartials } from '../../src/records/partials.ts';
 import { PartialsOutbox } from '../../src/source/partials-outbox.ts';
 import { planOf, SETTINGS } from '../pipeline.ts';
 
+const [group] = planOf({ groups: [{ name: 'g', rules: [{ record: 'y', expr: 'x * 2' }] }] }) as [PlannedGroup];
 const SERIES = 200;
 const FILLER = { name: 'filler', value: 'x'.repeat(50_000) };
 
 /** Returns the transactions in which one merge partition gets an evaluation of series that have 50 KB each. */
 async function transactionsOf(length: number): Promise<readonly (readonly OutgoingRecord[])[]> {
-  const [group] = planOf({ groups: [{ name: 'g', rules: [{ record: 'y', expr: 'x * 2' }] }] });
-  if (group === undefined) throw new Error('there is no group');
   const partials = Array.from({ length }, (_, index) => ({
     labels: [{ name: 'a', value: String(index) }, FILLER],
     partial: { numbers: [1, index, 0] },
@@ -34,12 +35,12 @@ test('a wide evaluation leaves in bounded transactions, and counts once if it is
   const transactions = await transactionsOf(SERIES);
   const sizes = transactions.map((records) => records.reduce((sum, { value }) => sum + (value?.length ?? 0), 0));
   expect(Math.max(...sizes)).toBeLessThan(2.5 * 1_048_576);
-  const pending = new PendingEvaluations(1, SETTINGS.pending, -Infinity);
+  const pending = new PendingEvaluations(group, 1, SETTINGS.pending, levelAt(-Infinity));
   const complete = [...(transactions[0] ?? []), ...transactions.flat()].flatMap(
     ({ headers = {}, ...record }, offset) => {
       const decoded = decodePartials({ ...record, headers, offset, timestampMs: 0 });
       return decoded.ok ? pending.add(decoded.partials, offset, 0).complete : [];
     },
   );
-  expect(complete.map(({ tenants }) => tenants.get('t')?.get(0)?.length)).toEqual([SERIES]);
+  expect(complete.map(({ lanes }) => lanes.get('t')?.get(0)?.length)).toEqual([SERIES]);
 });

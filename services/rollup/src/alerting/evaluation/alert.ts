@@ -29,9 +29,13 @@ export interface RuleAlerts {
   readonly alerts: readonly Alert[];
 }
 
-/** The alerts of one rule group and tenant after an evaluation. The one with the latest time counts, in any partition. */
+/** The alerts of one rule group and lane after an evaluation. The one with the latest time counts, in any partition. */
 export interface Snapshot {
   readonly tenant: string;
+  /** It is set if the group has a lane for each cluster. */
+  readonly cluster?: string | undefined;
+  /** Whether it only repeats the last snapshots of the tenant's clusters. */
+  readonly isSummary?: boolean;
   readonly file: string;
   readonly group: string;
   /** The evaluation time, Unix ms. */
@@ -39,7 +43,7 @@ export interface Snapshot {
   /** When the evaluation became due (Unix ms), unless it followed an outage or a backlog. */
   readonly dueAtMs?: number | undefined;
   readonly intervalMs: number;
-  /** Whether the group has lost its alerting rules. All its alerts are resolved then, and no snapshot follows. */
+  /** Whether the group has lost its alerting rules, or the cluster is gone. All its alerts are resolved then, and no snapshot follows. */
   readonly isFinal: boolean;
   /** A rule that is healthy and has no alerts is left out, which keeps a quiet group's snapshot small. */
   readonly rules: readonly RuleAlerts[];

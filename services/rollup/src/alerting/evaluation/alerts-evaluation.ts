@@ -12,6 +12,7 @@ import { Queries } from '../templates/queries.ts';
 import { seriesOf } from './alert-series.ts';
 import { type Alert, type RuleAlerts, type Snapshot, stateOf } from './alert.ts';
 import { expandResults, MAX_ALERTS } from './expand-results.ts';
+import { type Missing, withoutMissing } from './missing-clusters.ts';
 import { nextAlerts } from './next-alerts.ts';
 
 /** An error can quote label values of any length. */
@@ -19,7 +20,7 @@ const MAX_ERROR_LENGTH = 1000;
 const NO_ALERTS: readonly Alert[] = [];
 const AT_ONCE = { forMs: 0, keepFiringForMs: 0 };
 
-/** What an evaluation leaves for one tenant. */
+/** What an evaluation leaves for one lane. */
 export interface AlertsOutcome {
   readonly snapshot: Snapshot;
   /** The series of alerts that get stale markers. */
@@ -42,11 +43,12 @@ interface EvaluationOptions {
   readonly header: Omit<Snapshot, 'rules'>;
   readonly limit: number;
   readonly external: External;
+  readonly missing: Missing | undefined;
   /** Takes the snapshot when the evaluation has finished. */
   readonly keep: (snapshot: Snapshot) => void;
 }
 
-/** One evaluation of a group's alerting rules for one tenant. */
+/** One evaluation of a group's alerting rules for one lane. */
 export class AlertsEvaluation {
   /** The rules that have not run yet, by key. */
   readonly #previous: Map<string, RuleAlerts>;
@@ -64,7 +66,7 @@ export class AlertsEvaluation {
     this.#options = options;
   }
 
-  /** Whether the tenant has or had alerts, so that its snapshot must be stored even if it has no series. */
+  /** Whether the lane has or had alerts, so that its snapshot must be stored even if it has no series. */
   get isNeeded(): boolean {
     return this.#hadRules || this.#rules.length > 0;
   }
@@ -91,8 +93,12 @@ export class AlertsEvaluation {
     return { ok: true, elements, ended, ...(error !== '' && { problem: error }) };
   }
 
-  /** Resolves the alerts of the rules that did not run, because they have been removed. */
-  finish(): AlertsOutcome {
+  /**
+   * Resolves the alerts of the rules that did not run, because they have been removed.
+   *
+   * @param isGone whether the lane is a cluster without any series, whose snapshots end with its alerts
+   */
+  finish(isGone = false): AlertsOutcome {
     const { header, keep } = this.#options;
     if (this.#previous.size > 0) {
       // An edit of a rule's labels can leave those of its alerts as they were.
@@ -104,7 +110,8 @@ export class AlertsEvaluation {
         this.#add({ ...removed, error: '', alerts }, removed.alerts);
       }
     }
-    const snapshot = { ...header, rules: this.#rules };
+    const isOver = isGone && this.#rules.every(({ alerts }) => alerts.every((alert) => stateOf(alert) === 'resolved'));
+    const snapshot = { ...header, isFinal: header.isFinal || isOver, rules: this.#rules };
     keep(snapshot);
     return { snapshot, ended: this.#ended, templateFailures: this.#templateFailures };
   }
@@ -116,7 +123,7 @@ export class AlertsEvaluation {
     before: readonly Alert[],
     room = MAX_ALERTS,
   ): Next {
-    const { header, limit, external } = this.#options;
+    const { header, limit, external, missing } = this.#options;
     const { timeMs } = header;
     try {
       const found = inputs === undefined ? [] : planned.program(inputs);
@@ -125,7 +132,8 @@ export class AlertsEvaluation {
       const { externalLabels, externalUrl } = external;
       const surroundings = { externalLabels, externalUrl, timeMs, query };
       const { results, problem } = expandResults(rule, found, surroundings, { room, cluster: inputs?.cluster });
-      const alerts = nextAlerts(before, results, rule, timeMs);
+      const next = (own: typeof before, all: typeof results): readonly Alert[] => nextAlerts(own, all, rule, timeMs);
+      const alerts = missing ? withoutMissing({ before, results }, planned, missing, next) : next(before, results);
       const active = alerts.filter(({ resolvedAtMs }) => resolvedAtMs === undefined).length;
       if (limit <= 0 || active <= limit) return { alerts, problem };
       return { alerts: NO_ALERTS, error: `exceeded limit of ${limit} with ${active} alerts` };

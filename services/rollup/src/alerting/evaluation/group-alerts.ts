@@ -1,77 +1,135 @@
+import { clusterOf, type Lane, tenantOf } from '../../engine/lanes.ts';
+import { hasAlertingRules } from '../../engine/leaves/convoys.ts';
+import { clusterLabelOf } from '../../engine/plan/per-cluster.ts';
 import { isEvaluation, type PlannedGroup, type PlannedRule } from '../../engine/plan/planned-group.ts';
 import type { External } from '../templates/data.ts';
 import type { Snapshot } from './alert.ts';
 import { AlertsEvaluation, type AlertsOutcome } from './alerts-evaluation.ts';
 import { followRules } from './follow-rules.ts';
+import { joinSnapshots, laneOfSnapshot, splitSnapshot } from './lane-snapshots.ts';
+import type { Missing } from './missing-clusters.ts';
 
 export const NOTHING_EXTERNAL: External = { externalLabels: [], externalUrl: '' };
 
-export function hasAlertingRules({ rules }: PlannedGroup): boolean {
-  return rules.some(({ rule }) => rule.alerting !== undefined);
+type Header = Omit<Snapshot, 'tenant' | 'cluster' | 'rules'>;
+
+/** The lanes of a tick that has not been recorded. */
+export interface Tick {
+  readonly timeMs: number;
+  /** Those that have series. */
+  readonly lanes: Iterable<Lane>;
+  readonly includes?: (lane: Lane) => boolean;
+  readonly missing?: readonly Lane[];
 }
 
 /** The alerts of a group, which all its versions share. The last snapshots are the whole state. */
 export class GroupAlerts {
-  /** The last evaluation (Unix ms), or −∞ if there has been none since the final one. */
-  timeMs = -Infinity;
+  /** The last evaluation of any lane (Unix ms), or −∞ if there has been none since the final ones. */
+  #newestMs = -Infinity;
+  /** The time of the last summaries, which have all clusters' alerts. */
+  #summarisedMs = -Infinity;
   readonly #external: External;
-  /** The last snapshots of the tenants that have alerts or failed rules. */
-  #byTenant = new Map<string, Snapshot>();
+  /** The last snapshots of the lanes that have alerts or failed rules. */
+  readonly #byLane = new Map<Lane, Snapshot>();
 
   constructor(external = NOTHING_EXTERNAL) {
     this.#external = external;
   }
 
+  /** The time from which the snapshots in the log have the whole state, or −∞ if there is none. */
+  get timeMs(): number {
+    const storedMs = ({ cluster, timeMs }: Snapshot): number =>
+      cluster === undefined ? timeMs : Math.max(timeMs, this.#summarisedMs);
+    const times = Array.from(this.#byLane.values(), storedMs);
+    return times.length === 0 ? this.#newestMs : times.reduce((a, b) => Math.min(a, b));
+  }
+
+  /** @param snapshots in the order of the log */
   restore(timeMs: number, snapshots: readonly Snapshot[]): void {
-    this.timeMs = timeMs;
-    this.#byTenant = new Map(snapshots.filter(({ rules }) => rules.length > 0).map((each) => [each.tenant, each]));
+    this.#newestMs = this.#summarisedMs = timeMs;
+    this.#byLane.clear();
+    for (const snapshot of snapshots) {
+      const { tenant, cluster } = snapshot;
+      if (cluster !== undefined) this.#split(tenant);
+      else for (const lane of this.#byLane.keys()) if (tenantOf(lane) === tenant) this.#byLane.delete(lane);
+      this.#keep(snapshot);
+      if (snapshot.isSummary === true) this.#split(tenant);
+    }
   }
 
   /**
-   * Begins a tick that has not been recorded, and returns the evaluation of each tenant, all of which must be finished.
-   * There are none where another partition has the alerts, or has already evaluated that time.
-   *
-   * @param tenants the tenants that have series
+   * Begins a tick, and returns the evaluation of each lane, all of which must be finished. There are none where
+   * another partition has the alerts.
    */
-  begin(
-    planned: PlannedGroup,
-    timeMs: number,
-    isHome: boolean,
-    tenants: Iterable<string>,
-  ): ReadonlyMap<string, AlertsEvaluation> {
+  begin(planned: PlannedGroup, isHome: boolean, tick: Tick): ReadonlyMap<Lane, AlertsEvaluation> {
+    const { timeMs, includes = () => true } = tick;
     const isFinal = !hasAlertingRules(planned);
     const isHere = isFinal ? this.timeMs > -Infinity : isHome;
-    if (!isHere || timeMs <= this.timeMs || !isEvaluation(planned, timeMs)) return new Map();
+    if (!isHere || !isEvaluation(planned, timeMs)) return new Map();
+    this.#regroup(planned);
     const { name: group, file, intervalMs, limit } = planned.group;
-    return this.#begin({ group, file, intervalMs, timeMs, isFinal }, limit, tenants, planned.rules);
+    const lanes = [...tick.lanes, ...this.#byLane.keys()].filter((lane) => includes(lane));
+    this.#newestMs = isFinal ? -Infinity : Math.max(this.#newestMs, timeMs);
+    return this.#begin({ group, file, intervalMs, timeMs, isFinal }, limit, { ...tick, lanes }, planned.rules);
+  }
+
+  /** Returns each tenant's alerts of all clusters, so that nobody has to look far back for those of a silent one. */
+  summarise(timeMs: number): readonly Snapshot[] {
+    this.#summarisedMs = timeMs;
+    const ofClusters = [...this.#byLane.values()].filter(({ cluster }) => cluster !== undefined);
+    return joinSnapshots(ofClusters).map((joined) => ({ ...joined, timeMs, isSummary: true }));
   }
 
   /** Resolves all alerts of a group that is gone, just before its next evaluation, which a new group may use. */
   retire(): readonly AlertsOutcome[] {
-    const [last] = this.#byTenant.values();
-    if (last === undefined) this.timeMs = -Infinity;
-    const final = last && this.#begin({ ...last, timeMs: last.timeMs + last.intervalMs - 1, isFinal: true }, 0, []);
-    return [...(final?.values() ?? [])].map((evaluation) => evaluation.finish());
+    this.#newestMs = -Infinity;
+    return [...this.#byLane].flatMap(([lane, last]) => {
+      const timeMs = last.timeMs + last.intervalMs - 1;
+      const final = this.#begin({ ...last, timeMs, isFinal: true }, 0, { timeMs, lanes: [lane] });
+      return Array.from(final.values(), (evaluation) => evaluation.finish());
+    });
   }
 
-  #begin(
-    header: Omit<Snapshot, 'tenant' | 'rules'>,
-    limit: number,
-    tenants: Iterable<string>,
-    rules: readonly PlannedRule[] = [],
-  ): ReadonlyMap<string, AlertsEvaluation> {
-    const previous = this.#byTenant;
-    this.restore(header.isFinal ? -Infinity : header.timeMs, []);
-    const keep = (snapshot: Snapshot): void => {
-      if (!snapshot.isFinal && snapshot.rules.length > 0) this.#byTenant.set(snapshot.tenant, snapshot);
-    };
-    const evaluationOf = (tenant: string): AlertsEvaluation =>
-      new AlertsEvaluation(followRules(previous.get(tenant)?.rules ?? [], rules), {
-        header: { ...header, tenant },
+  #begin(header: Header, limit: number, tick: Tick, rules: readonly PlannedRule[] = []): Map<Lane, AlertsEvaluation> {
+    const evaluationOf = (lane: Lane): AlertsEvaluation =>
+      new AlertsEvaluation(followRules(this.#byLane.get(lane)?.rules ?? [], rules), {
+        header: { ...header, isSummary: false, tenant: tenantOf(lane), cluster: clusterOf(lane) },
         limit,
         external: this.#external,
-        keep,
+        missing: this.#missingIn(lane, tick.missing ?? []),
+        keep: (snapshot) => this.#keep(snapshot),
       });
-    return new Map([...tenants, ...previous.keys()].map((tenant) => [tenant, evaluationOf(tenant)]));
+    return new Map(Array.from(new Set(tick.lanes), (lane) => [lane, evaluationOf(lane)]));
+  }
+
+  #missingIn(lane: Lane, missing: readonly Lane[]): Missing | undefined {
+    const own = missing.filter((cluster) => cluster === lane || tenantOf(cluster) === lane);
+    const clusters = new Set(own.map((cluster) => clusterOf(cluster) ?? ''));
+    return own.length === 0 ? undefined : { label: this.#labelOf(tenantOf(lane)), clusters };
+  }
+
+  #keep(snapshot: Snapshot): void {
+    if (!snapshot.isFinal && snapshot.rules.length > 0) this.#byLane.set(laneOfSnapshot(snapshot), snapshot);
+    else this.#byLane.delete(laneOfSnapshot(snapshot));
+  }
+
+  /** A reload or an upgrade may have given the group the other kind of lanes. */
+  #regroup({ hasClusterLanes = false }: PlannedGroup): void {
+    const others = [...this.#byLane.values()].filter(({ cluster }) => (cluster !== undefined) !== hasClusterLanes);
+    if (hasClusterLanes) for (const { tenant } of others) this.#split(tenant);
+    else {
+      for (const snapshot of others) this.#byLane.delete(laneOfSnapshot(snapshot));
+      for (const joined of joinSnapshots(others)) this.#keep(joined);
+    }
+  }
+
+  #split(tenant: string): void {
+    const whole = this.#byLane.get(tenant);
+    this.#byLane.delete(tenant);
+    for (const part of whole === undefined ? [] : splitSnapshot(whole, this.#labelOf(tenant))) this.#keep(part);
+  }
+
+  #labelOf(tenant: string): string {
+    return clusterLabelOf(this.#external.clusters?.labels ?? { general: 'cluster', ofTenants: [] }, tenant);
   }
 }

@@ -4,6 +4,7 @@ import { formatHistogram } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
 
 import { labelValue } from '../../engine/grouping.ts';
+import type { ClusterLabels } from '../../engine/plan/rule.ts';
 import type { Element } from '../../engine/value.ts';
 
 const LABELS: GoType = { name: 'map[string]string' };
@@ -21,8 +22,10 @@ const HISTOGRAM = structType('*histogram.FloatHistogram', {
 export const SAMPLE: ReturnType<typeof structType> = structType('*template.sample', { Labels: '', Value: '' });
 export const QUERY_RESULT: GoType = { name: 'template.queryResult' };
 
-/** The settings that templates can read. */
+/** The settings that templates can read, and the others that a reload changes with the rules. */
 export interface External {
+  /** The names of the cluster label, and how long the clock of a silent cluster stands still. */
+  readonly clusters?: { readonly labels: ClusterLabels; readonly stopMs: number };
   readonly externalLabels: readonly Label[];
   readonly externalUrl: string;
 }

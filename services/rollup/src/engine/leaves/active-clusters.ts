@@ -20,18 +20,23 @@ export class ActiveClusters {
   }
 
   /** Returns a partial for each cluster with a sample in the lookback. A restart rereads that far. */
-  partialsAt(timeMs: number): readonly GroupPartial[] {
+  partialsAt(timeMs: number, isWanted: (cluster: string) => boolean): readonly GroupPartial[] {
     return [...this.#stretches]
+      .filter(([cluster]) => isWanted(cluster))
       .filter(([, stretches]) => stretches.some(({ fromMs, toMs }) => fromMs <= timeMs && toMs + LOOKBACK_MS > timeMs))
       .map(([value]) => ({ labels: [{ name: CLUSTER, value }], partial: { numbers: [1] } }));
   }
 
-  /** Forgets what no evaluation from this time on needs. */
-  sweep(timeMs: number): void {
+  /** Forgets what no evaluation needs, and returns the time of the earliest that is still to come. */
+  sweep(nextOf: (cluster: string) => number): number {
+    let leastMs = Infinity;
     for (const [cluster, stretches] of this.#stretches) {
+      const timeMs = nextOf(cluster);
+      leastMs = Math.min(leastMs, timeMs);
       const needed = stretches.filter(({ toMs }) => toMs + LOOKBACK_MS > timeMs);
       if (needed.length === 0) this.#stretches.delete(cluster);
       else this.#stretches.set(cluster, needed);
     }
+    return leastMs;
   }
 }

@@ -1,32 +1,34 @@
 import { groupNameOf, type PlannedGroup } from '../plan/planned-group.ts';
-import { longReachOf } from '../plan/program.ts';
 import { isAlerting } from '../plan/rule.ts';
 
-/** Groups that must be sent in the same order by every source. */
+/** Groups whose evaluations every source must send in the same order, lane by lane. */
 export interface Convoy {
-  /** Each group with its position among all groups. */
-  readonly members: readonly Member[];
-  /** Whether alerts wait for them. */
-  readonly isUrgent: boolean;
+  readonly groups: readonly PlannedGroup[];
+  /** Whether it has several versions of a group. */
+  readonly isChanging: boolean;
 }
 
-export type Member = readonly [number, PlannedGroup];
-
-/** Joins the versions of a group, the groups that share a history, and those whose samples are sealed together. */
+/** Joins the versions of a group, and the groups that share a history. */
 export function convoysOf(groups: readonly PlannedGroup[]): readonly Convoy[] {
-  const byTie = new Map<string, Set<number>>();
-  for (const [index, group] of groups.entries()) {
-    const joined = new Set([index, ...tiesOf(group).flatMap((tie) => [...(byTie.get(tie) ?? [])])]);
-    for (const tie of groups.filter((_, at) => joined.has(at)).flatMap(tiesOf)) byTie.set(tie, joined);
+  const byTie = new Map<string, Set<PlannedGroup>>();
+  for (const group of groups) {
+    const joined = new Set([group, ...tiesOf(group).flatMap((tie) => [...(byTie.get(tie) ?? [])])]);
+    for (const tie of [...joined].flatMap(tiesOf)) byTie.set(tie, joined);
   }
-  return Array.from(new Set(byTie.values()), (indexes) => {
-    const members = [...groups.entries()].filter(([index]) => indexes.has(index));
-    return { members, isUrgent: members.some(([, { rules }]) => rules.some(({ rule }) => isAlerting(rule))) };
-  });
+  return Array.from(new Set(byTie.values()), (joined) => ({
+    groups: groups.filter((group) => joined.has(group)),
+    isChanging: new Set(Array.from(joined, sharedNameOf)).size < joined.size,
+  }));
 }
 
-function tiesOf({ id, renamedTo, home, leaves }: PlannedGroup): readonly string[] {
-  const ties = [`name ${renamedTo ?? groupNameOf(id)}`];
-  if (home !== undefined) ties.push(`home ${home}`);
-  return longReachOf(leaves) > 0 ? [...ties, 'long'] : ties;
+export function hasAlertingRules({ rules }: PlannedGroup): boolean {
+  return rules.some(({ rule }) => isAlerting(rule));
+}
+
+export function sharedNameOf({ id, renamedTo }: PlannedGroup): string {
+  return renamedTo ?? groupNameOf(id);
+}
+
+function tiesOf(group: PlannedGroup): readonly string[] {
+  return [`name ${sharedNameOf(group)}`, ...(group.home === undefined ? [] : [`home ${group.home}`])];
 }

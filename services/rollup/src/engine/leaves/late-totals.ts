@@ -5,6 +5,7 @@ import { filterLabels, labelsKey } from '../grouping.ts';
 import type { PlannedGroup } from '../plan/planned-group.ts';
 import type { Leaf } from '../plan/program.ts';
 import type { LateSample } from '../plan/series-program.ts';
+import type { Step } from './schedule.ts';
 
 /** A late sample with its series. */
 export interface MissedSample extends Omit<LateSample, 'evaluatedMs'> {
@@ -44,9 +45,10 @@ export class LateTotals {
   }
 
   /** Removes and yields what an evaluation adds, with its tenant and the index of its leaf. */
-  *take(group: PlannedGroup, timeMs: number): Generator<readonly [string, number, readonly GroupPartial[]]> {
+  *take({ group, timeMs, includes }: Step): Generator<readonly [string, number, readonly GroupPartial[]]> {
     const tenants = this.#late.get(group.id);
     for (const [tenant, leaves] of tenants ?? []) {
+      if (!includes(tenant)) continue;
       for (const [index, { groups, lasts }] of leaves) {
         const { aggregation, program } = group.leaves[index] ?? {};
         if (aggregation === undefined || program === undefined) continue;

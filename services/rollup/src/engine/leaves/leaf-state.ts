@@ -10,24 +10,60 @@ import {
 } from '../aggregate/aggregator.ts';
 import { filterLabels, labelValue, seriesKey, WITHOUT_METADATA } from '../grouping.ts';
 import type { PastWindow } from '../part-format/past-window.ts';
-import { keyOfWindow, sealedUntil } from '../part-format/spans.ts';
+import { keyOfWindow } from '../part-format/spans.ts';
+import { CLUSTER } from '../plan/per-cluster.ts';
 import type { Leaf } from '../plan/program.ts';
 import type { Value } from '../value.ts';
 import type { SampleStore } from '../window/sample-store.ts';
 import { clearWindow, type Samples } from '../window/samples.ts';
 import type { SeriesWindow } from '../window/summary.ts';
 
-/** The series that a leaf selects in one source partition, and their groups. */
+/** Returns the time (Unix ms) at which a cluster's series are evaluated, or `undefined` to leave them out. */
+export type ClusterTimes = (cluster: string) => number | undefined;
+
+/** Where samples are read from. */
+interface Storage {
+  readonly store: SampleStore;
+  /** A buffer to read into. */
+  readonly window: SeriesWindow;
+  /** The samples of a long window up to `sealedMs`. */
+  readonly past: PastWindow | undefined;
+  readonly sealedMs: number;
+}
+
+/** The series of one cluster, and their groups. */
+class Members {
+  /** Parallel lists of series ids and their group indexes. */
+  readonly series = new Int32List();
+  readonly groupOf = new Int32List();
+  readonly groups: (readonly Label[])[] = [];
+  readonly #groupByKey: Map<string, number> | undefined;
+
+  constructor({ aggregation }: Leaf) {
+    this.#groupByKey = aggregation && new Map();
+  }
+
+  add(series: number, labels: readonly Label[]): void {
+    const key = this.#groupByKey === undefined ? '' : seriesKey(labels);
+    // Unlike a list that has grown, the mapped one has no spare room.
+    const group = this.#groupByKey?.get(key) ?? this.groups.push(labels.map(sharedLabel)) - 1;
+    this.#groupByKey?.set(key, group);
+    this.series.push(series);
+    this.groupOf.push(group);
+  }
+
+  labelsAt(index: number): readonly Label[] {
+    return this.groups[this.groupOf.at(index)] ?? [];
+  }
+}
+
+/** The series that a leaf selects in one source partition. */
 export class LeafState {
   readonly leaf: Leaf;
   /** Identifies the leaf's window, if that is long. */
   readonly longWindowKey: string | undefined;
   readonly #aggregator: PartialBuilder;
-  /** Parallel lists of series ids and their group indexes. */
-  readonly #members = new Int32List();
-  readonly #memberGroups = new Int32List();
-  readonly #groups: (readonly Label[])[] = [];
-  readonly #groupByKey = new Map<string, number>();
+  readonly #byCluster = new Map<string, Members>();
   readonly #tenant: string;
 
   constructor(leaf: Leaf, tenant = '') {
@@ -38,23 +74,19 @@ export class LeafState {
     this.#aggregator = operator === ALL_VALUES ? new ValueLists() : new Aggregator(operator);
   }
 
-  get series(): number {
-    return this.#members.length;
-  }
-
-  get groups(): number {
-    return this.#groups.length;
-  }
-
   selects(labels: readonly Label[]): boolean {
     const { program, relabel } = this.leaf;
     const isSelected = program.matchers.every(({ name, matches }) => matches(labelValue(labels, name)));
     return isSelected && (relabel === undefined || relabel(labels, this.#tenant) !== undefined);
   }
 
-  join(series: number, labels: readonly Label[]): void {
-    this.#members.push(series);
-    this.#memberGroups.push(this.#groupOf(this.#groupLabels(labels)));
+  /** @param pair the HA cluster that sent the series. A leaf for each cluster goes by its label instead. */
+  join(series: number, labels: readonly Label[], pair: string): void {
+    const own = this.#groupLabels(labels);
+    const cluster = this.leaf.perCluster === undefined ? pair : labelValue(own, CLUSTER);
+    const members = this.#byCluster.get(cluster) ?? new Members(this.leaf);
+    this.#byCluster.set(cluster, members);
+    members.add(series, own);
   }
 
   #groupLabels(labels: readonly Label[]): readonly Label[] {
@@ -64,18 +96,25 @@ export class LeafState {
     return aggregation === undefined ? computed : filterLabels(computed, aggregation.by);
   }
 
-  /** @param window a buffer to read into */
-  evaluate(timeMs: number, store: SampleStore, window: SeriesWindow, past?: PastWindow): readonly GroupPartial[] {
+  evaluate(timeOf: ClusterTimes, storage: Storage): readonly GroupPartial[] {
+    const partials: GroupPartial[] = [];
+    for (const [cluster, members] of this.#byCluster) {
+      const timeMs = timeOf(cluster);
+      if (timeMs !== undefined) this.#evaluate(members, timeMs, storage, partials);
+    }
+    return partials;
+  }
+
+  #evaluate(members: Members, timeMs: number, { store, window, past, sealedMs }: Storage, into: GroupPartial[]): void {
     const { program, aggregation, long } = this.leaf;
     const toMs = timeMs - program.offsetMs;
     const range = { fromMs: toMs - program.rangeMs, toMs };
-    const recent = long === undefined ? range : { fromMs: Math.max(range.fromMs, sealedUntil(timeMs)), toMs };
-    if (aggregation !== undefined) this.#aggregator.clear(this.#groups.length);
-    const singles: GroupPartial[] = [];
-    for (let index = 0; index < this.#members.length; index++) {
-      const series = this.#members.at(index);
+    const recent = long === undefined ? range : { fromMs: Math.max(range.fromMs, sealedMs), toMs };
+    if (aggregation !== undefined) this.#aggregator.clear(members.groups.length);
+    for (let index = 0; index < members.series.length; index++) {
+      const series = members.series.at(index);
       if (program.seesAhead === true && store.newestMs(series) > toMs) {
-        singles.push({ labels: this.#labelsOf(this.#memberGroups.at(index)), partial: toPartial(1) });
+        into.push({ labels: members.labelsAt(index), partial: toPartial(1) });
         continue;
       }
       clearWindow(window);
@@ -83,17 +122,19 @@ export class LeafState {
       past?.read(series, range, window);
       if (store.newestMs(series) > recent.fromMs && toMs > recent.fromMs) store.read(series, recent, window);
       if (isEmpty(window)) continue;
-      const group = this.#memberGroups.at(index);
+      const group = members.groupOf.at(index);
       if (program.samplesOf !== undefined) {
         this.#addSamples(group, program.samplesOf(window, range));
         continue;
       }
       const value = program.evaluate(window, range, timeMs);
       if (value === undefined) continue;
-      if (aggregation === undefined) singles.push({ labels: this.#labelsOf(group), partial: toPartial(value) });
+      if (aggregation === undefined) into.push({ labels: members.labelsAt(index), partial: toPartial(value) });
       else this.#aggregator.add(group, value, timeMs);
     }
-    return aggregation === undefined ? singles : this.#partials();
+    if (aggregation === undefined) return;
+    for (const [group, labels] of members.groups.entries())
+      for (const partial of this.#aggregator.partialsOf(group)) into.push({ labels, partial });
   }
 
   #addSamples(group: number, { length, times, values }: Samples): void {
@@ -104,46 +145,16 @@ export class LeafState {
 
   /** Removes closed series and any groups that become empty. */
   sweep(isClosed: (series: number) => boolean): void {
-    const remaining: { readonly series: number; readonly labels: readonly Label[] }[] = [];
-    for (let index = 0; index < this.#members.length; index++) {
-      const series = this.#members.at(index);
-      if (!isClosed(series)) remaining.push({ series, labels: this.#labelsOf(this.#memberGroups.at(index)) });
+    for (const [cluster, members] of this.#byCluster) {
+      const open: number[] = [];
+      for (let index = 0; index < members.series.length; index++)
+        if (!isClosed(members.series.at(index))) open.push(index);
+      if (open.length === members.series.length) continue;
+      const remaining = new Members(this.leaf);
+      for (const index of open) remaining.add(members.series.at(index), members.labelsAt(index));
+      if (open.length === 0) this.#byCluster.delete(cluster);
+      else this.#byCluster.set(cluster, remaining);
     }
-    if (remaining.length === this.#members.length) return;
-    this.#members.clear();
-    this.#memberGroups.clear();
-    this.#groups.length = 0;
-    this.#groupByKey.clear();
-    for (const { series, labels } of remaining) {
-      this.#members.push(series);
-      this.#memberGroups.push(this.#groupOf(labels));
-    }
-  }
-
-  #groupOf(labels: readonly Label[]): number {
-    const group = this.#groups.length;
-    if (this.leaf.aggregation !== undefined) {
-      const key = seriesKey(labels);
-      const existing = this.#groupByKey.get(key);
-      if (existing !== undefined) return existing;
-      this.#groupByKey.set(key, group);
-    }
-    // Unlike a list that has grown, this one has no spare room.
-    this.#groups.push(labels.map(sharedLabel));
-    return group;
-  }
-
-  #labelsOf(group: number): readonly Label[] {
-    return this.#groups[group] ?? [];
-  }
-
-  #partials(): readonly GroupPartial[] {
-    const partials: GroupPartial[] = [];
-    for (let group = 0; group < this.#groups.length; group++) {
-      for (const partial of this.#aggregator.partialsOf(group))
-        partials.push({ labels: this.#labelsOf(group), partial });
-    }
-    return partials;
   }
 }
 

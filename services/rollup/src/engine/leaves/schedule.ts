@@ -1,5 +1,6 @@
+import { joinPositions, type Lane, laneOf, lanesOfKind, levelAt, type Position, slowestOf, timeOf } from '../lanes.ts';
 import { groupNameOf, lastTick, nextTick, type PlannedGroup } from '../plan/planned-group.ts';
-import { type Convoy, convoysOf, type Member } from './convoys.ts';
+import { type Convoy, convoysOf, sharedNameOf } from './convoys.ts';
 
 export interface Evaluation {
   readonly group: PlannedGroup;
@@ -7,31 +8,44 @@ export interface Evaluation {
   readonly timeMs: number;
 }
 
-/**
- * Returns the time up to which a group has all of its samples, Unix ms. It may be ahead of the watermark.
- *
- * @param isUrgent whether alerts wait for the group
- */
-export type Completeness = (group: PlannedGroup, isUrgent: boolean) => number;
+/** A tick of a group for some of its lanes. */
+export interface Step extends Evaluation {
+  readonly convoy: Convoy;
+  /** The known lanes that it is for. */
+  readonly lanes: readonly Lane[];
+  readonly includes: (lane: Lane) => boolean;
+  /** Whether an earlier step has had other lanes of the same tick. */
+  readonly isSequel: boolean;
+  /** Where the group stands afterwards. */
+  readonly position: Position;
+}
+
+/** Says up to which time samples are complete, Unix ms. */
+export interface Clocks {
+  /** The lanes that the source knows. */
+  lanesOf(group: PlannedGroup): Iterable<Lane>;
+  /** The time for all other lanes. */
+  ofOthers(convoy: Convoy): number;
+  /** Returns `undefined` for a cluster that is no longer waited for. It skips the evaluations that it has missed. */
+  of(lane: Lane, convoy: Convoy): number | undefined;
+}
 
 /** The progress of a source partition, from which its schedule resumes. */
 export interface SourceProgress {
-  /** The newest watermark. Every evaluation due by then has been emitted. */
+  /** The newest watermark. Every tenant's evaluations that were due by then have been emitted. */
   readonly watermarkMs?: number | undefined;
-  /**
-   * The newest evaluation of each group that all merge partitions have recorded. Every source must have emitted it.
-   */
-  readonly recordedMs: ReadonlyMap<string, number>;
+  /** What all merge partitions have recorded of each group. Every source must have emitted it. */
+  readonly recorded: ReadonlyMap<string, Position>;
   /**
    * A group with no output yet starts after this time (Unix ms), because an idle source's watermark may be very old.
    */
   readonly beginsAfterMs?: number | undefined;
   /** Where groups begin that have taken the place of another version without a reload. */
-  readonly replacedMs?: ReadonlyMap<string, number>;
+  readonly replaced?: ReadonlyMap<string, Position>;
   /** When the groups without any result were added, by name. They have no evaluation that was due before. */
   readonly addedMs?: ReadonlyMap<string, number>;
-  /** The last evaluation that was due for each group. It is set when the rules are reloaded. */
-  readonly emittedMs?: ReadonlyMap<string, number>;
+  /** What has been due of each group. It is set when the rules are reloaded. */
+  readonly emitted?: ReadonlyMap<string, Position>;
   /** The groups among those that an earlier reload added, and that have not run yet. */
   readonly waiting?: ReadonlySet<string>;
 }
@@ -42,112 +56,101 @@ export interface SourceProgress {
  */
 const HEAD_START_MS = 60_000;
 
-/** Derives the due evaluations from a source partition's watermark. */
+/** Derives the due evaluations of a source partition from the clocks of its lanes. */
 export class Schedule {
   readonly #groups: readonly PlannedGroup[];
-  /** The last due evaluation of each group, or `undefined` to start at the next watermark. */
-  readonly #lastMs: (number | undefined)[];
+  readonly #convoys: readonly Convoy[];
+  /** A group without a position starts at the next watermark. */
+  readonly #positions = new Map<PlannedGroup, Position>();
   /** The newest due evaluation of any group, Unix ms. It is cached because every sample reads it. */
   newestMs = -Infinity;
-  /** The newest watermark of any group. */
+  /** The newest time that any group has been complete for. */
   #watermarkMs: number | undefined;
-  #knownConvoys: readonly Convoy[] | undefined;
   readonly #beginsAfterMs: number;
   /** The ids of groups that were added and that have not run yet. No sample is late for them. */
   readonly #waiting: Set<string>;
 
   constructor(groups: readonly PlannedGroup[], from: SourceProgress) {
-    const { watermarkMs, recordedMs, replacedMs, emittedMs, beginsAfterMs } = from;
     this.#groups = groups;
-    this.#beginsAfterMs = beginsAfterMs ?? -Infinity;
-    this.#watermarkMs = watermarkMs;
-    const addedAtMs = (id: string): number => from.addedMs?.get(groupNameOf(id)) ?? 0;
+    this.#convoys = convoysOf(groups);
+    this.#beginsAfterMs = from.beginsAfterMs ?? -Infinity;
+    this.#watermarkMs = from.watermarkMs;
     const isWaiting = (id: string): boolean =>
-      addedAtMs(id) > 0 || emittedMs?.has(id) === false || from.waiting?.has(id) === true;
+      addedAtMs(from, id) > 0 || from.emitted?.has(id) === false || from.waiting?.has(id) === true;
     this.#waiting = new Set(groups.map(({ id }) => id).filter(isWaiting));
-    const startMs = watermarkMs === undefined || emittedMs === undefined ? watermarkMs : watermarkMs + HEAD_START_MS;
-    const stoppedMs = recordedMs.size === 0 ? undefined : Math.max(...recordedMs.values());
-    this.#lastMs = groups.map((group) => {
-      const { id } = group;
-      const progress = emittedMs?.get(id) ?? replacedMs?.get(id);
-      if (progress !== undefined) return progress;
-      const due = startMs === undefined ? undefined : lastDue(group, startMs);
-      if (addedAtMs(id) > 0) return Math.max(due ?? -Infinity, lastDue(group, addedAtMs(id)));
-      const recorded = recordedMs.get(id);
-      // A group whose first evaluation fell into an outage must not begin at the present.
-      if (due === undefined) return recorded ?? (stoppedMs === undefined ? undefined : lastDue(group, stoppedMs));
-      return Math.max(due, recorded ?? lastDue(group, this.#beginsAfterMs));
-    });
-    this.#updateNewest();
-  }
-
-  get #convoys(): readonly Convoy[] {
-    return (this.#knownConvoys ??= convoysOf(this.#groups));
+    for (const group of groups) {
+      const position = startOf(group, groups, from);
+      if (position !== undefined) this.#move(group, lanesOfKind(position, group.hasClusterLanes));
+    }
   }
 
   /** Returns the newly due evaluations, ordered by time and then by group. */
-  advance(watermarkMs: number, completeMs?: Completeness): readonly Evaluation[] {
-    const due: Evaluation[] = [];
-    const marks = this.#marksOf(watermarkMs, completeMs);
-    for (const [index, planned] of this.#groups.entries()) {
-      const markMs = marks[index] ?? -Infinity;
-      if (markMs === -Infinity) continue;
+  advance(watermarkMs: number, clocks?: Clocks): readonly Step[] {
+    const steps = new Map<PlannedGroup, readonly Step[]>();
+    for (const { group, convoy, markMs, from, untilMs } of this.#plan(watermarkMs, clocks)) {
+      const own = stepsOf(group, convoy, from, lastDue(group, markMs), untilMs);
+      steps.set(group, own);
+      this.#move(group, own.at(-1)?.position ?? from);
+      if (own.length > 0) this.#waiting.delete(group.id);
       this.#watermarkMs = Math.max(this.#watermarkMs ?? -Infinity, markMs);
-      const untilMs = lastDue(planned, markMs);
-      const lastMs = this.#lastMs[index] ?? untilMs;
-      for (let timeMs = nextTick(planned, lastMs); timeMs <= untilMs; timeMs = nextTick(planned, timeMs)) {
-        due.push({ group: planned, timeMs });
-        this.#waiting.delete(planned.id);
-      }
-      this.#lastMs[index] = Math.max(lastMs, untilMs);
     }
     if (watermarkMs !== -Infinity) this.#watermarkMs = Math.max(this.#watermarkMs ?? -Infinity, watermarkMs);
-    this.#updateNewest();
-    return due.sort((a, b) => a.timeMs - b.timeMs);
+    return this.#groups.flatMap((group) => steps.get(group) ?? []).sort((a, b) => a.timeMs - b.timeMs);
   }
 
   /** Whether {@link advance} would start a group or return an evaluation. */
-  hasDue(watermarkMs: number, completeMs?: Completeness): boolean {
-    const isDue = ([index, planned]: Member, markMs: number): boolean =>
-      markMs !== -Infinity && lastDue(planned, markMs) > (this.#lastMs[index] ?? -Infinity);
-    return this.#convoys.some(({ members, isUrgent }) => {
-      let markMs = Infinity;
-      // Rollup runs this twice a second. The first group that lacks samples usually holds back its whole convoy.
-      for (const member of members) {
-        markMs = Math.min(markMs, this.#markOf(member, isUrgent, watermarkMs, completeMs));
-        if (!members.some((each) => isDue(each, markMs))) return false;
-      }
-      return true;
-    });
-  }
-
-  /** Returns each group's watermark, which is the earliest in its convoy. */
-  #marksOf(watermarkMs: number, completeMs: Completeness | undefined): readonly number[] {
-    const marks = this.#groups.map(() => watermarkMs);
-    for (const { members, isUrgent } of this.#convoys) {
-      const markMs = Math.min(...members.map((member) => this.#markOf(member, isUrgent, watermarkMs, completeMs)));
-      for (const [index] of members) marks[index] = markMs;
+  hasDue(watermarkMs: number, clocks?: Clocks): boolean {
+    for (const { group, markMs, from, untilMs } of this.#plan(watermarkMs, clocks)) {
+      if (!this.#positions.has(group) || lastDue(group, markMs) > from.atMs) return true;
+      for (const [lane, laneMs] of untilMs) if (laneMs > timeOf(from, lane)) return true;
     }
-    return marks;
+    return false;
   }
 
-  /** A group begins at the partition's watermark, so that an early start skips nothing. */
-  #markOf([index, group]: Member, isUrgent: boolean, watermarkMs: number, completeMs?: Completeness): number {
-    return completeMs === undefined || this.#lastMs[index] === undefined
-      ? watermarkMs
-      : Math.max(watermarkMs, completeMs(group, isUrgent));
+  /** Yields for each group how far its lanes may go. No lane goes further than the unknown ones. */
+  *#plan(watermarkMs: number, clocks: Clocks | undefined): Generator<Plan, void, void> {
+    for (const convoy of this.#convoys) {
+      const markMs = this.#markOf(convoy, watermarkMs, clocks);
+      for (const group of convoy.groups) {
+        const last = this.#positions.get(group);
+        if (last === undefined && markMs === -Infinity) continue;
+        const { atMs, behind } = last ?? levelAt(lastDue(group, markMs));
+        const topMs = Math.max(atMs, lastDue(group, markMs));
+        const from = { atMs, behind: new Map(behind) };
+        const untilMs = new Map<Lane, number>();
+        for (const lane of new Set([...behind.keys(), ...(topMs > atMs ? (clocks?.lanesOf(group) ?? []) : [])])) {
+          const completeMs = clocks === undefined ? markMs : clocks.of(lane, convoy);
+          if (completeMs === undefined) from.behind.delete(lane);
+          else untilMs.set(lane, Math.min(topMs, lastDue(group, completeMs)));
+        }
+        yield { group, convoy, markMs, from, untilMs };
+      }
+    }
+  }
+
+  #markOf(convoy: Convoy, watermarkMs: number, clocks: Clocks | undefined): number {
+    // A group begins at the partition's watermark, so that an early start skips nothing.
+    if (clocks === undefined || convoy.groups.some((group) => !this.#positions.has(group))) return watermarkMs;
+    // All tenants must switch to a new version at one evaluation, so they go together until then.
+    const changing = convoy.groups.find(({ hasClusterLanes }) => convoy.isChanging && hasClusterLanes !== true);
+    const tenants = changing === undefined ? [] : [...clocks.lanesOf(changing)];
+    const leastMs = tenants.reduce((ms, lane) => Math.min(ms, clocks.of(lane, convoy) ?? ms), clocks.ofOthers(convoy));
+    return Math.max(watermarkMs, leastMs);
   }
 
   /** The progress to hand over on a reload, so that unchanged groups skip no evaluation. */
   get progress(): SourceProgress {
-    const last = this.#groups.map(({ id }, index) => [id, this.#lastMs[index]] as const);
     return {
       watermarkMs: this.#watermarkMs,
       beginsAfterMs: this.#beginsAfterMs,
-      recordedMs: new Map(),
+      recorded: new Map(),
       waiting: this.#waiting,
-      emittedMs: new Map(last.filter((entry): entry is readonly [string, number] => entry[1] !== undefined)),
+      emitted: new Map(Array.from(this.#positions, ([{ id }, position]) => [id, position])),
     };
+  }
+
+  convoyOf(group: PlannedGroup): readonly PlannedGroup[] {
+    return this.#convoys.find(({ groups }) => groups.includes(group))?.groups ?? [];
   }
 
   /** The most that a group's next evaluation can lag the watermark. */
@@ -155,23 +158,89 @@ export class Schedule {
     return Math.max(0, ...this.#groups.map(({ group }) => group.queryOffsetMs + group.intervalMs));
   }
 
-  /** The time of the oldest evaluation still to come, Unix ms. */
-  get oldestMs(): number {
-    const next = this.#groups.map((group, index) => nextTick(group, this.#lastMs[index] ?? Infinity));
+  /** Returns the time of the oldest evaluation still to come (Unix ms), of the lanes that `lastOf` chooses. */
+  oldestMs(lastOf: (position: Position, group: PlannedGroup) => number = slowestOf): number {
+    const next = Array.from(this.#positions, ([group, position]) => nextTick(group, lastOf(position, group)));
     return Math.min(Infinity, ...next);
   }
 
-  /** Returns the last evaluation of each group that has already been evaluated at or after a time. */
-  emittedSince(timeMs: number): readonly Evaluation[] {
-    return this.#groups.flatMap((group, index) => {
-      const lastMs = this.#lastMs[index] ?? -Infinity;
+  /** Returns the last evaluation of each group that has already evaluated a cluster at or after a time. */
+  emittedSince(timeMs: number, tenant: string, cluster: string): readonly Evaluation[] {
+    return [...this.#positions].flatMap(([group, position]) => {
+      const lastMs = timeOf(position, laneIn(group, tenant, cluster));
       return lastMs >= timeMs && !this.#waiting.has(group.id) ? [{ group, timeMs: lastMs }] : [];
     });
   }
 
-  #updateNewest(): void {
-    this.newestMs = Math.max(-Infinity, ...this.#lastMs.map((lastMs) => lastMs ?? -Infinity));
+  #move(group: PlannedGroup, position: Position): void {
+    this.#positions.set(group, position);
+    this.newestMs = Math.max(this.newestMs, position.atMs);
   }
+}
+
+interface Plan {
+  readonly group: PlannedGroup;
+  readonly convoy: Convoy;
+  readonly markMs: number;
+  readonly from: Position;
+  /** The last due tick of each known lane. */
+  readonly untilMs: ReadonlyMap<Lane, number>;
+}
+
+/** Returns the lane in which a group evaluates the series of a cluster. */
+export function laneIn({ hasClusterLanes }: PlannedGroup, tenant: string, cluster: string): Lane {
+  return laneOf(tenant, hasClusterLanes === true ? cluster : undefined);
+}
+
+function stepsOf(group: PlannedGroup, convoy: Convoy, from: Position, topMs: number, untilMs: Plan['untilMs']): Step[] {
+  const byTick = new Map<number, Lane[]>();
+  for (let ms = nextTick(group, from.atMs); ms <= topMs; ms = nextTick(group, ms)) byTick.set(ms, []);
+  for (const [lane, laneMs] of untilMs) {
+    for (let ms = nextTick(group, timeOf(from, lane)); ms <= laneMs; ms = nextTick(group, ms))
+      if (byTick.get(ms)?.push(lane) === undefined) byTick.set(ms, [lane]);
+  }
+  let before = from;
+  return [...byTick]
+    .sort(([a], [b]) => a - b)
+    .map(([timeMs, lanes]) => {
+      const start = before;
+      const atMs = Math.max(start.atMs, timeMs);
+      const behind = new Map(Array.from(untilMs.keys(), (lane) => [lane, timeOf(start, lane)]));
+      for (const lane of lanes) behind.set(lane, timeMs);
+      for (const [lane, laneMs] of behind) if (nextTick(group, laneMs) > atMs) behind.delete(lane);
+      const position = (before = { atMs, behind });
+      const includes = (lane: Lane): boolean => timeOf(start, lane) < timeMs && timeOf(position, lane) >= timeMs;
+      return { group, convoy, timeMs, lanes, includes, position, isSequel: timeMs <= start.atMs };
+    });
+}
+
+/** Returns where a group resumes, or `undefined` if it starts at the next watermark. */
+function startOf(group: PlannedGroup, all: readonly PlannedGroup[], from: SourceProgress): Position | undefined {
+  const { watermarkMs, recorded, replaced, emitted, beginsAfterMs = -Infinity } = from;
+  const { id, hasClusterLanes } = group;
+  const own = recorded.get(id);
+  // No watermark moves a cluster's lane, so only the results show where those are.
+  const known = emitted?.get(id) ?? replaced?.get(id) ?? (hasClusterLanes === true ? own : undefined);
+  if (known !== undefined) return known;
+  const startMs = emitted === undefined ? 0 : HEAD_START_MS;
+  const dueMs = watermarkMs === undefined ? undefined : lastDue(group, watermarkMs + startMs);
+  if (addedAtMs(from, id) > 0) return levelAt(Math.max(dueMs ?? -Infinity, lastDue(group, addedAtMs(from, id))));
+  if (dueMs === undefined) {
+    // A group whose first evaluation fell into an outage must not begin at the present.
+    const stoppedMs = Math.max(...Array.from(recorded.values(), ({ atMs }) => atMs));
+    return own ?? (recorded.size === 0 ? undefined : levelAt(lastDue(group, stoppedMs)));
+  }
+  if (own !== undefined) return joinPositions(own, levelAt(dueMs), Math.max);
+  const atMs = Math.max(dueMs, lastDue(group, beginsAfterMs));
+  // A new version continues the clusters that are behind in the old one.
+  const old = all.find(
+    (other) => hasClusterLanes === true && other !== group && sharedNameOf(other) === sharedNameOf(group),
+  );
+  return { atMs, behind: new Map([...(emitted?.get(old?.id ?? '')?.behind ?? [])].filter(([, ms]) => ms < atMs)) };
+}
+
+function addedAtMs({ addedMs }: SourceProgress, id: string): number {
+  return addedMs?.get(groupNameOf(id)) ?? 0;
 }
 
 function lastDue(planned: PlannedGroup, watermarkMs: number): number {

@@ -18,6 +18,18 @@ export interface Delivery {
   readonly heldFromMs: number | undefined;
   /** The oldest such stale marker. */
   readonly heldMarkerMs?: number | undefined;
+  /** While dedup's clock says that the sender is behind, the time up to which it is complete. */
+  readonly behindMs?: number | undefined;
+  /** The sender's own watermark, if other senders hold that of the partition back. */
+  readonly watermarkMs?: number | undefined;
+}
+
+/** Where alerts see a cluster that has not come as far as their evaluation. */
+export interface Stand {
+  /** Unix ms. */
+  readonly ms: number;
+  /** A cluster whose samples always come late is not missing. */
+  readonly isMissing: boolean;
 }
 
 /** How a sender has behaved in one period. A step leads from its newest timestamp to the next newer one. */
@@ -26,9 +38,6 @@ interface Habit {
   shortestStepMs: number;
   longestStepMs: number;
 }
-
-/** How a sender behaved before the late samples that follow its pause. */
-type Backlog = Pick<Habit, 'delayMs' | 'longestStepMs'>;
 
 /** The selections of a sender, found by following their leaves. */
 interface Branch {
@@ -46,8 +55,8 @@ const PERIOD_MS = 60_000;
 export const MARGIN_MS = 1000;
 /** A sender with a longer delay is lagging. Prometheus' default queue has at most half of it. */
 export const USUAL_DELAY_MS = 10_000;
-/** Each of Prometheus' queues has tried again after this time, so none is left with a backlog unnoticed. */
-const RETRY_MS = 5000 + MARGIN_MS;
+/** A cluster that returns without its samples gets up to this long to fill the windows of its rules. */
+const REFILL_MS = 60_000;
 /** Scrapes may be a tenth of an interval early. A standby may take over after half an interval. */
 const OWN_SHARE = 0.9;
 const PAIR_SHARE = OWN_SHARE / 2;
@@ -64,19 +73,29 @@ export class Sender {
   backlogAtMs = -Infinity;
   heldFromMs = Infinity;
   heldMarkerMs = Infinity;
+  heardAtMs = -Infinity;
+  behindMs: number | undefined;
+  /** None of its later samples in order is at or before this time. */
+  watermarkMs = -Infinity;
+  /** Whether it may still have a backlog from an outage of Tandem, which is waited for. */
+  owesOutage = true;
+  /** The time that all results had passed at a restart. */
+  passedMs = -Infinity;
+  /** Its newest timestamp before it fell behind. */
+  #liveMs = -Infinity;
+  /** The times in which it scraped nothing, each with the refill after it. */
+  #gaps: { readonly fromMs: number; readonly dueMs: number; readonly untilMs: number }[] = [];
   readonly #share: number;
   #byGroup = new WeakMap<PlannedGroup, readonly Selection[]>();
   readonly #root: Branch = { branches: new Map() };
   /** The least time that has ever lain between the samples of one record and those of the next. */
   #closestMs = Infinity;
-  #heardAtMs = -Infinity;
   /** Its last two records. */
   #last: Delivery | undefined;
   #beforeLast: Delivery | undefined;
   #periodFromMs = -Infinity;
   #habit = noHabit();
   #earlier = noHabit();
-  #backlog: Backlog | undefined;
 
   /**
    * A sender that has always made one request per interval has no second queue that could stall, so a series that its
@@ -102,10 +121,12 @@ export class Sender {
     const { oldestMs, newestMs, receivedAtMs, heldFromMs = Infinity, heldMarkerMs = Infinity } = delivery;
     this.heldFromMs = heldFromMs;
     this.heldMarkerMs = heldMarkerMs;
+    this.behindMs = delivery.behindMs;
+    this.watermarkMs = Math.max(this.watermarkMs, delivery.watermarkMs ?? -Infinity);
     if (oldestMs === Infinity) return;
     this.#beforeLast = this.#last;
     this.#last = delivery;
-    this.#noteBacklog(receivedAtMs - oldestMs, receivedAtMs);
+    this.#noteGap(oldestMs);
     if (receivedAtMs >= this.#periodFromMs + PERIOD_MS) {
       this.#periodFromMs = receivedAtMs;
       this.#earlier = this.#habit;
@@ -113,14 +134,30 @@ export class Sender {
     }
     const habit = this.#habit;
     const stepMs = Math.min(newestMs, receivedAtMs) - this.newestMs;
-    habit.delayMs = Math.max(habit.delayMs, receivedAtMs - oldestMs);
+    // The delay of a backlog says nothing about later samples.
+    if (this.behindMs === undefined) habit.delayMs = Math.max(habit.delayMs, receivedAtMs - oldestMs);
+    else this.backlogAtMs = receivedAtMs;
     if (stepMs > 0 && stepMs !== Infinity) {
       habit.shortestStepMs = Math.min(habit.shortestStepMs, stepMs);
       habit.longestStepMs = Math.max(habit.longestStepMs, stepMs);
     }
     this.#closestMs = Math.min(this.#closestMs, oldestMs - this.newestMs);
     this.newestMs = Math.max(this.newestMs, Math.min(newestMs, receivedAtMs));
-    this.#heardAtMs = Math.max(this.#heardAtMs, receivedAtMs);
+    this.heardAtMs = Math.max(this.heardAtMs, receivedAtMs);
+    if (this.behindMs === undefined) this.#liveMs = this.newestMs;
+  }
+
+  #noteGap(oldestMs: number): void {
+    const fromMs = this.newestMs;
+    const stepMs = this.#longestStepMs;
+    if (stepMs === 0 || oldestMs - fromMs <= 2 * stepMs + USUAL_DELAY_MS) return;
+    this.#gaps.push({ fromMs, dueMs: fromMs + stepMs, untilMs: oldestMs + Math.min(REFILL_MS, oldestMs - fromMs) });
+  }
+
+  /** Follows the partition's watermark, as far as this sender has come. */
+  follow(watermarkMs: number, delayMs: number): void {
+    const ownMs = Math.min(watermarkMs, this.behindMs ?? Infinity, this.newestMs - delayMs);
+    this.watermarkMs = Math.max(this.watermarkMs, ownMs);
   }
 
   /**
@@ -139,44 +176,59 @@ export class Sender {
     return isSameRequest && isSingleQueue && isLater ? next : undefined;
   }
 
-  /** Forgets the delay of a backlog once all of it has arrived, because that says nothing about later samples. */
-  settle(horizonMs: number): void {
-    if (this.#backlog === undefined) return;
-    const { delayMs, longestStepMs } = this.#backlog;
-    const lateAtMs = this.backlogAtMs;
-    const waitMs = delayMs + MARGIN_MS;
-    if (horizonMs < lateAtMs + RETRY_MS || this.newestMs + longestStepMs + waitMs < horizonMs) return;
-    if (this.selections.some(({ nextMs, intervalMs }) => nextMs + intervalMs + waitMs < lateAtMs)) return;
-    this.#backlog = undefined;
-    this.#habit.delayMs = delayMs;
-    this.#earlier.delayMs = 0;
-  }
-
-  #noteBacklog(delayMs: number, atMs: number): void {
-    const usualMs = this.#backlog?.delayMs ?? this.delayMs;
-    if (delayMs <= Math.max(USUAL_DELAY_MS, usualMs + MARGIN_MS) || this.#heardAtMs === -Infinity) return;
-    const longestStepMs = this.#longestStepMs;
-    if (atMs - this.#heardAtMs > usualMs + longestStepMs + MARGIN_MS)
-      this.#backlog ??= { delayMs: usualMs, longestStepMs };
-    if (this.#backlog !== undefined) this.backlogAtMs = atMs;
-  }
-
   get #longestStepMs(): number {
     return Math.max(this.#habit.longestStepMs, this.#earlier.longestStepMs);
   }
 
   /** Returns the time before which no new series can begin, given all that had arrived by `horizonMs`. */
   completeMs(horizonMs: number): number {
+    if (this.behindMs !== undefined) return Math.min(this.heldFromMs, this.behindMs);
     const stepMs = Math.min(this.#habit.shortestStepMs, this.#earlier.shortestStepMs);
     const nextMs = this.newestMs + (stepMs === Infinity ? 0 : this.#share * stepMs);
     const waitMs = this.delayMs + MARGIN_MS;
     // Silence proves nothing, unless the sender has nothing to send yet.
-    return Math.min(this.heldFromMs, Math.max(this.#heardAtMs - waitMs, Math.min(horizonMs - waitMs, nextMs)));
+    return Math.min(this.heldFromMs, Math.max(this.heardAtMs - waitMs, Math.min(horizonMs - waitMs, nextMs)));
   }
 
   /** Checks whether this sender's next sample was due before a time, Unix ms, and has not arrived. */
   isBehind(timeMs: number): boolean {
     return this.newestMs + this.#longestStepMs + MARGIN_MS < timeMs;
+  }
+
+  /** Returns the time up to which its alerts run without waiting any longer for single series. */
+  deadlineMs(horizonMs: number, waitMs: number): number {
+    if (this.behindMs !== undefined) return this.behindMs - waitMs;
+    const lagMs = Math.max(0, this.heardAtMs - this.newestMs - USUAL_DELAY_MS);
+    return Math.min(horizonMs - waitMs - lagMs, this.newestMs + this.#longestStepMs);
+  }
+
+  /** Returns how an evaluation sees this cluster, unless it has come so far, or has been silent for `stopMs`. */
+  standAt(timeMs: number, stopMs: number): Stand | undefined {
+    if (this.name.cluster === '' || stopMs === 0) return undefined;
+    const gap = this.#gaps.find(({ dueMs, untilMs }) => dueMs <= timeMs && timeMs < untilMs);
+    if (gap !== undefined) return timeMs - gap.fromMs > stopMs ? undefined : { ms: gap.fromMs, isMissing: true };
+    if (this.behindMs !== undefined && this.behindMs < timeMs && this.heardAtMs + stopMs >= timeMs) {
+      // What happened within a backlog may be long over, so it is seen as it was before.
+      return { ms: Math.min(timeMs, this.#standMs(stopMs)), isMissing: true };
+    }
+    if (!this.isBehind(timeMs) || this.heardAtMs + stopMs < timeMs) return undefined;
+    return { ms: this.newestMs, isMissing: this.heardAtMs + this.#longestStepMs + MARGIN_MS < timeMs };
+  }
+
+  /** Returns the earliest time at which evaluations from `nextMs` on may see it, and forgets earlier gaps. */
+  keep(nextMs: number, stopMs: number): number {
+    this.#gaps = this.#gaps.filter(({ fromMs, untilMs }) => untilMs > nextMs && fromMs + stopMs >= nextMs);
+    if (this.name.cluster === '' || this.heardAtMs + stopMs < nextMs) return Infinity;
+    return Math.max(nextMs - 2 * stopMs, Math.min(this.#standMs(stopMs), ...this.#gaps.map(({ fromMs }) => fromMs)));
+  }
+
+  #standMs(stopMs: number): number {
+    return Math.max(this.#liveMs, (this.behindMs ?? -Infinity) - stopMs);
+  }
+
+  /** Returns the time before which no series that some groups read has another sample to come. */
+  nextMsOf(groups: readonly PlannedGroup[]): number {
+    return groups.reduce((ms, group) => Math.min(ms, ...this.readBy(group).map(({ nextMs }) => nextMs)), Infinity);
   }
 
   selectionOf(leaves: readonly Leaf[]): Selection {

@@ -4,8 +4,8 @@ import { LOOKBACK_MS } from '../plan/series-program.ts';
 export interface Selection {
   /** The share of an interval that passes at least before a series' next sample. */
   readonly share: number;
-  /** From this time on (Unix ms), any of them may have a stale marker that dedup holds back. */
-  readonly sender: { readonly heldMarkerMs: number };
+  /** From the first time on (Unix ms), any of them may have a stale marker that dedup holds back. */
+  readonly sender: { readonly heldMarkerMs: number; readonly watermarkMs: number };
   /** Whether the sender has shown that a series with this last sample and interval has no sample on its way. */
   readonly isLeftOut: (lastMs: number, intervalMs: number) => boolean;
   /** The interval that one of them showed last, or 0. A series with a single sample is assumed to have it. */
@@ -69,7 +69,7 @@ export class SeriesPace {
   }
 
   /** Lowers `nextMs` of every selection. A series that stops without a marker is expected for the lookback. */
-  survey(watermarkMs: number): void {
+  survey(): void {
     const numbers = this.#numbers;
     for (let series = 0, at = 0; series < this.#selections.length; series++, at += FIELDS) {
       const selection = this.#selections[series];
@@ -77,7 +77,8 @@ export class SeriesPace {
       const lastMs = numbers[at + LAST] ?? -Infinity;
       const shownMs = Math.min(numbers[at + DISTANCE] ?? Infinity, numbers[at + EARLIER_DISTANCE] ?? Infinity);
       const intervalMs = shownMs === Infinity ? selection.intervalMs : shownMs;
-      if (lastMs + intervalMs + LOOKBACK_MS <= watermarkMs || selection.isLeftOut(lastMs, intervalMs)) continue;
+      const isStale = lastMs + intervalMs + LOOKBACK_MS <= selection.sender.watermarkMs;
+      if (isStale || selection.isLeftOut(lastMs, intervalMs)) continue;
       const markerMs = Math.max(lastMs + 1, selection.sender.heldMarkerMs);
       selection.nextMs = Math.min(selection.nextMs, lastMs + selection.share * intervalMs, markerMs);
     }

@@ -1,41 +1,60 @@
 import type { GroupPartial, PartialsByLeaf } from '../aggregate/aggregator.ts';
-import { dueRules, isEvaluation, type PlannedGroup } from '../plan/planned-group.ts';
-import type { Leaf } from '../plan/program.ts';
+import { type Lane, laneOf, type Position, slowestOf, timeOf } from '../lanes.ts';
+import { isEvaluation, type PlannedGroup } from '../plan/planned-group.ts';
+import { type Leaf, longReachOf } from '../plan/program.ts';
 import { sourceLeavesOf } from '../plan/twins.ts';
+import { hasAlertingRules } from './convoys.ts';
+import { type Horizon, LaneClocks, type Waiting } from './lane-clocks.ts';
 import { LateTotals } from './late-totals.ts';
-import { type Completeness, type Evaluation, Schedule, type SourceProgress } from './schedule.ts';
-import { type Horizon, Senders } from './senders.ts';
+import { type Evaluation, laneIn, Schedule, type SourceProgress, type Step } from './schedule.ts';
+import type { Sender } from './sender.ts';
+import { Senders } from './senders.ts';
 import type { SourceStage } from './source-stage.ts';
+import { dueLeaves, partialsOf } from './step-partials.ts';
 import { TenantWindows } from './tenant-windows.ts';
 
-/** One source partition's partials for one evaluation of a rule group. */
+/** One source partition's partials for one step of a rule group. */
 export interface SourceEvaluation extends Evaluation {
   /** Tenants without partials are included, because rules like `absent` yield results without any series. */
   readonly tenants: ReadonlyMap<string, PartialsByLeaf>;
+  /** The clusters that the group's alerts lack. */
+  readonly missing?: readonly Lane[];
 }
 
-/** An evaluation that is due. The covers of its long windows must be loaded before it runs. */
-export interface DueEvaluation extends Evaluation {
+/** A step that is due. The covers of its long windows must be loaded before it runs. */
+export interface DueEvaluation extends Step {
   readonly leaves: readonly Leaf[];
-  /** The time of the oldest evaluation that has not run, including this one. */
+  /** The senders of its lanes. */
+  readonly senders: readonly Sender[];
+  /** The time of the oldest evaluation with a long window that has not run, or of this one. */
   readonly oldestMs: number;
   readonly run: () => SourceEvaluation;
 }
 
 const NONE: readonly Evaluation[] = [];
+const BY_WATERMARK: Waiting = {
+  ...{ isEarly: false, watermarkDelayMs: 0, stopMs: 0 },
+  ...{ patienceMs: Infinity, alertDelayMs: Infinity },
+};
 
-/** Runs the source stage for all tenants of one partition, driven by its watermark. */
+/** Runs the source stage for all lanes of one partition. */
 export class SourceEvaluator {
   readonly windows: TenantWindows;
   readonly senders = new Senders();
   lateTotals = new LateTotals();
+  /** The clusters whose windows are kept for a time before the watermark, with that time. */
+  keptFromMs: ReadonlyMap<Lane, number> = new Map();
+  readonly #waiting: () => Waiting;
+  #groups: readonly PlannedGroup[];
   #schedule: Schedule;
   /** Windows are complete for evaluations at or after this time, Unix ms. */
   #retainedFromMs = -Infinity;
 
-  constructor(groups: readonly PlannedGroup[], progress: SourceProgress) {
+  constructor(groups: readonly PlannedGroup[], progress: SourceProgress, waiting = (): Waiting => BY_WATERMARK) {
     this.windows = new TenantWindows(groups.flatMap(sourceLeavesOf));
+    this.#groups = groups;
     this.#schedule = new Schedule(groups, progress);
+    this.#waiting = waiting;
   }
 
   /** The time before a watermark from which later evaluations read samples. */
@@ -51,7 +70,8 @@ export class SourceEvaluator {
   change(groups: readonly PlannedGroup[]): boolean {
     const schedule = new Schedule(groups, this.#schedule.progress);
     const leaves = groups.flatMap(sourceLeavesOf);
-    if (!leaves.every((leaf) => this.windows.has(leaf)) || schedule.oldestMs < this.#retainedFromMs) return false;
+    if (!leaves.every((leaf) => this.windows.has(leaf)) || schedule.oldestMs(atOf) < this.#retainedFromMs) return false;
+    this.#groups = groups;
     this.#schedule = schedule;
     this.windows.retain(leaves);
     this.lateTotals.retain(groups);
@@ -59,30 +79,36 @@ export class SourceEvaluator {
   }
 
   /** Takes over the schedule of an evaluator that has consumed the same samples. */
-  takeOver(previous: SourceEvaluator, groups: readonly PlannedGroup[]): void {
-    this.#schedule = new Schedule(groups, previous.#schedule.progress);
+  takeOver(previous: SourceEvaluator): void {
+    this.#schedule = new Schedule(this.#groups, previous.#schedule.progress);
+    this.keptFromMs = previous.keptFromMs;
+    this.senders.inherit(previous.senders);
     this.lateTotals = previous.lateTotals;
-    this.lateTotals.retain(groups);
+    this.lateTotals.retain(this.#groups);
   }
 
   /** Returns the last evaluation of each group for which a sample is late, because that one should have covered it. */
-  missedBy(stage: SourceStage, series: number, timeMs: number): readonly Evaluation[] {
+  missedBy(tenant: string, stage: SourceStage, series: number, timeMs: number): readonly Evaluation[] {
     if (timeMs > this.#schedule.newestMs) return NONE;
+    const emitted = this.#schedule.emittedSince(timeMs, tenant, stage.clusterOf(series));
+    if (emitted.length === 0) return NONE;
     const leaves = new Set(stage.leavesOf(series).map(({ id }) => id));
-    return this.#schedule.emittedSince(timeMs).filter(({ group }) => group.leaves.some(({ id }) => leaves.has(id)));
+    return emitted.filter(({ group }) => group.leaves.some(({ id }) => leaves.has(id)));
   }
 
-  /** Whether a sample of this time is late for a cumulative output. */
-  addsLate(timeMs: number): boolean {
-    if (timeMs > this.#schedule.newestMs) return false;
-    return this.#schedule.emittedSince(timeMs).some(({ group }) => group.isCumulative);
+  /** Whether a group waits for all its samples. */
+  isExact(group: PlannedGroup): boolean {
+    return this.#waiting().alertDelayMs === Infinity || !this.#schedule.convoyOf(group).some(hasAlertingRules);
+  }
+
+  /** Whether a tenant's sample of this time is late for a cumulative output. */
+  addsLate(tenant: string, timeMs: number): boolean {
+    return this.#schedule.emittedSince(timeMs, tenant, '').some(({ group }) => group.isCumulative);
   }
 
   /** Whether {@link advance} would do anything. */
   hasDue(watermarkMs: number, horizon?: Horizon): boolean {
-    // The clock alone mostly gives the answer, which spares a look at every series.
-    if (!this.#schedule.hasDue(Math.max(watermarkMs, horizon?.atMs ?? -Infinity))) return false;
-    return this.#schedule.hasDue(this.#markOf(watermarkMs, horizon), this.#completenessAt(horizon));
+    return this.#schedule.hasDue(this.#markOf(watermarkMs, horizon), this.#clocksAt(watermarkMs, horizon));
   }
 
   /** Every merge partition waits for this source, so it must begin even if no watermark comes. */
@@ -91,51 +117,81 @@ export class SourceEvaluator {
     return isStuck ? this.senders.beginningMs : watermarkMs;
   }
 
-  #completenessAt(horizon: Horizon | undefined): Completeness | undefined {
-    return horizon && this.senders.completeness(this.windows.stages.values(), horizon);
+  #clocksAt(watermarkMs: number, horizon: Horizon | undefined): LaneClocks {
+    const { senders, windows } = this;
+    return new LaneClocks({ senders, windows, waiting: this.#waiting(), watermarkMs, horizon });
   }
 
   /**
    * Yields the due evaluations, oldest first, and then frees the samples that later ones do not need.
    *
-   * @param horizon lets groups whose samples are complete run ahead of the watermark
+   * @param horizon lets lanes whose samples are complete run ahead of the watermark
    */
   *advance(watermarkMs: number, horizon?: Horizon): Generator<DueEvaluation, void, void> {
-    const due = this.#schedule.advance(this.#markOf(watermarkMs, horizon), this.#completenessAt(horizon));
-    if (due.length === 0) return;
-    const nextMs = this.#schedule.oldestMs;
-    for (const { group, timeMs } of due) {
-      const leaves = dueLeaves(group, timeMs);
-      const run = (): SourceEvaluation => ({ group, timeMs, tenants: this.#evaluate(group, leaves, timeMs) });
-      yield { group, timeMs, leaves, oldestMs: Math.min(timeMs, nextMs), run };
+    const clocks = this.#clocksAt(watermarkMs, horizon);
+    const steps = this.#schedule.advance(this.#markOf(watermarkMs, horizon), clocks);
+    const longMs = this.#schedule.oldestMs((position, { leaves }) =>
+      longReachOf(leaves) > 0 ? slowestOf(position) : Infinity,
+    );
+    for (const step of steps) {
+      const leaves = dueLeaves(step.group, step.timeMs);
+      const senders = step.lanes.flatMap((lane) => clocks.sendersOf(lane));
+      const run = (): SourceEvaluation => this.#evaluate(step, leaves, senders);
+      yield { ...step, leaves, senders, oldestMs: Math.min(step.timeMs, longMs), run };
     }
-    this.#retainedFromMs = nextMs;
-    this.windows.sweep(nextMs);
+    // A sweep visits every series, so only the first and the last lane of a tick bring one about.
+    if (steps.some(({ isSequel, timeMs, position }) => !isSequel || slowestOf(position) >= timeMs))
+      this.#sweep(watermarkMs);
   }
 
-  #evaluate(group: PlannedGroup, leaves: readonly Leaf[], timeMs: number): ReadonlyMap<string, PartialsByLeaf> {
-    const all = sourceLeavesOf(group);
-    const tenants = [...this.windows.stages].flatMap(
-      ([tenant, stage]): [string, Map<number, readonly GroupPartial[]>][] => {
-        const partials = leaves
-          .map((leaf) => [all.findIndex(({ id }) => id === leaf.id), stage.evaluate(timeMs, leaf)] as const)
-          .filter(([, groups]) => groups.length > 0);
-        const isActive = stage.hasBegun(timeMs) && stage.isActive(timeMs);
-        return partials.length === 0 && !isActive ? [] : [[tenant, new Map(partials)]];
-      },
-    );
-    const byTenant = new Map(tenants);
-    for (const [tenant, leaf, late] of this.lateTotals.take(group, timeMs)) {
-      const byLeaf = byTenant.get(tenant) ?? new Map<number, readonly GroupPartial[]>();
-      byTenant.set(tenant, byLeaf.set(leaf, [...(byLeaf.get(leaf) ?? []), ...late]));
+  #sweep(watermarkMs: number): void {
+    const schedule = this.#schedule;
+    const { stopMs } = this.#waiting();
+    const hasAlerts = stopMs > 0 && this.#groups.some((group) => hasAlertingRules(group) && !group.hasClusterLanes);
+    const keptFromMs = new Map<Lane, number>();
+    const usualMs = Math.max(watermarkMs, this.senders.watermarkMs);
+    this.#retainedFromMs = schedule.oldestMs(atOf);
+    const nextOf = (tenant: string, cluster: string): number => {
+      const nextMs = schedule.oldestMs((position, group) => timeOf(position, laneIn(group, tenant, cluster)));
+      const own = hasAlerts ? this.senders.byTenant.get(tenant)?.filter(({ name }) => name.cluster === cluster) : [];
+      const keptMs = Math.min(nextMs, ...(own ?? []).map((sender) => sender.keep(nextMs, stopMs)));
+      if (keptMs < usualMs) keptFromMs.set(laneOf(tenant, cluster), keptMs);
+      return keptMs;
+    };
+    for (const [tenant, own] of this.senders.byTenant) for (const { name } of own) nextOf(tenant, name.cluster);
+    this.windows.sweep(nextOf);
+    this.keptFromMs = keptFromMs;
+  }
+
+  #evaluate(step: Step, leaves: readonly Leaf[], senders: readonly Sender[]): SourceEvaluation {
+    const { group, timeMs, convoy, includes } = step;
+    const standing = new Map<string, Map<string, number>>();
+    const missing = new Set<Lane>();
+    for (const sender of hasAlertingRules(group) ? senders : []) {
+      const { tenant, cluster } = sender.name;
+      const stand = sender.standAt(timeMs, this.#waiting().stopMs);
+      if (stand === undefined || !convoy.groups.some((each) => sender.readBy(each).length > 0 || each.hasClusterLanes))
+        continue;
+      if (stand.isMissing) missing.add(laneOf(tenant, cluster));
+      const own = standing.get(tenant) ?? new Map<string, number>();
+      if (group.hasClusterLanes !== true)
+        standing.set(tenant, own.set(cluster, Math.min(stand.ms, own.get(cluster) ?? Infinity)));
     }
-    return byTenant;
+    const tenants = new Map<string, Map<number, readonly GroupPartial[]>>();
+    for (const [tenant, stage] of this.windows.stages) {
+      if (group.hasClusterLanes !== true && !includes(tenant)) continue;
+      const partials = partialsOf(step, leaves, { tenant, stage }, standing.get(tenant) ?? new Map());
+      const isActive = group.hasClusterLanes !== true && stage.hasBegun(timeMs) && stage.isActive(timeMs);
+      if (partials.size > 0 || isActive) tenants.set(tenant, partials);
+    }
+    for (const [tenant, leaf, late] of this.lateTotals.take(step)) {
+      const byLeaf = tenants.get(tenant) ?? new Map<number, readonly GroupPartial[]>();
+      tenants.set(tenant, byLeaf.set(leaf, [...(byLeaf.get(leaf) ?? []), ...late]));
+    }
+    return { group, timeMs, tenants, missing: isEvaluation(group, timeMs) ? [...missing] : [] };
   }
 }
 
-function dueLeaves(group: PlannedGroup, timeMs: number): readonly Leaf[] {
-  if (group.stepsMs.length === 0) return sourceLeavesOf(group);
-  const ids = new Set(dueRules(group, timeMs).flatMap(({ leaves = [] }) => leaves.map(({ id }) => id)));
-  const twins = isEvaluation(group, timeMs) ? (group.twinLeaves ?? []) : [];
-  return [...group.leaves.filter(({ id }) => ids.has(id)), ...twins];
+function atOf({ atMs }: Position): number {
+  return atMs;
 }

@@ -2,11 +2,13 @@ import type { FloatHistogram } from '@tandem/prometheus/histogram';
 import { Int32List, type Label } from '@tandem/prometheus/series';
 
 import type { GroupPartial } from '../aggregate/aggregator.ts';
+import { labelValue } from '../grouping.ts';
 import { ByteWriter } from '../part-format/bytes.ts';
 import { writeChunk } from '../part-format/chunk.ts';
 import { encodeName, nameToText, type PartSeries } from '../part-format/part-series.ts';
 import type { PastWindow } from '../part-format/past-window.ts';
-import { coverOf } from '../part-format/spans.ts';
+import { coverOf, sealedUntil } from '../part-format/spans.ts';
+import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { type Leaf, windowInMemoryOf } from '../plan/program.ts';
 import { LOOKBACK_MS } from '../plan/series-program.ts';
 import { FingerprintMap } from '../fingerprint-map.ts';
@@ -15,13 +17,23 @@ import { clearWindow, createWindow, type TimeRange } from '../window/samples.ts'
 import type { SeriesWindow } from '../window/summary.ts';
 import { ActiveClusters } from './active-clusters.ts';
 import { LeafIndex } from './leaf-index.ts';
-import { LeafState } from './leaf-state.ts';
+import { type ClusterTimes, LeafState } from './leaf-state.ts';
 
 /** The cache of unselected series is cleared at this interval of sample time, so that it cannot grow forever. */
 const UNSELECTED_TTL_MS = 3_600_000;
 
 /** The id of any series that no rule selects. */
 export const UNSELECTED = -1;
+
+/** The open series of one cluster. Those of senders that are no pair belong to the cluster that their label names. */
+interface Share {
+  readonly cluster: string;
+  series: number;
+  /** Whether any of them has come from such a sender. */
+  hasUnpaired: boolean;
+  /** The time of its next evaluation at the last sweep. */
+  nextMs: number;
+}
 
 /**
  * Keeps the windows of one tenant's selected series in a source partition, and evaluates leaves over them. Its results
@@ -55,8 +67,16 @@ export class SourceStage {
   /** The number of open series of each list. */
   readonly #listSizes: number[] = [];
   readonly #listByKey = new Map<string, number>();
+  readonly #shares = new Map<string, Share>();
+  readonly #shareOf: Share[] = [];
+  readonly #clusterLabel: string;
+  readonly #partsUntilMs: () => number;
 
-  constructor(leaves: readonly Leaf[], tenant = '') {
+  /** @param partsUntilMs returns the time up to which the samples of long windows have been moved into parts */
+  constructor(leaves: readonly Leaf[], tenant = '', partsUntilMs = (): number => Infinity) {
+    const names = leaves.find(({ perCluster }) => perCluster !== undefined)?.perCluster;
+    this.#clusterLabel = names === undefined ? '' : clusterLabelOf(names, tenant);
+    this.#partsUntilMs = partsUntilMs;
     this.#indexLeaves(leaves.map((leaf) => new LeafState(leaf, tenant)));
   }
 
@@ -110,6 +130,15 @@ export class SourceStage {
     });
   }
 
+  /** The clusters with selected series. */
+  get shares(): ReadonlyMap<string, Pick<Share, 'hasUnpaired'>> {
+    return this.#shares;
+  }
+
+  clusterOf(series: number): string {
+    return this.#shareOf[series]?.cluster ?? '';
+  }
+
   /** Returns a series' id or {@link UNSELECTED}, or `undefined` if it must be {@link open opened} first. */
   find(high: number, low: number): number | undefined {
     return this.#ids.get(high, low);
@@ -133,7 +162,12 @@ export class SourceStage {
     this.#ids.set(high, low, series);
     this.#listSizes[list] = (this.#listSizes[list] ?? 0) + 1;
     this.#store.open(series);
-    for (const leaf of selecting) leaf.join(series, labels);
+    const name = cluster || labelValue(labels, this.#clusterLabel);
+    const share = this.#shares.get(name) ?? { cluster: name, series: 0, hasUnpaired: false, nextMs: -Infinity };
+    this.#shares.set(name, (this.#shareOf[series] = share));
+    share.series++;
+    share.hasUnpaired ||= cluster === '';
+    for (const leaf of selecting) leaf.join(series, labels, cluster);
     if (selecting.some(isLong)) this.#named.set(series, { high, low, name: nameToText({ cluster, labels }) });
     return series;
   }
@@ -162,11 +196,23 @@ export class SourceStage {
     return this.#leavesIn(series).some(({ longWindowKey }) => longWindowKey === windowKey);
   }
 
-  /** Evaluates a leaf at a time (Unix ms). If its window is long, the cover must have been loaded. */
-  evaluate(timeMs: number, { id, long, listsClusters }: Leaf): readonly GroupPartial[] {
-    const past = long && this.pastWindows.get(coverOf(long, timeMs).key);
-    const partials = this.#leaves.get(id)?.evaluate(timeMs, this.#store, this.#window, past) ?? [];
-    return listsClusters === true ? [...partials, ...this.clusters.partialsAt(timeMs)] : partials;
+  /**
+   * Evaluates a leaf at a time (Unix ms). If its window is long, the cover must have been loaded.
+   *
+   * @param timeOf leaves clusters out, or gives them an earlier time. A long window keeps to `timeMs`.
+   */
+  evaluate(
+    timeMs: number,
+    { id, long, listsClusters }: Leaf,
+    timeOf: ClusterTimes = () => timeMs,
+  ): readonly GroupPartial[] {
+    const sealedMs = Math.min(sealedUntil(timeMs), this.#partsUntilMs());
+    const past = long && this.pastWindows.get(coverOf(long, timeMs, sealedMs).key);
+    const own: ClusterTimes = long ? (cluster) => (timeOf(cluster) === undefined ? undefined : timeMs) : timeOf;
+    const partials =
+      this.#leaves.get(id)?.evaluate(own, { store: this.#store, window: this.#window, past, sealedMs }) ?? [];
+    if (listsClusters !== true) return partials;
+    return [...partials, ...this.clusters.partialsAt(timeMs, (cluster) => timeOf(cluster) !== undefined)];
   }
 
   /** Yields the chunks of the series that long windows select. The data of each is valid until the next is yielded. */
@@ -187,23 +233,26 @@ export class SourceStage {
   }
 
   /**
-   * Frees the samples that no evaluation from this time on needs, and closes series that become empty.
+   * Frees the samples that no evaluation needs, and closes series that become empty.
    *
+   * @param next the time of the next evaluation, or of each cluster's
    * @param keepAfterMs newer samples of series in long windows stay in any case
+   * @returns the earliest of those times
    */
-  sweep(timeMs: number, keepAfterMs = Infinity): void {
-    const oldestByList = this.#lists.map((list) => {
-      const windowMs = Math.max(0, ...list.map(({ leaf }) => windowInMemoryOf(leaf)));
-      return Math.min(timeMs - windowMs, list.some(isLong) ? keepAfterMs : Infinity);
-    });
-    this.clusters.sweep(timeMs);
+  sweep(next: number | ((cluster: string) => number), keepAfterMs = Infinity): number {
+    const nextOf = typeof next === 'number' ? (): number => next : next;
+    const windowsMs = this.#lists.map((list) => Math.max(0, ...list.map(({ leaf }) => windowInMemoryOf(leaf))));
+    const keptMs = this.#lists.map((list) => (list.some(isLong) ? keepAfterMs : Infinity));
+    let timeMs = Math.min(nextOf(''), this.clusters.sweep(nextOf));
+    for (const share of this.#shares.values()) timeMs = Math.min(timeMs, (share.nextMs = nextOf(share.cluster)));
     const pastWindows = [...this.pastWindows.values()];
     this.#unselectedFromMs ??= timeMs;
     const forgetsUnselected = timeMs - this.#unselectedFromMs >= UNSELECTED_TTL_MS;
     if (forgetsUnselected) this.#unselectedFromMs = timeMs;
     this.#ids.prune((series) => {
       if (series === UNSELECTED) return forgetsUnselected;
-      const oldestMs = oldestByList[this.#selectedBy.at(series)] ?? -Infinity;
+      const list = this.#selectedBy.at(series);
+      const oldestMs = Math.min((this.#shareOf[series]?.nextMs ?? timeMs) - (windowsMs[list] ?? 0), keptMs[list] ?? 0);
       if (this.#store.newestMs(series) > oldestMs || pastWindows.some((past) => past.has(series))) {
         this.#store.dropBefore(series, oldestMs);
         return false;
@@ -212,6 +261,7 @@ export class SourceStage {
       return true;
     });
     this.#compactClosed();
+    return timeMs;
   }
 
   /** Keeps only the leaves with these ids and the series that they select. */
@@ -235,6 +285,8 @@ export class SourceStage {
   #close(series: number): void {
     const list = this.#selectedBy.at(series);
     this.#listSizes[list] = (this.#listSizes[list] ?? 0) - 1;
+    const share = this.#shareOf[series];
+    if (share !== undefined && --share.series === 0) this.#shares.delete(share.cluster);
     this.#store.close(series);
     this.#named.delete(series);
     this.#closed.add(series);

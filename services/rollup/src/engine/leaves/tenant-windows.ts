@@ -58,7 +58,7 @@ export class TenantWindows {
   stageOf(tenant: string): SourceStage {
     const existing = this.#stages.get(tenant);
     if (existing !== undefined) return existing;
-    const stage = new SourceStage([...this.#leaves.values()], tenant);
+    const stage = new SourceStage([...this.#leaves.values()], tenant, () => this.sealedMs);
     this.#stages.set(tenant, stage);
     return stage;
   }
@@ -76,10 +76,13 @@ export class TenantWindows {
     for (const stage of this.#stages.values()) stage.retain(ids);
   }
 
-  /** Frees the samples, series and tenants that no evaluation from this time on needs. */
-  sweep(timeMs: number): void {
+  /** Frees the samples, series and tenants that no evaluation needs, given the time of each cluster's next one. */
+  sweep(nextOf: (tenant: string, cluster: string) => number): void {
     for (const [tenant, stage] of this.#stages) {
-      stage.sweep(timeMs, this.#longReachMs > 0 ? this.sealedMs : Infinity);
+      const timeMs = stage.sweep(
+        (cluster) => nextOf(tenant, cluster),
+        this.#longReachMs > 0 ? this.sealedMs : Infinity,
+      );
       if (stage.series === 0 && !stage.isActive(timeMs)) this.#stages.delete(tenant);
     }
   }
@@ -91,7 +94,7 @@ export class TenantWindows {
 
   /** Returns the covers that must be loaded before the leaves can be evaluated at a time. */
   missingCovers(leaves: readonly Leaf[], timeMs: number): readonly Cover[] {
-    const covers = leaves.flatMap(({ long }) => (long === undefined ? [] : [coverOf(long, timeMs)]));
+    const covers = leaves.flatMap(({ long }) => (long === undefined ? [] : [coverOf(long, timeMs, this.sealedMs)]));
     return [...new Map(covers.map((cover) => [cover.key, cover])).values()].filter(({ key }) => !this.#covers.has(key));
   }
 

@@ -36,10 +36,7 @@ export function spansOf({ fromMs, toMs }: TimeRange, maxLevel: number): readonly
   return spans;
 }
 
-/**
- * An evaluation reads samples up to the returned time from parts, and newer ones from memory. The boundary depends
- * only on the evaluation time, so a restart cannot change a result.
- */
+/** Returns the time up to which samples are moved into parts before an evaluation, once no lane is earlier. */
 export function sealedUntil(evaluationMs: number): number {
   return spanAt(0, evaluationMs - SEAL_DELAY_MS).fromMs;
 }
@@ -61,9 +58,10 @@ export interface Cover extends TimeRange {
   readonly key: string;
 }
 
-export function coverOf(window: LongWindow, evaluationMs: number): Cover {
+/** @param partsUntilMs later samples are read from memory, because a lane that is behind has kept them there */
+export function coverOf(window: LongWindow, evaluationMs: number, partsUntilMs = Infinity): Cover {
   const { rangeMs, offsetMs, isSummarised } = window;
-  const sealedMs = sealedUntil(evaluationMs);
+  const sealedMs = Math.min(sealedUntil(evaluationMs), partsUntilMs);
   const first = spanAt(0, evaluationMs - offsetMs - rangeMs);
   const last = spanAt(0, evaluationMs - offsetMs);
   const toMs = Math.min(last.toMs, sealedMs);

@@ -23,6 +23,7 @@ export function forEachCluster(leaf: Leaf, names: ClusterLabels, isAtHome: boole
   return {
     ...leaf,
     id: JSON.stringify([id, names, isAtHome]),
+    perCluster: names,
     partitionBy: isAtHome ? NO_LABELS : BY_CLUSTER,
     relabel: (labels, tenant) => {
       const own = relabel === undefined ? labels : relabel(labels, tenant);

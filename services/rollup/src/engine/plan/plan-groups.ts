@@ -5,7 +5,7 @@ import { type CompiledRule, compileRules } from './compile-rules.ts';
 import { homesOf } from './homes.ts';
 import type { PlannedGroup, PlannedRule, PlannedSubquery } from './planned-group.ts';
 import type { Leaf } from './program.ts';
-import { RuleGraph } from './rule-graph.ts';
+import { RuleGraph, type RuleNode } from './rule-graph.ts';
 import type { RecordingRule, Refusal, RuleGroup } from './rule.ts';
 
 /** A rule that cannot be computed on the stream, and why. */
@@ -47,10 +47,12 @@ export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): 
   // Groups that use the history wait equally long. Every source then sends their evaluations in the same order.
   const withHistory = new Set(compiled.filter(({ node }) => graph.usesHistory(node)).map(({ node }) => node.group));
   const queryOffsetMs = Math.max(0, ...[...withHistory].map((group) => group.queryOffsetMs));
+  const apart = groupsWithClusterLanes(graph);
   return {
     groups: groups.map((group) => {
       const own = compiled.filter(({ node }) => node.group === group);
-      return planGroup(withHistory.has(group) ? { ...group, queryOffsetMs } : group, own, graph, homes.get(group));
+      const timed = withHistory.has(group) ? { ...group, queryOffsetMs } : group;
+      return { ...planGroup(timed, own, graph, homes.get(group)), ...(apart.has(group) && { hasClusterLanes: true }) };
     }),
     refused: groups.flatMap((group) =>
       group.rules.flatMap((rule) => {
@@ -60,6 +62,16 @@ export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): 
     ),
     queryProblems: new Map(groups.flatMap(({ rules }) => rules.flatMap((rule) => queryProblemsOf(rule, refusals)))),
   };
+}
+
+/** A group that runs for each cluster must keep to its tenant's clock if it reads the history of one that does. */
+function groupsWithClusterLanes(graph: RuleGraph): ReadonlySet<RuleGroup> {
+  const apart = new Set(graph.nodes.map(({ group }) => group).filter(({ perCluster }) => perCluster !== undefined));
+  const isTied = (node: RuleNode): boolean =>
+    apart.has(node.group) && graph.readFromHistoryBy(node).some(({ group }) => !apart.has(group));
+  for (let node = graph.nodes.find(isTied); node !== undefined; node = graph.nodes.find(isTied))
+    apart.delete(node.group);
+  return apart;
 }
 
 function queryProblemsOf(

@@ -37,6 +37,8 @@ export interface PlannedGroup {
   readonly renamedTo?: string | undefined;
   /** The hash that selects its home, if any of its rules needs one. Groups that share a history have the same. */
   readonly home?: number;
+  /** Whether each cluster is evaluated on its own clock. Otherwise each tenant is. */
+  readonly hasClusterLanes?: boolean;
   readonly rules: readonly PlannedRule[];
   /** The subexpressions that the source stage computes. */
   readonly leaves: readonly Leaf[];

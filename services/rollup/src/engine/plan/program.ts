@@ -28,6 +28,13 @@ export interface Inputs {
   readonly narrow?: (selector: number, wide: () => readonly Element[]) => readonly Element[];
 }
 
+/** The names of the cluster label. */
+export interface ClusterLabels {
+  readonly general: string;
+  /** The tenants that have another. */
+  readonly ofTenants: readonly { readonly tenant: string; readonly label: string }[];
+}
+
 /** The inputs of a rule that runs for each cluster. */
 export interface Clusters {
   /** The name of the tenant's cluster label. */
@@ -53,6 +60,8 @@ export interface Leaf {
   readonly aggregation?: { readonly operator: string; readonly by: LabelFilter };
   /** Groups that agree on these labels go to the same merge partition. */
   readonly partitionBy: LabelFilter;
+  /** The names of the cluster label, if it keeps the clusters apart. */
+  readonly perCluster?: ClusterLabels;
   /** Whether it also has a partial for each HA cluster that has sent any samples lately. */
   readonly listsClusters?: boolean;
 }

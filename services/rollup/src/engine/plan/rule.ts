@@ -5,6 +5,7 @@ import { compareText, type Label, sharedLabel } from '@tandem/prometheus/series'
 import { distinct, labelValue, withLabels } from '../grouping.ts';
 import type { Element } from '../value.ts';
 import { ALERT_STATE, type Alerting, ALERTS, ALERTS_FOR_STATE, isTemplateQuery } from './alerting.ts';
+import type { ClusterLabels } from './program.ts';
 
 /** The name and labels that a rule gives its output. */
 export interface RecordedAs {
@@ -25,12 +26,7 @@ export interface RecordingRule extends RecordedAs {
   readonly line: number;
 }
 
-/** The names of the cluster label. */
-export interface ClusterLabels {
-  readonly general: string;
-  /** The tenants that have another. */
-  readonly ofTenants: readonly { readonly tenant: string; readonly label: string }[];
-}
+export type { ClusterLabels };
 
 /** The identity and schedule of a rule group. */
 export interface GroupSettings {

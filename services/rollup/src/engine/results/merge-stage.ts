@@ -12,6 +12,7 @@ import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { dueSubqueries, isEvaluation, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
 import type { Clusters, Inputs, Leaf } from '../plan/program.ts';
 import { isRecordedAs, recordElements, storable } from '../plan/rule.ts';
+import { sourceLeavesOf, variantsOf } from '../plan/twins.ts';
 import { SeriesSet } from '../series-set.ts';
 import { type Element, EvaluationError, joined, type LastRecorded } from '../value.ts';
 import { ClusterShares, describeFailures, type Partials } from './cluster-shares.ts';
@@ -70,11 +71,15 @@ export function evaluateRules(
   context: EvaluationContext,
 ): TickOutcome {
   const { timeMs, history, lastOf } = context;
-  const inputsFor = inputsOfRules(planned, partials, context);
+  const ofRecords = inputsOfRules(planned, partials, context, 'arrived');
+  const { length } = sourceLeavesOf(planned);
+  const isShared = [...partials.keys()].every((index) => index < length);
+  const ofAlerts = isShared ? ofRecords : inputsOfRules(planned, partials, context, 'lastKnown');
   const withRules = isEvaluation(planned, timeMs);
   const outcomes: RuleOutcome[] = [];
   const steps: TickOutcome['steps'][number][] = [];
   for (const [index, rule] of planned.rules.entries()) {
+    const inputsFor = rule.rule.alerting === undefined ? ofRecords : ofAlerts;
     for (const subquery of dueSubqueries(rule, timeMs).filter((due) => runs(due, context))) {
       const outcome = evaluateRule(subquery, inputsFor(subquery), 0);
       if (outcome.ok) history?.add(timeMs, outcome.elements);
@@ -152,15 +157,25 @@ function endedSeries(
     .map(({ labels }) => labels);
 }
 
-/** Returns a function that gives a rule its inputs, just before it runs. */
+/**
+ * Returns a function that gives a rule its inputs, just before it runs.
+ *
+ * @param variant how the rule sees the clusters that are missing
+ */
 function inputsOfRules(
-  { leaves, group }: PlannedGroup,
+  planned: PlannedGroup,
   partials: PartialsByLeaf,
   context: EvaluationContext,
+  variant: 'arrived' | 'lastKnown',
 ): (rule: PlannedRule) => Inputs {
+  const { leaves, group } = planned;
   const { timeMs, isHome, history, tenant = '' } = context;
   const all: Partials = {
-    ofStream: (leaf) => partials.get(leaves.findIndex(({ id }) => id === leaf.id)) ?? [],
+    ofStream: (leaf) => {
+      const index = leaves.findIndex(({ id }) => id === leaf.id);
+      const [present = [], missing] = [partials.get(index), partials.get(variantsOf(planned, index)[variant])];
+      return missing === undefined ? present : [...present, ...missing];
+    },
     ofHistory: (leaf) => history?.evaluate(leaf, timeMs) ?? [],
   };
   const inputs = inputsOf(all, timeMs, isHome);

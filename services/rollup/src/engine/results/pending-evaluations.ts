@@ -1,26 +1,38 @@
 import type { GroupPartial, PartialsByLeaf } from '../aggregate/aggregator.ts';
+import { labelValue } from '../grouping.ts';
+import { joinPositions, type Lane, laneOf, levelAt, type Position, tenantOf, timeOf } from '../lanes.ts';
+import { CLUSTER } from '../plan/per-cluster.ts';
+import { lastTick, nextTick, type PlannedGroup } from '../plan/planned-group.ts';
 
-/** The partials that one source partition sent for an evaluation, by tenant and leaf. */
+/** A record with partials that one source partition sent for a tick, by tenant and leaf. */
 export interface SourcePartials {
   readonly source: number;
   /** Unix ms. */
   readonly timeMs: number;
-  /** Whether more records of this evaluation follow from the same source. */
-  readonly isOpen: boolean;
+  /** Where the source stands afterwards. It is unset while more records of the same step follow. */
+  readonly position: Position | undefined;
   /** Whether this is the first of them. A source that was interrupted sends all of them again. */
   readonly isFirst?: boolean;
+  /** Whether the source has sent other lanes of this tick before. */
+  readonly isSequel?: boolean | undefined;
   /** When the source ran the evaluation, Unix ms. It leaves this out after an outage or a backlog. */
   readonly dueAtMs?: number | undefined;
   readonly tenants: ReadonlyMap<string, PartialsByLeaf>;
+  /** The clusters that alerts lack. */
+  readonly missing?: readonly Lane[] | undefined;
 }
 
-/** An evaluation that has the partials of all source partitions. */
+/** A tick for the lanes whose partials all source partitions have sent. */
 export interface CompleteEvaluation {
   readonly timeMs: number;
-  /** The latest such time of the sources, if each has one. */
+  /** That of the source which completed it. */
   readonly dueAtMs?: number | undefined;
-  /** The partials by tenant and leaf, ordered by source partition. */
-  readonly tenants: ReadonlyMap<string, PartialsByLeaf>;
+  /** The partials by lane and leaf, ordered by source partition. A lane may be included without having any. */
+  readonly lanes: ReadonlyMap<Lane, PartialsByLeaf>;
+  readonly includes: (lane: Lane) => boolean;
+  readonly missing: readonly Lane[];
+  /** Where the group stands afterwards. */
+  readonly position: Position;
 }
 
 /** Limits how long evaluations wait for a source partition, and how many may wait. The rest are skipped. */
@@ -40,23 +52,29 @@ export interface Progress {
 }
 
 interface Pending {
-  /** The offset of the evaluation's first record. */
+  /** The offset of the tick's first record. */
   readonly from: number;
   readonly sinceMs: number;
-  readonly closed: Set<number>;
-  partials: SourcePartials[];
+  /** The sources that have reached the tick, although they may still owe some lanes. */
+  readonly reached: Set<number>;
+  readonly shares: Map<Lane, { readonly source: number; readonly leaves: PartialsByLeaf }[]>;
+  readonly missing: Set<Lane>;
 }
 
-/** Holds one rule group's evaluations in a merge partition until all their partials have arrived. */
+const NOTHING: Progress = { complete: [], skipped: 0 };
+
+/** Holds one rule group's ticks in a merge partition until all partials of a lane have arrived. */
 export class PendingEvaluations {
-  readonly #sources: number;
+  readonly #planned: PlannedGroup;
   readonly #limits: PendingLimits;
   readonly #waiting = new Map<number, Pending>();
-  /** The last evaluation that each source partition has sent in full. */
-  readonly #emittedMs: number[];
+  /** What each source partition has sent in full. */
+  readonly #sent: Position[];
+  /** The records of the step that each source is sending, with the first one's offset. */
+  readonly #pieces = new Map<number, { readonly from: number; readonly records: SourcePartials[] }>();
   readonly #recordedMs: number;
-  #lastMs: number;
-  /** The first offset of the last complete evaluation. */
+  #done: Position;
+  /** The first offset of the last tick that all sources have reached. */
   #lastFrom = Infinity;
   #appendedMs = -Infinity;
   /** The elapsed append time. A gap counts for a quarter of the timeout at most, because it may be an outage. */
@@ -64,68 +82,147 @@ export class PendingEvaluations {
   /** The active time at which the slowest source last moved on. */
   #movedAtMs = 0;
 
-  /**
-   * @param sources the number of source partitions
-   * @param recordedMs the last recorded evaluation (Unix ms), or −∞. It is replayed, to show which series existed.
-   */
-  constructor(sources: number, limits: PendingLimits, recordedMs: number) {
-    this.#sources = sources;
+  /** @param recorded its last tick is replayed, to show which series existed */
+  constructor(planned: PlannedGroup, sources: number, limits: PendingLimits, recorded: Position) {
+    this.#planned = planned;
     this.#limits = limits;
-    this.#recordedMs = recordedMs;
-    this.#lastMs = recordedMs - 1;
-    this.#emittedMs = Array.from({ length: sources }, () => -Infinity);
+    this.#recordedMs = recorded.atMs;
+    this.#done = { ...recorded, atMs: recorded.atMs - 1 };
+    this.#sent = Array.from({ length: sources }, () => levelAt(-Infinity));
   }
 
   /**
-   * The oldest offset that is still needed, if any. It covers pending evaluations and the last one, from which the
+   * The oldest offset that is still needed, if any. It covers pending ticks and the last one, from which the
    * partition's next owner rebuilds its state.
    */
   get from(): number | undefined {
-    const oldest = Math.min(this.#lastFrom, ...[...this.#waiting.values()].map(({ from }) => from));
+    const needed = [...this.#waiting.values(), ...this.#pieces.values()];
+    const oldest = needed.reduce((least, { from }) => Math.min(least, from), this.#lastFrom);
     return oldest === Infinity ? undefined : oldest;
   }
 
-  /** Adds a source's partials. Duplicates and partials of finished evaluations are ignored. */
+  /** Adds a source's record. Duplicates and partials of finished evaluations are ignored. */
   add(partials: SourcePartials, offset: number, appendedMs: number): Progress {
-    const { source, timeMs, isOpen } = partials;
-    if (timeMs <= this.#lastMs || timeMs <= (this.#emittedMs[source] ?? Infinity)) return { complete: [], skipped: 0 };
+    const { source, timeMs, position, dueAtMs } = partials;
+    const before = this.#sent[source];
+    if (before === undefined) return NOTHING;
+    const begun = this.#pieces.get(source);
+    const isNext = begun !== undefined && partials.isFirst !== true && begun.records[0]?.timeMs === timeMs;
+    const step = isNext ? begun : { from: offset, records: [] };
+    step.records.push(partials);
+    this.#pieces.set(source, step);
+    if (position === undefined) return NOTHING;
+    this.#pieces.delete(source);
     this.#activeMs += Math.min(Math.max(0, appendedMs - this.#appendedMs), this.#limits.timeoutMs / 4);
     this.#appendedMs = appendedMs;
-    const pending = this.#waiting.get(timeMs) ?? {
-      from: offset,
-      sinceMs: this.#activeMs,
-      closed: new Set(),
-      partials: [],
-    };
-    this.#waiting.set(timeMs, pending);
-    if (partials.isFirst === true) pending.partials = pending.partials.filter((earlier) => earlier.source !== source);
-    pending.partials.push(partials);
-    if (isOpen) return { complete: [], skipped: 0 };
-    pending.closed.add(source);
-    const slowestMs = Math.min(...this.#emittedMs);
-    this.#emittedMs[source] = timeMs;
-    if (Math.min(...this.#emittedMs) > slowestMs) this.#movedAtMs = this.#activeMs;
-    return this.#settle();
+    this.#keep(step.records, step.from, (lane) => timeMs > Math.max(timeOf(before, lane), timeOf(this.#done, lane)));
+    if (partials.isSequel !== true && timeMs > Math.max(before.atMs, this.#done.atMs))
+      this.#pendingAt(timeMs, step.from).reached.add(source);
+    const slowestMs = this.#reachedMs;
+    this.#sent[source] = joinPositions(before, position, Math.max);
+    if (this.#reachedMs > slowestMs) this.#movedAtMs = this.#activeMs;
+    const { complete, skipped } = this.#settle();
+    return { complete: complete.map((evaluation) => ({ ...evaluation, dueAtMs })), skipped };
   }
 
-  /** Returns the complete evaluations, oldest first, and skips any that can no longer complete. */
+  #keep(records: readonly SourcePartials[], from: number, isNew: (lane: Lane) => boolean): void {
+    const { hasClusterLanes } = this.#planned;
+    for (const { source, timeMs, tenants, missing = [] } of records) {
+      for (const [lane, leaves] of hasClusterLanes === true ? byCluster(tenants) : tenants) {
+        if (!isNew(lane)) continue;
+        const { shares } = this.#pendingAt(timeMs, from);
+        if (shares.get(lane)?.push({ source, leaves }) === undefined) shares.set(lane, [{ source, leaves }]);
+      }
+      for (const cluster of missing)
+        if (isNew(this.#laneOf(cluster))) this.#pendingAt(timeMs, from).missing.add(cluster);
+    }
+  }
+
+  #laneOf(cluster: Lane): Lane {
+    return this.#planned.hasClusterLanes === true ? cluster : tenantOf(cluster);
+  }
+
+  #pendingAt(timeMs: number, from: number): Pending {
+    let pending = this.#waiting.get(timeMs);
+    pending ??= { from, sinceMs: this.#activeMs, reached: new Set(), shares: new Map(), missing: new Set() };
+    this.#waiting.set(timeMs, pending);
+    return pending;
+  }
+
+  get #reachedMs(): number {
+    return Math.min(...this.#sent.map(({ atMs }) => atMs));
+  }
+
+  /** Returns the complete evaluations, each lane's oldest first, and skips any that can no longer complete. */
   #settle(): Progress {
-    const complete: CompleteEvaluation[] = [];
+    const complete = this.#catchUp();
     let skipped = 0;
-    const reachedMs = Math.min(...this.#emittedMs);
-    for (const timeMs of [...this.#waiting.keys()].sort((a, b) => a - b)) {
-      const pending = this.#waiting.get(timeMs);
-      if (pending === undefined) continue;
-      const isComplete = pending.closed.size === this.#sources;
-      if (!isComplete && timeMs > reachedMs && this.#mayWait(pending)) break;
-      this.#waiting.delete(timeMs);
-      this.#lastMs = timeMs;
-      if (isComplete) {
+    const reachedMs = this.#reachedMs;
+    const ahead = [...this.#waiting].filter(([timeMs]) => timeMs > this.#done.atMs).sort(([a], [b]) => a - b);
+    for (const [timeMs, pending] of ahead) {
+      if (pending.reached.size === this.#sent.length) {
         this.#lastFrom = pending.from;
-        complete.push({ timeMs, dueAtMs: latestDueOf(pending.partials), tenants: combineSources(pending.partials) });
-      } else if (timeMs > this.#recordedMs && (this.#hasBegun || timeMs > reachedMs)) skipped++;
+        complete.push(this.#pass(timeMs), ...this.#catchUp());
+        continue;
+      }
+      if (timeMs > reachedMs && this.#mayWait(pending)) break;
+      const isLost = timeMs > this.#recordedMs && (this.#hasBegun || timeMs > reachedMs);
+      if (isLost) skipped++;
+      this.#done = isLost ? levelAt(timeMs) : { ...this.#done, atMs: timeMs };
+      for (const other of this.#waiting.keys())
+        if (other === timeMs || (isLost && other < timeMs)) this.#waiting.delete(other);
     }
     return { complete, skipped };
+  }
+
+  /** Completes a tick that all sources have reached, for the lanes that none of them owes. */
+  #pass(timeMs: number): CompleteEvaluation {
+    const planned = this.#planned;
+    const behind = new Map([...this.#done.behind].filter(([, lastMs]) => nextTick(planned, lastMs) < timeMs));
+    const owed = new Map<Lane, number>();
+    for (const [lane, lastMs] of this.#sent.flatMap((sent) => [...sent.behind])) {
+      if (lastMs < timeMs && !behind.has(lane)) owed.set(lane, Math.max(lastMs, owed.get(lane) ?? -Infinity));
+    }
+    // At a group's first tick, a source that owes nothing may still lack a tenant's earlier ones.
+    for (const [lane, lastMs] of owed)
+      behind.set(lane, planned.hasClusterLanes === true ? lastMs : lastTick(planned, timeMs - 1));
+    this.#done = { atMs: timeMs, behind };
+    return this.#take(timeMs, (lane) => !behind.has(lane));
+  }
+
+  /** Completes the ticks that lanes which are behind have reached since. */
+  #catchUp(): CompleteEvaluation[] {
+    const byTick = new Map<number, Set<Lane>>();
+    for (const [lane, lastMs] of this.#done.behind) {
+      const untilMs = Math.min(this.#done.atMs, ...this.#sent.map((sent) => timeOf(sent, lane)));
+      for (let ms = nextTick(this.#planned, lastMs); ms <= untilMs; ms = nextTick(this.#planned, ms))
+        byTick.set(ms, (byTick.get(ms) ?? new Set<Lane>()).add(lane));
+    }
+    return [...byTick]
+      .sort(([a], [b]) => a - b)
+      .map(([timeMs, lanes]) => {
+        const { atMs } = this.#done;
+        const behind = new Map(this.#done.behind);
+        for (const lane of lanes)
+          if (timeMs < atMs) behind.set(lane, timeMs);
+          else behind.delete(lane);
+        this.#done = { atMs, behind };
+        return this.#take(timeMs, (lane) => lanes.has(lane));
+      });
+  }
+
+  #take(timeMs: number, includes: (lane: Lane) => boolean): CompleteEvaluation {
+    const pending = this.#waiting.get(timeMs);
+    const lanes = new Map<Lane, PartialsByLeaf>();
+    for (const [lane, shares] of pending?.shares ?? []) {
+      if (!includes(lane)) continue;
+      lanes.set(lane, combine(shares.toSorted((a, b) => a.source - b.source).map(({ leaves }) => leaves)));
+      pending?.shares.delete(lane);
+    }
+    const missing = [...(pending?.missing ?? [])].filter((cluster) => includes(this.#laneOf(cluster)));
+    for (const cluster of missing) pending?.missing.delete(cluster);
+    if (pending?.shares.size === 0 && pending.missing.size === 0) this.#waiting.delete(timeMs);
+    return { timeMs, lanes, includes, missing, position: this.#done };
   }
 
   /** Sources begin a new group at different times, so it begins with the last of them and has missed nothing before. */
@@ -139,23 +236,31 @@ export class PendingEvaluations {
   }
 }
 
-function latestDueOf(partials: readonly SourcePartials[]): number | undefined {
-  const latestMs = partials.reduce((latest, { dueAtMs = Infinity }) => Math.max(latest, dueAtMs), 0);
-  return latestMs === Infinity ? undefined : latestMs;
-}
-
-function combineSources(partials: readonly SourcePartials[]): CompleteEvaluation['tenants'] {
-  const tenants = new Map<string, Map<number, GroupPartial[]>>();
-  for (const { tenants: sourceTenants } of partials.toSorted((a, b) => a.source - b.source)) {
-    for (const [tenant, leaves] of sourceTenants) {
-      const byLeaf = tenants.get(tenant) ?? new Map<number, GroupPartial[]>();
-      tenants.set(tenant, byLeaf);
-      for (const [leaf, groups] of leaves) {
-        const all = byLeaf.get(leaf) ?? [];
-        byLeaf.set(leaf, all);
-        for (const group of groups) all.push(group);
+function byCluster(tenants: SourcePartials['tenants']): ReadonlyMap<Lane, PartialsByLeaf> {
+  const lanes = new Map<Lane, Map<number, GroupPartial[]>>();
+  for (const [tenant, leaves] of tenants) {
+    for (const [leaf, partials] of leaves) {
+      let cluster: string | undefined;
+      let list: GroupPartial[] = [];
+      for (const partial of partials) {
+        // The partials of a cluster follow each other.
+        if (cluster !== (cluster = labelValue(partial.labels, CLUSTER))) {
+          const own = lanes.get(laneOf(tenant, cluster)) ?? new Map<number, GroupPartial[]>();
+          lanes.set(laneOf(tenant, cluster), own.set(leaf, (list = own.get(leaf) ?? [])));
+        }
+        list.push(partial);
       }
     }
   }
-  return tenants;
+  return lanes;
+}
+
+function combine(shares: readonly PartialsByLeaf[]): PartialsByLeaf {
+  const byLeaf = new Map<number, GroupPartial[]>();
+  for (const [leaf, groups] of shares.flatMap((leaves) => [...leaves])) {
+    const all = byLeaf.get(leaf) ?? [];
+    byLeaf.set(leaf, all);
+    for (const group of groups) all.push(group);
+  }
+  return byLeaf;
 }

@@ -1,6 +1,7 @@
 import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 
 import type { GroupPartial } from '../aggregate/aggregator.ts';
+import { type Lane, laneOf } from '../lanes.ts';
 import { UNSELECTED } from '../leaves/source-stage.ts';
 import { TenantWindows } from '../leaves/tenant-windows.ts';
 import type { PlannedGroup } from '../plan/planned-group.ts';
@@ -25,9 +26,20 @@ export class RecordedHistory {
     this.windows = new TenantWindows(groups.flatMap(({ historyLeaves }) => historyLeaves));
   }
 
-  of(tenant: string): TenantHistory {
+  /** Returns the lanes of a group that have series in the history. */
+  lanesOf({ hasClusterLanes }: PlannedGroup): readonly Lane[] {
+    return [...this.windows.stages].flatMap(([tenant, { shares }]) =>
+      hasClusterLanes === true ? Array.from(shares.keys(), (cluster) => laneOf(tenant, cluster)) : tenant,
+    );
+  }
+
+  /** @param only the cluster whose series are read. The default is all. */
+  of(tenant: string, only?: string): TenantHistory {
     return {
-      evaluate: (leaf, timeMs) => this.windows.stages.get(tenant)?.evaluate(timeMs, leaf) ?? [],
+      evaluate: (leaf, timeMs) =>
+        this.windows.stages
+          .get(tenant)
+          ?.evaluate(timeMs, leaf, (cluster) => (cluster === (only ?? cluster) ? timeMs : undefined)) ?? [],
       add: (timeMs, elements, ended = []) => this.#add(tenant, timeMs, elements, ended),
     };
   }

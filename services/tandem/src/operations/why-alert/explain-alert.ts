@@ -1,6 +1,6 @@
 import { TENANT_LABEL } from '@tandem/alertmanager';
 import type { AlertWhy, KnownEpisode, WhyEvaluation } from '@tandem/console/api/why';
-import { LogError, type RecordReader, topicName } from '@tandem/log';
+import { type RecordReader, topicName } from '@tandem/log';
 import type { Label } from '@tandem/prometheus/series';
 import { type AlertHistory, alertIdOf, type PastAlert, readAlertHistory } from '@tandem/rollup/offline';
 
@@ -76,11 +76,8 @@ export async function explainAlert(sources: WhySources, question: WhyQuestion): 
     alert?.firedAtMs === undefined ? undefined : await traceDelivery(log, config, alert, question, nowMs);
   const [found] = rules;
   const complete = runs?.isFinished === true ? runs : undefined;
-  const hold = await (alert && describeHold(sources, tenant, alert, found))?.catch((error: unknown) => {
-    if (!(error instanceof LogError)) throw error;
-    notes.push(`whether it is held for a silent cluster is unknown: ${error.message}`);
-    return '';
-  });
+  const hold =
+    alert && describeHold(alert, Math.min(nowMs, question.atMs) - 2000 * (found?.group.interval ?? Infinity));
   const verdict = alert
     ? ofAlert(alert, found, delivery, hold)
     : found

@@ -1,37 +1,17 @@
-import { labelsOfTenants } from '@tandem/dedup';
-import { type RecordReader, topicName } from '@tandem/log';
-import { ClusterActivity, isConstant, type PastAlert, silenceBehind } from '@tandem/rollup/offline';
+import { MISSING_CLUSTERS, type PastAlert } from '@tandem/rollup/offline';
 
-import type { TandemConfig } from '../../setup/config/schema.ts';
 import { formatTime } from '../../text/times.ts';
-import { readTopic } from '../../setup/log/read-topic.ts';
-import type { FoundRule } from './verdict.ts';
 
-/** Says whether an alert's resolution is held back because its cluster is silent, or returns the empty string. */
-export async function describeHold(
-  { log, config, nowMs }: { readonly log: RecordReader; readonly config: TandemConfig; readonly nowMs: number },
-  tenant: string,
-  alert: PastAlert,
-  found: FoundRule | undefined,
-): Promise<string> {
-  const { stream, dedup, rollup } = config;
-  const { hold: holdMs } = rollup.alerting.silent_cluster;
-  const { firedAtMs, isOnlyInBacklog, end } = alert;
-  const wasSent = firedAtMs !== undefined && !isOnlyInBacklog;
-  if (!wasSent || end === undefined || holdMs === 0 || found === undefined || isConstant(found.rule.query)) return '';
-  const clusters = new ClusterActivity();
-  const topic = topicName(stream.kafka.topic_prefix, 'clusters');
-  await readTopic(log, { topic, apply: (record, partition) => clusters.add(record, partition) });
-  const { clusterLabel } = labelsOfTenants(dedup)(tenant);
-  const settings = {
-    clusterLabelOf: () => clusterLabel,
-    announceMs: dedup.update_timeout + dedup.update_timeout_jitter,
-  };
-  const { isCause, heardAtMs } = silenceBehind(alert, tenant, { clusters, settings }, nowMs);
-  if (!isCause) return '';
-  const untilMs = end.appendedAtMs + holdMs;
-  const silence = `Its cluster has sent nothing since about ${formatTime(heardAtMs)}`;
-  return nowMs < untilMs
-    ? `${silence}, so it is still sent as firing until the cluster returns, or until ${formatTime(untilMs)}.`
-    : `${silence}, so its resolution was held back until ${formatTime(untilMs)}.`;
+/**
+ * Says whether an alert stays as it was because of a cluster, or returns the empty string.
+ *
+ * @param stoppedBeforeMs a cluster whose last evaluation is earlier has a clock that stands still
+ */
+export function describeHold({ annotations, evaluations, end }: PastAlert, stoppedBeforeMs: number): string {
+  if (end !== undefined) return '';
+  const missing = annotations.find(({ name }) => name === MISSING_CLUSTERS)?.value;
+  if (missing !== undefined) return `It counts these missing clusters as they last were: ${missing}.`;
+  const { cluster, timeMs = Infinity } = evaluations.at(-1) ?? {};
+  if (cluster === undefined || timeMs >= stoppedBeforeMs) return '';
+  return `The samples of ${cluster} end at about ${formatTime(timeMs)}, so it stays as it was until they go on.`;
 }

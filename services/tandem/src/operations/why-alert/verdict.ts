@@ -45,7 +45,7 @@ export function withoutRule({ name }: WhyQuestion, { groups, problem }: Running)
   return { cause: 'no rule', verdict: `No running rule has the name ${name}. ${hint}` };
 }
 
-/** @param hold a sentence about a resolution that is held back, if it is */
+/** @param hold a sentence about a cluster that keeps the alert as it was, if one does */
 export function ofAlert(
   alert: PastAlert,
   found: FoundRule | undefined,

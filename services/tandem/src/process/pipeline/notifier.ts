@@ -54,7 +54,11 @@ export function createNotifier(options: ProcessOptions, log: RepartitionedLog, r
   return { notifier, settings, hasAlertsApi, reload };
 }
 
-function notifierSettings({ config, defaultAddress, isTls = false }: ProcessOptions): NotifierSettings {
+export function notifierSettings({
+  config,
+  defaultAddress,
+  isTls = false,
+}: Pick<ProcessOptions, 'config' | 'defaultAddress' | 'isTls'>): NotifierSettings {
   const { rollup, web, ingest, dedup } = config;
   const { alerting } = rollup;
   const own = `${isTls ? 'https' : 'http'}://${hostname()}:${(web.listen_address ?? defaultAddress).port}`;

@@ -2,6 +2,7 @@ import { type TopicId, topicName } from '@tandem/log';
 import { formatProblem, parseExpression } from '@tandem/prometheus/promql';
 import type { FederationSettings, RollupRules, RollupSettings } from '@tandem/rollup';
 import {
+  LOOKBACK_MS,
   planGroups,
   type PlannedGroup,
   reachOf,
@@ -15,12 +16,15 @@ import type { Logger } from '@tandem/runtime/telemetry';
 
 import { CommandExit } from '../../command-exit.ts';
 import { counted } from '../../text/words.ts';
-import { aggregatedAs, readAggregations, readRuleGroups, type RuleConfig } from './rule-files.ts';
+import { aggregatedAs, clusterLabelsOf, readAggregations, readRuleGroups, type RuleConfig } from './rule-files.ts';
 import type { TandemConfig } from './schema.ts';
 import { dedupSettings } from './service-settings.ts';
 
 /** After this long, the clock advances the watermark of an unused partition. Prometheus retries within 5 s. */
 const IDLE_AFTER_MS = 6000;
+/** Alerts wait this long for samples, so that they are sent within 15 s. */
+const ALERT_DELAY_MS = 12_000;
+const DEFAULT_PATIENCE_MS = 120_000;
 /** The interval between checks for idle partitions. */
 const TICK_MS = 5000;
 /** Evaluations wait up to an hour for a partition. */
@@ -33,6 +37,8 @@ const FEDERATED_FILE = 'rollup.federate.match';
 export function rollupSettings(config: TandemConfig): RollupSettings {
   const { stream, dedup, ingest } = config;
   const topic = (id: TopicId): string => topicName(stream.kafka.topic_prefix, id);
+  // Whoever has said how long to wait for samples has said it for alerts too.
+  const keepsWaiting = !dedup.watermark_early || dedup.watermark_patience !== DEFAULT_PATIENCE_MS;
   return {
     topics: {
       samples: topic('samples'),
@@ -45,7 +51,7 @@ export function rollupSettings(config: TandemConfig): RollupSettings {
     dedupGroup: dedupSettings(config).group,
     watermarkDelayMs: dedup.watermark_delay,
     isEarly: dedup.watermark_early,
-    alertDelayMs: config.rollup.alerting.max_delay,
+    alertDelayMs: config.rollup.alerting.max_delay ?? (keepsWaiting ? undefined : ALERT_DELAY_MS),
     silentTenants: {
       forMs: dedup.forget_after === 0 ? Infinity : dedup.forget_after,
       defaultTenant: ingest.default_tenant,
@@ -59,8 +65,11 @@ export function rollupSettings(config: TandemConfig): RollupSettings {
 }
 
 /** Returns the labels and the URL by which alerts name their origin. Prometheus' URL never ends with a slash. */
-export function externalOf({ rollup: { alerting }, web }: RuleConfig): NonNullable<RollupRules['external']> {
+export function externalOf({ rollup: { alerting }, web, dedup }: RuleConfig): NonNullable<RollupRules['external']> {
+  const { after, hold } = alerting.silent_cluster;
   return {
+    // Without the alert about a silent cluster, only `absent` can tell of one.
+    clusters: { labels: clusterLabelsOf(dedup), stopMs: after === 0 ? 0 : LOOKBACK_MS + hold },
     externalLabels: Object.entries(alerting.external_labels).map(([name, value]) => ({ name, value })),
     externalUrl: (alerting.external_url ?? web.external_url)?.href.replace(/\/+$/u, '') ?? '',
   };

@@ -65,8 +65,18 @@ export const RUNNING: GroupReport = {
   }),
 };
 
+/** The cluster in whose lane the snapshots are, and one that their alerts lack. */
+interface Lacks {
+  readonly cluster?: string;
+  readonly missing?: string;
+}
+
 /** Returns a log with the samples of two clusters of the tenant t, and the snapshots of {@link RUNNING}. */
-export async function rulesLog(end = END, hasWatermarks = true): Promise<MemoryLog> {
+export async function rulesLog(
+  end = END,
+  hasWatermarks = true,
+  { cluster: lane, missing }: Lacks = {},
+): Promise<MemoryLog> {
   let nowMs = T0;
   const log = await emptyLog(() => nowMs);
   const runner = new RuleRunner(planGroups(groups, { maxWindowMs: Infinity, defaultStepMs: MINUTE }).groups);
@@ -100,7 +110,13 @@ export async function rulesLog(end = END, hasWatermarks = true): Promise<MemoryL
     for (const { alerts, group } of runner.advance(nowMs)) {
       // The group's home moves to an earlier partition while an alert is pending.
       const place = { group: group.id, topic: 'tandem.rollups', partition: minute < FAILOVER ? 2 : 1 };
-      if (alerts !== undefined) held.push(encodeSnapshot({ ...alerts.snapshot, tenant: 't' }, place));
+      if (alerts === undefined) continue;
+      const annotations = missing === undefined ? [] : [{ name: 'missing_clusters', value: missing }];
+      const rules = alerts.snapshot.rules.map((rule) => ({
+        ...rule,
+        alerts: rule.alerts.map((alert) => ({ ...alert, annotations })),
+      }));
+      held.push(encodeSnapshot({ ...alerts.snapshot, tenant: 't', cluster: lane, rules }, place));
     }
     if (minute < OUTAGE[0] || minute >= OUTAGE[1]) await log.append(held.splice(0).flat());
   }

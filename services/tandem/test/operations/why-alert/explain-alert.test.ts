@@ -9,7 +9,6 @@ import { replayRules } from '../../../src/operations/rules/replay-rules.ts';
 import { explainAlert, type WhySources } from '../../../src/operations/why-alert/explain-alert.ts';
 import { readAlert } from '../../../src/operations/why-alert/question.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
-import { clusterOutput } from '../../commands/ha/ha-log.ts';
 import { SENT } from '../../commands/nflog/sent-decision.ts';
 import { at, CONFIG, END, NO_LIMITS, rulesLog, RUNNING, time } from '../rules/rules-log.ts';
 
@@ -148,15 +147,15 @@ it.each([[''], ['job=~"a"'], ['{']])('the labels %j are refused without a name',
   expect(() => readAlert('', [labels])).toThrow(Refused);
 });
 
-describe('an alert that has ended in minute 50', () => {
-  it.each([
-    [45, 60, `is still sent as firing until the cluster returns, or until ${time(110)}. team`],
-    [45, 120, `its resolution was held back until ${time(110)}. team`],
-    [55, 60, `It ended at ${time(50)}. team`],
-  ])('with a cluster that is silent from minute %d says in minute %d: %s', async (heard, now, sentence) => {
-    const silent = await rulesLog(55);
-    await silent.append([clusterOutput({ heardAtMs: at(heard) }), decisionRecord(decision(44, {}))]);
-    expect((await why('Busy', 49, { log: silent, nowMs: at(now) })).verdict).toContain(sentence);
-    await silent.close();
-  });
+it.each<[string, object, string]>([
+  [
+    'whose clock stands still',
+    { cluster: 'prod' },
+    `The samples of prod end at about ${time(45)}, so it stays as it was`,
+  ],
+  ['that evaluations lack', { missing: 'prod' }, 'It counts these missing clusters as they last were: prod.'],
+])('an alert names a cluster %s', async (_, changes, sentence) => {
+  const silent = await rulesLog(45, true, changes);
+  expect((await why('Busy', 49, { log: silent, nowMs: at(60) })).verdict).toContain(sentence);
+  await silent.close();
 });

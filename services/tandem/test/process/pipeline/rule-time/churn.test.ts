@@ -55,8 +55,13 @@ test.each<[string, readonly Queue[], readonly number[]]>([
     [60, 65],
   ],
   ['a sender that stalls is a', pair('c', 0, ELECTED.targets, stalled(50, 90)), []],
-])('for alerts, the wait for %s catch-up', async (_, queues, prompt) => {
-  const stage = new Stage({ rules: { Any: 'x or y' }, interval: `${EVERY}s`, requests: requestsOf(queues) });
+])('for alerts that wait, the wait for %s catch-up', async (_, queues, prompt) => {
+  const stage = new Stage({
+    rules: { Any: 'x or y' },
+    interval: `${EVERY}s`,
+    requests: requestsOf(queues),
+    alerting: { max_delay: '1h' },
+  });
   await stage.run(async () => {
     await stage.passTo(150, 5);
     await stage.untilRecorded('Any', 65);

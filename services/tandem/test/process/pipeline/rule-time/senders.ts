@@ -18,6 +18,7 @@ export interface Target {
 
 /** One queue of a replica. */
 export interface Queue {
+  readonly tenant?: string;
   readonly cluster: string;
   readonly partition: number;
   readonly replica: string;
@@ -73,7 +74,7 @@ function scrapesOf(target: Target, { replica, until }: Queue): Scraped[] {
 
 /** Returns the record that ingest writes for a request. */
 export function recordOf({ queue, samples }: Request, topic: string, receivedAtMs: number): OutgoingRecord {
-  const { cluster, replica, partition } = queue;
+  const { tenant = 'anonymous', cluster, replica, partition } = queue;
   const series = samples.map(({ metric, instance, at, isStale }) => ({
     labels: Object.entries({ __name__: metric, __replica__: replica, cluster, instance }).map(([name, value]) => ({
       name,
@@ -83,7 +84,7 @@ export function recordOf({ queue, samples }: Request, topic: string, receivedAtM
   }));
   const times = samples.map(({ at }) => START_MS + at * 1000);
   const headers = encodeSamplesHeaders({
-    tenant: 'anonymous',
+    tenant,
     pair: { cluster, replica },
     protocol: '1.0',
     samples: samples.length,
@@ -91,5 +92,5 @@ export function recordOf({ queue, samples }: Request, topic: string, receivedAtM
     receivedAtMs,
     downTargets: [],
   });
-  return { topic, partition, key: clusterKey('anonymous', cluster), value: compress(encode('v1', series)), headers };
+  return { topic, partition, key: clusterKey(tenant, cluster), value: compress(encode('v1', series)), headers };
 }

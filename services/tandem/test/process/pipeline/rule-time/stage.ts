@@ -24,12 +24,17 @@ import { readRules, rollupSettings } from '../../../../src/setup/config/rollup-s
 import type { TandemConfig } from '../../../../src/setup/config/schema.ts';
 import { dedupSettings } from '../../../../src/setup/config/service-settings.ts';
 import { openDriver, topicOptions } from '../../../../src/setup/log/drivers.ts';
+import type { Pager } from './pager.ts';
 import { recordOf, type Request, START_MS } from './senders.ts';
 import { replacing, TestClock } from './test-clock.ts';
 
 export interface StageOptions {
   /** Each rule has a group of its own, with its name. A capital letter begins the name of an alert. */
   readonly rules: Readonly<Record<string, string>>;
+  /** Further groups, as in a rule file. Those whose names begin with `own` run for each cluster. */
+  readonly groups?: readonly { readonly name: string }[];
+  /** Whether the notifier runs. Every step then lasts until it has sent what follows from it. */
+  readonly pager?: Pager;
   readonly interval: string;
   readonly requests: readonly Request[];
   /** The section `stream` of a real log. The default is a log in memory. */
@@ -62,21 +67,25 @@ export class Stage {
   readonly #settings: RollupSettings;
   readonly #requests: Request[];
   readonly #isReal: boolean;
+  readonly #pager: Pager | undefined;
   #log: Log;
   #stop: () => Promise<unknown> = () => Promise.resolve();
 
-  constructor({ rules, interval, requests, stream, dedup, alerting, maxPending = 5000 }: StageOptions) {
+  constructor(options: StageOptions) {
+    const { rules, groups: further = [], interval, requests, stream, dedup, alerting, maxPending = 5000 } = options;
+    const per_cluster = { groups: further.map(({ name }) => name).filter((name) => name.startsWith('own')) };
+    this.#pager = options.pager;
     const { path } = this.#folder;
     const groups = Object.entries(rules).map(([name, expr]) => {
       return { name, interval, rules: [{ [/^[A-Z]/u.test(name) ? 'alert' : 'record']: name, expr }] };
     });
-    writeFileSync(join(path, 'rules.yml'), JSON.stringify({ groups }));
+    writeFileSync(join(path, 'rules.yml'), JSON.stringify({ groups: [...groups, ...further] }));
     this.#config = configFromText(
       JSON.stringify({
         storage: { path },
         stream: { ...stream, partitions: PARTITIONS },
         dedup: { commit_interval: '1ms', ...dedup },
-        rollup: { rule_files: [join(path, 'rules.yml')], alerting: { enabled: true, ...alerting } },
+        rollup: { rule_files: [join(path, 'rules.yml')], per_cluster, alerting: { enabled: true, ...alerting } },
       }),
     );
     this.#isReal = stream !== undefined;
@@ -106,7 +115,7 @@ export class Stage {
   }
 
   async start(): Promise<void> {
-    const log = this.#log;
+    const log = this.#pager?.watch(this.#log) ?? this.#log;
     const config = this.#config;
     const settings = this.#settings;
     const prefix = config.stream.kafka.topic_prefix;
@@ -117,6 +126,8 @@ export class Stage {
       leases: new MemoryLeaseStore(),
       settings: dedupSettings(config),
     });
+    const rules = new ActiveRules(readRules(config, NO_LOGGER));
+    const notifier = this.#pager?.start({ log, config, rules, ...common });
     let claims = 0;
     const rollup = createRollup({
       ...{ ...common, settings, groupPrefix: prefix },
@@ -133,11 +144,11 @@ export class Stage {
           return log.committed(group, topic, partition);
         },
       }),
-      rules: new ActiveRules(readRules(config, NO_LOGGER)),
+      rules,
       layout: () => ({ version: 0, spread: [] }),
       isReceiving: () => Promise.resolve(this.isReceiving),
     });
-    this.#stop = () => Promise.all([dedup.stop(), rollup.stop()]);
+    this.#stop = () => Promise.all([dedup.stop(), rollup.stop(), notifier?.stop()]);
     await Promise.all([dedup.start(new AbortController().signal), rollup.start()]);
     await this.#untilAll('rollup to begin', async (partition) => {
       const source = await log.committed(`${prefix}rollup`, settings.topics.deduped, partition);
@@ -176,6 +187,7 @@ export class Stage {
         return ((await this.#log.committed(dedupGroup, topics.samples, partition)) ?? 0) > last.offset;
       });
       await this.#untilLooked();
+      await this.#pager?.untilSent(this.#log, topics);
       await each?.();
     }
   }

@@ -1,0 +1,136 @@
+// When a lane's evaluations run, and which clusters they lack (SPEC.md, "Time").
+import { clusterOf, type Lane, laneOf, tenantOf } from '../lanes.ts';
+import type { PlannedGroup } from '../plan/planned-group.ts';
+import { type Convoy, hasAlertingRules } from './convoys.ts';
+import type { Clocks } from './schedule.ts';
+import { MARGIN_MS, type Sender, USUAL_DELAY_MS } from './sender.ts';
+import { LACKING_MS, type Senders } from './senders.ts';
+import type { TenantWindows } from './tenant-windows.ts';
+
+/** How long evaluations wait, in ms. */
+export interface Waiting {
+  /** Whether a group runs ahead of the watermark once its senders have shown that its samples are complete. */
+  readonly isEarly: boolean;
+  readonly watermarkDelayMs: number;
+  /** How long a tenant's recording rules wait for a silent sender. */
+  readonly patienceMs: number;
+  /** How long alerts wait for samples that are no backlog of an outage, or ∞. */
+  readonly alertDelayMs: number;
+  /** How long the clock of a silent cluster stands still before the cluster counts as gone. */
+  readonly stopMs: number;
+  /** Holds back what would run too far ahead of the other sources. */
+  readonly lead?: { limit(timeMs: number, groups: readonly PlannedGroup[], lane?: Lane): number };
+}
+
+/** What a source knows about the present. Times are Unix ms. */
+export interface Horizon {
+  /** Everything that had arrived by this time has been read. */
+  readonly atMs: number;
+  /** The delay that is expected of a sender which has not been heard yet. */
+  readonly newcomerDelayMs: number;
+}
+
+interface Present {
+  readonly senders: Senders;
+  readonly windows: TenantWindows;
+  readonly waiting: Waiting;
+  readonly watermarkMs: number;
+  readonly horizon: Horizon | undefined;
+}
+
+/** The clocks of a source's lanes at one moment. Each depends only on the lane's own senders. */
+export class LaneClocks implements Clocks {
+  readonly #present: Present;
+  readonly #atMs: number;
+  readonly #watermarkMs: number;
+
+  constructor(present: Present) {
+    this.#present = present;
+    this.#atMs = present.horizon?.atMs ?? -Infinity;
+    this.#watermarkMs = Math.max(present.watermarkMs, present.senders.watermarkMs);
+  }
+
+  lanesOf({ hasClusterLanes }: PlannedGroup): Iterable<Lane> {
+    const { senders, windows } = this.#present;
+    if (hasClusterLanes !== true) return senders.byTenant.keys();
+    return [...senders.byTenant].flatMap(([tenant, own]) => {
+      const clusters = [...own.map(({ name }) => name.cluster), ...(windows.stages.get(tenant)?.shares.keys() ?? [])];
+      return clusters.map((cluster) => laneOf(tenant, cluster));
+    });
+  }
+
+  ofOthers({ groups }: Convoy): number {
+    const { waiting, horizon } = this.#present;
+    const delayMs = waiting.isEarly ? (horizon?.newcomerDelayMs ?? 0) + MARGIN_MS : waiting.watermarkDelayMs;
+    const timeMs = this.#atMs - Math.min(delayMs, groups.some(hasAlertingRules) ? waiting.alertDelayMs : Infinity) - 1;
+    return waiting.lead?.limit(timeMs, groups) ?? timeMs;
+  }
+
+  of(lane: Lane, { groups }: Convoy): number | undefined {
+    const { lead } = this.#present.waiting;
+    const timeMs = this.#of(lane, groups);
+    if (timeMs === undefined || lead === undefined) return timeMs;
+    return Math.max(lead.limit(timeMs, groups, lane), clusterOf(lane) === undefined ? this.#watermarkMs : -Infinity);
+  }
+
+  #of(lane: Lane, groups: readonly PlannedGroup[]): number | undefined {
+    const { senders, windows, waiting } = this.#present;
+    senders.survey(windows.stages.values(), this.#watermarkMs, waiting.watermarkDelayMs);
+    const own = this.sendersOf(lane);
+    // No rule for each cluster reads what a tenant's lane records, so its alerts need not hurry that.
+    const isTenant = clusterOf(lane) === undefined;
+    const isUrgent = groups.some((group) => hasAlertingRules(group) && !(isTenant && group.hasClusterLanes === true));
+    if (isTenant) return this.#ofAll(own, groups, isUrgent);
+    const ownGroups = groups.filter(({ hasClusterLanes }) => hasClusterLanes);
+    if (waiting.stopMs === 0) return this.#ofAll(own, ownGroups, isUrgent);
+    const times = own.flatMap((sender) => {
+      if (sender.name.cluster === '') return this.#ofAll([sender], ownGroups, isUrgent);
+      return sender.heardAtMs + waiting.stopMs < this.#watermarkMs ? [] : this.#ofPair(sender, ownGroups, isUrgent);
+    });
+    // The bound is for a cluster that sends, but never catches up. Memory and restarts grow with its lag.
+    return times.length === 0 ? undefined : Math.max(Math.min(...times), this.#watermarkMs - 2 * waiting.stopMs);
+  }
+
+  sendersOf(lane: Lane): readonly Sender[] {
+    const { senders, windows } = this.#present;
+    const all = senders.byTenant.get(tenantOf(lane)) ?? [];
+    const cluster = clusterOf(lane);
+    if (cluster === undefined) return all;
+    const hasUnpaired = windows.stages.get(tenantOf(lane))?.shares.get(cluster)?.hasUnpaired === true;
+    return all.filter(({ name }) => name.cluster === cluster || (name.cluster === '' && hasUnpaired));
+  }
+
+  /** The clock of one cluster. It stops when the cluster does. */
+  #ofPair(sender: Sender, groups: readonly PlannedGroup[], isUrgent: boolean): number {
+    const { isEarly, alertDelayMs } = this.#present.waiting;
+    const exactMs = isEarly ? Math.min(sender.completeMs(this.#atMs), sender.nextMsOf(groups)) : -Infinity;
+    const latestMs = isUrgent ? sender.deadlineMs(this.#atMs, alertDelayMs) : -Infinity;
+    return Math.max(sender.watermarkMs, exactMs - 1, latestMs - 1);
+  }
+
+  /** The clock of several senders, which goes on without one that is silent or far behind. */
+  #ofAll(own: readonly Sender[], groups: readonly PlannedGroup[], isUrgent: boolean): number {
+    const { senders, waiting } = this.#present;
+    const { horizonMs, resumedMs } = senders;
+    const atMs = this.#atMs;
+    const awaited = own.filter(({ heardAtMs }) => horizonMs - Math.max(heardAtMs, resumedMs) < waiting.patienceMs);
+    const ownMs = Math.min(horizonMs - waiting.watermarkDelayMs, ...awaited.map(({ watermarkMs }) => watermarkMs));
+    const watermarkMs = Math.max(this.#watermarkMs, ownMs);
+    let exactMs = waiting.isEarly ? atMs : -Infinity;
+    let outageMs = Infinity;
+    for (const sender of own) {
+      const completeMs = sender.completeMs(atMs);
+      const isGivenUp = sender.isBehind(Math.max(watermarkMs, sender.passedMs));
+      // Any sender may begin a series that a group selects. Only one that falls behind on its own is not waited for.
+      if (sender.owesOutage && !isGivenUp && completeMs < resumedMs) outageMs = Math.min(outageMs, completeMs);
+      else if (sender.delayMs <= USUAL_DELAY_MS) exactMs = Math.min(exactMs, atMs - sender.delayMs - MARGIN_MS);
+      if (!sender.isBehind(atMs - USUAL_DELAY_MS)) exactMs = Math.min(exactMs, sender.heldFromMs);
+      // Recording rules keep the watermark's distance for a while, so that they lose less if the sender returns.
+      if (isGivenUp && (isUrgent || sender.newestMs + LACKING_MS < watermarkMs)) continue;
+      if (groups.some((group) => sender.readBy(group).length > 0))
+        exactMs = Math.min(exactMs, completeMs, sender.nextMsOf(groups));
+    }
+    const latestMs = isUrgent ? atMs - waiting.alertDelayMs : -Infinity;
+    return Math.max(watermarkMs, Math.min(outageMs, Math.max(exactMs, latestMs)) - 1);
+  }
+}

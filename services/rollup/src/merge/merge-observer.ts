@@ -1,0 +1,18 @@
+import type { PlannedGroup } from '../engine/plan/planned-group.ts';
+import type { Recorded } from '../records/rollups.ts';
+
+export interface MergeObserver {
+  recorded(group: PlannedGroup, timeMs: number, series: number): void;
+  failed(group: PlannedGroup, rule: string, problem: string): void;
+  templateFailed(group: PlannedGroup, rule: string, problem: string): void;
+  /** Results are not forwarded, because the stream has the same series. */
+  withheld(group: PlannedGroup, results: Recorded['elements']): void;
+  /** Evaluations were skipped because a source partition did not send its partials. */
+  skipped(group: PlannedGroup, evaluations: number): void;
+  /** A record, or a native histogram in it, could not be decoded. */
+  unreadable(topic: 'partials' | 'rollups' | 'windows', problem: string): void;
+  /** A home began a group although another partition had not recorded the evaluations before. */
+  beganEarly(group: PlannedGroup, behind: number): void;
+  /** A group is no longer evaluated in this partition. */
+  gone(group: PlannedGroup): void;
+}

@@ -1,0 +1,65 @@
+// The header `lanes` says where groups stand while some of their lanes are behind (SPEC.md, "Lanes").
+import type { RecordHeaders } from '@tandem/log';
+import { HEADER } from '@tandem/records';
+import { z } from 'zod';
+
+import type { Lane, Position } from '../engine/lanes.ts';
+
+/** Groups mostly wait for the same lanes, so each name and each set of names is written once, and cited by index. */
+const POSITIONS = z.object({
+  names: z.array(z.string()),
+  sets: z.array(z.array(z.number())),
+  /** By group: its own time, and the time of each set that is behind. */
+  groups: z.record(z.string(), z.tuple([z.number(), z.array(z.tuple([z.number(), z.number()]))])),
+  missing: z.array(z.string()).optional(),
+});
+
+export interface Positions {
+  readonly groups: ReadonlyMap<string, Position>;
+  /** In a record of `partials`, the clusters that its alerts lack. */
+  readonly missing: readonly Lane[];
+}
+
+export function positionsHeaderOf({ groups, missing }: Positions): RecordHeaders {
+  const unusual = [...groups].filter(
+    ([, { atMs, behind }]) => (behind.size > 0 || missing.length > 0) && atMs > -Infinity,
+  );
+  if (unusual.length === 0) return {};
+  const names = new Map<Lane, number>();
+  const sets = new Map<string, number>();
+  const entries = unusual.map(([id, { atMs, behind }]) => {
+    const byTime = new Map<number, number[]>();
+    for (const [lane, timeMs] of behind)
+      if (byTime.get(timeMs)?.push(indexIn(names, lane)) === undefined) byTime.set(timeMs, [indexIn(names, lane)]);
+    const setOf = (indexes: readonly number[]): number =>
+      indexIn(sets, `[${indexes.toSorted((a, b) => a - b).join()}]`);
+    return [id, [atMs, Array.from(byTime, ([timeMs, indexes]) => [timeMs, setOf(indexes)])]];
+  });
+  const value = {
+    names: [...names.keys()],
+    sets: Array.from(sets.keys(), (text): unknown => JSON.parse(text)),
+    groups: Object.fromEntries(entries) as unknown,
+    ...(missing.length > 0 && { missing }),
+  };
+  return { [HEADER.lanes]: JSON.stringify(value) };
+}
+
+/** Returns the positions that the headers have. Those of other groups have no lane that is behind. */
+export function positionsOf(headers: RecordHeaders): Positions {
+  const text = headers[HEADER.lanes];
+  if (text === undefined) return { groups: new Map(), missing: [] };
+  const { names, sets, groups, missing = [] } = POSITIONS.parse(JSON.parse(text));
+  const entries = Object.entries(groups).map(([id, [atMs, times]]) => {
+    const behind = times.flatMap(([timeMs, set]) =>
+      (sets[set] ?? []).map((name) => [names[name] ?? '', timeMs] as const),
+    );
+    return [id, { atMs, behind: new Map(behind) }] as const;
+  });
+  return { groups: new Map(entries), missing };
+}
+
+function indexIn(table: Map<string, number>, key: string): number {
+  const index = table.get(key) ?? table.size;
+  table.set(key, index);
+  return index;
+}
