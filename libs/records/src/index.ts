@@ -24,6 +24,7 @@ export {
   settingsRecord,
   silenceRecord,
   tallyRecord,
+  windowCoverageRecord,
   windowPartRecord,
 } from './avro/records.ts';
 export { decodeDecisionOutline, type DecisionOutline } from './avro/decision-outline.ts';
@@ -53,6 +54,7 @@ export { type Settings } from './generated/settings.ts';
 export { type Shard } from './generated/shard.ts';
 export { type Silence } from './generated/silence.ts';
 export { type Tally } from './generated/tally.ts';
+export { type WindowCoverage } from './generated/window-coverage.ts';
 export { type WindowPart } from './generated/window-part.ts';
 export {
   alertsClusterOf,

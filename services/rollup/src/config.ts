@@ -1,4 +1,4 @@
-import { duration, filePath, section } from '@tandem/runtime/config';
+import { duration, filePath, section, url } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import { notifierKeys } from './notifier/config.ts';
@@ -35,6 +35,19 @@ const federateSection = section({
     .record(z.string().min(1), z.string())
     .default({})
     .describe('Labels added to every series that lacks them, like Prometheus’ global.external_labels.'),
+});
+
+/** The `rollup.backfill` section of the configuration. */
+const backfillSection = section({
+  url: url()
+    .optional()
+    .describe(
+      'Prometheus-compatible store from which the long windows of added rules get what the log no longer has. It is the part before /api/v1/query.',
+    ),
+  http_config_file: filePath()
+    .optional()
+    .describe('File with the authentication, TLS and headers for that store, with the keys of forward.targets.'),
+  drop_labels: z.array(z.string().min(1)).default([]).describe('Labels that the store adds to series.'),
 });
 
 /** The `rollup.per_cluster` section of the configuration. */
@@ -102,6 +115,7 @@ export const rollupSection = section({
     .describe(
       'Handling of rules and aggregations that cannot be computed on the stream. With refuse, the process does not start. With skip, they are logged and ignored.',
     ),
+  backfill: backfillSection,
   per_cluster: perClusterSection,
   alerting: alertingSection,
   federate: federateSection,

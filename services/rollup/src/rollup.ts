@@ -1,4 +1,4 @@
-import type { Claim, ConsumerGroups, Membership, RecordReader } from '@tandem/log';
+import type { Claim, ConsumerGroups, Membership, RecordAppender, RecordReader } from '@tandem/log';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import { LagTracker } from '@tandem/log/lag';
 import type { Instruments, Logger, Metrics } from '@tandem/runtime/telemetry';
@@ -13,14 +13,16 @@ import type { SeriesLayout } from './long-windows/series-owner.ts';
 import type { MergeObserver } from './merge/merge-observer.ts';
 import { MergePartition } from './merge/merge-partition.ts';
 import { ROLLUP_METRICS } from './metrics.ts';
+import { Past, type PastOptions } from './past/past.ts';
 import { readCommonProgress } from './records/rollups.ts';
 import { checkIntervalOf, type RollupSettings } from './settings.ts';
 import { type PartitionObserver, SourcePartition } from './source/source-partition.ts';
 import { RuleStatus } from './status/rule-status.ts';
 import type { GroupReport } from './status/rules-report.ts';
+import { withOutlooks } from './status/with-outlooks.ts';
 
 export interface RollupOptions {
-  readonly log: ConsumerGroups & Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
+  readonly log: ConsumerGroups & RecordAppender & Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
   /** The prefix of the consumer group names. */
   readonly groupPrefix: string;
   readonly settings: RollupSettings;
@@ -34,6 +36,8 @@ export interface RollupOptions {
   readonly now: () => number;
   /** Resolves to whether senders can deliver samples. While they cannot, time stands still for rules. */
   readonly isReceiving: () => Promise<boolean>;
+  /** Resolves to a function that fills new long windows from a store, if one is set. */
+  readonly storeFill?: PastOptions['storeFill'];
 }
 
 /** The service as a component of a process. */
@@ -67,6 +71,7 @@ export function createRollup(options: RollupOptions): RollupService {
   const stopping = new AbortController();
   const parts = createSharedParts(options);
   const status = new RuleStatus(options.rules);
+  const pasts = new Set<Past>();
   const join = ({ group, topic, run }: Stage): Promise<Membership> =>
     log.join({
       group,
@@ -88,12 +93,14 @@ export function createRollup(options: RollupOptions): RollupService {
   return {
     name: 'rollup',
     loadParts: (signal) => parts.index.refresh(signal),
-    report: () => status.report(),
+    report: () =>
+      withOutlooks(status.report(), options.rules.configured, new Map([...pasts].flatMap((past) => past.outlooks()))),
     async start() {
       const stopRetiring = every(settings.tickMs, () => void retireReplaced(options, stopping.signal));
       stopping.signal.addEventListener('abort', stopRetiring, { once: true });
       stopping.signal.addEventListener('abort', followBackfills(options, parts.index, stopping.signal), { once: true });
-      for (const stage of createStages(options, parts, rebuilding, status)) memberships.push(await join(stage));
+      for (const stage of createStages(options, parts, rebuilding, { status, pasts }))
+        memberships.push(await join(stage));
     },
     async stop() {
       stopping.abort();
@@ -153,10 +160,10 @@ function followBackfills({ settings, logger }: RollupOptions, index: PartIndex, 
 }
 
 function createStages(
-  { log, groupPrefix, settings, rules, metrics, now, isReceiving }: RollupOptions,
+  { log, groupPrefix, settings, rules, metrics, now, isReceiving, storeFill }: RollupOptions,
   parts: SharedParts,
   rebuilding: Set<Claim>,
-  status: RuleStatus,
+  { status, pasts }: { readonly status: RuleStatus; readonly pasts: Set<Past> },
 ): readonly Stage[] {
   const peers = new Set<SourcePartition>();
   const lags = new Map<LagTracker, { readonly partition: string }>();
@@ -195,11 +202,21 @@ function createStages(
       for (const gauge of [lagRecords, lagSeconds]) gauge.remove(label);
     }
   };
-  const merge: Stage['run'] = (claim, telemetry) =>
-    runAmong(
-      status.merges,
-      new MergePartition({ log, claim, settings, rules, parts, now, loadedAtMs, observer: observeMerge(telemetry) }),
-    );
+  const merge: Stage['run'] = (claim, telemetry) => {
+    const startPast = async (atHome: readonly PlannedGroup[], signal: AbortSignal): Promise<Past> => {
+      const common = { ...telemetry, log, settings, parts, storeFill, now, signal };
+      const past = await Past.start(
+        { ...common, groups: rules.configured, atHome, loadedAtMs: loadedAtMs() },
+        rules.groups,
+        claim.signal,
+      );
+      if (!signal.aborted) pasts.add(past);
+      signal.addEventListener('abort', () => pasts.delete(past), { once: true });
+      return past;
+    };
+    const common = { log, claim, settings, rules, parts, now, loadedAtMs, startPast };
+    return runAmong(status.merges, new MergePartition({ ...common, observer: observeMerge(telemetry) }));
+  };
   return [
     { group: `${groupPrefix}rollup`, topic: settings.topics.deduped, run: source },
     { group: `${groupPrefix}rollup-merge`, topic: settings.topics.partials, run: merge },

@@ -207,6 +207,7 @@ export class Pipeline {
       });
     return {
       join,
+      append: (records) => log.append(records),
       committed: (...of) => {
         this.idleChecks++;
         return log.committed(...of);
@@ -223,14 +224,17 @@ export class Pipeline {
   }
 }
 
-export function planOf(rules: unknown, maxWindowMs = 60 * MINUTE): readonly PlannedGroup[] {
+/** @param perCluster the name of a group that runs for each cluster */
+export function planOf(rules: unknown, maxWindowMs = 60 * MINUTE, perCluster?: string): readonly PlannedGroup[] {
   const file = readRuleFile(JSON.stringify(rules), 'rules.yml', {
     intervalMs: MINUTE,
     queryOffsetMs: 0,
     withAlerting: true,
   });
   if (!file.ok) throw new Error(JSON.stringify(file.problems));
-  const plan = planGroups(file.groups, { maxWindowMs });
+  const names = { general: 'cluster', ofTenants: [] };
+  const groups = file.groups.map((group) => (group.name === perCluster ? { ...group, perCluster: names } : group));
+  const plan = planGroups(groups, { maxWindowMs });
   for (const { refusal } of plan.refused) throw new Error(refusal.reason);
   return plan.groups;
 }

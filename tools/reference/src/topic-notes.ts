@@ -90,9 +90,10 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
       'span, of the series of one tenant (header tenant). A tombstone follows when no window reaches the part.',
   ),
   'window-index': note(
-    'stage/layout/partition/writer/level/start',
+    'stage/layout/partition/writer/level/start; coverage/hash/start/end',
     'The place of a complete part in windows, in Avro (`proto/avro/window-part.avsc`), or a tombstone once it has ' +
-      'expired. Only partition 0 is used.',
+      'expired. A coverage says for which time the parts have all samples of a selector ' +
+      '(`proto/avro/window-coverage.avsc`). Only partition 0 is used.',
   ),
   alerts: note(
     'alerts cluster/fingerprint; alerts cluster/group/group id',

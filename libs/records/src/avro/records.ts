@@ -48,6 +48,11 @@ import {
 import { type Settings, SETTINGS_FINGERPRINT, SETTINGS_SCHEMA } from '../generated/settings.ts';
 import { type Silence, SILENCE_FINGERPRINT, SILENCE_SCHEMA } from '../generated/silence.ts';
 import { type Tally, TALLY_FINGERPRINT, TALLY_SCHEMA } from '../generated/tally.ts';
+import {
+  WINDOW_COVERAGE_FINGERPRINT,
+  WINDOW_COVERAGE_SCHEMA,
+  type WindowCoverage,
+} from '../generated/window-coverage.ts';
 import { WINDOW_PART_FINGERPRINT, WINDOW_PART_SCHEMA, type WindowPart } from '../generated/window-part.ts';
 import { SETTINGS_KIND } from '../headers/common.ts';
 import { AvroRecord, type AvroResult, type EncodedRecord, KindRecord } from './avro-record.ts';
@@ -200,4 +205,10 @@ export const alertSnapshotRecord = new KindRecord<AlertSnapshot>('alerts', {
 export const windowPartRecord = new AvroRecord<WindowPart>({
   schema: WINDOW_PART_SCHEMA,
   fingerprint: WINDOW_PART_FINGERPRINT,
+});
+
+/** The records of `window-index` whose keys begin with `coverage/`. */
+export const windowCoverageRecord = new AvroRecord<WindowCoverage>({
+  schema: WINDOW_COVERAGE_SCHEMA,
+  fingerprint: WINDOW_COVERAGE_FINGERPRINT,
 });

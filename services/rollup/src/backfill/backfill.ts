@@ -5,8 +5,10 @@ import { TandemError } from '@tandem/runtime/errors';
 
 import { keyOfSeries } from '../engine/part-format/part-series.ts';
 import { sealedUntil, type Span, SPAN_MS, spanAt, TOP_LEVEL } from '../engine/part-format/spans.ts';
+import type { Window } from '../engine/plan/rule-reads.ts';
 import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
 import type { TimeRange } from '../engine/window/samples.ts';
+import { coverageOf } from '../long-windows/coverage.ts';
 import { PartIndex } from '../long-windows/part-index.ts';
 import { PartStore } from '../long-windows/part-store.ts';
 import type { SeriesLayout } from '../long-windows/series-owner.ts';
@@ -27,6 +29,8 @@ export interface BackfillOptions {
   readonly layout: () => SeriesLayout;
   readonly client: QueryClient;
   readonly selections: readonly Selection[];
+  /** The windows that the selections are for. Once they are filled, their alerts no longer wait for that time. */
+  readonly windows: readonly Window[];
   readonly tenant: string;
   readonly clusterLabel: string;
   readonly replicaLabel: string;
@@ -194,6 +198,7 @@ export class Backfill {
         if (spanAt(1, toMs).fromMs === toMs) await summarise(open, toMs);
       }
       await summarise(stages, toMs);
+      if (this.#samples + spansKept > 0) await this.#cover(reader, toMs);
       finished = true;
     } catch (error) {
       if (!signal.aborted) throw error;
@@ -202,6 +207,21 @@ export class Backfill {
     const gaps = Array.from(this.#gaps, ([{ text }, ranges]) => ({ query: text, ranges }));
     const spansUnfilled = this.#unfilled.size;
     return { fromMs, toMs, finished, samples: this.#samples, spansKept, gaps, spansUnfilled, warnings };
+  }
+
+  /** What a store has is all there is, except for a rule that it has not recorded and cannot evaluate. */
+  async #cover(reader: SpanReader, toMs: number): Promise<void> {
+    const { log, selections, windows, tenant, now } = this.#options;
+    const unknown: string[] = [];
+    for (const selection of selections) {
+      if (selection.kind === 'raw' || selection.query !== undefined) continue;
+      const first = await reader.read(selection, spanAt(0, this.#startOf(selection)));
+      if (first.length === 0) unknown.push(selection.recordedAs.record);
+    }
+    const covered = windows
+      .filter(({ leaf }) => !unknown.includes(leaf.program.metric ?? ''))
+      .map((window) => coverageOf(window, { fromMs: this.#startOf(window), toMs, atMs: now() }, tenant));
+    if (covered.length > 0) await log.append(covered.map((coverage) => this.#index.coverageAddition(coverage)));
   }
 
   /** The part of the last partition is written last, so it marks the span as filled. */
@@ -249,7 +269,7 @@ export class Backfill {
   }
 
   /** Windows are counted back from the sealed time, which allows for evaluations that lag behind the clock. */
-  #startOf({ reachMs }: Selection): number {
+  #startOf({ reachMs }: Selection | Window): number {
     return spanAt(0, Math.max(0, this.#options.fromMs, sealedUntil(this.#startedMs) - reachMs)).fromMs;
   }
 

@@ -3,6 +3,7 @@ import type { Matcher } from '@tandem/prometheus/series';
 
 import type { PlannedGroup, PlannedRule } from '../engine/plan/planned-group.ts';
 import { type Leaf, longReachOf } from '../engine/plan/program.ts';
+import type { Window } from '../engine/plan/rule-reads.ts';
 import { mayRecord, metricsOf, type RecordedAs, type RecordingRule } from '../engine/plan/rule.ts';
 import { isSubqueryMetric } from '../engine/plan/subqueries.ts';
 import { matcherText, outputLabelsOf, selectorText, seriesText, withRulesInlined } from './query-text.ts';
@@ -35,9 +36,19 @@ export interface ComputedSelection extends Common {
 /** Something that long windows read. */
 export type Selection = RawSelection | ComputedSelection;
 
-/** @param usesRecorded whether the store's own samples of recorded series are used where it has them */
-export function selectionsOf(groups: readonly PlannedGroup[], usesRecorded: boolean): readonly Selection[] {
-  return [...rawSelections(groups.flatMap(({ leaves }) => leaves)), ...computedSelections(groups, usesRecorded)];
+/**
+ * @param usesRecorded whether the store's own samples of recorded series are used where it has them
+ * @param only the windows to fill, if not all
+ */
+export function selectionsOf(
+  groups: readonly PlannedGroup[],
+  usesRecorded: boolean,
+  only?: readonly Window[],
+): readonly Selection[] {
+  const leavesOf = (stage: string): readonly Leaf[] =>
+    only?.flatMap((window) => (window.stage === stage ? [window.leaf] : [])) ??
+    groups.flatMap(({ leaves, historyLeaves }) => (stage === 'source' ? leaves : historyLeaves));
+  return [...rawSelections(leavesOf('source')), ...computedSelections(groups, leavesOf('history'), usesRecorded)];
 }
 
 function rawSelections(leaves: readonly Leaf[]): readonly RawSelection[] {
@@ -54,8 +65,12 @@ function rawSelections(leaves: readonly Leaf[]): readonly RawSelection[] {
   return selections;
 }
 
-function computedSelections(groups: readonly PlannedGroup[], usesRecorded: boolean): readonly ComputedSelection[] {
-  const leaves = groups.flatMap(({ historyLeaves }) => historyLeaves).filter(({ long }) => long !== undefined);
+function computedSelections(
+  groups: readonly PlannedGroup[],
+  all: readonly Leaf[],
+  usesRecorded: boolean,
+): readonly ComputedSelection[] {
+  const leaves = all.filter(({ long }) => long !== undefined);
   const selections = new Map<string, ComputedSelection>();
   const earlier: RecordingRule[] = [];
   const add = (rule: RecordingRule | undefined, steps: Steps, isPerCluster: boolean): void => {

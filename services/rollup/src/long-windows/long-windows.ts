@@ -62,6 +62,7 @@ export class LongWindows {
     if (windows.longReachMs === 0 && !index.isLoaded) return;
     if (sealedUntil(oldestMs) > windows.sealedMs) await this.#seal(windows, sealedUntil(oldestMs), oldestMs);
     if (timeMs > this.#lastMs) {
+      if (windows.longReachMs > 0) await index.refreshFor(timeMs, this.#options.signal);
       windows.forgetCovers(index.backfilled === this.#backfilled ? oldestMs : undefined);
       this.#backfilled = index.backfilled;
       this.#lastMs = timeMs;

@@ -1,14 +1,19 @@
 import { CompactedReader, type LogRecord, type OutgoingRecord, readToBarrier, type RecordReader } from '@tandem/log';
-import { type WindowPart, windowPartRecord } from '@tandem/records';
+import { type WindowCoverage, windowCoverageRecord, type WindowPart, windowPartRecord } from '@tandem/records';
 
 import type { Span } from '../engine/part-format/spans.ts';
+import type { Window } from '../engine/plan/rule-reads.ts';
 import { SerialQueue } from '../serial-queue.ts';
+import { COVERAGE_PREFIX, includes, keyOfCoverage } from './coverage.ts';
 
 /** The whole index is in one partition. It has about 55 small records per day and partition of `deduped`. */
 const INDEX_PARTITION = 0;
 
 /** The writer of the parts that the service makes itself. */
 export const SERVICE_WRITER = 'rollup';
+
+/** The writers of the parts that are filled from the log begin with this. */
+export const LOG_WRITER = 'log-';
 
 /** All parts of the history count as those of one partition, so that every home finds them wherever it is. */
 export const HISTORY_PARTITION = 0;
@@ -46,14 +51,17 @@ export function keyOfPart(part: Author & Pick<Span, 'level' | 'fromMs'>): string
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-/** A process's copy of `window-index`, which lists the complete parts. */
+/** A process's copy of `window-index`, which lists the complete parts and the selectors that they cover. */
 export class PartIndex {
   readonly #log: Pick<RecordReader, 'read' | 'bounds'>;
   readonly #topic: string;
   readonly #queue = new SerialQueue();
   readonly #byKey = new Map<string, IndexedPart>();
   readonly #bySpan = new Map<string, readonly IndexedPart[]>();
+  readonly #coverage = new Map<string, WindowCoverage>();
+  readonly #byWindow = new Map<string, readonly WindowCoverage[]>();
   #position = 0;
+  #freshForMs = -Infinity;
   #isLoaded = false;
   #backfilled = 0;
 
@@ -66,13 +74,24 @@ export class PartIndex {
     return this.#isLoaded;
   }
 
-  /** It rises whenever a backfill adds a part. */
+  /** It rises whenever a backfill adds a part, and once at the end of a fill from the log. */
   get backfilled(): number {
     return this.#backfilled;
   }
 
   get parts(): Iterable<IndexedPart> {
     return this.#byKey.values();
+  }
+
+  get coverage(): readonly WindowCoverage[] {
+    return [...this.#coverage.values()];
+  }
+
+  /** Returns the records that are about all series of a window. */
+  coverageOf(window: Window): readonly WindowCoverage[] {
+    const found = this.#byWindow.get(window.key) ?? this.coverage.filter((each) => includes(each, window));
+    this.#byWindow.set(window.key, found);
+    return found;
   }
 
   /** Returns the start of a stage's oldest part of samples (Unix ms), or ∞ if it has none. */
@@ -101,8 +120,23 @@ export class PartIndex {
     });
   }
 
+  /** Reads everything that was committed before the time of an evaluation that is due. */
+  async refreshFor(timeMs: number, signal: AbortSignal): Promise<void> {
+    if (timeMs <= this.#freshForMs) return;
+    await this.refresh(signal);
+    this.#freshForMs = Math.max(this.#freshForMs, timeMs);
+  }
+
   #apply(record: LogRecord): void {
     const key = decoder.decode(record.key ?? undefined);
+    if (key.startsWith(COVERAGE_PREFIX)) {
+      const coverage = record.value === null ? undefined : windowCoverageRecord.decode(record);
+      if (coverage?.ok === true) this.#coverage.set(key, coverage.value);
+      else this.#coverage.delete(key);
+      if (coverage?.ok === true && coverage.value.toMs !== null) this.#backfilled++;
+      this.#byWindow.clear();
+      return;
+    }
     const previous = this.#byKey.get(key);
     if (previous !== undefined) {
       const others = this.partsOf(previous).filter((part) => part !== previous);
@@ -115,7 +149,7 @@ export class PartIndex {
     const part = { ...decoded.value, sequence: record.offset };
     this.#byKey.set(key, part);
     this.#bySpan.set(keyOfSpan(part), [...this.partsOf(part), part]);
-    if (isBackfilled(part)) this.#backfilled++;
+    if (isBackfilled(part) && !part.writer.startsWith(LOG_WRITER)) this.#backfilled++;
   }
 
   /** Returns the record that adds a part to the index. */
@@ -125,6 +159,15 @@ export class PartIndex {
 
   removal(part: WindowPart): OutgoingRecord {
     return { topic: this.#topic, partition: INDEX_PARTITION, key: encoder.encode(keyOfPart(part)), value: null };
+  }
+
+  coverageAddition(coverage: WindowCoverage): OutgoingRecord {
+    return { ...this.coverageRemoval(coverage), ...windowCoverageRecord.encode(coverage) };
+  }
+
+  coverageRemoval(coverage: WindowCoverage): OutgoingRecord {
+    const key = encoder.encode(keyOfCoverage(coverage));
+    return { topic: this.#topic, partition: INDEX_PARTITION, key, value: null };
   }
 }
 

@@ -7,9 +7,12 @@ import { UNSELECTED } from '../engine/leaves/source-stage.ts';
 import { dueRules, nextTick, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { RecordedHistory } from '../engine/results/recorded-history.ts';
 import type { LongWindows } from '../long-windows/long-windows.ts';
+import type { Past } from '../past/past.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import { readerInto } from '../records/stage-reader.ts';
 import type { RollupSettings } from '../settings.ts';
+
+type Stored = Pick<LogRecord, 'headers' | 'value'> & Partial<Pick<LogRecord, 'key'>>;
 
 interface HomeHistoryOptions {
   readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
@@ -24,6 +27,7 @@ interface HomeHistoryOptions {
   /** Returns how far a group has come. */
   readonly positionOf: (planned: PlannedGroup) => Position | undefined;
   readonly longWindows: LongWindows;
+  readonly past: Pick<Past, 'hasNewSteps' | 'takeSteps'>;
   /** Commits the output so far. */
   readonly commit: () => Promise<void>;
   readonly signal: AbortSignal;
@@ -63,7 +67,8 @@ export class HomeHistory {
     if (!isUsed && this.#options.groups.some(({ historyLeaves }) => historyLeaves.length > 0)) return;
     // Until a new reader starts, other partitions may have recorded the series that it reads.
     const isBehind = isFirst && isUsed && timeMs > this.#readAtMs;
-    if (this.#history === undefined || isBehind) this.#history = await this.#read(timeMs);
+    if (this.#history === undefined || isBehind || this.#options.past.hasNewSteps)
+      this.#history = await this.#read(timeMs);
     const { windows } = this.#history;
     await this.#options.longWindows.prepare(windows, { leaves, timeMs, oldestMs: this.#oldestMs(timeMs) });
     if (timeMs <= this.#newestMs) return;
@@ -94,6 +99,7 @@ export class HomeHistory {
     this.#readAtMs = timeMs;
     if (history.windows.reachMs === 0) return history;
     await commit();
+    for (const step of this.#options.past.takeSteps()) this.#load(history, step);
     const { rollups: topic, partials } = settings.topics;
     const lastMs = this.#oldestMs(this.#newestMs === -Infinity ? timeMs : Math.min(timeMs, this.#newestMs));
     const fromMs = lastMs - history.windows.reachMs - this.#lagMs - CLOCK_SKEW_MS;
@@ -148,12 +154,12 @@ export class HomeHistory {
   }
 
   /** No rule reads a group with another home. Any group may have recorded the steps of an equal subquery. */
-  #mayBeRead({ key, headers }: LogRecord): boolean {
+  #mayBeRead({ key, headers }: Stored): boolean {
     const isResult = isBody(headers) || HEADER.withheld in headers;
     return isSubquerySteps(headers) || (isResult && !this.#options.otherIds.has(decoder.decode(key ?? undefined)));
   }
 
-  #load({ windows }: RecordedHistory, record: LogRecord): void {
+  #load({ windows }: RecordedHistory, record: Stored): void {
     const { settings, unreadable } = this.#options;
     if (!this.#mayBeRead(record)) return;
     const problem = readBody(record, settings.maxDecodedBytes, ({ tenant }) =>

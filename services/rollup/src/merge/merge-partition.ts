@@ -22,6 +22,7 @@ import { ruleNameOf } from '../engine/plan/rule.ts';
 import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
 import { LongWindows, type SharedParts } from '../long-windows/long-windows.ts';
 import { HISTORY_PARTITION, historyWriterOf } from '../long-windows/part-index.ts';
+import type { Past } from '../past/past.ts';
 import { addedGroupsHeaders, readAddedGroups } from '../records/added-groups.ts';
 import { decodePartials } from '../records/partials.ts';
 import { encodeProgress, encodeRecorded, readProgress, type Recorded } from '../records/rollups.ts';
@@ -45,6 +46,7 @@ interface MergePartitionOptions {
   readonly now: () => number;
   /** Returns when this instance began to run its present rules, Unix ms. */
   readonly loadedAtMs: () => number;
+  readonly startPast: (atHome: readonly PlannedGroup[], signal: AbortSignal) => Promise<Past>;
 }
 
 /** Runs the merge stage on one claimed partition of `partials` (see "Two stages" in SPEC.md). */
@@ -53,6 +55,7 @@ export class MergePartition {
   readonly #options: MergePartitionOptions;
   #groups = new Map<string, GroupState>();
   #history: HomeHistory | undefined;
+  #past: Past | undefined;
   readonly #alerts: StoredAlerts;
   readonly #tenants: KnownTenants;
   #committed: number;
@@ -104,7 +107,7 @@ export class MergePartition {
     const signal = AbortSignal.any([claim.signal, changed]);
     const previous = [...this.#groups.values()];
     await this.#alerts.restore(rules.external);
-    this.#replaceGroups(await this.#restoreGroups());
+    this.#replaceGroups(await this.#restoreGroups(signal));
     this.#resolveAlertsOfGone();
     for (const group of previous) {
       const { recorded: { atMs } = levelAt(-Infinity), planned } = group;
@@ -201,7 +204,7 @@ export class MergePartition {
     this.#committed = next;
   }
 
-  async #restoreGroups(): Promise<Map<string, GroupState>> {
+  async #restoreGroups(signal: AbortSignal): Promise<Map<string, GroupState>> {
     const { log, claim, settings, rules } = this.#options;
     const { deduped, partials, rollups } = settings.topics;
     const all = rules.groups;
@@ -214,7 +217,14 @@ export class MergePartition {
     const lastOf = await readLastRecorded(log, source, recorded, all, settings.maxDecodedBytes);
     const partitions = await log.partitions(partials);
     const atHome = new Set(all.filter((planned) => homePartitionOf(planned, partitions) === claim.partition));
-    this.#history = this.#createHistory(all, atHome, Math.max(...Array.from(recorded.values(), ({ atMs }) => atMs)));
+    const past = (this.#past = await this.#options.startPast([...atHome], signal));
+    for (const planned of atHome) this.#alerts.of(planned).sureFor = (tenant, timeMs) => past.sureFor(tenant, timeMs);
+    this.#history = this.#createHistory(
+      all,
+      atHome,
+      past,
+      Math.max(...Array.from(recorded.values(), ({ atMs }) => atMs)),
+    );
     const nameOf = (this.#nameOf = sharedNames(all));
     const lastByName = new Map<string, LastEvaluation>();
     for (const [id, position] of recorded) {
@@ -243,7 +253,12 @@ export class MergePartition {
     return groups;
   }
 
-  #createHistory(all: readonly PlannedGroup[], atHome: ReadonlySet<PlannedGroup>, recordedMs: number): HomeHistory {
+  #createHistory(
+    all: readonly PlannedGroup[],
+    atHome: ReadonlySet<PlannedGroup>,
+    past: Past,
+    recordedMs: number,
+  ): HomeHistory {
     const { log, claim, settings, rules, parts, observer } = this.#options;
     const { partition, signal } = claim;
     // The offset stays, because other evaluations that the same record completed may not have been recorded yet.
@@ -263,7 +278,7 @@ export class MergePartition {
     for (const { id } of atHome) otherIds.delete(id);
     const positionOf = ({ id }: PlannedGroup): Position | undefined => this.#groups.get(id)?.recorded;
     const groups = { partition, groups: [...atHome], otherIds, positionOf };
-    return new HomeHistory({ log, settings, ...groups, recordedMs, longWindows, commit, signal, unreadable });
+    return new HomeHistory({ log, settings, ...groups, recordedMs, longWindows, past, commit, signal, unreadable });
   }
 
   async #consume(record: LogRecord): Promise<void> {
@@ -372,12 +387,8 @@ export class MergePartition {
     const previous = [...this.#restored].filter(([id]) => waiting.has(groupNameOf(id)));
     const { value, headers } = encodeProgress(new Map([...previous, ...recorded]));
     const added = addedGroupsHeaders(this.#addedMs, waiting);
-    return {
-      topic: settings.topics.rollups,
-      partition: claim.partition,
-      key: null,
-      value,
-      headers: { ...headers, ...this.#alerts.headers, ...this.#tenants.headers, ...added },
-    };
+    const begun = this.#past?.headersOf([...this.#groups.values()]);
+    const all = { ...headers, ...this.#alerts.headers, ...this.#tenants.headers, ...added, ...begun };
+    return { topic: settings.topics.rollups, partition: claim.partition, key: null, value, headers: all };
   }
 }

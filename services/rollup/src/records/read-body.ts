@@ -13,7 +13,7 @@ export const CLOCK_SKEW_MS = 60_000;
  * @returns the problem, if the record cannot be decoded
  */
 export function readBody(
-  record: LogRecord,
+  record: Pick<LogRecord, 'headers' | 'value'>,
   maxDecodedBytes: number,
   readerOf: (headers: DedupedHeaders, span: SampleSpan) => SampleReader,
 ): string | undefined {

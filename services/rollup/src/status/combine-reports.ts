@@ -21,5 +21,11 @@ function combineRule(a: RuleReport, b: RuleReport): RuleReport {
   const worse = a.health === 'err' || b.health === 'unknown' ? a : b;
   // Every instance reports the same state of an alerting rule.
   const base = a.type === 'alerting' && a.health !== 'unknown' ? a : worse;
-  return { ...base, seriesIn: a.seriesIn + b.seriesIn, seriesOut: a.seriesOut + b.seriesOut };
+  // Only the instance with the rule's home has these.
+  const { incompleteUntil, pendingUntil } = { ...a, ...b };
+  const outlook = {
+    ...(incompleteUntil !== undefined && { incompleteUntil }),
+    ...(pendingUntil !== undefined && { pendingUntil }),
+  };
+  return { ...base, ...outlook, seriesIn: a.seriesIn + b.seriesIn, seriesOut: a.seriesOut + b.seriesOut };
 }

@@ -4,6 +4,7 @@ import {
   Backfill,
   type BackfillOptions,
   type BackfillResult,
+  longWindowsIn,
   QueryClient,
   selectionsOf,
 } from '../../src/backfill/index.ts';
@@ -36,6 +37,7 @@ export async function runBackfill(pipeline: Pipeline, url: string, options: RunO
     settings: SETTINGS,
     layout: () => ({ version: 0, spread: [] }),
     selections: selectionsOf(pipeline.groups, usesRecorded),
+    windows: longWindowsIn(pipeline.groups),
     tenant: 'anonymous',
     clusterLabel: 'cluster',
     replicaLabel: 'replica',

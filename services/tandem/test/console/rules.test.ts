@@ -41,6 +41,23 @@ describe('the reports of several instances', () => {
     for (const order of [reports, reports.toReversed()]) expect(combineGroups(order)).toEqual([group([sum], 60_000)]);
   });
 
+  it('say until when a new rule lacks samples, which only one of them knows', () => {
+    const reports = [
+      group([rule('a')], 0),
+      group([rule('a', undefined, { incompleteUntil: '1970-01-01T00:01:00Z' })], 0),
+    ];
+    const watermarks = { watermark_delay: 0, watermark_patience: 0 };
+    for (const order of [reports, reports.toReversed()]) {
+      const { rules } = listRules(
+        { groups: combineGroups(order), problem: null },
+        new URLSearchParams(),
+        watermarks,
+        0,
+      );
+      expect(rules).toMatchObject([{ incompleteUntilMs: 60_000 }]);
+    }
+  });
+
   it('stay apart while they have different versions of a group', () => {
     expect(combineGroups([group([rule('a')]), group([rule('a', 'max(up)')])])).toHaveLength(2);
   });

@@ -8,7 +8,7 @@ import { Filter, Snippet } from '../../ui/controls.tsx';
 import { Badge, Labels } from '../../ui/figures.tsx';
 import { Card, Empty, WhenLoaded } from '../../ui/page.tsx';
 import { type Column, Pager, Table } from '../../ui/table.tsx';
-import { RelativeTime } from '../../ui/times.tsx';
+import { ClockTime, RelativeTime } from '../../ui/times.tsx';
 import { RuleAlerts } from './rule-alerts.tsx';
 
 const HINTS: Readonly<Partial<Record<RuleState, string>>> = {
@@ -91,7 +91,8 @@ function Filters({
   );
 }
 
-function Definition({ name, expression, labels, state, error, seriesIn, alerting }: RuleRow): JSX.Element {
+function Definition(rule: RuleRow): JSX.Element {
+  const { name, expression, labels, state, error, seriesIn, alerting } = rule;
   const hint =
     ['empty', 'inactive'].includes(state) && seriesIn === 0 ? 'No series matches its selectors.' : HINTS[state];
   const match = /^[a-z_:][\w:]*$/iu.test(name) ? name : `{__name__=${JSON.stringify(name)}}`;
@@ -110,8 +111,23 @@ function Definition({ name, expression, labels, state, error, seriesIn, alerting
       )}
       <code class={name === '' ? undefined : 'muted'}>{expression.trim()}</code>
       {(hint ?? error) !== null && <p class={`rule-note ${RULE_HEALTH[state]}`}>{[hint, error].join(' ').trim()}</p>}
+      <MissingPast {...rule} />
       {alerting && <RuleAlerts {...alerting} />}
     </div>
+  );
+}
+
+function MissingPast({ incompleteUntilMs, pendingUntilMs }: RuleRow): JSX.Element | null {
+  const untilMs = pendingUntilMs ?? incompleteUntilMs;
+  if (untilMs === undefined) return null;
+  const effect =
+    pendingUntilMs === undefined
+      ? 'its windows lack older samples'
+      : 'alerts that depend on samples which its windows lack stay pending';
+  return (
+    <p class="rule-note warning">
+      It is new: {effect} until <ClockTime timeMs={untilMs} /> at the latest.
+    </p>
   );
 }
 

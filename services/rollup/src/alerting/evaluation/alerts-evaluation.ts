@@ -3,7 +3,7 @@ import type { Label } from '@tandem/prometheus/series';
 import { labelsKey, labelValue } from '../../engine/grouping.ts';
 import type { Alerting } from '../../engine/plan/alerting.ts';
 import type { PlannedRule } from '../../engine/plan/planned-group.ts';
-import type { Clusters, Inputs } from '../../engine/plan/program.ts';
+import type { Clusters, Inputs, VectorProgram } from '../../engine/plan/program.ts';
 import { describeFailures } from '../../engine/results/cluster-shares.ts';
 import type { RuleOutcome } from '../../engine/results/merge-stage.ts';
 import { EvaluationError, joined } from '../../engine/value.ts';
@@ -14,6 +14,7 @@ import { type Alert, type RuleAlerts, type Snapshot, stateOf } from './alert.ts'
 import { expandResults, MAX_ALERTS } from './expand-results.ts';
 import { type Missing, withoutMissing } from './missing-clusters.ts';
 import { nextAlerts } from './next-alerts.ts';
+import { type SureFrom, sureTimesOf } from './sure-results.ts';
 
 /** An error can quote label values of any length. */
 const MAX_ERROR_LENGTH = 1000;
@@ -43,6 +44,7 @@ interface EvaluationOptions {
   readonly header: Omit<Snapshot, 'rules'>;
   readonly limit: number;
   readonly external: External;
+  readonly sureFrom?: SureFrom | undefined;
   readonly missing: Missing | undefined;
   /** Takes the snapshot when the evaluation has finished. */
   readonly keep: (snapshot: Snapshot) => void;
@@ -132,7 +134,11 @@ export class AlertsEvaluation {
       const { externalLabels, externalUrl } = external;
       const surroundings = { externalLabels, externalUrl, timeMs, query };
       const { results, problem } = expandResults(rule, found, surroundings, { room, cluster: inputs?.cluster });
-      const next = (own: typeof before, all: typeof results): readonly Alert[] => nextAlerts(own, all, rule, timeMs);
+      const resultsOf = (branch: VectorProgram): typeof results =>
+        expandResults(rule, inputs ? branch(inputs) : [], surroundings, { cluster: inputs?.cluster }).results;
+      const sureMs = sureTimesOf(planned, this.#options.sureFrom, resultsOf);
+      const next = (own: typeof before, all: typeof results): readonly Alert[] =>
+        nextAlerts(own, all, rule, timeMs, sureMs);
       const alerts = missing ? withoutMissing({ before, results }, planned, missing, next) : next(before, results);
       const active = alerts.filter(({ resolvedAtMs }) => resolvedAtMs === undefined).length;
       if (limit <= 0 || active <= limit) return { alerts, problem };

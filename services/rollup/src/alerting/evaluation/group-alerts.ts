@@ -6,6 +6,7 @@ import type { External } from '../templates/data.ts';
 import type { Snapshot } from './alert.ts';
 import { AlertsEvaluation, type AlertsOutcome } from './alerts-evaluation.ts';
 import { followRules } from './follow-rules.ts';
+import type { SureFrom } from './sure-results.ts';
 import { joinSnapshots, laneOfSnapshot, splitSnapshot } from './lane-snapshots.ts';
 import type { Missing } from './missing-clusters.ts';
 
@@ -28,6 +29,8 @@ export class GroupAlerts {
   #newestMs = -Infinity;
   /** The time of the last summaries, which have all clusters' alerts. */
   #summarisedMs = -Infinity;
+  /** Says when the results of new rules are certain. Without it they always are. */
+  sureFor: ((tenant: string, timeMs: number) => SureFrom) | undefined;
   readonly #external: External;
   /** The last snapshots of the lanes that have alerts or failed rules. */
   readonly #byLane = new Map<Lane, Snapshot>();
@@ -96,6 +99,7 @@ export class GroupAlerts {
         header: { ...header, isSummary: false, tenant: tenantOf(lane), cluster: clusterOf(lane) },
         limit,
         external: this.#external,
+        sureFrom: this.sureFor?.(tenantOf(lane), header.timeMs),
         missing: this.#missingIn(lane, tick.missing ?? []),
         keep: (snapshot) => this.#keep(snapshot),
       });

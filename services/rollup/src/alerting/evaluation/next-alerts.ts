@@ -7,20 +7,26 @@ const RESOLVED_RETENTION_MS = 900_000;
 
 type Durations = Pick<Alerting, 'forMs' | 'keepFiringForMs'>;
 
-/** Returns a rule's alerts after an evaluation with these results, which are by label key. */
+/**
+ * Returns a rule's alerts after an evaluation with these results, which are by label key.
+ *
+ * @param sureMs returns the evaluation from which a result is certain. Only from then on does `for` count.
+ */
 export function nextAlerts(
   previous: readonly Alert[],
   results: ReadonlyMap<string, Result>,
   rule: Durations,
   timeMs: number,
+  sureMs: (key: string) => number = () => -Infinity,
 ): readonly Alert[] {
   const known = new Map(previous.map((alert) => [keyOf(alert), alert]));
   const present = Array.from(results, ([key, { labels: found, annotations, value }]): Alert => {
     const before = known.get(key);
     const active = before?.resolvedAtMs === undefined ? before : undefined;
     const activeAtMs = active?.activeAtMs ?? timeMs;
+    const isDue = (): boolean => timeMs - activeAtMs >= rule.forMs && timeMs - sureMs(key) >= rule.forMs;
     // Prometheus makes a firing alert pending again if `for` is raised, which would resolve what still holds.
-    const firedAtMs = active?.firedAtMs ?? (timeMs - activeAtMs >= rule.forMs ? timeMs : undefined);
+    const firedAtMs = active?.firedAtMs ?? (isDue() ? timeMs : undefined);
     // What has been worked out from an alert's labels is cached by their identity.
     const labels = before?.labels ?? found;
     return { labels, annotations, value, activeAtMs, firedAtMs, resolvedAtMs: undefined, keepFiringSinceMs: undefined };

@@ -8,6 +8,7 @@ import { readsRefused } from './inline-rules.ts';
 import type { VectorProgram } from './program.ts';
 import { refuseSyntax } from './refused-syntax.ts';
 import type { RuleGraph, RuleNode } from './rule-graph.ts';
+import { type Branch, branchesOf, readsOfRules, type RuleReads } from './rule-reads.ts';
 import { collectSelectors, type RecordingRule, type Refusal, ruleNameOf } from './rule.ts';
 import { type Dependencies, emptyDependencies, PlanRefusal, refuse, type Scope } from './scope.ts';
 import { hideName } from './subqueries.ts';
@@ -18,6 +19,8 @@ const MIN_STEP_MS = 1000;
 export interface CompiledRule extends Dependencies {
   readonly node: RuleNode;
   readonly program: VectorProgram;
+  readonly reads: RuleReads | undefined;
+  readonly branches: readonly Branch[];
 }
 
 interface CompiledRules {
@@ -31,6 +34,7 @@ export function compileRules(
   common: Pick<Scope, 'graph' | 'isAggregated' | 'maxWindowMs' | 'longWindowProblem'>,
 ): CompiledRules {
   const refusals = new Map<RecordingRule, Refusal>();
+  const reads = readsOfRules(common.graph, common.maxWindowMs);
   const compiled = common.graph.nodes.flatMap((node): readonly CompiledRule[] => {
     const dependencies = emptyDependencies();
     const scope = {
@@ -44,7 +48,8 @@ export function compileRules(
       refuseSyntax(node.written.expression);
       refuseClusterLabel(node);
       addPresence(scope);
-      return [{ node, program: 'stepMs' in node.rule ? compileSubquery(scope) : compileRule(scope), ...dependencies }];
+      const program = 'stepMs' in node.rule ? compileSubquery(scope) : compileRule(scope);
+      return [{ node, program, reads: reads.get(node), branches: compileBranches(scope), ...dependencies }];
     } catch (error) {
       if (!(error instanceof PlanRefusal)) throw error;
       if (!refusals.has(node.written)) refusals.set(node.written, { reason: error.message, span: error.span });
@@ -88,6 +93,15 @@ function compileRule(scope: Scope): VectorProgram {
     scope.partitionBy,
   );
   return compileResult(expression, { ...scope, partitionBy });
+}
+
+/** An alerting rule is all in one partition, so its branches have the leaves that it has. */
+function compileBranches(scope: Scope): readonly Branch[] {
+  const { expression, alerting } = scope.node.rule;
+  const all = branchesOf(expression);
+  if (alerting === undefined || all.length === 1) return [];
+  const apart = { ...scope, dependencies: emptyDependencies() };
+  return all.map((branch) => ({ expression: branch, program: compileResult(branch, apart) }));
 }
 
 function compileSubquery(scope: Scope): VectorProgram {

@@ -88,12 +88,13 @@ function planGroup(group: RuleGroup, compiled: readonly CompiledRule[], graph: R
   const rules: PlannedRule[] = [];
   let subqueries: PlannedSubquery[] = [];
   let queries: PlannedRule[] = [];
-  for (const { node, program, leaves, historyLeaves } of compiled) {
+  for (const { node, program, leaves, historyLeaves, reads: own, branches } of compiled) {
     const reads = { leaves: [...leaves.values()], historyLeaves: [...historyLeaves.values()] };
     const outlastsInput = historyLeaves.size > 0 && !graph.isInCycle(node);
     const common = {
       program,
       ...reads,
+      ...{ reads: own, branches },
       isAtHome: graph.isAtHome(node),
       isInHistory: graph.isInHistory(node),
       outlastsInput,

@@ -1,6 +1,7 @@
 import type { Expression } from '@tandem/prometheus/promql';
 
 import type { Leaf, VectorProgram } from './program.ts';
+import type { Branch, RuleReads } from './rule-reads.ts';
 import type { GroupSettings, RecordedAs } from './rule.ts';
 
 /** A rule that can be computed. */
@@ -11,6 +12,8 @@ export interface PlannedRule {
   /** The leaves that the source stage computes for it, and those that read the history. */
   readonly leaves?: readonly Leaf[];
   readonly historyLeaves?: readonly Leaf[];
+  readonly reads?: RuleReads | undefined;
+  readonly branches?: readonly Branch[];
   /** Whether the home of its group evaluates all of it. */
   readonly isAtHome?: boolean;
   /** Whether its output goes into the history, because rules read it from there. */

@@ -2,13 +2,13 @@ import { collect, type TandemCommand } from '../parsing/tandem-command.ts';
 
 const NOTE =
   'A backfill works beside the running services, which use its samples without a restart. If it is interrupted, ' +
-  'run the same command again: it resumes. It leaves out the last hour, so run it once more an hour after the ' +
-  'rules have started.';
+  'run the same command again: it resumes. It leaves out the last hour, so for new recording rules run it once ' +
+  'more an hour after they have started.';
 
 export function addBackfillCommand(program: TandemCommand): void {
   program
     .command('backfill')
-    .description('fill the long windows of recording rules from a Prometheus-compatible store')
+    .description('fill the long windows of rules from a Prometheus-compatible store')
     .example('tandem backfill --url=http://victoria:8428 --dry-run')
     .requiredOption('--url <url>', 'base URL of the store, the part before /api/v1/query')
     .option('--http.config.file <file>', 'authentication, TLS and headers, with the keys of forward.targets')

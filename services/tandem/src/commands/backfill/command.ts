@@ -2,9 +2,16 @@ import { labelsOfTenants } from '@tandem/dedup';
 import type { LogLayout } from '@tandem/log';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import { bySeries } from '@tandem/records';
-import { Backfill, type BackfillResult, QueryClient, type Selection, selectionsOf } from '@tandem/rollup/backfill';
+import {
+  Backfill,
+  type BackfillResult,
+  longWindowsIn,
+  QueryClient,
+  type Selection,
+  selectionsOf,
+} from '@tandem/rollup/backfill';
 import { formatDuration } from '@tandem/runtime/config';
-import { type HttpConfig, oneLine } from '@tandem/runtime/http-client';
+import { oneLine } from '@tandem/runtime/http-client';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { createLogger } from '@tandem/runtime/telemetry';
 
@@ -12,6 +19,7 @@ import { CommandExit } from '../../command-exit.ts';
 import { loadConfig } from '../../setup/config/load.ts';
 import { readRules, rollupSettings } from '../../setup/config/rollup-settings.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
+import { readHttpFile, tenantHeaderOf } from '../../setup/config/store-source.ts';
 import { openExistingLog } from '../../setup/log/existing-log.ts';
 import { formatTime } from '../../text/times.ts';
 import { counted, firstFew, printable } from '../../text/words.ts';
@@ -20,7 +28,6 @@ import { tenantFlag, timeFlag } from '../parsing/flags.ts';
 import { INTERRUPTED, withInterruption } from '../terminal/interruption.ts';
 import { formatJson, formatTable, printReport } from '../terminal/output.ts';
 import { ProgressDisplay } from '../terminal/progress.ts';
-import { httpFileFlag, urlFlag } from './store-flags.ts';
 
 const UNFILLED =
   'could not be filled, so windows over that time are incomplete: check how long the store keeps raw samples and how ' +
@@ -41,13 +48,14 @@ interface BackfillFlags {
 /** Runs `tandem backfill`. Returns 1 if it was interrupted, or if the store had nothing for some of the time. */
 export function runBackfill(args: readonly string[], flags: BackfillFlags): Promise<number> {
   const url = urlFlag(flags.url);
-  const { http, timeoutMs } = httpFileFlag(flags['http.config.file']);
+  const { http, timeoutMs } = readHttpFile(flags['http.config.file'], '--http.config.file');
   const fromMs = fromFlag(flags.from, Date.now());
   const dropLabels = dropLabelFlags(flags.dropLabel);
   const { config } = loadConfig(args);
   const tenant = tenantFlag(flags.tenant) ?? config.ingest.default_tenant;
   const logger = createLogger({ level: 'warn', format: config.log.format });
-  const selections = selectionsOf(readRules(config, logger).groups, flags.reevaluate !== true);
+  const { groups } = readRules(config, logger);
+  const selections = selectionsOf(groups, flags.reevaluate !== true);
   if (selections.length === 0) return Promise.resolve(reportNoWindows(config, tenant, flags));
   return withInterruption(async (signal) => {
     let spread: NonNullable<LogLayout['spread']> = bySeries(config.stream.spread);
@@ -55,7 +63,7 @@ export function runBackfill(args: readonly string[], flags: BackfillFlags): Prom
     const common = { now: Date.now, signal };
     const client = new QueryClient({
       ...{ ...common, url, http, timeoutMs },
-      headers: tenantHeader(config, http, flags.tenant),
+      headers: tenantHeaderOf(config.ingest, http, flags.tenant),
       userAgent: `tandem/${VERSION}`,
       onRetry: (problem) => logger.warn({ problem }, 'the store did not answer a query, trying again'),
     });
@@ -63,6 +71,7 @@ export function runBackfill(args: readonly string[], flags: BackfillFlags): Prom
     const backfill = new Backfill({
       ...{ ...common, log, client, selections, tenant, clusterLabel, replicaLabel, fromMs },
       dropLabels: [...dropLabels, ...extraReplicaLabels],
+      windows: longWindowsIn(groups),
       settings: rollupSettings(config),
       layout: () => ({ version: log.layoutVersion, spread }),
     });
@@ -145,9 +154,9 @@ function dropLabelFlags(names: readonly string[] = []): readonly string[] {
   throw CommandExit.usage(`--drop-label: expected a label other than ${METRIC_NAME}, got "${invalid}"`);
 }
 
-/** A header in `--http.config.file` comes first, because the store may know the tenant by another name. */
-function tenantHeader({ ingest }: TandemConfig, http: HttpConfig, tenant?: string): Readonly<Record<string, string>> {
-  const header = ingest.tenant_header.toLowerCase();
-  const isConfigured = [...(http.http_headers?.keys() ?? [])].some((name) => name.toLowerCase() === header);
-  return tenant === undefined || isConfigured ? {} : { [header]: tenant };
+/** The error does not quote the URL, because it may contain a password. */
+function urlFlag(text: string): URL {
+  const url = URL.parse(text);
+  if (url !== null && /^https?:$/u.test(url.protocol)) return url;
+  throw CommandExit.usage('--url: expected an http or https URL such as http://victoria:8428');
 }

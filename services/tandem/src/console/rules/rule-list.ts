@@ -75,6 +75,8 @@ function rowsOf(group: GroupReport, position: number, isOverdue: boolean): reado
     delaySeconds: rule.skipped === true ? null : delay,
     seriesIn: rule.seriesIn,
     seriesOut: rule.seriesOut,
+    ...(rule.incompleteUntil !== undefined && { incompleteUntilMs: Date.parse(rule.incompleteUntil) }),
+    ...(rule.pendingUntil !== undefined && { pendingUntilMs: Date.parse(rule.pendingUntil) }),
     ...(rule.type === 'alerting' && { alerting: alertingOf(rule) }),
   }));
 }

@@ -73,9 +73,10 @@ export function ofAlert(
       found === undefined
         ? ''
         : ` If its condition holds, it fires at the first evaluation from ${formatTime(activeAtMs + forMs)} on.`;
+    const held = found && heldNote(found, (evaluations.at(-1)?.timeMs ?? activeAtMs) >= activeAtMs + forMs, due);
     return {
       cause: fails === '' ? 'pending' : 'rule fails',
-      verdict: `It is pending since ${formatTime(activeAtMs)}${needs}.${due}${fails}`,
+      verdict: `It is pending since ${formatTime(activeAtMs)}${needs}.${held ?? ''}${fails}`,
     };
   }
   const ended = `It was pending from ${formatTime(activeAtMs)}, but the evaluation at ${formatTime(end.timeMs)} had no result for it.`;
@@ -83,6 +84,19 @@ export function ofAlert(
     cause: fails === '' ? 'interrupted' : 'rule fails',
     verdict: `${ended} That was after ${formatSpan(end.timeMs - activeAtMs)}${needs}.${fails}`,
   };
+}
+
+/**
+ * Says when a pending alert fires.
+ *
+ * @param isOverdue whether it has been pending for longer than `for`
+ * @param due the answer for a rule that has all of its past
+ */
+function heldNote({ rule: { pendingUntil } }: FoundRule, isOverdue: boolean, due: string): string {
+  if (pendingUntil === undefined) return due;
+  const until = `${formatTime(Date.parse(pendingUntil))} at the latest`;
+  const held = ` The rule is new, and an alert that depends on samples which its windows lack stays pending until ${until}.`;
+  return isOverdue ? held : due + held;
 }
 
 /**

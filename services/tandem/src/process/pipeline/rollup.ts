@@ -12,6 +12,7 @@ import {
 } from '../../setup/config/rollup-settings.ts';
 import { ruleConfigOf } from '../../setup/config/rule-files.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
+import { storeSourceOf } from '../../setup/config/store-source.ts';
 import { logGate } from '../../setup/log/stream-gate.ts';
 import { hasStoredWindows, requireWindowTopics } from '../../setup/log/window-topics.ts';
 import { rulePacker } from '../../setup/status/packed-rules.ts';
@@ -100,7 +101,8 @@ interface PlannedRules {
 
 function planRules(whole: TandemConfig, logger: Logger, longWindowProblem?: string): PlannedRules {
   const config = ruleConfigOf(whole);
-  return { rules: readRules(config, logger, longWindowProblem), source: { config, longWindowProblem } };
+  const source = { config, longWindowProblem, store: storeSourceOf(whole) };
+  return { rules: readRules(config, logger, longWindowProblem), source };
 }
 
 /**

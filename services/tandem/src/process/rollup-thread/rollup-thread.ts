@@ -6,6 +6,7 @@ import type { Metrics } from '@tandem/runtime/telemetry';
 
 import type { RuleConfig } from '../../setup/config/rule-files.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
+import type { StoreSource } from '../../setup/config/store-source.ts';
 import { Bridge } from './bridge.ts';
 import { lendLog, type LogBorrower, type LogOwner } from './shared-log.ts';
 import { lendTelemetry, type TelemetryOwner } from './shared-telemetry.ts';
@@ -27,6 +28,7 @@ type Plain<T> = T extends (...args: never[]) => unknown ? never : { readonly [Ke
 export interface RuleSource {
   readonly config: Plain<Omit<RuleConfig, 'seen'>> & Required<Pick<RuleConfig, 'seen'>>;
   readonly longWindowProblem: string | undefined;
+  readonly store: Plain<StoreSource> | undefined;
 }
 
 interface Layout {

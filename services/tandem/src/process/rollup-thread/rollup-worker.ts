@@ -1,7 +1,7 @@
 // The entry of the thread that evaluates rules.
 import { parentPort } from 'node:worker_threads';
 
-import { ActiveRules, createRollup, type RollupService, type SeriesLayout } from '@tandem/rollup';
+import { ActiveRules, createRollup, type RollupService, type SeriesLayout, type StoreFill } from '@tandem/rollup';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { readRules } from '../../setup/config/rollup-settings.ts';
@@ -17,18 +17,25 @@ const metrics = new BorrowedMetrics(bridge);
 const rules = new ActiveRules({ groups: [], federatedOnly: new Set() });
 const loading = new AbortController();
 let layout: SeriesLayout = { version: 0, spread: [] };
+let store: RuleSource['store'];
 let service: RollupService | undefined;
 
 /** The main thread has planned the same text, and has reported its problems. */
-function plan({ config, longWindowProblem }: RuleSource): ReturnType<typeof readRules> {
-  return readRules(config, NO_LOGGER, longWindowProblem);
+function plan(source: RuleSource): ReturnType<typeof readRules> {
+  ({ store } = source);
+  return readRules(source.config, NO_LOGGER, source.longWindowProblem);
 }
 
 bridge.offer<RollupWorker>({
   create: (options) => {
     const borrowed = { log: borrowLog(bridge), logger: borrowLogger(bridge), metrics };
     const isReceiving = (): Promise<boolean> => bridge.call('isReceiving');
-    service = createRollup({ ...options, ...borrowed, rules, isReceiving, layout: () => layout, now: Date.now });
+    const common = { ...options, ...borrowed, rules, layout: () => layout };
+    const storeFill = async (): Promise<StoreFill | undefined> => {
+      const source = store;
+      return source && (await import('./store-fill.ts')).storeFillOf(source, common);
+    };
+    service = createRollup({ ...common, isReceiving, storeFill, now: Date.now });
   },
   resetRules: (source) => rules.reset(plan(source)),
   replaceRules: (source) => void rules.replace(plan(source)),

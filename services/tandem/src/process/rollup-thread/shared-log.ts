@@ -28,6 +28,7 @@ export interface LogOwner extends Pick<SharedLog, 'bounds' | 'offsetAt' | 'parti
   readonly endRead: (read: number) => void;
   readonly join: (member: number, request: Pick<JoinRequest, 'group' | 'topics' | 'initial'>) => Promise<void>;
   readonly leave: (member: number) => Promise<void>;
+  readonly append: (outputs: Packed<OutgoingRecord>) => ReturnType<SharedLog['append']>;
   readonly commit: (claim: number, next: number, outputs: Packed<OutgoingRecord>, progress?: string) => Promise<void>;
 }
 
@@ -103,6 +104,7 @@ export function lendLog(log: SharedLog, bridge: Bridge<LogBorrower>, signal: Abo
     offsetAt: (...of) => log.offsetAt(...of),
     partitions: (...of) => log.partitions(...of),
     committed: (...of) => log.committed(...of),
+    append: ({ records }) => log.append(records),
     openRead: (id, request) => {
       const ending = new AbortController();
       const batches = async function* (): AsyncGenerator<RecordBatch> {
@@ -162,6 +164,7 @@ export function borrowLog(bridge: Bridge<LogOwner>): SharedLog {
     offsetAt: (...of) => bridge.call('offsetAt', ...of),
     partitions: (...of) => bridge.call('partitions', ...of),
     committed: (...of) => bridge.call('committed', ...of),
+    append: (records) => bridge.call('append', pack(records)),
     async *read({ signal, ...request }) {
       if (signal?.aborted) return;
       const id = nextRead++;

@@ -19,7 +19,7 @@ interface WithExternalUrl {
 
 /** The part of the configuration from which rules are planned. */
 export interface RuleConfig {
-  readonly rollup: Omit<TandemConfig['rollup'], 'alerting'> & {
+  readonly rollup: Omit<TandemConfig['rollup'], 'alerting' | 'backfill'> & {
     readonly alerting: Pick<TandemConfig['rollup']['alerting'], 'enabled' | 'external_labels' | 'silent_cluster'> &
       WithExternalUrl;
   };
@@ -33,12 +33,13 @@ export interface RuleConfig {
 
 /** Returns a copy that has no secrets and can be sent to a thread, with the files once rules have been read by it. */
 export function ruleConfigOf({ rollup, web, dedup, stream, forward }: TandemConfig): Required<RuleConfig> {
+  const { backfill: _, ...planned } = rollup;
   const { enabled, external_labels, silent_cluster } = rollup.alerting;
   const urlOf = ({ external_url: url }: WithExternalUrl): WithExternalUrl => ({
     external_url: url && { href: url.href },
   });
   return {
-    rollup: { ...rollup, alerting: { enabled, external_labels, silent_cluster, ...urlOf(rollup.alerting) } },
+    rollup: { ...planned, alerting: { enabled, external_labels, silent_cluster, ...urlOf(rollup.alerting) } },
     web: urlOf(web),
     dedup: { cluster_label: dedup.cluster_label, overrides: dedup.overrides },
     stream: { samples_retention_time: stream.samples_retention_time },

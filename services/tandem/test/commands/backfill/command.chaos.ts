@@ -55,6 +55,19 @@ async function configOf(driver: 'embedded' | 'kafka'): Promise<object> {
   };
 }
 
+/** Sends a sample of 0, and returns the recorded sums. */
+async function totalsOf(url: string): Promise<readonly number[]> {
+  const labels = Object.entries({ __name__: 'a', cluster: 'eu', __replica__: 'x' }).map(([name, value]) => ({
+    name,
+    value,
+  }));
+  const body = compress(encode('v1', [{ labels, samples: [{ timestampMs: Date.now(), value: 0 }] }]));
+  const headers = { 'content-type': 'application/x-protobuf', 'content-encoding': 'snappy' };
+  await (await fetch(`${url}/api/v1/write`, { method: 'POST', headers, body })).text();
+  const text = await (await fetch(`${url}/federate?match[]=total`)).text();
+  return [...text.matchAll(/^total\S* (\S+)/gmu)].map(([, value]) => Number(value));
+}
+
 beforeAll(() => store.start());
 afterAll(async () => {
   await store.stop();
@@ -74,18 +87,7 @@ function besideTandem(driver: 'embedded' | 'kafka'): void {
     const flag = `--config.file=${await file(`${driver}.yaml`, config)}`;
     await run(0, 'topics', 'create', flag);
     const tandem = await launchTandem({ command: 'up', config: JSON.stringify(config) });
-    /** Sends a sample of 0, and returns the recorded sums. */
-    const totals = async (): Promise<readonly number[]> => {
-      const labels = Object.entries({ __name__: 'a', cluster: 'eu', __replica__: 'x' }).map(([name, value]) => ({
-        name,
-        value,
-      }));
-      const body = compress(encode('v1', [{ labels, samples: [{ timestampMs: Date.now(), value: 0 }] }]));
-      const headers = { 'content-type': 'application/x-protobuf', 'content-encoding': 'snappy' };
-      await (await fetch(`${tandem.url}/api/v1/write`, { method: 'POST', headers, body })).text();
-      const text = await (await fetch(`${tandem.url}/federate?match[]=total`)).text();
-      return [...text.matchAll(/^total\S* (\S+)/gmu)].map(([, value]) => Number(value));
-    };
+    const totals = (): Promise<readonly number[]> => totalsOf(tandem.url);
     try {
       await until(async () => (await totals()).length > 0, { what: 'the first evaluation', intervalMs: 250 });
       const args = ['backfill', flag, `--url=${store.url}`, `--from=${Math.floor(Date.now() / 1000) - 6 * 3600}`];
@@ -109,6 +111,37 @@ function besideTandem(driver: 'embedded' | 'kafka'): void {
       expect(result).toMatchObject({ finished: true, spans_kept: 3, reads: [{ kind: 'raw', window: '1d' }] });
       const isFilled = async (): Promise<boolean> => (await totals()).join() === String((3 + result.samples) * 1000);
       await until(isFilled, { what: 'the filled window', intervalMs: 250 });
+    } finally {
+      await tandem.stop();
+    }
+  });
+
+  test('an added alert waits until rollup has filled its window from the store that is set', async () => {
+    const ruleFile = await file(`added-${driver}.yml`, RULES);
+    const http = await file('store.yml', { authorization: { credentials: 'token' } });
+    const backfill = { url: store.url, http_config_file: http };
+    const rollup = { rule_files: [ruleFile], backfill, alerting: { enabled: true } };
+    const config = { ...(await configOf(driver)), rollup, web: { enable_lifecycle: true } };
+    await run(0, 'topics', 'create', `--config.file=${await file(`added-${driver}.yaml`, config)}`);
+    const tandem = await launchTandem({ command: 'up', config: JSON.stringify(config) });
+    const rules = async (): Promise<string> => (await fetch(`${tandem.url}/api/v1/rules`)).text();
+    try {
+      await until(async () => (await totalsOf(tandem.url)).length > 0, {
+        what: 'the first evaluation',
+        intervalMs: 250,
+      });
+      store.received.length = 0;
+      let answer = (): void => undefined;
+      const allowed = new Promise<void>((resolve) => (answer = resolve));
+      store.answer = (request) => allowed.then(() => answerWithSample(request));
+      const added = { name: 'added', rules: [{ alert: 'Gone', expr: 'absent_over_time(b[3h])' }] };
+      await file(`added-${driver}.yml`, { groups: [...RULES.groups, added] });
+      expect((await fetch(`${tandem.url}/-/reload`, { method: 'POST' })).status).toBe(200);
+      await until(() => store.received.length > 0, { what: 'a query' });
+      expect(store.received[0]?.headers.authorization).toBe('Bearer token');
+      await until(async () => (await rules()).includes('pendingUntil'), { what: 'the wait', intervalMs: 250 });
+      answer();
+      await until(async () => !(await rules()).includes('pendingUntil'), { what: 'its end', intervalMs: 250 });
     } finally {
       await tandem.stop();
     }

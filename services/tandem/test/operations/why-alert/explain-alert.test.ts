@@ -93,6 +93,13 @@ describe('the step at which an alert stopped', () => {
       withGroup({ rules: RUNNING.rules.map((rule) => ({ ...rule, query: 'sum by (host) (up or load)' })) }),
     ],
     ['pending', 'Slow', 190, `the first evaluation from ${time(220)} on`],
+    [
+      'pending',
+      'Slow',
+      190,
+      `stays pending until ${time(400)} at the latest`,
+      withGroup({ rules: RUNNING.rules.map((rule) => ({ ...rule, pendingUntil: new Date(at(400)).toISOString() })) }),
+    ],
     ['dropped', 'Unheard', 45, 'There is no alerts service'],
     ['silenced', 'Busy', 110, 'silenced by s1'],
     ['inhibited', 'Busy', 190, `fired at ${time(103)} with the value 9`],

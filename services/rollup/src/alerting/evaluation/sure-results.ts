@@ -1,0 +1,31 @@
+import type { Expression } from '@tandem/prometheus/promql';
+
+import type { PlannedRule } from '../../engine/plan/planned-group.ts';
+import type { VectorProgram } from '../../engine/plan/program.ts';
+import type { RuleReads } from '../../engine/plan/rule-reads.ts';
+
+/** Returns the evaluation (Unix ms) from which no result of a part of a rule depends on samples that it lacks. */
+export type SureFrom = (rule: RuleReads, expression: Expression) => number;
+
+/**
+ * Returns a function that gives this time for a result, by its label key.
+ *
+ * @param resultsOf evaluates a branch of the rule
+ */
+export function sureTimesOf(
+  { reads, branches = [] }: PlannedRule,
+  sureFrom: SureFrom | undefined,
+  resultsOf: (program: VectorProgram) => ReadonlyMap<string, unknown>,
+): (key: string) => number {
+  if (reads === undefined || sureFrom === undefined) return () => -Infinity;
+  let latestMs: number | undefined;
+  let earlier: readonly { readonly sureMs: number; readonly results: ReadonlyMap<string, unknown> }[] | undefined;
+  return (key) => {
+    const wholeMs = (latestMs ??= sureFrom(reads, reads.expression));
+    earlier ??= branches.flatMap(({ expression, program }) => {
+      const sureMs = sureFrom(reads, expression);
+      return sureMs < wholeMs ? [{ sureMs, results: resultsOf(program) }] : [];
+    });
+    return Math.min(wholeMs, ...earlier.flatMap(({ sureMs, results }) => (results.has(key) ? [sureMs] : [])));
+  };
+}

@@ -1,0 +1,151 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import { firstRecordFrom, type LogRecord, type RecordHeaders, type RecordReader } from '@tandem/log';
+import { decodeDedupedHeaders, HEADER, isBody, isSubquerySteps } from '@tandem/records';
+
+import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
+import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
+import type { TimeRange } from '../engine/window/samples.ts';
+import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
+import { readerInto } from '../records/stage-reader.ts';
+import type { RollupSettings } from '../settings.ts';
+
+export interface LogAccess {
+  readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
+  readonly settings: Pick<RollupSettings, 'topics' | 'maxDecodedBytes'>;
+  readonly signal: AbortSignal;
+}
+
+/** By stage, the time since which the log has all its samples (Unix ms), or −∞ if it has lost none. */
+export type LogStarts = Readonly<Record<string, number>>;
+
+/** Returns the append time of each partition's first record, and whether retention has removed any before it. */
+export async function firstRecordsOf(
+  { log, signal }: LogAccess,
+  topic: string,
+): Promise<readonly { readonly timeMs: number; readonly isCut: boolean }[]> {
+  const found = [];
+  for (let partition = (await log.partitions(topic)) - 1; partition >= 0; partition--) {
+    const { start: from, end: until } = await log.bounds(topic, partition);
+    const first = from < until ? await firstRecordFrom(log, { topic, partition, signal }, { from, until }) : undefined;
+    if (first !== undefined) found.push({ timeMs: first.timestampMs, isCut: from > 0 });
+  }
+  return found;
+}
+
+/** @param hasStore whether there is a past before the log's own, so that a log which has lost nothing lacks some too */
+export async function readLogStarts(access: LogAccess, hasStore = false): Promise<LogStarts> {
+  const startOf = async (topic: string): Promise<number> =>
+    Math.max(
+      ...(await firstRecordsOf(access, topic)).flatMap(({ timeMs, isCut }) => (isCut || hasStore ? [timeMs] : [])),
+    );
+  const { deduped, rollups } = access.settings.topics;
+  return { source: await startOf(deduped), history: await startOf(rollups) };
+}
+
+/** Divides a range at the multiples of five minutes. */
+export function* piecesOf({ fromMs, toMs }: TimeRange): Generator<TimeRange & { readonly number: number }, void, void> {
+  for (let number = Math.floor(fromMs / LOOKBACK_MS); number * LOOKBACK_MS < toMs; number++) {
+    yield { number, fromMs: Math.max(fromMs, number * LOOKBACK_MS), toMs: Math.min(toMs, (number + 1) * LOOKBACK_MS) };
+  }
+}
+
+/** Reads the samples of a stage by their own time, however late they were appended. It keeps only their offsets. */
+export class PastSamples {
+  readonly tenants = new Set<string>();
+  readonly #access: LogAccess;
+  readonly #topic: string;
+  readonly #isWanted: (headers: RecordHeaders) => boolean;
+  /** For each partition and piece of time, the offsets of the records that have samples in it. */
+  readonly #offsets: Map<number, { readonly from: number; until: number }>[] = [];
+
+  /** @param withSteps whether the history includes the steps of subqueries */
+  constructor(access: LogAccess, stage: string, withSteps = true) {
+    const { deduped, rollups } = access.settings.topics;
+    this.#access = access;
+    this.#topic = stage === 'source' ? deduped : rollups;
+    this.#isWanted = (headers) =>
+      stage === 'source' || isBody(headers) || HEADER.withheld in headers || (withSteps && isSubquerySteps(headers));
+  }
+
+  /** Finds the samples of a range from the headers of their records. Only those can be loaded. */
+  async scan(range: TimeRange): Promise<this> {
+    const { log } = this.#access;
+    const partitions = await log.partitions(this.#topic);
+    for (let partition = 0; partition < partitions; partition++) {
+      const offsets = (this.#offsets[partition] = new Map<number, { readonly from: number; until: number }>());
+      const from = await log.offsetAt(this.#topic, partition, range.fromMs - CLOCK_SKEW_MS);
+      const { end: until } = await log.bounds(this.#topic, partition);
+      await this.#read(partition, { from, until }, range, ({ offset }, overlap, tenant) => {
+        this.tenants.add(tenant);
+        for (const { number } of piecesOf(overlap)) {
+          offsets.set(number, { from: offsets.get(number)?.from ?? offset, until: offset + 1 });
+        }
+      });
+    }
+    return this;
+  }
+
+  /** Whether any partition has samples in a range. */
+  has(range: TimeRange): boolean {
+    return [...piecesOf(range)].some(({ number }) => this.#offsets.some((offsets) => offsets.has(number)));
+  }
+
+  /** Adds the samples of a range to windows, from one partition or from all. */
+  async load(range: TimeRange, windows: TenantWindows, only?: number): Promise<void> {
+    for (const [partition, offsets] of this.#offsets.entries()) {
+      const known = [...piecesOf(range)].flatMap(({ number }) => offsets.get(number) ?? []);
+      if (known.length === 0 || (only ?? partition) !== partition) continue;
+      const from = Math.min(...known.map((each) => each.from));
+      const until = Math.max(...known.map((each) => each.until));
+      await this.#read(partition, { from, until }, range, (record) => this.add(record, range, windows));
+    }
+  }
+
+  /** Adds the samples that a record has in a range. What cannot be decoded was counted when it was new. */
+  add(record: Pick<LogRecord, 'headers' | 'value'>, { fromMs, toMs }: TimeRange, windows: TenantWindows): void {
+    readBody(record, this.#access.settings.maxDecodedBytes, ({ tenant, pair }, { minTimestampMs, maxTimestampMs }) => {
+      const stage = windows.stageOf(tenant);
+      stage.markSeen(minTimestampMs, maxTimestampMs);
+      if (pair !== undefined) stage.clusters.markSeen(pair.cluster, minTimestampMs, maxTimestampMs);
+      const reader = readerInto(stage, { cluster: pair?.cluster ?? '', unreadable: () => undefined });
+      const isIn = (timeMs: number): boolean => timeMs > fromMs && timeMs <= toMs;
+      return {
+        series: (high, low, labels) => reader.series(high, low, labels),
+        sample: (series, timeMs, value) => {
+          if (isIn(timeMs)) reader.sample(series, timeMs, value);
+        },
+        stale: (series, timeMs) => {
+          if (isIn(timeMs)) reader.stale(series, timeMs);
+        },
+        histogram: (series, timeMs, message) => {
+          if (isIn(timeMs)) reader.histogram(series, timeMs, message);
+        },
+      };
+    });
+  }
+
+  async #read(
+    partition: number,
+    offsets: { readonly from: number; readonly until: number },
+    { fromMs, toMs }: TimeRange,
+    onRecord: (record: LogRecord, overlap: TimeRange, tenant: string) => void,
+  ): Promise<void> {
+    const { log, signal } = this.#access;
+    for await (const batch of log.read({ topic: this.#topic, partition, ...offsets, isTransient: true, signal })) {
+      for (const record of batch.records) {
+        const decoded = this.#isWanted(record.headers) ? decodeDedupedHeaders(record.headers) : undefined;
+        if (decoded?.ok !== true || decoded.headers.span === undefined) continue;
+        const { tenant, span } = decoded.headers;
+        const overlap = {
+          fromMs: Math.max(fromMs, span.minTimestampMs - 1),
+          toMs: Math.min(toMs, span.maxTimestampMs),
+        };
+        if (overlap.fromMs < overlap.toMs) onRecord(record, overlap, tenant);
+      }
+      // Evaluations get their turn between batches.
+      await nextTurn();
+    }
+    signal.throwIfAborted();
+  }
+}

@@ -1,0 +1,163 @@
+import type { RecordHeaders } from '@tandem/log';
+import type { Expression } from '@tandem/prometheus/promql';
+import { sleep } from '@tandem/runtime/time';
+
+import { UNSEALED_MS } from '../engine/part-format/spans.ts';
+import { exactFrom, weakest } from '../engine/plan/certainty.ts';
+import type { PlannedGroup, PlannedRule } from '../engine/plan/planned-group.ts';
+import { isLong, type RuleReads, windowsOf } from '../engine/plan/rule-reads.ts';
+import type { RollupSettings } from '../settings.ts';
+import { Beginnings, readsIn, type Running } from './beginnings.ts';
+import { type LogStarts, readLogStarts } from './past-samples.ts';
+import { PastSteps, type StepRecord } from './past-steps.ts';
+import { Wholeness } from './wholeness.ts';
+import { type FillerOptions, WindowFiller } from './window-filler.ts';
+
+export interface PastOptions extends Omit<FillerOptions, 'beginnings'> {
+  readonly settings: FillerOptions['settings'] & Pick<RollupSettings, 'tickMs'>;
+  readonly partition: number;
+  /** The running groups, old versions included, whose home is this partition. */
+  readonly atHome: readonly PlannedGroup[];
+  /** When this instance began to run its present rules, Unix ms. */
+  readonly loadedAtMs: number;
+}
+
+/** The times to come (Unix ms) from which a rule's windows are whole, and from which all its alerts may fire. */
+export interface RuleOutlook {
+  readonly wholeMs: number | undefined;
+  readonly firesMs: number | undefined;
+}
+
+/**
+ * Gives the new rules of one merge partition their past, and says what they still lack (see "New rules" in SPEC.md).
+ * It works in the background until its signal aborts.
+ */
+export class Past {
+  readonly #options: PastOptions;
+  readonly #beginnings: Beginnings;
+  readonly #logStarts: LogStarts;
+  readonly #tenants = new Set<string>();
+  /** The new subqueries whose steps have yet to be computed, with how far back memory holds them. */
+  readonly #uncomputed = new Map<RuleReads, number>();
+  /** By key, since when the steps have been computed, and since when the history has them. */
+  readonly #computed = new Map<string, number>();
+  #inHistory: ReadonlyMap<string, number> = new Map();
+  #steps: StepRecord[] = [];
+  /** No window in memory reaches the computed steps after this time. */
+  #stepsUntilMs = -Infinity;
+
+  private constructor(options: PastOptions, beginnings: Beginnings, logStarts: LogStarts) {
+    this.#options = options;
+    this.#beginnings = beginnings;
+    this.#logStarts = logStarts;
+    for (const window of readsIn(options.atHome).flatMap(windowsOf)) {
+      const reachMs = isLong(window) ? UNSEALED_MS : window.reachMs;
+      for (const source of window.sources) {
+        const isRecent = (beginnings.of(source) ?? Infinity) + reachMs > options.now();
+        if (source.isSubquery && isRecent)
+          this.#uncomputed.set(source, Math.max(reachMs, this.#uncomputed.get(source) ?? 0));
+      }
+    }
+  }
+
+  /**
+   * @param running all versions of the groups
+   * @param signal ends the start itself, which a reload must not do
+   */
+  static async start(options: PastOptions, running: readonly PlannedGroup[], signal: AbortSignal): Promise<Past> {
+    const access = { ...options, signal };
+    const { partition, atHome, loadedAtMs, now } = options;
+    const beginnings = await Beginnings.read(access, partition, running, loadedAtMs);
+    const isRecent = (rule: RuleReads): boolean =>
+      windowsOf(rule).some((window) => (beginnings.of(rule) ?? Infinity) + window.reachMs > now());
+    const past = new Past(options, beginnings, readsIn(atHome).some(isRecent) ? await readLogStarts(access) : {});
+    if (past.#uncomputed.size > 0) void past.#repeat(() => past.#computeSteps());
+    const filler = partition === 0 ? new WindowFiller({ ...options, beginnings }) : undefined;
+    if (filler !== undefined) void past.#repeat(() => filler.step());
+    return past;
+  }
+
+  /** Notes the groups that have had their first tick, and returns the headers for a progress record. */
+  headersOf(running: readonly Running[]): RecordHeaders {
+    return this.#beginnings.note(running);
+  }
+
+  /** Whether the history must be read again, to get steps that have been computed since. */
+  get hasNewSteps(): boolean {
+    return this.#computed.size > this.#inHistory.size;
+  }
+
+  /** Returns the computed steps for a history that is being read. They must be added before all other samples. */
+  takeSteps(): readonly StepRecord[] {
+    this.#inHistory = new Map(this.#computed);
+    return this.#steps;
+  }
+
+  /** Returns a function that says from which evaluation on the results of a rule's expression are certain. */
+  sureFor(tenant: string, timeMs: number): (rule: RuleReads, expression: Expression) => number {
+    this.#tenants.add(tenant);
+    let wholeness: Wholeness | undefined;
+    return (rule, expression) =>
+      (wholeness ??= this.#wholeness(timeMs, tenant, this.#inHistory)).certaintyOf(rule, expression).sureMs;
+  }
+
+  /** Returns the outlook of the rules at home, for the tenant that has to wait longest. */
+  outlooks(): readonly (readonly [PlannedRule['rule'], RuleOutlook])[] {
+    const { atHome, parts, now } = this.#options;
+    const nowMs = now();
+    const filled = parts.index.coverage.flatMap(({ tenant }) => tenant ?? []);
+    // Tenants differ only by their backfills.
+    const tenants = new Set(
+      this.#tenants.size === 0
+        ? filled
+        : Array.from(this.#tenants, (each) => (filled.includes(each) ? each : undefined)),
+    );
+    const all = (tenants.size === 0 ? [undefined] : [...tenants]).map((tenant) => this.#wholeness(nowMs, tenant));
+    const toCome = (timeMs: number): number | undefined => (timeMs > nowMs ? timeMs : undefined);
+    return atHome
+      .flatMap(({ rules }) => rules)
+      .flatMap(({ rule, reads }) => {
+        if (reads === undefined) return [];
+        const certainty = weakest(all.map((wholeness) => wholeness.certaintyOf(reads, reads.expression)));
+        const firesMs = toCome(certainty.sureMs + (rule.alerting?.forMs ?? 0));
+        return [[rule, { wholeMs: toCome(exactFrom(certainty)), firesMs }]];
+      });
+  }
+
+  #wholeness(timeMs: number, tenant?: string, steps: ReadonlyMap<string, number> = this.#computed): Wholeness {
+    const { index } = this.#options.parts;
+    const facts = { beginnings: this.#beginnings, index, logStarts: this.#logStarts, steps };
+    return new Wholeness({ ...facts, tenant, timeMs });
+  }
+
+  async #repeat(step: () => Promise<void>): Promise<void> {
+    const { settings, logger, signal } = this.#options;
+    while (!signal.aborted) {
+      await step().catch((error: unknown) => {
+        if (!signal.aborted) logger.warn({ error }, 'cannot read the past of new rules, trying again');
+      });
+      await sleep(settings.tickMs, signal);
+    }
+  }
+
+  /** Computes the steps up to a subquery's first tick, as far back as memory holds them. */
+  async #computeSteps(): Promise<void> {
+    const { atHome, now } = this.#options;
+    if (now() > this.#stepsUntilMs) this.#steps = [];
+    const wholeness = this.#wholeness(now());
+    const begun = [...this.#uncomputed].filter(([subquery]) => this.#beginnings.of(subquery) !== undefined);
+    const due = begun.filter(([subquery]) => wholeness.computableSince(subquery) < Infinity);
+    if (due.length > 0) {
+      const wanted = new Map(due.map(([subquery]) => [subquery.key, wholeness.begunMs(subquery)]));
+      const reachMs = Math.max(...due.map(([, ownMs]) => ownMs));
+      const range = { fromMs: Math.min(...wanted.values()) - reachMs, toMs: Math.max(...wanted.values()) };
+      const records: StepRecord[] = [];
+      const steps = await new PastSteps(this.#options, atHome, wanted).scan(range);
+      await steps.compute(range, (record) => records.push(record));
+      this.#steps = [...this.#steps, ...records];
+      this.#stepsUntilMs = now() + reachMs + UNSEALED_MS;
+      for (const [each] of due) this.#computed.set(each.key, Math.max(range.fromMs, wholeness.computableSince(each)));
+    }
+    for (const [subquery] of begun) this.#uncomputed.delete(subquery);
+  }
+}

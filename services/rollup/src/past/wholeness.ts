@@ -1,0 +1,134 @@
+import type { Expression, Selector } from '@tandem/prometheus/promql';
+
+import { sealedUntil } from '../engine/part-format/spans.ts';
+import { type Certainty, certaintyOf, EXACT, type Selected, weakest } from '../engine/plan/certainty.ts';
+import { isLong, type RuleReads, type Window } from '../engine/plan/rule-reads.ts';
+import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
+import { type Covered, coveredBy, wholeFrom } from '../long-windows/coverage.ts';
+import type { PartIndex } from '../long-windows/part-index.ts';
+import type { Beginnings } from './beginnings.ts';
+import type { LogStarts } from './past-samples.ts';
+
+/** All times are Unix ms. */
+export interface Facts {
+  readonly beginnings: Pick<Beginnings, 'of'>;
+  readonly index: Pick<PartIndex, 'coverageOf'>;
+  readonly logStarts: LogStarts;
+  /** By key, the times since which the history has the computed steps of new subqueries. */
+  readonly steps?: ReadonlyMap<string, number>;
+  /** Without one, only what holds for all tenants counts. */
+  readonly tenant?: string | undefined;
+  /** What has had no tick yet begins at this time at the earliest. */
+  readonly timeMs: number;
+}
+
+/** Works out from which evaluation on the windows of rules lack nothing (see "New rules" in SPEC.md). */
+export class Wholeness {
+  readonly #facts: Facts;
+  readonly #known = new Map<RuleReads, Certainty>();
+
+  constructor(facts: Facts) {
+    this.#facts = facts;
+  }
+
+  /** @param expression a part of the rule */
+  certaintyOf(rule: RuleReads, expression: Expression): Certainty {
+    return certaintyOf(expression, (selector) => this.#selected(rule, selector));
+  }
+
+  begunMs(of: Window | RuleReads): number {
+    return this.#facts.beginnings.of(of) ?? this.#facts.timeMs + ('intervalMs' in of ? of.intervalMs : 0);
+  }
+
+  /** Returns the ranges of a long window that the parts have. */
+  coveredOf(window: Window): readonly Covered[] {
+    const own = this.#facts.index
+      .coverageOf(window)
+      .filter(({ tenant }) => (tenant ?? this.#facts.tenant) === this.#facts.tenant);
+    return own.map((coverage) => coveredBy(coverage, window, this.begunMs(window)));
+  }
+
+  /**
+   * Returns the time since which the series of a window have been recorded.
+   *
+   * @param stepsSinceMs returns the time since which a subquery's earlier steps are there too
+   */
+  recordedSince(window: Window, reader: Window | RuleReads, stepsSinceMs: (subquery: RuleReads) => number): number {
+    const sinceOf = (source: RuleReads): number =>
+      Math.min(this.begunMs(source), source.isSubquery ? stepsSinceMs(source) : Infinity);
+    return Math.max(...this.#sourcesFor(reader, window.sources).map(sinceOf));
+  }
+
+  /** Returns the time since which the log has all that a subquery reads, or ∞ if it has a long window. */
+  computableSince(rule: RuleReads): number {
+    const times = [...rule.selectors.values()].flatMap(({ windows, sources }) => {
+      if (windows.length === 0) return sources.map((inlined) => this.computableSince(inlined));
+      return windows.map((window) => {
+        const sinceOf = (source: RuleReads): number =>
+          source.isSubquery ? this.computableSince(source) : Math.max(this.#logStartOf(window), this.begunMs(source));
+        const sinceMs =
+          window.sources.length === 0 ? this.#logStartOf(window) : Math.max(...window.sources.map(sinceOf));
+        return isLong(window) ? Infinity : sinceMs + window.reachMs;
+      });
+    });
+    return Math.max(...times);
+  }
+
+  #logStartOf({ stage }: Window): number {
+    return this.#facts.logStarts[stage] ?? -Infinity;
+  }
+
+  /** A rule that comes to record more series of a metric must not hold back the alerts that read it already. */
+  #sourcesFor(reader: Window | RuleReads, sources: readonly RuleReads[]): readonly RuleReads[] {
+    const earlier = sources.filter((source) => !this.#isAfter(source, reader));
+    return earlier.length > 0 ? earlier : sources;
+  }
+
+  /** Whether one was added later than the other. Those that were added together begin at different ticks. */
+  #isAfter(one: Window | RuleReads, other: Window | RuleReads): boolean {
+    return this.begunMs(one) > this.begunMs(other) + ('intervalMs' in one ? one.intervalMs : 0) + LOOKBACK_MS;
+  }
+
+  #selected(rule: RuleReads, selector: Selector): Selected {
+    const { windows = [], sources = [] } = rule.selectors.get(selector) ?? {};
+    const history = windows.find(({ stage }) => stage === 'history');
+    const samples = this.#sourcesFor(rule, sources).map((source) => {
+      // Inexact results stay in a window. An edit of a rule that was running does not hold back its readers that long.
+      const isNew = this.begunMs(source) > -Infinity && !this.#isAfter(rule, source);
+      const laterMs = history === undefined ? 0 : source.intervalMs + (isNew ? history.reachMs : 0);
+      return weakest([this.#ofRule(source)], laterMs);
+    });
+    const fromStream = windows.some(({ stage }) => stage === 'source');
+    return {
+      wholeMs: Math.max(...windows.map((window) => this.#wholeFrom(window, rule))),
+      samples: weakest(fromStream ? [EXACT, ...samples] : samples),
+    };
+  }
+
+  #ofRule(rule: RuleReads): Certainty {
+    const known = this.#known.get(rule);
+    if (known !== undefined) return known;
+    // A cycle of rules ends here.
+    this.#known.set(rule, EXACT);
+    const certainty = this.certaintyOf(rule, rule.expression);
+    this.#known.set(rule, certainty);
+    return certainty;
+  }
+
+  /** It is −∞ for a window that no evaluation has found incomplete. */
+  #wholeFrom(window: Window, rule: RuleReads): number {
+    const begunMs = this.#facts.beginnings.of(isLong(window) ? window : rule) ?? this.#facts.timeMs;
+    const recordedMs = this.recordedSince(window, rule, ({ key }) => this.#facts.steps?.get(key) ?? Infinity);
+    const logStartMs = this.#logStartOf(window);
+    // A log that begins after the rule did no longer tells what it had then.
+    const wholeMs = isLong(window)
+      ? wholeFrom(window, Math.max(recordedMs, sealedFrom(begunMs)), this.coveredOf(window))
+      : Math.max(recordedMs, logStartMs < begunMs ? logStartMs : -Infinity) + window.reachMs;
+    return wholeMs > begunMs ? wholeMs : -Infinity;
+  }
+}
+
+/** Returns the time from which the service itself writes the parts of a window that began at a time. */
+export function sealedFrom(begunMs: number): number {
+  return begunMs === -Infinity ? begunMs : sealedUntil(begunMs);
+}

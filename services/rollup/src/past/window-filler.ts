@@ -1,0 +1,221 @@
+import type { OutgoingRecord, RecordAppender } from '@tandem/log';
+import type { WindowCoverage } from '@tandem/records';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import { TenantWindows } from '../engine/leaves/tenant-windows.ts';
+import { sealedUntil, spanAt, spansOf } from '../engine/part-format/spans.ts';
+import type { PlannedGroup } from '../engine/plan/planned-group.ts';
+import { shortKeyOf, type Window } from '../engine/plan/rule-reads.ts';
+import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
+import type { TimeRange } from '../engine/window/samples.ts';
+import { coverageOf, gapsIn } from '../long-windows/coverage.ts';
+import type { SharedParts } from '../long-windows/long-windows.ts';
+import { LOG_WRITER } from '../long-windows/part-index.ts';
+import { PartStore } from '../long-windows/part-store.ts';
+import { type Beginnings, longWindowsIn } from './beginnings.ts';
+import { type LogAccess, type LogStarts, PastSamples, piecesOf, readLogStarts } from './past-samples.ts';
+import { PastSteps } from './past-steps.ts';
+import { sealedFrom, Wholeness } from './wholeness.ts';
+
+/** Fills some of a tenant's windows from a store. It resolves to whether the store had anything. */
+export type StoreFill = (tenant: string, windows: readonly Window[], signal: AbortSignal) => Promise<boolean>;
+
+export interface FillerOptions extends LogAccess {
+  readonly log: LogAccess['log'] & RecordAppender;
+  readonly parts: SharedParts;
+  readonly groups: readonly PlannedGroup[];
+  readonly beginnings: Beginnings;
+  /** Resolves to nothing while no store is set. */
+  readonly storeFill?: (() => Promise<StoreFill | undefined>) | undefined;
+  readonly logger: Logger;
+  /** Wall clock, Unix ms. */
+  readonly now: () => number;
+}
+
+/** Writes the parts that new long windows lack, and keeps the records of what the parts cover. */
+export class WindowFiller {
+  readonly #options: FillerOptions;
+  readonly #windows: readonly Window[];
+  /** The windows that have no record yet which says that a rule selects them. */
+  #unlisted: readonly Window[];
+  /** The tenants for which the store had nothing. */
+  readonly #notInStore = new Set<string>();
+  #sealedMs = -Infinity;
+
+  constructor(options: FillerOptions) {
+    this.#options = options;
+    this.#windows = this.#unlisted = longWindowsIn(options.groups);
+  }
+
+  /** Does what has become due. It must not be called again before it has finished. */
+  async step(): Promise<void> {
+    const { parts, beginnings, storeFill, now, signal } = this.#options;
+    // Without long windows the topics need not exist.
+    if (this.#windows.length === 0 && !parts.index.isLoaded) return;
+    const sealedMs = sealedUntil(now());
+    const begun = this.#unlisted.filter((window) => beginnings.of(window) !== undefined);
+    if (begun.length === 0 && sealedMs === this.#sealedMs) return;
+    await parts.index.refresh(signal);
+    await this.#append([...this.#endings(sealedMs), ...begun.flatMap((window) => this.#listing(window))]);
+    this.#unlisted = this.#unlisted.filter((window) => !begun.includes(window));
+    if (sealedMs === this.#sealedMs) return;
+    const added = this.#windows.filter((window) => beginnings.of(window) !== -Infinity);
+    const lacking = (tenant?: string): readonly Window[] => {
+      const wholeness = this.#wholeness({}, tenant);
+      return added.filter((window) => isRange(gapsIn(rangeOf(window, sealedMs), wholeness.coveredOf(window))));
+    };
+    const fromStore = await storeFill?.();
+    for (const stage of ['source', 'history']) {
+      await this.#fromLog(
+        stage,
+        lacking().filter((window) => window.stage === stage),
+        sealedMs,
+        fromStore !== undefined,
+      );
+    }
+    this.#sealedMs = sealedMs;
+    if (fromStore !== undefined && lacking().length > 0) await this.#fromStore(fromStore, lacking);
+  }
+
+  #wholeness(logStarts: LogStarts, tenant?: string): Wholeness {
+    const { beginnings, parts, now } = this.#options;
+    return new Wholeness({ beginnings, index: parts.index, logStarts, tenant, timeMs: now() });
+  }
+
+  #listing(window: Window): readonly OutgoingRecord[] {
+    const { parts, now } = this.#options;
+    if (parts.index.coverageOf(window).some((coverage) => isListing(coverage, window))) return [];
+    const wholeness = this.#wholeness({});
+    const recordedMs = wholeness.recordedSince(window, window, () => Infinity);
+    const fromMs = Math.max(recordedMs, sealedFrom(wholeness.begunMs(window)));
+    return [parts.index.coverageAddition(coverageOf(window, { fromMs, toMs: null, atMs: now() }))];
+  }
+
+  /** Ends the coverage of windows that are gone, and deletes what no window reaches any more. */
+  #endings(sealedMs: number): readonly OutgoingRecord[] {
+    const { index } = this.#options.parts;
+    const longestMs = Math.max(0, ...this.#windows.map(({ reachMs }) => reachMs));
+    const current = new Set(
+      this.#windows.flatMap((window) => index.coverageOf(window).filter((coverage) => isListing(coverage, window))),
+    );
+    return index.coverage.flatMap((coverage) => {
+      const { toMs, keepMs } = coverage;
+      if (toMs !== null) return toMs + Math.max(keepMs, longestMs) < sealedMs ? [index.coverageRemoval(coverage)] : [];
+      if (current.has(coverage)) return [];
+      return [index.coverageAddition({ ...coverage, toMs: sealedMs }), index.coverageRemoval(coverage)];
+    });
+  }
+
+  async #fromLog(stage: string, windows: readonly Window[], sealedMs: number, hasStore: boolean): Promise<void> {
+    if (windows.length === 0) return;
+    const { parts, groups, logger, now } = this.#options;
+    const gapsOf = async (): Promise<{ wholeness: Wholeness; gaps: (TimeRange & { window: Window })[] }> => {
+      const logStarts = await readLogStarts(this.#options, hasStore);
+      const wholeness = this.#wholeness(logStarts);
+      const gaps = windows.map((window) => {
+        const recordedMs = wholeness.recordedSince(window, window, (subquery) => wholeness.computableSince(subquery));
+        const covered = wholeness.coveredOf(window);
+        // A recording rule that was removed for a while has left a gap in its series, as it would in Prometheus.
+        const seriesMs = Math.min(recordedMs, ...covered.map(({ toMs }) => toMs));
+        const fromMs = Math.max(sealedMs - window.reachMs, logStarts[stage] ?? -Infinity, seriesMs);
+        return { window, ...gapsIn({ fromMs, toMs: sealedMs }, covered) };
+      });
+      return { wholeness, gaps: gaps.filter(isRange) };
+    };
+    const { wholeness, gaps } = await gapsOf();
+    if (gaps.length === 0) return;
+    const range = {
+      fromMs: spanAt(0, Math.min(...gaps.map(({ fromMs }) => fromMs))).fromMs,
+      toMs: spanAt(0, Math.max(...gaps.map(({ toMs }) => toMs)) - 1).toMs,
+    };
+    const subqueries = gaps
+      .flatMap(({ window }) => window.sources)
+      .filter((source) => source.isSubquery && wholeness.begunMs(source) > range.fromMs)
+      .filter((subquery) => wholeness.computableSince(subquery) < range.toMs);
+    const wanted = new Map(subqueries.map((subquery) => [subquery.key, wholeness.begunMs(subquery)]));
+    const filled = gaps.map(({ window }) => window);
+    await this.#write(stage, filled, range, await new PastSteps(this.#options, groups, wanted).scan(range));
+    // Retention may have removed samples before they were read.
+    const read = (await gapsOf()).gaps.filter(({ window }) => filled.includes(window));
+    const atMs = now();
+    await this.#append(read.map((gap) => parts.index.coverageAddition(coverageOf(gap.window, { ...gap, atMs }))));
+    const [from, to] = [range.fromMs, range.toMs].map((timeMs) => new Date(timeMs).toISOString());
+    logger.info({ stage, windows: read.length, from, to }, 'filled new long windows with what the log has');
+  }
+
+  /** Memory holds one span of one partition. The spans that an interrupted run has written stay. */
+  async #write(stage: string, windows: readonly Window[], range: TimeRange, steps: PastSteps): Promise<void> {
+    const { log, settings, parts, logger, signal } = this.#options;
+    const samples = await new PastSamples(this.#options, stage).scan(range);
+    const { version: layout, spread } = parts.layout();
+    const writer = LOG_WRITER + shortKeyOf(windows.map(({ key }) => key).sort());
+    const keepMs = Math.max(...windows.map(({ reachMs }) => reachMs));
+    const commit = async (records: readonly OutgoingRecord[]): Promise<void> => {
+      signal.throwIfAborted();
+      await log.append(records);
+      parts.onWritten(
+        stage,
+        records.reduce((sum, { value }) => sum + (value?.length ?? 0), 0),
+      );
+    };
+    const unreadable = (problem: string): void => logger.error({ problem }, 'cannot read a part of the long windows');
+    const common = { log, topics: settings.topics, index: parts.index, spread, signal, commit, unreadable };
+    const length = stage === 'source' ? await log.partitions(settings.topics.deduped) : 1;
+    const stores = Array.from(
+      { length },
+      (_, partition) => new PartStore({ ...common, author: { stage, layout, partition, writer } }),
+    );
+    for (const span of spansOf(range, 0).filter((each) => samples.has(each) || steps.has(each))) {
+      for (const [partition, store] of stores.entries()) {
+        if (store.has(span)) continue;
+        const memory = new TenantWindows(windows.map(({ leaf }) => leaf));
+        await steps.compute(span, (record) => samples.add(record, span, memory));
+        if (stage === 'source') await samples.load(span, memory, partition);
+        // A recorded series may have moved between partitions, and its samples must be added oldest first.
+        else for (const piece of piecesOf(span)) await samples.load(piece, memory);
+        if (memory.series > 0) await store.write(span, memory.chunks(span), keepMs);
+      }
+    }
+    for (const store of stores) await store.summarise(range.toMs, keepMs);
+  }
+
+  /** One tenant's failure leaves the others alone. It is tried again with the next span. */
+  async #fromStore(fromStore: StoreFill, lacking: (tenant: string) => readonly Window[]): Promise<void> {
+    const { parts, logger, now, signal } = this.#options;
+    const recent = { fromMs: now() - LOOKBACK_MS, toMs: now() };
+    for (const tenant of (await new PastSamples(this.#options, 'source').scan(recent)).tenants) {
+      const windows = lacking(tenant);
+      if (windows.length === 0 || this.#notInStore.has(tenant)) continue;
+      try {
+        if (!(await fromStore(tenant, windows, signal))) this.#notInStore.add(tenant);
+        await parts.index.refresh(signal);
+      } catch (error) {
+        signal.throwIfAborted();
+        logger.warn({ tenant, error }, 'cannot fill new long windows from the store, trying again within half an hour');
+      }
+    }
+  }
+
+  async #append(records: readonly OutgoingRecord[]): Promise<void> {
+    const { log, parts, signal } = this.#options;
+    signal.throwIfAborted();
+    if (records.length === 0) return;
+    await log.append(records);
+    await parts.index.refresh(signal);
+  }
+}
+
+/** Windows are counted back from the sealed time, which allows for evaluations that lag behind the clock. */
+function rangeOf({ reachMs }: Window, sealedMs: number): TimeRange {
+  return { fromMs: sealedMs - reachMs, toMs: sealedMs };
+}
+
+function isRange({ fromMs, toMs }: TimeRange): boolean {
+  return fromMs < toMs;
+}
+
+/** Whether a record says that a rule selects exactly this window. */
+function isListing(coverage: WindowCoverage, window: Window): boolean {
+  const { toMs, keepMs, matchers } = coverage;
+  return toMs === null && keepMs === window.reachMs && matchers.length === window.matchers.length;
+}
