@@ -56,6 +56,11 @@ export class SampleIndexFilter implements SeriesTracker {
     this.#indexes = indexes;
   }
 
+  /** Returns a filter of the same samples that starts at the first. */
+  restarted(): SampleIndexFilter {
+    return new SampleIndexFilter(this.#keep, this.#indexes);
+  }
+
   advance(): boolean {
     if (this.#indexes[this.#next] !== this.#seen++) return !this.#keep;
     this.#next++;

@@ -6,6 +6,7 @@ import { SampleIndexFilter } from '../series-tracker.ts';
 import { patchBlock } from '../snappy/patch-block.ts';
 import { blockOf, recompress } from '../snappy/snappy.ts';
 import { type Walker, walkOver } from '../wire/walker.ts';
+import { type Cut, cutSeries } from './cut-series.ts';
 import { gather, type RewriteOptions, rewriteWith, type Rewritten, walkOptionsOf } from './rewrite.ts';
 
 export interface RewrittenBlock extends Omit<Rewritten, 'body' | 'changed' | 'keptSeries'> {
@@ -23,6 +24,8 @@ const RECODED = 0x100000;
  * function does not call the compressor. For 1.0 it writes the block while it walks the request. For 2.0 it empties the
  * label's value in the block, and Prometheus treats an empty label as a missing one.
  *
+ * With a `SampleIndexFilter`, a 1.0 request first loses the series of which nothing is kept.
+ *
  * A compact value gives the same request in a compact value, which always takes the compressor.
  *
  * @param data the bytes that `inflate` lent for `block`; they may be overwritten
@@ -34,7 +37,12 @@ export function rewriteBlock(
   options: RewriteOptions,
 ): RewrittenBlock | Failure {
   const { replicaLabel, series, onlyKept = false } = options;
-  const isBatched = series === undefined || series.advanceAll !== undefined;
+  if (protocol === 'v1' && series instanceof SampleIndexFilter) {
+    const filter = series.restarted();
+    const cut = cutSeries(data, () => filter.advance(), onlyKept);
+    if (cut !== undefined) return rewriteRest(block, cut, replicaLabel);
+  }
+  const isBatched = series === undefined || options.series?.advanceAll !== undefined;
   return walkOver(protocol, data, walkOptionsOf(options), (walker): RewrittenBlock => {
     const canRecode = (): boolean => encodingOf(block) === 'snappy' && walker.walk.beginRecode() !== 0;
     const hasShortcut = isBatched && !onlyKept && replicaLabel !== null && (protocol === 'v2' || canRecode());
@@ -54,6 +62,14 @@ export function rewriteBlock(
       block,
     );
   });
+}
+
+function rewriteRest(block: Uint8Array, cut: Cut, replicaLabel: string | null): RewrittenBlock | Failure {
+  const { body, droppedSamples } = cut;
+  const rest = rewriteBlock('v1', block, body, { replicaLabel });
+  if (!rest.ok) return rest;
+  // The input stands for a request that the walk has not changed, but it has the series that were cut.
+  return { ...rest, droppedSamples, block: rest.block === block ? compressAs(encodingOf(block), body) : rest.block };
 }
 
 function compressed(rewritten: Rewritten, input: Uint8Array): RewrittenBlock {

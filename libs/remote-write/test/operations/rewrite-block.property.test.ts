@@ -14,6 +14,7 @@ import {
   type Protocol,
   rewrite,
   rewriteBlock,
+  SampleIndexFilter,
   scan,
   type SeriesTracker,
 } from '../../src/index.ts';
@@ -155,6 +156,23 @@ describe.each(['v1', 'v2'] as const)('rewriting a %s block', (protocol) => {
       { numRuns: testRuns(protocol === 'v2' ? 300 : 150) },
     );
     expect(fast).toBeGreaterThan(15);
+  });
+
+  it('keeps the same samples by index as the parser', () => {
+    const indexes = fc.uniqueArray(fc.nat(30), { maxLength: 30 }).map((list) => list.sort((a, b) => a - b));
+    const label = rarely<string | null>(fc.constant(REPLICA), null, 'absent');
+    fc.assert(
+      fc.property(scrape, indexes, fc.boolean(), fc.boolean(), label, (series, at, keep, onlyKept, replicaLabel) => {
+        const options = () => ({ replicaLabel, onlyKept, series: new SampleIndexFilter(keep, at) });
+        const input = compress(bodyOf(series));
+        const { value } = expectOk(inflate(input, Infinity, (data) => rewriteBlock(protocol, input, data, options())));
+        const { block, ...counts } = expectOk(value);
+        const plain = expectOk(rewrite(protocol, bodyOf(series), options()));
+        expect(Buffer.from(block === undefined ? [] : inflated(block))).toEqual(Buffer.from(plain.body));
+        expect(plain).toMatchObject(counts);
+      }),
+      { numRuns: testRuns(protocol === 'v1' ? 200 : 20) },
+    );
   });
 
   it('gives a compact value the same bytes as a snappy block, and keeps it compact', () => {
