@@ -110,7 +110,7 @@ export class Comparison {
     for (const { sent, fromMs, scrapes } of pieces) {
       const copy = sent.replica === target.source ? 'old' : sent.replica === choice.replica ? 'fresh' : undefined;
       if (copy !== undefined) lagsMs[copy] = Math.max(lagsMs[copy], Math.abs(sent.receivedAtMs - fromMs));
-      for (const { timeMs, kind } of copy === 'old' ? scrapes.values() : []) {
+      for (const { timeMs, kind } of copy === 'old' ? scrapes : []) {
         if (kind === 'data' && timeMs <= target.lastMs) this.#dataMs = Math.max(this.#dataMs, timeMs);
       }
     }
@@ -118,19 +118,23 @@ export class Comparison {
     for (const piece of move.pieces) this.#read(piece);
   }
 
-  /** Whether the source has delivered every series of its last scrape, and the new replica continues or ends them all. */
-  get isWhole(): boolean {
+  /** Whether the source's last scrape has every series that runs in the output or on the new replica. */
+  get isLastWhole(): boolean {
     const { view, target, rows } = this.#move;
     const sinceMs = target.lastMs - (target.intervalMs || 0) / 2;
-    return rows.every((row) => view.table.lastMs(row) >= sinceMs && this.#traces.get(row)?.isContinued === true);
+    const theirs = [...this.#traces].flatMap(([row, { isHad }]) => (isHad && target.isRunning ? [row] : []));
+    return [...rows, ...theirs].every((row) => row >= 0 && view.table.lastMs(row) >= sinceMs);
+  }
+
+  /** Whether the new replica continues or ends every series. */
+  get isChosenWhole(): boolean {
+    return this.#move.rows.every((row) => this.#traces.get(row)?.isContinued === true);
   }
 
   /** The records that have to tell which series are counters. */
   get offsets(): readonly number[] {
-    const offsets = new Set<number>();
-    for (const { old, piece } of this.#traces.values())
-      if (piece !== undefined && old.untilMs > -Infinity) offsets.add(piece.sent.offset);
-    return [...offsets].sort((a, b) => a - b);
+    const shared = [...this.#traces.values()].filter(({ old }) => old.untilMs > -Infinity);
+    return [...new Set(shared.flatMap(({ piece }) => piece?.sent.offset ?? []))].sort((a, b) => a - b);
   }
 
   /**
@@ -160,7 +164,7 @@ export class Comparison {
       count.behind += Number(isBehind(old, fresh));
     }
     if (count.apart > APART_SHARE * count.compared) return 'differs';
-    const isNear = choice.scrape.timeMs - target.lastMs <= CLOCKS_APART_MS;
+    const isNear = choice.scrape.kind !== 'end' && choice.scrape.timeMs - target.lastMs <= CLOCKS_APART_MS;
     return isNear && count.behind > count.moved / 2 ? 'behind' : 'same';
   }
 
@@ -172,7 +176,9 @@ export class Comparison {
     return rows.flatMap((row) => {
       const trace = this.#traces.get(row);
       const behindMs = target.lastMs - table.lastMs(row);
-      const isOfScrape = behindMs === 0 || !(behindMs > holeMs || table.intervalMs(row) > holeMs);
+      // A series may be behind because a dying source has lost a queue, so only the new replica can show that it pauses.
+      const pauses = behindMs > holeMs && trace?.fresh.untilMs !== -Infinity;
+      const isOfScrape = behindMs === 0 || !(pauses || table.intervalMs(row) > holeMs);
       return isOfScrape && trace?.labels !== undefined && !trace.isHad ? [[row, trace.labels] as const] : [];
     });
   }
@@ -189,26 +195,28 @@ export class Comparison {
     const isOld = piece.sent.replica === target.source;
     const chosenMs = choice.scrape.timeMs;
     const holeMs = HOLE_INTERVALS * target.intervalMs;
-    for (let at = 0; at < piece.length; at++) {
-      const found = view.table.find(piece.high(at), piece.low(at));
-      const row = found >= 0 ? found : -1 - (piece.low(at) >>> 2);
+    const { samples } = piece;
+    for (let at = piece.from; at < piece.to; at++) {
+      const found = piece.rowIn(view.table, at);
+      const row = found >= 0 ? found : -1 - (samples.low(at) >>> 2);
       let trace = this.#traces.get(row);
       if (trace === undefined) this.#traces.set(row, (trace = new Trace()));
       trace.labels = piece;
       const timeMs = piece.timeMs(at);
-      const isReal = !piece.isStale(at);
-      if (piece.isFarAhead(at)) trace.isHad ||= isFresh;
-      else if (isOld && isReal) trace.old.add(timeMs, piece.value(at), target.lastMs, chosenMs - this.#skewMs);
-      if (!isFresh || piece.isFarAhead(at)) continue;
+      const isReal = !samples.isStale(at);
+      const isFarAhead = timeMs !== samples.timestampMs(at);
+      if (isFarAhead) trace.isHad ||= isFresh;
+      else if (isOld && isReal) trace.old.add(timeMs, samples.value(at), target.lastMs, chosenMs - this.#skewMs);
+      if (!isFresh || isFarAhead) continue;
       trace.isContinued ||=
         timeMs >= chosenMs && !(piece.sent.isUnordered && timeMs > chosenMs + target.intervalMs / 2);
       // The series of a target that stamps its own samples are a little apart.
       if (timeMs > chosenMs) trace.isHad ||= isReal && timeMs < chosenMs + target.intervalMs / 2;
       else if (timeMs > trace.fresh.untilMs) trace.isHad = isReal && !(chosenMs - timeMs > holeMs);
-      if (isReal) trace.fresh.add(timeMs, piece.value(at), chosenMs, this.#dataMs - this.#skewMs);
+      if (isReal) trace.fresh.add(timeMs, samples.value(at), chosenMs, this.#dataMs - this.#skewMs);
       if (timeMs !== trace.fresh.untilMs) continue;
       trace.piece = piece;
-      trace.position = piece.position(at);
+      trace.position = piece.positions?.[at] ?? 0;
     }
   }
 }

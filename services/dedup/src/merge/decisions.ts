@@ -1,6 +1,5 @@
 import { HOLE_INTERVALS } from '@tandem/prometheus/series';
 
-import type { TallyCount } from '../output/tally.ts';
 import { NOTHING_HELD } from '../output/watermark.ts';
 import { keyText } from '../replica-record.ts';
 import { Comparison, type Verdict } from './comparison.ts';
@@ -74,6 +73,7 @@ export class Decisions {
     const steps = new Map(cases.map((one) => [one, this.#nextStep(one)]));
     await this.#targets.read([...steps.values()].flatMap(({ pieces }) => pieces));
     for (const [one, first] of steps) {
+      this.#emission.nextTarget();
       const isWaiting = await this.#decide(one, first);
       this.#flush(one, isWaiting);
       if (!this.#remainsOpen(one, isWaiting)) this.#targets.all.delete(one.open.key);
@@ -89,12 +89,11 @@ export class Decisions {
       await this.#targets.read(pieces);
       if (endsOrphan) this.#endOrphan(one, target);
       if (typeof next !== 'object') return next === 'wait';
-      if (next.reason === 'earlier' && (await this.#differs(one, next, target)))
-        one.refused.set(next.replica, Infinity);
-      else if (!isMove) this.#take(one, next, target);
-      else if ((await this.#move(one, next, target)) === 'wait') return true;
+      const { refused } = one;
+      if (!refused.has(next.replica) && (await this.#differs(one, next, target))) refused.set(next.replica, Infinity);
+      else if ((isMove ? await this.#move(one, next, target) : this.#take(one, next, target)) === 'wait') return true;
       // A scrape of which nothing could be emitted is not offered again.
-      one.refused.set(next.replica, Math.max(next.scrape.timeMs, one.refused.get(next.replica) ?? -Infinity));
+      refused.set(next.replica, Math.max(next.scrape.timeMs, refused.get(next.replica) ?? -Infinity));
     }
   }
 
@@ -118,26 +117,30 @@ export class Decisions {
     return { target, copies, refused, situation: view.situation };
   }
 
-  #take({ writer, copies, refused }: Case, { replica, scrape, reason }: Choice, target: Target): void {
+  #take(one: Case, { replica, scrape, reason }: Choice, target: Target): 'wait' | undefined {
+    const { open, writer, copies, refused } = one;
+    const { intervalMs } = target;
     const isSource = replica === target.source;
     let untilMs = scrape.timeMs;
     // Nothing is preferred to the elected replica's scrapes, so all that fit are taken at once.
     if (replica === this.#moment.elected.replica && scrape.kind === 'data') {
       for (const { timeMs, kind } of copies.get(replica) ?? []) {
-        if (kind === 'data' && timeMs > untilMs && timeMs <= untilMs + HOLE_INTERVALS * target.intervalMs)
-          untilMs = timeMs;
+        if (kind === 'data' && timeMs > untilMs && timeMs <= untilMs + HOLE_INTERVALS * intervalMs) untilMs = timeMs;
       }
     }
     const afterMs = isSource ? -Infinity : (refused.get(replica) ?? -Infinity);
     const fromMs = isSource ? target.lastMs + 1 : scrape.timeMs;
     const arrivedFromMs = isSource ? restFromMs(copies, target) : Infinity;
-    const { intervalMs } = target;
-    writer.take({ replica, reason, fromMs, untilMs, afterMs, arrivedFromMs, intervalMs, isHeld: false });
+    const waits = writer.take({ replica, reason, fromMs, untilMs, afterMs, arrivedFromMs, intervalMs, isHeld: false });
+    return waits && this.#moment.view.live(open.key)?.lastMs === target.lastMs ? 'wait' : undefined;
   }
 
-  /** Compares all that a standby and the elected replica have of a new target. */
+  /** Compares all that a standby and the elected replica have of a target, also after the chosen scrape. */
   async #differs({ open, copies }: Case, first: Choice, target: Target): Promise<boolean> {
     const { view, elected } = this.#moment;
+    const theirs = first.replica === elected.replica ? undefined : copies.get(elected.replica);
+    if (theirs?.some(({ kind }) => kind === 'data') !== true) return false;
+    await this.#targets.read(open.pieces);
     const choice = { ...first, scrape: copies.get(first.replica)?.at(-1) ?? first.scrape };
     const asElected = { ...target, source: elected.replica, lastMs: Infinity };
     const comparison = new Comparison({ view, target: asElected, choice, rows: [], pieces: open.pieces });
@@ -154,9 +157,10 @@ export class Decisions {
     const rows = view.targets.rowsOf(emitted).filter((row) => !view.table.hasEnded(row) || isJustEnded(row));
     const comparison = new Comparison({ view, target, choice, rows, pieces: open.pieces });
     const last = copies.get(target.source)?.find(({ timeMs }) => timeMs === target.lastMs);
-    const hadTime = view.situation.nowMs >= Math.max(scrape.arrivedMs, last?.arrivedMs ?? 0) + GRACE_MS;
-    if (!hadTime && !comparison.isWhole) return 'wait';
-    const verdict = scrape.kind === 'end' ? 'same' : await this.#verdictOf(comparison);
+    const recentMs = view.situation.nowMs - GRACE_MS;
+    if ((last?.arrivedMs ?? 0) > recentMs && !comparison.isLastWhole) return 'wait';
+    if (scrape.arrivedMs > recentMs && !comparison.isChosenWhole) return 'wait';
+    const verdict = await this.#verdictOf(comparison);
     if (verdict === 'differs' && replica !== elected.replica) refused.set(replica, Infinity);
     if (verdict === 'behind') one.leftOut += scrape.samples;
     if (verdict === 'behind' || refused.get(replica) === Infinity) return undefined;
@@ -169,9 +173,7 @@ export class Decisions {
     if (emitted.source !== replica && scrape.kind !== 'end') return undefined;
     writer.end(lacking, timeMs, writer.originOf({ replica, arrivedMs: scrape.arrivedMs }), 'lacking');
     const widestSeamMs = target.isRunning && scrape.kind === 'data' ? timeMs - target.lastMs : 0;
-    this.#count(choice, epoch, { widestSeamMs, held: one.leftOut });
-    one.leftOut = 0;
-    this.#countMove(one, choice, target);
+    this.#countMove(one, choice, target, epoch, widestSeamMs);
     return undefined;
   }
 
@@ -189,8 +191,8 @@ export class Decisions {
     const target = view.targets.open(open.key);
     const series = new Map<number, Piece>();
     for (const piece of open.pieces) {
-      for (let at = 0; at < piece.length; at++) {
-        const row = view.table.find(piece.high(at), piece.low(at));
+      for (let at = piece.from; at < piece.to; at++) {
+        const row = piece.rowIn(view.table, at);
         if (view.isSeriesRunning(target, row) && view.table.lastMs(row) >= lastMs - GRACE_MS) series.set(row, piece);
       }
     }
@@ -224,8 +226,8 @@ export class Decisions {
       const mayStart = scrapes.at(-1)?.kind !== 'end' && situation.nowMs + GRACE_MS <= first.arrivedMs + WAITED_FOR_MS;
       if (!isWaiting && (isRunning || !mayStart)) continue;
       const kind = first.kind === 'end' ? 'markerMs' : 'sampleMs';
-      if (!isRunning || first.timeMs < lastMs + intervalMs / 2)
-        this.held[kind] = Math.min(this.held[kind], first.timeMs);
+      const { timeMs } = first;
+      if (!isRunning || timeMs < lastMs + intervalMs / 2) this.held[kind] = Math.min(this.held[kind], timeMs);
     }
     if (isWaiting || isFilled || hasOffers) return true;
     if (emitted !== undefined) emitted.isGivenUp = isOverdue;
@@ -242,16 +244,14 @@ export class Decisions {
   }
 
   /** @param epoch that of the target's last scrape */
-  #count({ replica, scrape }: Choice, epoch: number, count: TallyCount): void {
-    const { transaction, stream, elected } = this.#moment;
+  #countMove(one: Case, { replica, reason, scrape }: Choice, from: Target, epoch: number, widestSeamMs: number): void {
+    const { transaction, options, stream, elected } = this.#moment;
     const { tenant, cluster } = stream.name;
     const seam = epoch === elected.epoch ? undefined : elected.epoch;
-    transaction.tally.count({ tenant, pair: { cluster, replica }, timestampMs: scrape.arrivedMs, epoch: seam }, count);
-  }
-
-  #countMove({ copies }: Case, { reason, scrape }: Choice, { source, lastMs }: Target): void {
-    const { transaction, options } = this.#moment;
-    const passed = copies.get(source)?.find(({ timeMs }) => timeMs > lastMs);
+    const key = { tenant, pair: { cluster, replica }, timestampMs: scrape.arrivedMs, epoch: seam };
+    transaction.tally.count(key, { widestSeamMs, held: one.leftOut });
+    one.leftOut = 0;
+    const passed = one.copies.get(from.source)?.find(({ timeMs }) => timeMs > from.lastMs);
     const suppressed = passed?.kind === 'end' && scrape.kind !== 'end' ? passed.samples : 0;
     transaction.afterCommit(() => {
       options.metrics.moves.inc({ reason });

@@ -31,6 +31,8 @@ export class ElectedGate implements SampleGate {
   heldMarkers = 0;
   /** Whether every sample passed that is newer than the last of its series. */
   passedAll = true;
+  /** These are valid until the filter gets its next record. */
+  samples: BodySamples | undefined;
   readonly #view: OutputView;
   readonly #open: OpenTargets;
   readonly #sent: Candidate['sent'];
@@ -45,6 +47,7 @@ export class ElectedGate implements SampleGate {
   }
 
   plan(samples: BodySamples, { keys, counts }: TargetRuns): void {
+    this.samples = samples;
     const byKey = new Map<number, Pass>();
     let from = 0;
     this.#passes = keys.map((key, run) => {

@@ -39,31 +39,29 @@ export class Emission {
   readonly #moment: Moment;
   /** A series' samples may have to leave in another order than their records came, so each round is in log order. */
   readonly #selections = new Map<string, Selection>();
-  /** The selection with each row's newest sample, and its position there. */
-  readonly #newest = new Map<number, Selection>();
-  readonly #positions = new Map<number, number>();
-  #current: readonly [Cause, Selection] | undefined;
+  /** Where the newest sample of each row of the current target is. */
+  readonly #newest = new Map<number, { readonly selection: Selection; readonly position: number }>();
+  /** The last selection and its cause, which is either for samples or for markers. */
+  #current: Selection | undefined;
+  #cause: Cause | undefined;
 
   constructor(moment: Moment) {
     this.#moment = moment;
   }
 
+  /** Says that the earlier targets have no more to add. */
+  nextTarget(): void {
+    this.#newest.clear();
+  }
+
   addSample(row: number, offset: number, position: number, cause: Cause): void {
-    let selection = this.#select(row, offset, cause, 'samples');
-    // Within a record, a series' samples leave in the order in which they came.
-    if (this.#newest.get(row) === selection && position < (this.#positions.get(row) ?? 0)) {
-      selection = this.#open(selection.round + 1, offset, cause, 'samples');
-    }
-    selection.positions.push(position);
-    this.#positions.set(row, position);
-    this.#newest.set(row, selection);
+    this.#select(row, offset, position, cause, 'samples').positions.push(position);
   }
 
   /** @param offset that of a record with the series' labels */
   addMarker(row: number, offset: number, timestampMs: number, cause: Cause): void {
-    const selection = this.#select(row, offset, cause, `markers ${cause.origin.replica} ${cause.origin.seenMs}`);
-    selection.markers.set(row, timestampMs);
-    this.#newest.set(row, selection);
+    const kind = `markers ${cause.origin.replica} ${cause.origin.seenMs}`;
+    this.#select(row, offset, Infinity, cause, kind).markers.set(row, timestampMs);
   }
 
   async write(): Promise<void> {
@@ -81,28 +79,26 @@ export class Emission {
     }
   }
 
-  #select(row: number, offset: number, cause: Cause, kind: string): Selection {
+  #select(row: number, offset: number, position: number, cause: Cause, kind: string): Selection {
     const before = this.#newest.get(row);
-    const selection = this.#open(before?.round ?? 0, offset, cause, kind);
-    if (before === undefined || compare(before, selection) <= 0) return selection;
-    return this.#open(before.round + 1, offset, cause, kind);
+    let selection = this.#open(before?.selection.round ?? 0, offset, cause, kind);
+    // Within a record, a series' samples leave in the order in which they came.
+    if (before !== undefined && (compare(before.selection, selection) || before.position - position) > 0) {
+      selection = this.#open(selection.round + 1, offset, cause, kind);
+    }
+    this.#newest.set(row, { selection, position });
+    return selection;
   }
 
   #open(round: number, offset: number, cause: Cause, kind: string): Selection {
-    const [currentCause, current] = this.#current ?? [];
-    if (
-      currentCause === cause &&
-      current?.offset === offset &&
-      current.round === round &&
-      current.name.startsWith(kind)
-    )
-      return current;
+    const current = this.#current;
+    if (this.#cause === cause && current?.offset === offset && current.round === round) return current;
     const name = `${kind} ${cause.reason} ${cause.isCaughtUp}`;
     const id = `${round} ${offset} ${name}`;
     const selection = this.#selections.get(id) ?? { ...cause, offset, name, round, positions: [], markers: new Map() };
     this.#selections.set(id, selection);
-    this.#current = [cause, selection];
-    return selection;
+    this.#cause = cause;
+    return (this.#current = selection);
   }
 
   #write(entry: ReplicaRecord, selection: Selection): boolean {
@@ -112,14 +108,12 @@ export class Emission {
   #writeSamples(entry: ReplicaRecord, { positions, origin, reason, isCaughtUp }: Selection): boolean {
     const { options, reader, transaction, offset } = this.#moment;
     const { record, headers } = entry;
+    positions.sort((a, b) => a - b);
     const body = new BodyRewriter(options.settings).rewrite({
       protocol: headers.protocol,
       value: record.value ?? new Uint8Array(),
       replicaLabel: reader.replicaLabelOf(entry),
-      series: new SampleIndexFilter(
-        true,
-        positions.toSorted((a, b) => a - b),
-      ),
+      series: new SampleIndexFilter(true, positions),
       onlyKept: true,
     });
     if (!body.ok) return false;

@@ -40,6 +40,7 @@ interface Facts extends Question {
   readonly source: Offer | undefined;
   /** All offers, the earliest first. */
   readonly offers: readonly Offer[];
+  readonly hasData: boolean;
 }
 
 /** A row gives an offer to take, `wait`, or `undefined` to leave the decision to the next row. */
@@ -47,10 +48,10 @@ type Row = readonly [MergeReason, (facts: Facts) => Offer | 'wait' | undefined];
 
 /** Decides on a target that the output has. The first row that applies wins. */
 const KNOWN: readonly Row[] = [
-  ['elected', (facts) => fitting(facts.elected) ?? waitFor(facts, facts.situation.elected)],
-  ['stays', (facts) => fitting(facts.source) ?? waitFor(facts, facts.target.source)],
-  ['missed', ({ offers }) => offers.find(({ fits }) => fits)],
-  ['elected', ({ target, offers, elected }) => (target.isRunning || offers.some(hasData) ? undefined : elected)],
+  ['elected', (facts) => prefer(facts, facts.elected, facts.situation.elected)],
+  ['stays', (facts) => prefer(facts, facts.source, facts.target.source)],
+  ['missed', firstFitting],
+  ['elected', ({ target, hasData, elected }) => (target.isRunning || hasData ? undefined : elected)],
   ['ended', (facts) => acrossHole(facts, true)],
   ['hole', (facts) => acrossHole(facts, false)],
 ];
@@ -64,14 +65,13 @@ const NEW: readonly Row[] = [
 
 export function nextScrape(question: Question): Next {
   const { target, copies, situation, refused } = question;
-  const offers = [...copies.keys()]
-    .map((replica) => offerOf(question, replica))
-    .filter((offer) => offer !== undefined)
-    .sort((a, b) => a.scrape.timeMs - b.scrape.timeMs || (a.replica < b.replica ? -1 : 1));
+  const offers = situation.replicas.map(({ replica }) => offerOf(question, replica)).filter((one) => one !== undefined);
   if (offers.length === 0) return undefined;
+  offers.sort((a, b) => a.scrape.timeMs - b.scrape.timeMs);
   const elected = offers.find(({ replica }) => replica === situation.elected);
   const source = offers.find(({ replica }) => replica === target.source);
-  const facts = { target, copies, situation, refused, offers, elected, source };
+  const hasData = offers.some(({ scrape }) => scrape.kind === 'data');
+  const facts = { target, copies, situation, refused, offers, hasData, elected, source };
   for (const [reason, decide] of target.lastMs === -Infinity ? NEW : KNOWN) {
     const decision = decide(facts);
     if (decision === 'wait') return decision;
@@ -89,10 +89,8 @@ export function shownIntervalMs(copies: Copies): number {
 }
 
 /** Checks whether a target's source may never end it, because it is a standby, or was elected and has died. */
-export function mayBeOrphan(
-  { isRunning, source, intervalMs, seenMs, lastMs }: Target,
-  { elected }: Situation,
-): boolean {
+export function mayBeOrphan(target: Target, { elected }: Situation): boolean {
+  const { isRunning, source, intervalMs, seenMs, lastMs } = target;
   // Prometheus never ends a series with timestamps of its own.
   return isRunning && source !== elected && intervalMs > 0 && Math.abs(seenMs - lastMs) <= GRACE_MS;
 }
@@ -107,21 +105,22 @@ export function isOrphan(target: Target, situation: Situation): boolean {
   return mayBeOrphan(target, situation) && situation.replicas.every(hasPassed);
 }
 
-/** Returns a replica's next scrape with data if that leaves no hole in the output, or else its next of any kind. */
+/** Returns a replica's next scrape. One that fits goes before any other, except the source's end of all series. */
 function offerOf(question: Question, replica: string): Offer | undefined {
   const { target, copies, refused } = question;
-  const { lastMs, intervalMs, source } = target;
+  const { lastMs, intervalMs, source, series } = target;
   const afterMs = Math.max(lastMs, refused.get(replica) ?? -Infinity);
   const holeMs = lastMs + (HOLE_INTERVALS + (replica === source ? 0 : JITTER)) * intervalMs;
-  const usable = copies
-    .get(replica)
-    ?.filter((scrape) => scrape.timeMs > afterMs && isUsable(question, replica, scrape));
-  const fit = usable?.find(({ kind, timeMs }) => kind === 'data' && (lastMs === -Infinity || !(timeMs > holeMs)));
-  const scrape = fit ?? usable?.[0];
-  return scrape && { replica, scrape, fits: fit !== undefined };
+  const usable = copies.get(replica)?.filter((one) => one.timeMs > afterMs && isUsable(question, replica, one));
+  const fits = ({ kind, timeMs }: Scrape): boolean => kind === 'data' && (lastMs === -Infinity || !(timeMs > holeMs));
+  const ends = ({ kind, samples }: Scrape): boolean => kind === 'end' && replica === source && samples >= series;
+  const first = usable?.find((one) => fits(one) || ends(one));
+  const scrape = first?.kind === 'data' ? first : usable?.[0];
+  return scrape && { replica, scrape, fits: fits(scrape) };
 }
 
-function isUsable({ target, situation }: Question, replica: string, { kind, timeMs, samples }: Scrape): boolean {
+function isUsable({ target, copies, situation }: Question, replica: string, scrape: Scrape): boolean {
+  const { kind, timeMs, samples } = scrape;
   const { lastMs, seenMs, intervalMs, isRunning, source } = target;
   const delayMs = Math.max(0, seenMs - lastMs);
   const { reachedMs = -Infinity, silentMs = Infinity } = situation.replicas.find((one) => one.replica === source) ?? {};
@@ -131,21 +130,25 @@ function isUsable({ target, situation }: Question, replica: string, { kind, time
     // vmagent stamps the end of a delayed target with the time of the scrape, which would block its next samples.
     return isRunning && timeMs <= situation.clockMs - delayMs + GRACE_MS;
   }
-  if (!isRunning || replica === source) return true;
+  if (replica === source) return true;
+  if (!isRunning) {
+    const before = copies.get(source)?.findLast((one) => one.kind === 'data' && one.timeMs <= lastMs);
+    return !(timeMs < (before?.timeMs ?? -Infinity) + intervalMs / 2);
+  }
   if (intervalMs > 0) return timeMs >= lastMs + intervalMs / 2;
   // While the source was still sending, another replica's scrape is just the twin of the last one.
   return replica === situation.elected && timeMs + delayMs > reachedMs;
 }
 
-function hasData({ scrape }: Offer): boolean {
-  return scrape.kind === 'data';
+/** Returns the first offer that fits, unless the source has data that is no later. Moving would gain nothing then. */
+function firstFitting({ offers, source }: Facts): Offer | undefined {
+  const ownMs = source?.scrape.kind === 'data' ? source.scrape.timeMs : Infinity;
+  return offers.find(({ fits, scrape }) => fits && scrape.timeMs < ownMs);
 }
 
-function fitting(offer: Offer | undefined): Offer | undefined {
-  return offer?.fits === true ? offer : undefined;
-}
-
-function waitFor(facts: Facts, replica: string): 'wait' | undefined {
+/** Takes a replica's offer if it fits, or waits for one. */
+function prefer(facts: Facts, offer: Offer | undefined, replica: string): Offer | 'wait' | undefined {
+  if (offer?.fits === true) return offer;
   return facts.target.isRunning && isExpected(facts, replica) ? 'wait' : undefined;
 }
 

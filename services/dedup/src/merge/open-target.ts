@@ -36,21 +36,19 @@ export class OpenTarget {
 
   /** Returns the scrapes of the replicas that may be used. */
   copies({ replicas }: Situation): Copies {
-    this.#copies ??= this.#gather();
+    this.#copies ??= gather(this.#pieces);
     const isUsable = (name: string): boolean => replicas.some(({ replica }) => replica === name);
-    if ([...this.#copies.keys()].every(isUsable)) return this.#copies;
+    if (this.#pieces.every(({ sent }) => isUsable(sent.replica))) return this.#copies;
     return new Map([...this.#copies].filter(([name]) => isUsable(name)));
   }
+}
 
-  #gather(): Copies {
-    const copies = new Map<string, Map<number, Scrape>>();
-    for (const piece of this.#pieces) {
-      const scrapes = copies.get(piece.sent.replica) ?? new Map<number, Scrape>();
-      copies.set(piece.sent.replica, scrapes);
-      for (const part of piece.scrapes.values()) addScrape(scrapes, part);
-    }
-    const inOrder = (scrapes: Map<number, Scrape>): Scrape[] =>
-      [...scrapes.values()].sort((a, b) => a.timeMs - b.timeMs);
-    return new Map(Array.from(copies, ([replica, scrapes]) => [replica, inOrder(scrapes)]));
+function gather(pieces: readonly Piece[]): Copies {
+  const copies = new Map<string, Scrape[]>();
+  for (const piece of pieces) {
+    const scrapes = copies.get(piece.sent.replica) ?? [];
+    copies.set(piece.sent.replica, scrapes);
+    for (const part of piece.scrapes) addScrape(scrapes, part);
   }
+  return copies;
 }

@@ -1,5 +1,6 @@
 import { isUpKey, parseScrapes, type RunScrapes, type TargetRuns } from '@tandem/remote-write';
 
+import type { BodySamples } from '../output/body-samples.ts';
 import type { ReplicaRecord } from '../replica-record.ts';
 import { OpenTarget } from './open-target.ts';
 import { type Listed, Piece, type Run, SAMPLE_BYTES } from './piece.ts';
@@ -68,7 +69,7 @@ export class OpenTargets {
 
   /** Gives some pieces their samples, in one pass over the log. */
   async read(pieces: readonly Piece[]): Promise<void> {
-    const unread = pieces.filter(({ isRead }) => !isRead);
+    const unread = pieces.filter(isUnread);
     if (unread.length === 0) return;
     const wanted = [...new Set(unread.map(({ sent }) => sent))].sort((a, b) => a.offset - b.offset);
     const offsets = wanted.map(({ offset }) => offset);
@@ -77,6 +78,13 @@ export class OpenTargets {
       const sent = wanted[at++];
       if (sent !== undefined) this.#decode(sent, entry);
     }
+  }
+
+  /** Gives the open targets the samples of a record, by default the newest. */
+  share(samples: BodySamples | undefined, sent = this.#listed.at(-1)): void {
+    if (samples === undefined) this.#options.metrics.fillForgotten.inc();
+    const pieceOf = (key: number): Piece | undefined => this.all.get(key)?.pieces.findLast((one) => one.sent === sent);
+    this.#samples += Piece.read(Array.from(new Set(sent?.runs.keys), pieceOf).filter(isUnread), samples);
   }
 
   /** Returns the records from a log time on and before an offset. It reads those that are not listed. */
@@ -102,7 +110,7 @@ export class OpenTargets {
       this.#listedFromMs = Math.max(this.#listedFromMs, fromMs);
     }
     this.#samples = 0;
-    for (const { pieces } of this.all.values()) for (const { length } of pieces) this.#samples += length;
+    for (const { pieces } of this.all.values()) for (const { from, to } of pieces) this.#samples += to - from;
   }
 
   /** Gives some targets their pieces of a record, and returns those. */
@@ -114,9 +122,8 @@ export class OpenTargets {
       const target = into.get(keys[at] ?? 0);
       if (target === undefined || sent.arrivedMs < target.fromMs) continue;
       scrapes ??= parseScrapes(sent.scrapes, sent.runs, sent.oldestMs);
-      const runs = found.get(target) ?? [];
-      found.set(target, runs);
-      runs.push({ from, count: counts[at] ?? 0, scrape: scrapes[at] });
+      const run = { from, count: counts[at] ?? 0, scrape: scrapes[at] };
+      if (found.get(target)?.push(run) === undefined) found.set(target, [run]);
     }
     if (found.size > 0) this.oldestMs = Math.min(this.oldestMs, sent.oldestMs);
     return Array.from(found, ([target, runs]) =>
@@ -126,19 +133,16 @@ export class OpenTargets {
 
   /** Reads a record for all open targets at once. `entry` is absent if retention has removed it. */
   #decode(sent: Listed, entry: ReplicaRecord | undefined): void {
-    const samples = entry === undefined || this.isFull ? undefined : this.#reader.decode(entry);
-    if (samples === undefined) this.#options.metrics.fillForgotten.inc();
-    for (const key of new Set(sent.runs.keys)) {
-      const piece = this.all.get(key)?.pieces.findLast((each) => each.sent === sent);
-      if (piece === undefined || piece.isRead) continue;
-      piece.read(samples);
-      this.#samples += piece.length;
-    }
+    this.share(entry === undefined || this.isFull ? undefined : this.#reader.decode(entry), sent);
   }
 }
 
 function isUndescribed({ scrapes }: Piece): boolean {
-  return scrapes.size === 0;
+  return scrapes.length === 0;
+}
+
+function isUnread(piece: Piece | undefined): piece is Piece {
+  return piece !== undefined && piece.positions === undefined;
 }
 
 function listedOf({ record, headers }: ReplicaRecord, runs: TargetRuns, isSpent: boolean): Listed {

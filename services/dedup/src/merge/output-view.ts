@@ -15,6 +15,8 @@ export interface Candidate {
   readonly isStale: boolean;
 }
 
+type Admission = 'emit' | 'wait' | 'drop';
+
 /** Presents the output of a stream to the rules of the merge, at one moment. */
 export class OutputView {
   readonly targets: EmittedTargets;
@@ -30,8 +32,7 @@ export class OutputView {
   }
 
   /** Returns a target unless it starts anew. A takeover does not restore such a one, so it must not matter. */
-  live(key: number): EmittedTarget | undefined {
-    const target = this.targets.all.get(key);
+  live(key: number, target = this.targets.all.get(key)): EmittedTarget | undefined {
     return target !== undefined && target.seenMs > this.situation.liveSinceMs ? target : undefined;
   }
 
@@ -73,12 +74,7 @@ export class OutputView {
    * @param isHeld whether its target waits for a decision, which may fill a hole before the sample
    * @param shownMs the target's interval, for a series that does not show its own
    */
-  admit(
-    target: EmittedTarget | undefined,
-    sample: Candidate,
-    isHeld: boolean,
-    shownMs: number,
-  ): 'emit' | 'wait' | 'drop' {
+  admit(target: EmittedTarget | undefined, sample: Candidate, isHeld: boolean, shownMs: number): Admission {
     const { table, situation } = this;
     const { sent, row, timestampMs, isStale } = sample;
     const isAhead = isFarAhead(timestampMs, sent.receivedAtMs);
@@ -91,15 +87,15 @@ export class OutputView {
     const distanceMs = timestampMs - table.lastMs(row);
     const intervalMs = table.intervalMs(row);
     const waitedMs = situation.nowMs - sent.arrivedMs;
+    const aheadMs = timestampMs - sent.receivedAtMs;
     // A store that took a timestamp from far ahead would refuse the correct ones, so a leap there has to last.
-    if (isAhead && table.lastMs(row) <= table.seenMs(row) + GRACE_MS / 2) {
+    if (isAhead && table.lastMs(row) - table.seenMs(row) <= Math.min(GRACE_MS, aheadMs - GRACE_MS / 2)) {
       if (table.seenMs(row) > sent.arrivedMs) return 'drop';
       if (situation.fills && waitedMs < situation.windowMs) return 'wait';
     }
     if (this.sourceOf(row) !== sent.replica) {
-      return !isStale && distanceMs < (intervalMs || shownMs || this.targets.shapeOf(target).intervalMs) / 2
-        ? 'drop'
-        : 'emit';
+      const isCrowded = distanceMs < (intervalMs || shownMs || this.targets.shapeOf(target).intervalMs) / 2;
+      return !isStale && isCrowded ? 'drop' : 'emit';
     }
     const mayBeFilled = isHeld || (sent.isUnordered && waitedMs < overtakenMs(situation));
     return mayBeFilled && distanceMs > HOLE_INTERVALS * intervalMs ? 'wait' : 'emit';

@@ -107,12 +107,13 @@ export class PartitionMerges {
 
   /**
    * Ends the waits that ran out during a long pause of the partition. The record after the pause may show the replicas so
-   * far ahead that the waiting samples would no longer count.
+   * far ahead that the waiting samples would no longer count, and a new target's scrapes may be out of reach by then.
    */
   beforeRecord(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
     const position = this.positionOf(record, transaction);
     if (record.timestampMs - position.nowMs <= GRACE_MS) return undefined;
-    return tickAll(this.all, { ...position, nowMs: record.timestampMs });
+    const tickAt = (nowMs: number): Promise<void> | undefined => tickAll(this.all, { ...position, nowMs });
+    return Promise.resolve(tickAt(position.nowMs + GRACE_MS + 1)).then(() => tickAt(record.timestampMs));
   }
 
   /** Emits the waiting samples that are due after a record. `beforeMs` is the partition's clock before the record. */

@@ -1,7 +1,7 @@
+import type { SeriesTable } from '@tandem/prometheus/series';
 import type { RunScrape, TargetRuns } from '@tandem/remote-write';
 
-import { isFarAhead } from '../election/clock-ahead.ts';
-import type { BodySamples } from '../output/body-samples.ts';
+import { BodySamples } from '../output/body-samples.ts';
 import { scrapeTimeMs } from '../output/emitted-targets.ts';
 import type { Scrape } from './situation.ts';
 
@@ -25,11 +25,10 @@ export interface Listed extends Sent {
   readonly isSpent: boolean;
 }
 
-/** A sample takes one double each for its fingerprint, timestamp and value, and one for its position and stale flag. */
-const DOUBLES = 4;
-export const SAMPLE_BYTES = 8 * DOUBLES;
-const NO_DOUBLES = new Float64Array(0);
-const NO_WORDS = new Int32Array(0);
+/** A sample takes one double each for its fingerprint, timestamp, value and position. */
+export const SAMPLE_BYTES = 32;
+const NO_SAMPLES = new BodySamples(0);
+const NO_SCRAPES: Scrape[] = [];
 
 /** Neighbouring samples in a body, and what the header `scrapes` says of them. */
 export interface Run {
@@ -41,92 +40,69 @@ export interface Run {
 /** The samples of one target in one record. It has none until a decision needs them. */
 export class Piece {
   readonly sent: Listed;
-  length = 0;
+  /** Its samples are those between two indexes of a list that it shares with other pieces of the record. */
+  samples = NO_SAMPLES;
+  from = 0;
+  to = 0;
+  /** The index in the body of each sample of that list. */
+  positions: readonly number[] | undefined;
   /** Its parts of scrapes, and the time of the earliest. Unless the header tells them, they are known once it is read. */
-  readonly scrapes = new Map<number, Scrape>();
+  scrapes = NO_SCRAPES;
   fromMs = Infinity;
+  hasData = false;
   /** Whether the output has passed all its samples. This only saves looking at them again. */
   isSpent: boolean;
   readonly #isZeroPoor: boolean;
-  #unread: readonly Run[];
-  #doubles = NO_DOUBLES;
-  #words = NO_WORDS;
+  readonly #runs: readonly Run[];
 
   /** @param isZeroPoor whether it is an `up` whose 0 may be replaced */
   constructor(sent: Listed, runs: readonly Run[], isZeroPoor: boolean) {
     this.sent = sent;
     this.isSpent = sent.isSpent;
-    this.#unread = runs;
+    this.#runs = runs;
     this.#isZeroPoor = isZeroPoor;
     if (runs.some(({ scrape }) => scrape === undefined)) return;
     for (const { scrape, count } of runs) if (scrape !== undefined) this.#note(scrape, count);
   }
 
-  get isRead(): boolean {
-    return this.#unread.length === 0;
-  }
-
-  /** Takes its samples from those of the whole body, or none if that is lost. */
-  read(samples: BodySamples | undefined): void {
-    const runs = this.#unread;
-    this.#unread = [];
-    if (samples === undefined) return;
-    const doubles = (this.#doubles = new Float64Array(runs.reduce((sum, { count }) => sum + DOUBLES * count, 0)));
-    const words = (this.#words = new Int32Array(doubles.buffer));
-    for (const { from, count } of runs) {
-      for (let position = from; position < Math.min(samples.length, from + count); position++) {
-        const at = this.length++;
-        words[8 * at] = samples.high(position);
-        words[8 * at + 1] = samples.low(position);
-        doubles[DOUBLES * at + 1] = samples.timestampMs(position);
-        doubles[DOUBLES * at + 2] = samples.value(position);
-        words[8 * at + 6] = position;
-        words[8 * at + 7] = Number(samples.isStale(position));
+  /** Gives some pieces of a record their samples from those of the whole body, or none if that is lost. */
+  static read(pieces: readonly Piece[], body = NO_SAMPLES): number {
+    const { words, doubles, valuesFrom } = body;
+    const runs = pieces.flatMap((piece) => piece.#runs);
+    const samples = new BodySamples(runs.reduce((sum, { count }) => sum + count, 0));
+    const positions: number[] = [];
+    for (const piece of pieces) {
+      piece.from = samples.length;
+      for (const { from, count } of piece.#runs) {
+        const length = Math.max(0, Math.min(count, body.length - from));
+        samples.advanceAll({ words, doubles, from, length, valuesFrom: valuesFrom + from });
+        for (let at = 0; at < length; at++) positions.push(from + at);
       }
+      piece.to = samples.length;
+      piece.samples = samples;
+      piece.positions = positions;
+      if (piece.scrapes.length === 0) piece.#summarise();
     }
-    if (this.scrapes.size === 0) this.#summarise();
+    return samples.length;
   }
 
-  high(at: number): number {
-    return this.#words[8 * at] ?? 0;
+  /** Returns the row of a sample's series, or -1. */
+  rowIn(table: SeriesTable, at: number): number {
+    return table.find(this.samples.high(at), this.samples.low(at));
   }
 
-  low(at: number): number {
-    return this.#words[8 * at + 1] ?? 0;
-  }
-
-  timestampMs(at: number): number {
-    return this.#doubles[DOUBLES * at + 1] ?? 0;
-  }
-
-  /** Returns the time of the sample's scrape. */
+  /** Returns the time of the sample's scrape. It is not its timestamp if that is far ahead. */
   timeMs(at: number): number {
-    return scrapeTimeMs(this.timestampMs(at), this.sent.receivedAtMs);
-  }
-
-  value(at: number): number {
-    return this.#doubles[DOUBLES * at + 2] ?? 0;
-  }
-
-  /** Returns the sample's index in its body. */
-  position(at: number): number {
-    return this.#words[8 * at + 6] ?? 0;
-  }
-
-  isStale(at: number): boolean {
-    return this.#words[8 * at + 7] === 1;
-  }
-
-  isFarAhead(at: number): boolean {
-    return isFarAhead(this.timestampMs(at), this.sent.receivedAtMs);
+    return scrapeTimeMs(this.samples.timestampMs(at), this.sent.receivedAtMs);
   }
 
   #summarise(): void {
-    for (let from = 0, to = 0; from < this.length; from = to) {
-      const timestampMs = this.timestampMs(from);
+    const { samples } = this;
+    for (let from = this.from, to = from; from < this.to; from = to) {
+      const timestampMs = samples.timestampMs(from);
       let content: RunScrape['content'] = 'markers';
-      for (; to < this.length && this.timestampMs(to) === timestampMs; to++) {
-        if (content !== 'values' && !this.isStale(to)) content = this.value(to) === 0 ? 'zeros' : 'values';
+      for (; to < this.to && samples.timestampMs(to) === timestampMs; to++) {
+        if (content !== 'values' && !samples.isStale(to)) content = samples.value(to) === 0 ? 'zeros' : 'values';
       }
       this.#note({ timestampMs, content }, to - from);
     }
@@ -137,14 +113,22 @@ export class Piece {
     const timeMs = scrapeTimeMs(timestampMs, receivedAtMs);
     const isPoor = timeMs !== timestampMs || (this.#isZeroPoor && content === 'zeros');
     const kind = content === 'markers' ? 'end' : isPoor ? 'poor' : 'data';
-    addScrape(this.scrapes, { timeMs, kind, samples, arrivedMs });
+    const scrape = { timeMs, kind, samples, arrivedMs } as const;
+    // Most pieces have one scrape, and a list that has grown reserves room for many.
+    if (this.scrapes === NO_SCRAPES) this.scrapes = [scrape];
+    else addScrape(this.scrapes, scrape);
     this.fromMs = Math.min(this.fromMs, timeMs);
+    this.hasData ||= kind === 'data';
   }
 }
 
-/** Adds a later part of a scrape to what is known of it. */
-export function addScrape(scrapes: Map<number, Scrape>, part: Scrape): void {
-  const known = scrapes.get(part.timeMs);
-  const kind = known === undefined || known.kind === 'end' || part.kind === 'data' ? part.kind : known.kind;
-  scrapes.set(part.timeMs, known === undefined ? part : { ...known, kind, samples: known.samples + part.samples });
+/** Adds a later part of a scrape to a list that is ordered by time. */
+export function addScrape(scrapes: Scrape[], part: Scrape): void {
+  const at = scrapes.findLastIndex(({ timeMs }) => timeMs <= part.timeMs);
+  const known = at < 0 ? undefined : scrapes[at];
+  if (known?.timeMs === part.timeMs) {
+    const kind = known.kind === 'end' || part.kind === 'data' ? part.kind : known.kind;
+    scrapes[at] = { timeMs: known.timeMs, kind, samples: known.samples + part.samples, arrivedMs: known.arrivedMs };
+  } else if (at === scrapes.length - 1) scrapes.push(part);
+  else scrapes.splice(at + 1, 0, part);
 }

@@ -119,11 +119,13 @@ export class StreamMerge {
 
   #accepted(entry: ReplicaRecord, runs: TargetRuns, gate: ElectedGate, position: Position): Promise<void> | undefined {
     const { state, metrics } = this.#options;
-    const { heldKeys, heldMarkers, held } = gate;
+    const { heldKeys, heldMarkers, held, samples } = gate;
     if (heldMarkers > 0)
       position.transaction.afterCommit(() => metrics.fillMarkers.inc({ verdict: 'held' }, heldMarkers));
     if (heldKeys.size > 0) state.watermark.noteHeld(this.#key, held.sampleMs, held.markerMs);
-    return this.#add(entry, runs, [...heldKeys], position, gate.passedAll);
+    const adding = this.#add(entry, runs, [...heldKeys], position, gate.passedAll);
+    if (heldKeys.size === 0 || samples === undefined || this.#open?.isFull !== false) return adding;
+    return Promise.resolve(adding).then(() => this.#open?.share(samples));
   }
 
   /** Processes a record of a standby. Returns a promise only if it has to read the log. */

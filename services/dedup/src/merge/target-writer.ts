@@ -1,9 +1,10 @@
 import type { MergeReason } from '@tandem/records';
 
-import type { Origin } from '../output/emitted-targets.ts';
+import type { EmittedTarget, Origin } from '../output/emitted-targets.ts';
 import type { Cause, Emission } from './emission.ts';
 import type { Moment } from './moment.ts';
 import type { OpenTarget } from './open-target.ts';
+import type { Candidate } from './output-view.ts';
 import type { Piece, Sent } from './piece.ts';
 
 /** Which samples of one replica are taken. Times are those of scrapes, Unix ms. */
@@ -22,10 +23,11 @@ export interface Take {
   readonly intervalMs: number;
 }
 
-interface Picked {
+interface Picked extends Candidate {
   readonly piece: Piece;
   readonly at: number;
-  readonly timestampMs: number;
+  /** This is negative until the table has the series. */
+  row: number;
 }
 
 /** Carries out the decisions on one target: it records the samples in the series table, and has them emitted. */
@@ -44,7 +46,8 @@ export class TargetWriter {
     this.#wasCurrent = moment.view.live(open.key)?.epoch === moment.elected.epoch;
   }
 
-  take(take: Take): void {
+  /** Returns whether any sample has to wait, apart from those that are far ahead. */
+  take(take: Take): boolean {
     const { view, elected, transaction, options } = this.#moment;
     const { table, targets } = view;
     const { key } = this.#open;
@@ -53,30 +56,34 @@ export class TargetWriter {
     const waiting = new Set<number>();
     let cause: Cause | undefined;
     let markers = 0;
-    for (const { piece, at, timestampMs } of this.#pick(take)) {
-      const { sent } = piece;
-      const row = table.rowOf(piece.high(at), piece.low(at));
-      const target = targets.open(key);
+    let target: EmittedTarget | undefined;
+    const reachedMs = this.#reachedMs(take.replica);
+    for (const picked of this.#pick(take)) {
+      const { piece, at, sent, timestampMs, isStale } = picked;
+      if (picked.row < 0) picked.row = table.rowOf(piece.samples.high(at), piece.samples.low(at));
+      const { row } = picked;
+      target ??= targets.open(key);
       targets.link(target, row);
-      const isStale = piece.isStale(at);
-      const live = view.live(key);
-      if (timestampMs <= table.lastMs(row) || waiting.has(row)) continue;
-      if (isStale && !view.isSeriesRunning(live, row)) continue;
-      const verdict = view.admit(live, { sent, row, timestampMs, isStale }, take.isHeld, take.intervalMs);
+      if (timestampMs <= table.lastMs(row)) continue;
+      const live = view.live(key, target);
+      const isSkipped = waiting.has(row) || (isStale && !view.isSeriesRunning(live, row));
+      const verdict = isSkipped ? 'drop' : view.admit(live, picked, take.isHeld, take.intervalMs);
+      piece.isSpent &&= verdict === 'emit';
       if (verdict === 'wait') {
-        if (!piece.isFarAhead(at)) waiting.add(row);
+        if (piece.timeMs(at) === timestampMs) waiting.add(row);
         this.waitingFromMs = Math.min(this.waitingFromMs, table.lastMs(row));
       }
       if (verdict !== 'emit') continue;
-      const seenMs = this.#seenMs(sent);
+      const seenMs = Math.min(reachedMs, sent.arrivedMs);
       if (cause?.origin.seenMs !== seenMs) cause = { reason: take.reason, origin: this.originOf(sent), isCaughtUp };
       table.setSource(sourceId, seenMs);
-      table.record(row, timestampMs, piece.value(at), isStale);
-      target.note(piece.timeMs(at), !isStale && !piece.isFarAhead(at), cause.origin);
-      this.#emission.addSample(row, sent.offset, piece.position(at), cause);
+      table.record(row, timestampMs, piece.samples.value(at), isStale);
+      target.note(piece.timeMs(at), !isStale && piece.timeMs(at) === timestampMs, cause.origin);
+      this.#emission.addSample(row, sent.offset, piece.positions?.[at] ?? 0, cause);
       markers += Number(isStale);
     }
     if (markers > 0) transaction.afterCommit(() => options.metrics.fillMarkers.inc({ verdict: 'released' }, markers));
+    return waiting.size > 0;
   }
 
   /** Ends the series that are still running, each with the labels that a piece has. */
@@ -92,13 +99,12 @@ export class TargetWriter {
     }
   }
 
-  originOf(sent: Pick<Sent, 'replica' | 'arrivedMs'>): Origin {
-    return { replica: sent.replica, epoch: this.#moment.elected.epoch, seenMs: this.#seenMs(sent) };
+  originOf({ replica, arrivedMs }: Pick<Sent, 'replica' | 'arrivedMs'>): Origin {
+    return { replica, epoch: this.#moment.elected.epoch, seenMs: Math.min(this.#reachedMs(replica), arrivedMs) };
   }
 
-  #seenMs({ replica, arrivedMs }: Pick<Sent, 'replica' | 'arrivedMs'>): number {
-    const progress = this.#moment.view.situation.replicas.find((other) => other.replica === replica);
-    return Math.min(progress?.reachedMs ?? arrivedMs, arrivedMs);
+  #reachedMs(replica: string): number {
+    return this.#moment.view.situation.replicas.find((other) => other.replica === replica)?.reachedMs ?? Infinity;
   }
 
   /** Returns the samples that may be emitted, oldest first. Of two with one timestamp, the first to arrive is first. */
@@ -107,23 +113,29 @@ export class TargetWriter {
     const target = view.live(this.#open.key);
     const picks: Picked[] = [];
     const unpicked = new Set<number>();
-    for (const piece of this.#open.pieces) {
-      if (piece.isSpent || piece.sent.replica !== replica || piece.fromMs > untilMs) continue;
+    const pieces = this.#open.pieces.filter(({ sent }) => sent.replica === replica);
+    // Timestamps that are far ahead were an episode if the replica has sent correct ones since.
+    const correctMs = pieces.findLast(({ hasData }) => hasData)?.sent.arrivedMs ?? -Infinity;
+    for (const piece of pieces) {
+      if (piece.isSpent || piece.fromMs > untilMs) continue;
       piece.isSpent = true;
-      for (let at = 0; at < piece.length; at++) {
-        const row = view.table.find(piece.high(at), piece.low(at));
-        const timestampMs = piece.timestampMs(at);
+      for (let at = piece.from; at < piece.to; at++) {
+        const row = piece.rowIn(view.table, at);
+        const timestampMs = piece.samples.timestampMs(at);
         if (row >= 0 && timestampMs <= view.table.lastMs(row)) continue;
-        piece.isSpent = false;
         const timeMs = piece.timeMs(at);
+        if (timeMs !== timestampMs && piece.sent.arrivedMs <= correctMs) continue;
         if (timeMs > untilMs) unpicked.add(row);
         // A timestamp that is far ahead counts as early, but must not overtake the samples before it.
-        if (timeMs > untilMs || (timeMs !== timestampMs && unpicked.has(row))) continue;
-        const continues = (): boolean =>
-          view.isSeriesRunning(target, row)
-            ? timeMs > afterMs && (!piece.isStale(at) || target?.source === replica)
-            : piece.sent.arrivedMs >= arrivedFromMs;
-        if (timeMs >= fromMs || continues()) picks.push({ piece, at, timestampMs });
+        const isDue = timeMs <= untilMs && (timeMs === timestampMs || !unpicked.has(row));
+        const isStale = piece.samples.isStale(at);
+        const isTaken =
+          timeMs >= fromMs ||
+          (view.isSeriesRunning(target, row)
+            ? timeMs > afterMs && (!isStale || target?.source === replica)
+            : piece.sent.arrivedMs >= arrivedFromMs);
+        if (isDue && isTaken) picks.push({ sent: piece.sent, row, timestampMs, isStale, piece, at });
+        else piece.isSpent = false;
       }
     }
     return picks.sort((a, b) => a.timestampMs - b.timestampMs);

@@ -10,11 +10,17 @@ const DOUBLES = 3;
  * the codec, and a body that turns out to be unreadable has changed nothing. The buffer is reused for the next body.
  */
 export class BodySamples implements SeriesTracker, SampleList {
-  doubles = new Float64Array(FIRST_CAPACITY * DOUBLES);
-  words = new Int32Array(this.doubles.buffer);
+  doubles: Float64Array;
+  words: Int32Array;
   readonly from = 0;
   length = 0;
-  valuesFrom = 2 * FIRST_CAPACITY;
+  valuesFrom: number;
+
+  constructor(capacity = FIRST_CAPACITY) {
+    this.doubles = new Float64Array(capacity * DOUBLES);
+    this.words = new Int32Array(this.doubles.buffer);
+    this.valuesFrom = 2 * capacity;
+  }
 
   clear(): this {
     this.length = 0;

@@ -10,6 +10,8 @@ import type { Source } from './sources.ts';
 const MEMBER_MS = 360_000;
 /** Intervals within this factor of each other are the same, apart from jitter. */
 const SAME_INTERVAL = 1.1;
+/** This buffer spares an allocation for each target. */
+const INTERVALS: number[] = [];
 
 /** Who sent some samples, and the time that it had reached by then, Unix ms. */
 export interface Origin extends Source {
@@ -148,14 +150,15 @@ export class EmittedTargets {
   shapeOf(target: EmittedTarget): Shape {
     if (target.shape !== undefined) return target.shape;
     const { table } = this;
-    const intervals: number[] = [];
+    let count = 0;
     let running = 0;
-    for (const row of this.rowsOf(target)) {
+    for (let row = target.firstRow; row >= 0; row = (this.#next[row] ?? 0) - 2) {
+      if (!this.isMember(target, row)) continue;
       const intervalMs = table.intervalMs(row);
-      if (intervalMs > 0) intervals.push(intervalMs);
+      if (intervalMs > 0) INTERVALS[count++] = intervalMs;
       if (!table.hasEnded(row)) running++;
     }
-    return (target.shape = { intervalMs: medianOf(intervals), running });
+    return (target.shape = { intervalMs: medianOf(INTERVALS, count), running });
   }
 
   /** Returns the oldest timestamp that shows the interval of some series of the targets seen since a time. */
@@ -188,14 +191,14 @@ export class EmittedTargets {
   }
 }
 
-/** Returns the lower median, or NaN. */
-export function medianOf(intervals: readonly number[]): number {
+/** Returns the lower median of the first `count` intervals, or NaN. */
+export function medianOf(intervals: readonly number[], count = intervals.length): number {
   let shortest = Infinity;
   let longest = 0;
-  for (const interval of intervals) {
-    shortest = Math.min(shortest, interval);
-    longest = Math.max(longest, interval);
+  for (let at = 0; at < count; at++) {
+    shortest = Math.min(shortest, intervals[at] ?? NaN);
+    longest = Math.max(longest, intervals[at] ?? NaN);
   }
-  if (intervals.length > 0 && longest <= SAME_INTERVAL * shortest) return shortest;
-  return Float64Array.from(intervals).sort()[(intervals.length - 1) >> 1] ?? NaN;
+  if (count > 0 && longest <= SAME_INTERVAL * shortest) return shortest;
+  return Float64Array.from(intervals.slice(0, count)).sort()[(count - 1) >> 1] ?? NaN;
 }

@@ -84,9 +84,9 @@ function* checkQueries(world: World, cluster: Cluster, target: readonly Series[]
     untilMs: world.durationMs - UNDECIDED_MS,
     tornMs: target.flatMap((each) => history.lostMs.get(idOf(each)) ?? []),
   };
-  const elections = output.elections.filter((election) => election.cluster === cluster.name).length;
+  const elected = output.elections.filter((each) => each.cluster === cluster.name).map(({ replica }) => replica);
   // A clock that jumps back reorders a replica's own samples.
   const isWhole = !world.stories.includes('clock-jump');
-  const answers = isWhole ? [askInstant(data), askLive(data), askIncrease(data, elections)] : [];
+  const answers = isWhole ? [askInstant(data), askLive(data), askIncrease(data, elected)] : [];
   for (const wrong of answers) if (wrong !== undefined) yield { ...wrong, series } satisfies Violation;
 }

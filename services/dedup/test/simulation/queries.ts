@@ -78,14 +78,17 @@ export function askInstant(target: TargetData): WrongAnswer | undefined {
 }
 
 /** Returns the first step of a counter in the output that is larger than `increase` on any replica. */
-export function askIncrease({ output }: TargetData, elections: number): WrongAnswer | undefined {
-  const points =
-    inOrder(output)
-      .get('requests_total')
-      ?.filter(({ stale }) => !stale) ?? [];
+export function askIncrease({ sent, output }: TargetData, elected: readonly string[]): WrongAnswer | undefined {
+  const points = (output.get('requests_total') ?? [])
+    .filter(({ stale }) => !stale)
+    .sort((x, y) => x.timestampMs - y.timestampMs);
+  const { replica = '', decidedMs = 0 } = points[0] ?? {};
+  const isOther = (each: Delivery): boolean => each.replica !== replica && !each.stale && each.arrivedMs <= decidedMs;
+  const wasAlone = replica !== elected[0] && sent.get('requests_total')?.some(isOther) !== true;
   const leaps = points.filter(({ value }, at) => Math.abs(value - (points[at - 1]?.value ?? value)) > LEAP);
-  // A target that differs by replica has to leap at each election after the first.
-  const leap = leaps[elections - 1];
+  // A target that differs by replica has to leap at each election after the first, and where it leaves a standby that
+  // filled it before there was another copy to compare.
+  const leap = leaps[elected.length - 1 + Number(wasAlone)];
   return leap && { rule: 'query', timestampMs: leap.timestampMs, detail: `increase(…) leaps at ${leap.value}` };
 }
 
