@@ -1,11 +1,19 @@
 // The entry point of `npm run long`.
-import { resolve } from 'node:path';
+import { mkdirSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+
+import { ROOT } from '@tandem/testing';
 
 import { publish } from '../harness/report/publish.ts';
 import { settleAll } from '../harness/stage/cleanup.ts';
 import { compareAlertingRules } from './alerting-rules/compare.ts';
 import { measureClicks } from './console/clicks.ts';
+import { readJournal } from './fleet/journal.ts';
+import { fleetOutcomeOf } from './fleet/outcome.ts';
+import { MINUTE_MS, planOf, WHOLE_CUT_MS } from './fleet/plan.ts';
+import { fleetReport } from './fleet/report.ts';
+import { runFleet } from './fleet/run.ts';
 import { runMixed } from './pairs/mixed/outcome.ts';
 import { mixedReport } from './pairs/mixed/report.ts';
 import { type Outcome, outcomeOf } from './pairs/outcome.ts';
@@ -21,6 +29,7 @@ import { runWebhookPlans, webhooksReport } from './webhooks/report.ts';
 const USAGE = `usage: npm run long -- [mixed|alerts|console] [--faults=<list>] [--intervals=<list>] [--parallel=<n>]
        npm run long -- queries [--tandem=<file>]
        npm run long -- rules <folder> [--match=<text>]
+       npm run long -- fleet [<folder>] [--cut=<minutes>] [--journal=<file>]
 
 Runs real Prometheus pairs through Tandem on Kafka and Redis, injects a fault into each elected replica, and compares
 the stored samples with other deduplication methods. A batch of --parallel runs takes up to about ten minutes. Unless
@@ -31,6 +40,9 @@ faults or intervals are chosen, the mixed run goes beside them, and the results 
   alerts       run tandem alerts and Alertmanager against a slow and a failing webhook instead (ten minutes)
   console      measure how soon the console answers clicks in a large installation instead (two minutes)
   rules        compare the alerting rules in a folder with promtool, over random series (TANDEM_SEED) instead
+  fleet        compare the pages of five clusters with Prometheus', through cuts and a kill, instead (70 minutes)
+  --cut        the minutes for which one cluster is cut off (default 60)
+  --journal    judge the results/fleet.jsonl of an earlier run again
   --tandem     the bin/tandem.js of another build, whose results are only printed
   --match      only the rules whose file or name contains this text
   --faults     ${FAULTS.join(', ')} (default all)
@@ -41,8 +53,10 @@ faults or intervals are chosen, the mixed run goes beside them, and the results 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
+    cut: { type: 'string', default: String(WHOLE_CUT_MS / MINUTE_MS) },
     faults: { type: 'string', default: FAULTS.join(',') },
     intervals: { type: 'string', default: INTERVALS.map(({ id }) => id).join(',') },
+    journal: { type: 'string' },
     match: { type: 'string', default: '' },
     parallel: { type: 'string', default: '2' },
     tandem: { type: 'string' },
@@ -56,6 +70,8 @@ const [folder] = more;
 
 if (command === 'rules' && folder !== undefined && more.length === 1) {
   if (!(await compareAlertingRules(folder, values.match, report))) fail('some rules differ, or there are none\n');
+} else if (command === 'fleet' && more.length <= 1 && Number(values.cut) > 0) {
+  await compareFleet(Number(values.cut) * MINUTE_MS, values.journal);
 } else if (
   more.length > 0 ||
   (values.tandem !== undefined && command !== 'queries') ||
@@ -80,6 +96,20 @@ if (command === 'rules' && folder !== undefined && more.length === 1) {
   await settleAll([runAll(plansOf(faults, intervals)), isEverything ? runMixedPairs() : Promise.resolve()]);
 } else {
   fail(USAGE);
+}
+
+async function compareFleet(cutMs: number, earlier: string | undefined): Promise<void> {
+  const file = earlier ?? join(ROOT, 'results/fleet.jsonl');
+  if (earlier === undefined) {
+    mkdirSync(dirname(file), { recursive: true });
+    await runFleet(planOf(cutMs), folder, file, report);
+  }
+  const entries = readJournal(file);
+  const outcome = fleetOutcomeOf(entries);
+  for (const finding of outcome.findings) fail(`fleet: ${finding}\n`);
+  const { setup } = outcome;
+  const isWhole = setup.plan.endMs === planOf(WHOLE_CUT_MS).endMs && entries.some(({ kind }) => kind === 'ended');
+  await publish(fleetReport(entries, outcome), isWhole && setup.folder !== undefined);
 }
 
 async function compareQueries(script: string | undefined): Promise<void> {
