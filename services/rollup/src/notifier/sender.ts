@@ -169,7 +169,9 @@ export class Sender {
     const resolved = { isFiring: false, endsAtMs: Math.max(firedAtMs, Math.min(end.resolvedAtMs, nowMs)) };
     if (told?.isFiring === true) return nowMs >= (told.firesUntilMs ?? 0) ? resolved : undefined;
     if (isKnown) return end.isRepeated && isTime ? resolved : undefined;
-    if (announcedAtMs < this.#startedAtMs) return resolved;
+    // The sender before has told of what ended in its time.
+    if (announcedAtMs < this.#startedAtMs)
+      return end.isRepeated || end.endedAtMs >= this.#inheritedAtMs ? resolved : undefined;
     const wasDown = this.#failing.has(this.#addresseeOf(notice));
     if (wasDown || nowMs - end.endedAtMs > SHORT_ALERT_MS) return { ...resolved, isMissed: true };
     return { ...firing, firesUntilMs: nowMs + Math.min(end.resolvedAtMs - firedAtMs, MAX_REPLAY_MS) };

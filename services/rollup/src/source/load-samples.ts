@@ -104,7 +104,7 @@ export async function replaySamples(
   lanes?: readonly string[],
 ): Promise<void> {
   const isWanted = ({ [HEADER.tenant]: tenant = '', [HEADER.cluster]: cluster }: LogRecord['headers']): boolean =>
-    cluster === undefined || (lanes?.includes(laneOf(tenant, cluster)) ?? true);
+    cluster === undefined || (lanes?.some((lane) => lane === tenant || lane === laneOf(tenant, cluster)) ?? true);
   for await (const batch of log.read({ topic, partition, ...range, isTransient: true, signal })) {
     for (const record of batch.records) {
       if (!isWatermark(record.headers) && isWanted(record.headers)) loadRecord(record, evaluator, maxDecodedBytes);

@@ -1,4 +1,5 @@
 import { type Claim, type ConsumerGroups, firstRecordFrom, type RecordReader } from '@tandem/log';
+import { ActiveTime } from '@tandem/prometheus/series';
 
 import type { RollupSettings } from '../settings.ts';
 
@@ -11,9 +12,6 @@ interface SourceClockOptions {
   /** Resolves to whether senders can deliver samples. */
   readonly isReceiving: () => Promise<boolean>;
 }
-
-/** A longer time between two looks is an outage of Tandem, which is no silence of the senders. */
-const LONGEST_STEP_MS = 10_000;
 
 /** Lets time go on in a partition without samples, as long as Tandem could have received some. */
 export class SourceClock {
@@ -51,7 +49,7 @@ export class SourceClock {
   }
 
   #silenceAt(nowMs: number): number {
-    return this.#silentMs + Math.min(Math.max(0, nowMs - this.#lookedAtMs), LONGEST_STEP_MS);
+    return this.#silentMs + ActiveTime.counted(nowMs - this.#lookedAtMs);
   }
 
   async #hasReadAll(position: number): Promise<boolean> {

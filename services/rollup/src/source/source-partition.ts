@@ -26,7 +26,7 @@ import { LongWindows, type SharedParts } from '../long-windows/long-windows.ts';
 import { readAddedGroups } from '../records/added-groups.ts';
 import { SerialQueue } from '../serial-queue.ts';
 import { checkIntervalOf, type RollupSettings } from '../settings.ts';
-import { type Kept, keptOf, parseKept } from './kept-windows.ts';
+import { type Kept, keptOf, parseKept, progressOf, withLanesBehind } from './kept-windows.ts';
 import { loadRecord, replaySamples, type ReplaySource, replayWindows } from './load-samples.ts';
 import { PartialsOutbox } from './partials-outbox.ts';
 import { SourceClock } from './source-clock.ts';
@@ -134,7 +134,7 @@ export class SourcePartition {
     const { log, claim, settings, onInterval } = this.#options;
     this.#mergePartitions = await log.partitions(settings.topics.partials);
     // This pins the starting offset for later owners if nothing has been committed yet.
-    await this.#commit(claim.position);
+    await claim.commit(claim.position, [], claim.progress);
     this.#evaluator = await this.#rebuild();
     this.#options.onRebuilt();
     const failed = new AbortController();
@@ -180,6 +180,8 @@ export class SourcePartition {
     const evaluator = new SourceEvaluator(this.#groups, progress, this.#waiting);
     const timesOf = (positions: typeof recorded): number[] => Array.from(positions.values(), ({ atMs }) => atMs);
     const fromMs = Math.min(watermarkMs ?? Math.min(...timesOf(recorded)), ...timesOf(replaced));
+    // The commit says nothing about a new version's lanes, nor after a change of the layout.
+    this.#kept = withLanesBehind(this.#kept, (claim.progress === undefined ? recorded : replaced).values());
     if (last !== undefined) await replayWindows(evaluator, last, this.#replaySource, fromMs, this.#kept);
     // A partition that has inherited only watermarks from an earlier layout has no sender to wait for.
     if (watermarkMs !== undefined || evaluator.senders.size > 0) this.#clock.heard();
@@ -289,7 +291,7 @@ export class SourcePartition {
   }
 
   #commit(next: number, outputs?: readonly OutgoingRecord[]): Promise<void> {
-    return this.#options.claim.commit(next, outputs, this.#kept && JSON.stringify(this.#kept));
+    return this.#options.claim.commit(next, outputs, progressOf(this.#kept));
   }
 
   /** Commits the partials so far with other records, but not yet the watermark that made them due. */

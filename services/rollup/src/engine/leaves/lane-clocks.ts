@@ -84,7 +84,9 @@ export class LaneClocks implements Clocks {
     const ownGroups = groups.filter(({ hasClusterLanes }) => hasClusterLanes);
     if (waiting.stopMs === 0) return this.#ofAll(own, ownGroups, isUrgent);
     const times = own.flatMap((sender) => {
-      if (sender.name.cluster === '') return this.#ofAll([sender], ownGroups, isUrgent);
+      // Other senders may have series of many clusters, or share one.
+      if (sender.name.cluster === '' || sender.name.cluster !== clusterOf(lane))
+        return this.#ofAll([sender], ownGroups, isUrgent);
       return sender.heardAtMs + waiting.stopMs < this.#watermarkMs ? [] : this.#ofPair(sender, ownGroups, isUrgent);
     });
     // The bound is for a cluster that sends, but never catches up. Memory and restarts grow with its lag.
@@ -96,8 +98,8 @@ export class LaneClocks implements Clocks {
     const all = senders.byTenant.get(tenantOf(lane)) ?? [];
     const cluster = clusterOf(lane);
     if (cluster === undefined) return all;
-    const hasUnpaired = windows.stages.get(tenantOf(lane))?.shares.get(cluster)?.hasUnpaired === true;
-    return all.filter(({ name }) => name.cluster === cluster || (name.cluster === '' && hasUnpaired));
+    const pairs = windows.stages.get(tenantOf(lane))?.shares.get(cluster);
+    return all.filter(({ name }) => name.cluster === cluster || pairs?.has(name.cluster) === true);
   }
 
   /** The clock of one cluster. It stops when the cluster does. */

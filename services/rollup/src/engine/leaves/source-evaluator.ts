@@ -151,11 +151,12 @@ export class SourceEvaluator {
     const keptFromMs = new Map<Lane, number>();
     const usualMs = Math.max(watermarkMs, this.senders.watermarkMs);
     this.#retainedFromMs = schedule.oldestMs(atOf);
-    const nextOf = (tenant: string, cluster: string): number => {
+    const nextOf = (tenant: string, cluster: string, pair = cluster): number => {
       const nextMs = schedule.oldestMs((position, group) => timeOf(position, laneIn(group, tenant, cluster)));
-      const own = hasAlerts ? this.senders.byTenant.get(tenant)?.filter(({ name }) => name.cluster === cluster) : [];
+      const own = hasAlerts ? this.senders.byTenant.get(tenant)?.filter(({ name }) => name.cluster === pair) : [];
       const keptMs = Math.min(nextMs, ...(own ?? []).map((sender) => sender.keep(nextMs, stopMs)));
-      if (keptMs < usualMs) keptFromMs.set(laneOf(tenant, cluster), keptMs);
+      if (keptMs < usualMs)
+        keptFromMs.set(laneOf(tenant, pair), Math.min(keptMs, keptFromMs.get(laneOf(tenant, pair)) ?? Infinity));
       return keptMs;
     };
     for (const [tenant, own] of this.senders.byTenant) for (const { name } of own) nextOf(tenant, name.cluster);
@@ -169,6 +170,7 @@ export class SourceEvaluator {
     const missing = new Set<Lane>();
     for (const sender of hasAlertingRules(group) ? senders : []) {
       const { tenant, cluster } = sender.name;
+      if (!includes(laneIn(group, tenant, cluster))) continue;
       const stand = sender.standAt(timeMs, this.#waiting().stopMs);
       if (stand === undefined || !convoy.groups.some((each) => sender.readBy(each).length > 0 || each.hasClusterLanes))
         continue;

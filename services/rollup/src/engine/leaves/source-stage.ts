@@ -25,15 +25,18 @@ const UNSELECTED_TTL_MS = 3_600_000;
 /** The id of any series that no rule selects. */
 export const UNSELECTED = -1;
 
-/** The open series of one cluster. Those of senders that are no pair belong to the cluster that their label names. */
+/** The open series that one sender has with one value of the cluster label. */
 interface Share {
   readonly cluster: string;
+  /** The HA cluster that sent them, if any. It differs from the label if the sender's URL names it. */
+  readonly pair: string;
   series: number;
-  /** Whether any of them has come from such a sender. */
-  hasUnpaired: boolean;
   /** The time of its next evaluation at the last sweep. */
   nextMs: number;
 }
+
+/** Returns the time of the next evaluation of a share, Unix ms. */
+export type NextOf = (cluster: string, pair: string) => number;
 
 /**
  * Keeps the windows of one tenant's selected series in a source partition, and evaluates leaves over them. Its results
@@ -67,7 +70,7 @@ export class SourceStage {
   /** The number of open series of each list. */
   readonly #listSizes: number[] = [];
   readonly #listByKey = new Map<string, number>();
-  readonly #shares = new Map<string, Share>();
+  readonly #shares = new Map<string, Map<string, Share>>();
   readonly #shareOf: Share[] = [];
   readonly #clusterLabel: string;
   readonly #partsUntilMs: () => number;
@@ -130,8 +133,8 @@ export class SourceStage {
     });
   }
 
-  /** The clusters with selected series. */
-  get shares(): ReadonlyMap<string, Pick<Share, 'hasUnpaired'>> {
+  /** The clusters with selected series, each with the pairs that have sent them. */
+  get shares(): ReadonlyMap<string, ReadonlyMap<string, unknown>> {
     return this.#shares;
   }
 
@@ -162,11 +165,11 @@ export class SourceStage {
     this.#ids.set(high, low, series);
     this.#listSizes[list] = (this.#listSizes[list] ?? 0) + 1;
     this.#store.open(series);
-    const name = cluster || labelValue(labels, this.#clusterLabel);
-    const share = this.#shares.get(name) ?? { cluster: name, series: 0, hasUnpaired: false, nextMs: -Infinity };
-    this.#shares.set(name, (this.#shareOf[series] = share));
+    const name = this.#clusterLabel === '' ? cluster : labelValue(labels, this.#clusterLabel);
+    const byPair = this.#shares.get(name) ?? new Map<string, Share>();
+    const share = byPair.get(cluster) ?? { cluster: name, pair: cluster, series: 0, nextMs: -Infinity };
+    this.#shares.set(name, byPair.set(cluster, (this.#shareOf[series] = share)));
     share.series++;
-    share.hasUnpaired ||= cluster === '';
     for (const leaf of selecting) leaf.join(series, labels, cluster);
     if (selecting.some(isLong)) this.#named.set(series, { high, low, name: nameToText({ cluster, labels }) });
     return series;
@@ -239,12 +242,17 @@ export class SourceStage {
    * @param keepAfterMs newer samples of series in long windows stay in any case
    * @returns the earliest of those times
    */
-  sweep(next: number | ((cluster: string) => number), keepAfterMs = Infinity): number {
-    const nextOf = typeof next === 'number' ? (): number => next : next;
+  sweep(next: number | NextOf, keepAfterMs = Infinity): number {
+    const nextOf: NextOf = typeof next === 'number' ? (): number => next : next;
     const windowsMs = this.#lists.map((list) => Math.max(0, ...list.map(({ leaf }) => windowInMemoryOf(leaf))));
     const keptMs = this.#lists.map((list) => (list.some(isLong) ? keepAfterMs : Infinity));
-    let timeMs = Math.min(nextOf(''), this.clusters.sweep(nextOf));
-    for (const share of this.#shares.values()) timeMs = Math.min(timeMs, (share.nextMs = nextOf(share.cluster)));
+    let timeMs = Math.min(
+      nextOf('', ''),
+      this.clusters.sweep((pair) => nextOf(pair, pair)),
+    );
+    for (const byPair of this.#shares.values())
+      for (const share of byPair.values())
+        timeMs = Math.min(timeMs, (share.nextMs = nextOf(share.cluster, share.pair)));
     const pastWindows = [...this.pastWindows.values()];
     this.#unselectedFromMs ??= timeMs;
     const forgetsUnselected = timeMs - this.#unselectedFromMs >= UNSELECTED_TTL_MS;
@@ -286,7 +294,10 @@ export class SourceStage {
     const list = this.#selectedBy.at(series);
     this.#listSizes[list] = (this.#listSizes[list] ?? 0) - 1;
     const share = this.#shareOf[series];
-    if (share !== undefined && --share.series === 0) this.#shares.delete(share.cluster);
+    if (share !== undefined && --share.series === 0) {
+      const byPair = this.#shares.get(share.cluster);
+      if (byPair?.delete(share.pair) === true && byPair.size === 0) this.#shares.delete(share.cluster);
+    }
     this.#store.close(series);
     this.#named.delete(series);
     this.#closed.add(series);

@@ -77,10 +77,10 @@ export class TenantWindows {
   }
 
   /** Frees the samples, series and tenants that no evaluation needs, given the time of each cluster's next one. */
-  sweep(nextOf: (tenant: string, cluster: string) => number): void {
+  sweep(nextOf: (tenant: string, cluster: string, pair: string) => number): void {
     for (const [tenant, stage] of this.#stages) {
       const timeMs = stage.sweep(
-        (cluster) => nextOf(tenant, cluster),
+        (cluster, pair) => nextOf(tenant, cluster, pair),
         this.#longReachMs > 0 ? this.sealedMs : Infinity,
       );
       if (stage.series === 0 && !stage.isActive(timeMs)) this.#stages.delete(tenant);
