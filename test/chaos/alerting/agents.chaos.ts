@@ -156,12 +156,13 @@ async function pagesOnce(backend: Backend, commands: readonly string[]): Promise
 
   await standby.process.kill();
   const isPaged = (name: string): boolean => pager.of(name).at(-1)?.status === 'firing';
-  await until(() => isPaged('TandemClusterSilent') && isPaged('NoSamples'), { what: 'the pages for silence', ...wait });
+  await until(() => isPaged('TandemClusterSilent'), { what: 'the page for silence', ...wait });
   const held = async (): Promise<string> =>
     (await Promise.all(running('rollup').map(async ({ url }) => (await fetch(`${url}/metrics`)).text()))).join('\n');
   await until(async () => /^tandem_rollup_alerts_held 1$/mu.test(await held()), { what: 'the hold', ...wait });
   expect(pager.of('TandemClusterSilent')).toMatchObject([{ labels: { cluster: 'eu', severity: 'critical' } }]);
   expect(pager.of('TargetDown')).toHaveLength(1);
+  expect(isPaged('NoSamples')).toBe(false);
   expect(pager.of('Watchdog').filter(({ status }) => status !== 'firing')).toEqual([]);
   const watchdog = (await alertsAt(rollup)).find((alert) => alert.labels['alertname'] === 'Watchdog');
   expect(watchdog?.state).toBe('firing');

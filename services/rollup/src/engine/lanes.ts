@@ -15,6 +15,9 @@ export function clusterOf(lane: Lane): string | undefined {
   return lane.includes('\n') ? lane.slice(lane.indexOf('\n') + 1) : undefined;
 }
 
+/** The clusters that an evaluation lacks, each with the time at which it sees them, Unix ms. */
+export type MissingClusters = ReadonlyMap<Lane, number>;
+
 /** How far a group has come. Times are those of its ticks, Unix ms. */
 export interface Position {
   /** The last tick of all other lanes, including those that nobody knows yet. */

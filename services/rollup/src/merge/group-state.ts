@@ -4,12 +4,14 @@ import type { Snapshot } from '../alerting/evaluation/alert.ts';
 import type { AlertsEvaluation, AlertsOutcome } from '../alerting/evaluation/alerts-evaluation.ts';
 import { GroupAlerts } from '../alerting/evaluation/group-alerts.ts';
 import type { PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
-import { seriesKey } from '../engine/grouping.ts';
+import { labelValue, seriesKey } from '../engine/grouping.ts';
 import {
   clusterOf,
   joinPositions,
   type Lane,
+  laneOf,
   lanesOfKind,
+  type MissingClusters,
   type Position,
   slowestOf,
   tenantOf,
@@ -17,6 +19,7 @@ import {
 } from '../engine/lanes.ts';
 import { isEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { isRecordedAs } from '../engine/plan/rule.ts';
+import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
 import { evaluateRules, type TickOutcome } from '../engine/results/merge-stage.ts';
 import { type CompleteEvaluation, PendingEvaluations } from '../engine/results/pending-evaluations.ts';
 import type { RecordedHistory } from '../engine/results/recorded-history.ts';
@@ -162,13 +165,18 @@ export class GroupState {
     const all = [...new Set([...lanes.keys(), ...this.#series.lanes, ...inHistory])].filter((lane) => includes(lane));
     // The history has moved on since, so the last output of its readers is read back instead.
     const replayed = planned.historyLeaves.length > 0 ? [] : all.filter((lane) => timeMs === timeOf(before, lane));
-    for (const lane of replayed) this.#evaluateFor(lane, timeMs, lanes.get(lane), { isNow: true });
+    for (const lane of replayed) this.#evaluateFor(lane, timeMs, lanes.get(lane), { isNow: true, missing });
     if (!this.isNew(evaluation)) return [];
     const alerted = (this.#alerted ??= { ...before, atMs: this.#alerts.timeMs });
     const isDue = (lane: Lane): boolean => isNew(lane) && timeMs > timeOf(alerted, lane);
     const alerts = this.#alerts.begin(planned, this.isHome, { timeMs, lanes: all, includes: isDue, missing });
     const results = [...new Set([...all.filter(isNew), ...alerts.keys()])].map((lane) =>
-      this.#evaluateFor(lane, timeMs, lanes.get(lane), { isNow: false, history, evaluation: alerts.get(lane) }),
+      this.#evaluateFor(lane, timeMs, lanes.get(lane), {
+        isNow: false,
+        missing,
+        history,
+        evaluation: alerts.get(lane),
+      }),
     );
     this.#last.position = joinPositions(before, evaluation.position, Math.max);
     this.#hasBegun = true;
@@ -197,10 +205,20 @@ export class GroupState {
     const { planned, isHome } = this;
     const { isNow, evaluation } = run;
     const tenant = tenantOf(lane);
-    const history = run.history?.of(tenant, clusterOf(lane));
+    // A cluster's own lane goes through a gap as a Prometheus would, and only its alerts stand still.
+    const missing = lane === tenant && run.missing.size > 0 ? run.missing : undefined;
+    const history = run.history?.of(tenant, (cluster, atMs) => {
+      if (lane !== tenant) return cluster === clusterOf(lane) ? atMs : undefined;
+      return missing?.get(laneOf(tenant, cluster)) ?? atMs;
+    });
+    const label = this.#alerts.labelOf(tenant);
+    const isOutdated =
+      missing &&
+      ((labels: readonly Label[]): boolean =>
+        (missing.get(laneOf(tenant, labelValue(labels, label))) ?? timeMs) + LOOKBACK_MS < timeMs);
     const lastOf = (rule: number): LastRecorded => ({ series: this.#series.of(lane, rule), isNow });
     const isInactive = partials === undefined;
-    const context = { tenant, timeMs, isHome, isInactive, history, lastOf, alerts: evaluation };
+    const context = { tenant, timeMs, isHome, isInactive, isOutdated, history, lastOf, alerts: evaluation };
     const { outcomes, steps } = evaluateRules(planned, partials ?? new Map(), context);
     const elements = joined(outcomes.map((outcome) => (outcome.ok ? outcome.elements : [])));
     const ended = isEvaluation(planned, timeMs) ? this.#series.replace(lane, planned.rules.length, outcomes) : [];
@@ -212,6 +230,7 @@ export class GroupState {
 interface Run {
   /** Whether the tick has been recorded, and is replayed. */
   readonly isNow: boolean;
+  readonly missing: MissingClusters;
   readonly history?: RecordedHistory | undefined;
   readonly evaluation?: AlertsEvaluation | undefined;
 }

@@ -1,10 +1,13 @@
 import { type LogRecord, readToBarrier, type RecordReader } from '@tandem/log';
 import { HEADER, isBody, isSubquerySteps } from '@tandem/records';
 
-import { type Position, slowestOf, timeOf } from '../engine/lanes.ts';
+import { type Lane, laneOf, type Position, slowestOf, timeOf } from '../engine/lanes.ts';
 import { laneIn } from '../engine/leaves/schedule.ts';
 import { UNSELECTED } from '../engine/leaves/source-stage.ts';
 import { dueRules, nextTick, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import type { ClusterLabels } from '../engine/plan/program.ts';
+import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
+import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
 import { RecordedHistory } from '../engine/results/recorded-history.ts';
 import type { LongWindows } from '../long-windows/long-windows.ts';
 import type { Past } from '../past/past.ts';
@@ -24,6 +27,7 @@ interface HomeHistoryOptions {
   readonly otherIds: ReadonlySet<string>;
   /** The newest evaluation that this partition has recorded (Unix ms), or −∞. */
   readonly recordedMs: number;
+  readonly clusterLabels: ClusterLabels | undefined;
   /** Returns how far a group has come. */
   readonly positionOf: (planned: PlannedGroup) => Position | undefined;
   readonly longWindows: LongWindows;
@@ -42,6 +46,8 @@ export class HomeHistory {
   /** The time of the evaluation for which the history was read from the log. */
   #readAtMs = -Infinity;
   #newestMs: number;
+  /** The clusters that evaluations see at an earlier time. */
+  readonly #missing = new Map<Lane, { readonly standMs: number; readonly untilMs: number }>();
 
   constructor(options: HomeHistoryOptions) {
     this.#options = options;
@@ -58,7 +64,11 @@ export class HomeHistory {
    *
    * @param isFirst whether this version of the group has recorded nothing yet
    */
-  async prepare(planned: PlannedGroup, timeMs: number, isFirst: boolean): Promise<void> {
+  async prepare(planned: PlannedGroup, { timeMs, missing }: CompleteEvaluation, isFirst: boolean): Promise<void> {
+    for (const [cluster, { untilMs }] of this.#missing) if (untilMs < timeMs) this.#missing.delete(cluster);
+    // Another lane's evaluation says nothing about a cluster, so each is remembered beyond the group's next one.
+    const untilMs = timeMs + this.#lagMs + LOOKBACK_MS;
+    for (const [cluster, standMs] of missing) this.#missing.set(cluster, { standMs, untilMs });
     const due = this.#options.groups.includes(planned) ? dueRules(planned, timeMs) : [];
     const leaves = due.flatMap(({ historyLeaves = [] }) => historyLeaves);
     const isUsed = leaves.length > 0 || due.some(({ isInHistory }) => isInHistory);
@@ -74,9 +84,12 @@ export class HomeHistory {
     if (timeMs <= this.#newestMs) return;
     this.#newestMs = timeMs;
     const readers = this.#readers();
-    const nextOf = (tenant: string, cluster: string): number[] =>
-      readers.map(([group, position]) => nextTick(group, timeOf(position, laneIn(group, tenant, cluster))));
-    windows.sweep((tenant, cluster) => Math.min(timeMs, ...nextOf(tenant, cluster)));
+    windows.sweep((tenant, cluster) => {
+      const lastMs = readers.map(([group, position]) => timeOf(position, laneIn(group, tenant, cluster)));
+      // A cluster that turns out to be missing at the next evaluation is seen at its last scrape before this one.
+      const liveMs = Math.min(timeMs, ...lastMs) - (this.#options.clusterLabels === undefined ? 0 : CLOCK_SKEW_MS);
+      return Math.min(liveMs, this.#missing.get(laneOf(tenant, cluster))?.standMs ?? Infinity);
+    });
   }
 
   #readers(): readonly (readonly [PlannedGroup, Position])[] {
@@ -95,13 +108,18 @@ export class HomeHistory {
   /** Reads all partitions, because a rule has had no home before another read it, and homes move. */
   async #read(timeMs: number): Promise<RecordedHistory> {
     const { log, settings, partition: own, groups, commit, signal } = this.#options;
-    const history = new RecordedHistory(groups);
+    const history = new RecordedHistory(groups, this.#options.clusterLabels);
     this.#readAtMs = timeMs;
     if (history.windows.reachMs === 0) return history;
     await commit();
     for (const step of this.#options.past.takeSteps()) this.#load(history, step);
     const { rollups: topic, partials } = settings.topics;
-    const lastMs = this.#oldestMs(this.#newestMs === -Infinity ? timeMs : Math.min(timeMs, this.#newestMs));
+    const standsMs = Array.from(this.#missing.values(), ({ standMs }) => standMs);
+    const lastMs = Math.min(
+      this.#oldestMs(timeMs),
+      this.#newestMs === -Infinity ? timeMs : this.#newestMs,
+      ...standsMs,
+    );
     const fromMs = lastMs - history.windows.reachMs - this.#lagMs - CLOCK_SKEW_MS;
     const read = async (partition: number, onRecord: (record: LogRecord) => void): Promise<void> => {
       await readToBarrier(log, { topic, partition, signal }, await log.offsetAt(topic, partition, fromMs), onRecord);

@@ -277,7 +277,13 @@ export class MergePartition {
     const otherIds = new Set(rules.configured.map(({ id }) => id));
     for (const { id } of atHome) otherIds.delete(id);
     const positionOf = ({ id }: PlannedGroup): Position | undefined => this.#groups.get(id)?.recorded;
-    const groups = { partition, groups: [...atHome], otherIds, positionOf };
+    const groups = {
+      partition,
+      groups: [...atHome],
+      otherIds,
+      clusterLabels: rules.external.clusters?.labels,
+      positionOf,
+    };
     return new HomeHistory({ log, settings, ...groups, recordedMs, longWindows, past, commit, signal, unreadable });
   }
 
@@ -304,7 +310,7 @@ export class MergePartition {
         const isFirst = group.recorded === undefined;
         if (isFirst && group.isHome && planned.home !== undefined) await this.#takeOver(group, timeMs);
         if (isFirst) await this.#alerts.follow(planned, group.isHome);
-        await this.#history?.prepare(planned, timeMs, isFirst);
+        await this.#history?.prepare(planned, evaluation, isFirst);
       }
       const hasConstants = group.isHome && planned.hasClusterLanes !== true;
       this.#record(group, hasConstants ? this.#tenants.complete(evaluation) : evaluation);

@@ -83,7 +83,7 @@ export class RuleRunner {
         const { planned } = run.state;
         run.nextMs = nextTick(planned, timeMs);
         const lanes = new Map([[TENANT, this.#partialsAt(planned, timeMs)]]);
-        const evaluation = { timeMs, lanes, includes: () => true, missing: [], position: levelAt(timeMs) };
+        const evaluation = { timeMs, lanes, includes: () => true, missing: new Map(), position: levelAt(timeMs) };
         for (const outcome of run.state.evaluate(evaluation, this.#history)) {
           yield { ...outcome, group: run.group, timeMs };
           this.#history.of(TENANT).add(timeMs, [], outcome.ended);

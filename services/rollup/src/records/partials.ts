@@ -51,7 +51,7 @@ interface OutgoingPartials extends Pick<
  */
 export function* encodePartials(
   group: string,
-  { source, timeMs, dueAtMs, tenants, missing = [], position = levelAt(timeMs), isSequel }: OutgoingPartials,
+  { source, timeMs, dueAtMs, tenants, missing, position = levelAt(timeMs), isSequel }: OutgoingPartials,
   topic: string,
   partition: number,
 ): Generator<OutgoingRecord, void, void> {

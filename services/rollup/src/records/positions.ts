@@ -3,7 +3,7 @@ import type { RecordHeaders } from '@tandem/log';
 import { HEADER } from '@tandem/records';
 import { z } from 'zod';
 
-import type { Lane, Position } from '../engine/lanes.ts';
+import type { Lane, MissingClusters, Position } from '../engine/lanes.ts';
 
 /** Groups mostly wait for the same lanes, so each name and each set of names is written once, and cited by index. */
 const POSITIONS = z.object({
@@ -11,16 +11,17 @@ const POSITIONS = z.object({
   sets: z.array(z.array(z.number())),
   /** By group: its own time, and the time of each set that is behind. */
   groups: z.record(z.string(), z.tuple([z.number(), z.array(z.tuple([z.number(), z.number()]))])),
-  missing: z.array(z.string()).optional(),
+  missing: z.array(z.tuple([z.string(), z.number()])).optional(),
 });
 
 export interface Positions {
   readonly groups: ReadonlyMap<string, Position>;
-  /** In a record of `partials`, the clusters that its alerts lack. */
-  readonly missing: readonly Lane[];
+  /** In a record of `partials`, the clusters that its step lacks. */
+  readonly missing?: MissingClusters | undefined;
 }
 
-export function positionsHeaderOf({ groups, missing }: Positions): RecordHeaders {
+export function positionsHeaderOf({ groups, missing: lacking = new Map() }: Positions): RecordHeaders {
+  const missing = [...lacking];
   const unusual = [...groups].filter(
     ([, { atMs, behind }]) => (behind.size > 0 || missing.length > 0) && atMs > -Infinity,
   );
@@ -47,7 +48,7 @@ export function positionsHeaderOf({ groups, missing }: Positions): RecordHeaders
 /** Returns the positions that the headers have. Those of other groups have no lane that is behind. */
 export function positionsOf(headers: RecordHeaders): Positions {
   const text = headers[HEADER.lanes];
-  if (text === undefined) return { groups: new Map(), missing: [] };
+  if (text === undefined) return { groups: new Map() };
   const { names, sets, groups, missing = [] } = POSITIONS.parse(JSON.parse(text));
   const entries = Object.entries(groups).map(([id, [atMs, times]]) => {
     const behind = times.flatMap(([timeMs, set]) =>
@@ -55,7 +56,7 @@ export function positionsOf(headers: RecordHeaders): Positions {
     );
     return [id, { atMs, behind: new Map(behind) }] as const;
   });
-  return { groups: new Map(entries), missing };
+  return { groups: new Map(entries), missing: new Map(missing) };
 }
 
 function indexIn(table: Map<string, number>, key: string): number {

@@ -97,7 +97,7 @@ function toSeriesInput({ labels, value }: Element, timestampMs: number): SeriesI
 export function encodeProgress(positions: Positions['groups']): Pick<OutgoingRecord, 'value' | 'headers'> {
   const groups = Object.fromEntries(Array.from(positions, ([id, position]) => [id, slowestOf(position)]));
   const { value, headers } = rollupProgressRecord.encode({ groups });
-  return { value, headers: { ...headers, ...positionsHeaderOf({ groups: positions, missing: [] }) } };
+  return { value, headers: { ...headers, ...positionsHeaderOf({ groups: positions }) } };
 }
 
 /** Returns how far each group has come by its id, or nothing for any other record than a progress. */

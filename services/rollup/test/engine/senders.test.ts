@@ -42,6 +42,12 @@ test('a sender that always holds its samples for long has no backlog', () => {
   expect(completeAt(sender, 320)).toBe(290);
 });
 
+test('a cluster whose clock is ahead has no gaps', () => {
+  const sender = new Sender({ tenant: 't', cluster: 'c' });
+  for (let at = 0; at <= 120; at += 15) deliver(sender, at, at + 60);
+  expect(sender.standAt(110_000, STOP_MS)).toBeUndefined();
+});
+
 test.each<[string, (sender: Sender) => void, number, readonly [number, boolean] | undefined]>([
   ['has come so far', () => undefined, 22, undefined],
   ['is silent', () => undefined, 60, [20, true]],

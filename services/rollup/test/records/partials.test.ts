@@ -72,7 +72,7 @@ describe('the partials of a source', () => {
     expect(decodePartials(record)).toEqual({
       ok: true,
       group: 'f;g;1',
-      partials: { ...sent, position: levelAt(sent.timeMs), missing: [], isFirst: false },
+      partials: { ...sent, position: levelAt(sent.timeMs), isFirst: false },
     });
     expect(decodePartials({ ...record, value: record.value.subarray(0, -100) }).ok).toBe(false);
   });

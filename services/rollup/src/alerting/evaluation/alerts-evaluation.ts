@@ -139,7 +139,7 @@ export class AlertsEvaluation {
       const sureMs = sureTimesOf(planned, this.#options.sureFrom, resultsOf);
       const next = (own: typeof before, all: typeof results): readonly Alert[] =>
         nextAlerts(own, all, rule, timeMs, sureMs);
-      const alerts = missing ? withoutMissing({ before, results }, planned, missing, next) : next(before, results);
+      const alerts = missing ? withoutMissing({ before, results }, missing, next) : next(before, results);
       const active = alerts.filter(({ resolvedAtMs }) => resolvedAtMs === undefined).length;
       if (limit <= 0 || active <= limit) return { alerts, problem };
       return { alerts: NO_ALERTS, error: `exceeded limit of ${limit} with ${active} alerts` };

@@ -1,4 +1,4 @@
-import { clusterOf, type Lane, tenantOf } from '../../engine/lanes.ts';
+import { clusterOf, type Lane, type MissingClusters, tenantOf } from '../../engine/lanes.ts';
 import { hasAlertingRules } from '../../engine/leaves/convoys.ts';
 import { clusterLabelOf } from '../../engine/plan/per-cluster.ts';
 import { isEvaluation, type PlannedGroup, type PlannedRule } from '../../engine/plan/planned-group.ts';
@@ -20,7 +20,7 @@ export interface Tick {
   /** Those that have series. */
   readonly lanes: Iterable<Lane>;
   readonly includes?: (lane: Lane) => boolean;
-  readonly missing?: readonly Lane[];
+  readonly missing?: MissingClusters;
 }
 
 /** The alerts of a group, which all its versions share. The last snapshots are the whole state. */
@@ -100,7 +100,7 @@ export class GroupAlerts {
         limit,
         external: this.#external,
         sureFrom: this.sureFor?.(tenantOf(lane), header.timeMs),
-        missing: this.#missingIn(lane, tick.missing ?? []),
+        missing: this.#missingIn(lane, [...(tick.missing?.keys() ?? [])]),
         keep: (snapshot) => this.#keep(snapshot),
       });
     return new Map(Array.from(new Set(tick.lanes), (lane) => [lane, evaluationOf(lane)]));
@@ -109,7 +109,7 @@ export class GroupAlerts {
   #missingIn(lane: Lane, missing: readonly Lane[]): Missing | undefined {
     const own = missing.filter((cluster) => cluster === lane || tenantOf(cluster) === lane);
     const clusters = new Set(own.map((cluster) => clusterOf(cluster) ?? ''));
-    return own.length === 0 ? undefined : { label: this.#labelOf(tenantOf(lane)), clusters };
+    return own.length === 0 ? undefined : { label: this.labelOf(tenantOf(lane)), clusters };
   }
 
   #keep(snapshot: Snapshot): void {
@@ -130,10 +130,11 @@ export class GroupAlerts {
   #split(tenant: string): void {
     const whole = this.#byLane.get(tenant);
     this.#byLane.delete(tenant);
-    for (const part of whole === undefined ? [] : splitSnapshot(whole, this.#labelOf(tenant))) this.#keep(part);
+    for (const part of whole === undefined ? [] : splitSnapshot(whole, this.labelOf(tenant))) this.#keep(part);
   }
 
-  #labelOf(tenant: string): string {
+  /** Returns the name of a tenant's cluster label. */
+  labelOf(tenant: string): string {
     return clusterLabelOf(this.#external.clusters?.labels ?? { general: 'cluster', ofTenants: [] }, tenant);
   }
 }

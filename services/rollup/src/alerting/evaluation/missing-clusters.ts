@@ -1,17 +1,12 @@
 // What becomes of alerts while clusters are missing (SPEC.md, "Missing clusters").
-import type { Label } from '@tandem/prometheus/series';
-
 import { labelValue } from '../../engine/grouping.ts';
-import type { PlannedRule } from '../../engine/plan/planned-group.ts';
-import { isSubqueryMetric } from '../../engine/plan/subqueries.ts';
-import { type Alert, keyOf, stateOf } from './alert.ts';
+import { type Alert, stateOf } from './alert.ts';
 import { sortedByName } from './alerting-rule.ts';
 import type { Result } from './expand-results.ts';
 
 /** The annotation that names the clusters which an alert's evaluation has lacked. */
 export const MISSING_CLUSTERS = 'missing_clusters';
 const MAX_NAMED = 20;
-const ABSENT = /\babsent(?:_over_time)?\s*\(/u;
 
 export interface Missing {
   readonly label: string;
@@ -27,21 +22,14 @@ type Results = ReadonlyMap<string, Result>;
  */
 export function withoutMissing(
   { before, results }: { readonly before: readonly Alert[]; readonly results: Results },
-  { rule, historyLeaves = [] }: PlannedRule,
   { label, clusters }: Missing,
   next: (before: readonly Alert[], results: Results) => readonly Alert[],
 ): readonly Alert[] {
-  // The stream shows a missing cluster as it last was, but what has been recorded meanwhile lacks it.
-  const lacksThem = historyLeaves.some(({ program }) => !isSubqueryMetric(program.metric ?? ''));
-  const isHeld = (labels: readonly Label[], hasResult: boolean): boolean => {
-    const cluster = labelValue(labels, label);
-    return cluster === '' ? lacksThem && (!hasResult || ABSENT.test(rule.text)) : clusters.has(cluster);
-  };
-  const stays = (alert: Alert): boolean =>
-    stateOf(alert) !== 'resolved' && isHeld(alert.labels, results.has(keyOf(alert)));
+  const isHeld = ({ labels }: Result): boolean => clusters.has(labelValue(labels, label));
+  const stays = (alert: Alert): boolean => stateOf(alert) !== 'resolved' && isHeld(alert);
   const evaluated = next(
     before.filter((alert) => !stays(alert)),
-    new Map([...results].filter(([, { labels }]) => !isHeld(labels, true))),
+    new Map([...results].filter(([, result]) => !isHeld(result))),
   );
   const all = [...clusters].sort();
   const named = [...all.slice(0, MAX_NAMED), ...(all.length > MAX_NAMED ? [`${all.length - MAX_NAMED} more`] : [])];

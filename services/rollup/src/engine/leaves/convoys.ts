@@ -25,6 +25,11 @@ export function hasAlertingRules({ rules }: PlannedGroup): boolean {
   return rules.some(({ rule }) => isAlerting(rule));
 }
 
+/** Whether alerts wait for a kind of lanes. No rule in a cluster's lane reads what a tenant's lane records. */
+export function isAwaited({ groups }: Pick<Convoy, 'groups'>, isOfCluster = false): boolean {
+  return groups.some((group) => hasAlertingRules(group) && (isOfCluster || group.hasClusterLanes !== true));
+}
+
 export function sharedNameOf({ id, renamedTo }: PlannedGroup): string {
   return renamedTo ?? groupNameOf(id);
 }

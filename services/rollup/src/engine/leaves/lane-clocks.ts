@@ -1,7 +1,7 @@
 // When a lane's evaluations run, and which clusters they lack (SPEC.md, "Time").
 import { clusterOf, type Lane, laneOf, tenantOf } from '../lanes.ts';
 import type { PlannedGroup } from '../plan/planned-group.ts';
-import { type Convoy, hasAlertingRules } from './convoys.ts';
+import { type Convoy, hasAlertingRules, isAwaited } from './convoys.ts';
 import type { Clocks } from './schedule.ts';
 import { MARGIN_MS, type Sender, USUAL_DELAY_MS } from './sender.ts';
 import { LACKING_MS, type Senders } from './senders.ts';
@@ -77,9 +77,8 @@ export class LaneClocks implements Clocks {
     const { senders, windows, waiting } = this.#present;
     senders.survey(windows.stages.values(), this.#watermarkMs, waiting.watermarkDelayMs);
     const own = this.sendersOf(lane);
-    // No rule for each cluster reads what a tenant's lane records, so its alerts need not hurry that.
     const isTenant = clusterOf(lane) === undefined;
-    const isUrgent = groups.some((group) => hasAlertingRules(group) && !(isTenant && group.hasClusterLanes === true));
+    const isUrgent = isAwaited({ groups }, !isTenant);
     if (isTenant) return this.#ofAll(own, groups, isUrgent);
     const ownGroups = groups.filter(({ hasClusterLanes }) => hasClusterLanes);
     if (waiting.stopMs === 0) return this.#ofAll(own, ownGroups, isUrgent);

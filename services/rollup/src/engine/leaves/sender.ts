@@ -126,7 +126,7 @@ export class Sender {
     if (oldestMs === Infinity) return;
     this.#beforeLast = this.#last;
     this.#last = delivery;
-    this.#noteGap(oldestMs);
+    this.#noteGap(Math.min(oldestMs, receivedAtMs));
     if (receivedAtMs >= this.#periodFromMs + PERIOD_MS) {
       this.#periodFromMs = receivedAtMs;
       this.#earlier = this.#habit;

@@ -1,9 +1,9 @@
 import type { GroupPartial, PartialsByLeaf } from '../aggregate/aggregator.ts';
-import { type Lane, laneOf, type Position, slowestOf, timeOf } from '../lanes.ts';
-import { isEvaluation, type PlannedGroup } from '../plan/planned-group.ts';
+import { type Lane, laneOf, type MissingClusters, type Position, slowestOf, timeOf } from '../lanes.ts';
+import type { PlannedGroup } from '../plan/planned-group.ts';
 import { type Leaf, longReachOf } from '../plan/program.ts';
 import { sourceLeavesOf } from '../plan/twins.ts';
-import { hasAlertingRules } from './convoys.ts';
+import { hasAlertingRules, isAwaited } from './convoys.ts';
 import { type Horizon, LaneClocks, type Waiting } from './lane-clocks.ts';
 import { LateTotals } from './late-totals.ts';
 import { type Evaluation, laneIn, Schedule, type SourceProgress, type Step } from './schedule.ts';
@@ -17,8 +17,7 @@ import { TenantWindows } from './tenant-windows.ts';
 export interface SourceEvaluation extends Evaluation {
   /** Tenants without partials are included, because rules like `absent` yield results without any series. */
   readonly tenants: ReadonlyMap<string, PartialsByLeaf>;
-  /** The clusters that the group's alerts lack. */
-  readonly missing?: readonly Lane[];
+  readonly missing?: MissingClusters;
 }
 
 /** A step that is due. The covers of its long windows must be loaded before it runs. */
@@ -167,17 +166,18 @@ export class SourceEvaluator {
   #evaluate(step: Step, leaves: readonly Leaf[], senders: readonly Sender[]): SourceEvaluation {
     const { group, timeMs, convoy, includes } = step;
     const standing = new Map<string, Map<string, number>>();
-    const missing = new Set<Lane>();
-    for (const sender of hasAlertingRules(group) ? senders : []) {
+    const missing = new Map<Lane, number>();
+    for (const sender of isAwaited(convoy, group.hasClusterLanes) ? senders : []) {
       const { tenant, cluster } = sender.name;
-      if (!includes(laneIn(group, tenant, cluster))) continue;
-      const stand = sender.standAt(timeMs, this.#waiting().stopMs);
-      if (stand === undefined || !convoy.groups.some((each) => sender.readBy(each).length > 0 || each.hasClusterLanes))
+      const stand = includes(laneIn(group, tenant, cluster))
+        ? sender.standAt(timeMs, this.#waiting().stopMs)
+        : undefined;
+      if (stand === undefined || !convoy.groups.some((each) => each.hasClusterLanes ?? sender.readBy(each).length > 0))
         continue;
-      if (stand.isMissing) missing.add(laneOf(tenant, cluster));
       const own = standing.get(tenant) ?? new Map<string, number>();
-      if (group.hasClusterLanes !== true)
-        standing.set(tenant, own.set(cluster, Math.min(stand.ms, own.get(cluster) ?? Infinity)));
+      const standMs = Math.min(stand.ms, own.get(cluster) ?? Infinity);
+      standing.set(tenant, own.set(cluster, standMs));
+      if (stand.isMissing) missing.set(laneOf(tenant, cluster), standMs);
     }
     const tenants = new Map<string, Map<number, readonly GroupPartial[]>>();
     for (const [tenant, stage] of this.windows.stages) {
@@ -190,7 +190,7 @@ export class SourceEvaluator {
       const byLeaf = tenants.get(tenant) ?? new Map<number, readonly GroupPartial[]>();
       tenants.set(tenant, byLeaf.set(leaf, [...(byLeaf.get(leaf) ?? []), ...late]));
     }
-    return { group, timeMs, tenants, missing: isEvaluation(group, timeMs) ? [...missing] : [] };
+    return { group, timeMs, tenants, missing };
   }
 }
 

@@ -9,7 +9,7 @@ import { encodeName, nameToText, type PartSeries } from '../part-format/part-ser
 import type { PastWindow } from '../part-format/past-window.ts';
 import { coverOf, sealedUntil } from '../part-format/spans.ts';
 import { clusterLabelOf } from '../plan/per-cluster.ts';
-import { type Leaf, windowInMemoryOf } from '../plan/program.ts';
+import { type ClusterLabels, type Leaf, windowInMemoryOf } from '../plan/program.ts';
 import { LOOKBACK_MS } from '../plan/series-program.ts';
 import { FingerprintMap } from '../fingerprint-map.ts';
 import { SampleStore } from '../window/sample-store.ts';
@@ -33,6 +33,13 @@ interface Share {
   series: number;
   /** The time of its next evaluation at the last sweep. */
   nextMs: number;
+}
+
+interface StageOptions {
+  /** Returns the time up to which the samples of long windows have been moved into parts. */
+  readonly partsUntilMs?: () => number;
+  /** The labels that tell a series' cluster, if its sender does not. */
+  readonly labels?: ClusterLabels | undefined;
 }
 
 /** Returns the time of the next evaluation of a share, Unix ms. */
@@ -73,11 +80,12 @@ export class SourceStage {
   readonly #shares = new Map<string, Map<string, Share>>();
   readonly #shareOf: Share[] = [];
   readonly #clusterLabel: string;
+  readonly #goesByLabel: boolean;
   readonly #partsUntilMs: () => number;
 
-  /** @param partsUntilMs returns the time up to which the samples of long windows have been moved into parts */
-  constructor(leaves: readonly Leaf[], tenant = '', partsUntilMs = (): number => Infinity) {
-    const names = leaves.find(({ perCluster }) => perCluster !== undefined)?.perCluster;
+  constructor(leaves: readonly Leaf[], tenant = '', { partsUntilMs = () => Infinity, labels }: StageOptions = {}) {
+    this.#goesByLabel = labels !== undefined;
+    const names = labels ?? leaves.find(({ perCluster }) => perCluster !== undefined)?.perCluster;
     this.#clusterLabel = names === undefined ? '' : clusterLabelOf(names, tenant);
     this.#partsUntilMs = partsUntilMs;
     this.#indexLeaves(leaves.map((leaf) => new LeafState(leaf, tenant)));
@@ -170,7 +178,7 @@ export class SourceStage {
     const share = byPair.get(cluster) ?? { cluster: name, pair: cluster, series: 0, nextMs: -Infinity };
     this.#shares.set(name, byPair.set(cluster, (this.#shareOf[series] = share)));
     share.series++;
-    for (const leaf of selecting) leaf.join(series, labels, cluster);
+    for (const leaf of selecting) leaf.join(series, labels, this.#goesByLabel ? name : cluster);
     if (selecting.some(isLong)) this.#named.set(series, { high, low, name: nameToText({ cluster, labels }) });
     return series;
   }

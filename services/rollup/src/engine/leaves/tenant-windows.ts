@@ -1,7 +1,7 @@
 import { decodeName, type PartSeries } from '../part-format/part-series.ts';
 import { PastWindowBuilder } from '../part-format/past-window.ts';
 import { type Cover, coverOf, isOutdated, keyOfWindow, type Span } from '../part-format/spans.ts';
-import { type Leaf, longReachOf, reachOf } from '../plan/program.ts';
+import { type ClusterLabels, type Leaf, longReachOf, reachOf } from '../plan/program.ts';
 import { SourceStage } from './source-stage.ts';
 
 /** Receives the parts of a cover, oldest first. */
@@ -22,7 +22,11 @@ export class TenantWindows {
   /** Samples up to this time (Unix ms) are in parts. If there are long windows, newer ones are never dropped. */
   sealedMs = -Infinity;
 
-  constructor(leaves: readonly Leaf[]) {
+  readonly #labels: ClusterLabels | undefined;
+
+  /** @param labels the labels that tell a series' cluster, if its sender does not */
+  constructor(leaves: readonly Leaf[], labels?: ClusterLabels) {
+    this.#labels = labels;
     this.#setLeaves(leaves);
   }
 
@@ -58,7 +62,10 @@ export class TenantWindows {
   stageOf(tenant: string): SourceStage {
     const existing = this.#stages.get(tenant);
     if (existing !== undefined) return existing;
-    const stage = new SourceStage([...this.#leaves.values()], tenant, () => this.sealedMs);
+    const stage = new SourceStage([...this.#leaves.values()], tenant, {
+      partsUntilMs: () => this.sealedMs,
+      labels: this.#labels,
+    });
     this.#stages.set(tenant, stage);
     return stage;
   }

@@ -21,18 +21,6 @@ export function sourceLeavesOf({ leaves, twinLeaves }: PlannedGroup): readonly L
   return twinLeaves === undefined ? leaves : [...leaves, ...twinLeaves];
 }
 
-/**
- * Returns the further indexes of a leaf that alerts and recording rules share. Under them are the partials of the
- * clusters that are missing: as far as they have arrived, and as those last were.
- */
-export function variantsOf(
-  planned: PlannedGroup,
-  index: number,
-): { readonly arrived: number; readonly lastKnown: number } {
-  const length = planned.leaves.length + (planned.twinLeaves?.length ?? 0);
-  return { arrived: length + index, lastKnown: 2 * length + index };
-}
-
 function twinLeaf({ rule, leaves = [] }: PlannedRule, metric: string, { group }: PlannedGroup): Leaf {
   const { intervalMs, perCluster } = group;
   const rangeMs = Math.max(LOOKBACK_MS, 1.5 * intervalMs);

@@ -12,7 +12,6 @@ import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { dueSubqueries, isEvaluation, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
 import type { Clusters, Inputs, Leaf } from '../plan/program.ts';
 import { isRecordedAs, recordElements, storable } from '../plan/rule.ts';
-import { sourceLeavesOf, variantsOf } from '../plan/twins.ts';
 import { SeriesSet } from '../series-set.ts';
 import { type Element, EvaluationError, joined, type LastRecorded } from '../value.ts';
 import { ClusterShares, describeFailures, type Partials } from './cluster-shares.ts';
@@ -52,6 +51,8 @@ interface EvaluationContext {
   readonly isInactive?: boolean;
   /** The history that rules read and add to. Only the home partition has one. */
   readonly history?: TenantHistory | undefined;
+  /** Whether a result is that of a cluster which has been missing for too long to record it. */
+  readonly isOutdated?: ((labels: readonly Label[]) => boolean) | undefined;
   /** Returns the previous output of the rule at an index, if known. */
   readonly lastOf?: (rule: number) => LastRecorded;
   /** Evaluates alerting rules. Without it they are passed over, as in other partitions than the home and in a replay. */
@@ -71,15 +72,11 @@ export function evaluateRules(
   context: EvaluationContext,
 ): TickOutcome {
   const { timeMs, history, lastOf } = context;
-  const ofRecords = inputsOfRules(planned, partials, context, 'arrived');
-  const { length } = sourceLeavesOf(planned);
-  const isShared = [...partials.keys()].every((index) => index < length);
-  const ofAlerts = isShared ? ofRecords : inputsOfRules(planned, partials, context, 'lastKnown');
+  const inputsFor = inputsOfRules(planned, partials, context);
   const withRules = isEvaluation(planned, timeMs);
   const outcomes: RuleOutcome[] = [];
   const steps: TickOutcome['steps'][number][] = [];
   for (const [index, rule] of planned.rules.entries()) {
-    const inputsFor = rule.rule.alerting === undefined ? ofRecords : ofAlerts;
     for (const subquery of dueSubqueries(rule, timeMs).filter((due) => runs(due, context))) {
       const outcome = evaluateRule(subquery, inputsFor(subquery), 0);
       if (outcome.ok) history?.add(timeMs, outcome.elements);
@@ -90,8 +87,9 @@ export function evaluateRules(
     const { alerting } = rule.rule;
     const own = runs(rule, context) ? { ...inputsFor(rule), last } : undefined;
     const outcome =
-      (alerting ? context.alerts?.run(rule, alerting, own) : own && evaluateRule(rule, own, planned.group.limit)) ??
-      NO_RESULTS;
+      (alerting
+        ? context.alerts?.run(rule, alerting, own)
+        : own && withoutOutdated(evaluateRule(rule, own, planned.group.limit), context)) ?? NO_RESULTS;
     // A failed rule records nothing, not even stale markers, so its series stay as they were.
     if (outcome.ok && rule.isInHistory === true) {
       history?.add(
@@ -110,6 +108,11 @@ function runs({ outlastsInput, historyLeaves = [] }: PlannedRule, context: Evalu
   const { isInactive, history, timeMs } = context;
   if (isInactive !== true) return true;
   return outlastsInput === true && historyLeaves.some((leaf) => (history?.evaluate(leaf, timeMs).length ?? 0) > 0);
+}
+
+function withoutOutdated(outcome: RuleOutcome, { isOutdated }: EvaluationContext): RuleOutcome {
+  if (!outcome.ok || isOutdated === undefined) return outcome;
+  return { ...outcome, elements: outcome.elements.filter(({ labels }) => !isOutdated(labels)) };
 }
 
 function evaluateRule(planned: PlannedRule, inputs: Inputs, limit: number): RuleOutcome {
@@ -157,25 +160,15 @@ function endedSeries(
     .map(({ labels }) => labels);
 }
 
-/**
- * Returns a function that gives a rule its inputs, just before it runs.
- *
- * @param variant how the rule sees the clusters that are missing
- */
+/** Returns a function that gives a rule its inputs, just before it runs. */
 function inputsOfRules(
-  planned: PlannedGroup,
+  { leaves, group }: PlannedGroup,
   partials: PartialsByLeaf,
   context: EvaluationContext,
-  variant: 'arrived' | 'lastKnown',
 ): (rule: PlannedRule) => Inputs {
-  const { leaves, group } = planned;
   const { timeMs, isHome, history, tenant = '' } = context;
   const all: Partials = {
-    ofStream: (leaf) => {
-      const index = leaves.findIndex(({ id }) => id === leaf.id);
-      const [present = [], missing] = [partials.get(index), partials.get(variantsOf(planned, index)[variant])];
-      return missing === undefined ? present : [...present, ...missing];
-    },
+    ofStream: (leaf) => partials.get(leaves.findIndex(({ id }) => id === leaf.id)) ?? [],
     ofHistory: (leaf) => history?.evaluate(leaf, timeMs) ?? [],
   };
   const inputs = inputsOf(all, timeMs, isHome);

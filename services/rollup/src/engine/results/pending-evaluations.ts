@@ -1,6 +1,15 @@
 import type { GroupPartial, PartialsByLeaf } from '../aggregate/aggregator.ts';
 import { labelValue } from '../grouping.ts';
-import { joinPositions, type Lane, laneOf, levelAt, type Position, tenantOf, timeOf } from '../lanes.ts';
+import {
+  joinPositions,
+  type Lane,
+  laneOf,
+  levelAt,
+  type MissingClusters,
+  type Position,
+  tenantOf,
+  timeOf,
+} from '../lanes.ts';
 import { CLUSTER } from '../plan/per-cluster.ts';
 import { lastTick, nextTick, type PlannedGroup } from '../plan/planned-group.ts';
 
@@ -18,8 +27,7 @@ export interface SourcePartials {
   /** When the source ran the evaluation, Unix ms. It leaves this out after an outage or a backlog. */
   readonly dueAtMs?: number | undefined;
   readonly tenants: ReadonlyMap<string, PartialsByLeaf>;
-  /** The clusters that alerts lack. */
-  readonly missing?: readonly Lane[] | undefined;
+  readonly missing?: MissingClusters | undefined;
 }
 
 /** A tick for the lanes whose partials all source partitions have sent. */
@@ -30,7 +38,7 @@ export interface CompleteEvaluation {
   /** The partials by lane and leaf, ordered by source partition. A lane may be included without having any. */
   readonly lanes: ReadonlyMap<Lane, PartialsByLeaf>;
   readonly includes: (lane: Lane) => boolean;
-  readonly missing: readonly Lane[];
+  readonly missing: MissingClusters;
   /** Where the group stands afterwards. */
   readonly position: Position;
 }
@@ -58,7 +66,7 @@ interface Pending {
   /** The sources that have reached the tick, although they may still owe some lanes. */
   readonly reached: Set<number>;
   readonly shares: Map<Lane, { readonly source: number; readonly leaves: PartialsByLeaf }[]>;
-  readonly missing: Set<Lane>;
+  readonly missing: Map<Lane, number>;
 }
 
 const NOTHING: Progress = { complete: [], skipped: 0 };
@@ -133,8 +141,8 @@ export class PendingEvaluations {
         const { shares } = this.#pendingAt(timeMs, from);
         if (shares.get(lane)?.push({ source, leaves }) === undefined) shares.set(lane, [{ source, leaves }]);
       }
-      for (const cluster of missing)
-        if (isNew(this.#laneOf(cluster))) this.#pendingAt(timeMs, from).missing.add(cluster);
+      for (const [cluster, standMs] of missing)
+        if (isNew(this.#laneOf(cluster))) this.#pendingAt(timeMs, from).missing.set(cluster, standMs);
     }
   }
 
@@ -144,7 +152,7 @@ export class PendingEvaluations {
 
   #pendingAt(timeMs: number, from: number): Pending {
     let pending = this.#waiting.get(timeMs);
-    pending ??= { from, sinceMs: this.#activeMs, reached: new Set(), shares: new Map(), missing: new Set() };
+    pending ??= { from, sinceMs: this.#activeMs, reached: new Set(), shares: new Map(), missing: new Map() };
     this.#waiting.set(timeMs, pending);
     return pending;
   }
@@ -219,8 +227,8 @@ export class PendingEvaluations {
       lanes.set(lane, combine(shares.toSorted((a, b) => a.source - b.source).map(({ leaves }) => leaves)));
       pending?.shares.delete(lane);
     }
-    const missing = [...(pending?.missing ?? [])].filter((cluster) => includes(this.#laneOf(cluster)));
-    for (const cluster of missing) pending?.missing.delete(cluster);
+    const missing = new Map([...(pending?.missing ?? [])].filter(([cluster]) => includes(this.#laneOf(cluster))));
+    for (const cluster of missing.keys()) pending?.missing.delete(cluster);
     if (pending?.shares.size === 0 && pending.missing.size === 0) this.#waiting.delete(timeMs);
     return { timeMs, lanes, includes, missing, position: this.#done };
   }

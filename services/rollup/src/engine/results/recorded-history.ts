@@ -5,7 +5,7 @@ import { type Lane, laneOf } from '../lanes.ts';
 import { UNSELECTED } from '../leaves/source-stage.ts';
 import { TenantWindows } from '../leaves/tenant-windows.ts';
 import type { PlannedGroup } from '../plan/planned-group.ts';
-import type { Leaf } from '../plan/program.ts';
+import type { ClusterLabels, Leaf } from '../plan/program.ts';
 import type { Element } from '../value.ts';
 
 /** One tenant's share of the history. */
@@ -22,8 +22,12 @@ export interface TenantHistory {
 export class RecordedHistory {
   readonly windows: TenantWindows;
 
-  constructor(groups: readonly PlannedGroup[]) {
-    this.windows = new TenantWindows(groups.flatMap(({ historyLeaves }) => historyLeaves));
+  /** @param labels the labels that tell which cluster a result is of */
+  constructor(groups: readonly PlannedGroup[], labels?: ClusterLabels) {
+    this.windows = new TenantWindows(
+      groups.flatMap(({ historyLeaves }) => historyLeaves),
+      labels,
+    );
   }
 
   /** Returns the lanes of a group that have series in the history. */
@@ -33,13 +37,11 @@ export class RecordedHistory {
     );
   }
 
-  /** @param only the cluster whose series are read. The default is all. */
-  of(tenant: string, only?: string): TenantHistory {
+  /** @param timeOf returns the time at which a cluster's series are read in an evaluation, if they are */
+  of(tenant: string, timeOf: (cluster: string, timeMs: number) => number | undefined = (_, ms) => ms): TenantHistory {
     return {
       evaluate: (leaf, timeMs) =>
-        this.windows.stages
-          .get(tenant)
-          ?.evaluate(timeMs, leaf, (cluster) => (cluster === (only ?? cluster) ? timeMs : undefined)) ?? [],
+        this.windows.stages.get(tenant)?.evaluate(timeMs, leaf, (cluster) => timeOf(cluster, timeMs)) ?? [],
       add: (timeMs, elements, ended = []) => this.#add(tenant, timeMs, elements, ended),
     };
   }

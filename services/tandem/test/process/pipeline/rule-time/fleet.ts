@@ -47,7 +47,14 @@ const GROUPS = [
       },
     ],
   },
-  { name: 'fleet records', rules: [{ record: 'total', expr: 'sum(x)' }] },
+  { name: 'fleet records', rules: [{ record: 'total', expr: 'sum(rate(x[1m]))' }] },
+  {
+    name: 'fleet readers',
+    rules: [
+      { alert: 'FalseDip', expr: 'last_over_time(total[1m]) < 3 and on () clusters > 1', for: '1m' },
+      { alert: 'FalseShare', expr: 'count(own_sum) < 2 and on () clusters > 1' },
+    ],
+  },
 ].map((group) => ({ ...group, interval: INTERVAL }));
 
 /** When a scrape of the cluster `edge` reaches Tandem, if ever. */
