@@ -73,7 +73,7 @@ const alertingSection = section({
   max_delay: duration({ min: '1s', max: '1h' })
     .optional()
     .describe(
-      'Longest time for which alerting rules wait for late clusters and series, except after an outage of Tandem. Without it they wait 12s, or as long as recording rules do if dedup.watermark_early is off or dedup.watermark_patience is changed. 1h always waits that long.',
+      'Longest time for which alerting rules wait for late clusters and series, except after an outage of Tandem. Without it they wait 10s, or as long as recording rules do if dedup.watermark_early is off or dedup.watermark_patience is changed. 1h always waits that long.',
     ),
   ...notifierKeys,
 });

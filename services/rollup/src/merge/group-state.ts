@@ -211,6 +211,8 @@ export class GroupState {
       if (lane !== tenant) return cluster === clusterOf(lane) ? atMs : undefined;
       return missing?.get(laneOf(tenant, cluster)) ?? atMs;
     });
+    const presentHistory =
+      missing && run.history?.of(tenant, (cluster, atMs) => (missing.has(laneOf(tenant, cluster)) ? undefined : atMs));
     const label = this.#alerts.labelOf(tenant);
     const isOutdated =
       missing &&
@@ -218,7 +220,17 @@ export class GroupState {
         (missing.get(laneOf(tenant, labelValue(labels, label))) ?? timeMs) + LOOKBACK_MS < timeMs);
     const lastOf = (rule: number): LastRecorded => ({ series: this.#series.of(lane, rule), isNow });
     const isInactive = partials === undefined;
-    const context = { tenant, timeMs, isHome, isInactive, isOutdated, history, lastOf, alerts: evaluation };
+    const context = {
+      tenant,
+      timeMs,
+      isHome,
+      isInactive,
+      isOutdated,
+      history,
+      presentHistory,
+      lastOf,
+      alerts: evaluation,
+    };
     const { outcomes, steps } = evaluateRules(planned, partials ?? new Map(), context);
     const elements = joined(outcomes.map((outcome) => (outcome.ok ? outcome.elements : [])));
     const ended = isEvaluation(planned, timeMs) ? this.#series.replace(lane, planned.rules.length, outcomes) : [];

@@ -14,8 +14,8 @@ const decoder = new TextDecoder();
 
 interface AlertBoardOptions {
   readonly settings: () => NotifierSettings;
-  /** Whether this instance's rules have a group, with alerting rules in it. */
-  readonly isConfigured: (group: Pick<Snapshot, 'file' | 'group'>) => boolean;
+  /** Whether this instance's rules have a group, with alerting rules in it or with one of that key. */
+  readonly isConfigured: (group: Pick<Snapshot, 'file' | 'group'>, ruleKey?: string) => boolean;
   /** Unix ms. Snapshots that the log got earlier are those of an earlier process, or of another one. */
   readonly startedAtMs: number;
   readonly unreadable: (problem: string) => void;
@@ -89,7 +89,8 @@ export class AlertBoard {
           group.add({ ...newest, timeMs: newest.timeMs + 1, isFinal: true, rules: [], appendedAtMs: nowMs });
         }
         group.tick(nowMs, nowMs - RESOLVED_RETENTION_MS);
-        if (newest.rules.length > 0 && this.isStopped(group, nowMs)) group.heldAtMs = nowMs;
+        if (newest.rules.length > 0 && this.isStopped(group, nowMs))
+          group.hold(nowMs, (key) => isConfigured(newest, key));
         const quietMs = nowMs - Math.max(newest.appendedAtMs, group.heldAtMs, startedAtMs) - newest.intervalMs;
         if (quietMs > RESOLVED_RETENTION_MS + (newest.isFinal ? 0 : toleranceMs)) lanes.delete(cluster);
       }

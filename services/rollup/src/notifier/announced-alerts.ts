@@ -83,6 +83,16 @@ export class AnnouncedAlerts {
     return missed.length;
   }
 
+  /** Notes that its cluster keeps it from going on. No evaluation can end the alerts of a rule that is removed then. */
+  hold(nowMs: number, hasRule: (key: string) => boolean): void {
+    this.heldAtMs = nowMs;
+    for (const known of this.announced.values()) {
+      if (known.endedAtMs !== undefined || hasRule(known.rule.key)) continue;
+      known.alert = { ...known.alert, resolvedAtMs: nowMs };
+      known.endedAtMs = nowMs;
+    }
+  }
+
   /** @param forgetBeforeMs alerts that ended earlier are forgotten */
   tick(nowMs: number, forgetBeforeMs: number): void {
     this.#pace.tick(nowMs);

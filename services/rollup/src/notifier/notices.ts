@@ -156,7 +156,7 @@ export class Notices {
     };
     if (isSilent) return [notice];
     const atMs = this.#startedAtMs;
-    const end = { resolvedAtMs: atMs, endedAtMs: atMs, isRepeated: false };
+    const end = { resolvedAtMs: Math.max(atMs, heardAtMs), endedAtMs: atMs, isRepeated: false };
     return [{ ...notice, firedAtMs: atMs - 1, announcedAtMs: -Infinity, end }];
   }
 }

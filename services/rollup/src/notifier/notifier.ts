@@ -57,7 +57,7 @@ export class Notifier {
     this.#metrics = metrics.instruments(NOTIFIER_METRICS);
     this.board = new AlertBoard({
       settings,
-      isConfigured: (group) => this.#isConfigured(group),
+      isConfigured: (group, ruleKey) => this.#isConfigured(group, ruleKey),
       startedAtMs: clock.now(),
       unreadable: (problem) => {
         metrics.instruments(ROLLUP_METRICS).unreadable.inc({ topic: 'rollups' });
@@ -172,10 +172,12 @@ export class Notifier {
     }
   }
 
-  #isConfigured({ file, group: name }: Pick<Snapshot, 'file' | 'group'>): boolean {
+  #isConfigured({ file, group: name }: Pick<Snapshot, 'file' | 'group'>, ruleKey?: string): boolean {
     return this.#options.rules.configured.some(
       ({ group, rules }) =>
-        group.file === file && group.name === name && rules.some(({ rule }) => rule.alerting !== undefined),
+        group.file === file &&
+        group.name === name &&
+        rules.some(({ rule: { alerting } }) => alerting !== undefined && alerting.key === (ruleKey ?? alerting.key)),
     );
   }
 }

@@ -84,7 +84,7 @@ function distribute({ group, tenants }: SourceEvaluation, partitions: number): r
     // The home emits constants, so it needs to know every tenant.
     shares[home]?.set(tenant, new Map());
     for (const [index, all] of partials) {
-      const leaf = leaves[index];
+      const leaf = leaves[index % leaves.length];
       for (const [partition, list] of leaf === undefined ? [] : divide(all, leaf, partitions, home)) {
         const share = shares[partition];
         share?.set(tenant, (share.get(tenant) ?? new Map<number, readonly GroupPartial[]>()).set(index, list));

@@ -54,6 +54,13 @@ test.each<[string, (sender: Sender) => void, number, readonly [number, boolean] 
   ['has been silent for too long', () => undefined, 700, undefined],
   ['sends a backlog', (sender) => deliver(sender, 300, 22, 100, 90), 290, [20, true]],
   ['has returned without its samples', (sender) => deliver(sender, 301, 300), 350, [20, true]],
+  ['is silent again after that', (sender) => deliver(sender, 101, 100), 170, [100, true]],
+  [
+    'is silent again after a backlog',
+    (sender) => [deliver(sender, 101, 22, 100, 10), deliver(sender, 109, 102)],
+    170,
+    [102, true],
+  ],
   ['is always late', (sender) => deliver(sender, 119, 22), 120, [22, false]],
 ])('alerts know where a cluster stands that %s', (_, then, second, expected) => {
   const sender = punctual();

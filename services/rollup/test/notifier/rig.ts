@@ -59,7 +59,7 @@ export class Rig {
   settings: NotifierSettings;
   config: Destination['config'] = { alert_relabel_configs: [], survive_outages: false };
   isDown = false;
-  isConfigured = true;
+  isConfigured: (ruleKey?: string) => boolean = () => true;
   isDedupBehind = false;
   /** The second at which each cluster was last heard. */
   readonly heard = new Map<string, () => number>();
@@ -83,7 +83,8 @@ export class Rig {
     const startedAtMs = this.second * 1000;
     const count = (what: string, alerts: number): void => void (this.counts[what] = (this.counts[what] ?? 0) + alerts);
     const board = new AlertBoard({
-      ...{ startedAtMs, settings: () => this.settings, isConfigured: () => this.isConfigured },
+      ...{ startedAtMs, settings: () => this.settings },
+      isConfigured: (_, ruleKey) => this.isConfigured(ruleKey),
       unreadable: () => count('unreadable', 1),
       missed: (alerts) => count('missed', alerts),
     });

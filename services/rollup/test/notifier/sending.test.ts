@@ -156,7 +156,7 @@ describe('evaluations that stop', () => {
   test('for a group that is no longer configured resolve its alerts', async () => {
     const rig = new Rig();
     await rig.evaluate(30, [LASTING]);
-    rig.isConfigured = false;
+    rig.isConfigured = () => false;
     rig.start();
     await rig.run(100);
     expect(rig.changes).toEqual(['22 firing Lasting', '43 resolved Lasting']);

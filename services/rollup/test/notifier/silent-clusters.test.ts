@@ -41,6 +41,14 @@ describe('a cluster that stops sending', () => {
     expect(rig.changes.at(-1)).toBe('901 resolved Disk,eu');
   });
 
+  test('loses the alerts of a rule that is removed', async () => {
+    const rig = rigWithSilence();
+    await evaluateUntil(rig, 300, [DISK]);
+    rig.isConfigured = (ruleKey) => ruleKey === undefined;
+    await evaluateUntil(rig, 302, [DISK]);
+    expect(rig.changes.at(-1)).toBe('301 resolved Disk,eu');
+  });
+
   test('keeps its alerts when its group gets a lane for each cluster, and when that ends', async () => {
     const rig = new Rig();
     const episodes = [DISK, { ...DISK, labels: { cluster: 'us' }, resolves: 300 }];

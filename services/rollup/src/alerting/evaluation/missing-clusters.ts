@@ -1,6 +1,8 @@
 // What becomes of alerts while clusters are missing (SPEC.md, "Missing clusters").
 import { labelValue } from '../../engine/grouping.ts';
-import { type Alert, stateOf } from './alert.ts';
+import { SeriesSet } from '../../engine/series-set.ts';
+import type { Element } from '../../engine/value.ts';
+import { type Alert, keyOf, stateOf } from './alert.ts';
 import { sortedByName } from './alerting-rule.ts';
 import type { Result } from './expand-results.ts';
 
@@ -15,21 +17,42 @@ export interface Missing {
 
 type Results = ReadonlyMap<string, Result>;
 
+interface Found {
+  readonly before: readonly Alert[];
+  readonly results: Results;
+  /** Returns the keys of the results that only the last values of missing clusters bring about. */
+  readonly unsure: () => ReadonlySet<string>;
+}
+
+/** @param present the same expression's elements without the missing clusters */
+export function unsureOf(found: readonly Element[], results: Results, present = found): ReadonlySet<string> {
+  const sure = new SeriesSet(present);
+  return new Set([...results.keys()].filter((_, at) => !sure.has(found[at]?.labels ?? [])));
+}
+
 /**
- * Returns a rule's next alerts. Those of a missing cluster stay as they are.
+ * Returns a rule's next alerts. Those of a missing cluster stay as they are. One without a cluster label goes on by the
+ * last values of missing clusters, but does not begin or fire by them, because they may be long out of date.
  *
  * @param next evaluates the others
  */
 export function withoutMissing(
-  { before, results }: { readonly before: readonly Alert[]; readonly results: Results },
+  { before, results, unsure }: Found,
   { label, clusters }: Missing,
   next: (before: readonly Alert[], results: Results) => readonly Alert[],
 ): readonly Alert[] {
-  const isHeld = ({ labels }: Result): boolean => clusters.has(labelValue(labels, label));
-  const stays = (alert: Alert): boolean => stateOf(alert) !== 'resolved' && isHeld(alert);
+  const firing = new Set(before.filter((alert) => stateOf(alert) === 'firing').map(keyOf));
+  let unsureKeys: ReadonlySet<string> | undefined;
+  const isHeld = (key: string, { labels }: Result): boolean => {
+    const cluster = labelValue(labels, label);
+    return cluster === ''
+      ? results.has(key) && !firing.has(key) && (unsureKeys ??= unsure()).has(key)
+      : clusters.has(cluster);
+  };
+  const stays = (alert: Alert): boolean => stateOf(alert) !== 'resolved' && isHeld(keyOf(alert), alert);
   const evaluated = next(
     before.filter((alert) => !stays(alert)),
-    new Map([...results].filter(([, result]) => !isHeld(result))),
+    new Map([...results].filter((result) => !isHeld(...result))),
   );
   const all = [...clusters].sort();
   const named = [...all.slice(0, MAX_NAMED), ...(all.length > MAX_NAMED ? [`${all.length - MAX_NAMED} more`] : [])];

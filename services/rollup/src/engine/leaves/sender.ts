@@ -81,6 +81,7 @@ export class Sender {
   owesOutage = true;
   /** The time that all results had passed at a restart. */
   passedMs = -Infinity;
+  #gapEndMs = -Infinity;
   /** Its newest timestamp before it fell behind. */
   #liveMs = -Infinity;
   /** The times in which it scraped nothing, each with the refill after it. */
@@ -126,7 +127,8 @@ export class Sender {
     if (oldestMs === Infinity) return;
     this.#beforeLast = this.#last;
     this.#last = delivery;
-    this.#noteGap(Math.min(oldestMs, receivedAtMs));
+    const longestMs = this.#longestStepMs;
+    const isUsual = !this.#noteGap(Math.min(oldestMs, receivedAtMs)) && this.behindMs === undefined;
     if (receivedAtMs >= this.#periodFromMs + PERIOD_MS) {
       this.#periodFromMs = receivedAtMs;
       this.#earlier = this.#habit;
@@ -139,7 +141,7 @@ export class Sender {
     else this.backlogAtMs = receivedAtMs;
     if (stepMs > 0 && stepMs !== Infinity) {
       habit.shortestStepMs = Math.min(habit.shortestStepMs, stepMs);
-      habit.longestStepMs = Math.max(habit.longestStepMs, stepMs);
+      habit.longestStepMs = Math.max(habit.longestStepMs, isUsual ? stepMs : Math.min(stepMs, longestMs || stepMs));
     }
     this.#closestMs = Math.min(this.#closestMs, oldestMs - this.newestMs);
     this.newestMs = Math.max(this.newestMs, Math.min(newestMs, receivedAtMs));
@@ -147,11 +149,15 @@ export class Sender {
     if (this.behindMs === undefined) this.#liveMs = this.newestMs;
   }
 
-  #noteGap(oldestMs: number): void {
+  /** Returns whether samples follow a gap that is the first for a while. A sender with more of them is just slow. */
+  #noteGap(oldestMs: number): boolean {
     const fromMs = this.newestMs;
     const stepMs = this.#longestStepMs;
-    if (stepMs === 0 || oldestMs - fromMs <= 2 * stepMs + USUAL_DELAY_MS) return;
+    if (stepMs === 0 || oldestMs - fromMs <= 2 * stepMs + USUAL_DELAY_MS) return false;
     this.#gaps.push({ fromMs, dueMs: fromMs + stepMs, untilMs: oldestMs + Math.min(REFILL_MS, oldestMs - fromMs) });
+    const isFirst = this.#gapEndMs + oldestMs - fromMs < fromMs;
+    this.#gapEndMs = oldestMs;
+    return isFirst;
   }
 
   /** Follows the partition's watermark, as far as this sender has come. */

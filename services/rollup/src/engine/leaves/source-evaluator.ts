@@ -7,7 +7,7 @@ import { hasAlertingRules, isAwaited } from './convoys.ts';
 import { type Horizon, LaneClocks, type Waiting } from './lane-clocks.ts';
 import { LateTotals } from './late-totals.ts';
 import { type Evaluation, laneIn, Schedule, type SourceProgress, type Step } from './schedule.ts';
-import type { Sender } from './sender.ts';
+import type { Sender, Stand } from './sender.ts';
 import { Senders } from './senders.ts';
 import type { SourceStage } from './source-stage.ts';
 import { dueLeaves, partialsOf } from './step-partials.ts';
@@ -165,7 +165,7 @@ export class SourceEvaluator {
 
   #evaluate(step: Step, leaves: readonly Leaf[], senders: readonly Sender[]): SourceEvaluation {
     const { group, timeMs, convoy, includes } = step;
-    const standing = new Map<string, Map<string, number>>();
+    const standing = new Map<string, Map<string, Stand>>();
     const missing = new Map<Lane, number>();
     for (const sender of isAwaited(convoy, group.hasClusterLanes) ? senders : []) {
       const { tenant, cluster } = sender.name;
@@ -174,10 +174,11 @@ export class SourceEvaluator {
         : undefined;
       if (stand === undefined || !convoy.groups.some((each) => each.hasClusterLanes ?? sender.readBy(each).length > 0))
         continue;
-      const own = standing.get(tenant) ?? new Map<string, number>();
-      const standMs = Math.min(stand.ms, own.get(cluster) ?? Infinity);
-      standing.set(tenant, own.set(cluster, standMs));
-      if (stand.isMissing) missing.set(laneOf(tenant, cluster), standMs);
+      const own = standing.get(tenant) ?? new Map<string, Stand>();
+      // The slowest shard of a cluster counts.
+      if (stand.ms > (own.get(cluster)?.ms ?? Infinity)) continue;
+      standing.set(tenant, own.set(cluster, stand));
+      if (stand.isMissing) missing.set(laneOf(tenant, cluster), stand.ms);
     }
     const tenants = new Map<string, Map<number, readonly GroupPartial[]>>();
     for (const [tenant, stage] of this.windows.stages) {

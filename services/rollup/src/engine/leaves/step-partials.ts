@@ -6,6 +6,7 @@ import type { Leaf } from '../plan/program.ts';
 import { sourceLeavesOf } from '../plan/twins.ts';
 import type { ClusterTimes } from './leaf-state.ts';
 import type { Step } from './schedule.ts';
+import type { Stand } from './sender.ts';
 import type { SourceStage } from './source-stage.ts';
 
 export function dueLeaves(group: PlannedGroup, timeMs: number): readonly Leaf[] {
@@ -16,29 +17,32 @@ export function dueLeaves(group: PlannedGroup, timeMs: number): readonly Leaf[] 
 }
 
 /**
- * Returns a tenant's partials by leaf.
+ * Returns a tenant's partials by leaf. Those of missing clusters follow under a second run of indexes.
  *
- * @param standing the clusters that have not come as far as the step, with the times at which they are seen
+ * @param standing the clusters that have not come as far as the step
  */
 export function partialsOf(
   { group, timeMs, includes }: Step,
   leaves: readonly Leaf[],
   { tenant, stage }: { readonly tenant: Lane; readonly stage: SourceStage },
-  standing: ReadonlyMap<string, number>,
+  standing: ReadonlyMap<string, Stand>,
 ): Map<number, readonly GroupPartial[]> {
   const all = sourceLeavesOf(group);
   const partials = new Map<number, readonly GroupPartial[]>();
-  const timeOf: ClusterTimes = (cluster) => {
-    if (group.hasClusterLanes === true) return includes(laneOf(tenant, cluster)) ? timeMs : undefined;
-    return standing.get(cluster) ?? timeMs;
+  const add = (firstIndex: number, timeOf: ClusterTimes): void => {
+    for (const leaf of leaves) {
+      const found = stage.evaluate(timeMs, leaf, timeOf);
+      if (found.length > 0) partials.set(firstIndex + all.findIndex(({ id }) => id === leaf.id), found);
+    }
   };
-  for (const leaf of leaves) {
-    const found = stage.evaluate(timeMs, leaf, timeOf);
-    if (found.length > 0)
-      partials.set(
-        all.findIndex(({ id }) => id === leaf.id),
-        found,
-      );
-  }
+  const timesOf =
+    (isMissing: boolean): ClusterTimes =>
+    (cluster) => {
+      const stand = standing.get(cluster) ?? { ms: timeMs, isMissing: false };
+      return stand.isMissing === isMissing ? stand.ms : undefined;
+    };
+  if (group.hasClusterLanes === true) add(0, (cluster) => (includes(laneOf(tenant, cluster)) ? timeMs : undefined));
+  else add(0, timesOf(false));
+  if (group.hasClusterLanes !== true && standing.size > 0) add(all.length, timesOf(true));
   return partials;
 }

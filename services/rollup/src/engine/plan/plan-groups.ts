@@ -6,7 +6,7 @@ import { homesOf } from './homes.ts';
 import type { PlannedGroup, PlannedRule, PlannedSubquery } from './planned-group.ts';
 import type { Leaf } from './program.ts';
 import { RuleGraph, type RuleNode } from './rule-graph.ts';
-import type { RecordingRule, Refusal, RuleGroup } from './rule.ts';
+import { isAlerting, type RecordingRule, type Refusal, type RuleGroup } from './rule.ts';
 
 /** A rule that cannot be computed on the stream, and why. */
 export interface RefusedRule {
@@ -64,11 +64,15 @@ export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): 
   };
 }
 
-/** A group that runs for each cluster must keep to its tenant's clock if it reads the history of one that does. */
+/**
+ * A group that runs for each cluster must keep to its tenant's clock if it reads the recorded series of one that does.
+ * `ALERTS` do not count, because the group with the dead man's switch usually reads all of those.
+ */
 function groupsWithClusterLanes(graph: RuleGraph): ReadonlySet<RuleGroup> {
   const apart = new Set(graph.nodes.map(({ group }) => group).filter(({ perCluster }) => perCluster !== undefined));
   const isTied = (node: RuleNode): boolean =>
-    apart.has(node.group) && graph.readFromHistoryBy(node).some(({ group }) => !apart.has(group));
+    apart.has(node.group) &&
+    graph.readFromHistoryBy(node).some(({ group, rule }) => !apart.has(group) && !isAlerting(rule));
   for (let node = graph.nodes.find(isTied); node !== undefined; node = graph.nodes.find(isTied))
     apart.delete(node.group);
   return apart;

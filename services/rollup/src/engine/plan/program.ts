@@ -24,6 +24,8 @@ export interface Inputs {
   readonly clusters?: Clusters;
   /** The cluster to which the inputs are limited. Their elements lack this label. */
   readonly cluster?: Label | undefined;
+  /** Returns the same inputs without the clusters that are missing. */
+  readonly ofPresent?: () => Inputs;
   /** Applies the matchers that a template has computed for the selector at a position in its query. */
   readonly narrow?: (selector: number, wide: () => readonly Element[]) => readonly Element[];
 }

@@ -51,6 +51,8 @@ interface EvaluationContext {
   readonly isInactive?: boolean;
   /** The history that rules read and add to. Only the home partition has one. */
   readonly history?: TenantHistory | undefined;
+  /** The same without the clusters that are missing, if any are. */
+  readonly presentHistory?: Pick<TenantHistory, 'evaluate'> | undefined;
   /** Whether a result is that of a cluster which has been missing for too long to record it. */
   readonly isOutdated?: ((labels: readonly Label[]) => boolean) | undefined;
   /** Returns the previous output of the rule at an index, if known. */
@@ -162,16 +164,24 @@ function endedSeries(
 
 /** Returns a function that gives a rule its inputs, just before it runs. */
 function inputsOfRules(
-  { leaves, group }: PlannedGroup,
+  { leaves, twinLeaves = [], group }: PlannedGroup,
   partials: PartialsByLeaf,
   context: EvaluationContext,
 ): (rule: PlannedRule) => Inputs {
   const { timeMs, isHome, history, tenant = '' } = context;
+  const indexOf = (leaf: Leaf): number => leaves.findIndex(({ id }) => id === leaf.id);
+  const present: Partials = {
+    ofStream: (leaf) => partials.get(indexOf(leaf)) ?? [],
+    ofHistory: (leaf) => context.presentHistory?.evaluate(leaf, timeMs) ?? [],
+  };
   const all: Partials = {
-    ofStream: (leaf) => partials.get(leaves.findIndex(({ id }) => id === leaf.id)) ?? [],
+    ofStream: (leaf) => {
+      const missing = partials.get(leaves.length + twinLeaves.length + indexOf(leaf));
+      return missing === undefined ? present.ofStream(leaf) : [...present.ofStream(leaf), ...missing];
+    },
     ofHistory: (leaf) => history?.evaluate(leaf, timeMs) ?? [],
   };
-  const inputs = inputsOf(all, timeMs, isHome);
+  const inputs = { ...inputsOf(all, timeMs, isHome), ofPresent: () => inputsOf(present, timeMs, isHome) };
   if (group.perCluster === undefined) return () => inputs;
   const name = clusterLabelOf(group.perCluster, tenant);
   // All of a cluster is in one partition, which is therefore the home of its constants.

@@ -23,7 +23,7 @@ import { dedupSettings } from './service-settings.ts';
 /** After this long, the clock advances the watermark of an unused partition. Prometheus retries within 5 s. */
 const IDLE_AFTER_MS = 6000;
 /** Alerts wait this long for samples, so that they are sent within 15 s. */
-const ALERT_DELAY_MS = 12_000;
+const ALERT_DELAY_MS = 10_000;
 const DEFAULT_PATIENCE_MS = 120_000;
 /** The interval between checks for idle partitions. */
 const TICK_MS = 5000;

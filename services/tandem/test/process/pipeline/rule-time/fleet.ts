@@ -29,6 +29,7 @@ const GROUPS = [
     rules: [
       ...FALSE,
       { alert: 'Watchdog', expr: 'vector(1)' },
+      { alert: 'Noisy', expr: 'count(ALERTS{alertname=~".*Always"}) > 0' },
       { alert: 'Always', expr: 'count(x) > 0' },
       { alert: 'Wave', expr: 'max(x) % 120 > 60', for: '15s' },
       { alert: 'Pods', expr: 'count(pod) > 1' },
@@ -40,6 +41,7 @@ const GROUPS = [
     rules: [
       { record: 'clusters', expr: 'count(count by (cluster) (x))' },
       { alert: 'FleetWave', expr: 'max by (cluster) (x) % 120 > 60' },
+      { alert: 'FalseAge', expr: 'time() - min(timestamp(x)) > 60' },
       { alert: 'FleetAlways', expr: 'clusters == 2' },
       {
         alert: 'FalseGone',
