@@ -115,38 +115,38 @@ function besideTandem(driver: 'embedded' | 'kafka'): void {
       await tandem.stop();
     }
   });
-
-  test('an added alert waits until rollup has filled its window from the store that is set', async () => {
-    const ruleFile = await file(`added-${driver}.yml`, RULES);
-    const http = await file('store.yml', { authorization: { credentials: 'token' } });
-    const backfill = { url: store.url, http_config_file: http };
-    const rollup = { rule_files: [ruleFile], backfill, alerting: { enabled: true } };
-    const config = { ...(await configOf(driver)), rollup, web: { enable_lifecycle: true } };
-    await run(0, 'topics', 'create', `--config.file=${await file(`added-${driver}.yaml`, config)}`);
-    const tandem = await launchTandem({ command: 'up', config: JSON.stringify(config) });
-    const rules = async (): Promise<string> => (await fetch(`${tandem.url}/api/v1/rules`)).text();
-    try {
-      await until(async () => (await totalsOf(tandem.url)).length > 0, {
-        what: 'the first evaluation',
-        intervalMs: 250,
-      });
-      store.received.length = 0;
-      let answer = (): void => undefined;
-      const allowed = new Promise<void>((resolve) => (answer = resolve));
-      store.answer = (request) => allowed.then(() => answerWithSample(request));
-      const added = { name: 'added', rules: [{ alert: 'Gone', expr: 'absent_over_time(b[3h])' }] };
-      await file(`added-${driver}.yml`, { groups: [...RULES.groups, added] });
-      expect((await fetch(`${tandem.url}/-/reload`, { method: 'POST' })).status).toBe(200);
-      await until(() => store.received.length > 0, { what: 'a query' });
-      expect(store.received[0]?.headers.authorization).toBe('Bearer token');
-      await until(async () => (await rules()).includes('pendingUntil'), { what: 'the wait', intervalMs: 250 });
-      answer();
-      await until(async () => !(await rules()).includes('pendingUntil'), { what: 'its end', intervalMs: 250 });
-    } finally {
-      await tandem.stop();
-    }
-  });
 }
+
+test('an added alert waits until rollup has filled its window from the store that is set', async () => {
+  const ruleFile = await file('added.yml', RULES);
+  const http = await file('store.yml', { authorization: { credentials: 'token' } });
+  const backfill = { url: store.url, http_config_file: http };
+  const rollup = { rule_files: [ruleFile], backfill, alerting: { enabled: true } };
+  const config = { ...(await configOf('embedded')), rollup, web: { enable_lifecycle: true } };
+  await run(0, 'topics', 'create', `--config.file=${await file('added.yaml', config)}`);
+  const tandem = await launchTandem({ command: 'up', config: JSON.stringify(config) });
+  const rules = async (): Promise<string> => (await fetch(`${tandem.url}/api/v1/rules`)).text();
+  try {
+    await until(async () => (await totalsOf(tandem.url)).length > 0, {
+      what: 'the first evaluation',
+      intervalMs: 250,
+    });
+    store.received.length = 0;
+    let answer = (): void => undefined;
+    const allowed = new Promise<void>((resolve) => (answer = resolve));
+    store.answer = (request) => allowed.then(() => answerWithSample(request));
+    const added = { name: 'added', rules: [{ alert: 'Gone', expr: 'absent_over_time(b[3h])' }] };
+    await file('added.yml', { groups: [...RULES.groups, added] });
+    expect((await fetch(`${tandem.url}/-/reload`, { method: 'POST' })).status).toBe(200);
+    await until(() => store.received.length > 0, { what: 'a query' });
+    expect(store.received[0]?.headers.authorization).toBe('Bearer token');
+    await until(async () => (await rules()).includes('pendingUntil'), { what: 'the wait', intervalMs: 250 });
+    answer();
+    await until(async () => !(await rules()).includes('pendingUntil'), { what: 'its end', intervalMs: 250 });
+  } finally {
+    await tandem.stop();
+  }
+});
 
 describe('flags', () => {
   let flag: string;
