@@ -72,7 +72,11 @@ test(
         const parts = async (): Promise<number> => {
           let count = 0;
           for (const id of ['windows', 'window-index'] as const) {
-            for await (const { record } of readTopic(stage.log, stage.topic(id))) if (record.value !== null) count++;
+            for await (const { record } of readTopic(stage.log, stage.topic(id))) {
+              // What the parts covered is forgotten by the wall clock, which these samples are far behind.
+              const isCoverage = new TextDecoder().decode(record.key ?? undefined).startsWith('coverage/');
+              if (record.value !== null && !isCoverage) count++;
+            }
           }
           return count;
         };

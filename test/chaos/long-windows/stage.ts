@@ -97,6 +97,9 @@ export class Stage {
         committedOffsets(log, backend.prefix + group, this.topic(id));
       await until(async () => !(await offsets()).includes(undefined), { what: `the claims of ${group}` });
     }
+    // Rules that find samples at their start would have their windows filled while the test is still writing.
+    const isListed = async (): Promise<boolean> => (await log.bounds(this.topic('window-index'), 0)).end > 0;
+    await until(isListed, { what: 'the coverage of the long windows' });
   }
 
   #timeOf(step: number): number {

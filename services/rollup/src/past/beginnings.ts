@@ -5,7 +5,7 @@ import type { Position } from '../engine/lanes.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { isLong, KEY_LENGTH, type RuleReads, type Window, windowsOf } from '../engine/plan/rule-reads.ts';
 import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
-import { firstRecordsOf, type LogAccess } from './past-samples.ts';
+import { hasSamplesBefore, type LogAccess } from './past-samples.ts';
 
 /** The header of a progress record. It has `time:keys` with commas between them, and the time 0 stands for always. */
 const HEADER = 'begun';
@@ -51,7 +51,7 @@ export class Beginnings {
     loadedAtMs: number,
   ): Promise<Beginnings> {
     const { log, settings, signal } = access;
-    const { rollups: topic, deduped } = settings.topics;
+    const topic = settings.topics.rollups;
     const { end } = await log.bounds(topic, partition);
     const last = await lastRecordBefore(log, { topic, partition, signal }, end);
     const header = last?.headers[HEADER];
@@ -66,8 +66,7 @@ export class Beginnings {
       return always(groups.filter(({ id }) => halvesOf(id).some((half) => known.has(half))));
     }
     // The first rules are new only to a log that has had samples for a while.
-    const first = end > 0 ? [] : await firstRecordsOf(access, deduped);
-    return always(first.some(({ timeMs }) => timeMs < loadedAtMs - LOOKBACK_MS) ? [] : groups);
+    return always(end === 0 && (await hasSamplesBefore(access, loadedAtMs - LOOKBACK_MS)) ? [] : groups);
   }
 
   /** Returns a time (Unix ms), −∞ for what has always run, or nothing before the first tick. */

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { firstRecordFrom, type LogRecord, type RecordHeaders, type RecordReader } from '@tandem/log';
-import { decodeDedupedHeaders, HEADER, isBody, isSubquerySteps } from '@tandem/records';
+import { decodeDedupedHeaders, HEADER, isBody, isSubquerySteps, isWatermark } from '@tandem/records';
 
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
 import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
@@ -19,28 +19,33 @@ export interface LogAccess {
 /** By stage, the time since which the log has all its samples (Unix ms), or −∞ if it has lost none. */
 export type LogStarts = Readonly<Record<string, number>>;
 
-/** Returns the append time of each partition's first record, and whether retention has removed any before it. */
-export async function firstRecordsOf(
-  { log, signal }: LogAccess,
-  topic: string,
-): Promise<readonly { readonly timeMs: number; readonly isCut: boolean }[]> {
-  const found = [];
-  for (let partition = (await log.partitions(topic)) - 1; partition >= 0; partition--) {
-    const { start: from, end: until } = await log.bounds(topic, partition);
-    const first = from < until ? await firstRecordFrom(log, { topic, partition, signal }, { from, until }) : undefined;
-    if (first !== undefined) found.push({ timeMs: first.timestampMs, isCut: from > 0 });
-  }
-  return found;
+/** @param hasStore whether there is a past before the log's own, so that a log which has lost nothing lacks some too */
+export async function readLogStarts({ log, settings, signal }: LogAccess, hasStore = false): Promise<LogStarts> {
+  const startOf = async (topic: string): Promise<number> => {
+    let startMs = -Infinity;
+    for (let partition = (await log.partitions(topic)) - 1; partition >= 0; partition--) {
+      const { start: from, end: until } = await log.bounds(topic, partition);
+      if (from === until || (from === 0 && !hasStore)) continue;
+      const first = await firstRecordFrom(log, { topic, partition, signal }, { from, until });
+      startMs = Math.max(startMs, first?.timestampMs ?? -Infinity);
+    }
+    return startMs;
+  };
+  return { source: await startOf(settings.topics.deduped), history: await startOf(settings.topics.rollups) };
 }
 
-/** @param hasStore whether there is a past before the log's own, so that a log which has lost nothing lacks some too */
-export async function readLogStarts(access: LogAccess, hasStore = false): Promise<LogStarts> {
-  const startOf = async (topic: string): Promise<number> =>
-    Math.max(
-      ...(await firstRecordsOf(access, topic)).flatMap(({ timeMs, isCut }) => (isCut || hasStore ? [timeMs] : [])),
-    );
-  const { deduped, rollups } = access.settings.topics;
-  return { source: await startOf(deduped), history: await startOf(rollups) };
+/** Whether `deduped` has samples that were appended before a time, Unix ms. */
+export async function hasSamplesBefore({ log, settings, signal }: LogAccess, timeMs: number): Promise<boolean> {
+  const topic = settings.topics.deduped;
+  for (let partition = (await log.partitions(topic)) - 1; partition >= 0; partition--) {
+    const until = await log.offsetAt(topic, partition, timeMs);
+    if (until === 0) continue;
+    for await (const { records } of log.read({ topic, partition, from: 0, until, signal })) {
+      if (records.some(({ headers }) => !isWatermark(headers))) return true;
+    }
+  }
+  signal.throwIfAborted();
+  return false;
 }
 
 /** Divides a range at the multiples of five minutes. */
