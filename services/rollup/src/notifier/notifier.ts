@@ -177,7 +177,9 @@ export class Notifier {
       ({ group, rules }) =>
         group.file === file &&
         group.name === name &&
-        rules.some(({ rule: { alerting } }) => alerting !== undefined && alerting.key === (ruleKey ?? alerting.key)),
+        rules.some(({ rule: { alerting } }) =>
+          ruleKey === undefined ? alerting !== undefined : alerting?.key === ruleKey,
+        ),
     );
   }
 }

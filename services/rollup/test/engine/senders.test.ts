@@ -57,7 +57,10 @@ test.each<[string, (sender: Sender) => void, number, readonly [number, boolean] 
   ['is silent again after that', (sender) => deliver(sender, 101, 100), 170, [100, true]],
   [
     'is silent again after a backlog',
-    (sender) => [deliver(sender, 101, 22, 100, 10), deliver(sender, 109, 102)],
+    (sender) => {
+      deliver(sender, 101, 22, 100, 10);
+      deliver(sender, 109, 102);
+    },
     170,
     [102, true],
   ],
