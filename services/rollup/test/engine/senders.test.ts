@@ -64,6 +64,7 @@ test.each<[string, (sender: Sender) => void, number, readonly [number, boolean] 
     170,
     [102, true],
   ],
+  ['has set its clock a minute ahead', (sender) => deliver(sender, 23, 82), 60, [20, true]],
   ['is always late', (sender) => deliver(sender, 119, 22), 120, [22, false]],
 ])('alerts know where a cluster stands that %s', (_, then, second, expected) => {
   const sender = punctual();

@@ -82,6 +82,8 @@ export class Sender {
   /** The time that all results had passed at a restart. */
   passedMs = -Infinity;
   #gapEndMs = -Infinity;
+  /** Its newest timestamp, even if its clock is ahead. */
+  #stampedMs = -Infinity;
   /** Its newest timestamp before it fell behind. */
   #liveMs = -Infinity;
   /** The times in which it scraped nothing, each with the refill after it. */
@@ -128,7 +130,7 @@ export class Sender {
     this.#beforeLast = this.#last;
     this.#last = delivery;
     const longestMs = this.#longestStepMs;
-    const isUsual = !this.#noteGap(Math.min(oldestMs, receivedAtMs)) && this.behindMs === undefined;
+    const isUsual = !this.#noteGap(oldestMs, newestMs) && this.behindMs === undefined;
     if (receivedAtMs >= this.#periodFromMs + PERIOD_MS) {
       this.#periodFromMs = receivedAtMs;
       this.#earlier = this.#habit;
@@ -150,8 +152,9 @@ export class Sender {
   }
 
   /** Returns whether samples follow a gap that is the first for a while. A sender with more of them is just slow. */
-  #noteGap(oldestMs: number): boolean {
-    const fromMs = this.newestMs;
+  #noteGap(oldestMs: number, newestMs: number): boolean {
+    const fromMs = this.#stampedMs;
+    this.#stampedMs = Math.max(fromMs, newestMs);
     const stepMs = this.#longestStepMs;
     if (stepMs === 0 || oldestMs - fromMs <= 2 * stepMs + USUAL_DELAY_MS) return false;
     this.#gaps.push({ fromMs, dueMs: fromMs + stepMs, untilMs: oldestMs + Math.min(REFILL_MS, oldestMs - fromMs) });
