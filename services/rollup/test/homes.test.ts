@@ -92,6 +92,26 @@ describe('a home that moves', () => {
     expectEveryResultOnce(pipeline, 16, 11);
   });
 
+  test('in a reload waits for no tick that only the new interval has', async () => {
+    const pipeline = new Pipeline({ groups: [{ ...moving, interval: '4m' }] });
+    let minute = 8;
+    try {
+      await pipeline.startInstance();
+      await scrapeUntil(pipeline, minute, 333);
+      await pipeline.untilRecorded(pipeline.nowMs);
+      pipeline.change({ groups: [{ ...moving, interval: '20s' }, reader] });
+      pipeline.reload();
+      const hasMoved = async (): Promise<boolean> => {
+        if (minute < 30) await scrapeUntil(pipeline, ++minute, 333);
+        return !pipeline.isChanging;
+      };
+      await until(hasMoved, { what: 'the new version' });
+    } finally {
+      await pipeline.endAll();
+    }
+    expect(await pipeline.metrics.render()).not.toMatch(/^tandem_rollup_rule_evaluation_failures_total\{.*\} [1-9]/mu);
+  });
+
   test('in a reload keeps its history, also the summaries of long windows', async () => {
     const pipeline = new Pipeline({ groups: [moving] });
     let minute = 330;

@@ -50,7 +50,8 @@ export function joinPositions(a: Position, b: Position, choose: (a: number, b: n
   return { atMs, behind };
 }
 
-/** Keeps the lanes of one kind, because a reload may have given a group the other. */
-export function lanesOfKind({ atMs, behind }: Position, areClusters = false): Position {
-  return { atMs, behind: new Map([...behind].filter(([lane]) => (clusterOf(lane) !== undefined) === areClusters)) };
+/** Keeps a position's lanes only if they are of one kind, because a reload may have given a group the other. */
+export function lanesOfKind(position: Position, areClusters = false): Position {
+  const [first] = position.behind.keys();
+  return first === undefined || (clusterOf(first) !== undefined) === areClusters ? position : levelAt(position.atMs);
 }

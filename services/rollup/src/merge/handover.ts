@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { RecordReader } from '@tandem/log';
 
+import type { ActiveRules } from '../active-rules.ts';
 import type { Position } from '../engine/lanes.ts';
 import { lastEvaluation, lastTick, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { readAllProgress } from '../records/rollups.ts';
@@ -15,8 +16,7 @@ const MAX_POLLS = 1200;
 interface HandoverOptions {
   readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
   readonly settings: Pick<RollupSettings, 'topics' | 'maxDecodedBytes'>;
-  /** The configured groups. */
-  readonly groups: readonly PlannedGroup[];
+  readonly rules: Pick<ActiveRules, 'configured' | 'groups'>;
   /** Returns the name that all versions of a group id share. */
   readonly nameOf: (id: string) => string;
   readonly signal: AbortSignal;
@@ -33,18 +33,20 @@ interface HandoverOptions {
 export async function takeOver(
   planned: PlannedGroup,
   timeMs: number,
-  { log, settings, groups, nameOf, signal, onLate }: HandoverOptions,
+  { log, settings, rules: { configured: groups, groups: versions }, nameOf, signal, onLate }: HandoverOptions,
 ): Promise<RecordedOutput | undefined> {
   const topic = settings.topics.rollups;
   const neighbours = groups.filter(({ home }) => home === planned.home);
   /** Returns the last ticks that other versions of a group have recorded in a partition, Unix ms. */
   const otherVersions = ({ id }: PlannedGroup, progress: ReadonlyMap<string, Position>): readonly number[] =>
     [...progress].flatMap(([other, { atMs }]) => (other !== id && nameOf(other) === nameOf(id) ? [atMs] : []));
+  // An old version has ticks of its own, which are known unless a restart has replaced it.
+  const lacksTick = (group: PlannedGroup, [id, { atMs }]: readonly [string, Position]): boolean =>
+    id !== group.id &&
+    nameOf(id) === nameOf(group.id) &&
+    atMs < lastTick(versions.find((old) => old.id === id) ?? group, timeMs - 1);
   const isBehind = (progress: ReadonlyMap<string, Position>): boolean =>
-    neighbours.some(
-      (group) =>
-        !progress.has(group.id) && otherVersions(group, progress).some((ms) => ms < lastTick(group, timeMs - 1)),
-    );
+    neighbours.some((group) => !progress.has(group.id) && [...progress].some((entry) => lacksTick(group, entry)));
   let all = await readAllProgress(log, { topic, signal });
   for (let polls = 0; polls < MAX_POLLS && all.some(isBehind); polls++) {
     await sleep(POLL_MS, undefined, { signal });

@@ -66,6 +66,7 @@ export class MergePartition {
   #restored: ReadonlyMap<string, Position> = new Map();
   #addedMs: ReadonlyMap<string, number> = new Map();
   #nameOf = groupNameOf;
+  #hasVersions = false;
 
   constructor(options: MergePartitionOptions) {
     this.#options = options;
@@ -124,6 +125,7 @@ export class MergePartition {
   #replaceGroups(groups: Map<string, GroupState>): void {
     const previous = [...this.#groups.values()];
     this.#groups = groups;
+    this.#hasVersions = new Set(Array.from(groups.keys(), this.#nameOf)).size < groups.size;
     for (const { planned } of previous.filter((group) => !this.#has(group))) {
       this.results.forget(planned);
       this.#options.observer.gone(planned);
@@ -322,14 +324,8 @@ export class MergePartition {
     const { planned } = group;
     await this.#commit(this.#committed);
     const onLate = (partition: number): void => observer.beganEarly(planned, partition);
-    const earlier = await takeOver(planned, timeMs, {
-      log,
-      settings,
-      groups: rules.configured,
-      nameOf: this.#nameOf,
-      signal: claim.signal,
-      onLate,
-    });
+    const options = { log, settings, rules, nameOf: this.#nameOf, signal: claim.signal, onLate };
+    const earlier = await takeOver(planned, timeMs, options);
     if (earlier !== undefined) group.inherit(earlier, timeMs);
   }
 
@@ -365,6 +361,7 @@ export class MergePartition {
 
   /** Returns the older versions of a group, which follow it in the list. */
   #replacedBy(group: GroupState): readonly GroupState[] {
+    if (!this.#hasVersions) return [];
     const all = [...this.#groups.values()];
     const name = this.#nameOf(group.planned.id);
     return all.slice(all.indexOf(group) + 1).filter(({ planned }) => this.#nameOf(planned.id) === name);

@@ -46,7 +46,7 @@ export class AlertBoard {
     return [...this.#groups.values()].flatMap((lanes) => [...lanes.values()]);
   }
 
-  /** Takes any record of `rollups`, and returns whether it completed a snapshot. */
+  /** Takes any record of `rollups`, and returns whether it completed a snapshot with alerts. */
   add(record: LogRecord, partition: number): boolean {
     const state = this.#partitions.get(partition) ?? {
       decoder: new SnapshotDecoder(this.#options.unreadable),
@@ -58,7 +58,7 @@ export class AlertBoard {
     const offset = Math.min(state.settled, record.offset);
     if (snapshot !== undefined || !isSnapshot(record) || isSummary(record)) state.settled = record.offset + 1;
     if (snapshot !== undefined) this.#addSnapshot({ ...snapshot, appendedAtMs: record.timestampMs, partition, offset });
-    return snapshot !== undefined;
+    return snapshot !== undefined && (snapshot.rules.length > 0 || snapshot.isFinal);
   }
 
   /** Returns the offset from which another process could rebuild the board, if the partition has had a record. */
@@ -73,8 +73,9 @@ export class AlertBoard {
   /** Whether a cluster's evaluations are late only because its clock is, while the group's go on. */
   isStopped(group: AnnouncedAlerts, nowMs: number): boolean {
     const { file, group: name, cluster, intervalMs } = group.newest;
+    if (cluster === undefined || !group.isLate(nowMs)) return false;
     const appendedAtMs = this.#summarisedAtMs.get(`${file};${name}`) ?? -Infinity;
-    return cluster !== undefined && group.isLate(nowMs) && !isOverdue({ appendedAtMs, intervalMs }, nowMs);
+    return !isOverdue({ appendedAtMs, intervalMs }, nowMs);
   }
 
   /** Lets time pass. Call it only once the board has read all that the log had. */

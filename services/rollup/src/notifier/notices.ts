@@ -90,6 +90,7 @@ export class Notices {
     const notices: Notice[] = [];
     this.held = 0;
     for (const group of view.board.groups) {
+      if (group.announced.size === 0) continue;
       const { tenant, timeMs: evaluatedAtMs, intervalMs, appendedAtMs } = group.present;
       const isGroupLate = group.isLate(nowMs);
       const isStopped = view.board.isStopped(group, nowMs);

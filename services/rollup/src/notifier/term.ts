@@ -55,6 +55,7 @@ export class Term {
   /** Rounds wait for the clusters, without which a silent one's alert would resolve, unless those cannot be read. */
   #mayBegin = false;
   #handover: Handover;
+  #reportedAtMs = -Infinity;
   #woken = new AbortController();
 
   constructor(options: TermOptions & TermParts) {
@@ -125,7 +126,14 @@ export class Term {
     if (isEnabled) this.#handover = this.#notices.handover(nowMs);
     metrics.held.set(this.#notices.held);
     metrics.nowhere.set(Number(isEnabled && this.#destinations.count === 0));
+    if (Math.abs(nowMs - this.#reportedAtMs) >= ROUND_MS.max) this.#reportLateGroups(nowMs);
+  }
+
+  /** This visits every lane, so it is not done in every round. */
+  #reportLateGroups(nowMs: number): void {
+    const { board, metrics } = this.#options;
     const behind = new Map<string, number>();
+    this.#reportedAtMs = nowMs;
     for (const group of board.groups) {
       const { file, group: name, timeMs } = group.newest;
       const key = `${file};${name}`;

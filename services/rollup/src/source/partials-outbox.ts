@@ -1,7 +1,7 @@
 import type { OutgoingRecord } from '@tandem/log';
 
 import type { GroupPartial } from '../engine/aggregate/aggregator.ts';
-import type { Position } from '../engine/lanes.ts';
+import { type Position, slowestOf } from '../engine/lanes.ts';
 import type { SourceEvaluation } from '../engine/leaves/source-evaluator.ts';
 import { homePartitionOf } from '../engine/plan/planned-group.ts';
 import type { Leaf } from '../engine/plan/program.ts';
@@ -43,14 +43,17 @@ export class PartialsOutbox {
   }
 
   /**
-   * Adds records for every merge partition, because each waits to hear from every source.
+   * Adds records for every merge partition, because each waits to hear from every source. A step between the first
+   * and the last of a tick goes only to those that have a part in it.
    *
    * @param commit takes and commits the records so far, if the evaluation is too large for one transaction
    */
   async add(evaluation: SourceEvaluation, destination: Destination, commit: () => Promise<void>): Promise<void> {
     const { group, timeMs, missing } = evaluation;
     const { topic, partitions, ...step } = destination;
+    const isBetween = step.isSequel === true && step.position !== undefined && slowestOf(step.position) < timeMs;
     for (const [partition, tenants] of distribute(evaluation, partitions).entries()) {
+      if (isBetween && tenants.size === 0 && partition !== homePartitionOf(group, partitions)) continue;
       if (this.#bytes >= MAX_BYTES) await commit();
       const undivided: OutgoingRecord[] = [];
       let shareBytes = 0;

@@ -25,6 +25,8 @@ export class SourceLead {
   readonly #options: SourceLeadOptions;
   /** The position from which each group's lead is measured, by name. */
   readonly #bases = new Map<string, Position>();
+  /** Every lane asks for these at every check. */
+  readonly #leads = new WeakMap<PlannedGroup, { readonly name: string; readonly leadMs: number }>();
 
   constructor(options: SourceLeadOptions) {
     this.#options = options;
@@ -50,11 +52,17 @@ export class SourceLead {
     return limitMs;
   }
 
-  #limitOf({ id, group, stepsMs }: PlannedGroup, lane?: Lane): number {
-    const base = this.#bases.get(groupNameOf(id)) ?? levelAt(Infinity);
-    const ticksPerMs = [group.intervalMs, ...stepsMs].reduce((sum, stepMs) => sum + 1 / stepMs, 0);
-    const leadMs = this.#options.settings.pending.maxPending / 2 / ticksPerMs;
-    return (lane === undefined ? base.atMs : timeOf(base, lane)) + leadMs + group.queryOffsetMs;
+  #limitOf(planned: PlannedGroup, lane?: Lane): number {
+    let own = this.#leads.get(planned);
+    if (own === undefined) {
+      const { id, group, stepsMs } = planned;
+      const ticksPerMs = [group.intervalMs, ...stepsMs].reduce((sum, stepMs) => sum + 1 / stepMs, 0);
+      const leadMs = this.#options.settings.pending.maxPending / 2 / ticksPerMs + group.queryOffsetMs;
+      this.#leads.set(planned, (own = { name: groupNameOf(id), leadMs }));
+    }
+    const base = this.#bases.get(own.name);
+    if (base === undefined) return Infinity;
+    return (lane === undefined ? base.atMs : timeOf(base, lane)) + own.leadMs;
   }
 
   isTooFar({ group, timeMs, lanes, position }: Step): boolean {

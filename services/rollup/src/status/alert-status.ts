@@ -1,5 +1,7 @@
 import { formatExponent } from '@tandem/go/strconv';
+import { compareText } from '@tandem/prometheus/series';
 
+import { laneOfSnapshot } from '../alerting/evaluation/lane-snapshots.ts';
 import { type Alert, type Snapshot, stateOf } from '../alerting/snapshot.ts';
 import { recordOf, withTenant } from '../notifier/outgoing-labels.ts';
 import type { NotifierSettings } from '../notifier/settings.ts';
@@ -9,7 +11,7 @@ import type { AlertReport, GroupReport, RuleReport } from './rules-report.ts';
 export const MAX_PROBLEM_LENGTH = 1000;
 
 interface AlertSource {
-  /** The newest snapshot of each group and tenant. */
+  /** The newest snapshot of each group and lane. */
   readonly snapshots: readonly Snapshot[];
   readonly settings: Pick<NotifierSettings, 'tenantLabel' | 'unlabelledTenant'>;
   /** The most alerts to list for each rule. */
@@ -18,10 +20,15 @@ interface AlertSource {
 
 /** Gives alerting rules their state. It is from the log and not from own partitions, so all instances agree. */
 export function withAlerts(groups: readonly GroupReport[], source: AlertSource): readonly GroupReport[] {
+  const byGroup = new Map<string, Snapshot[]>();
+  for (const snapshot of source.snapshots.filter(({ isFinal }) => !isFinal)) {
+    const name = `${snapshot.file};${snapshot.group}`;
+    if (byGroup.get(name)?.push(snapshot) === undefined) byGroup.set(name, [snapshot]);
+  }
   return groups.map((group) => {
-    const snapshots = source.snapshots
-      .filter(({ file, group: name, isFinal }) => file === group.file && name === group.name && !isFinal)
-      .sort((a, b) => (a.tenant < b.tenant ? -1 : 1));
+    const snapshots = (byGroup.get(`${group.file};${group.name}`) ?? []).sort((a, b) =>
+      compareText(laneOfSnapshot(a), laneOfSnapshot(b)),
+    );
     if (snapshots.length === 0) return group;
     const lastEvaluation = new Date(Math.max(...snapshots.map(({ timeMs }) => timeMs))).toISOString();
     return { ...group, lastEvaluation, rules: group.rules.map((rule) => withState(rule, { ...source, snapshots })) };

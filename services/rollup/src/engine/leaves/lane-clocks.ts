@@ -61,7 +61,7 @@ export class LaneClocks implements Clocks {
 
   ofOthers({ groups }: Convoy): number {
     const { waiting, horizon } = this.#present;
-    const delayMs = waiting.isEarly ? (horizon?.newcomerDelayMs ?? 0) + MARGIN_MS : waiting.watermarkDelayMs;
+    const delayMs = waiting.isEarly ? (horizon?.newcomerDelayMs ?? 0) + MARGIN_MS : Infinity;
     const timeMs = this.#atMs - Math.min(delayMs, groups.some(hasAlertingRules) ? waiting.alertDelayMs : Infinity) - 1;
     return waiting.lead?.limit(timeMs, groups) ?? timeMs;
   }

@@ -111,6 +111,7 @@ export class Schedule {
   *#plan(watermarkMs: number, clocks: Clocks | undefined): Generator<Plan, void, void> {
     for (const convoy of this.#convoys) {
       const markMs = this.#markOf(convoy, watermarkMs, clocks);
+      const completeMs = new Map<Lane, number | undefined>();
       for (const group of convoy.groups) {
         const last = this.#positions.get(group);
         if (last === undefined && markMs === -Infinity) continue;
@@ -119,9 +120,10 @@ export class Schedule {
         const from = { atMs, behind: new Map(behind) };
         const untilMs = new Map<Lane, number>();
         for (const lane of new Set([...behind.keys(), ...(topMs > atMs ? (clocks?.lanesOf(group) ?? []) : [])])) {
-          const completeMs = clocks === undefined ? markMs : clocks.of(lane, convoy);
-          if (completeMs === undefined) from.behind.delete(lane);
-          else untilMs.set(lane, Math.min(topMs, lastDue(group, completeMs)));
+          if (!completeMs.has(lane)) completeMs.set(lane, clocks === undefined ? markMs : clocks.of(lane, convoy));
+          const laneMs = completeMs.get(lane);
+          if (laneMs === undefined) from.behind.delete(lane);
+          else untilMs.set(lane, Math.min(topMs, lastDue(group, laneMs)));
         }
         yield { group, convoy, markMs, from, untilMs };
       }

@@ -129,7 +129,7 @@ export class PendingEvaluations {
     const slowestMs = this.#reachedMs;
     this.#sent[source] = joinPositions(before, position, Math.max);
     if (this.#reachedMs > slowestMs) this.#movedAtMs = this.#activeMs;
-    const { complete, skipped } = this.#settle();
+    const { complete, skipped } = this.#settle(before.behind.keys());
     return { complete: complete.map((evaluation) => ({ ...evaluation, dueAtMs })), skipped };
   }
 
@@ -162,15 +162,17 @@ export class PendingEvaluations {
   }
 
   /** Returns the complete evaluations, each lane's oldest first, and skips any that can no longer complete. */
-  #settle(): Progress {
-    const complete = this.#catchUp();
+  #settle(advanced: Iterable<Lane>): Progress {
+    const complete = this.#catchUp(advanced);
     let skipped = 0;
     const reachedMs = this.#reachedMs;
     const ahead = [...this.#waiting].filter(([timeMs]) => timeMs > this.#done.atMs).sort(([a], [b]) => a - b);
     for (const [timeMs, pending] of ahead) {
       if (pending.reached.size === this.#sent.length) {
         this.#lastFrom = pending.from;
-        complete.push(this.#pass(timeMs), ...this.#catchUp());
+        // A lane must have its earlier ticks first.
+        complete.push(...this.#catchUp(this.#done.behind.keys()), this.#pass(timeMs));
+        complete.push(...this.#catchUp(this.#done.behind.keys()));
         continue;
       }
       if (timeMs > reachedMs && this.#mayWait(pending)) break;
@@ -198,11 +200,13 @@ export class PendingEvaluations {
     return this.#take(timeMs, (lane) => !behind.has(lane));
   }
 
-  /** Completes the ticks that lanes which are behind have reached since. */
-  #catchUp(): CompleteEvaluation[] {
+  /** Completes the ticks that some lanes, if they are behind, have reached since. */
+  #catchUp(candidates: Iterable<Lane>): CompleteEvaluation[] {
     const byTick = new Map<number, Set<Lane>>();
-    for (const [lane, lastMs] of this.#done.behind) {
-      const untilMs = Math.min(this.#done.atMs, ...this.#sent.map((sent) => timeOf(sent, lane)));
+    for (const lane of candidates) {
+      const lastMs = this.#done.behind.get(lane);
+      if (lastMs === undefined) continue;
+      const untilMs = this.#sent.reduce((leastMs, sent) => Math.min(leastMs, timeOf(sent, lane)), this.#done.atMs);
       for (let ms = nextTick(this.#planned, lastMs); ms <= untilMs; ms = nextTick(this.#planned, ms))
         byTick.set(ms, (byTick.get(ms) ?? new Set<Lane>()).add(lane));
     }
