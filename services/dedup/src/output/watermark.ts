@@ -27,6 +27,9 @@ const CATCH_UP = 1.25;
 /** A silent key keeps its clock for as long as Prometheus keeps a backlog. */
 const FORGET_MS = 2 * 3_600_000;
 
+/** These stale markers are backdated, or dedup's own, so their age says nothing about the sender. */
+const OF_MARKERS: ReadonlySet<string | undefined> = new Set(['orphan', 'lacking', 'ended']);
+
 type Emitted = Pick<DedupedHeaders, 'span' | 'receivedAtMs' | 'outOfOrder' | 'reason' | 'behindMs'>;
 
 interface Key {
@@ -110,8 +113,7 @@ export class Watermark {
 
   #note(key: string, record: Emitted, nowMs: number, note: (clock: ClusterClock, delivery: Delivery) => void): void {
     const { span, receivedAtMs, outOfOrder, reason } = record;
-    // Dedup writes the stale markers of these two reasons itself, so their age says nothing about the sender.
-    if (span === undefined || outOfOrder === true || reason === 'orphan' || reason === 'lacking') return;
+    if (span === undefined || outOfOrder === true || OF_MARKERS.has(reason)) return;
     const known = this.#keys.get(key) ?? { clock: new ClusterClock(), passedAtMs: 0 };
     this.#keys.set(key, known);
     known.passedAtMs = this.#time.elapsedMs;

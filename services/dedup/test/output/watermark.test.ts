@@ -175,3 +175,14 @@ describe('the watermark of a partition', () => {
     );
   });
 });
+
+test('the markers of a target that has ended put no cluster behind again after its backlog', () => {
+  const watermark = new Watermark(SETTINGS, -Infinity);
+  const pass = (sample: number, now: number, more = {}): void =>
+    watermark.passed('a', { ...recordAt(sample * 1000, now * 1000), ...more }, now * 1000);
+  for (let now = 0; now <= 100; now += 5) pass(now, now);
+  pass(105, 400);
+  for (let now = 400; now <= 420; now += 5) pass(now, now);
+  pass(402, 422, { reason: 'ended' });
+  expect(watermark.behindMs('a')).toBeUndefined();
+});
