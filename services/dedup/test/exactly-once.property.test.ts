@@ -169,7 +169,8 @@ function contents(storage: SimulatedStorage, topic: string): unknown {
   for (const { key, value, headers } of storage.records(topic)) {
     if (isWatermark(headers)) continue;
     const own = Object.entries(headers).filter(
-      ([header]) => !['high-ts', 'watermark', 'held-ts', 'held-marker-ts', 'behind-ts'].includes(header),
+      ([header]) =>
+        !['high-ts', 'watermark', 'own-watermark', 'held-ts', 'held-marker-ts', 'behind-ts'].includes(header),
     );
     const name = Buffer.from(key ?? []).toString('latin1');
     (byKey[name] ??= []).push({ headers: Object.fromEntries(own), value: Buffer.from(value ?? []).toString('base64') });

@@ -202,6 +202,7 @@ export class Comparison {
       let trace = this.#traces.get(row);
       if (trace === undefined) this.#traces.set(row, (trace = new Trace()));
       trace.labels = piece;
+      const { fresh } = trace;
       const timeMs = piece.timeMs(at);
       const isReal = !samples.isStale(at);
       const isFarAhead = timeMs !== samples.timestampMs(at);
@@ -212,9 +213,11 @@ export class Comparison {
         timeMs >= chosenMs && !(piece.sent.isUnordered && timeMs > chosenMs + target.intervalMs / 2);
       // The series of a target that stamps its own samples are a little apart.
       if (timeMs > chosenMs) trace.isHad ||= isReal && timeMs < chosenMs + target.intervalMs / 2;
-      else if (timeMs > trace.fresh.untilMs) trace.isHad = isReal && !(chosenMs - timeMs > holeMs);
-      if (isReal) trace.fresh.add(timeMs, samples.value(at), chosenMs, this.#dataMs - this.#skewMs);
-      if (timeMs !== trace.fresh.untilMs) continue;
+      else if (timeMs > fresh.untilMs || timeMs === chosenMs) trace.isHad = isReal && !(chosenMs - timeMs > holeMs);
+      // A series that the chosen scrape lacks is judged by its next sample, which would follow unchecked.
+      const limitMs = chosenMs + (fresh.untilMs > target.lastMs ? 0 : holeMs || 0);
+      if (isReal) fresh.add(timeMs, samples.value(at), limitMs, this.#dataMs - this.#skewMs);
+      if (timeMs !== fresh.untilMs) continue;
       trace.piece = piece;
       trace.position = piece.positions?.[at] ?? 0;
     }

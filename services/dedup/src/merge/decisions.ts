@@ -166,10 +166,9 @@ export class Decisions {
     if (verdict === 'behind' || refused.get(replica) === Infinity) return undefined;
     const { epoch } = emitted;
     const lacking = comparison.lacking();
-    const afterMs = refused.get(replica) ?? -Infinity;
     const { timeMs } = scrape;
-    const only = { fromMs: timeMs, untilMs: timeMs, arrivedFromMs: Infinity };
-    writer.take({ ...only, replica, reason, afterMs, intervalMs: target.intervalMs, isHeld: false });
+    const only = { fromMs: timeMs, untilMs: timeMs, afterMs: refused.get(replica) ?? -Infinity };
+    writer.take({ ...only, replica, reason, arrivedFromMs: Infinity, intervalMs: target.intervalMs, isHeld: false });
     if (emitted.source !== replica && scrape.kind !== 'end') return undefined;
     writer.end(lacking, timeMs, writer.originOf({ replica, arrivedMs: scrape.arrivedMs }), 'lacking');
     const widestSeamMs = target.isRunning && scrape.kind === 'data' ? timeMs - target.lastMs : 0;

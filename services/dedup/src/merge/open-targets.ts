@@ -50,7 +50,7 @@ export class OpenTargets {
     this.#listed.push(sent);
     if (this.all.size === 0 || !runs.keys.some((key) => this.all.has(key))) return;
     this.#reader.keep(entry);
-    if (this.#collect(sent, this.all).some(isUndescribed)) this.#decode(sent, entry);
+    if (this.#collect(sent, this.all).some(({ scrapes }) => scrapes.length === 0)) this.#decode(sent, entry);
   }
 
   /** Opens a target of which no replica has sent anything that still counts. */
@@ -64,7 +64,7 @@ export class OpenTargets {
     const fromMs = [...reaches.values()].reduce((a, b) => Math.min(a, b), Infinity);
     const pieces = (await this.listedFrom(fromMs, until)).flatMap((sent) => this.#collect(sent, opened));
     for (const [key, target] of opened) this.all.set(key, target);
-    await this.read(pieces.filter(isUndescribed));
+    await this.read(pieces.filter(({ scrapes }) => scrapes.length === 0));
   }
 
   /** Gives some pieces their samples, in one pass over the log. */
@@ -135,10 +135,6 @@ export class OpenTargets {
   #decode(sent: Listed, entry: ReplicaRecord | undefined): void {
     this.share(entry === undefined || this.isFull ? undefined : this.#reader.decode(entry), sent);
   }
-}
-
-function isUndescribed({ scrapes }: Piece): boolean {
-  return scrapes.length === 0;
 }
 
 function isUnread(piece: Piece | undefined): piece is Piece {

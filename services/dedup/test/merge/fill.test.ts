@@ -49,7 +49,7 @@ const seriesIn = (out: readonly string[], metric: string): readonly string[] =>
 function bytesOf(storage: SimulatedStorage): readonly string[] {
   return bodiesOf(storage).map(({ headers, value }) => {
     const own = Object.entries(headers).filter(
-      ([name]) => !['high-ts', 'watermark', 'held-ts', 'held-marker-ts', 'behind-ts'].includes(name),
+      ([name]) => !['high-ts', 'watermark', 'own-watermark', 'held-ts', 'held-marker-ts', 'behind-ts'].includes(name),
     );
     return `${JSON.stringify(own)} ${Buffer.from(value ?? []).toString('base64')}`;
   });

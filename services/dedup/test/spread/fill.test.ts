@@ -121,7 +121,8 @@ describe('a spread cluster whose elected replica cannot scrape a target', () => 
     const bytesOf = (storage: SimulatedStorage): readonly string[] =>
       bodiesOf(storage).map(({ headers, value }) => {
         const own = Object.entries(headers).filter(
-          ([name]) => !['high-ts', 'watermark', 'held-ts', 'held-marker-ts', 'behind-ts'].includes(name),
+          ([name]) =>
+            !['high-ts', 'watermark', 'own-watermark', 'held-ts', 'held-marker-ts', 'behind-ts'].includes(name),
         );
         return `${JSON.stringify(own)} ${Buffer.from(value ?? []).toString('base64')}`;
       });
