@@ -57,6 +57,7 @@ export const MARGIN_MS = 1000;
 export const USUAL_DELAY_MS = 10_000;
 /** A cluster that returns without its samples gets up to this long to fill the windows of its rules. */
 const REFILL_MS = 60_000;
+const MAX_GAPS = 100;
 /** Scrapes may be a tenth of an interval early. A standby may take over after half an interval. */
 const OWN_SHARE = 0.9;
 const PAIR_SHARE = OWN_SHARE / 2;
@@ -158,6 +159,7 @@ export class Sender {
     const stepMs = this.#longestStepMs;
     if (stepMs === 0 || oldestMs - fromMs <= 2 * stepMs + USUAL_DELAY_MS) return false;
     this.#gaps.push({ fromMs, dueMs: fromMs + stepMs, untilMs: oldestMs + Math.min(REFILL_MS, oldestMs - fromMs) });
+    if (this.#gaps.length > MAX_GAPS) this.#gaps.shift();
     const isFirst = this.#gapEndMs + oldestMs - fromMs < fromMs;
     this.#gapEndMs = oldestMs;
     return isFirst;
