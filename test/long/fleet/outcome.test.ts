@@ -47,6 +47,7 @@ test.each<[string, string, number[], number[], RegExp]>([
   ['a second page', 'eu', [100, 300], [101, 301, 310, 320], /^twice at 310 s/u],
   ['no page for what a backlog shows to be over', 'ap', [700, 900], [], /^$/u],
   ['a page for what a backlog shows to be over', 'ap', [700, 900], [1210, 1220], /^false at 1210 s/u],
+  ['an alert that is held while it ends and returns', 'ap', [100, 700, 900, 1500], [112, 1512], /^$/u],
   ['no page for what outlasts a cut', 'ap', [700], [], /^missing at 700 s/u],
 ])('the judge of the fleet is right about %s', (_, cluster, theirs, ours, expected) => {
   const both = [...pages('prometheus', 'Down', cluster, theirs), ...pages('tandem', 'Down', cluster, ours)];

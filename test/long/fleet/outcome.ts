@@ -146,8 +146,12 @@ class Judge {
         if (!theirs.some((one) => this.#isBlind(one, firedMs))) this.#fault('false', labels, firedMs, 'firing');
       } else if (paged.has(their)) this.#fault('twice', labels, firedMs, 'a second episode');
       else {
-        paged.add(their);
-        this.#comparePages(their, our);
+        // An alert that is held through a cut stands for all that Prometheus has paged of it meanwhile.
+        const held = theirs.filter(
+          (one) => one.firedMs > their.firedMs && one.firedMs < our.resolvedMs && this.#isCut(labels, one.firedMs),
+        );
+        for (const one of [their, ...held]) paged.add(one);
+        this.#comparePages({ ...their, resolvedMs: (held.at(-1) ?? their).resolvedMs }, our);
       }
     }
     for (const their of theirs.filter((one) => !paged.has(one))) {

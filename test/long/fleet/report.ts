@@ -1,7 +1,7 @@
 import { machineText } from '@tandem/testing';
 
 import { percentilesOf, summarize } from '../../harness/measure/statistics.ts';
-import { table } from '../../harness/report/markdown.ts';
+import { table, violations } from '../../harness/report/markdown.ts';
 import type { Report } from '../../harness/report/publish.ts';
 import type { Entry } from './journal.ts';
 import { CATCH_UP_MS, LATER_MS, type Outcome, type Tally } from './outcome.ts';
@@ -34,6 +34,7 @@ notification that one alert fires or is resolved, and ${names.length} alert name
 - Their Watchdogs were sent at most ${seconds(watchdogGapMs.tandem)} apart, and by Prometheus ${seconds(watchdogGapMs.prometheus)}.
 - From a cut until ${minutes(CATCH_UP_MS)} minutes after it, that cluster's pages are not timed, an alert that also ends in this time
   need not page, its Watchdog may end, and a sum over its tenant is not judged. \`TandemClusterSilent\` must page once, and is not counted.`,
+    violations([{ id: 'fleet', findings: outcome.findings }]),
     `Measured on ${new Date(setup.atMs).toISOString().slice(0, 10)}: ${machineText(machine)}, Prometheus ${version}. The machine's load
 average was ${loads.median.toFixed(1)} at the median and ${loads.max.toFixed(1)} at most.`,
   ];
