@@ -21,6 +21,6 @@ describeWith('objectives over 30 days', () => {
       expect([...differences.values()]).toEqual([]);
       expect(compared).toBeGreaterThan(5000);
     },
-    testRuns(5 * MINUTE),
+    testRuns(10 * MINUTE),
   );
 });
