@@ -46,7 +46,7 @@ const ACROSS: readonly Group[] = [
   },
 ];
 
-/** Matches the metrics that the rules across clusters read. */
+/** A regular expression for the metric names that the cross-cluster rules select. */
 export const READ_ACROSS = 'up|node_textfile_scrape_error|node_nf_conntrack_entries|node_md_disks';
 
 export interface RuleFiles {

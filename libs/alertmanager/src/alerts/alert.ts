@@ -121,7 +121,7 @@ export function isLateCopy(old: Alert | undefined, received: Alert, nowMs: numbe
   // A firing alert that knows of the resolution is the record of an instance that has already reopened it.
   if (received.resolvedAtMs !== received.endsAtMs)
     return isRecent && (received.resolvedAtMs ?? -Infinity) < resolvedAtMs;
-  // A resolution that was posted without a start names no episode.
+  // A client that resolves without `startsAt` does not say which episode it means, so this is never a late copy.
   if (received.startsAtMs === received.endsAtMs) return false;
   if (received.endsAtMs > resolvedAtMs) return isRecent && old.startsAtMs >= resolvedAtMs;
   return old.endsAtMs > resolvedAtMs || received.endsAtMs <= old.startsAtMs;

@@ -28,7 +28,7 @@ export class ActiveTime {
   }
 
   /**
-   * Notes that some sender is heard at a time, Unix ms. Returns how much has elapsed by that.
+   * Call this when any sender's record arrives (Unix ms). Returns the time that it adds to `elapsedMs`.
    *
    * @param intervalMs how long that sender had nothing to send, which is no outage either
    */

@@ -8,8 +8,8 @@ export interface Cut {
 }
 
 /**
- * Removes whole series from a 1.0 request in place, without reading their labels. If a series would have to keep only a
- * part of its fields, it returns `undefined` and leaves the request as it was. What it removes is not validated.
+ * Removes whole series from a 1.0 request in place, without reading their labels. If the caller keeps only some of a
+ * series' fields, this function returns `undefined` and changes nothing. It does not validate the series it removes.
  *
  * @param keepsNext is asked once for each sample and histogram, in request order
  * @param onlyKept whether exemplars go with the last sample of their series

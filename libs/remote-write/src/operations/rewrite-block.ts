@@ -68,7 +68,7 @@ function rewriteRest(block: Uint8Array, cut: Cut, replicaLabel: string | null): 
   const { body, droppedSamples } = cut;
   const rest = rewriteBlock('v1', block, body, { replicaLabel });
   if (!rest.ok) return rest;
-  // The input stands for a request that the walk has not changed, but it has the series that were cut.
+  // If `rewriteBlock` changes nothing, it returns the original block. That still has the cut series, so compress anew.
   return { ...rest, droppedSamples, block: rest.block === block ? compressAs(encodingOf(block), body) : rest.block };
 }
 

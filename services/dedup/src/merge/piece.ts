@@ -114,7 +114,7 @@ export class Piece {
     const isPoor = timeMs !== timestampMs || (this.#isZeroPoor && content === 'zeros');
     const kind = content === 'markers' ? 'end' : isPoor ? 'poor' : 'data';
     const scrape = { timeMs, kind, samples, arrivedMs } as const;
-    // Most pieces have one scrape, and a list that has grown reserves room for many.
+    // Most pieces have one scrape. A literal saves memory, because V8 reserves spare slots when an array is pushed to.
     if (this.scrapes === NO_SCRAPES) this.scrapes = [scrape];
     else addScrape(this.scrapes, scrape);
     this.fromMs = Math.min(this.fromMs, timeMs);

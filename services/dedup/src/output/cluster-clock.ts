@@ -111,7 +111,7 @@ export class ClusterClock {
         this.#backlog ??= backlogFrom(beforeMs === -Infinity ? Math.min(span.minTimestampMs, nowMs) : beforeMs, nowMs);
         this.#backlog.lateAtMs = nowMs;
       }
-      // A late record that follows no pause may be that of a slow target, which will be as late again.
+      // If the sender has not paused, a slow scrape probably made this record late, so the clock learns that delay.
       if (open === undefined && !isAfterPause && ageMs <= PERIOD_MS) this.#learn(ageMs, 0);
     }
     const backlog = this.#backlog;

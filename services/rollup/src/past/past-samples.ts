@@ -107,7 +107,7 @@ export class PastSamples {
     }
   }
 
-  /** Adds the samples that a record has in a range. What cannot be decoded was counted when it was new. */
+  /** Adds a record's samples in a time range. It skips an unreadable record, which rollup has already counted. */
   add(record: Pick<LogRecord, 'headers' | 'value'>, { fromMs, toMs }: TimeRange, windows: TenantWindows): void {
     readBody(record, this.#access.settings.maxDecodedBytes, ({ tenant, pair }, { minTimestampMs, maxTimestampMs }) => {
       const stage = windows.stageOf(tenant);

@@ -59,7 +59,7 @@ export class Wholeness {
     return Math.max(...this.#sourcesFor(reader, window.sources).map(sinceOf));
   }
 
-  /** Returns the time since which the log has all that a subquery reads, or ∞ if it has a long window. */
+  /** Returns the earliest step of a subquery that rollup can compute from the log, or ∞ if it has a long window. */
   computableSince(rule: RuleReads): number {
     const times = [...rule.selectors.values()].flatMap(({ windows, sources }) => {
       if (windows.length === 0) return sources.map((inlined) => this.computableSince(inlined));

@@ -95,7 +95,7 @@ function windowOf(selector: Selector, stage: string, sources: readonly RuleReads
   const { rangeMs, offsetMs = 0 } = selector;
   const matchers = selector.matchers.map(({ name, type, value }) => name + type + JSON.stringify(value)).sort();
   const long = { rangeMs: rangeMs ?? LOOKBACK_MS, offsetMs, isSummarised: false };
-  // The newest sample of a recorded series is there from its first evaluation on.
+  // An instant selector of a recorded series needs no past: the rule's first evaluation writes what it reads.
   const reachMs = (stage === 'history' ? (rangeMs ?? 0) : long.rangeMs) + offsetMs;
   const key = shortKeyOf([stage, matchers, reachMs]);
   const leaf = { id: key, program: compileInstantSelector(selector), partitionBy: NO_LABELS };
