@@ -12,6 +12,11 @@ export const ROLLUP_METRICS = {
     help: 'Evaluations skipped because a partition of deduped did not send its partial results.',
     labels: ['rule_group'],
   }),
+  skippedForCluster: counter({
+    name: 'tandem_rollup_cluster_evaluations_skipped_total',
+    help: 'Evaluations of rules for each cluster that were left out, because the cluster was silent until it counted as gone.',
+    labels: ['rule_group'],
+  }),
   failures: counter({
     name: 'tandem_rollup_rule_evaluation_failures_total',
     help: 'Rule evaluations that failed because series collided, a limit was exceeded or a native histogram had negative counts.',

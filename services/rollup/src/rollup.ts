@@ -257,6 +257,9 @@ function observeSource({ metrics, logger, partition }: PartitionTelemetry): Part
     forgotten: (sender) => {
       metrics.incomplete.remove(sender);
     },
+    skipped: (group, evaluations) => {
+      metrics.skippedForCluster.inc({ rule_group: groupLabel(group) }, evaluations);
+    },
     selected: (samples) => {
       metrics.selectedSamples.inc(samples);
     },

@@ -1,6 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { Random, testRuns, testSeed, until } from '@tandem/testing';
 
+import { laneOf } from '../src/engine/lanes.ts';
+import { Schedule } from '../src/engine/leaves/schedule.ts';
 import { planGroups } from '../src/engine/plan/plan-groups.ts';
 import { readRuleFile } from '../src/rule-files/read-rule-file.ts';
 import { minuteOf, snapshotsIn, summaryOf } from './alerting/alerting-pipeline.ts';
@@ -100,5 +102,26 @@ describe('a cluster that is cut off', () => {
       ({ isSummary, rules }) => isSummary && rules.some(({ alerts }) => alerts.length === 2),
     );
     expect(minuteOf(held.at(-1)?.timeMs)).toBe(18);
+    expect(await pipeline.metrics.render()).toMatch(/cluster_evaluations_skipped_total\{rule_group="f;g"\} 10\n/u);
+  });
+
+  test('takes turns with the other clusters while it catches up, and leaves out nothing', () => {
+    const [edge, prod] = [laneOf('t', 'edge'), laneOf('t', 'prod')];
+    const schedule = new Schedule(plan(), { watermarkMs: START_MS, recorded: new Map() });
+    const round = (minute: number, edgeMinute: number): Record<'edge' | 'prod', number[]> => {
+      const nowMs = START_MS + minute * MINUTE;
+      const of = (lane: string): number => (lane === edge ? START_MS + edgeMinute * MINUTE : nowMs);
+      const steps = schedule.advance(-Infinity, { lanesOf: () => [edge, prod], ofOthers: () => nowMs, of });
+      const minutesOf = (lane: string): number[] =>
+        steps.flatMap(({ group, lanes, timeMs }) =>
+          group.group.name === 'g' && lanes.includes(lane) ? (timeMs - START_MS) / MINUTE : [],
+        );
+      return { edge: minutesOf(edge), prod: minutesOf(prod) };
+    };
+    for (let minute = 1; minute <= 60; minute++) round(minute, 0);
+    const rounds = Array.from({ length: 40 }, (_, at) => round(61 + at, 61 + at));
+    expect(rounds.map((each) => each.prod)).toEqual(rounds.map((_, at) => [61 + at]));
+    expect(Math.max(...rounds.map((each) => each.edge.length))).toBeLessThan(5);
+    expect(rounds.flatMap((each) => each.edge)).toEqual(Array.from({ length: 100 }, (_, at) => at + 1));
   });
 });

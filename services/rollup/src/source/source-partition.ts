@@ -41,6 +41,8 @@ export interface PartitionObserver extends SourceObserver {
   progress(series: number): void;
   /** A sender has been silent for so long that evaluations no longer count as lacking it. */
   forgotten(sender: SenderName): void;
+  /** A cluster has been silent for so long that some of a group's evaluations are left out for it. */
+  skipped(group: PlannedGroup, evaluations: number): void;
   /** The claim on the partition has ended. */
   ended(): void;
 }
@@ -273,6 +275,7 @@ export class SourcePartition {
       // Either way, other partitions get their turn between evaluations.
       await (this.#outbox.isFull ? this.#commitMidway([]) : nextTurn());
     }
+    for (const [group, evaluations] of this.#evaluator.takeSkipped()) observer.skipped(group, evaluations);
     for (const sender of senders.pass(watermarkMs, this.#waiting().stopMs)) observer.forgotten(sender);
     if (hasEmitted) {
       this.#committed = Math.max(at + 1, this.#position);

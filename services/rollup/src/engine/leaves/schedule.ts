@@ -56,6 +56,9 @@ export interface SourceProgress {
  */
 const HEAD_START_MS = 60_000;
 
+/** A cluster that catches up gets this much further in each round, so that the other lanes have their turn in between. */
+const SLICE_MS = 120_000;
+
 /** Derives the due evaluations of a source partition from the clocks of its lanes. */
 export class Schedule {
   readonly #groups: readonly PlannedGroup[];
@@ -69,6 +72,7 @@ export class Schedule {
   readonly #beginsAfterMs: number;
   /** The ids of groups that were added and that have not run yet. No sample is late for them. */
   readonly #waiting: Set<string>;
+  readonly #skipped = new Map<PlannedGroup, number>();
 
   constructor(groups: readonly PlannedGroup[], from: SourceProgress) {
     this.#groups = groups;
@@ -87,7 +91,8 @@ export class Schedule {
   /** Returns the newly due evaluations, ordered by time and then by group. */
   advance(watermarkMs: number, clocks?: Clocks): readonly Step[] {
     const steps = new Map<PlannedGroup, readonly Step[]>();
-    for (const { group, convoy, markMs, from, untilMs } of this.#plan(watermarkMs, clocks)) {
+    for (const { group, convoy, markMs, from, untilMs, skipped } of this.#plan(watermarkMs, clocks)) {
+      if (skipped > 0) this.#skipped.set(group, (this.#skipped.get(group) ?? 0) + skipped);
       const own = stepsOf(group, convoy, from, lastDue(group, markMs), untilMs);
       steps.set(group, own);
       this.#move(group, own.at(-1)?.position ?? from);
@@ -96,6 +101,13 @@ export class Schedule {
     }
     if (watermarkMs !== -Infinity) this.#watermarkMs = Math.max(this.#watermarkMs ?? -Infinity, watermarkMs);
     return this.#groups.flatMap((group) => steps.get(group) ?? []).sort((a, b) => a.timeMs - b.timeMs);
+  }
+
+  /** Returns the evaluations of each group that clusters have skipped since the last call, because they are gone. */
+  takeSkipped(): ReadonlyMap<PlannedGroup, number> {
+    const skipped = new Map(this.#skipped);
+    this.#skipped.clear();
+    return skipped;
   }
 
   /** Whether {@link advance} would start a group or return an evaluation. */
@@ -119,15 +131,32 @@ export class Schedule {
         const topMs = Math.max(atMs, lastDue(group, markMs));
         const from = { atMs, behind: new Map(behind) };
         const untilMs = new Map<Lane, number>();
+        let skipped = 0;
         for (const lane of new Set([...behind.keys(), ...(topMs > atMs ? (clocks?.lanesOf(group) ?? []) : [])])) {
-          if (!completeMs.has(lane)) completeMs.set(lane, clocks === undefined ? markMs : clocks.of(lane, convoy));
+          if (!completeMs.has(lane))
+            completeMs.set(lane, clocks === undefined ? markMs : this.#reachOf(lane, convoy, clocks));
           const laneMs = completeMs.get(lane);
-          if (laneMs === undefined) from.behind.delete(lane);
-          else untilMs.set(lane, Math.min(topMs, lastDue(group, laneMs)));
+          if (laneMs === undefined) {
+            skipped += Math.floor((atMs - timeOf(from, lane)) / group.group.intervalMs);
+            from.behind.delete(lane);
+          } else untilMs.set(lane, Math.min(topMs, lastDue(group, laneMs)));
         }
-        yield { group, convoy, markMs, from, untilMs };
+        yield { group, convoy, markMs, from, untilMs, skipped };
       }
     }
+  }
+
+  /** Returns how far a lane goes in this round. A tenant's rules must not overtake the clusters' that they read. */
+  #reachOf(lane: Lane, convoy: Convoy, clocks: Clocks): number | undefined {
+    const completeMs = clocks.of(lane, convoy);
+    if (completeMs === undefined || !convoy.groups.every(({ hasClusterLanes }) => hasClusterLanes)) return completeMs;
+    let nextMs = Infinity;
+    for (const group of convoy.groups) {
+      const position = this.#positions.get(group);
+      if (position !== undefined)
+        nextMs = Math.min(nextMs, nextTick(group, timeOf(position, lane)) + group.group.queryOffsetMs);
+    }
+    return Math.min(completeMs, nextMs + SLICE_MS);
   }
 
   #markOf(convoy: Convoy, watermarkMs: number, clocks: Clocks | undefined): number {
@@ -187,6 +216,8 @@ interface Plan {
   readonly from: Position;
   /** The last due tick of each known lane. */
   readonly untilMs: ReadonlyMap<Lane, number>;
+  /** The evaluations that are left out for clusters which are no longer waited for. */
+  readonly skipped: number;
 }
 
 /** Returns the lane in which a group evaluates the series of a cluster. */

@@ -105,6 +105,11 @@ export class SourceEvaluator {
     return this.#schedule.emittedSince(timeMs, tenant, '').some(({ group }) => group.isCumulative);
   }
 
+  /** Returns the evaluations of each group that clusters have skipped since the last call. */
+  takeSkipped(): ReadonlyMap<PlannedGroup, number> {
+    return this.#schedule.takeSkipped();
+  }
+
   /** Whether {@link advance} would do anything. */
   hasDue(watermarkMs: number, horizon?: Horizon): boolean {
     return this.#schedule.hasDue(this.#markOf(watermarkMs, horizon), this.#clocksAt(watermarkMs, horizon));
