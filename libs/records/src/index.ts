@@ -108,8 +108,10 @@ export {
 export {
   behindOf,
   encodeBehind,
+  encodeUnheard,
   encodeWatermark,
   isWatermark,
+  unheardOf,
   watermarkOf,
   withPastWatermark,
 } from './headers/watermark.ts';

@@ -36,6 +36,8 @@ export interface DedupOptions {
   readonly clock: Clock;
   /** Wall clock, Unix ms. */
   readonly now: () => number;
+  /** Resolves to whether senders can deliver samples. Without it, only records make time pass. */
+  readonly isReceiving?: () => Promise<boolean>;
 }
 
 /** The service as a component of a process. */

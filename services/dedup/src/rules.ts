@@ -1,4 +1,5 @@
 // The pure rules that other packages import as `@tandem/dedup/election`, without loading the service.
+export { aliveAtMs, silentAfterMs } from './election/cluster-silences.ts';
 export { isElectable } from './election/cluster-state.ts';
 export { type Election, type OperatorCommand } from './election/decide.ts';
 export { ElectionTable, type JudgedRecord } from './election/election-table.ts';

@@ -41,7 +41,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
   clusters: note(
     'tenant/cluster; tenant/cluster/shard; tenant//sender/cluster/replica; //place/tenant/cluster (a tombstone that queues a new cluster for a slot under dedup.max_clusters); //settings; //settings/heartbeats',
     'The current election state, in Avro (`proto/avro/cluster.avsc`), with the replicas’ signs of life as JSON in ' +
-      'the header pulses. The headers history-ts, silent-ms, unordered and filled-series belong to the merge of its series, and behind-ts is as in deduped. Kind `settings` holds the partition’s ' +
+      'the header pulses. The headers history-ts, silent-ms, unordered and filled-series belong to the merge of its series, and behind-ts is as in deduped. A silent cluster has unheard-ms, the length of its silence. Kind `settings` holds the partition’s ' +
       'active settings (`proto/avro/settings-in-force.avsc`), kind `shard` the state of a spread cluster’s shard ' +
       '(`proto/avro/shard.avsc`), and kind `sender` a sender that lacks the cluster or replica label ' +
       '(`proto/avro/sender.avsc`).',

@@ -54,6 +54,8 @@ export const HEADER = {
   heldFrom: 'held-ts',
   heldMarker: 'held-marker-ts',
   behind: 'behind-ts',
+  /** For how long a silent cluster has sent nothing while Tandem could receive. */
+  unheard: 'unheard-ms',
   outOfOrder: 'out-of-order',
   alerts: 'alerts',
   withheld: 'withheld',

@@ -43,3 +43,12 @@ export function encodeBehind(behindMs: number | undefined): RecordHeaders {
 export function behindOf(headers: RecordHeaders): number | undefined {
   return new HeaderReader(headers).integer(HEADER.behind);
 }
+
+export function encodeUnheard(unheardMs: number | undefined): RecordHeaders {
+  return unheardMs === undefined ? {} : { [HEADER.unheard]: String(unheardMs) };
+}
+
+/** Returns for how long a cluster has been silent, from its record in `clusters`, or `undefined` if it is not. */
+export function unheardOf(headers: RecordHeaders): number | undefined {
+  return new HeaderReader(headers).integer(HEADER.unheard);
+}

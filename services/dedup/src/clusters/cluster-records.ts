@@ -7,8 +7,10 @@ import {
   clusterRecord,
   electionRecord,
   encodeBehind,
+  encodeUnheard,
   forgottenKey,
   forgottenRecord,
+  unheardOf,
 } from '@tandem/records';
 
 import type { ClusterState, ElectedState } from '../election/cluster-state.ts';
@@ -31,6 +33,8 @@ export interface StoredCluster extends ClusterName {
   readonly merge: StoredMerge;
   /** The offset of the input record at which this state was stored. */
   readonly sourceOffset: number;
+  /** For how long it has been silent, if it is. */
+  readonly unheardMs?: number | undefined;
 }
 
 /** A cluster as written to the `clusters` topic. */
@@ -70,7 +74,7 @@ export function electionOutput(
 /** Encodes a cluster's state for the `clusters` topic. */
 export function clusterOutput(
   topic: string,
-  { tenant, cluster, state, merge, shards = 1, failoverTimeoutMs, verdicts, behindMs }: WrittenCluster,
+  { tenant, cluster, state, merge, shards = 1, failoverTimeoutMs, verdicts, behindMs, unheardMs }: WrittenCluster,
   source: SourcePosition,
 ): OutgoingRecord {
   const merged = encodeMerge(merge);
@@ -97,6 +101,7 @@ export function clusterOutput(
       ...(state.kind === 'elected' && { [PULSES_HEADER]: pulses }),
       ...merged.headers,
       ...encodeBehind(behindMs),
+      ...encodeUnheard(unheardMs),
     },
   };
 }
@@ -120,7 +125,8 @@ export function readCluster(record: Pick<LogRecord, 'value' | 'headers'>): Store
     return { replica, heardAtMs: lastRecordMs, highTimestampMs };
   });
   const merge = decodeMerge(decoded.value, record.headers, known, decodeLives(replicas, record.headers[PULSES_HEADER]));
-  return { tenant, cluster, sourceOffset, shards, merge, state: toClusterState(decoded.value, merge.replicas) };
+  const state = toClusterState(decoded.value, merge.replicas);
+  return { tenant, cluster, sourceOffset, shards, merge, state, unheardMs: unheardOf(record.headers) };
 }
 
 function toClusterState(stored: Cluster, replicas: Replicas): ClusterState {

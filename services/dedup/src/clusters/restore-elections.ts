@@ -2,6 +2,7 @@ import { type Claim, lastRecordBefore, type LogRecord, type RecordReader } from 
 import type { SettingsScope } from '@tandem/records';
 import { type Clock, inTurn } from '@tandem/runtime/time';
 
+import { ClusterSilences } from '../election/cluster-silences.ts';
 import { ElectionTable } from '../election/election-table.ts';
 import type { ClusterName } from '../replica-record.ts';
 import { type OfferedSettings, PartitionSettings } from '../settings/partition-settings.ts';
@@ -16,6 +17,7 @@ export interface ClaimState {
   /** This is false for a new partition, which starts with the configured settings. */
   readonly settingsAreWritten: boolean;
   readonly elections: ElectionTable;
+  readonly silences: ClusterSilences;
   /** The names of the clusters by id. */
   readonly names: Map<string, ClusterName>;
 }
@@ -56,12 +58,15 @@ export async function restoreElections(
   const clusters = electedFrom(scope, all, settings);
   const names = new Map<string, ClusterName>();
   const checkpoints: Checkpoint[] = [];
-  for (const [clusterId, { tenant, cluster, state, sourceOffset }] of clusters) {
+  const silences = new ClusterSilences();
+  for (const [clusterId, { tenant, cluster, state, sourceOffset, unheardMs }] of clusters) {
+    silences.restore(clusterId, state, unheardMs);
     names.set(clusterId, { tenant, cluster });
     elections.restore({ tenant, clusterId, state });
     if (state.kind === 'elected') checkpoints.push({ streamId: clusterId, sourceOffset, atMs: state.heardAtMs });
   }
-  const state = { scope, activeSettings, settingsAreWritten: changes[scope] !== undefined, elections, names };
+  const settingsAreWritten = changes[scope] !== undefined;
+  const state = { scope, activeSettings, settingsAreWritten, elections, silences, names };
   return { state, clusters, senders, checkpoints };
 }
 

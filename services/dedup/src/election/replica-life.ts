@@ -170,6 +170,11 @@ export class ReplicaLife {
     return usual(this.stepsMs);
   }
 
+  /** The usual step. Until that is known, it is the one that is least likely to be a hole, or 0. */
+  get expectedStepMs(): number {
+    return this.usualStepMs ?? (this.stepsMs.length === 0 ? this.openStepMs : Math.min(...this.stepsMs));
+  }
+
   /** Samples per ms of sample time, once enough was seen. */
   get density(): number | undefined {
     // A replica that had samples and has no lag now sends only strays.

@@ -19,8 +19,9 @@ import type { SenderWatch } from '../senders/sender-watch.ts';
 import type { ConfiguredSettings } from '../settings/partition-settings.ts';
 import type { DedupTopics, WorkSettings } from '../settings/settings.ts';
 import type { CommitBeat } from './commit-beat.ts';
-import { CommitLoop } from './commit-loop.ts';
-import type { ClaimContext } from './election-keeper.ts';
+import { CommitLoop, type RecordProcessor } from './commit-loop.ts';
+import type { ClaimContext, ElectionKeeper } from './election-keeper.ts';
+import { watchIdle } from './idle-watch.ts';
 import { SettingsPublisher } from './settings-sync.ts';
 
 /** The dependencies that all partitions of an instance share. */
@@ -41,6 +42,7 @@ export interface WorkerContext {
   readonly clock: Clock;
   /** Wall clock, Unix ms. */
   readonly now: () => number;
+  readonly isReceiving?: () => Promise<boolean>;
 }
 
 /** The messages that tell the claims of the two input topics apart. */
@@ -189,10 +191,17 @@ export abstract class ClaimWorker<State extends ClaimState> implements LeaseHold
     });
   }
 
+  /** Processes the partition's records until the claim ends. */
+  protected async consume(state: State, processor: RecordProcessor & { keeper: ElectionKeeper }): Promise<void> {
+    const { context, claim, runner: loop } = this;
+    watchIdle({ ...context, claim, loop, state }, processor.keeper).catch((error: unknown) => loop.fail(error));
+    await loop.run(processor);
+  }
+
   protected committed(transaction: Transaction, durationMs: number): void {
     const { leases, metrics } = this.context;
     this.#position = transaction.next;
-    this.#endOffset = transaction.end;
+    if (transaction.inputRecords > 0) this.#endOffset = transaction.end;
     this.#lag.advance(transaction);
     transaction.committed();
     for (const lease of transaction.leases) leases.announce(lease, this);

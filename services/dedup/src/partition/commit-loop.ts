@@ -77,6 +77,11 @@ export class CommitLoop {
     return !this.#isProcessing && this.#committing === undefined && this.#filling.isEmpty;
   }
 
+  /** The offset of the first record that has not been processed. */
+  get position(): number {
+    return this.#filling.next;
+  }
+
   /** Aborted when the run ends, whatever ended it. */
   get signal(): AbortSignal {
     return this.#signal;
@@ -91,6 +96,13 @@ export class CommitLoop {
   async commitEarly(): Promise<Transaction> {
     await this.#startCommit();
     return this.#filling;
+  }
+
+  /** Commits what `write` adds to a transaction without input. It is not called while the loop is at work. */
+  writeIfIdle(write: (transaction: Transaction) => void): void {
+    if (!this.isIdle || this.#signal.aborted) return;
+    write(this.#filling);
+    if (this.#filling.records.length > 0) this.#commitFilling();
   }
 
   async run(processor: RecordProcessor): Promise<void> {
@@ -189,6 +201,10 @@ export class CommitLoop {
   async #startCommit(): Promise<void> {
     await this.#commit;
     this.#throwIfFailed();
+    this.#commitFilling();
+  }
+
+  #commitFilling(): void {
     const transaction = this.#filling;
     this.#options.onCommit(transaction);
     this.#options.beat?.count(transaction.inputBytes);

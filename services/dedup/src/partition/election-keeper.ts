@@ -73,6 +73,7 @@ export class ElectionKeeper {
   /** Moves log time to a record's, which may make silent clusters vacant or forget them. */
   advance({ offset, timestampMs }: LogRecord, transaction: Transaction): void {
     const { elections, names } = this.#context.state;
+    this.listen(timestampMs, offset - 1, transaction);
     for (const { clusterId, epoch, replica } of elections.advance(timestampMs)) {
       const name = names.get(clusterId);
       if (name === undefined) continue;
@@ -80,6 +81,16 @@ export class ElectionKeeper {
       if (replica === undefined) this.#forget(change, epoch);
       else this.#vacate(change, epoch, replica);
     }
+  }
+
+  /** Notes that nothing has come between an offset and a log time, and stores the clusters whose silence is news. */
+  listen(nowMs: number, offset: number, transaction: Transaction): void {
+    const { elections, silences, activeSettings } = this.#context.state;
+    if (!silences.advance(nowMs)) return;
+    const { updateTimeoutMs, updateTimeoutJitterMs } = activeSettings.current.elections;
+    for (const { clusterId, state } of elections.entries())
+      if (silences.look(clusterId, state, updateTimeoutMs + updateTimeoutJitterMs))
+        this.store(clusterId, offset, transaction);
   }
 
   /** Handles settings and operator commands. Returns false for any other record. */
@@ -131,13 +142,14 @@ export class ElectionKeeper {
   /** Stores a cluster's current state as of an offset. It ignores ids that are not elected here. */
   store(clusterId: string, offset: number, transaction: Transaction): void {
     const { topics, partition, watches } = this.#context;
-    const { elections, names } = this.#context.state;
+    const { elections, silences, names } = this.#context.state;
     const name = names.get(clusterId);
     const state = elections.get(clusterId);
     if (name === undefined || state === undefined) return;
     const failoverTimeoutMs = elections.failoverTimeoutMs({ tenant: name.tenant, clusterId, state });
     const verdicts = watches.get(clusterId)?.reports() ?? [];
-    const written = { ...name, state, failoverTimeoutMs, verdicts, ...this.#follower.stateOf(clusterId) };
+    const unheardMs = silences.of(clusterId, state);
+    const written = { ...name, state, failoverTimeoutMs, verdicts, unheardMs, ...this.#follower.stateOf(clusterId) };
     transaction.writeCluster(clusterOutput(topics.clusters, written, { partition, offset }));
   }
 
@@ -156,6 +168,7 @@ export class ElectionKeeper {
     const { clusterId, name, transaction } = change;
     this.#follower.forgotten(change, epoch);
     state.names.delete(clusterId);
+    state.silences.forget(clusterId);
     transaction.writeCluster(tombstoneOutput(topics, name, partition));
     transaction.writeCluster(forgottenOutput(topics, state.elections.forgottenEpoch, { of: state.scope, partition }));
     transaction.afterCommit(() => observer.forgotten(name, epoch));

@@ -25,7 +25,7 @@ import type { ProcessorOptions } from './partition-state.ts';
 export class PartitionProcessor {
   readonly #options: ProcessorOptions;
   readonly #filter: RecordFilter;
-  readonly #keeper: ElectionKeeper;
+  readonly keeper: ElectionKeeper;
   readonly #ledger: PartitionLedger;
   readonly #unpaired: UnpairedWatch;
   readonly merges: PartitionMerges;
@@ -43,7 +43,7 @@ export class PartitionProcessor {
     this.merges = new PartitionMerges({ ...options, filter: this.#filter, store }, options.state.streams);
     this.#externalStreams = externalStreams;
     this.#external = externalStreams.start(options, this.merges, this.#filter);
-    this.#keeper = new ElectionKeeper(options, {
+    this.keeper = new ElectionKeeper(options, {
       elected: ({ clusterId, name }, { replica, epoch, previous }) =>
         this.merges.elect(this.#mergeOf(clusterId, name), { replica, epoch }, { isSeam: previous !== undefined }),
       vacated: ({ clusterId }) => this.merges.get(clusterId)?.follow(undefined),
@@ -61,7 +61,7 @@ export class PartitionProcessor {
 
   /** Processes the next record. Returns a promise only if it has to access the log. */
   process(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
-    this.#keeper.settings.storeInitial(transaction);
+    this.keeper.settings.storeInitial(transaction);
     this.#processedOffset = record.offset - 1;
     const before = this.merges.beforeRecord(record, transaction);
     return before === undefined
@@ -82,7 +82,7 @@ export class PartitionProcessor {
   }
 
   #handle(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
-    if (this.#keeper.control(record, transaction)) return undefined;
+    if (this.keeper.control(record, transaction)) return undefined;
     if (senderRecord.is(record.headers)) {
       this.#unpaired.handleReport(record, transaction);
       return undefined;
@@ -103,7 +103,7 @@ export class PartitionProcessor {
     if (judged === undefined) return this.#filter.pass(record, transaction, { headers });
     if (this.#externalStreams.idOf(headers) !== undefined)
       return this.#external.process({ record, headers }, transaction);
-    const reserving = this.#keeper.reserve(judged);
+    const reserving = this.keeper.reserve(judged);
     if (reserving === undefined) return this.#processPaired(judged, { record, headers }, transaction);
     return reserving.then(() => this.#processPaired(judged, { record, headers }, transaction));
   }
@@ -120,7 +120,7 @@ export class PartitionProcessor {
   #advance(record: LogRecord, transaction: Transaction): void {
     const { state } = this.#options;
     state.index.sweep(record.timestampMs, state.activeSettings.current.elections.idleTimeoutMs);
-    this.#keeper.advance(record, transaction);
+    this.keeper.advance(record, transaction);
     const { nowMs } = state.elections;
     state.emitted.advance(nowMs);
     this.#unpaired.advance(nowMs, transaction);
@@ -133,12 +133,12 @@ export class PartitionProcessor {
     const { record, headers } = entry;
     const name = { tenant: headers.tenant, cluster: headers.pair?.cluster ?? '' };
     const { clusterId } = judged;
-    const decision = this.#keeper.judge(judged, record, headers);
+    const decision = this.keeper.judge(judged, record, headers);
     const merge = decision.state?.replicas.inSlot(judged.replica) && this.#mergeOf(clusterId, name);
     // The stored state has to include how far this record's replica has come.
     if (merge !== undefined) this.merges.observe(merge, headers, transaction);
     if (decision.effect !== undefined) {
-      this.#keeper.apply({ clusterId, name, offset: record.offset, transaction }, decision);
+      this.keeper.apply({ clusterId, name, offset: record.offset, transaction }, decision);
     }
     const position = this.merges.positionOf(record, transaction);
     if (decision.verdict !== 'drop') return this.#mergeOf(clusterId, name).accept(entry, position);
@@ -164,6 +164,6 @@ export class PartitionProcessor {
   /** Stores a stream outside an election's own schedule. */
   #store(streamId: string, transaction: Transaction): void {
     this.#external.write(streamId, { offset: this.#processedOffset }, transaction);
-    this.#keeper.store(streamId, this.#processedOffset, transaction);
+    this.keeper.store(streamId, this.#processedOffset, transaction);
   }
 }

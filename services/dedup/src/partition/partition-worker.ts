@@ -61,7 +61,7 @@ export class PartitionWorker<External extends ExternalStreams> extends ClaimWork
       isIdle() ? processor.merges.awaitingTime()?.name.tenant : undefined;
     this.#idleClock = new IdleClock({ ...context, waitingTenant });
     this.#idleClock.restart();
-    return this.runner.run(processor);
+    return this.consume(context.state, processor);
   }
 
   protected override beforeCommit(transaction: Transaction): void {

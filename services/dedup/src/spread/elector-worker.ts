@@ -23,7 +23,7 @@ export class ElectorWorker extends ClaimWorker<ElectorState> {
 
   protected async process(context: WorkerContext & ClaimContext<ElectorState>): Promise<void> {
     const samplesPartitions = await context.reader.partitions(context.topics.samples);
-    await this.runner.run(new Elector({ ...context, samplesPartitions }));
+    await this.consume(context.state, new Elector({ ...context, samplesPartitions }));
   }
 
   protected reportLag({ seconds }: Lag): void {

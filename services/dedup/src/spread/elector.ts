@@ -23,13 +23,13 @@ interface ElectorOptions extends ClaimContext<ElectorState> {
 export class Elector implements RecordProcessor {
   readonly #options: ElectorOptions;
   readonly #shardsOf: ShardsOf;
-  readonly #keeper: ElectionKeeper;
+  readonly keeper: ElectionKeeper;
 
   constructor(options: ElectorOptions) {
     const { shards } = options.state;
     this.#options = options;
     this.#shardsOf = shardCountLookup(options.settings.spread ?? []);
-    this.#keeper = new ElectionKeeper(options, {
+    this.keeper = new ElectionKeeper(options, {
       elected: (change, election) => this.#writeBarriers(change, election),
       vacated: (change, epoch) => this.#endEpoch(change, epoch, 'idle'),
       forgotten: (change, epoch) => {
@@ -42,14 +42,14 @@ export class Elector implements RecordProcessor {
 
   /** Processes the next heartbeat, command or settings. */
   process(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
-    this.#keeper.settings.storeInitial(transaction);
-    this.#keeper.advance(record, transaction);
-    if (this.#keeper.control(record, transaction)) return undefined;
+    this.keeper.settings.storeInitial(transaction);
+    this.keeper.advance(record, transaction);
+    if (this.keeper.control(record, transaction)) return undefined;
     const heartbeat = readHeartbeat(record);
     if (typeof heartbeat === 'string') writeReject(this.#options, record, transaction, 'bad-heartbeat', heartbeat);
     if (typeof heartbeat === 'string' || !isElectable(heartbeat.replica)) return undefined;
     const judged = judgedHeartbeat(record, heartbeat, record.timestampMs);
-    const reserving = this.#keeper.reserve(judged);
+    const reserving = this.keeper.reserve(judged);
     if (reserving === undefined) this.#judge(judged, heartbeat, record, transaction);
     return reserving?.then(() => this.#judge(judged, heartbeat, record, transaction));
   }
@@ -70,14 +70,14 @@ export class Elector implements RecordProcessor {
     const hasGrown = this.#grow(change, heartbeat.shards);
     const span = spanOf(heartbeat);
     const seen = { receivedAtMs, samples, pair: { cluster, replica }, ...(span === undefined ? {} : { span }) };
-    const decision = this.#keeper.judge(judged, record, seen);
+    const decision = this.keeper.judge(judged, record, seen);
     // A replica beyond `max_replicas` is not reported, because the shards still treat it as a standby.
     if (decision.verdict === 'drop' && decision.reason === 'too-many-clusters') {
       transaction.afterCommit(() => observer.refusedByLimit(name, 'too-many-clusters'));
     }
     if (decision.state === undefined) state.shards.delete(clusterId);
-    if (decision.effect !== undefined) this.#keeper.apply(change, decision);
-    else if (hasGrown && decision.state?.kind === 'elected') this.#keeper.store(clusterId, record.offset, transaction);
+    if (decision.effect !== undefined) this.keeper.apply(change, decision);
+    else if (hasGrown && decision.state?.kind === 'elected') this.keeper.store(clusterId, record.offset, transaction);
   }
 
   /**

@@ -1,19 +1,14 @@
 import type { LogRecord } from '@tandem/log';
-import { clusterIdOf, clusterRecord, HEADER } from '@tandem/records';
-
-/** A sender's pauses vary, and so does the time that its samples take to reach dedup. */
-const GAP_MARGIN = 1.5;
-const MIN_GAP_MS = 3000;
+import { clusterIdOf, clusterRecord, HEADER, unheardOf } from '@tandem/records';
 
 /** When a cluster last sent, as far as dedup has stored it. */
 export interface Activity {
   readonly tenant: string;
   readonly cluster: string;
-  readonly partition: number;
   /** Log time, Unix ms. */
   readonly heardAtMs: number;
-  /** A pause of this length between its requests is nothing unusual. */
-  readonly usualGapMs: number;
+  /** For how long it has been silent, if dedup says that it is. */
+  readonly unheardMs: number | undefined;
 }
 
 const latin1 = new TextDecoder('latin1');
@@ -34,18 +29,9 @@ export class ClusterActivity {
       return;
     }
     const { tenant, cluster, heardAtMs, receivedAtMs, replicas } = decoded.value;
-    // The median counts, so that one long pause does not hide the next.
-    const gaps = replicas.flatMap(({ health }) => health.gapsMs).toSorted((a, b) => a - b);
-    const gapMs = gaps[Math.floor((gaps.length - 1) / 2)] ?? 0;
-    const usualGapMs = Math.max(MIN_GAP_MS, gapMs * GAP_MARGIN);
     const lastMs = Math.max(heardAtMs ?? receivedAtMs ?? 0, ...replicas.map(({ lastRecordMs }) => lastRecordMs));
-    this.#byKey.set(key, {
-      tenant,
-      cluster,
-      partition,
-      heardAtMs: lastMs === 0 ? record.timestampMs : lastMs,
-      usualGapMs,
-    });
+    const unheardMs = unheardOf(record.headers);
+    this.#byKey.set(key, { tenant, cluster, heardAtMs: lastMs === 0 ? record.timestampMs : lastMs, unheardMs });
   }
 
   /** The clusters by their id. One whose shard count has changed has records in several partitions. */

@@ -4,7 +4,6 @@ import { MISSING_CLUSTERS } from '../alerting/evaluation/missing-clusters.ts';
 import { labelValue } from '../engine/grouping.ts';
 import { type AlertBoard, RESOLVED_RETENTION_MS } from './alert-board.ts';
 import type { Activity, ClusterActivity } from './cluster-activity.ts';
-import type { DedupProgress } from './dedup-progress.ts';
 import { alertIdOf, labelsOf } from './outgoing-labels.ts';
 import type { NotifierSettings } from './settings.ts';
 
@@ -56,7 +55,6 @@ interface View {
   readonly board: Pick<AlertBoard, 'groups' | 'isStopped'>;
   readonly clusters: Pick<ClusterActivity, 'byId'>;
   readonly settings: NotifierSettings;
-  readonly dedup: Pick<DedupProgress, 'hasRead'>;
 }
 
 /** Decides what to say: the alerts of the rules, and one for each silent cluster. */
@@ -125,21 +123,15 @@ export class Notices {
     return notices;
   }
 
-  #ofCluster(id: string, activity: Activity, { settings, dedup }: View, nowMs: number): readonly Notice[] {
+  #ofCluster(id: string, activity: Activity, { settings }: View, nowMs: number): readonly Notice[] {
     const { after: afterMs, labels: extra } = settings.alerting.silent_cluster;
-    const { tenant, cluster, heardAtMs } = activity;
-    const firedAtMs = heardAtMs + Math.max(afterMs, settings.announceMs + activity.usualGapMs);
+    const { tenant, cluster, heardAtMs, unheardMs = 0 } = activity;
+    const firedAtMs = heardAtMs + afterMs;
     const { aliveAtMs, silentAtMs = -Infinity, silentHashes } = this.#before;
     const hadSilent = silentAtMs > aliveAtMs - DELIVERY_MS && (silentHashes?.includes(hashOf(id)) ?? true);
-    // After an outage of Tandem itself every cluster looks silent, until its senders have tried again.
-    const isWatched = (hadSilent && firedAtMs < aliveAtMs) || nowMs - this.#startedAtMs > firedAtMs - heardAtMs;
-    const isSilent =
-      settings.isEnabled &&
-      afterMs > 0 &&
-      nowMs > firedAtMs &&
-      isWatched &&
-      dedup.hasRead(activity.partition, firedAtMs);
-    const mayHaveFired = hadSilent && nowMs <= firedAtMs && nowMs - this.#startedAtMs < DELIVERY_MS;
+    const isSilent = settings.isEnabled && afterMs > 0 && unheardMs >= afterMs;
+    const hasReturned = unheardMs === 0 && heardAtMs > silentAtMs - afterMs;
+    const mayHaveFired = hadSilent && hasReturned && nowMs - this.#startedAtMs < DELIVERY_MS;
     if (!isSilent && !mayHaveFired) return [];
     if (isSilent) {
       this.#silentAtMs = nowMs;

@@ -13,6 +13,4 @@ export interface NotifierSettings {
   /** The tenant whose alerts lack that label, because those from its replicas do too. */
   readonly unlabelledTenant: string | undefined;
   readonly clusterLabelOf: (tenant: string) => string;
-  /** The longest time for which dedup does not store that a cluster has sent. */
-  readonly announceMs: number;
 }

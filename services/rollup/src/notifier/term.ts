@@ -1,4 +1,4 @@
-import type { ConsumerGroups, RecordReader } from '@tandem/log';
+import type { RecordReader } from '@tandem/log';
 import { changedKeys } from '@tandem/runtime/config';
 import type { Environment } from '@tandem/runtime/http-client';
 import type { Instruments, Logger } from '@tandem/runtime/telemetry';
@@ -9,7 +9,6 @@ import type { AlertBoard } from './alert-board.ts';
 import { alertmanagerDiscoveries } from './alertmanagers.ts';
 import { ClusterActivity } from './cluster-activity.ts';
 import type { NotifierConfig } from './config.ts';
-import { DedupProgress } from './dedup-progress.ts';
 import type { Discovery } from './destination.ts';
 import { Destinations } from './destinations.ts';
 import type { NOTIFIER_METRICS } from './metrics.ts';
@@ -21,10 +20,9 @@ const ROUND_MS = { min: 50, max: 1000 };
 export const RETRY_MS = 2000;
 
 export interface TermOptions {
-  readonly log: RecordReader & Pick<ConsumerGroups, 'committed'>;
+  readonly log: RecordReader;
   /** Full names. */
-  readonly topics: { readonly samples: string; readonly clusters: string };
-  readonly dedupGroup: string;
+  readonly topics: { readonly clusters: string };
   readonly settings: () => NotifierSettings;
   /** Finds Tandem's own alerts service. */
   readonly ownService: Discovery;
@@ -49,7 +47,6 @@ export class Term {
   readonly #activity = new ClusterActivity();
   readonly #notices: Notices;
   readonly #destinations: Destinations;
-  readonly #dedup: DedupProgress;
   /** The settings that the discoveries were made from. */
   #followed: NotifierConfig | undefined;
   /** Rounds wait for the clusters, without which a silent one's alert would resolve, unless those cannot be read. */
@@ -59,13 +56,11 @@ export class Term {
   #woken = new AbortController();
 
   constructor(options: TermOptions & TermParts) {
-    const { before, clock, logger, topics, dedupGroup: group } = options;
+    const { before, clock } = options;
     this.#options = options;
     this.#handover = before;
     this.#notices = new Notices(before, clock.now());
     this.#destinations = new Destinations({ ...options, inheritedAtMs: before.aliveAtMs });
-    const onError = (error: unknown): void => logger.warn({ error }, 'cannot see how far dedup has read');
-    this.#dedup = new DedupProgress({ ...options, group, topic: topics.samples, onError });
   }
 
   /** What the next term has to know. */
@@ -121,7 +116,7 @@ export class Term {
     }
     this.#followed = alerting;
     const nowMs = clock.now();
-    const notices = this.#notices.current({ board, settings, clusters: this.#activity, dedup: this.#dedup }, nowMs);
+    const notices = this.#notices.current({ board, settings, clusters: this.#activity }, nowMs);
     this.#destinations.send(notices, settings);
     if (isEnabled) this.#handover = this.#notices.handover(nowMs);
     metrics.held.set(this.#notices.held);

@@ -60,8 +60,8 @@ function start(storage: MemoryLogStorage, settings: () => NotifierSettings): { n
   const metrics = createMetrics({ version: 'test', processMetrics: false });
   const notifier = new Notifier({
     ...{ log: new MemoryLog(storage), settings, metrics, logger: NO_LOGGER, clock: WALL_CLOCK },
-    ...{ group: 'notifier', dedupGroup: 'dedup', userAgent: 'test', environment: {}, rules: { configured: [] } },
-    topics: { rollups: 'rollups', samples: 'samples', clusters: 'clusters' },
+    ...{ group: 'notifier', userAgent: 'test', environment: {}, rules: { configured: [] } },
+    topics: { rollups: 'rollups', clusters: 'clusters' },
     ownService: { name: 'tandem', find: () => Promise.resolve([]) },
   });
   notifier.start();

@@ -16,7 +16,7 @@ export function settingsOf(alerting: object = {}): NotifierSettings {
   const parsed = parseConfig(rollupSection, { text: JSON.stringify({ alerting }), file: 'test', argv: [], env: {} });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   return {
-    ...{ isEnabled: true, alerting: parsed.config.alerting, externalUrl: 'http://tandem', announceMs: 20_000 },
+    ...{ isEnabled: true, alerting: parsed.config.alerting, externalUrl: 'http://tandem' },
     ...{ tenantHeader: 'x-scope-orgid', tenantLabel: 'tandem_tenant', unlabelledTenant: 'default' },
     clusterLabelOf: () => 'cluster',
   };
@@ -59,9 +59,9 @@ export class Rig {
   settings: NotifierSettings;
   config: Destination['config'] = { alert_relabel_configs: [], survive_outages: false };
   isDown = false;
+  isDedupAway = false;
   isConfigured: (ruleKey?: string) => boolean = () => true;
-  isDedupBehind = false;
-  /** The second at which each cluster was last heard. */
+  /** The second at which each cluster was last heard. Dedup calls it silent after 50 more. */
   readonly heard = new Map<string, () => number>();
   /** Every change at the destination, as `second state name`. */
   readonly changes: string[] = [];
@@ -150,18 +150,15 @@ export class Rig {
     const { board, notices, sender } = this.#running;
     const nowMs = this.second * 1000;
     const all = Array.from(this.heard, ([cluster, heard]): Activity => {
-      return { tenant: 'default', cluster, partition: 0, heardAtMs: heard() * 1000, usualGapMs: 5000 };
+      const heardAtMs = heard() * 1000;
+      const unheardMs = this.isDedupAway || nowMs - heardAtMs < 50_000 ? undefined : nowMs - heardAtMs;
+      return { tenant: 'default', cluster, heardAtMs, unheardMs };
     });
     const clusters = {
       byId: new Map(all.map((activity) => [activity.cluster, activity])),
     };
     board.tick(nowMs);
-    const view = {
-      board,
-      settings: this.settings,
-      clusters,
-      dedup: { hasRead: () => !this.isDedupBehind },
-    };
+    const view = { board, settings: this.settings, clusters };
     await sender.round(notices.current(view, nowMs), this.settings, { nowMs, signal: new AbortController().signal });
     this.#handover = notices.handover(nowMs);
     this.#committed = new Map([0, 1].map((partition) => [partition, board.neededFrom(partition)]));

@@ -30,7 +30,7 @@ describe('a cluster that stops sending', () => {
       await evaluateUntil(rig, second, [DISK, WATCHDOG]);
       rig.start();
     }
-    expect(rig.changes.slice(2)).toEqual([`221 firing ${SILENT}`, '322 expired Watchdog,eu']);
+    expect(rig.changes.slice(2)).toEqual([`220 firing ${SILENT}`, '322 expired Watchdog,eu']);
   });
 
   test('has its alerts resolved once it counts as gone', async () => {
@@ -65,7 +65,7 @@ describe('a cluster that stops sending', () => {
     await rig.run(320);
     rig.start();
     await rig.evaluate(330, []);
-    expect(rig.changes).toEqual([`221 firing ${SILENT}`, `321 resolved ${SILENT}`]);
+    expect(rig.changes).toEqual([`220 firing ${SILENT}`, `321 resolved ${SILENT}`]);
     expect(JSON.stringify(rig.posts.map(({ alert }) => alert.labels))).not.toContain('"us"');
   });
 
@@ -79,20 +79,10 @@ describe('a cluster that stops sending', () => {
 });
 
 describe('no cluster is called silent', () => {
-  test('while its samples may be waiting for dedup', async () => {
+  test('unless dedup says so', async () => {
     const rig = rigWithSilence();
-    rig.isDedupBehind = true;
+    rig.isDedupAway = true;
     await rig.evaluate(600, []);
-    expect(rig.changes).toEqual([]);
-  });
-
-  test('because Tandem itself was down', async () => {
-    const rig = rigWithSilence(1030);
-    await rig.evaluate(100, []);
-    rig.kill();
-    await rig.run(1000);
-    rig.start();
-    await rig.run(1300);
     expect(rig.changes).toEqual([]);
   });
 

@@ -11,6 +11,7 @@ import {
   type SettingsScope,
   type Shard,
   shardRecord,
+  unheardOf,
 } from '@tandem/records';
 
 import { readTopic } from '../../setup/log/read-topic.ts';
@@ -43,6 +44,8 @@ export interface ClusterState extends ClusterName {
   readonly fill: ClusterFill | null;
   /** While its clock says that it is behind, the time up to which its samples are complete. */
   readonly behindMs: number | null;
+  /** While its clock says that it is silent, for how long. */
+  readonly unheardMs: number | null;
 }
 
 type ShardState = Shard & { readonly behindMs: number | undefined };
@@ -105,6 +108,7 @@ function decodeState(record: LogRecord, partition: number): ClusterState | undef
     replicas: replicaStatuses(decoded.value),
     fill: openFill([decoded.value]),
     behindMs: behindOf(record.headers) ?? null,
+    unheardMs: unheardOf(record.headers) ?? null,
   };
 }
 
@@ -162,7 +166,7 @@ export interface ReplicaStatus extends ReplicaScore {
   /** The longest recent pause between its records, or 0 if unknown. */
   readonly longestGapMs: number;
   /** The usual step between its samples' timestamps, or 0 if unknown. */
-  readonly usualStepMs: number;
+  readonly expectedStepMs: number;
 }
 
 /** Scores a cluster's replicas and sorts them by name. */
@@ -175,9 +179,7 @@ function replicaStatuses({ replicas, heardAtMs, verdicts }: Cluster): readonly R
     .map((life) => {
       const { replica, lastRecordMs } = life;
       const { verdict = null, aheadMs = 0 } = verdicts.find((entry) => entry.replica === replica) ?? {};
-      // Until enough steps are known, the smallest is the one least likely to be a hole.
-      const usualStepMs = life.usualStepMs ?? life.stepsMs.toSorted((a, b) => a - b)[0] ?? 0;
-      const pace = { longestGapMs: Math.max(life.openGapMs, ...life.gapsMs), usualStepMs };
+      const pace = { longestGapMs: Math.max(life.openGapMs, ...life.gapsMs), expectedStepMs: life.expectedStepMs };
       return { replica, lastRecordMs, ...scores(replica), verdict, aheadMs, ...pace };
     })
     .toSorted((a, b) => (a.replica < b.replica ? -1 : 1));

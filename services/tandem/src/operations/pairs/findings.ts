@@ -16,7 +16,12 @@ const VERDICTS = {
   silent: {
     health: 'failing',
     says: 'gone silent',
-    remedy: 'Check that the replicas run and can reach Tandem, and that dedup is not stopped or behind.',
+    remedy: 'Check that the replicas run and can reach Tandem.',
+  },
+  unwatched: {
+    health: 'failing',
+    says: 'not been heard since Tandem stopped or fell behind',
+    remedy: 'Check that ingest and dedup run and keep up. Its replicas may well be sending.',
   },
   'shared name': {
     health: 'failing',

@@ -1,4 +1,5 @@
 import type { Pair, Replica } from '@tandem/console/api/pairs';
+import { aliveAtMs, silentAfterMs } from '@tandem/dedup/election';
 
 import { REPORT_INTERVAL_MS } from '../../setup/status/rate-history.ts';
 import type { ClusterState, ReplicaStatus } from '../clusters/read-clusters.ts';
@@ -23,18 +24,17 @@ const MAX_CALM_ELECTIONS = 3;
 /** Works out the roles of a cluster's replicas, and what is wrong with it. */
 export function judgePair(state: ClusterState, circumstances: Circumstances): Pair {
   const { tenant, cluster, replica: elected, electedAtMs, failoverTimeoutMs, fill } = state;
-  const { recordedEveryMs, nowMs } = circumstances;
+  const { recordedEveryMs } = circumstances;
   const heardAtMs = state.heardAtMs ?? state.receivedAtMs;
-  // Stray series move the cluster's clock, but not the last record of a dead replica.
-  const aliveAtMs = Math.max(state.receivedAtMs ?? 0, ...state.replicas.map(({ lastRecordMs }) => lastRecordMs));
-  const isSilent = nowMs - aliveAtMs > recordedEveryMs + quietLimitMs(state);
+  const absence = absenceOf(state, circumstances);
+  const isSilent = absence !== undefined;
   const replicas = state.replicas.map((replica) => describeReplica(replica, state, isSilent));
   const problems: readonly Problem[] =
     elected === null
       ? [{ kind: 'vacant' }]
       : [
           ...(isSilent
-            ? [{ kind: 'silent' } as const]
+            ? [absence]
             : [...backlog(state), ...withSampled(liveProblems(state, replicas), state, circumstances)]),
           ...habits(state, circumstances),
         ];
@@ -53,9 +53,16 @@ export function judgePair(state: ClusterState, circumstances: Circumstances): Pa
   };
 }
 
-/** The longest normal silence. Senders with a long scrape interval exceed the failover timeout between scrapes. */
+/** Dedup says whether a cluster is silent. If it has long said nothing at all, the fault is Tandem's. */
+function absenceOf(state: ClusterState, { recordedEveryMs, nowMs }: Circumstances): Problem | undefined {
+  if (state.unheardMs !== null) return { kind: 'silent' };
+  const dueMs = aliveAtMs(state.receivedAtMs, state.replicas) + 2 * silentAfterMs(state.replicas, recordedEveryMs);
+  return nowMs > dueMs ? { kind: 'unwatched' } : undefined;
+}
+
+/** A replica's longest normal pause. Senders with a long scrape interval exceed the failover timeout between scrapes. */
 function quietLimitMs({ failoverTimeoutMs, replicas }: ClusterState): number {
-  return Math.max(failoverTimeoutMs ?? 0, ...replicas.map(({ usualStepMs }) => 2 * usualStepMs));
+  return Math.max(failoverTimeoutMs ?? 0, ...replicas.map(({ expectedStepMs }) => 2 * expectedStepMs));
 }
 
 /** A shorter backlog is over before anybody has read of it. */

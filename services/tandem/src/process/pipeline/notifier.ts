@@ -7,7 +7,6 @@ import { WALL_CLOCK } from '@tandem/runtime/time';
 
 import { tenantLabelling } from '../../setup/config/tenant-labelling.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import { dedupSettings } from '../../setup/config/service-settings.ts';
 import type { ProcessOptions } from './service-parts.ts';
 
 interface NotifierParts {
@@ -35,13 +34,8 @@ export function createNotifier(options: ProcessOptions, log: RepartitionedLog, r
   };
   const notifier = new Notifier({
     ...{ log, rules, settings, metrics, clock: WALL_CLOCK, logger: logger.child({ component: 'notifier' }) },
-    topics: {
-      samples: topicName(prefix, 'samples'),
-      clusters: topicName(prefix, 'clusters'),
-      rollups: topicName(prefix, 'rollups'),
-    },
+    topics: { clusters: topicName(prefix, 'clusters'), rollups: topicName(prefix, 'rollups') },
     group: `${prefix}rollup-notifier`,
-    dedupGroup: dedupSettings(config).group,
     ownService: { name: 'tandem', find },
     userAgent: `tandem/${version}`,
     environment: process.env,
@@ -70,6 +64,5 @@ export function notifierSettings({
     tenantHeader: ingest.tenant_header.toLowerCase(),
     ...tenantLabelling(config),
     clusterLabelOf: (tenant) => labelsOf(tenant).clusterLabel,
-    announceMs: dedup.update_timeout + dedup.update_timeout_jitter,
   };
 }

@@ -3,7 +3,6 @@ import { ActiveRules, createFederation, hasLongWindows, type RollupRules } from 
 import { TandemError } from '@tandem/runtime/errors';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import { loggedInstances } from '../../operations/context.ts';
 import {
   federationSettings,
   longestLookbackOf,
@@ -18,7 +17,7 @@ import { hasStoredWindows, requireWindowTopics } from '../../setup/log/window-to
 import { rulePacker } from '../../setup/status/packed-rules.ts';
 import { RollupThread, type RuleSource } from '../rollup-thread/rollup-thread.ts';
 import { createNotifier } from './notifier.ts';
-import { Reception } from './reception.ts';
+import type { Reception } from './reception.ts';
 import { RulesApi } from './rules-api.ts';
 import type { BuiltServices, ProcessOptions } from './service-parts.ts';
 
@@ -26,13 +25,16 @@ import type { BuiltServices, ProcessOptions } from './service-parts.ts';
 const CHECK_TIMEOUT_MS = 60_000;
 
 /** Builds the rollup service, its notifier and its routes. @throws {CommandExit} 2 if a rule file is invalid */
-export function createRollupParts(options: ProcessOptions, log: RepartitionedLog): Partial<BuiltServices> {
+export function createRollupParts(
+  options: ProcessOptions,
+  log: RepartitionedLog,
+  reception: Reception,
+): Partial<BuiltServices> {
   const { config, logger, metrics, instance } = options;
   const settings = rollupSettings(config);
   const initial = planRules(config, logger);
   const rules = new ActiveRules(initial.rules);
   const common = { log, rules, logger: logger.child({ component: 'rollup' }), metrics, now: Date.now };
-  const reception = new Reception({ log, topic: settings.topics.samples, now: Date.now });
   const rollup = new RollupThread({
     ...{ ...common, groupPrefix: config.stream.kafka.topic_prefix, settings },
     layout: () => ({ version: log.layoutVersion, spread: config.stream.spread }),
@@ -65,10 +67,7 @@ export function createRollupParts(options: ProcessOptions, log: RepartitionedLog
         (await rollup.readiness()) ?? (notifier.isLoaded ? undefined : 'the alerts of rules are being read'),
       federation: federation.readiness,
     },
-    follow: (context) => {
-      api.follow(context);
-      if (!options.services.includes('ingest')) reception.follow(() => loggedInstances(context));
-    },
+    follow: (context) => api.follow(context),
     onReloaded: reload,
     packedRules: rulePacker(() => api.reported(), Date.now),
     rulesLookbackMs: () => longestLookbackOf(rules.groups),

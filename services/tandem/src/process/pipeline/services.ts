@@ -7,6 +7,7 @@ import type { Component } from '@tandem/runtime/lifecycle';
 import { SYSTEM_CLOCK } from '@tandem/runtime/time';
 
 import { Auditor } from '../../operations/audit/auditor.ts';
+import { loggedInstances } from '../../operations/context.ts';
 import { defined } from '../../setup/config/defined.ts';
 import {
   dedupSettings,
@@ -18,6 +19,7 @@ import {
 import { openLeases } from '../../setup/log/drivers.ts';
 import { onStop } from '../assemble.ts';
 import { json } from '../json-response.ts';
+import { Reception } from './reception.ts';
 import type { BuiltServices, ProcessOptions, ServiceName } from './service-parts.ts';
 
 interface Part extends Partial<BuiltServices> {
@@ -27,7 +29,7 @@ interface Part extends Partial<BuiltServices> {
 
 /** The services start in this order, from the end of the pipeline to its start. */
 const BUILDERS: Readonly<
-  Record<ServiceName, (options: ProcessOptions, log: RepartitionedLog) => Part | Promise<Part>>
+  Record<ServiceName, (options: ProcessOptions, log: RepartitionedLog, reception: Reception) => Part | Promise<Part>>
 > = {
   alerts,
   forward,
@@ -38,8 +40,10 @@ const BUILDERS: Readonly<
 
 export async function createServices(options: ProcessOptions, log: RepartitionedLog): Promise<BuiltServices> {
   const parts: Part[] = [];
+  const { samples: topic } = dedupTopics(options.config.stream.kafka.topic_prefix);
+  const reception = new Reception({ log, topic, now: Date.now });
   for (const name of Object.keys(BUILDERS) as ServiceName[]) {
-    if (options.services.includes(name)) parts.push(await BUILDERS[name](options, log));
+    if (options.services.includes(name)) parts.push(await BUILDERS[name](options, log, reception));
   }
   return {
     failOpen: parts.flatMap(({ failOpen = [] }) => failOpen),
@@ -57,6 +61,7 @@ export async function createServices(options: ProcessOptions, log: Repartitioned
       for (const { onReloaded } of parts) onReloaded?.(config);
     },
     follow: (context) => {
+      if (!options.services.includes('ingest')) reception.follow(() => loggedInstances(context));
       for (const { follow } of parts) follow?.(context);
     },
     leads: () => parts.some(({ leads }) => leads?.() === true),
@@ -109,13 +114,13 @@ function forward({ config, logger, metrics, version }: ProcessOptions, log: Repa
 }
 
 /** Rollup is imported lazily to keep startup fast for processes without rules. */
-async function rollup(options: ProcessOptions, log: RepartitionedLog): Promise<Part> {
+async function rollup(options: ProcessOptions, log: RepartitionedLog, reception: Reception): Promise<Part> {
   if (!hasRollups(options.config)) return {};
   const { createRollupParts } = await import('./rollup.ts');
-  return createRollupParts(options, log);
+  return createRollupParts(options, log, reception);
 }
 
-async function dedup(options: ProcessOptions, log: RepartitionedLog): Promise<Part> {
+async function dedup(options: ProcessOptions, log: RepartitionedLog, reception: Reception): Promise<Part> {
   const { config, logger, metrics, instance } = options;
   const leases = await openLeases(config, logger.child({ component: 'lease' }));
   const service = createDedup({
@@ -128,6 +133,7 @@ async function dedup(options: ProcessOptions, log: RepartitionedLog): Promise<Pa
     metrics,
     clock: SYSTEM_CLOCK,
     now: Date.now,
+    isReceiving: () => reception.isOpen(),
   });
   const auditor = new Auditor({
     ...{ log, config, metrics, logger: logger.child({ component: 'audit' }), now: Date.now, random: Math.random },

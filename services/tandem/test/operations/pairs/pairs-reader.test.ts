@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { ReplicaLife } from '@tandem/dedup/election';
 import type { OutgoingRecord, RecordReader } from '@tandem/log';
-import { type Cluster, encodeBehind, senderRecord } from '@tandem/records';
+import { type Cluster, encodeBehind, encodeUnheard, senderRecord } from '@tandem/records';
 
 import { PairsReader, type PairsSnapshot } from '../../../src/operations/pairs/pairs-reader.ts';
 import { clusterOutput, electionOutput, emptyLog, T0, TOPICS } from '../../commands/ha/ha-log.ts';
@@ -34,6 +34,10 @@ async function read(records: readonly OutgoingRecord[], nowMs = NOW): Promise<Pa
 }
 
 const verdicts = ({ pairs }: PairsSnapshot): string[] => pairs.flatMap((one) => one.findings.map((f) => f.verdict));
+const unheard = (record: OutgoingRecord): OutgoingRecord => ({
+  ...record,
+  headers: { ...record.headers, ...encodeUnheard(60_000) },
+});
 const pods = (first: string, second: string): Partial<Cluster> => ({
   replica: first,
   replicas: [replica(first), replica(second)],
@@ -48,11 +52,6 @@ describe('the reader of pairs', () => {
     ['a single replica', { replicas: [replica('a')] }, ['no standby']],
     ['a single replica that has just begun', { replicas: [replica('a')], electedAtMs: NOW - 5000 }, []],
     ['a standby that is gone', { replicas: [replica('a'), replica('b', NOW - 30_000)] }, ['no standby']],
-    [
-      'stray series after both replicas are gone',
-      { receivedAtMs: T0, silentMs: 600_000, replicas: [replica('a', T0), replica('b', T0)] },
-      ['silent'],
-    ],
     ['a shared name', judged('shared'), ['shared name']],
     ['other targets', judged('other-targets'), ['other targets']],
     ['two shards of the Operator', pods('prometheus-k8s-0', 'prometheus-k8s-shard-1-0'), ['several shards']],
@@ -73,15 +72,16 @@ describe('the reader of pairs', () => {
       `Cluster t/prod has fallen behind, and is complete up to ${new Date(T0).toISOString()}.`,
     ]);
     expect((await read(behind(NOW - 30_000))).pairs).toMatchObject([{ behindMs: NOW - 30_000, health: 'ok' }]);
-    expect(verdicts(await read(behind(T0), NOW + 60_000))).toEqual(['silent']);
+    expect(verdicts(await read(behind(T0).map(unheard)))).toEqual(['silent']);
   });
 
-  it('calls a cluster silent only once its next record is late, given its scrape interval', async () => {
-    expect(verdicts(await read([pair()], NOW + 50_000))).toEqual([]);
-    const silent = await read([pair()], NOW + 50_001);
+  it('calls a cluster silent if dedup does, and blames Tandem if dedup has long said nothing', async () => {
+    const silent = await read([unheard(pair())]);
     expect([verdicts(silent), silent.pairs[0]?.replicas[1]?.role]).toEqual([['silent'], 'gone']);
+    expect(verdicts(await read([pair()], NOW + 30_000))).toEqual([]);
+    expect(verdicts(await read([pair()], NOW + 200_000))).toEqual(['unwatched']);
     const slow = ['a', 'b'].map((name) => replica(name, NOW, [60_000, 60_000, 60_000, 60_000]));
-    expect(verdicts(await read([pair({ replicas: slow })], NOW + 80_000))).toEqual([]);
+    expect(verdicts(await read([pair({ replicas: slow })], NOW + 200_000))).toEqual([]);
   });
 
   it.each([15, 30])('names a shared name at an interval of %d s, and never a missing standby', async (interval) => {
@@ -146,7 +146,7 @@ describe('the reader of pairs', () => {
     const sender = senderRecord.encode({ tenant: 't', cluster: 'x', replica: null, sinceMs: T0, heardAtMs: NOW });
     const { findings } = await read([
       ...['c', 'd', 'e', 'f'].map((cluster) => pair({ cluster, pinned: true })),
-      pair({ cluster: 'a/\u202e', heardAtMs: T0, receivedAtMs: T0, replicas: [] }),
+      unheard(pair({ cluster: 'a/\u202e' })),
       { topic: TOPICS.clusters, partition: 0, key: Buffer.from('t//sender/x'), ...sender },
     ]);
     expect(findings.map(({ problem, link }) => [problem, link])).toEqual([

@@ -7,7 +7,6 @@ import { until } from '@tandem/testing';
 
 import { notifierSettings } from '../../../../src/process/pipeline/notifier.ts';
 import type { TandemConfig } from '../../../../src/setup/config/schema.ts';
-import { dedupSettings } from '../../../../src/setup/config/service-settings.ts';
 import { START_MS } from './senders.ts';
 import { replacing } from './test-clock.ts';
 
@@ -92,9 +91,9 @@ export class Pager {
     };
     const notifier = new Notifier({
       ...{ log, rules, metrics, logger: NO_LOGGER, userAgent: 'test', environment: {}, settings: () => settings },
-      ...{ group: `${prefix}rollup-notifier`, dedupGroup: dedupSettings(config).group },
+      group: `${prefix}rollup-notifier`,
       clock: { now, schedule: (run) => SYSTEM_CLOCK.schedule(run, 1) },
-      topics: { samples: `${prefix}samples`, clusters: `${prefix}clusters`, rollups: `${prefix}rollups` },
+      topics: { clusters: `${prefix}clusters`, rollups: `${prefix}rollups` },
       ownService: { name: 'test', find: () => Promise.resolve([destination]) },
     });
     notifier.start();

@@ -125,6 +125,7 @@ export class Stage {
       log: replacing(log, { read: (request) => this.#readUnlessStalled(request) }),
       leases: new MemoryLeaseStore(),
       settings: dedupSettings(config),
+      isReceiving: () => Promise.resolve(this.isReceiving),
     });
     const rules = new ActiveRules(readRules(config, NO_LOGGER));
     const notifier = this.#pager?.start({ log, config, rules, ...common });

@@ -1,0 +1,99 @@
+import { ActiveTime } from '@tandem/prometheus/series';
+
+import type { ClusterState } from './cluster-state.ts';
+import type { ReplicaLife } from './replica-life.ts';
+
+/** Clusters are looked at no more often than this. */
+export const LOOK_MS = 2000;
+/** A silence is stored again once it has grown by this share. A day of it then takes some 150 records. */
+const GROWTH = 0.05;
+
+interface Silence {
+  /** Log time of the cluster's last sign of life, Unix ms. */
+  readonly aliveAtMs: number;
+  /** The same moment in active time. */
+  readonly fromMs: number;
+  /** The length that was last stored, if the cluster is silent. */
+  readonly storedMs: number | undefined;
+}
+
+/** Returns the log time of a cluster's last sign of life, Unix ms. Strays move `heardAtMs`, but not this. */
+export function aliveAtMs(receivedAtMs: number | null, lives: readonly Pick<ReplicaLife, 'lastRecordMs'>[]): number {
+  return Math.max(receivedAtMs ?? 0, ...lives.map(({ lastRecordMs }) => lastRecordMs));
+}
+
+/**
+ * Returns the pause after which a cluster is silent: it has missed two requests, and an announcement.
+ *
+ * @param announceMs the longest time between two announcements of a live cluster
+ */
+export function silentAfterMs(lives: readonly Pick<ReplicaLife, 'expectedStepMs'>[], announceMs: number): number {
+  return announceMs + 2 * Math.max(0, ...lives.map(({ expectedStepMs }) => expectedStepMs));
+}
+
+/**
+ * Decides which clusters of a partition are silent, and for how long (SPEC.md, "Clocks"). Its time passes only as far
+ * as dedup has read, and only while Tandem can receive.
+ */
+export class ClusterSilences {
+  readonly #time = new ActiveTime();
+  readonly #byId = new Map<string, Silence>();
+  #nowMs = -Infinity;
+  #lookedAtMs = -Infinity;
+
+  /** The log time up to which everything has been read, Unix ms. */
+  get nowMs(): number {
+    return this.#nowMs;
+  }
+
+  /** Continues a silence that an earlier owner has stored. */
+  restore(clusterId: string, state: ClusterState, storedMs: number | undefined): void {
+    this.#byId.set(clusterId, { aliveAtMs: aliveAtOf(state), fromMs: -(storedMs ?? 0), storedMs });
+  }
+
+  forget(clusterId: string): void {
+    this.#byId.delete(clusterId);
+  }
+
+  /** Returns for how long a cluster has been silent, or `undefined` if it is not. */
+  of(clusterId: string, state: ClusterState): number | undefined {
+    const known = this.#byId.get(clusterId);
+    return known !== undefined && !hasSpoken(state, known) ? known.storedMs : undefined;
+  }
+
+  /** Moves to a log time up to which everything has been read. Returns whether it is time to `look`. */
+  advance(nowMs: number): boolean {
+    this.#nowMs = Math.max(this.#nowMs, nowMs);
+    this.#time.advance(this.#nowMs);
+    if (this.#nowMs < this.#lookedAtMs + LOOK_MS) return false;
+    this.#lookedAtMs = this.#nowMs;
+    return true;
+  }
+
+  /** Judges a cluster, and returns whether it has to be stored again. */
+  look(clusterId: string, state: ClusterState, announceMs: number): boolean {
+    const known = this.#byId.get(clusterId);
+    const { elapsedMs } = this.#time;
+    if (known === undefined || hasSpoken(state, known)) {
+      const atMs = aliveAtOf(state);
+      const fromMs = elapsedMs - ActiveTime.counted(this.#nowMs - atMs);
+      this.#byId.set(clusterId, { aliveAtMs: atMs, fromMs, storedMs: undefined });
+      return known?.storedMs !== undefined;
+    }
+    const silentMs = Math.floor(elapsedMs - known.fromMs);
+    const { storedMs } = known;
+    const dueMs = storedMs === undefined ? silentAfterMs(state.replicas.slotted, announceMs) : storedMs * (1 + GROWTH);
+    if (silentMs <= dueMs) return false;
+    this.#byId.set(clusterId, { ...known, storedMs: silentMs });
+    return true;
+  }
+}
+
+function hasSpoken(state: ClusterState, since: Silence): boolean {
+  return aliveAtOf(state) > since.aliveAtMs;
+}
+
+/** A vacant cluster has no sign of life until a replica is elected. */
+function aliveAtOf(state: ClusterState): number {
+  return state.kind === 'elected' ? aliveAtMs(state.receivedAtMs, state.replicas.slotted) : 0;
+}

@@ -1,0 +1,139 @@
+import { afterEach, describe, expect, test } from '@jest/globals';
+import { MemoryLeaseStore } from '@tandem/leases/memory';
+import { topicSettings } from '@tandem/log';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { clusterRecord, unheardOf } from '@tandem/records';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { SYSTEM_CLOCK } from '@tandem/runtime/time';
+
+import { createDedup, type DedupService } from '../../src/index.ts';
+import { recordOf, SETTINGS, T0, TOPICS, waitFor } from '../support/pipeline.ts';
+
+/** Dedup on one partition, in seconds that the test lets pass. Each cluster sends at its own interval. */
+class Site {
+  second = 0;
+  isReceiving = true;
+  readonly intervals = new Map<string, number>();
+  readonly #log = new MemoryLog(new MemoryLogStorage(() => T0 + this.second * 1000));
+  #service: DedupService | undefined;
+  #looks = 0;
+
+  async start(): Promise<void> {
+    await this.#log.createTopics(topicSettings({ prefix: '', partitions: 1 }));
+    this.#service = createDedup({
+      ...{ log: this.#log, leases: new MemoryLeaseStore(), topics: TOPICS, settings: SETTINGS, instance: 'test' },
+      ...{ logger: NO_LOGGER, metrics: createMetrics({ version: 'test', processMetrics: false }) },
+      clock: {
+        now: () => SYSTEM_CLOCK.now(),
+        schedule: (run, delayMs) => SYSTEM_CLOCK.schedule(delayMs === 500 ? this.#counted(run) : run, delayMs / 500),
+      },
+      now: () => T0 + this.second * 1000,
+      isReceiving: () => Promise.resolve(this.isReceiving),
+    });
+    await this.#service.start(new AbortController().signal);
+  }
+
+  #counted(run: () => void): () => void {
+    return () => {
+      this.#looks++;
+      run();
+    };
+  }
+
+  async stop(): Promise<void> {
+    await this.#service?.stop();
+  }
+
+  async passTo(until: number): Promise<void> {
+    while (this.second < until) {
+      const at = (this.second += 5);
+      const due = [...this.intervals].filter(([, every]) => at % every === 0);
+      const records = due.map(([cluster]) => recordOf({ at, cluster, replica: 'a', samples: [['x', at]] }));
+      await this.#log.append(records.map((record) => ({ ...record, topic: TOPICS.samples, partition: 0 })));
+      const { end } = await this.#log.bounds(TOPICS.samples, 0);
+      await waitFor(() => (this.#service?.status().partitions[0]?.position ?? -1) >= end, 'dedup to read');
+      const looks = this.#looks;
+      await waitFor(() => this.#looks >= looks + 3, 'dedup to look');
+    }
+  }
+
+  /** Returns the silence in seconds of each record that `clusters` has had for a cluster. */
+  async silencesOf(cluster: string): Promise<readonly (number | undefined)[]> {
+    const { end } = await this.#log.bounds(TOPICS.clusters, 0);
+    const found: (number | undefined)[] = [];
+    for await (const { records } of this.#log.read({ topic: TOPICS.clusters, partition: 0, from: 0, until: end })) {
+      for (const record of records) {
+        const decoded = clusterRecord.decode(record);
+        const ms = unheardOf(record.headers);
+        if (decoded.ok && decoded.value.cluster === cluster) found.push(ms === undefined ? undefined : ms / 1000);
+      }
+    }
+    return found;
+  }
+
+  async silenceOf(cluster: string): Promise<number | undefined> {
+    return (await this.silencesOf(cluster)).at(-1);
+  }
+}
+
+let site: Site;
+afterEach(() => site.stop());
+
+describe.each([
+  ['alone in its partition', []],
+  ['beside another', ['us']],
+])('a cluster that is %s', (_, others) => {
+  async function stopAt100(): Promise<void> {
+    site = new Site();
+    for (const cluster of ['eu', ...others]) site.intervals.set(cluster, 5);
+    await site.start();
+    await site.passTo(100);
+    site.intervals.delete('eu');
+  }
+
+  test('is silent in the log for as long as it sends nothing, also across a restart', async () => {
+    await stopAt100();
+    await site.passTo(120);
+    expect(await site.silenceOf('eu')).toBeUndefined();
+    await site.passTo(160);
+    expect(await site.silenceOf('eu')).toBe(60);
+    await site.stop();
+    await site.start();
+    await site.passTo(400);
+    expect(await site.silenceOf('eu')).toBeGreaterThan(275);
+    expect(await site.silenceOf('eu')).toBeLessThanOrEqual(300);
+    site.intervals.set('eu', 5);
+    await site.passTo(405);
+    expect(await site.silenceOf('eu')).toBeUndefined();
+    expect((await site.silencesOf('us')).filter((silence) => silence !== undefined)).toEqual([]);
+  });
+
+  test.each(['is stopped', 'cannot receive'])('is not silent because Tandem %s', async (outage) => {
+    await stopAt100();
+    site.intervals.clear();
+    if (outage === 'is stopped') {
+      await site.stop();
+      site.second = 400;
+      await site.start();
+    } else {
+      site.isReceiving = false;
+      await site.passTo(400);
+      site.isReceiving = true;
+    }
+    for (const cluster of others) site.intervals.set(cluster, 5);
+    await site.passTo(410);
+    site.intervals.set('eu', 5);
+    await site.passTo(450);
+    expect((await site.silencesOf('eu')).filter((silence) => silence !== undefined)).toEqual([]);
+  });
+});
+
+test('a cluster that sends every three minutes is not silent in between, once it has shown that', async () => {
+  site = new Site();
+  site.intervals.set('slow', 180);
+  await site.start();
+  await site.passTo(360);
+  const before = (await site.silencesOf('slow')).length;
+  await site.passTo(720);
+  expect((await site.silencesOf('slow')).slice(before)).toEqual([undefined, undefined]);
+});
