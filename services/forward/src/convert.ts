@@ -14,8 +14,8 @@ export interface Rejected {
   /** The samples that the target certainly lacks, and those that it may lack too. */
   readonly samples: number;
   readonly unconfirmed: number;
-  /** Whether `rejects` gets only the record's position, because the target has kept a part of it. */
-  readonly isReference: boolean;
+  /** Whether the target has kept a part of the record, without saying which. */
+  readonly isPartial: boolean;
 }
 
 export interface RejectContext {

@@ -1,20 +1,21 @@
 import type { Claim, LogRecord, OutgoingRecord, ReadRequest, RecordBatch } from '@tandem/log';
 import { HEADER } from '@tandem/records';
 import type { Logger } from '@tandem/runtime/telemetry';
-import { sleep } from '@tandem/runtime/time';
+import { every, sleep } from '@tandem/runtime/time';
 
+import type { PartitionObserver } from './observer.ts';
 import type { PartitionForwarderOptions } from './partition-forwarder.ts';
 import { coalesced } from './queue/coalesced.ts';
-import { decodeLanes, encodeLanes, hasRoomFor, type LaneNote, type Place } from './queue/lane-note.ts';
+import type { Blame } from './queue/delivery.ts';
+import { decodeLanes, encodeLanes, type LaneNote, type Place } from './queue/lane-note.ts';
 import { reachOf } from './queue/progress.ts';
-import { CALM_MS, isRefused, TenantWatch } from './queue/tenant-watch.ts';
 import { Wakeup } from './queue/wakeup.ts';
 import type { FailedAttempt } from './verdict.ts';
 
 /** The options of a partition's forwarder that differ between its lanes. */
 export type LaneOptions = Pick<
   PartitionForwarderOptions,
-  'claim' | 'selection' | 'reader' | 'watch' | 'gate' | 'stopping' | 'observer'
+  'claim' | 'selection' | 'reader' | 'lane' | 'gate' | 'stopping' | 'observer'
 >;
 
 export interface LanesOptions {
@@ -22,7 +23,6 @@ export interface LanesOptions {
   readonly whole: LaneOptions;
   readonly forward: (lane: LaneOptions) => Promise<void>;
   readonly target: string;
-  readonly maxRetryAfterMs: number;
   readonly logger: Logger;
   /** Wall clock, Unix ms. */
   readonly now: () => number;
@@ -31,21 +31,28 @@ export interface LanesOptions {
 /** One run of a forwarder. The main lane has no tenant. */
 interface Lane {
   readonly tenant: string | undefined;
-  readonly watch: TenantWatch;
   readonly stop: AbortController;
+  /** When it may send again, by tenant. The main lane also notes there whom to park. */
+  readonly waits: Map<string | undefined, { readonly untilMs: number; readonly parksFor?: FailedAttempt }>;
+  failedAtMs: number;
+  hasRejoined: boolean;
   /** The offset that a parked lane had to reach, as of its previous commit, to rejoin the main lane. */
   goal: number;
 }
 
-/** Each lane reads the partition by itself and has a backlog of its own. This limit includes the main lane. */
-export const MAX_LANES = 16;
+/** Each lane that runs reads the partition by itself and has a backlog of its own. Further tenants take turns. */
+export const MAX_RUNNING = 15;
+/** Tenants may keep the main lane waiting for this long in all, so that a single 429 does not cost a lane. */
+const PATIENCE_MS = 900;
+/** Failures that are this far apart have nothing to do with each other. It is also the length of a turn. */
+const CALM_MS = 10_000;
 /** The main lane stops reading for at most this long, so that a lane that is one round behind can reach it. */
 const MAX_MEETING_MS = 1000;
 
 /**
- * Forwards a claim in lanes, so that a tenant that the target refuses does not hold up the others. Such a tenant is
- * parked: it gets a forwarder of its own, until that has caught up with the main one. A tenant is in one lane at a time,
- * and changes it only while none of its requests is in flight, so its series stay in order.
+ * Forwards a claim in lanes, so that a tenant that the target refuses does not hold up the others. Its samples are set
+ * aside in the log: the tenant is parked, and gets a forwarder of its own until that has caught up with the main one. It
+ * is in one lane at a time, and changes it only while none of its requests is in flight, so its series stay in order.
  */
 export class Lanes {
   readonly #options: LanesOptions;
@@ -63,7 +70,13 @@ export class Lanes {
   readonly #met = new Wakeup();
   #meetingAtMs = -Infinity;
   #meeting: Promise<void> | undefined;
-  #hasWarnedOfLimit = false;
+  #runningLanes = 0;
+  readonly #turns: (() => void)[] = [];
+  /** The time for which tenants have kept the main lane waiting lately, and when the last of those waits ends. */
+  #heldMs = 0;
+  #heldUntilMs = -Infinity;
+  /** Two tenants of the partition, if it has that many. */
+  readonly #seen = new Set<string>();
 
   constructor(options: LanesOptions) {
     const { claim, stopping } = options.whole;
@@ -78,10 +91,11 @@ export class Lanes {
 
   /** Runs until forwarding stops or the claim ends. Rejects if a lane's read or commit fails. */
   async run(): Promise<void> {
+    await this.#findUnnamed();
     this.#track(this.#runMain());
-    for (const [tenant, place] of this.#note.parked) {
+    for (const tenant of this.#note.parked.keys()) {
       this.#options.logger.info(this.#fields(tenant), 'tenant is still held; resuming it apart from the others');
-      this.#track(this.#forward(this.#newLane(tenant), place, 0));
+      this.#track(this.#runParked(tenant, 0));
     }
     while (this.#running.size > 0) await Promise.all(this.#running);
     this.#met.wake();
@@ -95,62 +109,106 @@ export class Lanes {
     this.#running.add(running);
   }
 
+  /** Parks the tenants that the note could not name, by looking for them in what the main lane has passed. */
+  async #findUnnamed(): Promise<void> {
+    const { main, parked, isUnnamed } = this.#note;
+    if (isUnnamed === undefined) return;
+    const { claim, reader } = this.#options.whole;
+    const { topic, partition, position: from } = claim;
+    const range = { from, until: reachOf(main.progress, main.position), withMoved: true, signal: this.#stopping };
+    const tenants = new Set<string | undefined>();
+    for await (const { records } of reader.read({ topic, partition, ...range }))
+      for (const { headers } of records) tenants.add(headers[HEADER.tenant]);
+    for (const tenant of tenants)
+      if (tenant !== undefined && !parked.has(tenant) && isUnnamed(tenant)) parked.set(tenant, { position: from });
+  }
+
   async #runMain(): Promise<void> {
     const note = this.#note;
+    const { observer: partition } = this.#options.whole;
     let notBeforeMs = 0;
     for (;;) {
       const lane = this.#newLane(undefined);
+      const observer = partition.openLane(undefined);
       this.#skippedUpTo.clear();
       this.#mainReach = reachOf(note.main.progress, note.main.position);
-      await this.#forward(lane, note.main, notBeforeMs);
+      await this.#forward(lane, note.main, observer, notBeforeMs).finally(() => partition.closeLane(observer));
       if (this.#stopping.aborted || !lane.stop.signal.aborted) return;
-      for (const trouble of lane.watch.close()) {
-        const { tenant, attempt } = trouble;
-        if (!isRefused(trouble) || !this.#mayPark(tenant)) {
-          notBeforeMs = Math.max(notBeforeMs, trouble.notBeforeMs);
+      for (const [tenant, offset] of note.ahead)
+        if (offset <= (note.parked.get(tenant) ?? note.main).position) note.ahead.delete(tenant);
+      for (const [tenant, { untilMs, parksFor }] of lane.waits) {
+        if (tenant === undefined || parksFor === undefined) {
+          notBeforeMs = Math.max(notBeforeMs, untilMs);
           continue;
         }
-        const place = { ...note.main };
-        note.parked.set(tenant, place);
-        const fields = { ...this.#fields(tenant), reason: attempt.reason, detail: attempt.message };
+        note.parked.set(tenant, note.main);
+        const fields = { ...this.#fields(tenant), reason: parksFor.reason, detail: parksFor.message };
         this.#options.logger.warn(fields, 'tenant is held; retrying it apart from the others');
-        this.#track(this.#forward(this.#newLane(tenant), place, trouble.notBeforeMs, attempt));
+        this.#track(this.#runParked(tenant, untilMs, parksFor));
       }
     }
   }
 
-  #newLane(tenant: string | undefined): Lane {
-    const { maxRetryAfterMs, now } = this.#options;
-    const stop = new AbortController();
-    const onHeld = (held: string): void => {
-      if (tenant === undefined && this.#mayPark(held)) stop.abort();
-    };
-    const watch = new TenantWatch({ stopping: stop.signal, maxRetryAfterMs, now, onHeld });
-    return { tenant, watch, stop, goal: Infinity };
-  }
-
-  #mayPark(tenant: string): boolean {
-    const note = this.#note;
-    for (const [name, offset] of note.ahead) {
-      if (offset <= (note.parked.get(name) ?? note.main).position) note.ahead.delete(name);
-    }
-    const hasRoom = note.parked.size + 1 < MAX_LANES && hasRoomFor(tenant, note);
-    if (!hasRoom && !this.#hasWarnedOfLimit) {
-      const fields = { ...this.#fields(tenant), held_tenants: note.parked.size };
-      this.#options.logger.warn(fields, 'too many tenants are held; this one holds up the others of its partition');
-    }
-    this.#hasWarnedOfLimit = !hasRoom;
-    return hasRoom;
-  }
-
-  /** @param failure what a tenant has just been parked for */
-  async #forward(lane: Lane, place: Place, notBeforeMs: number, failure?: FailedAttempt): Promise<void> {
-    const { whole, forward, now } = this.#options;
-    const { tenant, watch } = lane;
-    const { claim, reader, gate, selection } = whole;
-    const stopping = AbortSignal.any([this.#stopping, lane.stop.signal]);
+  /** Runs a tenant's lane in turns until it has rejoined. Between its turns it costs only its position. */
+  async #runParked(tenant: string, firstAtMs: number, failure?: FailedAttempt): Promise<void> {
+    const { whole, now } = this.#options;
     const observer = whole.observer.openLane(tenant);
     if (failure !== undefined) observer.held(failure);
+    try {
+      for (let notBeforeMs = firstAtMs; !this.#stopping.aborted;) {
+        // Only a lane that runs can show its lag, so it waits inside its turn unless others need that.
+        if (this.#turns.length > 0 && now() < notBeforeMs) await sleep(notBeforeMs - now(), this.#stopping);
+        if (this.#runningLanes < MAX_RUNNING) this.#runningLanes++;
+        else await new Promise<void>((resolve) => this.#turns.push(resolve));
+        const lane = this.#newLane(tenant);
+        const stopTurns = every(CALM_MS, () => {
+          if (this.#turns.length > 0) lane.stop.abort();
+        });
+        const place = this.#note.parked.get(tenant) ?? this.#note.main;
+        await this.#forward(lane, place, observer, notBeforeMs).finally(() => {
+          stopTurns();
+          const next = this.#turns.shift();
+          if (next === undefined) this.#runningLanes--;
+          next?.();
+        });
+        if (lane.hasRejoined || !lane.stop.signal.aborted) return;
+        notBeforeMs = Math.max(notBeforeMs, lane.waits.get(tenant)?.untilMs ?? 0);
+      }
+    } finally {
+      whole.observer.closeLane(observer);
+    }
+  }
+
+  #newLane(tenant: string | undefined): Lane {
+    const failedAtMs = this.#options.now();
+    return { tenant, stop: new AbortController(), waits: new Map(), failedAtMs, hasRejoined: false, goal: Infinity };
+  }
+
+  /** The waits of the main lane add up, because a rate limit lets a request through now and then. */
+  #onWait(lane: Lane, tenant: string | undefined, attempt: FailedAttempt, waitMs: number, blame: Blame): void {
+    const nowMs = (lane.failedAtMs = this.#options.now());
+    const untilMs = Math.max(nowMs + waitMs, lane.waits.get(tenant)?.untilMs ?? 0);
+    lane.waits.set(tenant, { ...lane.waits.get(tenant), untilMs });
+    if (lane.tenant !== undefined) {
+      if (blame !== 'data' && waitMs >= PATIENCE_MS && this.#turns.length > 0) lane.stop.abort();
+      return;
+    }
+    if (blame !== 'tenant' || tenant === undefined) return;
+    if (nowMs - this.#heldUntilMs >= CALM_MS) this.#heldMs = 0;
+    const countedUntilMs = nowMs + Math.min(waitMs, PATIENCE_MS);
+    this.#heldMs += Math.max(0, countedUntilMs - Math.max(nowMs, this.#heldUntilMs));
+    this.#heldUntilMs = Math.max(this.#heldUntilMs, countedUntilMs);
+    if (this.#heldMs < PATIENCE_MS) return;
+    lane.waits.set(tenant, { untilMs, parksFor: attempt });
+    lane.stop.abort();
+  }
+
+  async #forward(lane: Lane, place: Place, observer: PartitionObserver, notBeforeMs: number): Promise<void> {
+    const { whole, forward, now } = this.#options;
+    const { tenant } = lane;
+    const { claim, reader, gate, selection } = whole;
+    const stopping = AbortSignal.any([this.#stopping, lane.stop.signal]);
+    if (stopping.aborted) return;
     const commit: Claim['commit'] = (position, outputs = [], progress) =>
       this.#commitLane(lane, { position, progress }, outputs);
     const pass = async (round: () => Promise<void>): Promise<void> => {
@@ -158,27 +216,25 @@ export class Lanes {
       if (stopping.aborted && now() < notBeforeMs) return;
       await gate.pass(round);
     };
-    try {
-      await forward({
-        claim: { topic: claim.topic, partition: claim.partition, signal: claim.signal, commit, ...place },
-        selection: {
-          ...selection,
-          pace: tenant === undefined ? selection.pace : selection.pace?.ofTenant(tenant),
-          filter: (record) => this.#takes(lane, record) && selection.filter?.(record) !== false,
-        },
-        reader:
-          tenant === undefined
-            ? { read: (request) => this.#readMain(request), bounds: (...at) => reader.bounds(...at) }
-            : reader,
-        watch,
-        gate: { pass },
-        stopping,
-        observer,
-      });
-    } finally {
-      watch.close();
-      whole.observer.closeLane(observer);
-    }
+    await forward({
+      claim: { topic: claim.topic, partition: claim.partition, signal: claim.signal, commit, ...place },
+      selection: {
+        ...selection,
+        pace: tenant === undefined ? selection.pace : selection.pace?.ofTenant(tenant),
+        filter: (record) => this.#takes(lane, record) && selection.filter?.(record) !== false,
+      },
+      reader:
+        tenant === undefined
+          ? { read: (request) => this.#readMain(request), bounds: (...at) => reader.bounds(...at) }
+          : reader,
+      lane: {
+        isShared: () => tenant === undefined && this.#seen.size > 1,
+        waits: (...wait) => this.#onWait(lane, ...wait),
+      },
+      gate: { pass },
+      stopping,
+      observer,
+    });
   }
 
   async *#readMain(request: ReadRequest): AsyncGenerator<RecordBatch> {
@@ -192,6 +248,7 @@ export class Lanes {
     const { parked, ahead } = this.#note;
     const tenant = headers[HEADER.tenant];
     if (tenant === undefined) return lane.tenant === undefined;
+    if (this.#seen.size < 2) this.#seen.add(tenant);
     if (offset < (ahead.get(tenant) ?? 0)) return false;
     if (lane.tenant !== undefined) return lane.tenant === tenant;
     if (parked.has(tenant)) this.#skippedUpTo.set(tenant, offset + 1);
@@ -202,11 +259,13 @@ export class Lanes {
     const { tenant } = lane;
     if (tenant === undefined) this.#note.main = place;
     // A lane that has rejoined may still move past records of other tenants as it ends.
-    else if (lane.stop.signal.aborted) return Promise.resolve();
+    else if (lane.hasRejoined) return Promise.resolve();
     else {
       this.#note.parked.set(tenant, place);
+      const isCalm =
+        this.#options.now() - lane.failedAtMs >= CALM_MS || (this.#turns.length > 0 && lane.waits.size === 0);
       // A commit in the middle of a round always has progress.
-      if (place.progress === undefined && lane.watch.isCalm) this.#tryRejoin(lane, tenant, place.position);
+      if (place.progress === undefined && isCalm) this.#tryRejoin(lane, tenant, place.position);
     }
     for (const output of outputs) this.#outputs.push(output);
     return this.#commit();
@@ -220,6 +279,7 @@ export class Lanes {
       if (isOneRoundBehind) this.#meet();
       return;
     }
+    lane.hasRejoined = true;
     lane.stop.abort();
     parked.delete(tenant);
     ahead.set(tenant, Math.max(position, ahead.get(tenant) ?? 0));

@@ -8,7 +8,7 @@ export const FORWARD_METRICS = {
   }),
   requests: counter({
     name: 'tandem_forward_requests_total',
-    help: 'Requests by outcome: delivered, retry, refused (then halved, or written to rejects), or probe (sent to interpret an answer that gives no reason).',
+    help: 'Requests by outcome: delivered, retry, refused (then halved, or written to rejects), or probe (sent to tell whether other data gets through).',
     labels: ['target', 'outcome'],
   }),
   retries: counter({
@@ -55,6 +55,11 @@ export const FORWARD_METRICS = {
     name: 'tandem_forward_refusal',
     help: '1 with the latest answer with which the target has refused samples.',
     labels: ['target', 'detail'],
+  }),
+  setAside: internalGauge({
+    name: 'tandem_forward_set_aside',
+    help: 'What is set aside because the target does not take it, with its answer. The kind is series, which go to rejects, or tenants, which wait in the log. Ten metrics and ten tenants are named, and the others are summed.',
+    labels: ['target', 'kind', 'tenant', 'metric', 'detail'],
   }),
   bytes: counter({
     name: 'tandem_forward_bytes_total',

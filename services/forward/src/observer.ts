@@ -1,8 +1,8 @@
 import type { LogRecord } from '@tandem/log';
-import type { Instruments, Logger, Note } from '@tandem/runtime/telemetry';
+import type { RemoteWriteClient } from '@tandem/remote-write/client';
+import { type Instruments, type Logger, Note } from '@tandem/runtime/telemetry';
 
 import type { Rejected } from './convert.ts';
-import type { Sender } from './delivery.ts';
 import type { PartitionLag } from './lag-watch.ts';
 import type { FORWARD_METRICS } from './metrics.ts';
 import { OMISSION_REASONS } from './prepare/drop-reasons.ts';
@@ -10,25 +10,32 @@ import type { Body, Prepared } from './prepare/preparer.ts';
 import type { TenantScope } from './retention-loss.ts';
 import type { FailedAttempt } from './verdict.ts';
 
+export type Sender = Pick<RemoteWriteClient, 'send'>;
+
+type Metrics = Instruments<typeof FORWARD_METRICS>;
+
 /** The partition whose requests fail, and the tenant if it has a lane of its own. */
 interface Source {
   readonly partition: number;
   readonly tenant?: string | undefined;
 }
 
+interface ObserverOptions extends Source {
+  readonly target: string;
+  readonly topic: string;
+  readonly outage: TargetOutage;
+  readonly metrics: Metrics;
+  readonly logger: Logger;
+  readonly now: () => number;
+}
+
 /** Records metrics and logs for one partition and target, or for one of its lanes. */
 export class PartitionObserver {
-  readonly #metrics: Instruments<typeof FORWARD_METRICS>;
-  readonly #logger: Logger;
-  readonly #target: string;
-  readonly #topic: string;
-  readonly #partition: string;
-  readonly #source: Source;
+  readonly #options: ObserverOptions;
+  readonly #labels: Readonly<Record<'target' | 'topic' | 'partition', string>>;
   readonly #lanes = new Set<PartitionObserver>();
-  readonly #outage: TargetOutage;
-  readonly #now: () => number;
   /** The oldest record that has been read but not delivered. */
-  #waiting: { readonly record: LogRecord; readonly end: number } | undefined;
+  #waiting: { readonly offset: number; readonly timestampMs: number; readonly end: number } | undefined;
   #unreadFrom = 0;
   #shards = 0;
   #inFlight = 0;
@@ -37,133 +44,113 @@ export class PartitionObserver {
   #waitedMs = 0;
   #accruedAtMs = 0;
 
-  constructor(
-    where: Source & {
-      readonly target: string;
-      readonly topic: string;
-      readonly outage: TargetOutage;
-    },
-    metrics: Instruments<typeof FORWARD_METRICS>,
-    logger: Logger,
-    now: () => number,
-  ) {
-    this.#metrics = metrics;
-    this.#logger = logger;
-    this.#target = where.target;
-    this.#topic = where.topic;
-    this.#partition = String(where.partition);
-    this.#source = where;
-    this.#outage = where.outage;
-    this.#now = now;
+  constructor(options: ObserverOptions) {
+    this.#options = options;
+    this.#labels = { target: options.target, topic: options.topic, partition: String(options.partition) };
   }
 
   /** Returns the observer of a parked tenant's lane, or of the main lane. The partition's gauges cover them all. */
   openLane(tenant: string | undefined): PartitionObserver {
-    const where = { target: this.#target, topic: this.#topic, partition: this.#source.partition, outage: this.#outage };
-    const lane = new PartitionObserver({ ...where, tenant }, this.#metrics, this.#logger, this.#now);
+    const lane = new PartitionObserver({ ...this.#options, tenant });
     this.#lanes.add(lane);
     return lane;
   }
 
   closeLane(lane: PartitionObserver): void {
     this.#lanes.delete(lane);
-    this.#outage.forget(lane.#source);
+    this.#options.outage.forget(lane.#options);
     this.#waitedMs += lane.#takeWaitedMs();
   }
 
   /** Returns the tenants of a lane, or `undefined` if it has them all. */
   scopeOf(lane: PartitionObserver): TenantScope | undefined {
-    const { tenant } = lane.#source;
+    const { tenant } = lane.#options;
     if (tenant !== undefined) return { only: tenant };
-    const except = [...this.#lanes].flatMap((other) => other.#source.tenant ?? []);
+    const except = [...this.#lanes].flatMap((other) => other.#options.tenant ?? []);
     return except.length === 0 ? undefined : { except };
   }
 
   /** Carries an outage over to the lane in which its tenant has been parked. */
   held(attempt: FailedAttempt): void {
-    this.#outage.lasts(this.#source, attempt);
+    this.#options.outage.lasts(this.#options, attempt);
   }
 
   /** Wraps a sender so that the duration of each request is recorded. */
   timed(sender: Sender): Sender {
     return {
       send: async (request) => {
-        const startMs = this.#now();
+        const startMs = this.#options.now();
         this.#accrueWait();
         this.#inFlight++;
         const outcome = await sender.send(request);
         this.#accrueWait();
         this.#inFlight--;
-        this.#metrics.duration.observe({ target: this.#target }, Math.max(0, this.#now() - startMs) / 1000);
+        this.#options.metrics.duration.observe(
+          { target: this.#options.target },
+          Math.max(0, this.#options.now() - startMs) / 1000,
+        );
         return outcome;
       },
     };
   }
 
   delivered(body: Body): void {
-    const target = this.#target;
-    this.#metrics.requests.inc({ target, outcome: 'delivered' });
-    if (this.#retrying === 0) this.#outage.delivered(this.#source);
-    this.#metrics.samples.inc({ target }, body.samples);
-    this.#metrics.bytes.inc({ target }, body.body.length);
+    const { target, metrics } = this.#options;
+    metrics.requests.inc({ target, outcome: 'delivered' });
+    if (this.#retrying === 0) this.#options.outage.delivered(this.#options);
+    metrics.samples.inc({ target }, body.samples);
+    metrics.bytes.inc({ target }, body.body.length);
   }
 
   /** Counts what was left out of a record. Call it once, when the record is settled. */
   dropped(counts: Prepared['dropped']): void {
     for (const [reason, count] of Object.entries(counts)) {
-      const counter = OMISSION_REASONS.some((each) => each === reason) ? this.#metrics.omitted : this.#metrics.dropped;
-      if (count > 0) counter.inc({ target: this.#target, reason }, count);
+      const counter = OMISSION_REASONS.some((each) => each === reason)
+        ? this.#options.metrics.omitted
+        : this.#options.metrics.dropped;
+      if (count > 0) counter.inc({ target: this.#options.target, reason }, count);
     }
   }
 
   /** Counts a request that the target did not accept as a whole, and the samples that it stored nevertheless. */
   refused(stored: number): void {
-    const target = this.#target;
-    this.#metrics.requests.inc({ target, outcome: 'refused' });
-    this.#metrics.samples.inc({ target }, stored);
+    const { target, metrics } = this.#options;
+    metrics.requests.inc({ target, outcome: 'refused' });
+    metrics.samples.inc({ target }, stored);
   }
 
-  readonly probed = (): void => {
-    this.#metrics.requests.inc({ target: this.#target, outcome: 'probe' });
-  };
+  probed(): void {
+    this.#options.metrics.requests.inc({ target: this.#options.target, outcome: 'probe' });
+  }
 
   rejected({ record, reason, samples, unconfirmed }: Rejected): void {
-    const target = this.#target;
-    this.#metrics.unconfirmed.inc({ target }, unconfirmed);
-    this.#metrics.dropped.inc({ target, reason: reason.code }, samples);
-    if (reason.code === 'refused') this.#outage.refused(reason.detail);
-    this.#logger.warn(
-      {
-        target,
-        partition: this.#partition,
-        offset: record.offset,
-        reason: reason.code,
-        detail: reason.detail,
-        samples,
-        ...(unconfirmed > 0 ? { unconfirmed } : {}),
-      },
-      'record rejected',
-    );
+    const { target, metrics } = this.#options;
+    metrics.unconfirmed.inc({ target }, unconfirmed);
+    metrics.dropped.inc({ target, reason: reason.code }, samples);
+    if (reason.code === 'refused') this.#options.outage.refused(reason.detail);
+    const where = { target, partition: this.#labels.partition, offset: record.offset };
+    const counts = unconfirmed > 0 ? { samples, unconfirmed } : { samples };
+    this.#options.logger.warn({ ...where, reason: reason.code, detail: reason.detail, ...counts }, 'record rejected');
   }
 
   /** Notes that a request that has been retried has its final answer, or is halved. */
-  readonly settled = (): void => {
+  settled(): void {
     this.#accrueWait();
     this.#retrying--;
-  };
+  }
 
-  readonly retry = (attempt: FailedAttempt, failures: number): void => {
-    const target = this.#target;
+  retry(attempt: FailedAttempt, failures: number): void {
+    const { target, metrics } = this.#options;
     this.#accrueWait();
     if (failures === 1) this.#retrying++;
-    this.#metrics.requests.inc({ target, outcome: 'retry' });
-    this.#metrics.retries.inc({ target, reason: attempt.reason });
-    this.#outage.failed(this.#source, attempt, failures);
-  };
+    metrics.requests.inc({ target, outcome: 'retry' });
+    metrics.retries.inc({ target, reason: attempt.reason });
+    this.#options.outage.failed(this.#options, attempt, failures);
+  }
 
   /** Marks a record as in flight. `end` is the partition's end offset when the record was read. */
-  sending(record: LogRecord, end: number): void {
-    this.#waiting = { record, end };
+  sending({ offset, timestampMs }: LogRecord, end: number): void {
+    this.#waiting = { offset, timestampMs, end };
   }
 
   setShards(count: number): void {
@@ -188,47 +175,31 @@ export class PartitionObserver {
   /** The backlog of each lane that has one. */
   get backlogs(): PartitionLag[] {
     return [this, ...this.#lanes].flatMap((lane) => {
-      const { backlog } = lane;
-      return backlog === undefined ? [] : { ...backlog, tenants: this.scopeOf(lane) };
+      if (lane.#waiting === undefined) return [];
+      const { topic, partition, now } = this.#options;
+      const { offset: from, timestampMs, end: until } = lane.#waiting;
+      const ageMs = Math.max(0, now() - timestampMs);
+      return { topic, partition, from, unreadFrom: lane.#unreadFrom, until, ageMs, tenants: this.scopeOf(lane) };
     });
-  }
-
-  get backlog(): PartitionLag | undefined {
-    if (this.#waiting === undefined) return undefined;
-    const { record, end: until } = this.#waiting;
-    const ageMs = Math.max(0, this.#now() - record.timestampMs);
-    return {
-      topic: this.#topic,
-      partition: this.#source.partition,
-      from: record.offset,
-      unreadFrom: this.#unreadFrom,
-      until,
-      ageMs,
-    };
   }
 
   /** Updates the lag gauges, which must keep growing while a target is down. */
   collect(): void {
-    const labels = { target: this.#target, topic: this.#topic, partition: this.#partition };
+    const labels = this.#labels;
     const { from = 0, until = 0, ageMs = 0 } = this.backlogs.sort((a, b) => a.from - b.from)[0] ?? {};
     const lanes = [this, ...this.#lanes];
-    this.#metrics.lagRecords.set(labels, until - from);
-    this.#metrics.shards.set(
-      labels,
-      lanes.reduce((sum, lane) => sum + lane.#shards, 0),
-    );
-    this.#metrics.lagSeconds.set(labels, ageMs / 1000);
-    this.#metrics.wait.inc(labels, Math.max(...lanes.map((lane) => lane.#takeWaitedMs())) / 1000);
+    this.#options.metrics.lagRecords.set(labels, until - from);
+    const shards = lanes.reduce((sum, lane) => sum + lane.#shards, 0);
+    this.#options.metrics.shards.set(labels, shards);
+    this.#options.metrics.lagSeconds.set(labels, ageMs / 1000);
+    this.#options.metrics.wait.inc(labels, Math.max(...lanes.map((lane) => lane.#takeWaitedMs())) / 1000);
   }
 
   /** Removes the partition's gauges when its claim ends. */
   released(): void {
-    this.#outage.forget(this.#source);
-    const labels = { target: this.#target, topic: this.#topic, partition: this.#partition };
-    this.#metrics.lagRecords.remove(labels);
-    this.#metrics.lagSeconds.remove(labels);
-    this.#metrics.shards.remove(labels);
-    this.#metrics.wait.remove(labels);
+    this.#options.outage.forget(this.#options);
+    const { lagRecords, lagSeconds, shards, wait } = this.#options.metrics;
+    for (const metric of [lagRecords, lagSeconds, shards, wait]) metric.remove(this.#labels);
   }
 
   #takeWaitedMs(): number {
@@ -239,7 +210,7 @@ export class PartitionObserver {
   }
 
   #accrueWait(): void {
-    const nowMs = this.#now();
+    const nowMs = this.#options.now();
     if (this.#inFlight + this.#retrying > 0) this.#waitedMs += Math.max(0, nowMs - this.#accruedAtMs);
     this.#accruedAtMs = nowMs;
   }
@@ -249,25 +220,34 @@ export class PartitionObserver {
 const WARN_FROM_FAILURES = 4;
 /** A `Retry-After` of this length is logged immediately. */
 const WARN_FROM_WAIT_MS = 30_000;
+const MAX_NAMED = 10;
+
+/** Why a series or a tenant is set aside. */
+export interface Cause {
+  /** The tenant that requests name, if any. */
+  readonly tenant: string | undefined;
+  /** That of the first, where several series were refused together. */
+  readonly metric: string;
+  readonly detail: string;
+}
 
 /** Logs a target's outage, and logs its recovery once all partitions have recovered. */
 export class TargetOutage {
   readonly #target: string;
   readonly #logger: Logger;
-  readonly #note: Note<'target' | 'reason' | 'detail'> | undefined;
-  readonly #refusal: Note<'target' | 'detail'> | undefined;
-  readonly #failing = new Set<object>();
+  readonly #note: Note<'target' | 'reason' | 'detail'>;
+  readonly #refusal: Note<'target' | 'detail'>;
+  readonly #aside: Metrics['setAside'];
+  readonly #named: Record<string, string>[] = [];
+  /** The latest answer to each partition or lane whose requests fail. */
+  readonly #failing = new Map<Source, string>();
   #hasWarned = false;
 
   /** The notes take a failure and a refusal to `doctor` and the console. */
-  constructor(
-    target: string,
-    logger: Logger,
-    note?: Note<'target' | 'reason' | 'detail'>,
-    refusal?: Note<'target' | 'detail'>,
-  ) {
-    this.#note = note;
-    this.#refusal = refusal;
+  constructor(target: string, logger: Logger, { failure, refusal, setAside }: Metrics) {
+    this.#aside = setAside;
+    this.#note = new Note(failure);
+    this.#refusal = new Note(refusal);
     this.#target = target;
     this.#logger = logger;
   }
@@ -288,17 +268,37 @@ export class TargetOutage {
 
   /** Notes a failure that has been logged. */
   lasts(source: Source, { reason, message }: FailedAttempt): void {
-    this.#failing.add(source);
+    this.#failing.set(source, message);
     this.#hasWarned = true;
     const detail = source.tenant === undefined ? message : `${message} (tenant ${source.tenant})`;
-    this.#note?.set({ target: this.#target, reason, detail });
+    this.#note.set({ target: this.#target, reason, detail });
+  }
+
+  /** Publishes the held tenants, and the series by their metrics. `series` has an entry for each. */
+  nameAside(series: readonly Cause[]): void {
+    const held = new Map([...this.#failing].map(([{ tenant }, detail]) => [tenant, { tenant, metric: '', detail }]));
+    held.delete(undefined);
+    for (const labels of this.#named.splice(0)) this.#aside.remove(labels);
+    for (const [kind, causes] of Object.entries({ series, tenants: [...held.values()] })) {
+      const rows = new Map<string, { readonly cause: Cause; count: number }>();
+      for (const cause of causes) {
+        const key = `${cause.tenant} ${cause.metric}`;
+        rows.set(key, { cause, count: (rows.get(key)?.count ?? 0) + 1 });
+      }
+      for (const [rank, { cause, count }] of [...rows.values()].sort((a, b) => b.count - a.count).entries()) {
+        const { tenant = '', metric = '', detail = '' } = rank < MAX_NAMED ? cause : {};
+        const labels = { target: this.#target, kind, tenant, metric, detail };
+        if (rank <= MAX_NAMED) this.#named.push(labels);
+        this.#aside.inc(labels, count);
+      }
+    }
   }
 
   refused(detail: string): void {
-    this.#refusal?.set({ target: this.#target, detail });
+    this.#refusal.set({ target: this.#target, detail });
   }
 
-  delivered(source: object): void {
+  delivered(source: Source): void {
     this.forget(source);
     if (!this.#hasWarned || this.#failing.size > 0) return;
     this.#hasWarned = false;
@@ -306,8 +306,8 @@ export class TargetOutage {
   }
 
   /** Stops tracking a partition. */
-  forget(source: object): void {
+  forget(source: Source): void {
     this.#failing.delete(source);
-    if (this.#failing.size === 0) this.#note?.clear();
+    if (this.#failing.size === 0) this.#note.clear();
   }
 }

@@ -13,8 +13,8 @@ import { isBody } from '@tandem/records';
 import { every } from '@tandem/runtime/time';
 
 import { buildReject, type RejectContext } from './convert.ts';
-import { InterruptedError } from './delivery.ts';
 import { Backlog } from './queue/backlog.ts';
+import { InterruptedError } from './queue/concurrently.ts';
 import type { Pace } from './queue/pace.ts';
 import { LEFT_OUT, Progress } from './queue/progress.ts';
 import type { RoundGate } from './queue/round-gate.ts';
@@ -172,7 +172,7 @@ export class PartitionForwarder {
   }
 
   async #sendRound(): Promise<void> {
-    const { observer, rejects, claim, now, busyMs } = this.#options;
+    const { observer, rejects, claim, aside, now, busyMs } = this.#options;
     const startMs = now();
     const busyBeforeMs = busyMs();
     const start = this.#position;
@@ -184,12 +184,11 @@ export class PartitionForwarder {
     });
     if (claim.signal.aborted) return;
     const rejected = round.rejected();
-    await this.#commit(
-      this.#position,
-      rejected.map(({ record, reason, isReference }) =>
-        buildReject(record, reason, isReference ? { ...rejects, maxRecordBytes: 0 } : rejects),
-      ),
-    );
+    const outputs = rejected.map(({ record, reason, isPartial }) => {
+      const isCopied = !isPartial || aside.mayCopy(record.value?.length ?? 0);
+      return buildReject(record, reason, isCopied ? rejects : { ...rejects, maxRecordBytes: 0 });
+    });
+    await this.#commit(this.#position, outputs);
     for (const each of rejected) observer.rejected(each);
     for (const dropped of round.dropped) observer.dropped(dropped);
     this.#rounds.adapt(round, now() - startMs, busyMs() - busyBeforeMs);

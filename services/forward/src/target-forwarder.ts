@@ -3,15 +3,14 @@ import { performance } from 'node:perf_hooks';
 import { Readable } from 'node:stream';
 
 import type { Claim, ConsumerGroups, LogRecord, Membership, OutgoingRecord, RecordReader } from '@tandem/log';
-import { type Instruments, type Logger, Note } from '@tandem/runtime/telemetry';
+import type { Instruments, Logger } from '@tandem/runtime/telemetry';
 
 import type { Target } from './config/target.ts';
 import { isSent, mergedTenants } from './config/tenants.ts';
-import type { Sender } from './delivery.ts';
 import { type PartitionLag, LagWatch, type Retention } from './lag-watch.ts';
 import { type LaneOptions, Lanes } from './lanes.ts';
 import type { FORWARD_METRICS } from './metrics.ts';
-import { PartitionObserver, TargetOutage } from './observer.ts';
+import { PartitionObserver, type Sender, TargetOutage } from './observer.ts';
 import { PartitionForwarder, type Selection } from './partition-forwarder.ts';
 import { SAMPLE_DROP_REASONS } from './prepare/drop-reasons.ts';
 import { FamilyCache } from './prepare/family-cache.ts';
@@ -19,6 +18,7 @@ import { Preparer } from './prepare/preparer.ts';
 import { GroupPositions, type PositionReader } from './queue/group-positions.ts';
 import { Pace } from './queue/pace.ts';
 import { RoundGate } from './queue/round-gate.ts';
+import { SetAside } from './queue/set-aside.ts';
 import { TargetLimits } from './queue/target-limits.ts';
 import { RetentionLoss } from './retention-loss.ts';
 
@@ -76,7 +76,7 @@ export class TargetForwarder {
   readonly #gate = new RoundGate(this.#stopping.signal);
   readonly #abandon = new AbortController();
   readonly #running = new Set<Promise<void>>();
-  readonly #observers = new Set<PartitionObserver>();
+  readonly #observers = new Map<PartitionObserver, SetAside>();
   readonly #tenants = new Set<string>();
   readonly #outage: TargetOutage;
   readonly #loss: RetentionLoss;
@@ -85,12 +85,7 @@ export class TargetForwarder {
   constructor(options: TargetForwarderOptions) {
     this.#limits = new TargetLimits(options.target, options.logger, options.now);
     this.#options = options;
-    this.#outage = new TargetOutage(
-      options.name,
-      options.logger,
-      new Note(options.metrics.failure),
-      new Note(options.metrics.refusal),
-    );
+    this.#outage = new TargetOutage(options.name, options.logger, options.metrics);
     this.#loss = new RetentionLoss({
       ...options,
       target: options.name,
@@ -126,7 +121,7 @@ export class TargetForwarder {
         logger.warn({ target: name, error }, 'forwarding interrupted; resuming from the committed position');
       },
     });
-    const backlogs = (): PartitionLag[] => [...this.#observers].flatMap((observer) => observer.backlogs);
+    const backlogs = (): PartitionLag[] => [...this.#observers.keys()].flatMap((observer) => observer.backlogs);
     const watch = new LagWatch({
       ...this.#options,
       target: name,
@@ -146,12 +141,14 @@ export class TargetForwarder {
     }, SHUTDOWN_GRACE_MS);
     await Promise.allSettled(this.#running);
     clearTimeout(abandoning);
+    this.#outage.nameAside([]);
     await this.#membership?.leave();
   }
 
   /** Updates the lag gauges of all claimed partitions. */
   collect(): void {
-    for (const observer of this.#observers) observer.collect();
+    for (const observer of this.#observers.keys()) observer.collect();
+    this.#outage.nameAside([...this.#observers.values()].flatMap(({ causes }) => causes));
   }
 
   /**
@@ -210,21 +207,25 @@ export class TargetForwarder {
 
   async #run(claim: Claim, selection: Selection, reader: Reader): Promise<void> {
     const { name, target, metrics, logger, now } = this.#options;
-    const observer = new PartitionObserver(
-      { target: name, topic: claim.topic, partition: claim.partition, outage: this.#outage },
+    const { topic, partition } = claim;
+    const observer = new PartitionObserver({
+      target: name,
+      topic,
+      partition,
+      outage: this.#outage,
       metrics,
       logger,
       now,
-    );
-    this.#observers.add(observer);
+    });
+    const aside = new SetAside(now);
+    this.#observers.set(observer, aside);
     metrics.claims.inc({ target: name });
     try {
       const whole = { claim, selection, reader, observer, gate: this.#gate, stopping: this.#stopping.signal };
-      const forward = (lane: LaneOptions): Promise<void> => this.#forward(lane, observer);
+      const forward = (lane: LaneOptions): Promise<void> => this.#forward(lane, observer, aside);
       // A range is done only when all its tenants are, so lanes would gain nothing.
       if (!target.tenancy.isInRequest || selection.until !== undefined) await forward(whole);
-      else
-        await new Lanes({ whole, forward, target: name, maxRetryAfterMs: target.maxRetryAfterMs, logger, now }).run();
+      else await new Lanes({ whole, forward, target: name, logger, now }).run();
     } finally {
       metrics.claims.dec({ target: name });
       this.#observers.delete(observer);
@@ -232,24 +233,21 @@ export class TargetForwarder {
     }
   }
 
-  async #forward(lane: LaneOptions, partition: PartitionObserver): Promise<void> {
-    const { name, sender, settings, now } = this.#options;
+  async #forward(lane: LaneOptions, partition: PartitionObserver, aside: SetAside): Promise<void> {
+    const { name, target, sender, settings, now } = this.#options;
     const { claim } = lane;
+    const preparing = { target, families: this.#families, maxDecodedBytes: settings.maxDecodedBytes, now };
     await new PartitionForwarder({
       ...lane,
       pace: lane.selection.pace,
       sender,
       rejects: { claim, target: name, topic: settings.topics.rejects, maxRecordBytes: settings.maxRecordBytes },
-      target: this.#options.target,
+      target,
+      aside,
       limits: this.#limits,
       abandon: this.#abandon.signal,
-      preparer: new Preparer({
-        target: this.#options.target,
-        families: this.#families,
-        onTenant: (tenant) => this.#noteTenant(tenant),
-        maxDecodedBytes: settings.maxDecodedBytes,
-        now,
-      }),
+      preparer: new Preparer({ ...preparing, onTenant: (tenant) => this.#noteTenant(tenant) }),
+      sparePreparer: () => new Preparer(preparing),
       now,
       busyMs: this.#options.busyMs ?? (() => performance.eventLoopUtilization().active),
       commitIntervalMs: settings.commitIntervalMs,

@@ -11,7 +11,7 @@ export interface Shortfall {
   /** The number that the target has certainly stored, and the number that it certainly lacks. */
   readonly stored: number;
   readonly missing: number;
-  /** Whether the target keeps the good part of a request, so that a copy of the request is not worth keeping. */
+  /** Whether the target keeps the good part of a request, without saying which. */
   readonly isPartial: boolean;
 }
 
@@ -55,6 +55,20 @@ export function verdictOf(request: Body, outcome: WriteOutcome, retriesOn429: bo
 /** Returns the refusal of a request about which nothing is known but that some sample is at fault. */
 export function unexplained({ samples }: Pick<Body, 'samples'>, detail: string): Refusal {
   return { kind: 'unexplained', detail, stored: 0, missing: Math.min(1, samples), isPartial: false, isKnown: false };
+}
+
+/** Turns a refusal into a retry if the target answers an empty request alike, because then no sample is at fault. */
+export function confirmed(refusal: Refusal, outcome: WriteOutcome, toEmpty: WriteOutcome): Verdict {
+  if (toEmpty.outcome === 'retry' && toEmpty.status === undefined)
+    return { kind: 'retry', attempt: toEmpty, isKnown: true };
+  if (toEmpty.status !== outcome.status || wordsOf(toEmpty) !== wordsOf(outcome)) return refusal;
+  const message = `${refusal.detail}, also to an empty request (${likelyPaths})`;
+  return { kind: 'retry', attempt: { outcome: 'retry', reason: 'misconfigured', message }, isKnown: true };
+}
+
+/** Words with digits are left out, because they may be a time, a port or the ID of a request. */
+function wordsOf({ text = '' }: WriteOutcome): string {
+  return String(text.split(' ').filter((word) => !/\d/u.test(word)));
 }
 
 function whole({ samples }: Body, detail: string): Shortfall {

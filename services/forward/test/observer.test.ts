@@ -16,15 +16,19 @@ interface Fixture {
 
 function setup(logger = NO_LOGGER): Fixture {
   const metrics = createMetrics({ version: 'test', processMetrics: false });
+  const instruments = metrics.instruments(FORWARD_METRICS);
   const made: Fixture = {
     metrics,
     nowMs: T0,
-    observer: new PartitionObserver(
-      { target: 'vm', topic: 'deduped', partition: 3, outage: new TargetOutage('vm', logger) },
-      metrics.instruments(FORWARD_METRICS),
-      NO_LOGGER,
-      () => made.nowMs,
-    ),
+    observer: new PartitionObserver({
+      target: 'vm',
+      topic: 'deduped',
+      partition: 3,
+      outage: new TargetOutage('vm', logger, instruments),
+      metrics: instruments,
+      logger: NO_LOGGER,
+      now: () => made.nowMs,
+    }),
   };
   return made;
 }
@@ -90,7 +94,8 @@ it('counts parallel requests once as waiting time, and includes the pause before
 
 it('logs recovery once for all partitions', () => {
   const logged: string[] = [];
-  const outage = new TargetOutage('vm', { ...NO_LOGGER, info: (_fields, message) => logged.push(message) });
+  const metrics = createMetrics({ version: 'test', processMetrics: false }).instruments(FORWARD_METRICS);
+  const outage = new TargetOutage('vm', { ...NO_LOGGER, info: (_fields, message) => logged.push(message) }, metrics);
   const first = { partition: 0 };
   const second = { partition: 1 };
   for (const source of [first, second]) outage.failed(source, { outcome: 'retry', reason: 'timeout', message: '' }, 4);

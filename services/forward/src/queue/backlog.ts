@@ -24,6 +24,10 @@ export class Backlog {
     return this.#waiting.length;
   }
 
+  get records(): LogRecord[] {
+    return this.#waiting.map(({ record }) => record);
+  }
+
   get first(): Waiting | undefined {
     return this.#waiting[0];
   }

@@ -1,24 +1,27 @@
-import { InterruptedError } from '../delivery.ts';
+/** Forwarding stopped while it was unknown whether the target has a request. */
+export class InterruptedError extends Error {
+  override readonly name = 'InterruptedError';
+}
 
-/** Runs `work` on the items in order, `width` at a time. */
+/** Runs `work` on the items in order, `width` at a time. An interrupted item does not keep the others from their turn. */
 export async function concurrently<T>(
   items: readonly T[],
   width: number,
-  work: (item: T, index: number) => Promise<unknown>,
+  work: (item: T) => Promise<unknown>,
 ): Promise<void> {
-  // Nearly every round has one shard and no metadata.
-  if (items.length <= 1) {
-    for (const item of items) await work(item, 0);
-    return;
-  }
-  const waiting = items.entries();
-  const workers = Array.from({ length: Math.min(width, items.length) }, async () => {
-    for (const [index, item] of waiting) await work(item, index);
-  });
+  const waiting = items.values();
+  const errors: unknown[] = [];
   // No request may outlive its round, or it could overtake the next one.
-  for (const result of await Promise.allSettled(workers)) {
-    // A failed commit interrupts the other workers, and their errors must not hide it.
-    if (result.status === 'rejected' && !(result.reason instanceof InterruptedError)) throw result.reason;
-  }
-  await Promise.all(workers);
+  await Promise.all(
+    Array.from({ length: Math.min(width, items.length) }, async () => {
+      for (const item of waiting) {
+        await work(item).catch((error: unknown) => errors.push(error));
+        if (errors.some(isFault)) return;
+      }
+    }),
+  );
+  // A failed commit interrupts the other workers, and their errors must not hide it.
+  if (errors.length > 0) throw errors.find(isFault) ?? errors[0];
 }
+
+const isFault = (error: unknown): boolean => !(error instanceof InterruptedError);

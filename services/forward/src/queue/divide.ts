@@ -5,7 +5,9 @@ import {
   halveBySeries,
   halveByTime,
   inflate,
+  readSamples,
   type Protocol,
+  type SampleReader,
   seriesHashes,
   shardBySeries,
   throwIfNoMemory,
@@ -13,7 +15,7 @@ import {
 
 import type { Body } from '../prepare/preparer.ts';
 import type { Piece } from './piece.ts';
-import { type Extent, NO_SERIES, Share } from './share.ts';
+import { type Extent, NO_SERIES, Share, WHOLE_RECORD } from './share.ts';
 
 export interface NumberedPiece extends Piece {
   readonly index: number;
@@ -59,6 +61,35 @@ export function hashesOf({ body, protocol }: Body): readonly number[] {
   return [];
 }
 
+/** Returns the keys that {@link groupsOf} gives the series, and the name of the first. */
+export function seriesIn({ body, protocol }: Body): { readonly keys: string[]; readonly metric: string } {
+  const found = { keys: new Array<string>(), metric: '' };
+  const series: SampleReader['series'] = (high, low, labels) => {
+    if (found.keys.push(`${high} ${low}`) === 1)
+      found.metric = labels().find(({ name }) => name === '__name__')?.value ?? '';
+    return -1;
+  };
+  inflate(body, Infinity, (data) => readSamples(protocol, data, { ...NO_SAMPLES, series }));
+  return found;
+}
+
+/** Returns a body with the first or last sample of the series that is a fraction of the way through the bodies. */
+export function oneSampleOf(bodies: readonly Body[], fraction: number, which: 'first' | 'last'): Body | undefined {
+  const picked = bodies[Math.floor(fraction * bodies.length)];
+  const keys = picked === undefined ? [] : seriesIn(picked).keys;
+  const wanted = keys[Math.floor(((fraction * bodies.length) % 1) * keys.length)];
+  for (const body of bodies) {
+    const whole = { ...body, source: NO_RECORD, share: new Share(WHOLE_RECORD) };
+    let part = groupsOf(whole, (key) => Number(key === wanted)).find(({ index }) => index === 1);
+    while (part !== undefined && part.samples > 1) part = halvesByTime(part).at(which === 'first' ? 0 : -1);
+    if (part?.samples === 1) return part;
+  }
+  return undefined;
+}
+
+const NO_RECORD = { offset: 0, timestampMs: 0, key: null, value: null, headers: {} };
+const NO_SAMPLES = { sample: () => undefined, stale: () => undefined, histogram: () => undefined };
+
 /** Returns no parts if the piece is indivisible or damaged. */
 function divide(
   { body, protocol, source, share }: Piece,
@@ -73,17 +104,11 @@ function divide(
   }
   const { shard, only } = share.extent;
   const parts = result.parts.map(({ index, data, samples }) => {
-    const hashes = (): readonly number[] => hashesOfPart(protocol, data);
+    const part = { body: compress(data), samples, protocol };
+    const hashes = (): readonly number[] => hashesOf(part);
     const extent = only === undefined ? extentOf(index, hashes) : { shard, only: hashes() };
-    return { index, body: compress(data), samples, protocol, source, share: new Share(extent) };
+    return { index, source, share: new Share(extent), ...part };
   });
   share.divideInto(parts.map((part) => part.share));
   return parts;
-}
-
-function hashesOfPart(protocol: Protocol, data: Uint8Array): readonly number[] {
-  const result = seriesHashes(protocol, data);
-  if (result.ok) return result.hashes;
-  throwIfNoMemory(result.problem);
-  throw new Error(`unreachable: a part of a readable request is damaged: ${result.problem.message}`);
 }

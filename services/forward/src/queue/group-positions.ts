@@ -57,8 +57,11 @@ export class GroupPositions {
 
   #offsetIn(place: Place, tenant: string | undefined): number {
     if (!this.#hasLanes) return place.position;
-    const { main, parked, ahead } = decodeLanes(place);
+    const { main, parked, ahead, isUnnamed } = decodeLanes(place);
     if (tenant === undefined) return main.position;
-    return Math.max((parked.get(tenant) ?? main).position, ahead.get(tenant) ?? 0);
+    return Math.max(
+      (parked.get(tenant) ?? (isUnnamed?.(tenant) === true ? place : main)).position,
+      ahead.get(tenant) ?? 0,
+    );
   }
 }

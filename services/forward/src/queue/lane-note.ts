@@ -1,5 +1,6 @@
+import { createHash } from 'node:crypto';
+
 import { type Claim, MAX_PROGRESS_LENGTH } from '@tandem/log';
-import { isValidTenant } from '@tandem/records';
 import { z } from 'zod';
 
 import { parseJson } from './progress.ts';
@@ -14,62 +15,84 @@ export interface LaneNote {
   readonly parked: Map<string, Place>;
   /** Tenants that have rejoined ahead of the main lane. Their records before the offset are delivered. */
   readonly ahead: Map<string, number>;
+  /** Matches the parked tenants whose names did not fit, and a few others. They resume at the committed position. */
+  readonly isUnnamed?: (tenant: string) => boolean;
 }
 
-/** Version 1 is the progress of a single lane. Its readers take any other version for no progress. */
-const VERSION = 2;
+/** Version 1 is the progress of a single lane. Readers take a version that they do not know for no progress. */
+const NAMED = 2;
+const WITH_UNNAMED = 3;
+/** Each unnamed tenant sets one bit of this many bytes. */
+const FILTER_BYTES = 1500;
 const natural = z.int().min(0);
 const progressOrNull = z.string().nullable();
 /** Offsets are relative to the committed position. */
 const stored = z.tuple([
-  z.literal(VERSION),
+  z.literal([NAMED, WITH_UNNAMED]),
   z.tuple([natural, progressOrNull]),
   z.array(z.tuple([z.string(), natural, progressOrNull])),
   z.array(z.tuple([z.string(), natural])),
+  z.string().optional(),
 ]);
 
 /** Any other progress is that of the main lane. */
 export function decodeLanes({ position, progress }: Place): LaneNote {
   const parsed = progress === undefined ? undefined : stored.safeParse(parseJson(progress)).data;
   if (parsed === undefined) return { main: { position, progress }, parked: new Map(), ahead: new Map() };
-  const [, main, parked, ahead] = parsed;
+  const [, main, parked, ahead, unnamed] = parsed;
   const placeOf = (offset: number, text: string | null): Place => ({
     position: position + offset,
     progress: text ?? undefined,
   });
+  const filter = Buffer.from(unnamed ?? '', 'base64');
+  const isUnnamed = (tenant: string): boolean => {
+    const { byte, mask } = bitOf(tenant);
+    return ((filter[byte] ?? 0) & mask) !== 0;
+  };
   return {
     main: placeOf(...main),
     parked: new Map(parked.map(([tenant, ...place]) => [tenant, placeOf(...place)])),
     ahead: new Map(ahead.map(([tenant, offset]) => [tenant, position + offset])),
+    ...(unnamed === undefined ? {} : { isUnnamed }),
   };
 }
 
 /**
- * Returns what to commit: the lowest lane's position, and a note if one lane does not say it all. The lanes with the
- * longest progress go without it until the note fits, which only makes them repeat more after a crash.
+ * Returns what to commit: the lowest lane's position, and a note if one lane does not say it all. It holds first the
+ * parked tenants, then those that are ahead, and then progress. What does not fit is only repeated after a crash.
  */
 export function encodeLanes({ main, parked, ahead }: LaneNote): Place {
-  const places = [main, ...parked.values()];
-  const position = Math.min(...places.map((place) => place.position));
   const marks = [...ahead].filter(([tenant, offset]) => offset > (parked.get(tenant) ?? main).position);
   if (parked.size === 0 && marks.length === 0) return main;
-  const kept = places.toSorted((a, b) => (a.progress?.length ?? 0) - (b.progress?.length ?? 0));
-  const rowOf = (place: Place): unknown[] => [place.position - position, kept.includes(place) ? place.progress : null];
-  do {
-    const progress = JSON.stringify([
-      VERSION,
-      rowOf(main),
-      [...parked].map(([tenant, place]) => [tenant, ...rowOf(place)]),
-      marks.map(([tenant, offset]) => [tenant, offset - position]),
-    ]);
-    if (progress.length <= MAX_PROGRESS_LENGTH) return { position, progress };
-  } while (kept.pop() !== undefined);
-  return { position, progress: undefined };
+  const lanes = [...parked].sort(([, a], [, b]) => b.position - a.position);
+  const position = Math.min(main.position, lanes.at(-1)?.[1].position ?? Infinity);
+  const rowOf = ([tenant, place]: readonly [string, Place]): unknown[] => [tenant, place.position - position, null];
+  // This leaves room for the version, the main lane's offset and the brackets.
+  let room = MAX_PROGRESS_LENGTH - 64;
+  const fits = (value: unknown): boolean => {
+    const length = JSON.stringify(value).length + 1;
+    if (length > room) return false;
+    room -= length;
+    return true;
+  };
+  const filter = Buffer.alloc(JSON.stringify(lanes.map(rowOf)).length > room ? FILTER_BYTES : 0);
+  room -= (filter.length / 3) * 4;
+  const named = new Map(lanes.filter((lane) => fits(rowOf(lane))));
+  for (const { byte, mask } of lanes.flatMap(([tenant]) => (named.has(tenant) ? [] : bitOf(tenant))))
+    filter[byte] = (filter[byte] ?? 0) | mask;
+  const markRows = marks.map(([tenant, offset]) => [tenant, offset - position]).filter(fits);
+  const progressOf = ({ progress }: Place): string | null =>
+    progress !== undefined && fits(progress) ? progress : null;
+  const note = [
+    [main.position - position, progressOf(main)],
+    [...named].map(([tenant, place]) => [tenant, place.position - position, progressOf(place)]),
+    markRows,
+  ];
+  const whole = filter.length === 0 ? [NAMED, ...note] : [WITH_UNNAMED, ...note, filter.toString('base64')];
+  return { position, progress: JSON.stringify(whole) };
 }
 
-/** Whether the note can hold the tenant's position too, however far the lanes move apart. */
-export function hasRoomFor(tenant: string, { parked, ahead }: LaneNote): boolean {
-  const farthest = Number.MAX_SAFE_INTEGER;
-  const rows = [tenant, ...parked.keys(), ...ahead.keys()].map((name) => [name, farthest, null]);
-  return isValidTenant(tenant) && JSON.stringify([VERSION, [farthest, null], rows, []]).length <= MAX_PROGRESS_LENGTH;
+function bitOf(tenant: string): { readonly byte: number; readonly mask: number } {
+  const bit = createHash('sha256').update(tenant).digest().readUInt32BE() % (8 * FILTER_BYTES);
+  return { byte: bit >> 3, mask: 1 << (bit & 7) };
 }

@@ -2,35 +2,23 @@ import type { LogRecord } from '@tandem/log';
 import { HEADER } from '@tandem/records';
 import { inTurn } from '@tandem/runtime/time';
 
-import type { Target } from '../config/target.ts';
-import type { DeliveryOptions, DeliverySignals, Sender } from '../delivery.ts';
-import type { PartitionObserver } from '../observer.ts';
 import type { Body, Preparer } from '../prepare/preparer.ts';
 import { type Backlog, MAX_RECORDS } from './backlog.ts';
 import { coalesced } from './coalesced.ts';
 import { concurrently } from './concurrently.ts';
+import { Delivery, type DeliveryOptions } from './delivery.ts';
 import type { Pace } from './pace.ts';
-import { add, fits, type Piece, type Size, sizeOf } from './piece.ts';
+import { add, asRecord, fits, type Piece, type Size, sizeOf } from './piece.ts';
 import type { Progress } from './progress.ts';
-import { RefusedSeries } from './refused-series.ts';
 import { Round } from './round.ts';
-import { SearchBudget } from './search-budget.ts';
-import { ShardSender, type ShardSenderOptions } from './shard-sender.ts';
+import { ShardSender } from './shard-sender.ts';
 import { Shards } from './shards.ts';
-import type { TargetLimits } from './target-limits.ts';
-import type { TenantWatch } from './tenant-watch.ts';
-import { sendWithheld } from './withheld-sender.ts';
 
-export interface RoundSenderOptions extends DeliverySignals {
-  readonly target: Omit<Target, 'client'>;
-  readonly sender: Sender;
-  readonly limits: TargetLimits;
+export interface RoundSenderOptions extends DeliveryOptions {
   readonly preparer: Preparer;
-  readonly observer: PartitionObserver;
+  /** Returns a preparer whose work leaves no trace in the requests of the other. */
+  readonly sparePreparer: () => Preparer;
   readonly pace?: Pace | undefined;
-  readonly watch?: Pick<TenantWatch, 'failed' | 'settled'>;
-  /** Wall clock, Unix ms. */
-  readonly now: () => number;
 }
 
 /** What a round needs to know of its partition's claim. */
@@ -54,22 +42,13 @@ const LARGE_V2_SAMPLES = 1000;
 export class RoundSender {
   readonly #backlog: Backlog;
   readonly #options: RoundSenderOptions;
-  readonly #sender: Sender;
   readonly #shards: Shards;
-  readonly #budget: SearchBudget;
-  /** Series that are refused in every round must not use up the budget for finding new ones. */
-  readonly #withheldBudget: SearchBudget;
-  /** By the tenant that requests name. */
-  readonly #refused = new Map<string | undefined, RefusedSeries>();
   #sentSamples = 0;
 
   constructor(backlog: Backlog, options: RoundSenderOptions) {
     this.#backlog = backlog;
-    this.#options = options;
-    this.#sender = options.observer.timed(options.sender);
+    this.#options = { ...options, sender: options.observer.timed(options.sender) };
     this.#shards = new Shards(options.target.queue);
-    this.#budget = new SearchBudget(options.now, () => ![...this.#refused.values()].some(({ isFull }) => isFull));
-    this.#withheldBudget = new SearchBudget(options.now, () => false);
   }
 
   /** How much the backlog should hold. */
@@ -98,7 +77,7 @@ export class RoundSender {
    * @throws {InterruptedError}
    */
   async send({ claimedAt, inherited, onTaken, commit }: RoundContext): Promise<Round> {
-    const { preparer, limits, observer, target, stopping, abandon, now } = this.#options;
+    const { preparer, limits, observer, target } = this.#options;
     const { max } = this.#shards;
     const round = new Round(preparer, inherited);
     const { pieces, metadata } = await this.#take(round);
@@ -111,67 +90,30 @@ export class RoundSender {
       const progress = round.isSettled ? undefined : round.progress();
       if (progress !== undefined) await commit(progress);
     });
-    const working = new Set<string | undefined>();
-    const { probed: onProbe } = observer;
-    const optionsOf = (tenant: string | undefined): Omit<ShardSenderOptions, 'width'> => {
-      const accepted = (): Body | undefined => limits.acceptedFor(tenant);
-      const onRetry: DeliveryOptions['onRetry'] = (attempt, failures) => {
-        round.hadRetries = true;
-        observer.retry(attempt, failures);
-        this.#options.watch?.failed(tenant, attempt, failures);
-      };
-      const onSettled = (): void => {
-        observer.settled();
-        this.#options.watch?.settled(tenant);
-      };
-      const delivery = {
-        sender: this.#sender,
-        tenant,
-        target,
-        stopping,
-        abandon,
-        working,
-        accepted,
-        onRetry,
-        onSettled,
-        onProbe,
-      };
-      return {
-        round,
-        checkpoint,
-        delivery,
-        limits,
-        observer,
-        mayBeRepeated,
-        maxShards: max,
-        budget: this.#budget,
-      };
-    };
-    const groups = this.#byTenant(pieces);
-    const shards = await this.#shards.assign(groups, limits.request);
+    const isFull = (): boolean => this.#backlog.fills(this.readAhead);
+    const deliveries = new Map<string | undefined, Delivery>();
+    for (const [tenant, own] of this.#byTenant([...pieces, ...metadata]))
+      deliveries.set(tenant, new Delivery(tenant, { bodies: () => this.#unsent(tenant, own), isFull }, this.#options));
+    const shards = await this.#shards.assign([...this.#byTenant(pieces).values()], limits.request);
     observer.setShards(Math.min(max, shards.length));
     const width = Math.max(1, Math.floor(max / shards.length));
-    this.#expireRefused();
-    await concurrently(shards, max, (shard) => {
-      const tenant = this.#tenantOf(shard[0]);
-      return new ShardSender({ refused: this.#refusedOf(tenant), width, ...optionsOf(tenant) }).send(shard);
-    });
-    for (const [tenant, refused] of this.#refused)
-      await sendWithheld(refused, { ...optionsOf(tenant), budget: this.#withheldBudget }, now);
-    await concurrently(metadata, max, (piece) =>
-      new ShardSender({ width: 1, ...optionsOf(this.#tenantOf(piece)) }).send([piece]),
-    );
+    const shared = { round, checkpoint, mayBeRepeated, maxShards: max, ...this.#options };
+    const send = async (shard: readonly Piece[], most: number): Promise<void> => {
+      const delivery = deliveries.get(this.#tenantOf(shard[0]?.source));
+      if (delivery !== undefined) await new ShardSender({ delivery, width: most, ...shared }).send(shard);
+    };
+    await concurrently(shards, max, (shard) => send(shard, width));
+    await concurrently(metadata, max, (piece) => send([piece], 1));
+    round.hadRetries = [...deliveries.values()].some(({ hadRetries }) => hadRetries);
     return round;
   }
 
   /** Adapts the number of shards after a round that took `durationMs` with its commit. */
   adapt({ hadRetries }: Round, durationMs: number, busyMs: number): void {
-    this.#shards.adapt({
-      isBehind: this.#isLate() && this.#backlog.fills(this.#capacity),
-      hadRetries,
-      durationMs,
-      busyMs,
-    });
+    const { first } = this.#backlog;
+    const ageMs = first === undefined ? 0 : this.#options.now() - Math.min(first.record.timestampMs, first.readAtMs);
+    const isBehind = ageMs >= LATE_MS && this.#backlog.fills(this.#capacity);
+    this.#shards.adapt({ isBehind, hadRetries, durationMs, busyMs });
   }
 
   async #take(round: Round): Promise<{ readonly pieces: Piece[]; readonly metadata: Piece[] }> {
@@ -196,34 +138,33 @@ export class RoundSender {
     return { pieces, metadata };
   }
 
-  /** Returns the tenant that a piece's request names, if the target is told of tenants that way. */
-  #tenantOf(piece: Piece | undefined): string | undefined {
-    return this.#options.target.tenancy.isInRequest ? piece?.source.headers[HEADER.tenant] : undefined;
+  /** Returns the tenant that a record's request names, if the target is told of tenants that way. */
+  #tenantOf(record: LogRecord | undefined): string | undefined {
+    return this.#options.target.tenancy.isInRequest ? record?.headers[HEADER.tenant] : undefined;
   }
 
-  #byTenant(pieces: readonly Piece[]): readonly (readonly Piece[])[] {
+  #byTenant(pieces: readonly Piece[]): ReadonlyMap<string | undefined, readonly Piece[]> {
     const groups = new Map<string | undefined, Piece[]>();
     for (const piece of pieces) {
-      const tenant = this.#tenantOf(piece);
+      const tenant = this.#tenantOf(piece.source);
       const group = groups.get(tenant) ?? [];
       group.push(piece);
       groups.set(tenant, group);
     }
-    return [...groups.values()];
+    return groups;
   }
 
-  #refusedOf(tenant: string | undefined): RefusedSeries {
-    const refused = this.#refused.get(tenant) ?? new RefusedSeries(this.#options.now);
-    this.#refused.set(tenant, refused);
-    return refused;
-  }
-
-  #expireRefused(): void {
-    for (const [tenant, refused] of this.#refused) if (refused.expire() === 0) this.#refused.delete(tenant);
-  }
-
-  #isLate(): boolean {
-    const { first } = this.#backlog;
-    return first !== undefined && this.#options.now() - Math.min(first.record.timestampMs, first.readAtMs) >= LATE_MS;
+  /** Returns what a round has yet to settle of a tenant, and its records in the backlog, as far as the pace allows. */
+  #unsent(tenant: string | undefined, pieces: readonly Piece[]): Body[] {
+    const { limits, pace, sparePreparer } = this.#options;
+    const preparer = sparePreparer();
+    const open = pieces.filter(({ share }) => !share.isSettled).map(asRecord);
+    const bodies: Body[] = [];
+    for (const record of [...open, ...this.#backlog.records]) {
+      if (pace?.holds(record) === true) break;
+      const prepared = this.#tenantOf(record) === tenant ? preparer.prepare(record, limits.protocol) : undefined;
+      if (prepared?.ok === true) bodies.push(...prepared.bodies);
+    }
+    return bodies;
   }
 }

@@ -114,7 +114,7 @@ export class Round {
   /** Returns what goes to `rejects`, in log order. A record of which nothing was accepted is kept as it was. */
   rejected(): Rejected[] {
     const refused = [...this.#refused].flatMap(([source, pieces]) => {
-      if (pieces.some(({ isPartial }) => isPartial)) return { ...rejectedAs(source, pieces), isReference: true };
+      if (pieces.some(({ isPartial }) => isPartial)) return { ...rejectedAs(source, pieces), isPartial: true };
       if (!this.#partlyAccepted.has(source)) return rejectedAs(source, pieces);
       const body = new Set(pieces.map(({ protocol }) => protocol)).size === 1 ? join(pieces) : undefined;
       if (body !== undefined) return rejectedAs(asRecord({ ...body, source }), pieces);
@@ -135,7 +135,7 @@ export class Round {
       reason: { code: 'unreadable', detail: prepared.detail },
       samples: prepared.samples,
       unconfirmed: 0,
-      isReference: false,
+      isPartial: false,
     });
     return undefined;
   }
@@ -163,6 +163,6 @@ function rejectedAs(record: LogRecord, pieces: readonly Refused[]): Rejected {
     reason: { code: 'refused', detail },
     samples: pieces.reduce((sum, { missing }) => sum + missing, 0),
     unconfirmed: pieces.reduce((sum, { unconfirmed }) => sum + unconfirmed, 0),
-    isReference: false,
+    isPartial: false,
   };
 }

@@ -1,60 +1,52 @@
 import type { LogRecord } from '@tandem/log';
 import { inTurn } from '@tandem/runtime/time';
 
-import { deliver, type DeliveryOptions } from '../delivery.ts';
-import type { PartitionObserver } from '../observer.ts';
-import { type Refusal, type Shortfall, unexplained } from '../verdict.ts';
+import { unexplained } from '../verdict.ts';
 import { concurrently } from './concurrently.ts';
-import { halvesBySeries, halvesByTime, shardsOf } from './divide.ts';
+import type { Content, Delivery, DeliveryOptions, Setback } from './delivery.ts';
+import { groupsOf, halvesBySeries, halvesByTime, shardsOf } from './divide.ts';
 import { add, fits, join, type Piece, sizeOf } from './piece.ts';
-import type { RefusedSeries } from './refused-series.ts';
 import type { Round } from './round.ts';
-import type { Search, SearchBudget } from './search-budget.ts';
-import type { TargetLimits } from './target-limits.ts';
+import type { Search, Standing } from './set-aside.ts';
 
-export interface ShardSenderOptions {
+export interface ShardSenderOptions extends DeliveryOptions {
   readonly round: Round;
   /** Commits what the round has had accepted so far. */
   readonly checkpoint: () => Promise<void>;
-  readonly delivery: DeliveryOptions;
-  readonly limits: TargetLimits;
-  readonly budget: SearchBudget;
-  readonly observer: PartitionObserver;
+  readonly delivery: Delivery;
   /** Whether the partition's previous owner may have sent a record, in up to `maxShards` shards. */
   readonly mayBeRepeated: (record: LogRecord) => boolean;
   readonly maxShards: number;
-  /** The requests that a search may have in flight. */
+  /** The requests that the shard may have in flight. */
   readonly width: number;
-  /** Its series are withheld from the requests, and it learns those that a search isolates. */
-  readonly refused?: RefusedSeries;
-  /** While this returns false, a request that is refused for its content is set aside whole. */
-  readonly mayHalve?: () => boolean;
 }
 
-/** The answer to a request whose parts may succeed. */
-type Setback = Refusal | { readonly kind: 'overloaded' };
-
-interface Part {
+interface Suspect {
   readonly piece: Piece;
-  /** The shard in which the previous owner may have sent it. */
-  readonly shard: number;
+  readonly setback: Setback;
 }
 
-interface Suspect extends Part {
-  readonly refusal: Refusal;
-}
+/** How far a refused request is divided: not at all, into its records, or down to its samples. */
+type Depth = 'none' | 'records' | 'samples';
 
-/** After this many 413s in a row, size is evidently not the problem. */
-const MAX_TOO_LARGE = 64;
+/** A shard spends this long on dividing the samples of series that were refused before. */
+const THOROUGH_MS = 1000;
 
 /**
- * Sends one shard of a round, each series in order, until every sample is accepted, withheld or set aside for `rejects`.
- * An accepted request is committed before the next is sent. Only a search goes on meanwhile, because it takes many.
+ * Sends one shard of a round, each series in order, until every sample is accepted or kept for `rejects`. What the
+ * target does not take is halved until the series at fault are alone. Those are set aside, and from then on follow the
+ * others. An accepted request is committed before the next is sent, except in a search, which takes many.
  */
 export class ShardSender {
   readonly #options: ShardSenderOptions;
-  #tooLargeInARow = 0;
-  #hasRefused = false;
+  /** The samples of series that are set aside, in order, and the keys of those series. */
+  readonly #withheld: Piece[] = [];
+  readonly #withheldKeys = new Set<string>();
+  /** The pieces that have a series which the partition remembers. */
+  readonly #remembered = new Set<Piece>();
+  #thoroughUntilMs: number | undefined;
+  #acceptedSamples = 0;
+  #hasGivenUp = false;
   /** The number of requests that were accepted at the first attempt. */
   #prompt = 0;
   /** The commit of the last accepted request. */
@@ -64,26 +56,25 @@ export class ShardSender {
     this.#options = options;
   }
 
-  /** Whether anything was set aside for `rejects`. */
-  get hasRefused(): boolean {
-    return this.#hasRefused;
-  }
-
   /** @throws {InterruptedError} */
   async send(pieces: readonly Piece[]): Promise<void> {
-    const { limits } = this.#options;
+    await this.#sendInSize(pieces, 'samples');
+    if (this.#withheld.length > 0) await this.#sendWithheld();
+  }
+
+  async #sendInSize(pieces: readonly Piece[], depth: Depth): Promise<void> {
     let request: Piece[] = [];
     let size = sizeOf([]);
     for (const piece of pieces.flatMap((whole) => this.#cutToSize(whole))) {
       size = add(size, sizeOf([piece]));
-      if (request.length > 0 && !fits(size, limits.request)) {
-        await this.#settle(request);
+      if (request.length > 0 && !fits(size, this.#options.limits.request)) {
+        await this.#settle(request, depth);
         request = [];
         size = sizeOf([piece]);
       }
       request.push(piece);
     }
-    if (request.length > 0) await this.#settle(request);
+    await this.#settle(request, depth);
   }
 
   #cutToSize(piece: Piece): Piece[] {
@@ -91,115 +82,163 @@ export class ShardSender {
     return halves.length === 0 ? [piece] : halves.flatMap((half) => this.#cutToSize(half));
   }
 
+  /** Takes the series that are set aside out of a piece. One that was withheld stays so, to keep its order. */
+  #withhold(piece: Piece): Piece[] {
+    const { aside, delivery } = this.#options;
+    if (this.#thoroughUntilMs !== undefined || (aside.isEmpty && this.#withheld.length === 0)) return [piece];
+    const standings = new Set<Standing | undefined>();
+    const parts = groupsOf(piece, (key) => {
+      const standing = aside.standingOf(delivery.tenant, key);
+      standings.add(standing);
+      if (standing === 'due' || standing === 'aside') this.#withheldKeys.add(key);
+      return Number(this.#withheldKeys.has(key));
+    });
+    const withheld = parts.filter(({ index }) => index === 1);
+    this.#withheld.push(...withheld);
+    const rest = withheld.length === 0 ? [piece] : parts.filter(({ index }) => index === 0);
+    if (standings.has('doubted')) for (const part of rest) this.#remembered.add(part);
+    return rest;
+  }
+
+  /** Offers the withheld series in one request. Some get one of their own, to learn whether the target takes them now. */
+  async #sendWithheld(): Promise<void> {
+    const { aside, delivery, width, now } = this.#options;
+    const hasSentOthers = this.#acceptedSamples > 0;
+    const alone = [...this.#withheldKeys].filter((key) => aside.standingOf(delivery.tenant, key) !== 'aside');
+    const others = [...this.#withheldKeys].filter((key) => aside.standingOf(delivery.tenant, key) === 'aside');
+    const retests = aside.retests(Math.max(0, others.length - 1));
+    for (let i = 0; i < retests; i++) alone.push(...others.splice(Math.floor(aside.pick() * others.length), 1));
+    const indexes = new Map(alone.map((key, index) => [key, index + 1]));
+    const groups = Array.from({ length: alone.length + 1 }, (): Piece[] => []);
+    for (const piece of this.#withheld)
+      for (const part of groupsOf(piece, (key) => indexes.get(key) ?? 0)) groups[part.index]?.push(part);
+    const [rest = [], ...singles] = groups;
+    this.#thoroughUntilMs = now() + THOROUGH_MS;
+    this.#acceptedSamples = 0;
+    await concurrently(singles, width, (pieces) => this.#sendInSize(pieces, 'samples'));
+    // Where a retest has passed, more of the rest are likely to. Where nothing else was sent, nobody waits for them.
+    const hasRecovered = retests > 0 && this.#acceptedSamples > 0;
+    if (hasRecovered || !hasSentOthers) this.#thoroughUntilMs = Infinity;
+    await this.#sendInSize(rest, hasRecovered || others.length === 1 ? 'samples' : hasSentOthers ? 'none' : 'records');
+  }
+
   /** Returns whether one request was enough. */
-  async #settle(all: readonly Piece[]): Promise<boolean> {
-    const pieces = this.#options.refused?.withhold(all) ?? all;
+  async #settle(all: readonly Piece[], depth: Depth, parent?: Setback): Promise<boolean> {
+    const pieces = all.flatMap((piece) => this.#withhold(piece));
     const [piece] = pieces;
     if (piece === undefined) return true;
-    const setback = await this.#request(pieces);
+    const setback = await this.#request(pieces, parent);
     await this.#committing;
     if (setback === undefined) return true;
-    const isContent = setback.kind === 'rolled-back' || setback.kind === 'unexplained';
-    if (isContent && !this.#mayHalve()) this.#refuse(pieces, setback);
-    else if (pieces.length > 1) {
-      // Records are always separated, whatever the budget, so a repeated record never costs a new one.
+    const isFree = this.#isAboutSize(setback);
+    const reach = isFree ? depth : this.#reach(piece, depth);
+    if (pieces.length > 1 && (isFree || reach !== 'none')) {
       const middle = Math.ceil(pieces.length / 2);
-      await this.#settleHalves([pieces.slice(0, middle), pieces.slice(middle)], setback);
-    } else if (isContent) await this.#searchSeries(piece, setback).finally(() => this.#committing);
-    else {
-      const halves = this.#tooLargeInARow < MAX_TOO_LARGE ? halve(piece).map((half) => [half]) : [];
-      if (halves.length > 0) await this.#settleHalves(halves, setback);
-      else if (setback.kind === 'overloaded') await this.#probeAlone(piece);
-      else this.#refuse(pieces, setback);
-    }
+      await this.#settleHalves([pieces.slice(0, middle), pieces.slice(middle)], depth, setback);
+    } else if (isFree) {
+      const halves = halve(piece).map((half) => [half]);
+      await (halves.length > 0 ? this.#settleHalves(halves, depth, setback) : this.#giveUp(pieces, setback));
+    } else if (reach === 'samples') await this.#search({ piece, setback }).finally(() => this.#committing);
+    else await this.#giveUp(pieces, setback);
     return false;
   }
 
-  async #settleHalves(halves: readonly (readonly Piece[])[], { kind }: Setback): Promise<void> {
+  /** Dividing the samples of a series that was refused before takes time, and is paid from the reserve. */
+  #reach({ source }: Piece, depth: Depth): Depth {
+    const { aside, mayBeRepeated, now } = this.#options;
+    const untilMs = this.#thoroughUntilMs ?? Infinity;
+    if (depth !== 'none' && (untilMs === Infinity || (now() < untilMs && aside.openSearch().spend(2)))) return depth;
+    // A repeated record must never cost a new one.
+    return mayBeRepeated(source) ? 'records' : 'none';
+  }
+
+  /** Whether smaller requests may be all that the target needs. It would be wrong to give up on those. */
+  #isAboutSize(setback: Setback): boolean {
+    if (setback.kind !== 'stuck') return setback.kind === 'too-large' && !this.#hasGivenUp;
+    return setback.status === undefined || !this.#options.aside.proven.has(setback.status);
+  }
+
+  async #settleHalves(halves: readonly (readonly Piece[])[], depth: Depth, setback: Setback): Promise<void> {
     const promptBefore = this.#prompt;
     let bothFit = true;
-    for (const half of halves) bothFit = (await this.#settle(half)) && bothFit;
+    for (const half of halves) bothFit = (await this.#settle(half, depth, setback)) && bothFit;
     if (!bothFit) return;
     const bytes = Math.max(...halves.map((half) => sizeOf(half).bytes));
-    if (kind === 'too-large') this.#options.limits.learnSize(bytes);
-    if (kind === 'overloaded' && this.#prompt > promptBefore) this.#options.limits.suspectSize(bytes);
+    if (setback.kind === 'too-large') this.#options.limits.learnSize(bytes);
+    if (setback.kind === 'stuck' && this.#prompt > promptBefore) this.#options.limits.suspectSize(bytes);
   }
 
-  /** Sends a piece that cannot be halved until it is settled. */
-  async #probeAlone(piece: Piece): Promise<void> {
-    for (const { refusal } of await this.#probe([{ piece, shard: 0 }])) this.#refuse([piece], refusal);
-  }
-
-  /** Halves a refused piece level by level, so that a run of bad series cannot use up the budget of the others. */
-  async #searchSeries(piece: Piece, refusal: Refusal): Promise<void> {
-    const { budget, refused, maxShards, mayBeRepeated } = this.#options;
+  /**
+   * Searches a refused piece in dives, each of which halves one suspect down to a single series. They reach good series
+   * early, which pay for more. The largest suspects go first, so a run of bad series cannot use up the budget.
+   */
+  async #search(first: Suspect): Promise<void> {
+    const { aside, width, maxShards, mayBeRepeated } = this.#options;
+    const search = aside.openSearch();
     // After a crash the target may have some shards already, and refuse those as out of order.
-    const isRepeat = mayBeRepeated(piece.source);
-    const shards = isRepeat && refusal.kind === 'rolled-back' ? shardsOf(piece, maxShards) : [];
-    const acceptedShards = new Set<number>();
-    let suspects: Suspect[] = [{ piece, refusal, shard: 0 }];
-    if (shards.length > 1) suspects = await this.#probe(shards.map((part) => ({ piece: part, shard: part.index })));
-    const search = budget.open(piece.source);
-    // The target may have kept the good samples, so a wide search has to be paid for by what it accepted.
-    const isAffordable = (): boolean =>
-      refusal.kind !== 'unexplained' ||
-      suspects.length === 1 ||
-      budget.mayResend(sizeOf(suspects.map((suspect) => suspect.piece)).samples);
-    while (suspects.length > 0 && isAffordable() && search.mayHalve(suspects.length)) {
-      const halves: Part[] = [];
-      for (const suspect of suspects) {
-        const { shard } = suspect;
-        const parts = halvesBySeries(suspect.piece);
-        halves.push(...parts.map((part) => ({ piece: part, shard })));
-        if (parts.length > 0) continue;
-        await this.#searchSamples(suspect, search);
-        // If its whole shard is refused, the series is probably only repeated, and its later samples are good.
-        if (!isRepeat || acceptedShards.has(shard)) refused?.add(suspect.piece);
-      }
-      suspects = await this.#probe(halves, (half) => {
-        search.saved(half.piece.samples);
-        acceptedShards.add(half.shard);
-      });
+    const isRepeat = first.setback.kind === 'rolled-back' && mayBeRepeated(first.piece.source);
+    const shards = isRepeat ? shardsOf(first.piece, maxShards) : [];
+    const parts = shards.length > 1 ? shards : halvesBySeries(first.piece);
+    const suspects = parts.length === 0 ? [first] : await this.#probe(parts, first.setback, search, width);
+    for (let wave = suspects; wave.length > 0;) {
+      const unpaid = suspects.findIndex((suspect) => !this.#mayDivide(suspect, search));
+      wave = suspects.splice(0, unpaid < 0 ? Infinity : unpaid);
+      await concurrently(wave, Math.max(1, width >> 1), (suspect) => this.#dive(suspect, search, suspects));
+      suspects.sort((a, b) => b.piece.samples - a.piece.samples);
     }
-    for (const suspect of suspects) this.#refuse([suspect.piece], suspect.refusal);
+    search.close();
+    await concurrently(suspects, width, ({ piece, setback }) => this.#giveUp([piece], setback));
+  }
+
+  #mayDivide({ piece, setback }: Suspect, search: Search): boolean {
+    return this.#isAboutSize(setback) || search.spend(2 * Math.ceil(Math.log2(Math.max(1, piece.samples))));
+  }
+
+  async #dive(suspect: Suspect, search: Search, later: Suspect[]): Promise<void> {
+    const halves = halvesBySeries(suspect.piece);
+    if (halves.length === 0) return this.#searchSamples(suspect, search);
+    const [next, ...others] = await this.#probe(halves, suspect.setback, search, this.#options.width);
+    later.push(...others);
+    if (next !== undefined) await this.#dive(next, search, later);
   }
 
   /** Halves a single series depth first, which keeps its samples in order. */
-  async #searchSamples({ piece, refusal, shard }: Suspect, search: Search): Promise<void> {
-    const halves = piece.samples > 1 && this.#mayHalve() && search.mayHalve(1) ? halvesByTime(piece) : [];
-    if (halves.length === 0) this.#refuse([piece], refusal);
-    for (const half of halves) {
-      const [suspect] = await this.#probe([{ piece: half, shard }], () => search.saved(half.samples));
-      if (suspect !== undefined) await this.#searchSamples(suspect, search);
-    }
+  async #searchSamples(suspect: Suspect, search: Search): Promise<void> {
+    const { piece, setback } = suspect;
+    const halves = piece.samples > 1 && this.#mayDivide(suspect, search) ? halvesByTime(piece) : [];
+    if (halves.length === 0) await this.#giveUp([piece], setback);
+    for (const half of halves)
+      for (const next of await this.#probe([half], setback, search, 1)) await this.#searchSamples(next, search);
   }
 
-  /** Sends each part alone, and returns those that are refused. The parts must not share series. */
-  async #probe(parts: readonly Part[], onAccepted?: (part: Part) => void): Promise<Suspect[]> {
+  /** Sends each part alone, and returns those that are not accepted. The parts must not share series. */
+  async #probe(parts: readonly Piece[], parent: Setback, search: Search, width: number): Promise<Suspect[]> {
     const suspects: Suspect[] = [];
-    await concurrently(parts, this.#options.width, async (part) => {
-      let setback = await this.#request([part.piece]);
-      while (setback?.kind === 'overloaded') setback = await this.#request([part.piece]);
-      if (setback === undefined) onAccepted?.(part);
-      else suspects.push({ ...part, refusal: setback });
+    await concurrently(parts, width, async (piece) => {
+      const setback = await this.#request([piece], parent);
+      if (setback === undefined) search.saved(piece.samples);
+      else suspects.push({ piece, setback });
     });
     return suspects;
   }
 
-  #mayHalve(): boolean {
-    return this.#options.mayHalve?.() ?? true;
-  }
-
-  #refuse(pieces: readonly Piece[], shortfall: Shortfall): void {
-    this.#hasRefused = true;
-    this.#options.round.refuse(pieces, shortfall);
+  /** Keeps the pieces for `rejects`, and sets their series aside. What is only stuck has yet to be proven at fault. */
+  async #giveUp(pieces: readonly Piece[], setback: Setback): Promise<void> {
+    const { round, aside, delivery } = this.#options;
+    const refusal = setback.kind === 'stuck' ? await this.#request(pieces, setback, 'last') : setback;
+    if (refusal === undefined) return;
+    if (refusal.kind === 'stuck') return this.#giveUp(pieces, refusal);
+    this.#hasGivenUp = true;
+    round.refuse(pieces, refusal);
+    aside.refused(delivery.tenant, pieces, refusal.detail);
   }
 
   /** Returns a setback if smaller requests might succeed. Otherwise the pieces are settled. */
-  async #request(pieces: readonly Piece[]): Promise<Setback | undefined> {
-    const { round, checkpoint, delivery, limits, budget, observer } = this.#options;
+  async #request(pieces: readonly Piece[], parent?: Setback, known?: Content): Promise<Setback | undefined> {
+    const { round, checkpoint, delivery, limits, aside, observer } = this.#options;
     if (limits.protocol === 'v1' && pieces.some(({ protocol }) => protocol === 'v2')) {
-      await this.send(pieces.flatMap((piece) => (piece.protocol === 'v1' ? piece : round.toV1(piece))));
+      const converted = pieces.flatMap((piece) => (piece.protocol === 'v1' ? piece : round.toV1(piece)));
+      await this.#sendInSize(converted, 'samples');
       return undefined;
     }
     const body = await inTurn(() => join(pieces));
@@ -207,27 +246,30 @@ export class ShardSender {
       const { samples } = sizeOf(pieces);
       return { ...unexplained({ samples }, 'a body is damaged'), kind: 'rolled-back', missing: samples };
     }
-    const verdict = await deliver(body, pieces.length > 1, delivery);
-    if (verdict.kind === 'overloaded') return verdict;
-    this.#tooLargeInARow = verdict.kind === 'too-large' ? this.#tooLargeInARow + 1 : 0;
-    if (verdict.kind === 'accepted') {
+    const isAside = this.#thoroughUntilMs !== undefined;
+    const isHalf = parent?.kind === 'stuck' && parent.status !== undefined;
+    const content = isHalf ? 'half' : isAside ? 'aside' : pieces.length > 1 ? 'records' : 'record';
+    const verdict = await delivery.send(body, known ?? content);
+    if (typeof verdict === 'string') {
       round.accept(pieces);
-      budget.accepted(body.samples);
-      limits.noteAccepted(delivery.tenant, body);
-      if (!verdict.wasRetried) this.#prompt++;
+      const mayBeKnown = isAside || parent !== undefined || pieces.some((piece) => this.#remembered.has(piece));
+      if (mayBeKnown && !aside.isEmpty) aside.accepted(delivery.tenant, pieces);
+      this.#acceptedSamples += body.samples;
+      if (verdict === 'accepted') this.#prompt++;
       // Samples are counted once a crash would not repeat them, unless they end the round.
       this.#committing = checkpoint().finally(() => observer.delivered(body));
       // A search learns of a failure only at its end.
       this.#committing.catch(() => undefined);
       return undefined;
     }
+    if (verdict.kind === 'stuck') return verdict;
     observer.refused(verdict.stored);
     if (verdict.kind === 'needs-1.0') {
       limits.fallBack(verdict.detail);
       return this.#request(pieces);
     }
     if (verdict.kind !== 'final') return verdict;
-    this.#refuse(pieces, verdict);
+    round.refuse(pieces, verdict);
     return undefined;
   }
 }

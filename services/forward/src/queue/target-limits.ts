@@ -9,18 +9,17 @@ const MAX_REQUEST_BYTES = 4 * 1_048_576;
 const MIN_REQUEST_BYTES = 1024;
 /** A learned size doubles at this interval, in case the target's limit has been raised. */
 const RELAX_INTERVAL_MS = 30_000;
-/** An accepted request is kept for at most this many tenants. */
-const MAX_ACCEPTED = 32;
 
 /** The protocol and request size that a target accepts. All its partitions share what one of them learns. */
 export class TargetLimits {
+  /** The latest accepted requests of two tenants, newest first. */
+  accepted: { readonly tenant: string | undefined; readonly body: Body; readonly atMs: number }[] = [];
   readonly #target: Omit<Target, 'client'>;
   readonly #logger: Logger;
   readonly #now: () => number;
   #protocol: Protocol;
   #learned: { readonly bytes: number; readonly atMs: number } | undefined;
   #suspected: { readonly bytes: number; readonly atMs: number } | undefined;
-  readonly #accepted = new Map<string | undefined, Body>();
 
   constructor(target: Omit<Target, 'client'>, logger: Logger, now: () => number) {
     this.#target = target;
@@ -61,16 +60,9 @@ export class TargetLimits {
     if (isAgain && Math.abs(Math.log2(bytes / before.bytes)) < 1) this.learnSize(bytes);
   }
 
-  /** Returns the latest request with samples that the target accepted for a tenant. */
-  acceptedFor(tenant: string | undefined): Body | undefined {
-    return this.#accepted.get(tenant);
-  }
-
   noteAccepted(tenant: string | undefined, body: Body): void {
-    if (body.samples === 0) return;
-    if (!this.#accepted.delete(tenant) && this.#accepted.size >= MAX_ACCEPTED)
-      this.#accepted.delete(this.#accepted.keys().next().value);
-    this.#accepted.set(tenant, body);
+    const other = this.accepted.find((each) => each.tenant !== tenant);
+    this.accepted = [{ tenant, body, atMs: this.#now() }, ...(other === undefined ? [] : [other])];
   }
 
   fallBack(detail: string): void {

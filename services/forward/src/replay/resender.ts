@@ -1,10 +1,10 @@
 import type { RepartitionedLog } from '@tandem/log';
-import { RemoteWriteClient } from '@tandem/remote-write/client';
 import { createMetrics, type Logger } from '@tandem/runtime/telemetry';
 
 import type { Target } from '../config/target.ts';
 import { FORWARD_METRICS } from '../metrics.ts';
-import { type ForwardSettings, TargetForwarder } from '../target-forwarder.ts';
+import { RunningTarget } from '../running-target.ts';
+import type { ForwardSettings, TargetForwarder } from '../target-forwarder.ts';
 
 /** What replays and retries need. */
 export interface ResendContext {
@@ -25,19 +25,14 @@ export interface ResendContext {
 export class Resender {
   readonly forwarder: TargetForwarder;
   readonly #metrics = createMetrics({ version: '', processMetrics: false }).instruments(FORWARD_METRICS);
-  readonly #client: RemoteWriteClient;
+  readonly #running: RunningTarget;
   readonly #signal: AbortSignal;
 
   constructor(context: ResendContext, target: Target) {
-    this.#client = new RemoteWriteClient({ userAgent: context.userAgent, ...target.client });
-    this.forwarder = new TargetForwarder({
-      ...context,
-      metrics: this.#metrics,
-      // Whoever resends asks for old samples.
-      target: { ...target, queue: { ...target.queue, sampleAgeLimitMs: 0 } },
-      name: target.name,
-      sender: this.#client,
-    });
+    // Whoever resends asks for old samples.
+    const queue = { ...target.queue, sampleAgeLimitMs: 0 };
+    this.#running = new RunningTarget({ ...target, queue }, { ...context, metrics: this.#metrics });
+    this.forwarder = this.#running.forwarder;
     this.#signal = context.signal;
     this.#signal.addEventListener('abort', this.#stop);
     if (this.#signal.aborted) this.#stop();
@@ -51,8 +46,7 @@ export class Resender {
 
   async close(): Promise<void> {
     this.#signal.removeEventListener('abort', this.#stop);
-    await this.forwarder.stop();
-    await this.#client.close();
+    await this.#running.stop();
   }
 
   readonly #stop = (): void => void this.forwarder.stop();

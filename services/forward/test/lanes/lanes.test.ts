@@ -1,7 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { WriteOutcome } from '@tandem/remote-write/client';
 
-import { MAX_LANES } from '../../src/lanes.ts';
 import { pass, samplesOfReject, scrape, useFakeClock } from '../queue/rig.ts';
 import { FAILED, refusal } from '../queue/store.ts';
 import { TenantRig, THROTTLED } from './tenant-rig.ts';
@@ -21,6 +20,7 @@ describe('a tenant that the target refuses', () => {
   it.each<[string, WriteOutcome]>([
     ['a 429', THROTTLED],
     ['a 401', { ...THROTTLED, reason: 'not-accepted', status: 401 }],
+    ['a 500', FAILED],
     ['a 400 to everything', { ...refusal(400), text: 'no route' }],
   ])('with %s does not delay another, and gets everything later', async (_name, outcome) => {
     const rig = new TenantRig();
@@ -31,6 +31,8 @@ describe('a tenant that the target refuses', () => {
     await rig.flow(['a', 'b'], 20_000);
     expect([rig.missing('b'), rig.position]).toEqual([[], 0]);
     expect(rig.tenantsLogged('tenant is held')).toEqual(['a']);
+    const named = { target: 'vm', kind: 'tenants', tenant: 'a', metric: '', detail: expect.stringMatching(/no|slow/u) };
+    expect(await rig.series('tandem_forward_set_aside')).toEqual([{ labels: named, value: 1 }]);
     rig.failing.clear();
     await pass(10_000);
     expect([rig.missing(), rig.repeats, rig.rejects, rig.position]).toEqual([[], [], [], rig.records.length]);
@@ -55,8 +57,9 @@ describe('a tenant that the target refuses', () => {
     ['an outage of the target', FAILED, 20_000],
   ])('is not parked for %s', async (_name, outcome, durationMs) => {
     const rig = new TenantRig();
-    rig.failing.set('a', outcome);
     void rig.start();
+    await rig.flow(['a', 'b'], 1000);
+    rig.failing.set('a', outcome).set('b', outcome);
     await rig.flow(['a', 'b'], durationMs);
     rig.failing.clear();
     await rig.flow(['a', 'b'], 8000);
@@ -111,19 +114,24 @@ describe('a tenant that the target refuses', () => {
     expect(losses).toMatchObject([{ tenant: 'a', from: 0, to: 10, samples: rig.missing().length }]);
   });
 
-  it('holds up the others only when the lanes are used up, and says so', async () => {
+  it('does not delay another however many there are, and they lose nothing over a crash', async () => {
     const rig = new TenantRig();
-    const tenants = Array.from({ length: MAX_LANES }, (_, index) => `t${index}`.padEnd(150, 'x'));
+    // Their names are too long for one commit.
+    const tenants = Array.from({ length: 40 }, (_, index) => `t${index}`.padEnd(150, 'x'));
     for (const tenant of tenants) rig.failing.set(tenant, THROTTLED);
+    const running = rig.start();
+    await rig.flow([...tenants, 'b'], 4000, 2000);
+    expect([rig.missing('b'), rig.progress?.slice(0, 3)]).toEqual([[], '[3,']);
+    rig.crash();
+    await running;
     void rig.start();
-    await rig.flow([...tenants, 'b'], 20_000, 2000);
-    expect(rig.tenantsLogged('tenant is held')).toHaveLength(MAX_LANES - 1);
-    expect(rig.tenantsLogged('too many tenants')).toHaveLength(1);
-    expect(rig.missing('b')).not.toEqual([]);
-    // The lane of a tenant that recovers goes to the one that had none.
-    rig.failing.delete(String(rig.tenantsLogged('tenant is held')[0]));
-    await rig.flow([...tenants, 'b'], 24_000, 2000);
-    expect(rig.missing('b')).toEqual([]);
+    // Any one of them gets its turn while the others are still refused.
+    rig.failing.delete(String(tenants[30]));
+    await rig.flow(['b'], 16_000, 2000);
+    expect([rig.missing('b'), rig.missing('t30x')]).toEqual([[], []]);
+    rig.failing.clear();
+    await rig.flow(['b'], 20_000, 2000);
+    expect([rig.missing(), rig.repeats, rig.rejects, rig.progress]).toEqual([[], [], [], undefined]);
   });
 });
 
@@ -200,7 +208,7 @@ describe('the lanes of a partition', () => {
   it('remember over a crash that a tenant rejoined ahead of the main lane', async () => {
     const { rig, running } = await withParkedTenant();
     rig.failing.clear();
-    rig.failing.set('b', FAILED);
+    rig.failing.set('b', { outcome: 'retry', reason: 'network', message: 'reset' });
     await rig.flow(['a', 'b'], 20_000);
     expect(rig.tenantsLogged('tenant has caught up')).toEqual(['a']);
     rig.crash();

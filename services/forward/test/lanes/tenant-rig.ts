@@ -9,7 +9,7 @@ export const THROTTLED = { outcome: 'retry', reason: 'throttled', status: 429, m
 export class TenantRig extends Rig {
   readonly failing = new Map<string, WriteOutcome>();
   readonly written: Sample[] = [];
-  /** The samples that were sent again, not counting failed attempts. */
+  /** The samples that were sent again, not counting failed attempts and the single samples that serve as witnesses. */
   readonly repeats: string[] = [];
 
   constructor(config: object = {}) {
@@ -17,7 +17,7 @@ export class TenantRig extends Rig {
     const seen = new Set<string>();
     this.store.answer = ({ tenant = '', samples }) => {
       if (this.failing.has(tenant)) return this.failing.get(tenant);
-      for (const sample of samples.map(String)) {
+      for (const sample of samples.length > 1 ? samples.map(String) : []) {
         if (seen.has(sample)) this.repeats.push(sample);
         seen.add(sample);
       }
@@ -47,8 +47,12 @@ export class TenantRig extends Rig {
     return this.logged.filter(({ message }) => String(message).startsWith(start)).map(({ tenant }) => tenant);
   }
 
-  async gauge(name: string): Promise<number | undefined> {
+  async series(name: string): Promise<readonly { readonly value: number }[]> {
     this.forwarder.collect();
-    return (await this.metrics.read([name])).get(name)?.[0]?.value;
+    return (await this.metrics.read([name])).get(name) ?? [];
+  }
+
+  async gauge(name: string): Promise<number | undefined> {
+    return (await this.series(name))[0]?.value;
   }
 }

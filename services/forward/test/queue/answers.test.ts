@@ -119,14 +119,13 @@ describe('400', () => {
     expect(rig.store.samples).toHaveLength(60 * 31);
   });
 
-  it('pauses between searches for many new bad series once the target is a minute behind', async () => {
-    const rig = new Rig();
-    rig.store.delayMs = () => 100;
+  it('stops searching for ever new bad series once that has taken two minutes', async () => {
+    const rig = new Rig({ queue_config: { max_shards: 1 } });
+    rig.store.delayMs = () => 1000;
     for (const time of [1, 2]) rig.append([...scrape(333, time, `bad${time}_`), ...scrape(667, time)]);
-    await pass(60_000);
     await rig.drain();
     expect(rig.store.samples.filter(([, time]) => time === 1)).toHaveLength(667);
-    expect(rig.store.requests.filter(({ samples }) => samples[0]?.[1] === 2).length).toBeLessThan(200);
+    expect(rig.store.requests.filter(({ samples }) => samples[0]?.[1] === 2).length).toBeLessThan(300);
     expect(rig.store.samples.length + rig.rejects.flatMap(samplesOfReject).length).toBe(2000);
   });
 
@@ -138,7 +137,7 @@ describe('400', () => {
     await pass(1);
     for (let time = 0; time < 20; time++) rig.append(scrape(500, time));
     await pass(1000);
-    expect(rig.store.requests.length).toBeLessThan(250);
+    expect(rig.store.requests.length).toBeLessThan(550);
     expect(rig.rejects.map(({ headers }) => headers)).toEqual(rig.records.slice(1).map(({ headers }) => headers));
   });
 

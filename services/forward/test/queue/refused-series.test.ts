@@ -82,9 +82,9 @@ it('sends a series with its neighbours once it is accepted again, while another 
 });
 
 it('finds the series that is accepted again among many that are not', async () => {
-  const isBad = (series: number, second: number): boolean => series < 80 && (series !== 70 || second < 10);
-  const { rig, missing } = await run({ delayMs: 1, seconds: 20, series: 300, isBad });
-  expect(rig.store.samples.filter(([name]) => name === 'm70').length).toBeGreaterThanOrEqual(9);
+  const isBad = (series: number, second: number): boolean => series < 20 && (series !== 7 || second < 10);
+  const { rig, missing } = await run({ delayMs: 1, seconds: 100, series: 60, isBad });
+  expect(rig.store.latest.get('m7')).toBe(99);
   expect(missing).toBe(0);
 });
 

@@ -2,7 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import { outcomeOf, type WriteOutcome } from '@tandem/remote-write/client';
 import { oneLine } from '@tandem/runtime/http-client';
 
-import { pass, Rig, scrape, useFakeClock, V2 } from '../queue/rig.ts';
+import { SetAside } from '../../src/queue/set-aside.ts';
+import { pass, Rig, samplesOfReject, scrape, useFakeClock, V2 } from '../queue/rig.ts';
 import type { Received, Sample } from '../queue/store.ts';
 import { REAL_ANSWERS, type RealAnswer, realAnswer } from './real-answers.ts';
 
@@ -59,15 +60,21 @@ describe('a store that keeps the good part', () => {
     expect(delivered).toBeLessThanOrEqual(4 * 95);
     expect(dropped).toBeLessThanOrEqual(4 * bad);
     expect(delivered + dropped + (await total(rig, 'unconfirmed_samples'))).toBe(4 * (95 + bad));
-    expect(rig.rejects.map(({ valueOmitted }) => valueOmitted)).toEqual([true, true, true, true]);
+    expect(rig.rejects.map(({ valueOmitted }) => valueOmitted)).toEqual([false, false, false, false]);
+  });
+
+  it('leaves only references in rejects once the copies have grown large', async () => {
+    const aside = new SetAside(() => Date.now());
+    expect([aside.mayCopy(64 << 20), aside.mayCopy(1 << 20)]).toEqual([true, false]);
+    await pass(1_000_000);
+    expect(aside.mayCopy(1 << 20)).toBe(true);
   });
 
   it('gets at most twice the samples if it gives no reason', async () => {
     const rig = standIn(BARE, hasBad);
     await send(rig, 10, (time) => scrape(400, time).map(([name], n) => [n % 20 === 0 ? `bad${name}` : name, time]));
     expect(rig.store.requests.flatMap(({ samples }) => samples).length).toBeLessThanOrEqual(2 * 4000);
-    expect(await total(rig, 'dropped_samples')).toBeLessThanOrEqual(200);
-    expect((await total(rig, 'dropped_samples')) + (await total(rig, 'unconfirmed_samples'))).toBe(4000);
+    expect([rig.store.samples.length, rig.rejects.flatMap(samplesOfReject).length]).toEqual([3800, 200]);
   });
 });
 

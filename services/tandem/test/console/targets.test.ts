@@ -27,3 +27,27 @@ test('each target has the answer of its own store', () => {
     { failure: null, lastRefusal: null },
   ]);
 });
+
+test('what is set aside is named with the words of its store', () => {
+  const config = configFromText(JSON.stringify({ forward: { targets: [{ name: 'vm', url: 'http://vm/write' }] } }));
+  const row = (kind: string, tenant: string, metric: string, detail: string, value: number) => ({
+    labels: { target: 'vm', kind, tenant, metric, detail },
+    value,
+  });
+  const rows = [
+    row('series', '', '', '', 7),
+    row('series', 'shop', 'rpc_seconds', '500: histograms are disabled', 3),
+    row('tenants', 'a', '', '401: who?', 1),
+    row('tenants', 'b', '', '401: who?', 1),
+  ];
+  const instances: Instances = {
+    instances: [instanceOf({ tandem_forward_set_aside: rows })],
+    problem: null,
+    recent: () => [],
+  };
+  const { findings } = describeTargets(config, [instances, [], []]);
+  expect(findings.filter(({ problem }) => problem.includes('set aside')).map(({ remedy }) => remedy)).toEqual([
+    expect.stringContaining('rpc_seconds of tenant shop (3 series): "500: histograms are disabled". And 7 more.'),
+    expect.stringContaining('a, b: "401: who?".'),
+  ]);
+});

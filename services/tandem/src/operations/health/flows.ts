@@ -4,7 +4,14 @@ import type { Flow } from '@tandem/console/api/overview';
 import { type InstanceSeries, largest, perSecond, seriesOf } from '../../setup/status/instances.ts';
 import type { MetricName } from '../../setup/status/reported-metrics.ts';
 import { type Facts, isRunning, type StreamService } from './facts.ts';
-import { ageLimitFindings, dropFindings, filterFindings, lossFindings, tenantFindings } from './target-findings.ts';
+import {
+  ageLimitFindings,
+  asideFindings,
+  dropFindings,
+  filterFindings,
+  lossFindings,
+  tenantFindings,
+} from './target-findings.ts';
 
 /** An arrow of the stream, and what is wrong with it. */
 interface JudgedFlow {
@@ -101,6 +108,7 @@ export function targetFlow(facts: Facts, target: string): JudgedFlow & { readonl
   const others = [
     lossFindings(facts, target),
     ageLimitFindings(facts, target),
+    asideFindings(facts, target),
     drops,
     filterFindings(facts, target),
     tenantFindings(facts, target),

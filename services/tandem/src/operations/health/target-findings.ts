@@ -99,6 +99,44 @@ export function dropFindings({ instances }: Facts, target: string): readonly Fin
   return [...findings, { health: 'warning', problem, remedy, link: '#/system' }];
 }
 
+/** For each kind of what forward sets aside: what happens, and what to do. */
+const ASIDE = [
+  [
+    'series',
+    'refuses some series, which are set aside so that the others flow',
+    'Their samples go to rejects. Remove the cause, or drop them with write_relabel_configs.',
+  ],
+  [
+    'tenants',
+    'refuses some tenants, which are set aside so that the others flow',
+    'Their samples wait in the log, for as long as it retains them.',
+  ],
+] as const;
+
+/** Names what a target will not take, in its own words. The names are in the remedy, because they keep changing. */
+export function asideFindings({ instances }: Facts, target: string): readonly Finding[] {
+  return ASIDE.flatMap(([kind, problem, remedy]): Finding[] => {
+    // Several instances can report the same metric or tenant.
+    const byAnswer = new Map<string, Map<string, number>>();
+    for (const { labels, value } of seriesOf(instances, 'tandem_forward_set_aside', { target, kind })) {
+      const { tenant = '', metric = '', detail = '' } = labels;
+      const name = kind === 'tenants' ? tenant : metric + (tenant === '' ? '' : ` of tenant ${tenant}`);
+      const counts = byAnswer.get(detail) ?? new Map<string, number>();
+      byAnswer.set(detail, counts.set(name, (counts.get(name) ?? 0) + value));
+    }
+    const sentences = [...byAnswer]
+      .sort(([a], [b]) => Number(a === '') - Number(b === ''))
+      .map(([detail, counts]) => {
+        if (detail === '') return `And ${counts.get('') ?? 0} more.`;
+        const names = [...counts].map(([name, count]) => (kind === 'tenants' ? name : `${name} (${count} series)`));
+        return `${names.join(', ')}: "${detail}".`;
+      });
+    if (sentences.length === 0) return [];
+    const named = `${remedy} ${sentences.join(' ')}`;
+    return [{ health: 'warning', problem: `Target ${target} ${problem}.`, remedy: named, link: '#/system' }];
+  });
+}
+
 /** Relabeling or a list of tenants that leaves nothing is a mistake, although each is meant to drop samples. */
 export function filterFindings({ instances }: Facts, target: string): readonly Finding[] {
   const hasSent = seriesOf(instances, 'tandem_forward_samples_total', { target }).some(({ value }) => value > 0);

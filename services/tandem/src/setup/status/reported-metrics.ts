@@ -27,6 +27,7 @@ export const REPORTED = [
   'tandem_forward_retries_total',
   'tandem_forward_failure',
   'tandem_forward_refusal',
+  'tandem_forward_set_aside',
   'tandem_forward_dropped_samples_total',
   'tandem_forward_unconfirmed_samples_total',
   'tandem_forward_lost_to_retention_records_total',

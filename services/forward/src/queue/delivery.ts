@@ -1,0 +1,208 @@
+import { compress, encode } from '@tandem/remote-write';
+import type { WriteOutcome } from '@tandem/remote-write/client';
+import { backoffMs, sleep } from '@tandem/runtime/time';
+
+import type { Target } from '../config/target.ts';
+import type { PartitionObserver, Sender } from '../observer.ts';
+import type { Body } from '../prepare/preparer.ts';
+import { confirmed, type FailedAttempt, type Refusal, unexplained, type Verdict, verdictOf } from '../verdict.ts';
+import { InterruptedError } from './concurrently.ts';
+import { oneSampleOf } from './divide.ts';
+import type { SetAside } from './set-aside.ts';
+import type { TargetLimits } from './target-limits.ts';
+
+/** Whose trouble a failure seems to be. */
+export type Blame = 'data' | 'tenant' | 'target';
+
+export interface DeliveryOptions {
+  readonly target: Omit<Target, 'client'>;
+  readonly sender: Sender;
+  readonly limits: TargetLimits;
+  readonly aside: SetAside;
+  readonly observer: PartitionObserver;
+  readonly lane?: {
+    /** Whether other tenants may be waiting for the one that fails. */
+    readonly isShared: () => boolean;
+    readonly waits: (tenant: string | undefined, attempt: FailedAttempt, waitMs: number, blame: Blame) => void;
+  };
+  /** Prevents retries, but lets first attempts go on so that a round can finish. */
+  readonly stopping: AbortSignal;
+  /** Aborts the current attempt and prevents all others. */
+  readonly abandon: AbortSignal;
+  /** Wall clock, Unix ms. */
+  readonly now: () => number;
+}
+
+/**
+ * What a request holds: one or several records, a `half` of a request that was stuck while other data got through,
+ * series that are set `aside`, or the `last` part, which is divided no further.
+ */
+export type Content = 'record' | 'records' | 'half' | 'aside' | 'last';
+
+/** A request keeps failing, and its halves may pass. It has a status if series can be the cause and a rate limit cannot. */
+export type Setback = Refusal | { readonly kind: 'stuck'; readonly status: number | undefined };
+
+/** A tenant's samples that wait in the round and behind it, in order, and whether reading has paused for them. */
+interface Unsent {
+  readonly bodies: () => readonly Body[];
+  readonly isFull: () => boolean;
+}
+
+/** A request is stuck after this many failures in a row. */
+const PATIENCE = 5;
+/** Data is at fault once it has failed this often in a row while other data passed. Half do for a proven status. */
+const PROOFS = 8;
+/** After a witness has failed too, the round tries no other for a tenth of the time that it has failed, or this long. */
+const MAX_PAUSE_MS = 30_000;
+/** Series that are set aside need no witness if the target has accepted samples within this time. */
+const RECENT_MS = 60_000;
+/** A 429, a 401 or 403 and a wrong route are mostly about one tenant, so they need no witness either. */
+const TENANT_REASONS: ReadonlySet<FailedAttempt['reason']> = new Set(['throttled', 'not-accepted', 'misconfigured']);
+/** No limit of size is as low as this. */
+const SMALL_SAMPLES = 100;
+
+/**
+ * Sends the requests of one tenant in one round, and finds who is to blame for a failure. Whatever the status, data is
+ * to blame only while other data gets through. The witness of that is a single sample, which the target also gets in
+ * its usual request. The first must be new to the target, because one that can store nothing may still accept a repeat.
+ */
+export class Delivery {
+  /** The tenant that requests name, if any. */
+  readonly tenant: string | undefined;
+  readonly #options: DeliveryOptions;
+  readonly #unsent: Unsent;
+  /** Whether the target has shown that it does not refuse everything. */
+  #isWorking = false;
+  /** New samples that the target has accepted since the first failure. */
+  #passed: Body | undefined;
+  #firstFailedAtMs = Infinity;
+  #pause = { atMs: 0, forMs: 0 };
+
+  constructor(tenant: string | undefined, unsent: Unsent, options: DeliveryOptions) {
+    this.tenant = tenant;
+    this.#unsent = unsent;
+    this.#options = options;
+  }
+
+  get hadRetries(): boolean {
+    return this.#firstFailedAtMs < Infinity;
+  }
+
+  /**
+   * Retries until the target accepts the body, or the body is to blame. There is no limit, because the log holds the rest.
+   *
+   * @throws {InterruptedError}
+   */
+  async send(request: Body, content: Content): Promise<Setback | 'accepted' | 'accepted-late'> {
+    const { target, limits, aside, observer, stopping, abandon, now } = this.#options;
+    let proofs = 0;
+    let failures = 0;
+    try {
+      for (let attempt = 0; !abandon.aborted && (attempt === 0 || !stopping.aborted); attempt++) {
+        const outcome = await this.#post(request, this.tenant, attempt);
+        const verdict = await this.#verdictOf(request, outcome);
+        if (verdict.kind === 'accepted') return attempt === 0 ? 'accepted' : 'accepted-late';
+        if (verdict.kind !== 'retry') return verdict;
+        const { reason, message, retryAfterMs = 0 } = verdict.attempt;
+        // Known words and a `Retry-After` are taken at their word.
+        const status = verdict.isKnown || retryAfterMs > 0 ? undefined : verdict.attempt.status;
+        const isProven = status !== undefined && aside.proven.has(status);
+        const refusal = unexplained(request, `HTTP ${status}: ${message}, while it takes other samples`);
+        const stuck = { kind: 'stuck', status: reason === 'throttled' ? undefined : status } as const;
+        if (content === 'aside' && isProven && now() - (limits.accepted[0]?.atMs ?? 0) < RECENT_MS) return refusal;
+        if (content === 'half' && stuck.status !== undefined) return stuck;
+        const isLast = content === 'last';
+        const isDue = attempt + 1 >= PATIENCE || (isLast && isProven);
+        const isLarge = content === 'records' || (!isLast && request.samples > SMALL_SAMPLES);
+        // A rate limit lets a small witness through, and a timeout gives no answer to compare.
+        const isThrottled = reason === 'throttled' && (isLarge || (!isLast && status !== undefined));
+        const isHalved = isThrottled || (reason === 'timeout' && content === 'records');
+        const isTested = isDue && !isHalved && (status !== undefined || (reason === 'network' && isLarge));
+        // Every other proof takes two witnesses, or a balancer with a dead backend could fail this request alone.
+        const passes =
+          isTested && (await this.#takesOtherData()) && (proofs % 2 === 0 || (await this.#takesOtherData()));
+        if (passes && !isLast) return stuck;
+        proofs = passes ? proofs + 1 : 0;
+        if (status !== undefined && proofs >= (isProven ? PROOFS / 2 : PROOFS)) {
+          aside.proven.add(status);
+          return refusal;
+        }
+        if (passes && isProven) continue;
+        const blame = passes ? 'data' : await this.#blameFor(reason, isDue);
+        const policy = { firstMs: target.queue.minBackoffMs, maxMs: target.queue.maxBackoffMs };
+        failures++;
+        await this.#wait(verdict.attempt, failures, backoffMs(proofs || failures, policy), blame);
+        if (isDue && isHalved && !stopping.aborted) return stuck;
+      }
+    } finally {
+      if (failures > 0) observer.settled();
+    }
+    throw new InterruptedError('cannot deliver a request: forwarding has stopped');
+  }
+
+  async #verdictOf(request: Body, outcome: WriteOutcome): Promise<Verdict> {
+    const { target, limits } = this.#options;
+    let verdict = verdictOf(request, outcome, target.queue.retriesOn429);
+    if (verdict.kind === 'accepted' && request.samples > 0) {
+      if (this.hadRetries) this.#passed = request;
+      limits.noteAccepted(this.tenant, request);
+    }
+    if (verdict.kind === 'retry' || (verdict.kind !== 'accepted' && verdict.isKnown)) return verdict;
+    if (verdict.kind !== 'accepted' && !this.#isWorking) {
+      const empty = { ...request, body: compress(encode(request.protocol, [])) };
+      verdict = confirmed(verdict, outcome, await this.#post(empty, this.tenant));
+    }
+    this.#isWorking ||= verdict.kind !== 'retry';
+    return verdict;
+  }
+
+  async #takesOtherData(): Promise<boolean> {
+    const { limits, aside, now } = this.#options;
+    if (Math.abs(now() - this.#pause.atMs) < this.#pause.forMs) return false;
+    const latest = limits.accepted.find(({ tenant }) => tenant === this.tenant);
+    if (latest !== undefined && latest.atMs > this.#firstFailedAtMs) this.#passed ??= latest.body;
+    const isRepeat = this.#passed !== undefined;
+    const bodies = this.#passed === undefined ? this.#unsent.bodies() : [this.#passed];
+    let sample = oneSampleOf(bodies, aside.pick(), isRepeat ? 'last' : 'first');
+    let outcome = sample && (await this.#post(sample, this.tenant)).outcome;
+    // Behind a long run of bad data nothing new is in sight, so an earlier sample has to do.
+    if (outcome === 'retry' && latest !== undefined && this.#unsent.isFull()) {
+      sample = oneSampleOf([latest.body], aside.pick(), 'last');
+      outcome = sample && (await this.#post(sample, this.tenant)).outcome;
+    }
+    // A target that refuses a repeat for its content is at work too.
+    const passes = outcome === 'delivered' || (isRepeat && outcome === 'refused');
+    this.#passed = passes ? (this.#passed ?? sample) : undefined;
+    if (!passes) this.#pause = { atMs: now(), forMs: Math.min(MAX_PAUSE_MS, (now() - this.#firstFailedAtMs) / 10) };
+    return passes;
+  }
+
+  async #blameFor(reason: FailedAttempt['reason'], isDue: boolean): Promise<Blame> {
+    const { lane, limits, aside } = this.#options;
+    if (TENANT_REASONS.has(reason)) return 'tenant';
+    if (!isDue || reason !== 'server-error' || lane?.isShared() !== true) return 'target';
+    const other = limits.accepted.find(({ tenant }) => tenant !== this.tenant);
+    const sample = other && oneSampleOf([other.body], aside.pick(), 'last');
+    // Without a witness, only going on with the other tenants can tell.
+    return sample && (await this.#post(sample, other.tenant)).outcome === 'retry' ? 'target' : 'tenant';
+  }
+
+  /** A request that is no attempt is a probe, which only helps to interpret the answer to another. */
+  #post({ body, protocol }: Body, tenant: string | undefined, attempt?: number): Promise<WriteOutcome> {
+    const { sender, observer, abandon: signal } = this.#options;
+    if (attempt === undefined) observer.probed();
+    return sender.send({ body, protocol, tenant, attempt: attempt ?? 0, signal });
+  }
+
+  async #wait(failed: FailedAttempt, failures: number, defaultMs: number, blame: Blame): Promise<void> {
+    const { target, observer, lane, stopping, now } = this.#options;
+    const { retryAfterMs = 0, message } = failed;
+    const askedMs = Math.min(retryAfterMs, target.maxRetryAfterMs);
+    const note = askedMs < retryAfterMs ? `; max_retry_after limits the wait to ${askedMs / 1000}s` : '';
+    const attempt = { ...failed, message: message + note };
+    this.#firstFailedAtMs = Math.min(this.#firstFailedAtMs, now());
+    observer.retry(attempt, failures);
+    lane?.waits(this.tenant, attempt, askedMs || defaultMs, blame);
+    await sleep(askedMs || defaultMs, stopping);
+  }
+}
