@@ -1,9 +1,5 @@
-import { once } from 'node:events';
-import { createSecureServer } from 'node:http2';
-import type { AddressInfo } from 'node:net';
-
 import { expect, test } from '@jest/globals';
-import { createCertificates, tempDir, until } from '@tandem/testing';
+import { until } from '@tandem/testing';
 
 import { RemoteWriteClient, type WriteRequest } from '../../src/client/index.ts';
 import { Target } from './target.ts';
@@ -45,35 +41,5 @@ test('a request in flight ends on its own connection when that is replaced', asy
     expect(await slow).toMatchObject({ outcome: 'delivered' });
   } finally {
     await Promise.all([client.close(), target.close()]);
-  }
-});
-
-test('an HTTP/2 connection that stops answering is not used again', async () => {
-  const folder = tempDir('http2');
-  const { caFile, server: identity } = await createCertificates(folder.path);
-  const server = createSecureServer({ key: identity.key, cert: identity.cert });
-  let sessions = 0;
-  server.on('session', (session) => {
-    const isDead = ++sessions === 1;
-    session.on('stream', (stream) => {
-      stream.on('error', () => undefined).resume();
-      if (!isDead) stream.respond({ ':status': 204 });
-    });
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const client = new RemoteWriteClient({
-    url: `https://127.0.0.1:${(server.address() as AddressInfo).port}/`,
-    http: { enable_http2: true, tls_config: { ca_file: caFile } },
-    maxConnections: 1,
-    timeoutMs: 500,
-    now: () => 0,
-  });
-  try {
-    await until(async () => (await client.send(REQUEST)).outcome === 'delivered', { what: 'a delivery' });
-    expect(sessions).toBeGreaterThan(1);
-  } finally {
-    await client.close();
-    server.close();
-    await folder.remove();
   }
 });

@@ -34,8 +34,8 @@ interface ConnectionsOptions extends ClientContext {
 }
 
 /**
- * The direct and proxied connection pools of one `http_config`. They are replaced after a minute, after a request that
- * got no answer in time, and when a TLS file changes.
+ * The direct and proxied connection pools of one `http_config`. They are replaced after a minute, when a TLS file
+ * changes, and when a caller gives up on a request. No further request starts in the pool of that one.
  */
 export class Connections {
   readonly #options: ConnectionsOptions;
@@ -45,6 +45,8 @@ export class Connections {
   #dispatchers = new Map<string, Dispatcher>();
   /** Replaced pools, whose requests are still in flight. */
   readonly #closing = new Set<Dispatcher>();
+  /** The pools in which a request got no answer in time. */
+  readonly #suspect = new WeakSet<Dispatcher>();
   #openedAtMs = -Infinity;
   #tls: TlsOptions | undefined;
   #undici: Promise<typeof Undici> | undefined;
@@ -66,13 +68,15 @@ export class Connections {
   async send(request: OutgoingRequest, deadline: Deadline): Promise<HttpResponse> {
     const pool = this.#poolFor(request.url, await this.load(), await this.#material.read());
     const pools = this.#dispatchers;
-    try {
-      return await exchange(pool, request, deadline);
-    } catch (error) {
-      // A timeout closes only one stream of HTTP/2, and the connections that lay idle may be just as dead.
-      if (deadline.error?.reason === 'timeout' && pools === this.#dispatchers) this.#replacePools();
-      throw error;
-    }
+    const response = await exchange(pool, request, deadline, {
+      isSuspect: () => this.#suspect.has(pool),
+      // Giving up closes only one stream of HTTP/2, and the connections that lay idle may be just as dead.
+      onGivenUp: () => {
+        this.#suspect.add(pool);
+        if (pools === this.#dispatchers) this.#replacePools();
+      },
+    });
+    return response ?? this.send(request, deadline);
   }
 
   /** Closes the pools for good, failing any requests in flight. */

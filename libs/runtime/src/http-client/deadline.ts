@@ -19,7 +19,7 @@ export interface RequestLimits {
 export interface Deadline {
   error?: RequestError;
   /** Set by the step in progress. */
-  cancel?: (error: RequestError) => void;
+  cancel?: ((error: RequestError) => void) | undefined;
 }
 
 /** Runs `work`, and rejects with a `RequestError` as soon as a limit is reached. */

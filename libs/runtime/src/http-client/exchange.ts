@@ -18,15 +18,37 @@ export interface OutgoingRequest {
   readonly maxResponseBytes?: number | undefined;
 }
 
-/** Sends one request and reads its response. It uses undici's callbacks, which saves a stream per request. */
-export function exchange(dispatcher: Dispatcher, request: OutgoingRequest, deadline: Deadline): Promise<HttpResponse> {
+/** What the requests of one pool tell each other. */
+export interface PoolHealth {
+  readonly isSuspect: () => boolean;
+  /** Called before the connection is free for the next request. A caller's own timeout may come as an abort. */
+  readonly onGivenUp: () => void;
+}
+
+/**
+ * Sends one request and reads its response. It uses undici's callbacks, which saves a stream per request.
+ *
+ * @returns `undefined` if nothing was sent, because the pool became suspect while the request waited for a connection
+ */
+export function exchange(
+  dispatcher: Dispatcher,
+  request: OutgoingRequest,
+  deadline: Deadline,
+  health: PoolHealth,
+): Promise<HttpResponse | undefined> {
   const { url, method, headers, body = null, maxResponseBytes = MAX_BYTES } = request;
   return new Promise((resolve, reject) => {
     if (deadline.error !== undefined) throw deadline.error;
     const response = { status: 0, headers: {}, text: '' };
     const chunks: Buffer[] = [];
     let length = 0;
+    let started: Dispatcher.DispatchController | undefined;
+    deadline.cancel = (error) => {
+      health.onGivenUp();
+      started?.abort(error);
+    };
     const finish = (): void => {
+      deadline.cancel = undefined;
       if (length > 0) response.text = Buffer.concat(chunks).toString('utf8', 0, maxResponseBytes);
       resolve(response);
     };
@@ -34,8 +56,10 @@ export function exchange(dispatcher: Dispatcher, request: OutgoingRequest, deadl
       { origin: url.origin, path: url.pathname + url.search, method, headers, body },
       {
         onRequestStart(controller) {
-          if (deadline.error === undefined) deadline.cancel = (error) => controller.abort(error);
-          else controller.abort(deadline.error);
+          started = controller;
+          if (!health.isSuspect()) return;
+          resolve(undefined);
+          controller.abort(new Error('the connection is suspect'));
         },
         onResponseStart(_controller, status, received) {
           response.status = status;
