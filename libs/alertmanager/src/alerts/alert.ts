@@ -90,9 +90,12 @@ function validateAlert({ labels, annotations, startsAtMs, endsAtMs }: Alert, mod
   return invalidAnnotation === undefined ? undefined : `invalid annotations: ${invalidAnnotation}`;
 }
 
+/** Quoting takes many times the memory of a text, and a request can have thousands of errors. */
+const MAX_QUOTED_LENGTH = 1000;
+
 function invalidPair(pairs: LabelSet, mode: MatcherMode): string | undefined {
   for (const name of sortedNames(pairs)) {
-    if (!isLabelName(name, mode)) return `invalid name ${quote(name)}`;
+    if (!isLabelName(name, mode)) return `invalid name ${quote(name.slice(0, MAX_QUOTED_LENGTH))}`;
     const value = pairs.get(name) ?? '';
     if (/\p{Cs}/u.test(value)) return `invalid value ${quote(value)}`;
   }

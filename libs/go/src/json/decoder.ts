@@ -4,7 +4,10 @@ import { parseDateTime } from './date-time.ts';
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
-type TextMap = ReadonlyMap<string, string>;
+type TextMap = Map<string, string>;
+
+/** Go has no such limit, but its error quotes the text twice. */
+const MAX_TIME_LENGTH = 1000;
 
 /** Field decoders by lowercase field name. */
 type Members = Readonly<Record<string, (value: unknown) => void>>;
@@ -34,9 +37,9 @@ export class GoDecoder {
 
   /** Decodes the known fields in document order. */
   members(object: JsonObject, members: Members): void {
-    for (const [name, value] of Object.entries(object)) {
+    for (const name of Object.keys(object)) {
       const key = name.toLowerCase();
-      if (Object.hasOwn(members, key)) members[key]?.(value);
+      if (Object.hasOwn(members, key)) members[key]?.(object[name]);
     }
   }
 
@@ -73,9 +76,13 @@ export class GoDecoder {
   /** Decodes a time as Unix ms. */
   time(value: unknown, field: string): number | undefined {
     if (value === null) return undefined;
+    if (typeof value === 'string' && value.length > MAX_TIME_LENGTH) {
+      this.#fatal ??= `the time in ${field} is longer than ${MAX_TIME_LENGTH} characters`;
+    }
+    if (this.#fatal !== undefined) return undefined;
     const time = typeof value === 'string' ? parseDateTime(value) : failure(describeMismatch(value, textIn(field)));
     if (time.ok) return time.value;
-    this.#fatal ??= time.error;
+    this.#fatal = time.error;
     return undefined;
   }
 
@@ -83,8 +90,9 @@ export class GoDecoder {
   labels(value: unknown, field: string, existing: TextMap | undefined): TextMap | undefined {
     const object = this.object(value, `struct field ${field} of type models.LabelSet`);
     if (object === undefined) return undefined;
-    const pairs = Object.entries(object).map(([name, of]) => [toValidUtf8(name), this.text(of, field) ?? ''] as const);
-    return new Map([...(existing ?? []), ...pairs]);
+    const labels = existing ?? new Map<string, string>();
+    for (const name of Object.keys(object)) labels.set(toValidUtf8(name), this.text(object[name], field) ?? '');
+    return labels;
   }
 
   /** Records a type mismatch. */

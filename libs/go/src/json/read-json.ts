@@ -26,17 +26,26 @@ function readFirst(text: string): JsonBody {
   return { kind: 'value', value: JSON.parse(text.slice(0, end.value)) as unknown };
 }
 
-const [QUOTE, BACKSLASH, COMMA, BRACKET, BRACE] = Buffer.from('"\\,[{');
+const [QUOTE, BACKSLASH, COLON, COMMA, BRACKET, BRACE] = Buffer.from('"\\:,[{');
 
-/** Counts the items and members of a JSON text without building them. */
+/** V8 hashes a longer name by its length alone, so parsing thousands of them takes seconds. */
+const MAX_HASHED_LENGTH = 16_383;
+const VALUES_PER_LONG_NAME = 4096;
+
+/** Counts the items and members of a JSON text without building them. A member with a huge name counts as many. */
 export function countValues(bytes: Buffer): number {
   let count = 0;
   let isInText = false;
+  let textAt = 0;
   for (let at = 0; at < bytes.length; at++) {
     const byte = bytes[at];
     if (byte === BACKSLASH) at++;
-    else if (byte === QUOTE) isInText = !isInText;
-    else if (!isInText && (byte === COMMA || byte === BRACKET || byte === BRACE)) count++;
+    else if (byte === QUOTE) {
+      isInText = !isInText;
+      if (isInText) textAt = at;
+    } else if (isInText) continue;
+    else if (byte === COMMA || byte === BRACKET || byte === BRACE) count++;
+    else if (byte === COLON && at - textAt > MAX_HASHED_LENGTH) count += VALUES_PER_LONG_NAME;
   }
   return count;
 }

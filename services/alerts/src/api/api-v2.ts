@@ -77,7 +77,7 @@ export class ApiV2 {
     if (operation === undefined) return notAllowed(http.method, [...methods.keys()].join(','));
     const refused = checkMediaTypes(http);
     if (refused !== undefined) return refused;
-    const body = await readBody(http, template);
+    const body = await readBody(http);
     if (body.kind === 'refused') return body.response;
     return adaptForGeneratedClient(
       http,
@@ -111,28 +111,19 @@ function decodeSegment(segment: string): string {
 
 async function readBody(
   http: HttpRequest,
-  template: string,
 ): Promise<JsonBody | { readonly kind: 'refused'; readonly response: HttpResponse }> {
   if (!hasBody(http)) return { kind: 'empty' };
   const result = await http.readBody();
   if (result.outcome === 'refused') return { kind: 'refused', response: result.response };
-  const response = checkBodySize(result.bytes, template);
+  const response = checkBodySize(result.bytes);
   return response === undefined ? readJson(result.bytes) : { kind: 'refused', response };
 }
 
-/** Any silence that fits in the log has smaller JSON. Only `POST /alerts` needs a larger body. */
-const MAX_SILENCE_BODY_BYTES = 4 * 1_048_576;
 /** Enough for 50,000 alerts with a dozen labels and annotations each. */
 const MAX_JSON_VALUES = 1_000_000;
 
 /** Checks the size up front, because parsing cannot be interrupted. */
-function checkBodySize(bytes: Buffer, template: string): HttpResponse | undefined {
-  if (template !== '/alerts' && bytes.length > MAX_SILENCE_BODY_BYTES) {
-    return messageResponse(
-      400,
-      `silence exceeded maximum size: ${bytes.length} bytes of JSON (limit: ${MAX_SILENCE_BODY_BYTES} bytes)`,
-    );
-  }
+function checkBodySize(bytes: Buffer): HttpResponse | undefined {
   if (bytes.length <= MAX_JSON_VALUES || countValues(bytes) <= MAX_JSON_VALUES) return undefined;
   return messageResponse(400, `the body has more than ${MAX_JSON_VALUES} JSON values; send it in several requests`);
 }

@@ -1,9 +1,10 @@
-import { type Alert, type LabelSet, type Outcome, ownedBy, type PostedAlert, success } from '@tandem/alertmanager';
+import { type Alert, type Outcome, ownedBy, type PostedAlert, success } from '@tandem/alertmanager';
 import { GoDecoder } from '@tandem/go/json';
 import { isRequestUri } from '@tandem/go/net';
 import { quote } from '@tandem/go/strconv';
 import type { HttpResponse } from '@tandem/runtime/server';
 
+import { MAX_ALERT_LENGTH } from '../state/alert-size.ts';
 import { inSlices } from '../time/slices.ts';
 import type { ApiBackend, Operation } from './backend.ts';
 import { emptyResponse, messageResponse, openApiError } from './responses.ts';
@@ -45,8 +46,8 @@ async function putInBatches(posted: readonly PostedAlert[], backend: ApiBackend)
 
 /** An alert before validation. */
 interface RawAlert {
-  labels?: LabelSet | undefined;
-  annotations?: LabelSet | undefined;
+  labels?: Map<string, string> | undefined;
+  annotations?: Map<string, string> | undefined;
   startsAtMs?: number | undefined;
   endsAtMs?: number | undefined;
   generatorUrl?: string | undefined;
@@ -59,7 +60,7 @@ async function decodeAlerts(value: unknown): Promise<Outcome<readonly (RawAlert 
   if (!alerts.ok) return alerts;
   const raw: (RawAlert | undefined)[] = [];
   const decoded: Outcome<RawAlert | undefined>[] = [];
-  await inSlices(alerts.value, (item) => decoded.push(decodeAlert(item)));
+  await inSlices(alerts.value, (item) => decoded.at(-1)?.ok === false || decoded.push(decodeAlert(item)));
   for (const alert of decoded) {
     if (!alert.ok) return alert;
     raw.push(alert.value);
@@ -91,7 +92,8 @@ function decodeAlert(value: unknown): Outcome<RawAlert | undefined> {
 function validateAlert(index: number, alert: RawAlert | undefined): HttpResponse | undefined {
   if (alert === undefined) return openApiError(602, `${index} in body is required`);
   const { generatorUrl = '', labels } = alert;
-  if (generatorUrl !== '' && !isRequestUri(generatorUrl)) {
+  // A longer URL costs only its own alert, which intake refuses.
+  if (generatorUrl !== '' && generatorUrl.length <= MAX_ALERT_LENGTH && !isRequestUri(generatorUrl)) {
     return openApiError(601, `${index}.generatorURL in body must be of type uri: ${quote(generatorUrl)}`);
   }
   return labels === undefined ? openApiError(602, `${index}.labels in body is required`) : undefined;

@@ -1,8 +1,9 @@
-import type { LabelSet, MatchType, Outcome, RequestedMatcher, RequestedSilence } from '@tandem/alertmanager';
+import type { MatchType, Outcome, RequestedMatcher, RequestedSilence } from '@tandem/alertmanager';
 import { GoDecoder, jsonString } from '@tandem/go/json';
 import type { HttpResponse } from '@tandem/runtime/server';
 
-import type { SetSilenceOutcome } from '../silences/silence-topic.ts';
+import { MAX_RECORD_BYTES, type SetSilenceOutcome } from '../silences/silence-topic.ts';
+import { type FieldLength, lengthOfPairs, longestOf } from '../state/alert-size.ts';
 import type { Operation } from './backend.ts';
 import { unlessZeroTime } from './post-alerts.ts';
 import { jsonResponse, messageResponse, openApiError } from './responses.ts';
@@ -19,6 +20,8 @@ export const postSilence: Operation = async ({ body }, { backend }) => {
   if (body.kind === 'malformed') return openApiError(400, `${PARSING} ${body.error}`);
   const decoded = decodeSilence(body.value);
   if (!decoded.ok) return openApiError(400, `${PARSING} ${decoded.error}`);
+  const tooLarge = sizeProblem(decoded.value);
+  if (tooLarge !== undefined) return messageResponse(400, tooLarge);
   const checked = checkRequired(decoded.value);
   if (!checked.ok) return openApiError(checked.code, checked.error);
   const { id, startsAtMs, endsAtMs, ...silence } = checked.value;
@@ -29,6 +32,30 @@ export const postSilence: Operation = async ({ body }, { backend }) => {
   if (end < backend.now()) return messageResponse(400, "Failed to create silence: end time can't be in the past");
   return toResponse(await backend.setSilence(id, { ...silence, startsAtMs: start, endsAtMs: end }));
 };
+
+/** A matcher takes at least this much of a record besides its texts. */
+const MATCHER_BYTES = 6;
+
+/** Refuses what no record can hold, before any text is read. The exact size is checked when the silence is stored. */
+function sizeProblem({
+  id = '',
+  comment = '',
+  createdBy = '',
+  matchers = [],
+  annotations,
+}: RawSilence): string | undefined {
+  const lengthOf = ({ name = '', value = '' }: RawMatcher = {}): number => MATCHER_BYTES + name.length + value.length;
+  const fields: readonly FieldLength[] = [
+    ['id', id.length],
+    ['comment', comment.length],
+    ['createdBy', createdBy.length],
+    ['matchers', matchers.reduce((sum, matcher) => sum + lengthOf(matcher), 0)],
+    lengthOfPairs('annotations', annotations ?? new Map()),
+  ];
+  const bytes = fields.reduce((sum, [, length]) => sum + length, 0);
+  if (bytes <= MAX_RECORD_BYTES) return undefined;
+  return `silence exceeded maximum size: ${bytes} bytes (limit: ${MAX_RECORD_BYTES} bytes), most of all in ${longestOf(fields)}`;
+}
 
 function toResponse(outcome: SetSilenceOutcome): HttpResponse {
   switch (outcome.kind) {
@@ -53,7 +80,7 @@ interface RawSilence {
   endsAtMs?: number | undefined;
   createdBy?: string | undefined;
   comment?: string | undefined;
-  annotations?: LabelSet | undefined;
+  annotations?: Map<string, string> | undefined;
 }
 
 interface RawMatcher {

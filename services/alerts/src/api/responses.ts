@@ -17,7 +17,15 @@ export function listResponse(list: JsonList): HttpResponse {
 
 /** Responds with a single JSON string, which Alertmanager's clients display. */
 export function messageResponse(status: number, text: string): HttpResponse {
-  return { status, headers: JSON_HEADERS, body: `${jsonString(text)}\n` };
+  return { status, headers: JSON_HEADERS, body: `${jsonString(shortened(text))}\n` };
+}
+
+/** An error may quote its input, or list thousands of alerts. */
+const MAX_MESSAGE_LENGTH = 4096;
+
+function shortened(text: string): string {
+  const cut = text.length - MAX_MESSAGE_LENGTH;
+  return cut <= 0 ? text : `${text.slice(0, MAX_MESSAGE_LENGTH)}… (${cut} more characters)`;
 }
 
 export function emptyResponse(status: number): HttpResponse {
@@ -30,7 +38,7 @@ export function emptyResponse(status: number): HttpResponse {
  */
 export function openApiError(code: number, text: string): HttpResponse {
   const status = code >= 600 ? 422 : code;
-  return { status, headers: JSON_HEADERS, body: `{"code":${code},"message":${jsonString(text)}}` };
+  return { status, headers: JSON_HEADERS, body: `{"code":${code},"message":${jsonString(shortened(text))}}` };
 }
 
 /** Mirrors Go's `http.Error`. */

@@ -60,11 +60,11 @@ export class Intake {
 
   #validate(posted: PostedAlert, nowMs: number, intake: IntakeSettings): Outcome<Alert> {
     const { metrics } = this.#options;
-    const outcome = acceptAlert(posted, nowMs, intake);
+    const error = sizeProblem(posted);
+    const outcome: Outcome<Alert> = error === undefined ? acceptAlert(posted, nowMs, intake) : { ok: false, error };
     const endsAtMs = outcome.ok ? outcome.value.endsAtMs : (posted.endsAtMs ?? Infinity);
     metrics.received.inc({ status: isResolved({ endsAtMs }, nowMs) ? 'resolved' : 'firing', version: 'v2' });
-    const error = outcome.ok ? sizeProblem(outcome.value) : undefined;
-    return error === undefined ? outcome : { ok: false, error };
+    return outcome;
   }
 
   /** Returns false if a limit drops the alert. */

@@ -53,7 +53,7 @@ interface SilenceTopicOptions {
 }
 
 /** The largest silence that fits in a record together with its key and headers. */
-const MAX_RECORD_BYTES = 900_000;
+export const MAX_RECORD_BYTES = 900_000;
 
 /** The silences of a cluster, stored only in the log. An update first reads the silence's partition to the end. */
 export class SilenceTopic {

@@ -20,6 +20,12 @@ const MAX_VIEWS = 10;
 /** This much of an action's body is logged. */
 const LOGGED_CHARACTERS = 500;
 
+/** The fields of a body may be this long together. A pasted rule file is apart, as a process of its own reads it. */
+const MAX_FIELDS_LENGTH = 65_536;
+const RULE_FILE = 'text';
+/** An error may quote its input. */
+const MAX_ERROR_LENGTH = 4096;
+
 const QUERY = z.record(z.string(), z.union([z.string(), z.array(z.string())]));
 
 type Outcome = { readonly result: unknown } | (Refusal & { readonly status: number });
@@ -127,6 +133,12 @@ export class ConsoleApi {
   }
 
   async #attempt(work: () => unknown): Promise<Outcome> {
+    const outcome = await this.#outcomeOf(work);
+    if ('result' in outcome || outcome.error.length <= MAX_ERROR_LENGTH) return outcome;
+    return { ...outcome, error: `${outcome.error.slice(0, MAX_ERROR_LENGTH)}…` };
+  }
+
+  async #outcomeOf(work: () => unknown): Promise<Outcome> {
     try {
       return { result: await work() };
     } catch (error) {
@@ -149,10 +161,35 @@ async function readJson(request: HttpRequest): Promise<unknown> {
   }
   const body = await request.readBody();
   if (body.outcome === 'refused') throw new Refused(body.response.status, `cannot read the body: ${body.reason}`);
+  let value: unknown;
   try {
-    return JSON.parse(body.bytes.toString());
+    value = JSON.parse(body.bytes.toString());
   } catch (error) {
     throw new Refused(400, `cannot read the body: ${describeError(error)}`);
+  }
+  if (typeof value === 'object' && value !== null) checkLengths(value);
+  return value;
+}
+
+/** No handler takes more than texts and lists of them, so nothing deeper is ever read. */
+function checkLengths(body: object): void {
+  let total = 0;
+  let longest = { name: '', length: 0 };
+  for (const [name, value] of Object.entries(body)) {
+    if (name === RULE_FILE && typeof value === 'string') continue;
+    const items: unknown[] = [value].flat();
+    const length = items.reduce<number>(
+      (sum, item) => sum + 1 + (typeof item === 'string' ? item.length : 0),
+      name.length,
+    );
+    if (length > longest.length) longest = { name, length };
+    total += length;
+    if (total <= MAX_FIELDS_LENGTH) continue;
+    const field = JSON.stringify(longest.name.slice(0, 100));
+    throw new Refused(
+      400,
+      `cannot read the body: its fields exceed ${MAX_FIELDS_LENGTH} characters, most of all ${field}`,
+    );
   }
 }
 

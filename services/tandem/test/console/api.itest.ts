@@ -61,6 +61,8 @@ describe('the API of a console without users', () => {
     ['parameters that are not text', '/views/session', post('{"a":1}'), 400, 'Invalid input'],
     ['another content type', '/views/session', post('{}', { 'content-type': 'text/plain' }), 415, 'application/json'],
     ['a body over 1 MiB', '/views/session', post(' '.repeat(1024 * 1024 + 1)), 413, 'too-large'],
+    ['a long parameter', '/views/session', post(JSON.stringify({ a: 'b', q: 'x'.repeat(70_000) })), 400, 'of all "q"'],
+    ['a long list', '/actions/saveSilence', post(`{"filter":[${'1,'.repeat(70_000)}1]}`), 400, 'of all "filter"'],
     ['a stream without views', '/events', {}, 400, 'name 1 to 10 views'],
     ['a stream of too many views', `/events?${'view=session&'.repeat(11)}`, {}, 400, 'name 1 to 10 views'],
     ['a view for another origin', '/views/session', { headers: OTHER_ORIGIN }, 403, 'web.external_url'],

@@ -71,8 +71,18 @@ function silenceWith(count: number): string {
   });
 }
 
+const LONG = 'x'.repeat(1_000_000);
+const alertWith = (fields: object): string => JSON.stringify([{ labels: { a: 'b' }, ...fields }]);
+
 test.each([
-  ['a silence of megabytes', 'silences', silenceWith(100_000), /bytes of JSON/u],
+  ['a long label', 'alerts', alertWith({ labels: { a: LONG } }), /of all labels\.a"/u],
+  ['a long name', 'alerts', alertWith({ annotations: { [LONG]: '' } }), /of all annotations\.x{100}"/u],
+  ['a long URL', 'alerts', alertWith({ generatorURL: LONG }), /of all generatorURL/u],
+  ['a long time', 'alerts', alertWith({ endsAt: LONG }), /endsAt is longer than/u],
+  ['a long comment', 'silences', JSON.stringify({ comment: LONG }), /of all in comment/u],
+  ['a post of many invalid alerts', 'alerts', `[${'{"labels":{}},'.repeat(999)}{"labels":{}}]`, /^.{1,5000}more char/u],
+  ['a post of hundreds of long names', 'alerts', `[{${`"${LONG.slice(-17_000)}":1,`.repeat(300)}`, /JSON values/u],
+  ['a silence of megabytes', 'silences', silenceWith(100_000), /maximum size.*most of all in matchers/u],
   ['a silence too large for a record', 'silences', silenceWith(30_000), /limit: 900000 bytes/u],
   ['a silence of thousands of expressions', 'silences', silenceWith(5000), /too large/u],
   ['a filter of many repetitions', `alerts?receiver=${'a{1000}'.repeat(100)}`, null, /too large/u],
