@@ -18,6 +18,8 @@ export {
   inflate as inflateSnappy,
   type InflateResult,
 } from './snappy/snappy.ts';
+export { MAX_TEXT_BYTES } from './operations/long-texts.ts';
+export { decompressBlockOrStream } from './snappy/stream.ts';
 export {
   compressAs,
   decompress,

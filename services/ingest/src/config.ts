@@ -5,6 +5,10 @@ import { z } from 'zod';
 
 import type { LimitSettings, TenantLimits } from './limits.ts';
 
+const DECODED_BYTES = 32 * 1_048_576;
+/** Remote write 2.0 and OTLP send a text once for many series, but later stages may copy it for each. */
+const MAX_EXPANSION = 8;
+
 const count = (): z.ZodInt => z.int().min(1);
 const rate = (): z.ZodInt => z.int().min(0);
 
@@ -88,8 +92,10 @@ export const ingestSection = section({
     .default(32 * 1_048_576)
     .describe('Maximum compressed request size. Larger requests get 413.'),
   max_decoded_size: size({ min: '1KiB', max: '1GiB' })
-    .default(32 * 1_048_576)
-    .describe('Maximum decompressed request size. Requests that declare more get 400.'),
+    .default(DECODED_BYTES)
+    .describe(
+      'Maximum decompressed request size. Requests that declare more get 400. With shared labels and help texts written out for each series, a request may be 8 times this size, and at least 256MiB.',
+    ),
   max_inflight_size: size({ min: '1MiB' })
     .default(256 * 1_048_576)
     .describe('Maximum total size of in-flight requests. Further requests get 503 with Retry-After.'),
@@ -203,6 +209,7 @@ function resolveLimits(general: IngestConfig, override: Partial<IngestConfig['ov
     maxLabels: override.max_labels ?? general.max_labels,
     maxNameBytes: override.max_label_name_length ?? general.max_label_name_length,
     maxValueBytes: override.max_label_value_length ?? general.max_label_value_length,
+    maxExpandedBytes: MAX_EXPANSION * Math.max(general.max_decoded_size, DECODED_BYTES),
     samplesPerSecond: override.max_samples_per_second ?? general.max_samples_per_second,
   };
 }

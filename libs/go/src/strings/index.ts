@@ -1,2 +1,3 @@
 export { compareText } from './compare.ts';
 export { toLower, toUpper } from './letter-case.ts';
+export { toValidUtf8 } from './valid-utf8.ts';

@@ -1,13 +1,15 @@
 import { fromMessage } from '@tandem/prometheus/histogram';
 
 import type { Failure } from '../problem.ts';
-import { textOf } from '../protobuf/cursor.ts';
+import { spanEquals, textOf } from '../protobuf/cursor.ts';
 import { readHistogram } from '../protobuf/histogram-message.ts';
+import { Writer } from '../protobuf/writer.ts';
 import type { Protocol } from '../protocol.ts';
 import { dataPointsOf } from '../wire/histogram-parts.ts';
-import { builderFor, copyMetadata } from '../wire/request-builder.ts';
+import { builderFor } from '../wire/request-builder.ts';
 import { type LabelSpan, NATIVE } from '../wire/series-state.ts';
 import { type SeriesLimits, type Walker, walkOver } from '../wire/walker.ts';
+import { longTextOfRecord, longTextOfSeries } from './long-texts.ts';
 
 /** The series that were dropped for one reason. */
 export interface DroppedSeries {
@@ -34,6 +36,9 @@ export type Canonical =
 /** Messages truncate a series to this many characters. */
 const MAX_SERIES_CHARS = 300;
 
+const NAME = Buffer.from('__name__');
+const NO_LABEL: LabelSpan = { nameFrom: 0, nameTo: 0, valueFrom: 0, valueTo: 0 };
+
 /**
  * Sorts labels by name, removes empty labels and drops series that violate the remote-write spec or the limits. This
  * is many times slower than a scan, so use it only if the scan found suspect series.
@@ -46,28 +51,62 @@ export function toCanonical(protocol: Protocol, data: Uint8Array, limits: Series
       // Labels beyond the limit are not read, because there could be a huge number of them.
       const labels = readLabels(walker, limits.maxLabels);
       const order = sortByName(walker.cursor.data, labels);
-      const ordered = order.flatMap((index) => labels[index] ?? []);
+      const ordered = order.map((index) => labels[index] ?? NO_LABEL);
       const fault = validateSeries(walker, ordered, limits);
       if (fault === undefined)
         builder.add(order.filter((index) => labels[index]?.valueFrom !== labels[index]?.valueTo));
       else countDropped(dropped, fault, walker, ordered);
     }
-    return { ok: true, body: Buffer.concat([builder.build(), copyMetadata(walker)]), dropped: [...dropped.values()] };
+    const body = Buffer.concat([builder.build(), validMetadata(walker, dropped)]);
+    return { ok: true, body, dropped: [...dropped.values()] };
   });
 }
 
+/** Copies the valid metadata records of 1.0. Each of the others counts as a series without samples. */
+function validMetadata({ metadata, cursor }: Walker, dropped: Map<SeriesProblem, DroppedSeries>): Uint8Array {
+  const out = new Writer();
+  for (let index = 0; index < metadata.length; index += 2) {
+    const first = longTextOfRecord(cursor, metadata.at(index));
+    if (first === undefined) out.span(cursor.data, metadata.at(index), metadata.at(index + 1));
+    else {
+      const problem = 'metadata-too-long';
+      const entry = dropped.get(problem) ?? { problem, series: 0, samples: 0, points: 0, first };
+      dropped.set(problem, { ...entry, series: entry.series + 1 });
+    }
+  }
+  return out.view();
+}
+
 function readLabels(walker: Walker, limit: number): readonly LabelSpan[] {
-  return Array.from({ length: Math.min(limit, walker.labelCount()) }, (_, index) => {
+  const labels: LabelSpan[] = [];
+  for (let index = 0, count = Math.min(limit, walker.labelCount()); index < count; index++) {
     const label = { nameFrom: 0, nameTo: 0, valueFrom: 0, valueTo: 0 };
     walker.readLabel(index, label);
-    return label;
-  });
+    labels.push(label);
+  }
+  return labels;
 }
 
 /** Returns label indexes sorted bytewise by name. */
 function sortByName(data: Uint8Array, labels: readonly LabelSpan[]): readonly number[] {
-  const names = labels.map(({ nameFrom, nameTo }) => data.subarray(nameFrom, nameTo));
-  return names.map((_, index) => index).sort((a, b) => Buffer.compare(names[a] ?? data, names[b] ?? data));
+  return labels
+    .map((_, index) => index)
+    .sort((a, b) => compareNames(data, labels[a] ?? NO_LABEL, labels[b] ?? NO_LABEL));
+}
+
+/** Longer names are worth the views and the call of a native comparison. */
+const SHORT_NAME_BYTES = 64;
+
+/** A request can have ten million labels, so this allocates nothing for ordinary names. */
+function compareNames(data: Uint8Array, a: LabelSpan, b: LabelSpan): number {
+  const shared = Math.min(a.nameTo - a.nameFrom, b.nameTo - b.nameFrom);
+  for (let at = 0; at < shared; at++) {
+    if (at === SHORT_NAME_BYTES)
+      return Buffer.compare(data.subarray(a.nameFrom, a.nameTo), data.subarray(b.nameFrom, b.nameTo));
+    const difference = (data[a.nameFrom + at] ?? 0) - (data[b.nameFrom + at] ?? 0);
+    if (difference !== 0) return difference;
+  }
+  return a.nameTo - a.nameFrom - (b.nameTo - b.nameFrom);
 }
 
 function countDropped(
@@ -119,7 +158,9 @@ export type SeriesProblem =
   | 'invalid-histogram'
   | 'too-many-labels'
   | 'label-name-too-long'
-  | 'label-value-too-long';
+  | 'label-value-too-long'
+  | 'metadata-too-long'
+  | 'exemplar-too-long';
 
 /** `text` completes a sentence that starts with the series' name. */
 interface SeriesFault {
@@ -139,17 +180,19 @@ function validateSeries(walker: Walker, labels: readonly LabelSpan[], limits: Se
   if (count > limits.maxLabels) {
     return { problem: 'too-many-labels', text: `has ${count} labels, more than ${limits.maxLabels}` };
   }
-  let previousName: string | undefined;
+  let previous = NO_LABEL;
   let isNamed = false;
   for (const label of labels) {
     const fault = validateLabel(data, label, limits);
     if (fault !== undefined) return fault;
-    const name = textOf(data, label.nameFrom, label.nameTo);
-    if (name === previousName) return { problem: 'duplicate-label', text: `has the label ${name} twice` };
-    isNamed ||= name === '__name__' && label.valueTo > label.valueFrom;
-    previousName = name;
+    if (compareNames(data, previous, label) === 0) {
+      return { problem: 'duplicate-label', text: `has the label ${textOf(data, label.nameFrom, label.nameTo)} twice` };
+    }
+    isNamed ||= label.valueTo > label.valueFrom && spanEquals(data, label.nameFrom, label.nameTo, NAME);
+    previous = label;
   }
-  return isNamed ? validateHistograms(walker) : { problem: 'no-metric-name', text: 'has no metric name' };
+  if (!isNamed) return { problem: 'no-metric-name', text: 'has no metric name' };
+  return longTextOfSeries(walker) ?? validateHistograms(walker);
 }
 
 function validateLabel(

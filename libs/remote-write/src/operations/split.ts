@@ -4,12 +4,22 @@ import type { Failure } from '../problem.ts';
 import { spanEquals, textOf } from '../protobuf/cursor.ts';
 import type { Protocol } from '../protocol.ts';
 import { builderFor, copyMetadata, type RequestBuilder } from '../wire/request-builder.ts';
-import { WalkError } from '../wire/walk-error.ts';
+import { guard, WalkError } from '../wire/walk-error.ts';
 import { type Walker, walkOver } from '../wire/walker.ts';
 import { type HaLabels, scan, type Summary } from './scan.ts';
 import { type Sharding, shardOfTarget, targetsOfSeries } from './sharding.ts';
 
 const DEFAULT_MAX_GROUPS = 4096;
+
+/** Each part of a 2.0 request gets its own copy of the symbols that it uses. All copies together may add this much. */
+const MAX_REPEATED_MIB = 64;
+
+/** @param bytes the size of the parts so far */
+function checkGrowth(bytes: number, whole: Uint8Array): void {
+  if (bytes - whole.length <= MAX_REPEATED_MIB * 1_048_576) return;
+  const message = `the parts of the request would repeat more than ${MAX_REPEATED_MIB} MiB of its symbols`;
+  throw new WalkError('too-large', `${message}: send smaller batches`);
+}
 
 /** Overrides the cluster label, the replica label or both for all series of a request. */
 export interface NamedPair {
@@ -108,6 +118,7 @@ class Grouping {
   /** The target of each series. It takes another walk, so it is read at the first series that needs it. */
   #targets: readonly number[] | undefined;
   #index = -1;
+  #bytes = 0;
 
   constructor(walker: Walker, options: SplitOptions, readTargets: () => readonly number[]) {
     this.#walker = walker;
@@ -122,16 +133,20 @@ class Grouping {
 
   /** Adds the current series to its group. */
   add(): void {
-    const { series } = this.#walker;
     this.#index++;
+    const { builder } = this.#groupOfSeries();
+    const before = builder.length;
+    builder.add();
+    checkGrowth((this.#bytes += builder.length - before), this.#walker.cursor.data);
+  }
+
+  #groupOfSeries(): OpenGroup {
     const pair = this.#pairOfSeries();
     if (pair === undefined) {
-      this.#getOrCreateGroup({ kind: 'series', partition: (series.low >>> 0) % this.#partitions }).builder.add();
-      return;
+      return this.#getOrCreateGroup({ kind: 'series', partition: (this.#walker.series.low >>> 0) % this.#partitions });
     }
     const shard = this.#shardOfSeries(pair);
-    const group = (pair.groups[shard] ??= this.#getOrCreateGroup(keyOf(pair, shard)));
-    group.builder.add();
+    return (pair.groups[shard] ??= this.#getOrCreateGroup(keyOf(pair, shard)));
   }
 
   #shardOfSeries({ shards, by }: Sharding): number {
@@ -207,14 +222,20 @@ export type SplitBySizeResult = { readonly ok: true; readonly bodies: readonly U
  * `too-large` if a single series exceeds that. A request that fits is returned unchanged.
  */
 export function splitBySize(protocol: Protocol, data: Uint8Array, maxBytes: number): SplitBySizeResult {
+  return guard(() => halveUntilFit(protocol, data, maxBytes));
+}
+
+function halveUntilFit(protocol: Protocol, data: Uint8Array, maxBytes: number): SplitBySizeResult {
   const bodies: Uint8Array[] = [];
   const pending = [data];
+  let bytes = data.length;
   for (let body = pending.pop(); body !== undefined; body = pending.pop()) {
     if (body.length === 0) continue;
     if (body.length <= maxBytes) bodies.push(body);
     else {
       const halved = halve(protocol, body, maxBytes);
       if (!halved.ok) return halved;
+      checkGrowth((bytes += halved.first.length + halved.second.length - body.length), data);
       pending.push(halved.second, halved.first);
     }
   }

@@ -2,7 +2,7 @@ import { varintLength, writeVarint } from '../protobuf/varint.ts';
 import { declaredLength } from './snappy.ts';
 
 /** The tag of a literal whose length takes four bytes. Encoders have no use for it, as they work in parts of 64 KiB. */
-const LONG_LITERAL = 0xfc;
+export const LONG_LITERAL = 0xfc;
 
 /** Copies bytes into a valid snappy block without compressing them, for a request that `merge` will compress. */
 export function literalBlock(data: Uint8Array): Uint8Array {

@@ -88,7 +88,7 @@ function corrupt(cause: string): Failure {
   return failure('corrupt-snappy', `cannot decode snappy: ${cause}`);
 }
 
-function isStream(block: Uint8Array): boolean {
+export function isStream(block: Uint8Array): boolean {
   return STREAM_IDENTIFIER.every((byte, i) => block[i] === byte);
 }
 

@@ -14,6 +14,8 @@ export interface RequestBuilder {
    * @param order the labels to write, by default all in their original order
    */
   add(order?: readonly LabelSource[]): void;
+  /** The bytes added so far. */
+  readonly length: number;
   /** The caller owns the result. */
   build(): Uint8Array;
 }
@@ -137,6 +139,10 @@ class BuilderV1 implements RequestBuilder {
     return hasValue;
   }
 
+  get length(): number {
+    return this.#out.length;
+  }
+
   build(): Uint8Array {
     return this.#out.toBytes();
   }
@@ -187,6 +193,10 @@ class BuilderV2 implements RequestBuilder {
     if (this.#refs.length > 0) this.#message.field(V2.series.refs, this.#refs.view());
     this.#copyFields();
     this.#out.field(V2.request.series, this.#message.view());
+  }
+
+  get length(): number {
+    return this.#symbols.length + this.#out.length;
   }
 
   build(): Uint8Array {
@@ -292,17 +302,25 @@ export class SymbolSelection {
     return next;
   }
 
+  get length(): number {
+    return this.#out.length;
+  }
+
   writeTo(request: Writer): void {
     request.span(this.#out.view(), 0, this.#out.length);
   }
 }
+
+/** V8 hashes a longer text by its length alone, so thousands of them would make a map quadratic. */
+const MAX_HASHED_LENGTH = 16_383;
 
 function symbolsByText(walker: Walker): Map<string, number> {
   const { data } = walker.cursor;
   const bytes = Buffer.from(data.buffer, data.byteOffset, data.length).toString('latin1');
   const symbols = new Map<string, number>();
   for (let symbol = 1; symbol < walker.symbols; symbol++) {
-    symbols.set(bytes.slice(walker.symbolFrom(symbol), walker.symbolTo(symbol)), symbol);
+    const text = bytes.slice(walker.symbolFrom(symbol), walker.symbolTo(symbol));
+    if (text.length <= MAX_HASHED_LENGTH) symbols.set(text, symbol);
   }
   return symbols;
 }

@@ -23,6 +23,9 @@ export function guard<T>(walk: () => T): T | Failure {
 
 type Text = (a: number, b: number) => readonly [ProblemCode, string];
 
+/** The fields that refer to symbols, in the order of `wasm/expansion.as`. */
+const REFERRING = ['labels', 'exemplar labels', 'help texts and units'];
+
 /** Messages, keyed by the numbers in `wasm/problem.as`. */
 const TEXTS: Readonly<Record<number, Text>> = {
   1: (a) => ['malformed', `field number 0 at byte ${a}`],
@@ -40,6 +43,10 @@ const TEXTS: Readonly<Record<number, Text>> = {
   13: (a) => ['invalid-labels', `an odd number of label references of an exemplar at byte ${a}`],
   14: () => ['too-large', 'the distinct labels of the request exceed 128 MiB'],
   15: () => ['too-large', 'the request has millions of metadata entries, exemplar labels, spans or unknown fields'],
+  16: (a, b) => [
+    'too-large',
+    `the series hold more than ${b} MiB with their symbols written out, mostly in ${REFERRING[a]}: send smaller batches`,
+  ],
 };
 
 /** `a` and `b` are the arguments that the module stored with the problem number. */

@@ -13,7 +13,11 @@ export interface SeriesLimits {
   readonly maxNameBytes: number;
   /** Maximum length of a label value in UTF-8. */
   readonly maxValueBytes: number;
+  /** The size of the symbols of a 2.0 request, counted for each reference. The default is 256 MiB. */
+  readonly maxExpandedBytes?: number;
 }
+
+const MIB = 1_048_576;
 
 export interface WalkOptions {
   readonly clusterLabel: string | null;
@@ -114,7 +118,10 @@ export class Walker {
     const clusterLength = putName(instance, CLUSTER_NAME, options.clusterLabel);
     const replicaLength = putName(instance, REPLICA_NAME, options.replicaLabel);
     const { seriesLimits: limits } = options;
-    if (limits !== undefined) this.#words.set([limits.maxNameBytes, limits.maxValueBytes, limits.maxLabels], LIMITS);
+    if (limits !== undefined) {
+      const { maxNameBytes, maxValueBytes, maxLabels, maxExpandedBytes = 256 * MIB } = limits;
+      this.#words.set([maxNameBytes, maxValueBytes, maxLabels, Math.ceil(maxExpandedBytes / MIB)], LIMITS);
+    }
     this.walk.begin(protocol === 'v1' ? 1 : 2, length, flagsOf(options), clusterLength, replicaLength);
     this.cursor = new Cursor(instance.bytes.subarray(DATA, DATA + length));
     this.series = new SeriesState(instance, this.field('itemsAt'));

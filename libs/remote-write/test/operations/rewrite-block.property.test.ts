@@ -255,7 +255,7 @@ describe('rewriting a block', () => {
       message(5, message(1, ...[1, 2, ...references].map(varint)), message(2, integer(2, NOW)));
     const fillers = Array.from({ length: 1900 }, (_, i) => seriesOf(10 + (i % 10), 10 + Math.floor(i / 10)));
     const body = request(...symbols, ...fillers, ...Array<number[]>(2000).fill(seriesOf(5, 9, 14, 208)));
-    const limits = { maxLabels: 9, maxNameBytes: 99, maxValueBytes: 90_000 };
+    const limits = { maxLabels: 9, maxNameBytes: 99, maxValueBytes: 90_000, maxExpandedBytes: 2 ** 30 };
     expect(scan('v2', body, { clusterLabel: 'cluster', replicaLabel: REPLICA }, limits)).toMatchObject({
       summary: { suspectSeries: 0 },
     });

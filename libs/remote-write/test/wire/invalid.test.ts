@@ -93,7 +93,7 @@ describe('deliberately expensive requests', () => {
     const series = Uint8Array.from(message(5, message(1, refs), SAMPLE));
     const shared = Buffer.concat([
       request(text(4, ''), ...others, ...texts),
-      ...Array<Uint8Array>(70_000).fill(series),
+      ...Array<Uint8Array>(60_000).fill(series),
     ]);
     const limits = { maxLabels: 60, maxNameBytes: 200, maxValueBytes: 200 };
     expect(codeOf(scan('v2', shared, LABELS, limits))).toBe('ok');

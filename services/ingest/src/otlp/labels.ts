@@ -1,27 +1,29 @@
-import { formatGoJson, UnsupportedValueError } from '@tandem/go/json';
 import type { TenantLabels } from '@tandem/remote-write';
 
 import type { OtlpConfig } from '../config.ts';
-import type { AnyValue, KeyValue, ScopeMetrics } from './messages.ts';
+import type { KeyValue, ScopeMetrics } from './messages.ts';
 import { labelName } from './names.ts';
 import { type Label, label } from './series-writer.ts';
+import { excerptOf, type Fault, type Texts } from './texts.ts';
 
 /** Of labels with the same name, the highest rank wins. */
-export const RANK = { external: -1, promoted: 0, attribute: 1, fixed: 2 } as const;
+export const RANK = { external: -1, promoted: 0, attribute: 1, fixed: 2, invalid: 4 } as const;
 
 const SERVICE = { name: 'service.name', namespace: 'service.namespace', instance: 'service.instance.id' };
 const IDENTIFYING: ReadonlySet<string> = new Set(Object.values(SERVICE));
 
-/** Turns the attributes of one request into labels. A label without a name stands for an invalid attribute. */
+/** Turns the attributes of one request into labels. An invalid attribute becomes a label with a `fault`. */
 export class Labeler {
   readonly #config: OtlpConfig;
   readonly #ha: TenantLabels;
+  readonly #texts: Texts;
   readonly #external: readonly Label[];
   readonly #names = new Map<string, string>();
   readonly #labels = new Map<KeyValue, Label>();
 
   /** @param cluster the one in the URL. OTLP has no external labels, so without it two clusters would send equal series. */
-  constructor(config: OtlpConfig, ha: TenantLabels, cluster: string | undefined) {
+  constructor(config: OtlpConfig, ha: TenantLabels, cluster: string | undefined, texts: Texts) {
+    this.#texts = texts;
     this.#external = cluster === undefined ? [] : [label(ha.clusterLabel, cluster, RANK.external)];
     this.#config = config;
     this.#ha = ha;
@@ -33,7 +35,7 @@ export class Labeler {
     for (const attribute of attributes) {
       let own = this.#labels.get(attribute);
       if (own === undefined) {
-        own = label(this.#nameOf(attribute.key), textOf(attribute.value), RANK.attribute, attribute.key);
+        own = this.#labelOf(attribute, '', RANK.attribute);
         this.#labels.set(attribute, own);
       }
       labels.push(own);
@@ -53,7 +55,7 @@ export class Labeler {
         this.#isOfPair(this.#nameOf(key)) ||
         (all ? !ignore_resource_attributes.includes(key) : promote_resource_attributes.includes(key)),
     );
-    return [...this.#external, ...this.#lastOfEachName(promoted, '', RANK.promoted), ...identityOf(attributes)];
+    return [...this.#external, ...this.#lastOfEachName(promoted, '', RANK.promoted), ...this.#identityOf(attributes)];
   }
 
   ofScope({ scope, schemaUrl }: ScopeMetrics): readonly Label[] {
@@ -61,7 +63,11 @@ export class Labeler {
     const fields = Object.entries({ name: scope.name, version: scope.version, schema_url: schemaUrl });
     return [
       ...this.#lastOfEachName(scope.attributes, 'otel_scope_', RANK.fixed),
-      ...fields.map(([name, value]) => label(`otel_scope_${name}`, value, RANK.fixed + 1)),
+      ...fields.map(([name, value]) =>
+        this.#texts.fits(value)
+          ? label(`otel_scope_${name}`, value, RANK.fixed + 1)
+          : this.#tooLong(`the ${name} of its scope`),
+      ),
     ];
   }
 
@@ -70,7 +76,7 @@ export class Labeler {
     const others = attributes.filter(({ key }) => !IDENTIFYING.has(key));
     if (others.length === 0) return undefined;
     const kept = this.#config.keep_identifying_resource_attributes ? attributes : others;
-    const labels = this.ofPoint(kept, [...this.#external, ...identityOf(attributes)]);
+    const labels = this.ofPoint(kept, [...this.#external, ...this.#identityOf(attributes)]);
     return labels.some(({ name }) => name === 'job' || name === 'instance') ? labels : undefined;
   }
 
@@ -80,29 +86,55 @@ export class Labeler {
   }
 
   #lastOfEachName(attributes: readonly KeyValue[], prefix: string, rank: number): readonly Label[] {
-    const labels = attributes.map(({ key, value }) => label(this.#nameOf(prefix + key), textOf(value), rank, key));
+    const labels = attributes.map((attribute) => this.#labelOf(attribute, prefix, rank));
+    const faulty = labels.find(({ fault }) => fault !== undefined);
+    if (faulty !== undefined) return [faulty];
     return [...new Map(labels.map((each) => [each.name, each])).values()].filter(({ value }) => value !== '');
   }
 
+  #labelOf({ key, value }: KeyValue, prefix: string, rank: number): Label {
+    if (!this.#texts.fits(key)) {
+      return invalid(this.#texts.tooLong('label-name-too-long', `the name of its attribute ${excerptOf(key)}`));
+    }
+    const text = this.#texts.of(value);
+    if (text === undefined) return this.#tooLong(`the value of its attribute ${excerptOf(key)}`);
+    const name = this.#nameOf(prefix + key);
+    return name === '' && text !== '' ? NAMELESS : label(name, text, rank, key);
+  }
+
+  #tooLong(field: string): Label {
+    return invalid(this.#texts.tooLong('label-value-too-long', field));
+  }
+
+  #identityOf(attributes: readonly KeyValue[]): readonly Label[] {
+    const [name, namespace, instance] = Object.values(SERVICE).map((wanted) => {
+      const found = attributes.find(({ key }) => key === wanted);
+      return found && this.#labelOf(found, '', RANK.fixed);
+    });
+    const faulty = [name, name && namespace, instance].find((each) => each?.fault !== undefined);
+    if (faulty !== undefined) return [faulty];
+    const job = name === undefined || namespace === undefined ? name?.value : `${namespace.value}/${name.value}`;
+    return [label('instance', instance?.value ?? '', RANK.fixed), label('job', job ?? '', RANK.fixed)].filter(
+      ({ value }) => value !== '',
+    );
+  }
+
   #nameOf(key: string): string {
+    if (!this.#texts.fits(key)) return '';
     let name = this.#names.get(key);
-    if (name === undefined) this.#names.set(key, (name = this.#isOfPair(key) ? key : labelName(key, this.#config)));
+    if (name === undefined) {
+      this.#texts.rewrite('the name of an attribute', key.length);
+      this.#names.set(key, (name = this.#isOfPair(key) ? key : labelName(key, this.#config)));
+    }
     return name;
   }
 }
 
-function identityOf(attributes: readonly KeyValue[]): readonly Label[] {
-  const find = (wanted: string): string | undefined => {
-    const found = attributes.find(({ key }) => key === wanted);
-    return found && textOf(found.value);
-  };
-  const name = find(SERVICE.name);
-  const namespace = find(SERVICE.namespace);
-  const job = name === undefined || namespace === undefined ? name : `${namespace}/${name}`;
-  return [label('instance', find(SERVICE.instance) ?? '', RANK.fixed), label('job', job ?? '', RANK.fixed)].filter(
-    ({ value }) => value !== '',
-  );
+function invalid(fault: Fault): Label {
+  return { ...label('', fault.reason, RANK.invalid), fault };
 }
+
+const NAMELESS = invalid({ reason: 'empty-label-name', text: 'an attribute has no usable name' });
 
 function isBefore(a: Label, b: Label): boolean {
   if (a.name !== b.name) return a.name < b.name;
@@ -138,46 +170,4 @@ export function resolve(labels: Label[]): Label[] {
     else if (next.rank !== RANK.attribute) winners.delete(next.name);
   }
   return [...winners.values()];
-}
-
-/** Returns a value as the Collector prints it. Lists and maps become JSON. */
-export function textOf(value: AnyValue | null): string {
-  const plain = plainOf(value);
-  if (typeof plain === 'string') return plain;
-  if (typeof plain === 'number') return Object.is(plain, -0) ? '-0' : String(plain);
-  try {
-    return plain === null ? '' : formatGoJson(plain).replace(ESCAPES, withoutHtmlEscape);
-  } catch (error) {
-    if (error instanceof UnsupportedValueError) return '';
-    throw error;
-  }
-}
-
-const ESCAPES = /\\(?:u00(?:26|3c|3e)|.)/gu;
-
-/** Go escapes `&`, `<` and `>` unless it is told not to, as the Collector does. */
-function withoutHtmlEscape(escape: string): string {
-  return escape.length === 2 ? escape : String.fromCharCode(Number.parseInt(escape.slice(2), 16));
-}
-
-function plainOf(any: AnyValue | null): unknown {
-  if (any === null) return null;
-  switch (any.value) {
-    case 'stringValue':
-      return any.stringValue;
-    case 'boolValue':
-      return any.boolValue;
-    case 'intValue':
-      return BigInt(any.intValue.toString());
-    case 'doubleValue':
-      return any.doubleValue;
-    case 'bytesValue':
-      return Buffer.from(any.bytesValue).toString('base64');
-    case 'arrayValue':
-      return any.arrayValue.values.map(plainOf);
-    case 'kvlistValue':
-      return new Map(any.kvlistValue.values.map(({ key, value }) => [key, plainOf(value)]));
-    case undefined:
-      return null;
-  }
 }

@@ -1,16 +1,15 @@
-import { gunzipSync } from 'node:zlib';
-
-import { compress, type NamedPair } from '@tandem/remote-write';
+import { compress, MAX_TEXT_BYTES, type NamedPair } from '@tandem/remote-write';
 import { type HttpRequest, type HttpResponse, otlpRefusal } from '@tandem/runtime/server';
 
 import type { Decoded, Decoder, Intake } from '../intake.ts';
 import { limitsOf } from '../limits.ts';
-import { LEEWAY } from '../plan/relabel.ts';
+import { widened } from '../plan/relabel.ts';
 import { parseNamedPair } from '../plan/request.ts';
 import { type Refusal, refuse } from '../refusal.ts';
 import { decodeJson } from './decode-json.ts';
 import { decodeProtobuf } from './decode-protobuf.ts';
-import { loadType, RefusedRequest, type ResourceMetrics, SMALLER_BATCHES } from './messages.ts';
+import { ENCODINGS, inflateBody } from './encodings.ts';
+import { loadType, RefusedRequest, type ResourceMetrics } from './messages.ts';
 import { translate } from './translate.ts';
 
 const PROTOBUF = 'application/x-protobuf';
@@ -49,8 +48,8 @@ function unsupported(type: string | undefined, encoding: string): Refusal | unde
   if (type !== PROTOBUF && type !== JSON_TYPE) {
     return refuse(415, 'unsupported-content-type', `the Content-Type must be ${PROTOBUF} or ${JSON_TYPE}`);
   }
-  if (['', 'identity', 'gzip'].includes(encoding)) return undefined;
-  return refuse(415, 'unsupported-encoding', 'the Content-Encoding must be gzip, or absent');
+  if (ENCODINGS.includes(encoding)) return undefined;
+  return refuse(415, 'unsupported-encoding', `the Content-Encoding must be one of ${ENCODINGS.join(', ')}`);
 }
 
 /** Decodes one request. It never waits, so only one request at a time is in memory in its inflated form. */
@@ -61,13 +60,15 @@ class OtlpDecoder implements Decoder {
   readonly #named: NamedPair;
 
   constructor({ headers, query }: HttpRequest, isJson: boolean) {
-    this.encoding = headers['content-encoding']?.trim().toLowerCase() ?? '';
+    this.encoding = (headers['content-encoding'] ?? '').trim().toLowerCase() || 'identity';
     this.#isJson = isJson;
     this.#named = parseNamedPair(query);
   }
 
   decode(...[bytes, tenant, settings, nowMs]: Parameters<Decoder['decode']>): Decoded | Refusal {
-    const { maxSamples: maxPoints, maxLabels, relabeling } = limitsOf(settings.limits, tenant);
+    const limits = limitsOf(settings.limits, tenant);
+    const { maxLabels, maxNameBytes, maxValueBytes } = limits.relabeling === undefined ? limits : widened(limits);
+    const maxPoints = limits.maxSamples;
     const maxSamples = maxPoints * SAMPLES_PER_POINT;
     try {
       const resources = this.#read(bytes, settings.maxDecodedBytes, Math.max(maxPoints, MIN_DECODED_POINTS));
@@ -76,7 +77,8 @@ class OtlpDecoder implements Decoder {
         labels: settings.labelsOf(tenant),
         named: this.#named,
         latestMs: nowMs + settings.maxFutureMs,
-        maxLabels: relabeling === undefined ? maxLabels : maxLabels * LEEWAY,
+        maxLabels,
+        maxTextLength: Math.max(MAX_TEXT_BYTES, maxNameBytes, maxValueBytes),
         maxPoints,
         maxSamples,
         maxBytes: settings.maxDecodedBytes,
@@ -90,18 +92,12 @@ class OtlpDecoder implements Decoder {
   }
 
   *#read(bytes: Buffer, maxBytes: number, maxPoints: number): Iterable<ResourceMetrics> {
-    const tooLarge = (): RefusedRequest =>
-      new RefusedRequest(413, 'too-large', `the request holds more than ${maxBytes} bytes: ${SMALLER_BATCHES}`);
     try {
-      const plain =
-        this.encoding === 'gzip' ? gunzipSync(bytes, { maxOutputLength: maxBytes, chunkSize: 65_536 }) : bytes;
-      if (plain.length > maxBytes) throw tooLarge();
+      const plain = inflateBody(this.encoding, bytes, maxBytes);
       yield* this.#isJson ? decodeJson(plain, maxPoints) : decodeProtobuf(plain, maxPoints);
     } catch (error) {
       if (error instanceof RefusedRequest) throw error;
-      const { code, message } = error as NodeJS.ErrnoException;
-      if (code === 'ERR_BUFFER_TOO_LARGE') throw tooLarge();
-      throw new RefusedRequest(400, 'invalid-otlp', `cannot decode the request: ${message}`);
+      throw new RefusedRequest(400, 'invalid-otlp', `cannot decode the request: ${(error as Error).message}`);
     }
   }
 }

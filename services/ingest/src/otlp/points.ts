@@ -1,7 +1,6 @@
 // Each function writes the series of one data point. Planning then validates them, as it does for remote write.
 import { formatDecimal } from '@tandem/go/strconv';
 
-import { textOf } from './labels.ts';
 import {
   type Buckets,
   type Distribution,
@@ -22,16 +21,19 @@ import {
   type SeriesExemplar,
   type SeriesWriter,
 } from './series-writer.ts';
+import type { Texts } from './texts.ts';
 
 /** The series of one metric. */
 export class Family {
   readonly out: SeriesWriter;
+  readonly texts: Texts;
   readonly name: Label;
   readonly unit: string;
   readonly #suffixed = new Map<string, Label>();
   readonly #bounds = new Map<number, Label>();
 
-  constructor(out: SeriesWriter, name: string, unit = '') {
+  constructor(out: SeriesWriter, texts: Texts, name: string, unit = '') {
+    this.texts = texts;
     this.out = out;
     this.unit = unit;
     this.name = label('__name__', name);
@@ -74,7 +76,7 @@ export const writeGauge: WritePoint<NumberPoint> = (point, labels, moment, famil
   family.out.sample(family.named(labels), valueOf(point), moment);
 
 export const writeSum: WritePoint<NumberPoint> = (point, labels, moment, family) =>
-  family.out.sample(family.named(labels), valueOf(point), moment, exemplarsOf(point.exemplars, moment));
+  family.out.sample(family.named(labels), valueOf(point), moment, exemplarsOf(point.exemplars, moment, family));
 
 export const writeSummary: WritePoint<SummaryPoint> = (point, labels, moment, family) => {
   family.out.sample(family.named(labels, '_sum'), point.sum, moment);
@@ -91,7 +93,7 @@ export const writeClassicHistogram: WritePoint<HistogramPoint> = (point, labels,
   const infinite = family.bound('le', Infinity);
   const bucket = withLabel(family.named(labels, '_bucket'), infinite);
   const place = bucket.indexOf(infinite);
-  const exemplars = exemplarsOf(point.exemplars, moment);
+  const exemplars = exemplarsOf(point.exemplars, moment, family);
   let taken = 0;
   let total = 0;
   for (const [index, bound] of point.explicitBounds.entries()) {
@@ -131,7 +133,7 @@ export const writeExponentialHistogram: WritePoint<ExponentialPoint> = (point, l
     family.named(labels),
     emptyIfStale(native, moment),
     moment,
-    exemplarsOf(point.exemplars, moment),
+    exemplarsOf(point.exemplars, moment, family),
   );
 };
 
@@ -149,7 +151,7 @@ export const writeCustomHistogram: WritePoint<HistogramPoint> = (point, labels, 
     family.named(labels),
     emptyIfStale(native, moment),
     moment,
-    exemplarsOf(point.exemplars, moment),
+    exemplarsOf(point.exemplars, moment, family),
   );
 };
 
@@ -181,15 +183,19 @@ function valueOf(number: NumberValue): number {
 
 /** OpenMetrics allows this many characters in the names and values of an exemplar's labels. */
 const MAX_EXEMPLAR_LENGTH = 128;
+const TOO_LONG = ' '.repeat(MAX_EXEMPLAR_LENGTH + 1);
 
-function exemplarsOf(exemplars: readonly Exemplar[], moment: Moment): readonly SeriesExemplar[] {
+function exemplarsOf(exemplars: readonly Exemplar[], moment: Moment, { texts }: Family): readonly SeriesExemplar[] {
   // Prometheus keeps no exemplars with a stale marker.
   if (moment.isStale) return [];
   return exemplars.map((exemplar) => {
     const ids = [idOf('span_id', exemplar.spanId), idOf('trace_id', exemplar.traceId)].flat();
-    const all = [...exemplar.filteredAttributes.map(({ key, value }) => label(key, textOf(value))), ...ids];
-    const text = all.map(({ name, value }) => name + value).join('');
-    const fits = text.length <= 2 * MAX_EXEMPLAR_LENGTH && Array.from(text).length <= MAX_EXEMPLAR_LENGTH;
+    const attributes = exemplar.filteredAttributes.map(({ key, value }) => label(key, texts.of(value) ?? TOO_LONG));
+    const all = [...attributes, ...ids];
+    const length = all.reduce((sum, { name, value }) => sum + name.length + value.length, 0);
+    const fits =
+      length <= 2 * MAX_EXEMPLAR_LENGTH &&
+      Array.from(all.map(({ name, value }) => name + value).join('')).length <= MAX_EXEMPLAR_LENGTH;
     const labels = (fits ? all : ids)
       .filter(({ name, value }) => name !== '' && value !== '')
       .reduce<readonly Label[]>(withLabel, []);

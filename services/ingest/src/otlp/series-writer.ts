@@ -2,6 +2,7 @@ import { STALE_MARKER_HIGH, STALE_MARKER_LOW } from '@tandem/prometheus/series';
 import { BUCKET_SPAN, HISTOGRAM, SAMPLE, V2, Writer } from '@tandem/remote-write';
 
 import { RefusedRequest, SMALLER_BATCHES } from './messages.ts';
+import { type Fault, mapKeyOf } from './texts.ts';
 
 /** Series share their labels' objects, which remember their symbols. They serve only one request. */
 export interface Label {
@@ -13,10 +14,12 @@ export interface Label {
   /** This is 0 until the label is first written. */
   nameRef: number;
   valueRef: number;
+  /** Says why an attribute makes no label. Such a label has no name, so it sorts first. */
+  readonly fault: Fault | undefined;
 }
 
 export function label(name: string, value: string, rank = 0, key = name): Label {
-  return { name, value, rank, key, nameRef: 0, valueRef: 0 };
+  return { name, value, rank, key, nameRef: 0, valueRef: 0, fault: undefined };
 }
 
 /** The times of a data point in Unix ms. `startMs` is 0 if it is unknown. */
@@ -177,9 +180,10 @@ export class SeriesWriter {
   }
 
   #refOf(text: string): number {
-    let ref = this.#refs.get(text);
+    const key = mapKeyOf(text);
+    let ref = this.#refs.get(key);
     if (ref === undefined) {
-      this.#refs.set(text, (ref = this.#refs.size));
+      this.#refs.set(key, (ref = this.#refs.size));
       this.#symbols.text(V2.request.symbol, text);
     }
     return ref;

@@ -3,6 +3,7 @@ import { METRIC_TYPE, type NamedPair, type TenantLabels } from '@tandem/remote-w
 import { RANK, resolve } from './labels.ts';
 import { Family } from './points.ts';
 import { type Label, label, type SeriesWriter } from './series-writer.ts';
+import { mapKeyOf, type Texts } from './texts.ts';
 
 /** Half of PromQL's lookback, so that every point of a resource finds a `target_info`. */
 const STEP_MS = 150_000;
@@ -32,8 +33,8 @@ export class TargetInfo {
   readonly #named: NamedPair;
   /** By their labels, because a batch may have a resource several times. */
   readonly #series = new Map<string, { readonly labels: readonly Label[]; readonly timesMs: Set<number> }>();
-  /** Those of the current resource. */
-  readonly #spans = new Map<string, Span>();
+  /** Those of the current resource, by cluster and replica. */
+  readonly #spans = new Map<string, Map<string, Span>>();
   #span: Span | undefined;
   #samples = 0;
   #bytes = 0;
@@ -57,24 +58,27 @@ export class TargetInfo {
     if ((replica === '' && this.#named.replica === undefined) || this.#named.cluster !== undefined) cluster = '';
     let span = this.#span;
     if (span?.cluster !== cluster || span.replica !== replica) {
-      const key = JSON.stringify([cluster, replica]);
+      const ofCluster = this.#spans.get(mapKeyOf(cluster)) ?? new Map<string, Span>();
+      const key = mapKeyOf(replica);
+      if (!ofCluster.has(key)) this.#out.expect(this.#samples, (this.#bytes += replica.length));
       const replicaLabels = labels.filter(({ name }) => name === this.#ha.replicaLabel || this.#isExtra(name));
-      span = this.#span = this.#spans.get(key) ?? { cluster, replica, replicaLabels, timesMs: [] };
-      this.#spans.set(key, span);
+      span = this.#span = ofCluster.get(key) ?? { cluster, replica, replicaLabels, timesMs: [] };
+      this.#spans.set(mapKeyOf(cluster), ofCluster.set(key, span));
     }
     if (span.timesMs.at(-1) !== timeMs) span.timesMs.push(timeMs);
   }
 
   /** @param own the labels of the resource whose points were just added, if it has a `target_info` */
   endResource(own: readonly Label[] | undefined): void {
-    if (own !== undefined) for (const span of this.#spans.values()) this.#add(own, span);
+    if (own !== undefined)
+      for (const ofCluster of this.#spans.values()) for (const span of ofCluster.values()) this.#add(own, span);
     this.#spans.clear();
     this.#span = undefined;
   }
 
-  write(): void {
+  write(texts: Texts): void {
     if (this.#series.size === 0) return;
-    const family = new Family(this.#out, 'target_info');
+    const family = new Family(this.#out, texts, 'target_info');
     this.#out.describe(METRIC_TYPE.gauge, 'Target metadata', '');
     for (const { labels, timesMs } of this.#series.values()) {
       const named = family.named(labels);
@@ -95,13 +99,14 @@ export class TargetInfo {
       ...replicaLabels.map(({ name, value }) => label(name, value, RANK.fixed)),
     ];
     const labels = resolve([...own, ...pair.filter(({ value }) => value !== '')]);
-    const key = JSON.stringify(labels.map(({ name, value }) => [name, value]));
+    const text = JSON.stringify(labels.map(({ name, value }) => [name, value]));
+    const key = mapKeyOf(text);
     const series = this.#series.get(key) ?? { labels, timesMs: new Set<number>() };
     this.#series.set(key, series);
     const { timesMs } = series;
     const before = timesMs.size;
     for (const timeMs of stepsOf(pointsMs)) timesMs.add(timeMs);
-    this.#out.expect((this.#samples += timesMs.size - before), (this.#bytes += key.length));
+    this.#out.expect((this.#samples += timesMs.size - before), (this.#bytes += text.length));
   }
 }
 

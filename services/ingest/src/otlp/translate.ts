@@ -6,6 +6,7 @@ import { type RefusalReason, refuse } from '../refusal.ts';
 import { Labeler } from './labels.ts';
 import {
   type Data,
+  type Exemplar,
   type Metric,
   type Point,
   RefusedRequest,
@@ -26,6 +27,7 @@ import {
 } from './points.ts';
 import { type Label, SeriesWriter } from './series-writer.ts';
 import { TargetInfo } from './target-info.ts';
+import { excerptOf, type Fault, Texts } from './texts.ts';
 
 export interface TranslateOptions {
   readonly config: OtlpConfig;
@@ -37,6 +39,7 @@ export interface TranslateOptions {
   /** These bound the result, and so the work. */
   readonly maxPoints: number;
   readonly maxLabels: number;
+  readonly maxTextLength: number;
   readonly maxSamples: number;
   readonly maxBytes: number;
 }
@@ -60,6 +63,7 @@ export function translate(resources: Iterable<ResourceMetrics>, options: Transla
   return translation.finish();
 }
 
+const TEXTS_OF_METRIC = ['name', 'unit', 'description'] as const;
 const CUMULATIVE = 2;
 const NO_RECORDED_VALUE = 1;
 
@@ -70,6 +74,13 @@ const USE_CUMULATIVE =
 /** A resource's labels are sent once but compared for each point. That may cost as much as so many full requests. */
 const MAX_REPEATS = 8;
 
+/** This much takes about a second, and holds 100,000 distinct names. It grows with the size of requests. */
+const MIN_REWRITTEN = 8 * 1_048_576;
+
+function tooWide(maxLabels: number): Fault {
+  return { reason: 'too-many-labels', text: `it has more than ${maxLabels} attributes` };
+}
+
 function lengthOf(labels: readonly Label[]): number {
   return labels.reduce((sum, { name, value }) => sum + name.length + value.length, 0);
 }
@@ -77,13 +88,12 @@ function lengthOf(labels: readonly Label[]): number {
 class Translation {
   readonly #options: TranslateOptions;
   readonly #out: SeriesWriter;
+  readonly #texts: Texts;
   readonly #labeler: Labeler;
-  readonly #rejected = new Map<RefusalReason, { points: number; readonly first: string }>();
+  readonly #rejected = new Map<RefusalReason, { samples: number; points: number; readonly first: string }>();
   readonly #families = new Map<string, Family>();
   readonly #targets: TargetInfo;
   #points = 0;
-  /** The `target_info` among the rejected, which the sender does not count. */
-  #lostInfos = 0;
   /** The length of the labels that each point of the current scope inherits, and the sum over all points so far. */
   #inheritedLength = 0;
   #repeatedLength = 0;
@@ -91,7 +101,8 @@ class Translation {
   constructor(options: TranslateOptions) {
     this.#options = options;
     this.#out = new SeriesWriter(options.maxSamples, options.maxBytes);
-    this.#labeler = new Labeler(options.config, options.labels, options.named.cluster);
+    this.#texts = new Texts(options.maxTextLength, Math.max(MIN_REWRITTEN, options.maxBytes / 4));
+    this.#labeler = new Labeler(options.config, options.labels, options.named.cluster, this.#texts);
     this.#targets = new TargetInfo(this.#out, options.labels, options.named);
   }
 
@@ -107,20 +118,17 @@ class Translation {
       for (const metric of scope.metrics) this.#addMetric(metric, inherited);
     }
     const { maxLabels } = this.#options;
-    const isTooWide = attributes.length > maxLabels;
-    if (isTooWide) this.#reject('target_info', 'too-many-labels', `it has more than ${maxLabels} attributes`);
-    if (isTooWide) this.#lostInfos++;
-    this.#targets.endResource(isTooWide ? undefined : this.#labeler.ofTarget(attributes));
+    const own = attributes.length > maxLabels ? undefined : this.#labeler.ofTarget(attributes);
+    const fault = attributes.length > maxLabels ? tooWide(maxLabels) : own?.[0]?.fault;
+    // The sender does not count `target_info` among its points.
+    if (fault !== undefined) this.#reject('target_info', fault, 1, 0);
+    this.#targets.endResource(fault === undefined ? own : undefined);
   }
 
   finish(): Translated {
-    this.#targets.write();
-    const dropped = [...this.#rejected].map(([reason, { points }]) => ({
-      reason,
-      samples: points,
-      points: reason === 'too-many-labels' ? points - this.#lostInfos : points,
-    }));
-    const message = [...this.#rejected.values()].map(({ points, first }) => `${points} rejected, such as ${first}`);
+    this.#targets.write(this.#texts);
+    const dropped = [...this.#rejected].map(([reason, { samples, points }]) => ({ reason, samples, points }));
+    const message = [...this.#rejected.values()].map(({ samples, first }) => `${samples} rejected, such as ${first}`);
     const partial = dropped[0] && { ...refuse(400, dropped[0].reason, message.join('; ')), dropped };
     return { body: this.#out.finish(), partial };
   }
@@ -162,22 +170,28 @@ class Translation {
       );
     }
     if (aggregationTemporality !== CUMULATIVE) {
-      this.#reject(metric.name, 'delta-temporality', USE_CUMULATIVE, length);
+      this.#reject(metric.name, { reason: 'delta-temporality', text: USE_CUMULATIVE }, length);
+      return;
+    }
+    const long = TEXTS_OF_METRIC.find((field) => !this.#texts.fits(metric[field]));
+    if (long !== undefined) {
+      const reason = long === 'name' ? 'label-value-too-long' : 'metadata-too-long';
+      this.#reject(metric.name, this.#texts.tooLong(reason, `its ${long}`), length);
       return;
     }
     const family = this.#familyOf(metric, type);
     if (family.name.value === '') {
-      this.#reject(metric.name, 'no-metric-name', 'it has no usable name', length);
+      this.#reject(metric.name, { reason: 'no-metric-name', text: 'it has no usable name' }, length);
       return;
     }
     this.#out.describe(type, metric.description, family.unit);
     for (const point of dataPoints) {
       const timeMs = toMs(point.timeUnixNano);
-      if (timeMs === 0) this.#reject(metric.name, 'invalid-point', 'it has no time');
+      if (timeMs === 0) this.#reject(metric.name, { reason: 'invalid-point', text: 'it has no time' });
       else if (timeMs > latestMs)
-        this.#reject(metric.name, 'too-far-in-future', 'it is later than ingest.max_future allows');
+        this.#reject(metric.name, { reason: 'too-far-in-future', text: 'it is later than ingest.max_future allows' });
       else if (point.attributes.length + inherited.length > maxLabels) {
-        this.#reject(metric.name, 'too-many-labels', `it has more than ${maxLabels} attributes`);
+        this.#reject(metric.name, tooWide(maxLabels));
       } else this.#addPoint(metric, point, this.#labeler.ofPoint(point.attributes, inherited), timeMs, family, write);
     }
   }
@@ -188,7 +202,13 @@ class Translation {
     const key = `${type} ${String(metric.gauge === null)} ${unit.length} ${unit}${name}`;
     let family = this.#families.get(key);
     if (family === undefined) {
-      family = new Family(this.#out, metricName(metric, this.#options.config.translation_strategy), unitName(unit));
+      this.#texts.rewrite('the name or unit of a metric', name.length + unit.length);
+      family = new Family(
+        this.#out,
+        this.#texts,
+        metricName(metric, this.#options.config.translation_strategy),
+        unitName(unit),
+      );
       this.#families.set(key, family);
     }
     return family;
@@ -202,8 +222,9 @@ class Translation {
     family: Family,
     write: WritePoint<Kind>,
   ): void {
-    if (labels[0]?.name === '') {
-      this.#reject(metric.name, 'empty-label-name', 'an attribute has no usable name');
+    const fault = labels[0]?.fault ?? this.#faultOfExemplars(point);
+    if (fault !== undefined) {
+      this.#reject(metric.name, fault);
       return;
     }
     const moment = { timeMs, startMs: toMs(point.startTimeUnixNano), isStale: (point.flags & NO_RECORDED_VALUE) !== 0 };
@@ -211,13 +232,21 @@ class Translation {
     this.#targets.addPoint(labels, timeMs);
   }
 
-  #reject(metric: string, reason: RefusalReason, problem: string, points = 1): void {
-    const known = this.#rejected.get(reason);
-    if (known !== undefined) known.points += points;
-    else
-      this.#rejected.set(reason, {
-        points,
-        first: `a point of ${JSON.stringify(metric.slice(0, 200))}, as ${problem}`,
-      });
+  #faultOfExemplars({ exemplars }: Point & { readonly exemplars?: readonly Exemplar[] }): Fault | undefined {
+    const isLong = exemplars?.some(({ traceId, spanId }) => !this.#texts.fits(traceId) || !this.#texts.fits(spanId));
+    return isLong === true
+      ? this.#texts.tooLong('exemplar-too-long', 'the trace or span ID of an exemplar')
+      : undefined;
+  }
+
+  #reject(metric: string, { reason, text }: Fault, samples = 1, points = samples): void {
+    const known = this.#rejected.get(reason) ?? {
+      samples: 0,
+      points: 0,
+      first: `a point of ${excerptOf(metric)}, as ${text}`,
+    };
+    known.samples += samples;
+    known.points += points;
+    this.#rejected.set(reason, known);
   }
 }

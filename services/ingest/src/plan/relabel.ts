@@ -27,7 +27,7 @@ export interface RelabeledRequest {
 }
 
 /** A rule may remove the labels that exceed a limit, so it sees series that are this many times as large. */
-export const LEEWAY = 16;
+const LEEWAY = 16;
 
 /** Each remembers what its rules do to the series, until a reload replaces them. */
 const RELABELERS = new WeakMap<Relabeling, Relabeler>();
@@ -57,7 +57,12 @@ export function relabelRequest(
   return inflated.ok ? inflated.value : toRefusal(inflated);
 }
 
-function widened({ maxLabels, maxNameBytes, maxValueBytes }: SeriesLimits): SeriesLimits {
+export function widened({ maxLabels, maxNameBytes, maxValueBytes, ...others }: SeriesLimits): SeriesLimits {
   const widen = (limit: number): number => Math.min(LEEWAY * limit, 2 ** 30);
-  return { maxLabels: widen(maxLabels), maxNameBytes: widen(maxNameBytes), maxValueBytes: widen(maxValueBytes) };
+  return {
+    ...others,
+    maxLabels: widen(maxLabels),
+    maxNameBytes: widen(maxNameBytes),
+    maxValueBytes: widen(maxValueBytes),
+  };
 }

@@ -64,14 +64,14 @@ export const BOMBS: readonly Bomb[] = [
     ...SAMPLES,
   },
   {
-    name: 'a huge cluster name for each point',
+    name: 'a long cluster name for each point',
     make: (bytes) => {
       const point = (at: number): object => ({
         attributes: attributes({ __replica__: String(at % 2) }),
         timeUnixNano: nanos(T0),
       });
-      const dataPoints = Array.from({ length: 1000 }, (_, at) => point(at));
-      return resourceWith({ gauge: { dataPoints } }, 'c'.repeat(bytes / 2));
+      const dataPoints = Array.from({ length: bytes / 4000 }, (_, at) => point(at));
+      return resourceWith({ gauge: { dataPoints } }, 'c'.repeat(60_000));
     },
     status: 413,
     says: /inherit too much/u,

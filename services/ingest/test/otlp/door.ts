@@ -87,10 +87,11 @@ export class Door {
     body: Uint8Array | string | object,
     headers: HttpRequest['headers'] = {},
     query = '',
+    to = '/v1/metrics',
   ): Promise<HttpResponse> {
     const isBinary = body instanceof Uint8Array;
     const bytes = Buffer.from(isBinary || typeof body === 'string' ? body : JSON.stringify(body));
-    const route = this.ingest.routes.find(({ path }) => path === '/v1/metrics');
+    const route = this.ingest.routes.find(({ path }) => path === to);
     if (route === undefined) throw new Error('there is no route');
     return route.handler({
       ...{ method: 'POST', path: route.path, params: {}, query: new URLSearchParams(query), remoteAddress: '::1' },

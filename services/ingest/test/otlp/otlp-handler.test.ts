@@ -195,7 +195,7 @@ describe('a refusal', () => {
     [400, 3, /header check/u, ONE, { 'content-encoding': 'gzip' }],
     [400, 3, /invalid tenant/u, ONE, { 'x-scope-orgid': '../x' }],
     [413, 8, /more than 2 data points: send smaller/u, requestOf([gauge(point(), point(), point())]), {}],
-    [415, 3, /must be gzip/u, ONE, { 'content-encoding': 'br' }],
+    [415, 3, /must be one of gzip, /u, ONE, { 'content-encoding': 'br' }],
   ])('with %i has the code %i and says %s', async (status, code, says, body, headers) => {
     const door = new Door({ max_samples: 2 });
     const response = await door.post(body, headers);

@@ -1,9 +1,9 @@
 import { gunzipSync } from 'node:zlib';
 
+import { decompressLz4 } from '@tandem/runtime/lz4';
 import { decompressZstd } from '@tandem/runtime/zstd';
 import { uncompressSync } from 'snappy';
 
-import { decompressLz4 } from './lz4.ts';
 import { ByteReader } from './primitives.ts';
 
 interface Codec {

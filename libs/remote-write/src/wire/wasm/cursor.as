@@ -64,6 +64,12 @@ export function end(stop: u32): u32 {
 /** Skips a field's value. */
 export function skip(tagged: u32, stop: u32): void {
   spend();
+  pass(tagged, stop);
+}
+
+/** Like `skip`, but free of the budget. */
+@inline
+export function pass(tagged: u32, stop: u32): void {
   switch (tagged & 7) {
     case 0:
       skipVarint();

@@ -60,10 +60,8 @@ function roleBit(role: i32): u32 {
 
 /** Returns false if some combination of symbols could exceed a limit. */
 function areSymbolsShort(requestBytes: u32): bool {
-  let longest: u32 = 0;
-  for (let symbol = v2.symbolsAt; symbol < v2.symbolsAt + v2.known * SYMBOL; symbol += SYMBOL) {
-    longest = max<u32>(longest, load<u32>(symbol, 4) - load<u32>(symbol));
-  }
+  const longest = v2.longest;
+  if (longest > validate.MAX_TEXT_BYTES) return false;
   return validate.isValue(0, longest) && <u64>longest * requestBytes <= MAX_LABEL_BYTES / 2;
 }
 

@@ -35,7 +35,7 @@ export const SCRATCH: u32 = 0x200;
 /** Zero padding after the request terminates any varint or double that starts inside it. */
 export const SLACK: u32 = 64;
 
-/** JavaScript writes three 32-bit limits here: name bytes, value bytes and label count. */
+/** JavaScript writes four 32-bit limits here: name bytes, value bytes, label count and expanded MiB. */
 export const LIMITS: u32 = 0x300;
 /** The current series' fields as 32-bit integers, read by `series-state.ts`. */
 export const SERIES: u32 = 0x400;

@@ -216,6 +216,7 @@ export function beginSum(): void {
 export function sum(): i32 {
   let found = step();
   for (; found != NOTHING; found = step()) {
+    if (series.checks && series.isSuspect) suspectSeries++;
     if (found != ON_SERIES) {
       metadata++;
       continue;
@@ -234,7 +235,6 @@ export function sum(): i32 {
 }
 
 function sumSeries(): void {
-  if (series.isSuspect) suspectSeries++;
   exemplars += series.exemplars;
   metadata += series.metadata;
   for (let item = series.firstItem(); item < series.items; item += ITEM) {

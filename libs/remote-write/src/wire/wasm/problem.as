@@ -14,3 +14,4 @@ export const ODD_REFERENCES: i32 = 12;
 export const ODD_EXEMPLAR: i32 = 13;
 export const LONG_LABELS: i32 = 14;
 export const MANY_FIELDS: i32 = 15;
+export const EXPANDED: i32 = 16;

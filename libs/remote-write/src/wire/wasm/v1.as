@@ -44,8 +44,9 @@ export function next(stop: u32): i32 {
       return 1;
     }
     if (tag == REQUEST_METADATA) {
-      skipStrings(cursor.end(stop));
-      series.reset(from, from, cursor.at);
+      const to = cursor.end(stop);
+      series.reset(from, from, to);
+      skipStrings(to);
       return 2;
     }
     cursor.skip(tag, stop);
@@ -168,6 +169,7 @@ function skipExemplar(to: u32): void {
  */
 function skipStrings(to: u32): bool {
   cursor.spend();
+  if (to - cursor.at > validate.MAX_TEXT_BYTES) series.markSuspect();
   let hasValue = false;
   while (cursor.at < to) {
     const tag = cursor.tag();

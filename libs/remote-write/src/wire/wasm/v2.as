@@ -2,6 +2,7 @@
 import * as cursor from './cursor';
 import { CHECK_SERIES, CHECK_UTF8, DATA, fail, offset, REQUEST, SERIES, SYMBOL } from './memory';
 import { ODD_EXEMPLAR, ODD_REFERENCES, REFERENCE, SYMBOL_ZERO } from './problem';
+import * as expansion from './expansion';
 import * as nameOrder from './name-order';
 import * as capacity from './capacity';
 import * as pairs from './label-pairs';
@@ -26,6 +27,8 @@ let walkFlags: i32 = 0;
 export let symbolsAt: u32 = 0;
 /** Number of symbols. */
 export let known: u32 = 0;
+/** Bytes of the longest symbol. */
+export let longest: u32 = 0;
 /** End of the current series' references, alternating name and value. The leading entries come from `pairs`. */
 let refs: u32 = 0;
 /** Whether the label names are sorted, and whether any were read outside the fast path. */
@@ -44,7 +47,7 @@ export function allocate(address: u64, symbols: u32, references: u32, maxRuns: u
 /** Collects the symbols, which may follow series, and rewinds. */
 export function begin(flags: i32, stop: u32, copied: u32): void {
   walkFlags = flags;
-  known = 0;
+  known = longest = 0;
   hasOthers = false;
   while (cursor.at < stop) {
     const tag = cursor.tag();
@@ -63,6 +66,7 @@ export function begin(flags: i32, stop: u32, copied: u32): void {
     cursor.moveTo(to);
   }
   cursor.finish(stop);
+  if (flags & CHECK_SERIES) expansion.check(stop, symbolsAt, known, longest);
   cursor.moveTo(DATA);
   pairs.begin(flags, symbolsAt, known, copied);
   store<i32>(REQUEST, <i32>symbolsAt, 16);
@@ -78,6 +82,7 @@ function addSymbol(from: u32, to: u32): void {
   store<i32>(symbol, text.roleOf(from, to), 8);
   store<i32>(symbol, 0, 12);
   known++;
+  longest = max<u32>(longest, to - from);
 }
 
 /** Moves to the next series (1); 0 at the end. */
@@ -213,7 +218,9 @@ function requireSymbol(ref: u32): u32 {
 /** Checks a reference that is not one of a series' labels. */
 function useSymbol(ref: u32): void {
   cursor.spend();
-  store<i32>(symbolsAt + requireSymbol(ref) * SYMBOL, 1, 12);
+  const symbol = symbolsAt + requireSymbol(ref) * SYMBOL;
+  store<i32>(symbol, 1, 12);
+  if (load<u32>(symbol, 4) - load<u32>(symbol) > validate.MAX_TEXT_BYTES) series.markSuspect();
 }
 
 function checkExemplar(to: u32): void {

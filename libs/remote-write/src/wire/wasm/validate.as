@@ -8,6 +8,9 @@ let longestName: u32 = 0;
 let longestValue: u32 = 0;
 let maxLabels: u32 = 0;
 
+/** The limit of a help text, a unit and an exemplar's label. It must match `long-texts.ts`. */
+export const MAX_TEXT_BYTES: u32 = 0x1_0000;
+
 export function begin(): void {
   longestName = load<u32>(LIMITS);
   longestValue = load<u32>(LIMITS, 4);

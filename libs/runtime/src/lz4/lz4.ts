@@ -8,9 +8,9 @@ const MIN_MATCH = 4;
 const SHORT_COPY = 32;
 
 /**
- * Decompresses LZ4 frames. Their checksums are passed over, because the record batch has its own.
+ * Decompresses LZ4 frames. Their checksums are passed over, because a Kafka batch and a connection have their own.
  *
- * @throws {RangeError} if they are damaged or hold more than `maxBytes`
+ * @throws {RangeError} if they are damaged. If they hold more than `maxBytes`, its code is zlib's `ERR_BUFFER_TOO_LARGE`.
  */
 export function decompressLz4(frames: Buffer, maxBytes: number): Buffer {
   const output = new Output(4 * frames.length, maxBytes);
@@ -81,7 +81,11 @@ class Output {
   #extend(count: number): number {
     const start = this.length;
     this.length += count;
-    if (this.length > this.#maxBytes) throw new RangeError(`it holds more than ${this.#maxBytes} bytes`);
+    if (this.length > this.#maxBytes) {
+      throw Object.assign(new RangeError(`it holds more than ${this.#maxBytes} bytes`), {
+        code: 'ERR_BUFFER_TOO_LARGE',
+      });
+    }
     if (this.length > this.bytes.length) {
       const larger = Buffer.allocUnsafe(Math.min(2 * this.length, this.#maxBytes));
       this.bytes.copy(larger, 0, 0, start);
