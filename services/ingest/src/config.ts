@@ -143,7 +143,7 @@ export const ingestSection = section({
   max_samples_per_second: rate()
     .default(0)
     .describe(
-      'Rate limit per tenant and instance, with a burst of 20 seconds’ worth. Excess requests get 429 with Retry-After, which Prometheus only retries with retry_on_http_429. 0 means unlimited.',
+      'Rate limit per tenant and instance, with a burst of 20 seconds’ worth. A backlog of up to a day counts at the time of its samples. Excess requests get 429 with Retry-After, which Prometheus only retries with retry_on_http_429. 0 means unlimited.',
     ),
   max_series_per_cluster: rate()
     .default(0)

@@ -5,13 +5,14 @@ import type { BodyRefusal, HttpRequest, HttpResponse } from '@tandem/runtime/ser
 import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
 
 import { KnownCounters } from './known-counters.ts';
-import { ActiveTenants, limitsOf, RateLimiter } from './limits.ts';
+import { ActiveTenants, limitsOf } from './limits.ts';
 import type { IngestMetrics } from './metrics.ts';
 import { NewestSamples } from './newest-samples.ts';
 import type { Partitioner } from './plan/partitioner.ts';
 import { planRequest, withDropped } from './plan/plan.ts';
 import type { PartialRefusal, Plan, PlanSettings } from './plan/records.ts';
 import { parseNamedPair } from './plan/request.ts';
+import { type Admission, RateLimiter } from './rate-limiter.ts';
 import { type Refusal, refuse } from './refusal.ts';
 import { missingLabel, removedLabels, SenderNotes } from './senders/sender-notes.ts';
 import { originOf, SenderSamples } from './senders/sender-samples.ts';
@@ -137,11 +138,14 @@ export class Intake {
     if (!planned.ok) return planned;
     const { partial } = decoded;
     const whole = partial === undefined ? planned : withDropped(planned, partial, partial.dropped);
-    const limitRefusal = this.#limitRefusal(tenant, whole.summary, receivedAtMs);
-    if (limitRefusal !== undefined) return limitRefusal;
+    const admission = this.#admit(tenant, whole.summary, receivedAtMs);
+    if (!admission.ok) return admission;
     const limiting = this.#options.limitSeries(whole, tenant);
     const plan = limiting === undefined ? whole : await limiting;
-    if (!plan.ok) return plan;
+    if (!plan.ok) {
+      admission.refund();
+      return plan;
+    }
     const { identity } = plan.summary;
     const lacks = missingLabel(identity);
     if (lacks !== undefined) this.#options.metrics.missingLabel.inc({ lacks });
@@ -152,7 +156,7 @@ export class Intake {
     const failed = await this.#append(plan, decoder.name);
     if (note !== undefined) this.#appendNote(note);
     if (failed !== undefined) {
-      this.#rate.refund(tenant, plan.summary.samples + plan.summary.histograms);
+      admission.refund();
       return failed;
     }
     this.#newest.observe(tenant, plan, receivedAtMs);
@@ -168,12 +172,13 @@ export class Intake {
     return retryAfterSeconds === undefined ? {} : { 'retry-after': String(retryAfterSeconds) };
   }
 
-  #limitRefusal(tenant: string, { samples, histograms }: Summary, nowMs: number): Refusal | undefined {
+  #admit(tenant: string, summary: Summary, nowMs: number): Extract<Admission, { ok: true }> | Refusal {
     const tenantRefusal = this.#tenants.admit(tenant, this.#settings.limits, nowMs);
     if (tenantRefusal !== undefined) return tenantRefusal;
     const { samplesPerSecond: perSecond } = limitsOf(this.#settings.limits, tenant);
-    const retryAfterSeconds = this.#rate.take(tenant, samples + histograms, perSecond, nowMs);
-    if (retryAfterSeconds === undefined) return undefined;
+    const admission = this.#rate.take(tenant, summary, perSecond, nowMs);
+    if (admission.ok) return admission;
+    const { retryAfterSeconds } = admission;
     const message = `the tenant ${tenant} exceeds the limit of ${perSecond} samples per second`;
     return { ...refuse(429, 'rate-limited', message), retryAfterSeconds };
   }

@@ -1,7 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { compress, decode, decompress, encode, type Protocol, type SeriesInput } from '@tandem/remote-write';
 
-import { RateLimiter } from '../src/limits.ts';
 import { planRequest } from '../src/plan/plan.ts';
 import type { Plan } from '../src/plan/records.ts';
 import { SENDER, series, type SeriesSpec, SETTINGS, T0 } from './requests.ts';
@@ -79,37 +78,6 @@ it('applies max_samples per tenant', () => {
   expect(() => planned([of({ name: 'a' }), of({ name: 'b' })], 'v1', settings)).toThrow('2 samples, more than 1');
   const others = { ...settings, limits: { ...limits, tenants: new Map([['u', own]]) } };
   expect(planned([of({ name: 'a' }), of({ name: 'b' })], 'v1', others).records).toHaveLength(1);
-});
-
-describe('the rate limiter', () => {
-  const perSecond = 100;
-
-  it('allows a burst, then the sustained rate, and returns the time to wait', () => {
-    const rate = new RateLimiter();
-    expect(rate.take('t', 2000, perSecond, T0)).toBeUndefined();
-    expect(rate.take('t', 150, perSecond, T0)).toBe(2);
-    expect(rate.take('u', 150, perSecond, T0)).toBeUndefined();
-    expect(rate.take('t', 150, perSecond, T0 + 1500)).toBeUndefined();
-    expect(rate.take('t', 1, perSecond, T0 + 1500)).toBe(1);
-  });
-
-  it('allows an oversized request once the bucket is full', () => {
-    const rate = new RateLimiter();
-    expect(rate.take('t', 5000, perSecond, T0)).toBeUndefined();
-    expect(rate.take('t', 5000, perSecond, T0 + 49_000)).toBe(1);
-    expect(rate.take('t', 5000, perSecond, T0 + 50_000)).toBeUndefined();
-  });
-
-  it('does not count refunded samples', () => {
-    const rate = new RateLimiter();
-    expect(rate.take('t', 2000, perSecond, T0)).toBeUndefined();
-    rate.refund('t', 2000);
-    expect(rate.take('t', 2000, perSecond, T0)).toBeUndefined();
-  });
-
-  it('is disabled at 0', () => {
-    expect(new RateLimiter().take('t', 1e9, 0, T0)).toBeUndefined();
-  });
 });
 
 it('refuses a request with too many metadata entries', () => {
