@@ -111,9 +111,13 @@ export class SeriesTable extends SeriesRows {
     return oldestMs;
   }
 
-  /** Returns the interval that the regular distances since the last break show, or NaN if there is none. */
-  intervalMs(row: number): number {
-    const count = this.#readDistances(row);
+  /**
+   * Returns the interval that the regular distances since the last break show, or NaN if there is none.
+   *
+   * @param sinceMs earlier samples do not count
+   */
+  intervalMs(row: number, sinceMs = -Infinity): number {
+    const count = this.#readDistances(row, this.lastMs(row) - sinceMs);
     const shortestMs = DISTANCES[0] ?? NaN;
     if (count < 3) return count === 0 ? NaN : shortestMs;
     // The median ignores one late scrape and suits irregular timestamps. A multiple of the shortest is a missed scrape.
@@ -234,13 +238,15 @@ export class SeriesTable extends SeriesRows {
   }
 
   /** Puts the two shortest regular distances since the last break into `DISTANCES`, and returns how many there are. */
-  #readDistances(row: number): number {
+  #readDistances(row: number, withinMs: number): number {
     let count = 0;
+    let spanMs = 0;
     let shortestMs = MAX_DISTANCE_MS;
     let secondMs = MAX_DISTANCE_MS;
     for (let at = row * WORDS + FIRST_DISTANCE; at <= row * WORDS + LAST_DISTANCE; at++) {
       const word = this.words[at] ?? 0;
-      if (word === 0 || (word & MAX_DISTANCE_MS) > LONGEST_INTERVAL_MS) break;
+      spanMs += word & MAX_DISTANCE_MS;
+      if (word === 0 || (word & MAX_DISTANCE_MS) > LONGEST_INTERVAL_MS || spanMs > withinMs) break;
       if ((word & (IRREGULAR | BOUNDARY)) !== 0 || word < SHORTEST_INTERVAL_MS) continue;
       count++;
       secondMs = Math.min(secondMs, Math.max(shortestMs, word));

@@ -9,6 +9,7 @@ import {
   type Choice,
   isOrphan,
   mayBeOrphan,
+  mayHaveOvertaken,
   type Next,
   nextScrape,
   type Question,
@@ -55,12 +56,14 @@ export class Decisions {
   readonly #moment: Moment;
   readonly #targets: OpenTargets;
   readonly #emission: Emission;
+  readonly #awaitsOvertaken: boolean;
   readonly #counters = new Map<number, readonly boolean[]>();
 
   constructor(moment: Moment, targets: OpenTargets) {
     this.#moment = moment;
     this.#targets = targets;
     this.#emission = new Emission(moment);
+    this.#awaitsOvertaken = targets.awaitsOvertaken(moment.view.situation);
   }
 
   async run(): Promise<void> {
@@ -100,10 +103,13 @@ export class Decisions {
   #nextStep(one: Case): Step {
     const question = this.#ask(one);
     const { target, situation } = question;
-    const next = nextScrape(question);
+    const found = nextScrape(question);
+    const waits =
+      typeof found === 'object' && mayHaveOvertaken(question, this.#moment.view.describe(one.open.key), found);
+    const next = waits ? 'wait' : found;
     const choice = typeof next === 'object' ? next : undefined;
     const isMove = choice !== undefined && choice.replica !== target.source && target.lastMs !== -Infinity;
-    const endsOrphan = next === undefined && isOrphan(target, situation);
+    const endsOrphan = next === undefined && isOrphan(target, situation) && !this.#awaitsOvertaken;
     const needsAll = isMove || endsOrphan || choice?.reason === 'earlier';
     const mayLeave = ({ sent, fromMs, isSpent }: Piece): boolean =>
       !isSpent && (sent.replica === choice?.replica || (sent.replica === target.source && fromMs <= target.lastMs));

@@ -7,7 +7,7 @@ import type { HoldReason, SampleGate } from '../output/repeat-tracker.ts';
 import { NOTHING_HELD } from '../output/watermark.ts';
 import type { OpenTargets } from './open-targets.ts';
 import type { Candidate, OutputView } from './output-view.ts';
-import { reachMs } from './situation.ts';
+import { isBacklog, reachMs } from './situation.ts';
 
 /** How far the samples of one target in a body may pass. */
 interface Pass {
@@ -17,7 +17,7 @@ interface Pass {
   untilMs: number;
   isRunning: boolean;
   /** Whether earlier samples wait, so that no newer scrape may pass. */
-  readonly isBlocked: boolean;
+  isBlocked: boolean;
   /** Whether any samples wait. */
   isHeld: boolean;
 }
@@ -132,6 +132,10 @@ export class ElectedGate implements SampleGate {
       const timeMs = scrapeTimeMs(timestampMs, this.#sent.receivedAtMs);
       const isData = timeMs === timestampMs && (samples.value(position) !== 0 || !this.#view.isZeroPoor(key));
       if (timeMs <= pass.untilMs || (pass.isRunning && !isData)) continue;
+      if (this.#sent.isUnordered && isBacklog(timeMs, this.#sent.arrivedMs) && !this.#showsHoles(pass)) {
+        pass.isBlocked = true;
+        return;
+      }
       if (pass.isRunning && target !== undefined) {
         const row = this.#view.table.find(samples.high(position), samples.low(position));
         if (!(timeMs - pass.untilMs <= this.#widestStepMs(target, row))) continue;
@@ -139,6 +143,10 @@ export class ElectedGate implements SampleGate {
       pass.untilMs = timeMs;
       pass.isRunning = isData;
     }
+  }
+
+  #showsHoles({ target, isRunning }: Pass): boolean {
+    return isRunning && target !== undefined && this.#view.targets.shapeOf(target).intervalMs > 0;
   }
 
   /** Returns the distance after which a series has a hole. Only the first two scrapes pass without a known interval. */

@@ -4,7 +4,16 @@ import type { MergeReason } from '@tandem/records';
 
 import type { ReplicaLife } from '../election/replica-life.ts';
 import { medianOf } from '../output/emitted-targets.ts';
-import { type Copies, dueMs, GRACE_MS, overtakenMs, type Scrape, type Situation, type Target } from './situation.ts';
+import {
+  type Copies,
+  dueMs,
+  GRACE_MS,
+  isBacklog,
+  overtakenMs,
+  type Scrape,
+  type Situation,
+  type Target,
+} from './situation.ts';
 
 /** The scrape with which one replica could continue a target. */
 interface Offer {
@@ -78,6 +87,18 @@ export function nextScrape(question: Question): Next {
     if (decision !== undefined) return { replica: decision.replica, scrape: decision.scrape, reason };
   }
   return undefined;
+}
+
+/**
+ * Checks whether a choice may have overtaken requests that no hole can show, because the output lacks the target or its
+ * interval. A backlog then waits for them.
+ */
+export function mayHaveOvertaken({ copies, situation }: Question, known: Target, { replica, scrape }: Choice): boolean {
+  if (known.isRunning && known.intervalMs > 0) return false;
+  if (situation.replicas.find((one) => one.replica === replica)?.isUnordered !== true) return false;
+  const later = copies.get(replica)?.filter(({ timeMs }) => timeMs >= scrape.timeMs) ?? [];
+  const isDue = later.some(({ arrivedMs }) => situation.nowMs - arrivedMs >= overtakenMs(situation));
+  return !isDue && isBacklog(scrape.timeMs, scrape.arrivedMs);
 }
 
 /** Returns the interval that the replicas' own scrapes show, or NaN. */

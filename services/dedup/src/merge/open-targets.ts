@@ -5,6 +5,7 @@ import type { ReplicaRecord } from '../replica-record.ts';
 import { OpenTarget } from './open-target.ts';
 import { type Listed, Piece, type Run, SAMPLE_BYTES } from './piece.ts';
 import type { SampleReader } from './sample-reader.ts';
+import { isBacklog, overtakenMs, type Situation } from './situation.ts';
 import { offsetAt, readStream, type Stream, type StreamOptions } from './stream.ts';
 
 /** The open targets of a stream keep at most this many samples. */
@@ -101,6 +102,14 @@ export class OpenTargets {
     return this.#listed.filter(({ arrivedMs }) => arrivedMs >= fromMs);
   }
 
+  /** Checks whether a replica has just sent a backlog that may have overtaken other requests. */
+  awaitsOvertaken(situation: Situation): boolean {
+    const sinceMs = situation.nowMs - overtakenMs(situation);
+    const recent = this.#listed.slice(this.#listed.findLastIndex(({ arrivedMs }) => arrivedMs <= sinceMs) + 1);
+    const isUsed = (name: string): boolean => situation.replicas.some(({ replica }) => replica === name);
+    return recent.some((sent) => sent.isUnordered && isBacklog(sent.newestMs, sent.arrivedMs) && isUsed(sent.replica));
+  }
+
   /** Forgets old records, and counts the samples that the open targets still have. */
   sweep(nowMs: number): void {
     const fromMs = nowMs - LISTED_MS;
@@ -145,5 +154,6 @@ function listedOf({ record, headers }: ReplicaRecord, runs: TargetRuns, isSpent:
   const { offset, timestampMs: arrivedMs } = record;
   const { pair, receivedAtMs, unordered, span, scrapes = '' } = headers;
   const [replica, isUnordered, oldestMs] = [pair?.replica ?? '', unordered === true, span?.minTimestampMs ?? Infinity];
-  return { offset, arrivedMs, receivedAtMs, replica, isUnordered, runs, scrapes, oldestMs, isSpent };
+  const newestMs = span?.maxTimestampMs ?? Infinity;
+  return { offset, arrivedMs, receivedAtMs, replica, isUnordered, runs, scrapes, oldestMs, newestMs, isSpent };
 }

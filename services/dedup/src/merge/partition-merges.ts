@@ -9,7 +9,7 @@ import type { WatermarkHold } from '../output/watermark.ts';
 import { keyText } from '../replica-record.ts';
 import { type FillChoices, type FillSettingsOf, fillSettingsResolver } from '../settings/output-settings.ts';
 import { SampleReader } from './sample-reader.ts';
-import { GRACE_MS } from './situation.ts';
+import { GRACE_MS, ticksBetween } from './situation.ts';
 import { streamState } from './stored-merge.ts';
 import { type MergeOptions, type Position, StreamMerge } from './stream-merge.ts';
 import { observeRecord, type Stream, type StreamOptions, type StreamState } from './stream.ts';
@@ -26,9 +26,6 @@ interface ElectionKind {
   /** Whether records have waited for the election. */
   readonly hasBacklog?: boolean;
 }
-
-/** Decisions are taken after the partition's first record in each second of log time. */
-const TICK_MS = 1000;
 
 /** Holds the merges of a partition's streams and gives them their ticks. */
 export class PartitionMerges {
@@ -119,7 +116,7 @@ export class PartitionMerges {
   /** Emits the waiting samples that are due after a record. `beforeMs` is the partition's clock before the record. */
   afterRecord(record: LogRecord, beforeMs: number, transaction: Transaction): Promise<void> | undefined {
     const { nowMs } = this.#options.state.elections;
-    const isTick = Math.floor(nowMs / TICK_MS) > Math.floor(beforeMs / TICK_MS);
+    const isTick = ticksBetween(beforeMs, nowMs);
     if (!isTick && this.#elected.size === 0) return undefined;
     const due = isTick ? this.all : [...this.#elected.keys()];
     for (const [{ state }, isSeam] of this.#elected) if (isSeam) this.#reportSeam(state, record, transaction);

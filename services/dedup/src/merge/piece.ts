@@ -18,9 +18,10 @@ export interface Sent {
 /** A record with what its headers say of its samples. */
 export interface Listed extends Sent {
   readonly runs: TargetRuns;
-  /** The header `scrapes`, and the oldest timestamp. */
+  /** The header `scrapes`, and the oldest and the newest timestamp. */
   readonly scrapes: string;
   readonly oldestMs: number;
+  readonly newestMs: number;
   /** Whether it is known that the output has passed all its samples. */
   readonly isSpent: boolean;
 }

@@ -7,7 +7,7 @@ import type { Replicas } from '../election/replicas.ts';
 /** The queues of one sender may be this far apart, and so may a correct clock and the log's. */
 export const GRACE_MS = 30_000;
 /** A queue of vmagent waits up to a minute and a tenth before it tries again, while the others send newer samples. */
-const OVERTAKEN_MS = 70_000;
+export const OVERTAKEN_MS = 70_000;
 /** A target whose interval is unknown is followed back this far, which holds two scrapes of the slowest. */
 const START_MS = 360_000;
 
@@ -87,8 +87,18 @@ export function dueMs(seenMs: number, intervalMs: number): number {
 }
 
 /** Returns how long a sample after a hole waits for a request that it may have overtaken. */
-export function overtakenMs({ windowMs }: Situation): number {
+export function overtakenMs({ windowMs }: Pick<Situation, 'windowMs'>): number {
   return Math.min(windowMs, OVERTAKEN_MS);
+}
+
+/** Checks whether a sample is so old at its arrival that its request has probably waited beside others. */
+export function isBacklog(timestampMs: number, arrivedMs: number): boolean {
+  return arrivedMs - timestampMs > GRACE_MS;
+}
+
+/** Checks whether decisions are due. They are taken after the partition's first record in each second of log time. */
+export function ticksBetween(beforeMs: number, nowMs: number): boolean {
+  return Math.floor(nowMs / 1000) > Math.floor(beforeMs / 1000);
 }
 
 /** Returns the log time from which the records of all replicas count for a target. */

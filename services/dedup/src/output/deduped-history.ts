@@ -117,6 +117,24 @@ export class DedupedHistory {
     index.replace(key, targets, floorMs);
   }
 
+  /** Does the same for several keys in one pass. All their records must be in the log. */
+  async lookBackAll(keys: readonly string[], sinceMs: number, index: SeriesIndex): Promise<void> {
+    const short = keys.filter((key) => index.floorMs(key) >= sinceMs);
+    if (short.length === 0) return;
+    const { reader, source } = this.#options;
+    const { end } = await reader.bounds(source.topic, source.partition);
+    const { from, floorMs } = await this.#startBefore(sinceMs, end);
+    const rebuilt = new Map(short.map((key) => [key, new EmittedTargets(new SeriesTable({ capacity: 0 }))]));
+    await this.#scan(from, end, (record, headers): undefined => {
+      const key = keyText(record.key);
+      const targets = rebuilt.get(key);
+      if (targets === undefined) return;
+      this.#recall(record, headers, targets, index.sources(key));
+      this.noteAhead(record, headers, index, key);
+    });
+    for (const [key, targets] of rebuilt) index.replace(key, targets, floorMs);
+  }
+
   /** Visits a key's records in order, including all with samples from `sinceMs` on. Returns the floor. */
   async forEach({ key, sinceMs, unwritten }: HistoryRange, visit: HistoryVisitor): Promise<number> {
     const { reader, source } = this.#options;
@@ -213,7 +231,11 @@ export class DedupedHistory {
   }
 
   /** Feeds one record's samples to a tracker. */
-  observe(record: HistoryRecord, headers: DedupedHeaders, series: SeriesTracker): void {
+  observe(
+    record: HistoryRecord,
+    headers: Pick<DedupedHeaders, 'samples' | 'protocol' | 'sourceOffset'>,
+    series: SeriesTracker,
+  ): void {
     if (record.value === null || headers.samples === 0) return;
     const protocol = headers.protocol === '1.0' ? 'v1' : 'v2';
     const seen = inflate(record.value, this.#options.maxDecodedBytes, (data) =>

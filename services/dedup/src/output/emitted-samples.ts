@@ -3,6 +3,7 @@ import type { DedupedHeaders } from '@tandem/records';
 
 import { isFarAhead } from '../election/clock-ahead.ts';
 import type { DedupedHistory, HistoryRange, HistoryRecord } from './deduped-history.ts';
+import type { Source } from './sources.ts';
 
 /** A sample that the series index cannot distinguish from a repeat. */
 export interface PossibleRepeat {
@@ -13,11 +14,14 @@ export interface PossibleRepeat {
   readonly position: number;
   /** Its timestamp is correct but older than a far-ahead one in its series. Earlier epochs do not block it. */
   readonly isBehindWrongClock: boolean;
+  /** Another replica's sample within this distance is a copy of it. */
+  readonly twinMs: number;
 }
 
 /** Everything that a key has emitted for one minute of sample time. */
 interface Minute {
-  readonly samples: SampleSet;
+  /** By replica. */
+  readonly samples: Map<string, SampleSet>;
   /** The newest sample of each epoch that reaches into this minute or beyond. */
   readonly epochEnds: Map<number, number>;
   /** Log time, Unix ms. */
@@ -25,6 +29,7 @@ interface Minute {
 }
 
 const MINUTE_MS = 60_000;
+const MINUTES_AHEAD = 60;
 const KEPT_MS = 120_000;
 /** Above this size, the cache keeps only the minutes that the current record needs. */
 const MAX_BYTES = 64 * 1_048_576;
@@ -55,19 +60,26 @@ export class EmittedSamples {
     if (minutes !== undefined) this.#enter(minutes, record, headers);
   }
 
-  /** Returns the samples that were never emitted and lie outside other epochs, and marks them as emitted. */
-  async takeNew(
-    possibleRepeats: readonly PossibleRepeat[],
-    { epoch, ...range }: Omit<HistoryRange, 'sinceMs'> & { readonly epoch: number },
-  ): Promise<readonly PossibleRepeat[]> {
-    const minutes = await this.#load(new Set(possibleRepeats.map(({ timestampMs }) => minuteOf(timestampMs))), range);
-    return possibleRepeats.filter(({ high, low, timestampMs, isBehindWrongClock }) => {
+  /** Returns the samples that lie outside other epochs and of which no copy was emitted, and marks them as emitted. */
+  async takeNew<Sample extends PossibleRepeat>(
+    possibleRepeats: readonly Sample[],
+    { epoch, replica, ...range }: Omit<HistoryRange, 'sinceMs'> & Source,
+  ): Promise<readonly Sample[]> {
+    const minutes = await this.#load(new Set(possibleRepeats.flatMap(minutesAround)), range);
+    return possibleRepeats.filter((sample) => {
+      const { high, low, timestampMs, twinMs, isBehindWrongClock } = sample;
       const minute = minutes.get(minuteOf(timestampMs));
       if (minute === undefined) return false;
       const isOthers = [...minute.epochEnds].some(
         ([otherEpoch, endMs]) => otherEpoch !== epoch && timestampMs <= endMs,
       );
-      return (isBehindWrongClock || !isOthers) && minute.samples.add(high, low, timestampMs);
+      if (isOthers && !isBehindWrongClock) return false;
+      const hasTwin = minutesAround(sample).some((start) =>
+        [...(minutes.get(start)?.samples ?? [])].some(
+          ([other, set]) => other !== replica && set.hasBetween(high, low, timestampMs - twinMs, timestampMs + twinMs),
+        ),
+      );
+      return !hasTwin && add(minute, replica, high, low, timestampMs);
     });
   }
 
@@ -81,19 +93,30 @@ export class EmittedSamples {
     const missing = new Map<number, Minute>();
     for (const start of requested) {
       const cached = this.#byKey.get(range.key)?.get(start);
-      const minute = cached ?? { samples: new SampleSet(start), epochEnds: new Map(), usedAtMs: 0 };
+      const minute = cached ?? this.#emptyMinute();
       minute.usedAtMs = this.#nowMs;
       needed.set(start, minute);
       if (cached === undefined) missing.set(start, minute);
     }
     if (missing.size === 0) return needed;
+    const isRepeated = this.#byKey.has(range.key);
     if (this.#memoryBytes > MAX_BYTES) this.#byKey.clear();
     const sinceMs = [...missing.keys()].reduce((a, b) => Math.min(a, b));
+    // A sender that repeats its past asks for minute after minute, and the partition waits for each pass over the log.
+    const ahead = Array.from({ length: isRepeated ? MINUTES_AHEAD : 0 }, (_, at) => sinceMs + at * MINUTE_MS).filter(
+      (start) => !needed.has(start),
+    );
+    for (const start of ahead) missing.set(start, this.#emptyMinute());
     await this.#history.forEach({ ...range, sinceMs }, (record, headers): undefined => {
       this.#enter(missing, record, headers);
+      while (ahead.length > 0 && bytesOf(missing.values()) > MAX_BYTES / 2) missing.delete(ahead.pop() ?? NaN);
     });
-    this.#byKey.set(range.key, new Map([...(this.#byKey.get(range.key) ?? []), ...needed]));
+    this.#byKey.set(range.key, new Map([...(this.#byKey.get(range.key) ?? []), ...missing, ...needed]));
     return needed;
+  }
+
+  #emptyMinute(): Minute {
+    return { samples: new Map(), epochEnds: new Map(), usedAtMs: this.#nowMs };
   }
 
   #enter(minutes: ReadonlyMap<number, Minute>, record: HistoryRecord, headers: DedupedHeaders): void {
@@ -107,14 +130,15 @@ export class EmittedSamples {
     }
     if (!overlaps) return;
     this.#history.observe(record, headers, {
-      advance: (high, low, timestampMs) =>
-        minutes.get(minuteOf(timestampMs))?.samples.add(high, low, timestampMs) ?? true,
+      advance: (high, low, timestampMs) => {
+        const minute = minutes.get(minuteOf(timestampMs));
+        return minute === undefined || add(minute, headers.pair?.replica ?? '', high, low, timestampMs);
+      },
     });
   }
 
   get #memoryBytes(): number {
-    const minutes = [...this.#byKey.values()].flatMap((minutes) => [...minutes.values()]);
-    return minutes.reduce((sum, { samples }) => sum + samples.memoryBytes, 0);
+    return bytesOf([...this.#byKey.values()].flatMap((minutes) => [...minutes.values()]));
   }
 
   #forget(isUnwanted: (minute: Minute) => boolean): void {
@@ -123,6 +147,27 @@ export class EmittedSamples {
       if (minutes.size === 0) this.#byKey.delete(key);
     }
   }
+}
+
+/** Returns whether the replica's sample is new. */
+function add({ samples }: Minute, replica: string, high: number, low: number, timestampMs: number): boolean {
+  let set = samples.get(replica);
+  if (set === undefined) samples.set(replica, (set = new SampleSet(minuteOf(timestampMs))));
+  return set.add(high, low, timestampMs);
+}
+
+/** Returns the minutes in which a copy of a sample may lie. */
+function minutesAround({ timestampMs, twinMs }: PossibleRepeat): number[] {
+  const starts: number[] = [];
+  for (let start = minuteOf(timestampMs - twinMs); start <= timestampMs + twinMs; start += MINUTE_MS)
+    starts.push(start);
+  return starts;
+}
+
+function bytesOf(minutes: Iterable<Minute>): number {
+  let bytes = 0;
+  for (const { samples } of minutes) for (const set of samples.values()) bytes += set.memoryBytes;
+  return bytes;
 }
 
 function minuteOf(timestampMs: number): number {

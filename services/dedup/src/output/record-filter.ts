@@ -1,12 +1,12 @@
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
 import type { SeriesTable } from '@tandem/prometheus/series';
-import { clusterIdOf, type SamplesHeaders } from '@tandem/records';
-import { SampleIndexFilter, type TargetRuns } from '@tandem/remote-write';
+import { clusterIdOf, encodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';
+import { encodingOf, SampleIndexFilter, type TargetRuns } from '@tandem/remote-write';
 
 import type { SettingsOf } from '../election/overrides.ts';
 import { keyText } from '../replica-record.ts';
 import { type OutOfOrderRule, outOfOrderResolver, type OutOfOrderSettings } from '../settings/output-settings.ts';
-import { type BodyRewrite, BodyRewriter, type RewrittenBody, type Unreadable } from './body-rewriter.ts';
+import { type BodyRewrite, BodyRewriter, type Part, type RewrittenBody, type Unreadable } from './body-rewriter.ts';
 import { BodySamples } from './body-samples.ts';
 import { runsOf } from './body-targets.ts';
 import { type OutputOptions, writeDeduped } from './deduped-output.ts';
@@ -66,14 +66,14 @@ export class RecordFilter {
     return reading.then(() => this.#judge(record, transaction, context));
   }
 
-  /** Makes the series index cover a record. This may replace the table of its key. */
-  prepare(record: LogRecord, { span }: SamplesHeaders): Promise<void> | undefined {
+  /** Makes the series index cover a record, and some time before it. This may replace the table of its key. */
+  prepare(record: LogRecord, { span }: SamplesHeaders, historyMs = 0): Promise<void> | undefined {
     const { index } = this.#options.state;
     const key = keyText(record.key);
     index.touch(key, record.timestampMs);
     index.prune(key);
-    if (span === undefined || span.minTimestampMs > index.floorMs(key)) return undefined;
-    return this.lookBack(key, span.minTimestampMs);
+    if (span === undefined || span.minTimestampMs - historyMs > index.floorMs(key)) return undefined;
+    return this.lookBack(key, span.minTimestampMs - historyMs);
   }
 
   /** Replaces a key's table with one that covers its samples from a time on, Unix ms, and all that it covered before. */
@@ -113,8 +113,8 @@ export class RecordFilter {
     const rule = this.#resolveRule(outOfOrder, context);
     const { receivedAtMs } = headers;
     const origin = originOf(context);
-    const runs = origin && (context.runs ?? runsOf({ headers, ...body }, this.#options.settings.maxDecodedBytes));
-    const order = new RepeatTracker({ table, samples, gate, runs, rule, ahead: index.ahead(key), receivedAtMs });
+    const runs = context.runs ?? (origin && runsOf({ headers, ...body }, this.#options.settings.maxDecodedBytes));
+    const order = new RepeatTracker({ table, samples, gate, runs, rule, ahead: index.ahead(key), headers });
     order.judge();
     if (origin && runs) index.targets(key).noteBody(samples, runs, origin, receivedAtMs, order.dropped);
     return this.#emit(record, transaction, context, { body, whole, order });
@@ -133,11 +133,29 @@ export class RecordFilter {
     if (!inOrder.ok) return this.#undo(record, transaction, context, inOrder);
     for (const part of inOrder.parts)
       writeDeduped(this.#options, transaction, record, { headers, epoch, seenMs, part });
+    if (order.tooLate.length > 0) this.#rejectTooLate(record, transaction, context, judged);
     if (order.passed.length + order.possibleRepeats.length > 0) {
       return this.#passOutOfOrder(record, transaction, context, judged);
     }
     this.#count(record, transaction, context, judged, 0);
     return undefined;
+  }
+
+  /** Writes the samples that are too old to be looked up to `rejects`, as a record of `samples` with only them. */
+  #rejectTooLate(record: LogRecord, transaction: Transaction, context: FilterContext, judged: JudgedBody): void {
+    const { tenant, pair, protocol, receivedAtMs } = context.headers;
+    const series = new SampleIndexFilter(true, judged.order.tooLate);
+    const late = this.#bodies.rewrite({ ...judged.body, replicaLabel: null, series, onlyKept: true });
+    const recordOf = ({ value, samples, minTimestampMs = 0, maxTimestampMs = 0 }: Part): LogRecord => {
+      const own = { tenant, protocol, samples, receivedAtMs, span: { minTimestampMs, maxTimestampMs } };
+      const encoding = encodingOf(value) === 'compact' && ({ encoding: 'compact' } as const);
+      const headers = encodeSamplesHeaders({ ...own, ...(pair && { pair }), ...encoding, downTargets: [] });
+      return { ...record, value, headers };
+    };
+    const detail = 'its samples are more than an hour older than the newest of their series';
+    for (const one of late.ok ? late.parts.map(recordOf) : [record]) {
+      writeReject(this.#options, one, transaction, 'too-late', detail);
+    }
   }
 
   /** Rewrites a body once more to emit its out-of-order samples in a separate record. */
@@ -149,7 +167,8 @@ export class RecordFilter {
   ): Promise<void> {
     const { headers, epoch } = context;
     const { order, body } = judged;
-    const range = { key: keyText(record.key), epoch: epoch ?? 0, unwritten: this.#unwritten() };
+    const source = { epoch: epoch ?? 0, replica: epoch === undefined ? '' : (headers.pair?.replica ?? '') };
+    const range = { ...source, key: keyText(record.key), unwritten: this.#unwritten() };
     for (const sample of await this.#options.state.emitted.takeNew(order.undecided(), range)) order.pass(sample);
     const positions = order.passed.map(({ position }) => position).sort((a, b) => a - b);
     const series = new SampleIndexFilter(true, positions);
@@ -197,7 +216,7 @@ export class RecordFilter {
     passed: number,
   ): void {
     const { tally } = transaction;
-    const { dropped, held, outOfOrder } = order;
+    const { dropped, held, outOfOrder, tooLate } = order;
     const emitted = whole.keptSamples - dropped.length + passed;
     if (passed > 0) transaction.afterCommit(() => this.#options.metrics.outOfOrder.inc(passed));
     if (readAgain) {
@@ -210,7 +229,8 @@ export class RecordFilter {
     tally.dropped(tallyKey, 'seam', held.seam);
     tally.dropped(tallyKey, 'fill', held.fill);
     tally.dropped(tallyKey, 'out-of-order', outOfOrder - passed);
-    tally.dropped(tallyKey, 'repeat', notNewer - outOfOrder);
+    tally.dropped(tallyKey, 'reject', tooLate.length);
+    tally.dropped(tallyKey, 'repeat', notNewer - outOfOrder - tooLate.length);
     const { tenant, pair } = headers;
     if (pair === undefined) return;
     const table = this.#options.state.index.table(keyText(record.key));

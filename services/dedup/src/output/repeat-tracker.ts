@@ -1,4 +1,5 @@
-import type { SampleOrder, SeriesTable } from '@tandem/prometheus/series';
+import { QUEUES_APART_MS, type SeriesTable, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
+import type { SamplesHeaders } from '@tandem/records';
 import type { TargetRuns } from '@tandem/remote-write';
 
 import { isFarAhead } from '../election/clock-ahead.ts';
@@ -9,8 +10,11 @@ import type { PossibleRepeat } from './emitted-samples.ts';
 /** Under `pass`, a sample may be at most this much older than the newest in its series. */
 const OUT_OF_ORDER_WINDOW_MS = 3_600_000;
 
-/** A sample is held back as `seam` while its target still has a source from an earlier epoch, and else as `fill`. */
-export type HoldReason = 'seam' | 'fill';
+/**
+ * A sample is held back as `seam` while its target still has a source from an earlier epoch, and else as `fill`. It is
+ * a `repeat` if the gate holds a copy of it.
+ */
+export type HoldReason = 'seam' | 'fill' | 'repeat';
 
 /** Decides which samples of the elected replica pass on arrival. A run is an index into the body's `TargetRuns`. */
 export interface SampleGate {
@@ -29,7 +33,7 @@ interface RepeatTrackerOptions {
   readonly runs: TargetRuns | undefined;
   /** The key's far-ahead timestamps. */
   readonly ahead: SeriesTable | undefined;
-  readonly receivedAtMs: number;
+  readonly headers: Pick<SamplesHeaders, 'receivedAtMs' | 'pair' | 'unordered'>;
   readonly rule: OutOfOrderRule;
 }
 
@@ -39,13 +43,15 @@ export class RepeatTracker {
   /** The positions of the samples that are not emitted in order, ascending. */
   readonly dropped: number[] = [];
   /** The number of samples that the gate held back. */
-  readonly held: Record<HoldReason, number> = { seam: 0, fill: 0 };
+  readonly held: Record<HoldReason, number> = { seam: 0, fill: 0, repeat: 0 };
   /** The number of out-of-order samples, emitted or not. */
   outOfOrder = 0;
   /** The out-of-order samples to emit. */
   readonly passed: PositionedSample[] = [];
   /** The samples to emit if the log shows that they are not repeats. */
-  readonly possibleRepeats: PossibleRepeat[] = [];
+  readonly possibleRepeats: Undecided[] = [];
+  /** The positions of the samples that are too old to be looked up, ascending. */
+  readonly tooLate: number[] = [];
 
   constructor(options: RepeatTrackerOptions) {
     this.#options = options;
@@ -86,45 +92,58 @@ export class RepeatTracker {
     this.dropped.push(position);
     const sample = { high: samples.high(position), low: samples.low(position), timestampMs, position };
     if (order !== 'newer' && this.#isBehindWrongClock(sample)) {
-      this.possibleRepeats.push({ ...sample, isBehindWrongClock: true });
-    } else if (reason === undefined) this.#notNewer(row, sample, order);
-    else this.held[reason]++;
-  }
-
-  #notNewer(row: number, sample: PositionedSample, order: SampleOrder): void {
-    const { rule } = this.#options;
-    if (order === 'repeat') {
-      if (rule === 'pass' && this.#isInWindow(row, sample))
-        this.possibleRepeats.push({ ...sample, isBehindWrongClock: false });
-    } else if (rule === 'pass') this.pass(sample);
+      this.possibleRepeats.push({ ...sample, isBehindWrongClock: true, twinMs: 0 });
+      return;
+    }
+    if (reason !== undefined) this.held[reason]++;
+    if (order === 'repeat' && this.#options.rule === 'pass') this.#doubt(row, sample, reason);
+    if (order !== 'out-of-order' || reason !== undefined) return;
+    if (this.#options.rule === 'pass') this.pass(sample);
     else this.outOfOrder++;
   }
 
-  #isBehindWrongClock({ high, low, timestampMs }: PositionedSample): boolean {
-    const { ahead, receivedAtMs } = this.#options;
-    const behindMs = (ahead?.get(high, low) ?? -Infinity) - timestampMs;
-    return behindMs > 0 && behindMs <= OUT_OF_ORDER_WINDOW_MS && !isFarAhead(timestampMs, receivedAtMs);
+  /** Has a sample looked up in the log, unless the table is enough to call it a repeat. */
+  #doubt(row: number, sample: PositionedSample, held: HoldReason | undefined): void {
+    const { table, headers } = this.#options;
+    const { timestampMs } = sample;
+    const isPaired = headers.pair !== undefined;
+    // The target may have moved to a replica that lacked this scrape too.
+    const wasOvertaken = isPaired && headers.unordered === true && headers.receivedAtMs - timestampMs > QUEUES_APART_MS;
+    if (!wasOvertaken && (held !== undefined || !table.isTooOldToTell(row, timestampMs))) return;
+    if (timestampMs < table.lastMs(row) - OUT_OF_ORDER_WINDOW_MS) {
+      if (held === undefined) this.tooLate.push(sample.position);
+      return;
+    }
+    const twinMs = isPaired ? Math.floor((table.intervalMs(row, timestampMs) || SLOWEST_SCRAPE_MS) / 2) : 0;
+    this.possibleRepeats.push({ ...sample, isBehindWrongClock: false, twinMs, held });
   }
 
-  #isInWindow(row: number, { timestampMs }: PositionedSample): boolean {
-    const { table } = this.#options;
-    return table.isTooOldToTell(row, timestampMs) && timestampMs >= table.lastMs(row) - OUT_OF_ORDER_WINDOW_MS;
+  #isBehindWrongClock({ high, low, timestampMs }: PositionedSample): boolean {
+    const { ahead, headers } = this.#options;
+    const behindMs = (ahead?.get(high, low) ?? -Infinity) - timestampMs;
+    return behindMs > 0 && behindMs <= OUT_OF_ORDER_WINDOW_MS && !isFarAhead(timestampMs, headers.receivedAtMs);
   }
 
   /** Marks a sample to be emitted out of order. */
-  pass(sample: PositionedSample): void {
+  pass(sample: PositionedSample & Pick<Undecided, 'held'>): void {
     const { table } = this.#options;
+    if (sample.held !== undefined) this.held[sample.held]--;
     this.outOfOrder++;
     table.record(table.rowOf(sample.high, sample.low), sample.timestampMs);
     this.passed.push(sample);
   }
 
   /** Returns the possible repeats, except samples that this body already emits. */
-  undecided(): readonly PossibleRepeat[] {
+  undecided(): readonly Undecided[] {
     const sampleKey = ({ high, low, timestampMs }: PositionedSample): string => `${high} ${low} ${timestampMs}`;
     const passed = new Set(this.passed.map(sampleKey));
     return this.possibleRepeats.filter((sample) => !passed.has(sampleKey(sample)));
   }
 }
 
-type PositionedSample = Omit<PossibleRepeat, 'isBehindWrongClock'>;
+type PositionedSample = Omit<PossibleRepeat, 'isBehindWrongClock' | 'twinMs'>;
+
+interface Undecided extends PossibleRepeat {
+  /** How it is counted unless it passes, if not as a repeat. */
+  readonly held?: HoldReason | undefined;
+}

@@ -7,6 +7,7 @@ import type { JudgedRecord } from '../election/election-table.ts';
 import { PartitionMerges } from '../merge/partition-merges.ts';
 import type { StreamMerge } from '../merge/stream-merge.ts';
 import { clusterStream } from '../merge/stream.ts';
+import { UnpairedOrder } from '../order/unpaired-order.ts';
 import { writeWatermark } from '../output/deduped-output.ts';
 import { PartitionLedger } from '../output/partition-ledger.ts';
 import { RecordFilter } from '../output/record-filter.ts';
@@ -29,6 +30,7 @@ export class PartitionProcessor {
   readonly #ledger: PartitionLedger;
   readonly #unpaired: UnpairedWatch;
   readonly merges: PartitionMerges;
+  readonly order: UnpairedOrder;
   readonly #externalStreams: ExternalStreams;
   readonly #external: ExternalProcessor;
   /** The stored state of a stream includes the records up to this offset. */
@@ -37,6 +39,7 @@ export class PartitionProcessor {
   constructor(options: ProcessorOptions, externalStreams: ExternalStreams) {
     this.#options = options;
     this.#filter = new RecordFilter(options);
+    this.order = new UnpairedOrder(options, this.#filter);
     this.#unpaired = new UnpairedWatch(options, options.state.senders);
     this.#ledger = new PartitionLedger({ ...options, open: options.state.ledger });
     const store = (streamId: string, transaction: Transaction): void => this.#store(streamId, transaction);
@@ -74,11 +77,16 @@ export class PartitionProcessor {
     this.#processedOffset = record.offset;
     this.#advance(record, transaction);
     const handling = this.#handle(record, transaction);
-    if (handling === undefined) return this.merges.afterRecord(record, beforeMs, transaction);
+    if (handling === undefined) return this.#after(record, beforeMs, transaction);
     // The record may have caused a commit.
-    return handling.then(() =>
-      this.merges.afterRecord(record, beforeMs, this.#options.unwritten().at(-1) ?? transaction),
-    );
+    return handling.then(() => this.#after(record, beforeMs, this.#options.unwritten().at(-1) ?? transaction));
+  }
+
+  /** Emits the waiting samples that are due after a record. */
+  #after(record: LogRecord, beforeMs: number, transaction: Transaction): Promise<void> | undefined {
+    const releasing = this.order.afterRecord(record, beforeMs, transaction);
+    if (releasing === undefined) return this.merges.afterRecord(record, beforeMs, transaction);
+    return releasing.then(() => this.merges.afterRecord(record, beforeMs, transaction));
   }
 
   #handle(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
@@ -100,7 +108,7 @@ export class PartitionProcessor {
     const tallyKey = tallyKeyOf(record, headers);
     transaction.tally.received(tallyKey, headers.samples + overLimit);
     transaction.tally.dropped(tallyKey, 'series-limit', overLimit);
-    if (judged === undefined) return this.#filter.pass(record, transaction, { headers });
+    if (judged === undefined) return this.order.accept({ record, headers }, transaction);
     if (this.#externalStreams.idOf(headers) !== undefined)
       return this.#external.process({ record, headers }, transaction);
     const reserving = this.keeper.reserve(judged);
@@ -124,7 +132,7 @@ export class PartitionProcessor {
     const { nowMs } = state.elections;
     state.emitted.advance(nowMs);
     this.#unpaired.advance(nowMs, transaction);
-    const watermarkMs = state.watermark.advance(nowMs, () => this.merges.holds());
+    const watermarkMs = state.watermark.advance(nowMs, () => [...this.merges.holds(), ...this.order.holds()]);
     if (watermarkMs !== undefined) writeWatermark(this.#options, transaction, watermarkMs);
   }
 

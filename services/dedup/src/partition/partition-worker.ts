@@ -49,16 +49,17 @@ export class PartitionWorker<External extends ExternalStreams> extends ClaimWork
     return state;
   }
 
-  protected process(context: WorkerContext & ClaimContext<PartitionState>): Promise<void> {
+  protected async process(context: WorkerContext & ClaimContext<PartitionState>): Promise<void> {
     const processor = new PartitionProcessor(
       { ...context, unwritten: () => this.runner.unwritten, commitEarly: () => this.runner.commitEarly() },
       this.external,
     );
+    await processor.order.restore(this.claim.position);
     this.#processor = processor;
     // A partition that is still at work commits again, which restarts the clock.
     const isIdle = (): boolean => this.runner.isIdle && context.now() > context.state.elections.nowMs;
     const waitingTenant = (): string | undefined =>
-      isIdle() ? processor.merges.awaitingTime()?.name.tenant : undefined;
+      isIdle() ? (processor.order.waitingTenant ?? processor.merges.awaitingTime()?.name.tenant) : undefined;
     this.#idleClock = new IdleClock({ ...context, waitingTenant });
     this.#idleClock.restart();
     return this.consume(context.state, processor);

@@ -57,9 +57,9 @@ const outOfOrderRule = (): z.ZodEnum<{ drop: 'drop'; pass: 'pass' }> => z.enum([
 
 export const dedupedKeys = {
   out_of_order: outOfOrderRule()
-    .default('drop')
+    .default('pass')
     .describe(
-      "The treatment of the elected replica's samples that are older than the last in their series but are not repeats. drop discards them. pass emits samples up to an hour older in separate records, for targets that accept them.",
+      'The treatment of samples that come too late to be put in order, but are not repeats. pass emits those up to an hour older than the last in their series in separate records, and writes older ones to rejects. drop discards them.',
     ),
   watermark_delay: derived(duration({ min: '10s', max: '1h' }), '70s').describe(
     "The distance by which watermarks in the deduped topic trail the newest samples. Allow 10s for the senders' shards plus the slowest scrape interval, so that watermarks wait for a failover.",

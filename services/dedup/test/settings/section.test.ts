@@ -26,7 +26,7 @@ describe('configuration', () => {
       overrides: [],
       fill: { enabled: true, up: 'leader' },
       fillOverrides: [],
-      outOfOrder: { rule: 'drop', overrides: [] },
+      outOfOrder: { rule: 'pass', overrides: [] },
       watermark: { delayMs: 70_000, timeoutMs: 120_000 },
       replicaLabel: '__replica__',
       replayWindowMs: 120_000,

@@ -62,6 +62,7 @@ export interface TestRequest {
   readonly cluster?: string;
   readonly samples: readonly Sample[];
   readonly protocol?: BodyProtocol;
+  readonly unordered?: boolean;
 }
 
 /** Returns a sample value that identifies the replica by the length of its name. */
@@ -114,6 +115,7 @@ export function recordOf({ at, replica, replicaLabel, samples, ...more }: TestRe
         : { span: { minTimestampMs: Math.min(...times), maxTimestampMs: Math.max(...times) } }),
       receivedAtMs: T0 + at * 1000,
       downTargets: [],
+      ...(more.unordered === true && { unordered: true }),
       upSamples: samples.filter(([name]) => isUp(name)).length,
       ...(replicaLabel === undefined ? {} : { replicaLabel }),
     }),

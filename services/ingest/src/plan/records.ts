@@ -188,12 +188,12 @@ function buildHeaders(
     receivedAtMs,
     downTargets: summary.downTargets,
   };
+  if (isUnordered === true) headers.unordered = true;
   if (key.kind === 'pair') {
     headers.pair = { cluster: key.cluster, replica: key.replica };
     if (key.shard !== undefined) headers.shard = key.shard;
     if (labels.defaults !== undefined) headers.replicaLabel = labels.replicaLabel;
     if (isResuming === true) headers.resumed = true;
-    if (isUnordered === true) headers.unordered = true;
     Object.assign(headers, formatRuns(targetRuns(protocol, data, labels.replicaLabel), minTimestampMs ?? 0));
     const listed = protocol === 'v1' ? counters?.headerOf(tenant, data) : undefined;
     if (listed !== undefined) headers.counters = listed;

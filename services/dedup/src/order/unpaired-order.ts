@@ -1,0 +1,203 @@
+import { firstRecordFrom, type LogRecord } from '@tandem/log';
+import { decodeSamplesHeaders, isBody } from '@tandem/records';
+import { SampleIndexFilter } from '@tandem/remote-write';
+
+import { GRACE_MS, OVERTAKEN_MS, overtakenMs, ticksBetween } from '../merge/situation.ts';
+import { offsetAt, type StreamOptions } from '../merge/stream.ts';
+import { BodyRewriter } from '../output/body-rewriter.ts';
+import { BodySamples } from '../output/body-samples.ts';
+import { writeDeduped } from '../output/deduped-output.ts';
+import type { RecordFilter } from '../output/record-filter.ts';
+import { tallyKeyOf } from '../output/tally.ts';
+import type { Transaction } from '../output/transaction.ts';
+import { NOTHING_HELD, type WatermarkHold } from '../output/watermark.ts';
+import { judgedRecord, keyText, type ReplicaRecord } from '../replica-record.ts';
+import { OrderGate } from './order-gate.ts';
+import { HISTORY_MS, stepOf, WaitingSamples } from './waiting-samples.ts';
+
+/** Beyond this many waiting samples in a partition, the key with the most stops waiting. */
+const MAX_SAMPLES = 1 << 22;
+
+/**
+ * Puts the samples of senders without a replica in order, if their requests may overtake each other (SPEC.md,
+ * "Overtaken requests"). It stores nothing: a recent sample waits exactly if it is newer than the last of its series.
+ */
+export class UnpairedOrder {
+  readonly #options: StreamOptions;
+  readonly #filter: RecordFilter;
+  readonly #byKey = new Map<string, WaitingSamples>();
+  readonly #holds = new Map<string, WatermarkHold>();
+
+  constructor(options: StreamOptions, filter: RecordFilter) {
+    this.#options = options;
+    this.#filter = filter;
+  }
+
+  /** A tenant whose samples wait for log time to pass. */
+  get waitingTenant(): string | undefined {
+    for (const { tenant } of this.#byKey.values()) return tenant;
+    return undefined;
+  }
+
+  holds(): Iterable<WatermarkHold> {
+    return this.#holds.values();
+  }
+
+  /** Processes a record that takes part in no election. Returns a promise only if it has to read the log. */
+  accept(entry: ReplicaRecord, transaction: Transaction): Promise<void> | undefined {
+    const { record, headers } = entry;
+    const key = keyText(record.key);
+    const mayOvertake = headers.unordered === true && this.#waitMs > 0;
+    if (headers.span === undefined || !(mayOvertake || this.#byKey.has(key))) {
+      return this.#filter.pass(record, transaction, { headers });
+    }
+    const reading = this.#filter.prepare(record, headers, HISTORY_MS);
+    return reading === undefined ? this.#pass(entry, transaction) : reading.then(() => this.#pass(entry, transaction));
+  }
+
+  #pass(entry: ReplicaRecord, transaction: Transaction): Promise<void> | undefined {
+    const { record, headers } = entry;
+    const runs = { keys: [0], counts: [headers.samples] };
+    return this.#withGate(entry, (gate) => this.#filter.pass(record, transaction, { headers, gate, runs }));
+  }
+
+  #withGate<Result>(entry: ReplicaRecord, use: (gate: OrderGate) => Result): Result {
+    const key = keyText(entry.record.key);
+    const waiting = this.#byKey.get(key) ?? new WaitingSamples(entry.headers.tenant);
+    const isFirst = waiting.samples === 0;
+    const result = use(new OrderGate(this.#options.state.index.table(key), waiting, entry));
+    if (isFirst && waiting.samples > 0) {
+      this.#byKey.set(key, waiting);
+      this.#announce(key, waiting);
+    }
+    return result;
+  }
+
+  /** Emits the waiting samples that are due after a record. `beforeMs` is the partition's clock before the record. */
+  afterRecord({ offset }: LogRecord, beforeMs: number, transaction: Transaction): Promise<void> | undefined {
+    if (this.#byKey.size === 0) return undefined;
+    const keys = [...this.#byKey.keys()];
+    const samplesOf = (key: string): number => this.#byKey.get(key)?.samples ?? 0;
+    const isFull = keys.reduce((sum, key) => sum + samplesOf(key), 0) > MAX_SAMPLES;
+    if (!isFull && !ticksBetween(beforeMs, this.#options.state.elections.nowMs)) return undefined;
+    keys.sort((a, b) => samplesOf(b) - samplesOf(a) || (a < b ? -1 : 1));
+    return (async (): Promise<void> => {
+      for (const key of keys) await this.#release(key, isFull && key === keys[0], offset, transaction);
+    })();
+  }
+
+  /** Finds the samples that were waiting at an offset, after a takeover. */
+  async restore(until: number): Promise<void> {
+    const { state } = this.#options;
+    const sinceMs = state.elections.nowMs - OVERTAKEN_MS - GRACE_MS;
+    const keys = new Set<string>();
+    let from = until;
+    for await (const { record, headers } of this.#read(await offsetAt(this.#options, sinceMs), until)) {
+      if (headers.unordered !== true) continue;
+      keys.add(keyText(record.key));
+      from = Math.min(from, record.offset);
+    }
+    await state.history.lookBackAll([...keys], sinceMs - GRACE_MS - HISTORY_MS, state.index);
+    const samples = new BodySamples();
+    for await (const entry of this.#read(from, until)) {
+      const { record, headers } = entry;
+      const key = keyText(record.key);
+      if (!keys.has(key)) continue;
+      await this.#filter.prepare(record, headers);
+      state.history.observe(record, { ...headers, sourceOffset: record.offset }, samples.clear());
+      const table = state.index.table(key);
+      this.#withGate(entry, (gate) => {
+        for (let at = 0; at < samples.length; at++) {
+          const lastMs = table.get(samples.high(at), samples.low(at)) ?? -Infinity;
+          if (samples.timestampMs(at) > lastMs) gate.add(samples, at);
+        }
+      });
+    }
+    for (const [key, waiting] of this.#byKey) this.#announce(key, waiting);
+  }
+
+  get #waitMs(): number {
+    return overtakenMs({ windowMs: this.#options.state.activeSettings.current.seamWindowMs });
+  }
+
+  async #release(key: string, isAllDue: boolean, decidedAt: number, transaction: Transaction): Promise<void> {
+    const { index, elections } = this.#options.state;
+    const waiting = this.#byKey.get(key);
+    if (waiting === undefined) return;
+    let sinceMs = Infinity;
+    for (const { oldestMs } of waiting.series()) sinceMs = Math.min(sinceMs, oldestMs - HISTORY_MS);
+    index.touch(key, elections.nowMs);
+    if (index.floorMs(key) >= sinceMs) await this.#filter.lookBack(key, sinceMs);
+    const dueMs = isAllDue ? Infinity : elections.nowMs - this.#waitMs;
+    const [lastDue = -1] = [...waiting.records].findLast(([, { arrivedMs }]) => arrivedMs <= dueMs) ?? [];
+    const table = index.table(key);
+    table.setSource(index.sources(key).idOf(undefined, undefined));
+    const released = waiting.release(table, lastDue + 1);
+    for (const [offset, positions] of released) await this.#emit(offset, positions, decidedAt, transaction);
+    if (waiting.samples === 0) this.#byKey.delete(key);
+    this.#announce(key, waiting);
+  }
+
+  async #emit(offset: number, positions: number[], decidedAt: number, transaction: Transaction): Promise<void> {
+    const { reader, sourceTopic: topic, partition, signal, settings, metrics, logger } = this.#options;
+    const record = await firstRecordFrom(reader, { topic, partition, signal }, { from: offset, until: offset + 1 });
+    signal.throwIfAborted();
+    const entry = record?.offset === offset ? unpairedEntry(record) : undefined;
+    const body =
+      entry &&
+      new BodyRewriter(settings).rewrite({
+        protocol: entry.headers.protocol,
+        value: entry.record.value ?? new Uint8Array(),
+        replicaLabel: null,
+        series: new SampleIndexFilter(
+          true,
+          positions.sort((a, b) => a - b),
+        ),
+        onlyKept: true,
+      });
+    if (entry === undefined || body?.ok !== true) {
+      transaction.afterCommit(() => {
+        metrics.fillForgotten.inc();
+        logger.warn({ partition, offset }, 'cannot emit samples that have waited: their record can no longer be read');
+      });
+      return;
+    }
+    const emitted = { headers: entry.headers, epoch: undefined, fill: decidedAt };
+    for (const part of body.parts) writeDeduped(this.#options, transaction, entry.record, { ...emitted, part });
+    const samples = body.keptSamples;
+    transaction.tally.count(tallyKeyOf(entry.record, entry.headers), { emitted: samples, filled: samples });
+  }
+
+  /** Tells the watermark what a key holds back. The samples that are missing lie after the last of each series. */
+  #announce(key: string, waiting: WaitingSamples): void {
+    const { index, watermark } = this.#options.state;
+    const table = index.table(key);
+    let lastMs = Infinity;
+    let sampleMs = Infinity;
+    for (const { high, low, oldestMs } of waiting.series()) {
+      const row = table.find(high, low);
+      const isUnknown = stepOf(table, row, oldestMs) === 'unknown';
+      lastMs = Math.min(lastMs, isUnknown ? oldestMs - 1 : table.lastMs(row));
+      if (isUnknown) sampleMs = Math.min(sampleMs, oldestMs);
+    }
+    watermark.setHeld(key, { ...NOTHING_HELD, sampleMs });
+    if (lastMs === Infinity) this.#holds.delete(key);
+    else this.#holds.set(key, { key, lastMs });
+  }
+
+  async *#read(from: number, until: number): AsyncGenerator<ReplicaRecord> {
+    const { reader, sourceTopic: topic, partition, signal } = this.#options;
+    if (from >= until) return;
+    for await (const { records } of reader.read({ topic, partition, signal, from, until, maxBatchBytes: 262_144 })) {
+      yield* records.flatMap((record) => (record.offset < until ? (unpairedEntry(record) ?? []) : []));
+    }
+    signal.throwIfAborted();
+  }
+}
+
+function unpairedEntry(record: LogRecord): ReplicaRecord | undefined {
+  const decoded = isBody(record.headers) ? decodeSamplesHeaders(record.headers) : undefined;
+  if (decoded?.ok !== true || decoded.headers.span === undefined) return undefined;
+  const { headers } = decoded;
+  return judgedRecord(record, headers, record.timestampMs) === undefined ? { record, headers } : undefined;
+}

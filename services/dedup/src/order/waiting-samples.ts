@@ -1,0 +1,165 @@
+import { HOLE_INTERVALS, LONGEST_INTERVAL_MS, type SeriesTable } from '@tandem/prometheus/series';
+
+/** A series is judged by its samples of this long before the next one, so that every takeover judges it alike. */
+export const HISTORY_MS = LONGEST_INTERVAL_MS;
+
+/** How a sample follows the last of its series. That is `unknown` if the series is new, has ended or is too young. */
+export type Step = 'continues' | 'hole' | 'unknown';
+
+export function stepOf(table: SeriesTable, row: number, timestampMs: number): Step {
+  const intervalMs = row < 0 ? NaN : table.intervalMs(row, timestampMs - HISTORY_MS);
+  if (Number.isNaN(intervalMs)) return 'unknown';
+  if (timestampMs - table.lastMs(row) <= HOLE_INTERVALS * intervalMs) return 'continues';
+  return table.hasEnded(row) ? 'unknown' : 'hole';
+}
+
+/** Where a sample is in `samples`. */
+export interface Place {
+  readonly offset: number;
+  /** Its index among the samples of its body. */
+  readonly position: number;
+}
+
+export interface WaitingSample extends Place {
+  readonly timestampMs: number;
+  readonly isStale: boolean;
+}
+
+/** A sample takes three numbers: its timestamp, its offset, and twice its position plus one for a stale marker. */
+const NUMBERS = 3;
+
+/** The samples of one series that wait, oldest first. Their values stay in the log. */
+export class WaitingSeries {
+  readonly high: number;
+  readonly low: number;
+  /** The lowest offset among them. */
+  firstOffset = Infinity;
+  #numbers: number[] = [];
+
+  constructor(high: number, low: number) {
+    this.high = high;
+    this.low = low;
+  }
+
+  get length(): number {
+    return this.#numbers.length / NUMBERS;
+  }
+
+  get oldestMs(): number {
+    return this.#numbers[0] ?? Infinity;
+  }
+
+  /** Returns false if a sample with that timestamp waits already. */
+  add({ timestampMs, offset, position, isStale }: WaitingSample): boolean {
+    const numbers = this.#numbers;
+    let at = numbers.length;
+    while (at > 0 && (numbers[at - NUMBERS] ?? NaN) > timestampMs) at -= NUMBERS;
+    if (at > 0 && numbers[at - NUMBERS] === timestampMs) return false;
+    if (at === numbers.length) numbers.push(timestampMs, offset, 2 * position + Number(isStale));
+    else numbers.splice(at, 0, timestampMs, offset, 2 * position + Number(isStale));
+    this.firstOffset = Math.min(this.firstOffset, offset);
+    return true;
+  }
+
+  /**
+   * Removes the samples that may leave, and records them in the table. A sample leaves if it continues the series, or
+   * if it or a later one is in a record before `dueBefore`.
+   */
+  release(table: SeriesTable, dueBefore: number, onSample: (place: Place) => void): void {
+    const numbers = this.#numbers;
+    const row = table.rowOf(this.high, this.low);
+    let dueUntil = this.firstOffset < dueBefore ? numbers.length : 0;
+    while (dueUntil > 0 && (numbers[dueUntil - NUMBERS + 1] ?? 0) >= dueBefore) dueUntil -= NUMBERS;
+    let at = 0;
+    for (; at < numbers.length; at += NUMBERS) {
+      const timestampMs = numbers[at] ?? NaN;
+      if (at >= dueUntil && stepOf(table, row, timestampMs) !== 'continues') break;
+      const word = numbers[at + 2] ?? 0;
+      table.record(row, timestampMs, 0, word % 2 === 1);
+      onSample({ offset: numbers[at + 1] ?? 0, position: Math.floor(word / 2) });
+    }
+    if (at === 0) return;
+    this.#numbers = numbers.slice(at);
+    this.firstOffset = Infinity;
+    for (at++; at < numbers.length; at += NUMBERS) this.firstOffset = Math.min(this.firstOffset, numbers[at] ?? NaN);
+  }
+}
+
+/** A record of which samples wait. */
+export interface WaitingRecord {
+  /** Log time, and its newest sample, Unix ms. */
+  readonly arrivedMs: number;
+  readonly newestMs: number;
+  /** The number of its samples that wait. */
+  samples: number;
+}
+
+/** The samples of one key that wait for requests which they may have overtaken. */
+export class WaitingSamples {
+  readonly tenant: string;
+  /** By offset, ascending. */
+  readonly records = new Map<number, WaitingRecord>();
+  samples = 0;
+  /** By the upper half of their fingerprint. */
+  readonly #series = new Map<number, readonly WaitingSeries[]>();
+
+  constructor(tenant: string) {
+    this.tenant = tenant;
+  }
+
+  *series(): Generator<WaitingSeries> {
+    for (const some of this.#series.values()) yield* some;
+  }
+
+  find(high: number, low: number): WaitingSeries | undefined {
+    return this.#series.get(high)?.find((series) => series.low === low);
+  }
+
+  /** Returns false for a repeat of a sample that waits. */
+  add(high: number, low: number, sample: WaitingSample, record: WaitingRecord): boolean {
+    let series = this.find(high, low);
+    if (series === undefined) {
+      series = new WaitingSeries(high, low);
+      this.#series.set(high, [...(this.#series.get(high) ?? []), series]);
+    }
+    if (!series.add(sample)) return false;
+    if (record.samples++ === 0) this.records.set(sample.offset, record);
+    this.samples++;
+    return true;
+  }
+
+  /**
+   * Removes the samples that may leave, and returns them as positions by offset, in the order in which to emit them.
+   * Records go by their newest sample, and come again only for series that this order does not suit.
+   */
+  release(table: SeriesTable, dueBefore: number): readonly (readonly [number, number[]])[] {
+    const sorted = [...this.records].sort(([a, one], [b, other]) => one.newestMs - other.newestMs || a - b);
+    const ranks = new Map(sorted.map(([offset], rank) => [offset, rank]));
+    const turns = new Map<number, readonly [number, number[]]>();
+    for (const series of this.series()) {
+      let lastTurn = 0;
+      let lastPosition = -1;
+      series.release(table, dueBefore, ({ offset, position }) => {
+        let turn = lastTurn - (lastTurn % sorted.length) + (ranks.get(offset) ?? 0);
+        if (turn < lastTurn || (turn === lastTurn && position < lastPosition)) turn += sorted.length;
+        if (turns.get(turn)?.[1].push(position) === undefined) turns.set(turn, [offset, [position]]);
+        lastTurn = turn;
+        lastPosition = position;
+      });
+      if (series.length === 0) this.#remove(series);
+    }
+    const released = [...turns].sort(([a], [b]) => a - b).map(([, turn]) => turn);
+    for (const [offset, positions] of released) {
+      const record = this.records.get(offset);
+      this.samples -= positions.length;
+      if (record !== undefined && (record.samples -= positions.length) === 0) this.records.delete(offset);
+    }
+    return released;
+  }
+
+  #remove(series: WaitingSeries): void {
+    const others = this.#series.get(series.high)?.filter((other) => other !== series) ?? [];
+    if (others.length === 0) this.#series.delete(series.high);
+    else this.#series.set(series.high, others);
+  }
+}

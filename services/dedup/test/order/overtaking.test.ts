@@ -1,0 +1,158 @@
+import { setMaxListeners } from 'node:events';
+
+import { describe, expect, test } from '@jest/globals';
+import { rejectRecord } from '@tandem/records';
+import { Random, testRuns, testSeed } from '@tandem/testing';
+
+import type { DedupSettings } from '../../src/index.ts';
+import {
+  bodiesOf,
+  clockRecord,
+  createInstance,
+  emitted,
+  recordOf,
+  runToEnd,
+  type Sample,
+  samplesOf,
+  SETTINGS,
+  type TestRequest,
+  TOPICS,
+} from '../support/pipeline.ts';
+import { ScriptedLeases } from '../support/scripted-leases.ts';
+import { SimulatedLog, SimulatedStorage } from '../support/simulated-log.ts';
+import { overtakingSender, randomStory } from './overtaking-sender.ts';
+
+// The simulated log adds an abort listener for each wait.
+setMaxListeners(0);
+
+const DEFAULTS: DedupSettings = { ...SETTINGS, outOfOrder: { rule: 'pass', overrides: [] } };
+/** vmagent's longest wait before it tries a request again. */
+const RETRY = 66;
+const WORLDS = testRuns(12);
+
+/** Runs dedup over the requests with some instances in turn, and then lets some seconds pass. */
+async function run(requests: readonly TestRequest[], { instances = 1, seconds = 150, settings = DEFAULTS } = {}) {
+  const sorted = requests.toSorted((a, b) => a.at - b.at);
+  const lastAt = sorted.at(-1)?.at ?? 0;
+  const ticks = Array.from({ length: seconds / 5 }, (_, at) => clockRecord(lastAt + 5 * (at + 1)));
+  const records = [...sorted.map(recordOf), ...ticks];
+  const storage = new SimulatedStorage();
+  const share = Math.ceil(records.length / instances);
+  for (let from = 0; from < records.length; from += share) {
+    storage.append(TOPICS.samples, 0, records.slice(from, from + share));
+    const log = new SimulatedLog(storage);
+    await runToEnd(storage, createInstance({ log, leases: new ScriptedLeases(), settings }), log);
+    expect(log.errors).toEqual([]);
+  }
+  return storage;
+}
+
+function timesOf(samples: readonly string[], name: string): number[] {
+  return samples.filter((sample) => sample.startsWith(`${name}@`)).map((sample) => Number(sample.split('@')[1]));
+}
+
+function sentOf(requests: readonly TestRequest[]): string[] {
+  return [...new Set(requests.flatMap(({ samples }) => samples.map(([name, time]) => `${name}@${time}`)))];
+}
+
+function decisionsOf(storage: SimulatedStorage): unknown[] {
+  return bodiesOf(storage).map(({ value, headers }) => [value?.join(), headers['source-offset'], headers['fill']]);
+}
+
+const ascending = (times: readonly number[]): number[] => times.toSorted((a, b) => a - b);
+
+describe('a sender whose requests overtake each other', () => {
+  const senders = { 'without a replica': [undefined], 'as the only replica': ['a'], 'in a pair': ['a', 'b'] };
+
+  test.each(Object.entries(senders))('loses nothing %s, and every replay gives the same bytes', async (_, replicas) => {
+    const failures: string[] = [];
+    for (let seed = testSeed(); seed < testSeed() + WORLDS; seed++) {
+      const random = new Random(seed);
+      const story = randomStory(random, random.pick([RETRY, RETRY, 300]));
+      const requests = replicas.flatMap((replica) => overtakingSender(story, replica, random));
+      const storage = await run(requests);
+      const output = emitted(storage);
+      const fail = (what: string): number => failures.push(`seed ${seed}: ${what}`);
+      if (new Set(output).size < output.length) fail('a sample comes twice');
+      for (const { name } of story.series) {
+        const times = timesOf(output, name);
+        // A copy is less than an interval from the other replica's sample.
+        const within = replicas.length > 1 ? story.every : 0;
+        const sent = timesOf(sentOf(requests), name);
+        // A target starts with the elected replica's first scrape, unless the other has two before it.
+        const promised = sent.filter((time) => within === 0 || time >= Math.min(...sent) + within);
+        const lost = promised.filter((one) => !times.some((time) => Math.abs(time - one) <= within));
+        const late = timesOf(
+          bodiesOf(storage)
+            .filter(({ headers }) => 'out-of-order' in headers)
+            .flatMap(samplesOf),
+          name,
+        );
+        if (story.retry === RETRY && times.some((time) => !sent.includes(time) && time < Math.max(...sent)))
+          fail(`${name} is ended falsely`);
+        const isCrowded = late.some((one) =>
+          times.some((time) => time !== one && Math.abs(time - one) < story.every / 2),
+        );
+        if (isCrowded) fail(`${name} has both copies of a scrape`);
+        if (lost.length > 0) fail(`${name} lacks ${ascending(lost).join()}`);
+        // Nothing shows that a series has earlier samples if it starts with a fresh one.
+        const first = requests
+          .filter(({ samples }) => samples.some(([one]) => one === name))
+          .sort((a, b) => a.at - b.at);
+        const startsFresh = first
+          .slice(0, 2 * replicas.length)
+          .some(({ at, samples }) => at >= story.outage.until && at - (samples[0]?.[1] ?? 0) <= 30);
+        if (story.retry === RETRY && !startsFresh && times.join() !== ascending(times).join())
+          fail(`${name} is out of order`);
+      }
+      const replayed = await run(requests, { instances: 4 });
+      if (JSON.stringify(decisionsOf(replayed)) !== JSON.stringify(decisionsOf(storage))) fail('the replay differs');
+    }
+    expect(failures).toEqual([]);
+  });
+});
+
+describe('without a replica', () => {
+  const push = (at: number, ...samples: Sample[]): TestRequest => ({ at, samples, unordered: true });
+  const steady = [0, 15, 30].map((at) => push(at, ['x', at]));
+
+  test('a sender that is in order is not delayed, nor is its backlog', async () => {
+    const backlog = [45, 60, 75].map((time) => push(600, ['x', time]));
+    const storage = await run([...steady, ...backlog, push(601, ['new', 601])], { seconds: 0 });
+    expect(emitted(storage)).toEqual(['x@0', 'x@15', 'x@30', 'x@45', 'x@60', 'x@75', 'new@601']);
+  });
+
+  test('only the series with the hole waits, and only until the missing sample comes', async () => {
+    const other = { at: 62, samples: [['y', 62]] } as const;
+    const storage = await run([...steady, push(60, ['x', 60]), other, push(64, ['x', 45])], { seconds: 0 });
+    expect(emitted(storage).slice(3)).toEqual(['y@62', 'x@45', 'x@60']);
+  });
+
+  test('a fresh sample of a new series waits with the others of its request', async () => {
+    const storage = await run([...steady, push(60, ['x', 60], ['y', 60]), push(64, ['x', 45], ['y', 45])]);
+    expect(timesOf(emitted(storage), 'y')).toEqual([45, 60]);
+  });
+
+  test('the watermark stays before the hole', async () => {
+    const others = [300, 310, 320].map((at) => ({ at, samples: [['y', at]] }) as const);
+    const storage = await run([...steady, push(299, ['x', 290]), ...others, push(330, ['x', 45])]);
+    const late = bodiesOf(storage).filter(({ headers }) => Number(headers['min-ts']) <= Number(headers['watermark']));
+    expect(late.flatMap(samplesOf)).toEqual([]);
+  });
+
+  test('nothing waits with a seam window of 0', async () => {
+    const storage = await run([...steady, push(60, ['x', 60])], {
+      seconds: 0,
+      settings: { ...DEFAULTS, seamWindowMs: 0 },
+    });
+    expect(emitted(storage)).toContain('x@60');
+  });
+
+  test('what is over an hour too late goes to rejects', async () => {
+    const later = [4000, 4015, 4030, 4045].map((at) => push(at, ['x', at]));
+    const storage = await run([...steady, ...later, push(4200, ['x', 45], ['y', 4200])]);
+    expect(emitted(storage)).not.toContain('x@45');
+    const rejects = storage.records(TOPICS.rejects, 0).map((record) => rejectRecord.decode(record));
+    expect(rejects).toMatchObject([{ value: { reason: 'too-late', headers: { samples: '1' } } }]);
+  });
+});
