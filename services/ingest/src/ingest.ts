@@ -2,7 +2,6 @@ import type { RecordReader } from '@tandem/log';
 import type { Component } from '@tandem/runtime/lifecycle';
 import type { Route } from '@tandem/runtime/server';
 import type { Metrics } from '@tandem/runtime/telemetry';
-import type { Clock } from '@tandem/runtime/time';
 
 import { Intake, type IntakeOptions } from './intake.ts';
 import { INGEST_METRICS } from './metrics.ts';
@@ -19,7 +18,6 @@ export interface IngestOptions extends Omit<
   /** The log is only read if there are limits on series. */
   readonly reader: RecordReader;
   readonly metrics: Metrics;
-  readonly clock: Clock;
 }
 
 export interface Ingest {

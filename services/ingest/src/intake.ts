@@ -3,7 +3,9 @@ import { isValidTenant, TENANT_RULE } from '@tandem/records';
 import type { Encoding, Protocol, Summary } from '@tandem/remote-write';
 import type { BodyRefusal, HttpRequest, HttpResponse } from '@tandem/runtime/server';
 import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
+import type { Clock } from '@tandem/runtime/time';
 
+import { FairQueue } from './fair-queue.ts';
 import { KnownCounters } from './known-counters.ts';
 import { ActiveTenants, limitsOf } from './limits.ts';
 import type { IngestMetrics } from './metrics.ts';
@@ -32,6 +34,7 @@ export interface IntakeOptions {
   readonly createPartitioner: () => Partitioner;
   /** Returns the encoding to write now. The default is `snappy`. */
   readonly encoding?: () => Encoding;
+  readonly clock: Clock;
   /** Wall clock, Unix ms. */
   readonly now: () => number;
 }
@@ -73,6 +76,7 @@ export class Intake {
   readonly #tenants = new ActiveTenants();
   readonly #newest = new NewestSamples();
   readonly #counters: KnownCounters;
+  readonly #queue: FairQueue;
   #settings: IngestSettings;
   /** Cached after the log first responds, because partition counts are fixed for the life of the process. */
   #planSettings: PlanSettings | undefined;
@@ -83,6 +87,7 @@ export class Intake {
     this.#options = options;
     this.#logger = throttleLogger(options.logger);
     this.#counters = new KnownCounters(options.metrics);
+    this.#queue = new FairQueue(options.clock, options.settings.maxInflightBytes);
     this.#settings = options.settings;
   }
 
@@ -112,10 +117,25 @@ export class Intake {
     const { tenant } = resolved;
     const body = await request.readBody();
     if (body.outcome === 'refused') return unreadBody(body.reason, body.response);
+    const { bytes } = body;
+    if (!this.#queue.reserve(tenant, bytes.length)) {
+      const message = `the tenant ${tenant} has its share of ingest.max_inflight_size in flight, retry later`;
+      return { ...refuse(503, 'overloaded', message), retryAfterSeconds: 1 };
+    }
+    try {
+      const turn = this.#queue.turn(tenant, request.remoteAddress);
+      if (turn !== undefined) await turn;
+      return await this.#take(request, bytes, tenant, decoder);
+    } finally {
+      this.#queue.release(tenant, bytes.length);
+    }
+  }
+
+  async #take(request: HttpRequest, bytes: Buffer, tenant: string, decoder: Decoder): Promise<Plan | Refusal> {
     const receivedAtMs = this.#options.now();
     const settings = this.#planSettings ?? (await this.#loadPlanSettings());
     if (!('topic' in settings)) return this.#appendFailed(settings.error);
-    const decoded = decoder.decode(body.bytes, tenant, settings, receivedAtMs);
+    const decoded = decoder.decode(bytes, tenant, settings, receivedAtMs);
     if (!decoded.ok) return decoded;
     const named = parseNamedPair(request.query);
     const labels = settings.labelsOf(tenant);

@@ -26,6 +26,8 @@ export interface IngestSettings {
   readonly defaultTenant: string;
   /** Largest request body as received, bytes (413 beyond). */
   readonly maxBodyBytes: number;
+  /** Limit on the bodies of all requests in flight, bytes. */
+  readonly maxInflightBytes: number;
   /** Largest decompressed body. Larger ones get 400, as in Prometheus. */
   readonly maxDecodedBytes: number;
   /** Largest value of a record of `samples`, bytes; a larger body is split by series. */

@@ -21,6 +21,7 @@ export const SETTINGS: PlanSettings = {
   tenantHeader: 'x-scope-orgid',
   defaultTenant: 'anonymous',
   maxBodyBytes: 1 << 20,
+  maxInflightBytes: 1 << 28,
   maxDecodedBytes: 1 << 22,
   maxRecordBytes: 1 << 16,
   maxFutureMs: 600_000,

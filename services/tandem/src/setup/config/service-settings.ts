@@ -21,6 +21,7 @@ export function ingestSettings(config: TandemConfig): IngestSettings {
     tenantHeader: ingest.tenant_header.toLowerCase(),
     defaultTenant: ingest.default_tenant,
     maxBodyBytes: ingest.max_body_size,
+    maxInflightBytes: ingest.max_inflight_size,
     maxDecodedBytes: ingest.max_decoded_size,
     maxRecordBytes: MAX_RECORD_BYTES - RECORD_MARGIN_BYTES,
     maxFutureMs: ingest.max_future,
