@@ -98,7 +98,9 @@ export const ingestSection = section({
     ),
   max_inflight_size: size({ min: '1MiB' })
     .default(256 * 1_048_576)
-    .describe('Maximum total size of in-flight requests. One tenant gets three quarters of what the others leave. Further requests get 503 with Retry-After.'),
+    .describe(
+      'Maximum total size of in-flight requests. One tenant gets three quarters of what the others leave. Further requests get 503 with Retry-After.',
+    ),
   retry_after: z
     .int()
     .min(1)

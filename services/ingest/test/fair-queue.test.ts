@@ -17,7 +17,8 @@ async function served(requests: readonly (readonly [tenant: string, sender: stri
   return order;
 }
 
-const flood = (tenant: string, sender: string, length: number) => Array.from({ length }, () => [tenant, sender] as const);
+const flood = (tenant: string, sender: string, length: number) =>
+  Array.from({ length }, () => [tenant, sender] as const);
 
 describe('under a flood', () => {
   it('another tenant is next, however many senders the flood has', async () => {
@@ -26,7 +27,14 @@ describe('under a flood', () => {
   });
 
   it('the senders of a tenant take turns, and each keeps its order', async () => {
-    expect(await served([...flood('t', 'a', 4), ...flood('t', 'b', 2)])).toEqual(['ta0', 'ta1', 'tb4', 'ta2', 'tb5', 'ta3']);
+    expect(await served([...flood('t', 'a', 4), ...flood('t', 'b', 2)])).toEqual([
+      'ta0',
+      'ta1',
+      'tb4',
+      'ta2',
+      'tb5',
+      'ta3',
+    ]);
   });
 
   it('the rest of the process runs between the requests', async () => {
