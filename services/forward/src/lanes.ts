@@ -28,12 +28,14 @@ export interface LanesOptions {
   readonly now: () => number;
 }
 
+type Cause = FailedAttempt | 'backlog';
+
 /** One run of a forwarder. The main lane has no tenant. */
 interface Lane {
   readonly tenant: string | undefined;
   readonly stop: AbortController;
   /** When it may send again, by tenant. The main lane also notes there whom to park. */
-  readonly waits: Map<string | undefined, { readonly untilMs: number; readonly parksFor?: FailedAttempt }>;
+  readonly waits: Map<string | undefined, { readonly untilMs: number; readonly parksFor?: Cause }>;
   failedAtMs: number;
   hasRejoined: boolean;
   /** The offset that a parked lane had to reach, as of its previous commit, to rejoin the main lane. */
@@ -41,7 +43,7 @@ interface Lane {
 }
 
 /** Each lane that runs reads the partition by itself and has a backlog of its own. Further tenants take turns. */
-export const MAX_RUNNING = 15;
+const MAX_RUNNING = 15;
 /** Tenants may keep the main lane waiting for this long in all, so that a single 429 does not cost a lane. */
 const PATIENCE_MS = 900;
 /** Failures that are this far apart have nothing to do with each other. It is also the length of a turn. */
@@ -75,8 +77,6 @@ export class Lanes {
   /** The time for which tenants have kept the main lane waiting lately, and when the last of those waits ends. */
   #heldMs = 0;
   #heldUntilMs = -Infinity;
-  /** Two tenants of the partition, if it has that many. */
-  readonly #seen = new Set<string>();
 
   constructor(options: LanesOptions) {
     const { claim, stopping } = options.whole;
@@ -93,10 +93,7 @@ export class Lanes {
   async run(): Promise<void> {
     await this.#findUnnamed();
     this.#track(this.#runMain());
-    for (const tenant of this.#note.parked.keys()) {
-      this.#options.logger.info(this.#fields(tenant), 'tenant is still held; resuming it apart from the others');
-      this.#track(this.#runParked(tenant, 0));
-    }
+    for (const tenant of this.#note.parked.keys()) this.#track(this.#runParked(tenant, 0));
     while (this.#running.size > 0) await Promise.all(this.#running);
     this.#met.wake();
     this.#failed.signal.throwIfAborted();
@@ -142,18 +139,23 @@ export class Lanes {
           continue;
         }
         note.parked.set(tenant, note.main);
-        const fields = { ...this.#fields(tenant), reason: parksFor.reason, detail: parksFor.message };
-        this.#options.logger.warn(fields, 'tenant is held; retrying it apart from the others');
         this.#track(this.#runParked(tenant, untilMs, parksFor));
       }
     }
   }
 
   /** Runs a tenant's lane in turns until it has rejoined. Between its turns it costs only its position. */
-  async #runParked(tenant: string, firstAtMs: number, failure?: FailedAttempt): Promise<void> {
-    const { whole, now } = this.#options;
+  async #runParked(tenant: string, firstAtMs: number, cause?: Cause): Promise<void> {
+    const { whole, logger, now } = this.#options;
     const observer = whole.observer.openLane(tenant);
-    if (failure !== undefined) observer.held(failure);
+    const fields = this.#fields(tenant);
+    if (cause === undefined) logger.info(fields, 'tenant is still held; resuming it apart from the others');
+    else if (cause === 'backlog') logger.info(fields, 'tenant has a backlog; sending it apart from the others');
+    else {
+      const why = { reason: cause.reason, detail: cause.message };
+      logger.warn({ ...fields, ...why }, 'tenant is held; retrying it apart from the others');
+      observer.held(cause);
+    }
     try {
       for (let notBeforeMs = firstAtMs; !this.#stopping.aborted;) {
         // Only a lane that runs can show its lag, so it waits inside its turn unless others need that.
@@ -203,6 +205,12 @@ export class Lanes {
     lane.stop.abort();
   }
 
+  #onFlood(lane: Lane, tenant: string): void {
+    if (lane.tenant !== undefined || this.#runningLanes >= MAX_RUNNING) return;
+    lane.waits.set(tenant, { untilMs: 0, parksFor: 'backlog' });
+    lane.stop.abort();
+  }
+
   async #forward(lane: Lane, place: Place, observer: PartitionObserver, notBeforeMs: number): Promise<void> {
     const { whole, forward, now } = this.#options;
     const { tenant } = lane;
@@ -228,7 +236,8 @@ export class Lanes {
           ? { read: (request) => this.#readMain(request), bounds: (...at) => reader.bounds(...at) }
           : reader,
       lane: {
-        isShared: () => tenant === undefined && this.#seen.size > 1,
+        isMain: tenant === undefined,
+        floods: (owner) => this.#onFlood(lane, owner),
         waits: (...wait) => this.#onWait(lane, ...wait),
       },
       gate: { pass },
@@ -248,7 +257,6 @@ export class Lanes {
     const { parked, ahead } = this.#note;
     const tenant = headers[HEADER.tenant];
     if (tenant === undefined) return lane.tenant === undefined;
-    if (this.#seen.size < 2) this.#seen.add(tenant);
     if (offset < (ahead.get(tenant) ?? 0)) return false;
     if (lane.tenant !== undefined) return lane.tenant === tenant;
     if (parked.has(tenant)) this.#skippedUpTo.set(tenant, offset + 1);

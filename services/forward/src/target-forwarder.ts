@@ -122,13 +122,8 @@ export class TargetForwarder {
       },
     });
     const backlogs = (): PartitionLag[] => [...this.#observers.keys()].flatMap((observer) => observer.backlogs);
-    const watch = new LagWatch({
-      ...this.#options,
-      target: name,
-      retention: settings.retention,
-      backlogs,
-      loss: this.#loss,
-    });
+    const { retention } = settings;
+    const watch = new LagWatch({ ...this.#options, target: name, retention, backlogs, loss: this.#loss });
     void watch.run(this.#stopping.signal);
   }
 

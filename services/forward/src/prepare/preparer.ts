@@ -122,23 +122,9 @@ export class Preparer {
     const cutoffMs = ageCutoffMs(span, this.#options.target.queue.sampleAgeLimitMs, this.#options.now());
     if (relabeling === undefined && cutoffMs === undefined && this.#passesUnread(pending, protocol, to, samples))
       return { ok: true, bodies: [{ body: block, protocol, samples }], dropped: {} };
+    const draft = { tenant, pending, relabeling, cutoffMs, timestampMs, protocol, block, samples } as const;
     const inflated = inflate(block, this.#options.maxDecodedBytes, (data) =>
-      this.#convert(
-        {
-          tenant,
-          pending,
-          relabeling,
-          cutoffMs,
-          timestampMs,
-          protocol,
-          data,
-          block,
-          samples,
-          families: [],
-          dropped: {},
-        },
-        to,
-      ),
+      this.#convert({ data, families: [], dropped: {}, ...draft }, to),
     );
     const result = inflated.ok ? inflated.value : inflated;
     return result.ok ? result : unreadable(result, samples);

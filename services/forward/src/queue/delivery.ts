@@ -21,9 +21,9 @@ export interface DeliveryOptions {
   readonly aside: SetAside;
   readonly observer: PartitionObserver;
   readonly lane?: {
-    /** Whether other tenants may be waiting for the one that fails. */
-    readonly isShared: () => boolean;
+    readonly isMain: boolean;
     readonly waits: (tenant: string | undefined, attempt: FailedAttempt, waitMs: number, blame: Blame) => void;
+    readonly floods: (tenant: string) => void;
   };
   /** Prevents retries, but lets first attempts go on so that a round can finish. */
   readonly stopping: AbortSignal;
@@ -42,9 +42,12 @@ export type Content = 'record' | 'records' | 'half' | 'aside' | 'last';
 /** A request keeps failing, and its halves may pass. It has a status if series can be the cause and a rate limit cannot. */
 export type Setback = Refusal | { readonly kind: 'stuck'; readonly status: number | undefined };
 
-/** A tenant's samples that wait in the round and behind it, in order, and whether reading has paused for them. */
+/** What waits in the round and behind it. */
 interface Unsent {
-  readonly bodies: () => readonly Body[];
+  /** Returns a tenant's samples in order. */
+  readonly bodies: (tenant: string | undefined) => readonly Body[];
+  readonly tenants: () => readonly (string | undefined)[];
+  /** Whether reading has paused, so that there may be more. */
   readonly isFull: () => boolean;
 }
 
@@ -162,7 +165,7 @@ export class Delivery {
     const latest = limits.accepted.find(({ tenant }) => tenant === this.tenant);
     if (latest !== undefined && latest.atMs > this.#firstFailedAtMs) this.#passed ??= latest.body;
     const isRepeat = this.#passed !== undefined;
-    const bodies = this.#passed === undefined ? this.#unsent.bodies() : [this.#passed];
+    const bodies = this.#passed === undefined ? this.#unsent.bodies(this.tenant) : [this.#passed];
     let sample = oneSampleOf(bodies, aside.pick(), isRepeat ? 'last' : 'first');
     let outcome = sample && (await this.#post(sample, this.tenant)).outcome;
     // Behind a long run of bad data nothing new is in sight, so an earlier sample has to do.
@@ -180,11 +183,20 @@ export class Delivery {
   async #blameFor(reason: FailedAttempt['reason'], isDue: boolean): Promise<Blame> {
     const { lane, limits, aside } = this.#options;
     if (TENANT_REASONS.has(reason)) return 'tenant';
-    if (!isDue || reason !== 'server-error' || lane?.isShared() !== true) return 'target';
-    const other = limits.accepted.find(({ tenant }) => tenant !== this.tenant);
-    const sample = other && oneSampleOf([other.body], aside.pick(), 'last');
-    // Without a witness, only going on with the other tenants can tell.
-    return sample && (await this.#post(sample, other.tenant)).outcome === 'retry' ? 'target' : 'tenant';
+    if (!isDue || reason !== 'server-error' || lane?.isMain !== true) return 'target';
+    const takes = async (
+      tenant: string | undefined,
+      bodies: readonly Body[],
+      which: 'first' | 'last',
+    ): Promise<boolean> => {
+      const sample = oneSampleOf(bodies, aside.pick(), which);
+      return sample !== undefined && (await this.#post(sample, tenant)).outcome !== 'retry';
+    };
+    const known = limits.accepted.find(({ tenant }) => tenant !== this.tenant);
+    if (known !== undefined && (await takes(known.tenant, [known.body], 'last'))) return 'tenant';
+    const others = this.#unsent.tenants().filter((tenant) => tenant !== this.tenant);
+    const other = others[Math.floor(aside.pick() * others.length)];
+    return other !== undefined && (await takes(other, this.#unsent.bodies(other), 'first')) ? 'tenant' : 'target';
   }
 
   /** A request that is no attempt is a probe, which only helps to interpret the answer to another. */

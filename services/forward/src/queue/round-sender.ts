@@ -35,6 +35,8 @@ export interface RoundContext {
 
 /** Records of this age justify the CPU time that sharding takes. */
 const LATE_MS = 2000;
+/** A tenant that has this share of the late records gets a lane of its own. */
+const FLOOD_SHARE = 0.8;
 /** Merging a 2.0 body of this many samples saves too little to wait for others. */
 const LARGE_V2_SAMPLES = 1000;
 
@@ -90,10 +92,13 @@ export class RoundSender {
       const progress = round.isSettled ? undefined : round.progress();
       if (progress !== undefined) await commit(progress);
     });
-    const isFull = (): boolean => this.#backlog.fills(this.readAhead);
-    const deliveries = new Map<string | undefined, Delivery>();
-    for (const [tenant, own] of this.#byTenant([...pieces, ...metadata]))
-      deliveries.set(tenant, new Delivery(tenant, { bodies: () => this.#unsent(tenant, own), isFull }, this.#options));
+    const groups = this.#byTenant([...pieces, ...metadata]);
+    const unsent = {
+      bodies: (tenant: string | undefined) => this.#unsent(tenant, groups.get(tenant) ?? []),
+      tenants: () => [...new Set(this.#backlog.records.map((record) => this.#tenantOf(record)))],
+      isFull: () => this.#backlog.fills(this.readAhead),
+    };
+    const deliveries = new Map([...groups.keys()].map((name) => [name, new Delivery(name, unsent, this.#options)]));
     const shards = await this.#shards.assign([...this.#byTenant(pieces).values()], limits.request);
     observer.setShards(Math.min(max, shards.length));
     const width = Math.max(1, Math.floor(max / shards.length));
@@ -113,7 +118,11 @@ export class RoundSender {
     const { first } = this.#backlog;
     const ageMs = first === undefined ? 0 : this.#options.now() - Math.min(first.record.timestampMs, first.readAtMs);
     const isBehind = ageMs >= LATE_MS && this.#backlog.fills(this.#capacity);
-    this.#shards.adapt({ isBehind, hadRetries, durationMs, busyMs });
+    this.#shards.adapt({ isBehind, hadRetries }, durationMs, busyMs);
+    // A store that needs `max_lead` judges a sample's age by the tenant's newest, so nothing may overtake.
+    const tenant = isBehind && this.#options.target.maxLeadMs === 0 ? this.#tenantOf(first?.record) : undefined;
+    const own = tenant === undefined ? [] : this.#backlog.records.filter((each) => this.#tenantOf(each) === tenant);
+    if (tenant !== undefined && own.length >= FLOOD_SHARE * this.#backlog.length) this.#options.lane?.floods(tenant);
   }
 
   async #take(round: Round): Promise<{ readonly pieces: Piece[]; readonly metadata: Piece[] }> {

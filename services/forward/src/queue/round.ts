@@ -9,11 +9,8 @@ import { asRecord, join, type Piece, sizeOf } from './piece.ts';
 import { LEFT_OUT, orderOf, Progress, type SeriesOrder } from './progress.ts';
 import { gapsOf, NO_SERIES, Share, type SharedRecord, WHOLE_RECORD } from './share.ts';
 
-interface Refused extends Piece {
-  readonly detail: string;
-  readonly missing: number;
+interface Refused extends Piece, Omit<Shortfall, 'stored'> {
   readonly unconfirmed: number;
-  readonly isPartial: boolean;
 }
 
 /** The records that are sent before the position moves on, and what became of them. */
@@ -130,13 +127,8 @@ export class Round {
       this.dropped.push(prepared.dropped);
       return prepared.bodies;
     }
-    this.#unreadable.push({
-      record,
-      reason: { code: 'unreadable', detail: prepared.detail },
-      samples: prepared.samples,
-      unconfirmed: 0,
-      isPartial: false,
-    });
+    const reason = { code: 'unreadable', detail: prepared.detail } as const;
+    this.#unreadable.push({ record, reason, samples: prepared.samples, unconfirmed: 0, isPartial: false });
     return undefined;
   }
 

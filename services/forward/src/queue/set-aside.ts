@@ -28,7 +28,7 @@ const REQUESTS_PER_SAVED_SAMPLE = 64;
 const MAX_SEARCH_MS = 120_000;
 /** With the request for all that is set aside, a round then takes two and a half requests instead of one. */
 const RETESTS_PER_ROUND = 0.5;
-const MAX_RETESTS = 32;
+const MAX_RETESTS = 8;
 /** Copies of records that the target has kept in part: this much at once, and about 1 GiB in the week of `rejects`. */
 const MAX_COPY_BYTES = 64 * 1_048_576;
 const COPY_BYTES_PER_SECOND = 1700;

@@ -13,15 +13,6 @@ const SLOW_ROUND_MS = 50;
 /** Time in which this process was busy does not make a round slow, up to this much. A slower target still gets shards. */
 const MAX_BUSY_MS = 1000;
 
-export interface RoundReport {
-  /** A full round of late records is already waiting. */
-  readonly isBehind: boolean;
-  readonly hadRetries: boolean;
-  readonly durationMs: number;
-  /** The part of the duration in which the event loop had work. */
-  readonly busyMs: number;
-}
-
 /**
  * Decides how many requests a partition sends at once. The number is a power of two, so every shard is a union of
  * {@link max} finest shards. Those separate what arrived before a crash from what did not.
@@ -80,7 +71,12 @@ export class Shards {
     return shards;
   }
 
-  adapt({ isBehind, hadRetries, durationMs, busyMs }: RoundReport): void {
+  /** `isBehind` says that a full round of late records waits, and `busyMs` for how long the event loop had work. */
+  adapt(
+    { isBehind, hadRetries }: Record<'isBehind' | 'hadRetries', boolean>,
+    durationMs: number,
+    busyMs: number,
+  ): void {
     const waitedMs = durationMs - Math.min(busyMs, MAX_BUSY_MS);
     if (hadRetries || waitedMs < SLOW_ROUND_MS) this.#allowed = Math.max(this.#min, this.#allowed / 2);
     else this.#allowed = isBehind ? Math.min(this.max, this.#allowed * GROWTH) : this.#used;

@@ -66,6 +66,18 @@ describe('a tenant that the target refuses', () => {
     expect([rig.tenantsLogged('tenant'), rig.missing(), rig.progress]).toEqual([[], [], undefined]);
   });
 
+  it('is not parked if the target is down from the start, and is once another gets through', async () => {
+    const rig = new TenantRig();
+    rig.failing.set('a', FAILED).set('b', FAILED);
+    void rig.start();
+    await rig.flow(['a'], 500);
+    await rig.flow(['a', 'b'], 20_000);
+    expect(rig.tenantsLogged('tenant is held')).toEqual([]);
+    rig.failing.delete('b');
+    await pass(6000);
+    expect([rig.tenantsLogged('tenant is held'), rig.missing('b')]).toEqual([['a'], []]);
+  });
+
   it('is not asked again before its Retry-After', async () => {
     const rig = new TenantRig();
     rig.failing.set('a', { ...THROTTLED, retryAfterMs: 20_000 });
@@ -133,6 +145,24 @@ describe('a tenant that the target refuses', () => {
     await rig.flow(['b'], 20_000, 2000);
     expect([rig.missing(), rig.repeats, rig.rejects, rig.progress]).toEqual([[], [], [], undefined]);
   });
+});
+
+it.each([
+  ['0s', 0],
+  ['10m', 2],
+])('lets others pass the backlog of a tenant only if the order is free (max_lead: %s)', async (max_lead, waiting) => {
+  const rig = new TenantRig({ max_lead, queue_config: { max_samples_per_send: 2, max_shards: 1 } });
+  rig.store.delayMs = () => 200;
+  void rig.start();
+  await rig.flow(
+    Array.from({ length: 50 }, () => 'a'),
+    1,
+    1,
+  );
+  await rig.flow(['b'], 3000, 3000);
+  expect(rig.missing('b')).toHaveLength(waiting);
+  await rig.flow(['a', 'b'], 20_000, 5000);
+  expect([rig.missing(), rig.repeats, rig.progress]).toEqual([[], [], undefined]);
 });
 
 describe('the lanes of a partition', () => {
