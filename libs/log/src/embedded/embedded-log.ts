@@ -32,6 +32,8 @@ const MAX_GROUP_LENGTH = 249;
 
 /** The log, with what only its own files allow. */
 export interface EmbeddedLog extends Log {
+  /** Whether the folder has an older format, so that this client reads a temporary copy. */
+  readonly isCopy: boolean;
   usage(): LogUsage;
   /** Returns the damage that any process has found since the last repair. */
   damage(): readonly Damage[];
@@ -46,7 +48,7 @@ export interface EmbeddedLog extends Log {
 /**
  * Opens the log in a data directory, which any number of clients and processes on the machine may share.
  *
- * @throws {LogError} `misconfigured` if the directory has a newer format, `unavailable` if it cannot be opened
+ * @throws {LogError} `misconfigured` if the directory has a format that `access` rules out, `unavailable` if it cannot be opened
  */
 export async function openEmbeddedLog(options: EmbeddedLogOptions): Promise<EmbeddedLog> {
   return new Client(await openStore(options), options);
@@ -180,6 +182,10 @@ class Client implements EmbeddedLog {
 
   async ping(): Promise<void> {
     await this.#refresh('ping');
+  }
+
+  get isCopy(): boolean {
+    return this.#store.copy !== undefined;
   }
 
   usage(): LogUsage {

@@ -7,5 +7,5 @@ export { openSharedTable, type RowChanges, type SharedTable } from './shared-tab
 export type { KnownGroup, Need, Needs } from './space/consumers.ts';
 export type { LogUsage, TopicUsage } from './space/usage.ts';
 export type { EmbeddedLogOptions } from './store/options.ts';
-export { hasEmbeddedLog } from './store/store.ts';
+export { type Access, hasEmbeddedLog } from './store/store.ts';
 export { giveToFolderOwner } from './files/folder.ts';

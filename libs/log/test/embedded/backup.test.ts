@@ -52,12 +52,14 @@ test('a backup has the log as of one commit, while others write and clean', asyn
   }
 });
 
-test('a backup without the samples keeps the state and the offsets', async () => {
+test('a backup without the samples keeps the state and the offsets, and leaves no consumer behind', async () => {
+  await (await claimSamples(log, 'group')).commit(0, []);
   await log.append([sample('dropped'), state('silence', 'kept')]);
   const path = join(directory.path, 'copy');
   expect(await log.backup(path, { without: (topic) => topic === SAMPLES.name })).toMatchObject({ records: 1 });
   const copy = await openEmbeddedLog({ path });
   expect(await copy.bounds(SAMPLES.name, 0)).toEqual({ start: 1, end: 1 });
+  expect(await copy.committed('group', SAMPLES.name, 0)).toBe(1);
   expect([...(await readBack(copy, STATE.name)).texts.values()]).toEqual(['kept']);
   await copy.close();
 });

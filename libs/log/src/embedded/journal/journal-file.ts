@@ -1,6 +1,7 @@
 import {
   closeSync,
   constants,
+  existsSync,
   fdatasync,
   fdatasyncSync,
   fstatSync,
@@ -9,6 +10,7 @@ import {
   writeSync,
   writevSync,
 } from 'node:fs';
+import { devNull } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
@@ -25,6 +27,9 @@ const READ_ONLY_CODES: ReadonlySet<unknown> = new Set(['EROFS', 'EACCES']);
 
 const sync = promisify(fdatasync);
 
+/** A reader cannot create a segment that is missing, so it takes an `absent` one for empty until a writer does. */
+type Mode = 'append' | 'create' | 'read' | 'absent';
+
 /** An open segment of the journal, to which any process may append. */
 export class JournalFile {
   readonly name: string;
@@ -34,15 +39,22 @@ export class JournalFile {
   /** The position after the last whole frame. */
   position = 0;
   readonly #fd: number;
+  readonly #mode: Mode;
   /** Why the file could be opened only for reading. */
   readonly #refusal: Error | undefined;
   /** The size before the last sync that succeeded. */
   #syncedBytes = 0;
   #syncFailure: Error | undefined;
 
-  constructor(folder: string, name: string, { create } = { create: false }) {
+  constructor(folder: string, name: string, mode: Mode) {
+    const create = mode === 'create';
+    this.#mode = mode;
     this.name = name;
     this.path = join(folder, name);
+    if (this.#isReadOnly) {
+      this.#fd = openSync(mode === 'absent' ? devNull : this.path, 'r');
+      return;
+    }
     try {
       this.#fd = openSync(this.path, constants.O_RDWR | constants.O_APPEND | (create ? constants.O_CREAT : 0));
     } catch (error) {
@@ -53,8 +65,13 @@ export class JournalFile {
     if (create) giveToFolderOwner(this.path);
   }
 
+  get #isReadOnly(): boolean {
+    return this.#mode === 'read' || this.#mode === 'absent';
+  }
+
   /** Returns the commits since the last call, or `undefined` if somebody has removed the file or cut it short. */
   read(): Frame<Commit>[] | undefined {
+    if (this.#mode === 'absent') return existsSync(this.path) ? undefined : [];
     const { size, nlink } = fstatSync(this.#fd);
     if (size < this.size || nlink === 0) return undefined;
     this.size = size;
@@ -95,6 +112,7 @@ export class JournalFile {
   }
 
   async sync(): Promise<void> {
+    if (this.#mode === 'absent') return;
     const { size } = this;
     this.#makeUpForFailure();
     await sync(this.#fd).catch((error: unknown) => this.#fail(error));
@@ -102,6 +120,7 @@ export class JournalFile {
   }
 
   syncNow(): void {
+    if (this.#mode === 'absent') return;
     this.#makeUpForFailure();
     try {
       fdatasyncSync(this.#fd);
@@ -124,7 +143,7 @@ export class JournalFile {
    * them. Writing the same bytes again has it try once more. That needs a descriptor that does not append.
    */
   #makeUpForFailure(): void {
-    if (this.#syncFailure === undefined) return;
+    if (this.#syncFailure === undefined || this.#isReadOnly) return;
     let fd: number | undefined;
     try {
       fd = openSync(this.path, 'r+');

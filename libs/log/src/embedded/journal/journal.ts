@@ -24,6 +24,7 @@ const PATIENCE_MS = 5;
 
 export interface JournalOptions {
   readonly path: string;
+  readonly isReadOnly: boolean;
   /** The clock for append times, in Unix ms. */
   readonly now: () => number;
   /** The size at which a segment ends. */
@@ -74,6 +75,10 @@ export class Journal {
     this.#options = options;
     this.#head = new HeadWriter(options.path);
     this.#folder = { path: options.path, has: (name) => this.#has(name), onDamage: options.onDamage };
+  }
+
+  get isReadOnly(): boolean {
+    return this.#options.isReadOnly;
   }
 
   /** The segment that takes the next commit. */
@@ -136,6 +141,7 @@ export class Journal {
    * @param isLast ends the segment with this commit
    */
   async commit<T>(build: (transaction: Transaction) => T, isLast = false): Promise<T> {
+    if (this.isReadOnly) throw new LogError('misconfigured', 'cannot write to the log: it is open for reading only');
     for (let waitedMs = 0; ;) {
       this.catchUp();
       const { file, items } = this.#active;
@@ -251,7 +257,7 @@ export class Journal {
 
   #goOnIn(name: string): void {
     try {
-      const file = new JournalFile(this.#options.path, name);
+      const file = new JournalFile(this.#options.path, name, this.isReadOnly ? 'read' : 'append');
       this.#leave();
       this.#enter(file);
     } catch {
@@ -285,7 +291,7 @@ export class Journal {
 
   /** Applies the commits from the newest checkpoint on. */
   #replay(): void {
-    const { parts, durableSequence } = findJournal(this.#options.path);
+    const { parts, durableSequence } = findJournal(this.#options.path, this.isReadOnly);
     const damage: Damage[] = [];
     const first = parts[0]?.frames[0];
     const knownSequence = Math.max(durableSequence ?? 0, this.#sequence);

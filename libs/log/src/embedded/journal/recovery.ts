@@ -22,13 +22,13 @@ export interface FoundJournal {
   readonly durableSequence: number | undefined;
 }
 
-/** Opens the end of the journal, and creates it if the folder has none. It never changes a segment. */
-export function findJournal(path: string): FoundJournal {
+/** Opens the end of the journal, which a writer creates if the folder has none. It never changes a segment. */
+export function findJournal(path: string, isReadOnly: boolean): FoundJournal {
   for (;;) {
     let durableSequence = readHead(path);
     const names = listSegments(path);
     if (durableSequence === undefined && names.length === 0) {
-      createHead(path, 0);
+      if (!isReadOnly) createHead(path, 0);
       durableSequence = 0;
     }
     // Another process has created the log between the two reads.
@@ -36,7 +36,7 @@ export function findJournal(path: string): FoundJournal {
     const parts: JournalPart[] = [];
     let isFound = false;
     try {
-      isFound = collect(path, names, parts, durableSequence ?? Infinity);
+      isFound = collect({ path, names, isReadOnly, durableSequence: durableSequence ?? Infinity }, parts);
       if (isFound) return { parts, durableSequence };
     } catch (error) {
       const hasMoved = isMissing(error) && listSegments(path).join() !== names.join();
@@ -47,14 +47,22 @@ export function findJournal(path: string): FoundJournal {
   }
 }
 
+interface Listing {
+  readonly path: string;
+  readonly names: readonly string[];
+  readonly isReadOnly: boolean;
+  readonly durableSequence: number;
+}
+
 /** Returns `false` if other processes have changed the folder meanwhile. */
-function collect(path: string, names: readonly string[], parts: JournalPart[], durableSequence: number): boolean {
+function collect({ path, names, isReadOnly, durableSequence }: Listing, parts: JournalPart[]): boolean {
+  const mode = isReadOnly ? 'read' : 'append';
   const logs = names.filter((name) => !isPacked(name));
   // Listing a large folder can take longer than a segment lasts, and reading the head cannot.
   const recent = recentSegment(path) ?? '';
   if (recent > (logs.at(-1) ?? '') && existsSync(join(path, recent))) logs.push(recent);
   for (const name of logs.toReversed()) {
-    const part: JournalPart = { file: new JournalFile(path, name), frames: [] };
+    const part: JournalPart = { file: new JournalFile(path, name, mode), frames: [] };
     // From here on the caller closes the file if a call fails.
     parts.unshift(part);
     for (const frame of part.file.read() ?? []) part.frames.push(frame);
@@ -75,10 +83,12 @@ function collect(path: string, names: readonly string[], parts: JournalPart[], d
     if (!existsSync(join(path, next))) {
       // A process that was slow must not bring back a segment that is already gone, and take it for the newest.
       const isNewest = listSegments(path).every((name) => isPacked(name) || numberOf(name) < numberOf(next));
-      if (isNewest || listSegments(path).join() === names.join()) new JournalFile(path, next, { create: true }).close();
-      return false;
+      if (!isNewest && listSegments(path).join() !== names.join()) return false;
+      if (isReadOnly) parts.push({ file: new JournalFile(path, next, 'absent'), frames: [] });
+      else new JournalFile(path, next, 'create').close();
+      return isReadOnly;
     }
-    parts.push({ file: new JournalFile(path, next), frames: [] });
+    parts.push({ file: new JournalFile(path, next, mode), frames: [] });
   }
   return true;
 }

@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { resolve } from 'node:path';
 
 import type { ProcessIdentity } from '@tandem/runtime/lifecycle';
 
@@ -94,7 +94,7 @@ export class Rows implements RowReader {
 }
 
 export function storedDamage(path: string, rows: RowReader): Damage[] {
-  return [...rows.all('damage').values()].map((damage) => ({ ...damage, file: join(path, damage.file) }));
+  return [...rows.all('damage').values()].map((damage) => ({ ...damage, file: resolve(path, damage.file) }));
 }
 
 export interface GroupPartition extends TopicPartition {

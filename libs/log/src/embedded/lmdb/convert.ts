@@ -28,7 +28,7 @@ import { enterAlone, filesIn, TURNSTILE } from './turnstile.ts';
 /** Each attempt works in a folder of its own with this prefix. */
 const WORK = 'converting.';
 /** The finished copy waits here until its files are moved into the log's folder. */
-const FINISHED = 'converted';
+export const FINISHED = 'converted';
 const OLD_FILES = ['lock.mdb', 'changed', TURNSTILE];
 /** The errors of an attempt that another process has overtaken. */
 const OVERTAKEN = ['ENOENT', 'ENOTEMPTY', 'ESTALE'];
@@ -48,7 +48,8 @@ const MAX_ATTEMPTS = 5;
 export async function convertLmdb(path: string, logger: Logger, needs?: Needs): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     try {
-      if (await needsConversion(path)) await convert(path, logger, needs);
+      if (needsConversion(path)) await convert(path, logger, needs);
+      else await keepSignpost(path);
       return;
     } catch (cause) {
       if (cause instanceof LogError) throw cause;
@@ -60,24 +61,55 @@ export async function convertLmdb(path: string, logger: Logger, needs?: Needs): 
   }
 }
 
+/** Prepares a folder for a writer that may not convert. @throws {LogError} `misconfigured` if it has an older format */
+export async function expectConverted(path: string): Promise<void> {
+  if (!needsConversion(path)) return keepSignpost(path);
+  expectKnownFormat(path);
+  throw new LogError(
+    'misconfigured',
+    `cannot write to the log in "${path}": it has the format of an older version, and only a service converts it. ` +
+      'Start this version of Tandem first, or use the command of the older one',
+  );
+}
+
 /** Other processes may convert meanwhile, so the signs are read in the order in which they appear. */
-async function needsConversion(path: string): Promise<boolean> {
+export function needsConversion(path: string): boolean {
   const data = join(path, DATA_FILE);
   const hasFile = lstatSync(data, { throwIfNoEntry: false }) !== undefined;
-  const format = (hasFile ? withOldFile(path, formatOf) : undefined) ?? 1;
+  const format = hasFile ? formatIn(path) : 1;
   const hasJournal = listSegments(path).length > 0;
   if (hasFile && filesIn(path).some(isUnfinished)) return true;
   if (format === FORMAT || (format > FORMAT && hasJournal)) return false;
   if (hasFile && !hasJournal) return true;
   if (hasFile) expectNoOldLog(path);
-  // The signpost is missing or damaged. A full disk must not stop the start, and the next one tries again.
-  await writeWhole(data, signpost(), { isDurable: true }).catch(() => undefined);
   return false;
+}
+
+/** Replaces a signpost that is missing or damaged. A full disk must not stop the start, and the next one tries again. */
+async function keepSignpost(path: string): Promise<void> {
+  if (existsSync(join(path, DATA_FILE)) && formatIn(path) >= FORMAT) return;
+  await writeWhole(join(path, DATA_FILE), signpost(), { isDurable: true }).catch(() => undefined);
+}
+
+/** Returns the format that `data.mdb` names. */
+export function formatIn(path: string): number {
+  return withOldFile(path, formatOf) ?? 1;
+}
+
+export function expectKnownFormat(path: string): void {
+  const format = formatIn(path);
+  if (format <= FORMAT) return;
+  const problem = `"${join(path, DATA_FILE)}" has format ${format}, but this version supports only up to ${FORMAT}`;
+  throw new LogError('misconfigured', `cannot open the log: ${problem}; upgrade Tandem`);
 }
 
 async function convert(path: string, logger: Logger, needs: Needs | undefined): Promise<void> {
   const leave = await enterAlone(path, logger);
   try {
+    if (formatIn(path) < FORMAT) {
+      const fields = { path, bytes: statSync(join(path, DATA_FILE)).size };
+      logger.warn(fields, "converting the log to this version's format, after which older versions cannot open it");
+    }
     await convertAlone(path, logger, needs).catch(async (error: unknown) => {
       if (!isFull(error) || needs === undefined || !(await shrink(path, logger, needs))) throw error;
       await convertAlone(path, logger, needs).catch((cause: unknown) => {
@@ -89,7 +121,7 @@ async function convert(path: string, logger: Logger, needs: Needs | undefined): 
   }
 }
 
-function isFull(error: unknown): boolean {
+export function isFull(error: unknown): boolean {
   if (error instanceof LogError) return error.reason === 'full';
   return ['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '');
 }
@@ -101,7 +133,7 @@ async function convertAlone(path: string, logger: Logger, needs: Needs | undefin
     for (const name of filesIn(path)) {
       if (name.startsWith(WORK) && join(path, name) !== work) discard(join(path, name), work);
     }
-    if (withOldFile(path, formatOf) !== FORMAT) await replace(path, work, logger, needs);
+    if (formatIn(path) !== FORMAT) await replace(path, work, logger, needs);
     for (const name of filesIn(join(path, FINISHED))) move(join(path, FINISHED, name), join(path, name));
     await syncFolder(path);
     // An old process in another container that was too idle to be noticed cannot commit without its turnstile.
@@ -119,16 +151,12 @@ async function replace(path: string, work: string, logger: Logger, needs: Needs 
   const data = join(path, DATA_FILE);
   const before = statSync(data);
   writeFileSync(join(work, DATA_FILE), signpost(), { flush: true });
-  const format = withOldFile(path, formatOf) ?? 1;
-  if (format > FORMAT) {
-    const problem = `"${data}" has format ${format}, but this version supports only up to ${FORMAT}; upgrade Tandem`;
-    throw new LogError('misconfigured', `cannot open the log: ${problem}`);
-  }
+  expectKnownFormat(path);
   if (listSegments(path).length > 0) expectNoOldLog(path);
   else {
     discard(join(path, FINISHED), work);
     const copy = join(work, 'log');
-    const isDamaged = await copyLog({ path, to: copy, logger, needs });
+    const isDamaged = await copyLog({ path, to: copy, damagedFile: DAMAGED_FILE, logger, needs });
     if (isDamaged) keep(data, join(copy, DAMAGED_FILE));
     // A command that root runs must not lock the service's user out.
     if (process.getuid?.() === 0 && before.uid !== 0) {
@@ -148,7 +176,7 @@ async function replace(path: string, work: string, logger: Logger, needs: Needs 
 }
 
 /** Beside a journal, the file should be the signpost. */
-function expectNoOldLog(path: string): void {
+export function expectNoOldLog(path: string): void {
   if (withOldFile(path, (file) => new OldLog(file).topics.length === 0)) return;
   throw new LogError(
     'misconfigured',

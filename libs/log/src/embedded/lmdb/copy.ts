@@ -22,25 +22,26 @@ interface CopyOptions {
   readonly path: string;
   /** A folder to create. */
   readonly to: string;
+  /** The file that a report of damage names, relative to the copy. */
+  readonly damagedFile: string;
   readonly logger: Logger;
   readonly needs: Needs | undefined;
 }
 
 /** Copies a log of format 1 into a journal, and returns whether it was damaged. */
 export async function copyLog(options: CopyOptions): Promise<boolean> {
-  const { path, to, logger, needs } = options;
+  const { path, to, damagedFile, logger, needs } = options;
   const data = join(path, DATA_FILE);
   const file = new LmdbFile(data);
   const builder = new LogBuilder(to);
   try {
-    logger.info({ file: data, bytes: file.bytes }, "converting the log to this version's format");
     mkdirSync(to);
     const old = new OldLog(file);
-    const { bavail, bsize } = statfsSync(path);
+    const { bavail, bsize } = statfsSync(to);
     const isAmple = bavail * bsize > AMPLE * file.bytes + MIB;
     const omits: Omission = isAmple ? () => false : await planOmission(path, old, bavail * bsize, needs);
     const copies = await copyRecords(old, builder, omits, logger);
-    const damage = damageOf(file, old, copies);
+    const damage = damageOf(file, damagedFile, old, copies);
     await builder.finish(
       logContent({
         topics: old.topics,
@@ -133,8 +134,8 @@ async function copyRecords(
   return [...copies.values()];
 }
 
-function damageOf(file: LmdbFile, old: OldLog, copies: readonly PartitionCopy[]): Damage[] {
-  const bytes = { file: DAMAGED_FILE, ...(file.damage ?? { fromByte: 0, toByte: file.bytes }) };
+function damageOf(file: LmdbFile, damagedFile: string, old: OldLog, copies: readonly PartitionCopy[]): Damage[] {
+  const bytes = { file: damagedFile, ...(file.damage ?? { fromByte: 0, toByte: file.bytes }) };
   const subject = `${DATA_FILE} of the previous version`;
   const losses = copies.flatMap(({ place, lost }): Damage[] => {
     if (lost === undefined) return [];

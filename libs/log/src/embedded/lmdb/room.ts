@@ -55,7 +55,7 @@ export async function planOmission(
     bytes -= freed;
     lastStep = step;
   }
-  if (bytes > freeBytes) throw noRoomError(path, { bytes, freeBytes, isService: needs !== undefined });
+  if (bytes > freeBytes) throw noRoomError(path, { bytes, freeBytes });
   return (of, record) => wantedUntil(of, record) <= lastStep;
 }
 
@@ -95,7 +95,6 @@ export function pacer(): () => Promise<void> {
 interface Shortage {
   readonly bytes: number;
   readonly freeBytes: number;
-  readonly isService: boolean;
 }
 
 export function noRoomError(path: string, shortage?: Shortage, isChanged = false): LogError {
@@ -104,11 +103,10 @@ export function noRoomError(path: string, shortage?: Shortage, isChanged = false
     shortage === undefined
       ? 'its volume has no room for a copy'
       : `the copy needs ${Math.ceil(shortage.bytes / MIB)} MiB, and its volume has ${Math.floor(shortage.freeBytes / MIB)} MiB free`;
-  const service = shortage?.isService === false ? ' A service that is started leaves out delivered samples.' : '';
   const state = isChanged ? 'Only delivered samples were removed' : 'Nothing was changed';
   return new LogError(
     'full',
-    `cannot convert the log in "${path}" to this version's format: ${problem}. ${state}.${service} Enlarge the ` +
+    `cannot convert the log in "${path}" to this version's format: ${problem}. ${state}. Enlarge the ` +
       `volume, or move the old file to another one and start again: mv ${data} /other/ && ln -s /other/data.mdb ${data}`,
   );
 }

@@ -1,5 +1,6 @@
 import { mkdir, readdir } from 'node:fs/promises';
 
+import { partitionKey } from '../../assignment.ts';
 import { LogError, messageOf } from '../../log-error.ts';
 import type { Checkpoint, Row } from '../files/commit.ts';
 import type { Damage } from '../files/damage.ts';
@@ -14,7 +15,7 @@ import { watchingDamage } from './verify.ts';
 const LEFT_OUT: ReadonlySet<string> = new Set(['groups', 'sessions', 'cleaner', 'segments', 'damage']);
 
 export interface BackupOptions {
-  /** Says which topics lose their records. Their offsets go on, so a consumer that was behind learns what it lacks. */
+  /** Says which topics lose their records. Their offsets go on, and their consumers start at the end. */
   readonly without?: ((topic: string) => boolean) | undefined;
 }
 
@@ -65,13 +66,16 @@ async function copy(store: Store, builder: LogBuilder, isLeftOut: (partition: st
 }
 
 function stateOf({ rows, ends }: Checkpoint, isLeftOut: (partition: string) => boolean): Checkpoint {
+  const starts = new Map(ends.filter(([key]) => isLeftOut(key)).map(([key, end]) => [key, end]));
+  const claimOf = (key: string, claim: StoredClaim): StoredClaim => {
+    const start = starts.get(partitionKey(parseClaimKey(key)));
+    // A consumer that stayed behind the start would report what was left out on purpose as lost to retention.
+    const isBehind = start !== undefined && claim.position !== undefined && claim.position < start;
+    return isBehind ? { fence: claim.fence, owner: '', position: start } : { ...claim, owner: '' };
+  };
   const kept = rows
     .filter(([table]) => !LEFT_OUT.has(table))
-    .map(([table, key, value]): Row => [
-      table,
-      key,
-      table === 'claims' ? { ...(value as StoredClaim), owner: '' } : value,
-    ]);
-  const emptied = ends.filter(([key]) => isLeftOut(key)).map(([key, end]): Row => ['starts', key, end]);
+    .map(([table, key, value]): Row => [table, key, table === 'claims' ? claimOf(key, value as StoredClaim) : value]);
+  const emptied = [...starts].map(([key, end]): Row => ['starts', key, end]);
   return { rows: [...kept, ...emptied], ends };
 }

@@ -137,11 +137,12 @@ export class Housekeeper {
   }
 
   async #writeIndexes(): Promise<void> {
-    const { contents } = this.#parts.journal;
+    const { contents, isReadOnly } = this.#parts.journal;
     const lacking = contents.inOrder().filter((segment) => segment.indexBytes === 0 && contents.isComplete(segment));
     if (lacking.length === 0) return;
     const newest = contents.newestBySegment();
-    for (const segment of lacking) if (!segment.findIndex()) await segment.writeIndex(newest.get(segment) ?? []);
+    for (const segment of lacking)
+      if (!segment.findIndex() && !isReadOnly) await segment.writeIndex(newest.get(segment) ?? []);
   }
 
   async #expire(): Promise<void> {

@@ -2,13 +2,15 @@ import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import type { Damage } from '../files/damage.ts';
 import type { Needs } from '../space/consumers.ts';
-import { Store } from './store.ts';
+import { type Access, Store } from './store.ts';
 
 const MIB = 1_048_576;
 
 export interface EmbeddedLogOptions {
-  /** The data directory, created if missing. It must be local, because appends are not atomic over a network. */
+  /** The data directory, which a writer creates. It must be local, because appends are not atomic over a network. */
   readonly path: string;
+  /** Default `convert`. */
+  readonly access?: Access;
   /** The clock for append times, in Unix ms. Default `Date.now`. */
   readonly now?: () => number;
   readonly logger?: Logger;
@@ -41,12 +43,13 @@ export interface EmbeddedLogOptions {
 export function openStore(options: EmbeddedLogOptions): Promise<Store> {
   return Store.open({
     ...options,
+    access: options.access ?? 'convert',
     now: options.now ?? Date.now,
     logger: options.logger ?? NO_LOGGER,
     maxBytes: options.maxBytes ?? Infinity,
     maxWaitingBytes: options.maxWaitingBytes ?? 64 * MIB,
     gatherMs: options.gatherMs ?? 4,
-    housekeepingMs: options.housekeepingMs ?? 10_000,
+    housekeepingMs: options.access === 'read' ? Infinity : (options.housekeepingMs ?? 10_000),
     tombstoneMs: options.tombstoneMs ?? 86_400_000,
   });
 }

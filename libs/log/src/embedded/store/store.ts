@@ -1,5 +1,5 @@
 import { mkdirSync, realpathSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 
 import { LogError, messageOf } from '../../log-error.ts';
 import type { Damage } from '../files/damage.ts';
@@ -8,7 +8,8 @@ import type { Entry } from '../files/segment.ts';
 import type { WrittenCommit } from '../journal/contents.ts';
 import { Journal } from '../journal/journal.ts';
 import type { RowReader } from '../journal/tables.ts';
-import { convertLmdb } from '../lmdb/convert.ts';
+import { convertLmdb, expectConverted } from '../lmdb/convert.ts';
+import { type TemporaryCopy, temporaryCopyOf } from '../lmdb/temporary-copy.ts';
 import { Cleaner } from '../space/cleaner.ts';
 import { Housekeeper, type HousekeeperOptions } from '../space/housekeeper.ts';
 import { Space, type SpaceOptions } from '../space/space.ts';
@@ -19,7 +20,14 @@ import { Handover } from '../access/handover.ts';
 import { PartitionReader } from '../access/partition-reader.ts';
 import { WriteQueue } from '../access/write-queue.ts';
 
+/**
+ * What a client may do to the folder. With `read` it changes no byte, and reads an older format from a temporary copy.
+ * With `write` it refuses an older format, and with `convert` it replaces that by this version's.
+ */
+export type Access = 'read' | 'write' | 'convert';
+
 export interface StoreOptions extends SpaceOptions, HousekeeperOptions {
+  readonly access: Access;
   readonly gatherMs: number;
   readonly tombstoneMs: number;
   readonly onDamage?: ((damage: Damage) => void) | undefined;
@@ -37,7 +45,7 @@ function hasLmdb(path: string): boolean {
   return statSync(join(path, 'data.mdb'), { throwIfNoEntry: false })?.isFile() === true;
 }
 
-/** A data directory shared by all clients in this process, so that they batch their commits. */
+/** A data directory shared by all clients in this process that write, so that they batch their commits. */
 export class Store {
   static readonly #open = new Map<string, Store>();
   static readonly #opening = new Map<string, Promise<Store>>();
@@ -51,6 +59,8 @@ export class Store {
   readonly reader: PartitionReader;
   readonly space: Space;
   readonly cleaner: Cleaner;
+  /** Set if the folder has an older format, and the store reads this in its place. */
+  readonly copy: TemporaryCopy | undefined;
   readonly #options: StoreOptions;
   readonly #housekeeper: Housekeeper;
   /** Bytes by partition. */
@@ -58,12 +68,15 @@ export class Store {
   #refCount = 1;
   #closing: Promise<void> | undefined;
 
-  private constructor(options: StoreOptions) {
-    const { path, logger, now, tombstoneMs } = options;
+  private constructor(options: StoreOptions, copy?: TemporaryCopy) {
+    const { logger, now, tombstoneMs } = options;
+    const path = copy?.path ?? options.path;
+    const isReadOnly = options.access === 'read';
     const isExpired = ({ isTombstone, timeMs, key }: Entry): boolean =>
       isTombstone && key !== undefined && timeMs < now() - tombstoneMs;
     const journal = new Journal({
       path,
+      isReadOnly,
       now,
       segmentBytes: () => this.space.limits.segmentBytes,
       onPublish: (commits) => this.#onPublish(commits),
@@ -73,10 +86,12 @@ export class Store {
     const queue = new WriteQueue({ ...options, journal, onFull: (error) => this.space.onWriteFailed(error) });
     const damage = new DamageRegister({
       ...options,
+      path,
       rows: () => this.rows,
       store: (run) => queue.run({ bytes: 0, run }),
     });
     this.#options = options;
+    this.copy = copy;
     this.path = path;
     this.journal = journal;
     this.queue = queue;
@@ -99,6 +114,7 @@ export class Store {
 
   /** Opens or creates a directory. The options of the first client in the process apply. */
   static async open(options: StoreOptions): Promise<Store> {
+    if (options.access === 'read') return Store.#create({ ...options, path: resolve(options.path) });
     const path = makeDirectory(options.path);
     for (let other; (other = Store.#opening.get(path)) !== undefined;) await other.catch(() => undefined);
     const open = Store.#open.get(path);
@@ -116,17 +132,21 @@ export class Store {
   }
 
   static async #create(options: StoreOptions): Promise<Store> {
-    const { path, logger } = options;
+    const { path, logger, access } = options;
+    let copy: TemporaryCopy | undefined;
     try {
-      await convertLmdb(path, logger, options.needs);
-      const store = new Store(options);
+      if (access === 'read') copy = await temporaryCopyOf(path);
+      else if (access === 'write') await expectConverted(path);
+      else await convertLmdb(path, logger, options.needs);
+      const store = new Store(options, copy);
       await store.journal.open();
       store.changes.start();
       if (store.rows.all('sessions').size > 0) store.changes.expectOthers();
       store.#housekeeper.start();
-      Store.#open.set(path, store);
+      if (access !== 'read') Store.#open.set(path, store);
       return store;
     } catch (error) {
+      copy?.remove();
       if (error instanceof LogError) throw error;
       throw new LogError('unavailable', `cannot open the log in "${path}": ${messageOf(error)}`, { cause: error });
     }
@@ -164,7 +184,8 @@ export class Store {
     await this.queue.idle();
     this.changes.close();
     await this.journal.close();
-    Store.#open.delete(this.path);
+    this.copy?.remove();
+    if (Store.#open.get(this.path) === this) Store.#open.delete(this.path);
   }
 
   #onPublish(commits: readonly WrittenCommit[] | undefined): void {

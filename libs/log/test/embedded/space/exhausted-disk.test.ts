@@ -11,7 +11,15 @@ const ROOMY = { bsize: 4096, blocks: 100_000, bavail: 90_000, files: 1000, ffree
 function emptyJournal(): Journal {
   const path = 'no-such-folder';
   const [onPublish, onForeignCommit, onDamage] = [jest.fn(), jest.fn(), jest.fn()];
-  const journal = new Journal({ path, now: Date.now, segmentBytes: () => 0, onPublish, onForeignCommit, onDamage });
+  const journal = new Journal({
+    path,
+    isReadOnly: false,
+    now: Date.now,
+    segmentBytes: () => 0,
+    onPublish,
+    onForeignCommit,
+    onDamage,
+  });
   journal.contents = new Contents({ path, has: () => false, onDamage });
   return journal;
 }

@@ -59,7 +59,10 @@ export function runBackfill(args: readonly string[], flags: BackfillFlags): Prom
   if (selections.length === 0) return Promise.resolve(reportNoWindows(config, tenant, flags));
   return withInterruption(async (signal) => {
     let spread: NonNullable<LogLayout['spread']> = bySeries(config.stream.spread);
-    const log = await openExistingLog(config, logger, (layout) => (spread = layout.spread ?? spread));
+    const log = await openExistingLog(config, logger, {
+      access: flags.dryRun === true ? 'read' : 'write',
+      onLayout: (layout) => (spread = layout.spread ?? spread),
+    });
     const common = { now: Date.now, signal };
     const client = new QueryClient({
       ...{ ...common, url, http, timeoutMs },

@@ -34,8 +34,10 @@ export async function haCommand(
   const timeoutMs = durationFlag('--timeout', flags.timeout, '15s') ?? COMMAND_TIMEOUT_MS;
   const { tenant, why = '', force = false } = flags;
   const order = { tenant, cluster, command, replica, by: operatorName(), why, force, timeoutMs };
-  const result = await withExistingLog(argv, (log, topics) =>
-    steerCluster(log, topics, { ...order, forceHint: 'use --force to override', nowMs: Date.now() }),
+  const result = await withExistingLog(
+    argv,
+    (log, topics) => steerCluster(log, topics, { ...order, forceHint: 'use --force to override', nowMs: Date.now() }),
+    'write',
   );
   console.log(flags.json === true ? formatJson(commandJson(result)) : formatOutcome(result));
   return isRefused(result) ? EXIT_CODES.failed : EXIT_CODES.clean;

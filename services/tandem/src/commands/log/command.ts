@@ -1,16 +1,16 @@
 import { resolve } from 'node:path';
 
 import { formatBytes, plural } from '@tandem/console/format';
-import type { Backup, Damage, EmbeddedLog } from '@tandem/log/embedded';
+import type { Damage, EmbeddedLog } from '@tandem/log/embedded';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { createLogger, type Logger } from '@tandem/runtime/telemetry';
 
 import { CommandExit } from '../../command-exit.ts';
-import { backUp, restore } from '../../operations/backup/backup.ts';
+import { backUp, type Copied, restore } from '../../operations/backup/backup.ts';
 import { loadConfig } from '../../setup/config/load.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { describeDamage, REPAIR_REMEDY } from '../../setup/log/damage.ts';
-import { openExistingDriver } from '../../setup/log/existing-log.ts';
+import { type CommandAccess, openExistingDriver } from '../../setup/log/existing-log.ts';
 import { printable } from '../../text/words.ts';
 import { takeOperands } from '../parsing/operands.ts';
 import { formatJson, printReport } from '../terminal/output.ts';
@@ -30,7 +30,7 @@ interface Outcome {
 
 /** Runs `tandem log verify`. Returns 1 if there is damage. */
 export async function verifyLog(argv: readonly string[], flags: LogFlags): Promise<number> {
-  const { checkedBytes, damage } = await withDriver(argv, (log) => log.verify());
+  const { checkedBytes, damage } = await withDriver(argv, 'read', (log) => log.verify());
   const found = damage.length === 0 ? 'no damage' : plural(damage.length, 'damaged range');
   const summary = `Checked ${formatBytes(checkedBytes)}, and found ${found}.`;
   return report({ summary, fields: { checked_bytes: checkedBytes }, damage, remedy: REPAIR_REMEDY }, flags);
@@ -38,7 +38,7 @@ export async function verifyLog(argv: readonly string[], flags: LogFlags): Promi
 
 /** Runs `tandem log repair`. */
 export async function repairLog(argv: readonly string[], flags: LogFlags): Promise<number> {
-  const damage = await withDriver(argv, (log) => log.repair());
+  const damage = await withDriver(argv, 'write', (log) => log.repair());
   const summary =
     damage.length === 0
       ? 'There was nothing to repair.'
@@ -61,9 +61,12 @@ export async function restoreLog(args: readonly string[], flags: LogFlags): Prom
   return report(copyOutcome(copied, config.storage.path, remedy), flags);
 }
 
-function copyOutcome({ bytes, records, damage }: Backup, to: string, remedy: string): Outcome {
+function copyOutcome({ bytes, records, damage, isConverted }: Copied, to: string, remedy: string): Outcome {
   const folder = resolve(to);
-  const summary = `Copied ${plural(records, 'record')} (${formatBytes(bytes)}) to ${folder}.`;
+  const format = isConverted
+    ? ' The copy has this version’s format, so only "cp -a" makes one for the older version.'
+    : '';
+  const summary = `Copied ${plural(records, 'record')} (${formatBytes(bytes)}) to ${folder}.${format}`;
   return { summary, fields: { folder, records, bytes }, damage, remedy };
 }
 
@@ -99,9 +102,13 @@ function withFolder(args: readonly string[], command: string): Site & { readonly
   return { ...siteOf(argv), folder: operands[0] ?? '' };
 }
 
-async function withDriver<T>(argv: readonly string[], work: (log: EmbeddedLog) => Promise<T>): Promise<T> {
+async function withDriver<T>(
+  argv: readonly string[],
+  access: CommandAccess,
+  work: (log: EmbeddedLog) => Promise<T>,
+): Promise<T> {
   const { config, logger } = siteOf(argv);
-  const log = await openExistingDriver(config, logger);
+  const log = await openExistingDriver(config, logger, access);
   try {
     return await work(log);
   } finally {

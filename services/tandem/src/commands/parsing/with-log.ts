@@ -4,7 +4,7 @@ import { createLogger } from '@tandem/runtime/telemetry';
 
 import { loadConfig } from '../../setup/config/load.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import { type HaTopics, haTopics, openExistingLog } from '../../setup/log/existing-log.ts';
+import { type CommandAccess, type HaTopics, haTopics, openExistingLog } from '../../setup/log/existing-log.ts';
 import { printReport, type Report } from '../terminal/output.ts';
 
 type LogWork<T> = (log: RepartitionedLog, topics: HaTopics, config: TandemConfig) => Promise<T>;
@@ -15,9 +15,13 @@ type LogWork<T> = (log: RepartitionedLog, topics: HaTopics, config: TandemConfig
  * @throws {CommandExit} 2 if the configuration is invalid
  * @throws {LogError} `misconfigured` if the log does not exist, `unavailable` if it is unreachable
  */
-export async function withExistingLog<T>(argv: readonly string[], work: LogWork<T>): Promise<T> {
+export async function withExistingLog<T>(
+  argv: readonly string[],
+  work: LogWork<T>,
+  access: CommandAccess = 'read',
+): Promise<T> {
   const { config } = loadConfig(argv);
-  const log = await openExistingLog(config, createLogger({ level: 'warn', format: config.log.format }));
+  const log = await openExistingLog(config, createLogger({ level: 'warn', format: config.log.format }), { access });
   try {
     return await work(log, haTopics(config.stream.kafka.topic_prefix), config);
   } finally {

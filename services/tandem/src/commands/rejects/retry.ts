@@ -22,7 +22,7 @@ export function rejectsRetry(args: readonly string[], flags: RejectsRetryFlags):
   const filter = { ...parseFilter(flags, Date.now()), ...(ids.length > 0 ? { ids, includeRetried: true } : {}) };
   if (!all && Object.values(filter).every((value) => value === undefined))
     throw CommandExit.usage('name the rejects to retry: IDs, a filter such as --target, or --all');
-  return withResendContext(argv, async (context) => {
+  return withResendContext(argv, 'write', async (context) => {
     if (flags.target !== undefined) targetFlag(context.settings, flags.target);
     const outcomes: RetryOutcome[] = [];
     for await (const outcome of retryRejects(context, filter, (warning) => console.error(`warning: ${warning}`))) {

@@ -29,7 +29,7 @@ export function runReplay(args: readonly string[], flags: ReplayFlags): Promise<
   const { cluster, restart, json = false, dryRun = false } = flags;
   const range = parseRange(flags, Date.now());
   const tenant = tenantFlag(flags.tenant);
-  return withResendContext(args, async (context, { ingest, stream }) => {
+  return withResendContext(args, dryRun ? 'read' : 'write', async (context, { ingest, stream }) => {
     const target = targetFlag(context.settings, flags.target);
     const clustersTopic = topicName(stream.kafka.topic_prefix, 'clusters');
     const scope =

@@ -5,19 +5,24 @@ import { createLogger } from '@tandem/runtime/telemetry';
 import { CommandExit } from '../../command-exit.ts';
 import { resendContext } from '../../operations/rejects/resend-context.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
+import type { CommandAccess } from '../../setup/log/existing-log.ts';
 import { withExistingLog } from '../parsing/with-log.ts';
 import { withInterruption } from '../terminal/interruption.ts';
 
 /** Runs a command that sends to targets. A signal interrupts it. */
 export function withResendContext<T>(
   argv: readonly string[],
+  access: CommandAccess,
   work: (context: ResendContext, config: TandemConfig) => Promise<T>,
 ): Promise<T> {
-  return withExistingLog(argv, (log, _topics, config) =>
-    withInterruption((signal) => {
-      const logger = createLogger({ level: 'info', format: config.log.format });
-      return work(resendContext(config, { log, logger, signal }), config);
-    }),
+  return withExistingLog(
+    argv,
+    (log, _topics, config) =>
+      withInterruption((signal) => {
+        const logger = createLogger({ level: 'info', format: config.log.format });
+        return work(resendContext(config, { log, logger, signal }), config);
+      }),
+    access,
   );
 }
 

@@ -25,21 +25,35 @@ const NOT_STATE: readonly TopicId[] = [
   'instances',
 ];
 
+type CopyOptions = Parameters<EmbeddedLog['backup']>[1];
+
+export interface Copied extends Backup {
+  /** Whether the original has an older format than the copy. */
+  readonly isConverted: boolean;
+}
+
 /** Copies the log into `folder`, while others write. @throws {CommandExit} 1 if there is a log already */
-export function backUp(config: TandemConfig, folder: string, isStateOnly: boolean, logger: Logger): Promise<Backup> {
+export function backUp(config: TandemConfig, folder: string, isStateOnly: boolean, logger: Logger): Promise<Copied> {
   requireNoLog(folder, 'choose another folder');
-  const without = (topic: string): boolean => isTopicOf(config.stream.kafka.topic_prefix, NOT_STATE, topic);
-  return copy(config, folder, isStateOnly ? { without } : {}, logger);
+  return copy(config, folder, () => (isStateOnly ? { without: notState(config) } : {}), logger);
+}
+
+function notState({ stream }: TandemConfig): (topic: string) => boolean {
+  return (topic) => isTopicOf(stream.kafka.topic_prefix, NOT_STATE, topic);
 }
 
 /** Copies a backup to `storage.path`. @throws {CommandExit} 1 if there is no backup, or a log is in the way */
-export function restore(config: TandemConfig, folder: string, logger: Logger): Promise<Backup> {
+export function restore(config: TandemConfig, folder: string, logger: Logger): Promise<Copied> {
   const { path } = config.storage;
   if (!hasEmbeddedLog(join(folder, 'log'))) {
     throw CommandExit.failed(`cannot restore "${resolve(folder)}": it is not a complete backup by "tandem log backup"`);
   }
   requireNoLog(path, 'stop Tandem and move that folder away, or set another storage.path');
-  return copy({ storage: { path: folder } }, path, {}, logger);
+  const without = notState(config);
+  // An earlier version left the consumers behind in a backup of the state.
+  const optionsFor = (log: EmbeddedLog): CopyOptions =>
+    log.usage().topics.some(({ topic, bytes }) => bytes > 0 && without(topic)) ? {} : { without };
+  return copy({ storage: { path: folder } }, path, optionsFor, logger);
 }
 
 function requireNoLog(folder: string, remedy: string): void {
@@ -52,9 +66,9 @@ function requireNoLog(folder: string, remedy: string): void {
 async function copy(
   from: Pick<TandemConfig, 'storage'>,
   folder: string,
-  options: Parameters<EmbeddedLog['backup']>[1],
+  optionsFor: (log: EmbeddedLog) => CopyOptions,
   logger: Logger,
-): Promise<Backup> {
+): Promise<Copied> {
   const log = await openExistingDriver(from, logger);
   // A copy that is interrupted must never be taken for a log.
   const partial = join(folder, 'log.partial');
@@ -63,11 +77,11 @@ async function copy(
     await rm(partial, { recursive: true, force: true });
     await mkdir(partial);
     giveToFolderOwner(partial);
-    const copied = await log.backup(partial, options);
+    const copied = await log.backup(partial, optionsFor(log));
     await rename(partial, join(folder, 'log'));
     const parent = await open(folder);
     await parent.sync().finally(() => parent.close());
-    return copied;
+    return { ...copied, isConverted: log.isCopy };
   } finally {
     await log.close();
   }

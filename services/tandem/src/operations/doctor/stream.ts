@@ -39,7 +39,7 @@ export async function checkStream(configured: TandemConfig, timeoutMs: number): 
   }
   let log: RepartitionedLog;
   try {
-    log = await within(timeoutMs, () => openExistingLog(impatient(config, timeoutMs), NO_LOGGER, onLayout));
+    log = await within(timeoutMs, () => openExistingLog(impatient(config, timeoutMs), NO_LOGGER, { onLayout }));
   } catch (error) {
     const { driver } = config.stream;
     const disk = driver === 'embedded' ? (await examineDisk(config, timeoutMs)).findings : [];

@@ -18,7 +18,7 @@ import { requireWritable } from './storage-path.ts';
 /** The sections of the configuration that say where the log is. */
 export type LogConfig = Pick<TandemConfig, 'storage' | 'stream'>;
 
-/** A service passes these when it opens the log. A command passes none, and fails where a service would wait. */
+/** A service passes these when it opens the log. A command passes none, and fails where a service would wait or convert. */
 interface LogObservers {
   /** Called with the stored layout, if there is one. */
   readonly onLayout?: (layout: LogLayout) => void;
@@ -47,9 +47,10 @@ export async function openDriver(
   if (config.stream.driver === 'embedded') {
     const { openEmbeddedLog } = await import('@tandem/log/embedded');
     const path = join(config.storage.path, 'log');
+    const access = health === undefined ? 'write' : 'convert';
     if (health !== undefined) requireWritable(path);
     const onDiskFull = (isFull: boolean): void => health?.reportDisk(resolve(config.storage.path), isFull);
-    const log = await openEmbeddedLog({ path, logger, onDiskFull, needs, maxBytes: config.storage.max_size });
+    const log = await openEmbeddedLog({ path, access, logger, onDiskFull, needs, maxBytes: config.storage.max_size });
     health?.watch(log, config.stream.kafka.topic_prefix);
     warnAboutNetworkFileSystem(path, logger);
     return log;

@@ -48,13 +48,21 @@ export function isLogMissing({ stream, storage }: TandemConfig): boolean {
   return stream.driver === 'embedded' && !hasFiles(join(storage.path, 'log'));
 }
 
+/** A command only reads the log unless it asks for more. */
+export type CommandAccess = 'read' | 'write';
+
+interface ExistingLogOptions {
+  readonly access?: CommandAccess;
+  readonly onLayout?: (layout: LogLayout) => void;
+}
+
 export async function openExistingLog(
   config: TandemConfig,
   logger: Logger,
-  onLayout: (layout: LogLayout) => void = () => undefined,
+  { access = 'read', onLayout = () => undefined }: ExistingLogOptions = {},
 ): Promise<RepartitionedLog> {
   if (config.stream.driver !== 'embedded') return openLog(config, logger, { onLayout });
-  return withActiveLayout(await openExistingDriver(config, logger), config, onLayout);
+  return withActiveLayout(await openExistingDriver(config, logger, access), config, onLayout);
 }
 
 /**
@@ -64,11 +72,12 @@ export async function openExistingLog(
 export async function openExistingDriver(
   { storage }: Pick<TandemConfig, 'storage'>,
   logger: Logger,
+  access: CommandAccess = 'read',
 ): Promise<EmbeddedLog> {
   const path = join(storage.path, 'log');
   if (!hasFiles(path)) {
     throw new LogError('misconfigured', `cannot open the log: there is none in "${path}"; check storage.path`);
   }
   const { openEmbeddedLog } = await import('@tandem/log/embedded');
-  return openEmbeddedLog({ path, logger, maxBytes: storage.max_size, housekeepingMs: Infinity });
+  return openEmbeddedLog({ path, access, logger, maxBytes: storage.max_size, housekeepingMs: Infinity });
 }
