@@ -81,7 +81,7 @@ dedup: { failover_timeout: 10m }`;
     const { page } = browser;
     await browser.open(PAIR);
     await page.getByText('reader (read only)').waitFor();
-    for (const name of ['Fail over', 'Pin', 'Release']) {
+    for (const name of ['Fail over', 'Pin', 'Release', 'Retire']) {
       expect(await page.getByRole('button', { name, exact: true }).isDisabled()).toBe(true);
     }
     const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(PIN) };

@@ -6,6 +6,7 @@ import type { Locator } from 'playwright-core';
 import { SteadySender } from '../../harness/load/steady-sender.ts';
 import { bodyOf, post, write } from '../../harness/load/write-request.ts';
 import { clusterStatus, untilElected, untilSeen } from '../../harness/stage/tandem-api.ts';
+import { clockAhead } from '../doctor/run-doctor.ts';
 import { browserProgram, type ConsoleBrowser, HOSTILE, openBrowser } from './browser.ts';
 
 /** Only the cluster `failing` may fail over by itself, however busy the machine is. */
@@ -47,7 +48,7 @@ describeWith('the page of HA pairs', () => {
   const steer = async (verb: string, why: string): Promise<void> => {
     const { page } = browser;
     await page.locator('button[type=button]:enabled', { hasText: verb }).press('Enter');
-    if (verb !== 'Release') await page.keyboard.press('Tab');
+    if (verb !== 'Release' && verb !== 'Retire') await page.keyboard.press('Tab');
     await page.keyboard.type(why);
     await page.keyboard.press('Enter');
     await page.locator('dialog[open]').waitFor({ state: 'detached' });
@@ -223,5 +224,26 @@ describeWith('the page of HA pairs', () => {
     await shows('Samples in 1h', /1 series-limit/u);
     await browser.open(`#/pairs/limited/full?series=excess&time=${new Date().toISOString()}`);
     await browser.page.getByText('a series limit of ingest dropped 1 sample').waitFor();
+  });
+
+  test('retires a cluster that is gone, here or by the command, and none that still sends', async () => {
+    expect(await order({ command: 'retire', replica: undefined })).toEqual([409, expect.stringContaining('recently')]);
+    await browser.close();
+    for (const sender of senders) sender.abandon();
+    await tandem.stop();
+    tandem = await launchTandem({ command: 'up', config: CONFIG, env: clockAhead(-600) });
+    browser = await openBrowser(tandem.url);
+    for (const cluster of ['old', 'older']) {
+      await write(tandem.url, { metric: 'up', cluster, replica: 'a', timestampsMs: [Date.now() - 600_000] });
+      await untilElected(tandem.url, cluster, 'a');
+    }
+    process.kill(tandem.process.pid, 'SIGUSR2');
+    await browser.open('#/pairs/anonymous/old');
+    await steer('Retire', 'renamed');
+    await browser.page.getByRole('status').getByText('cluster old: retired').waitFor();
+    const run = (...args: string[]) => runTandem(['ha', ...args, '--config.file=up.yaml'], { cwd: tandem.dir });
+    expect((await run('retire', 'older')).output).toContain('cluster older: retired');
+    expect(JSON.parse((await run('list', '--json')).output)).toEqual([]);
+    expect(await browser.page.getByRole('alert').count()).toBe(0);
   });
 });

@@ -1,4 +1,4 @@
-import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
@@ -37,7 +37,8 @@ afterEach(async () => {
   await folder.remove();
 });
 
-const site = (web = 'allowed_hosts: [localhost]'): string => `
+/** Doctor takes a process on the configured port for an installation, so that port is none of another test's. */
+const site = (web = 'allowed_hosts: [localhost], listen_address: "127.0.0.1:0"'): string => `
 web: { ${web} }
 stream: { partitions: 2 }
 dedup: { failover_timeout: 10m }
@@ -117,8 +118,24 @@ test('names a doubled pair and a target that refuses every sample, in doctor, to
   }
 });
 
+test('finds a running installation from another folder, and says so if it cannot examine one', async () => {
+  const { url } = await start('up');
+  const home = join(folder.path, 'home');
+  await mkdir(home);
+  // The file is reached by another path, and only the service knows the folder in which it was started.
+  await symlink(join(folder.path, 'up.yaml'), join(home, 'same.yaml'));
+  const doctor = (...flags: string[]) => runTandem(['doctor', '--config.file=same.yaml', ...flags], { cwd: home });
+  await untilDiagnosed(async () => expect((await doctor()).output).toMatch(/instances: 1 running/u));
+  expect(await doctor('--storage.path=typo')).toMatchObject({
+    exit: { code: 3 },
+    output: expect.stringMatching(/^UNKNOWN +log: could not look\n.*A service runs.*data".*no log in .*typo/mu),
+  });
+  const { code, texts } = await runDoctor(home, site(`listen_address: "${new URL(url).host}"`));
+  expect([code, texts['log']]).toEqual([3, expect.stringContaining(`port ${new URL(url).port}`)]);
+});
+
 test('creates nothing before the first start', async () => {
-  const { code, states } = await runDoctor(folder.path, site());
+  const { code, states } = await runDoctor(folder.path, site(`listen_address: "127.0.0.1:${await freePort()}"`));
   expect([code, states]).toMatchObject([0, { log: 'warning', lag: 'skipped', 'target store': 'ok' }]);
   expect(await readdir(folder.path)).toEqual(['tandem.yaml']);
 });

@@ -85,6 +85,19 @@ test('a backup of the state has silences and elections, and no samples', async (
   expect(kept.filter((topic) => names('samples', 'deduped').includes(topic))).toEqual([]);
 });
 
+test('after a restore of the state alone, nothing counts as lost', async () => {
+  expect((await log('restore', 'state', '--storage.path=from-state')).code).toBe(0);
+  const { url } = await start('from-state');
+  const lastMs = Date.now() + 1;
+  await write(url, { metric: 'after', cluster: 'c', replica: 'a', timestampsMs: [lastMs] });
+  await until(() => [...target.samples('c').values()].flat().some(({ timestampMs }) => timestampMs === lastMs), {
+    what: 'the sample after the restore',
+  });
+  expect(await (await fetch(`${url}/metrics`)).text()).not.toMatch(
+    /^tandem_\w+(?:retention_records_total|retention_loss)\b.* [1-9]\d*$/mu,
+  );
+});
+
 test('verify and doctor name a damaged file and fail, until a repair has listed what is lost', async () => {
   const path = join(folder.path, 'data', 'log');
   const name = readdirSync(path).find((file) => readFileSync(join(path, file)).includes('to be restored')) ?? '';

@@ -134,7 +134,7 @@ function cliPage(): Page {
   return page('cli', 'Command line', [
     'Commands that read the configuration also accept its keys as flags, which `tandem help configuration` lists.\nLists of sections, such as `forward.targets`, can only be set in the file.\n\n' +
       '`-o table`, the default, prints for people. `-o json` is the same as `--json`, and `-o yaml` prints the same data as\nYAML. A stream such as `tandem nflog tail` prints a line of JSON or a YAML document for each item.\n\n' +
-      'The exit code is 0 on success, 1 on failure, 2 for an invalid configuration or command line, and 3 if shutdown did\nnot finish in time.\n',
+      'The exit code is 0 on success, 1 on failure, 2 for an invalid configuration or command line, and 3 if shutdown did\nnot finish in time or `doctor` could not look.\n',
     table(['command', 'description', 'flags'], rows),
     '## tandem alerts\n\n' +
       'This command accepts the flags of Alertmanager 0.35. Like Alertmanager, it exits with 0 after a shutdown and with 1\n' +

@@ -9,6 +9,11 @@ export const RELOAD_METRICS = {
     name: 'tandem_config_last_reload_successful',
     help: 'Whether the last configuration reload succeeded (1) or the previous configuration was kept (0).',
   }),
+  awaitingRestart: gauge({
+    name: 'tandem_config_awaiting_restart',
+    help: 'Is 1 for each key that a reload has changed, and that takes effect only after a restart.',
+    labels: ['key'],
+  }),
   successTimestamp: gauge({
     name: 'tandem_config_last_reload_success_timestamp_seconds',
     help: 'Timestamp of the last successful configuration load.',
@@ -62,6 +67,8 @@ export class Reloader {
     try {
       const { applied, restart } = await read();
       this.#recordSuccess();
+      this.#metrics.awaitingRestart.reset();
+      for (const key of restart) this.#metrics.awaitingRestart.set({ key }, 1);
       logger.info({ applied: applied.join(',') }, 'configuration reloaded');
       if (restart.length > 0) {
         logger.warn({ keys: restart.join(',') }, 'changed keys take effect after a restart');

@@ -22,6 +22,10 @@ describe('a configuration reload', () => {
     const text = await metrics.render();
     expect(text).toContain('tandem_config_last_reload_successful 1');
     expect(text).toContain('tandem_config_last_reload_success_timestamp_seconds 2000');
+    expect(text).toContain('tandem_config_awaiting_restart{key="storage.path"} 1');
+    changes.restart = [];
+    await reloader.reload();
+    expect(await metrics.render()).not.toContain('storage.path');
   });
 
   test('reports a failure and keeps the time of the last success', async () => {

@@ -204,8 +204,8 @@ export interface Cardinality {
 }
 
 export interface PairOrder extends PairName {
-  readonly command: 'failover' | 'pin' | 'release';
-  /** Required except for `release`. */
+  readonly command: 'failover' | 'pin' | 'release' | 'retire';
+  /** Required for `failover` and `pin`. */
   readonly replica?: string;
   readonly why: string;
 }

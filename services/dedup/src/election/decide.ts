@@ -23,7 +23,9 @@ export type OperatorCommand =
   /** Elects the replica and keeps it elected regardless of its health. */
   | { readonly kind: 'pin'; readonly replica: string }
   /** Removes the pin. */
-  | { readonly kind: 'release' };
+  | { readonly kind: 'release' }
+  /** Forgets a silent cluster now. */
+  | { readonly kind: 'retire' };
 
 /** Metrics, logs and the `elections` topic use these reasons verbatim. */
 type AcceptReason = 'elected' | 'first-seen' | 'failover' | 'score';
@@ -33,6 +35,9 @@ export type CommandOutcome =
   | 'elected'
   | 'pinned'
   | 'released'
+  | 'retired'
+  /** The cluster was not retired because it was heard too recently. */
+  | 'not-silent'
   /** The cluster was already in the requested state. */
   | 'unchanged'
   /** The command was rejected because the cluster has no elected replica. */
@@ -128,7 +133,7 @@ export interface CommandResult {
  */
 export function applyOperatorCommand(
   state: ClusterState | undefined,
-  command: OperatorCommand,
+  command: Exclude<OperatorCommand, { readonly kind: 'retire' }>,
   timestampMs: number,
 ): CommandResult {
   if (state?.kind !== 'elected') return { outcome: 'no-cluster', state };

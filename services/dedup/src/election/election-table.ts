@@ -1,3 +1,4 @@
+import { silentAfterMs } from './cluster-silences.ts';
 import { type ClusterState, failoverTimeoutMs, vacate } from './cluster-state.ts';
 import {
   applyOperatorCommand,
@@ -12,7 +13,7 @@ import { type SettingsOf, settingsResolver } from './overrides.ts';
 import type { ElectionOverride, ElectionSettings } from './settings.ts';
 
 /** Idle clusters are swept whenever log time passes a multiple of this. */
-const SWEEP_INTERVAL_MS = 60_000;
+export const SWEEP_INTERVAL_MS = 60_000;
 
 /** The input of {@link ElectionTable.judge}. */
 export type JudgedRecord = Omit<RecordInput, 'tenantClusters' | 'forgottenEpoch'> & {
@@ -146,27 +147,65 @@ export class ElectionTable {
     return this.occupied(tenant) + this.#clustersElsewhere(tenant, clusterId);
   }
 
-  /** Applies an operator's command. Call `advance` first. */
+  /**
+   * Applies an operator's command. Call `advance` first.
+   *
+   * @param heldMs how long samples may wait after their record, during which their cluster cannot be retired
+   */
   applyOperatorCommand(
     { tenant, clusterId }: Pick<ClusterEntry, 'tenant' | 'clusterId'>,
     command: OperatorCommand,
+    heldMs = 0,
   ): CommandResult {
+    if (command.kind === 'retire') return this.#retire(clusterId, heldMs);
     const result = applyOperatorCommand(this.#entries.get(clusterId)?.state, command, this.#nowMs);
     if (result.state !== undefined) this.#put({ tenant, clusterId, state: result.state });
     return result;
   }
 
+  #retire(clusterId: string, heldMs: number): CommandResult {
+    const entry = this.#entries.get(clusterId);
+    if (entry === undefined) return { outcome: 'no-cluster', state: undefined };
+    const { tenant, state } = entry;
+    if (state.kind === 'elected') {
+      const { updateTimeoutMs, updateTimeoutJitterMs } = this.#resolveSettings(tenant, clusterId);
+      const pauseMs = silentAfterMs(state.replicas.slotted, updateTimeoutMs + updateTimeoutJitterMs);
+      if (this.#nowMs - state.heardAtMs <= Math.max(pauseMs, heldMs)) return { outcome: 'not-silent', state };
+      this.#put({ ...entry, state: vacate(state) });
+    }
+    this.#forget(clusterId, state.epoch);
+    return { outcome: 'retired', state: undefined };
+  }
+
+  /** Returns the log time from which the next record makes a cluster vacant or forgets one, Unix ms, or `Infinity`. */
+  nextSweepMs(): number {
+    let dueMs = Infinity;
+    for (const { state } of this.#entries.values()) dueMs = Math.min(dueMs, this.#expiryMs(state));
+    return Math.ceil(Math.max(dueMs, this.#nowMs + 1) / SWEEP_INTERVAL_MS) * SWEEP_INTERVAL_MS;
+  }
+
+  /** Returns the log time at which a cluster that stays silent is due for its next state. */
+  #expiryMs(state: ClusterState): number {
+    const { idleTimeoutMs, forgetAfterMs } = this.#settings;
+    if (state.kind === 'elected') return state.receivedAtMs + idleTimeoutMs;
+    return forgetAfterMs > 0 ? state.heardAtMs + forgetAfterMs : Infinity;
+  }
+
+  #forget(clusterId: string, epoch: number): void {
+    this.#entries.delete(clusterId);
+    this.#forgottenEpoch = Math.max(this.#forgottenEpoch, epoch);
+  }
+
   #sweep(): readonly SilentCluster[] {
     const silent: SilentCluster[] = [];
-    const { idleTimeoutMs, forgetAfterMs } = this.#settings;
     for (const { tenant, clusterId, state } of this.#entries.values()) {
       const { epoch } = state;
-      if (state.kind === 'elected' && this.#nowMs - state.receivedAtMs >= idleTimeoutMs) {
+      if (this.#nowMs < this.#expiryMs(state)) continue;
+      if (state.kind === 'elected') {
         this.#put({ tenant, clusterId, state: vacate(state) });
         silent.push({ clusterId, epoch, replica: state.replica });
-      } else if (state.kind === 'vacant' && forgetAfterMs > 0 && this.#nowMs - state.heardAtMs >= forgetAfterMs) {
-        this.#entries.delete(clusterId);
-        this.#forgottenEpoch = Math.max(this.#forgottenEpoch, epoch);
+      } else {
+        this.#forget(clusterId, epoch);
         silent.push({ clusterId, epoch });
       }
     }

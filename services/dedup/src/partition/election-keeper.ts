@@ -1,4 +1,5 @@
 import type { LogRecord } from '@tandem/log';
+import { QUEUES_APART_MS } from '@tandem/prometheus/series';
 import { clusterIdOf, isCommand, isSettings } from '@tandem/records';
 
 import type { ClusterSlots } from '../clusters/cluster-limit.ts';
@@ -19,7 +20,7 @@ import { writeReject } from '../output/rejects.ts';
 import type { Transaction } from '../output/transaction.ts';
 import type { ClusterName } from '../replica-record.ts';
 import { SenderWatch } from '../senders/sender-watch.ts';
-import { commandOutput, readCommand } from './operator-commands.ts';
+import { commandOutput, isSweep, readCommand } from './operator-commands.ts';
 import { SettingsKeeper } from './settings-sync.ts';
 
 /** The surroundings of a processor that runs elections. */
@@ -191,12 +192,20 @@ export class ElectionKeeper {
       return;
     }
     const { stored, command } = received;
+    if (isSweep(stored)) return;
     const { tenant, cluster } = stored;
     const { offset } = record;
     const clusterId = clusterIdOf(tenant, cluster);
-    const result = state.elections.applyOperatorCommand({ tenant, clusterId }, command);
-    this.apply({ clusterId, name: { tenant, cluster }, offset, transaction }, result);
+    const change = { clusterId, name: { tenant, cluster }, offset, transaction };
+    const before = state.elections.get(clusterId);
+    const heldMs = state.activeSettings.current.seamWindowMs + QUEUES_APART_MS;
+    const result = state.elections.applyOperatorCommand({ tenant, clusterId }, command, heldMs);
     const { outcome } = result;
+    this.apply(change, result);
+    if (outcome === 'retired' && before !== undefined) {
+      if (before.kind === 'elected') this.#vacate(change, before.epoch, before.replica);
+      this.#forget(change, before.epoch);
+    }
     const epoch = result.state?.epoch ?? null;
     transaction.write(commandOutput(topics.commands, stored, outcome, epoch, { partition, offset }));
     transaction.afterCommit(() => observer.commandApplied(stored, outcome));

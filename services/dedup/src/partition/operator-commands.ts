@@ -1,5 +1,5 @@
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
-import { clusterKey, type Command, commandRecord } from '@tandem/records';
+import { clusterKey, type Command, COMMAND_KIND, commandRecord, HEADER } from '@tandem/records';
 
 import type { CommandOutcome, OperatorCommand } from '../election/decide.ts';
 import type { SourcePosition } from '../replica-record.ts';
@@ -16,10 +16,27 @@ export function readCommand(record: Pick<LogRecord, 'value' | 'headers'>): Recei
   if (!decoded.ok) return decoded.problem;
   const stored = decoded.value;
   const { command: kind, replica } = stored;
-  if (kind === 'release') return { stored, command: { kind } };
+  if (kind === 'release' || kind === 'retire') return { stored, command: { kind } };
   if (kind !== 'failover' && kind !== 'pin') return `unknown command ${JSON.stringify(kind)}`;
   if (replica === null || replica === '') return `command ${kind} names no replica`;
   return { stored, command: { kind, replica } };
+}
+
+/**
+ * Encodes a command that only moves log time on. No cluster has an empty name, so no version changes anything for it,
+ * and unlike an empty request it is valid in `heartbeats` too.
+ */
+export function sweepCommand(atMs: number): Pick<OutgoingRecord, 'key' | 'value' | 'headers'> {
+  const { value, headers } = commandRecord.encode({
+    ...{ id: 'sweep', tenant: '', cluster: '', command: 'release', replica: null, by: 'dedup', atMs },
+    why: 'to sweep a partition that gets no records',
+    ...{ outcome: null, epoch: null, sourcePartition: null, sourceOffset: null },
+  });
+  return { key: clusterKey('', ''), value, headers: { ...headers, [HEADER.kind]: COMMAND_KIND } };
+}
+
+export function isSweep({ cluster }: Command): boolean {
+  return cluster === '';
 }
 
 /** Encodes a command's outcome for the `commands` topic. */

@@ -1,13 +1,15 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { MemoryLeaseStore } from '@tandem/leases/memory';
-import { topicSettings } from '@tandem/log';
+import { type LogRecord, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-import { clusterRecord, unheardOf } from '@tandem/records';
+import { clusterRecord, isCommand, unheardOf } from '@tandem/records';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { SYSTEM_CLOCK } from '@tandem/runtime/time';
 
 import { createDedup, type DedupService } from '../../src/index.ts';
-import { recordOf, SETTINGS, T0, TOPICS, waitFor } from '../support/pipeline.ts';
+import { createInstance, recordOf, runToEnd, SETTINGS, T0, TOPICS, waitFor } from '../support/pipeline.ts';
+import { ScriptedLeases } from '../support/scripted-leases.ts';
+import { SimulatedLog, SimulatedStorage } from '../support/simulated-log.ts';
 
 /** Dedup on one partition, in seconds that the test lets pass. Each cluster sends at its own interval. */
 class Site {
@@ -59,16 +61,25 @@ class Site {
 
   /** Returns the silence in seconds of each record that `clusters` has had for a cluster. */
   async silencesOf(cluster: string): Promise<readonly (number | undefined)[]> {
-    const { end } = await this.#log.bounds(TOPICS.clusters, 0);
-    const found: (number | undefined)[] = [];
-    for await (const { records } of this.#log.read({ topic: TOPICS.clusters, partition: 0, from: 0, until: end })) {
-      for (const record of records) {
-        const decoded = clusterRecord.decode(record);
-        const ms = unheardOf(record.headers);
-        if (decoded.ok && decoded.value.cluster === cluster) found.push(ms === undefined ? undefined : ms / 1000);
-      }
-    }
-    return found;
+    return (await this.read(TOPICS.clusters)).flatMap((record) => {
+      const decoded = clusterRecord.decode(record);
+      const ms = unheardOf(record.headers);
+      return decoded.ok && decoded.value.cluster === cluster ? [ms === undefined ? undefined : ms / 1000] : [];
+    });
+  }
+
+  /** Moves the clock in one step, and lets dedup read what it appends then. */
+  async leapTo(second: number): Promise<void> {
+    this.second = second - 5;
+    await this.passTo(second);
+    await this.passTo(second + 5);
+  }
+
+  async read(topic: string): Promise<readonly LogRecord[]> {
+    const { end } = await this.#log.bounds(topic, 0);
+    const all: LogRecord[] = [];
+    for await (const { records } of this.#log.read({ topic, partition: 0, from: 0, until: end })) all.push(...records);
+    return all;
   }
 
   async silenceOf(cluster: string): Promise<number | undefined> {
@@ -136,4 +147,33 @@ test('a cluster that sends every three minutes is not silent in between, once it
   const before = (await site.silencesOf('slow')).length;
   await site.passTo(720);
   expect((await site.silencesOf('slow')).slice(before)).toEqual([undefined, undefined]);
+});
+
+test('a cluster alone in its partition becomes vacant and is forgotten on time, and also in a replay', async () => {
+  const stagesIn = (records: readonly Pick<LogRecord, 'value' | 'headers'>[]): readonly string[] => {
+    const stages = records.flatMap((record) => {
+      const decoded = record.value === null ? undefined : clusterRecord.decode(record);
+      if (decoded === undefined) return ['forgotten'];
+      return decoded.ok ? [decoded.value.replica === null ? 'vacant' : 'elected'] : [];
+    });
+    return [...new Set(stages)];
+  };
+  site = new Site();
+  site.intervals.set('eu', 5);
+  await site.start();
+  await site.passTo(20);
+  site.intervals.clear();
+  const reached = [];
+  for (const minutes of [29, 32, 24 * 60 - 1, 24 * 60 + 2, 48 * 60]) {
+    await site.leapTo(minutes * 60);
+    reached.push(stagesIn(await site.read(TOPICS.clusters)).at(-1));
+  }
+  expect(reached).toEqual(['elected', 'vacant', 'vacant', 'forgotten', 'forgotten']);
+  const input = await site.read(TOPICS.samples);
+  expect(input.filter(({ headers }) => isCommand(headers))).toHaveLength(2);
+  const storage = new SimulatedStorage();
+  storage.append(TOPICS.samples, 0, input);
+  const log = new SimulatedLog(storage);
+  await runToEnd(storage, createInstance({ log, leases: new ScriptedLeases() }), log);
+  expect(stagesIn(storage.records(TOPICS.clusters)).at(-1)).toBe('forgotten');
 });

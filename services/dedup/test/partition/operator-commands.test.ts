@@ -71,6 +71,21 @@ describe('operator commands', () => {
     expect(elections.at(-1)).toMatchObject({ value: { reason: 'operator', previousReplica: 'a', replica: 'b' } });
   });
 
+  test('a cluster is retired only once it is silent, and returns under a new epoch, whoever reads the log', async () => {
+    const sent = [0, 10, 20].flatMap((at) => [request('a', at), request('b', at + 1)]);
+    const commands = [60, 200, 210].map((at) => command(at, 'retire', null));
+    const records = [...sent, ...commands, request('b', 300)];
+    for (const instances of [[records], records.map((record) => [record])]) {
+      const { storage, outcomes } = await runDedup(...instances);
+      expect(outcomes.map(({ outcome }) => outcome)).toEqual(['not-silent', 'retired', 'no-cluster']);
+      expect(storage.records(TOPICS.elections).map((record) => electionRecord.decode(record))).toMatchObject([
+        { value: { epoch: 1, replica: 'a' } },
+        { value: { epoch: 2, replica: 'b', reason: 'first-seen' } },
+      ]);
+      expect(emitted(storage)).toEqual(expect.arrayContaining(['x@0', 'x@10', 'x@20', 'x@300']));
+    }
+  });
+
   test('a pin survives a restart', async () => {
     const silence = Array.from({ length: 10 }, (_, i) => request('b', 10 + i * 10));
     const { storage, outcomes } = await runDedup([request('a', 0), command(1, 'pin', 'a')], silence, [

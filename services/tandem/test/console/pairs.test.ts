@@ -11,7 +11,7 @@ import { clusterOutput, emptyLog, T0, TOPICS } from '../commands/ha/ha-log.ts';
 const { signal } = new AbortController();
 const CALLER: Caller = { user: 'oncall', maySteer: true, request: { headers: {}, remoteAddress: '127.0.0.1', signal } };
 
-/** Has 120 clusters, of which `c110` is pinned and `c119` is silent. */
+/** Has 120 clusters, of which `c110` is pinned and `c119` has long not been heard. */
 async function stage() {
   const log = await emptyLog();
   await log.append(
@@ -32,7 +32,7 @@ describe('the server of the page of HA pairs', () => {
     const { list } = await stage();
     const { pairs, verdicts } = await list('');
     expect([pairs.length, ...pairs.slice(0, 3).map(({ cluster }) => cluster)]).toEqual([50, 'c119', 'c110', 'c000']);
-    expect(verdicts.map(({ verdict, count }) => `${verdict} ${count}`)).toEqual(['silent 1', 'pinned 1', 'ok 118']);
+    expect(verdicts.map(({ verdict, count }) => `${verdict} ${count}`)).toEqual(['unwatched 1', 'pinned 1', 'ok 118']);
     expect(await list('page=9')).toMatchObject({ page: 3, pairs: { length: 20 } });
     expect(await list('q=T/+C11&verdict=ok')).toMatchObject({ matching: 8 });
     await expect(list('page=0')).rejects.toThrow('page');

@@ -67,6 +67,7 @@ const REFUSALS = new Map([
   ['unchanged', 'changed nothing'],
   ['no-cluster', 'refused: no replica was elected'],
   ['other-pinned', 'refused: another replica was pinned'],
+  ['not-silent', 'refused: the cluster was heard too recently'],
 ]);
 
 function What({ event: { election, command } }: { readonly event: PairEvent }): JSX.Element {

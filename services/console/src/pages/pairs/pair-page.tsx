@@ -20,11 +20,18 @@ import { Timeline } from './timeline.tsx';
 
 export function PairPage({ tenant, cluster }: PairName): JSX.Element {
   const view = useView('pair', { tenant, cluster });
-  const [outcome, setOutcome] = useState<{ readonly text: string }>();
+  const [outcome, setOutcome] = useState<{ readonly text: string; readonly isRetired: boolean }>();
   const notice = useRef<HTMLParagraphElement>(null);
   // The button that was used may now be disabled, so the focus moves on to what it did.
   useEffect(() => notice.current?.focus(), [outcome]);
-  const steering = view.result && <Steering pair={view.result.pair} onDone={(text) => setOutcome({ text })} />;
+  const steering = view.result && (
+    <Steering
+      pair={view.result.pair}
+      onDone={(text, command) => setOutcome({ text, isRetired: command === 'retire' })}
+    />
+  );
+  // That a retired cluster is unknown is no error.
+  const isGone = outcome?.isRetired === true && view.error !== undefined;
   return (
     <>
       <p class="muted">
@@ -36,17 +43,19 @@ export function PairPage({ tenant, cluster }: PairName): JSX.Element {
             {outcome.text}
           </p>
         )}
-        <WhenLoaded view={view}>
-          {(detail) => (
-            <>
-              <Replicas pair={detail.pair} />
-              <Audit audit={detail.audit} />
-              <History detail={detail} />
-              <SeriesCount key={`${tenant}/${cluster}`} tenant={tenant} cluster={cluster} />
-              <Explain tenant={tenant} cluster={cluster} />
-            </>
-          )}
-        </WhenLoaded>
+        {!isGone && (
+          <WhenLoaded view={view}>
+            {(detail) => (
+              <>
+                <Replicas pair={detail.pair} />
+                <Audit audit={detail.audit} />
+                <History detail={detail} />
+                <SeriesCount key={`${tenant}/${cluster}`} tenant={tenant} cluster={cluster} />
+                <Explain tenant={tenant} cluster={cluster} />
+              </>
+            )}
+          </WhenLoaded>
+        )}
       </Page>
     </>
   );

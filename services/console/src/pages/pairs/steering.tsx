@@ -7,14 +7,18 @@ import { Role } from './pair-status.tsx';
 
 interface SteeringProps {
   readonly pair: Pair;
-  readonly onDone: (outcome: string) => void;
+  readonly onDone: (outcome: string, command: PairOrder['command']) => void;
 }
 
-/** All three buttons stay in place, so that an open dialog keeps its meaning when the cluster changes. */
+/** The verdicts on a cluster that is not heard. Dedup decides whether it may be retired. */
+const ABSENT = ['silent', 'relabeled', 'unwatched', 'vacant'];
+
+/** All buttons stay in place, so that an open dialog keeps its meaning when the cluster changes. */
 export function Steering({ pair, onDone }: SteeringProps): JSX.Element {
   const { tenant, cluster, isPinned } = pair;
   const standbys = pair.replicas.filter(({ role }) => role === 'standby');
   const elected = pair.replicas.filter(({ role }) => role === 'elected');
+  const isAbsent = pair.findings.some(({ verdict }) => ABSENT.includes(verdict));
   const run =
     (command: PairOrder['command']) =>
     async (fields: FormData): Promise<Loaded<unknown>> => {
@@ -28,7 +32,7 @@ export function Steering({ pair, onDone }: SteeringProps): JSX.Element {
         ...chosen,
         why: typeof why === 'string' ? why : '',
       });
-      if (answer.result !== undefined) onDone(answer.result.outcome);
+      if (answer.result !== undefined) onDone(answer.result.outcome, command);
       return answer;
     };
   const whyNotAmong = (replicas: readonly Replica[], none: string): string | undefined => {
@@ -67,6 +71,15 @@ export function Steering({ pair, onDone }: SteeringProps): JSX.Element {
         whyNot={isPinned ? undefined : 'No replica is pinned.'}
       >
         <p>Automatic elections resume.</p>
+        <Reason />
+      </Confirm>
+      <Confirm
+        verb="Retire"
+        title="Retire this cluster?"
+        run={run('retire')}
+        whyNot={isAbsent ? undefined : 'It still sends.'}
+      >
+        <p>Tandem forgets it, which ends its findings and its alert. If it sends again, it counts as new.</p>
         <Reason />
       </Confirm>
     </div>

@@ -6,7 +6,7 @@ export function addDoctorCommand(program: TandemCommand): void {
     .description('check the configuration, log, Redis, clocks, senders and targets')
     .example('tandem doctor --config.file=tandem.yaml')
     .note(
-      'It changes no data, works whether or not Tandem runs, and exits with 1 if a check fails, as when samples are lost or doubled.',
+      'It changes no data, and works in any folder, whether or not Tandem runs. It exits with 1 if a check fails, as when samples are lost or doubled, and with 3 if it could not look.',
     )
     .option('--timeout <duration>', 'longest wait for each check', '15s')
     .option('--json', 'print JSON')

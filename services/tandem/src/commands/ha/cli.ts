@@ -68,23 +68,25 @@ function addHaReports(ha: TandemCommand): void {
 }
 
 function addHaActions(ha: TandemCommand): void {
-  const add = (command: 'failover' | 'pin' | 'release', summary: string, example: string): void => {
+  const add = (command: 'failover' | 'pin' | 'release' | 'retire', summary: string, example: string): void => {
     const added = ha
       .command(command)
       .description(summary)
       .example(example)
       .argument('<cluster>', 'value of the cluster label');
-    if (command !== 'release') added.argument('<replica>', 'value of the replica label');
+    if (command === 'failover' || command === 'pin') added.argument('<replica>', 'value of the replica label');
     added
       .configured()
       .option('--tenant <tenant>', 'tenant of the cluster, if the cluster name is ambiguous')
       .option('--why <text>', 'reason to record with the command')
-      .option('--timeout <duration>', 'maximum time to wait for the command to take effect', '15s')
-      .option('--force', 'proceed even if the replica was not seen in the last minute')
+      .option('--timeout <duration>', 'maximum time to wait for the command to take effect', '15s');
+    if (command !== 'retire') added.option('--force', 'proceed even if the replica was not seen in the last minute');
+    added
       .option('--json', 'print JSON')
       .runs(async () => (await import('./steer.ts')).haCommand.bind(undefined, command));
   };
   add('failover', 'elect another replica now', 'tandem ha failover prod-eu prom-1 --why "upgrade of prom-0"');
   add('pin', 'elect a replica and keep it elected until it is released', 'tandem ha pin prod-eu prom-1');
   add('release', 'remove a pin and resume automatic elections', 'tandem ha release prod-eu');
+  add('retire', 'forget a silent cluster that was renamed or is gone', 'tandem ha retire team1 --why "now prod-eu"');
 }

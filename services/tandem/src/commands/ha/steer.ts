@@ -23,7 +23,7 @@ interface HaCommandFlags {
   readonly json?: boolean;
 }
 
-/** Runs `tandem ha failover`, `pin` or `release`. Returns 1 if dedup rejects the command. */
+/** Runs `tandem ha failover`, `pin`, `release` or `retire`. Returns 1 if dedup rejects the command. */
 export async function haCommand(
   command: CommandRequest['command'],
   args: readonly string[],
@@ -45,7 +45,7 @@ export async function haCommand(
 
 function operandsOf(command: CommandRequest['command']): readonly OperandSpec[] {
   const cluster = { name: 'cluster', usage: `tandem ha ${command} CLUSTER` };
-  if (command === 'release') return [cluster];
+  if (command === 'release' || command === 'retire') return [cluster];
   const usage = `tandem ha ${command} CLUSTER REPLICA`;
   return [
     { ...cluster, usage },

@@ -10,6 +10,7 @@ import { loadConfig, type LoadedConfig } from '../../setup/config/load.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { hasRollups } from '../../setup/config/service-settings.ts';
 import { echoesFullDisk } from '../../setup/log/health.ts';
+import { tellStoragePath } from '../../setup/status/whereabouts.ts';
 import { VERSION } from '../../version.ts';
 
 interface RunCommand extends Pick<ProcessOptions, 'console'> {
@@ -82,5 +83,5 @@ async function runOnce(
   // series of rules live on the heap, and the flags hold for all threads.
   if (services.includes('rollup')) letHeapsDouble();
   else if (!services.includes('alerts')) followGarbagePolicy();
-  return runUntilSignal(app, { logger, reload, host });
+  return runUntilSignal(app, { logger, reload, host }).finally(tellStoragePath(file, config.storage.path));
 }

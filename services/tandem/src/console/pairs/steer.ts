@@ -12,10 +12,10 @@ const COMMON = {
 };
 const ORDER = z.discriminatedUnion('command', [
   z.strictObject({ ...COMMON, command: z.enum(['failover', 'pin']), replica: z.string().min(1) }),
-  z.strictObject({ ...COMMON, command: z.literal('release'), replica: z.undefined().optional() }),
+  z.strictObject({ ...COMMON, command: z.enum(['release', 'retire']), replica: z.undefined().optional() }),
 ]);
 
-/** Fails over, pins or releases as `tandem ha` does, in the caller's name. */
+/** Fails over, pins, releases or retires as `tandem ha` does, in the caller's name. */
 export async function steerPair(
   { log, config, now }: ConsoleContext,
   body: unknown,

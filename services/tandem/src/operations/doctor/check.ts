@@ -6,16 +6,32 @@ import { within } from '../health/deadline.ts';
 
 export interface Check {
   readonly name: string;
-  readonly state: 'ok' | 'warning' | 'failing' | 'skipped';
+  /** A check is `skipped` if there is nothing to look at yet, and `unknown` if there is but it could not look. */
+  readonly state: 'ok' | 'warning' | 'failing' | 'unknown' | 'skipped';
   /** What was looked at, or why the check was skipped. */
   readonly summary: string;
   readonly findings: readonly Omit<Finding, 'link'>[];
 }
 
-export type Outcome = Pick<Check, 'summary' | 'findings'> | { readonly skipped: string };
+export type Outcome =
+  | Pick<Check, 'summary' | 'findings'>
+  | { readonly skipped: string }
+  | { readonly unknown: Pick<Finding, 'problem' | 'remedy'> };
+
+export type Verdict = 'well' | 'not-well' | 'could-not-look';
+
+/** Warnings do not count. One failure is an answer, whatever else could not be seen. */
+export function verdictOf(checks: readonly Check[]): Verdict {
+  if (checks.some(({ state }) => state === 'failing')) return 'not-well';
+  return checks.some(({ state }) => state === 'unknown') ? 'could-not-look' : 'well';
+}
 
 export function checkOf(name: string, outcome: Outcome): Check {
   if ('skipped' in outcome) return { name, state: 'skipped', summary: outcome.skipped, findings: [] };
+  if ('unknown' in outcome) {
+    const { problem, remedy } = outcome.unknown;
+    return { name, state: 'unknown', summary: 'could not look', findings: [{ health: 'warning', problem, remedy }] };
+  }
   const findings = outcome.findings
     .map(({ link: _page, ...finding }: Finding) => finding)
     .sort((a, b) => Number(b.health === 'failing') - Number(a.health === 'failing'));
@@ -27,7 +43,7 @@ export function outcomeOfStore({ title, facts, findings }: Store): Outcome {
   return { summary: [title, ...facts.map(([name, value]) => `${name.toLowerCase()} ${value}`)].join('; '), findings };
 }
 
-/** Never rejects. A check that throws or takes too long has failed. */
+/** Never rejects. A check that throws or takes too long could not look. */
 export async function runCheck(
   name: string,
   timeoutMs: number,
@@ -38,6 +54,6 @@ export async function runCheck(
   } catch (error) {
     const problem = `The check did not finish: ${describeError(error)}.`;
     const remedy = 'Fix the other findings first. If a server is only slow, raise --timeout.';
-    return checkOf(name, { summary: 'unknown', findings: [{ health: 'failing', problem, remedy }] });
+    return checkOf(name, { unknown: { problem, remedy } });
   }
 }

@@ -1,28 +1,38 @@
 import type { InspectedConfig } from '../../setup/config/load.ts';
-import type { TandemConfig } from '../../setup/config/schema.ts';
 import { EXPOSURE_REMEDY } from '../../setup/security/exposure.ts';
 import { examineLeases } from '../health/stores.ts';
 import { type Check, checkOf, outcomeOfStore, runCheck } from './check.ts';
 import { checkConfiguration } from './configuration.ts';
+import { type Installation, locate } from './locate.ts';
 import { checkStream } from './stream.ts';
 import { checkTarget } from './target.ts';
 
+interface ExamineOptions {
+  readonly timeoutMs: number;
+  /** Whether the user has named `storage.path` outside the file. */
+  readonly isPathGiven: boolean;
+}
+
 /** Runs every check that the configuration allows. Never rejects. */
-export async function examine(inspected: InspectedConfig, timeoutMs: number): Promise<readonly Check[]> {
+export async function examine(
+  inspected: InspectedConfig,
+  { timeoutMs, isPathGiven }: ExamineOptions,
+): Promise<readonly Check[]> {
   const configuration = await runCheck('configuration', timeoutMs, () => checkConfiguration(inspected));
   if (inspected.loaded === undefined) {
     return [configuration, checkOf('everything else', { skipped: 'needs a valid configuration' })];
   }
-  const site = await checkSite(inspected.loaded.config, timeoutMs);
+  const site = await checkSite(await locate(inspected.loaded, isPathGiven), timeoutMs);
   // Running instances report the same about themselves, and once is enough.
   const isReported = site.some(({ findings }) => findings.some(({ remedy }) => remedy === EXPOSURE_REMEDY));
   const findings = configuration.findings.filter(({ remedy }) => !isReported || remedy !== EXPOSURE_REMEDY);
   return [checkOf('configuration', { ...configuration, findings }), ...site];
 }
 
-async function checkSite(config: TandemConfig, timeoutMs: number): Promise<readonly Check[]> {
+async function checkSite(installation: Installation, timeoutMs: number): Promise<readonly Check[]> {
+  const { config } = installation;
   const checks = await Promise.all([
-    checkStream(config, timeoutMs),
+    checkStream(installation, timeoutMs),
     examineLeases(config, timeoutMs).then((store) => checkOf('leases', outcomeOfStore(store))),
     ...config.forward.targets.map(async (target) =>
       checkOf(`target ${target.name}`, await checkTarget(target, config.ingest.default_tenant, timeoutMs)),

@@ -4,8 +4,9 @@ import { setMaxListeners } from 'node:events';
 import type { Finding } from '@tandem/console/api/common';
 import type { Pair, PairAudit } from '@tandem/console/api/pairs';
 import { auditScope, formatBytes, formatSeconds, plural } from '@tandem/console/format';
-import type { RepartitionedLog } from '@tandem/log';
+import { LogError, type RepartitionedLog } from '@tandem/log';
 import type { EmbeddedLog } from '@tandem/log/embedded';
+import { describeError } from '@tandem/runtime/errors';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
@@ -27,12 +28,30 @@ import { MAX_LISTED, pairFindings } from '../pairs/findings.ts';
 import { PairsReader, type PairsSnapshot } from '../pairs/pairs-reader.ts';
 import { type Check, checkOf, type Outcome, outcomeOfStore, runCheck } from './check.ts';
 import { measureClock } from './clock.ts';
+import type { Installation } from './locate.ts';
 import { spreadFindings } from './spread.ts';
 
+const CHECK_ACCESS = 'Run doctor with the services’ version and as their user. If the log is large, raise --timeout.';
+const OLDER_FORMAT: Finding = {
+  health: 'warning',
+  problem: 'The log has the format of an older version, so a temporary copy of it was examined.',
+  remedy:
+    'The first start of this version converts it for good. To be able to go back, copy the folder with "cp -a" first.',
+};
+
+function outOfSight(signOfLife: string, obstacle: string): Outcome {
+  const remedy =
+    'Run doctor where the service runs, such as in its container, with its configuration, flags and version. On Kafka, it needs the topic instances.';
+  return { unknown: { problem: `${signOfLife}, but ${obstacle}.`, remedy } };
+}
+
 /** Never rejects. */
-export async function checkStream(configured: TandemConfig, timeoutMs: number): Promise<readonly Check[]> {
+export async function checkStream(installation: Installation, timeoutMs: number): Promise<readonly Check[]> {
+  const { config: configured, signOfLife } = installation;
   const { config, onLayout } = followSpread(configured, NO_LOGGER);
   if (isLogMissing(config)) {
+    if (signOfLife !== undefined)
+      return withoutLog(outOfSight(signOfLife, `there is no log in ${JSON.stringify(config.storage.path)}`));
     const problem = `There is no log in ${JSON.stringify(config.storage.path)}.`;
     const remedy = 'Tandem creates it when it first starts. If it has run before, check storage.path.';
     return withoutLog({ summary: 'embedded', findings: [{ health: 'warning', problem, remedy }] });
@@ -43,14 +62,28 @@ export async function checkStream(configured: TandemConfig, timeoutMs: number): 
   } catch (error) {
     const { driver } = config.stream;
     const disk = driver === 'embedded' ? (await examineDisk(config, timeoutMs)).findings : [];
-    return withoutLog({ summary: driver, findings: [logFinding(config, error), ...disk] });
+    const finding = logFinding(config, error);
+    // That this command cannot read the folder, or not in time, says nothing about the services.
+    const isUnfit = error instanceof LogError && error.reason === 'misconfigured';
+    if (driver === 'embedded' && !isUnfit && disk.every(({ health }) => health !== 'failing')) {
+      const problem = `The log cannot be read from here: ${describeError(error)}.`;
+      return withoutLog({ unknown: { problem, remedy: CHECK_ACCESS } });
+    }
+    return withoutLog({ summary: driver, findings: [finding, ...disk] });
   }
   const examined = await examineLog(config, log, timeoutMs);
-  const findings = [...examined.findings, ...spreadFindings(configured.stream.spread, config.stream.spread)];
-  const checks = examined.isReadable
-    ? [checkOf('log', outcomeOfStore({ ...examined, findings })), ...(await checkContents(config, log, timeoutMs))]
-    : [...withoutLog(outcomeOfStore(examined))];
   const driver = embeddedDriverOf(log);
+  const findings = [
+    ...examined.findings,
+    ...spreadFindings(configured.stream.spread, config.stream.spread),
+    ...(driver?.isCopy === true ? [OLDER_FORMAT] : []),
+  ];
+  const checks = examined.isReadable
+    ? [
+        checkOf('log', outcomeOfStore({ ...examined, findings })),
+        ...(await checkContents({ config, signOfLife }, log, timeoutMs)),
+      ]
+    : [...withoutLog(outcomeOfStore(examined))];
   // This comes last, so that it includes the damage that the other checks have met.
   if (driver !== undefined)
     checks.splice(1, 0, await runCheck('checksums', timeoutMs, () => verify(driver, timeoutMs)));
@@ -82,7 +115,11 @@ function withoutLog(outcome: Outcome): readonly Check[] {
   return [checkOf('log', outcome), ...skipped];
 }
 
-async function checkContents(config: TandemConfig, log: RepartitionedLog, timeoutMs: number): Promise<Check[]> {
+async function checkContents(
+  { config, signOfLife }: Installation,
+  log: RepartitionedLog,
+  timeoutMs: number,
+): Promise<Check[]> {
   // Ages are measured in the log's time, so that a wrong clock here does not make everything else look late.
   const offsetMs = await within(timeoutMs, () => measureClock(config, log, timeoutMs)).catch(() => undefined);
   const now = (): number => Date.now() - (offsetMs ?? 0);
@@ -99,7 +136,9 @@ async function checkContents(config: TandemConfig, log: RepartitionedLog, timeou
       ? []
       : [runCheck('space', timeoutMs, async () => judgeSpace(config, driver, await instances))]),
     runCheck('lag', timeoutMs, async () => judgeLag(await measureLag(log, config, common))),
-    runCheck('instances', timeoutMs, async () => judgeInstances(config, await instances, refusesWrites)),
+    runCheck('instances', timeoutMs, async () =>
+      judgeInstances({ config, signOfLife }, await instances, refusesWrites),
+    ),
     runCheck('clocks', timeoutMs, async () =>
       judgeClocks(offsetMs, await instances, (await pairs.catch(() => undefined))?.pairs ?? []),
     ),
@@ -136,10 +175,16 @@ function judgeLag(lags: readonly ConsumerLag[]): Outcome {
   return { summary: worst.join(', '), findings };
 }
 
-function judgeInstances(config: TandemConfig, reports: Instances, refusesWrites: boolean): Outcome {
+function judgeInstances({ config, signOfLife }: Installation, reports: Instances, refusesWrites: boolean): Outcome {
   const { instances, problem } = reports;
   if (refusesWrites && (instances.length === 0 || instances.some(({ isSilent }) => isSilent))) {
     return { skipped: 'they cannot report while the log’s disk refuses writes; ask their /-/ready' };
+  }
+  if (signOfLife !== undefined && problem?.kind !== 'away' && instances.length === 0) {
+    return outOfSight(
+      signOfLife,
+      problem === null ? 'no instance reports to this log' : `its reports cannot be read: ${problem.message}`,
+    );
   }
   if (problem === null && instances.length === 0) {
     const remedy = 'Start "tandem up", or each service. Instances of an earlier version do not report.';

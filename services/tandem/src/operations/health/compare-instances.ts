@@ -3,8 +3,9 @@ import type { Finding } from '@tandem/console/api/common';
 import { formatSeconds } from '@tandem/console/format';
 
 import { hashMethod } from '../../setup/status/config-hash.ts';
-import type { Instance } from '../../setup/status/instances.ts';
+import { type Instance, seriesOf } from '../../setup/status/instances.ts';
 import { groupBy } from '../group-by.ts';
+import { listed } from './facts.ts';
 
 /** Dedup calls a sender's clock ahead from the same offset. */
 const MAX_OFFSET_MS = 5000;
@@ -44,6 +45,16 @@ export function oddlyConfigured(instances: readonly Instance[]): readonly Instan
       .slice(1)
       .flat();
   });
+}
+
+/** Names every key, because any of them may be the one that the operator relies on. */
+export function restartFindings(instances: readonly Instance[]): readonly Finding[] {
+  const waiting = seriesOf(instances, 'tandem_config_awaiting_restart');
+  if (waiting.length === 0) return [];
+  const keys = [...new Set(waiting.map(({ labels }) => labels['key'] ?? ''))].sort();
+  const problem = `A reload has changed ${keys.join(', ')}, which ${keys.length === 1 ? 'takes' : 'take'} effect only after a restart.`;
+  const remedy = `Restart ${listed(waiting.map(({ instance }) => instance.report.url))}, or undo the change and reload.`;
+  return [{ health: 'warning', problem, remedy, link: '#/system' }];
 }
 
 export function differenceFindings(instances: readonly Instance[]): readonly Finding[] {

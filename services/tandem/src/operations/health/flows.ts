@@ -3,6 +3,7 @@ import type { Flow } from '@tandem/console/api/overview';
 
 import { type InstanceSeries, largest, perSecond, seriesOf } from '../../setup/status/instances.ts';
 import type { MetricName } from '../../setup/status/reported-metrics.ts';
+import { CHECK_RELABELING, relabeledOf, UNHEARD_SECONDS } from '../senders/relabeling.ts';
 import { type Facts, isRunning, type StreamService } from './facts.ts';
 import {
   ageLimitFindings,
@@ -19,8 +20,6 @@ interface JudgedFlow {
   readonly findings: readonly Finding[];
 }
 
-/** Twice Prometheus' default scrape interval. */
-const UNHEARD_SECONDS = 120;
 /** A consumer has stopped if records wait and it has finished none for this long. A rebalance takes less. */
 const STOPPED_SECONDS = 15;
 /** Forward logs that a target is behind from the same lag. */
@@ -36,6 +35,12 @@ export function ingestFlow(facts: Facts): JudgedFlow {
   const flow = { samplesPerSecond: perSecond(counters), ageSeconds: quiet === Infinity ? null : quiet, recent };
   if (facts.problem?.kind === 'away') return { flow: { ...flow, health: 'failing' }, findings: [] };
   const silence = Math.min(quiet, secondsRunning(facts, 'ingest'));
+  if (relabeledOf(facts.instances) === 'all') {
+    // The first requests may hold nothing but what the rules are meant to drop.
+    const health = silence < UNHEARD_SECONDS ? 'warning' : 'failing';
+    const problem = 'Samples arrive, but ingest.relabel_configs drop all of them.';
+    return { flow: { ...flow, health }, findings: [{ health, problem, remedy: CHECK_RELABELING, link: '#/system' }] };
+  }
   if (silence < UNHEARD_SECONDS) return { flow: { ...flow, health: quiet === Infinity ? 'idle' : 'ok' }, findings: [] };
   const health = quiet === Infinity && facts.senders.clusters === 0 ? 'warning' : 'failing';
   const finding: Finding = {

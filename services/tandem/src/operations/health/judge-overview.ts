@@ -5,6 +5,7 @@ import { plural } from '@tandem/console/format';
 import { exposureFindings } from '../../setup/security/exposure.ts';
 import { perSecond, seriesOf } from '../../setup/status/instances.ts';
 import type { MetricName } from '../../setup/status/reported-metrics.ts';
+import { restartFindings } from './compare-instances.ts';
 import { type Facts, isRunning, listed } from './facts.ts';
 import { instanceFindings, logFindings, metricFindings } from './findings.ts';
 import { dedupFlow, ingestFlow, rollupFlow, targetFlow } from './flows.ts';
@@ -21,6 +22,7 @@ export function judgeOverview(facts: Facts): Overview {
     ...logFindings(facts),
     ...[ingest, dedup, ...targets, rollup].flatMap((judged) => judged?.findings ?? []),
     ...metricFindings(facts),
+    ...restartFindings(instances),
     ...(facts.problem?.kind === 'away' ? [] : instanceFindings(facts)),
     ...(facts.siteFindings ?? []),
     // Every cluster looks silent while nothing reaches dedup.

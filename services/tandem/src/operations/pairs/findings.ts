@@ -5,6 +5,11 @@ import type { Sender } from '@tandem/records';
 import { formatSpan, formatTime } from '../../text/times.ts';
 import { shorten } from '../../text/words.ts';
 import type { ClusterName } from '../clusters/cluster-name.ts';
+import { CHECK_RELABELING } from '../senders/relabeling.ts';
+
+const RETIRE = 'If it was renamed or is gone for good, run "tandem ha retire CLUSTER", or retire it in the console.';
+const MAYBE_RELABELED =
+  'Also check that ingest.relabel_configs, which are dropping samples, keep those of this cluster.';
 
 /** For each verdict: what it says of one cluster or of several, and what to do. The worst come first. */
 const VERDICTS = {
@@ -16,7 +21,12 @@ const VERDICTS = {
   silent: {
     health: 'failing',
     says: 'gone silent',
-    remedy: 'Check that the replicas run and can reach Tandem.',
+    remedy: `Check that the replicas run and can reach Tandem. ${RETIRE}`,
+  },
+  relabeled: {
+    health: 'failing',
+    says: 'no samples left, because ingest.relabel_configs drop all that arrive',
+    remedy: CHECK_RELABELING,
   },
   unwatched: {
     health: 'failing',
@@ -76,7 +86,7 @@ const VERDICTS = {
   vacant: {
     health: 'warning',
     says: 'been silent for so long that no replica is elected',
-    remedy: 'Start the replicas. A retired cluster disappears after dedup.forget_after.',
+    remedy: `Start the replicas. ${RETIRE} Otherwise it is forgotten after dedup.forget_after.`,
   },
 } as const;
 
@@ -86,11 +96,13 @@ export interface Problem {
   readonly replica?: string;
   readonly aheadMs?: number;
   readonly completeMs?: number;
+  /** Whether relabeling at the door could explain a silence. */
+  readonly mayBeRelabeled?: boolean;
 }
 
 export function finding(
   { tenant, cluster }: ClusterName,
-  { kind, replica, aheadMs, completeMs }: Problem,
+  { kind, replica, aheadMs, completeMs, mayBeRelabeled = false }: Problem,
 ): PairFinding {
   const { health, says, remedy } = VERDICTS[kind];
   const ahead = aheadMs === undefined ? '' : `, by ${formatSpan(aheadMs)}`;
@@ -98,7 +110,7 @@ export function finding(
   const complete = completeMs === undefined ? '' : `, and is complete up to ${formatTime(completeMs)}`;
   const problem = `Cluster ${shorten(tenant)}/${shorten(cluster)} has ${says}${detail}${complete}.`;
   const link = `#/pairs/${encodeURIComponent(tenant)}/${encodeURIComponent(cluster)}`;
-  return { verdict: kind, health, problem, remedy, link };
+  return { verdict: kind, health, problem, remedy: mayBeRelabeled ? `${remedy} ${MAYBE_RELABELED}` : remedy, link };
 }
 
 /** More findings of one kind than this become a single one. */
@@ -106,12 +118,13 @@ export const MAX_LISTED = 3;
 
 /** Lists what is wrong with all clusters, worst first. The length does not grow with their number. */
 export function pairFindings(pairs: readonly Pair[]): readonly Finding[] {
-  return Object.entries(VERDICTS).flatMap(([kind, { health, says, remedy }]): readonly Finding[] => {
+  return Object.entries(VERDICTS).flatMap(([kind, { health, says }]): readonly Finding[] => {
     const isOfKind = ({ verdict }: PairFinding): boolean => verdict === kind;
     const found = pairs.flatMap(({ findings }) => findings.find(isOfKind) ?? []);
-    if (found.length <= MAX_LISTED) return found.map(({ verdict: _verdict, ...rest }) => rest);
+    const [first] = found;
+    if (first === undefined || found.length <= MAX_LISTED) return found.map(({ verdict: _verdict, ...rest }) => rest);
     const link = `#/pairs?verdict=${encodeURIComponent(kind)}`;
-    return [{ health, problem: `${found.length} clusters have ${says}.`, remedy, link }];
+    return [{ health, problem: `${found.length} clusters have ${says}.`, remedy: first.remedy, link }];
   });
 }
 

@@ -1,9 +1,11 @@
 import type { Pair, Replica } from '@tandem/console/api/pairs';
 import { aliveAtMs, silentAfterMs } from '@tandem/dedup/election';
 
+import type { Instance } from '../../setup/status/instances.ts';
 import { REPORT_INTERVAL_MS } from '../../setup/status/rate-history.ts';
 import type { ClusterState, ReplicaStatus } from '../clusters/read-clusters.ts';
 import type { SampledCluster } from '../senders/judge-senders.ts';
+import type { Relabeled } from '../senders/relabeling.ts';
 import { finding, type Problem } from './findings.ts';
 import type { ClusterElections } from './recent-elections.ts';
 
@@ -14,6 +16,7 @@ interface Circumstances extends ClusterElections {
   readonly hasFaults: boolean;
   /** What ingest's samples show, minutes before dedup's verdicts do. */
   readonly sampled: SampledCluster | undefined;
+  readonly relabeled: Relabeled;
   readonly nowMs: number;
 }
 
@@ -31,7 +34,7 @@ export function judgePair(state: ClusterState, circumstances: Circumstances): Pa
   const replicas = state.replicas.map((replica) => describeReplica(replica, state, isSilent));
   const problems: readonly Problem[] =
     elected === null
-      ? [{ kind: 'vacant' }]
+      ? [silence('vacant', circumstances.relabeled)]
       : [
           ...(isSilent
             ? [absence]
@@ -54,10 +57,25 @@ export function judgePair(state: ClusterState, circumstances: Circumstances): Pa
 }
 
 /** Dedup says whether a cluster is silent. If it has long said nothing at all, the fault is Tandem's. */
-function absenceOf(state: ClusterState, { recordedEveryMs, nowMs }: Circumstances): Problem | undefined {
-  if (state.unheardMs !== null) return { kind: 'silent' };
+function absenceOf(state: ClusterState, { recordedEveryMs, relabeled, nowMs }: Circumstances): Problem | undefined {
+  if (state.unheardMs !== null) return silence('silent', relabeled);
   const dueMs = aliveAtMs(state.receivedAtMs, state.replicas) + 2 * silentAfterMs(state.replicas, recordedEveryMs);
   return nowMs > dueMs ? { kind: 'unwatched' } : undefined;
+}
+
+function silence(kind: 'silent' | 'vacant', relabeled: Relabeled): Problem {
+  return relabeled === 'all' ? { kind: 'relabeled' } : { kind, mayBeRelabeled: relabeled === 'some' };
+}
+
+/** The second replica of a cluster shows within this time, after the first one or after a start of ingest. */
+const PEER_WITHIN_MS = 45_000;
+
+/** Whether a cluster has a second replica, or it is too early to say that it has none. */
+export function mayHavePeer(state: ClusterState | undefined, instances: readonly Instance[], nowMs: number): boolean {
+  if (state === undefined || nowMs - (state.electedAtMs ?? 0) < PEER_WITHIN_MS) return true;
+  const ingests = instances.filter(({ isSilent, report }) => !isSilent && report.services.includes('ingest'));
+  if (ingests.every(({ report }) => report.sentAtMs - report.startedAtMs < PEER_WITHIN_MS)) return true;
+  return state.replicas.filter((one) => describeReplica(one, state, false).role !== 'gone').length > 1;
 }
 
 /** A replica's longest normal pause. Senders with a long scrape interval exceed the failover timeout between scrapes. */

@@ -8,15 +8,16 @@ import { withTimeout } from '@tandem/runtime/time';
 
 import { type HaTopics, haTopics } from '../../setup/log/existing-log.ts';
 import { readTopic } from '../../setup/log/read-topic.ts';
-import type { Instances } from '../../setup/status/instances.ts';
+import type { Instance, Instances } from '../../setup/status/instances.ts';
 import { counted } from '../../text/words.ts';
 import { AuditResults } from '../audit/results.ts';
 import type { ClusterName } from '../clusters/cluster-name.ts';
 import { type ClusterState, ClusterTable, isStillSending } from '../clusters/read-clusters.ts';
 import { currentInstances, oncePerProcess } from '../context.ts';
-import { judgeSenders, type SenderJudgement } from '../senders/judge-senders.ts';
+import { judgeSenders } from '../senders/judge-senders.ts';
+import { relabeledOf } from '../senders/relabeling.ts';
 import { pairFindings, senderFindings } from './findings.ts';
-import { judgePair } from './judge-pair.ts';
+import { judgePair, mayHavePeer } from './judge-pair.ts';
 import { type ClusterElections, DAY_MS, RecentElections } from './recent-elections.ts';
 
 export interface PairsSnapshot {
@@ -108,9 +109,9 @@ export class PairsReader {
         apply: (record) => into.apply(record),
       });
     await Promise.all([readDay('elections', elections), readDay('commands', audits)]);
-    const sampled = judgeSenders((await instances?.())?.instances ?? []);
+    const reports = (await instances?.())?.instances ?? [];
     signal.throwIfAborted();
-    this.#latest = { snapshot: judgeAll(this.#topics, sampled, now()), atMs: now() };
+    this.#latest = { snapshot: judgeAll(this.#topics, reports, now()), atMs: now() };
     return this.#latest.snapshot;
   }
 }
@@ -147,13 +148,17 @@ function updateIntervalMs(record?: LogRecord): number {
 
 function judgeAll(
   { clusters, elections, audits, recordedEveryMs }: Topics,
-  sampled: SenderJudgement,
+  instances: readonly Instance[],
   nowMs: number,
 ): PairsSnapshot {
   elections.expire(nowMs);
   audits.expire(nowMs);
   const stored = clusters.snapshot();
   const states = newestStates(stored.clusters);
+  const sampled = judgeSenders(instances, ({ tenant, cluster }) =>
+    mayHavePeer(states.get(clusterIdOf(tenant, cluster ?? '')), instances, nowMs),
+  );
+  const relabeled = relabeledOf(instances);
   const pairs = [...states.values()].map((state) => {
     const everyMs = recordedEveryMs.get(state.partition) ?? updateIntervalMs();
     return judgePair(state, {
@@ -161,6 +166,7 @@ function judgeAll(
       recordedEveryMs: everyMs,
       hasFaults: audits.hasFaults(state),
       sampled: sampled.of(state),
+      relabeled,
       nowMs,
     });
   });

@@ -6,7 +6,7 @@ import { groupBy } from '../group-by.ts';
 import { areConcurrent, comparable, copiesOf, type Copy, isPaired, isUp } from './copies.ts';
 import { identicalFinding, loopFinding, twinsFinding } from './findings.ts';
 import { areInterleaved, areUneven } from './interleaving.ts';
-import { findTwins } from './twins.ts';
+import { findTwins, type MayHavePeer } from './twins.ts';
 
 type SenderName = Pick<SampledSender, 'tenant' | 'cluster' | 'replica'>;
 
@@ -38,11 +38,16 @@ interface Mistake {
 /** Mistakes with different remedies are listed up to this number. */
 const MAX_FINDINGS = 5;
 
-/** Judges the series that the instances of ingest have sampled. */
-export function judgeSenders(instances: readonly Instance[]): SenderJudgement {
+/**
+ * Judges the series that the instances of ingest have sampled.
+ *
+ * @param mayHavePeer says whether a cluster may have a second replica that the samples lack
+ */
+export function judgeSenders(instances: readonly Instance[], mayHavePeer: MayHavePeer = () => false): SenderJudgement {
   const all = copiesOf(instances);
   const copies = all.filter(({ sender }) => !sender.isRelay);
-  const mistakes = [...loops(all), ...[...groupBy(copies, ({ sender }) => sender.tenant).values()].flatMap(doubles)];
+  const tenants = [...groupBy(copies, ({ sender }) => sender.tenant).values()];
+  const mistakes = [...loops(all), ...tenants.flatMap((own) => doubles(own, mayHavePeer))];
   const concerned = mistakes.flatMap(({ senders }) => senders);
   const explained = new Set(concerned.map(senderOf));
   const doubled = new Set(concerned.map(clusterOf));
@@ -77,9 +82,9 @@ function summarise(mistakes: readonly Mistake[]): readonly Finding[] {
 }
 
 /** @param copies those of one tenant */
-function doubles(copies: readonly Copy[]): readonly Mistake[] {
+function doubles(copies: readonly Copy[], mayHavePeer: MayHavePeer): readonly Mistake[] {
   const hasPairs = copies.some(({ sender }) => isPaired(sender));
-  const twins = findTwins(copies).map((one) => ({
+  const twins = findTwins(copies, mayHavePeer).map((one) => ({
     finding: twinsFinding(one, hasPairs),
     senders: one.copies.map(({ sender }) => sender),
   }));

@@ -9,6 +9,8 @@ export interface Twins {
   readonly labels: readonly string[];
 }
 
+export type MayHavePeer = (sender: Copy['sender']) => boolean;
+
 type Copies = ReadonlyMap<string, readonly Copy[]>;
 
 /** Two senders are a pair if they have this share of their series in common. */
@@ -20,7 +22,7 @@ const MIN_METRICS = 3;
 const LOCAL_TARGET = /^(?:localhost|127\.0\.0\.1|\[::1\]):(?:9\d{3}|8080|8429|8888)$/u;
 
 /** @param copies those of one tenant */
-export function findTwins(copies: readonly Copy[]): readonly Twins[] {
+export function findTwins(copies: readonly Copy[], mayHavePeer: MayHavePeer): readonly Twins[] {
   const candidates = new Map<string, Twins>();
   for (const alike of groupBy(copies, ({ hash }) => String(hash)).values()) {
     for (const [at, one] of alike.entries()) {
@@ -38,10 +40,14 @@ export function findTwins(copies: readonly Copy[]): readonly Twins[] {
     copies.filter(({ sender }) => isPaired(sender)),
     ({ sender }) => sender.cluster ?? '',
   );
+  const hasPeer = ({ sender }: Copy): boolean =>
+    isPaired(sender) &&
+    (replicas.get(sender.cluster ?? '')?.some((other) => other.sender.replica !== sender.replica) === true ||
+      mayHavePeer(sender));
   const byLabels = groupBy([...candidates.values()], ({ labels }) => JSON.stringify(labels));
   return [...byLabels.values()].flatMap((alike) => {
     const sides = groupBy(copies, (copy) => sideOf(copy, alike[0]?.labels ?? []));
-    return alike.filter((twins) => haveSameSeries(twins, sides, replicas));
+    return alike.filter((twins) => haveSameSeries(twins, sides, hasPeer));
   });
 }
 
@@ -74,11 +80,11 @@ function sideOf(copy: Copy, labels: readonly string[]): string {
   return JSON.stringify([copy.sender.cluster, copy.sender.replica, labels.map((label) => valueOf(copy, label))]);
 }
 
-function haveSameSeries({ copies: pair, labels }: Twins, bySide: Copies, byCluster: Copies): boolean {
+function haveSameSeries({ copies: pair, labels }: Twins, bySide: Copies, hasPeer: (copy: Copy) => boolean): boolean {
   const [first, second] = pair;
   const { clusterLabel, replicaLabel } = first.sender;
   // A cluster that has both of its replicas may well watch the same targets as another.
-  if (labels.includes(clusterLabel) && pair.some((copy) => hasPeer(copy, byCluster))) return false;
+  if (labels.includes(clusterLabel) && pair.some(hasPeer)) return false;
   const sideWith = (member: Copy): readonly Copy[] => bySide.get(sideOf(member, labels)) ?? [];
   const [ones, others] = comparable(sideWith(first), sideWith(second));
   const restOf = (copy: Copy): string =>
@@ -99,11 +105,6 @@ function haveSameSeries({ copies: pair, labels }: Twins, bySide: Copies, byClust
   const needed = isUp(first) || labels.includes(clusterLabel) ? 1 : MIN_METRICS;
   const hasOthers = matches.some(([one, other]) => !isOneTarget(one, other) && !isLocal(one));
   return metrics >= needed && !hasOthers && proven.length >= SAME_SHARE * counted;
-}
-
-function hasPeer({ sender }: Copy, byCluster: Copies): boolean {
-  const ofCluster = isPaired(sender) ? byCluster.get(sender.cluster ?? '') : undefined;
-  return ofCluster?.some(({ sender: other }) => other.replica !== sender.replica) ?? false;
 }
 
 /** Servers in different networks can have different targets with one address, but those did not start together. */

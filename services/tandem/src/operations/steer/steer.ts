@@ -23,11 +23,13 @@ const OUTCOME_TEXTS: Readonly<Record<string, string>> = {
   elected: 'is elected',
   pinned: 'is pinned: it stays elected until it is released',
   released: 'released: automatic elections resume',
+  retired: 'retired: it is forgotten, and counts as new if it sends again',
+  'not-silent': 'refused: it was heard too recently; stop its senders, and wait for dedup.seam_window and 30 s more',
   unchanged: 'nothing to do: already in the requested state',
   'no-cluster': 'refused: the cluster has no elected replica',
   'other-pinned': 'refused: another replica is pinned; release it first',
 };
-const REFUSED = new Set(['no-cluster', 'other-pinned']);
+const REFUSED = new Set(['no-cluster', 'other-pinned', 'not-silent']);
 
 /**
  * Sends an operator's command to dedup, and returns it with its outcome.
@@ -56,8 +58,8 @@ export function formatOutcome({ cluster, replica, outcome, epoch }: Command): st
 }
 
 export interface CommandRequest extends ClusterName {
-  readonly command: 'failover' | 'pin' | 'release';
-  /** Absent for `release`. */
+  readonly command: 'failover' | 'pin' | 'release' | 'retire';
+  /** Absent for `release` and `retire`. */
   readonly replica: string | undefined;
   readonly by: string;
   readonly why: string;

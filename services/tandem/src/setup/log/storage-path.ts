@@ -6,9 +6,9 @@ import { TandemError } from '@tandem/runtime/errors';
 export function hasFiles(folder: string): boolean {
   try {
     return readdirSync(folder).length > 0;
-  } catch {
-    // Whoever opens it reports why it cannot be read.
-    return existsSync(folder);
+  } catch (error) {
+    // Whoever opens it reports why it cannot be read. Without permission, it may well be there.
+    return existsSync(folder) || (error as NodeJS.ErrnoException).code === 'EACCES';
   }
 }
 

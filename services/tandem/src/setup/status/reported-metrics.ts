@@ -8,6 +8,7 @@ export const REPORTED = [
   'tandem_ingest_refused_requests_total',
   'tandem_ingest_dropped_samples_total',
   'tandem_ingest_series_limit_used_ratio',
+  'tandem_ingest_relabel_dropped_samples_total',
   'tandem_ingest_relabel_unpaired_requests_total',
   'tandem_ingest_tenants',
   'tandem_ingest_sampled_senders',
@@ -69,6 +70,7 @@ export const REPORTED = [
   'tandem_log_damaged_batches_total',
   'tandem_log_expired_positions_total',
   'tandem_config_last_reload_successful',
+  'tandem_config_awaiting_restart',
   'alertmanager_config_last_reload_successful',
   'alertmanager_notifications_failed_total',
 ] as const;

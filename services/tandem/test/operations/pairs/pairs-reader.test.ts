@@ -4,7 +4,9 @@ import type { OutgoingRecord, RecordReader } from '@tandem/log';
 import { type Cluster, encodeBehind, encodeUnheard, senderRecord } from '@tandem/records';
 
 import { PairsReader, type PairsSnapshot } from '../../../src/operations/pairs/pairs-reader.ts';
+import type { Instance } from '../../../src/setup/status/instances.ts';
 import { clusterOutput, electionOutput, emptyLog, T0, TOPICS } from '../../commands/ha/ha-log.ts';
+import { instanceOf, NOW_MS } from '../../setup/status/reports.ts';
 import { Site } from '../senders/site.ts';
 
 const NOW = T0 + 600_000;
@@ -27,10 +29,15 @@ function failover(electedAtMs: number, reason = 'failover'): OutgoingRecord {
   return electionOutput({ electedAtMs, reason, previousReplica: 'b' });
 }
 
-async function read(records: readonly OutgoingRecord[], nowMs = NOW): Promise<PairsSnapshot> {
+async function read(
+  records: readonly OutgoingRecord[],
+  nowMs = NOW,
+  reports: readonly Instance[] = [],
+): Promise<PairsSnapshot> {
   const log = await emptyLog(() => NOW);
   await log.append(records);
-  return new PairsReader({ log, topics: TOPICS, now: () => nowMs, signal }).read();
+  const instances = () => Promise.resolve({ instances: reports, problem: null, recent: () => [] });
+  return new PairsReader({ log, topics: TOPICS, now: () => nowMs, signal, instances }).read();
 }
 
 const verdicts = ({ pairs }: PairsSnapshot): string[] => pairs.flatMap((one) => one.findings.map((f) => f.verdict));
@@ -82,6 +89,38 @@ describe('the reader of pairs', () => {
     expect(verdicts(await read([pair()], NOW + 200_000))).toEqual(['unwatched']);
     const slow = ['a', 'b'].map((name) => replica(name, NOW, [60_000, 60_000, 60_000, 60_000]));
     expect(verdicts(await read([pair({ replicas: slow })], NOW + 200_000))).toEqual([]);
+  });
+
+  it.each([
+    ['all', [], /relabel_configs drop all/u],
+    ['some', [{ quiet: 1 }], /gone silent.*tandem ha retire.*relabel_configs/u],
+  ])('names the relabeling for a silent cluster while that drops %s samples', async (_share, kept, text) => {
+    const dropped = [{ quiet: 1 }];
+    const ingest = instanceOf({
+      tandem_ingest_relabel_dropped_samples_total: dropped,
+      tandem_ingest_samples_total: kept,
+    });
+    expect(JSON.stringify((await read([unheard(pair())], NOW, [ingest])).findings)).toMatch(text);
+  });
+
+  it.each<[string, Partial<Cluster>, number, boolean]>([
+    ['are new', { electedAtMs: NOW - 10_000 }, 3600, false],
+    ['have just been found by ingest', {}, 10, false],
+    ['have standbys that ingest has not sampled', { replicas: [replica('a'), replica('b')] }, 3600, false],
+    ['have lost their standbys', { replicas: [replica('a'), replica('b', T0)] }, 3600, true],
+    ['stay alone', {}, 3600, true],
+  ])('judges whether clusters with equal targets are one pair if they %s', async (_name, state, uptime, isDoubled) => {
+    const clusters = ['eu', 'us'];
+    const headers = { 'x-scope-orgid': 't' };
+    const site = new Site(clusters.map((cluster) => ({ labels: { cluster, __replica__: 'a' }, headers })));
+    for (let second = 0; second < 40; second++) await site.advance();
+    const reports = (await site.advance()).map((one) => ({
+      ...one,
+      report: { ...one.report, startedAtMs: NOW_MS - uptime * 1000 },
+    }));
+    const stored = clusters.map((cluster) => pair({ cluster, electedAtMs: T0, replicas: [replica('a')], ...state }));
+    const { strays } = await read(stored, NOW, reports);
+    expect(strays.some(({ problem }) => problem.includes('write the same series'))).toBe(isDoubled);
   });
 
   it.each([15, 30])('names a shared name at an interval of %d s, and never a missing standby', async (interval) => {
