@@ -21,6 +21,7 @@ import {
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
+import { SteadySender } from '../../harness/load/steady-sender.ts';
 import { bodyOf, post, write } from '../../harness/load/write-request.ts';
 import { clockAhead, runDoctor, untilDiagnosed } from './run-doctor.ts';
 
@@ -53,9 +54,16 @@ async function start(command: string, config = site(), options: Pick<TandemOptio
 
 test('finds nothing wrong with a healthy site, and changes nothing once that has stopped', async () => {
   const tandem = await start('up');
-  for (const replica of ['a', 'b']) {
-    await write(tandem.url, { metric: 'up', cluster: 'team1', replica, timestampsMs: [Date.now()] });
-  }
+  // A pair that sent only once would be silent by the time that a busy machine has run doctor twice.
+  const senders = ['a', 'b'].map((replica) =>
+    new SteadySender({ url: tandem.url, cluster: 'team1', replica, intervalMs: 1000 }).start(),
+  );
+  running.push({
+    stop: () => {
+      for (const sender of senders) sender.abandon();
+      return Promise.resolve();
+    },
+  });
   await until(() => target.received.length > 0, { what: 'a sample at the target' });
   await untilDiagnosed(async () => {
     const { exit, output } = await runTandem(['doctor', '--config.file=up.yaml'], { cwd: folder.path });
@@ -67,7 +75,8 @@ test('finds nothing wrong with a healthy site, and changes nothing once that has
   const unaudited = await runTandem(['doctor', '--config.file=up.yaml', '--dedup.audit=false'], { cwd: folder.path });
   expect(unaudited.output).toMatch(/^ok +audit: switched off$.*\n\nAll is well\.$/msu);
   // This is an empty Snappy block.
-  expect([...(target.received.at(-1)?.body ?? [])]).toEqual([0]);
+  expect(target.received.map(({ body }) => [...body])).toContainEqual([0]);
+  await Promise.all(senders.map((sender) => sender.stop()));
   await tandem.stop();
   const path = join(folder.path, 'data', 'log');
   const data = async (): Promise<Buffer> => {

@@ -1,8 +1,9 @@
-import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { thisProcess } from '@tandem/runtime/lifecycle';
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { memoryDir, type TempDir } from '@tandem/testing';
 
 import { type EmbeddedLog, openEmbeddedLog } from '../../src/embedded/index.ts';
@@ -64,6 +65,20 @@ test('a reader sees all of a conversion that was killed while it moved its files
   const before = files();
   expect(old.printed(await old.readAll(await open('read'), old.SAMPLES.name))).toEqual(old.printed(RECORDS));
   expect(files()).toEqual(before);
+});
+
+test('a writer refuses the older format, and a conversion warns while the old file is still whole', async () => {
+  await old.writeOldFolder(path, RECORDS, 0);
+  const bytes = (): Buffer => readFileSync(join(path, 'data.mdb'));
+  const before = bytes();
+  await expect(open('write')).rejects.toThrow('only a service converts it');
+  const warnings: [string, boolean][] = [];
+  const logger = {
+    ...NO_LOGGER,
+    warn: (_: object, text: string) => void warnings.push([text, before.equals(bytes())]),
+  };
+  opened.push(await openEmbeddedLog({ path, logger, housekeepingMs: Infinity }));
+  expect(warnings).toEqual([[expect.stringContaining('older versions cannot open it'), true]]);
 });
 
 test('a reader does not copy the file that an older version is writing', async () => {

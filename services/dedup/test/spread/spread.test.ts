@@ -130,31 +130,36 @@ describe('a spread cluster', () => {
     }
   });
 
-  test('is forgotten in all shards after a long silence and returns with a higher epoch', async () => {
-    const elections = { ...SETTINGS.elections, idleTimeoutMs: 60_000, forgetAfterMs: 180_000 };
-    const harness = await startHarness({ ...SPREAD_SETTINGS, elections });
-    await run(harness, 0, 20, ['a']);
-    for (const at of [200, 260]) harness.heartbeat({ at, replica: 'x', cluster: NEIGHBOUR });
-    await harness.settle();
-    expect(harness.barriers(2).at(-1)).toMatchObject({ epoch: 1, replica: null, reason: 'forgotten' });
-    expect(harness.service.status().clusters).toEqual([]);
-    for (const shard of SHARDS) {
-      const written = harness.storage.records(TOPICS.clusters, partitionOfShard(shard));
-      const key = Buffer.from(shardKey('t', 'c', shard));
-      expect(written.findLast((record) => key.equals(record.key ?? key))?.value).toBeNull();
-    }
-    // The next owner must recover this from the stored state.
-    await harness.start();
-    harness.send(...toAllShards('b', 300));
-    harness.heartbeat({ at: 301, replica: 'b' });
-    harness.send(...toAllShards('b', 305));
-    await harness.settle();
-    expect(harness.elections.at(-1)).toMatchObject({ epoch: 2, replica: 'b', reason: 'first-seen' });
-    for (const shard of SHARDS) {
-      const before = [0, 5, 10, 15].map((at) => `s${shard}@${at}`);
-      expect(harness.emitted(shard)).toEqual([...before, `s${shard}@300`, `s${shard}@305`]);
-    }
-  });
+  test.each(['after a long silence', 'when it is retired'])(
+    'is forgotten in all shards %s, and returns with a higher epoch',
+    async (when) => {
+      const elections = { ...SETTINGS.elections, idleTimeoutMs: 60_000, forgetAfterMs: 180_000 };
+      const isRetired = when === 'when it is retired';
+      const harness = await startHarness(isRetired ? SPREAD_SETTINGS : { ...SPREAD_SETTINGS, elections });
+      await run(harness, 0, 20, ['a']);
+      if (isRetired) harness.command(260, 'retire', null);
+      else for (const at of [200, 260]) harness.heartbeat({ at, replica: 'x', cluster: NEIGHBOUR });
+      await harness.settle();
+      expect(harness.barriers(2).at(-1)).toMatchObject({ epoch: 1, replica: null, reason: 'forgotten' });
+      expect(harness.service.status().clusters).toEqual([]);
+      for (const shard of SHARDS) {
+        const written = harness.storage.records(TOPICS.clusters, partitionOfShard(shard));
+        const key = Buffer.from(shardKey('t', 'c', shard));
+        expect(written.findLast((record) => key.equals(record.key ?? key))?.value).toBeNull();
+      }
+      // The next owner must recover this from the stored state.
+      await harness.start();
+      harness.send(...toAllShards('b', 300));
+      harness.heartbeat({ at: 301, replica: 'b' });
+      harness.send(...toAllShards('b', 305));
+      await harness.settle();
+      expect(harness.elections.at(-1)).toMatchObject({ epoch: 2, replica: 'b', reason: 'first-seen' });
+      for (const shard of SHARDS) {
+        const before = [0, 5, 10, 15].map((at) => `s${shard}@${at}`);
+        expect(harness.emitted(shard)).toEqual([...before, `s${shard}@300`, `s${shard}@305`]);
+      }
+    },
+  );
 
   test('applies an operator command in all shards', async () => {
     const harness = await startHarness();
