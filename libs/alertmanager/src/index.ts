@@ -3,6 +3,7 @@ export {
   compileAnchored,
   createMatcher,
   failure,
+  isFarAhead,
   type Matcher,
   type MatchType,
   type Outcome,

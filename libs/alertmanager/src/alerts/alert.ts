@@ -1,5 +1,5 @@
 import { quote } from '@tandem/go/strconv';
-import { failure, type Outcome, success } from '@tandem/prometheus/series';
+import { failure, isFarAhead, type Outcome, success } from '@tandem/prometheus/series';
 
 import { isLabelName, type LabelSet, type MatcherMode, sortedNames } from '../labels/label-set.ts';
 
@@ -109,16 +109,22 @@ function invalidPair(pairs: LabelSet, mode: MatcherMode): string | undefined {
  * @param nowMs the receive time in log time, which decides whether either alert is resolved
  */
 export function mergeOrReplace(old: Alert | undefined, received: Alert, nowMs: number): Alert {
-  if (old === undefined) return received;
+  if (old === undefined || isFromFuture(old, nowMs)) return received;
   if (isLateCopy(old, received, nowMs)) return old;
   const merged = overlap(old, received) ? mergeAlerts(old, received, nowMs) : received;
   const resolvedAtMs = Math.max(old.resolvedAtMs ?? -Infinity, received.resolvedAtMs ?? -Infinity);
   return resolvedAtMs === -Infinity ? merged : { ...merged, resolvedAtMs };
 }
 
+/** A clock that was ahead has taken such an alert for resolved, or for newer than any that follows it. */
+function isFromFuture({ updatedAtMs, resolvedAtMs }: Alert, nowMs: number): boolean {
+  return isFarAhead(updatedAtMs, nowMs) || isFarAhead(resolvedAtMs, nowMs);
+}
+
 /** Checks whether an alert belongs to an episode that was resolved, and would reopen it or end what came after it. */
 export function isLateCopy(old: Alert | undefined, received: Alert, nowMs: number): boolean {
   if (old?.resolvedAtMs === undefined || received.startsAtMs >= old.resolvedAtMs) return false;
+  if (isFromFuture(old, nowMs)) return false;
   const { resolvedAtMs } = old;
   const isRecent = nowMs < resolvedAtMs + LATE_COPY_MS;
   // A firing alert that knows of the resolution is the record of an instance that has already reopened it.

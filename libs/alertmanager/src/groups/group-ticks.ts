@@ -1,3 +1,5 @@
+import { isFarAhead } from '@tandem/prometheus/series';
+
 /** Determines when a group ticks. Times are log time in Unix ms. */
 export interface GroupSchedule {
   /** The arrival time of the group's first alert. */
@@ -13,17 +15,22 @@ export function firstTickMs({ openedAtMs, firstStartsAtMs, groupWaitMs }: GroupS
   return firstStartsAtMs + groupWaitMs < openedAtMs ? openedAtMs : openedAtMs + groupWaitMs;
 }
 
+/** A group that was opened while the clock was ahead does not wait for that time. Its ticks also run before it. */
+function isWaiting(schedule: GroupSchedule, timeMs: number): boolean {
+  return timeMs < firstTickMs(schedule) && !isFarAhead(schedule.openedAtMs, timeMs);
+}
+
 /** Returns the next tick after a time. Ticks are `group_interval` apart, however long a flush takes. */
 export function tickAfter(schedule: GroupSchedule, timeMs: number): number {
   const first = firstTickMs(schedule);
-  if (timeMs < first) return first;
+  if (isWaiting(schedule, timeMs)) return first;
   return first + (Math.floor((timeMs - first) / schedule.groupIntervalMs) + 1) * schedule.groupIntervalMs;
 }
 
 /** Returns the last tick at or before a time, or `undefined` before the first tick. */
 export function tickBefore(schedule: GroupSchedule, timeMs: number): number | undefined {
   const first = firstTickMs(schedule);
-  if (timeMs < first) return undefined;
+  if (isWaiting(schedule, timeMs)) return undefined;
   return first + Math.floor((timeMs - first) / schedule.groupIntervalMs) * schedule.groupIntervalMs;
 }
 

@@ -1,4 +1,4 @@
-import { compareText } from '@tandem/prometheus/series';
+import { compareText, isFarAhead } from '@tandem/prometheus/series';
 
 import { xxh64 } from '../labels/alert-hash.ts';
 
@@ -41,6 +41,11 @@ export class MemberTable {
     this.#updateLastSeen(seenAtMs);
   }
 
+  /** Notes the time of a record that was just written, which shows whether the log's clock has been set back. */
+  followClock(nowMs: number): void {
+    if (isFarAhead(this.#lastSeenMs, nowMs)) this.#lastSeenMs = nowMs;
+  }
+
   /** Removes a member that announced its departure. */
   left(name: string, leftAtMs: number): void {
     this.#byName.delete(name);
@@ -75,7 +80,7 @@ export class MemberTable {
   }
 
   #isLive(seenAtMs: number, logTimeMs: number): boolean {
-    return logTimeMs - seenAtMs < this.#timeoutMs;
+    return logTimeMs - seenAtMs < this.#timeoutMs && !isFarAhead(seenAtMs, logTimeMs);
   }
 
   #updateLastSeen(timeMs: number): void {

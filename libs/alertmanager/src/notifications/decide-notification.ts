@@ -1,3 +1,5 @@
+import { isFarAhead } from '@tandem/prometheus/series';
+
 import type { NotificationEntry } from './notification-log.ts';
 
 /** The content that a flush would send to a target. */
@@ -9,6 +11,8 @@ export interface Flush {
   readonly repeatIntervalMs: number;
   /** The tick time, in Unix ms. */
   readonly nowMs: number;
+  /** The present, which is later than the tick after a wait. Default: `nowMs`. */
+  readonly clockMs?: number | undefined;
   /** True if the target may have received a firing notification that was never logged. */
   readonly isUncertain?: boolean | undefined;
 }
@@ -41,7 +45,9 @@ export function decideNotification(entry: NotificationEntry | undefined, flush: 
     return send(entry.firing.size === 0 ? 'first notification' : 'new alerts added');
   }
   if (flush.sendResolved && !isSubset(flush.resolved, entry.resolved)) return send('some alerts resolved');
-  return entry.timestampMs < flush.nowMs - flush.repeatIntervalMs ? send('repeat interval elapsed') : skip('unchanged');
+  const { nowMs, repeatIntervalMs } = flush;
+  const isDue = entry.timestampMs < nowMs - repeatIntervalMs || isFarAhead(entry.timestampMs, flush.clockMs ?? nowMs);
+  return isDue ? send('repeat interval elapsed') : skip('unchanged');
 }
 
 /** When nothing fires, a target is notified only if it received, or may have received, a firing notification. */

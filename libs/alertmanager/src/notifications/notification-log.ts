@@ -1,3 +1,5 @@
+import { isFarAhead } from '@tandem/prometheus/series';
+
 import type { RouteOptions } from '../routing/route.ts';
 
 /** One integration of a receiver, for one group. */
@@ -53,6 +55,8 @@ export interface Claim {
   readonly id: string;
   /** The expiry in log time, Unix ms. */
   readonly untilMs: number;
+  /** The log time at which it was made. */
+  readonly sinceMs?: number;
 }
 
 /** The parts of a notification log record that affect a target's state. */
@@ -72,7 +76,8 @@ export interface TargetState {
 
 /** Applies a record. The newest entry wins by timestamp, and the first claim wins by log order. */
 export function applyNotification(state: TargetState, record: NotificationRecord, appendedAtMs: number): TargetState {
-  const entry = record.kind === 'entry' ? newerEntry(state.entry, record.entry) : state.entry;
+  const rival = isFarAhead(state.entry?.timestampMs, appendedAtMs) ? undefined : state.entry;
+  const entry = record.kind === 'entry' ? newerEntry(rival, record.entry) : state.entry;
   return { entry, claim: claimAfter(state.claim, record, appendedAtMs) };
 }
 
@@ -83,8 +88,8 @@ function claimAfter(existing: Claim | undefined, record: NotificationRecord, app
   return isFree ? record.claim : existing;
 }
 
-function isExpired({ untilMs }: Claim, logTimeMs: number): boolean {
-  return logTimeMs >= untilMs;
+function isExpired({ untilMs, sinceMs }: Claim, logTimeMs: number): boolean {
+  return logTimeMs >= untilMs || isFarAhead(sinceMs, logTimeMs);
 }
 
 /**

@@ -21,6 +21,7 @@ export {
   ActiveTime,
   CLOCKS_APART_MS,
   FAR_AHEAD_MS,
+  isFarAhead,
   LONGEST_INTERVAL_MS,
   QUEUES_APART_MS,
   SLOWEST_SCRAPE_MS,

@@ -11,6 +11,14 @@ export const FAR_AHEAD_MS = 30_000;
 /** The clocks of two replicas are at most this far apart. */
 export const CLOCKS_APART_MS = 60_000;
 
+/**
+ * Checks whether a time comes from a clock that was ahead. That is a sender's for the timestamp of a sample, and
+ * Tandem's own for a time that it remembers. Nothing may wait for such a time to come.
+ */
+export function isFarAhead(timeMs: number | undefined, nowMs: number): boolean {
+  return timeMs !== undefined && timeMs > nowMs + FAR_AHEAD_MS;
+}
+
 const LONGEST_PAUSE_MS = 15_000;
 
 /** Measures silence. A pause of all senders may be an outage of Tandem, so only its beginning counts. */

@@ -16,6 +16,7 @@ import {
   type TargetState,
   tickAfter,
   tickBefore,
+  isFarAhead,
 } from '@tandem/alertmanager';
 import { sleep } from '@tandem/runtime/time';
 
@@ -42,6 +43,8 @@ export interface DispatchContext extends Omit<NotifyContext, 'read' | 'routeLabe
   readonly owns?: ((group: Group) => boolean) | undefined;
   /** No group is flushed before this log time. */
   readonly notBeforeMs?: number | undefined;
+  /** How long after the start that is. */
+  readonly startDelayMs?: number;
   /** Called when a group that cannot be flushed drops resolved alerts of which no receiver was told. */
   readonly onUntoldDropped?: (count: number) => void;
   /** Called when a flush throws, which indicates a bug. */
@@ -153,24 +156,36 @@ export class Dispatcher {
 
   /** Sleeps from tick to tick for as long as the group exists. Flushes of one group never overlap. */
   async #run(timer: GroupTimer): Promise<void> {
-    const { clock, notBeforeMs } = this.#context;
+    const { clock } = this.#context;
     for (;;) {
       const group = this.#routing.groups.get(timer.id);
       if (group === undefined) break;
       const tickMs = this.#nextTick(group, timer);
-      const isDue = await sleep(Math.max(tickMs, notBeforeMs ?? tickMs) - clock.now(), timer.wake.signal, clock);
+      const isDue = await sleep(Math.max(tickMs - clock.now(), this.#startsInMs()), timer.wake.signal, clock);
       if (this.#stopping.signal.aborted) break;
-      if (isDue) await this.#tick(timer, tickMs);
+      if (isDue && !isFarAhead(tickMs, clock.now())) await this.#tick(timer, tickMs);
       else timer.wake = new AbortController();
     }
     // No await may separate this from the lookup, or a group that reopened in between would get no timer.
     this.#timers.delete(timer.id);
   }
 
+  #startsInMs(): number {
+    const { clock, notBeforeMs = -Infinity, startDelayMs = Infinity } = this.#context;
+    const restMs = notBeforeMs - clock.now();
+    return isFarAhead(restMs, startDelayMs) ? 0 : restMs;
+  }
+
   /** If ticks were missed during a long flush or while no instance ran, the latest of them is due immediately. */
-  #nextTick(group: Group, { lastTickMs, skippedTickMs }: GroupTimer): number {
-    if (skippedTickMs !== undefined && this.#owns(group)) return skippedTickMs;
+  #nextTick(group: Group, timer: GroupTimer): number {
     const nowMs = this.#context.clock.now();
+    // Ticks that were handled while the clock was ahead do not count.
+    if (isFarAhead(timer.lastTickMs ?? this.#handledUntilMs, nowMs)) {
+      timer.lastTickMs = nowMs - group.schedule.groupIntervalMs;
+      timer.skippedTickMs = undefined;
+    }
+    const { lastTickMs, skippedTickMs } = timer;
+    if (skippedTickMs !== undefined && this.#owns(group)) return skippedTickMs;
     const latestMs = tickBefore(group.schedule, nowMs);
     if (latestMs !== undefined && latestMs > (lastTickMs ?? this.#handledUntilMs ?? -Infinity)) return latestMs;
     return tickAfter(group.schedule, lastTickMs ?? nowMs - 1);

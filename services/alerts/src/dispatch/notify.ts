@@ -16,6 +16,7 @@ import {
   type SendOutcome,
   type Suppression,
   type TargetState,
+  isFarAhead,
 } from '@tandem/alertmanager';
 import { backoffMs, CANCELLED, type Clock, Deadline, sleep, whenAborted } from '@tandem/runtime/time';
 
@@ -151,6 +152,7 @@ class TargetNotifier {
       sendResolved: integration.sendResolved,
       repeatIntervalMs: group.route.options.repeatIntervalMs,
       nowMs: tickMs,
+      clockMs: this.#context.clock.now(),
       isUncertain: this.#mayHaveBeenNotified(state),
     });
     if (!decision.send) return { kind: 'skipped', reason: decision.reason };
@@ -224,7 +226,8 @@ class TargetNotifier {
     const { clock, log, retentionMs } = this.#context;
     const { target, group } = this.#flush;
     // Entries are merged by timestamp, so this one must be newer than its predecessor despite any clock skew.
-    const timestampMs = Math.max(clock.now(), lastNotifiedMs + 1);
+    const nowMs = clock.now();
+    const timestampMs = isFarAhead(lastNotifiedMs, nowMs) ? nowMs : Math.max(nowMs, lastNotifiedMs + 1);
     const expiresAtMs = entryExpiresAtMs(timestampMs, group.route.options, retentionMs);
     await log.record({ target, timestampMs, ...hashAlerts(alerts), receiverData, expiresAtMs }, this.#claim);
   }

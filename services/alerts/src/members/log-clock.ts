@@ -42,8 +42,9 @@ export class LogClock implements Clock {
     const minMs = appendedAtMs - sentAtMs - roundTripMs;
     const maxMs = appendedAtMs - sentAtMs;
     const offsetMs = this.#offsetMs;
-    if (offsetMs === undefined) this.#offsetMs = clamp(0, minMs, maxMs);
-    else this.#offsetMs = offsetMs + WEIGHT * (clamp(offsetMs, minMs, maxMs) - offsetMs);
+    const measuredMs = clamp(offsetMs ?? 0, minMs, maxMs);
+    const isReset = offsetMs === undefined || Math.abs(measuredMs - offsetMs) > MAX_STILL_MS;
+    this.#offsetMs = isReset ? measuredMs : offsetMs + WEIGHT * (measuredMs - offsetMs);
   }
 }
 

@@ -96,8 +96,10 @@ export class Membership {
       case 'heartbeat': {
         const { member, sentAtMs } = decoded.heartbeat;
         this.#table.recordHeartbeat(member, record.timestampMs);
-        if (member.life === this.#options.own.life) this.#options.logClock.observe(sentAtMs, record.timestampMs);
-        else this.#sawOthersAt(record.timestampMs);
+        if (member.life === this.#options.own.life) {
+          this.#options.logClock.observe(sentAtMs, record.timestampMs);
+          this.#table.followClock(record.timestampMs);
+        } else this.#sawOthersAt(record.timestampMs);
         break;
       }
       case 'left':

@@ -131,7 +131,8 @@ function decodeClaim(record: LogRecord, key: string, owner: string): DecodedNoti
   const decoded = notificationClaimRecord.decode(record);
   if (!decoded.ok) return decoded;
   const { id, forMs } = decoded.value;
-  return { ok: true, key, record: { kind: 'claim', claim: { owner, id, untilMs: record.timestampMs + forMs } } };
+  const { timestampMs: sinceMs } = record;
+  return { ok: true, key, record: { kind: 'claim', claim: { owner, id, sinceMs, untilMs: sinceMs + forMs } } };
 }
 
 type DecodedEntry =

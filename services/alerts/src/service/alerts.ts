@@ -56,6 +56,8 @@ class Alerts implements AlertsService {
   #dispatcher: Dispatcher | undefined;
   #isLoaded = false;
   #handledUntilMs: number | undefined;
+  /** The time up to which silences have been collected. */
+  #collectedMs: number | undefined;
 
   constructor(options: AlertsOptions) {
     this.#options = options;
@@ -135,6 +137,7 @@ class Alerts implements AlertsService {
       membersTopic.readToEnd().then(() => {
         // The last heartbeat before our first one shows since when the groups have been unattended.
         this.#handledUntilMs = membership.othersSeenAtMs;
+        this.#collectedMs = this.#handledUntilMs ?? this.clock.now();
         return this.#sendHeartbeat();
       }),
     ]);
@@ -195,10 +198,11 @@ class Alerts implements AlertsService {
 
   async #maintain(): Promise<void> {
     const { silences, membership, membersTopic } = this.#stores;
+    const nowMs = this.#nextCollectedMs();
     if (!this.#isLoaded || !this.#isFirst()) return;
     const { topics } = this.#options;
     this.#counts.maintenance.inc();
-    const removed = await silences.collect();
+    const removed = await silences.collect(nowMs);
     if (removed === undefined) this.#counts.maintenanceErrors.inc();
     this.#counts.collected.inc({ topic: topics.silences }, removed ?? 0);
     this.#nflogCounts.maintenance.inc();
@@ -206,6 +210,13 @@ class Alerts implements AlertsService {
     if (removedEntries === undefined) this.#nflogCounts.maintenanceErrors.inc();
     this.#counts.collected.inc({ topic: topics.nflog }, removedEntries ?? 0);
     if (membersTopic.tail !== undefined) await membership.collect(membersTopic.tail.partitions);
+  }
+
+  /** A deleted silence is gone for good, so this follows a clock that leaps ahead only at twice the usual speed. */
+  #nextCollectedMs(): number {
+    const lastMs = this.#collectedMs ?? this.clock.now();
+    this.#collectedMs = Math.min(this.clock.now(), lastMs + 2 * this.#options.settings.maintenanceIntervalMs);
+    return this.#collectedMs;
   }
 
   async #collectEntries(): Promise<number | undefined> {
@@ -293,6 +304,7 @@ function dispatchContext(options: AlertsOptions, stores: Stores): DispatchContex
     retentionMs: settings.retentionMs,
     graceMs: resolveTiming(options).graceMs,
     notBeforeMs: settings.startDelayMs === 0 ? undefined : clock.now() + settings.startDelayMs,
+    startDelayMs: settings.startDelayMs,
     observer: {
       suppressed: (...args) => observers.forEach((observer) => observer.suppressed(...args)),
       attempt: (flush, outcome, ...more) => {

@@ -134,9 +134,8 @@ export class SilenceTopic {
   }
 
   /** Deletes silences past their retention. Returns their number, or `undefined` if the log is unavailable. */
-  async collect(): Promise<number | undefined> {
-    const { clock, retentionMs } = this.#options;
-    const ids = this.table.pastRetention(clock.now(), retentionMs);
+  async collect(nowMs = this.#options.clock.now()): Promise<number | undefined> {
+    const ids = this.table.pastRetention(nowMs, this.#options.retentionMs);
     return (await this.#write(ids.map((id) => this.#codec.tombstone(id)))) ? ids.length : undefined;
   }
 

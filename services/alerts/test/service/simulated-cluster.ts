@@ -82,7 +82,9 @@ const LOOK_MS = 200;
 /** Full service instances that share an in-memory log, a simulated clock and a receiver. */
 export class SimulatedCluster {
   readonly time = new VirtualTime(START_MS);
-  readonly storage = new MemoryLogStorage(() => this.time.nowMs);
+  /** By how much the clocks of the log and of all instances are wrong. */
+  readonly wrongMs = { log: 0, instances: 0 };
+  readonly storage = new MemoryLogStorage(() => this.time.nowMs + this.wrongMs.log);
   readonly deliveries: Delivery[] = [];
   readonly flushes: { readonly instance: string; readonly flush: TargetFlush; readonly outcome: TargetOutcome }[] = [];
   /** The killed instances and the times of their deaths. */
@@ -194,7 +196,7 @@ export class Process {
   #clock(): Clock {
     const clock = this.#world.time.clock(this.#options.skewMs);
     return {
-      now: () => clock.now(),
+      now: () => clock.now() + this.#world.wrongMs.instances,
       schedule: (run, delayMs) => clock.schedule(() => void this.#alive().then(run), delayMs),
     };
   }
