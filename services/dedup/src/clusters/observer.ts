@@ -48,6 +48,10 @@ export class DedupObserver {
     }
   }
 
+  clockSetBack(partition: number, byMs: number): void {
+    this.#logger.warn({ partition, seconds: Math.round(byMs / 1000) }, 'the clock of the log has been set back');
+  }
+
   #forgetSilentTenants(nowMs: number): void {
     for (const [user, atMs] of this.#countedAtMs) {
       if (atMs >= this.#sweptAtMs) continue;

@@ -1,4 +1,4 @@
-import { FAR_AHEAD_MS } from '@tandem/prometheus/series';
+import { isFarAhead } from '@tandem/prometheus/series';
 
 import { type ElectedState, failoverTimeoutMs } from './cluster-state.ts';
 import type { ObservedRecord, ReplicaLife } from './replica-life.ts';
@@ -8,10 +8,6 @@ import type { ElectionSettings } from './settings.ts';
 /** A clock that is at most this far ahead is correct. The gap between the two bounds avoids flapping. */
 const ON_TIME_MS = 10_000;
 const MAX_LAG_MS = 30_000;
-
-export function isFarAhead(timestampMs: number | undefined, arrivedAtMs: number): boolean {
-  return timestampMs !== undefined && timestampMs > arrivedAtMs + FAR_AHEAD_MS;
-}
 
 /**
  * Finds the standby that takes over when the elected replica sends timestamps far ahead. That record must not be

@@ -1,4 +1,4 @@
-import { ActiveTime } from '@tandem/prometheus/series';
+import { ActiveTime, isFarAhead } from '@tandem/prometheus/series';
 
 import type { ClusterState } from './cluster-state.ts';
 import type { ReplicaLife } from './replica-life.ts';
@@ -63,6 +63,7 @@ export class ClusterSilences {
 
   /** Moves to a log time up to which everything has been read. Returns whether it is time to `look`. */
   advance(nowMs: number): boolean {
+    if (isFarAhead(this.#nowMs, nowMs)) this.#nowMs = this.#lookedAtMs = -Infinity;
     this.#nowMs = Math.max(this.#nowMs, nowMs);
     this.#time.advance(this.#nowMs);
     if (this.#nowMs < this.#lookedAtMs + LOOK_MS) return false;
@@ -90,7 +91,7 @@ export class ClusterSilences {
 }
 
 function hasSpoken(state: ClusterState, since: Silence): boolean {
-  return aliveAtOf(state) > since.aliveAtMs;
+  return state.kind === 'elected' && aliveAtOf(state) !== since.aliveAtMs;
 }
 
 /** A vacant cluster has no sign of life until a replica is elected. */

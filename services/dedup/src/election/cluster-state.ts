@@ -45,6 +45,19 @@ export function vacate({ epoch, fromTimestampMs, heardAtMs, replicas }: ClusterS
   return { kind: 'vacant', epoch, fromTimestampMs, heardAtMs, replicas };
 }
 
+/** Returns a cluster in which nothing has happened later than a log time. */
+export function setBack(state: ClusterState, nowMs: number): ClusterState {
+  const capped = (timeMs: number): number => Math.min(timeMs, nowMs);
+  for (const life of state.replicas.all) life.setBack(nowMs);
+  if (state.kind === 'vacant') return { ...state, heardAtMs: capped(state.heardAtMs) };
+  const { heardAtMs, electedAtMs, receivedAtMs, handedOverAtMs } = state;
+  return {
+    ...state,
+    ...{ heardAtMs: capped(heardAtMs), announcedAtMs: capped(heardAtMs), electedAtMs: capped(electedAtMs) },
+    ...{ receivedAtMs: capped(receivedAtMs), handedOverAtMs: handedOverAtMs === null ? null : capped(handedOverAtMs) },
+  };
+}
+
 /** The learned timeout is this multiple of the replica's longest usual gap. */
 const GAPS = 2;
 

@@ -207,6 +207,13 @@ export class ReplicaLife {
     this.highMs = -Infinity;
   }
 
+  /** Brings the log times that it remembers back to a clock that was set back. */
+  setBack(nowMs: number): void {
+    for (const field of ['heardAtMs', 'firstMs', 'lastMs', 'lastRecordMs', 'signMs', 'resumedMs'] as const)
+      this[field] = Math.min(this[field], nowMs);
+    this.down = new Map(Array.from(this.down, ([target, atMs]) => [target, Math.min(atMs, nowMs)]));
+  }
+
   /** Counts a record towards its signs of life and, unless that is a stray, towards its health. */
   count(record: ObservedRecord, beat: Beat): void {
     const { timestampMs, maxTimestampMs, samples = 0, upSamples = 0, downSamples = 0 } = record;

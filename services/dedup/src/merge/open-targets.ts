@@ -1,3 +1,5 @@
+import { isFarAhead } from '@tandem/prometheus/series';
+
 import { isUpKey, parseScrapes, type RunScrapes, type TargetRuns } from '@tandem/remote-write';
 
 import type { BodySamples } from '../output/body-samples.ts';
@@ -96,7 +98,7 @@ export class OpenTargets {
       for await (const entries of readStream(this.#options, this.#stream, range)) {
         for (const entry of entries) earlier.push(listedOf(entry, this.#reader.runsOf(entry), false));
       }
-      this.#listed = [...earlier, ...this.#listed];
+      this.#listed = [...withoutFuture(earlier, this.#options.state.elections.nowMs), ...this.#listed];
       this.#listedFromMs = fromMs;
     }
     return this.#listed.filter(({ arrivedMs }) => arrivedMs >= fromMs);
@@ -144,6 +146,17 @@ export class OpenTargets {
   #decode(sent: Listed, entry: ReplicaRecord | undefined): void {
     this.share(entry === undefined || this.isFull ? undefined : this.#reader.decode(entry), sent);
   }
+}
+
+/** Gives each record from a clock that was ahead the time of the next right one, so that the waits for it end. */
+function withoutFuture(listed: readonly Listed[], nowMs: number): readonly Listed[] {
+  if (!listed.some(({ arrivedMs }) => isFarAhead(arrivedMs, nowMs))) return listed;
+  let nextMs = nowMs;
+  const capped = listed.toReversed().map((sent) => {
+    if (!isFarAhead(sent.arrivedMs, nowMs)) nextMs = sent.arrivedMs;
+    return { ...sent, arrivedMs: nextMs };
+  });
+  return capped.reverse();
 }
 
 function isUnread(piece: Piece | undefined): piece is Piece {

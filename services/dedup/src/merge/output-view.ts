@@ -1,7 +1,6 @@
-import { HOLE_INTERVALS, type SeriesTable } from '@tandem/prometheus/series';
+import { isFarAhead, HOLE_INTERVALS, type SeriesTable } from '@tandem/prometheus/series';
 import { isUpKey } from '@tandem/remote-write';
 
-import { isFarAhead } from '../election/clock-ahead.ts';
 import type { EmittedTarget, EmittedTargets } from '../output/emitted-targets.ts';
 import type { Sources } from '../output/sources.ts';
 import type { Sent } from './piece.ts';

@@ -84,6 +84,13 @@ export class StreamMerge {
     this.#arrivals = arrivals;
   }
 
+  /** Follows a clock that has been set back. */
+  setBack(nowMs: number): void {
+    for (const life of this.state.replicas.all) life.setBack(nowMs);
+    this.#surveyedAtMs = -Infinity;
+    this.reset();
+  }
+
   /** Discards everything that depends on the elected replica, the other replicas or the settings. */
   reset(): void {
     this.#open = undefined;

@@ -1,4 +1,5 @@
 import { firstRecordFrom, type LogRecord } from '@tandem/log';
+import { isFarAhead } from '@tandem/prometheus/series';
 import { decodeSamplesHeaders, isBody } from '@tandem/records';
 import { SampleIndexFilter } from '@tandem/remote-write';
 
@@ -129,7 +130,8 @@ export class UnpairedOrder {
     index.touch(key, elections.nowMs);
     if (index.floorMs(key) >= sinceMs) await this.#filter.lookBack(key, sinceMs);
     const dueMs = isAllDue ? Infinity : elections.nowMs - this.#waitMs;
-    const [lastDue = -1] = [...waiting.records].findLast(([, { arrivedMs }]) => arrivedMs <= dueMs) ?? [];
+    const isDue = (arrivedMs: number): boolean => arrivedMs <= dueMs || isFarAhead(arrivedMs, elections.nowMs);
+    const [lastDue = -1] = [...waiting.records].findLast(([, { arrivedMs }]) => isDue(arrivedMs)) ?? [];
     const table = index.table(key);
     table.setSource(index.sources(key).idOf(undefined, undefined));
     const released = waiting.release(table, lastDue + 1);

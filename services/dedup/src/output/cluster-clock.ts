@@ -79,6 +79,11 @@ export class ClusterClock {
   #habit: Habit = { delayMs: 0, oldestMs: 0, gapMs: 0 };
   #usual: Habit = { ...this.#habit };
 
+  /** Log time of its last record. */
+  get nowMs(): number {
+    return this.#nowMs;
+  }
+
   /** While the key is behind, the time up to which its in-order samples have been emitted. It never goes back. */
   get behindMs(): number | undefined {
     const backlog = this.#backlog;

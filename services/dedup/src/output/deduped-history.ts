@@ -6,12 +6,11 @@ import {
   type PartitionSource,
   type RecordReader,
 } from '@tandem/log';
-import { SeriesTable } from '@tandem/prometheus/series';
+import { isFarAhead, SeriesTable } from '@tandem/prometheus/series';
 import { decodeDedupedHeaders, type DedupedHeaders, isWatermark, watermarkOf } from '@tandem/records';
 import { inflate, observe, type SeriesTracker, throwIfNoMemory } from '@tandem/remote-write';
 import { type Clock, inTurn } from '@tandem/runtime/time';
 
-import { isFarAhead } from '../election/clock-ahead.ts';
 import { keyText } from '../replica-record.ts';
 import type { WatermarkSettings } from '../settings/output-settings.ts';
 import { BodySamples } from './body-samples.ts';

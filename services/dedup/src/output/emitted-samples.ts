@@ -1,7 +1,6 @@
-import { SampleSet } from '@tandem/prometheus/series';
+import { isFarAhead, SampleSet } from '@tandem/prometheus/series';
 import type { DedupedHeaders } from '@tandem/records';
 
-import { isFarAhead } from '../election/clock-ahead.ts';
 import type { DedupedHistory, HistoryRange, HistoryRecord } from './deduped-history.ts';
 import type { Source } from './sources.ts';
 

@@ -1,8 +1,7 @@
-import { FAR_AHEAD_MS } from '@tandem/prometheus/series';
+import { isFarAhead, FAR_AHEAD_MS } from '@tandem/prometheus/series';
 import type { SeriesTable } from '@tandem/prometheus/series';
 import type { TargetRuns } from '@tandem/remote-write';
 
-import { isFarAhead } from '../election/clock-ahead.ts';
 import type { BodySamples } from './body-samples.ts';
 import type { Source } from './sources.ts';
 

@@ -40,7 +40,7 @@ export class PartitionLedger {
     this.#tally.add(counted);
     const minute = Math.floor(nowMs / MINUTE_MS);
     this.#minute ??= minute;
-    if (this.#tally.size > 0 && (minute > this.#minute || this.#tally.size > MAX_ROWS))
+    if (this.#tally.size > 0 && (minute !== this.#minute || this.#tally.size > MAX_ROWS))
       return this.#write(next, minute);
     if (counted.isEmpty) return [];
     return this.#notes(counted.rows);

@@ -1,8 +1,7 @@
-import { QUEUES_APART_MS, type SeriesTable, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
+import { isFarAhead, QUEUES_APART_MS, type SeriesTable, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
 import type { SamplesHeaders } from '@tandem/records';
 import type { TargetRuns } from '@tandem/remote-write';
 
-import { isFarAhead } from '../election/clock-ahead.ts';
 import type { OutOfOrderRule } from '../settings/output-settings.ts';
 import type { BodySamples } from './body-samples.ts';
 import type { PossibleRepeat } from './emitted-samples.ts';

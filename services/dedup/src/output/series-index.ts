@@ -1,4 +1,4 @@
-import { SeriesTable } from '@tandem/prometheus/series';
+import { SeriesTable, isFarAhead } from '@tandem/prometheus/series';
 
 import { EmittedTargets } from './emitted-targets.ts';
 import { type Growth, SeriesGrowth } from './series-growth.ts';
@@ -111,13 +111,16 @@ export class SeriesIndex {
   /** Marks a key as active at a log time. */
   touch(key: string, timestampMs: number): void {
     const entry = this.#entry(key);
-    entry.lastSeenMs = Math.max(entry.lastSeenMs, timestampMs);
+    if (isFarAhead(entry.prunedAtMs, timestampMs)) entry.prunedAtMs = timestampMs;
+    entry.lastSeenMs = isFarAhead(entry.lastSeenMs, timestampMs)
+      ? timestampMs
+      : Math.max(entry.lastSeenMs, timestampMs);
   }
 
   /** Evicts the keys that have been silent for `idleMs`, once per minute of log time. */
   sweep(nowMs: number, idleMs: number): void {
     const mark = Math.floor(nowMs / SWEEP_INTERVAL_MS);
-    if (mark <= this.#sweptMark) return;
+    if (mark === this.#sweptMark) return;
     this.#sweptMark = mark;
     for (const [key, { lastSeenMs, floorMs, highMs }] of this.#entries) {
       if (nowMs - lastSeenMs < idleMs) continue;

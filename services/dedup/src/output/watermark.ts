@@ -1,4 +1,4 @@
-import { ActiveTime } from '@tandem/prometheus/series';
+import { ActiveTime, isFarAhead } from '@tandem/prometheus/series';
 import type { DedupedHeaders } from '@tandem/records';
 
 import type { WatermarkSettings } from '../settings/output-settings.ts';
@@ -114,7 +114,9 @@ export class Watermark {
   #note(key: string, record: Emitted, nowMs: number, note: (clock: ClusterClock, delivery: Delivery) => void): void {
     const { span, receivedAtMs, outOfOrder, reason } = record;
     if (span === undefined || outOfOrder === true || OF_MARKERS.has(reason)) return;
-    const known = this.#keys.get(key) ?? { clock: new ClusterClock(), passedAtMs: 0 };
+    const before = this.#keys.get(key);
+    const isRight = before !== undefined && !isFarAhead(before.clock.nowMs, nowMs);
+    const known = isRight ? before : { clock: new ClusterClock(), passedAtMs: 0 };
     this.#keys.set(key, known);
     known.passedAtMs = this.#time.elapsedMs;
     note(known.clock, { span, receivedAtMs, nowMs });
@@ -123,6 +125,7 @@ export class Watermark {
 
   /** Moves to the next record's log time. Returns the watermark to write before that record, if it has advanced. */
   advance(nowMs: number, holds: () => Iterable<WatermarkHold>): number | undefined {
+    if (isFarAhead(this.#nowMs, nowMs)) this.#nowMs = this.#checkedAtMs = -Infinity;
     if (this.#nowMs === -Infinity) this.#resume(nowMs);
     this.#nowMs = Math.max(this.#nowMs, nowMs);
     this.#sendersMs = Math.min(this.#nowMs, this.#sendersMs + CATCH_UP * this.#time.advance(this.#nowMs));

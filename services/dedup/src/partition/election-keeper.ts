@@ -52,6 +52,8 @@ export interface ElectionFollower {
   forgotten(change: ClusterChange, epoch: number): void;
   /** Runs once new settings apply and all clusters are stored under them. */
   configured?(record: LogRecord, transaction: Transaction): void;
+  /** Runs once the clock has been set back to a record's time, before that record is processed. */
+  setBack?(record: LogRecord, transaction: Transaction): void;
   /** Returns what the follower keeps in the cluster's record of `clusters`. */
   stateOf(clusterId: string): Pick<WrittenCluster, 'merge' | 'shards' | 'behindMs'>;
 }
@@ -69,6 +71,21 @@ export class ElectionKeeper {
     this.settings = new SettingsKeeper(context, context.state);
     this.#context = context;
     this.#follower = follower;
+  }
+
+  /**
+   * Follows a log whose clock has been set back, and stores all clusters, so that no takeover finds the later times.
+   *
+   * @param newestMs returns the record's newest sample, if it has any
+   */
+  followBack(record: LogRecord, newestMs: () => number | undefined, transaction: Transaction): void {
+    const { state, watches, observer } = this.#context;
+    const byMs = state.elections.nowMs - record.timestampMs;
+    if (!state.elections.followBack(record.timestampMs, newestMs)) return;
+    watches.clear();
+    this.#follower.setBack?.(record, transaction);
+    for (const { clusterId } of state.elections.entries()) this.store(clusterId, record.offset - 1, transaction);
+    transaction.afterCommit(() => observer.clockSetBack(this.#context.partition, byMs));
   }
 
   /** Moves log time to a record's, which may make silent clusters vacant or forget them. */

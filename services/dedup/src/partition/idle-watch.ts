@@ -35,7 +35,7 @@ export async function watchIdle(options: IdleWatchOptions, keeper: ElectionKeepe
   while (await sleep(LOOK_MS / 4, loop.signal, clock)) {
     const nowMs = now();
     const { position } = loop;
-    if (state.names.size === 0 || !loop.isIdle || nowMs < state.silences.nowMs + LOOK_MS) continue;
+    if (state.names.size === 0 || !loop.isIdle || Math.abs(nowMs - state.silences.nowMs) < LOOK_MS) continue;
     try {
       if (!(await isReceiving()) || !(await hasNothingFrom(position, options))) continue;
     } catch {

@@ -55,6 +55,10 @@ export class PartitionProcessor {
         this.#external.writeAll(record, transaction);
         for (const merge of this.merges.all) merge.reset();
       },
+      setBack: (record, transaction) => {
+        for (const merge of this.merges.all) merge.setBack(record.timestampMs);
+        this.#external.writeAll({ ...record, offset: record.offset - 1 }, transaction);
+      },
       stateOf: (clusterId) => {
         const merge = options.state.streams.get(clusterId);
         return { merge, behindMs: merge && options.state.watermark.behindMs(keyText(merge.stream.key)) };
@@ -66,6 +70,7 @@ export class PartitionProcessor {
   process(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
     this.keeper.settings.storeInitial(transaction);
     this.#processedOffset = record.offset - 1;
+    this.keeper.followBack(record, () => newestOf(record), transaction);
     const before = this.merges.beforeRecord(record, transaction);
     return before === undefined
       ? this.#process(record, transaction)
@@ -174,4 +179,9 @@ export class PartitionProcessor {
     this.#external.write(streamId, { offset: this.#processedOffset }, transaction);
     this.keeper.store(streamId, this.#processedOffset, transaction);
   }
+}
+
+function newestOf({ headers }: LogRecord): number | undefined {
+  const decoded = decodeSamplesHeaders(headers);
+  return decoded.ok ? decoded.headers.span?.maxTimestampMs : undefined;
 }

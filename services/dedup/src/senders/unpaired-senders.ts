@@ -45,7 +45,7 @@ export class UnpairedSenders {
     if (existing === undefined && this.#senders.size >= MAX_UNPAIRED) return 'overlooked';
     const { tenant, cluster, replica } = name;
     const sender = { tenant, cluster, replica, sinceMs: existing?.sender.sinceMs ?? nowMs, heardAtMs: nowMs };
-    const isDue = existing === undefined || nowMs - existing.writtenAtMs >= WRITTEN_EVERY_MS;
+    const isDue = existing === undefined || Math.abs(nowMs - existing.writtenAtMs) >= WRITTEN_EVERY_MS;
     this.#senders.set(id, { sender, writtenAtMs: isDue ? nowMs : existing.writtenAtMs });
     return isDue ? 'write' : 'none';
   }
@@ -58,7 +58,7 @@ export class UnpairedSenders {
   sweep(nowMs: number): readonly UnpairedSender[] {
     const expired: UnpairedSender[] = [];
     for (const [id, { sender }] of this.#senders) {
-      if (nowMs - sender.heardAtMs < UNPAIRED_SILENT_MS) continue;
+      if (Math.abs(nowMs - sender.heardAtMs) < UNPAIRED_SILENT_MS) continue;
       this.#senders.delete(id);
       expired.push(sender);
     }

@@ -45,7 +45,7 @@ export class UnpairedWatch {
   /** Deletes long-silent senders, once per minute of log time. */
   advance(nowMs: number, transaction: Transaction): void {
     const mark = Math.floor(nowMs / SWEEP_INTERVAL_MS);
-    if (mark <= this.#sweptMark) return;
+    if (mark === this.#sweptMark) return;
     this.#sweptMark = mark;
     for (const sender of this.#senders.sweep(nowMs)) {
       this.#write(sender, { value: null, headers: {} }, transaction);

@@ -14,6 +14,8 @@ export interface Request {
   readonly replica: string;
   readonly points: readonly Point[];
   readonly unordered?: true;
+  /** The seconds by which Tandem's clock is off at that time. */
+  readonly off?: number;
   /** The header of that name. */
   readonly counters?: string;
 }
@@ -48,7 +50,7 @@ function labelsOf(series: string, replica: string): { readonly name: string; rea
   return Object.entries(labels).map(([label, value]) => ({ name: label, value }));
 }
 
-function recordOf({ at, replica, points, unordered, counters }: Request): TestRecord {
+function recordOf({ at, replica, points, unordered, counters, off = 0 }: Request): TestRecord {
   const series = points.map(([name, seconds, value]) => ({
     labels: labelsOf(name, replica),
     samples: [{ value: value === 'stale' ? NaN : value, stale: value === 'stale', timestampMs: T0 + seconds * 1000 }],
@@ -57,7 +59,7 @@ function recordOf({ at, replica, points, unordered, counters }: Request): TestRe
   const scanned = scan('v1', body, { clusterLabel: 'cluster', replicaLabel: '__replica__' });
   if (!scanned.ok) throw new Error(scanned.problem.message);
   const { downTargets, minTimestampMs = 0, maxTimestampMs = 0 } = scanned.summary;
-  const timestampMs = Math.round(T0 + at * 1000);
+  const timestampMs = Math.round(T0 + (at + off) * 1000);
   const headers = encodeSamplesHeaders({
     tenant: 't',
     pair: { cluster: 'c', replica },

@@ -108,6 +108,15 @@ const ROWS: readonly Row[] = [
     every: 60,
     requests: [...ofA(60, 400), ...ofB(60, 9)],
   },
+  ...[100, 3 * 86_400, -86_400].flatMap((off) =>
+    (off > 0 ? [3, 120] : [3]).map((seconds) => ({
+      what: `Tandem’s clock was off by ${off} s for ${seconds} s, and then the elected replica dies`,
+      every: 15,
+      requests: [...ofA(15, 500), ...ofB()].map((request) =>
+        request.at >= 300 && request.at < 300 + seconds ? { ...request, off } : request,
+      ),
+    })),
+  ),
 ];
 
 function distancesOf(samples: readonly Emitted[]): readonly number[] {
