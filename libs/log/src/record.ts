@@ -26,7 +26,7 @@ export function transientBufferOf({
 /** A record read from the log. The reader may keep it, but must not modify it, because others may share its bytes. */
 export interface LogRecord {
   readonly offset: number;
-  /** Log append time in Unix milliseconds: the log's own clock, never the sender's. */
+  /** Log append time in Unix milliseconds: the log's own clock, never the sender's. It goes back if that does. */
   readonly timestampMs: number;
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;

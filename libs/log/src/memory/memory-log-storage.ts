@@ -144,7 +144,7 @@ export class MemoryLogStorage {
   #appendOne({ topic, partition, key, value, headers = {} }: OutgoingRecord): Position {
     const target = this.partition(topic, partition);
     const offset = target.end++;
-    const timestampMs = Math.max(this.#now(), target.records.at(-1)?.timestampMs ?? 0);
+    const timestampMs = this.#now();
     if (key !== null && this.#topic(topic).settings.policy === 'compact') compact(target.records, key);
     target.records.push({ offset, timestampMs, key: copy(key), value: copy(value), headers: { ...headers } });
     return { topic, partition, offset };

@@ -29,6 +29,8 @@ interface ReaderOptions {
   readonly changes: ChangeFeed;
   readonly handover: Handover;
   readonly damage: DamageRegister;
+  /** Unix ms. */
+  readonly now: () => number;
   /** Whether a record is a tombstone that is no longer kept for lagging readers. */
   readonly isExpired: (entry: Entry) => boolean;
 }
@@ -47,11 +49,11 @@ export class PartitionReader {
   }
 
   offsetAt(source: TopicPartition, timeMs: number): Promise<number> {
-    const { journal } = this.#options;
+    const { journal, now } = this.#options;
     const key = checkedKey(journal.contents.rows, source);
     return journal.reading(() => {
       const partition = journal.contents.partition(key);
-      return partition.firstAt(journal.contents.start(key), timeMs)?.offset ?? partition.end;
+      return partition.firstAt(journal.contents.start(key), timeMs, now())?.offset ?? partition.end;
     });
   }
 

@@ -13,7 +13,10 @@ export interface Extent {
   readonly from: number;
   to: number;
   readonly firstMs: number;
+  /** The latest append time of any of them. */
   lastMs: number;
+  /** The clock was set back between two of them. */
+  isUnordered?: true;
   bytes: number;
 }
 

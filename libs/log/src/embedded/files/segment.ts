@@ -112,7 +112,8 @@ export class Segment {
     const extent = this.extents.get(partition) ?? { from: offset, to: 0, firstMs: timeMs, lastMs: 0, bytes: 0 };
     if (extent.to === 0) this.extents.set(partition, extent);
     extent.to = offset + 1;
-    extent.lastMs = timeMs;
+    if (timeMs < extent.lastMs) extent.isUnordered = true;
+    else extent.lastMs = timeMs;
     extent.bytes += length;
     addTo(this.#entries, entry);
     return entry;

@@ -6,13 +6,18 @@ export interface PlacedExtent {
   readonly extent: Extent;
 }
 
+/** An append time that is further ahead of the clock was written by a wrong one. */
+const WRONG_MS = 30_000;
+
+type Timed = Pick<Entry, 'offset' | 'timeMs'>;
+
 /** Knows where the durable records of a partition are. */
 export class Partition {
   /** `topic/number`. */
   readonly key: string;
   /** The offset of the next record to be written. */
   writtenEnd = 0;
-  /** The append time of the newest record, Unix ms. Append times never decrease. */
+  /** The append time of the newest record, Unix ms. */
   lastMs = 0;
   /** The offset after the newest record that is on disk. Readers see no further. */
   end = 0;
@@ -82,19 +87,37 @@ export class Partition {
   }
 
   /**
-   * Returns the first record from `start` on whose append time is at or after `timeMs`.
+   * Returns the first record from `start` on whose append time is at or after `timeMs`. Records from a clock that was
+   * ahead count as no later than the next one from a right clock.
    *
    * @throws {SegmentReplaced}
    */
-  firstAt(start: number, timeMs: number): Pick<Entry, 'offset' | 'timeMs'> | undefined {
-    const isWanted = (entry: Entry): boolean => entry.offset >= start && entry.timeMs >= timeMs;
-    for (const entry of tail(this.#keyed, isWanted)) if (this.#isNewest(entry)) return entry;
-    for (const { segment, extent } of tail(this.extents, (one) => one.extent.to > start)) {
-      if (extent.lastMs < timeMs) continue;
-      if (extent.from >= start && extent.firstMs >= timeMs) return { offset: extent.from, timeMs: extent.firstMs };
-      for (const entry of tail(segment.entries(this.key), isWanted)) return entry;
+  firstAt(start: number, timeMs: number, nowMs: number): Timed | undefined {
+    const rightMs = Math.max(timeMs, nowMs) + WRONG_MS;
+    let found: Timed | undefined;
+    for (const entry of this.#turningPoints(start, timeMs)) {
+      found = entry.timeMs < timeMs ? undefined : (found ?? entry);
+      if (found !== undefined && entry.timeMs <= rightMs) break;
     }
-    return undefined;
+    return found;
+  }
+
+  /** Yields records in the order of their offsets. It leaves out those that cannot change what `firstAt` finds. */
+  *#turningPoints(start: number, timeMs: number): Generator<Timed, void, void> {
+    for (const entry of tail(this.#keyed, ({ offset }) => offset >= start)) if (this.#isNewest(entry)) yield entry;
+    for (const { segment, extent } of tail(this.extents, (one) => one.extent.to > start)) {
+      const { from, firstMs, lastMs, isUnordered } = extent;
+      const isAlike = isUnordered !== true && from >= start && firstMs >= timeMs;
+      if (lastMs < timeMs) yield { offset: extent.to - 1, timeMs: lastMs };
+      else if (isAlike) yield { offset: from, timeMs: firstMs };
+      else if (isUnordered === true) yield* tail(segment.entries(this.key), ({ offset }) => offset >= start);
+      else {
+        const entries = segment.entries(this.key);
+        if (firstMs < timeMs) yield { offset: from, timeMs: firstMs };
+        const [first] = tail(entries, (entry) => entry.offset >= start && entry.timeMs >= timeMs);
+        if (first !== undefined) yield first;
+      }
+    }
   }
 
   /** Estimates the size of the records from an offset on. */

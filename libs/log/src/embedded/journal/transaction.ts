@@ -52,9 +52,9 @@ export class Transaction implements RowReader {
 
   /** Adds a record at the end of its partition. */
   append(record: EncodedRecord): { readonly offset: number; readonly timeMs: number } {
-    const { writtenEnd, lastMs } = this.#contents.partition(record.partition);
+    const { writtenEnd } = this.#contents.partition(record.partition);
     const offset = this.#ends.get(record.partition) ?? writtenEnd;
-    const timeMs = Math.max(Math.floor(this.#nowMs), lastMs);
+    const timeMs = Math.floor(this.#nowMs);
     this.#ends.set(record.partition, offset + 1);
     this.body.add(record, offset, timeMs);
     return { offset, timeMs };

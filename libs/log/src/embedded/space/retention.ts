@@ -18,7 +18,7 @@ export function retainedStarts(partitions: readonly Delivery[], clock: Clock, no
     const { topic, partition, start, delivered = start } = delivery;
     if (topic.policy === 'compact' || start === partition.end) continue;
     const { retentionMs = Infinity } = topic;
-    const firstAt = (timeMs: number): number => partition.firstAt(start, timeMs)?.offset ?? partition.end;
+    const firstAt = (timeMs: number): number => partition.firstAt(start, timeMs, nowMs)?.offset ?? partition.end;
     const unread = Math.max(delivered, firstAt(runningSince(clock, nowMs, retentionMs)));
     const retained = Math.max(Math.min(firstAt(nowMs - retentionMs), unread), startForSize(delivery));
     if (retained > start) starts.set(partition.key, retained);

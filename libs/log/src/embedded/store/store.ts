@@ -97,7 +97,14 @@ export class Store {
     this.queue = queue;
     this.damage = damage;
     this.changes = new ChangeFeed({ path, logger, refresh: () => journal.refresh() });
-    this.reader = new PartitionReader({ journal, changes: this.changes, handover: this.handover, damage, isExpired });
+    this.reader = new PartitionReader({
+      now,
+      journal,
+      changes: this.changes,
+      handover: this.handover,
+      damage,
+      isExpired,
+    });
     this.space = new Space(options, {
       journal,
       queuedBytes: () => queue.waitingBytes,

@@ -139,14 +139,3 @@ describe('compaction', () => {
     expect((await all()).map((one) => one.offset)).toEqual([4]);
   });
 });
-
-describe('append times', () => {
-  test('do not decrease when the clock jumps back', async () => {
-    await create({});
-    await append(null, '0');
-    nowMs -= MINUTE;
-    await append(null, '1');
-    const [first, second] = (await all()).map((one) => one.timestampMs);
-    expect(second).toBe(first);
-  });
-});
