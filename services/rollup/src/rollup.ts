@@ -16,6 +16,7 @@ import { ROLLUP_METRICS } from './metrics.ts';
 import { Past, type PastOptions } from './past/past.ts';
 import { readCommonProgress } from './records/rollups.ts';
 import { checkIntervalOf, type RollupSettings } from './settings.ts';
+import { Present } from './source/present.ts';
 import { type PartitionObserver, SourcePartition } from './source/source-partition.ts';
 import { RuleStatus } from './status/rule-status.ts';
 import type { GroupReport } from './status/rules-report.ts';
@@ -166,6 +167,7 @@ function createStages(
   { status, pasts }: { readonly status: RuleStatus; readonly pasts: Set<Past> },
 ): readonly Stage[] {
   const peers = new Set<SourcePartition>();
+  const present = new Present(now, settings.usedIdleAfterMs);
   const lags = new Map<LagTracker, { readonly partition: string }>();
   const { lagRecords, lagSeconds } = metrics.instruments(ROLLUP_METRICS);
   metrics.beforeRead(async () => {
@@ -194,8 +196,19 @@ function createStages(
     const label = { partition: String(claim.partition) };
     lags.set(lag, label);
     try {
-      const common = { log, claim, settings, rules, parts, isReceiving, peers, loadedAtMs };
-      await runAmong(status.sources, new SourcePartition({ ...common, observer, lag, now, onInterval, onRebuilt }));
+      const common = {
+        log,
+        claim,
+        settings,
+        rules,
+        parts,
+        isReceiving,
+        peers,
+        loadedAtMs,
+        present,
+        now: () => present.now(),
+      };
+      await runAmong(status.sources, new SourcePartition({ ...common, observer, lag, onInterval, onRebuilt }));
     } finally {
       onRebuilt();
       lags.delete(lag);

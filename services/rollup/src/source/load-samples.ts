@@ -6,6 +6,7 @@ import { MARGIN_MS } from '../engine/leaves/sender.ts';
 import type { SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import type { Kept } from './kept-windows.ts';
+import type { Present } from './present.ts';
 import type { SourceObserver } from './source-observer.ts';
 import { timedReader } from './timed-reader.ts';
 
@@ -17,7 +18,7 @@ import { timedReader } from './timed-reader.ts';
 export function loadRecord(
   record: LogRecord,
   evaluator: SourceEvaluator,
-  maxDecodedBytes: number,
+  { maxDecodedBytes, present }: Pick<ReplaySource, 'maxDecodedBytes' | 'present'>,
   observer?: SourceObserver,
 ): boolean {
   let hasSamples = false;
@@ -29,7 +30,7 @@ export function loadRecord(
     stage.markSeen(minTimestampMs, maxTimestampMs);
     if (pair !== undefined) stage.clusters.markSeen(pair.cluster, minTimestampMs, maxTimestampMs);
     const name = { tenant, cluster: pair?.cluster ?? '' };
-    const receivedAtMs = Math.min(headers.receivedAtMs, record.timestampMs);
+    const receivedAtMs = present.arrivalOf(Math.min(headers.receivedAtMs, record.timestampMs), maxTimestampMs);
     const key = JSON.stringify([tenant, name.cluster, shard]);
     // Prometheus backdates the markers of a removed target by two intervals, which says nothing about its queue.
     const isSlower =
@@ -68,6 +69,7 @@ export interface ReplaySource {
   readonly claim: Pick<Claim, 'topic' | 'partition' | 'signal'>;
   /** The maximum decompressed body size. */
   readonly maxDecodedBytes: number;
+  readonly present: Present;
 }
 
 /**
@@ -100,14 +102,15 @@ export async function replayWindows(
 export async function replaySamples(
   evaluator: SourceEvaluator,
   range: { readonly from: number; readonly until: number },
-  { log, claim: { topic, partition, signal }, maxDecodedBytes }: ReplaySource,
+  source: ReplaySource,
   lanes?: readonly string[],
 ): Promise<void> {
+  const { topic, partition, signal } = source.claim;
   const isWanted = ({ [HEADER.tenant]: tenant = '', [HEADER.cluster]: cluster }: LogRecord['headers']): boolean =>
     cluster === undefined || (lanes?.some((lane) => lane === tenant || lane === laneOf(tenant, cluster)) ?? true);
-  for await (const batch of log.read({ topic, partition, ...range, isTransient: true, signal })) {
+  for await (const batch of source.log.read({ topic, partition, ...range, isTransient: true, signal })) {
     for (const record of batch.records) {
-      if (!isWatermark(record.headers) && isWanted(record.headers)) loadRecord(record, evaluator, maxDecodedBytes);
+      if (!isWatermark(record.headers) && isWanted(record.headers)) loadRecord(record, evaluator, source);
     }
   }
 }

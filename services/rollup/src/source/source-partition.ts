@@ -29,6 +29,7 @@ import { checkIntervalOf, type RollupSettings } from '../settings.ts';
 import { type Kept, keptOf, parseKept, progressOf, withLanesBehind } from './kept-windows.ts';
 import { loadRecord, replaySamples, type ReplaySource, replayWindows } from './load-samples.ts';
 import { PartialsOutbox } from './partials-outbox.ts';
+import type { Present } from './present.ts';
 import { SourceClock } from './source-clock.ts';
 import { SourceLead } from './source-lead.ts';
 import type { SourceObserver } from './source-observer.ts';
@@ -55,7 +56,8 @@ interface SourcePartitionOptions {
   readonly parts: SharedParts;
   readonly observer: PartitionObserver;
   readonly lag: Pick<LagTracker, 'advance'>;
-  /** Unix ms. */
+  readonly present: Present;
+  /** The time of `present`, Unix ms. */
   readonly now: () => number;
   /** Returns when this instance began to run its present rules, Unix ms. */
   readonly loadedAtMs: () => number;
@@ -147,6 +149,8 @@ export class SourcePartition {
     };
     this.#options.peers.add(this);
     const stopTicking = onInterval(() => {
+      // A check may wait for the log, and that time must not look like a leap of the clock.
+      this.#options.present.now();
       orFail(this.#queueCheck());
       orFail(this.#reloadRules());
     });
@@ -195,8 +199,8 @@ export class SourcePartition {
   }
 
   get #replaySource(): ReplaySource {
-    const { log, claim, settings } = this.#options;
-    return { log, claim, maxDecodedBytes: settings.maxDecodedBytes };
+    const { log, claim, settings, present } = this.#options;
+    return { log, claim, present, maxDecodedBytes: settings.maxDecodedBytes };
   }
 
   /** Switches to reloaded rules. The old rules keep running while missing windows are read. */
@@ -252,9 +256,8 @@ export class SourcePartition {
 
   /** Returns whether the record has samples. Without rules nothing is kept, since later rules replay the log. */
   #consume(record: LogRecord): boolean {
-    const { observer, settings } = this.#options;
     if (this.#groups.length === 0) return true;
-    return loadRecord(record, this.#evaluator, settings.maxDecodedBytes, observer);
+    return loadRecord(record, this.#evaluator, this.#replaySource, this.#options.observer);
   }
 
   /** Emits the evaluations that are due. If this is interrupted, reading resumes at the offset `at`. */

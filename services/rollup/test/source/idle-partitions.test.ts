@@ -31,8 +31,8 @@ describe('an idle partition', () => {
         return pipeline.recorded().size > 0;
       };
       await until(goOn, { what: 'an evaluation' });
-      await until(() => isRecorded(minute), { what: 'the last evaluation' });
       await load(pipeline, 0, minute);
+      await until(() => isRecorded(minute), { what: 'the last evaluation' });
       pipeline.nowMs = START_MS + (minute + 2) * MINUTE;
       await load(pipeline, 0, minute + 1);
       const { idleChecks } = pipeline;

@@ -59,6 +59,8 @@ export class Stage {
   isInStep = true;
   /** Whether senders can reach Tandem. */
   isReceiving = true;
+  /** The seconds by which the clock of Tandem and of a log in memory is off. */
+  clockOff = 0;
   /** How often rollup has asked for dedup's offset in each partition. */
   readonly #looks = Array.from({ length: PARTITIONS }, () => 0);
   readonly #clock = new TestClock();
@@ -93,11 +95,15 @@ export class Stage {
     const pending = { timeoutMs: 864_000_000, maxPending };
     this.#settings = { ...rollupSettings(this.#config), tickMs: this.#isReal ? 20 : 2, pending };
     this.#requests = [...requests];
-    this.#log = new MemoryLog(new MemoryLogStorage(() => this.#clock.nowMs));
+    this.#log = new MemoryLog(new MemoryLogStorage(() => this.#wallMs));
   }
 
   get now(): number {
     return (this.#clock.nowMs - START_MS) / 1000;
+  }
+
+  get #wallMs(): number {
+    return this.#clock.nowMs + this.clockOff * 1000;
   }
 
   /** Opens the log, starts the services, runs a test and cleans up. */
@@ -119,7 +125,7 @@ export class Stage {
     const config = this.#config;
     const settings = this.#settings;
     const prefix = config.stream.kafka.topic_prefix;
-    const common = { logger: NO_LOGGER, metrics: this.metrics, now: () => this.#clock.nowMs };
+    const common = { logger: NO_LOGGER, metrics: this.metrics, now: () => this.#wallMs };
     const dedup = createDedup({
       ...{ ...common, instance: 'test', clock: SYSTEM_CLOCK, topics: dedupTopics(prefix) },
       log: replacing(log, { read: (request) => this.#readUnlessStalled(request) }),
@@ -181,7 +187,7 @@ export class Stage {
     while (this.now < seconds) {
       await this.jumpTo(this.now + step);
       const due = this.#requests.splice(0, this.#requests.findLastIndex(({ at }) => at <= this.now) + 1);
-      const ends = await this.#log.append(due.map((request) => recordOf(request, topics.samples, this.#clock.nowMs)));
+      const ends = await this.#log.append(due.map((request) => recordOf(request, topics.samples, this.#wallMs)));
       await this.#untilAll('dedup to read', async (partition) => {
         const last = ends.findLast((position) => position.partition === partition);
         if (last === undefined || this.stalled.has(partition)) return true;
