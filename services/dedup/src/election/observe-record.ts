@@ -75,8 +75,14 @@ function freeSlot(state: ElectedState, record: ObservedRecord, settings: Electio
   // The elected replica keeps its slot unless that is the only one, in which case it could never be replaced.
   const standbys = slotted.filter(({ replica }) => replica !== state.replica || settings.maxReplicas === 1);
   const leaving = standbys.sort((a, b) => a.lastRecordMs - b.lastRecordMs).slice(0, excess);
-  const untilMs = record.timestampMs - failoverTimeoutMs(state, settings);
-  const isFree = record.replica === state.replica || leaving.every(({ lastRecordMs }) => lastRecordMs <= untilMs);
+  const timeoutMs = failoverTimeoutMs(state, settings);
+  const untilMs = record.timestampMs - timeoutMs;
+  // A relay's backlog brings the replicas of hours within seconds, so there silence counts in the time of the samples.
+  const { minTimestampMs = -Infinity, maxTimestampMs = Infinity } = record;
+  const endedMs = maxTimestampMs <= untilMs ? minTimestampMs - timeoutMs : -Infinity;
+  const isFree =
+    record.replica === state.replica ||
+    leaving.every(({ lastRecordMs, highMs }) => lastRecordMs <= untilMs || highMs < endedMs);
   if (isFree) state.replicas.release(leaving);
   return isFree;
 }

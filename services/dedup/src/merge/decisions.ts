@@ -130,8 +130,13 @@ export class Decisions {
     let untilMs = scrape.timeMs;
     // Nothing is preferred to the elected replica's scrapes, so all that fit are taken at once.
     if (replica === this.#moment.elected.replica && scrape.kind === 'data') {
-      for (const { timeMs, kind } of copies.get(replica) ?? []) {
-        if (kind === 'data' && timeMs > untilMs && timeMs <= untilMs + HOLE_INTERVALS * intervalMs) untilMs = timeMs;
+      const { view } = this.#moment;
+      const known = view.describe(open.key);
+      for (const later of copies.get(replica) ?? []) {
+        const { timeMs, kind } = later;
+        if (kind !== 'data' || timeMs <= untilMs || !(timeMs <= untilMs + HOLE_INTERVALS * intervalMs)) continue;
+        if (mayHaveOvertaken({ copies, situation: view.situation }, known, { replica, scrape: later })) break;
+        untilMs = timeMs;
       }
     }
     const afterMs = isSource ? -Infinity : (refused.get(replica) ?? -Infinity);

@@ -83,7 +83,9 @@ export class ElectedGate implements SampleGate {
     if (timestampMs <= view.table.lastMs(row)) return view.sourceOf(row) === sent.replica ? undefined : reason;
     const isStale = samples.isStale(position);
     const isDue = scrapeTimeMs(timestampMs, sent.receivedAtMs) <= untilMs;
-    const verdict = isDue ? view.admit(target, { sent, row, timestampMs, isStale }, isHeld, NaN) : 'wait';
+    const verdict = isDue
+      ? view.admit(target, { sent, row, timestampMs, isStale, isSettled: false }, isHeld, NaN)
+      : 'wait';
     if (verdict === 'emit') return undefined;
     this.passedAll = false;
     if (isStale) this.heldMarkers++;
@@ -132,7 +134,8 @@ export class ElectedGate implements SampleGate {
       const timeMs = scrapeTimeMs(timestampMs, this.#sent.receivedAtMs);
       const isData = timeMs === timestampMs && (samples.value(position) !== 0 || !this.#view.isZeroPoor(key));
       if (timeMs <= pass.untilMs || (pass.isRunning && !isData)) continue;
-      if (this.#sent.isUnordered && isBacklog(timeMs, this.#sent.arrivedMs) && !this.#showsHoles(pass)) {
+      // Only all the requests together show whether a part of this scrape has been overtaken.
+      if (this.#sent.isUnordered && isBacklog(timeMs, this.#sent.arrivedMs)) {
         pass.isBlocked = true;
         return;
       }
@@ -143,10 +146,6 @@ export class ElectedGate implements SampleGate {
       pass.untilMs = timeMs;
       pass.isRunning = isData;
     }
-  }
-
-  #showsHoles({ target, isRunning }: Pass): boolean {
-    return isRunning && target !== undefined && this.#view.targets.shapeOf(target).intervalMs > 0;
   }
 
   /** Returns the distance after which a series has a hole. Only the first two scrapes pass without a known interval. */

@@ -90,15 +90,28 @@ export function nextScrape(question: Question): Next {
 }
 
 /**
- * Checks whether a choice may have overtaken requests that no hole can show, because the output lacks the target or its
- * interval. A backlog then waits for them.
+ * Checks whether a scrape of a backlog has to wait for requests that it may have overtaken. Only one that is whole and
+ * continues its target shows that none is missing. The target waits as a whole, or it would leave some series behind.
+ *
+ * @param known the target with the interval that the output shows
  */
-export function mayHaveOvertaken({ copies, situation }: Question, known: Target, { replica, scrape }: Choice): boolean {
-  if (known.isRunning && known.intervalMs > 0) return false;
+export function mayHaveOvertaken(
+  { copies, situation }: Pick<Question, 'copies' | 'situation'>,
+  known: Target,
+  { replica, scrape }: Pick<Choice, 'replica' | 'scrape'>,
+): boolean {
+  if (!isBacklog(scrape.timeMs, scrape.arrivedMs)) return false;
   if (situation.replicas.find((one) => one.replica === replica)?.isUnordered !== true) return false;
-  const later = copies.get(replica)?.filter(({ timeMs }) => timeMs >= scrape.timeMs) ?? [];
-  const isDue = later.some(({ arrivedMs }) => situation.nowMs - arrivedMs >= overtakenMs(situation));
-  return !isDue && isBacklog(scrape.timeMs, scrape.arrivedMs);
+  const scrapes = copies.get(replica) ?? [];
+  const next = scrapes.find(({ timeMs }) => timeMs > scrape.timeMs);
+  const isWhole = scrape.samples >= Math.max(known.series, next?.samples ?? 0);
+  return !(known.isRunning && known.intervalMs > 0 && isWhole) && scrape.timeMs > settledMs(scrapes, situation);
+}
+
+/** Returns the newest of a replica's scrapes that has waited long enough for all the requests before it. */
+export function settledMs(scrapes: readonly Scrape[], situation: Situation): number {
+  const sinceMs = situation.nowMs - overtakenMs(situation);
+  return scrapes.findLast(({ arrivedMs }) => arrivedMs <= sinceMs)?.timeMs ?? -Infinity;
 }
 
 /** Returns the interval that the replicas' own scrapes show, or NaN. */

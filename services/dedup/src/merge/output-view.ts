@@ -4,7 +4,7 @@ import { isUpKey } from '@tandem/remote-write';
 import type { EmittedTarget, EmittedTargets } from '../output/emitted-targets.ts';
 import type { Sources } from '../output/sources.ts';
 import type { Sent } from './piece.ts';
-import { dueMs, GRACE_MS, NEW_TARGET, overtakenMs, type Situation, type Target } from './situation.ts';
+import { dueMs, GRACE_MS, NEW_TARGET, type Situation, type Target } from './situation.ts';
 
 /** A sample of a target's source, or of the replica that is becoming its source. */
 export interface Candidate {
@@ -12,6 +12,8 @@ export interface Candidate {
   readonly row: number;
   readonly timestampMs: number;
   readonly isStale: boolean;
+  /** Whether it or a later scrape has waited long enough for the requests that it may have overtaken. */
+  readonly isSettled: boolean;
 }
 
 type Admission = 'emit' | 'wait' | 'drop';
@@ -96,7 +98,7 @@ export class OutputView {
       const isCrowded = distanceMs < (intervalMs || shownMs || this.targets.shapeOf(target).intervalMs) / 2;
       return !isStale && isCrowded ? 'drop' : 'emit';
     }
-    const mayBeFilled = isHeld || (sent.isUnordered && waitedMs < overtakenMs(situation));
+    const mayBeFilled = isHeld || (sent.isUnordered && !sample.isSettled);
     return mayBeFilled && distanceMs > HOLE_INTERVALS * intervalMs ? 'wait' : 'emit';
   }
 }

@@ -3,6 +3,7 @@ import type { MergeReason } from '@tandem/records';
 import type { EmittedTarget, Origin } from '../output/emitted-targets.ts';
 import type { Cause, Emission } from './emission.ts';
 import type { Moment } from './moment.ts';
+import { settledMs } from './next-scrape.ts';
 import type { OpenTarget } from './open-target.ts';
 import type { Candidate } from './output-view.ts';
 import type { Piece, Sent } from './piece.ts';
@@ -116,6 +117,7 @@ export class TargetWriter {
     const pieces = this.#open.pieces.filter(({ sent }) => sent.replica === replica);
     // Timestamps that are far ahead were an episode if the replica has sent correct ones since.
     const correctMs = pieces.findLast(({ hasData }) => hasData)?.sent.arrivedMs ?? -Infinity;
+    const untilSettledMs = settledMs(this.#open.copies(view.situation).get(replica) ?? [], view.situation);
     for (const piece of pieces) {
       if (piece.isSpent || piece.fromMs > untilMs) continue;
       piece.isSpent = true;
@@ -134,7 +136,8 @@ export class TargetWriter {
           (view.isSeriesRunning(target, row)
             ? timeMs > afterMs && (!isStale || target?.source === replica)
             : piece.sent.arrivedMs >= arrivedFromMs);
-        if (isDue && isTaken) picks.push({ sent: piece.sent, row, timestampMs, isStale, piece, at });
+        if (isDue && isTaken)
+          picks.push({ sent: piece.sent, row, timestampMs, isStale, isSettled: timeMs <= untilSettledMs, piece, at });
         else piece.isSpent = false;
       }
     }

@@ -1,4 +1,4 @@
-import { isFarAhead, SampleSet } from '@tandem/prometheus/series';
+import { CLOCKS_APART_MS, isFarAhead, SampleSet } from '@tandem/prometheus/series';
 import type { DedupedHeaders } from '@tandem/records';
 
 import type { DedupedHistory, HistoryRange, HistoryRecord } from './deduped-history.ts';
@@ -13,7 +13,7 @@ export interface PossibleRepeat {
   readonly position: number;
   /** Its timestamp is correct but older than a far-ahead one in its series. Earlier epochs do not block it. */
   readonly isBehindWrongClock: boolean;
-  /** Another replica's sample within this distance is a copy of it. */
+  /** Another replica's sample within this distance is a copy of it. It is 0 if no other replica matters. */
   readonly twinMs: number;
 }
 
@@ -59,27 +59,35 @@ export class EmittedSamples {
     if (minutes !== undefined) this.#enter(minutes, record, headers);
   }
 
-  /** Returns the samples that lie outside other epochs and of which no copy was emitted, and marks them as emitted. */
+  /**
+   * Finds the samples of which no copy was emitted, and marks them as emitted unless their time is another epoch's or replica's.
+   */
   async takeNew<Sample extends PossibleRepeat>(
     possibleRepeats: readonly Sample[],
     { epoch, replica, ...range }: Omit<HistoryRange, 'sinceMs'> & Source,
-  ): Promise<readonly Sample[]> {
+  ): Promise<{ readonly taken: readonly Sample[]; readonly ofOthers: readonly Sample[] }> {
     const minutes = await this.#load(new Set(possibleRepeats.flatMap(minutesAround)), range);
-    return possibleRepeats.filter((sample) => {
+    const taken: Sample[] = [];
+    const ofOthers: Sample[] = [];
+    for (const sample of possibleRepeats) {
       const { high, low, timestampMs, twinMs, isBehindWrongClock } = sample;
+      const hasWithin = (othersMs: number): boolean =>
+        minutesAround(sample).some((start) =>
+          [...(minutes.get(start)?.samples ?? [])].some(([sender, set]) => {
+            const withinMs = sender === replica ? 0 : othersMs;
+            return set.hasBetween(high, low, timestampMs - withinMs, timestampMs + withinMs);
+          }),
+        );
       const minute = minutes.get(minuteOf(timestampMs));
-      if (minute === undefined) return false;
-      const isOthers = [...minute.epochEnds].some(
-        ([otherEpoch, endMs]) => otherEpoch !== epoch && timestampMs <= endMs,
-      );
-      if (isOthers && !isBehindWrongClock) return false;
-      const hasTwin = minutesAround(sample).some((start) =>
-        [...(minutes.get(start)?.samples ?? [])].some(
-          ([other, set]) => other !== replica && set.hasBetween(high, low, timestampMs - twinMs, timestampMs + twinMs),
-        ),
-      );
-      return !hasTwin && add(minute, replica, high, low, timestampMs);
-    });
+      if (minute === undefined || hasWithin(twinMs)) continue;
+      // Beside another replica's samples, a counter could seem to reset.
+      const isOthers =
+        [...minute.epochEnds].some(([other, endMs]) => other !== epoch && timestampMs <= endMs) ||
+        hasWithin(reachOf(sample));
+      if (isOthers && !isBehindWrongClock) ofOthers.push(sample);
+      else if (add(minute, replica, high, low, timestampMs)) taken.push(sample);
+    }
+    return { taken, ofOthers };
   }
 
   /** Forgets a key, after samples were taken that could not be written. */
@@ -155,12 +163,15 @@ function add({ samples }: Minute, replica: string, high: number, low: number, ti
   return set.add(high, low, timestampMs);
 }
 
-/** Returns the minutes in which a copy of a sample may lie. */
-function minutesAround({ timestampMs, twinMs }: PossibleRepeat): number[] {
-  const starts: number[] = [];
-  for (let start = minuteOf(timestampMs - twinMs); start <= timestampMs + twinMs; start += MINUTE_MS)
-    starts.push(start);
-  return starts;
+/** Returns the distance within which other replicas' samples matter. */
+function reachOf({ twinMs }: PossibleRepeat): number {
+  return twinMs === 0 ? 0 : Math.max(twinMs, CLOCKS_APART_MS);
+}
+
+function minutesAround(sample: PossibleRepeat): number[] {
+  const first = minuteOf(sample.timestampMs - reachOf(sample));
+  const last = minuteOf(sample.timestampMs + reachOf(sample));
+  return Array.from({ length: (last - first) / MINUTE_MS + 1 }, (_, at) => first + at * MINUTE_MS);
 }
 
 function bytesOf(minutes: Iterable<Minute>): number {

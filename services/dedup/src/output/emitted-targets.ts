@@ -134,9 +134,7 @@ export class EmittedTargets {
 
   /** Checks whether a row has samples, and is recent enough for every takeover to know it. */
   isMember(target: EmittedTarget, row: number): boolean {
-    if (row < 0) return false;
-    // A request that overtakes a backlog makes the time at which its target was seen leap.
-    return this.table.seenMs(row) > target.seenMs - MEMBER_MS || this.table.lastMs(row) > target.lastMs - MEMBER_MS;
+    return row >= 0 && this.table.seenMs(row) > target.seenMs - MEMBER_MS;
   }
 
   /** Returns the rows of a target's series, in no particular order. */

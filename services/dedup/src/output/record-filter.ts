@@ -133,18 +133,20 @@ export class RecordFilter {
     if (!inOrder.ok) return this.#undo(record, transaction, context, inOrder);
     for (const part of inOrder.parts)
       writeDeduped(this.#options, transaction, record, { headers, epoch, seenMs, part });
-    if (order.tooLate.length > 0) this.#rejectTooLate(record, transaction, context, judged);
-    if (order.passed.length + order.possibleRepeats.length > 0) {
+    if (order.passed.length + order.possibleRepeats.length + order.tooLate.length > 0) {
       return this.#passOutOfOrder(record, transaction, context, judged);
     }
     this.#count(record, transaction, context, judged, 0);
     return undefined;
   }
 
-  /** Writes the samples that are too old to be looked up to `rejects`, as a record of `samples` with only them. */
+  /** Writes the samples that are too late to `rejects`, as a record of `samples` with only them. */
   #rejectTooLate(record: LogRecord, transaction: Transaction, context: FilterContext, judged: JudgedBody): void {
     const { tenant, pair, protocol, receivedAtMs } = context.headers;
-    const series = new SampleIndexFilter(true, judged.order.tooLate);
+    const series = new SampleIndexFilter(
+      true,
+      judged.order.tooLate.sort((a, b) => a - b),
+    );
     const late = this.#bodies.rewrite({ ...judged.body, replicaLabel: null, series, onlyKept: true });
     const recordOf = ({ value, samples, minTimestampMs = 0, maxTimestampMs = 0 }: Part): LogRecord => {
       const own = { tenant, protocol, samples, receivedAtMs, span: { minTimestampMs, maxTimestampMs } };
@@ -152,7 +154,8 @@ export class RecordFilter {
       const headers = encodeSamplesHeaders({ ...own, ...(pair && { pair }), ...encoding, downTargets: [] });
       return { ...record, value, headers };
     };
-    const detail = 'its samples are more than an hour older than the newest of their series';
+    const detail =
+      'its samples are over an hour behind their series, or from a time that the output has from another replica';
     for (const one of late.ok ? late.parts.map(recordOf) : [record]) {
       writeReject(this.#options, one, transaction, 'too-late', detail);
     }
@@ -169,7 +172,11 @@ export class RecordFilter {
     const { order, body } = judged;
     const source = { epoch: epoch ?? 0, replica: epoch === undefined ? '' : (headers.pair?.replica ?? '') };
     const range = { ...source, key: keyText(record.key), unwritten: this.#unwritten() };
-    for (const sample of await this.#options.state.emitted.takeNew(order.undecided(), range)) order.pass(sample);
+    const { taken, ofOthers } = await this.#options.state.emitted.takeNew(order.undecided(), range);
+    for (const sample of taken) order.pass(sample);
+    // A replica that keeps its order has had its chance to fill that time.
+    if (headers.unordered === true) for (const sample of ofOthers) order.reject(sample);
+    if (order.tooLate.length > 0) this.#rejectTooLate(record, transaction, context, judged);
     const positions = order.passed.map(({ position }) => position).sort((a, b) => a - b);
     const series = new SampleIndexFilter(true, positions);
     const late = positions.length === 0 ? undefined : this.#bodies.rewrite({ ...body, series, onlyKept: true });

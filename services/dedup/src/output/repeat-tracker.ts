@@ -1,4 +1,10 @@
-import { isFarAhead, QUEUES_APART_MS, type SeriesTable, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
+import {
+  HOLE_INTERVALS,
+  isFarAhead,
+  QUEUES_APART_MS,
+  type SeriesTable,
+  SLOWEST_SCRAPE_MS,
+} from '@tandem/prometheus/series';
 import type { SamplesHeaders } from '@tandem/records';
 import type { TargetRuns } from '@tandem/remote-write';
 
@@ -49,7 +55,7 @@ export class RepeatTracker {
   readonly passed: PositionedSample[] = [];
   /** The samples to emit if the log shows that they are not repeats. */
   readonly possibleRepeats: Undecided[] = [];
-  /** The positions of the samples that are too old to be looked up, ascending. */
+  /** The positions of the samples that are too old to be looked up, or to be emitted. */
   readonly tooLate: number[] = [];
 
   constructor(options: RepeatTrackerOptions) {
@@ -103,17 +109,20 @@ export class RepeatTracker {
 
   /** Has a sample looked up in the log, unless the table is enough to call it a repeat. */
   #doubt(row: number, sample: PositionedSample, held: HoldReason | undefined): void {
-    const { table, headers } = this.#options;
+    const { table, headers, samples } = this.#options;
     const { timestampMs } = sample;
     const isPaired = headers.pair !== undefined;
     // The target may have moved to a replica that lacked this scrape too.
-    const wasOvertaken = isPaired && headers.unordered === true && headers.receivedAtMs - timestampMs > QUEUES_APART_MS;
+    const isBacklog = headers.receivedAtMs - timestampMs > QUEUES_APART_MS && !samples.isStale(sample.position);
+    const wasOvertaken = isPaired && headers.unordered === true && isBacklog;
     if (!wasOvertaken && (held !== undefined || !table.isTooOldToTell(row, timestampMs))) return;
     if (timestampMs < table.lastMs(row) - OUT_OF_ORDER_WINDOW_MS) {
       if (held === undefined) this.tooLate.push(sample.position);
       return;
     }
-    const twinMs = isPaired ? Math.floor((table.intervalMs(row, timestampMs) || SLOWEST_SCRAPE_MS) / 2) : 0;
+    const twinMs = isPaired
+      ? Math.floor(((table.intervalMs(row, timestampMs) || SLOWEST_SCRAPE_MS) * HOLE_INTERVALS) / 2)
+      : 0;
     this.possibleRepeats.push({ ...sample, isBehindWrongClock: false, twinMs, held });
   }
 
@@ -130,6 +139,12 @@ export class RepeatTracker {
     this.outOfOrder++;
     table.record(table.rowOf(sample.high, sample.low), sample.timestampMs);
     this.passed.push(sample);
+  }
+
+  /** Marks a sample that is neither emitted nor a copy. */
+  reject({ position, held }: Undecided): void {
+    if (held !== undefined) this.held[held]--;
+    this.tooLate.push(position);
   }
 
   /** Returns the possible repeats, except samples that this body already emits. */

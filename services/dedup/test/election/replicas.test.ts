@@ -38,6 +38,14 @@ describe('the replicas of a cluster', () => {
     expect(names(stateAfter(senders, 1900, 2).replicas.all)).toBe('a c');
   });
 
+  test('a backlog frees the slot of a standby that had ended by the time of its samples', () => {
+    const senders = [sender('a', 0), sender('b', 5, 60), sender('c', 120)];
+    const table = new ElectionTable({ ...DEFAULT_ELECTION_SETTINGS, maxReplicas: 2 });
+    const relayed = [...recordsOf(senders, 300)].map((record) => ({ ...record, timestampMs: START_MS + 3_600_000 }));
+    elections(table, relayed);
+    expect(names(table.get('user/c')?.replicas.slotted ?? [])).toBe('a c');
+  });
+
   test('a vacancy keeps how far each replica has come, and nothing else', () => {
     const pair = [sender('a', 0, 300), sender('b', 5, 300)];
     expect(stateAfter(pair, 2400)).toMatchObject({ kind: 'vacant', replicas: { slotted: [] } });

@@ -9,6 +9,8 @@ export interface Story {
   readonly outage: { readonly from: number; readonly until: number };
   readonly series: readonly { readonly name: string; readonly from: number; readonly until: number }[];
   readonly workers: number;
+  /** This is set if the series are one target. */
+  readonly instance: string | undefined;
   /** The longest time for which a worker waits before it tries again. */
   readonly retry: number;
 }
@@ -24,7 +26,15 @@ export function randomStory(random: Random, retry: number): Story {
     from: born,
     until: ended,
   }));
-  return { every, end, outage: { from, until }, series, workers: random.pick([2, 4, 10]), retry };
+  return {
+    every,
+    end,
+    outage: { from, until },
+    series,
+    workers: random.pick([2, 4, 10]),
+    instance: random.next() < 0.5 ? 'i' : undefined,
+    retry,
+  };
 }
 
 /**
@@ -32,7 +42,7 @@ export function randomStory(random: Random, retry: number): Story {
  * outage. Some requests arrive twice.
  */
 export function overtakingSender(story: Story, replica: string | undefined, random: Random): TestRequest[] {
-  const { every, end, outage, series, workers, retry } = story;
+  const { every, end, outage, series, workers, instance, retry } = story;
   const free = Array.from({ length: workers }, () => 0);
   const isSplit = random.next() < 0.5;
   const requests: TestRequest[] = [];
@@ -46,7 +56,7 @@ export function overtakingSender(story: Story, replica: string | undefined, rand
       if (at >= outage.from && at < outage.until) at = outage.until + retry * random.next();
       at = Math.round(at * 8) / 8;
       free[worker] = at;
-      const request = { at, samples, unordered: true, ...(replica !== undefined && { replica }) };
+      const request = { at, samples, instance, unordered: true, ...(replica !== undefined && { replica }) };
       requests.push(request);
       if (random.next() < 0.05 && at > outage.until) requests.push({ ...request, at: at + random.pick([1, 20, 90]) });
     }

@@ -2,6 +2,7 @@ import { setMaxListeners } from 'node:events';
 
 import { describe, expect, test } from '@jest/globals';
 import { rejectRecord } from '@tandem/records';
+import { decode, decompress } from '@tandem/remote-write';
 import { Random, testRuns, testSeed } from '@tandem/testing';
 
 import type { DedupSettings } from '../../src/index.ts';
@@ -15,6 +16,7 @@ import {
   type Sample,
   samplesOf,
   SETTINGS,
+  T0,
   type TestRequest,
   TOPICS,
 } from '../support/pipeline.ts';
@@ -55,6 +57,18 @@ function sentOf(requests: readonly TestRequest[]): string[] {
   return [...new Set(requests.flatMap(({ samples }) => samples.map(([name, time]) => `${name}@${time}`)))];
 }
 
+function rejected(storage: SimulatedStorage): string[] {
+  return storage.records(TOPICS.rejects, 0).flatMap((record) => {
+    const reject = rejectRecord.decode(record);
+    const body = decompress((reject.ok ? reject.value.value : null) ?? new Uint8Array(), 1_000_000);
+    const decoded = body.ok ? decode('v1', body.data) : body;
+    if (!decoded.ok) throw new Error(decoded.problem.message);
+    return decoded.series.flatMap(({ labels, samples }) =>
+      samples.map(({ timestampMs }) => `${labels[0]?.value ?? ''}@${(timestampMs - T0) / 1000}`),
+    );
+  });
+}
+
 function decisionsOf(storage: SimulatedStorage): unknown[] {
   return bodiesOf(storage).map(({ value, headers }) => [value?.join(), headers['source-offset'], headers['fill']]);
 }
@@ -81,7 +95,8 @@ describe('a sender whose requests overtake each other', () => {
         const sent = timesOf(sentOf(requests), name);
         // A target starts with the elected replica's first scrape, unless the other has two before it.
         const promised = sent.filter((time) => within === 0 || time >= Math.min(...sent) + within);
-        const lost = promised.filter((one) => !times.some((time) => Math.abs(time - one) <= within));
+        const kept = [...times, ...(story.retry === RETRY ? [] : timesOf(rejected(storage), name))];
+        const lost = promised.filter((one) => !kept.some((time) => Math.abs(time - one) <= within));
         const late = timesOf(
           bodiesOf(storage)
             .filter(({ headers }) => 'out-of-order' in headers)
@@ -94,6 +109,7 @@ describe('a sender whose requests overtake each other', () => {
           times.some((time) => time !== one && Math.abs(time - one) < story.every / 2),
         );
         if (isCrowded) fail(`${name} has both copies of a scrape`);
+        if (story.retry === RETRY && rejected(storage).length > 0) fail('there are rejects');
         if (lost.length > 0) fail(`${name} lacks ${ascending(lost).join()}`);
         // Nothing shows that a series has earlier samples if it starts with a fresh one.
         const first = requests
@@ -102,7 +118,10 @@ describe('a sender whose requests overtake each other', () => {
         const startsFresh = first
           .slice(0, 2 * replicas.length)
           .some(({ at, samples }) => at >= story.outage.until && at - (samples[0]?.[1] ?? 0) <= 30);
-        if (story.retry === RETRY && !startsFresh && times.join() !== ascending(times).join())
+        // A target does not show either that the first sample of one of its series is missing.
+        const ordered =
+          story.instance === undefined ? times : times.filter((time) => time >= Math.min(...sent) + story.every);
+        if (story.retry === RETRY && !startsFresh && ordered.join() !== ascending(ordered).join())
           fail(`${name} is out of order`);
       }
       const replayed = await run(requests, { instances: 4 });
@@ -110,6 +129,17 @@ describe('a sender whose requests overtake each other', () => {
     }
     expect(failures).toEqual([]);
   });
+});
+
+test('the backlog of a replica that is in order leaves at the next tick', async () => {
+  const push = (at: number, time: number): TestRequest => ({
+    at,
+    replica: 'a',
+    samples: [['x', time]],
+    unordered: true,
+  });
+  const requests = [0, 15, 30, 45, 60, 75].map((time) => push(time <= 30 ? time : 600, time));
+  expect(timesOf(emitted(await run(requests, { seconds: 5 })), 'x')).toEqual([0, 15, 30, 45, 60, 75]);
 });
 
 describe('without a replica', () => {
@@ -152,7 +182,6 @@ describe('without a replica', () => {
     const later = [4000, 4015, 4030, 4045].map((at) => push(at, ['x', at]));
     const storage = await run([...steady, ...later, push(4200, ['x', 45], ['y', 4200])]);
     expect(emitted(storage)).not.toContain('x@45');
-    const rejects = storage.records(TOPICS.rejects, 0).map((record) => rejectRecord.decode(record));
-    expect(rejects).toMatchObject([{ value: { reason: 'too-late', headers: { samples: '1' } } }]);
+    expect(rejected(storage)).toEqual(['x@45']);
   });
 });

@@ -1,6 +1,8 @@
 // What is promised about a whole run, beside the promise for each series.
 import { isDeepStrictEqual } from 'node:util';
 
+import { rejectRecord } from '@tandem/records';
+
 import { ledgerOf } from '../support/ledger.ts';
 import { SETTINGS, TOPICS } from '../support/pipeline.ts';
 import type { SimulatedStorage } from '../support/simulated-log.ts';
@@ -56,7 +58,10 @@ export async function checkLedger(
   const emitted = sum(rows.map((row) => row.emitted));
   const added = sum(rows.map((row) => row.caughtUp + row.filled + row.markers));
   const dropped = sum(rows.flatMap((row) => Object.values(row.dropped)));
-  const rejects = recordsOf(rough, TOPICS.rejects).length;
+  const rejects = recordsOf(rough, TOPICS.rejects).filter((record) => {
+    const reject = rejectRecord.decode(record);
+    return !reject.ok || reject.value.reason !== 'too-late';
+  }).length;
   return [
     at >= 0 && `smooth ${JSON.stringify(expected[at])}, rough ${JSON.stringify(rows[at])}`,
     received !== sent && `${sent} samples were sent, and ${received} are counted`,

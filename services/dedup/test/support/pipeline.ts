@@ -63,6 +63,8 @@ export interface TestRequest {
   readonly samples: readonly Sample[];
   readonly protocol?: BodyProtocol;
   readonly unordered?: boolean;
+  /** The instance of all its series. Without it, each series is a target of its own. */
+  readonly instance?: string | undefined;
 }
 
 /** Returns a sample value that identifies the replica by the length of its name. */
@@ -80,9 +82,9 @@ export function recordOf({ at, replica, replicaLabel, samples, ...more }: TestRe
   const { tenant = 't', cluster = 'c', protocol = '1.0' } = more;
   const labels = (name: string) => [
     { name: '__name__', value: isUp(name) ? 'up' : name },
-    ...(isUp(name)
+    ...(isUp(name) || more.instance !== undefined
       ? [
-          { name: 'instance', value: name },
+          { name: 'instance', value: more.instance ?? name },
           { name: 'job', value: 'j' },
         ]
       : []),
