@@ -66,16 +66,13 @@ const MISLISTED: Surface = {
   'key forward.targets[].queue_config.sample_age_limit': ['accepts false', 'default none'],
 };
 
-/** This default lost samples that had been acknowledged. A `drop` that is set still drops. */
-const CORRECTED: Readonly<Record<string, string>> = { 'key dedup.out_of_order': 'default drop' };
-
 /** Lists what `before` has and `after` lacks. */
 export function withdrawn(before: Surface, after: Surface): string[] {
   return Object.entries(before).flatMap(([name, properties]) => {
     const kept = after[name];
     if (kept === undefined) return [name];
     return (MISLISTED[name] ?? properties)
-      .filter((property) => !kept.includes(property) && property !== CORRECTED[name])
+      .filter((property) => !kept.includes(property))
       .map((property) => `${name}: ${property}`);
   });
 }

@@ -60,11 +60,13 @@ export class EmittedSamples {
   }
 
   /**
-   * Finds the samples of which no copy was emitted, and marks them as emitted unless their time is another epoch's or replica's.
+   * Finds the samples of which no copy was emitted. Those whose time is no other epoch's or replica's are taken, and
+   * marked as emitted if `passes` says so.
    */
   async takeNew<Sample extends PossibleRepeat>(
     possibleRepeats: readonly Sample[],
     { epoch, replica, ...range }: Omit<HistoryRange, 'sinceMs'> & Source,
+    passes: (sample: Sample) => boolean = () => true,
   ): Promise<{ readonly taken: readonly Sample[]; readonly ofOthers: readonly Sample[] }> {
     const minutes = await this.#load(new Set(possibleRepeats.flatMap(minutesAround)), range);
     const taken: Sample[] = [];
@@ -85,7 +87,7 @@ export class EmittedSamples {
         [...minute.epochEnds].some(([other, endMs]) => other !== epoch && timestampMs <= endMs) ||
         hasWithin(reachOf(sample));
       if (isOthers && !isBehindWrongClock) ofOthers.push(sample);
-      else if (add(minute, replica, high, low, timestampMs)) taken.push(sample);
+      else if (!passes(sample) || add(minute, replica, high, low, timestampMs)) taken.push(sample);
     }
     return { taken, ofOthers };
   }

@@ -44,6 +44,14 @@ interface JudgedBody {
   readonly order: RepeatTracker;
 }
 
+/** Why samples that are no repeats go to `rejects`. */
+const LATE = {
+  'too-late':
+    'its samples are over an hour behind their series, or from a time that the output has from another replica',
+  'out-of-order':
+    'its samples came after newer ones; "dedup.out_of_order: pass" forwards those to a store that takes them',
+};
+
 /** Removes repeated samples from records and writes the rest to `deduped`. */
 export class RecordFilter {
   readonly #options: FilterOptions;
@@ -133,20 +141,25 @@ export class RecordFilter {
     if (!inOrder.ok) return this.#undo(record, transaction, context, inOrder);
     for (const part of inOrder.parts)
       writeDeduped(this.#options, transaction, record, { headers, epoch, seenMs, part });
-    if (order.passed.length + order.possibleRepeats.length + order.tooLate.length > 0) {
+    if (order.passed.length + order.possibleRepeats.length + order.tooLate.length + order.refused.length > 0) {
       return this.#passOutOfOrder(record, transaction, context, judged);
     }
     this.#count(record, transaction, context, judged, 0);
     return undefined;
   }
 
-  /** Writes the samples that are too late to `rejects`, as a record of `samples` with only them. */
-  #rejectTooLate(record: LogRecord, transaction: Transaction, context: FilterContext, judged: JudgedBody): void {
+  /** Writes some samples to `rejects`, as a record of `samples` with only them. */
+  #rejectLate(
+    record: LogRecord,
+    transaction: Transaction,
+    context: FilterContext,
+    judged: JudgedBody & { reason: keyof typeof LATE },
+  ): void {
     const { tenant, pair, protocol, receivedAtMs } = context.headers;
-    const series = new SampleIndexFilter(
-      true,
-      judged.order.tooLate.sort((a, b) => a - b),
-    );
+    const { order, reason } = judged;
+    const positions = (reason === 'too-late' ? order.tooLate : order.refused).toSorted((a, b) => a - b);
+    if (positions.length === 0) return;
+    const series = new SampleIndexFilter(true, positions);
     const late = this.#bodies.rewrite({ ...judged.body, replicaLabel: null, series, onlyKept: true });
     const recordOf = ({ value, samples, minTimestampMs = 0, maxTimestampMs = 0 }: Part): LogRecord => {
       const own = { tenant, protocol, samples, receivedAtMs, span: { minTimestampMs, maxTimestampMs } };
@@ -154,10 +167,8 @@ export class RecordFilter {
       const headers = encodeSamplesHeaders({ ...own, ...(pair && { pair }), ...encoding, downTargets: [] });
       return { ...record, value, headers };
     };
-    const detail =
-      'its samples are over an hour behind their series, or from a time that the output has from another replica';
     for (const one of late.ok ? late.parts.map(recordOf) : [record]) {
-      writeReject(this.#options, one, transaction, 'too-late', detail);
+      writeReject(this.#options, one, transaction, reason, LATE[reason]);
     }
   }
 
@@ -172,11 +183,14 @@ export class RecordFilter {
     const { order, body } = judged;
     const source = { epoch: epoch ?? 0, replica: epoch === undefined ? '' : (headers.pair?.replica ?? '') };
     const range = { ...source, key: keyText(record.key), unwritten: this.#unwritten() };
-    const { taken, ofOthers } = await this.#options.state.emitted.takeNew(order.undecided(), range);
-    for (const sample of taken) order.pass(sample);
+    const { taken, ofOthers } = await this.#options.state.emitted.takeNew(order.undecided(), range, (sample) =>
+      order.mayPass(sample),
+    );
+    for (const sample of taken) order.settle(sample);
     // A replica that keeps its order has had its chance to fill that time.
     if (headers.unordered === true) for (const sample of ofOthers) order.reject(sample);
-    if (order.tooLate.length > 0) this.#rejectTooLate(record, transaction, context, judged);
+    for (const reason of ['too-late', 'out-of-order'] as const)
+      this.#rejectLate(record, transaction, context, { ...judged, reason });
     const positions = order.passed.map(({ position }) => position).sort((a, b) => a - b);
     const series = new SampleIndexFilter(true, positions);
     const late = positions.length === 0 ? undefined : this.#bodies.rewrite({ ...body, series, onlyKept: true });

@@ -57,6 +57,8 @@ export class RepeatTracker {
   readonly possibleRepeats: Undecided[] = [];
   /** The positions of the samples that are too old to be looked up, or to be emitted. */
   readonly tooLate: number[] = [];
+  /** The positions of the out-of-order samples that the rule keeps from the output. */
+  readonly refused: number[] = [];
 
   constructor(options: RepeatTrackerOptions) {
     this.#options = options;
@@ -101,10 +103,9 @@ export class RepeatTracker {
       return;
     }
     if (reason !== undefined) this.held[reason]++;
-    if (order === 'repeat' && this.#options.rule === 'pass') this.#doubt(row, sample, reason);
-    if (order !== 'out-of-order' || reason !== undefined) return;
-    if (this.#options.rule === 'pass') this.pass(sample);
-    else this.outOfOrder++;
+    const { rule, headers } = this.#options;
+    if (order === 'repeat' && (rule === 'pass' || headers.unordered === true)) this.#doubt(row, sample, reason);
+    if (order === 'out-of-order' && reason === undefined) this.settle(sample);
   }
 
   /** Has a sample looked up in the log, unless the table is enough to call it a repeat. */
@@ -132,11 +133,20 @@ export class RepeatTracker {
     return behindMs > 0 && behindMs <= OUT_OF_ORDER_WINDOW_MS && !isFarAhead(timestampMs, headers.receivedAtMs);
   }
 
-  /** Marks a sample to be emitted out of order. */
-  pass(sample: PositionedSample & Pick<Undecided, 'held'>): void {
+  /** Checks whether a sample that is out of order may be emitted. */
+  mayPass({ isBehindWrongClock }: Partial<Undecided>): boolean {
+    return this.#options.rule === 'pass' || isBehindWrongClock === true;
+  }
+
+  /** Marks a sample that is no copy to be emitted out of order, or else to be kept in `rejects`. */
+  settle(sample: PositionedSample & Partial<Undecided>): void {
     const { table } = this.#options;
     if (sample.held !== undefined) this.held[sample.held]--;
     this.outOfOrder++;
+    if (!this.mayPass(sample)) {
+      this.refused.push(sample.position);
+      return;
+    }
     table.record(table.rowOf(sample.high, sample.low), sample.timestampMs);
     this.passed.push(sample);
   }

@@ -57,9 +57,9 @@ const outOfOrderRule = (): z.ZodEnum<{ drop: 'drop'; pass: 'pass' }> => z.enum([
 
 export const dedupedKeys = {
   out_of_order: outOfOrderRule()
-    .default('pass')
+    .default('drop')
     .describe(
-      'The treatment of samples that come too late to be put in order, but are not repeats. pass emits those up to an hour older than the last in their series in separate records, and writes older ones to rejects. drop discards them.',
+      'The treatment of samples that come too late to be put in order, but are not repeats. drop keeps them out of the output, and in rejects. pass emits those up to an hour older than the last in their series in separate records, for targets that accept them.',
     ),
   watermark_delay: derived(duration({ min: '10s', max: '1h' }), '70s').describe(
     "The distance by which watermarks in the deduped topic trail the newest samples. Allow 10s for the senders' shards plus the slowest scrape interval, so that watermarks wait for a failover.",

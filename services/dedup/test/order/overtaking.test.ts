@@ -27,13 +27,13 @@ import { overtakingSender, randomStory } from './overtaking-sender.ts';
 // The simulated log adds an abort listener for each wait.
 setMaxListeners(0);
 
-const DEFAULTS: DedupSettings = { ...SETTINGS, outOfOrder: { rule: 'pass', overrides: [] } };
+const PASS: DedupSettings = { ...SETTINGS, outOfOrder: { rule: 'pass', overrides: [] } };
 /** vmagent's longest wait before it tries a request again. */
 const RETRY = 66;
 const WORLDS = testRuns(12);
 
 /** Runs dedup over the requests with some instances in turn, and then lets some seconds pass. */
-async function run(requests: readonly TestRequest[], { instances = 1, seconds = 150, settings = DEFAULTS } = {}) {
+async function run(requests: readonly TestRequest[], { instances = 1, seconds = 150, settings = PASS } = {}) {
   const sorted = requests.toSorted((a, b) => a.at - b.at);
   const lastAt = sorted.at(-1)?.at ?? 0;
   const ticks = Array.from({ length: seconds / 5 }, (_, at) => clockRecord(lastAt + 5 * (at + 1)));
@@ -84,7 +84,9 @@ describe('a sender whose requests overtake each other', () => {
       const random = new Random(seed);
       const story = randomStory(random, random.pick([RETRY, RETRY, 300]));
       const requests = replicas.flatMap((replica) => overtakingSender(story, replica, random));
-      const storage = await run(requests);
+      const passes = seed % 2 === 0;
+      const settings = passes ? PASS : SETTINGS;
+      const storage = await run(requests, { settings });
       const output = emitted(storage);
       const fail = (what: string): number => failures.push(`seed ${seed}: ${what}`);
       if (new Set(output).size < output.length) fail('a sample comes twice');
@@ -95,7 +97,7 @@ describe('a sender whose requests overtake each other', () => {
         const sent = timesOf(sentOf(requests), name);
         // A target starts with the elected replica's first scrape, unless the other has two before it.
         const promised = sent.filter((time) => within === 0 || time >= Math.min(...sent) + within);
-        const kept = [...times, ...(story.retry === RETRY ? [] : timesOf(rejected(storage), name))];
+        const kept = [...times, ...(story.retry === RETRY && passes ? [] : timesOf(rejected(storage), name))];
         const lost = promised.filter((one) => !kept.some((time) => Math.abs(time - one) <= within));
         const late = timesOf(
           bodiesOf(storage)
@@ -109,7 +111,7 @@ describe('a sender whose requests overtake each other', () => {
           times.some((time) => time !== one && Math.abs(time - one) < story.every / 2),
         );
         if (isCrowded) fail(`${name} has both copies of a scrape`);
-        if (story.retry === RETRY && rejected(storage).length > 0) fail('there are rejects');
+        if (story.retry === RETRY && passes && rejected(storage).length > 0) fail('there are rejects');
         if (lost.length > 0) fail(`${name} lacks ${ascending(lost).join()}`);
         // Nothing shows that a series has earlier samples if it starts with a fresh one.
         const first = requests
@@ -121,10 +123,17 @@ describe('a sender whose requests overtake each other', () => {
         // A target does not show either that the first sample of one of its series is missing.
         const ordered =
           story.instance === undefined ? times : times.filter((time) => time >= Math.min(...sent) + story.every);
-        if (story.retry === RETRY && !startsFresh && ordered.join() !== ascending(ordered).join())
+        const refused = timesOf(rejected(storage), name).filter(
+          (time) => story.instance === undefined || time >= Math.min(...sent) + story.every,
+        );
+        if (
+          story.retry === RETRY &&
+          !startsFresh &&
+          (ordered.join() !== ascending(ordered).join() || refused.length > 0)
+        )
           fail(`${name} is out of order`);
       }
-      const replayed = await run(requests, { instances: 4 });
+      const replayed = await run(requests, { instances: 4, settings });
       if (JSON.stringify(decisionsOf(replayed)) !== JSON.stringify(decisionsOf(storage))) fail('the replay differs');
     }
     expect(failures).toEqual([]);
@@ -173,7 +182,7 @@ describe('without a replica', () => {
   test('nothing waits with a seam window of 0', async () => {
     const storage = await run([...steady, push(60, ['x', 60])], {
       seconds: 0,
-      settings: { ...DEFAULTS, seamWindowMs: 0 },
+      settings: { ...PASS, seamWindowMs: 0 },
     });
     expect(emitted(storage)).toContain('x@60');
   });

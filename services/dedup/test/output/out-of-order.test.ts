@@ -43,7 +43,7 @@ async function runDedup(sent: readonly TestRequest[], settings: DedupSettings, s
 }
 
 describe('out-of-order samples', () => {
-  test('are dropped if that is set, and counted separately from repeats', async () => {
+  test('are dropped by default and counted separately from repeats', async () => {
     const sent = [request(10, [10]), request(30, [30]), request(31, [30, 20]), request(32, [20])];
     const { output, text } = await runDedup(sent, SETTINGS);
     expect(output).toEqual(['x@10', 'x@30']);

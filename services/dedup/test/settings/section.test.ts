@@ -26,7 +26,7 @@ describe('configuration', () => {
       overrides: [],
       fill: { enabled: true, up: 'leader' },
       fillOverrides: [],
-      outOfOrder: { rule: 'pass', overrides: [] },
+      outOfOrder: { rule: 'drop', overrides: [] },
       watermark: { delayMs: 70_000, timeoutMs: 120_000 },
       replicaLabel: '__replica__',
       replayWindowMs: 120_000,

@@ -60,7 +60,7 @@ export async function checkLedger(
   const dropped = sum(rows.flatMap((row) => Object.values(row.dropped)));
   const rejects = recordsOf(rough, TOPICS.rejects).filter((record) => {
     const reject = rejectRecord.decode(record);
-    return !reject.ok || reject.value.reason !== 'too-late';
+    return !reject.ok || !['too-late', 'out-of-order'].includes(reject.value.reason);
   }).length;
   return [
     at >= 0 && `smooth ${JSON.stringify(expected[at])}, rough ${JSON.stringify(rows[at])}`,

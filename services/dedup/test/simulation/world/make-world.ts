@@ -72,7 +72,7 @@ function clusterOf(random: Random, name: string, shards: number, jobs: number): 
   return {
     name,
     shards,
-    allowsOutOfOrder: random.chance(0.8),
+    allowsOutOfOrder: random.chance(0.4),
     jobs: [first, ...more],
     replicas: [replicaOf(random, 'a', agent, 0), standby('b'), ...(random.chance(0.15) ? [standby('c')] : [])],
     commands: [],
