@@ -195,12 +195,12 @@ export class Lanes {
       if (blame !== 'data' && waitMs >= PATIENCE_MS && this.#turns.length > 0) lane.stop.abort();
       return;
     }
-    if (blame !== 'tenant' || tenant === undefined) return;
+    if (blame === 'data' || blame === 'target' || tenant === undefined) return;
     if (nowMs - this.#heldUntilMs >= CALM_MS) this.#heldMs = 0;
     const countedUntilMs = nowMs + Math.min(waitMs, PATIENCE_MS);
     this.#heldMs += Math.max(0, countedUntilMs - Math.max(nowMs, this.#heldUntilMs));
     this.#heldUntilMs = Math.max(this.#heldUntilMs, countedUntilMs);
-    if (this.#heldMs < PATIENCE_MS) return;
+    if (this.#heldMs < PATIENCE_MS && blame !== 'slow-tenant') return;
     lane.waits.set(tenant, { untilMs, parksFor: attempt });
     lane.stop.abort();
   }

@@ -11,8 +11,8 @@ import { oneSampleOf } from './divide.ts';
 import type { SetAside } from './set-aside.ts';
 import type { TargetLimits } from './target-limits.ts';
 
-/** Whose trouble a failure seems to be. */
-export type Blame = 'data' | 'tenant' | 'target';
+/** Whose trouble a failure seems to be. A slow tenant has kept the others waiting for that answer alone. */
+export type Blame = 'data' | 'tenant' | 'slow-tenant' | 'target';
 
 export interface DeliveryOptions {
   readonly target: Omit<Target, 'client'>;
@@ -53,6 +53,8 @@ interface Unsent {
 
 /** A request is stuck after this many failures in a row. */
 const PATIENCE = 5;
+/** After a failure that took this long, the other tenants cannot wait for further ones. */
+const SLOW_MS = 1000;
 /** Data is at fault once it has failed this often in a row while other data passed. Half do for a proven status. */
 const PROOFS = 8;
 /** After a witness has failed too, the round tries no other for a tenth of the time that it has failed, or this long. */
@@ -102,7 +104,9 @@ export class Delivery {
     let failures = 0;
     try {
       for (let attempt = 0; !abandon.aborted && (attempt === 0 || !stopping.aborted); attempt++) {
+        const sentAtMs = now();
         const outcome = await this.#post(request, this.tenant, attempt);
+        const isSlow = now() - sentAtMs >= SLOW_MS;
         const verdict = await this.#verdictOf(request, outcome);
         if (verdict.kind === 'accepted') return attempt === 0 ? 'accepted' : 'accepted-late';
         if (verdict.kind !== 'retry') return verdict;
@@ -131,10 +135,15 @@ export class Delivery {
           return refusal;
         }
         if (passes && isProven) continue;
-        const blame = passes ? 'data' : await this.#blameFor(reason, isDue);
+        const blame = passes ? 'data' : await this.#blameFor(reason, isDue || isSlow);
         const policy = { firstMs: target.queue.minBackoffMs, maxMs: target.queue.maxBackoffMs };
         failures++;
-        await this.#wait(verdict.attempt, failures, backoffMs(proofs || failures, policy), blame);
+        await this.#wait(
+          verdict.attempt,
+          failures,
+          backoffMs(proofs || failures, policy),
+          blame === 'tenant' && isSlow ? 'slow-tenant' : blame,
+        );
         if (isDue && isHalved && !stopping.aborted) return stuck;
       }
     } finally {
@@ -183,7 +192,7 @@ export class Delivery {
   async #blameFor(reason: FailedAttempt['reason'], isDue: boolean): Promise<Blame> {
     const { lane, limits, aside } = this.#options;
     if (TENANT_REASONS.has(reason)) return 'tenant';
-    if (!isDue || reason !== 'server-error' || lane?.isMain !== true) return 'target';
+    if (!isDue || reason === 'network' || lane?.isMain !== true) return 'target';
     const takes = async (
       tenant: string | undefined,
       bodies: readonly Body[],

@@ -38,6 +38,22 @@ describe('a tenant that the target refuses', () => {
     expect([rig.missing(), rig.repeats, rig.rejects, rig.position]).toEqual([[], [], [], rig.records.length]);
   });
 
+  it.each<[string, WriteOutcome]>([
+    ['a timeout', { outcome: 'retry', reason: 'timeout', message: 'no answer' }],
+    ['a late 500', FAILED],
+  ])('with %s delays another only for that one answer', async (_name, outcome) => {
+    const rig = new TenantRig();
+    void rig.start();
+    await rig.flow(['a', 'b'], 1000);
+    rig.failing.set('a', outcome);
+    rig.store.delayMs = ({ tenant }) => (rig.failing.has(tenant ?? '') ? 15_000 : 0);
+    await rig.flow(['a', 'b'], 17_000);
+    expect([rig.missing('b'), rig.tenantsLogged('tenant is held')]).toEqual([[], ['a']]);
+    rig.failing.clear();
+    await pass(40_000);
+    expect([rig.missing(), rig.rejects]).toEqual([[], []]);
+  });
+
   it('is parked if a rate limit lets only some of its requests through', async () => {
     const rig = new TenantRig({ queue_config: { max_samples_per_send: 4, max_shards: 1 } });
     let allowedAtMs = 0;
