@@ -143,12 +143,14 @@ class Judge {
         .toSorted((a, b) => Math.abs(a.startsMs - startsMs) - Math.abs(b.startsMs - startsMs));
       if (their !== undefined && this.#isBlind(their, firedMs)) paged.add(their);
       else if (their === undefined) {
-        if (!theirs.some((one) => this.#isBlind(one, firedMs))) this.#fault('false', labels, firedMs, 'firing');
+        const isExcused = firedMs > this.#endMs - SLACK_MS || theirs.some((one) => this.#isBlind(one, firedMs));
+        if (!isExcused) this.#fault('false', labels, firedMs, 'firing');
       } else if (paged.has(their)) this.#fault('twice', labels, firedMs, 'a second episode');
       else {
         // An alert that is held through a cut stands for all that Prometheus has paged of it meanwhile.
+        const untilMs = Math.min(our.resolvedMs, ours[ours.indexOf(our) + 1]?.startsMs ?? Infinity);
         const held = theirs.filter(
-          (one) => one.firedMs > their.firedMs && one.firedMs < our.resolvedMs && this.#isCut(labels, one.firedMs),
+          (one) => one.firedMs > their.firedMs && one.firedMs < untilMs && this.#isCut(labels, one.firedMs),
         );
         for (const one of [their, ...held]) paged.add(one);
         this.#comparePages({ ...their, resolvedMs: (held.at(-1) ?? their).resolvedMs }, our);

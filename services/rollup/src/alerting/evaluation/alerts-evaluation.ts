@@ -141,7 +141,9 @@ export class AlertsEvaluation {
         nextAlerts(own, all, rule, timeMs, sureMs);
       const unsure = (): ReadonlySet<string> =>
         unsureOf(found, results, inputs?.ofPresent && planned.program(inputs.ofPresent()));
-      const alerts = missing ? withoutMissing({ before, results, unsure }, missing, next) : next(before, results);
+      const alerts = missing
+        ? withoutMissing({ before, results, forMs: rule.forMs, unsure }, missing, next)
+        : next(before, results);
       const active = alerts.filter(({ resolvedAtMs }) => resolvedAtMs === undefined).length;
       if (limit <= 0 || active <= limit) return { alerts, problem };
       return { alerts: NO_ALERTS, error: `exceeded limit of ${limit} with ${active} alerts` };

@@ -100,15 +100,15 @@ export class GroupAlerts {
         limit,
         external: this.#external,
         sureFrom: this.sureFor?.(tenantOf(lane), header.timeMs),
-        missing: this.#missingIn(lane, [...(tick.missing?.keys() ?? [])]),
+        missing: this.#missingIn(lane, tick),
         keep: (snapshot) => this.#keep(snapshot),
       });
     return new Map(Array.from(new Set(tick.lanes), (lane) => [lane, evaluationOf(lane)]));
   }
 
-  #missingIn(lane: Lane, missing: readonly Lane[]): Missing | undefined {
-    const own = missing.filter((cluster) => cluster === lane || tenantOf(cluster) === lane);
-    const clusters = new Set(own.map((cluster) => clusterOf(cluster) ?? ''));
+  #missingIn(lane: Lane, { missing, timeMs }: Tick): Missing | undefined {
+    const own = [...(missing ?? [])].filter(([cluster]) => cluster === lane || tenantOf(cluster) === lane);
+    const clusters = new Map(own.map(([cluster, standMs]) => [clusterOf(cluster) ?? '', timeMs - standMs]));
     return own.length === 0 ? undefined : { label: this.labelOf(tenantOf(lane)), clusters };
   }
 

@@ -12,7 +12,8 @@ const MAX_NAMED = 20;
 
 export interface Missing {
   readonly label: string;
-  readonly clusters: ReadonlySet<string>;
+  /** For how long each has been missing, in ms. */
+  readonly clusters: ReadonlyMap<string, number>;
 }
 
 type Results = ReadonlyMap<string, Result>;
@@ -20,6 +21,8 @@ type Results = ReadonlyMap<string, Result>;
 interface Found {
   readonly before: readonly Alert[];
   readonly results: Results;
+  /** The rule's `for`. */
+  readonly forMs: number;
   /** Returns the keys of the results that only the last values of missing clusters bring about. */
   readonly unsure: () => ReadonlySet<string>;
 }
@@ -31,13 +34,14 @@ export function unsureOf(found: readonly Element[], results: Results, present = 
 }
 
 /**
- * Returns a rule's next alerts. Those of a missing cluster stay as they are. One without a cluster label goes on by the
+ * Returns a rule's next alerts. Those of a missing cluster stay as they are, but a pending one is dropped once the
+ * cluster has been missing for longer than its `for`. One without a cluster label goes on by the
  * last values of missing clusters, but does not begin or fire by them, because they may be long out of date.
  *
  * @param next evaluates the others
  */
 export function withoutMissing(
-  { before, results, unsure }: Found,
+  { before, results, forMs, unsure }: Found,
   { label, clusters }: Missing,
   next: (before: readonly Alert[], results: Results) => readonly Alert[],
 ): readonly Alert[] {
@@ -49,12 +53,15 @@ export function withoutMissing(
       ? results.has(key) && !firing.has(key) && (unsureKeys ??= unsure()).has(key)
       : clusters.has(cluster);
   };
-  const stays = (alert: Alert): boolean => stateOf(alert) !== 'resolved' && isHeld(keyOf(alert), alert);
+  const isOutdated = (alert: Alert): boolean =>
+    stateOf(alert) === 'pending' && (clusters.get(labelValue(alert.labels, label)) ?? 0) > forMs;
+  const stays = (alert: Alert): boolean =>
+    stateOf(alert) !== 'resolved' && !isOutdated(alert) && isHeld(keyOf(alert), alert);
   const evaluated = next(
     before.filter((alert) => !stays(alert)),
     new Map([...results].filter((result) => !isHeld(...result))),
   );
-  const all = [...clusters].sort();
+  const all = [...clusters.keys()].sort();
   const named = [...all.slice(0, MAX_NAMED), ...(all.length > MAX_NAMED ? [`${all.length - MAX_NAMED} more`] : [])];
   return [...evaluated, ...before.filter(stays)].map((alert) => {
     const cluster = labelValue(alert.labels, label);
