@@ -96,7 +96,7 @@ export function testInstalledTandem(user: User, commit: () => string): void {
     const { server } = await user.start(['up', '--config.file=tandem.yaml'], { NODE_OPTIONS: '--require=./crash.cjs' });
     server.signal('SIGUSR2');
     await server.exited;
-    const frame = /tandem-ha\/(libs\/runtime\/src\/\S+\.ts):(\d+)/u;
+    const frame = /tandem-ha\/((?:libs|services)\/\w+\/src\/\S+\.ts):(\d+)/u;
     expect(server.output.text).toMatch(frame);
     const [, file = '', line] = frame.exec(server.output.text) ?? [];
     expect(readFileSync(join(ROOT, file), 'utf8').split('\n')[Number(line) - 1]).toContain('.listen(');

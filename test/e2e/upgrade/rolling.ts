@@ -194,7 +194,8 @@ async function expectUpgradeAtOnce(site: Site, commit: OldCommit): Promise<void>
   const data = join(site.dir, 'data');
   const history = await site.run('ha history prod --json', oldTandem);
   await site.run('check config');
-  if (isConverted) await expectRefusal(site, /an older version of Tandem is using it.*Stop all processes/s, 'forward');
+  const inUse = /an older version of Tandem is using it.*(?:Stop all processes|Use the command of the version)/s;
+  if (isConverted) await expectRefusal(site, inUse, 'forward');
   await rollout.flow();
 
   await rollout.stopAll();
