@@ -12,10 +12,11 @@ import { FORWARD_METRICS } from '../../src/metrics.ts';
 import { TargetForwarder } from '../../src/target-forwarder.ts';
 import { THROTTLED } from '../lanes/tenant-rig.ts';
 import { pass, useFakeClock } from './rig.ts';
-import { FAILED, Store } from './store.ts';
+import { Store } from './store.ts';
 
 const MINUTE = 60_000;
 const LEAD = 10 * MINUTE;
+const RESET = { outcome: 'retry', reason: 'network', message: 'reset' } as const;
 const SMALL_ROUNDS = { queue_config: { max_samples_per_send: 20, max_shards: 1 } };
 const INHERITED = Object.fromEntries(
   REPARTITIONED_TOPICS.map((id) => [id, 'first']),
@@ -135,9 +136,9 @@ class Scene {
     return forwarder;
   }
 
-  /** Makes the store fail every request that has a series of this name. */
+  /** Cuts off every request that has a series of this name. With an answer, those series would be set aside. */
   fail(name: string): this {
-    this.store.answer = ({ samples }) => (samples.some(([each]) => each.startsWith(name)) ? FAILED : undefined);
+    this.store.answer = ({ samples }) => (samples.some(([each]) => each.startsWith(name)) ? RESET : undefined);
     return this;
   }
 
