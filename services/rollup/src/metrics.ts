@@ -9,8 +9,13 @@ export const ROLLUP_METRICS = {
   }),
   skipped: counter({
     name: 'tandem_rollup_rule_group_iterations_missed_total',
-    help: 'Evaluations skipped because a partition of deduped did not send its partial results.',
+    help: 'Evaluations skipped because a partition of deduped did not send its partial results, or taken back because the clock was ahead.',
     labels: ['rule_group'],
+  }),
+  ahead: gauge({
+    name: 'tandem_rollup_ahead_seconds',
+    help: 'By how much rules have been evaluated for a time that has not come by the clock. They stand still meanwhile.',
+    labels: ['partition'],
   }),
   skippedForCluster: counter({
     name: 'tandem_rollup_cluster_evaluations_skipped_total',

@@ -183,7 +183,7 @@ function createStages(
   let loaded = { groups: rules.configured, atMs: now() };
   const loadedAtMs = (): number => {
     if (loaded.groups !== rules.configured) loaded = { groups: rules.configured, atMs: now() };
-    return loaded.atMs;
+    return (loaded.atMs = Math.min(loaded.atMs, now()));
   };
   const source: Stage['run'] = async (claim, telemetry) => {
     rebuilding.add(claim);
@@ -294,8 +294,12 @@ function observeSource({ metrics, logger, partition }: PartitionTelemetry): Part
     progress: (series) => {
       metrics.series.set(label, series);
     },
+    ahead: (aheadMs) => {
+      metrics.ahead.set(label, aheadMs / 1000);
+    },
     ended: () => {
       metrics.series.remove(label);
+      metrics.ahead.remove(label);
     },
   };
 }

@@ -1,9 +1,9 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import type { SeriesInput } from '@tandem/remote-write';
-import { delay, Random, testSeed } from '@tandem/testing';
+import { delay, Random, testSeed, until } from '@tandem/testing';
 
 import { spanAt } from '../src/engine/part-format/spans.ts';
-import { MINUTE, PARTITIONS, Pipeline, type RecordedValues, START_MS } from './pipeline.ts';
+import { MINUTE, PARTITIONS, Pipeline, type RecordedValues, SETTINGS, START_MS } from './pipeline.ts';
 
 const HOUR = 60 * MINUTE;
 const MINUTES = 14 * 60;
@@ -178,6 +178,31 @@ describe('windows that are kept in the log', () => {
     expect(results).toEqual(results.map(([hours]) => [hours, Math.min(Math.floor(hours), 7 * 24)]));
   });
 
+  test('lose no sample although rules have followed a clock that was half a day ahead', async () => {
+    const pipeline = new Pipeline(countOver('1d', '1h'));
+    try {
+      await pipeline.startInstance();
+      await scrapeHours(pipeline, 30);
+      await pipeline.endInstance('stopped');
+      pipeline.nowMs += 12 * HOUR;
+      await pipeline.startInstance({ idleAfterMs: 0, usedIdleAfterMs: 0 });
+      await pipeline.untilRecorded(pipeline.nowMs - SETTINGS.watermarkDelayMs);
+      await pipeline.endInstance('stopped');
+      pipeline.nowMs -= 12 * HOUR;
+      await scrapeHour(pipeline);
+      await pipeline.startInstance();
+      const isPresent = async (): Promise<boolean> =>
+        (await pipeline.metrics.render()).match(/^tandem_rollup_ahead_seconds\S+ 0$/gmu)?.length === PARTITIONS;
+      await until(isPresent, { what: 'the sources to go back' });
+      await scrapeHours(pipeline, 7);
+    } finally {
+      await pipeline.endAll();
+    }
+    const results = [...pipeline.recorded()].filter(([key]) => Number.parseInt(key, 10) > 31 * 60);
+    const repeated = results.filter(([, values]) => values.length > 1);
+    expect(repeated.map(([, values]) => values.at(-1))).toEqual(Array.from({ length: 7 }, () => 24));
+  });
+
   test('keep a summary as long as its samples after a window has been shortened', async () => {
     const pipeline = new Pipeline(countOver('7d', '1h'));
     try {
@@ -204,11 +229,13 @@ function countOver(range: string, interval: string): unknown {
 }
 
 async function scrapeHours(pipeline: Pipeline, hours: number): Promise<void> {
-  for (let hour = 0; hour < hours; hour++) {
-    pipeline.nowMs += HOUR;
-    const samples = [{ timestampMs: pipeline.nowMs, value: 1 }];
-    await pipeline.write(0, [{ labels: [{ name: '__name__', value: 'up' }], samples }]);
-    for (let partition = 0; partition < PARTITIONS; partition++) await pipeline.watermark(partition, pipeline.nowMs);
-  }
+  for (let hour = 0; hour < hours; hour++) await scrapeHour(pipeline);
   await pipeline.untilRecorded(pipeline.nowMs);
+}
+
+async function scrapeHour(pipeline: Pipeline): Promise<void> {
+  pipeline.nowMs += HOUR;
+  const samples = [{ timestampMs: pipeline.nowMs, value: 1 }];
+  await pipeline.write(0, [{ labels: [{ name: '__name__', value: 'up' }], samples }]);
+  for (let partition = 0; partition < PARTITIONS; partition++) await pipeline.watermark(partition, pipeline.nowMs);
 }

@@ -113,13 +113,13 @@ export class Pipeline {
     return this.#instances.some(({ rules }) => rules.isChanging);
   }
 
-  async startInstance(): Promise<void> {
+  async startInstance(settings: Partial<RollupSettings> = {}): Promise<void> {
     const log = new MemoryLog(this.storage);
     const rules = new ActiveRules(this.#rules);
     const service = createRollup({
       log: this.#stalling(log),
       groupPrefix: '',
-      settings: this.#settings,
+      settings: { ...this.#settings, ...settings },
       rules,
       layout: () => ({ version: 0, spread: [] }),
       logger: NO_LOGGER,

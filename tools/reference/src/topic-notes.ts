@@ -82,7 +82,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
       'Kind `alerts` holds the alerts of a group and tenant, snappy-compressed (`proto/avro/alert-snapshot.avsc`). ' +
       'Kind `cluster-alerts` holds those of one cluster (header cluster), and kind `alerts` with the header lanes repeats all of them. ' +
       'Kind `progress` holds how far each group has' +
-      ' been recorded (`proto/avro/rollup-progress.avsc`). Read committed transactions only.',
+      ' been recorded (`proto/avro/rollup-progress.avsc`). If it has the header `went-back: offset:time`, the records before that offset do not count for any later time. Read committed transactions only.',
   ),
   windows: note(
     'stage/layout/partition/writer/level/start/number',

@@ -32,6 +32,8 @@ export const HEADER = {
   due: 'due-ts',
   /** The lanes of rule groups that are behind. It also marks a snapshot of alerts that summarises all lanes. */
   lanes: 'lanes',
+  /** In rollup's progress, `offset:time`. Records before that offset do not count if they are for a later time. */
+  wentBack: 'went-back',
   unordered: 'unordered',
   overLimit: 'over-limit',
   snappyBytes: 'snappy-bytes',

@@ -6,6 +6,7 @@ import { hasAlertingRules } from '../engine/leaves/convoys.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { CLOCK_SKEW_MS } from '../records/read-body.ts';
 import { encodeRecorded } from '../records/rollups.ts';
+import { isTakenBack, readWentBack } from '../records/went-back.ts';
 import { GroupAlerts } from './evaluation/group-alerts.ts';
 import { encodeSnapshot, isSnapshot, type Snapshot, SnapshotDecoder } from './snapshot.ts';
 import type { External } from './templates/data.ts';
@@ -89,6 +90,14 @@ export class StoredAlerts {
     );
   }
 
+  /** Takes the alerts back to a time. Returns the records that keep them so. */
+  goBack(timeMs: number): readonly OutgoingRecord[] {
+    const { topic, partition } = this.#options;
+    return [...this.#byName].flatMap(([name, alerts]) =>
+      alerts.goBack(timeMs).flatMap((summary) => encodeSnapshot(summary, { group: `${name};`, topic, partition })),
+    );
+  }
+
   #named(name: string): GroupAlerts {
     const alerts = this.#byName.get(name) ?? new GroupAlerts(this.#external);
     this.#byName.set(name, alerts);
@@ -100,10 +109,11 @@ export class StoredAlerts {
     const { log, topic, signal, unreadable } = this.#options;
     const from = await log.offsetAt(topic, partition, Math.min(...listing.values()) - CLOCK_SKEW_MS);
     const { end } = await log.bounds(topic, partition);
+    const back = await readWentBack(log, { topic, partition, signal });
     const snapshots = new SnapshotDecoder(unreadable);
     const found = new Map([...listing.keys()].map((name): [string, Snapshot[]] => [name, []]));
     for await (const { records } of log.read({ topic, partition, from, until: end, signal })) {
-      for (const record of records.filter(isSnapshot)) {
+      for (const record of records.filter((each) => isSnapshot(each) && !isTakenBack(each, back))) {
         const name = groupNameOf(decoder.decode(record.key ?? undefined));
         // A cluster that is behind has snapshots with earlier times after the summary.
         const isOld = Number(record.headers[HEADER.maxTimestamp]) < (listing.get(name) ?? Infinity);

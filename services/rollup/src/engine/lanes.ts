@@ -50,6 +50,11 @@ export function joinPositions(a: Position, b: Position, choose: (a: number, b: n
   return { atMs, behind };
 }
 
+/** Takes the lanes that are further than a time back to it. */
+export function notAfter(position: Position, timeMs: number): Position {
+  return position.atMs <= timeMs ? position : joinPositions(position, levelAt(timeMs), Math.min);
+}
+
 /** Keeps a position's lanes only if they are of one kind, because a reload may have given a group the other. */
 export function lanesOfKind(position: Position, areClusters = false): Position {
   const [first] = position.behind.keys();

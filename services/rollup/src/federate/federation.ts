@@ -1,5 +1,5 @@
 import type { RecordReader } from '@tandem/log';
-import { isFederated } from '@tandem/records';
+import { HEADER, isFederated } from '@tandem/records';
 import type { ReadinessCheck, Route } from '@tandem/runtime/server';
 import type { Logger, Metrics } from '@tandem/runtime/telemetry';
 import { every } from '@tandem/runtime/time';
@@ -57,13 +57,18 @@ export function createFederation({ log, settings, rules, logger, metrics, now }:
       },
     },
   });
+  const wentBack = new Map<number, string>();
   const reader = new TopicFollower({
     log,
     topic,
     startOf: (partition) => log.offsetAt(topic, partition, now() - lookbackMs - CLOCK_SKEW_MS),
     retryMs: RETRY_MS,
-    take: (record) => {
+    take: (record, partition) => {
       if (isFederated(record.headers)) samples.addRecord(record);
+      const back = record.headers[HEADER.wentBack];
+      if (back === undefined || back === wentBack.get(partition)) return;
+      wentBack.set(partition, back);
+      samples.forgetFuture();
     },
     onError: (error) => logger.warn({ topic, error }, 'federation cannot read rollups, retrying'),
   });

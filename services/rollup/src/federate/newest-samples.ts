@@ -1,7 +1,7 @@
 import type { LogRecord } from '@tandem/log';
 import { type FloatHistogram, fromMessage } from '@tandem/prometheus/histogram';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
-import type { Fingerprint, Label } from '@tandem/prometheus/series';
+import { type Fingerprint, isFarAhead, type Label } from '@tandem/prometheus/series';
 import type { SampleReader } from '@tandem/remote-write';
 import { inTurn } from '@tandem/runtime/time';
 
@@ -87,11 +87,12 @@ export class NewestSamples {
 
   /** Evicts series that have no sample within the lookback. One that moves in its table meanwhile goes next time. */
   async evict(): Promise<void> {
-    const oldestMs = this.#options.now() - this.#options.lookbackMs;
+    const nowMs = this.#options.now();
+    const oldestMs = nowMs - this.#options.lookbackMs;
     for (const [tenant, { byFingerprint, all, free, byMetric }] of this.#tenants) {
       const remove = (index: number): boolean => {
         const series = all[index];
-        if (series === undefined || series.lastMs >= oldestMs) return false;
+        if (series === undefined || series.lastMsAt(nowMs) >= oldestMs) return false;
         all[index] = undefined;
         free.push(index);
         const others = byMetric.get(series.metric);
@@ -104,6 +105,11 @@ export class NewestSamples {
       while (await inTurn(() => byFingerprint.prune(remove, from, (from += SERIES_PER_STEP))));
       if (this.#tenants.get(tenant)?.byFingerprint.size === 0) this.#tenants.delete(tenant);
     }
+  }
+
+  /** Drops the samples whose time has not come, because the rules have taken them back. */
+  forgetFuture(): void {
+    for (const { all } of this.#tenants.values()) for (const series of all) series?.forgetFuture();
   }
 
   #tenantOf(tenant: string): TenantSeries {
@@ -197,8 +203,8 @@ export class CachedSeries {
   }
 
   /** The time of the last sample, including future ones. */
-  get lastMs(): number {
-    return (this.#future.at(-1) ?? this.#newest)?.timeMs ?? -Infinity;
+  lastMsAt(nowMs: number): number {
+    return (this.#future.at(-1) ?? this.at(nowMs))?.timeMs ?? -Infinity;
   }
 
   /** Adds a sample, but ignores it unless it is newer than the current one. */
@@ -214,8 +220,14 @@ export class CachedSeries {
     }
   }
 
+  forgetFuture(): void {
+    this.#future = NONE;
+  }
+
   /** Returns the newest sample that is not in the future. */
   at(nowMs: number): CachedSample | undefined {
+    // It was taken for the newest by a clock that was ahead.
+    if (isFarAhead(this.#newest?.timeMs, nowMs)) this.#newest = undefined;
     if (this.#future.length > 0) {
       this.#newest = this.#future.findLast(({ timeMs }) => timeMs <= nowMs) ?? this.#newest;
       this.#future = this.#future.filter(({ timeMs }) => timeMs > nowMs);

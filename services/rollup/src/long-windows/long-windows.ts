@@ -1,7 +1,16 @@
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
-import { sampleSpansOf, sealedUntil, spanAt, spansOf, TOP_LEVEL, UNSEALED_MS } from '../engine/part-format/spans.ts';
+import {
+  sampleSpansOf,
+  SEAL_DELAY_MS,
+  sealedUntil,
+  spanAt,
+  spansOf,
+  TOP_LEVEL,
+  UNSEALED_MS,
+} from '../engine/part-format/spans.ts';
 import type { PlannedGroup } from '../engine/plan/planned-group.ts';
 import { type Leaf, longReachOf } from '../engine/plan/program.ts';
+import { readSampleTimes } from '../sample-times.ts';
 import { type Author, type PartIndex, SERVICE_WRITER } from './part-index.ts';
 import { PartStore, type PartStoreOptions } from './part-store.ts';
 import type { SeriesLayout } from './series-owner.ts';
@@ -75,6 +84,17 @@ export class LongWindows {
     }
   }
 
+  /** Returns the time of the evaluation that wrote this owner's newest part at the earliest (Unix ms), or −∞. */
+  async lastSealedAtMs(groups: readonly PlannedGroup[]): Promise<number> {
+    if (hasLongWindows(groups)) await this.#options.index.refresh(this.#options.signal);
+    return this.#store.writtenUntilMs + SEAL_DELAY_MS;
+  }
+
+  /** Deletes the parts that evaluations after a time have written. Their spans are sealed again when they are due. */
+  goBack(timeMs: number): Promise<void> {
+    return this.#store.deleteAfter(sealedUntil(timeMs));
+  }
+
   async #seal(windows: TenantWindows, toMs: number, oldestMs: number): Promise<void> {
     const { longReachMs } = windows;
     await this.#options.index.refresh(this.#options.signal);
@@ -86,7 +106,9 @@ export class LongWindows {
       await this.#store.summarise(toMs, longReachMs);
     }
     windows.sealedMs = toMs;
-    // The margin is for evaluations that are repeated after a crash.
-    await this.#store.expire(oldestMs - UNSEALED_MS, Math.max(longReachMs, this.#options.sharedReachMs ?? 0));
+    // A clock that is ahead must delete nothing. The margin is for evaluations that are repeated after a crash.
+    const { log, topics, signal } = this.#options;
+    const passedMs = Math.min(oldestMs, Math.max(...(await readSampleTimes(log, { topic: topics.deduped, signal }))));
+    await this.#store.expire(passedMs - UNSEALED_MS, Math.max(longReachMs, this.#options.sharedReachMs ?? 0));
   }
 }

@@ -157,7 +157,7 @@ export class PartStore {
 
   /** Deletes this partition's parts that neither `longestMs` nor the window that they were written for reaches. */
   async expire(timeMs: number, longestMs: number): Promise<void> {
-    const { index, author, commit, signal } = this.#options;
+    const { index, author } = this.#options;
     const expired = [...index.parts].filter((part) => {
       const { stage, layout, partition, level, fromMs, keepMs } = part;
       const keeper = isBackfilled(part) ? SERVICE_WRITER : part.writer;
@@ -165,14 +165,26 @@ export class PartStore {
       const marginMs = layout === author.layout ? 0 : SHARED_MARGIN_MS;
       return spanAt(level, fromMs).toMs + Math.max(keepMs, longestMs) + marginMs < timeMs;
     });
+    await this.#delete(expired);
+  }
+
+  /** Deletes this author's parts whose span ends after a time. */
+  async deleteAfter(timeMs: number): Promise<void> {
+    const { index, author } = this.#options;
+    const own = [...index.parts].filter((part) => isSameAuthor(part, author));
+    await this.#delete(own.filter(({ level, fromMs }) => spanAt(level, fromMs).toMs > timeMs));
+  }
+
+  async #delete(parts: readonly IndexedPart[]): Promise<void> {
+    const { index, commit, signal } = this.#options;
     const tombstones: OutgoingRecord[] = [];
-    for (const part of expired) {
+    for (const part of parts) {
       const address = await this.#addressOf(part);
       for (let number = 0; number < part.records; number++) tombstones.push(partTombstone(address, number));
       tombstones.push(index.removal(part));
-      if (tombstones.length >= COMMIT_TOMBSTONES || part === expired.at(-1)) await commit(tombstones.splice(0));
+      if (tombstones.length >= COMMIT_TOMBSTONES || part === parts.at(-1)) await commit(tombstones.splice(0));
     }
-    if (expired.length > 0) await index.refresh(signal);
+    if (parts.length > 0) await index.refresh(signal);
   }
 
   #ownParts(level: number): readonly IndexedPart[] {

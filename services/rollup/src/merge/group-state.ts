@@ -12,6 +12,7 @@ import {
   laneOf,
   lanesOfKind,
   type MissingClusters,
+  notAfter,
   type Position,
   slowestOf,
   tenantOf,
@@ -30,7 +31,7 @@ import { laneOfResult, type RecordedOutput } from './last-recorded.ts';
 import { RecordedSeries } from './recorded-series.ts';
 import { TwinSeries } from './twin-series.ts';
 
-interface GroupStateOptions {
+export interface GroupStateOptions {
   readonly planned: PlannedGroup;
   /** The number of source partitions. */
   readonly sources: number;
@@ -141,6 +142,11 @@ export class GroupState {
   /** What has been recorded, or `undefined` if this version of the group has nothing yet. */
   get recorded(): Position | undefined {
     return this.#hasBegun ? this.#position : undefined;
+  }
+
+  /** Takes back the ticks after a time, for the progress. Nothing else of this state is of use afterwards. */
+  goBack(timeMs: number): void {
+    this.#last.position = notAfter(this.#last.position, timeMs);
   }
 
   /** Whether no version of the group has reached a tick. */

@@ -13,6 +13,7 @@ import type { LongWindows } from '../long-windows/long-windows.ts';
 import type { Past } from '../past/past.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import { readerInto } from '../records/stage-reader.ts';
+import { isTakenBack, readWentBack } from '../records/went-back.ts';
 import type { RollupSettings } from '../settings.ts';
 
 type Stored = Pick<LogRecord, 'headers' | 'value'> & Partial<Pick<LogRecord, 'key'>>;
@@ -92,6 +93,12 @@ export class HomeHistory {
     });
   }
 
+  /** Deletes the parts of long windows that evaluations after a time have written. */
+  async goBack(timeMs: number): Promise<void> {
+    const { longWindows, groups } = this.#options;
+    if ((await longWindows.lastSealedAtMs(groups)) > timeMs) await longWindows.goBack(timeMs);
+  }
+
   #readers(): readonly (readonly [PlannedGroup, Position])[] {
     const { groups, positionOf } = this.#options;
     return groups.flatMap((group) => {
@@ -122,7 +129,11 @@ export class HomeHistory {
     );
     const fromMs = lastMs - history.windows.reachMs - this.#lagMs - CLOCK_SKEW_MS;
     const read = async (partition: number, onRecord: (record: LogRecord) => void): Promise<void> => {
-      await readToBarrier(log, { topic, partition, signal }, await log.offsetAt(topic, partition, fromMs), onRecord);
+      const source = { topic, partition, signal };
+      const back = await readWentBack(log, source);
+      await readToBarrier(log, source, await log.offsetAt(topic, partition, fromMs), (record) => {
+        if (!isTakenBack(record, back)) onRecord(record);
+      });
     };
     // A series may have moved between partitions more than once, and its samples must be added oldest first.
     const elsewhere: LogRecord[] = [];

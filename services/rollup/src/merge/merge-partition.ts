@@ -1,12 +1,9 @@
 import type { Claim, LogRecord, OutgoingRecord, RecordReader } from '@tandem/log';
-import { METRIC_NAME } from '@tandem/prometheus/promql';
-import type { Label } from '@tandem/prometheus/series';
 import { FEDERATED_KIND, SUBQUERY_KIND } from '@tandem/records';
 
 import type { ActiveRules } from '../active-rules.ts';
 import { StoredAlerts } from '../alerting/stored-alerts.ts';
-import { seriesKey } from '../engine/grouping.ts';
-import { type Lane, levelAt, type Position, tenantOf } from '../engine/lanes.ts';
+import { type Lane, levelAt, notAfter, type Position } from '../engine/lanes.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
 import {
   groupNameOf,
@@ -19,21 +16,24 @@ import {
 import { longReachOf } from '../engine/plan/program.ts';
 import type { TickOutcome } from '../engine/results/merge-stage.ts';
 import { ruleNameOf } from '../engine/plan/rule.ts';
-import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
+import { type CompleteEvaluation, isReturn } from '../engine/results/pending-evaluations.ts';
 import { LongWindows, type SharedParts } from '../long-windows/long-windows.ts';
 import { HISTORY_PARTITION, historyWriterOf } from '../long-windows/part-index.ts';
 import type { Past } from '../past/past.ts';
 import { addedGroupsHeaders, readAddedGroups } from '../records/added-groups.ts';
 import { decodePartials } from '../records/partials.ts';
 import { encodeProgress, encodeRecorded, readProgress, type Recorded } from '../records/rollups.ts';
+import { readWentBack, WentAheadError, type WentBack, wentBackHeaders } from '../records/went-back.ts';
 import type { RollupSettings } from '../settings.ts';
 import { MergeResults } from '../status/rule-status.ts';
-import { GroupState, type LastEvaluation, type LaneOutcome } from './group-state.ts';
+import type { GroupState } from './group-state.ts';
+import { groupStatesOf } from './group-states.ts';
 import { takeOver } from './handover.ts';
 import { HomeHistory } from './home-history.ts';
 import { KnownTenants } from './known-tenants.ts';
 import { readLastRecorded } from './last-recorded.ts';
 import type { MergeObserver } from './merge-observer.ts';
+import { retireSeries, type Successor } from './retired-series.ts';
 
 interface MergePartitionOptions {
   readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
@@ -65,6 +65,9 @@ export class MergePartition {
   /** The progress that was found in `rollups`, by group id. */
   #restored: ReadonlyMap<string, Position> = new Map();
   #addedMs: ReadonlyMap<string, number> = new Map();
+  #wentBack: WentBack | undefined;
+  /** An earlier owner may have consumed the partials before this offset. */
+  #replayedUntil = 0;
   #nameOf = groupNameOf;
   #hasVersions = false;
 
@@ -143,36 +146,9 @@ export class MergePartition {
     return [...this.#groups.keys()].some((id) => groupNameOf(id) === groupNameOf(planned.id));
   }
 
-  /**
-   * Writes stale markers for a retired group. If another rule might continue a series, in any partition, its marker is
-   * dated 1 ms earlier so that the new sample supersedes it.
-   *
-   * @param successor the replacing version, whose home ends the series that it inherits
-   * @param replacement its output at that time, which gets no markers
-   */
-  #endSeries(
-    group: GroupState,
-    timeMs: number,
-    successor?: GroupState,
-    replacement: readonly LaneOutcome[] = [],
-  ): void {
-    if (group.isFederatedOnly) return;
-    const rules = this.#options.rules.configured.flatMap((other) => other.rules.map(({ rule }) => rule.record));
-    const recorded = new Set(rules);
-    const isNamed = group.planned.rules.every(({ rule }) => rule.record !== '');
-    const mayContinue = (labels: readonly Label[]): boolean =>
-      !isNamed || labels.some(({ name, value }) => name === METRIC_NAME && recorded.has(value));
-    for (const { lane, ended: last } of group.retire()) {
-      const tenant = tenantOf(lane);
-      const own = replacement.filter((outcome) => outcome.lane === lane || [lane, outcome.lane].includes(tenant));
-      const continued = own.flatMap((outcome) => (outcome.tenant === tenant ? outcome.elements : []));
-      const continuedKeys = new Set(continued.map(({ labels }) => seriesKey(labels)));
-      const stale = (successor?.continueLane(lane, last) ?? last).filter(
-        (labels) => !continuedKeys.has(seriesKey(labels)) && successor?.inherits(labels) !== true,
-      );
-      this.#write(group, lane, { tenant, timeMs: timeMs - 1, elements: [], ended: stale.filter(mayContinue) });
-      this.#write(group, lane, { tenant, timeMs, elements: [], ended: stale.filter((labels) => !mayContinue(labels)) });
-    }
+  #endSeries(group: GroupState, timeMs: number, successor?: Successor): void {
+    for (const [lane, markers] of retireSeries(group, timeMs, this.#options.rules.configured, successor))
+      this.#write(group, lane, markers);
   }
 
   #write(group: GroupState, lane: Lane, recorded: Recorded): void {
@@ -214,6 +190,8 @@ export class MergePartition {
     const source = { topic: rollups, partition: claim.partition, signal: claim.signal };
     const recorded = await readProgress(log, source);
     this.#restored = recorded;
+    this.#wentBack = await readWentBack(log, source);
+    this.#replayedUntil = (await log.bounds(partials, claim.partition)).end;
     this.#addedMs = await readAddedGroups(log, source, all, this.#options.loadedAtMs(), settings);
     await this.#tenants.restore(log, source);
     const lastOf = await readLastRecorded(log, source, recorded, all, settings.maxDecodedBytes);
@@ -228,30 +206,14 @@ export class MergePartition {
       Math.max(...Array.from(recorded.values(), ({ atMs }) => atMs)),
     );
     const nameOf = (this.#nameOf = sharedNames(all));
-    const lastByName = new Map<string, LastEvaluation>();
-    for (const [id, position] of recorded) {
-      const last = lastByName.get(nameOf(id));
-      if (last === undefined || last.position.atMs < position.atMs) lastByName.set(nameOf(id), { position });
-    }
-    const groups = new Map<string, GroupState>();
-    const started = new Set<string>();
-    for (const planned of all) {
-      const name = nameOf(planned.id);
-      if (started.has(name)) continue;
-      const isHome = atHome.has(planned);
-      const hasBegun = recorded.has(planned.id);
-      // Without a reload, the earlier home may have stopped before this partition, so the sources say where to begin.
-      const isAlone = all.every((other) => other === planned || nameOf(other.id) !== name);
-      if (isHome && planned.home !== undefined && !hasBegun && isAlone) lastByName.delete(name);
-      const last = lastByName.get(name) ?? { position: levelAt(-Infinity) };
-      lastByName.set(name, last);
-      if (hasBegun) started.add(name);
-      const isFederatedOnly = rules.isFederatedOnly(planned);
-      const options = { planned, sources, limits: settings.pending, isHome, last, isFederatedOnly, hasBegun };
-      const group = new GroupState({ ...options, alerts: this.#alerts.of(planned) });
-      group.restore(lastOf(planned));
-      groups.set(planned.id, group);
-    }
+    const groups = groupStatesOf({
+      ...{ all, atHome, recorded, nameOf },
+      optionsOf: (planned) => {
+        const isFederatedOnly = rules.isFederatedOnly(planned);
+        return { sources, limits: settings.pending, isFederatedOnly, alerts: this.#alerts.of(planned) };
+      },
+    });
+    for (const group of groups.values()) group.restore(lastOf(group.planned));
     return groups;
   }
 
@@ -290,7 +252,7 @@ export class MergePartition {
   }
 
   async #consume(record: LogRecord): Promise<void> {
-    const { observer } = this.#options;
+    const { observer, now } = this.#options;
     const decoded = decodePartials(record);
     if (!decoded.ok) {
       observer.unreadable('partials', decoded.problem);
@@ -299,6 +261,14 @@ export class MergePartition {
     // Unknown groups come from instances with a different configuration.
     const group = this.#groups.get(decoded.group);
     if (group === undefined) return;
+    const { doneMs } = group.pending;
+    if (
+      record.offset >= this.#replayedUntil &&
+      isReturn(decoded.partials, doneMs, Math.max(record.timestampMs, now()))
+    ) {
+      await this.#goBack(decoded.partials.timeMs - 1, record.offset);
+      throw new WentAheadError(doneMs);
+    }
     const { complete, skipped } = group.pending.add(decoded.partials, record.offset, record.timestampMs);
     // Until a new version starts, the old version records the evaluations that it misses.
     if (skipped > 0 && this.#replacedBy(group).length === 0) observer.skipped(group.planned, skipped);
@@ -317,6 +287,23 @@ export class MergePartition {
       const hasConstants = group.isHome && planned.hasClusterLanes !== true;
       this.#record(group, hasConstants ? this.#tenants.complete(evaluation) : evaluation);
     }
+  }
+
+  /** Takes back all that was recorded for later than a time, so that the next claim goes on from an offset. */
+  async #goBack(timeMs: number, next: number): Promise<void> {
+    const { log, claim, settings, observer } = this.#options;
+    await this.#commit(this.#committed);
+    await this.#history?.goBack(timeMs);
+    this.#wentBack = { offset: (await log.bounds(settings.topics.rollups, claim.partition)).end, timeMs };
+    for (const group of this.#groups.values()) {
+      const evaluations = Math.ceil(((group.recorded?.atMs ?? timeMs) - timeMs) / group.planned.group.intervalMs);
+      if (evaluations > 0) observer.skipped(group.planned, evaluations);
+    }
+    for (const group of this.#groups.values()) group.goBack(timeMs);
+    this.#restored = new Map(Array.from(this.#restored, ([id, position]) => [id, notAfter(position, timeMs)]));
+    this.#addedMs = new Map(Array.from(this.#addedMs, ([name, addedMs]) => [name, Math.min(addedMs, timeMs)]));
+    this.#past?.beginnings.goBack(timeMs);
+    await claim.commit(next, [...this.#alerts.goBack(timeMs), this.#progress()]);
   }
 
   async #takeOver(group: GroupState, timeMs: number): Promise<void> {
@@ -354,7 +341,7 @@ export class MergePartition {
       observer.recorded(planned, timeMs, this.results.of(planned)?.series.reduce((a, b) => a + b, 0) ?? 0);
     const replaced = this.#replacedBy(group);
     if (replaced.length === 0) return;
-    for (const old of replaced) this.#endSeries(old, timeMs, group, evaluated);
+    for (const old of replaced) this.#endSeries(old, timeMs, { group, output: evaluated });
     this.#replaceGroups(new Map([...this.#groups].filter(([, each]) => !replaced.includes(each))));
     this.#resolveAlertsOfGone();
   }
@@ -390,8 +377,9 @@ export class MergePartition {
     const previous = [...this.#restored].filter(([id]) => waiting.has(groupNameOf(id)));
     const { value, headers } = encodeProgress(new Map([...previous, ...recorded]));
     const added = addedGroupsHeaders(this.#addedMs, waiting);
-    const begun = this.#past?.headersOf([...this.#groups.values()]);
-    const all = { ...headers, ...this.#alerts.headers, ...this.#tenants.headers, ...added, ...begun };
+    const begun = this.#past?.beginnings.note([...this.#groups.values()]);
+    const back = wentBackHeaders(this.#wentBack);
+    const all = { ...headers, ...this.#alerts.headers, ...this.#tenants.headers, ...added, ...begun, ...back };
     return { topic: settings.topics.rollups, partition: claim.partition, key: null, value, headers: all };
   }
 }

@@ -1,4 +1,5 @@
 import type { LogRecord } from '@tandem/log';
+import { isFarAhead } from '@tandem/prometheus/series';
 
 import { splitSnapshot } from '../alerting/evaluation/lane-snapshots.ts';
 import { isSnapshot, isSummary, type Snapshot, SnapshotDecoder } from '../alerting/snapshot.ts';
@@ -32,6 +33,7 @@ interface PartitionState {
 /** The alerts of all rule groups and lanes, from all partitions of `rollups`, between which a group can move. */
 export class AlertBoard {
   readonly #options: AlertBoardOptions;
+  #startedAtMs: number;
   /** By tenant and group, and then by cluster if that has a lane. */
   readonly #groups = new Map<string, Map<string | undefined, AnnouncedAlerts>>();
   readonly #partitions = new Map<number, PartitionState>();
@@ -40,6 +42,7 @@ export class AlertBoard {
 
   constructor(options: AlertBoardOptions) {
     this.#options = options;
+    this.#startedAtMs = options.startedAtMs;
   }
 
   get groups(): readonly AnnouncedAlerts[] {
@@ -80,7 +83,8 @@ export class AlertBoard {
 
   /** Lets time pass. Call it only once the board has read all that the log had. */
   tick(nowMs: number): void {
-    const { settings, isConfigured, startedAtMs } = this.#options;
+    const { settings, isConfigured } = this.#options;
+    const startedAtMs = (this.#startedAtMs = Math.min(this.#startedAtMs, nowMs));
     const { outage_tolerance: toleranceMs } = settings().alerting;
     for (const [id, lanes] of this.#groups) {
       for (const [cluster, group] of lanes) {
@@ -114,9 +118,10 @@ export class AlertBoard {
     if (isRegrouped) lanes.clear();
     for (const part of whole ? splitSnapshot(whole.present, this.#options.settings().clusterLabelOf(tenant)) : [])
       lanes.set(part.cluster, new AnnouncedAlerts(id, part, true));
-    const isInherited = stored.appendedAtMs < this.#options.startedAtMs;
+    const isInherited = stored.appendedAtMs < this.#startedAtMs;
     const group = lanes.get(cluster);
     if (group === undefined) lanes.set(cluster, new AnnouncedAlerts(id, stored, isInherited || isRegrouped));
+    else if (isFarAhead(group.newest.timeMs, Math.max(stored.timeMs, stored.appendedAtMs))) group.goBack(stored);
     else if (stored.timeMs > group.newest.timeMs || (stored.isFinal && stored.timeMs === group.newest.timeMs)) {
       const missed = group.add(stored);
       if (missed > 0 && !isInherited) this.#options.missed(missed);

@@ -1,3 +1,4 @@
+import { alertBy } from '../alerting/evaluation/alert.ts';
 import { type Alert, type RuleAlerts, type Snapshot, stateOf } from '../alerting/snapshot.ts';
 import { labelsKey } from '../engine/grouping.ts';
 import { type Arrival, isOverdue, Pace } from './pace.ts';
@@ -37,7 +38,7 @@ export class AnnouncedAlerts {
   /** When its alerts were last held because the clock of their cluster stood still or was behind. */
   heldAtMs = -Infinity;
   readonly #id: string;
-  readonly #pace: Pace;
+  #pace: Pace;
   #newest: Stored;
   #present: Stored | undefined;
   /** When the first of the snapshots after the present one arrived. */
@@ -81,6 +82,20 @@ export class AnnouncedAlerts {
       .filter(({ labels, firedAtMs }) => this.announced.get(labelsKey(labels))?.alert.firedAtMs !== firedAtMs);
     this.#advance(snapshot.appendedAtMs);
     return missed.length;
+  }
+
+  /** Goes on with a snapshot that is older than the last ones, because those were made by a clock that was ahead. */
+  goBack(snapshot: Stored): void {
+    const { timeMs, appendedAtMs } = snapshot;
+    for (const known of this.announced.values()) {
+      known.alert = alertBy(known.alert, timeMs);
+      known.endedAtMs &&= Math.min(known.endedAtMs, appendedAtMs);
+    }
+    this.heldAtMs = -Infinity;
+    this.#waitingSinceMs = undefined;
+    this.#newest = snapshot;
+    this.#pace = new Pace(snapshot, false);
+    this.#advance(appendedAtMs);
   }
 
   /** Notes that its cluster keeps it from going on. No evaluation can end the alerts of a rule that is removed then. */

@@ -24,8 +24,8 @@ interface DestinationsOptions {
 interface Lane {
   readonly sender: Sender;
   readonly backoff: Backoff;
-  /** The time before which no round starts. It is infinite during one. */
-  idleUntilMs: number;
+  /** Whether a round runs, or the pause after one that failed. */
+  isBusy: boolean;
   isFailing: boolean;
 }
 
@@ -70,11 +70,12 @@ export class Destinations {
     const { clock, signal } = this.#options;
     const nowMs = clock.now();
     for (const lane of this.#lanes.values()) {
-      if (nowMs < lane.idleUntilMs) continue;
-      lane.idleUntilMs = Infinity;
+      if (lane.isBusy) continue;
+      lane.isBusy = true;
       void lane.sender.round(notices, settings, { nowMs, signal }).then((hasArrived) => {
         if (hasArrived) lane.backoff.reset();
-        lane.idleUntilMs = hasArrived ? 0 : clock.now() + lane.backoff.next();
+        if (hasArrived) lane.isBusy = false;
+        else void sleep(lane.backoff.next(), signal, clock).then(() => (lane.isBusy = false));
         if (lane.isFailing === !hasArrived || signal.aborted) return;
         lane.isFailing = !hasArrived;
         this.#showFailures();
@@ -122,7 +123,7 @@ export class Destinations {
         const isFirst = clock.now() - this.#startedAtMs < LOOK_AGAIN_MS.found;
         const times = { startedAtMs: isFirst ? this.#startedAtMs : clock.now(), inheritedAtMs };
         const sender = new Sender(destination, this.#observe(destination.name), times);
-        this.#lanes.set(key, { sender, backoff: new Backoff(RETRY), idleUntilMs: 0, isFailing: false });
+        this.#lanes.set(key, { sender, backoff: new Backoff(RETRY), isBusy: false, isFailing: false });
       }
     }
     this.#showFailures();

@@ -60,7 +60,7 @@ interface View {
 /** Decides what to say: the alerts of the rules, and one for each silent cluster. */
 export class Notices {
   readonly #before: Handover;
-  readonly #startedAtMs: number;
+  #startedAtMs: number;
   /** The number of alerts that fire as they last did, because their cluster is silent or behind. */
   held = 0;
   #silentAtMs: number | undefined;
@@ -87,6 +87,7 @@ export class Notices {
   current(view: View, nowMs: number): readonly Notice[] {
     const notices: Notice[] = [];
     this.held = 0;
+    this.#startedAtMs = Math.min(this.#startedAtMs, nowMs);
     for (const group of view.board.groups) {
       if (group.announced.size === 0) continue;
       const { tenant, timeMs: evaluatedAtMs, intervalMs, appendedAtMs } = group.present;

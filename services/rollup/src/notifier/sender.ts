@@ -1,5 +1,5 @@
 import type { Relabeling } from '@tandem/prometheus/relabel';
-import type { Label } from '@tandem/prometheus/series';
+import { isFarAhead, type Label } from '@tandem/prometheus/series';
 import { relabelingOf } from '@tandem/remote-write/relabel-config';
 
 import { labelsKey } from '../engine/grouping.ts';
@@ -50,8 +50,8 @@ interface Identity {
 export class Sender {
   destination: Destination;
   readonly #observer: SenderObserver;
-  readonly #startedAtMs: number;
-  readonly #inheritedAtMs: number;
+  #startedAtMs: number;
+  #inheritedAtMs: number;
   readonly #told = new Map<string, Told>();
   /** The tenants whose last request failed. Without a tenant header, all are the empty string. */
   #failing = new Set<string>();
@@ -77,6 +77,14 @@ export class Sender {
     settings: NotifierSettings,
     { nowMs, signal }: { readonly nowMs: number; readonly signal: AbortSignal },
   ): Promise<boolean> {
+    // The clock may have been ahead, so no remembered time is taken to lie in the future.
+    this.#startedAtMs = Math.min(this.#startedAtMs, nowMs);
+    this.#inheritedAtMs = Math.min(this.#inheritedAtMs, nowMs);
+    for (const [key, told] of this.#told) {
+      if (!isFarAhead(told.atMs, nowMs)) continue;
+      const alert = { ...told.alert, startsAtMs: Math.min(told.alert.startsAtMs, nowMs) };
+      this.#told.set(key, { ...told, alert, atMs: -Infinity, evaluatedAtMs: -Infinity, firesUntilMs: 0 });
+    }
     const byTenant = new Map<string, Told[]>();
     for (const due of this.#due(notices, settings, nowMs)) {
       const tenant = this.#addresseeOf(due);
@@ -152,7 +160,7 @@ export class Sender {
     const { end, firedAtMs, announcedAtMs, confirmedAtMs } = notice;
     const periodMs = Math.max(alerting.resend_delay, notice.intervalMs);
     const isKnown = told?.alert.startsAtMs === firedAtMs;
-    const isTime = notice.evaluatedAtMs - (told?.evaluatedAtMs ?? -Infinity) >= alerting.resend_delay;
+    const isTime = Math.abs(notice.evaluatedAtMs - (told?.evaluatedAtMs ?? -Infinity)) >= alerting.resend_delay;
     const toleratedMs = (notice.isHeld === true ? nowMs : confirmedAtMs) + alerting.outage_tolerance;
     const survivesMs = this.destination.config.survive_outages && !notice.isDeadMansSwitch ? toleratedMs : 0;
     const firing = { isFiring: true, endsAtMs: Math.max(nowMs + VALID_PERIODS * periodMs, survivesMs) };

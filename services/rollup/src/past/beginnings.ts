@@ -74,6 +74,12 @@ export class Beginnings {
     return this.#begunMs.get(key);
   }
 
+  /** Lets what has begun after a time begin at it. */
+  goBack(timeMs: number): void {
+    for (const [key, begunMs] of this.#begunMs) this.#begunMs.set(key, Math.min(begunMs, timeMs));
+    this.#last = { groups: '', headers: {} };
+  }
+
   /** Notes the groups that have had their first tick, and returns the headers for a progress record. */
   note(running: readonly Running[]): RecordHeaders {
     const groups = running.map(({ planned, recorded }) => `${planned.id}${recorded === undefined}`).join();

@@ -1,4 +1,3 @@
-import type { RecordHeaders } from '@tandem/log';
 import type { Expression } from '@tandem/prometheus/promql';
 import { sleep } from '@tandem/runtime/time';
 
@@ -7,7 +6,7 @@ import { exactFrom, weakest } from '../engine/plan/certainty.ts';
 import type { PlannedGroup, PlannedRule } from '../engine/plan/planned-group.ts';
 import { isLong, type RuleReads, windowsOf } from '../engine/plan/rule-reads.ts';
 import type { RollupSettings } from '../settings.ts';
-import { Beginnings, readsIn, type Running } from './beginnings.ts';
+import { Beginnings, readsIn } from './beginnings.ts';
 import { type LogStarts, readLogStarts } from './past-samples.ts';
 import { PastSteps, type StepRecord } from './past-steps.ts';
 import { Wholeness } from './wholeness.ts';
@@ -34,7 +33,7 @@ export interface RuleOutlook {
  */
 export class Past {
   readonly #options: PastOptions;
-  readonly #beginnings: Beginnings;
+  readonly beginnings: Beginnings;
   readonly #logStarts: LogStarts;
   readonly #tenants = new Set<string>();
   /** The new subqueries whose steps have yet to be computed, with how far back memory holds them. */
@@ -48,7 +47,7 @@ export class Past {
 
   private constructor(options: PastOptions, beginnings: Beginnings, logStarts: LogStarts) {
     this.#options = options;
-    this.#beginnings = beginnings;
+    this.beginnings = beginnings;
     this.#logStarts = logStarts;
     for (const window of readsIn(options.atHome).flatMap(windowsOf)) {
       const reachMs = isLong(window) ? UNSEALED_MS : window.reachMs;
@@ -75,11 +74,6 @@ export class Past {
     const filler = partition === 0 ? new WindowFiller({ ...options, beginnings }) : undefined;
     if (filler !== undefined) void past.#repeat(() => filler.step());
     return past;
-  }
-
-  /** Notes the groups that have had their first tick, and returns the headers for a progress record. */
-  headersOf(running: readonly Running[]): RecordHeaders {
-    return this.#beginnings.note(running);
   }
 
   /** Whether the history must be read again, to get steps that have been computed since. */
@@ -126,7 +120,7 @@ export class Past {
 
   #wholeness(timeMs: number, tenant?: string, steps: ReadonlyMap<string, number> = this.#computed): Wholeness {
     const { index } = this.#options.parts;
-    const facts = { beginnings: this.#beginnings, index, logStarts: this.#logStarts, steps };
+    const facts = { beginnings: this.beginnings, index, logStarts: this.#logStarts, steps };
     return new Wholeness({ ...facts, tenant, timeMs });
   }
 
@@ -145,7 +139,7 @@ export class Past {
     const { atHome, now } = this.#options;
     if (now() > this.#stepsUntilMs) this.#steps = [];
     const wholeness = this.#wholeness(now());
-    const begun = [...this.#uncomputed].filter(([subquery]) => this.#beginnings.of(subquery) !== undefined);
+    const begun = [...this.#uncomputed].filter(([subquery]) => this.beginnings.of(subquery) !== undefined);
     const due = begun.filter(([subquery]) => wholeness.computableSince(subquery) < Infinity);
     if (due.length > 0) {
       const wanted = new Map(due.map(([subquery]) => [subquery.key, wholeness.begunMs(subquery)]));

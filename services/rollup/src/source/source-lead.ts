@@ -1,4 +1,5 @@
 import type { RecordReader } from '@tandem/log';
+import { isFarAhead } from '@tandem/prometheus/series';
 import { sleep } from '@tandem/runtime/time';
 
 import { joinPositions, levelAt, type Lane, type Position, timeOf } from '../engine/lanes.ts';
@@ -34,10 +35,11 @@ export class SourceLead {
 
   /** Reads the progress, and returns it by group id. */
   async refresh(): Promise<ReadonlyMap<string, Position>> {
-    const { log, settings, signal } = this.#options;
+    const { log, settings, signal, now } = this.#options;
     this.isLimiting = false;
     const recorded = await readCommonProgress(log, { topic: settings.topics.rollups, signal });
-    for (const [id, position] of recorded) this.#raise(groupNameOf(id), position);
+    for (const [id, position] of recorded)
+      if (!isFarAhead(position.atMs, now())) this.#raise(groupNameOf(id), position);
     return recorded;
   }
 

@@ -12,24 +12,26 @@ import {
   type RecordReader,
 } from '@tandem/log';
 import type { LagTracker } from '@tandem/log/lag';
+import { isFarAhead } from '@tandem/prometheus/series';
 import { isWatermark, watermarkOf } from '@tandem/records';
 
 import type { ActiveRules } from '../active-rules.ts';
-import { type Position, timeOf } from '../engine/lanes.ts';
 import type { Horizon, Waiting } from '../engine/leaves/lane-clocks.ts';
 import { type SenderName, USUAL_DELAY_MS } from '../engine/leaves/sender.ts';
 import { LACKING_MS } from '../engine/leaves/senders.ts';
 import { type DueEvaluation, SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
-import { groupNameOf, isEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { isEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { LongWindows, type SharedParts } from '../long-windows/long-windows.ts';
-import { readAddedGroups } from '../records/added-groups.ts';
+import { isStillToCome } from '../sample-times.ts';
+import { WentAheadError } from '../records/went-back.ts';
 import { SerialQueue } from '../serial-queue.ts';
 import { checkIntervalOf, type RollupSettings } from '../settings.ts';
-import { type Kept, keptOf, parseKept, progressOf, withLanesBehind } from './kept-windows.ts';
+import { type Kept, keptOf, progressOf } from './kept-windows.ts';
 import { loadRecord, replaySamples, type ReplaySource, replayWindows } from './load-samples.ts';
 import { PartialsOutbox } from './partials-outbox.ts';
 import type { Present } from './present.ts';
+import { resume } from './resume.ts';
 import { SourceClock } from './source-clock.ts';
 import { SourceLead } from './source-lead.ts';
 import type { SourceObserver } from './source-observer.ts';
@@ -44,6 +46,8 @@ export interface PartitionObserver extends SourceObserver {
   forgotten(sender: SenderName): void;
   /** A cluster has been silent for so long that some of a group's evaluations are left out for it. */
   skipped(group: PlannedGroup, evaluations: number): void;
+  /** Reports by how much its evaluations are ahead of the clock. */
+  ahead(aheadMs: number): void;
   /** The claim on the partition has ended. */
   ended(): void;
 }
@@ -81,6 +85,12 @@ export class SourcePartition {
   readonly #startedAtMs: number;
   readonly #clock: SourceClock;
   readonly #lead: SourceLead;
+  readonly #failed = new AbortController();
+  /** Aborts when the claim ends, or any work of this source fails. */
+  readonly #signal: AbortSignal;
+  /** The latest time that has been evaluated, Unix ms. */
+  #reachedMs = -Infinity;
+  readonly #checksPerTick: number;
   #checks = 0;
   #isChecking = false;
   /** Whether samples or watermarks have come since the last check. */
@@ -111,12 +121,13 @@ export class SourcePartition {
     this.#options = options;
     this.#groups = options.rules.groups;
     this.#evaluator = new SourceEvaluator(this.#groups, { recorded: new Map() });
-    this.#kept = parseKept(options.claim.progress);
+    this.#signal = AbortSignal.any([options.claim.signal, this.#failed.signal]);
+    this.#checksPerTick = Math.ceil(options.settings.tickMs / checkIntervalOf(options.settings));
     this.#position = options.claim.position;
     this.#committed = options.claim.position;
     this.#startedAtMs = options.now();
     this.#clock = new SourceClock(options);
-    this.#lead = new SourceLead({ ...options, signal: options.claim.signal });
+    this.#lead = new SourceLead({ ...options, signal: this.#signal });
     const { log, claim, settings, parts, observer } = options;
     this.#longWindows = new LongWindows({
       ...parts,
@@ -139,24 +150,26 @@ export class SourcePartition {
     this.#mergePartitions = await log.partitions(settings.topics.partials);
     // This pins the starting offset for later owners if nothing has been committed yet.
     await claim.commit(claim.position, [], claim.progress);
-    this.#evaluator = await this.#rebuild();
+    await this.#resume();
     this.#options.onRebuilt();
-    const failed = new AbortController();
+    const failed = this.#failed;
     const orFail = (work: Promise<void>): void => {
       work.catch((error: unknown) => {
         if (!claim.signal.aborted) failed.abort(error);
       });
     };
     this.#options.peers.add(this);
+    let looks = 0;
     const stopTicking = onInterval(() => {
       // A check may wait for the log, and that time must not look like a leap of the clock.
       this.#options.present.now();
+      if (++looks % this.#checksPerTick === 0) orFail(this.#checkPresent());
       orFail(this.#queueCheck());
       orFail(this.#reloadRules());
     });
     try {
       const { topic, partition } = claim;
-      const signal = AbortSignal.any([claim.signal, failed.signal]);
+      const signal = this.#signal;
       for await (const batch of log.read({ topic, partition, from: claim.position, isTransient: true, signal })) {
         await this.#queue.run(() => this.#consumeBatch(batch));
       }
@@ -168,34 +181,26 @@ export class SourcePartition {
     failed.signal.throwIfAborted();
   }
 
-  /**
-   * Replays the samples that the next evaluations need. Evaluations due before the committed offset were already
-   * emitted.
-   */
-  async #rebuild(): Promise<SourceEvaluator> {
-    const { log, claim, settings } = this.#options;
-    const { topic, partition, position, signal } = claim;
-    const last = await lastRecordBefore(log, { topic, partition, signal }, position);
-    const watermarkMs = last === undefined ? undefined : watermarkOf(last.headers);
+  async #resume(): Promise<void> {
+    const { claim, settings, loadedAtMs } = this.#options;
     const recorded = await this.#lead.refresh();
-    const beginsAfterMs = last && last.timestampMs - settings.watermarkDelayMs - settings.usedIdleAfterMs;
-    const replaced = progressOfReplaced(this.#groups, recorded);
-    const rollups = { topic: settings.topics.rollups, signal };
-    const addedMs = await readAddedGroups(log, rollups, this.#groups, this.#options.loadedAtMs(), settings);
-    const progress = { watermarkMs, recorded, replaced, beginsAfterMs, addedMs };
-    const evaluator = new SourceEvaluator(this.#groups, progress, this.#waiting);
-    const timesOf = (positions: typeof recorded): number[] => Array.from(positions.values(), ({ atMs }) => atMs);
-    const fromMs = Math.min(watermarkMs ?? Math.min(...timesOf(recorded)), ...timesOf(replaced));
-    // The commit says nothing about a new version's lanes, nor after a change of the layout.
-    this.#kept = withLanesBehind(this.#kept, (claim.progress === undefined ? recorded : replaced).values());
-    if (last !== undefined) await replayWindows(evaluator, last, this.#replaySource, fromMs, this.#kept);
-    // A partition that has inherited only watermarks from an earlier layout has no sender to wait for.
-    if (watermarkMs !== undefined || evaluator.senders.size > 0) this.#clock.heard();
-    const ofTenants = this.#groups.flatMap(({ id, hasClusterLanes }) =>
-      hasClusterLanes === true ? [] : (recorded.get(id) ?? replaced.get(id) ?? []),
-    );
-    evaluator.senders.recall((tenant) => ofTenants.map((each) => timeOf(each, tenant)));
-    return evaluator;
+    const { evaluator, kept, isInUse, reachedMs } = await resume({
+      ...{ ...this.#replaySource, log: this.#options.log, claim, settings, recorded, loadedAtMs: loadedAtMs() },
+      ...{ groups: this.#groups, longWindows: this.#longWindows, waiting: this.#waiting },
+    });
+    this.#evaluator = evaluator;
+    this.#kept = kept;
+    this.#reachedMs = reachedMs;
+    if (isInUse) this.#clock.heard();
+  }
+
+  /** Rejects if a clock that was ahead has taken this source into the future, from which only the log leads back. */
+  async #checkPresent(): Promise<void> {
+    const { log, settings, observer, now } = this.#options;
+    observer.ahead(isFarAhead(this.#reachedMs, now()) ? this.#reachedMs - now() : 0);
+    const reachedMs = Math.max(this.#startedAtMs, this.#reachedMs, this.#evaluator.senders.horizonMs);
+    if (await isStillToCome(reachedMs, now(), { log, settings, signal: this.#signal }))
+      throw new WentAheadError(reachedMs);
   }
 
   get #replaySource(): ReplaySource {
@@ -268,7 +273,9 @@ export class SourcePartition {
     const nowMs = this.#options.now();
     let hasEmitted = false;
     for (const due of this.#evaluator.advance(watermarkMs, horizon)) {
+      this.#failed.signal.throwIfAborted();
       hasEmitted = true;
+      this.#reachedMs = Math.max(this.#reachedMs, due.timeMs);
       await this.#prepare(due);
       const { group, timeMs, position, isSequel } = due;
       const isPrompt = timeMs >= this.#startedAtMs && senders.isPrompt(due.senders, group, timeMs, nowMs);
@@ -315,10 +322,10 @@ export class SourcePartition {
 
   /** Emits the evaluations that are due without a watermark from dedup, and now and then commits the offset. */
   async #check(): Promise<void> {
-    const { claim, settings, now } = this.#options;
-    if (claim.signal.aborted) return;
+    const { now } = this.#options;
+    if (this.#signal.aborted) return;
     if (this.#lead.isLimiting) await this.#lead.refresh();
-    const isTick = ++this.#checks % Math.ceil(settings.tickMs / checkIntervalOf(settings)) === 0;
+    const isTick = ++this.#checks % this.#checksPerTick === 0;
     const nowMs = now();
     const { senders } = this.#evaluator;
     const clockMs = this.#clock.watermarkAt(nowMs);
@@ -360,22 +367,4 @@ function lackingIn({ group, timeMs, senders }: DueEvaluation): Iterable<SenderNa
     lacking.set(JSON.stringify(sender.name), sender.name);
   }
   return lacking.values();
-}
-
-/**
- * Finds the groups whose last results come from a version that this instance does not run, as after an upgrade or a
- * restart with other rules. Returns the position of those results by the new id, so that nothing is left out.
- */
-function progressOfReplaced(
-  groups: readonly PlannedGroup[],
-  recorded: ReadonlyMap<string, Position>,
-): ReadonlyMap<string, Position> {
-  const byName = new Map(Array.from(recorded, ([id, position]) => [groupNameOf(id), position]));
-  for (const { id } of groups) if (recorded.has(id)) byName.delete(groupNameOf(id));
-  return new Map(
-    groups.flatMap(({ id }) => {
-      const position = byName.get(groupNameOf(id));
-      return position === undefined ? [] : [[id, position] as const];
-    }),
-  );
 }

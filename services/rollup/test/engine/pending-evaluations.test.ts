@@ -74,6 +74,13 @@ describe('an evaluation', () => {
     expect(times.map((timeMs) => partition.take(1, timeMs, { appendedMs: 20 * timeMs }))).toEqual(times.map(String));
   });
 
+  test('waits again for a source that has sent it by a clock that was ahead', () => {
+    const partition = new TestPartition(-Infinity, 2, ROOMY);
+    for (const timeMs of [10, 20, 100_000]) partition.take(0, timeMs, { appendedMs: 100_000 });
+    expect([partition.take(0, 10), partition.take(1, 10), partition.take(1, 20)]).toEqual(['', '10', '']);
+    expect(partition.take(0, 20)).toBe('20');
+  });
+
   test('is skipped, oldest first, if too many are waiting', () => {
     const partition = new TestPartition();
     for (const timeMs of [10, 20, 30]) expect(partition.take(0, timeMs)).toBe('');

@@ -83,6 +83,12 @@ describe('GET /federate as Prometheus answers it', () => {
     ]);
   });
 
+  test('window: a sample from a clock that was ahead is not served', async () => {
+    const instance = await reading([up([[NOW_MS, 1]])]);
+    instance.nowMs = NOW_MS - 3_600_000;
+    expect(await instance.lines('up')).toEqual([]);
+  });
+
   test('window: a future sample is hidden until its time', async () => {
     const instance = await reading([
       up([

@@ -54,6 +54,16 @@ export function stateOf({ firedAtMs, resolvedAtMs }: Alert): 'pending' | 'firing
   return firedAtMs === undefined ? 'pending' : 'firing';
 }
 
+/** Returns an alert to which nothing has happened later than a time. */
+export function alertBy(alert: Alert, timeMs: number): Alert {
+  const by = (ms: number | undefined): number | undefined => ms && Math.min(ms, timeMs);
+  const { activeAtMs, firedAtMs, resolvedAtMs, keepFiringSinceMs } = alert;
+  return {
+    ...{ ...alert, activeAtMs: Math.min(activeAtMs, timeMs), firedAtMs: by(firedAtMs) },
+    ...{ resolvedAtMs: by(resolvedAtMs), keepFiringSinceMs: by(keepFiringSinceMs) },
+  };
+}
+
 const keys = new WeakMap<Alert['labels'], string>();
 
 /** Returns the label key of an alert. It is spelt out once, however many evaluations the alert lasts. */

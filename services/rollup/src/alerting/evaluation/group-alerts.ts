@@ -3,7 +3,7 @@ import { hasAlertingRules } from '../../engine/leaves/convoys.ts';
 import { clusterLabelOf } from '../../engine/plan/per-cluster.ts';
 import { isEvaluation, type PlannedGroup, type PlannedRule } from '../../engine/plan/planned-group.ts';
 import type { External } from '../templates/data.ts';
-import type { Snapshot } from './alert.ts';
+import { alertBy, type Snapshot } from './alert.ts';
 import { AlertsEvaluation, type AlertsOutcome } from './alerts-evaluation.ts';
 import { followRules } from './follow-rules.ts';
 import type { SureFrom } from './sure-results.ts';
@@ -81,6 +81,17 @@ export class GroupAlerts {
     this.#summarisedMs = timeMs;
     const ofClusters = [...this.#byLane.values()].filter(({ cluster }) => cluster !== undefined);
     return joinSnapshots(ofClusters).map((joined) => ({ ...joined, timeMs, isSummary: true }));
+  }
+
+  /** Moves all later times back to a time. Returns the state as summaries, which make the notifier say nothing. */
+  goBack(timeMs: number): readonly Snapshot[] {
+    if (this.timeMs === -Infinity) return [];
+    const summaries = joinSnapshots(this.#byLane.values()).map((joined) => {
+      const rules = joined.rules.map((rule) => ({ ...rule, alerts: rule.alerts.map((each) => alertBy(each, timeMs)) }));
+      return { ...joined, rules, timeMs, isSummary: true };
+    });
+    this.restore(timeMs, summaries);
+    return summaries;
   }
 
   /** Resolves all alerts of a group that is gone, just before its next evaluation, which a new group may use. */

@@ -3,7 +3,7 @@ import type { TimeRange } from '../window/samples.ts';
 /** The time that a part of samples covers. */
 export const SPAN_MS = 1_800_000;
 /** A span is written to the log this long after its end, so that it includes late samples. */
-const SEAL_DELAY_MS = 1_800_000;
+export const SEAL_DELAY_MS = 1_800_000;
 /** Samples this recent may not be in a part yet. */
 export const UNSEALED_MS = SPAN_MS + SEAL_DELAY_MS;
 

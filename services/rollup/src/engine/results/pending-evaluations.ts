@@ -1,3 +1,5 @@
+import { isFarAhead } from '@tandem/prometheus/series';
+
 import type { GroupPartial, PartialsByLeaf } from '../aggregate/aggregator.ts';
 import { labelValue } from '../grouping.ts';
 import {
@@ -6,6 +8,7 @@ import {
   laneOf,
   levelAt,
   type MissingClusters,
+  notAfter,
   type Position,
   tenantOf,
   timeOf,
@@ -71,6 +74,15 @@ interface Pending {
 
 const NOTHING: Progress = { complete: [], skipped: 0 };
 
+/** Whether a source has returned from a time that had not come when the log got its record. Times are Unix ms. */
+export function isReturn(
+  { timeMs, isSequel }: SourcePartials,
+  reachedMs: number | undefined,
+  appendedMs: number,
+): boolean {
+  return isSequel !== true && isFarAhead(reachedMs, Math.max(timeMs, appendedMs));
+}
+
 /** Holds one rule group's ticks in a merge partition until all partials of a lane have arrived. */
 export class PendingEvaluations {
   readonly #planned: PlannedGroup;
@@ -112,6 +124,7 @@ export class PendingEvaluations {
   /** Adds a source's record. Duplicates and partials of finished evaluations are ignored. */
   add(partials: SourcePartials, offset: number, appendedMs: number): Progress {
     const { source, timeMs, position, dueAtMs } = partials;
+    if (isReturn(partials, this.#sent[source]?.atMs, appendedMs)) this.#takeBack(source, timeMs - 1);
     const before = this.#sent[source];
     if (before === undefined) return NOTHING;
     const begun = this.#pieces.get(source);
@@ -131,6 +144,26 @@ export class PendingEvaluations {
     if (this.#reachedMs > slowestMs) this.#movedAtMs = this.#activeMs;
     const { complete, skipped } = this.#settle(before.behind.keys());
     return { complete: complete.map((evaluation) => ({ ...evaluation, dueAtMs })), skipped };
+  }
+
+  /** Forgets what a source has sent for the ticks after a time. */
+  #takeBack(source: number, timeMs: number): void {
+    this.#sent[source] = notAfter(this.#sent[source] ?? levelAt(timeMs), timeMs);
+    for (const [tickMs, { reached, shares }] of this.#waiting) {
+      if (tickMs <= timeMs) continue;
+      reached.delete(source);
+      for (const [lane, all] of shares) {
+        const others = all.filter((share) => share.source !== source);
+        if (others.length === 0) shares.delete(lane);
+        else shares.set(lane, others);
+      }
+      if (reached.size === 0 && shares.size === 0) this.#waiting.delete(tickMs);
+    }
+  }
+
+  /** The last tick that has been recorded or skipped, Unix ms. */
+  get doneMs(): number {
+    return this.#done.atMs;
   }
 
   #keep(records: readonly SourcePartials[], from: number, isNew: (lane: Lane) => boolean): void {

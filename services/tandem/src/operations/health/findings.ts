@@ -223,7 +223,16 @@ const CHECKS: readonly Check[] = [
     when: grew,
     health: 'warning',
     problem: (list) => `Evaluations of ${list('rule_group')} were missed.`,
-    remedy: 'Check that no instance of rollup is stuck, and that all have the same rule files.',
+    remedy:
+      'Check that no instance of rollup is stuck, that all have the same rule files, and that the clock was right.',
+    link: '#/rules',
+  },
+  {
+    metrics: ['tandem_rollup_ahead_seconds'],
+    when: ({ value }) => value > 0,
+    health: 'failing',
+    problem: () => 'Rules stand still, because they have been evaluated for a time that has not come.',
+    remedy: 'Correct this machine’s clock if it is behind. If it was ahead, they go on as soon as a sample arrives.',
     link: '#/rules',
   },
   {

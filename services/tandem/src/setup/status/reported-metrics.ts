@@ -53,6 +53,7 @@ export const REPORTED = [
   'tandem_rollup_notifications_failing',
   'tandem_rollup_notifications_dropped_total',
   'tandem_rollup_notifications_without_destination',
+  'tandem_rollup_ahead_seconds',
   'tandem_rollup_alerting_group_behind_seconds',
   'tandem_http_requests_not_admitted_total',
   'tandem_http_refused_alert_posts_total',

@@ -18,3 +18,27 @@ test.each([
   await stage.run(() => stage.passTo(430, 5));
   expect(pager.pages.filter(({ name, isFiring }) => name === 'High' && isFiring)).toHaveLength(pages);
 });
+
+test.each([
+  ['in order', 300, undefined],
+  ['with one queue after the other', 320, undefined],
+  ['after a restart of Tandem', 320, 200],
+])('an alert that began during a cut fires on time, if the backlog comes %s', async (_, slowAt, restartAt) => {
+  const cutUntil = (backAt: number) => (at: number) => batched(at < 60 ? at : Math.max(at, backAt + (at - 300) / 10));
+  const edge = [
+    ...pair('edge', 0, targets('x', 10, 0), cutUntil(slowAt)),
+    ...pair('edge', 0, targets('y', 10, 3), cutUntil(300)),
+  ];
+  const queues = [...edge, ...pair('prod', 0, targets('y', 10, 0), batched)];
+  const requests = requestsOf(queues.map((queue) => ({ ...queue, until: 420 })));
+  const groups = [{ name: 'own', interval: '10s', rules: [{ alert: 'High', expr: 'x > 150', for: '3m' }] }];
+  const pager = new Pager();
+  const stage = new Stage({ rules: {}, groups, interval: '10s', requests, pager });
+  await stage.run(async () => {
+    await stage.passTo(restartAt ?? 0, 5);
+    if (restartAt !== undefined) await stage.restartAt(restartAt);
+    await stage.passTo(400, 5);
+  });
+  const pages = pager.pages.filter(({ name }) => name === 'High');
+  expect(pages.map(({ isFiring, since }) => [isFiring, since])).toEqual([[true, 340]]);
+});

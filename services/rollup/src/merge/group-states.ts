@@ -1,0 +1,40 @@
+import { levelAt, type Position } from '../engine/lanes.ts';
+import type { PlannedGroup } from '../engine/plan/planned-group.ts';
+import { GroupState, type GroupStateOptions, type LastEvaluation } from './group-state.ts';
+
+interface GroupStatesOptions {
+  /** All versions of the groups, newer ones first. */
+  readonly all: readonly PlannedGroup[];
+  readonly atHome: ReadonlySet<PlannedGroup>;
+  /** The partition's progress, by group id. */
+  readonly recorded: ReadonlyMap<string, Position>;
+  /** Returns the name that all versions of a group share. */
+  readonly nameOf: (id: string) => string;
+  readonly optionsOf: (planned: PlannedGroup) => Omit<GroupStateOptions, 'planned' | 'isHome' | 'last' | 'hasBegun'>;
+}
+
+/** Returns by id the versions that a merge partition still runs, each where its progress has left it. */
+export function groupStatesOf(options: GroupStatesOptions): Map<string, GroupState> {
+  const { all, atHome, recorded, nameOf, optionsOf } = options;
+  const lastByName = new Map<string, LastEvaluation>();
+  for (const [id, position] of recorded) {
+    const last = lastByName.get(nameOf(id));
+    if (last === undefined || last.position.atMs < position.atMs) lastByName.set(nameOf(id), { position });
+  }
+  const groups = new Map<string, GroupState>();
+  const started = new Set<string>();
+  for (const planned of all) {
+    const name = nameOf(planned.id);
+    if (started.has(name)) continue;
+    const isHome = atHome.has(planned);
+    const hasBegun = recorded.has(planned.id);
+    // Without a reload, the earlier home may have stopped before this partition, so the sources say where to begin.
+    const isAlone = all.every((other) => other === planned || nameOf(other.id) !== name);
+    if (isHome && planned.home !== undefined && !hasBegun && isAlone) lastByName.delete(name);
+    const last = lastByName.get(name) ?? { position: levelAt(-Infinity) };
+    lastByName.set(name, last);
+    if (hasBegun) started.add(name);
+    groups.set(planned.id, new GroupState({ ...optionsOf(planned), planned, isHome, last, hasBegun }));
+  }
+  return groups;
+}

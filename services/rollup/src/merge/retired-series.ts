@@ -1,0 +1,43 @@
+import { METRIC_NAME } from '@tandem/prometheus/promql';
+import type { Label } from '@tandem/prometheus/series';
+
+import { seriesKey } from '../engine/grouping.ts';
+import { type Lane, tenantOf } from '../engine/lanes.ts';
+import type { PlannedGroup } from '../engine/plan/planned-group.ts';
+import type { Recorded } from '../records/rollups.ts';
+import type { GroupState, LaneOutcome } from './group-state.ts';
+
+/** The version that replaces a group. Its home ends the series that it inherits. */
+export interface Successor {
+  readonly group: GroupState;
+  /** Its output at the switch, which gets no markers. */
+  readonly output: readonly LaneOutcome[];
+}
+
+/**
+ * Retires a group, and yields the stale markers of each lane. If another rule might continue a series, in any
+ * partition, its marker is dated 1 ms earlier so that the new sample supersedes it.
+ */
+export function* retireSeries(
+  group: GroupState,
+  timeMs: number,
+  configured: readonly PlannedGroup[],
+  successor?: Successor,
+): Generator<readonly [Lane, Recorded], void, void> {
+  if (group.isFederatedOnly) return;
+  const recorded = new Set(configured.flatMap((other) => other.rules.map(({ rule }) => rule.record)));
+  const isNamed = group.planned.rules.every(({ rule }) => rule.record !== '');
+  const mayContinue = (labels: readonly Label[]): boolean =>
+    !isNamed || labels.some(({ name, value }) => name === METRIC_NAME && recorded.has(value));
+  for (const { lane, ended: last } of group.retire()) {
+    const tenant = tenantOf(lane);
+    const own = successor?.output.filter((each) => each.lane === lane || [lane, each.lane].includes(tenant)) ?? [];
+    const continued = own.flatMap((outcome) => (outcome.tenant === tenant ? outcome.elements : []));
+    const continuedKeys = new Set(continued.map(({ labels }) => seriesKey(labels)));
+    const stale = (successor?.group.continueLane(lane, last) ?? last).filter(
+      (labels) => !continuedKeys.has(seriesKey(labels)) && successor?.group.inherits(labels) !== true,
+    );
+    yield [lane, { tenant, timeMs: timeMs - 1, elements: [], ended: stale.filter(mayContinue) }];
+    yield [lane, { tenant, timeMs, elements: [], ended: stale.filter((labels) => !mayContinue(labels)) }];
+  }
+}

@@ -1,0 +1,94 @@
+// Rebuilds a source from the log when it gets its partition.
+import { lastRecordBefore, type Claim, type RecordReader } from '@tandem/log';
+import { watermarkOf } from '@tandem/records';
+
+import { notAfter, type Position, timeOf } from '../engine/lanes.ts';
+import type { Waiting } from '../engine/leaves/lane-clocks.ts';
+import { SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
+import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import type { LongWindows } from '../long-windows/long-windows.ts';
+import { readAddedGroups } from '../records/added-groups.ts';
+import { isStillToCome } from '../sample-times.ts';
+import type { RollupSettings } from '../settings.ts';
+import { type Kept, parseKept, withLanesBehind } from './kept-windows.ts';
+import { type ReplaySource, replayWindows } from './load-samples.ts';
+
+interface ResumeOptions extends ReplaySource {
+  readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
+  readonly claim: Claim;
+  readonly settings: RollupSettings;
+  readonly groups: readonly PlannedGroup[];
+  /** What all merge partitions have recorded, by group id. */
+  readonly recorded: ReadonlyMap<string, Position>;
+  /** When this instance began to run its present rules, Unix ms. */
+  readonly loadedAtMs: number;
+  readonly longWindows: LongWindows;
+  readonly waiting: () => Waiting;
+}
+
+export interface Resumed {
+  readonly evaluator: SourceEvaluator;
+  /** What the evaluations after the committed ones need. */
+  readonly kept: Kept | undefined;
+  /** A partition that has inherited only watermarks from an earlier layout has no sender to wait for. */
+  readonly isInUse: boolean;
+  /** The latest time that earlier owners have evaluated, Unix ms. */
+  readonly reachedMs: number;
+}
+
+/** Replays the samples that the next evaluations need. Those that were due before the committed offset are emitted. */
+export async function resume(options: ResumeOptions): Promise<Resumed> {
+  const { log, claim, settings, groups, present, longWindows } = options;
+  const { topic, partition, position, signal } = claim;
+  const last = await lastRecordBefore(log, { topic, partition, signal }, position);
+  const lastMarkMs = last === undefined ? undefined : watermarkOf(last.headers);
+  const sealedAtMs = await longWindows.lastSealedAtMs(groups);
+  const reachedMs = Math.max(lastMarkMs ?? -Infinity, sealedAtMs, ...timesOf(options.recorded));
+  const nowMs = present.now();
+  // A clock that was ahead may have made them evaluate the future.
+  const untilMs = (await isStillToCome(reachedMs, nowMs, { log, settings, signal })) ? nowMs : Infinity;
+  if (sealedAtMs > untilMs) await longWindows.goBack(untilMs);
+  const watermarkMs = lastMarkMs !== undefined && lastMarkMs <= untilMs ? lastMarkMs : undefined;
+  const recorded = new Map(Array.from(options.recorded, ([id, each]) => [id, notAfter(each, untilMs)]));
+  const replaced = progressOfReplaced(groups, recorded);
+  const beginsAfterMs =
+    last && Math.min(last.timestampMs, nowMs) - settings.watermarkDelayMs - settings.usedIdleAfterMs;
+  const rollups = { topic: settings.topics.rollups, signal };
+  const added = await readAddedGroups(log, rollups, groups, options.loadedAtMs, settings);
+  const addedMs = new Map(Array.from(added, ([name, timeMs]) => [name, Math.min(timeMs, untilMs)]));
+  const progress = { watermarkMs, recorded, replaced, beginsAfterMs, addedMs };
+  const evaluator = new SourceEvaluator(groups, progress, options.waiting);
+  const fromMs = Math.min(watermarkMs ?? Math.min(untilMs, ...timesOf(recorded)), ...timesOf(replaced));
+  // The commit says nothing about a new version's lanes, nor after a change of the layout.
+  const isKeptKnown = claim.progress !== undefined && untilMs === Infinity;
+  const kept = withLanesBehind(parseKept(claim.progress), (isKeptKnown ? replaced : recorded).values());
+  if (last !== undefined) await replayWindows(evaluator, last, options, fromMs, kept);
+  const ofTenants = groups.flatMap(({ id, hasClusterLanes }) =>
+    hasClusterLanes === true ? [] : (recorded.get(id) ?? replaced.get(id) ?? []),
+  );
+  evaluator.senders.recall((tenant) => ofTenants.map((each) => timeOf(each, tenant)));
+  const isInUse = watermarkMs !== undefined || evaluator.senders.size > 0;
+  return { evaluator, kept, isInUse, reachedMs: Math.min(reachedMs, untilMs) };
+}
+
+function timesOf(positions: ReadonlyMap<string, Position>): number[] {
+  return Array.from(positions.values(), ({ atMs }) => atMs);
+}
+
+/**
+ * Finds the groups whose last results come from a version that this instance does not run, as after an upgrade or a
+ * restart with other rules. Returns the position of those results by the new id, so that nothing is left out.
+ */
+function progressOfReplaced(
+  groups: readonly PlannedGroup[],
+  recorded: ReadonlyMap<string, Position>,
+): ReadonlyMap<string, Position> {
+  const byName = new Map(Array.from(recorded, ([id, position]) => [groupNameOf(id), position]));
+  for (const { id } of groups) if (recorded.has(id)) byName.delete(groupNameOf(id));
+  return new Map(
+    groups.flatMap(({ id }) => {
+      const position = byName.get(groupNameOf(id));
+      return position === undefined ? [] : [[id, position] as const];
+    }),
+  );
+}
