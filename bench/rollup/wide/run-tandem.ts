@@ -74,7 +74,7 @@ async function expectResults(log: Log, scrapes: Scrapes, timeMs: number): Promis
   const recorded: Uint8Array[] = [];
   for await (const { record } of readTopic(log, topicName(PREFIX, 'rollups'))) {
     const { headers, value } = record;
-    if (value !== null && isBody(headers) && headers[HEADER.maxTimestamp] === String(timeMs)) recorded.push(value);
+    if (value !== null && isBody(headers) && headers[HEADER.maxTimestampMs] === String(timeMs)) recorded.push(value);
   }
   const found = totalOf(recorded);
   const input = totalOf(

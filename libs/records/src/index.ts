@@ -77,16 +77,16 @@ export {
   unescapeSegment,
   unpairedKey,
 } from './keys.ts';
-export { differingHeader, differingOf, type DifferingTarget } from './headers/audit-headers.ts';
+export { MERGE_REASONS, type MergeReason } from './headers/merge-reasons.ts';
+export { HEADER_GROUPS, type HeaderGroup } from './headers/table.ts';
+export { type DifferingTarget, MAX_DOWN_TARGETS } from './headers/types.ts';
+export { HEADER, headersOf, readHeader } from './headers/values.ts';
 export {
   bodyProtocolOf,
   decodeDedupedHeaders,
   decodeSamplesHeaders,
   encodeDedupedHeaders,
   encodeSamplesHeaders,
-  MAX_DOWN_TARGETS,
-  MERGE_REASONS,
-  type MergeReason,
   type BodyProtocol,
   type DedupedHeaders,
   type HaPair,
@@ -105,21 +105,11 @@ export {
   type SpreadCluster,
   spreadOf,
 } from './spread/shards.ts';
-export {
-  behindOf,
-  encodeBehind,
-  encodeUnheard,
-  encodeWatermark,
-  isWatermark,
-  unheardOf,
-  watermarkOf,
-  withPastWatermark,
-} from './headers/watermark.ts';
+export { encodeWatermark, isWatermark, watermarkOf, withPastWatermark } from './headers/watermark.ts';
 export {
   CARRIED_KIND,
   COMMAND_KIND,
   FEDERATED_KIND,
-  HEADER,
   isBody,
   isCommand,
   isFederated,
@@ -128,4 +118,4 @@ export {
   RECORD_VERSION,
   SETTINGS_KIND,
   SUBQUERY_KIND,
-} from './headers/common.ts';
+} from './headers/kinds.ts';

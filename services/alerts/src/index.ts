@@ -10,7 +10,6 @@ export { type AlertsObserver } from './dispatch/observer.ts';
 export { NOTIFICATION_METRICS, NotificationMetrics } from './dispatch/notification-metrics.ts';
 export { type AlertsConfig } from './dispatch/routing.ts';
 export { prepareSnapshotImport, type SnapshotImport } from './import/snapshot-import.ts';
-export { API_URL_HEADER } from './members/membership.ts';
 export { inSlices } from './time/slices.ts';
 export { DISPATCHER_METRICS, IMPORT_METRICS, INTAKE_METRICS, SILENCE_METRICS } from './metrics/alerts.ts';
 export { CLUSTER_METRICS, CONFIGURATION_METRICS, HTTP_METRICS } from './metrics/instance.ts';

@@ -20,7 +20,7 @@ export async function readSampleTimes(
   const read = async (_: unknown, partition: number): Promise<number> => {
     const { end } = await log.bounds(topic, partition);
     const { headers = {} } = (await lastRecordBefore(log, { topic, partition, signal }, end)) ?? {};
-    return isWatermark(headers) ? (watermarkOf(headers) ?? NaN) + delayMs : Number(headers[HEADER.maxTimestamp]);
+    return isWatermark(headers) ? (watermarkOf(headers) ?? NaN) + delayMs : Number(headers[HEADER.maxTimestampMs]);
   };
   return (await Promise.all(Array.from({ length: await log.partitions(topic) }, read))).filter(Number.isFinite);
 }

@@ -12,9 +12,8 @@ import {
 import { DEDUP_METRICS } from '@tandem/dedup';
 import { FORWARD_METRICS } from '@tandem/forward';
 import { INGEST_METRICS } from '@tandem/ingest';
-import { topicSettings } from '@tandem/log';
 import { NOTIFIER_METRICS, ROLLUP_METRICS } from '@tandem/rollup';
-import { configKeys, formatDuration, formatSize } from '@tandem/runtime/config';
+import { configKeys } from '@tandem/runtime/config';
 import { ERROR_CATALOGUE } from '@tandem/runtime/errors';
 import { RELOAD_METRICS } from '@tandem/runtime/lifecycle';
 import { SERVER_METRICS } from '@tandem/runtime/server';
@@ -34,7 +33,8 @@ import {
 } from '@tandem/tandem';
 
 import { CONSOLE_ACTIONS, CONSOLE_VIEWS, HTTP_ROUTES } from './http.ts';
-import { TOPIC_NOTES } from './topic-notes.ts';
+import { code, type Page, page, table } from './markdown.ts';
+import { topicsPage } from './topics-page.ts';
 
 /** Generates the pages of `docs/reference` from the definitions that the code uses. */
 export function renderReference(): readonly Page[] {
@@ -151,45 +151,4 @@ function alertFlagRow([name, flag]: readonly [string, Flag<unknown>]): readonly 
     flag.help,
     flag.ignored === undefined ? '' : `accepted: ${flag.ignored}`,
   ];
-}
-
-function topicsPage(): Page {
-  const settings = topicSettings({ prefix: '', partitions: 1 });
-  const rows = settings.map(({ name, policy, retentionMs, maxRecordBytes }) => [
-    code(name),
-    TOPIC_NOTES[name as keyof typeof TOPIC_NOTES].key,
-    TOPIC_NOTES[name as keyof typeof TOPIC_NOTES].value,
-    policy,
-    retentionMs === undefined ? '' : formatDuration(retentionMs),
-    formatSize(maxRecordBytes),
-  ]);
-  return page('topics', 'Topics', [
-    'Topic names are prefixed with `stream.kafka.topic_prefix` (`tandem.`). A record’s timestamp is its log append time.\n',
-    table(['topic', 'key', 'value', 'policy', 'retention', 'largest record'], rows),
-  ]);
-}
-
-/** A generated page. Its path is relative to the repository root. */
-interface Page {
-  readonly path: string;
-  readonly text: string;
-}
-
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const line = (cells: readonly string[]): string => `| ${cells.map(escapeCell).join(' | ')} |\n`;
-  return line(head) + line(head.map(() => '---')) + rows.map(line).join('');
-}
-
-function page(name: string, title: string, parts: readonly string[]): Page {
-  const note = '<!-- Made by `npm run generate`. Do not edit. -->';
-  return { path: `docs/reference/${name}.md`, text: `# ${title}\n\n${note}\n\n${parts.join('\n')}` };
-}
-
-/** Formats non-empty text as inline code. */
-function code(text: string | undefined): string {
-  return text === undefined || text === '' ? '' : `\`${text}\``;
-}
-
-function escapeCell(cell: string): string {
-  return cell.replaceAll('|', '\\|').replaceAll('\n', ' ');
 }

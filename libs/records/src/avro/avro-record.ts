@@ -3,7 +3,8 @@ import { Buffer } from 'node:buffer';
 import type { RecordHeaders } from '@tandem/log';
 import avro from 'avsc';
 
-import { HEADER, isReadableVersion, RECORD_VERSION } from '../headers/common.ts';
+import { isReadableVersion, RECORD_VERSION } from '../headers/kinds.ts';
+import { HEADER } from '../headers/values.ts';
 
 export interface EncodedRecord {
   readonly value: Uint8Array;

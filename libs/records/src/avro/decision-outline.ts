@@ -5,7 +5,8 @@ import {
   NOTIFICATION_DECISION_SCHEMA,
   type NotificationDecision,
 } from '../generated/notification-decision.ts';
-import { HEADER, RECORD_VERSION } from '../headers/common.ts';
+import { RECORD_VERSION } from '../headers/kinds.ts';
+import { HEADER } from '../headers/values.ts';
 import { AvroRecord, type AvroResult } from './avro-record.ts';
 import { notificationDecisionRecord } from './records.ts';
 

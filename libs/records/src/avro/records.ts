@@ -54,7 +54,7 @@ import {
   type WindowCoverage,
 } from '../generated/window-coverage.ts';
 import { WINDOW_PART_FINGERPRINT, WINDOW_PART_SCHEMA, type WindowPart } from '../generated/window-part.ts';
-import { SETTINGS_KIND } from '../headers/common.ts';
+import { SETTINGS_KIND } from '../headers/kinds.ts';
 import { AvroRecord, type AvroResult, type EncodedRecord, KindRecord } from './avro-record.ts';
 
 /** Records of the topic `elections`. */

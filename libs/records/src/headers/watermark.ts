@@ -1,7 +1,7 @@
 import type { RecordHeaders } from '@tandem/log';
 
-import { HEADER, RECORD_VERSION } from './common.ts';
-import { HeaderReader } from './header-reader.ts';
+import { RECORD_VERSION } from './kinds.ts';
+import { HEADER, readHeader } from './values.ts';
 
 const WATERMARK_KIND = 'watermark';
 
@@ -15,7 +15,7 @@ export function encodeWatermark(watermarkMs: number): RecordHeaders {
   return {
     [HEADER.version]: String(RECORD_VERSION),
     [HEADER.kind]: WATERMARK_KIND,
-    [HEADER.watermark]: String(watermarkMs),
+    [HEADER.watermarkMs]: String(watermarkMs),
   };
 }
 
@@ -23,7 +23,7 @@ export function encodeWatermark(watermarkMs: number): RecordHeaders {
  * Returns the watermark that a `deduped` record holds or follows, Unix ms, or `undefined` if it is missing or invalid.
  */
 export function watermarkOf(headers: RecordHeaders): number | undefined {
-  return new HeaderReader(headers).integer(HEADER.watermark);
+  return readHeader(headers, 'watermarkMs');
 }
 
 /**
@@ -31,24 +31,6 @@ export function watermarkOf(headers: RecordHeaders): number | undefined {
  * show which evaluations the new partition has emitted parts for.
  */
 export function withPastWatermark(headers: RecordHeaders): RecordHeaders {
-  const { [HEADER.watermark]: watermark, ...others } = headers;
-  return watermark === undefined ? headers : { ...others, [HEADER.pastWatermark]: watermark };
-}
-
-/** Returns the header with which a record of `clusters` says how far a cluster or shard is complete while it is behind. */
-export function encodeBehind(behindMs: number | undefined): RecordHeaders {
-  return behindMs === undefined ? {} : { [HEADER.behind]: String(behindMs) };
-}
-
-export function behindOf(headers: RecordHeaders): number | undefined {
-  return new HeaderReader(headers).integer(HEADER.behind);
-}
-
-export function encodeUnheard(unheardMs: number | undefined): RecordHeaders {
-  return unheardMs === undefined ? {} : { [HEADER.unheard]: String(unheardMs) };
-}
-
-/** Returns for how long a cluster has been silent, from its record in `clusters`, or `undefined` if it is not. */
-export function unheardOf(headers: RecordHeaders): number | undefined {
-  return new HeaderReader(headers).integer(HEADER.unheard);
+  const { [HEADER.watermarkMs]: watermark, ...others } = headers;
+  return watermark === undefined ? headers : { ...others, [HEADER.pastWatermarkMs]: watermark };
 }

@@ -1,6 +1,6 @@
 import { compareText, type Member, MemberTable, ownerOf } from '@tandem/alertmanager';
 import type { LogRecord, RecordAppender } from '@tandem/log';
-import { memberRecord } from '@tandem/records';
+import { headersOf, memberRecord } from '@tandem/records';
 import type { Clock } from '@tandem/runtime/time';
 
 import { ClusterKeys, type EncodedRecord, partitionByKey } from '../log/keys.ts';
@@ -9,8 +9,6 @@ import type { LogClock } from './log-clock.ts';
 
 /** Time after which an instance that vanished without leaving is deleted. */
 const RETENTION_MS = 24 * 3_600_000;
-/** The header of a heartbeat that says where the instance serves its API. */
-export const API_URL_HEADER = 'api-url';
 
 interface MembershipOptions {
   readonly cluster: string;
@@ -203,7 +201,7 @@ class MemberCodec {
   heartbeat({ member, startedAtMs, sentAtMs }: Heartbeat, apiUrl: string | undefined): EncodedRecord {
     const { value, headers } = memberRecord.encode({ ...member, startedAtMs, sentAtMs });
     const key = this.#keys.encode(member.name);
-    return { key, value, headers: apiUrl === undefined ? headers : { ...headers, [API_URL_HEADER]: apiUrl } };
+    return { key, value, headers: { ...headers, ...headersOf({ apiUrl }) } };
   }
 
   left(name: string): EncodedRecord {

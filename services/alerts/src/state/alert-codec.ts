@@ -1,6 +1,6 @@
 import type { Alert, GroupOpening } from '@tandem/alertmanager';
 import type { LogRecord } from '@tandem/log';
-import { alertGroupRecord, alertRecord } from '@tandem/records';
+import { alertGroupRecord, alertRecord, headersOf, readHeader } from '@tandem/records';
 
 import { ClusterKeys, type EncodedRecord } from '../log/keys.ts';
 
@@ -13,8 +13,6 @@ export type DecodedAlertRecord =
 
 /** Fingerprints are hexadecimal, so an alert's key never has this prefix. */
 const GROUP = 'group/';
-/** It is a header because earlier versions cannot read a value that has another field. */
-const RESOLVED_HEADER = 'resolved-ts';
 
 /** Encodes and decodes one cluster's records in the `alerts` topic. */
 export class AlertCodec {
@@ -34,8 +32,7 @@ export class AlertCodec {
       annotations: Object.fromEntries(annotations),
       receivedBy: this.#instance,
     });
-    const resolved = resolvedAtMs === undefined ? {} : { [RESOLVED_HEADER]: String(resolvedAtMs) };
-    return { key: this.#keys.encode(fingerprint), value, headers: { ...headers, ...resolved } };
+    return { key: this.#keys.encode(fingerprint), value, headers: { ...headers, ...headersOf({ resolvedAtMs }) } };
   }
 
   alertForgotten(fingerprint: string): EncodedRecord {
@@ -65,8 +62,8 @@ function decodeAlert(record: LogRecord, fingerprint: string): DecodedAlertRecord
   const decoded = alertRecord.decode(record);
   if (!decoded.ok) return { kind: 'unreadable', problem: decoded.problem };
   const { labels, annotations, receivedBy, ...rest } = decoded.value;
-  const resolvedAtMs = Number(record.headers[RESOLVED_HEADER]);
-  const resolved = Number.isFinite(resolvedAtMs) && { resolvedAtMs };
+  const resolvedAtMs = readHeader(record.headers, 'resolvedAtMs');
+  const resolved = resolvedAtMs !== undefined && { resolvedAtMs };
   const alert = { ...rest, ...resolved, labels: toMap(labels), annotations: toMap(annotations) };
   return { kind: 'alert', fingerprint, alert, receivedBy };
 }

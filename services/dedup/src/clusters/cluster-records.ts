@@ -6,11 +6,11 @@ import {
   clusterKey,
   clusterRecord,
   electionRecord,
-  encodeBehind,
-  encodeUnheard,
   forgottenKey,
   forgottenRecord,
-  unheardOf,
+  HEADER,
+  headersOf,
+  readHeader,
 } from '@tandem/records';
 
 import type { ClusterState, ElectedState } from '../election/cluster-state.ts';
@@ -22,7 +22,7 @@ import type { ClusterName, SourcePosition } from '../replica-record.ts';
 import type { SenderReport } from '../senders/sender-watch.ts';
 import type { SettingsSource } from '../settings/settings-records.ts';
 import type { DedupTopics } from '../settings/settings.ts';
-import { decodeLives, encodeLives, PULSES_HEADER } from './stored-lives.ts';
+import { decodeLives, encodeLives } from './stored-lives.ts';
 
 /** A cluster as read from the `clusters` topic. */
 export interface StoredCluster extends ClusterName {
@@ -98,10 +98,9 @@ export function clusterOutput(
     value,
     headers: {
       ...headers,
-      ...(state.kind === 'elected' && { [PULSES_HEADER]: pulses }),
+      ...(state.kind === 'elected' && { [HEADER.pulses]: pulses }),
       ...merged.headers,
-      ...encodeBehind(behindMs),
-      ...encodeUnheard(unheardMs),
+      ...headersOf({ behindMs, unheardMs }),
     },
   };
 }
@@ -124,9 +123,9 @@ export function readCluster(record: Pick<LogRecord, 'value' | 'headers'>): Store
   const known = replicas.map(({ replica, lastRecordMs, highTimestampMs }) => {
     return { replica, heardAtMs: lastRecordMs, highTimestampMs };
   });
-  const merge = decodeMerge(decoded.value, record.headers, known, decodeLives(replicas, record.headers[PULSES_HEADER]));
+  const merge = decodeMerge(decoded.value, record.headers, known, decodeLives(replicas, record.headers[HEADER.pulses]));
   const state = toClusterState(decoded.value, merge.replicas);
-  return { tenant, cluster, sourceOffset, shards, merge, state, unheardMs: unheardOf(record.headers) };
+  return { tenant, cluster, sourceOffset, shards, merge, state, unheardMs: readHeader(record.headers, 'unheardMs') };
 }
 
 function toClusterState(stored: Cluster, replicas: Replicas): ClusterState {

@@ -2,9 +2,6 @@ import type { Cluster } from '@tandem/records';
 
 import { ReplicaLife } from '../election/replica-life.ts';
 
-/** The header of a cluster's record that holds its replicas' signs of life, which the Avro schema lacks. */
-export const PULSES_HEADER = 'pulses';
-
 /** The stored order of the fields. A later version may only append to it. */
 const FIELDS = [
   'firstMs',

@@ -1,5 +1,5 @@
 import type { RecordHeaders } from '@tandem/log';
-import { type Cluster, HEADER } from '@tandem/records';
+import { type Cluster, HEADER, headersOf, readHeader } from '@tandem/records';
 
 import { ReplicaLife } from '../election/replica-life.ts';
 import { Replicas } from '../election/replicas.ts';
@@ -32,14 +32,13 @@ export function encodeMerge(state: StreamState | undefined): { fields: MergeFiel
     const { standby, offset, sinceMs: atMs, targets } = fill;
     fills.push({ kind: 'open', offset, atMs, epoch: elected.epoch, elected: elected.replica, standby, targets });
   }
-  const headers = {
-    [HEADER.historyTimestamp]: String(Math.floor(Math.min(historyMs, Math.max(0, newestMs)))),
-    [HEADER.silences]: present.map(({ silentMs }) => silentMs).join(','),
-    ...(present.some(({ isUnordered }) => isUnordered) && {
-      [HEADER.unordered]: present.map(({ isUnordered }) => isUnordered).join(','),
-    }),
-    ...(fill === undefined ? {} : { [HEADER.filledSeries]: String(fill.series) }),
-  };
+  const unordered = present.map(({ isUnordered }) => isUnordered);
+  const headers = headersOf({
+    historyMs: Math.min(historyMs, Math.max(0, newestMs)),
+    silences: present.map(({ silentMs }) => silentMs).join(','),
+    unorderedReplicas: unordered.includes(true) ? unordered.join(',') : undefined,
+    filledSeries: fill?.series,
+  });
   return { fields: { seams: [], fills, watch: { replicas, spentUntilMs: null } }, headers };
 }
 
@@ -57,7 +56,7 @@ export function decodeMerge(
   slotted: readonly ReplicaLife[] = [],
 ): StoredMerge {
   const silences = (headers[HEADER.silences] ?? '').split(',');
-  const unordered = (headers[HEADER.unordered] ?? '').split(',');
+  const unordered = (headers[HEADER.unorderedReplicas] ?? '').split(',');
   const watched = watch?.replicas ?? known.map((replica) => ({ ...replica, down: [] }));
   const present = watched.map(({ replica, heardAtMs, highTimestampMs, down }, at) => {
     const life = slotted.find((other) => other.replica === replica) ?? new ReplicaLife(replica);
@@ -70,11 +69,11 @@ export function decodeMerge(
   });
   const assumedMs = Math.min(...present.map(({ heardAtMs }) => heardAtMs)) - ASSUMED_HISTORY_MS;
   const step = fills.at(-1);
-  const series = Number(headers[HEADER.filledSeries]) || 0;
+  const series = readHeader(headers, 'filledSeries') ?? 0;
   const isOpen = step !== undefined && series > 0;
   return {
     replicas: new Replicas([...new Set([...slotted, ...present])]),
-    historyMs: Number(headers[HEADER.historyTimestamp]) || assumedMs,
+    historyMs: readHeader(headers, 'historyMs') ?? assumedMs,
     fill: isOpen
       ? { standby: step.standby, offset: step.offset, sinceMs: step.atMs, series, targets: step.targets }
       : undefined,

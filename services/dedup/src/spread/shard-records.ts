@@ -1,5 +1,5 @@
 import { type LogRecord, type OutgoingRecord, partitionOf } from '@tandem/log';
-import { type Barrier, barrierRecord, encodeBehind, type Shard, shardId, shardKey, shardRecord } from '@tandem/records';
+import { type Barrier, barrierRecord, headersOf, type Shard, shardId, shardKey, shardRecord } from '@tandem/records';
 
 import type { ElectedState } from '../election/cluster-state.ts';
 import type { Election } from '../election/decide.ts';
@@ -68,7 +68,7 @@ export function shardOutput(
     partition: source.partition,
     key,
     value: record.value,
-    headers: { ...record.headers, ...headers, ...encodeBehind(behindMs) },
+    headers: { ...record.headers, ...headers, ...headersOf({ behindMs }) },
   };
 }
 

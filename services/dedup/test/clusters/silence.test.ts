@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { MemoryLeaseStore } from '@tandem/leases/memory';
 import { type LogRecord, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-import { clusterRecord, isCommand, unheardOf } from '@tandem/records';
+import { clusterRecord, isCommand, readHeader } from '@tandem/records';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { SYSTEM_CLOCK } from '@tandem/runtime/time';
 
@@ -63,7 +63,7 @@ class Site {
   async silencesOf(cluster: string): Promise<readonly (number | undefined)[]> {
     return (await this.read(TOPICS.clusters)).flatMap((record) => {
       const decoded = clusterRecord.decode(record);
-      const ms = unheardOf(record.headers);
+      const ms = readHeader(record.headers, 'unheardMs');
       return decoded.ok && decoded.value.cluster === cluster ? [ms === undefined ? undefined : ms / 1000] : [];
     });
   }

@@ -1,6 +1,6 @@
 import type { LogRecord } from '@tandem/log';
 import type { Relabeling } from '@tandem/prometheus/relabel';
-import { decodeDedupedHeaders, isBody } from '@tandem/records';
+import { decodeDedupedHeaders, HEADER, isBody } from '@tandem/records';
 import {
   compress,
   encodeFamilies,
@@ -51,9 +51,6 @@ export interface Unreadable {
   readonly detail: string;
   readonly samples: number;
 }
-
-/** Marks the remainder of a record in `rejects`. It has been through the target's relabeling already. */
-export const RELABELED_HEADER = 'relabeled';
 
 export interface PreparerOptions {
   readonly target: Pick<Target, 'tenancy' | 'relabelingOf' | 'metadata' | 'sendExemplars' | 'sendNativeHistograms'> & {
@@ -117,7 +114,7 @@ export class Preparer {
     if (!sendable.ok) return unreadable(sendable, samples);
     const block = sendable.value;
     const protocol = decoded.headers.protocol === '1.0' ? 'v1' : 'v2';
-    const relabeling = RELABELED_HEADER in record.headers ? undefined : this.#options.target.relabelingOf(tenant);
+    const relabeling = HEADER.relabeled in record.headers ? undefined : this.#options.target.relabelingOf(tenant);
     const pending = this.#pendingOf(tenant);
     const cutoffMs = ageCutoffMs(span, this.#options.target.queue.sampleAgeLimitMs, this.#options.now());
     if (relabeling === undefined && cutoffMs === undefined && this.#passesUnread(pending, protocol, to, samples))

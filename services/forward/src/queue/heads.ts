@@ -36,7 +36,7 @@ const BATCH_BYTES = 65_536;
  * and go by the time of their evaluation.
  */
 export function timeOf({ headers, timestampMs }: LogRecord): number {
-  const times = [headers[HEADER.highTimestamp], headers[HEADER.maxTimestamp]].map(Number).filter(Number.isFinite);
+  const times = [headers[HEADER.highTimestampMs], headers[HEADER.maxTimestampMs]].map(Number).filter(Number.isFinite);
   return times.length === 0 ? timestampMs : Math.min(timestampMs, Math.max(...times));
 }
 

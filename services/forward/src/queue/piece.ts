@@ -1,8 +1,8 @@
 import type { LogRecord } from '@tandem/log';
-import { decodeDedupedHeaders, encodeDedupedHeaders } from '@tandem/records';
+import { decodeDedupedHeaders, encodeDedupedHeaders, HEADER } from '@tandem/records';
 import { declaredLength, inflate, merge, scan, throwIfNoMemory } from '@tandem/remote-write';
 
-import { type Body, RELABELED_HEADER } from '../prepare/preparer.ts';
+import type { Body } from '../prepare/preparer.ts';
 import type { Share } from './share.ts';
 
 /** A prepared body, or a part of one. A request consists of one or more pieces. */
@@ -64,5 +64,5 @@ export function asRecord({ source, body, protocol, samples }: Omit<Piece, 'share
     samples,
     ...(samples === 0 ? {} : { span: { minTimestampMs, maxTimestampMs } }),
   });
-  return { ...source, value: body, headers: { ...headers, [RELABELED_HEADER]: 'true' } };
+  return { ...source, value: body, headers: { ...headers, [HEADER.relabeled]: 'true' } };
 }

@@ -1,5 +1,5 @@
 import { firstRecordFrom, type LogRecord, type ReadRequest, type RecordReader } from '@tandem/log';
-import { HEADER, type Reject, rejectRecord, rejectRetriedRecord } from '@tandem/records';
+import { HEADER, readHeader, type Reject, rejectRecord, rejectRetriedRecord } from '@tandem/records';
 
 export interface RejectSummary {
   /** `partition-offset` in `rejects`. It survives a change of the layout. */
@@ -138,8 +138,6 @@ export function summarize({
   detail,
   headers,
 }: Reject): Omit<RejectSummary, 'id' | 'rejectedAtMs' | 'retriedAtMs'> {
-  const integer = (name: string): number | null =>
-    /^-?\d+$/u.test(headers[name] ?? '') ? Number(headers[name]) : null;
   return {
     by,
     target: /^forward\/(.+)$/u.exec(by)?.[1] ?? null,
@@ -147,8 +145,8 @@ export function summarize({
     detail,
     tenant: headers[HEADER.tenant] ?? null,
     cluster: headers[HEADER.cluster] ?? null,
-    samples: integer(HEADER.samples),
-    oldestSampleMs: integer(HEADER.minTimestamp),
+    samples: readHeader(headers, 'samples') ?? null,
+    oldestSampleMs: readHeader(headers, 'minTimestampMs') ?? null,
   };
 }
 

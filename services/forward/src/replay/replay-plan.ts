@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 
 import { firstRecordFrom, type LogRecord } from '@tandem/log';
-import { HEADER, type Replay } from '@tandem/records';
+import { HEADER, readHeader, type Replay } from '@tandem/records';
 
 import type { Target } from '../config/target.ts';
 import { oldSamplesWarning } from './old-samples.ts';
@@ -79,8 +79,8 @@ export function isSelected({ request, state }: ReplayPlan, { headers, timestampM
   return (
     (request.tenant === undefined || headers[HEADER.tenant] === request.tenant) &&
     (request.cluster === undefined || headers[HEADER.cluster] === request.cluster) &&
-    Number(headers[HEADER.maxTimestamp] ?? timestampMs) >= state.fromMs &&
-    Number(headers[HEADER.minTimestamp] ?? timestampMs) <= state.toMs
+    (readHeader(headers, 'maxTimestampMs') ?? timestampMs) >= state.fromMs &&
+    (readHeader(headers, 'minTimestampMs') ?? timestampMs) <= state.toMs
   );
 }
 
@@ -90,7 +90,7 @@ async function firstSampleMs({ log, signal }: ResendContext, ranges: readonly Re
   for (const { topic, partition, position: from, until } of ranges) {
     const first = await firstRecordFrom(log, { topic, partition, withMoved: true, signal }, { from, until });
     if (first !== undefined)
-      oldestMs = Math.min(oldestMs, Number(first.headers[HEADER.minTimestamp] ?? first.timestampMs));
+      oldestMs = Math.min(oldestMs, readHeader(first.headers, 'minTimestampMs') ?? first.timestampMs);
   }
   return oldestMs;
 }

@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Relabeling } from '@tandem/prometheus/relabel';
-import { encodeDedupedHeaders } from '@tandem/records';
+import { encodeDedupedHeaders, HEADER } from '@tandem/records';
 import { compress, decode, encode, inflate } from '@tandem/remote-write';
 
-import { type Body, type Prepared, RELABELED_HEADER } from '../../src/prepare/preparer.ts';
+import type { Body, Prepared } from '../../src/prepare/preparer.ts';
 import { createPreparer } from './create-preparer.ts';
 
 const PROTOCOLS = ['v1', 'v2'] as const;
@@ -53,6 +53,6 @@ describe.each(PROTOCOLS)('relabeling a %s record', (from) => {
   });
 
   test('does not relabel a rejected remainder a second time', () => {
-    expect(prepare(() => undefined, from, { [RELABELED_HEADER]: 'true' }).bodies[0]?.body).toBe(value);
+    expect(prepare(() => undefined, from, { [HEADER.relabeled]: 'true' }).bodies[0]?.body).toBe(value);
   });
 });

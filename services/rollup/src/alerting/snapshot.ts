@@ -1,9 +1,8 @@
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
 import type { Label } from '@tandem/prometheus/series';
-import { type AlertSnapshot, alertSnapshotRecord, HEADER } from '@tandem/records';
+import { type AlertSnapshot, alertSnapshotRecord, HEADER, headersOf, readHeader } from '@tandem/records';
 import { compress, inflate } from '@tandem/remote-write';
 
-import { dueHeaderOf, dueOf } from '../records/due-header.ts';
 import type { Alert, RuleAlerts, Snapshot } from './evaluation/alert.ts';
 
 export { type Alert, type RuleAlerts, type Snapshot, stateOf } from './evaluation/alert.ts';
@@ -49,7 +48,7 @@ export function encodeSnapshot(
       partition,
       key,
       value: compress(value),
-      headers: { ...headers, ...own, ...dueHeaderOf(dueAtMs), [HEADER.maxTimestamp]: String(timeMs) },
+      headers: { ...headers, ...own, ...headersOf({ dueAtMs, maxTimestampMs: timeMs }) },
     };
   });
 }
@@ -150,7 +149,7 @@ export class SnapshotDecoder {
         file,
         group,
         timeMs,
-        dueAtMs: dueOf(headers),
+        dueAtMs: readHeader(headers, 'dueAtMs'),
         intervalMs,
         isFinal,
         rules: [...this.#rules.values()],

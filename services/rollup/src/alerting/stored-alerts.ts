@@ -116,7 +116,7 @@ export class StoredAlerts {
       for (const record of records.filter((each) => isSnapshot(each) && !isTakenBack(each, back))) {
         const name = groupNameOf(decoder.decode(record.key ?? undefined));
         // A cluster that is behind has snapshots with earlier times after the summary.
-        const isOld = Number(record.headers[HEADER.maxTimestamp]) < (listing.get(name) ?? Infinity);
+        const isOld = Number(record.headers[HEADER.maxTimestampMs]) < (listing.get(name) ?? Infinity);
         if (!found.has(name) || (isOld && !(HEADER.cluster in record.headers))) continue;
         const snapshot = snapshots.add(record);
         if (snapshot !== undefined) found.get(name)?.push(snapshot);

@@ -1,5 +1,5 @@
 import { type LogRecord, readToBarrier, type RecordReader } from '@tandem/log';
-import { HEADER, isBody, isSubquerySteps } from '@tandem/records';
+import { HEADER, isBody, isSubquerySteps, readHeader } from '@tandem/records';
 
 import { type Lane, laneOf, type Position, slowestOf, timeOf } from '../engine/lanes.ts';
 import { laneIn } from '../engine/leaves/schedule.ts';
@@ -203,5 +203,5 @@ const ignore = (): void => undefined;
 
 /** All samples of a record in `rollups` have the same time, Unix ms. */
 function sampleTimeOf({ headers }: LogRecord): number {
-  return Number(headers[HEADER.maxTimestamp]) || 0;
+  return readHeader(headers, 'maxTimestampMs') ?? 0;
 }

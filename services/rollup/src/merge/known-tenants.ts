@@ -1,3 +1,4 @@
+import { HEADER } from '@tandem/records';
 import { lastRecordBefore, type PartitionSource, type RecordHeaders, type RecordReader } from '@tandem/log';
 
 import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
@@ -11,8 +12,6 @@ interface Known {
   isSilent: boolean;
 }
 
-/** The header of a progress record that lists the silent tenants, as `name:first:last` with commas between them. */
-const HEADER = 'silent-tenants';
 /** A progress record must fit into the log. The tenants that would be forgotten first are left out. */
 const MAX_HEADER_LENGTH = 262_144;
 
@@ -32,7 +31,7 @@ export class KnownTenants {
   ): Promise<void> {
     const read = async (_: unknown, partition: number): Promise<string> => {
       const { end } = await log.bounds(topic, partition);
-      return (await lastRecordBefore(log, { topic, partition, signal }, end))?.headers[HEADER] ?? '';
+      return (await lastRecordBefore(log, { topic, partition, signal }, end))?.headers[HEADER.silentTenants] ?? '';
     };
     const lists = await Promise.all(Array.from({ length: await log.partitions(topic) }, read));
     for (const [, name = '', first, last] of lists.join().matchAll(/([^:,]*):(-?\d+):(-?\d+)/gu)) {
@@ -65,7 +64,7 @@ export class KnownTenants {
       .sort((a, b) => this.#untilMs(...b) - this.#untilMs(...a) || 0)
       .map(([tenant, { firstMs, lastMs }]) => `${encodeURIComponent(tenant)}:${firstMs}:${lastMs}`)
       .filter((entry) => (length += entry.length + 1) <= MAX_HEADER_LENGTH);
-    return silent.length === 0 ? {} : { [HEADER]: silent.join() };
+    return silent.length === 0 ? {} : { [HEADER.silentTenants]: silent.join() };
   }
 
   #note(tenant: string, firstMs: number, lastMs: number): Known {

@@ -46,7 +46,7 @@ export class RecordedOutput {
       if (key === null || !(isFederated(headers) || isSubquerySteps(headers))) return;
       const group = decoder.decode(key);
       // Each record belongs to one tick, so most can be skipped without decompressing them.
-      const timeMs = Number(headers[HEADER.maxTimestamp]);
+      const timeMs = Number(headers[HEADER.maxTimestampMs]);
       if (!isWanted(group, timeMs)) return;
       const samples = this.#byTime.get(timeMs) ?? [];
       this.#byTime.set(timeMs, samples);

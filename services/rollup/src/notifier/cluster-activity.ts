@@ -1,5 +1,5 @@
 import type { LogRecord } from '@tandem/log';
-import { clusterIdOf, clusterRecord, HEADER, unheardOf } from '@tandem/records';
+import { clusterIdOf, clusterRecord, HEADER, readHeader } from '@tandem/records';
 
 /** When a cluster last sent, as far as dedup has stored it. */
 export interface Activity {
@@ -30,7 +30,7 @@ export class ClusterActivity {
     }
     const { tenant, cluster, heardAtMs, receivedAtMs, replicas } = decoded.value;
     const lastMs = Math.max(heardAtMs ?? receivedAtMs ?? 0, ...replicas.map(({ lastRecordMs }) => lastRecordMs));
-    const unheardMs = unheardOf(record.headers);
+    const unheardMs = readHeader(record.headers, 'unheardMs');
     this.#byKey.set(key, { tenant, cluster, heardAtMs: lastMs === 0 ? record.timestampMs : lastMs, unheardMs });
   }
 

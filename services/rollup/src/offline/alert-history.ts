@@ -92,14 +92,14 @@ export async function readAlertHistory(log: RecordReader, query: HistoryQuery): 
     const { end: until } = await log.bounds(topic, partition);
     for await (const { records } of log.read({ topic, partition, from, until, maxBatchBytes: BATCH_BYTES })) {
       for (const record of records.filter(isSnapshot)) {
-        const timeMs = Number(record.headers[HEADER.maxTimestamp]);
+        const timeMs = Number(record.headers[HEADER.maxTimestampMs]);
         const group = groupNameOf(decoder.decode(record.key ?? undefined));
         if (timeMs < fromMs || timeMs > toMs || (groups.length > 0 && !groups.includes(group))) continue;
         const snapshot = snapshots.add(record);
         if (snapshot?.tenant === query.tenant && snapshot.isSummary !== true)
           collector.add(snapshot, group, record.timestampMs);
       }
-      if (records.some(({ headers }) => Number(headers[HEADER.maxTimestamp]) > toMs + OVERRUN_MS)) break;
+      if (records.some(({ headers }) => Number(headers[HEADER.maxTimestampMs]) > toMs + OVERRUN_MS)) break;
       await nextTurn();
     }
   }

@@ -1,14 +1,11 @@
 import { lastRecordBefore, type RecordHeaders } from '@tandem/log';
-import { rollupProgressRecord } from '@tandem/records';
+import { HEADER, rollupProgressRecord } from '@tandem/records';
 
 import type { Position } from '../engine/lanes.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { isLong, KEY_LENGTH, type RuleReads, type Window, windowsOf } from '../engine/plan/rule-reads.ts';
 import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
 import { hasSamplesBefore, type LogAccess } from './past-samples.ts';
-
-/** The header of a progress record. It has `time:keys` with commas between them, and the time 0 stands for always. */
-const HEADER = 'begun';
 
 /** A group that a merge partition runs, with its last tick if it has had one. */
 export interface Running {
@@ -54,7 +51,7 @@ export class Beginnings {
     const topic = settings.topics.rollups;
     const { end } = await log.bounds(topic, partition);
     const last = await lastRecordBefore(log, { topic, partition, signal }, end);
-    const header = last?.headers[HEADER];
+    const header = last?.headers[HEADER.begun];
     if (header !== undefined) return new Beginnings(header.split(',').flatMap(entriesOf));
     const always = (old: readonly PlannedGroup[]): Beginnings =>
       new Beginnings(old.flatMap(keysOf).map((key) => [key, -Infinity]));
@@ -95,7 +92,7 @@ export class Beginnings {
       }
     }
     const header = Array.from(byTime, ([timeMs, keys]) => `${timeMs}:${[...keys].join('')}`).join();
-    this.#last = { groups, headers: { [HEADER]: header } };
+    this.#last = { groups, headers: { [HEADER.begun]: header } };
     return this.#last.headers;
   }
 }

@@ -6,16 +6,13 @@ import {
   type RecordReader,
 } from '@tandem/log';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
-import { isFederated, rollupProgressRecord } from '@tandem/records';
+import { HEADER, isFederated, rollupProgressRecord } from '@tandem/records';
 import type { SampleReader } from '@tandem/remote-write';
 
 import { labelValue } from '../engine/grouping.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { isRecordedAs, type RecordedAs } from '../engine/plan/rule.ts';
 import { CLOCK_SKEW_MS, readBody } from './read-body.ts';
-
-/** The header of a progress record that has the groups without results, as a query string of names and times. */
-const HEADER = 'added-groups';
 
 /** What a reader returns for a series whose samples it does not want. */
 const SKIPPED = -1;
@@ -42,7 +39,7 @@ export async function readAddedGroups(
     for (const [id, timeMs] of progress?.ok === true ? Object.entries(progress.value.groups) : []) {
       recordedMs.set(id, Math.max(timeMs, recordedMs.get(id) ?? -Infinity));
     }
-    for (const [name, time] of new URLSearchParams(last?.headers[HEADER])) {
+    for (const [name, time] of new URLSearchParams(last?.headers[HEADER.addedGroups])) {
       addedMs.set(name, Math.min(Number(time), addedMs.get(name) ?? Infinity));
     }
   };
@@ -117,5 +114,5 @@ async function findContinued(
 export function addedGroupsHeaders(addedMs: ReadonlyMap<string, number>, waiting: ReadonlySet<string>): RecordHeaders {
   const entries = [...addedMs].filter(([name]) => waiting.has(name));
   const list = new URLSearchParams(entries.map(([name, timeMs]): [string, string] => [name, String(timeMs)]));
-  return entries.length === 0 ? {} : { [HEADER]: list.toString() };
+  return entries.length === 0 ? {} : { [HEADER.addedGroups]: list.toString() };
 }

@@ -3,13 +3,12 @@
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
 import type { FloatHistogram } from '@tandem/prometheus/histogram';
 import { type Label, LabelBlock, LabelReader, setVarint, varintSize } from '@tandem/prometheus/series';
-import { HEADER, partsRecord } from '@tandem/records';
+import { HEADER, headersOf, partsRecord, readHeader } from '@tandem/records';
 
 import type { GroupPartial } from '../engine/aggregate/aggregator.ts';
 import { levelAt, type Position, slowestOf } from '../engine/lanes.ts';
 import { ByteReader, ByteWriter } from '../engine/part-format/bytes.ts';
 import type { SourcePartials } from '../engine/results/pending-evaluations.ts';
-import { dueHeaderOf, dueOf } from './due-header.ts';
 import { positionsHeaderOf, positionsOf } from './positions.ts';
 
 const encoder = new TextEncoder();
@@ -75,7 +74,7 @@ export function* encodePartials(
       key: encoder.encode(group),
       value,
       headers: {
-        ...{ ...headers, ...dueHeaderOf(dueAtMs), [HEADER.piece]: `${isSequel === true ? '+' : ''}${piece++}` },
+        ...{ ...headers, ...headersOf({ dueAtMs }), [HEADER.piece]: `${isSequel === true ? '+' : ''}${piece++}` },
         ...(isLast && positionsHeaderOf({ groups: new Map([['', position]]), missing })),
       },
       ...(value.length >= TRANSIENT_BYTES && { isTransient: true }),
@@ -172,7 +171,11 @@ export function decodePartials(record: LogRecord): DecodedPartials {
   const { groups, missing } = positionsOf(headers);
   const position = groups.get('') ?? (isOpen ? undefined : levelAt(partials.timeMs));
   const piece = headers[HEADER.piece];
-  const step = { isFirst: Number(piece) === 0, isSequel: piece?.startsWith('+'), dueAtMs: dueOf(headers) };
+  const step = {
+    isFirst: Number(piece) === 0,
+    isSequel: piece?.startsWith('+'),
+    dueAtMs: readHeader(headers, 'dueAtMs'),
+  };
   return { ok: true, group, partials: { ...partials, ...step, position, missing } };
 }
 

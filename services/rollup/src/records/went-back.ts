@@ -37,5 +37,5 @@ export async function readWentBack(
 }
 
 export function isTakenBack({ offset, headers }: LogRecord, back: WentBack | undefined): boolean {
-  return back !== undefined && offset < back.offset && Number(headers[HEADER.maxTimestamp]) > back.timeMs;
+  return back !== undefined && offset < back.offset && Number(headers[HEADER.maxTimestampMs]) > back.timeMs;
 }

@@ -1,4 +1,4 @@
-import { API_URL_HEADER } from '@tandem/alerts';
+import { HEADER } from '@tandem/records';
 import { SecretUrl } from '@tandem/runtime/config';
 import { describeError } from '@tandem/runtime/errors';
 import { HttpClient, Redactor } from '@tandem/runtime/http-client';
@@ -77,7 +77,7 @@ function sender({
 async function liveUrls({ log, config, now }: OperationContext): Promise<readonly string[]> {
   const live = await liveMembers(log, config().stream.kafka.topic_prefix, now());
   const urls = live
-    .map(({ headers }) => headers[API_URL_HEADER] ?? '')
+    .map(({ headers }) => headers[HEADER.apiUrl] ?? '')
     .filter((url) => /^https?:$/u.test(URL.parse(url)?.protocol ?? ''));
   if (live.length === 0 || urls.length > 0) return urls;
   throw new Refused(503, 'cannot reach the alerts service: no instance announces its API; set console.alerts_url');

@@ -1,12 +1,5 @@
 import { readToBarrier, type RecordAppender } from '@tandem/log';
-import {
-  type Audit,
-  auditRecord,
-  clusterIdOf,
-  clusterKey,
-  type DifferingTarget,
-  differingHeader,
-} from '@tandem/records';
+import { type Audit, auditRecord, clusterIdOf, clusterKey, type DifferingTarget, headersOf } from '@tandem/records';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { HaTopics } from '../../setup/log/existing-log.ts';
@@ -194,7 +187,7 @@ export class PartitionWatch {
         partition: this.#partition,
         key,
         value,
-        headers: { ...headers, ...differingHeader(differing) },
+        headers: { ...headers, ...headersOf({ differing }) },
       };
     });
     if (records.length > 0) await log.append(records);

@@ -1,7 +1,7 @@
 import type { Finding } from '@tandem/console/api/common';
 import type { PairAudit } from '@tandem/console/api/pairs';
 import type { LogRecord } from '@tandem/log';
-import { type Audit, auditRecord, clusterIdOf, type DifferingTarget, differingOf } from '@tandem/records';
+import { type Audit, auditRecord, clusterIdOf, type DifferingTarget, readHeader } from '@tandem/records';
 
 import { firstFew, shorten } from '../../text/words.ts';
 
@@ -27,7 +27,7 @@ export class AuditResults {
     const clusterId = clusterIdOf(decoded.value.tenant, decoded.value.cluster);
     const audits = this.#clusters.get(clusterId) ?? [];
     this.#clusters.set(clusterId, audits);
-    audits.push({ ...decoded.value, differing: differingOf(record.headers) });
+    audits.push({ ...decoded.value, differing: readHeader(record.headers, 'differing') ?? [] });
   }
 
   expire(nowMs: number): void {

@@ -1,17 +1,16 @@
 import { ReplicaLife, type ReplicaScore, scoresOf, UNPAIRED_SILENT_MS } from '@tandem/dedup/election';
 import type { LogRecord, RecordReader } from '@tandem/log';
 import {
-  behindOf,
   type Cluster,
   clusterRecord,
   forgottenRecord,
   isSettings,
+  readHeader,
   type Sender,
   senderRecord,
   type SettingsScope,
   type Shard,
   shardRecord,
-  unheardOf,
 } from '@tandem/records';
 
 import { readTopic } from '../../setup/log/read-topic.ts';
@@ -81,7 +80,7 @@ export class ClusterTable {
       this.#shards.delete(key);
     } else if (shardRecord.is(record.headers)) {
       const decoded = shardRecord.decode(record);
-      if (decoded.ok) this.#shards.set(key, { ...decoded.value, behindMs: behindOf(record.headers) });
+      if (decoded.ok) this.#shards.set(key, { ...decoded.value, behindMs: readHeader(record.headers, 'behindMs') });
     } else if (senderRecord.is(record.headers)) {
       const decoded = senderRecord.decode(record);
       if (decoded.ok) this.#senders.set(key, decoded.value);
@@ -107,8 +106,8 @@ function decodeState(record: LogRecord, partition: number): ClusterState | undef
     ...{ failoverTimeoutMs, fromTimestampMs, partition, shards, sourceOffset },
     replicas: replicaStatuses(decoded.value),
     fill: openFill([decoded.value]),
-    behindMs: behindOf(record.headers) ?? null,
-    unheardMs: unheardOf(record.headers) ?? null,
+    behindMs: readHeader(record.headers, 'behindMs') ?? null,
+    unheardMs: readHeader(record.headers, 'unheardMs') ?? null,
   };
 }
 

@@ -14,6 +14,7 @@ import {
   clusterKey,
   decodeSamplesHeaders,
   HEADER,
+  headersOf,
   shardKey,
   spreadOf,
   withPastWatermark,
@@ -129,7 +130,7 @@ export async function carryCluster(move: MovedCluster, options: CarryOptions): P
 }
 
 function updateNewest(highs: Map<string, number>, headers: RecordHeaders): void {
-  const { [HEADER.replica]: replica, [HEADER.maxTimestamp]: high } = headers;
+  const { [HEADER.replica]: replica, [HEADER.maxTimestampMs]: high } = headers;
   if (replica !== undefined && high !== undefined)
     highs.set(replica, Math.max(Number(high), highs.get(replica) ?? -Infinity));
 }
@@ -168,29 +169,20 @@ function splitByShard(
 
 /** Builds the headers of one part. Every shard keeps the full list of down targets. */
 function partHeaders({ headers }: LogRecord, shard: number | undefined, summary: Group['summary']): RecordHeaders {
-  const replacedNames = new Set<string>([
-    HEADER.shard,
-    HEADER.snappyBytes,
-    HEADER.targets,
-    HEADER.minTimestamp,
-    HEADER.maxTimestamp,
-    HEADER.upSamples,
-    HEADER.downSamples,
-  ]);
-  const { minTimestampMs, maxTimestampMs, samples, histograms, upSamples, downSamples } = summary;
-  const numbers: Readonly<Record<string, number | undefined>> = {
-    [HEADER.shard]: shard,
-    [HEADER.samples]: samples + histograms,
-    [HEADER.minTimestamp]: minTimestampMs,
-    [HEADER.maxTimestamp]: maxTimestampMs,
-    [HEADER.upSamples]: upSamples === 0 ? undefined : upSamples,
-    [HEADER.downSamples]: downSamples === 0 ? undefined : downSamples,
+  const { minTimestampMs, maxTimestampMs, upSamples, downSamples } = summary;
+  const samples = summary.samples + summary.histograms;
+  const own = {
+    shard,
+    samples,
+    minTimestampMs,
+    maxTimestampMs,
+    upSamples,
+    downSamples,
+    snappyBytes: undefined,
+    targets: undefined,
   };
-  const unchanged = Object.entries(headers).filter(([name]) => !replacedNames.has(name));
-  const counted = Object.entries(numbers).flatMap(([name, value]) =>
-    value === undefined ? [] : [[name, String(value)]],
-  );
-  return Object.fromEntries([...unchanged, ...counted]) as RecordHeaders;
+  const replaced = new Set(Object.keys(own).map((key) => HEADER[key as keyof typeof own]));
+  return { ...Object.fromEntries(Object.entries(headers).filter(([name]) => !replaced.has(name))), ...headersOf(own) };
 }
 
 async function appendAll(to: RecordAppender, records: readonly OutgoingRecord[]): Promise<void> {

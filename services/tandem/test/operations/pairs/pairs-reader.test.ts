@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { ReplicaLife } from '@tandem/dedup/election';
 import type { OutgoingRecord, RecordReader } from '@tandem/log';
-import { type Cluster, encodeBehind, encodeUnheard, senderRecord } from '@tandem/records';
+import { type Cluster, headersOf, senderRecord } from '@tandem/records';
 
 import { PairsReader, type PairsSnapshot } from '../../../src/operations/pairs/pairs-reader.ts';
 import type { Instance } from '../../../src/setup/status/instances.ts';
@@ -43,7 +43,7 @@ async function read(
 const verdicts = ({ pairs }: PairsSnapshot): string[] => pairs.flatMap((one) => one.findings.map((f) => f.verdict));
 const unheard = (record: OutgoingRecord): OutgoingRecord => ({
   ...record,
-  headers: { ...record.headers, ...encodeUnheard(60_000) },
+  headers: { ...record.headers, ...headersOf({ unheardMs: 60_000 }) },
 });
 const pods = (first: string, second: string): Partial<Cluster> => ({
   replica: first,
@@ -73,7 +73,7 @@ describe('the reader of pairs', () => {
 
   it('says how far a cluster that is behind is complete, until it falls silent', async () => {
     const behind = (behindMs: number): OutgoingRecord[] => [
-      { ...pair(), headers: { ...pair().headers, ...encodeBehind(behindMs) } },
+      { ...pair(), headers: { ...pair().headers, ...headersOf({ behindMs }) } },
     ];
     expect((await read(behind(T0))).findings.map(({ problem }) => problem)).toEqual([
       `Cluster t/prod has fallen behind, and is complete up to ${new Date(T0).toISOString()}.`,

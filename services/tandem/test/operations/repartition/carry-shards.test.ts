@@ -134,7 +134,7 @@ test('a cluster that was spread by series has each target in one shard afterward
     }
   }
   expect(new Set(carried.map(({ headers }) => headers[HEADER.shard])).size).toBe(1);
-  const times = carried.flatMap((record) => seriesIn(record).map(() => Number(record.headers[HEADER.minTimestamp])));
+  const times = carried.flatMap((record) => seriesIn(record).map(() => Number(record.headers[HEADER.minTimestampMs])));
   expect(times).toEqual([1000, 2000, 3000].flatMap((timestampMs) => SERIES.map(() => timestampMs)));
 });
 

@@ -231,7 +231,7 @@ export class Stage {
   async promptEvaluations(): Promise<readonly number[]> {
     const times: number[] = [];
     for await (const { headers } of this.#records('rollups')) {
-      if (HEADER.due in headers) times.push((Number(headers[HEADER.maxTimestamp]) - START_MS) / 1000);
+      if (HEADER.dueAtMs in headers) times.push((Number(headers[HEADER.maxTimestampMs]) - START_MS) / 1000);
     }
     return times;
   }

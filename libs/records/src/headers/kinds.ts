@@ -1,0 +1,48 @@
+import type { RecordHeaders } from '@tandem/log';
+
+import { HEADER } from './values.ts';
+
+/** Format version of every record's headers and value schema. */
+export const RECORD_VERSION = 1;
+
+/** Readers accept their own version and the two adjacent ones. */
+export function isReadableVersion(version: number): boolean {
+  return Math.abs(version - RECORD_VERSION) <= 1;
+}
+
+/** Marks an operator command in `samples`. */
+export const COMMAND_KIND = 'command';
+
+export function isCommand(headers: RecordHeaders): boolean {
+  return headers[HEADER.kind] === COMMAND_KIND;
+}
+
+/** Marks settings, which take effect in `samples` and are recorded in `commands` and `clusters`. */
+export const SETTINGS_KIND = 'settings';
+
+export function isSettings(headers: RecordHeaders): boolean {
+  return headers[HEADER.kind] === SETTINGS_KIND;
+}
+
+/** Marks a body in `rollups` that is only served by `/federate`, because the targets already have its series. */
+export const FEDERATED_KIND = 'federated';
+
+/** Whether a record of `rollups` holds a body for `/federate`. */
+export function isFederated(headers: RecordHeaders): boolean {
+  return isBody(headers) || headers[HEADER.kind] === FEDERATED_KIND;
+}
+
+/** Marks a body in `rollups` with the steps of subqueries. Only rules read it. */
+export const SUBQUERY_KIND = 'subquery';
+
+export function isSubquerySteps(headers: RecordHeaders): boolean {
+  return headers[HEADER.kind] === SUBQUERY_KIND;
+}
+
+/** Marks samples in `deduped` that another record already emitted. They provide history and are not forwarded. */
+export const CARRIED_KIND = 'carried';
+
+/** Records with a remote-write body have no `kind`, unlike in-band records such as commands and settings. */
+export function isBody(headers: RecordHeaders): boolean {
+  return headers[HEADER.kind] === undefined;
+}

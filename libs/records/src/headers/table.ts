@@ -1,0 +1,230 @@
+// Every header of every topic. The codecs and docs/reference/topics.md come from here.
+// Released versions refuse an Avro value with a field that they lack and ignore a header, so new facts go here.
+import { MERGE_REASONS } from './merge-reasons.ts';
+import {
+  BOUND,
+  COUNT,
+  FLAG,
+  type HeaderType,
+  integerFrom,
+  keyIn,
+  NUMBER,
+  TARGET_HASHES,
+  TARGET_NAMES,
+  TEXT,
+  TIME,
+} from './types.ts';
+
+/** The first build that wrote a header. */
+type Release = '3a42f4e' | 'b42d96ef' | '5a7df2f6' | 'next';
+
+/** `commands` includes the console. A build is named if no later one reads the header. */
+type Party = 'all' | 'ingest' | 'dedup' | 'audit' | 'forward' | 'rollup' | 'alerts' | 'commands' | Release;
+
+export interface Header<T> {
+  readonly name: string;
+  readonly type: HeaderType<T>;
+  readonly since: Release;
+  readonly readers: readonly Party[];
+  readonly meaning: string;
+}
+
+export type HeaderTable = Readonly<Record<string, Header<unknown>>>;
+
+export interface HeaderGroup<Table extends HeaderTable = HeaderTable> {
+  /** The records that have these headers. */
+  readonly on: string;
+  readonly writers: readonly Party[];
+  readonly headers: Table;
+}
+
+function header<T>(
+  name: string,
+  type: HeaderType<T>,
+  since: Release,
+  readers: readonly Party[],
+): { means: (meaning: string) => Header<T> } {
+  return { means: (meaning) => ({ name, type, since, readers, meaning }) };
+}
+
+function group<Table extends HeaderTable>(on: string, writers: readonly Party[], headers: Table): HeaderGroup<Table> {
+  return { on, writers, headers };
+}
+
+export const HEADER_GROUPS = {
+  common: group('Any record', ['all'], {
+    version: header('version', integerFrom(Number.MIN_SAFE_INTEGER), '3a42f4e', ['all']).means(
+      'The version of the record’s format.',
+    ),
+    kind: header('kind', TEXT, '3a42f4e', ['all']).means(
+      'What the value is, unless it is the usual value of its topic.',
+    ),
+  }),
+  body: group('A remote-write body in `samples`, `deduped` or `rollups`', ['ingest', 'dedup', 'rollup'], {
+    tenant: header('tenant', TEXT, '3a42f4e', ['all']).means(
+      'Whose series they are. The pieces in `windows` have it too.',
+    ),
+    cluster: header('cluster', TEXT, '3a42f4e', ['all']).means(
+      'The sender’s cluster. It is absent if the body is not deduplicated.',
+    ),
+    replica: header('replica', TEXT, '3a42f4e', ['all']).means(
+      'The replica that sent the samples, which may be a standby.',
+    ),
+    shard: header('shard', NUMBER, '3a42f4e', ['all']).means('The shard, if the cluster is spread.'),
+    protocol: header('protocol', TEXT, '3a42f4e', ['all']).means(
+      '`1.0` or `2.0`, with `+compact` if the value is not a snappy block.',
+    ),
+    samples: header('samples', NUMBER, '3a42f4e', ['all']).means('The number of samples and native histograms.'),
+    minTimestampMs: header('min-ts', TIME, '3a42f4e', ['all']).means('The oldest sample, if there is one.'),
+    maxTimestampMs: header('max-ts', TIME, '3a42f4e', ['all']).means(
+      'The newest sample. On a snapshot of alerts, the time of the evaluation.',
+    ),
+    receivedAtMs: header('received-at', TIME, '3a42f4e', ['all']).means('When the request arrived, by ingest’s clock.'),
+  }),
+  samples: group('A body in `samples`', ['ingest'], {
+    downTargets: header('down-targets', TARGET_HASHES, '3a42f4e', ['dedup', 'audit']).means(
+      'Up to 64 targets whose `up` is 0, as hashes of 16 hexadecimal digits.',
+    ),
+    upSamples: header('up-samples', COUNT, '3a42f4e', ['dedup']).means(
+      'The number of `up` samples, unless there is none.',
+    ),
+    downSamples: header('down-samples', COUNT, '3a42f4e', ['dedup']).means(
+      'The number of `up` samples with the value 0, unless there is none.',
+    ),
+    replicaLabel: header('replica-label', TEXT, '3a42f4e', ['dedup', 'audit']).means(
+      'The label to remove, if the tenant has its own.',
+    ),
+    resumed: header('resumed', FLAG, '5a7df2f6', ['dedup']).means(
+      'Ingest started or recovered within 15 s, so other senders may not have retried yet.',
+    ),
+    unordered: header('unordered', FLAG, '5a7df2f6', ['dedup']).means(
+      'The sender’s requests may overtake each other, even with samples of one series.',
+    ),
+    overLimit: header('over-limit', NUMBER, '5a7df2f6', ['dedup', 'commands']).means(
+      'The samples that a series limit has removed from the body.',
+    ),
+    snappyBytes: header('snappy-bytes', NUMBER, '5a7df2f6', ['dedup']).means(
+      'The size that a compact value had as snappy, by which a repeated request is known.',
+    ),
+    targets: header('targets', TEXT, 'next', ['dedup']).means(
+      '`hash,count,…` in base 36, for each run of samples of one target. It spares a look at the body.',
+    ),
+    scrapes: header('scrapes', TEXT, 'next', ['dedup']).means(
+      'For each of those runs, what it holds and when it was scraped.',
+    ),
+    counters: header('counters', TEXT, 'next', ['dedup']).means(
+      'The metrics of a 1.0 body that earlier metadata declared as counters, as hashes in base 36.',
+    ),
+  }),
+  source: group('A body in `deduped` or `rollups`', ['dedup', 'rollup'], {
+    epoch: header('epoch', integerFrom(1), '3a42f4e', ['dedup', 'audit']).means(
+      'The epoch of the election that admitted it. It is set exactly when `cluster` is.',
+    ),
+    sourcePartition: header('source-partition', NUMBER, '3a42f4e', ['all']).means(
+      'The partition of the record that it was made from.',
+    ),
+    sourceOffset: header('source-offset', NUMBER, '3a42f4e', ['all']).means(
+      'The offset of that record. All parts of a split body share it.',
+    ),
+  }),
+  deduped: group('A body in `deduped`', ['dedup'], {
+    highTimestampMs: header('high-ts', TIME, '3a42f4e', ['dedup', 'forward']).means(
+      'The newest sample of the partition’s earlier records. Nothing newer can repeat one of them.',
+    ),
+    fill: header('fill', NUMBER, '3a42f4e', ['dedup', 'commands']).means(
+      'The offset in `samples` at which it was emitted, if it closes a hole or has waited for that.',
+    ),
+    reason: header('reason', keyIn(MERGE_REASONS), 'next', ['commands']).means(
+      'Why its samples were emitted, if they did not pass on arrival.',
+    ),
+    seenTimestampMs: header('seen-ts', TIME, '5a7df2f6', ['dedup']).means(
+      'The newest timestamp that the replica had sent by then.',
+    ),
+    watermarkMs: header('watermark', TIME, '3a42f4e', ['dedup', 'rollup']).means(
+      'The partition’s latest watermark. A record of the kind `watermark` has only this.',
+    ),
+    ownWatermarkMs: header('own-watermark', TIME, 'next', ['rollup']).means(
+      'The watermark of its key alone, while other keys hold that of the partition back.',
+    ),
+    heldFromMs: header('held-ts', TIME, '5a7df2f6', ['rollup']).means(
+      'The oldest sample of a new or returning series of its key that still waits.',
+    ),
+    heldMarkerMs: header('held-marker-ts', TIME, '5a7df2f6', ['rollup']).means(
+      'The oldest stale marker that waits and lies close to its series’ last sample.',
+    ),
+    behindMs: header('behind-ts', TIME, 'next', ['rollup', 'commands']).means(
+      'How far the in-order samples of a key with a backlog are complete. It is in `clusters` too.',
+    ),
+    outOfOrder: header('out-of-order', FLAG, '3a42f4e', ['dedup', 'audit']).means(
+      'Each sample is older than the last one of its series, and was not emitted before.',
+    ),
+  }),
+  carried: group('A record that a partition of `deduped` inherits', ['commands'], {
+    pastWatermarkMs: header('past-watermark', TIME, '3a42f4e', ['3a42f4e', 'b42d96ef']).means(
+      'The watermark that it had before, which does not hold in this partition.',
+    ),
+  }),
+  clusters: group('A cluster or shard in `clusters`', ['dedup'], {
+    pulses: header('pulses', TEXT, '5a7df2f6', ['dedup']).means('The replicas’ signs of life, in JSON.'),
+    historyMs: header('history-ts', BOUND, '5a7df2f6', ['dedup']).means(
+      'How far back the next owner must read to know the series.',
+    ),
+    silences: header('silent-ms', TEXT, '5a7df2f6', ['dedup']).means(
+      'For how long each replica has been silent, with commas between them.',
+    ),
+    unorderedReplicas: header('unordered', TEXT, '5a7df2f6', ['dedup']).means(
+      'Whether each replica’s requests overtake each other, if those of any do.',
+    ),
+    filledSeries: header('filled-series', NUMBER, '5a7df2f6', ['dedup']).means(
+      'The number of series that a standby is supplying.',
+    ),
+    unheardMs: header('unheard-ms', NUMBER, 'next', ['dedup', 'rollup', 'commands']).means(
+      'For how long a silent cluster has sent nothing while Tandem could receive.',
+    ),
+  }),
+  audit: group('A result of the audit in `commands`', ['audit'], {
+    differing: header('differing', TARGET_NAMES, 'next', ['commands']).means(
+      'The `job` and `instance` of the targets that differ by replica.',
+    ),
+  }),
+  rollup: group('`partials` and `rollups`', ['rollup'], {
+    piece: header('piece', TEXT, '5a7df2f6', ['rollup']).means(
+      'Its number among the records of a share, from 0. A `+` says that other lanes came before.',
+    ),
+    dueAtMs: header('due-ts', TIME, '5a7df2f6', ['rollup']).means(
+      'When the evaluation became due, unless it followed an outage or a backlog.',
+    ),
+    lanes: header('lanes', TEXT, 'next', ['rollup']).means(
+      'The tenants or clusters that are behind, in JSON. On a snapshot, that it repeats all clusters.',
+    ),
+    withheld: header('withheld', FLAG, '5a7df2f6', ['rollup']).means(
+      'The body has results that senders send too, so it is not forwarded.',
+    ),
+  }),
+  progress: group('Progress in `rollups`', ['rollup'], {
+    alerts: header('alerts', TEXT, '5a7df2f6', ['rollup']).means('The time of each group’s last snapshots, in JSON.'),
+    addedGroups: header('added-groups', TEXT, '5a7df2f6', ['rollup']).means(
+      'When each group without a result was added, as a URL query.',
+    ),
+    silentTenants: header('silent-tenants', TEXT, '5a7df2f6', ['rollup']).means(
+      'The silent tenants whose rules still run, as `name:first:last,…`.',
+    ),
+    begun: header('begun', TEXT, 'next', ['rollup']).means(
+      'The first tick of rules and long windows, as `time:keys,…`. The time 0 stands for always.',
+    ),
+    wentBack: header('went-back', TEXT, 'next', ['rollup']).means(
+      '`offset:time`. The records before that offset do not count for any later time.',
+    ),
+  }),
+  rejected: group('The record inside a reject', ['forward'], {
+    relabeled: header('relabeled', FLAG, 'b42d96ef', ['forward']).means(
+      'It has been through the target’s relabeling already.',
+    ),
+  }),
+  alerts: group('`alerts` and `members`', ['alerts'], {
+    resolvedAtMs: header('resolved-ts', TIME, 'next', ['alerts']).means(
+      'The end of the alert’s last episode that a sender resolved.',
+    ),
+    apiUrl: header('api-url', TEXT, 'b42d96ef', ['commands']).means('Where the member serves its API.'),
+  }),
+};
