@@ -19,9 +19,13 @@ const acknowledgedMs: number[] = [];
 let beforeBackup = 0;
 let outcomes: unknown;
 
+function configOf(path: string): string {
+  const services = 'alerts: { config_file: am.yml }\nrollup: { rule_files: [rules.yml], alerting: { enabled: true } }';
+  return `storage: { path: ${path} }\n${services}\n${forwardTo({ recorder: target })}`;
+}
+
 async function start(path: string): Promise<TandemPeer> {
-  const config = `storage: { path: ${path} }\nalerts: { config_file: am.yml }\n${forwardTo({ recorder: target })}`;
-  const tandem = await launchTandem({ command: 'up', dir: folder.path, config });
+  const tandem = await launchTandem({ command: 'up', dir: folder.path, config: configOf(path) });
   running.push(tandem);
   return tandem;
 }
@@ -35,6 +39,11 @@ beforeAll(async () => {
   await target.start();
   target.isDown = true;
   await writeFile(join(folder.path, 'am.yml'), 'route: { receiver: none }\nreceivers: [{ name: none }]');
+  const rules = [
+    { record: 'all:m', expr: 'sum(m)' },
+    { alert: 'Always', expr: 'vector(1)' },
+  ];
+  await writeFile(join(folder.path, 'rules.yml'), JSON.stringify({ groups: [{ name: 'g', interval: '1s', rules }] }));
   const { url } = await start('data');
   const silence = {
     ...{ matchers: [{ name: 'a', value: 'b', isRegex: false }], createdBy: 'me', comment: 'to be restored' },
@@ -96,6 +105,13 @@ test('after a restore of the state alone, nothing counts as lost', async () => {
   expect(await (await fetch(`${url}/metrics`)).text()).not.toMatch(
     /^tandem_\w+(?:retention_records_total|retention_loss)\b.* [1-9]\d*$/mu,
   );
+  // Doctor judges the reports of the process, so it must have seen one from after that sample.
+  const state = await openEmbeddedLog({ path: join(folder.path, 'from-state', 'log'), access: 'read' });
+  const reports = async (): Promise<number> => (await state.bounds(topicName('tandem.', 'instances'), 0)).end;
+  const before = await reports();
+  await until(async () => (await reports()) > before, { what: 'a report' }).finally(() => state.close());
+  const { texts } = await runDoctor(folder.path, configOf('from-state'));
+  expect(Object.values(texts).join('\n')).not.toMatch(/retention,? (?:has )?remove|lost to retention/iu);
 });
 
 test('verify and doctor name a damaged file and fail, until a repair has listed what is lost', async () => {
