@@ -89,6 +89,10 @@ export const ROLLUP_METRICS = {
     help: 'Start of the oldest half hour of samples that is kept for long windows, in any partition. Windows that reach further back are not full.',
     labels: ['stage'],
   }),
+  trimmed: gauge({
+    name: 'tandem_rollup_long_window_trimmed_seconds',
+    help: 'Time that the longest window lacks at its start, because the embedded log had no room for it.',
+  }),
   lagRecords: gauge({
     name: 'tandem_rollup_lag_records',
     help: 'Consumer lag in offsets, by partition of deduped.',

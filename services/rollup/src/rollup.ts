@@ -9,10 +9,12 @@ import { labelValue } from './engine/grouping.ts';
 import type { PlannedGroup } from './engine/plan/planned-group.ts';
 import type { SharedParts } from './long-windows/long-windows.ts';
 import { PartIndex } from './long-windows/part-index.ts';
+import { trimParts } from './long-windows/part-trimmer.ts';
 import type { SeriesLayout } from './long-windows/series-owner.ts';
 import type { MergeObserver } from './merge/merge-observer.ts';
 import { MergePartition } from './merge/merge-partition.ts';
 import { ROLLUP_METRICS } from './metrics.ts';
+import { longWindowsIn } from './past/beginnings.ts';
 import { Past, type PastOptions } from './past/past.ts';
 import { readCommonProgress } from './records/rollups.ts';
 import { checkIntervalOf, type RollupSettings } from './settings.ts';
@@ -39,6 +41,8 @@ export interface RollupOptions {
   readonly isReceiving: () => Promise<boolean>;
   /** Resolves to a function that fills new long windows from a store, if one is set. */
   readonly storeFill?: PastOptions['storeFill'];
+  /** Resolves to whether long windows take more of the log than they may. Without it they have no limit. */
+  readonly areWindowsOverfull?: () => Promise<boolean>;
 }
 
 /** The service as a component of a process. */
@@ -99,7 +103,7 @@ export function createRollup(options: RollupOptions): RollupService {
     async start() {
       const stopRetiring = every(settings.tickMs, () => void retireReplaced(options, stopping.signal));
       stopping.signal.addEventListener('abort', stopRetiring, { once: true });
-      stopping.signal.addEventListener('abort', followBackfills(options, parts.index, stopping.signal), { once: true });
+      stopping.signal.addEventListener('abort', tendParts(options, parts.index, stopping.signal), { once: true });
       for (const stage of createStages(options, parts, rebuilding, { status, pasts }))
         memberships.push(await join(stage));
     },
@@ -117,11 +121,16 @@ export function createRollup(options: RollupOptions): RollupService {
   };
 }
 
-function createSharedParts({ log, settings, layout, metrics }: RollupOptions): SharedParts {
+function createSharedParts({ log, settings, rules, layout, metrics, now }: RollupOptions): SharedParts {
   const index = new PartIndex(log, settings.topics.windowIndex);
-  const { partBytes, oldestPart, unreadable } = metrics.instruments(ROLLUP_METRICS);
+  const { partBytes, oldestPart, trimmed, unreadable } = metrics.instruments(ROLLUP_METRICS);
   // The alert on this counter has to see its first increment.
   unreadable.inc({ topic: 'windows' }, 0);
+  metrics.beforeRead(() => {
+    const { trimmedUntilMs } = index;
+    const windows = trimmedUntilMs === -Infinity ? [] : longWindowsIn(rules.groups);
+    trimmed.set(Math.max(0, ...windows.map(({ reachMs }) => trimmedUntilMs - (now() - reachMs))) / 1000);
+  });
   metrics.beforeRender(() => {
     for (const stage of ['source', 'history']) {
       const oldestMs = index.oldestMs(stage);
@@ -143,15 +152,18 @@ async function retireReplaced({ log, settings, rules, logger }: RollupOptions, s
   }
 }
 
-/** Keeps the index of parts up to date while it is in use. Returns a function that stops that. */
-function followBackfills({ settings, logger }: RollupOptions, index: PartIndex, signal: AbortSignal): () => void {
+/** While the index of parts is in use, keeps it up to date and the parts within their room. Returns what stops that. */
+function tendParts(options: RollupOptions, index: PartIndex, signal: AbortSignal): () => void {
+  const { settings, logger, areWindowsOverfull: isOverfull } = options;
   let isReading = false;
   const read = async (): Promise<void> => {
     isReading = true;
     try {
       await index.refresh(signal);
+      if (isOverfull !== undefined)
+        await trimParts({ ...options, topic: settings.topics.windows, index, isOverfull, signal });
     } catch (error) {
-      if (!signal.aborted) logger.warn({ error }, 'cannot read the index of long windows, so a backfill shows later');
+      if (!signal.aborted) logger.warn({ error }, 'cannot read or trim the index of long windows, trying again');
     }
     isReading = false;
   };

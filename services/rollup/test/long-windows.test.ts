@@ -222,6 +222,39 @@ describe('windows that are kept in the log', () => {
     const keyAt = (level: number): string => `source/0/0/rollup/${level}/${spanAt(level, START_MS + 2 * HOUR).fromMs}`;
     expect(keys).toEqual(expect.arrayContaining([keyAt(0), keyAt(1)]));
   });
+
+  test('lose their oldest parts while they do not fit, and say how much they lack even after a restart', async () => {
+    const pipeline = new Pipeline(countOver('24h', '1h'));
+    const stored = (): readonly string[] => {
+      const { records } = pipeline.storage.partition('windows', 0);
+      const newest = new Map(records.map(({ key, value }) => [new TextDecoder().decode(key ?? undefined), value]));
+      return [...newest].flatMap(([key, value]) => (value !== null && key.includes('/rollup/0/') ? [key] : []));
+    };
+    const valueOf = async (name: string): Promise<number> =>
+      (await pipeline.metrics.read([name])).get(name)?.reduce((sum, { value }) => sum + value, 0) ?? NaN;
+    const lackingHours = async (): Promise<number> =>
+      (await valueOf('tandem_rollup_long_window_trimmed_seconds')) / 3600;
+    try {
+      await pipeline.startInstance();
+      await scrapeHours(pipeline, 24);
+      const before = stored();
+      expect(await lackingHours()).toBe(0);
+      pipeline.areWindowsOverfull = () => stored().length > 10;
+      await until(() => stored().length <= 10, { what: 'the parts to fit' });
+      expect(stored()).toEqual(before.slice(-10));
+      pipeline.areWindowsOverfull = () => false;
+      await pipeline.endInstance('stopped');
+      await pipeline.startInstance();
+      await scrapeHours(pipeline, 2);
+      expect(Math.round(await lackingHours())).toBe(before.length - 10 - 2);
+      await scrapeHours(pipeline, 14);
+      expect([await lackingHours(), await valueOf('tandem_rollup_unreadable_records_total')]).toEqual([0, 0]);
+    } finally {
+      await pipeline.endAll();
+    }
+    const counts = [...pipeline.recorded().values()].flat().slice(-16).map(Number);
+    expect([(counts[0] ?? NaN) < 18, counts.at(-1)]).toEqual([true, 24]);
+  });
 });
 
 function countOver(range: string, interval: string): unknown {

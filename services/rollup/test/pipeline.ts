@@ -74,6 +74,7 @@ export class Pipeline {
   idleChecks = 0;
   /** The merge partitions that make no progress. */
   readonly stalled = new Set<number>();
+  areWindowsOverfull = (): boolean => false;
   /** Replace this to pace what the instances read. */
   read = (log: MemoryLog, request: ReadRequest): ReturnType<MemoryLog['read']> => log.read(request);
 
@@ -126,6 +127,7 @@ export class Pipeline {
       metrics: this.metrics,
       now: () => this.nowMs,
       isReceiving: async () => !(await log.isSealed(TOPICS.samples)),
+      areWindowsOverfull: () => Promise.resolve(this.areWindowsOverfull()),
     });
     await service.start();
     this.#instances.push({ service, log, rules });

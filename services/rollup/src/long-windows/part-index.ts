@@ -18,6 +18,9 @@ export const LOG_WRITER = 'log-';
 /** All parts of the history count as those of one partition, so that every home finds them wherever it is. */
 export const HISTORY_PARTITION = 0;
 
+/** A coverage of this stage says up to when parts were deleted for lack of space. No window has that stage. */
+const TRIMMED_STAGE = 'trimmed';
+
 /** Returns the writer of the parts that a merge partition makes of its history. */
 export function historyWriterOf(partition: number): string {
   return partition === HISTORY_PARTITION ? SERVICE_WRITER : `${SERVICE_WRITER}-${partition}`;
@@ -81,6 +84,15 @@ export class PartIndex {
 
   get parts(): Iterable<IndexedPart> {
     return this.#byKey.values();
+  }
+
+  get isEmpty(): boolean {
+    return this.#byKey.size === 0;
+  }
+
+  /** Parts that end by this time (Unix ms) may have been deleted for lack of space. It is −∞ if none were. */
+  get trimmedUntilMs(): number {
+    return Math.max(...this.#trimmings().map(({ toMs }) => toMs ?? -Infinity));
   }
 
   get coverage(): readonly WindowCoverage[] {
@@ -159,6 +171,16 @@ export class PartIndex {
 
   removal(part: WindowPart): OutgoingRecord {
     return { topic: this.#topic, partition: INDEX_PARTITION, key: encoder.encode(keyOfPart(part)), value: null };
+  }
+
+  /** Returns the records that move {@link trimmedUntilMs} on. They expire like any coverage that has ended. */
+  trimming(toMs: number, atMs: number): readonly OutgoingRecord[] {
+    const trimmed = { stage: TRIMMED_STAGE, matchers: [], tenant: null, fromMs: 0, toMs, keepMs: 0, atMs };
+    return [this.coverageAddition(trimmed), ...this.#trimmings().map((earlier) => this.coverageRemoval(earlier))];
+  }
+
+  #trimmings(): readonly WindowCoverage[] {
+    return this.coverage.filter(({ stage }) => stage === TRIMMED_STAGE);
   }
 
   coverageAddition(coverage: WindowCoverage): OutgoingRecord {

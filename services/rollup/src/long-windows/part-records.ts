@@ -8,6 +8,8 @@ import { compress, decompress } from '@tandem/remote-write';
 
 import { ByteReader, ByteWriter } from '../engine/part-format/bytes.ts';
 import { type PartSeries, readSeries, writeSeries } from '../engine/part-format/part-series.ts';
+import type { Span } from '../engine/part-format/spans.ts';
+import { type Author, keyOfPart } from './part-index.ts';
 
 /** The uncompressed size of a record. It stays below the limit of 1 MiB even if it cannot be compressed. */
 const RECORD_BYTES = 512 * 1024;
@@ -18,6 +20,15 @@ export interface PartAddress {
   readonly partition: number;
   /** The key of the part in the index. */
   readonly key: string;
+}
+
+/** @param partitions the partition count of `windows`, which stays the same when `deduped` grows */
+export function addressOf(
+  part: Author & Pick<Span, 'level' | 'fromMs'>,
+  topic: string,
+  partitions: number,
+): PartAddress {
+  return { topic, partition: part.partition % partitions, key: keyOfPart(part) };
 }
 
 const encoder = new TextEncoder();

@@ -10,11 +10,10 @@ import {
   type IndexedPart,
   isBackfilled,
   isSameAuthor,
-  keyOfPart,
   type PartIndex,
   SERVICE_WRITER,
 } from './part-index.ts';
-import { encodePart, type PartAddress, PartDecoder, partTombstone } from './part-records.ts';
+import { addressOf, encodePart, type PartAddress, PartDecoder, partTombstone } from './part-records.ts';
 import { partitionOfSeries } from './series-owner.ts';
 
 /** A large part is committed in pieces of about this size. */
@@ -214,7 +213,7 @@ export class PartStore {
   }
 
   async #readPart(part: IndexedPart, onSeries: (series: PartSeries) => void): Promise<void> {
-    const { log, signal, unreadable } = this.#options;
+    const { log, index, signal, unreadable } = this.#options;
     const { topic, partition, key } = await this.#addressOf(part);
     const isOwn = await this.#ownershipIn(part);
     const decoder = new PartDecoder(key);
@@ -232,7 +231,10 @@ export class PartStore {
     }
     // An aborted read leaves the part incomplete.
     signal.throwIfAborted();
-    if (decoder.records < part.records) unreadable(`part ${key} has ${decoder.records} of its ${part.records} records`);
+    if (decoder.records === part.records) return;
+    await index.refresh(signal);
+    if (spanAt(part.level, part.fromMs).toMs > index.trimmedUntilMs)
+      unreadable(`part ${key} has ${decoder.records} of its ${part.records} records`);
   }
 
   /** A new layout moves the series of HA clusters. All others stay in their partition. */
@@ -248,10 +250,8 @@ export class PartStore {
     };
   }
 
-  /** `windows` keeps its partition count when `deduped` grows. */
   async #addressOf(part: Author & Pick<Span, 'level' | 'fromMs'>): Promise<PartAddress> {
     const { log, topics } = this.#options;
-    const partition = part.partition % (await log.partitions(topics.windows));
-    return { topic: topics.windows, partition, key: keyOfPart(part) };
+    return addressOf(part, topics.windows, await log.partitions(topics.windows));
   }
 }

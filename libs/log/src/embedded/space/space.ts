@@ -24,6 +24,12 @@ const EXHAUSTED_BYTES = 16_384;
 
 type Disk = Pick<StatsFs, 'bavail' | 'bsize' | 'blocks' | 'files' | 'ffree'>;
 
+interface Room {
+  readonly freeBytes: number;
+  readonly totalBytes: number;
+  readonly hasInodes: boolean;
+}
+
 export interface SpaceOptions {
   readonly path: string;
   readonly logger: Logger;
@@ -51,6 +57,8 @@ export class Space {
   wantedBytes = 0;
   /** What the file system had free when it was last measured. */
   freeBytes = Infinity;
+  /** What `limits.appends` would be if the file system held no other files. */
+  soleLimitBytes = Infinity;
   readonly #options: SpaceOptions;
   readonly #parts: SpaceParts;
   #limits: Limits = limitsFor(Number.MAX_SAFE_INTEGER);
@@ -89,10 +97,12 @@ export class Space {
     const { path, maxBytes, segmentBytes } = this.#options;
     this.#measuredMs = performance.now();
     this.#reserveBytes = this.reserve.bytes;
-    const { freeBytes, hasInodes } = roomAt(path, this.#parts.statfs ?? statfsSync);
+    const { freeBytes, totalBytes, hasInodes } = roomAt(path, this.#parts.statfs ?? statfsSync);
     this.freeBytes = freeBytes;
     this.#hasInodes = hasInodes;
-    const limits = limitsFor(Math.min(maxBytes, this.bytes + this.freeBytes, Number.MAX_SAFE_INTEGER));
+    const limitsOn = (diskBytes: number): Limits => limitsFor(Math.min(maxBytes, diskBytes, Number.MAX_SAFE_INTEGER));
+    const limits = limitsOn(this.bytes + this.freeBytes);
+    this.soleLimitBytes = limitsOn(totalBytes).appends;
     this.#limits = { ...limits, segmentBytes: segmentBytes ?? limits.segmentBytes };
   }
 
@@ -204,11 +214,12 @@ export class Space {
 }
 
 /** If the file system cannot tell, only a write can. */
-function roomAt(path: string, statfs: (path: string) => Disk): { freeBytes: number; hasInodes: boolean } {
+function roomAt(path: string, statfs: (path: string) => Disk): Room {
   try {
     const { bavail, bsize, blocks, files, ffree } = statfs(path);
-    return { freeBytes: blocks === 0 ? Infinity : bavail * bsize, hasInodes: files === 0 || ffree > 0 };
+    const bytesOf = (count: number): number => (blocks === 0 ? Infinity : count * bsize);
+    return { freeBytes: bytesOf(bavail), totalBytes: bytesOf(blocks), hasInodes: files === 0 || ffree > 0 };
   } catch {
-    return { freeBytes: Infinity, hasInodes: true };
+    return { freeBytes: Infinity, totalBytes: Infinity, hasInodes: true };
   }
 }

@@ -21,6 +21,8 @@ export interface LogUsage {
   readonly bytes: number;
   /** Samples are refused above this size. */
   readonly limitBytes: number;
+  /** What that limit would be if the file system held no other files. */
+  readonly soleLimitBytes?: number;
   readonly isFull: boolean;
   /** The file system has no bytes or inodes left, so the log cannot free anything by itself. */
   readonly isDiskExhausted?: boolean;

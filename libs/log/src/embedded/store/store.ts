@@ -174,8 +174,8 @@ export class Store {
     const { freedEarlyBytes, freedNeededBytes } = this.#housekeeper;
     const topics = topicUsage(this.journal.contents, this.#options.needs, this.#appended);
     const limitBytes = space.limits.appends;
-    const { bytes, isFull, isDiskExhausted } = space;
-    return { bytes, limitBytes, isFull, isDiskExhausted, freedEarlyBytes, freedNeededBytes, topics };
+    const { bytes, isFull, isDiskExhausted, soleLimitBytes } = space;
+    return { bytes, limitBytes, soleLimitBytes, isFull, isDiskExhausted, freedEarlyBytes, freedNeededBytes, topics };
   }
 
   /** Releases one reference. The last release closes the directory. */

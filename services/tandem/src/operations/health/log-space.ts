@@ -88,8 +88,18 @@ export function spaceFindings(instances: readonly Instance[]): readonly Finding[
   if (seriesOf(instances, 'tandem_log_freed_needed_bytes_total').some(grew)) {
     findings.push({
       health: 'warning',
-      problem: 'The log is so short of space that it frees rejects, or the history of failovers, rules and the audit.',
+      problem:
+        'The log is so short of space that it frees rejects, or the history of samples, notifications and commands.',
       remedy: `No undelivered sample is lost, but a failover or restart can leave a gap or a short window. To keep them, ${ENLARGE}.`,
+      link,
+    });
+  }
+  const trimmedSeconds = largest(seriesOf(instances, 'tandem_rollup_long_window_trimmed_seconds')) ?? 0;
+  if (trimmedSeconds > 0) {
+    findings.push({
+      health: 'warning',
+      problem: 'The long windows of rules do not fit the log, so they have lost their oldest samples.',
+      remedy: `The longest lacks its first ${formatSeconds(trimmedSeconds)}, so its results are wrong. Shorten it, select fewer series, or ${ENLARGE}.`,
       link,
     });
   }

@@ -12,6 +12,7 @@ import {
 import { ruleConfigOf } from '../../setup/config/rule-files.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { storeSourceOf } from '../../setup/config/store-source.ts';
+import { embeddedDriverOf, WindowsRoom } from '../../setup/log/space.ts';
 import { logGate } from '../../setup/log/stream-gate.ts';
 import { hasStoredWindows, requireWindowTopics } from '../../setup/log/window-topics.ts';
 import { rulePacker } from '../../setup/status/packed-rules.ts';
@@ -35,10 +36,15 @@ export function createRollupParts(
   const initial = planRules(config, logger);
   const rules = new ActiveRules(initial.rules);
   const common = { log, rules, logger: logger.child({ component: 'rollup' }), metrics, now: Date.now };
+  const room = new WindowsRoom(config.stream.kafka.topic_prefix);
   const rollup = new RollupThread({
     ...{ ...common, groupPrefix: config.stream.kafka.topic_prefix, settings },
     layout: () => ({ version: log.layoutVersion, spread: config.stream.spread }),
     isReceiving: () => reception.isOpen(),
+    areWindowsOverfull: () => {
+      const usage = embeddedDriverOf(log)?.usage();
+      return Promise.resolve(usage !== undefined && room.isExceeded(usage));
+    },
   });
   rollup.resetRules(initial.source);
   const federation = createFederation({ ...common, settings: federationSettings(config) });

@@ -38,8 +38,10 @@ interface Layout {
 
 type FixedOptions = Plain<Pick<RollupOptions, 'settings' | 'groupPrefix'>>;
 
+type Questions = Required<Pick<RollupOptions, 'isReceiving' | 'areWindowsOverfull'>>;
+
 /** What the main thread offers. */
-export interface RollupHost extends LogOwner, TelemetryOwner, Pick<RollupOptions, 'isReceiving'> {}
+export interface RollupHost extends LogOwner, TelemetryOwner, Questions {}
 
 /** What the thread offers. */
 export interface RollupWorker {
@@ -55,7 +57,7 @@ export interface RollupWorker {
   readonly collect: () => Promise<void>;
 }
 
-interface RollupThreadOptions extends FixedOptions, Pick<RollupOptions, 'log' | 'logger' | 'isReceiving'> {
+interface RollupThreadOptions extends FixedOptions, Questions, Pick<RollupOptions, 'log' | 'logger'> {
   readonly metrics: Metrics;
   /** It is called at the start, when the gate has loaded the layout. */
   readonly layout: () => Layout;
@@ -78,11 +80,11 @@ export class RollupThread implements Component {
   readonly report = this.#asking(() => this.#bridge.call('report'), []);
 
   constructor(options: RollupThreadOptions) {
-    const { log, logger, metrics, settings, groupPrefix, isReceiving } = options;
+    const { log, logger, metrics, settings, groupPrefix, isReceiving, areWindowsOverfull } = options;
     this.#options = options;
     lendLog(log, this.#bridge, this.#ended.signal);
     lendTelemetry(logger, metrics, this.#bridge);
-    this.#bridge.offer({ isReceiving });
+    this.#bridge.offer({ isReceiving, areWindowsOverfull });
     metrics.beforeRead(this.#asking(() => this.#bridge.call('collect'), undefined));
     this.#worker.on('error', (error) => this.#fail(error));
     this.#worker.on('exit', (code) => this.#fail(new Error(`it has exited with code ${code}`)));

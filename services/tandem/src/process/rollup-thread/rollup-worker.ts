@@ -30,12 +30,13 @@ bridge.offer<RollupWorker>({
   create: (options) => {
     const borrowed = { log: borrowLog(bridge), logger: borrowLogger(bridge), metrics };
     const isReceiving = (): Promise<boolean> => bridge.call('isReceiving');
+    const areWindowsOverfull = (): Promise<boolean> => bridge.call('areWindowsOverfull');
     const common = { ...options, ...borrowed, rules, layout: () => layout };
     const storeFill = async (): Promise<StoreFill | undefined> => {
       const source = store;
       return source && (await import('./store-fill.ts')).storeFillOf(source, common);
     };
-    service = createRollup({ ...common, isReceiving, storeFill, now: Date.now });
+    service = createRollup({ ...common, isReceiving, areWindowsOverfull, storeFill, now: Date.now });
   },
   resetRules: (source) => rules.reset(plan(source)),
   replaceRules: (source) => void rules.replace(plan(source)),

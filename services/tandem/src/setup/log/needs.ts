@@ -21,8 +21,8 @@ export interface Readers {
 const HISTORY_MS = 20 * 60_000;
 /** The ledger's open minute is in `tallies`, and rollup allows a minute for clocks that differ. */
 const MARGIN_MS = 2 * 60_000;
-/** Rejects are kept whatever happens, as long as they take no more of the log than this. */
-const MAX_REJECTS_SHARE = 1 / 4;
+/** A topic of rejects or history is kept whatever happens, as long as it takes no more of the log than this. */
+const MAX_HISTORY_SHARE = 1 / 4;
 
 /**
  * A consumer holds its records if the configuration has it, whether or not it runs, and also while it runs without
@@ -49,7 +49,8 @@ export function needsOf(readers: Readers): Needs {
       groups: Number(version) < readers.layoutVersion ? [] : [...new Set(groups)],
       keepMs,
     });
-    switch (name.startsWith(prefix) ? name.slice(prefix.length) : '') {
+    const id = name.startsWith(prefix) ? name.slice(prefix.length) : '';
+    switch (id) {
       case 'samples':
         return held([dedup.group], HISTORY_MS + seamMs);
       case 'heartbeats':
@@ -78,8 +79,11 @@ export function needsOf(readers: Readers): Needs {
         // While dedup is stopped this topic does not grow, and its last minute is needed however old it gets.
         return services.includes('dedup') ? held([], MARGIN_MS) : undefined;
       case 'rejects':
-        // A store that refuses much would otherwise stop all writes for a week. Their loss is reported.
-        return share > MAX_REJECTS_SHARE ? held([], TOPICS.rejects.retentionMs ?? 0) : undefined;
+      case 'ledger':
+      case 'notifications':
+      case 'commands':
+        // These are kept for weeks, and would otherwise stop all writes for as long. Their loss is reported.
+        return share > MAX_HISTORY_SHARE ? held([], TOPICS[id].retentionMs ?? 0) : undefined;
       default:
         return undefined;
     }

@@ -31,7 +31,7 @@ export const SPACE_METRICS = {
   }),
   freedNeeded: counter({
     name: 'tandem_log_freed_needed_bytes_total',
-    help: 'The part of the bytes freed early that were rejects, or history for failovers, rules and the audit.',
+    help: 'The part of the bytes freed early that were rejects, the ledger, past notifications and commands, or history for failovers, rules and the audit.',
   }),
   damage: gauge({
     name: 'tandem_log_damaged_ranges',
@@ -94,6 +94,32 @@ export function awaitedConsumers({ topics, bytes, isDiskExhausted }: LogUsage, p
   return largest.waitsFor.map(nameOf).sort().join(', ');
 }
 
+/** Long windows may take half of the log, and more as long as a quarter of it stays free for samples. */
+export class WindowsRoom {
+  readonly #prefix: string;
+  /** Their size when they last fitted, or at the start. */
+  #fittedBytes: number | undefined;
+
+  constructor(prefix: string) {
+    this.#prefix = prefix;
+  }
+
+  isExceeded(usage: LogUsage): boolean {
+    const { limitBytes, soleLimitBytes = limitBytes } = usage;
+    const bytes = total(topicsOf(usage, this.#prefix, ['windows']), 'bytes');
+    const otherBytes = stateBytes(usage, this.#prefix) - bytes;
+    const roomIn = (limit: number): number => Math.max(limit / 2, 0.75 * limit - otherBytes);
+    if (bytes <= roomIn(limitBytes) || this.#fittedBytes === undefined) this.#fittedBytes = bytes;
+    // Other files may fill the disk only for a while, so they stop the windows' growth but take nothing from them.
+    return bytes > Math.min(this.#fittedBytes, roomIn(soleLimitBytes));
+  }
+}
+
+/** Returns the size of what is not freed when the consumers catch up. */
+function stateBytes(usage: LogUsage, prefix: string): number {
+  return total(usage.topics, 'bytes') - total(topicsOf(usage, prefix, FREEABLE), 'bytes');
+}
+
 /** Publishes the usage of the embedded log as metrics. */
 export class SpaceMeter {
   readonly #metrics: Instruments<typeof SPACE_METRICS>;
@@ -145,8 +171,8 @@ export class SpaceMeter {
     if (usage.isFull) return 0;
     const [first = { atMs, bytes }] = this.#readings;
     const perSecond = ((bytes - first.bytes) * 1000) / Math.max(SHORTEST_WINDOW_MS, atMs - first.atMs);
-    const stateBytes = total(usage.topics, 'bytes') - total(topicsOf(usage, this.#prefix, FREEABLE), 'bytes');
-    const roomBytes = Math.max(0, usage.limitBytes - stateBytes - total(usage.topics, 'undeliveredBytes'));
+    const heldBytes = stateBytes(usage, this.#prefix) + total(usage.topics, 'undeliveredBytes');
+    const roomBytes = Math.max(0, usage.limitBytes - heldBytes);
     return perSecond > 0 ? roomBytes / perSecond : Infinity;
   }
 }

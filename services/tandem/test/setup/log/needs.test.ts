@@ -57,8 +57,12 @@ test.each<[string, string, Situation, readonly string[] | undefined]>([
   ['no other process does', 'tallies', { services: ['ingest'] }, undefined],
   ['a few rejects never give way', 'rejects', { share: 0.25 }, undefined],
   ['rejects that crowd out the samples do', 'rejects', { share: 0.26 }, []],
-  ...['silences', 'nflog', 'windows', 'elections', 'clusters.v1', 'ledger', 'commands', 'notifications'].map(
-    (topic): [string, string, Situation, undefined] => [`${topic} never gives way`, topic, {}, undefined],
+  ...['ledger', 'commands', 'notifications'].flatMap((topic): [string, string, Situation, [] | undefined][] => [
+    [`a small ${topic} never gives way`, topic, { share: 0.25 }, undefined],
+    [`a ${topic} that crowds out the samples does`, topic, { share: 0.26 }, []],
+  ]),
+  ...['silences', 'nflog', 'windows', 'elections', 'clusters.v1'].map(
+    (topic): [string, string, Situation, undefined] => [`${topic} never gives way`, topic, { share: 1 }, undefined],
   ),
 ])('%s', (_name, topic, situation, groups) => {
   expect(needs(topic, situation)?.groups).toEqual(groups?.map((group) => `tandem.${group}`));

@@ -4,7 +4,7 @@ import { createMetrics } from '@tandem/runtime/telemetry';
 
 import { spaceFacts } from '../../../src/operations/health/log-space.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
-import { awaitedConsumers, SpaceMeter } from '../../../src/setup/log/space.ts';
+import { awaitedConsumers, SpaceMeter, WindowsRoom } from '../../../src/setup/log/space.ts';
 import { instanceOf, NOW_MS } from '../status/reports.ts';
 
 type Topics = Readonly<Record<string, Partial<LogUsage['topics'][number]>>>;
@@ -75,4 +75,30 @@ test.each([
     'Bridges an outage of': text,
     'Replay reaches back to': expect.stringContaining('(10m ago)'),
   });
+});
+
+test.each([
+  ['three quarters of an empty log', 750_000, 0, false],
+  ['more than that', 750_001, 0, true],
+  ['the room of other state', 650_001, 100_000, true],
+  ['half, whatever else there is', 500_000, 400_000, false],
+])('long windows that take %s', (_name, windows, ledger, isExceeded) => {
+  const usage = usageOf({ windows: { bytes: windows }, ledger: { bytes: ledger }, deduped: { bytes: 200_000 } });
+  expect(new WindowsRoom('tandem.').isExceeded(usage)).toBe(isExceeded);
+});
+
+test('other files on the disk stop the growth of long windows, and take nothing from them', () => {
+  const room = new WindowsRoom('tandem.');
+  const isExceeded = (bytes: number, limitBytes: number): boolean =>
+    room.isExceeded({ ...usageOf({ windows: { bytes } }), limitBytes, soleLimitBytes: 2000 });
+  expect([isExceeded(600, 1000), isExceeded(700, 1000), isExceeded(751, 1000)]).toEqual([false, false, true]);
+  expect([700, 701, 690, 700].map((bytes) => isExceeded(bytes, 100))).toEqual([false, true, false, false]);
+});
+
+test.each([
+  ['shrink if they have filled a volume of their own', 1000, true],
+  ['stay if other files have filled the disk', 2000, false],
+])('long windows that are too large at the start %s', (_name, soleLimitBytes, isExceeded) => {
+  const usage = { ...usageOf({ windows: { bytes: 990 } }), limitBytes: 1000, soleLimitBytes };
+  expect(new WindowsRoom('tandem.').isExceeded(usage)).toBe(isExceeded);
 });

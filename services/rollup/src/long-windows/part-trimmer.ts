@@ -1,0 +1,54 @@
+import type { RecordAppender, RecordReader } from '@tandem/log';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import { spanAt } from '../engine/part-format/spans.ts';
+import type { IndexedPart, PartIndex } from './part-index.ts';
+import { addressOf, partTombstone } from './part-records.ts';
+
+/** A full embedded log still takes an append of this many tombstones. */
+const APPEND_RECORDS = 12;
+
+export interface TrimOptions {
+  readonly log: RecordAppender & Pick<RecordReader, 'partitions'>;
+  /** The full name of `windows`. */
+  readonly topic: string;
+  readonly index: PartIndex;
+  /** Resolves to whether the parts take more of the log than they may. */
+  readonly isOverfull: () => Promise<boolean>;
+  readonly logger: Logger;
+  /** Wall clock, Unix ms. */
+  readonly now: () => number;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Deletes the oldest parts of all authors until the rest fits. It needs neither a claim nor an evaluation, because a
+ * full log stops those. Instances that do it at the same time delete the same parts.
+ */
+export async function trimParts(options: TrimOptions): Promise<void> {
+  const { log, topic, index, isOverfull, logger, now, signal } = options;
+  let untilMs: number | undefined;
+  while (!index.isEmpty && (await isOverfull())) {
+    const parts = [...index.parts];
+    untilMs = parts.reduce((firstMs, part) => Math.min(firstMs, endOf(part)), Infinity);
+    // The loss is on record before it happens, so no reader takes it for damage.
+    if (untilMs > index.trimmedUntilMs) await log.append(index.trimming(untilMs, now()));
+    const partitions = await log.partitions(topic);
+    for (const part of parts.filter((each) => endOf(each) === untilMs)) {
+      const address = addressOf(part, topic, partitions);
+      const records = Array.from({ length: part.records }, (_, number) => partTombstone(address, number));
+      records.push(index.removal(part));
+      while (records.length > 0) await log.append(records.splice(0, APPEND_RECORDS));
+    }
+    await index.refresh(signal);
+  }
+  if (untilMs === undefined) return;
+  logger.warn(
+    { until: new Date(untilMs).toISOString(), remedy: 'give the log more space, or shorten the windows' },
+    'the long windows do not fit the log, and have lost their oldest samples',
+  );
+}
+
+function endOf({ level, fromMs }: IndexedPart): number {
+  return spanAt(level, fromMs).toMs;
+}
