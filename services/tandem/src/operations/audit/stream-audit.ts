@@ -39,8 +39,10 @@ export function seriesId(high: number, low: number): number {
   return high * 2 ** 21 + (low >>> 11);
 }
 
-/** Dedup keeps far fewer replicas at a time, so this is reached only if their names keep changing. */
+/** Dedup keeps far fewer replicas at a time. */
 const MAX_REPLICAS = 256;
+/** No series has a sample of a replica that has been silent for this long beyond the seam window. */
+const GONE_MS = 3_600_000;
 /** One request of a replica in so much time shows that it was sending. Half an hour of these is kept. */
 const HEARD_EVERY_MS = 5000;
 const MAX_HEARD = 360;
@@ -64,7 +66,7 @@ export class StreamAudit {
   unreadable = 0;
   readonly #options: StreamOptions;
   readonly #targets = new Map<number, AuditedTarget>();
-  readonly #replicas: string[] = [];
+  readonly #replicas: { readonly name: string; readonly usedMs: number }[] = [];
   readonly #heardMs: number[][] = [];
   #slice: Slice;
   /** The replica whose samples last passed without a fill, and their epoch. */
@@ -96,7 +98,7 @@ export class StreamAudit {
   }
 
   addSent(record: LogRecord, headers: SamplesHeaders, atMs: number): void {
-    const replica = this.#numberOf(headers.pair?.replica);
+    const replica = this.#numberOf(headers.pair?.replica ?? '', atMs);
     if (replica < 0) return;
     this.firstHeardMs = Math.min(this.firstHeardMs, atMs);
     this.heardMs = atMs;
@@ -111,7 +113,7 @@ export class StreamAudit {
 
   /** Carried records repeat the output from before a change of the shards, whose input is not here. */
   addOutput(record: LogRecord, headers: DedupedHeaders, atMs: number, isCarried: boolean): void {
-    const replica = isCarried ? -1 : this.#numberOf(headers.pair?.replica);
+    const replica = isCarried ? -1 : this.#numberOf(headers.pair?.replica ?? '', atMs);
     const { epoch, fill, reason } = headers;
     const isPrompt = !isCarried && fill === undefined && reason === undefined;
     const isStandby = fill !== undefined && this.#elected?.epoch === epoch && this.#elected?.replica !== replica;
@@ -167,12 +169,18 @@ export class StreamAudit {
   #report(fault: Fault, id: number, { offset }: AuditedSeries): void {
     this.#counts[fault.kind] = (this.#counts[fault.kind] ?? 0) + 1;
     if (this.#listed.length >= this.#options.maxListed) return;
-    this.#listed.push({ fault, seriesId: id, offset, replica: this.#replicas[fault.proof.replica] ?? '' });
+    this.#listed.push({ fault, seriesId: id, offset, replica: this.#replicas[fault.proof.replica]?.name ?? '' });
   }
 
-  #numberOf(replica = ''): number {
-    const known = this.#replicas.indexOf(replica);
-    return known >= 0 || this.#replicas.length >= MAX_REPLICAS ? known : this.#replicas.push(replica) - 1;
+  /** Each series has a list for each number, so a new replica takes the number of one that is gone. */
+  #numberOf(name: string, atMs: number): number {
+    const replicas = this.#replicas;
+    const goneMs = atMs - this.#options.seamWindowMs - GONE_MS;
+    let number = replicas.findIndex((replica) => replica.name === name);
+    if (number < 0) number = replicas.findIndex(({ usedMs }) => usedMs < goneMs);
+    if (number < 0 && replicas.length < MAX_REPLICAS) number = replicas.length;
+    if (number >= 0) replicas[number] = { name, usedMs: atMs };
+    return number;
   }
 
   #walk(

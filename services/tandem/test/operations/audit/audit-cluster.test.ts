@@ -53,6 +53,13 @@ describe('a gap', () => {
     expect(found).toEqual(['gap fast 147-153', 'gap late -2460--2340', 'gap slow 900-1500']);
   });
 
+  test('is found after hundreds of replicas have come and gone', async () => {
+    const earlier = scrapes('load', 60, { end: 9000 }).map((one, at) => ({ ...one, replica: `pod-${at}` }));
+    const later = HOLE.map((one) => ({ ...one, time: one.time + 10_000, at: one.at + 10_000 }));
+    const emit = (one: Sent): readonly Sent[] => (one.replica === 'b' ? [] : [one]);
+    expect(await audited([...earlier, ...later], emit)).toEqual(['gap load 10585-10630']);
+  });
+
   test('is none if no replica has a sample for it', async () => {
     expect(await audited(without(HOLE, 'b', 595, 630))).toEqual([]);
   });
