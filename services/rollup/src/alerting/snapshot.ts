@@ -1,8 +1,8 @@
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
-import type { Label } from '@tandem/prometheus/series';
 import { type AlertSnapshot, alertSnapshotRecord, HEADER, headersOf, readHeader } from '@tandem/records';
 import { compress, inflate } from '@tandem/remote-write';
 
+import { labelsFromTexts, labelsToTexts } from '../engine/grouping.ts';
 import type { Alert, RuleAlerts, Snapshot } from './evaluation/alert.ts';
 
 export { type Alert, type RuleAlerts, type Snapshot, stateOf } from './evaluation/alert.ts';
@@ -57,7 +57,7 @@ function piecesOf(rules: readonly RuleAlerts[]): readonly (readonly EncodedRule[
   const pieces: EncodedRule[][] = [[]];
   let bytes = 0;
   for (const { labels, alerts: all, ...rest } of rules) {
-    const rule = { ...rest, labels: textsOf(labels) };
+    const rule = { ...rest, labels: labelsToTexts(labels) };
     let alerts: EncodedAlert[] = [];
     pieces.at(-1)?.push({ ...rule, alerts });
     bytes += sizeOf([rule.name, rule.key, rule.expression, rule.error, ...rule.labels]);
@@ -82,8 +82,8 @@ function sizeOf(texts: readonly string[]): number {
 
 function encodeAlert(alert: Alert): EncodedAlert {
   return {
-    labels: textsOf(alert.labels),
-    annotations: textsOf(alert.annotations),
+    labels: labelsToTexts(alert.labels),
+    annotations: labelsToTexts(alert.annotations),
     value: alert.value,
     activeAtMs: alert.activeAtMs,
     firedAtMs: alert.firedAtMs ?? null,
@@ -94,26 +94,14 @@ function encodeAlert(alert: Alert): EncodedAlert {
 
 function decodeAlert(alert: EncodedAlert): Alert {
   return {
-    labels: pairsOf(alert.labels),
-    annotations: pairsOf(alert.annotations),
+    labels: labelsFromTexts(alert.labels),
+    annotations: labelsFromTexts(alert.annotations),
     value: alert.value,
     activeAtMs: alert.activeAtMs,
     firedAtMs: alert.firedAtMs ?? undefined,
     resolvedAtMs: alert.resolvedAtMs ?? undefined,
     keepFiringSinceMs: alert.keepFiringSinceMs ?? undefined,
   };
-}
-
-function textsOf(pairs: readonly Label[]): readonly string[] {
-  const texts: string[] = [];
-  for (const { name, value } of pairs) texts.push(name, value);
-  return texts;
-}
-
-function pairsOf(texts: readonly string[]): readonly Label[] {
-  const pairs: Label[] = [];
-  for (let at = 0; at < texts.length; at += 2) pairs.push({ name: texts[at] ?? '', value: texts[at + 1] ?? '' });
-  return pairs;
 }
 
 /** Joins the pieces of the snapshots in one partition of `rollups`. */
@@ -138,7 +126,7 @@ export class SnapshotDecoder {
     const { tenant, file, group, timeMs, intervalMs, isFinal, piece, pieces, rules } = decoded;
     for (const { name, key, expression, labels, error, alerts } of rules) {
       const all = [...(this.#rules.get(key)?.alerts ?? []), ...alerts.map(decodeAlert)];
-      this.#rules.set(key, { name, key, expression, labels: pairsOf(labels), error, alerts: all });
+      this.#rules.set(key, { name, key, expression, labels: labelsFromTexts(labels), error, alerts: all });
     }
     this.#nextPiece = (piece + 1) % pieces;
     if (this.#nextPiece > 0) return undefined;

@@ -4,7 +4,7 @@ import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 import { isWatermark } from '@tandem/records';
 import type { SampleReader } from '@tandem/remote-write';
 
-import { labelValue } from '../engine/grouping.ts';
+import { isSelected, labelValue } from '../engine/grouping.ts';
 import { decodeName, type PartSeries } from '../engine/part-format/part-series.ts';
 import { UNSEALED_MS } from '../engine/part-format/spans.ts';
 import { FingerprintMap } from '../engine/fingerprint-map.ts';
@@ -110,10 +110,7 @@ export class SeriesPlaces {
   }
 
   #add(labels: readonly Label[], place: Place): number {
-    const isSelected = this.#options.selections.some(({ matchers }) =>
-      matchers.every(({ name, matches }) => matches(labelValue(labels, name))),
-    );
-    if (!isSelected) return SKIPPED;
+    if (!isSelected(this.#options.selections, labels)) return SKIPPED;
     this.liveExample ??= labels;
     return this.#places.push({ ...place }) - 1;
   }

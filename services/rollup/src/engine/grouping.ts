@@ -1,5 +1,5 @@
 import { type Grouping, METRIC_NAME, type Selector } from '@tandem/prometheus/promql';
-import { compareText, type Label, sharedLabel } from '@tandem/prometheus/series';
+import { compareText, type Label, type Matcher, sharedLabel } from '@tandem/prometheus/series';
 
 import { hasRepeats } from './series-set.ts';
 import { type Element, EvaluationError } from './value.ts';
@@ -106,7 +106,52 @@ export function distinct(
   return elements;
 }
 
+export function matchesAll(matchers: readonly Matcher[], labels: readonly Label[]): boolean {
+  return matchers.every(({ name, matches }) => matches(labelValue(labels, name)));
+}
+
 /** Whether any of the selectors matches the labels. */
-export function isSelected(selectors: readonly Selector[], labels: readonly Label[]): boolean {
-  return selectors.some(({ matchers }) => matchers.every(({ name, matches }) => matches(labelValue(labels, name))));
+export function isSelected(selectors: readonly Pick<Selector, 'matchers'>[], labels: readonly Label[]): boolean {
+  return selectors.some(({ matchers }) => matchesAll(matchers, labels));
+}
+
+export function sortedByName(labels: readonly Label[]): readonly Label[] {
+  return labels.toSorted((a, b) => compareText(a.name, b.name));
+}
+
+/** Gives a label another name, and sorts the labels again. */
+export function renameLabel(labels: readonly Label[], from: string, to: string): readonly Label[] {
+  return sortedByName(labels.map((label) => (label.name === from ? { name: to, value: label.value } : label)));
+}
+
+export function labelsOf(entries: Iterable<readonly [name: string, value: string]>): readonly Label[] {
+  return Array.from(entries, ([name, value]) => ({ name, value }));
+}
+
+/** Returns names and values in turn, which is how snapshots and parts store labels. */
+export function labelsToTexts(labels: readonly Label[]): readonly string[] {
+  const texts: string[] = [];
+  for (const { name, value } of labels) texts.push(name, value);
+  return texts;
+}
+
+export function labelsFromTexts(texts: readonly string[]): readonly Label[] {
+  const labels: Label[] = [];
+  for (let at = 0; at < texts.length; at += 2) labels.push({ name: texts[at] ?? '', value: texts[at + 1] ?? '' });
+  return labels;
+}
+
+/** Groups items by their labels, or by those that a filter keeps. */
+export function groupByLabels<Item extends { readonly labels: readonly Label[] }>(
+  items: readonly Item[],
+  filter?: LabelFilter,
+): Iterable<{ readonly labels: readonly Label[]; readonly members: readonly Item[] }> {
+  const groups = new Map<string, { readonly labels: readonly Label[]; readonly members: Item[] }>();
+  for (const item of items) {
+    const key = seriesKey(item.labels, filter);
+    const group = groups.get(key);
+    if (group !== undefined) group.members.push(item);
+    else groups.set(key, { labels: filter ? filterLabels(item.labels, filter) : item.labels, members: [item] });
+  }
+  return groups.values();
 }

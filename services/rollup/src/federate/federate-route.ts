@@ -7,11 +7,11 @@ import {
 } from '@tandem/prometheus/exposition';
 import { hasCustomBuckets } from '@tandem/prometheus/histogram';
 import { formatProblem, METRIC_NAME, parseSelector, type Selector } from '@tandem/prometheus/promql';
-import { compareText, type Label, type Matcher, patternSizeProblem } from '@tandem/prometheus/series';
+import { compareText, type Label, patternSizeProblem } from '@tandem/prometheus/series';
 import type { HttpRequest, HttpResponse, ReadinessCheck, Route } from '@tandem/runtime/server';
 import { inTurn } from '@tandem/runtime/time';
 
-import { labelValue } from '../engine/grouping.ts';
+import { matchesAll, sortedByName } from '../engine/grouping.ts';
 import type { FederationSettings } from '../settings.ts';
 import type { MetricMetadata } from './metadata.ts';
 import type { CachedSeries, NewestSamples } from './newest-samples.ts';
@@ -33,9 +33,7 @@ const NO_INSTANCE: Label = { name: 'instance', value: '' };
 export function federateRoute(options: FederateRouteOptions): Route {
   const configured = options.settings.externalLabels;
   const hasInstance = configured.some(({ name }) => name === NO_INSTANCE.name);
-  const externalLabels = [...configured, ...(hasInstance ? [] : [NO_INSTANCE])].sort((a, b) =>
-    compareText(a.name, b.name),
-  );
+  const externalLabels = sortedByName(hasInstance ? configured : [...configured, NO_INSTANCE]);
   return {
     // Prometheus does not allow HEAD here.
     method: '*',
@@ -108,13 +106,8 @@ function selectMetrics(
     .map(({ metric, series, anyOf }) => ({
       metric,
       series,
-      selects: (candidate) =>
-        anyOf.some(({ ofLabels }) => ofLabels.every((matcher) => matchesSeries(matcher, candidate))),
+      selects: ({ labels }) => anyOf.some(({ ofLabels }) => matchesAll(ofLabels, labels)),
     }));
-}
-
-function matchesSeries(matcher: Matcher, { labels }: CachedSeries): boolean {
-  return matcher.matches(labelValue(labels, matcher.name));
 }
 
 interface WriteOptions {

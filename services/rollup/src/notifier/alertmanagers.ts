@@ -1,16 +1,15 @@
 import { lookup, resolveSrv } from 'node:dns/promises';
 import { posix } from 'node:path';
 
-import { compareText } from '@tandem/prometheus/series';
 import { relabelingOf } from '@tandem/remote-write/relabel-config';
 import { describeError } from '@tandem/runtime/errors';
 import { type ClientContext, HttpClient, oneLine, Redactor } from '@tandem/runtime/http-client';
 import { httpConfigOf } from '@tandem/runtime/http-config';
 
-import { labelValue } from '../engine/grouping.ts';
+import { labelsOf, labelValue, sortedByName } from '../engine/grouping.ts';
 import { type AlertmanagerConfig, isAddress } from './config.ts';
 import type { Destination, Discovery, OutgoingAlert } from './destination.ts';
-import { labelsOf, recordOf } from './outgoing-labels.ts';
+import { recordOf } from './outgoing-labels.ts';
 
 const MAX_RESPONSE_BYTES = 64 * 1024;
 /** With these, Alertmanager has taken the valid alerts or will never take any, so another attempt cannot help. */
@@ -66,7 +65,7 @@ function urlsOf(targets: readonly Target[], config: AlertmanagerConfig): readonl
   const relabeling = relabelingOf(config.relabel_configs);
   const defaults = { __scheme__: config.scheme, __alerts_path__: posix.join('/', config.path_prefix, 'api/v2/alerts') };
   return targets.flatMap((target) => {
-    const given = labelsOf({ ...target, ...defaults }).toSorted((a, b) => compareText(a.name, b.name));
+    const given = sortedByName(labelsOf(Object.entries({ ...target, ...defaults })));
     const labels = relabeling === undefined ? given : relabeling(given);
     if (labels === undefined) return [];
     const scheme = labelValue(labels, '__scheme__');

@@ -1,10 +1,10 @@
 import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 
 import { MISSING_CLUSTERS } from '../alerting/evaluation/missing-clusters.ts';
-import { labelValue } from '../engine/grouping.ts';
+import { labelsOf, labelValue } from '../engine/grouping.ts';
 import { type AlertBoard, RESOLVED_RETENTION_MS } from './alert-board.ts';
 import type { Activity, ClusterActivity } from './cluster-activity.ts';
-import { alertIdOf, labelsOf } from './outgoing-labels.ts';
+import { alertIdOf } from './outgoing-labels.ts';
 import type { NotifierSettings } from './settings.ts';
 
 /** An alert as every destination should know it. Times are Unix ms. */
@@ -138,13 +138,15 @@ export class Notices {
       this.#silentAtMs = nowMs;
       this.#reportedAtMs.set(hashOf(id), nowMs);
     }
-    const labels = { ...extra, alertname: SILENT_CLUSTER_ALERT, [settings.clusterLabelOf(tenant)]: cluster };
+    const labels = labelsOf(
+      Object.entries({ ...extra, alertname: SILENT_CLUSTER_ALERT, [settings.clusterLabelOf(tenant)]: cluster }),
+    );
     const annotations = {
       summary: `No replica of cluster ${cluster} is sending samples.`,
       description: `Tandem last heard from it at about ${new Date(heardAtMs).toISOString()}. Its alerts stay as they were, and no new ones fire.`,
     };
     const notice = {
-      ...{ id, tenant, labels: labelsOf(labels), annotations: labelsOf(annotations), page: () => '#/pairs' },
+      ...{ id, tenant, labels, annotations: labelsOf(Object.entries(annotations)), page: () => '#/pairs' },
       ...{ firedAtMs, announcedAtMs: nowMs, evaluatedAtMs: nowMs, intervalMs: 0, confirmedAtMs: nowMs },
       ...{ isLate: false, isDeadMansSwitch: false },
     };

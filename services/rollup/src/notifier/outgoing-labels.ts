@@ -1,6 +1,7 @@
 import type { Relabeling } from '@tandem/prometheus/relabel';
-import { compareText, fingerprintOf, type Label, toHex } from '@tandem/prometheus/series';
+import { fingerprintOf, type Label, toHex } from '@tandem/prometheus/series';
 
+import { labelsOf, sortedByName } from '../engine/grouping.ts';
 import type { NotifierSettings } from './settings.ts';
 
 /** Labels are an alert's identity, so a tenant's series must not be able to claim those of another tenant. */
@@ -22,19 +23,13 @@ export function outgoingLabels(
 ): readonly Label[] | undefined {
   const all = new Map(Object.entries(settings.alerting.external_labels));
   for (const { name, value } of withTenant(labels, tenant, settings)) if (value !== '') all.set(name, value);
-  const sorted = Array.from(all, ([name, value]) => ({ name, value }))
-    .filter(({ value }) => value !== '')
-    .sort((a, b) => compareText(a.name, b.name));
+  const sorted = sortedByName(labelsOf(all).filter(({ value }) => value !== ''));
   return relabeling === undefined ? sorted : relabeling(sorted);
 }
 
 /** Names an alert in a link, which must be short and must not show the labels that relabeling drops. */
 export function alertIdOf(labels: readonly Label[]): string {
   return toHex(fingerprintOf(labels));
-}
-
-export function labelsOf(record: Readonly<Record<string, string>>): readonly Label[] {
-  return Object.entries(record).map(([name, value]) => ({ name, value }));
 }
 
 export function recordOf(labels: readonly Label[]): Readonly<Record<string, string>> {

@@ -9,9 +9,9 @@ import {
   type YamlNode,
 } from '@tandem/go/yaml';
 import { formatProblem, parseExpression } from '@tandem/prometheus/promql';
-import type { Label } from '@tandem/prometheus/series';
 
 import { alertingRuleOf } from '../alerting/evaluation/alerting-rule.ts';
+import { labelsOf } from '../engine/grouping.ts';
 import type { RecordingRule, RuleGroup } from '../engine/plan/rule.ts';
 import { checkGroup, checkRule, refuserOf } from './check-rules.ts';
 import { checkOtherKeys } from './other-rulers.ts';
@@ -126,10 +126,6 @@ function readRule(
   // A file with a problem yields no rules, and its templates may not parse.
   if (keys === undefined || decoding.problems.length > 0) return [];
   return [alertingRuleOf({ ...rule, alert, forMs, keepFiringForMs, annotations: labelsOf(node.annotations) }, keys)];
-}
-
-function labelsOf(byName: ReadonlyMap<string, string>): readonly Label[] {
-  return [...byName].map(([name, value]) => ({ name, value }));
 }
 
 function lineOf(node: RuleNode, decoding: Decoding): number {

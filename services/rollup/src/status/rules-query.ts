@@ -1,9 +1,10 @@
 // The parameters of Prometheus' `GET /api/v1/rules`.
 import { createHash } from 'node:crypto';
 
-import { formatProblem, parseSelector } from '@tandem/prometheus/promql';
-import { failure, type Matcher, type Outcome, success } from '@tandem/prometheus/series';
+import { formatProblem, parseSelector, type Selector } from '@tandem/prometheus/promql';
+import { failure, type Outcome, success } from '@tandem/prometheus/series';
 
+import { isSelected, labelsOf } from '../engine/grouping.ts';
 import type { GroupReport, RuleReport } from './rules-report.ts';
 
 const TYPES: ReadonlyMap<string, RuleReport['type']> = new Map([
@@ -47,19 +48,17 @@ export function queryRules(all: readonly GroupReport[], query: URLSearchParams):
 function ruleFilterOf(query: URLSearchParams): Outcome<(rule: RuleReport) => boolean> {
   const type = (query.get('type') ?? '').toLowerCase();
   if (type !== '' && !TYPES.has(type)) return invalid('type', 'expected alert or record');
-  const selectors: (readonly Matcher[])[] = [];
+  const selectors: Selector[] = [];
   for (const text of query.getAll('match[]')) {
     const parsed = parseSelector(text);
     if (!parsed.ok) return invalid('match[]', formatProblem(text, parsed.problem));
-    selectors.push(parsed.value.matchers);
+    selectors.push(parsed.value);
   }
   const isName = among(query, 'rule_name[]');
   return success((rule) => {
-    const labels = new Map(Object.entries(rule.labels));
-    const isSelected = (matchers: readonly Matcher[]): boolean =>
-      matchers.every(({ name, matches }) => matches(labels.get(name) ?? ''));
+    const labels = labelsOf(Object.entries(rule.labels));
     const isType = (TYPES.get(type) ?? rule.type) === rule.type;
-    return isType && isName(rule.name) && (selectors.length === 0 || selectors.some(isSelected));
+    return isType && isName(rule.name) && (selectors.length === 0 || isSelected(selectors, labels));
   });
 }
 

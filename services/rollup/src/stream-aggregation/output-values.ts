@@ -2,8 +2,9 @@ import { formatExponent } from '@tandem/go/strconv';
 import type { Label } from '@tandem/prometheus/series';
 
 import type { GroupPartial } from '../engine/aggregate/aggregator.ts';
-import { except, filterLabels, type LabelFilter, seriesKey } from '../engine/grouping.ts';
-import type { Element, LastRecorded } from '../engine/value.ts';
+import { filterLabels, groupByLabels, type LabelFilter, seriesKey } from '../engine/grouping.ts';
+import { type Element, joined, type LastRecorded } from '../engine/value.ts';
+import { withLabel } from '../engine/vector/label-functions.ts';
 
 /** A group with the values of all of its samples. */
 interface ValueGroup {
@@ -13,14 +14,10 @@ interface ValueGroup {
 
 /** Concatenates the value lists of each group. */
 export function groupValues(partials: readonly GroupPartial[]): readonly ValueGroup[] {
-  const groups = new Map<string, { readonly labels: readonly Label[]; readonly values: number[] }>();
-  for (const { labels, partial } of partials) {
-    const key = seriesKey(labels);
-    const group = groups.get(key) ?? { labels, values: [] };
-    groups.set(key, group);
-    for (const value of Array.from(partial.numbers)) group.values.push(value);
-  }
-  return [...groups.values()];
+  return Array.from(groupByLabels(partials), ({ labels, members }) => ({
+    labels,
+    values: joined(members.map(({ partial }) => Array.from(partial.numbers))),
+  }));
 }
 
 const RANGE_LABEL = 'vmrange';
@@ -54,10 +51,6 @@ export function buckets(groups: readonly ValueGroup[]): readonly Element[] {
       value: count,
     }));
   });
-}
-
-function withLabel(labels: readonly Label[], label: Label): readonly Label[] {
-  return [...labels.filter(({ name }) => name !== label.name), label];
 }
 
 /** VictoriaMetrics has 18 buckets for each power of ten from 1e-9 to 1e18. */
@@ -95,7 +88,7 @@ export function accumulate(elements: readonly Element[], { series, isNow }: Last
   });
 }
 
-const WITHOUT_RANGE: LabelFilter = except({ mode: 'without', labels: [] }, [RANGE_LABEL]);
+const WITHOUT_RANGE: LabelFilter = { mode: 'without', labels: [RANGE_LABEL] };
 
 /** Returns the previous totals of buckets that got no samples, for groups that still exist. */
 export function unchangedBuckets(

@@ -1,6 +1,6 @@
 import { METRIC_NAME, metricOf } from '@tandem/prometheus/promql';
 import { chainRelabelings, type Relabeling } from '@tandem/prometheus/relabel';
-import { compareText, fingerprintOf, type Label, toHex } from '@tandem/prometheus/series';
+import { fingerprintOf, type Label, toHex } from '@tandem/prometheus/series';
 
 import { ALL_VALUES } from '../engine/aggregate/aggregator.ts';
 import { isSelected, type LabelFilter, labelValue } from '../engine/grouping.ts';
@@ -9,6 +9,7 @@ import type { Inputs, Leaf, VectorProgram } from '../engine/plan/program.ts';
 import type { LateSample } from '../engine/plan/series-program.ts';
 import type { Element } from '../engine/value.ts';
 import { aggregate } from '../engine/vector/aggregate.ts';
+import { withLabel } from '../engine/vector/label-functions.ts';
 import { accumulate, buckets, groupValues, quantiles, unchangedBuckets, uniqueValues } from './output-values.ts';
 import { isPresent, type OutputPlan, OUTPUTS } from './outputs.ts';
 import type { AggregationOutput, OutputName, StreamAggregation } from './stream-aggregation.ts';
@@ -137,10 +138,8 @@ function inputRelabeling({ match, relabelInput }: StreamAggregation): Relabeling
 function outputRelabeling({ name }: AggregationOutput, { suffix, relabelOutput }: StreamAggregation): Relabeling {
   return (labels) => {
     const metric = labelValue(labels, METRIC_NAME);
-    const others = labels.filter((label) => label.name !== METRIC_NAME);
     const value = suffix === undefined ? metric : `${metric}${suffix}${name}`;
-    const named = value === '' ? others : [...others, { name: METRIC_NAME, value }];
-    named.sort((a, b) => compareText(a.name, b.name));
+    const named = withLabel(labels, { name: METRIC_NAME, value });
     return relabelOutput === undefined ? named : relabelOutput(named);
   };
 }

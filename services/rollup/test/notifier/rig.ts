@@ -3,11 +3,12 @@ import { parseConfig } from '@tandem/runtime/config';
 
 import { type Alert, encodeSnapshot, type Snapshot } from '../../src/alerting/snapshot.ts';
 import { rollupSection } from '../../src/config.ts';
+import { labelsOf } from '../../src/engine/grouping.ts';
 import { AlertBoard } from '../../src/notifier/alert-board.ts';
 import type { Activity } from '../../src/notifier/cluster-activity.ts';
 import type { Destination, OutgoingAlert } from '../../src/notifier/destination.ts';
 import { type Handover, Notices } from '../../src/notifier/notices.ts';
-import { labelsOf, recordOf } from '../../src/notifier/outgoing-labels.ts';
+import { recordOf } from '../../src/notifier/outgoing-labels.ts';
 import { Sender } from '../../src/notifier/sender.ts';
 import type { NotifierSettings } from '../../src/notifier/settings.ts';
 
@@ -41,7 +42,12 @@ export function snapshotAt(second: number, episodes: readonly Episode[], changes
   const rules = [...latest].map(
     ([key, { name, labels, fires, active = fires, resolves = Infinity, expression = 'up' }]) => {
       const alert: Alert = {
-        ...{ labels: labelsOf({ alertname: name, ...labels }), annotations: [], value: 1, activeAtMs: active * 1000 },
+        ...{
+          labels: labelsOf(Object.entries({ alertname: name, ...labels })),
+          annotations: [],
+          value: 1,
+          activeAtMs: active * 1000,
+        },
         firedAtMs: fires <= second ? fires * 1000 : undefined,
         resolvedAtMs: resolves <= second ? resolves * 1000 : undefined,
         keepFiringSinceMs: undefined,

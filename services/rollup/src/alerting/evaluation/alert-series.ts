@@ -1,11 +1,10 @@
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import { type Label, sharedLabel } from '@tandem/prometheus/series';
 
-import { labelsKey } from '../../engine/grouping.ts';
+import { labelsKey, sortedByName } from '../../engine/grouping.ts';
 import { ALERT_STATE, ALERTS, ALERTS_FOR_STATE } from '../../engine/plan/alerting.ts';
 import type { Element } from '../../engine/value.ts';
 import { type Alert, type RuleAlerts, stateOf } from './alert.ts';
-import { sortedByName } from './alerting-rule.ts';
 
 interface Series {
   readonly key: string;

@@ -1,5 +1,6 @@
-import { compareText, fingerprintOf, type Label, toHex } from '@tandem/prometheus/series';
+import { fingerprintOf, type Label, toHex } from '@tandem/prometheus/series';
 
+import { sortedByName } from '../../engine/grouping.ts';
 import { ALERT_NAME, ALERT_STATE, ALERTS } from '../../engine/plan/alerting.ts';
 import type { RecordingRule } from '../../engine/plan/rule.ts';
 import { findQueries } from '../templates/find-queries.ts';
@@ -48,10 +49,6 @@ export function alertingRuleOf(written: WrittenRule, seen: Set<string>): Recordi
       queryProblems,
     },
   };
-}
-
-export function sortedByName(labels: readonly Label[]): readonly Label[] {
-  return labels.toSorted((a, b) => compareText(a.name, b.name));
 }
 
 /** Rules with the same name and labels are numbered in order. Keys are stored, and `followRules` reads them. */

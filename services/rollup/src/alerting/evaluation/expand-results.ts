@@ -2,7 +2,7 @@ import { type Value, wellFormed } from '@tandem/go/template';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
 
-import { labelsKey } from '../../engine/grouping.ts';
+import { labelsKey, sortedByName } from '../../engine/grouping.ts';
 import { ALERT_NAME, type Alerting } from '../../engine/plan/alerting.ts';
 import { type Element, EvaluationError } from '../../engine/value.ts';
 import { withLabel } from '../../engine/vector/label-functions.ts';
@@ -10,7 +10,6 @@ import { dataOf, type External } from '../templates/data.ts';
 import type { Surroundings } from '../templates/functions.ts';
 import { AlertTemplate } from '../templates/template.ts';
 import type { Alert } from './alert.ts';
-import { sortedByName } from './alerting-rule.ts';
 
 /** The bounds of a snapshot. The templates of one alert must fit in a record, and a rule's alerts in memory. */
 export const MAX_ALERTS = 50_000;

@@ -1,9 +1,8 @@
 // What becomes of alerts while clusters are missing (SPEC.md, "Missing clusters").
-import { labelValue } from '../../engine/grouping.ts';
+import { labelValue, sortedByName } from '../../engine/grouping.ts';
 import { SeriesSet } from '../../engine/series-set.ts';
 import type { Element } from '../../engine/value.ts';
 import { type Alert, keyOf, stateOf } from './alert.ts';
-import { sortedByName } from './alerting-rule.ts';
 import type { Result } from './expand-results.ts';
 
 /** The annotation that names the clusters which an alert's evaluation has lacked. */

@@ -9,7 +9,7 @@ import {
 } from '@tandem/prometheus/promql';
 import { compareText, type Matcher } from '@tandem/prometheus/series';
 
-import { labelsKey, labelValue } from '../../engine/grouping.ts';
+import { labelsKey, labelValue, matchesAll } from '../../engine/grouping.ts';
 import { isTemplateQuery, NARROW, type TemplateQuery } from '../../engine/plan/alerting.ts';
 import type { PlannedRule } from '../../engine/plan/planned-group.ts';
 import type { Inputs } from '../../engine/plan/program.ts';
@@ -132,7 +132,7 @@ export class Queries {
     const index = this.#indexes.get(pattern) ?? indexBy(wide(), equal?.name ?? '');
     this.#indexes.set(pattern, index);
     const candidates = index.get(equal?.value ?? '') ?? [];
-    return candidates.filter(({ labels }) => matchers.every(({ name, matches }) => matches(labelValue(labels, name))));
+    return candidates.filter(({ labels }) => matchesAll(matchers, labels));
   }
 }
 

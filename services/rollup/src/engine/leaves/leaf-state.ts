@@ -8,7 +8,7 @@ import {
   type PartialState,
   ValueLists,
 } from '../aggregate/aggregator.ts';
-import { filterLabels, labelValue, seriesKey, WITHOUT_METADATA } from '../grouping.ts';
+import { filterLabels, labelValue, matchesAll, seriesKey, WITHOUT_METADATA } from '../grouping.ts';
 import type { PastWindow } from '../part-format/past-window.ts';
 import { keyOfWindow } from '../part-format/spans.ts';
 import { CLUSTER } from '../plan/per-cluster.ts';
@@ -76,8 +76,9 @@ export class LeafState {
 
   selects(labels: readonly Label[]): boolean {
     const { program, relabel } = this.leaf;
-    const isSelected = program.matchers.every(({ name, matches }) => matches(labelValue(labels, name)));
-    return isSelected && (relabel === undefined || relabel(labels, this.#tenant) !== undefined);
+    return (
+      matchesAll(program.matchers, labels) && (relabel === undefined || relabel(labels, this.#tenant) !== undefined)
+    );
   }
 
   /** @param pair the HA cluster that sent the series. A leaf for each cluster goes by its label instead. */

@@ -1,6 +1,7 @@
 // A part is a list of series. At level 0 the data of each is a chunk, and above that a summary.
 import type { Label } from '@tandem/prometheus/series';
 
+import { labelsFromTexts, labelsToTexts } from '../grouping.ts';
 import { clearWindow, createWindow } from '../window/samples.ts';
 import { Summary } from '../window/summary.ts';
 import { ByteReader, ByteWriter } from './bytes.ts';
@@ -31,7 +32,7 @@ const decoder = new TextDecoder();
 
 /** Returns a name as one string, which takes less memory than its labels. */
 export function nameToText({ cluster, labels }: SeriesName): string {
-  return JSON.stringify([cluster, ...labels.flatMap(({ name, value }) => [name, value])]);
+  return JSON.stringify([cluster, ...labelsToTexts(labels)]);
 }
 
 export function encodeName(text: string): Uint8Array {
@@ -40,9 +41,7 @@ export function encodeName(text: string): Uint8Array {
 
 export function decodeName(bytes: Uint8Array): SeriesName {
   const [cluster = '', ...texts] = JSON.parse(decoder.decode(bytes)) as string[];
-  const labels: Label[] = [];
-  for (let at = 0; at < texts.length; at += 2) labels.push({ name: texts[at] ?? '', value: texts[at + 1] ?? '' });
-  return { cluster, labels };
+  return { cluster, labels: labelsFromTexts(texts) };
 }
 
 /** Identifies a series within a part. */

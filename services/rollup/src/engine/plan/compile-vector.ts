@@ -7,9 +7,18 @@ import {
   metricOf,
   typeOf,
 } from '@tandem/prometheus/promql';
-import { compareText, type Label } from '@tandem/prometheus/series';
+import type { Label } from '@tandem/prometheus/series';
 
-import { except, groupingFilter, intersect, type LabelFilter, NO_LABELS, WITHOUT_NAME } from '../grouping.ts';
+import {
+  except,
+  groupingFilter,
+  intersect,
+  type LabelFilter,
+  labelsOf,
+  NO_LABELS,
+  sortedByName,
+  WITHOUT_NAME,
+} from '../grouping.ts';
 import type { Element, Value } from '../value.ts';
 import { aggregate, countValues } from '../vector/aggregate.ts';
 import { applyOperator, changesMetric } from '../vector/binary-operators.ts';
@@ -304,8 +313,5 @@ function absentLabels(argument: Expression): readonly Label[] {
     else labels.delete(name);
     if (type === '=') seen.add(name);
   }
-  return [...labels]
-    .filter(([, value]) => value !== '')
-    .map(([name, value]) => ({ name, value }))
-    .sort((a, b) => compareText(a.name, b.name));
+  return sortedByName(labelsOf(labels).filter(({ value }) => value !== ''));
 }

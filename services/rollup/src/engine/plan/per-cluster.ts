@@ -1,8 +1,7 @@
 // The leaves of a group that runs for each cluster (see "Rules for each cluster" in SPEC.md).
 import { METRIC_NAME } from '@tandem/prometheus/promql';
-import { compareText, type Label } from '@tandem/prometheus/series';
 
-import { type LabelFilter, NO_LABELS } from '../grouping.ts';
+import { filterLabels, type LabelFilter, NO_LABELS, renameLabel } from '../grouping.ts';
 import type { Leaf } from './program.ts';
 import type { ClusterLabels } from './rule.ts';
 import { compileInstantSelector } from './series-program.ts';
@@ -11,6 +10,7 @@ import { compileInstantSelector } from './series-program.ts';
 export const CLUSTER = '__tandem_cluster__';
 
 const BY_CLUSTER: LabelFilter = { mode: 'by', labels: [CLUSTER] };
+export const WITHOUT_CLUSTER: LabelFilter = { mode: 'without', labels: [CLUSTER] };
 
 export function clusterLabelOf({ general, ofTenants }: ClusterLabels, tenant: string): string {
   return ofTenants.find((own) => own.tenant === tenant)?.label ?? general;
@@ -27,18 +27,11 @@ export function forEachCluster(leaf: Leaf, names: ClusterLabels, isAtHome: boole
     partitionBy: isAtHome ? NO_LABELS : BY_CLUSTER,
     relabel: (labels, tenant) => {
       const own = relabel === undefined ? labels : relabel(labels, tenant);
-      return own && moveCluster(own, clusterLabelOf(names, tenant));
+      return own && renameLabel(filterLabels(own, WITHOUT_CLUSTER), clusterLabelOf(names, tenant), CLUSTER);
     },
     ...(aggregation &&
       by?.mode === 'by' && { aggregation: { ...aggregation, by: { ...by, labels: [...by.labels, CLUSTER] } } }),
   };
-}
-
-function moveCluster(labels: readonly Label[], from: string): readonly Label[] {
-  return labels
-    .filter(({ name }) => name !== CLUSTER)
-    .map((label) => (label.name === from ? { name: CLUSTER, value: label.value } : label))
-    .sort((a, b) => compareText(a.name, b.name));
 }
 
 /** Finds the clusters for which constants and `absent` have results: those that have an `up` or send as a pair. */

@@ -1,7 +1,8 @@
 // A subquery becomes a hidden rule that records its body at every step, and a range selector that reads that rule.
 import { type Expression, METRIC_NAME, type Subquery } from '@tandem/prometheus/promql';
-import { compareText, fingerprintOf, type Label, toHex } from '@tandem/prometheus/series';
+import { fingerprintOf, type Label, toHex } from '@tandem/prometheus/series';
 
+import { renameLabel } from '../grouping.ts';
 import type { RecordingRule } from './rule.ts';
 
 const PREFIX = '__subquery_';
@@ -55,17 +56,11 @@ export function isSubqueryMetric(metric: string): boolean {
 
 /** Moves the metric name out of the way of the hidden rule's name. */
 export function hideName(labels: readonly Label[]): readonly Label[] {
-  return rename(labels, METRIC_NAME, ORIGINAL_NAME);
+  return renameLabel(labels, METRIC_NAME, ORIGINAL_NAME);
 }
 
 /** Returns the labels that the body gave a series of the hidden rule. */
 export function restoreName(labels: readonly Label[]): readonly Label[] {
   const others = labels.filter(({ name }) => name !== METRIC_NAME);
-  return rename(others, ORIGINAL_NAME, METRIC_NAME);
-}
-
-function rename(labels: readonly Label[], from: string, to: string): readonly Label[] {
-  return labels
-    .map((label) => (label.name === from ? { name: to, value: label.value } : label))
-    .sort((a, b) => compareText(a.name, b.name));
+  return renameLabel(others, ORIGINAL_NAME, METRIC_NAME);
 }

@@ -1,8 +1,8 @@
 import type { Label } from '@tandem/prometheus/series';
 
 import type { GroupPartial } from '../aggregate/aggregator.ts';
-import { filterLabels, type LabelFilter, labelValue } from '../grouping.ts';
-import { CLUSTER } from '../plan/per-cluster.ts';
+import { filterLabels, labelValue } from '../grouping.ts';
+import { CLUSTER, WITHOUT_CLUSTER } from '../plan/per-cluster.ts';
 import type { PlannedRule } from '../plan/planned-group.ts';
 import type { Inputs, Leaf } from '../plan/program.ts';
 
@@ -60,8 +60,6 @@ export class ClusterShares {
     return cached(this.#history, leaf.id, () => divide(this.#all.ofHistory(leaf)));
   }
 }
-
-const WITHOUT_CLUSTER: LabelFilter = { mode: 'without', labels: [CLUSTER] };
 
 function divide(partials: readonly GroupPartial[]): Shares {
   const shares = new Map<string, GroupPartial[]>();

@@ -1,12 +1,7 @@
 import { type Label, sharedLabel } from '@tandem/prometheus/series';
 
-import {
-  type GroupPartial,
-  type PartialsByLeaf,
-  type PartialState,
-  singleAggregator,
-} from '../aggregate/aggregator.ts';
-import { distinct, seriesKey, labelValue, TYPE_AND_UNIT } from '../grouping.ts';
+import { type GroupPartial, type PartialsByLeaf, singleAggregator } from '../aggregate/aggregator.ts';
+import { distinct, groupByLabels, labelValue, TYPE_AND_UNIT } from '../grouping.ts';
 import type { Alerting } from '../plan/alerting.ts';
 import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { dueSubqueries, isEvaluation, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
@@ -211,17 +206,10 @@ function dropUnstorable(elements: readonly Element[]): RuleOutcome {
 /** Merges a leaf's partials into one value per group. */
 function mergePartials({ aggregation }: Leaf, partials: readonly GroupPartial[]): readonly Element[] {
   if (aggregation === undefined || partials.length === 0) return singleSeries(partials);
-  const groups = new Map<string, { readonly labels: readonly Label[]; readonly partials: PartialState[] }>();
-  for (const { labels, partial } of partials) {
-    const key = seriesKey(labels);
-    const existing = groups.get(key);
-    if (existing === undefined) groups.set(key, { labels, partials: [partial] });
-    else existing.partials.push(partial);
-  }
   const elements: Element[] = [];
-  for (const group of groups.values()) {
+  for (const group of groupByLabels(partials)) {
     const aggregator = singleAggregator(aggregation.operator);
-    for (const partial of group.partials) aggregator.merge(0, partial);
+    for (const { partial } of group.members) aggregator.merge(0, partial);
     const value = aggregator.resultOf(0);
     if (value !== undefined) elements.push({ labels: group.labels, value });
   }

@@ -4,7 +4,7 @@ import { compareText, type Label } from '@tandem/prometheus/series';
 
 import { singleAggregator } from '../aggregate/aggregator.ts';
 import { MERGEABLE } from '../aggregate/operators.ts';
-import { filterLabels, type LabelFilter, seriesKey } from '../grouping.ts';
+import { groupByLabels, type LabelFilter } from '../grouping.ts';
 import { compareValues, type Element, EvaluationError, quantileOf } from '../value.ts';
 import { withLabel } from './label-functions.ts';
 
@@ -18,28 +18,21 @@ interface VectorAggregation {
 
 interface Group {
   readonly labels: readonly Label[];
-  readonly elements: Element[];
+  readonly members: readonly Element[];
 }
 
 export function aggregate(elements: readonly Element[], aggregation: VectorAggregation): readonly Element[] {
   if (aggregation.operator === 'topk' || aggregation.operator === 'bottomk') checkCount(aggregation.parameter);
-  const groups = new Map<string, Group>();
-  for (const element of elements) {
-    const key = seriesKey(element.labels, aggregation.by);
-    const existing = groups.get(key);
-    if (existing === undefined)
-      groups.set(key, { labels: filterLabels(element.labels, aggregation.by), elements: [element] });
-    else existing.elements.push(element);
-  }
+  const groups = groupByLabels(elements, aggregation.by);
   const results: Element[] = [];
-  for (const group of groups.values()) for (const result of aggregateGroup(group, aggregation)) results.push(result);
+  for (const group of groups) for (const result of aggregateGroup(group, aggregation)) results.push(result);
   return results;
 }
 
 function aggregateGroup(group: Group, aggregation: VectorAggregation): readonly Element[] {
   const { operator, parameter } = aggregation;
   if (MERGEABLE.has(operator)) return aggregateMergeable(group, operator);
-  const floats = group.elements.filter((element): element is Element & { readonly value: number } => {
+  const floats = group.members.filter((element): element is Element & { readonly value: number } => {
     return typeof element.value === 'number';
   });
   if (operator !== 'quantile') return topK(floats, Math.trunc(parameter), operator === 'topk' ? -1 : 1);
@@ -47,9 +40,9 @@ function aggregateGroup(group: Group, aggregation: VectorAggregation): readonly 
   return floats.length === 0 ? [] : [{ labels: group.labels, value: quantileOf(parameter, ascending) }];
 }
 
-function aggregateMergeable({ labels, elements }: Group, operator: string): readonly Element[] {
+function aggregateMergeable({ labels, members }: Group, operator: string): readonly Element[] {
   const aggregator = singleAggregator(operator);
-  for (const { value } of elements) aggregator.add(0, value);
+  for (const { value } of members) aggregator.add(0, value);
   const value = aggregator.resultOf(0);
   return value === undefined ? [] : [{ labels, value }];
 }

@@ -1,8 +1,8 @@
 import { METRIC_NAME } from '@tandem/prometheus/promql';
-import { compareText, type Label } from '@tandem/prometheus/series';
+import type { Label } from '@tandem/prometheus/series';
 
 import type { Alert } from '../../alerting/evaluation/alert.ts';
-import { labelsKey, labelValue } from '../../engine/grouping.ts';
+import { labelsKey, labelsOf, labelValue, sortedByName } from '../../engine/grouping.ts';
 import { ALERT_NAME } from '../../engine/plan/alerting.ts';
 import type { Element, Value } from '../../engine/value.ts';
 import { formatValue, readHistogram, readSeries } from './notation.ts';
@@ -16,7 +16,10 @@ export interface Difference {
 
 export function compareAlerts(test: AlertTest, firing: readonly Alert[]): Difference | undefined {
   const expected = test.exp_alerts.map(({ exp_labels: labels, exp_annotations: annotations }) =>
-    formatAlert({ labels: labelsOf([...labels, [ALERT_NAME, test.alertname]]), annotations: labelsOf(annotations) }),
+    formatAlert({
+      labels: labelsOf(new Map(labels).set(ALERT_NAME, test.alertname)),
+      annotations: labelsOf(annotations),
+    }),
   );
   const got = firing.map(formatAlert);
   return expected.sort().join('\n') === got.sort().join('\n') ? undefined : { expected, got };
@@ -58,10 +61,6 @@ function isEqual(a: Value, b: Value, precision: Precision): boolean {
   return [-1n, 1n].includes(bitsOfA - bitsOfB);
 }
 
-function labelsOf(pairs: Iterable<readonly [string, string]>): readonly Label[] {
-  return Array.from(new Map(pairs), ([name, value]) => ({ name, value }));
-}
-
 function formatAlert({ labels, annotations }: Pick<Alert, 'labels' | 'annotations'>): string {
   return `labels ${formatLabels(labels)}, annotations ${formatLabels(annotations)}`;
 }
@@ -72,6 +71,6 @@ function formatSample({ labels, value }: Element): string {
 }
 
 function formatLabels(labels: readonly Label[]): string {
-  const sorted = labels.toSorted((a, b) => compareText(a.name, b.name));
+  const sorted = sortedByName(labels);
   return `{${sorted.map(({ name, value }) => `${name}=${JSON.stringify(value)}`).join(', ')}}`;
 }

@@ -10,9 +10,10 @@ import {
   subtract,
 } from '@tandem/prometheus/histogram';
 import { parseSelector } from '@tandem/prometheus/promql';
-import { compareText, type Label } from '@tandem/prometheus/series';
+import type { Label } from '@tandem/prometheus/series';
 
 import type { Value } from '../../engine/value.ts';
+import { sortedLabels } from '../../records/read-body.ts';
 
 export interface Sample {
   /** Unix ms. */
@@ -49,8 +50,7 @@ export function readSeries(text: string): readonly Label[] {
   if (rangeMs !== undefined || offsetMs !== 0 || matchers.some(({ type }) => type !== '=')) {
     throw new NotationError(`cannot read the series ${text}: expected a name and labels such as up{job="node"}`);
   }
-  const labels = matchers.filter(({ value }) => value !== '').map(({ name, value }) => ({ name, value }));
-  return labels.sort((a, b) => compareText(a.name, b.name));
+  return sortedLabels(matchers.map(({ name, value }) => ({ name, value })));
 }
 
 /** Reads values such as `1+2x3 _ stale`, with one every `intervalMs` from `fromMs`. @throws {NotationError} */

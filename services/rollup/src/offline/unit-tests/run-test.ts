@@ -2,7 +2,7 @@ import { formatPrometheusDuration } from '@tandem/go/time';
 import { METRIC_NAME, parseExpression } from '@tandem/prometheus/promql';
 
 import { type Alert, stateOf } from '../../alerting/evaluation/alert.ts';
-import { labelValue } from '../../engine/grouping.ts';
+import { labelsOf, labelValue } from '../../engine/grouping.ts';
 import { planGroups, type RefusedRule } from '../../engine/plan/plan-groups.ts';
 import type { PlannedGroup } from '../../engine/plan/planned-group.ts';
 import { type RuleGroup, ruleNameOf } from '../../engine/plan/rule.ts';
@@ -103,8 +103,7 @@ class TestRun {
     const runner = new RuleRunner(plan.groups);
     this.#store.loadInto(runner.input);
     const fromMs = ({ group }: PlannedGroup): number => group.evaluationOffsetMs;
-    const externalLabels = Array.from(labels, ([name, value]) => ({ name, value }));
-    runner.begin({ fromMs, external: { externalLabels, externalUrl } });
+    runner.begin({ fromMs, external: { externalLabels: labelsOf(labels), externalUrl } });
     for (const tick of runner.advance(lastMs)) {
       const timeMs = tick.timeMs + startMs - fromMs(tick.group);
       if (timeMs <= lastMs) this.#record(tick, timeMs);
