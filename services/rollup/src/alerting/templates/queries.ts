@@ -1,5 +1,6 @@
 import { ValueError } from '@tandem/go/template';
 import {
+  childrenOf,
   type Expression,
   formatProblem,
   METRIC_NAME,
@@ -55,9 +56,7 @@ function canNarrow(expression: Expression): boolean {
   if (expression.kind === 'subquery' || (expression.kind === 'call' && expression.name.startsWith('absent'))) {
     return !isComputed(expression);
   }
-  const children: Expression[] = [];
-  mapChildren(expression, (child) => (children.push(child), child));
-  return children.every(canNarrow);
+  return childrenOf(expression).every(canNarrow);
 }
 
 /** Leaves out the computed matchers. They are applied after the range function, if any, which keeps the labels. */

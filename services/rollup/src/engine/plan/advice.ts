@@ -2,10 +2,11 @@ import {
   type Aggregation,
   type BinaryOperation,
   type Call,
+  childrenOf,
   type Expression,
   isSetOperator,
-  metricOf,
   METRIC_NAME,
+  metricOf,
   type Selector,
   typeOf,
 } from '@tandem/prometheus/promql';
@@ -77,10 +78,7 @@ function checkChainLength(rule: RecordingRule, chains: RuleChains): string | und
 }
 
 function aggregates(expression: Expression): boolean {
-  if (expression.kind === 'aggregation') return true;
-  if (expression.kind === 'call') return expression.args.some(aggregates);
-  if (expression.kind === 'binary') return [expression.left, expression.right].some(aggregates);
-  return 'body' in expression && aggregates(expression.body);
+  return expression.kind === 'aggregation' || childrenOf(expression).some(aggregates);
 }
 
 /** Follows the dependencies between rules that read each other's output. */

@@ -1,5 +1,13 @@
 import { isStorable } from '@tandem/prometheus/histogram';
-import { type Aggregation, type Expression, METRIC_NAME, type Selector, type Span } from '@tandem/prometheus/promql';
+import {
+  type Aggregation,
+  type BinaryOperation,
+  childrenOf,
+  type Expression,
+  METRIC_NAME,
+  type Selector,
+  type Span,
+} from '@tandem/prometheus/promql';
 import { compareText, type Label, sharedLabel } from '@tandem/prometheus/series';
 
 import { distinct, labelValue, withLabels } from '../grouping.ts';
@@ -147,10 +155,7 @@ function sourcesOf(expression: Expression, label: string): readonly Expression[]
 /** Functions whose results need not have the labels of their argument. */
 const CHANGE_LABELS = /^(label_|absent|scalar$|vector$|info$|histogram_quantiles$)/u;
 
-function matchedSides(
-  { operator, matching, left, right }: Extract<Expression, { kind: 'binary' }>,
-  label: string,
-): readonly Expression[] {
+function matchedSides({ operator, matching, left, right }: BinaryOperation, label: string): readonly Expression[] {
   if (operator === 'or') return [];
   if (operator === 'unless') return [left];
   const isMatched = matching === undefined || matching.labels.includes(label) === (matching.mode === 'on');
@@ -162,22 +167,5 @@ function preservesLabel({ operator, grouping }: Aggregation, label: string): boo
 }
 
 export function collectSelectors(expression: Expression): readonly Selector[] {
-  switch (expression.kind) {
-    case 'selector':
-      return [expression];
-    case 'number':
-    case 'string':
-      return [];
-    case 'call':
-      return expression.args.flatMap(collectSelectors);
-    case 'binary':
-      return [expression.left, expression.right].flatMap(collectSelectors);
-    case 'aggregation':
-      return [...(expression.parameter === undefined ? [] : [expression.parameter]), expression.body].flatMap(
-        collectSelectors,
-      );
-    case 'subquery':
-    case 'negation':
-      return collectSelectors(expression.body);
-  }
+  return expression.kind === 'selector' ? [expression] : childrenOf(expression).flatMap(collectSelectors);
 }
