@@ -3,4 +3,4 @@ export {
   readStreamAggregation,
   type StreamAggregationOptions,
 } from './read-stream-aggregation.ts';
-export { type OutputName } from './stream-aggregation.ts';
+export { type OutputName } from './outputs.ts';

@@ -1,7 +1,21 @@
 import { ALL_VALUES } from '../engine/aggregate/aggregator.ts';
 import { type LateSample, LOOKBACK_MS, type SeriesProgram } from '../engine/plan/series-program.ts';
 import type { Samples } from '../engine/window/samples.ts';
-import type { AggregationWindow, OutputName } from './stream-aggregation.ts';
+
+/** The timing options of an aggregation. */
+export interface AggregationWindow {
+  readonly intervalMs: number;
+  /** Only a series' newest sample in each such interval counts. Zero disables this. */
+  readonly dedupIntervalMs: number;
+  /** The time for which a series and its outputs outlive its last sample. */
+  readonly stalenessIntervalMs: number;
+  /**
+   * A counter's first sample counts only once its tenant has been active this long. Until then the counter may be old.
+   */
+  readonly ignoreFirstSampleIntervalMs: number;
+  /** Whether cumulative outputs leave out the samples that come after their evaluation. */
+  readonly ignoresOldSamples: boolean;
+}
 
 /** Expresses an output as a per-series program and an aggregation operator. */
 export interface OutputPlan {
@@ -37,8 +51,8 @@ const increasing =
     increase(window, { fromZero, untilStale });
 const untilStale: OutputPlan['program'] = (window) => eachSample(window, { untilStale: true });
 
-/** The outputs by name. Sample-based outputs weigh every sample equally, regardless of its series. */
-export const OUTPUTS: Readonly<Record<OutputName, OutputPlan>> = {
+/** The outputs by VictoriaMetrics' names. Sample-based ones weigh every sample equally, regardless of its series. */
+export const OUTPUTS = {
   avg: output('avg', eachSample),
   count_samples: output('count', eachSample),
   count_series: output('count', isPresent),
@@ -59,6 +73,9 @@ export const OUTPUTS: Readonly<Record<OutputName, OutputPlan>> = {
   total_prometheus: output('sum', increasing(false, true), lateIncrease(false)),
   unique_samples: output(ALL_VALUES, eachSample),
 };
+
+export type OutputName = keyof typeof OUTPUTS;
+export const OUTPUT_NAMES = Object.keys(OUTPUTS) as readonly OutputName[];
 
 /** A series program without its selector. */
 type WindowProgram = Pick<SeriesProgram, 'rangeMs' | 'activityWindowMs' | 'samplesOf' | 'evaluate'>;

@@ -11,8 +11,8 @@ import type { Element } from '../engine/value.ts';
 import { aggregate } from '../engine/vector/aggregate.ts';
 import { withLabel } from '../engine/vector/label-functions.ts';
 import { accumulate, buckets, groupValues, quantiles, unchangedBuckets, uniqueValues } from './output-values.ts';
-import { isPresent, type OutputPlan, OUTPUTS } from './outputs.ts';
-import type { AggregationOutput, OutputName, StreamAggregation } from './stream-aggregation.ts';
+import { isPresent, type OutputName, type OutputPlan, OUTPUTS } from './outputs.ts';
+import type { AggregationOutput, StreamAggregation } from './stream-aggregation.ts';
 
 const ALL_LABELS: LabelFilter = { mode: 'without', labels: [] };
 

@@ -1,7 +1,8 @@
 import type { Decoding, Problem, Refuse } from '@tandem/go/yaml';
 
+import { type AggregationWindow, OUTPUT_NAMES } from './outputs.ts';
 import type { AggregationNode, WrittenDuration } from './schema.ts';
-import { type AggregationOutput, type AggregationWindow, OUTPUT_NAMES } from './stream-aggregation.ts';
+import type { AggregationOutput } from './stream-aggregation.ts';
 
 const MIN_INTERVAL_MS = 1000;
 

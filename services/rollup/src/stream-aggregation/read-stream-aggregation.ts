@@ -6,11 +6,12 @@ import { fingerprintOf, toHex } from '@tandem/prometheus/series';
 
 import type { PlannedGroup } from '../engine/plan/planned-group.ts';
 import { refuserOf } from '../rule-files/check-rules.ts';
+import type { OutputName } from './outputs.ts';
 import { planAggregation } from './plan-aggregation.ts';
 import { checkOptions, notesOn, readOutputs, readWindow } from './read-options.ts';
 import { readRelabeling } from './read-relabeling.ts';
 import { aggregationFile, type AggregationNode, type RelabelNode } from './schema.ts';
-import type { OutputName, StreamAggregation } from './stream-aggregation.ts';
+import type { StreamAggregation } from './stream-aggregation.ts';
 
 export interface StreamAggregationOptions {
   /** The file name, which becomes part of each group's identity. */
@@ -108,8 +109,8 @@ function readEntry(node: AggregationNode, options: EntryOptions): ReadAggregatio
     grouping: groupingOf(node),
     outputs,
     ...(!node.keep_metric_names && { suffix: formatSuffix(node) }),
-    ...chained('relabelInput', [...dropLabels(node.drop_input_labels), ...input.relabelings]),
-    ...chained('relabelOutput', output.relabelings),
+    relabelInput: chained([...dropLabels(node.drop_input_labels), ...input.relabelings]),
+    relabelOutput: chained(output.relabelings),
   };
   const group: PlannedGroup = planAggregation(aggregation);
   const records = recordsOf(aggregation);
@@ -141,9 +142,8 @@ function readRelabelings(
   return { relabelings, refusals };
 }
 
-function chained<K extends string>(key: K, relabelings: readonly Relabeling[]): Partial<Record<K, Relabeling>> {
-  if (relabelings.length === 0) return {};
-  return { [key]: chainRelabelings(relabelings) } as Record<K, Relabeling>;
+function chained(relabelings: readonly Relabeling[]): Relabeling | undefined {
+  return relabelings.length === 0 ? undefined : chainRelabelings(relabelings);
 }
 
 function dropLabels(names: readonly string[]): readonly Relabeling[] {
