@@ -3,6 +3,7 @@ import { HEADER } from '@tandem/records';
 import { z } from 'zod';
 
 import { hasAlertingRules } from '../engine/leaves/convoys.ts';
+import { entryOf } from '../engine/maps.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { CLOCK_SKEW_MS } from '../records/read-body.ts';
 import { encodeRecorded } from '../records/rollups.ts';
@@ -99,9 +100,7 @@ export class StoredAlerts {
   }
 
   #named(name: string): GroupAlerts {
-    const alerts = this.#byName.get(name) ?? new GroupAlerts(this.#external);
-    this.#byName.set(name, alerts);
-    return alerts;
+    return entryOf(this.#byName, name, () => new GroupAlerts(this.#external));
   }
 
   async #load(partition: number, listing: Listing): Promise<void> {

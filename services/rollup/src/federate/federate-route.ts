@@ -12,6 +12,7 @@ import type { HttpRequest, HttpResponse, ReadinessCheck, Route } from '@tandem/r
 import { inTurn } from '@tandem/runtime/time';
 
 import { matchesAll, sortedByName } from '../engine/grouping.ts';
+import { entryOf } from '../engine/maps.ts';
 import type { FederationSettings } from '../settings.ts';
 import type { MetricMetadata } from './metadata.ts';
 import type { CachedSeries, NewestSamples } from './newest-samples.ts';
@@ -128,11 +129,7 @@ function* writeSeries(metrics: readonly SelectedMetric[], options: WriteOptions)
     for (const series of selected.series) {
       yield;
       const sample = selected.selects(series) ? sampleOf(series, options) : undefined;
-      if (sample === undefined) continue;
-      const type = typeOf(sample.value, entry);
-      const family = families.get(type);
-      if (family === undefined) families.set(type, [sample]);
-      else family.push(sample);
+      if (sample !== undefined) entryOf(families, typeOf(sample.value, entry), () => []).push(sample);
     }
     for (const [type, samples] of families) {
       writer.family({ name: selected.metric, type, ...(entry === undefined ? {} : { help: entry.help }) });

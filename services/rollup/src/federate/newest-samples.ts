@@ -7,6 +7,7 @@ import { inTurn } from '@tandem/runtime/time';
 
 import { FingerprintMap } from '../engine/fingerprint-map.ts';
 import { labelValue } from '../engine/grouping.ts';
+import { entryOf } from '../engine/maps.ts';
 import { readBody, sortedLabels } from '../records/read-body.ts';
 
 interface NewestSamplesOptions {
@@ -113,14 +114,8 @@ export class NewestSamples {
   }
 
   #tenantOf(tenant: string): TenantSeries {
-    const entry = this.#tenants.get(tenant) ?? {
-      byFingerprint: new FingerprintMap(),
-      all: [],
-      free: [],
-      byMetric: new Map(),
-    };
-    this.#tenants.set(tenant, entry);
-    return entry;
+    const empty = (): TenantSeries => ({ byFingerprint: new FingerprintMap(), all: [], free: [], byMetric: new Map() });
+    return entryOf(this.#tenants, tenant, empty);
   }
 
   #readerInto(tenant: TenantSeries, refuse: () => void): SampleReader {

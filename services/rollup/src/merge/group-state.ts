@@ -18,6 +18,7 @@ import {
   tenantOf,
   timeOf,
 } from '../engine/lanes.ts';
+import { entryOf } from '../engine/maps.ts';
 import { isEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { isRecordedAs } from '../engine/plan/rule.ts';
 import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
@@ -98,10 +99,8 @@ export class GroupState {
   restore(recorded: ReadonlyMap<string, readonly Element[]>): void {
     const byLane = new Map<Lane, Element[]>();
     for (const [tenant, series] of recorded) {
-      for (const element of series) {
-        const lane = laneOfResult(this.planned, tenant, element.labels);
-        if (byLane.get(lane)?.push(element) === undefined) byLane.set(lane, [element]);
-      }
+      for (const element of series)
+        entryOf(byLane, laneOfResult(this.planned, tenant, element.labels), () => []).push(element);
     }
     this.#series.restore(byLane, this.planned.rules);
   }

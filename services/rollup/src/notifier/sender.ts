@@ -3,6 +3,7 @@ import { isFarAhead, type Label } from '@tandem/prometheus/series';
 import { relabelingOf } from '@tandem/remote-write/relabel-config';
 
 import { labelsKey } from '../engine/grouping.ts';
+import { groupBy } from '../engine/maps.ts';
 import type { Destination, OutgoingAlert } from './destination.ts';
 import type { Notice } from './notices.ts';
 import { outgoingLabels } from './outgoing-labels.ts';
@@ -85,11 +86,7 @@ export class Sender {
       const alert = { ...told.alert, startsAtMs: Math.min(told.alert.startsAtMs, nowMs) };
       this.#told.set(key, { ...told, alert, atMs: -Infinity, evaluatedAtMs: -Infinity, firesUntilMs: 0 });
     }
-    const byTenant = new Map<string, Told[]>();
-    for (const due of this.#due(notices, settings, nowMs)) {
-      const tenant = this.#addresseeOf(due);
-      if (byTenant.get(tenant)?.push(due) === undefined) byTenant.set(tenant, [due]);
-    }
+    const byTenant = groupBy(this.#due(notices, settings, nowMs), (due) => this.#addresseeOf(due));
     const results = await Promise.all(Array.from(byTenant, ([tenant, due]) => this.#send(due, tenant, signal)));
     this.#failing = new Set([...byTenant.keys()].filter((_, index) => results[index] !== true));
     return this.#failing.size === 0;

@@ -4,6 +4,7 @@ import { HEADER } from '@tandem/records';
 import { z } from 'zod';
 
 import type { Lane, MissingClusters, Position } from '../engine/lanes.ts';
+import { entryOf } from '../engine/maps.ts';
 
 /** Groups mostly wait for the same lanes, so each name and each set of names is written once, and cited by index. */
 const POSITIONS = z.object({
@@ -30,8 +31,7 @@ export function positionsHeaderOf({ groups, missing: lacking = new Map() }: Posi
   const sets = new Map<string, number>();
   const entries = unusual.map(([id, { atMs, behind }]) => {
     const byTime = new Map<number, number[]>();
-    for (const [lane, timeMs] of behind)
-      if (byTime.get(timeMs)?.push(indexIn(names, lane)) === undefined) byTime.set(timeMs, [indexIn(names, lane)]);
+    for (const [lane, timeMs] of behind) entryOf(byTime, timeMs, () => []).push(indexIn(names, lane));
     const setOf = (indexes: readonly number[]): number =>
       indexIn(sets, `[${indexes.toSorted((a, b) => a - b).join()}]`);
     return [id, [atMs, Array.from(byTime, ([timeMs, indexes]) => [timeMs, setOf(indexes)])]];
@@ -60,7 +60,5 @@ export function positionsOf(headers: RecordHeaders): Positions {
 }
 
 function indexIn(table: Map<string, number>, key: string): number {
-  const index = table.get(key) ?? table.size;
-  table.set(key, index);
-  return index;
+  return entryOf(table, key, () => table.size);
 }

@@ -3,6 +3,7 @@ import { compareText } from '@tandem/prometheus/series';
 
 import { laneOfSnapshot } from '../alerting/evaluation/lane-snapshots.ts';
 import { type Alert, type Snapshot, stateOf } from '../alerting/snapshot.ts';
+import { groupBy } from '../engine/maps.ts';
 import { recordOf, withTenant } from '../notifier/outgoing-labels.ts';
 import type { NotifierSettings } from '../notifier/settings.ts';
 import type { AlertReport, GroupReport, RuleReport } from './rules-report.ts';
@@ -20,11 +21,8 @@ interface AlertSource {
 
 /** Gives alerting rules their state. It is from the log and not from own partitions, so all instances agree. */
 export function withAlerts(groups: readonly GroupReport[], source: AlertSource): readonly GroupReport[] {
-  const byGroup = new Map<string, Snapshot[]>();
-  for (const snapshot of source.snapshots.filter(({ isFinal }) => !isFinal)) {
-    const name = `${snapshot.file};${snapshot.group}`;
-    if (byGroup.get(name)?.push(snapshot) === undefined) byGroup.set(name, [snapshot]);
-  }
+  const running = source.snapshots.filter(({ isFinal }) => !isFinal);
+  const byGroup = groupBy(running, ({ file, group }) => `${file};${group}`);
   return groups.map((group) => {
     const snapshots = (byGroup.get(`${group.file};${group.name}`) ?? []).sort((a, b) =>
       compareText(laneOfSnapshot(a), laneOfSnapshot(b)),

@@ -1,4 +1,5 @@
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
+import { entryOf } from '../engine/maps.ts';
 import type { PlannedGroup, PlannedRule } from '../engine/plan/planned-group.ts';
 import type { Leaf } from '../engine/plan/program.ts';
 import { joined } from '../engine/value.ts';
@@ -34,11 +35,8 @@ function readersByLeaf(
     // The outputs of a stream aggregation have no leaves of their own, and all read the same series.
     const leavesOf = (rule: PlannedRule): readonly Leaf[] => rule[kind] ?? group[kind];
     for (const rule of group.rules) {
-      for (const { id } of [rule, ...(rule.subqueries ?? [])].flatMap(leavesOf)) {
-        const known = readers.get(id);
-        if (known === undefined) readers.set(id, [rule]);
-        else known.push(rule);
-      }
+      for (const { id } of [rule, ...(rule.subqueries ?? [])].flatMap(leavesOf))
+        entryOf(readers, id, () => []).push(rule);
     }
   }
   return readers;

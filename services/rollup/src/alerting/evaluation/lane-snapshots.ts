@@ -1,6 +1,7 @@
 // The alerts of a group with a lane for each cluster have a snapshot for each, and now and then one for their tenant.
 import { labelValue } from '../../engine/grouping.ts';
 import { type Lane, laneOf } from '../../engine/lanes.ts';
+import { entryOf, groupBy } from '../../engine/maps.ts';
 import type { Alert, RuleAlerts, Snapshot } from './alert.ts';
 
 type Joined = Omit<RuleAlerts, 'alerts'> & { readonly alerts: Alert[] };
@@ -11,19 +12,12 @@ export function laneOfSnapshot({ tenant, cluster }: Pick<Snapshot, 'tenant' | 'c
 
 /** Returns a snapshot for each cluster that has alerts in a tenant's. */
 export function splitSnapshot<Whole extends Snapshot>(whole: Whole, clusterLabel: string): readonly Whole[] {
-  const byCluster = new Map<string, Map<RuleAlerts, Alert[]>>();
+  const byCluster = new Map<string, RuleAlerts[]>();
   for (const rule of whole.rules) {
-    for (const alert of rule.alerts) {
-      const cluster = labelValue(alert.labels, clusterLabel);
-      const own = byCluster.get(cluster) ?? new Map<RuleAlerts, Alert[]>();
-      byCluster.set(cluster, own);
-      if (own.get(rule)?.push(alert) === undefined) own.set(rule, [alert]);
-    }
+    for (const [cluster, alerts] of groupBy(rule.alerts, ({ labels }) => labelValue(labels, clusterLabel)))
+      entryOf(byCluster, cluster, () => []).push({ ...rule, error: '', alerts });
   }
-  return Array.from(byCluster, ([cluster, own]) => {
-    const rules = Array.from(own, ([rule, alerts]) => ({ ...rule, error: '', alerts }));
-    return { ...whole, cluster, isSummary: false, rules };
-  });
+  return Array.from(byCluster, ([cluster, rules]) => ({ ...whole, cluster, isSummary: false, rules }));
 }
 
 /** Returns a snapshot for each tenant, with the alerts of all its lanes. */

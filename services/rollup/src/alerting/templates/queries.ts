@@ -11,6 +11,7 @@ import {
 import { compareText, type Matcher } from '@tandem/prometheus/series';
 
 import { labelsKey, labelValue, matchesAll } from '../../engine/grouping.ts';
+import { entryOf, groupBy } from '../../engine/maps.ts';
 import { isTemplateQuery, NARROW, type TemplateQuery } from '../../engine/plan/alerting.ts';
 import type { PlannedRule } from '../../engine/plan/planned-group.ts';
 import type { Inputs } from '../../engine/plan/program.ts';
@@ -94,9 +95,7 @@ export class Queries {
   /** @throws {ValueError} if the query is invalid, fails or was not planned */
   readonly run = (text: string): readonly Element[] => {
     try {
-      const result = this.#results.get(text) ?? this.#evaluate(text);
-      this.#results.set(text, result);
-      return result;
+      return entryOf(this.#results, text, () => this.#evaluate(text));
     } catch (error) {
       throw error instanceof EvaluationError ? new ValueError(error.message) : error;
     }
@@ -128,20 +127,11 @@ export class Queries {
     const matchers = computed.filter(({ name }) => name !== cluster?.name);
     // Each alert asks for its own series, so a search through all of them would take quadratic time.
     const equal = matchers.find(({ type }) => type === '=');
-    const index = this.#indexes.get(pattern) ?? indexBy(wide(), equal?.name ?? '');
-    this.#indexes.set(pattern, index);
+    const valueOf = ({ labels }: Element): string => labelValue(labels, equal?.name ?? '');
+    const index = entryOf(this.#indexes, pattern, () => groupBy(wide(), valueOf));
     const candidates = index.get(equal?.value ?? '') ?? [];
     return candidates.filter(({ labels }) => matchesAll(matchers, labels));
   }
-}
-
-function indexBy(elements: readonly Element[], name: string): Index {
-  const index = new Map<string, Element[]>();
-  for (const element of elements) {
-    const value = labelValue(element.labels, name);
-    if (index.get(value)?.push(element) === undefined) index.set(value, [element]);
-  }
-  return index;
 }
 
 /** Whether an expression differs from a pattern only in the values that the pattern leaves open. */

@@ -2,6 +2,7 @@ import type { Label } from '@tandem/prometheus/series';
 
 import { Aggregator, ALL_VALUES, type GroupPartial, ValueLists } from '../aggregate/aggregator.ts';
 import { filterLabels, labelsKey } from '../grouping.ts';
+import { entryOf } from '../maps.ts';
 import type { PlannedGroup } from '../plan/planned-group.ts';
 import type { Leaf } from '../plan/program.ts';
 import type { LateSample } from '../plan/series-program.ts';
@@ -78,10 +79,4 @@ export class LateTotals {
     const index = group.leaves.findIndex(({ id }) => id === leaf.id);
     return entryOf(leaves, index, () => ({ groups: new Map(), lasts: new Map() }));
   }
-}
-
-function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, create: () => Value): Value {
-  const value = map.get(key) ?? create();
-  map.set(key, value);
-  return value;
 }

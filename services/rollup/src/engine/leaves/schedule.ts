@@ -1,4 +1,5 @@
 import { joinPositions, type Lane, laneOf, lanesOfKind, levelAt, type Position, slowestOf, timeOf } from '../lanes.ts';
+import { entryOf } from '../maps.ts';
 import { groupNameOf, lastTick, nextTick, type PlannedGroup } from '../plan/planned-group.ts';
 import { type Convoy, convoysOf, sharedNameOf } from './convoys.ts';
 
@@ -230,7 +231,7 @@ function stepsOf(group: PlannedGroup, convoy: Convoy, from: Position, topMs: num
   for (let ms = nextTick(group, from.atMs); ms <= topMs; ms = nextTick(group, ms)) byTick.set(ms, []);
   for (const [lane, laneMs] of untilMs) {
     for (let ms = nextTick(group, timeOf(from, lane)); ms <= laneMs; ms = nextTick(group, ms))
-      if (byTick.get(ms)?.push(lane) === undefined) byTick.set(ms, [lane]);
+      entryOf(byTick, ms, () => []).push(lane);
   }
   let before = from;
   return [...byTick]

@@ -12,6 +12,7 @@ import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { type ClusterLabels, type Leaf, windowInMemoryOf } from '../plan/program.ts';
 import { LOOKBACK_MS } from '../plan/series-program.ts';
 import { FingerprintMap } from '../fingerprint-map.ts';
+import { entryOf } from '../maps.ts';
 import { SampleStore } from '../window/sample-store.ts';
 import { clearWindow, createWindow, type TimeRange } from '../window/samples.ts';
 import type { SeriesWindow } from '../window/summary.ts';
@@ -323,10 +324,7 @@ export class SourceStage {
   #leafListIndex(labels: readonly Label[]): number {
     const selecting = this.#index.selecting(labels);
     const key = selecting.map((leaf) => this.#leafNumbers.get(leaf)).join();
-    const existing = this.#listByKey.get(key);
-    if (existing !== undefined) return existing;
-    this.#listByKey.set(key, this.#lists.push(selecting) - 1);
-    return this.#lists.length - 1;
+    return entryOf(this.#listByKey, key, () => this.#lists.push(selecting) - 1);
   }
 }
 

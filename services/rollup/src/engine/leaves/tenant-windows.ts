@@ -1,3 +1,4 @@
+import { entryOf } from '../maps.ts';
 import { decodeName, type PartSeries } from '../part-format/part-series.ts';
 import { PastWindowBuilder } from '../part-format/past-window.ts';
 import { type Cover, coverOf, isOutdated, keyOfWindow, type Span } from '../part-format/spans.ts';
@@ -60,14 +61,10 @@ export class TenantWindows {
   }
 
   stageOf(tenant: string): SourceStage {
-    const existing = this.#stages.get(tenant);
-    if (existing !== undefined) return existing;
-    const stage = new SourceStage([...this.#leaves.values()], tenant, {
-      partsUntilMs: () => this.sealedMs,
-      labels: this.#labels,
+    return entryOf(this.#stages, tenant, () => {
+      const options = { partsUntilMs: () => this.sealedMs, labels: this.#labels };
+      return new SourceStage([...this.#leaves.values()], tenant, options);
     });
-    this.#stages.set(tenant, stage);
-    return stage;
   }
 
   has({ id }: Leaf): boolean {

@@ -11,6 +11,7 @@ import {
   typeOf,
 } from '@tandem/prometheus/promql';
 
+import { groupBy } from '../maps.ts';
 import { collectSelectors, mayRecord, type RecordingRule, type RuleGroup } from './rule.ts';
 
 /** A warning about a rule that is valid but likely to cause trouble. */
@@ -83,12 +84,12 @@ function aggregates(expression: Expression): boolean {
 
 /** Follows the dependencies between rules that read each other's output. */
 class RuleChains {
-  readonly #byMetric = new Map<string, RecordingRule[]>();
+  readonly #byMetric: ReadonlyMap<string, readonly RecordingRule[]>;
   readonly #chains = new Map<RecordingRule, readonly string[]>();
   readonly #labelled = new Map<string, boolean>();
 
   constructor(rules: readonly RecordingRule[]) {
-    for (const rule of rules) this.#byMetric.set(rule.record, [...(this.#byMetric.get(rule.record) ?? []), rule]);
+    this.#byMetric = groupBy(rules, ({ record }) => record);
   }
 
   /** Returns the metric names along the longest chain of rules up to this one. Only rules that aggregate are tiers. */

@@ -3,6 +3,7 @@ import type { Matcher } from '@tandem/prometheus/series';
 
 import { MERGEABLE } from '../aggregate/operators.ts';
 import { groupingFilter, seriesKey, NO_LABELS } from '../grouping.ts';
+import { entryOf } from '../maps.ts';
 import { ALERT_NAME } from './alerting.ts';
 import { ASSUMED_SCRAPE_INTERVAL_MS, longWindowOf } from './long-window.ts';
 import { forEachCluster, PRESENCE } from './per-cluster.ts';
@@ -124,8 +125,5 @@ export function addPresence(scope: Scope): void {
 function add(leaves: Map<string, Leaf>, plain: Leaf, { node, isAtHome }: Scope): Leaf {
   const { perCluster } = node.group;
   const leaf = perCluster === undefined ? plain : forEachCluster(plain, perCluster, isAtHome);
-  const existing = leaves.get(leaf.id);
-  if (existing !== undefined) return existing;
-  leaves.set(leaf.id, leaf);
-  return leaf;
+  return entryOf(leaves, leaf.id, () => leaf);
 }

@@ -2,6 +2,7 @@
 // compares the model with the memory that windows really take.
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 
+import { groupBy } from '../maps.ts';
 import { type LongWindow, keyOfWindow, SPAN_MS, spanAt, TOP_LEVEL } from '../part-format/spans.ts';
 import { BLOCK_BYTES, samplesPerBlock } from '../window/block-pool.ts';
 import type { PlannedGroup, PlannedRule } from './planned-group.ts';
@@ -79,12 +80,9 @@ function recordingIntervals(groups: readonly PlannedGroup[]): (leaf: Leaf) => nu
 }
 
 function bySelector(leaves: readonly Leaf[]): readonly (readonly Leaf[])[] {
-  const selectors = new Map<string, Leaf[]>();
-  for (const leaf of leaves) {
-    const key = JSON.stringify(leaf.program.matchers.map(({ name, type, value }) => [name, type, value]));
-    selectors.set(key, [...(selectors.get(key) ?? []), leaf]);
-  }
-  return [...selectors.values()];
+  const keyOf = ({ program }: Leaf): string =>
+    JSON.stringify(program.matchers.map(({ name, type, value }) => [name, type, value]));
+  return [...groupBy(leaves, keyOf).values()];
 }
 
 function selectorCost(leaves: readonly Leaf[], sampling: Sampling, evaluationMs: number): RuleCost {

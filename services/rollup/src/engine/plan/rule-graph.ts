@@ -1,5 +1,6 @@
 import { metricOf, type Selector } from '@tandem/prometheus/promql';
 
+import { entryOf } from '../maps.ts';
 import { collectSelectors, isAlerting, mayRecord, metricsOf, type RecordingRule, type RuleGroup } from './rule.ts';
 import { expandSubqueries, isSubqueryMetric, type SubqueryRule } from './subqueries.ts';
 
@@ -50,9 +51,7 @@ export class RuleGraph {
       .flatMap((group) => group.rules.flatMap(withQueries).flatMap((written) => nodesOf(written, group, defaultStepMs)))
       .map((node, order) => ({ ...node, order }));
     for (const node of this.nodes) {
-      for (const metric of metricsOf(node.rule)) {
-        if (this.#byMetric.get(metric)?.push(node) === undefined) this.#byMetric.set(metric, [node]);
-      }
+      for (const metric of metricsOf(node.rule)) entryOf(this.#byMetric, metric, () => []).push(node);
     }
     for (const node of this.nodes) if (this.#readsOnlyItself(node)) this.#alsoStreamed.add(node.rule.record);
     for (const node of this.nodes) {

@@ -2,6 +2,7 @@ import type { Label } from '@tandem/prometheus/series';
 
 import type { GroupPartial } from '../aggregate/aggregator.ts';
 import { filterLabels, labelValue } from '../grouping.ts';
+import { entryOf } from '../maps.ts';
 import { CLUSTER, WITHOUT_CLUSTER } from '../plan/per-cluster.ts';
 import type { PlannedRule } from '../plan/planned-group.ts';
 import type { Inputs, Leaf } from '../plan/program.ts';
@@ -38,13 +39,8 @@ export class ClusterShares {
     ];
     const clusters = new Set<string>();
     for (const share of shares) for (const cluster of share.keys()) clusters.add(cluster);
-    const inputs = new Map<string, Inputs>();
-    for (const cluster of [...clusters].sort())
-      inputs.set(
-        cluster,
-        cached(this.#inputs, cluster, () => this.#shareOf(cluster)),
-      );
-    return inputs;
+    const inputsOf = (cluster: string): Inputs => entryOf(this.#inputs, cluster, () => this.#shareOf(cluster));
+    return new Map([...clusters].sort().map((cluster) => [cluster, inputsOf(cluster)]));
   }
 
   #shareOf(cluster: string): Inputs {
@@ -53,11 +49,11 @@ export class ClusterShares {
   }
 
   #ofStream(leaf: Leaf): Shares {
-    return cached(this.#stream, leaf.id, () => divide(this.#all.ofStream(leaf)));
+    return entryOf(this.#stream, leaf.id, () => divide(this.#all.ofStream(leaf)));
   }
 
   #ofHistory(leaf: Leaf): Shares {
-    return cached(this.#history, leaf.id, () => divide(this.#all.ofHistory(leaf)));
+    return entryOf(this.#history, leaf.id, () => divide(this.#all.ofHistory(leaf)));
   }
 }
 
@@ -68,16 +64,10 @@ function divide(partials: readonly GroupPartial[]): Shares {
   for (const { labels, partial } of partials) {
     const own = labelValue(labels, CLUSTER);
     // The series of a cluster mostly follow each other.
-    if (own !== cluster) share = cached(shares, (cluster = own), () => []);
+    if (own !== cluster) share = entryOf(shares, (cluster = own), () => []);
     share.push({ labels: filterLabels(labels, WITHOUT_CLUSTER), partial });
   }
   return shares;
-}
-
-function cached<Value>(cache: Map<string, Value>, key: string, compute: () => Value): Value {
-  let value = cache.get(key);
-  if (value === undefined) cache.set(key, (value = compute()));
-  return value;
 }
 
 /** Says in which clusters a rule has failed, if in any. */

@@ -2,6 +2,7 @@ import { type Label, sharedLabel } from '@tandem/prometheus/series';
 
 import { type GroupPartial, type PartialsByLeaf, singleAggregator } from '../aggregate/aggregator.ts';
 import { distinct, groupByLabels, labelValue, TYPE_AND_UNIT } from '../grouping.ts';
+import { entryOf } from '../maps.ts';
 import type { Alerting } from '../plan/alerting.ts';
 import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { dueSubqueries, isEvaluation, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
@@ -186,11 +187,8 @@ function inputsOfRules(
 
 function inputsOf({ ofStream, ofHistory }: Partials, timeMs: number, isHome: boolean, cluster?: Label): Inputs {
   const merged = new Map<string, readonly Element[]>();
-  const elementsOf = (leaf: Leaf): readonly Element[] => {
-    const elements = merged.get(leaf.id) ?? mergePartials(leaf, ofStream(leaf));
-    merged.set(leaf.id, elements);
-    return elements;
-  };
+  const elementsOf = (leaf: Leaf): readonly Element[] =>
+    entryOf(merged, leaf.id, () => mergePartials(leaf, ofStream(leaf)));
   const historyOf: Inputs['historyOf'] = (leaf, streamLeaf) =>
     mergePartials(leaf, streamLeaf ? [...ofStream(streamLeaf), ...ofHistory(leaf)] : ofHistory(leaf));
   return { timeMs, isHome, elementsOf, historyOf, partialsOf: ofStream, last: NOTHING_RECORDED, cluster };
