@@ -1,3 +1,4 @@
+import type { RecordReader } from '@tandem/log';
 import type { Label } from '@tandem/prometheus/series';
 
 import type { PendingLimits } from './engine/results/pending-evaluations.ts';
@@ -32,6 +33,13 @@ export interface RollupSettings {
   readonly pending: PendingLimits;
   /** The maximum decompressed body size. */
   readonly maxDecodedBytes: number;
+}
+
+/** What it takes to read the topics of the service, until the signal aborts. */
+export interface LogAccess {
+  readonly log: RecordReader;
+  readonly settings: RollupSettings;
+  readonly signal: AbortSignal;
 }
 
 /** Returns the interval at which a source looks for evaluations that time alone has made due. */

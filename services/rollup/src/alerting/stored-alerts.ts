@@ -1,10 +1,11 @@
-import { lastRecordBefore, type OutgoingRecord, type RecordHeaders, type RecordReader } from '@tandem/log';
+import type { LogRecord, OutgoingRecord, RecordHeaders, RecordReader } from '@tandem/log';
 import { HEADER } from '@tandem/records';
 import { z } from 'zod';
 
 import { hasAlertingRules } from '../engine/leaves/convoys.ts';
 import { entryOf } from '../engine/maps.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { readAllLast, readLast } from '../records/last-records.ts';
 import { CLOCK_SKEW_MS } from '../records/read-body.ts';
 import { encodeRecorded } from '../records/rollups.ts';
 import { isTakenBack, readWentBack } from '../records/went-back.ts';
@@ -21,7 +22,7 @@ const decoder = new TextDecoder();
 type Listing = ReadonlyMap<string, number>;
 
 interface StoredAlertsOptions {
-  readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
+  readonly log: RecordReader;
   /** The merge partition's own partition of `rollups`. */
   readonly topic: string;
   readonly partition: number;
@@ -53,9 +54,9 @@ export class StoredAlerts {
   /** Reads this partition's last snapshots back, except those of groups that another home has continued. */
   async restore(external: External): Promise<void> {
     this.#external = external;
-    const { partition } = this.#options;
+    const { log, topic, partition, signal } = this.#options;
     this.#byName.clear();
-    const own = await this.#readListing(partition);
+    const own = listingOf(await readLast(log, { topic, partition, signal }));
     if (own.size === 0) return;
     const all = await this.#readListings();
     await this.#load(partition, new Map([...own].filter(([name, timeMs]) => newestOf(all, name).timeMs <= timeMs)));
@@ -127,18 +128,12 @@ export class StoredAlerts {
   }
 
   async #readListings(): Promise<readonly Listing[]> {
-    const { log, topic } = this.#options;
-    return Promise.all(
-      Array.from({ length: await log.partitions(topic) }, (_, partition) => this.#readListing(partition)),
-    );
+    return (await readAllLast(this.#options.log, this.#options)).map(listingOf);
   }
+}
 
-  async #readListing(partition: number): Promise<Listing> {
-    const { log, topic, signal } = this.#options;
-    const { end } = await log.bounds(topic, partition);
-    const progress = await lastRecordBefore(log, { topic, partition, signal }, end);
-    return new Map(LISTING.parse(JSON.parse(progress?.headers[HEADER.alerts] ?? '[]')));
-  }
+function listingOf(progress: LogRecord | undefined): Listing {
+  return new Map(LISTING.parse(JSON.parse(progress?.headers[HEADER.alerts] ?? '[]')));
 }
 
 function newestOf(listings: readonly Listing[], name: string): { readonly partition: number; readonly timeMs: number } {

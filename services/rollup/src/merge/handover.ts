@@ -1,25 +1,20 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import type { RecordReader } from '@tandem/log';
-
 import type { ActiveRules } from '../active-rules.ts';
 import type { Position } from '../engine/lanes.ts';
 import { lastEvaluation, lastTick, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { readAllProgress } from '../records/rollups.ts';
-import type { RollupSettings } from '../settings.ts';
+import type { LogAccess } from '../settings.ts';
 import { RecordedOutput } from './last-recorded.ts';
 
 const POLL_MS = 50;
 /** Two homes may wait for each other, and a partition may have no owner, so the wait ends after about a minute. */
 const MAX_POLLS = 1200;
 
-interface HandoverOptions {
-  readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
-  readonly settings: Pick<RollupSettings, 'topics' | 'maxDecodedBytes'>;
+interface HandoverOptions extends LogAccess {
   readonly rules: Pick<ActiveRules, 'configured' | 'groups'>;
   /** Returns the name that all versions of a group id share. */
   readonly nameOf: (id: string) => string;
-  readonly signal: AbortSignal;
   /** Called if a partition has not caught up in time. */
   readonly onLate: (partition: number) => void;
 }
@@ -57,9 +52,9 @@ export async function takeOver(
   if (earlierMs.length === 0) return undefined;
   const fromMs = lastEvaluation(planned.group, Math.min(timeMs - 1, ...earlierMs));
   const isEarlier = (id: string): boolean => id !== planned.id && nameOf(id) === nameOf(planned.id);
-  const output = new RecordedOutput(settings.maxDecodedBytes);
+  const output = new RecordedOutput({ log, settings, signal });
   for (const partition of all.keys()) {
-    await output.read(log, { topic, partition, signal }, fromMs, (id, atMs) => atMs >= fromMs && isEarlier(id));
+    await output.read(partition, fromMs, (id, atMs) => atMs >= fromMs && isEarlier(id));
   }
   return output;
 }

@@ -1,4 +1,4 @@
-import { type LogRecord, readToBarrier, type RecordReader } from '@tandem/log';
+import { type LogRecord, readToBarrier } from '@tandem/log';
 import { HEADER, isBody, isSubquerySteps, readHeader } from '@tandem/records';
 
 import { type Lane, laneOf, type Position, slowestOf, timeOf } from '../engine/lanes.ts';
@@ -14,13 +14,11 @@ import type { Past } from '../past/past.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import { readerInto } from '../records/stage-reader.ts';
 import { isTakenBack, readWentBack } from '../records/went-back.ts';
-import type { RollupSettings } from '../settings.ts';
+import type { LogAccess } from '../settings.ts';
 
 type Stored = Pick<LogRecord, 'headers' | 'value'> & Partial<Pick<LogRecord, 'key'>>;
 
-interface HomeHistoryOptions {
-  readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
-  readonly settings: Pick<RollupSettings, 'topics' | 'maxDecodedBytes'>;
+interface HomeHistoryOptions extends LogAccess {
   readonly partition: number;
   /** The groups whose home is this partition. */
   readonly groups: readonly PlannedGroup[];
@@ -35,7 +33,6 @@ interface HomeHistoryOptions {
   readonly past: Pick<Past, 'hasNewSteps' | 'takeSteps'>;
   /** Commits the output so far. */
   readonly commit: () => Promise<void>;
-  readonly signal: AbortSignal;
   /** Called for a record or native histogram that cannot be decoded. */
   readonly unreadable: (problem: string) => void;
 }

@@ -1,8 +1,9 @@
 import { HEADER } from '@tandem/records';
-import { lastRecordBefore, type PartitionSource, type RecordHeaders, type RecordReader } from '@tandem/log';
+import type { RecordHeaders } from '@tandem/log';
 
 import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
-import type { RollupSettings } from '../settings.ts';
+import { readAllLast } from '../records/last-records.ts';
+import type { LogAccess, RollupSettings } from '../settings.ts';
 
 /** The first and last evaluation for which a source reported a tenant, Unix ms. */
 interface Known {
@@ -25,15 +26,9 @@ export class KnownTenants {
   }
 
   /** Reads the silent tenants of every partition, because a home may have moved. The sources report the others. */
-  async restore(
-    log: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>,
-    { topic, signal }: Pick<PartitionSource, 'topic' | 'signal'>,
-  ): Promise<void> {
-    const read = async (_: unknown, partition: number): Promise<string> => {
-      const { end } = await log.bounds(topic, partition);
-      return (await lastRecordBefore(log, { topic, partition, signal }, end))?.headers[HEADER.silentTenants] ?? '';
-    };
-    const lists = await Promise.all(Array.from({ length: await log.partitions(topic) }, read));
+  async restore({ log, settings, signal }: LogAccess): Promise<void> {
+    const all = await readAllLast(log, { topic: settings.topics.rollups, signal });
+    const lists = all.map((last) => last?.headers[HEADER.silentTenants]);
     for (const [, name = '', first, last] of lists.join().matchAll(/([^:,]*):(-?\d+):(-?\d+)/gu)) {
       const known = this.#note(decodeURIComponent(name), Number(first), Number(last));
       known.isSilent ||= known.lastMs === Number(last);

@@ -1,4 +1,4 @@
-import { type PartitionSource, readToBarrier, type RecordReader } from '@tandem/log';
+import { readToBarrier } from '@tandem/log';
 import { fromMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
 import { HEADER, isFederated, isSubquerySteps } from '@tandem/records';
@@ -10,10 +10,9 @@ import { clusterLabelOf } from '../engine/plan/per-cluster.ts';
 import { dependsOnOutput, lastEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import type { Element, Value } from '../engine/value.ts';
 import { CLOCK_SKEW_MS, readBody, sortedLabels } from '../records/read-body.ts';
+import type { LogAccess } from '../settings.ts';
 
 const decoder = new TextDecoder();
-
-type Reader = Pick<RecordReader, 'read' | 'bounds' | 'offsetAt'>;
 
 /** A result, or a stale marker if it has no value. */
 interface Sample {
@@ -25,23 +24,20 @@ interface Sample {
 
 /** Output that was read back from `rollups`. */
 export class RecordedOutput {
-  readonly #maxDecodedBytes: number;
+  readonly #access: LogAccess;
   /** The samples by time, Unix ms. */
   readonly #byTime = new Map<number, Sample[]>();
 
-  constructor(maxDecodedBytes: number) {
-    this.#maxDecodedBytes = maxDecodedBytes;
+  constructor(access: LogAccess) {
+    this.#access = access;
   }
 
   /** Adds the wanted records of a partition. None of them may be for a time before `fromMs`. */
-  async read(
-    log: Reader,
-    source: PartitionSource,
-    fromMs: number,
-    isWanted: (group: string, timeMs: number) => boolean,
-  ): Promise<void> {
-    const from = await log.offsetAt(source.topic, source.partition, fromMs - CLOCK_SKEW_MS);
-    await readToBarrier(log, source, from, (record) => {
+  async read(partition: number, fromMs: number, isWanted: (group: string, timeMs: number) => boolean): Promise<void> {
+    const { log, settings, signal } = this.#access;
+    const topic = settings.topics.rollups;
+    const from = await log.offsetAt(topic, partition, fromMs - CLOCK_SKEW_MS);
+    await readToBarrier(log, { topic, partition, signal }, from, (record) => {
       const { key, headers } = record;
       if (key === null || !(isFederated(headers) || isSubquerySteps(headers))) return;
       const group = decoder.decode(key);
@@ -50,7 +46,7 @@ export class RecordedOutput {
       if (!isWanted(group, timeMs)) return;
       const samples = this.#byTime.get(timeMs) ?? [];
       this.#byTime.set(timeMs, samples);
-      readBody(record, this.#maxDecodedBytes, ({ tenant }) =>
+      readBody(record, settings.maxDecodedBytes, ({ tenant }) =>
         readerOf((labels, value) => samples.push({ group, tenant, labels, value })),
       );
     });
@@ -97,11 +93,10 @@ export function laneOfResult({ hasClusterLanes, group }: PlannedGroup, tenant: s
  * groups which depend on it. Returns a function that gives a group's, by tenant.
  */
 export async function readLastRecorded(
-  log: Reader,
-  source: PartitionSource,
+  access: LogAccess,
+  partition: number,
   recorded: ReadonlyMap<string, Position>,
   groups: readonly PlannedGroup[],
-  maxDecodedBytes: number,
 ): Promise<(planned: PlannedGroup) => ReadonlyMap<string, readonly Element[]>> {
   const evaluations = new Map<string, readonly number[]>();
   for (const planned of groups) {
@@ -112,10 +107,10 @@ export async function readLastRecorded(
       Array.from(ticks, (tickMs) => lastEvaluation(planned.group, tickMs)),
     );
   }
-  const output = new RecordedOutput(maxDecodedBytes);
+  const output = new RecordedOutput(access);
   const fromMs = [...evaluations.values()].flat().reduce((a, b) => Math.min(a, b), Infinity);
   if (fromMs < Infinity)
-    await output.read(log, source, fromMs, (id, timeMs) => evaluations.get(id)?.includes(timeMs) === true);
+    await output.read(partition, fromMs, (id, timeMs) => evaluations.get(id)?.includes(timeMs) === true);
   return (planned) =>
     output.before(Infinity, ({ group, tenant, labels }, timeMs) => {
       const position = group === planned.id ? recorded.get(group) : undefined;

@@ -36,7 +36,7 @@ import type { MergeObserver } from './merge-observer.ts';
 import { retireSeries, type Successor } from './retired-series.ts';
 
 interface MergePartitionOptions {
-  readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
+  readonly log: RecordReader;
   readonly claim: Claim;
   readonly settings: RollupSettings;
   readonly rules: ActiveRules;
@@ -188,13 +188,14 @@ export class MergePartition {
     const all = rules.groups;
     const sources = await log.partitions(deduped);
     const source = { topic: rollups, partition: claim.partition, signal: claim.signal };
+    const access = { log, settings, signal: claim.signal };
     const recorded = await readProgress(log, source);
     this.#restored = recorded;
     this.#wentBack = await readWentBack(log, source);
     this.#replayedUntil = (await log.bounds(partials, claim.partition)).end;
-    this.#addedMs = await readAddedGroups(log, source, all, this.#options.loadedAtMs(), settings);
-    await this.#tenants.restore(log, source);
-    const lastOf = await readLastRecorded(log, source, recorded, all, settings.maxDecodedBytes);
+    this.#addedMs = await readAddedGroups(access, all, this.#options.loadedAtMs());
+    await this.#tenants.restore(access);
+    const lastOf = await readLastRecorded(access, claim.partition, recorded, all);
     const partitions = await log.partitions(partials);
     const atHome = new Set(all.filter((planned) => homePartitionOf(planned, partitions) === claim.partition));
     const past = (this.#past = await this.#options.startPast([...atHome], signal));
@@ -241,13 +242,8 @@ export class MergePartition {
     const otherIds = new Set(rules.configured.map(({ id }) => id));
     for (const { id } of atHome) otherIds.delete(id);
     const positionOf = ({ id }: PlannedGroup): Position | undefined => this.#groups.get(id)?.recorded;
-    const groups = {
-      partition,
-      groups: [...atHome],
-      otherIds,
-      clusterLabels: rules.external.clusters?.labels,
-      positionOf,
-    };
+    const clusterLabels = rules.external.clusters?.labels;
+    const groups = { partition, groups: [...atHome], otherIds, clusterLabels, positionOf };
     return new HomeHistory({ log, settings, ...groups, recordedMs, longWindows, past, commit, signal, unreadable });
   }
 

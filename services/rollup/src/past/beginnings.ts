@@ -5,7 +5,8 @@ import type { Position } from '../engine/lanes.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { isLong, KEY_LENGTH, type RuleReads, type Window, windowsOf } from '../engine/plan/rule-reads.ts';
 import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
-import { hasSamplesBefore, type LogAccess } from './past-samples.ts';
+import type { LogAccess } from '../settings.ts';
+import { hasSamplesBefore } from './past-samples.ts';
 
 /** A group that a merge partition runs, with its last tick if it has had one. */
 export interface Running {

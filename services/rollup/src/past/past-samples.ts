@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-import { firstRecordFrom, type LogRecord, type RecordHeaders, type RecordReader } from '@tandem/log';
+import { firstRecordFrom, type LogRecord, type RecordHeaders } from '@tandem/log';
 import { decodeDedupedHeaders, HEADER, isBody, isSubquerySteps, isWatermark } from '@tandem/records';
 
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
@@ -8,13 +8,7 @@ import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
 import type { TimeRange } from '../engine/window/samples.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import { readerInto } from '../records/stage-reader.ts';
-import type { RollupSettings } from '../settings.ts';
-
-export interface LogAccess {
-  readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
-  readonly settings: Pick<RollupSettings, 'topics' | 'maxDecodedBytes'>;
-  readonly signal: AbortSignal;
-}
+import type { LogAccess } from '../settings.ts';
 
 /** By stage, the time since which the log has all its samples (Unix ms), or −∞ if it has lost none. */
 export type LogStarts = Readonly<Record<string, number>>;

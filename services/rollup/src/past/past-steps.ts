@@ -13,7 +13,8 @@ import { RecordedHistory } from '../engine/results/recorded-history.ts';
 import type { Element } from '../engine/value.ts';
 import type { TimeRange } from '../engine/window/samples.ts';
 import { encodeRecorded } from '../records/rollups.ts';
-import { type LogAccess, PastSamples, piecesOf } from './past-samples.ts';
+import type { LogAccess } from '../settings.ts';
+import { PastSamples, piecesOf } from './past-samples.ts';
 
 /** A step of one subquery and tenant, as `rollups` would have it. */
 export type StepRecord = Pick<LogRecord, 'headers' | 'value'>;

@@ -5,7 +5,6 @@ import { UNSEALED_MS } from '../engine/part-format/spans.ts';
 import { exactFrom, weakest } from '../engine/plan/certainty.ts';
 import type { PlannedGroup, PlannedRule } from '../engine/plan/planned-group.ts';
 import { isLong, type RuleReads, windowsOf } from '../engine/plan/rule-reads.ts';
-import type { RollupSettings } from '../settings.ts';
 import { Beginnings, readsIn } from './beginnings.ts';
 import { type LogStarts, readLogStarts } from './past-samples.ts';
 import { PastSteps, type StepRecord } from './past-steps.ts';
@@ -13,7 +12,6 @@ import { Wholeness } from './wholeness.ts';
 import { type FillerOptions, WindowFiller } from './window-filler.ts';
 
 export interface PastOptions extends Omit<FillerOptions, 'beginnings'> {
-  readonly settings: FillerOptions['settings'] & Pick<RollupSettings, 'tickMs'>;
   readonly partition: number;
   /** The running groups, old versions included, whose home is this partition. */
   readonly atHome: readonly PlannedGroup[];

@@ -12,8 +12,9 @@ import { coverageOf, gapsIn } from '../long-windows/coverage.ts';
 import type { SharedParts } from '../long-windows/long-windows.ts';
 import { LOG_WRITER } from '../long-windows/part-index.ts';
 import { PartStore } from '../long-windows/part-store.ts';
+import type { LogAccess } from '../settings.ts';
 import { type Beginnings, longWindowsIn } from './beginnings.ts';
-import { type LogAccess, type LogStarts, PastSamples, piecesOf, readLogStarts } from './past-samples.ts';
+import { type LogStarts, PastSamples, piecesOf, readLogStarts } from './past-samples.ts';
 import { PastSteps } from './past-steps.ts';
 import { sealedFrom, Wholeness } from './wholeness.ts';
 

@@ -1,10 +1,4 @@
-import {
-  lastRecordBefore,
-  type PartitionSource,
-  readToBarrier,
-  type RecordHeaders,
-  type RecordReader,
-} from '@tandem/log';
+import { readToBarrier, type RecordHeaders } from '@tandem/log';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import { HEADER, isFederated, rollupProgressRecord } from '@tandem/records';
 import type { SampleReader } from '@tandem/remote-write';
@@ -12,29 +6,26 @@ import type { SampleReader } from '@tandem/remote-write';
 import { labelValue } from '../engine/grouping.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { isRecordedAs, type RecordedAs } from '../engine/plan/rule.ts';
+import type { LogAccess } from '../settings.ts';
+import { readAllLast } from './last-records.ts';
 import { CLOCK_SKEW_MS, readBody } from './read-body.ts';
 
 /** What a reader returns for a series whose samples it does not want. */
 const SKIPPED = -1;
-
-type Reader = Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
 
 /**
  * Finds the groups that have no result under their name, and returns by name when each was added (Unix ms). That tells
  * one whose first evaluation fell into an outage from one that a restart brings. The first rules of a log have time 0.
  */
 export async function readAddedGroups(
-  log: Reader,
-  { topic, signal }: Pick<PartitionSource, 'topic' | 'signal'>,
+  access: LogAccess,
   groups: readonly PlannedGroup[],
   loadedAtMs: number,
-  { maxDecodedBytes }: { readonly maxDecodedBytes: number },
 ): Promise<ReadonlyMap<string, number>> {
   const recordedMs = new Map<string, number>();
   const addedMs = new Map<string, number>();
-  const read = async (_: unknown, partition: number): Promise<void> => {
-    const { end } = await log.bounds(topic, partition);
-    const last = await lastRecordBefore(log, { topic, partition, signal }, end);
+  const { log, settings, signal } = access;
+  for (const last of await readAllLast(log, { topic: settings.topics.rollups, signal })) {
     const progress = last && rollupProgressRecord.decode(last);
     for (const [id, timeMs] of progress?.ok === true ? Object.entries(progress.value.groups) : []) {
       recordedMs.set(id, Math.max(timeMs, recordedMs.get(id) ?? -Infinity));
@@ -42,14 +33,13 @@ export async function readAddedGroups(
     for (const [name, time] of new URLSearchParams(last?.headers[HEADER.addedGroups])) {
       addedMs.set(name, Math.min(Number(time), addedMs.get(name) ?? Infinity));
     }
-  };
-  await Promise.all(Array.from({ length: await log.partitions(topic) }, read));
+  }
   const byName = new Map(groups.map((planned) => [groupNameOf(planned.id), planned]));
   const recorded = new Set([...recordedMs.keys()].map(groupNameOf));
   const gone = new Map([...recordedMs].filter(([id]) => !byName.has(groupNameOf(id))));
   const added = [...byName].filter(([name]) => !recorded.has(name));
   const unknown = added.flatMap(([name, planned]) => (addedMs.has(name) ? [] : [planned]));
-  const continuedMs = await findContinued(log, { topic, signal }, gone, unknown, maxDecodedBytes);
+  const continuedMs = await findContinued(access, gone, unknown);
   const startOf = (planned: PlannedGroup): number => {
     if (recordedMs.size + addedMs.size === 0) return 0;
     const { group, rules } = planned;
@@ -69,11 +59,9 @@ export async function readAddedGroups(
  * @param gone the last ticks, by group id
  */
 async function findContinued(
-  log: Reader,
-  { topic, signal }: Pick<PartitionSource, 'topic' | 'signal'>,
+  { log, settings, signal }: LogAccess,
   gone: ReadonlyMap<string, number>,
   added: readonly PlannedGroup[],
-  maxDecodedBytes: number,
 ): Promise<ReadonlyMap<PlannedGroup, number>> {
   const continuedMs = new Map<PlannedGroup, number>();
   if (gone.size === 0 || added.length === 0) return continuedMs;
@@ -99,12 +87,13 @@ async function findContinued(
     ...{ sample: () => undefined, stale: () => undefined, histogram: () => undefined },
   });
   const decoder = new TextDecoder();
+  const topic = settings.topics.rollups;
   for (let partition = (await log.partitions(topic)) - 1; partition >= 0; partition--) {
     const from = await log.offsetAt(topic, partition, Math.min(...gone.values()) - CLOCK_SKEW_MS);
     await readToBarrier(log, { topic, partition, signal }, from, (record) => {
       const timeMs = gone.get(decoder.decode(record.key ?? undefined));
       if (timeMs !== undefined && isFederated(record.headers))
-        readBody(record, maxDecodedBytes, () => readerOf(timeMs));
+        readBody(record, settings.maxDecodedBytes, () => readerOf(timeMs));
     });
   }
   return continuedMs;

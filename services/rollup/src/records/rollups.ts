@@ -1,11 +1,4 @@
-import {
-  lastRecordBefore,
-  type LogRecord,
-  type OutgoingRecord,
-  type PartitionSource,
-  type RecordHeaders,
-  type RecordReader,
-} from '@tandem/log';
+import type { LogRecord, OutgoingRecord, PartitionSource, RecordHeaders } from '@tandem/log';
 import { toMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
 import { encodeDedupedHeaders, HEADER, rollupProgressRecord } from '@tandem/records';
@@ -13,6 +6,7 @@ import { encodeCompressed, type SeriesInput } from '@tandem/remote-write';
 
 import { joinPositions, levelAt, slowestOf } from '../engine/lanes.ts';
 import type { Element } from '../engine/value.ts';
+import { type LastReader, readAllLast, readLast, type TopicSource } from './last-records.ts';
 import { type Positions, positionsHeaderOf, positionsOf } from './positions.ts';
 
 /** The main thread federates and relabels a record in one go, and a write waits for several such steps. */
@@ -109,28 +103,17 @@ export function decodeProgress(record: LogRecord | undefined): Positions['groups
 }
 
 /** Reads how far each group has come in a partition of `rollups`, by group id. */
-export async function readProgress(
-  log: Pick<RecordReader, 'read' | 'bounds'>,
-  source: PartitionSource,
-): Promise<Positions['groups']> {
-  const { end } = await log.bounds(source.topic, source.partition);
-  return decodeProgress(await lastRecordBefore(log, source, end));
+export async function readProgress(log: LastReader, source: PartitionSource): Promise<Positions['groups']> {
+  return decodeProgress(await readLast(log, source));
 }
 
 /** Reads the progress of all partitions, in their order. */
-export async function readAllProgress(
-  log: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>,
-  { topic, signal }: Pick<PartitionSource, 'topic' | 'signal'>,
-): Promise<readonly Positions['groups'][]> {
-  const length = await log.partitions(topic);
-  return Promise.all(Array.from({ length }, (_, partition) => readProgress(log, { topic, partition, signal })));
+export async function readAllProgress(log: LastReader, source: TopicSource): Promise<readonly Positions['groups'][]> {
+  return (await readAllLast(log, source)).map(decodeProgress);
 }
 
 /** Reads what all partitions have of each group. A group missing from any partition is omitted. */
-export async function readCommonProgress(
-  log: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>,
-  source: Pick<PartitionSource, 'topic' | 'signal'>,
-): Promise<Positions['groups']> {
+export async function readCommonProgress(log: LastReader, source: TopicSource): Promise<Positions['groups']> {
   const [first, ...others] = await readAllProgress(log, source);
   const common = [...(first ?? [])].map(([id, position]) => {
     const all = others.map((other) => other.get(id) ?? levelAt(-Infinity));

@@ -1,12 +1,8 @@
 // A merge partition that has recorded the future goes back, and its progress says so (SPEC.md, "A wrong clock").
-import {
-  lastRecordBefore,
-  type LogRecord,
-  type PartitionSource,
-  type RecordHeaders,
-  type RecordReader,
-} from '@tandem/log';
+import type { LogRecord, PartitionSource, RecordHeaders } from '@tandem/log';
 import { HEADER } from '@tandem/records';
+
+import { type LastReader, readLast } from './last-records.ts';
 
 /** The records of a partition of `rollups` before this offset do not count if they are for a later time than this. */
 export interface WentBack {
@@ -26,12 +22,8 @@ export function wentBackHeaders(back: WentBack | undefined): RecordHeaders {
   return back === undefined ? {} : { [HEADER.wentBack]: `${back.offset}:${back.timeMs}` };
 }
 
-export async function readWentBack(
-  log: Pick<RecordReader, 'read' | 'bounds'>,
-  source: PartitionSource,
-): Promise<WentBack | undefined> {
-  const { end } = await log.bounds(source.topic, source.partition);
-  const text = (await lastRecordBefore(log, source, end))?.headers[HEADER.wentBack];
+export async function readWentBack(log: LastReader, source: PartitionSource): Promise<WentBack | undefined> {
+  const text = (await readLast(log, source))?.headers[HEADER.wentBack];
   const [offset, timeMs] = text?.split(':').map(Number) ?? [];
   return offset === undefined || timeMs === undefined ? undefined : { offset, timeMs };
 }

@@ -5,6 +5,7 @@ import { laneOf } from '../engine/lanes.ts';
 import { MARGIN_MS } from '../engine/leaves/sender.ts';
 import type { SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
+import type { RollupSettings } from '../settings.ts';
 import type { Kept } from './kept-windows.ts';
 import type { Present } from './present.ts';
 import type { SourceObserver } from './source-observer.ts';
@@ -18,7 +19,7 @@ import { timedReader } from './timed-reader.ts';
 export function loadRecord(
   record: LogRecord,
   evaluator: SourceEvaluator,
-  { maxDecodedBytes, present }: Pick<ReplaySource, 'maxDecodedBytes' | 'present'>,
+  { settings: { maxDecodedBytes }, present }: ReplaySource,
   observer?: SourceObserver,
 ): boolean {
   let hasSamples = false;
@@ -65,10 +66,9 @@ function oldestSampleOf(record: LogRecord, maxDecodedBytes: number): number {
 }
 
 export interface ReplaySource {
-  readonly log: Pick<RecordReader, 'read' | 'offsetAt'>;
-  readonly claim: Pick<Claim, 'topic' | 'partition' | 'signal'>;
-  /** The maximum decompressed body size. */
-  readonly maxDecodedBytes: number;
+  readonly log: RecordReader;
+  readonly claim: Claim;
+  readonly settings: RollupSettings;
   readonly present: Present;
 }
 

@@ -1,5 +1,5 @@
 // Rebuilds a source from the log when it gets its partition.
-import { lastRecordBefore, type Claim, type RecordReader } from '@tandem/log';
+import { lastRecordBefore } from '@tandem/log';
 import { watermarkOf } from '@tandem/records';
 
 import { notAfter, type Position, timeOf } from '../engine/lanes.ts';
@@ -9,14 +9,10 @@ import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts'
 import type { LongWindows } from '../long-windows/long-windows.ts';
 import { readAddedGroups } from '../records/added-groups.ts';
 import { isStillToCome } from '../sample-times.ts';
-import type { RollupSettings } from '../settings.ts';
 import { type Kept, parseKept, withLanesBehind } from './kept-windows.ts';
 import { type ReplaySource, replayWindows } from './load-samples.ts';
 
 interface ResumeOptions extends ReplaySource {
-  readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
-  readonly claim: Claim;
-  readonly settings: RollupSettings;
   readonly groups: readonly PlannedGroup[];
   /** What all merge partitions have recorded, by group id. */
   readonly recorded: ReadonlyMap<string, Position>;
@@ -53,8 +49,7 @@ export async function resume(options: ResumeOptions): Promise<Resumed> {
   const replaced = progressOfReplaced(groups, recorded);
   const beginsAfterMs =
     last && Math.min(last.timestampMs, nowMs) - settings.watermarkDelayMs - settings.usedIdleAfterMs;
-  const rollups = { topic: settings.topics.rollups, signal };
-  const added = await readAddedGroups(log, rollups, groups, options.loadedAtMs, settings);
+  const added = await readAddedGroups({ log, settings, signal }, groups, options.loadedAtMs);
   const addedMs = new Map(Array.from(added, ([name, timeMs]) => [name, Math.min(timeMs, untilMs)]));
   const progress = { watermarkMs, recorded, replaced, beginsAfterMs, addedMs };
   const evaluator = new SourceEvaluator(groups, progress, options.waiting);

@@ -1,4 +1,3 @@
-import type { RecordReader } from '@tandem/log';
 import { isFarAhead } from '@tandem/prometheus/series';
 import { sleep } from '@tandem/runtime/time';
 
@@ -6,12 +5,9 @@ import { joinPositions, levelAt, type Lane, type Position, timeOf } from '../eng
 import type { Step } from '../engine/leaves/schedule.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { readCommonProgress } from '../records/rollups.ts';
-import { checkIntervalOf, type RollupSettings } from '../settings.ts';
+import { checkIntervalOf, type LogAccess } from '../settings.ts';
 
-interface SourceLeadOptions {
-  readonly log: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>;
-  readonly settings: RollupSettings;
-  readonly signal: AbortSignal;
+interface SourceLeadOptions extends LogAccess {
   /** Unix ms. */
   readonly now: () => number;
 }

@@ -1,7 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import {
-  type Claim,
   type ConsumerGroups,
   lastRecordBefore,
   type LogRecord,
@@ -26,11 +25,10 @@ import { LongWindows, type SharedParts } from '../long-windows/long-windows.ts';
 import { isStillToCome } from '../sample-times.ts';
 import { WentAheadError } from '../records/went-back.ts';
 import { SerialQueue } from '../serial-queue.ts';
-import { checkIntervalOf, type RollupSettings } from '../settings.ts';
+import { checkIntervalOf } from '../settings.ts';
 import { type Kept, keptOf, progressOf } from './kept-windows.ts';
 import { loadRecord, replaySamples, type ReplaySource, replayWindows } from './load-samples.ts';
 import { PartialsOutbox } from './partials-outbox.ts';
-import type { Present } from './present.ts';
 import { resume } from './resume.ts';
 import { SourceClock } from './source-clock.ts';
 import { SourceLead } from './source-lead.ts';
@@ -52,15 +50,12 @@ export interface PartitionObserver extends SourceObserver {
   ended(): void;
 }
 
-interface SourcePartitionOptions {
-  readonly log: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'> & Pick<ConsumerGroups, 'committed'>;
-  readonly claim: Claim;
-  readonly settings: RollupSettings;
+interface SourcePartitionOptions extends ReplaySource {
+  readonly log: RecordReader & Pick<ConsumerGroups, 'committed'>;
   readonly rules: ActiveRules;
   readonly parts: SharedParts;
   readonly observer: PartitionObserver;
   readonly lag: Pick<LagTracker, 'advance'>;
-  readonly present: Present;
   /** The time of `present`, Unix ms. */
   readonly now: () => number;
   /** Returns when this instance began to run its present rules, Unix ms. */
@@ -182,10 +177,9 @@ export class SourcePartition {
   }
 
   async #resume(): Promise<void> {
-    const { claim, settings, loadedAtMs } = this.#options;
     const recorded = await this.#lead.refresh();
     const { evaluator, kept, isInUse, reachedMs } = await resume({
-      ...{ ...this.#replaySource, log: this.#options.log, claim, settings, recorded, loadedAtMs: loadedAtMs() },
+      ...{ ...this.#options, recorded, loadedAtMs: this.#options.loadedAtMs() },
       ...{ groups: this.#groups, longWindows: this.#longWindows, waiting: this.#waiting },
     });
     this.#evaluator = evaluator;
@@ -201,11 +195,6 @@ export class SourcePartition {
     const reachedMs = Math.max(this.#startedAtMs, this.#reachedMs, this.#evaluator.senders.horizonMs);
     if (await isStillToCome(reachedMs, now(), { log, settings, signal: this.#signal }))
       throw new WentAheadError(reachedMs);
-  }
-
-  get #replaySource(): ReplaySource {
-    const { log, claim, settings, present } = this.#options;
-    return { log, claim, present, maxDecodedBytes: settings.maxDecodedBytes };
   }
 
   /** Switches to reloaded rules. The old rules keep running while missing windows are read. */
@@ -227,9 +216,9 @@ export class SourcePartition {
     const next = new SourceEvaluator(groups, { recorded: new Map() }, this.#waiting);
     const position = this.#position;
     const last = await lastRecordBefore(this.#options.log, { topic, partition, signal }, position);
-    if (last !== undefined) await replayWindows(next, last, this.#replaySource, watermarkOf(last.headers), this.#kept);
+    if (last !== undefined) await replayWindows(next, last, this.#options, watermarkOf(last.headers), this.#kept);
     await this.#queue.run(async () => {
-      await replaySamples(next, { from: position, until: this.#position }, this.#replaySource);
+      await replaySamples(next, { from: position, until: this.#position }, this.#options);
       signal.throwIfAborted();
       next.takeOver(this.#evaluator);
       this.#evaluator = next;
@@ -262,7 +251,7 @@ export class SourcePartition {
   /** Returns whether the record has samples. Without rules nothing is kept, since later rules replay the log. */
   #consume(record: LogRecord): boolean {
     if (this.#groups.length === 0) return true;
-    return loadRecord(record, this.#evaluator, this.#replaySource, this.#options.observer);
+    return loadRecord(record, this.#evaluator, this.#options, this.#options.observer);
   }
 
   /** Emits the evaluations that are due. If this is interrupted, reading resumes at the offset `at`. */
