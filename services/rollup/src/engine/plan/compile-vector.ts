@@ -21,7 +21,7 @@ import {
 } from '../grouping.ts';
 import type { Element, Value } from '../value.ts';
 import { aggregate, countValues } from '../vector/aggregate.ts';
-import { applyOperator, changesMetric } from '../vector/binary-operators.ts';
+import { applyOperator, changesMetric, scalarOperationOf } from '../vector/binary-operators.ts';
 import { bucketFunctionOf } from '../vector/bucket-functions.ts';
 import { combineVectors } from '../vector/combine-vectors.ts';
 import { joinedValue, type LabelValue, relabel, replacedValue, withoutMetadata } from '../vector/label-functions.ts';
@@ -168,10 +168,10 @@ function compileScalar(expression: Expression, scope: Scope): ScalarProgram {
   }
   if (expression.kind !== 'binary')
     return refuse(`this number is not computed on the stream: ${LEAVE_TO_PROMETHEUS}`, expression);
-  const { operator } = expression;
+  const calculate = scalarOperationOf(expression.operator);
   const left = compileScalar(expression.left, scope);
   const right = compileScalar(expression.right, scope);
-  return (inputs) => Number(applyOperator(operator, left(inputs), right(inputs), { bool: true }) ?? NaN);
+  return (inputs) => calculate(left(inputs), right(inputs));
 }
 
 function compileBinary(expression: BinaryOperation, scope: Scope): VectorProgram {
@@ -183,11 +183,11 @@ function compileBinary(expression: BinaryOperation, scope: Scope): VectorProgram
   const matched: LabelFilter =
     mode === 'on' ? { mode: 'by', labels } : intersect({ mode: 'without', labels }, WITHOUT_NAME);
   const partitionBy = except(intersect(matched, scope.partitionBy), matching.group?.include ?? []);
-  const sides = [left, right].map((side) => compileVector(side, { ...scope, partitionBy }));
-  const [lefts, rights] = sides;
+  const lefts = compileVector(left, { ...scope, partitionBy });
+  const rights = compileVector(right, { ...scope, partitionBy });
   const written: LabelFilter = { mode: mode === 'on' ? 'by' : 'without', labels };
   const combination = { operator, bool, by: matched, written, group: matching.group };
-  return (inputs) => combineVectors(lefts?.(inputs) ?? [], rights?.(inputs) ?? [], combination);
+  return (inputs) => combineVectors(lefts(inputs), rights(inputs), combination);
 }
 
 function compileWithScalar({ operator, bool, left, right }: BinaryOperation, scope: Scope): VectorProgram {

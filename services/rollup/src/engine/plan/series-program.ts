@@ -2,7 +2,7 @@ import { type BinaryOperation, type Call, type Expression, metricOf, type Select
 import type { Matcher } from '@tandem/prometheus/series';
 
 import type { Value } from '../value.ts';
-import { applyOperator, arithmeticOf, changesMetric, comparisonOf } from '../vector/binary-operators.ts';
+import { applyOperator, changesMetric, scalarOperationOf } from '../vector/binary-operators.ts';
 import { mapperOf } from '../vector/value-functions.ts';
 import { LATE_PARAMETERS } from '../window/late-parameters.ts';
 import { needsEverySample, rangeFunctionOf } from '../window/range-functions.ts';
@@ -181,7 +181,7 @@ export function compileConstant(expression: Expression): Constant | undefined {
   const left = compileConstant(expression.left);
   const right = compileConstant(expression.right);
   if (left === undefined || right === undefined) return undefined;
-  const calculate = operationOf(expression.operator);
+  const calculate = scalarOperationOf(expression.operator);
   return (timeMs) => calculate(left(timeMs), right(timeMs));
 }
 
@@ -189,10 +189,3 @@ const FUNCTIONS: ReadonlyMap<string, Constant> = new Map<string, Constant>([
   ['pi', () => Math.PI],
   ['time', (timeMs) => timeMs / 1000],
 ]);
-
-/** Comparisons of scalars give 0 or 1. */
-function operationOf(operator: Parameters<typeof arithmeticOf>[0]): (left: number, right: number) => number {
-  const compare = comparisonOf(operator);
-  if (compare !== undefined) return (left, right) => Number(compare(left, right));
-  return arithmeticOf(operator) ?? (() => NaN);
-}

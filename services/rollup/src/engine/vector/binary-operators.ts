@@ -30,7 +30,7 @@ export function changesMetric(operator: BinaryOperator, bool: boolean): boolean 
 
 /** Returns `undefined` if the operator is not a comparison, and `never` if the values are not comparable. */
 function compare(operator: BinaryOperator, left: Value, right: Value): boolean | 'never' | undefined {
-  const comparison = comparisonOf(operator);
+  const comparison = COMPARISONS.get(operator);
   if (comparison === undefined) return undefined;
   if (typeof left === 'number' && typeof right === 'number') return comparison(left, right);
   if (typeof left === 'number' || typeof right === 'number') return 'never';
@@ -40,7 +40,7 @@ function compare(operator: BinaryOperator, left: Value, right: Value): boolean |
 
 function calculate(operator: BinaryOperator, left: Value, right: Value): Value | undefined {
   if (typeof left === 'number') {
-    if (typeof right === 'number') return arithmeticOf(operator)?.(left, right);
+    if (typeof right === 'number') return ARITHMETIC.get(operator)?.(left, right);
     return operator === '*' ? compact(multiply(right, left)) : undefined;
   }
   if (typeof right !== 'number') return combine(operator, left, right);
@@ -56,10 +56,7 @@ function combine(operator: BinaryOperator, left: FloatHistogram, right: FloatHis
 }
 
 /** Float arithmetic with Go's semantics. */
-const ARITHMETIC: ReadonlyMap<BinaryOperator, (left: number, right: number) => number> = new Map<
-  BinaryOperator,
-  (left: number, right: number) => number
->([
+const ARITHMETIC = new Map<BinaryOperator, (left: number, right: number) => number>([
   ['+', (left, right) => left + right],
   ['-', (left, right) => left - right],
   ['*', (left, right) => left * right],
@@ -69,10 +66,7 @@ const ARITHMETIC: ReadonlyMap<BinaryOperator, (left: number, right: number) => n
   ['atan2', Math.atan2],
 ]);
 
-const COMPARISONS: ReadonlyMap<BinaryOperator, (left: number, right: number) => boolean> = new Map<
-  BinaryOperator,
-  (left: number, right: number) => boolean
->([
+const COMPARISONS = new Map<BinaryOperator, (left: number, right: number) => boolean>([
   ['==', (left, right) => left === right],
   ['!=', (left, right) => left !== right],
   ['>', (left, right) => left > right],
@@ -87,12 +81,9 @@ function power(base: number, exponent: number): number {
   return base ** exponent;
 }
 
-/** Returns `undefined` for comparison and set operators. */
-export function arithmeticOf(operator: BinaryOperator): ((left: number, right: number) => number) | undefined {
-  return ARITHMETIC.get(operator);
-}
-
-/** Returns `undefined` for arithmetic and set operators. */
-export function comparisonOf(operator: BinaryOperator): ((left: number, right: number) => boolean) | undefined {
-  return COMPARISONS.get(operator);
+/** Returns an operator for scalars, whose comparisons give 0 or 1. */
+export function scalarOperationOf(operator: BinaryOperator): (left: number, right: number) => number {
+  const comparison = COMPARISONS.get(operator);
+  if (comparison !== undefined) return (left, right) => Number(comparison(left, right));
+  return ARITHMETIC.get(operator) ?? (() => NaN);
 }

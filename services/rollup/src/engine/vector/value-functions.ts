@@ -11,10 +11,7 @@ import type { Value } from '../value.ts';
 type ValueMapper = (value: Value, parameters: readonly number[]) => Value | undefined;
 
 /** Functions of native histograms, which drop floats. */
-const HISTOGRAM_FUNCTIONS: ReadonlyMap<string, (histogram: FloatHistogram) => number> = new Map<
-  string,
-  (histogram: FloatHistogram) => number
->([
+const HISTOGRAM_FUNCTIONS = new Map<string, (histogram: FloatHistogram) => number>([
   ['histogram_count', ({ count }) => count],
   ['histogram_sum', ({ sum }) => sum],
   ['histogram_avg', histogramAverage],
@@ -91,10 +88,7 @@ export const DATE_FUNCTIONS: ReadonlyMap<string, (seconds: number) => number> = 
 );
 
 /** Functions with scalar parameters. Returning `undefined` drops the element. */
-const PARAMETERIZED_FUNCTIONS: ReadonlyMap<
-  string,
-  (value: number, first: number, second: number) => number | undefined
-> = new Map<string, (value: number, first: number, second: number) => number | undefined>([
+const PARAMETERIZED_FUNCTIONS = new Map<string, (value: number, first: number, second: number) => number | undefined>([
   ['clamp', clamp],
   ['clamp_min', (value, min) => clamp(value, min, Infinity)],
   ['clamp_max', (value, max) => clamp(value, -Infinity, max)],
