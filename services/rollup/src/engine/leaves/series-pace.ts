@@ -1,4 +1,5 @@
 import { LOOKBACK_MS } from '../plan/series-program.ts';
+import { copiedInto } from '../window/samples.ts';
 
 /** The series of one sender that the same leaves select. */
 export interface Selection {
@@ -85,14 +86,8 @@ export class SeriesPace {
   }
 
   #grow(size: number): void {
-    const numbers = new Float64Array(size * FIELDS);
-    const lows = new Int32Array(size);
-    const ended = new Uint8Array(size);
-    ended.set(this.#ended);
-    this.#ended = ended;
-    numbers.set(this.#numbers);
-    lows.set(this.#lows);
-    this.#numbers = numbers;
-    this.#lows = lows;
+    this.#numbers = copiedInto(new Float64Array(size * FIELDS), this.#numbers);
+    this.#lows = copiedInto(new Int32Array(size), this.#lows);
+    this.#ended = copiedInto(new Uint8Array(size), this.#ended);
   }
 }

@@ -1,7 +1,7 @@
 import type { FloatHistogram } from '@tandem/prometheus/histogram';
 
 import { BLOCK_SAMPLES, BlockPool, FLOATS, HISTOGRAMS, NO_BLOCK, STALE_MARKERS } from './block-pool.ts';
-import type { HistogramSamples, TimeRange, WindowSamples } from './samples.ts';
+import { copiedInto, type TimeRange, type WindowSamples } from './samples.ts';
 
 /**
  * Stores the recent samples of many series by id, in blocks that are freed as they expire. A sample takes 8 bytes, or
@@ -129,19 +129,14 @@ export class SampleStore {
       if (timeMs > range.toMs) return false;
       if (timeMs <= range.fromMs) continue;
       into.ended = kind === STALE_MARKERS;
-      if (kind === HISTOGRAMS) this.#pushHistogram(into.histograms, timeMs, block * BLOCK_SAMPLES + index);
+      const histogram = kind === HISTOGRAMS ? this.#histograms.get(block * BLOCK_SAMPLES + index) : undefined;
+      if (histogram !== undefined) into.histograms.points[into.histograms.length++] = { timeMs, histogram };
     }
     return true;
   }
 
   #newestOf(block: number): number {
     return this.#pool.timeOf(block, this.#pool.countOf(block) - 1);
-  }
-
-  #pushHistogram(into: HistogramSamples, timeMs: number, slot: number): void {
-    const histogram = this.#histograms.get(slot);
-    if (histogram === undefined) return;
-    into.points[into.length++] = { timeMs, histogram };
   }
 
   #forgetHistograms(block: number): void {
@@ -151,14 +146,8 @@ export class SampleStore {
 
   #grow(series: number): void {
     const size = Math.max(series + 1, this.#first.length * 2);
-    const first = new Int32Array(size);
-    const last = new Int32Array(size);
-    const newest = new Float64Array(size);
-    first.set(this.#first);
-    last.set(this.#last);
-    newest.set(this.#newest);
-    this.#first = first;
-    this.#last = last;
-    this.#newest = newest;
+    this.#first = copiedInto(new Int32Array(size), this.#first);
+    this.#last = copiedInto(new Int32Array(size), this.#last);
+    this.#newest = copiedInto(new Float64Array(size), this.#newest);
   }
 }

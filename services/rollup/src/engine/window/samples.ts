@@ -45,16 +45,18 @@ export function clearWindow(window: WindowSamples): void {
 export function reserve(samples: Samples, more: number): void {
   if (samples.length + more <= samples.times.length) return;
   const size = Math.max(samples.length + more, samples.times.length * 2);
-  const times = new Float64Array(size);
-  const values = new Float64Array(size);
-  times.set(samples.times);
-  values.set(samples.values);
-  samples.times = times;
-  samples.values = values;
+  samples.times = copiedInto(new Float64Array(size), samples.times);
+  samples.values = copiedInto(new Float64Array(size), samples.values);
 }
 
 /** A left-open time range (from, to] in Unix ms, as in Prometheus 3. */
 export interface TimeRange {
   readonly fromMs: number;
   readonly toMs: number;
+}
+
+/** Copies an array to the start of a larger one, and returns that. */
+export function copiedInto<Numbers extends { set(from: Numbers): void }>(larger: Numbers, numbers: Numbers): Numbers {
+  larger.set(numbers);
+  return larger;
 }
