@@ -2,7 +2,7 @@ import { NOTHING_EXTERNAL } from './alerting/evaluation/group-alerts.ts';
 import type { External } from './alerting/templates/data.ts';
 import { labelsKey } from './engine/grouping.ts';
 import type { RefusedRule } from './engine/plan/plan-groups.ts';
-import { groupNameOf, type PlannedGroup } from './engine/plan/planned-group.ts';
+import { groupNameOf, type PlannedGroup, sharedNameOf } from './engine/plan/planned-group.ts';
 import { ruleNameOf } from './engine/plan/rule.ts';
 
 /** The rules of a configuration. */
@@ -80,7 +80,7 @@ export class ActiveRules {
     this.#replaced = [...this.#rules.groups, ...this.#replaced].flatMap((old) => {
       if (ids.has(old.id)) return [];
       if (names.has(groupNameOf(old.id))) return [old.renamedTo === undefined ? old : { ...old, renamedTo: undefined }];
-      const renamedTo = renames.get(nameOf(old)) ?? nameOf(old);
+      const renamedTo = renames.get(sharedNameOf(old)) ?? sharedNameOf(old);
       return names.has(renamedTo) ? [{ ...old, renamedTo }] : [];
     });
     const federatedOnly = this.#replaced.filter((group) => this.isFederatedOnly(group)).map(({ id }) => id);
@@ -96,7 +96,7 @@ export class ActiveRules {
    */
   retire(recorded: ReadonlyMap<string, unknown>): void {
     const names = new Set(this.configured.filter(({ id }) => recorded.has(id)).map(({ id }) => groupNameOf(id)));
-    const remaining = this.#replaced.filter((old) => !names.has(nameOf(old)));
+    const remaining = this.#replaced.filter((old) => !names.has(sharedNameOf(old)));
     if (remaining.length === this.#replaced.length) return;
     this.#replaced = remaining;
     this.#regroup();
@@ -106,31 +106,27 @@ export class ActiveRules {
     // An old version keeps its place, because rules that read each other depend on the order.
     const groups = this.configured.flatMap((group) => [
       group,
-      ...this.#replaced.filter((old) => nameOf(old) === nameOf(group)),
+      ...this.#replaced.filter((old) => sharedNameOf(old) === sharedNameOf(group)),
     ]);
     this.#groups = groups.map((group) => alignQueryOffset(group, groups));
   }
 }
 
-function nameOf({ id, renamedTo }: PlannedGroup): string {
-  return renamedTo ?? groupNameOf(id);
-}
-
 /** Pairs the names of groups that go with those that come, if they have a rule with the same name and labels. */
 function findRenames(before: readonly PlannedGroup[], after: readonly PlannedGroup[]): ReadonlyMap<string, string> {
   const onlyIn = (groups: readonly PlannedGroup[], others: readonly PlannedGroup[]): readonly PlannedGroup[] => {
-    const names = new Set(others.map(nameOf));
-    return groups.filter((group) => !names.has(nameOf(group)));
+    const names = new Set(others.map(sharedNameOf));
+    return groups.filter((group) => !names.has(sharedNameOf(group)));
   };
   const outputsOf = ({ rules }: PlannedGroup): readonly string[] =>
     rules.flatMap(({ rule }) => (ruleNameOf(rule) === '' ? [] : [`${ruleNameOf(rule)} ${labelsKey(rule.labels)}`]));
-  const added = new Map(onlyIn(after, before).map((group) => [nameOf(group), new Set(outputsOf(group))]));
+  const added = new Map(onlyIn(after, before).map((group) => [sharedNameOf(group), new Set(outputsOf(group))]));
   const renames = new Map<string, string>();
   for (const gone of onlyIn(before, after)) {
     const outputs = outputsOf(gone);
     const [name] = [...added].find(([, others]) => outputs.some((output) => others.has(output))) ?? [];
     if (name === undefined) continue;
-    renames.set(nameOf(gone), name);
+    renames.set(sharedNameOf(gone), name);
     added.delete(name);
   }
   return renames;
@@ -147,7 +143,7 @@ function rulesKey({ groups, external }: RollupRules): string {
 
 /** Gives all versions of a group the same query offset. Otherwise the new one might never catch up with the old. */
 function alignQueryOffset(planned: PlannedGroup, groups: readonly PlannedGroup[]): PlannedGroup {
-  const versions = groups.filter((other) => nameOf(other) === nameOf(planned));
+  const versions = groups.filter((other) => sharedNameOf(other) === sharedNameOf(planned));
   const queryOffsetMs = Math.max(...versions.map(({ group }) => group.queryOffsetMs));
   if (queryOffsetMs === planned.group.queryOffsetMs) return planned;
   return { ...planned, group: { ...planned.group, queryOffsetMs } };

@@ -2,9 +2,8 @@ import type { LogRecord, OutgoingRecord, RecordHeaders, RecordReader } from '@ta
 import { HEADER } from '@tandem/records';
 import { z } from 'zod';
 
-import { hasAlertingRules } from '../engine/leaves/convoys.ts';
 import { entryOf } from '../engine/maps.ts';
-import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { groupNameOf, hasAlertingRules, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { readAllLast, readLast } from '../records/last-records.ts';
 import { CLOCK_SKEW_MS } from '../records/read-body.ts';
 import { encodeRecorded } from '../records/rollups.ts';

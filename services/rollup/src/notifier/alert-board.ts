@@ -2,14 +2,12 @@ import type { LogRecord } from '@tandem/log';
 import { isFarAhead } from '@tandem/prometheus/series';
 
 import { splitSnapshot } from '../alerting/evaluation/lane-snapshots.ts';
+import { RESOLVED_RETENTION_MS } from '../alerting/evaluation/next-alerts.ts';
 import { isSnapshot, isSummary, type Snapshot, SnapshotDecoder } from '../alerting/snapshot.ts';
 import { groupNameOf } from '../engine/plan/planned-group.ts';
 import { AnnouncedAlerts, type Stored } from './announced-alerts.ts';
 import { isOverdue } from './pace.ts';
 import type { NotifierSettings } from './settings.ts';
-
-/** Prometheus repeats a resolution for this long. */
-export const RESOLVED_RETENTION_MS = 15 * 60_000;
 
 const decoder = new TextDecoder();
 

@@ -1,8 +1,10 @@
 import { fingerprintOf, type Label } from '@tandem/prometheus/series';
+import { z } from 'zod';
 
 import { MISSING_CLUSTERS } from '../alerting/evaluation/missing-clusters.ts';
+import { RESOLVED_RETENTION_MS } from '../alerting/evaluation/next-alerts.ts';
 import { labelsOf, labelValue } from '../engine/grouping.ts';
-import { type AlertBoard, RESOLVED_RETENTION_MS } from './alert-board.ts';
+import type { AlertBoard } from './alert-board.ts';
 import type { Activity, ClusterActivity } from './cluster-activity.ts';
 import { alertIdOf } from './outgoing-labels.ts';
 import type { NotifierSettings } from './settings.ts';
@@ -34,14 +36,15 @@ export interface Notice {
 }
 
 /** What one sender of alerts leaves to the next. Times are Unix ms. */
-export interface Handover {
+export const handoverSchema = z.object({
   /** When it was last at work. */
-  readonly aliveAtMs: number;
+  aliveAtMs: z.number(),
   /** When it last reported a silent cluster. */
-  readonly silentAtMs?: number | undefined;
+  silentAtMs: z.number().optional(),
   /** The hashes of the clusters that it had lately reported, unless they were too many. */
-  readonly silentHashes?: readonly number[] | undefined;
-}
+  silentHashes: z.array(z.number()).optional(),
+});
+export type Handover = z.infer<typeof handoverSchema>;
 
 const SILENT_CLUSTER_ALERT = 'TandemClusterSilent';
 /** A rule that fires only to show that rules are evaluated. */

@@ -1,7 +1,6 @@
 import type { Claim, ConsumerGroups, Membership, ProgressReader } from '@tandem/log';
 import { type Instruments, type Metrics, throttleLogger } from '@tandem/runtime/telemetry';
 import { sleep } from '@tandem/runtime/time';
-import { z } from 'zod';
 
 import type { ActiveRules } from '../active-rules.ts';
 import type { Snapshot } from '../alerting/snapshot.ts';
@@ -9,7 +8,7 @@ import { ROLLUP_METRICS } from '../metrics.ts';
 import { TopicFollower } from '../records/topic-follower.ts';
 import { AlertBoard } from './alert-board.ts';
 import { NOTIFIER_METRICS } from './metrics.ts';
-import type { Handover } from './notices.ts';
+import { type Handover, handoverSchema } from './notices.ts';
 import { RETRY_MS, Term, type TermOptions } from './term.ts';
 
 /** The owner of this partition sends all alerts. */
@@ -18,12 +17,6 @@ const TICK_MS = 1000;
 const COMMIT_INTERVAL_MS = 5000;
 /** Without a committed offset, reading starts this far back. */
 const FIRST_LOOKBACK_MS = 5 * 60_000;
-
-const handoverSchema = z.object({
-  aliveAtMs: z.number(),
-  silentAtMs: z.number().optional(),
-  silentHashes: z.array(z.number()).optional(),
-});
 
 export interface NotifierOptions extends TermOptions {
   readonly log: TermOptions['log'] & ConsumerGroups & ProgressReader;

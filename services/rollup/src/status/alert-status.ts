@@ -1,4 +1,4 @@
-import { formatExponent } from '@tandem/go/strconv';
+import { formatExponent, formatShortest } from '@tandem/go/strconv';
 import { compareText } from '@tandem/prometheus/series';
 
 import { laneOfSnapshot } from '../alerting/evaluation/lane-snapshots.ts';
@@ -62,11 +62,6 @@ function reportOf({ labels, annotations, value, activeAtMs, firedAtMs, keepFirin
     state: firedAtMs === undefined ? 'pending' : 'firing',
     activeAt: new Date(activeAtMs).toISOString(),
     ...(keepFiringSinceMs !== undefined && { keepFiringSince: new Date(keepFiringSinceMs).toISOString() }),
-    value: formatValue(value),
+    value: Number.isFinite(value) ? formatExponent(value) : formatShortest(value),
   };
-}
-
-function formatValue(value: number): string {
-  if (Number.isFinite(value)) return formatExponent(value);
-  return Number.isNaN(value) ? 'NaN' : `${value > 0 ? '+' : '-'}Inf`;
 }

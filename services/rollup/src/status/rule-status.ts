@@ -1,7 +1,6 @@
 import type { ActiveRules } from '../active-rules.ts';
 import { type Lane, slowestOf } from '../engine/lanes.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
-import { isTemplateQuery } from '../engine/plan/alerting.ts';
 import { groupNameOf, isEvaluation, type PlannedGroup, type PlannedRule } from '../engine/plan/planned-group.ts';
 import type { TickOutcome } from '../engine/results/merge-stage.ts';
 import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
@@ -93,15 +92,14 @@ export class RuleStatus {
     const { name, file, intervalMs, queryOffsetMs, evaluationOffsetMs, limit, passedOver, perCluster } = planned.group;
     const results = [...this.merges].flatMap((merge) => merge.results.of(planned) ?? []);
     const [oldest] = results.toSorted((a, b) => a.timeMs - b.timeMs || b.delayMs - a.delayMs);
-    const running = planned.rules.flatMap((own, index): readonly RuleReport[] => {
-      if (isTemplateQuery(own.rule)) return [];
+    const running = planned.rules.map((own, index) => {
       const lastError = results.map(({ problems }) => problems[index]).find((problem) => problem !== undefined);
       const figures: Figures = {
         ...(lastError === undefined ? { health: oldest ? 'ok' : 'unknown' } : { health: 'err', lastError }),
         seriesIn: seriesIn.get(own) ?? 0,
         seriesOut: results.reduce((sum, { series }) => sum + (series[index] ?? 0), 0),
       };
-      return [reportOf(own.rule, figures)];
+      return reportOf(own.rule, figures);
     });
     const skipped = this.#rules.skipped
       .filter(({ group }) => group.file === file && group.name === name)

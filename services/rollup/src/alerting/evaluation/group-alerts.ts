@@ -1,7 +1,11 @@
 import { clusterOf, type Lane, type MissingClusters, tenantOf } from '../../engine/lanes.ts';
-import { hasAlertingRules } from '../../engine/leaves/convoys.ts';
 import { clusterLabelOf } from '../../engine/plan/per-cluster.ts';
-import { isEvaluation, type PlannedGroup, type PlannedRule } from '../../engine/plan/planned-group.ts';
+import {
+  hasAlertingRules,
+  isEvaluation,
+  type PlannedGroup,
+  type PlannedRule,
+} from '../../engine/plan/planned-group.ts';
 import type { External } from '../templates/data.ts';
 import { alertBy, type Snapshot } from './alert.ts';
 import { AlertsEvaluation, type AlertsOutcome } from './alerts-evaluation.ts';

@@ -3,7 +3,7 @@ import { type Alert, keyOf, stateOf } from './alert.ts';
 import { MAX_ALERTS, type Result } from './expand-results.ts';
 
 /** Prometheus keeps a resolved alert for this long, so that its end is sent more than once. */
-const RESOLVED_RETENTION_MS = 900_000;
+export const RESOLVED_RETENTION_MS = 900_000;
 
 type Durations = Pick<Alerting, 'forMs' | 'keepFiringForMs'>;
 

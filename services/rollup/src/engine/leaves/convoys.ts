@@ -1,5 +1,4 @@
-import { groupNameOf, type PlannedGroup } from '../plan/planned-group.ts';
-import { isAlerting } from '../plan/rule.ts';
+import { hasAlertingRules, type PlannedGroup, sharedNameOf } from '../plan/planned-group.ts';
 
 /** Groups whose evaluations every source must send in the same order, lane by lane. */
 export interface Convoy {
@@ -21,17 +20,9 @@ export function convoysOf(groups: readonly PlannedGroup[]): readonly Convoy[] {
   }));
 }
 
-export function hasAlertingRules({ rules }: PlannedGroup): boolean {
-  return rules.some(({ rule }) => isAlerting(rule));
-}
-
 /** Whether alerts wait for a kind of lanes. No rule in a cluster's lane reads what a tenant's lane records. */
 export function isAwaited({ groups }: Pick<Convoy, 'groups'>, isOfCluster = false): boolean {
   return groups.some((group) => hasAlertingRules(group) && (isOfCluster || group.hasClusterLanes !== true));
-}
-
-export function sharedNameOf({ id, renamedTo }: PlannedGroup): string {
-  return renamedTo ?? groupNameOf(id);
 }
 
 function tiesOf(group: PlannedGroup): readonly string[] {

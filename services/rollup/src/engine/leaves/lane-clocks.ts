@@ -1,7 +1,7 @@
 // When a lane's evaluations run, and which clusters they lack (SPEC.md, "Time").
 import { clusterOf, type Lane, laneOf, tenantOf } from '../lanes.ts';
-import type { PlannedGroup } from '../plan/planned-group.ts';
-import { type Convoy, hasAlertingRules, isAwaited } from './convoys.ts';
+import { hasAlertingRules, type PlannedGroup } from '../plan/planned-group.ts';
+import { type Convoy, isAwaited } from './convoys.ts';
 import type { Clocks } from './schedule.ts';
 import { MARGIN_MS, type Sender, USUAL_DELAY_MS } from './sender.ts';
 import { LACKING_MS, type Senders } from './senders.ts';

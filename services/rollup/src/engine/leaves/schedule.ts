@@ -1,7 +1,7 @@
 import { joinPositions, type Lane, laneOf, lanesOfKind, levelAt, type Position, slowestOf, timeOf } from '../lanes.ts';
 import { entryOf } from '../maps.ts';
-import { groupNameOf, lastTick, nextTick, type PlannedGroup } from '../plan/planned-group.ts';
-import { type Convoy, convoysOf, sharedNameOf } from './convoys.ts';
+import { groupNameOf, lastTick, nextTick, type PlannedGroup, sharedNameOf } from '../plan/planned-group.ts';
+import { type Convoy, convoysOf } from './convoys.ts';
 
 export interface Evaluation {
   readonly group: PlannedGroup;

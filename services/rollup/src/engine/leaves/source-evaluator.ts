@@ -1,9 +1,9 @@
 import type { GroupPartial, PartialsByLeaf } from '../aggregate/aggregator.ts';
 import { type Lane, laneOf, type MissingClusters, type Position, slowestOf, timeOf } from '../lanes.ts';
-import type { PlannedGroup } from '../plan/planned-group.ts';
+import { hasAlertingRules, type PlannedGroup } from '../plan/planned-group.ts';
 import { type Leaf, longReachOf } from '../plan/program.ts';
 import { sourceLeavesOf } from '../plan/twins.ts';
-import { hasAlertingRules, isAwaited } from './convoys.ts';
+import { isAwaited } from './convoys.ts';
 import { type Horizon, LaneClocks, type Waiting } from './lane-clocks.ts';
 import { LateTotals } from './late-totals.ts';
 import { type Evaluation, laneIn, Schedule, type SourceProgress, type Step } from './schedule.ts';

@@ -2,7 +2,7 @@ import type { Expression } from '@tandem/prometheus/promql';
 
 import type { Leaf, VectorProgram } from './program.ts';
 import type { Branch, RuleReads } from './rule-reads.ts';
-import type { GroupSettings, RecordedAs } from './rule.ts';
+import { type GroupSettings, isAlerting, type RecordedAs } from './rule.ts';
 
 /** A rule that can be computed. */
 export interface PlannedRule {
@@ -65,10 +65,19 @@ export function groupNameOf(id: string): string {
   return id.slice(0, id.lastIndexOf(';'));
 }
 
+/** Returns the name that all versions of a group share, also across a rename. */
+export function sharedNameOf({ id, renamedTo }: PlannedGroup): string {
+  return renamedTo ?? groupNameOf(id);
+}
+
 /** Returns a function that gives the name which all versions of a group id share, also across a rename. */
 export function sharedNames(groups: readonly PlannedGroup[]): (id: string) => string {
   const renamed = new Map(groups.map(({ id, renamedTo }) => [groupNameOf(id), renamedTo]));
   return (id) => renamed.get(groupNameOf(id)) ?? groupNameOf(id);
+}
+
+export function hasAlertingRules({ rules }: PlannedGroup): boolean {
+  return rules.some(({ rule }) => isAlerting(rule));
 }
 
 /** Whether a replay cannot reproduce the last output, so that a partition's next owner must read it back. */
