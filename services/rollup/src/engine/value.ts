@@ -45,8 +45,9 @@ export class KahanSum {
 /** Scales the values of an average whose sum would overflow. As a power of two, it changes none of their digits. */
 export const OVERFLOW_SCALE = 2 ** -64;
 
-/** Returns the φ-quantile of the first `length` sorted values, interpolating between the two nearest ranks. */
-export function quantileOf(phi: number, ascending: ArrayLike<number>, length = ascending.length): number {
+/** Returns the φ-quantile of sorted values, interpolating between the two nearest ranks. */
+export function quantileOf(phi: number, ascending: ArrayLike<number>): number {
+  const { length } = ascending;
   if (length === 0 || Number.isNaN(phi)) return NaN;
   if (phi < 0) return -Infinity;
   if (phi > 1) return Infinity;

@@ -1,6 +1,3 @@
-const encoder = new TextEncoder();
-const decoder = new TextDecoder();
-
 /** Appends numbers and bytes to a growing buffer. Floats are little-endian. */
 export class ByteWriter {
   length = 0;
@@ -41,10 +38,6 @@ export class ByteWriter {
   block(bytes: Uint8Array): void {
     this.unsigned(bytes.length);
     this.raw(bytes);
-  }
-
-  text(text: string): void {
-    this.block(encoder.encode(text));
   }
 
   #reserve(more: number): void {
@@ -111,9 +104,5 @@ export class ByteReader {
 
   block(): Uint8Array {
     return this.raw(this.unsigned());
-  }
-
-  text(): string {
-    return decoder.decode(this.block());
   }
 }
