@@ -4,6 +4,7 @@ import { Readable } from 'node:stream';
 
 import type { Claim, ConsumerGroups, LogRecord, Membership, OutgoingRecord, RecordReader } from '@tandem/log';
 import type { Instruments, Logger } from '@tandem/runtime/telemetry';
+import { neverBack } from '@tandem/runtime/time';
 
 import type { Target } from './config/target.ts';
 import { isSent, mergedTenants } from './config/tenants.ts';
@@ -12,6 +13,7 @@ import { type LaneOptions, Lanes } from './lanes.ts';
 import type { FORWARD_METRICS } from './metrics.ts';
 import { PartitionObserver, type Sender, TargetOutage } from './observer.ts';
 import { PartitionForwarder, type Selection } from './partition-forwarder.ts';
+import { AgeClock } from './prepare/age-limit.ts';
 import { SAMPLE_DROP_REASONS } from './prepare/drop-reasons.ts';
 import { FamilyCache } from './prepare/family-cache.ts';
 import { Preparer } from './prepare/preparer.ts';
@@ -69,7 +71,10 @@ const MAX_NOTED_TENANTS = 32;
 
 /** Forwards to one target. Each target has its own consumer group, so a slow one does not delay the others. */
 export class TargetForwarder {
+  /** Its `now` is for durations, and `#wallNow` for comparisons with append times. */
   readonly #options: TargetForwarderOptions;
+  readonly #wallNow: () => number;
+  readonly #ageClock: AgeClock;
   readonly #families = new FamilyCache();
   readonly #limits: TargetLimits;
   readonly #stopping = new AbortController();
@@ -83,11 +88,14 @@ export class TargetForwarder {
   #membership: Membership | undefined;
 
   constructor(options: TargetForwarderOptions) {
-    this.#limits = new TargetLimits(options.target, options.logger, options.now);
-    this.#options = options;
+    const now = neverBack(options.now);
+    this.#limits = new TargetLimits(options.target, options.logger, now);
+    this.#options = { ...options, now };
+    this.#wallNow = options.now;
+    this.#ageClock = new AgeClock(options.now);
     this.#outage = new TargetOutage(options.name, options.logger, options.metrics);
     this.#loss = new RetentionLoss({
-      ...options,
+      ...this.#options,
       target: options.name,
       isWanted: (tenant) => isSent(options.target.tenancy, tenant),
     });
@@ -104,6 +112,7 @@ export class TargetForwarder {
     const positions = new GroupPositions(log, group, settings.topics.sources, target.tenancy.isInRequest);
     const pace = new Pace({
       ...this.#options,
+      now: this.#wallNow,
       positions: (tenant) => positions.read(tenant),
       signal: this.#stopping.signal,
     });
@@ -210,7 +219,7 @@ export class TargetForwarder {
       outage: this.#outage,
       metrics,
       logger,
-      now,
+      now: this.#wallNow,
     });
     const aside = new SetAside(now);
     this.#observers.set(observer, aside);
@@ -231,7 +240,12 @@ export class TargetForwarder {
   async #forward(lane: LaneOptions, partition: PartitionObserver, aside: SetAside): Promise<void> {
     const { name, target, sender, settings, now } = this.#options;
     const { claim } = lane;
-    const preparing = { target, families: this.#families, maxDecodedBytes: settings.maxDecodedBytes, now };
+    const preparing = {
+      target,
+      families: this.#families,
+      maxDecodedBytes: settings.maxDecodedBytes,
+      now: this.#ageClock.now,
+    };
     await new PartitionForwarder({
       ...lane,
       pace: lane.selection.pace,
@@ -244,6 +258,7 @@ export class TargetForwarder {
       preparer: new Preparer({ ...preparing, onTenant: (tenant) => this.#noteTenant(tenant) }),
       sparePreparer: () => new Preparer(preparing),
       now,
+      wallNow: this.#wallNow,
       busyMs: this.#options.busyMs ?? (() => performance.eventLoopUtilization().active),
       commitIntervalMs: settings.commitIntervalMs,
       onLost: (lost) =>

@@ -1,4 +1,4 @@
-import { withTimeout } from '@tandem/runtime/time';
+import { neverBack, withTimeout } from '@tandem/runtime/time';
 
 import type { Claim, RecordReader } from '../log.ts';
 import { firstRecordFrom } from '../read.ts';
@@ -30,6 +30,7 @@ export class LagTracker {
   readonly #reader: Pick<RecordReader, 'read' | 'bounds'>;
   readonly #claim: Claim;
   readonly #now: () => number;
+  readonly #steadyNow: () => number;
   #progress: Progress;
   #probeFromMs: number;
   #isProbing = false;
@@ -39,19 +40,20 @@ export class LagTracker {
     this.#reader = reader;
     this.#claim = claim;
     this.#now = now;
+    this.#steadyNow = neverBack(now);
     this.#progress = { next: claim.position, end: claim.position, timestampMs: undefined };
-    this.#probeFromMs = now() + STALLED_MS;
+    this.#probeFromMs = this.#steadyNow() + STALLED_MS;
   }
 
   advance({ next, end, timestampMs = this.#progress.timestampMs }: Progress): void {
     if (next <= this.#progress.next) return;
     this.#progress = { next, end, timestampMs };
-    this.#probeFromMs = this.#now() + STALLED_MS;
+    this.#probeFromMs = this.#steadyNow() + STALLED_MS;
   }
 
   /** Never rejects. If the log does not answer, the last known backlog keeps ageing. */
   async measure(): Promise<Lag> {
-    if (!this.#isProbing && this.#now() >= this.#probeFromMs) {
+    if (!this.#isProbing && this.#steadyNow() >= this.#probeFromMs) {
       await withTimeout(this.#probe(), PROBE_WAIT_MS, () => undefined);
     }
     const nowMs = this.#now();
@@ -68,7 +70,7 @@ export class LagTracker {
       const { end } = await this.#reader.bounds(topic, partition);
       if (this.#progress.next !== next) return;
       if (end <= next) {
-        this.#probeFromMs = this.#now() + IDLE_MS;
+        this.#probeFromMs = this.#steadyNow() + IDLE_MS;
         return;
       }
       // The backlog starts to age now, in case this read hangs like the consumer's.

@@ -28,6 +28,7 @@ export class AzureTokens implements Authenticator {
   readonly #config: AzureAdConfig;
   readonly #context: ClientContext;
   #headers: RequestHeaders = {};
+  #fetchedAtMs = 0;
   #expiresAtMs = 0;
   #refreshAtMs = 0;
   #fetching: Promise<void> | undefined;
@@ -41,7 +42,8 @@ export class AzureTokens implements Authenticator {
 
   async authenticate(): Promise<RequestHeaders> {
     const nowMs = this.#context.now();
-    if (nowMs >= this.#expiresAtMs) await (this.#fetching ??= this.#fetch());
+    // A clock that has been set back no longer tells the token's age.
+    if (nowMs >= this.#expiresAtMs || nowMs < this.#fetchedAtMs) await (this.#fetching ??= this.#fetch());
     // A failure is reported only once the old token has expired.
     else if (nowMs >= this.#refreshAtMs && this.#fetching === undefined) {
       this.#fetching = this.#fetch();
@@ -66,6 +68,7 @@ export class AzureTokens implements Authenticator {
       if (result === null) throw new Error('the response has no token');
       redactor.add(result.token);
       this.#headers = { authorization: `Bearer ${result.token}` };
+      this.#fetchedAtMs = now();
       this.#expiresAtMs = result.expiresOnTimestamp;
     } catch (cause) {
       this.#abort.abort();

@@ -56,7 +56,9 @@ export class ClientCredentials {
   async token(): Promise<Token> {
     const secret = await this.#secret();
     const cached = this.#cached;
-    if (cached?.secret === secret && this.#now() < cached.refreshAtMs) return cached.token;
+    const nowMs = this.#now();
+    // A clock that has been set back no longer tells the token's age.
+    if (cached?.secret === secret && nowMs >= cached.fetchedAtMs && nowMs < cached.refreshAtMs) return cached.token;
     const fetching = this.#sharedFetch(secret);
     const { maxWaitMs } = this.#options;
     try {

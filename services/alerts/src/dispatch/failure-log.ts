@@ -25,7 +25,7 @@ export class FailureLog {
       if (warned?.hasRecovered !== false) return;
       warned.hasRecovered = true;
       this.#logger.info(fields, 'notifications are delivered again');
-    } else if (warned !== undefined && this.#clock.now() < warned.atMs + REMINDER_MS) {
+    } else if (warned !== undefined && Math.abs(this.#clock.now() - warned.atMs) < REMINDER_MS) {
       warned.failuresSince += 1;
     } else {
       this.#warned.set(key, { atMs: this.#clock.now(), failuresSince: 0, hasRecovered: false });

@@ -80,6 +80,7 @@ class TargetNotifier {
   readonly #key: string;
   /** Aborts at the deadline or when the dispatcher stops. */
   readonly #signal: AbortSignal;
+  readonly #timeoutMs: number;
   /** The claim that this flush last tried to append. */
   #claim: Pick<Claim, 'owner' | 'id'> | undefined;
   /** True if an earlier claim was abandoned, so its owner may have notified the target without recording it. */
@@ -94,6 +95,7 @@ class TargetNotifier {
     this.#context = context;
     this.#key = notificationKey(flush.target);
     this.#signal = signal;
+    this.#timeoutMs = flush.deadlineMs - context.clock.now();
   }
 
   get seen(): Pick<FlushDetails, 'suppression' | 'lastNotifiedMs'> {
@@ -182,7 +184,8 @@ class TargetNotifier {
       return 'read-again';
     }
     this.#claim = { owner, id: newClaimId() };
-    const forMs = this.#flush.deadlineMs + RELEASE_MS - clock.now();
+    // The clock may have jumped since the flush began.
+    const forMs = Math.min(Math.max(0, this.#flush.deadlineMs - clock.now()), this.#timeoutMs) + RELEASE_MS;
     return (await log.claim(this.#flush.target, this.#claim, forMs)) ? 'read-again' : 'log-unavailable';
   }
 

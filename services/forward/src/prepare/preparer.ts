@@ -62,7 +62,7 @@ export interface PreparerOptions {
   /** Called with the tenant of each record whose samples are sent. */
   readonly onTenant?: (tenant: string) => void;
   /** Wall clock, Unix ms. */
-  readonly now: () => number;
+  readonly now: (newestSampleMs: number | undefined) => number;
 }
 
 /** What later requests still have to carry. It must not reach another tenant at the target. */
@@ -116,7 +116,11 @@ export class Preparer {
     const protocol = decoded.headers.protocol === '1.0' ? 'v1' : 'v2';
     const relabeling = HEADER.relabeled in record.headers ? undefined : this.#options.target.relabelingOf(tenant);
     const pending = this.#pendingOf(tenant);
-    const cutoffMs = ageCutoffMs(span, this.#options.target.queue.sampleAgeLimitMs, this.#options.now());
+    const cutoffMs = ageCutoffMs(
+      span,
+      this.#options.target.queue.sampleAgeLimitMs,
+      this.#options.now(span?.maxTimestampMs),
+    );
     if (relabeling === undefined && cutoffMs === undefined && this.#passesUnread(pending, protocol, to, samples))
       return { ok: true, bodies: [{ body: block, protocol, samples }], dropped: {} };
     const draft = { tenant, pending, relabeling, cutoffMs, timestampMs, protocol, block, samples } as const;

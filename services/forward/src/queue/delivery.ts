@@ -170,7 +170,7 @@ export class Delivery {
 
   async #takesOtherData(): Promise<boolean> {
     const { limits, aside, now } = this.#options;
-    if (Math.abs(now() - this.#pause.atMs) < this.#pause.forMs) return false;
+    if (now() - this.#pause.atMs < this.#pause.forMs) return false;
     const latest = limits.accepted.find(({ tenant }) => tenant === this.tenant);
     if (latest !== undefined && latest.atMs > this.#firstFailedAtMs) this.#passed ??= latest.body;
     const isRepeat = this.#passed !== undefined;

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 
 import { type LogRecord, partitionKey, type Position, type RecordBatch, type RecordReader } from '@tandem/log';
 import { HEADER, isBody } from '@tandem/records';
-import { Deadline } from '@tandem/runtime/time';
+import { Deadline, neverBack } from '@tandem/runtime/time';
 
 /** The first offset of a partition that is not settled yet. */
 export interface PacedPosition extends Position {
@@ -53,6 +53,7 @@ export class Heads {
   readonly #log: HeadReader;
   readonly #maxLeadMs: number;
   readonly #now: () => number;
+  readonly #steadyNow: () => number;
   readonly #signal: AbortSignal;
   readonly #scans = new Map<string, Scan>();
   readonly #recent = new Map<string, { readonly offset: number; readonly atMs: number }>();
@@ -61,6 +62,7 @@ export class Heads {
     this.#log = log;
     this.#maxLeadMs = maxLeadMs;
     this.#now = now;
+    this.#steadyNow = neverBack(now);
     this.#signal = signal;
     // All partitions are read at once, each with a deadline that listens to this signal.
     setMaxListeners(Infinity, signal);
@@ -77,10 +79,10 @@ export class Heads {
     const key = partitionKey(position);
     let scan = this.#scans.get(key);
     if (scan === undefined || offset < scan.from || offset > scan.next) {
-      scan = { from: offset, startedAtMs: this.#now(), next: offset };
+      scan = { from: offset, startedAtMs: this.#steadyNow(), next: offset };
       this.#scans.set(key, scan);
     }
-    if (position.mayBeOutdated === true && this.#now() - scan.startedAtMs >= TRUST_OUTDATED_MS) return undefined;
+    if (position.mayBeOutdated === true && this.#steadyNow() - scan.startedAtMs >= TRUST_OUTDATED_MS) return undefined;
     const { until = Infinity } = position;
     if (scan.timeMs === undefined)
       await this.#extend(scan, position, Math.min(until, await this.#firstRecent(position)));

@@ -19,6 +19,8 @@ export interface RoundSenderOptions extends DeliveryOptions {
   /** Returns a preparer whose work leaves no trace in the requests of the other. */
   readonly sparePreparer: () => Preparer;
   readonly pace?: Pace | undefined;
+  /** Unix ms. */
+  readonly wallNow: () => number;
 }
 
 /** What a round needs to know of its partition's claim. */
@@ -116,7 +118,8 @@ export class RoundSender {
   /** Adapts the number of shards after a round that took `durationMs` with its commit. */
   adapt({ hadRetries }: Round, durationMs: number, busyMs: number): void {
     const { first } = this.#backlog;
-    const ageMs = first === undefined ? 0 : this.#options.now() - Math.min(first.record.timestampMs, first.readAtMs);
+    const { now, wallNow } = this.#options;
+    const ageMs = first === undefined ? 0 : Math.max(wallNow() - first.record.timestampMs, now() - first.readAtMs);
     const isBehind = ageMs >= LATE_MS && this.#backlog.fills(this.#capacity);
     this.#shards.adapt({ isBehind, hadRetries }, durationMs, busyMs);
     // A store that needs `max_lead` judges a sample's age by the tenant's newest, so nothing may overtake.

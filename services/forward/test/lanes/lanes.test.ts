@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import type { WriteOutcome } from '@tandem/remote-write/client';
 
 import { pass, samplesOfReject, scrape, useFakeClock } from '../queue/rig.ts';
@@ -105,6 +105,19 @@ describe('a tenant that the target refuses', () => {
     rig.failing.clear();
     await pass(3000);
     expect([rig.missing(), await rig.gauge('tandem_forward_failure')]).toEqual([[], undefined]);
+  });
+
+  it('waits no longer than its Retry-After if the clock is set back', async () => {
+    const rig = new TenantRig();
+    rig.failing.set('a', { ...THROTTLED, retryAfterMs: 20_000 });
+    void rig.start();
+    await rig.flow(['a', 'b'], 500);
+    jest.setSystemTime(Date.now() - 86_400_000);
+    await rig.flow(['a', 'b'], 18_500);
+    expect([rig.missing('b'), rig.tenantsLogged('tenant is held')]).toEqual([[], ['a']]);
+    rig.failing.clear();
+    await pass(3000);
+    expect(rig.missing()).toEqual([]);
   });
 
   it('does not cut short the Retry-After of the whole target', async () => {

@@ -1,5 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
+import { neverBack } from '@tandem/runtime/time';
+
 import type { Refusal } from './response.ts';
 import { SendError } from './send-error.ts';
 
@@ -17,7 +19,7 @@ export class RateLimits {
   readonly #now: () => number;
 
   constructor(now: () => number) {
-    this.#now = now;
+    this.#now = neverBack(now);
   }
 
   note(url: URL, { reason, retryAfterMs }: Refusal): void {
