@@ -3,6 +3,7 @@ import {
   compilePattern,
   createMatcher,
   failure,
+  isFarAhead,
   type Matcher,
   type MatchType,
   type Outcome,
@@ -29,10 +30,11 @@ export interface Silence {
 
 export type SilenceState = 'pending' | 'active' | 'expired';
 
-/** The start is inclusive and the end is exclusive. */
-export function silenceState({ startsAtMs, endsAtMs }: Silence, nowMs: number): SilenceState {
-  if (nowMs < startsAtMs) return 'pending';
-  return nowMs >= endsAtMs ? 'expired' : 'active';
+/** The start is inclusive and the end is exclusive. What a change has started or ended stays so if the clock goes back. */
+export function silenceState({ startsAtMs, endsAtMs, updatedAtMs }: Silence, nowMs: number): SilenceState {
+  const timeMs = isFarAhead(updatedAtMs, nowMs) ? updatedAtMs : nowMs;
+  if (timeMs < startsAtMs) return 'pending';
+  return timeMs >= endsAtMs ? 'expired' : 'active';
 }
 
 /** Checks whether a silence matches an alert, regardless of the silence's state. */

@@ -1,6 +1,7 @@
 import {
   checkSilence,
   expireSilence,
+  isFarAhead,
   type MatcherMode,
   type RequestedSilence,
   setSilence,
@@ -83,9 +84,16 @@ export class SilenceTopic {
     const existing = id === undefined ? undefined : this.table.get(id);
     if (id !== undefined && existing === undefined) return { kind: 'not-found' };
     const { clock, newId } = this.#options;
-    const nowMs = nextVersionMs(existing, clock.now());
-    const startsAtMs = requested.startsAtMs ?? nowMs;
-    const change = setSilence(existing, { ...requested, startsAtMs, matcherSets: checked }, nowMs, newId());
+    const versionMs = nextVersionMs(existing, clock.now());
+    // The next version of a silence from a clock that was ahead would be in the future too, so a new one replaces it.
+    const isReplaced = existing !== undefined && isFarAhead(versionMs, clock.now());
+    const nowMs = isReplaced ? clock.now() : versionMs;
+    const wanted = { ...requested, startsAtMs: requested.startsAtMs ?? nowMs, matcherSets: checked };
+    const expired = isReplaced ? expireSilence(existing, versionMs) : undefined;
+    const change = {
+      ...setSilence(isReplaced ? undefined : existing, wanted, nowMs, newId()),
+      ...(expired && { expired }),
+    };
     return this.#checkLimits(change) ?? this.#commit(change, existing);
   }
 

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { silenceState } from '@tandem/alertmanager';
 
 import { SimulatedCluster, START_MS } from './simulated-cluster.ts';
 
@@ -25,6 +26,40 @@ const JUMPS = [
   ['the broker', -DAY, 0],
   ['the instances', 0, DAY],
 ] as const;
+
+test.each(['kept', 'changed', 'expired'] as const)(
+  'a silence that was made while the clock was days ahead can be %s, and none is deleted',
+  async (what) => {
+    const settings = { maintenanceIntervalMs: MINUTE, peerTimeoutMs: 500 };
+    const world = new SimulatedCluster({ config: CONFIG, heartbeatMs: 5000, settings });
+    const { backend } = world.start({ name: 'a' }).service;
+    const silence = (id: string | undefined, value: string, forMs: number): void =>
+      void backend.setSilence(id, {
+        matcherSets: [[{ name: 'alertname', type: '=', value }]],
+        ...{ endsAtMs: START_MS + forMs, createdBy: 'ops', comment: value, annotations: new Map() },
+      });
+    const active = (): readonly (readonly [string, number])[] =>
+      [...backend.silences()]
+        .filter((one) => silenceState(one, backend.now()) === 'active')
+        .map(({ comment, endsAtMs }) => [comment, endsAtMs - START_MS] as const)
+        .sort();
+    await world.run(1000);
+    silence(undefined, 'before', DAY);
+    await world.run(1000);
+    Object.assign(world.wrongMs, { log: 30 * DAY, instances: 30 * DAY });
+    await world.run(5 * MINUTE);
+    silence(undefined, 'during', 60 * DAY);
+    await world.run(1000);
+    Object.assign(world.wrongMs, { log: 0, instances: 0 });
+    await world.run(MINUTE);
+    const { id = '' } = [...backend.silences()].find(({ comment }) => comment === 'during') ?? {};
+    if (what === 'changed') silence(id, 'during', 2 * DAY);
+    if (what === 'expired') void backend.expireSilence(id);
+    await world.run(1000);
+    const during = { kept: [['during', 60 * DAY]], changed: [['during', 2 * DAY]], expired: [] }[what];
+    expect(active()).toEqual([['before', DAY], ...during]);
+  },
+);
 
 describe.each([
   ['all', 'running'],
