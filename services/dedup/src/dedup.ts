@@ -23,6 +23,7 @@ import { settingsDocument } from './settings/settings-document.ts';
 import { type DecisionSettings, type DedupSettings, type DedupTopics, electorGroup } from './settings/settings.ts';
 import { ElectorWorker } from './spread/elector-worker.ts';
 import { PartitionShards, type ShardStatus } from './spread/partition-shards.ts';
+import { timedReader } from './timed-reader.ts';
 
 export interface DedupOptions {
   readonly log: Log;
@@ -121,7 +122,7 @@ class Dedup implements DedupService {
     });
     this.#context = {
       ...options,
-      reader: log,
+      reader: timedReader(log, [topics.samples, topics.heartbeats]),
       appender: log,
       configured: () => this.#configured,
       beat: new CommitBeat(settings, clock),

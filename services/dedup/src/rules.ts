@@ -15,5 +15,6 @@ export {
   DEFAULT_LEARNED_TIMEOUT,
   MIN_UPDATE_TIMEOUT_MS,
 } from './election/settings.ts';
+export { logTimeOf, setsClockBack } from './log-time.ts';
 export { UNPAIRED_SILENT_MS, unpairedVerdict, type UnpairedVerdict } from './senders/unpaired-senders.ts';
 export { settingsOutcome } from './settings/precedence.ts';

@@ -4,6 +4,7 @@ import type { Route } from '@tandem/runtime/server';
 import type { Metrics } from '@tandem/runtime/telemetry';
 
 import { Intake, type IntakeOptions } from './intake.ts';
+import { readLastTimes } from './last-times.ts';
 import { INGEST_METRICS } from './metrics.ts';
 import { SeriesLimit } from './series-limit/series-limit.ts';
 import type { TenantSettings } from './settings.ts';
@@ -13,10 +14,11 @@ import { OTLP_PATH, OTLP_PATHS_OF_STORES, PATHS_OF_STORES, withTenantOfStore, WR
 
 export interface IngestOptions extends Omit<
   IntakeOptions,
-  'metrics' | 'createPartitioner' | 'onAppended' | 'limitSeries'
+  'metrics' | 'lastTimes' | 'createPartitioner' | 'onAppended' | 'limitSeries'
 > {
-  /** The log is only read if there are limits on series. */
   readonly reader: RecordReader;
+  /** The topic whose last records show a clock that went back while ingest was stopped. The default is `samples`. */
+  readonly lastTimesTopic?: string;
   readonly metrics: Metrics;
 }
 
@@ -38,6 +40,7 @@ export function createIngest(options: IngestOptions): Ingest {
     ...options,
     ...hooks,
     metrics,
+    lastTimes: () => readLastTimes(options.reader, options.lastTimesTopic ?? settings.topic),
     limitSeries: (plan, tenant) => limit.apply(plan, tenant),
   });
   options.metrics.beforeRead(() => limit.collect(metrics.seriesLimitUsed));

@@ -1,9 +1,10 @@
 import { LogError, type OutgoingRecord, type RecordAppender, type RecordReader } from '@tandem/log';
+import { ArrivalClock, type ClockReading } from '@tandem/prometheus/series';
 import { isValidTenant, TENANT_RULE } from '@tandem/records';
-import type { Encoding, Protocol, Summary } from '@tandem/remote-write';
+import { type Encoding, inflateSnappy, type Protocol, type Summary } from '@tandem/remote-write';
 import type { BodyRefusal, HttpRequest, HttpResponse } from '@tandem/runtime/server';
 import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
-import type { Clock } from '@tandem/runtime/time';
+import { type Clock, neverBack } from '@tandem/runtime/time';
 
 import { FairQueue } from './fair-queue.ts';
 import { KnownCounters } from './known-counters.ts';
@@ -13,7 +14,7 @@ import { NewestSamples } from './newest-samples.ts';
 import type { Partitioner } from './plan/partitioner.ts';
 import { planRequest, withDropped } from './plan/plan.ts';
 import type { PartialRefusal, Plan, PlanSettings } from './plan/records.ts';
-import { parseNamedPair } from './plan/request.ts';
+import { type IncomingRequest, parseNamedPair, scanRequest } from './plan/request.ts';
 import { type Admission, RateLimiter } from './rate-limiter.ts';
 import { type Refusal, refuse } from './refusal.ts';
 import { missingLabel, removedLabels, SenderNotes } from './senders/sender-notes.ts';
@@ -34,6 +35,8 @@ export interface IntakeOptions {
   readonly createPartitioner: () => Partitioner;
   /** Returns the encoding to write now. The default is `snappy`. */
   readonly encoding?: () => Encoding;
+  /** Returns the times of the log's last records, Unix ms. Never rejects. */
+  readonly lastTimes: () => Promise<readonly number[]>;
   readonly clock: Clock;
   /** Wall clock, Unix ms. */
   readonly now: () => number;
@@ -75,17 +78,22 @@ export class Intake {
   readonly #rate = new RateLimiter();
   readonly #tenants = new ActiveTenants();
   readonly #newest = new NewestSamples();
+  readonly #arrivals = new ArrivalClock();
+  /** The clock for durations. */
+  readonly #steadyNow: () => number;
+  #recalling: Promise<void> | undefined;
   readonly #counters: KnownCounters;
   readonly #queue: FairQueue;
   #settings: IngestSettings;
   /** Cached after the log first responds, because partition counts are fixed for the life of the process. */
   #planSettings: PlanSettings | undefined;
-  /** The arrival of the first request since the start or the last failed append, Unix ms. */
+  /** The steady time of the first request since the start or the last failed append. */
   #resumedAtMs: number | undefined;
 
   constructor(options: IntakeOptions) {
     this.#options = options;
     this.#logger = throttleLogger(options.logger);
+    this.#steadyNow = neverBack(options.now, options.clock);
     this.#counters = new KnownCounters(options.metrics);
     this.#queue = new FairQueue(options.clock, options.settings.maxInflightBytes);
     this.#settings = options.settings;
@@ -93,13 +101,13 @@ export class Intake {
 
   /** Updates gauges before a scrape. */
   collect(): void {
-    this.#newest.collect(this.#options.metrics.newestSample, this.#options.now());
+    this.#newest.collect(this.#options.metrics.newestSample, this.#steadyNow());
   }
 
   /** Updates the tenants and senders in the instance's report. */
   collectReported(): void {
     const { metrics, now } = this.#options;
-    this.#newest.collectTenants(metrics.tenants, now());
+    this.#newest.collectTenants(metrics.tenants, this.#steadyNow());
     this.#senders.collect(metrics.sampledSenders, now());
   }
 
@@ -132,14 +140,15 @@ export class Intake {
   }
 
   async #take(request: HttpRequest, bytes: Buffer, tenant: string, decoder: Decoder): Promise<Plan | Refusal> {
-    const receivedAtMs = this.#options.now();
     const settings = this.#planSettings ?? (await this.#loadPlanSettings());
     if (!('topic' in settings)) return this.#appendFailed(settings.error);
-    const decoded = decoder.decode(bytes, tenant, settings, receivedAtMs);
-    if (!decoded.ok) return decoded;
     const named = parseNamedPair(request.query);
     const labels = settings.labelsOf(tenant);
-    this.#resumedAtMs ??= receivedAtMs;
+    const receivedAtMs = this.#arrive(() => newestOf(bytes, decoder, { tenant, labels, named }, settings));
+    const decoded = decoder.decode(bytes, tenant, settings, receivedAtMs);
+    if (!decoded.ok) return decoded;
+    const steadyMs = this.#steadyNow();
+    this.#resumedAtMs ??= steadyMs;
     const origin = originOf(request, tenant, labels, named);
     const incoming = {
       protocol: decoded.protocol,
@@ -148,7 +157,7 @@ export class Intake {
       named,
       body: decoded.body,
       receivedAtMs,
-      isResuming: receivedAtMs - this.#resumedAtMs < RESUMING_MS,
+      isResuming: steadyMs - this.#resumedAtMs < RESUMING_MS,
       isUnordered: decoded.isUnordered,
       sampler: this.#senders.samplerOf(origin),
       counters: this.#counters,
@@ -179,7 +188,7 @@ export class Intake {
       admission.refund();
       return failed;
     }
-    this.#newest.observe(tenant, plan, receivedAtMs);
+    this.#newest.observe(tenant, plan, steadyMs);
     if (decoded.protocol === 'v1' && plan.summary.metadata > 0) this.#counters.learn(tenant, decoded.body);
     if (planned.partial === undefined && removed === undefined) this.#senders.observe(origin, incoming, plan.summary);
     return plan;
@@ -192,8 +201,23 @@ export class Intake {
     return retryAfterSeconds === undefined ? {} : { 'retry-after': String(retryAfterSeconds) };
   }
 
+  #readClocks(): ClockReading {
+    return { wallMs: this.#options.now(), elapsedMs: this.#options.clock.now() };
+  }
+
+  /** Returns the arrival time of a request, Unix ms. */
+  #arrive(findNewestMs: () => number | undefined): number {
+    const reading = this.#readClocks();
+    const arrivedMs = this.#arrivals.arrive(reading, findNewestMs);
+    if (this.#arrivals.isOverruling) {
+      const seconds = Math.round((arrivedMs - reading.wallMs) / 1000);
+      this.#logger.warn({ seconds }, "this machine's clock has gone back and the senders' have not: correct it");
+    }
+    return arrivedMs;
+  }
+
   #admit(tenant: string, summary: Summary, nowMs: number): Extract<Admission, { ok: true }> | Refusal {
-    const tenantRefusal = this.#tenants.admit(tenant, this.#settings.limits, nowMs);
+    const tenantRefusal = this.#tenants.admit(tenant, this.#settings.limits, this.#steadyNow());
     if (tenantRefusal !== undefined) return tenantRefusal;
     const { samplesPerSecond: perSecond } = limitsOf(this.#settings.limits, tenant);
     const admission = this.#rate.take(tenant, summary, perSecond, nowMs);
@@ -204,10 +228,11 @@ export class Intake {
   }
 
   async #loadPlanSettings(): Promise<PlanSettings | { readonly error: unknown }> {
-    const { log, settings } = this.#options;
+    const { log, settings, lastTimes } = this.#options;
     try {
       const partitions = await log.partitions(settings.topic);
       const unpairedPartitions = await log.partitions(settings.unpairedTopic ?? settings.topic);
+      await (this.#recalling ??= lastTimes().then((timesMs) => this.#arrivals.recall(timesMs, this.#readClocks())));
       const partitioner = this.#options.createPartitioner();
       this.#planSettings = { ...this.#settings, partitions, unpairedPartitions, partitioner };
       return this.#planSettings;
@@ -261,6 +286,20 @@ export class Intake {
       error.reason === 'full' ? 'log-full' : error.reason === 'unknown-topic' ? 'log-unknown-topic' : 'log-unavailable';
     return refuse(503, reason, `the log cannot accept the request right now: ${error.reason}`);
   }
+}
+
+/** Returns the newest sample of a request, however far in the future that is. */
+function newestOf(
+  bytes: Buffer,
+  decoder: Decoder,
+  sender: Pick<IncomingRequest, 'tenant' | 'labels' | 'named'>,
+  settings: PlanSettings,
+): number | undefined {
+  const decoded = decoder.decode(bytes, sender.tenant, settings, Infinity);
+  if (!decoded.ok) return undefined;
+  const request = { ...sender, protocol: decoded.protocol, body: decoded.body, receivedAtMs: 0 };
+  const scanned = inflateSnappy(request.body, settings.maxDecodedBytes, (data) => scanRequest(request, data));
+  return scanned.ok && scanned.value.ok ? scanned.value.summary.maxTimestampMs : undefined;
 }
 
 function unreadBody(reason: BodyRefusal, { body }: HttpResponse): Refusal {

@@ -1,3 +1,4 @@
+export { ArrivalClock, type ClockReading } from './arrival-clock.ts';
 export { type Fingerprint, fingerprintOf, MAX_SHARDS, shardOf, toHex } from './fingerprint.ts';
 export { Int32List } from './int32-list.ts';
 export { compareText } from '@tandem/go/strings';

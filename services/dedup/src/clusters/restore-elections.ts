@@ -119,7 +119,7 @@ export class HeaderReplay {
       await this.#read(range.from);
     }
     const last = await lastRecordBefore(reader, claim, claim.position);
-    if (last !== undefined) this.#options.state.elections.recallTime(last.timestampMs);
+    if (last !== undefined) this.#options.state.elections.recallTime(Math.max(this.#clockMs, last.timestampMs));
   }
 
   /** Reads from an offset until every range that began along the way has ended. */

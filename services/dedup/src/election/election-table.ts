@@ -1,5 +1,3 @@
-import { isFarAhead } from '@tandem/prometheus/series';
-
 import { silentAfterMs } from './cluster-silences.ts';
 import { type ClusterState, failoverTimeoutMs, setBack, vacate } from './cluster-state.ts';
 import {
@@ -70,7 +68,7 @@ export class ElectionTable {
     this.#resolveSettings = settingsResolver(settings, overrides);
   }
 
-  /** The partition's clock: the newest append time seen, Unix ms. Only `followBack` lowers it. */
+  /** The partition's clock: the newest append time seen, Unix ms. Only `setBack` lowers it. */
   get nowMs(): number {
     return this.#nowMs;
   }
@@ -128,17 +126,10 @@ export class ElectionTable {
     return beforeMs !== -Infinity && mark(this.#nowMs) > mark(beforeMs) ? this.#sweep() : [];
   }
 
-  /**
-   * Follows a log whose clock has been set back, if the record's samples bear out the earlier time. Call it before
-   * `advance`. Returns whether it has.
-   *
-   * @param newestMs returns the record's newest sample, if it has any
-   */
-  followBack(timestampMs: number, newestMs: () => number | undefined): boolean {
-    if (!isFarAhead(this.#nowMs, timestampMs) || isFarAhead(newestMs() ?? Infinity, timestampMs)) return false;
+  /** Follows a log whose clock has been set back. Call it before `advance`. */
+  setBack(timestampMs: number): void {
     this.#nowMs = timestampMs;
     for (const entry of this.#entries.values()) this.#put({ ...entry, state: setBack(entry.state, timestampMs) });
-    return true;
   }
 
   /** Accepts or drops a replica's record. Call `advance` first. */

@@ -1,14 +1,14 @@
 import { isFarAhead } from '@tandem/prometheus/series';
-
 import { isUpKey, parseScrapes, type RunScrapes, type TargetRuns } from '@tandem/remote-write';
 
+import { arrivalMs, setsClockBack } from '../log-time.ts';
 import type { BodySamples } from '../output/body-samples.ts';
 import type { ReplicaRecord } from '../replica-record.ts';
 import { OpenTarget } from './open-target.ts';
 import { type Listed, Piece, type Run, SAMPLE_BYTES } from './piece.ts';
 import type { SampleReader } from './sample-reader.ts';
 import { isBacklog, overtakenMs, type Situation } from './situation.ts';
-import { offsetAt, readStream, type Stream, type StreamOptions } from './stream.ts';
+import { entryIn, offsetBefore, type OffsetRange, readSlices, type Stream, type StreamOptions } from './stream.ts';
 
 /** The open targets of a stream keep at most this many samples. */
 const MAX_SAMPLES = 1 << 25;
@@ -49,7 +49,7 @@ export class OpenTargets {
 
   /** Lists the stream's newest record. `isSpent` says that the output has passed all its samples. */
   add(entry: ReplicaRecord, runs: TargetRuns, isSpent: boolean): void {
-    const sent = listedOf(entry, runs, isSpent);
+    const sent = listedOf(entry, runs, isSpent, this.#options.state.elections.nowMs);
     this.#listed.push(sent);
     if (this.all.size === 0 || !runs.keys.some((key) => this.all.has(key))) return;
     this.#reader.keep(entry);
@@ -93,15 +93,28 @@ export class OpenTargets {
   /** Returns the records from a log time on and before an offset. It reads those that are not listed. */
   async listedFrom(fromMs: number, until: number): Promise<readonly Listed[]> {
     if (fromMs < this.#listedFromMs) {
-      const range = { from: await offsetAt(this.#options, fromMs), until: this.#listed[0]?.offset ?? until };
-      const earlier: Listed[] = [];
-      for await (const entries of readStream(this.#options, this.#stream, range)) {
-        for (const entry of entries) earlier.push(listedOf(entry, this.#reader.runsOf(entry), false));
-      }
-      this.#listed = [...withoutFuture(earlier, this.#options.state.elections.nowMs), ...this.#listed];
+      const from = Math.max(0, await offsetBefore(this.#options, fromMs));
+      const range = { from, until: this.#listed[0]?.offset ?? until };
+      this.#listed = [...(await this.#list(range)), ...this.#listed];
       this.#listedFromMs = fromMs;
     }
     return this.#listed.filter(({ arrivedMs }) => arrivedMs >= fromMs);
+  }
+
+  async #list(range: OffsetRange): Promise<readonly Listed[]> {
+    let listed: Listed[] = [];
+    let clockMs = -Infinity;
+    for await (const records of readSlices(this.#options, range)) {
+      for (const record of records) {
+        const isSetBack = setsClockBack(record, clockMs);
+        clockMs = isSetBack ? record.timestampMs : Math.max(clockMs, record.timestampMs);
+        if (isSetBack) listed = notAfter(listed, clockMs);
+        const entry = entryIn(this.#stream, record);
+        if (entry !== undefined) listed.push(listedOf(entry, this.#reader.runsOf(entry), false, clockMs));
+      }
+    }
+    const nextMs = this.#listed[0]?.arrivedMs ?? this.#options.state.elections.nowMs;
+    return isFarAhead(clockMs, nextMs) ? notAfter(listed, nextMs) : listed;
   }
 
   /** Checks whether a replica has just sent a backlog that may have overtaken other requests. */
@@ -148,23 +161,18 @@ export class OpenTargets {
   }
 }
 
-/** Gives each record from a clock that was ahead the time of the next right one, so that the waits for it end. */
-function withoutFuture(listed: readonly Listed[], nowMs: number): readonly Listed[] {
-  if (!listed.some(({ arrivedMs }) => isFarAhead(arrivedMs, nowMs))) return listed;
-  let nextMs = nowMs;
-  const capped = listed.toReversed().map((sent) => {
-    if (!isFarAhead(sent.arrivedMs, nowMs)) nextMs = sent.arrivedMs;
-    return { ...sent, arrivedMs: nextMs };
-  });
-  return capped.reverse();
+/** Gives the records from a clock that was ahead the time to which it was set back, so that the waits for them end. */
+function notAfter(listed: readonly Listed[], timeMs: number): Listed[] {
+  return listed.map((sent) => (sent.arrivedMs > timeMs ? { ...sent, arrivedMs: timeMs } : sent));
 }
 
 function isUnread(piece: Piece | undefined): piece is Piece {
   return piece !== undefined && piece.positions === undefined;
 }
 
-function listedOf({ record, headers }: ReplicaRecord, runs: TargetRuns, isSpent: boolean): Listed {
-  const { offset, timestampMs: arrivedMs } = record;
+function listedOf({ record, headers }: ReplicaRecord, runs: TargetRuns, isSpent: boolean, clockMs: number): Listed {
+  const { offset } = record;
+  const arrivedMs = arrivalMs(record, clockMs);
   const { pair, receivedAtMs, unordered, span, scrapes = '' } = headers;
   const [replica, isUnordered, oldestMs] = [pair?.replica ?? '', unordered === true, span?.minTimestampMs ?? Infinity];
   const newestMs = span?.maxTimestampMs ?? Infinity;

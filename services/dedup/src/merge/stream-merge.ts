@@ -1,6 +1,7 @@
 import { clusterIdOf } from '@tandem/records';
 import type { TargetRuns } from '@tandem/remote-write';
 
+import { arrivalMs } from '../log-time.ts';
 import type { RecordFilter } from '../output/record-filter.ts';
 import type { Source } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
@@ -111,7 +112,7 @@ export class StreamMerge {
     const sent = {
       offset: record.offset,
       replica: elected.replica,
-      arrivedMs: record.timestampMs,
+      arrivedMs: arrivalMs(record, position.nowMs),
       receivedAtMs: headers.receivedAtMs,
       isUnordered: headers.unordered === true,
     };

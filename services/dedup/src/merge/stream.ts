@@ -5,6 +5,7 @@ import { clusterIdOf, clusterKey, decodeSamplesHeaders, type SamplesHeaders } fr
 
 import { isElectable } from '../election/cluster-state.ts';
 import type { Replicas } from '../election/replicas.ts';
+import { cameBefore } from '../log-time.ts';
 import type { OutputOptions } from '../output/deduped-output.ts';
 import type { Source } from '../output/sources.ts';
 import type { ClusterName, ReplicaRecord } from '../replica-record.ts';
@@ -60,7 +61,7 @@ export function observeRecord(state: StreamState, headers: SamplesHeaders, nowMs
 }
 
 export interface StreamOptions extends OutputOptions {
-  readonly reader: Pick<RecordReader, 'read' | 'offsetAt'>;
+  readonly reader: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt'>;
 }
 
 /** `from` is inclusive and `until` is exclusive. */
@@ -74,30 +75,55 @@ const SLICE_BYTES = 262_144;
 
 /** Reads a stream's records with samples again, a slice at a time and without decoding their bodies. */
 export async function* readStream(
-  { reader, sourceTopic: topic, partition, signal }: StreamOptions,
+  options: StreamOptions,
   stream: Stream,
-  { from, until }: OffsetRange,
+  range: OffsetRange,
 ): AsyncGenerator<readonly ReplicaRecord[]> {
+  for await (const records of readSlices(options, range)) yield records.flatMap((one) => entryIn(stream, one) ?? []);
+}
+
+/** Reads the records of all streams again. */
+export async function* readSlices(
+  { reader, sourceTopic: topic, partition, signal }: StreamOptions,
+  { from, until }: OffsetRange,
+): AsyncGenerator<readonly LogRecord[]> {
   if (from >= until) return;
   for await (const { records } of reader.read({ topic, partition, signal, maxBatchBytes: SLICE_BYTES, from, until })) {
-    yield records.flatMap((record) => {
-      const headers = record.offset >= from && record.offset < until ? headersIn(stream, record) : undefined;
-      return headers === undefined ? [] : [{ record, headers }];
-    });
+    yield records.filter(({ offset }) => offset >= from && offset < until);
     await nextTurn();
   }
   signal.throwIfAborted();
 }
 
-/** Returns the first offset of `samples` at or after a log time, Unix ms. */
-export function offsetAt({ reader, sourceTopic, partition }: StreamOptions, timeMs: number): Promise<number> {
-  return reader.offsetAt(sourceTopic, partition, Math.max(0, Math.floor(timeMs)));
+/**
+ * Returns the offset of the last record of `samples` that surely came before a log time, Unix ms, or one below the
+ * start. The log's own look-up passes over the records that it stamped too early, so this reads back from its answer.
+ */
+export async function offsetBefore(options: StreamOptions, timeMs: number): Promise<number> {
+  const { reader, sourceTopic: topic, partition } = options;
+  const { start } = await reader.bounds(topic, partition);
+  let until = await reader.offsetAt(topic, partition, Math.max(0, Math.floor(timeMs)));
+  for (let step = 1; until > start; step *= 2) {
+    const from = Math.max(start, until - step);
+    let last: LogRecord | undefined;
+    for await (const records of readSlices(options, { from, until }))
+      last = records.findLast((record) => cameBefore(record, timeMs)) ?? last;
+    if (last !== undefined) return last.offset;
+    until = from;
+  }
+  return until - 1;
 }
 
-function headersIn({ name, shard }: Stream, record: LogRecord): SamplesHeaders | undefined {
+/** Returns the offset of `samples` from which its samples came at or after a log time, Unix ms. */
+export async function offsetAt(options: StreamOptions, timeMs: number): Promise<number> {
+  return (await offsetBefore(options, timeMs)) + 1;
+}
+
+/** Returns a record with its headers, if it has samples of a stream. */
+export function entryIn({ name, shard }: Stream, record: LogRecord): ReplicaRecord | undefined {
   const decoded = decodeSamplesHeaders(record.headers);
   if (!decoded.ok) return undefined;
   const { headers } = decoded;
   const isOwn = headers.pair?.cluster === name.cluster && headers.tenant === name.tenant && headers.shard === shard;
-  return isOwn && headers.samples > 0 && isElectable(headers.pair.replica) ? headers : undefined;
+  return isOwn && headers.samples > 0 && isElectable(headers.pair.replica) ? { record, headers } : undefined;
 }

@@ -126,6 +126,8 @@ export class Watermark {
   /** Moves to the next record's log time. Returns the watermark to write before that record, if it has advanced. */
   advance(nowMs: number, holds: () => Iterable<WatermarkHold>): number | undefined {
     if (isFarAhead(this.#nowMs, nowMs)) this.#nowMs = this.#checkedAtMs = -Infinity;
+    // A watermark from a clock that was ahead would make every sample late until that time.
+    if (this.#currentMs > nowMs) this.#currentMs = -Infinity;
     if (this.#nowMs === -Infinity) this.#resume(nowMs);
     this.#nowMs = Math.max(this.#nowMs, nowMs);
     this.#sendersMs = Math.min(this.#nowMs, this.#sendersMs + CATCH_UP * this.#time.advance(this.#nowMs));

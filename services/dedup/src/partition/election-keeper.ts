@@ -15,6 +15,7 @@ import type { DedupObserver } from '../clusters/observer.ts';
 import type { ClaimState } from '../clusters/restore-elections.ts';
 import type { CommandResult, Decision, Election } from '../election/decide.ts';
 import type { JudgedRecord } from '../election/election-table.ts';
+import { setsClockBack } from '../log-time.ts';
 import type { PartitionContext } from '../output/partition-context.ts';
 import { writeReject } from '../output/rejects.ts';
 import type { Transaction } from '../output/transaction.ts';
@@ -73,15 +74,12 @@ export class ElectionKeeper {
     this.#follower = follower;
   }
 
-  /**
-   * Follows a log whose clock has been set back, and stores all clusters, so that no takeover finds the later times.
-   *
-   * @param newestMs returns the record's newest sample, if it has any
-   */
-  followBack(record: LogRecord, newestMs: () => number | undefined, transaction: Transaction): void {
+  /** Follows a log whose clock has been set back, and stores all clusters, so that no takeover finds the later times. */
+  followBack(record: LogRecord, transaction: Transaction): void {
     const { state, watches, observer } = this.#context;
+    if (!setsClockBack(record, state.elections.nowMs)) return;
     const byMs = state.elections.nowMs - record.timestampMs;
-    if (!state.elections.followBack(record.timestampMs, newestMs)) return;
+    state.elections.setBack(record.timestampMs);
     watches.clear();
     this.#follower.setBack?.(record, transaction);
     for (const { clusterId } of state.elections.entries()) this.store(clusterId, record.offset - 1, transaction);
@@ -91,7 +89,7 @@ export class ElectionKeeper {
   /** Moves log time to a record's, which may make silent clusters vacant or forget them. */
   advance({ offset, timestampMs }: LogRecord, transaction: Transaction): void {
     const { elections, names } = this.#context.state;
-    this.listen(timestampMs, offset - 1, transaction);
+    this.listen(Math.max(timestampMs, elections.nowMs), offset - 1, transaction);
     for (const { clusterId, epoch, replica } of elections.advance(timestampMs)) {
       const name = names.get(clusterId);
       if (name === undefined) continue;

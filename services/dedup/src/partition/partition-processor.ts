@@ -70,7 +70,7 @@ export class PartitionProcessor {
   process(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
     this.keeper.settings.storeInitial(transaction);
     this.#processedOffset = record.offset - 1;
-    this.keeper.followBack(record, () => newestOf(record), transaction);
+    this.keeper.followBack(record, transaction);
     const before = this.merges.beforeRecord(record, transaction);
     return before === undefined
       ? this.#process(record, transaction)
@@ -179,9 +179,4 @@ export class PartitionProcessor {
     this.#external.write(streamId, { offset: this.#processedOffset }, transaction);
     this.keeper.store(streamId, this.#processedOffset, transaction);
   }
-}
-
-function newestOf({ headers }: LogRecord): number | undefined {
-  const decoded = decodeSamplesHeaders(headers);
-  return decoded.ok ? decoded.headers.span?.maxTimestampMs : undefined;
 }

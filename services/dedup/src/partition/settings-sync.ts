@@ -51,7 +51,7 @@ export class SettingsKeeper {
       writeReject(this.#context, record, transaction, 'bad-settings', offer);
       return false;
     }
-    const outcome = this.#activeSettings.offer(offer);
+    const outcome = this.#activeSettings.offer(offer, record.timestampMs);
     transaction.write(settingsNote(topics, offer, { outcome, ...this.#source }));
     transaction.afterCommit(() => {
       metrics.settings.inc({ outcome });
@@ -75,6 +75,8 @@ interface PublisherOptions {
   readonly topics: Pick<DedupTopics, SettingsScope>;
   readonly source: SettingsSource;
   readonly clock: Clock;
+  /** Wall clock, Unix ms. */
+  readonly now: () => number;
   readonly logger: Logger;
   /** The signal is aborted when the claim ends. */
   readonly signal: AbortSignal;
@@ -96,7 +98,7 @@ export class SettingsPublisher {
   /** Publishes the configuration if necessary, and resolves when it is in the log. */
   async offer(configured: ConfiguredSettings, activeSettings: SettingsChange): Promise<void> {
     if (this.#offered === configured) return;
-    const outcome = settingsOutcome(activeSettings, configured);
+    const outcome = settingsOutcome(activeSettings, configured, this.#options.now());
     if (outcome === 'unchanged' || (outcome === 'renewed' && !configured.isReload)) return;
     this.#offered = configured;
     if (this.#mayOffer(configured, activeSettings, outcome)) await this.#append(configured);

@@ -93,8 +93,8 @@ export class PartitionSettings {
   }
 
   /** Handles settings from the log. If they are `applied`, they are active from the next record on. */
-  offer(change: SettingsChange): SettingsOutcome {
-    const outcome = settingsOutcome(this.newest, change);
+  offer(change: SettingsChange, nowMs: number): SettingsOutcome {
+    const outcome = settingsOutcome(this.newest, change, nowMs);
     if (outcome === 'renewed') this.#renew(change);
     if (outcome !== 'applied') return outcome;
     const [oldest, ...others] = this.#changes;

@@ -1,3 +1,5 @@
+import { isFarAhead } from '@tandem/prometheus/series';
+
 /** The fields that decide which of two sets of settings wins. */
 export interface SettingsVersion {
   /** The time the configuration was read, Unix ms. For settings in the log it is capped at the append time. */
@@ -16,8 +18,17 @@ export type SettingsOutcome =
   /** The active settings were read later. They stay, however often an outdated instance comes back. */
   | 'older';
 
-/** Decides whether offered settings replace the active ones (SPEC.md, "Settings"). The hash breaks ties. */
-export function settingsOutcome(activeSettings: SettingsVersion, offered: SettingsVersion): SettingsOutcome {
+/**
+ * Decides whether offered settings replace the active ones (SPEC.md, "Settings"). The hash breaks ties.
+ *
+ * @param nowMs the time of the offer, Unix ms
+ */
+export function settingsOutcome(
+  activeSettings: SettingsVersion,
+  offered: SettingsVersion,
+  nowMs: number,
+): SettingsOutcome {
+  if (isFarAhead(activeSettings.readAtMs, nowMs)) return offered.hash === activeSettings.hash ? 'renewed' : 'applied';
   if (offered.hash === activeSettings.hash) return offered.readAtMs > activeSettings.readAtMs ? 'renewed' : 'unchanged';
   const later =
     offered.readAtMs === activeSettings.readAtMs

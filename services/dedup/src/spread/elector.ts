@@ -43,7 +43,7 @@ export class Elector implements RecordProcessor {
   /** Processes the next heartbeat, command or settings. */
   process(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
     this.keeper.settings.storeInitial(transaction);
-    this.keeper.followBack(record, () => newestOf(record), transaction);
+    this.keeper.followBack(record, transaction);
     this.keeper.advance(record, transaction);
     if (this.keeper.control(record, transaction)) return undefined;
     const heartbeat = readHeartbeat(record);
@@ -113,9 +113,4 @@ function readHeartbeat(record: LogRecord): Heartbeat | string {
   if (!decoded.ok) return decoded.problem;
   const { shards } = decoded.value;
   return shards >= 1 && shards <= MAX_SHARDS ? decoded.value : `a cluster cannot have ${shards} shards`;
-}
-
-function newestOf(record: LogRecord): number | undefined {
-  const heartbeat = readHeartbeat(record);
-  return typeof heartbeat === 'string' ? undefined : (heartbeat.maxTimestampMs ?? undefined);
 }

@@ -72,9 +72,10 @@ async function process(
   storage: SimulatedStorage,
   records: readonly TestRecord[],
   settings: DedupSettings,
+  now?: () => number,
 ): Promise<void> {
   storage.append(TOPICS.samples, 0, records);
-  const [service, log] = instanceOn(storage, settings);
+  const [service, log] = instanceOn(storage, settings, [], now);
   await runToEnd(storage, service, log);
 }
 
@@ -156,6 +157,7 @@ describe('active settings', () => {
       storage,
       [recordOf(request('a', 0)), settingsAt(1, SLOW), settingsAt(2, QUICK, 0), ...standby(5, 60)],
       QUICK,
+      () => T0,
     );
     expect(settingsOutcomes(storage).slice(1)).toEqual([
       [hashOf(SLOW), 'applied', 2],
@@ -171,12 +173,22 @@ describe('active settings', () => {
     expect(settingsOutcomes(storage).at(-1)).toEqual([hashOf(QUICK), 'applied', 3]);
   });
 
+  test('settings from a time when all clocks were ahead give way to those of the next start', async () => {
+    const storage = new SimulatedStorage();
+    await process(storage, [recordOf(request('a', 0)), settingsAt(86_400, SLOW), ...standby(5, 10)], QUICK);
+    storage.clock = { timestampMs: T0 + 10_000 };
+    const [service, log] = instanceOn(storage, QUICK, [], () => T0 + 10_000);
+    await runToEnd(storage, service, log);
+    expect(storedHashes(storage).slice(-2)).toEqual([hashOf(SLOW), hashOf(QUICK)]);
+  });
+
   test('re-reading the active settings supersedes settings read in between', async () => {
     const storage = new SimulatedStorage();
     await process(
       storage,
       [recordOf(request('a', 0)), settingsAt(1, SLOW, 1), settingsAt(5, SLOW, 5), settingsAt(6, QUICK, 3)],
       QUICK,
+      () => T0,
     );
     expect(settingsOutcomes(storage).slice(1)).toEqual([
       [hashOf(SLOW), 'applied', 2],

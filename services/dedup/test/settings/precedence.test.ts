@@ -14,13 +14,13 @@ describe('settings precedence', () => {
     ['read earlier', { readAtMs: 2, hash: 'a' }, { readAtMs: 1, hash: 'b' }, 'older'],
     ['read at the same time', { readAtMs: 1, hash: 'a' }, { readAtMs: 1, hash: 'b' }, 'applied'],
   ])('%s', (_what, active, offered, outcome) => {
-    expect(settingsOutcome(active, offered)).toBe(outcome);
+    expect(settingsOutcome(active, offered, 3)).toBe(outcome);
   });
 
   test('the same version wins in either arrival order', () => {
     fc.assert(
       fc.property(version, version, (one, other) => {
-        const outcomes = [settingsOutcome(one, other), settingsOutcome(other, one)].toSorted();
+        const outcomes = [settingsOutcome(one, other, 3), settingsOutcome(other, one, 3)].toSorted();
         const ofSame = [one.readAtMs === other.readAtMs ? 'unchanged' : 'renewed', 'unchanged'];
         expect(outcomes).toEqual(one.hash === other.hash ? ofSame : ['applied', 'older']);
       }),

@@ -1,11 +1,12 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import type { DedupSettings } from '../../src/index.ts';
-import { createInstance, isSettled, TOPICS } from '../support/pipeline.ts';
+import { createInstance, isSettled, T0, TOPICS } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type StepOutcome, type TestRecord } from '../support/simulated-log.ts';
 import type { InputRecord } from './world/ingest.ts';
 import type { Random } from './world/random.ts';
+import type { Jump } from './world/world.ts';
 
 /** Describes how the log is consumed, which must not affect the output. */
 export interface Consumer {
@@ -29,13 +30,15 @@ const MAX_READS = 300_000;
 const LOOPS = 'cannot finish the log: dedup reads it endlessly';
 
 /** Draws a consumer that reads in odd batches and crashes. */
-export function roughConsumer(random: Random, input: readonly InputRecord[]): Consumer {
+export function roughConsumer(random: Random, input: readonly InputRecord[], jump: Jump | undefined): Consumer {
   const top = random.pick([5, 40, 200]);
   const deaths = Array.from({ length: random.int(1, 3) }, () => ({
-    atMs: input[random.int(0, input.length - 1)]?.record.timestampMs ?? 0,
+    atMs: input[random.int(0, input.length - 1)]?.record.trueMs ?? 0,
     steps: random.int(0, 3),
     how: random.pick<StepOutcome>(['dies', 'dies-after']),
   }));
+  for (const atMs of jump?.isRestarted === true ? [jump.fromMs, jump.untilMs] : [])
+    deaths.push({ atMs: T0 + atMs, steps: 0, how: 'dies' });
   // The elector has to keep up with the senders, because its barriers are appended between their records.
   const isSpread = input.some(({ topic }) => topic === TOPICS.heartbeats);
   return {
@@ -59,11 +62,12 @@ export async function consume(
   let next = 0;
   let fedMs = 0;
   const feed = (): boolean => {
-    const untilMs = (input[next]?.record.timestampMs ?? -Infinity) + strideMs;
+    const untilMs = (input[next]?.record.trueMs ?? -Infinity) + strideMs;
     const from = next;
-    for (let each = input[next]; each !== undefined && each.record.timestampMs < untilMs; each = input[++next]) {
+    for (let each = input[next]; each !== undefined && each.record.trueMs < untilMs; each = input[++next]) {
       storage.append(each.topic, each.partition, [each.record]);
-      fedMs = each.record.timestampMs;
+      fedMs = each.record.trueMs;
+      if (storage.clock !== undefined) storage.clock = { timestampMs: each.record.timestampMs, trueMs: fedMs };
     }
     return next > from;
   };

@@ -9,6 +9,7 @@ import type { SimulatedStorage } from '../support/simulated-log.ts';
 import { text } from './judge.ts';
 import { bytesByKey, type Output, recordsOf } from './output.ts';
 import type { History } from './world/history.ts';
+import { IDLE_MS } from './world/stories.ts';
 import type { World } from './world/world.ts';
 
 export interface Violation {
@@ -71,10 +72,15 @@ export async function checkLedger(
   ].flatMap((detail) => (detail === false ? [] : [{ rule: 'ledger', detail }]));
 }
 
-export function* checkWatermarks({ watermarks }: Output): Iterable<Violation> {
+export function* checkWatermarks({ durationMs, jump }: World, { watermarks }: Output): Iterable<Violation> {
   for (const ofPartition of watermarks) {
-    const at = ofPartition.findIndex((watermarkMs, i) => !(watermarkMs > (ofPartition[i - 1] ?? -Infinity)));
+    // One that a wrong clock has put into the future is taken back.
+    const stands = (watermarkMs = -Infinity): number =>
+      watermarkMs > (jump?.untilMs ?? Infinity) ? -Infinity : watermarkMs;
+    const at = ofPartition.findIndex((watermarkMs, i) => !(watermarkMs > stands(ofPartition[i - 1])));
     if (at >= 0) yield { rule: 'watermark', detail: ofPartition.slice(at - 1, at + 1).join(' precedes ') };
+    const lastMs = ofPartition.at(-1) ?? 0;
+    if (lastMs > durationMs) yield { rule: 'watermark', detail: `the last one, ${lastMs / 1000}, is in the future` };
   }
 }
 
@@ -82,7 +88,9 @@ export function* checkWatermarks({ watermarks }: Output): Iterable<Violation> {
 export function* checkHealthy(world: World, { truths }: History, output: Output): Iterable<Violation> {
   const isSteady = world.clusters.every(({ jobs }) => jobs[0].intervalMs <= STEADY_INTERVAL_MS);
   if (world.stories.some((story) => story !== 'strays') || !isSteady) return;
+  const mayVacate = (world.jump?.byMs ?? 0) >= IDLE_MS;
   for (const { cluster, replica, reason } of output.elections.filter(({ epoch }) => epoch > 1)) {
+    if (mayVacate && reason === 'first-seen') continue;
     yield { rule: 'needless-election', detail: `${replica} of ${cluster} was elected for ${reason}` };
   }
   for (const [series, samples] of output.series) {

@@ -3,7 +3,7 @@ import { decodeDedupedHeaders, type Election, electionRecord, isWatermark, water
 import { decompress, readSamples } from '@tandem/remote-write';
 
 import { T0, TOPICS } from '../support/pipeline.ts';
-import type { SimulatedStorage } from '../support/simulated-log.ts';
+import type { SimulatedStorage, TestRecord } from '../support/simulated-log.ts';
 import type { Emitted } from './judge.ts';
 import { idOf } from './world/world.ts';
 
@@ -51,7 +51,7 @@ export function outputOf(storage: SimulatedStorage): Output {
  * election does not name it, and counts as late as its successor.
  */
 function decisionTimes(storage: SimulatedStorage, partition: number): ReadonlyMap<LogRecord, number> {
-  const arrivals = new Map(storage.records(TOPICS.samples, partition).map((each) => [each.offset, each.timestampMs]));
+  const arrivals = new Map(storage.records(TOPICS.samples, partition).map((each) => [each.offset, trueMsOf(each)]));
   const times = new Map<LogRecord, number>();
   let laterMs = Math.max(...arrivals.values()) - T0;
   for (const record of storage.records(TOPICS.deduped, partition).toReversed()) {
@@ -61,6 +61,10 @@ function decisionTimes(storage: SimulatedStorage, partition: number): ReadonlyMa
     times.set(record, laterMs);
   }
   return times;
+}
+
+function trueMsOf({ trueMs, timestampMs }: TestRecord): number {
+  return trueMs ?? timestampMs;
 }
 
 export function recordsOf(storage: SimulatedStorage, topic: string): readonly LogRecord[] {

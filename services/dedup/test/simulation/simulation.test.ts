@@ -18,11 +18,14 @@ const RARE_SEEDS = [
   900_789, 901_265, 901_916, 902_848, 911_777, 913_854, 915_293, 917_055, 917_727, 919_869, 932_602, 97_764_530,
 ];
 
+/** In these worlds a clock of Tandem jumps. */
+const JUMP_SEEDS = [1_000_011, 1_000_063, 1_000_079, 1_000_167, 1_000_235, 1_000_587, 1_000_715, 1_000_943];
+
 // The simulated log adds a listener to the claim's signal at every wait.
 setMaxListeners(0);
 
 describe('a simulated world', () => {
-  test.each([...SEEDS.slice(0, testRuns(15)), ...RARE_SEEDS])(
+  test.each([...SEEDS.slice(0, testRuns(15)), ...RARE_SEEDS, ...JUMP_SEEDS])(
     'with seed %i keeps both promises for every target',
     async (seed) => {
       const simulation = await simulate(seed);

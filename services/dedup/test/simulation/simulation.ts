@@ -14,6 +14,9 @@ import { Random } from './world/random.ts';
 import { IDLE_MS } from './world/stories.ts';
 import { TENANT, type World } from './world/world.ts';
 
+/** The longest that a hole waits for another replica. */
+const WAIT_MS = 150_000;
+
 export interface Simulation {
   readonly world: World;
   readonly history: History;
@@ -28,18 +31,19 @@ export async function simulate(seed: number, changes: Partial<DedupSettings> = {
   const world = makeWorld(seed);
   const history = historyOf(world);
   const input = inputOf(world, history.requests);
-  const consumer = roughConsumer(new Random(seed ^ 0xc0de), input);
+  const consumer = roughConsumer(new Random(seed ^ 0xc0de), input, world.jump);
   const settings = { ...settingsOf(world), ...changes };
   const rough = new SimulatedStorage(world.partitions);
+  if (world.jump !== undefined) rough.clock = { timestampMs: 0 };
   try {
     await consume(rough, input, settings, consumer);
     const smooth = await replay(rough, settings);
     const output = outputOf(rough);
     const violations = [
-      ...checkPromises(world, history, output),
+      ...[...checkPromises(world, history, output)].filter((violation) => !isDueToLeap(world, violation)),
       ...checkReplay(rough, smooth),
       ...(await checkLedger(rough, smooth, history, output)),
-      ...checkWatermarks(output),
+      ...checkWatermarks(world, output),
       ...checkHealthy(world, history, output),
     ];
     return { world, history, consumer, output, violations };
@@ -48,6 +52,15 @@ export async function simulate(seed: number, changes: Partial<DedupSettings> = {
     const output = { series: new Map(), watermarks: [], elections: [] };
     return { world, history, consumer, output, violations: [{ rule: 'error', detail }] };
   }
+}
+
+/** A leap ahead looks like a pause: it ends the waits for other replicas, and may leave the cluster vacant. */
+function isDueToLeap({ jump, stories }: World, { rule, detail, timestampMs = NaN }: Violation): boolean {
+  if (jump === undefined || jump.byMs < 0 || timestampMs < jump.fromMs - WAIT_MS || timestampMs > jump.untilMs)
+    return false;
+  return rule === 'double'
+    ? jump.byMs >= IDLE_MS && detail.includes('too close')
+    : stories.length > 0 && ['gap', 'query', 'false-end'].includes(rule);
 }
 
 function settingsOf({ clusters }: World): DedupSettings {

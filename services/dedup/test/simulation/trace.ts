@@ -3,7 +3,7 @@ import type { Violation } from './invariants.ts';
 import { text } from './judge.ts';
 import type { OutputSample } from './output.ts';
 import type { Simulation } from './simulation.ts';
-import type { Cluster, Fault, Job, Replica, TimeRange } from './world/world.ts';
+import type { Cluster, Fault, Job, Jump, Replica, TimeRange } from './world/world.ts';
 
 const MAX_VIOLATIONS = 5;
 /** A trace shows this many timestamps before a violation, and `lines` in all. */
@@ -17,6 +17,7 @@ export function traceOf(simulation: Simulation, lines = 30, series?: string): st
   return [
     `seed ${world.seed}: ${world.stories.join(', ') || 'healthy'}; ${world.twist ?? 'no twist'}; ${world.durationMs / 1000} s`,
     ...world.outages.map((outage) => `  outage ${rangeText(outage)}`),
+    ...(world.jump === undefined ? [] : [jumpText(world.jump)]),
     ...world.clusters.flatMap(clusterLines),
     `  dedup crashes near ${deaths}`,
     ...output.elections.map(
@@ -30,6 +31,11 @@ export function traceOf(simulation: Simulation, lines = 30, series?: string): st
 
 export function violationText({ rule, series, detail }: Violation): string {
   return `${rule}${series === undefined ? '' : ` in ${series}`}: ${detail}`;
+}
+
+export function jumpText(jump: Jump): string {
+  const { clock, byMs, isRestarted } = jump;
+  return `  clock of ${clock} off by ${byMs / 1000} ${rangeText(jump)}${isRestarted ? ', with restarts' : ''}`;
 }
 
 function clusterLines({ name, shards, allowsOutOfOrder, jobs, replicas, commands }: Cluster): readonly string[] {

@@ -4,6 +4,7 @@ import { expect, test } from '@jest/globals';
 
 import { simulate } from './simulation.ts';
 import { violationText } from './trace.ts';
+import { FIRST_JUMP_SEED, JUMP_EVERY } from './world/jump.ts';
 
 const WORLDS_PER_TEST = 25;
 /** The unit tests have the seeds below these. */
@@ -12,11 +13,15 @@ const FIRST_SEEDS = Array.from({ length: 10 }, (_, index) => 100 + index * WORLD
 // The simulated log adds a listener to the claim's signal at every wait.
 setMaxListeners(0);
 
-test.each(FIRST_SEEDS)(`the ${WORLDS_PER_TEST} worlds from seed %i keep both promises`, async (first) => {
-  const broken: string[] = [];
-  for (let seed = first; seed < first + WORLDS_PER_TEST; seed++) {
-    const [violation] = (await simulate(seed)).violations;
-    if (violation !== undefined) broken.push(`npm run simulate -- --seed=${seed}: ${violationText(violation)}`);
-  }
-  expect(broken).toEqual([]);
-});
+test.each([...FIRST_SEEDS, FIRST_JUMP_SEED])(
+  `the ${WORLDS_PER_TEST} worlds from seed %i keep both promises`,
+  async (first) => {
+    const step = first === FIRST_JUMP_SEED ? JUMP_EVERY : 1;
+    const broken: string[] = [];
+    for (let seed = first; seed < first + step * WORLDS_PER_TEST; seed += step) {
+      const [violation] = (await simulate(seed)).violations;
+      if (violation !== undefined) broken.push(`npm run simulate -- --seed=${seed}: ${violationText(violation)}`);
+    }
+    expect(broken).toEqual([]);
+  },
+);

@@ -15,11 +15,16 @@ import {
 export type StepOutcome = 'lives' | 'dies' | 'dies-after';
 
 /** A record with an append time chosen by the test. */
-export type TestRecord = Omit<LogRecord, 'offset'>;
+export interface TestRecord extends Omit<LogRecord, 'offset'> {
+  /** The real time of the append, if the log's clock may be wrong. */
+  readonly trueMs?: number;
+}
 
 /** The records, committed positions and partition owners that all simulated clients share. */
 export class SimulatedStorage {
   readonly partitions: number;
+  /** If the test keeps this up to date, it is the time of all that dedup writes. */
+  clock: Pick<TestRecord, 'timestampMs' | 'trueMs'> | undefined;
   readonly #records = new Map<string, LogRecord[]>();
   readonly #positions = new Map<string, number>();
   readonly #holders = new Map<string, object>();
@@ -96,7 +101,7 @@ export class SimulatedStorage {
       const beforeMs = this.records(topic, target).at(-1)?.timestampMs ?? 0;
       const timestampMs = Math.max(beforeMs, source?.timestampMs ?? 0);
       const record = { key, value: value === null ? null : Uint8Array.from(value), headers, timestampMs };
-      this.append(topic, target, [record], i === 0 ? 1 : 0);
+      this.append(topic, target, [{ ...record, ...this.clock }], i === 0 ? 1 : 0);
     });
     this.wake();
   }
@@ -269,7 +274,8 @@ export class SimulatedLog implements Log {
   append(records: readonly OutgoingRecord[]): Promise<readonly Position[]> {
     this.#step();
     const positions = records.map(({ topic, partition, key, value, headers = {} }) => {
-      this.#storage.append(topic, partition, [{ key, value, headers, timestampMs: this.#storage.newestMs }]);
+      const { clock = { timestampMs: this.#storage.newestMs } } = this.#storage;
+      this.#storage.append(topic, partition, [{ key, value, headers, ...clock }]);
       return { topic, partition, offset: this.#storage.end(topic, partition) - 1 };
     });
     return Promise.resolve(positions);

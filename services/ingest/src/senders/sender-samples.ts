@@ -86,7 +86,7 @@ export class SenderSamples {
     if (series === 0 || identity.kind === 'mixed') return;
     const sender = this.#senderOf(origin, identity, nowMs);
     if (sender === undefined) return;
-    const isDue = nowMs - sender.sinceMs < STARTS_EVERY_MS || nowMs - sender.decodedAtMs >= STARTS_EVERY_MS;
+    const isDue = nowMs - sender.sinceMs < STARTS_EVERY_MS || Math.abs(nowMs - sender.decodedAtMs) >= STARTS_EVERY_MS;
     const isWanted = sender.hasTargets ? sampledTargets !== undefined && isDue : upSamples === 0;
     if (!isWanted) return;
     if (!this.#spend(series, nowMs)) {

@@ -23,13 +23,14 @@ import {
 
 import { clockRecord, T0, TOPICS } from '../../support/pipeline.ts';
 import type { TestRecord } from '../../support/simulated-log.ts';
+import { arrivalsOf, shownMs } from './jump.ts';
 import type { Request } from './queues.ts';
 import { type Cluster, type Command, type Series, TENANT, type World } from './world.ts';
 
 export interface InputRecord {
   readonly topic: string;
   readonly partition: number;
-  readonly record: TestRecord;
+  readonly record: TestRecord & { readonly trueMs: number };
 }
 
 const HEARTBEAT_EVERY_MS = 1000;
@@ -39,8 +40,9 @@ const RESUMING_MS = 15_000;
 /** Returns what ingest and the operators append to the log, in the order of time. */
 export function inputOf(world: World, requests: readonly Request[]): readonly InputRecord[] {
   const input: InputRecord[] = [];
+  const timesAt = (atMs: number) => ({ timestampMs: T0 + shownMs(world.jump, 'log', atMs), trueMs: T0 + atMs });
   const append = (topic: string, key: Uint8Array, atMs: number, body: Pick<TestRecord, 'value' | 'headers'>): void => {
-    const record = { key, timestampMs: T0 + atMs, value: body.value, headers: body.headers };
+    const record = { key, ...timesAt(atMs), value: body.value, headers: body.headers };
     input.push({ topic, partition: partitionOf(key, world.partitions), record });
   };
   const shardsOf = (name: string): number => world.clusters.find((cluster) => cluster.name === name)?.shards ?? 1;
@@ -48,9 +50,10 @@ export function inputOf(world: World, requests: readonly Request[]): readonly In
   const resumedAtMs = [0, ...world.outages.map(({ untilMs }) => untilMs)].map(
     (startMs) => requests.find(({ atMs }) => atMs >= startMs)?.atMs ?? Infinity,
   );
-  for (const request of requests) {
+  const arrivalsMs = arrivalsOf(world.jump, requests);
+  for (const [at, request] of requests.entries()) {
     const isResuming = resumedAtMs.some((atMs) => request.atMs >= atMs && request.atMs < atMs + RESUMING_MS);
-    for (const { cluster, headers, body } of partsOf(request, shardsOf, isResuming)) {
+    for (const { cluster, headers, body } of partsOf(request, shardsOf, isResuming, arrivalsMs[at] ?? NaN)) {
       const { shard } = headers;
       const key = shard === undefined ? clusterKey(TENANT, cluster) : shardKey(TENANT, cluster, shard);
       append(TOPICS.samples, key, request.atMs, { value: compress(body), headers: encodeSamplesHeaders(headers) });
@@ -74,11 +77,11 @@ export function inputOf(world: World, requests: readonly Request[]): readonly In
   }
   // Dedup appends empty requests to an idle partition by the wall clock, which hardly moves in a simulation.
   for (let atMs = world.durationMs; atMs > 0; atMs -= world.ticksEveryMs) {
-    const record = clockRecord(atMs / 1000);
+    const record = { ...clockRecord(shownMs(world.jump, 'ingest', atMs) / 1000), ...timesAt(atMs) };
     for (let partition = 0; partition < world.partitions; partition++)
       input.push({ topic: TOPICS.samples, partition, record });
   }
-  return input.sort((x, y) => x.record.timestampMs - y.record.timestampMs);
+  return input.sort((x, y) => x.record.trueMs - y.record.trueMs);
 }
 
 interface Part {
@@ -104,7 +107,12 @@ function groupsOf(request: Request, shardsOf: (cluster: string) => number): read
     : [{ key: { kind: 'pair', cluster, replica }, body, summary: result.summary }];
 }
 
-function partsOf(request: Request, shardsOf: (cluster: string) => number, isResuming: boolean): readonly Part[] {
+function partsOf(
+  request: Request,
+  shardsOf: (cluster: string) => number,
+  isResuming: boolean,
+  arrivedMs: number,
+): readonly Part[] {
   const { protocol } = request.replica;
   return groupsOf(request, shardsOf).map(({ key, body, summary }) => {
     if (key.kind !== 'pair') throw new Error('cannot ingest a request: a series belongs to no pair');
@@ -119,7 +127,7 @@ function partsOf(request: Request, shardsOf: (cluster: string) => number, isResu
       pair: { cluster: key.cluster, replica: key.replica },
       protocol: protocol === 'v1' ? '1.0' : '2.0',
       span: { minTimestampMs, maxTimestampMs },
-      receivedAtMs: T0 + request.atMs,
+      receivedAtMs: T0 + arrivedMs,
       samples,
       downTargets,
       upSamples,

@@ -1,3 +1,4 @@
+import { jumpOf } from './jump.ts';
 import { Random } from './random.ts';
 import { IDLE_MS, type Stage, STORIES, vacate } from './stories.ts';
 import { twist } from './twists.ts';
@@ -48,7 +49,9 @@ export function makeWorld(seed: number): World {
   const partitions = cluster.shards > 1 ? random.int(1, 2) : 1;
   const ticksEveryMs = random.pick([9000, Infinity, Infinity]);
   const twisted = twist(new Random(seed ^ 0x7157), cluster, beginMs);
-  return { seed, stories, twist: twisted, durationMs, partitions, ticksEveryMs, clusters, outages };
+  const jump = jumpOf(seed, new Random(seed ^ 0xc10c), beginMs);
+  durationMs = Math.max(durationMs, (jump?.untilMs ?? 0) + 60_000 + QUIET_END_MS);
+  return { seed, stories, twist: twisted, durationMs, partitions, ticksEveryMs, clusters, outages, jump };
 }
 
 /** A pinned replica's timestamps come out even if they are far ahead, so that is outside the promise. */

@@ -11,6 +11,16 @@ export interface World {
   readonly clusters: readonly Cluster[];
   /** The times at which Tandem takes no requests. */
   readonly outages: readonly TimeRange[];
+  readonly jump: Jump | undefined;
+}
+
+/** A time for which a clock of Tandem is `byMs` ahead. */
+export interface Jump extends TimeRange {
+  /** The embedded log has the clock of ingest, and a broker has its own. */
+  readonly clock: 'log' | 'ingest' | 'both';
+  readonly byMs: number;
+  /** Whether Tandem is stopped when the clock jumps, and when it is put right. */
+  readonly isRestarted: boolean;
 }
 
 export const TENANT = 't';

@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
+import { logTimeOf } from '@tandem/dedup/election';
 import { firstRecordFrom, LogError, type LogRecord, partitionOf } from '@tandem/log';
 import { SLOWEST_SCRAPE_MS, fingerprintOf, type Label } from '@tandem/prometheus/series';
 import {
@@ -108,7 +109,7 @@ export class PartitionAudit {
     let pending = await input.next();
     const readInput = async (until: number): Promise<void> => {
       for (; pending.done !== true && pending.value.offset < until && !this.#isStopped; pending = await input.next()) {
-        this.#addSent(pending.value);
+        this.#addSent({ ...pending.value, timestampMs: logTimeOf(pending.value) });
         next.samples = pending.value.offset + 1;
       }
     };

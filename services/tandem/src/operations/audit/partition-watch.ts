@@ -1,4 +1,5 @@
 import { readToBarrier, type RecordAppender } from '@tandem/log';
+import { isFarAhead } from '@tandem/prometheus/series';
 import { type Audit, auditRecord, clusterIdOf, clusterKey, type DifferingTarget, headersOf } from '@tandem/records';
 import type { Logger } from '@tandem/runtime/telemetry';
 
@@ -117,6 +118,12 @@ export class PartitionWatch {
     const { audit } = running;
     const creditMs = budget.creditMs;
     running.isPaused = !this.#mayGoOn() || !(await audit.advance(false));
+    // After a clock that was ahead, the audit could tell nothing until that time came.
+    if (isFarAhead(Math.max(audit.checkedUntilMs, this.untilMs), now())) {
+      this.untilMs = now();
+      this.reset();
+      return;
+    }
     const isSample = [...audit.streams.values()].some(({ slice }) => slice.bits > 0);
     const isTurnOver = owed === undefined && now() - running.beganMs > TURN_MS && (isSample || turn.isContested);
     // An audit that the budget cannot keep up with ends, and the next one begins once enough is saved up.
@@ -199,7 +206,7 @@ export class PartitionWatch {
     const from = await log.offsetAt(source.topic, source.partition, now() - REMEMBERED_MS);
     await readToBarrier(log, source, from, (record) => {
       const decoded = auditRecord.is(record.headers) ? auditRecord.decode(record) : undefined;
-      if (decoded?.ok !== true) return;
+      if (decoded?.ok !== true || isFarAhead(decoded.value.toMs, now())) return;
       this.#note(decoded.value);
       this.untilMs = Math.max(this.untilMs, decoded.value.toMs);
     });

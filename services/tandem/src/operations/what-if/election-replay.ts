@@ -93,6 +93,11 @@ export class ElectionReplay {
     if (state?.kind === 'elected' && state.replica === record.replica) this.#acceptedMs = this.#table.nowMs;
   }
 
+  /** Follows a clock that has been set back. */
+  setBack(timestampMs: number): void {
+    this.#table.setBack(timestampMs);
+  }
+
   /** Advances the clock. Call this for every record in the range, including those of other clusters. */
   advance(timestampMs: number): void {
     this.#table.advance(timestampMs);

@@ -1,5 +1,12 @@
 import { judgedHeartbeat, judgedRecord, readCommand } from '@tandem/dedup';
-import { type ElectionSettings, isElectable, type JudgedRecord, type OperatorCommand } from '@tandem/dedup/election';
+import {
+  type ElectionSettings,
+  isElectable,
+  type JudgedRecord,
+  logTimeOf,
+  type OperatorCommand,
+  setsClockBack,
+} from '@tandem/dedup/election';
 import type { LogRecord, RecordReader } from '@tandem/log';
 import { MAX_SHARDS } from '@tandem/prometheus/series';
 import {
@@ -61,7 +68,7 @@ export async function replayRecords(reader: RecordReader, request: ReplayRequest
   for await (const batch of reader.read({ topic, partition, from, until })) {
     const { lostFrom, records, nextOffset } = batch;
     if (lostFrom !== undefined) run.lost((records[0]?.offset ?? nextOffset) - lostFrom);
-    for (const record of records) run.process(record);
+    for (const record of records) run.process({ ...record, timestampMs: logTimeOf(record) });
     onProgress((nextOffset - from) / (until - from));
   }
   return run.read;
@@ -99,6 +106,10 @@ class ReplayRun {
   }
 
   process(record: LogRecord): void {
+    if (setsClockBack(record, this.#clockMs)) {
+      this.#clockMs = record.timestampMs;
+      for (const replay of this.#request.replays) replay.setBack(this.#clockMs);
+    }
     this.#clockMs = Math.max(this.#clockMs, record.timestampMs);
     const isJudged = record.offset >= this.#request.judgedFrom;
     this.#configure(record.offset);

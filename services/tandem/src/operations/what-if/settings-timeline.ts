@@ -46,7 +46,7 @@ export class SettingsTimeline {
     if (newest !== undefined && record.offset < newest.fromOffset) return;
     const offer = readOfferedSettings(record);
     if (typeof offer === 'string') return;
-    const outcome = newest === undefined ? 'applied' : settingsOutcome(newest, offer);
+    const outcome = newest === undefined ? 'applied' : settingsOutcome(newest, offer, record.timestampMs);
     if (outcome === 'applied') this.#add(offer);
     else if (outcome === 'renewed' && newest !== undefined) {
       this.#changes[this.#changes.length - 1] = { ...newest, readAtMs: offer.readAtMs };

@@ -1,7 +1,7 @@
 import { createDedup, dedupTopics } from '@tandem/dedup';
 import { createForward, targetSettings } from '@tandem/forward';
 import { createIngest } from '@tandem/ingest';
-import type { RepartitionedLog } from '@tandem/log';
+import { type RepartitionedLog, topicName } from '@tandem/log';
 import { changedKeys } from '@tandem/runtime/config';
 import type { Component } from '@tandem/runtime/lifecycle';
 import { SYSTEM_CLOCK } from '@tandem/runtime/time';
@@ -157,9 +157,12 @@ async function dedup(options: ProcessOptions, log: RepartitionedLog, reception: 
 }
 
 function ingest({ config, logger, metrics, encoding }: ProcessOptions, log: RepartitionedLog): Part {
+  const { driver, kafka } = config.stream;
   const service = createIngest({
     log,
     reader: log,
+    // Kafka's ACLs need not let ingest read `samples`.
+    lastTimesTopic: topicName(kafka.topic_prefix, driver === 'kafka' ? 'clusters' : 'samples'),
     settings: ingestSettings(config),
     ...defined({ encoding }),
     logger: logger.child({ component: 'ingest' }),

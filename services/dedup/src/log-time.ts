@@ -1,0 +1,49 @@
+// The log time of a record of `samples` or `heartbeats`, also where a clock was wrong (SPEC.md, "Wrong clocks").
+import type { LogRecord } from '@tandem/log';
+import { FAR_AHEAD_MS, isFarAhead } from '@tandem/prometheus/series';
+import { HEADER, heartbeatRecord, isBody, readHeader } from '@tandem/records';
+
+/** The times that ingest and the sender have given a record, Unix ms. */
+interface Witnesses {
+  readonly receivedAtMs: number;
+  readonly newestMs: number;
+}
+
+/** Returns the append time, or ingest's if the samples show that the log's clock was behind. */
+export function logTimeOf(record: LogRecord): number {
+  const { timestampMs } = record;
+  const witnesses = witnessesOf(record);
+  if (witnesses === undefined || !isFarAhead(witnesses.receivedAtMs, timestampMs)) return timestampMs;
+  const { receivedAtMs, newestMs } = witnesses;
+  return newestMs > Math.min(timestampMs + FAR_AHEAD_MS, (timestampMs + receivedAtMs) / 2) ? receivedAtMs : timestampMs;
+}
+
+/** Checks whether the log, ingest and the sender all agree that it is much earlier than the partition's clock shows. */
+export function setsClockBack(record: LogRecord, clockMs: number): boolean {
+  if (!isFarAhead(clockMs, record.timestampMs)) return false;
+  const { receivedAtMs = Infinity, newestMs = Infinity } = witnessesOf(record) ?? {};
+  return isFarAhead(clockMs, receivedAtMs) && !isFarAhead(newestMs, record.timestampMs);
+}
+
+/** Returns when the merge takes a record to have come. Old samples alone cannot correct a log whose clock is behind. */
+export function arrivalMs({ timestampMs }: LogRecord, clockMs: number): number {
+  return isFarAhead(clockMs, timestampMs) ? clockMs : timestampMs;
+}
+
+/** Checks whether a record surely came before a log time. One without samples, or with only old ones, may not tell. */
+export function cameBefore(record: LogRecord, timeMs: number): boolean {
+  const { timestampMs } = record;
+  const witnesses = timestampMs < timeMs ? witnessesOf(record) : undefined;
+  if (witnesses === undefined) return false;
+  const { receivedAtMs, newestMs } = witnesses;
+  return receivedAtMs < timeMs || !isFarAhead(receivedAtMs, timestampMs) || !isFarAhead(timestampMs, newestMs);
+}
+
+function witnessesOf(record: LogRecord): Witnesses | undefined {
+  const { headers } = record;
+  const newestMs = readHeader(headers, 'maxTimestampMs');
+  if (newestMs !== undefined) return { receivedAtMs: readHeader(headers, 'receivedAtMs') ?? NaN, newestMs };
+  const heartbeat = isBody(headers) && !(HEADER.tenant in headers) ? heartbeatRecord.decode(record) : undefined;
+  if (heartbeat?.ok !== true || heartbeat.value.maxTimestampMs === null) return undefined;
+  return { receivedAtMs: heartbeat.value.receivedUntilMs, newestMs: heartbeat.value.maxTimestampMs };
+}
