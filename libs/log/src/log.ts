@@ -64,7 +64,10 @@ export interface RecordReader {
    * commit that was acknowledged to any process before this call.
    */
   bounds(topic: string, partition: number): Promise<PartitionBounds>;
-  /** Returns the first offset whose append time is at or after `timeMs`, or the end offset. */
+  /**
+   * Returns the first offset whose append time is at or after `timeMs`, or the end offset. Records from a clock that was
+   * ahead count as no later than the next one from a right clock.
+   */
   offsetAt(topic: string, partition: number, timeMs: number): Promise<number>;
   /** Returns a topic's partition count. */
   partitions(topic: string): Promise<number>;

@@ -13,6 +13,7 @@ import type {
   TopicMismatch,
   TopicOutcome,
 } from '../log.ts';
+import { offsetPastLeap } from './read/past-leap.ts';
 import type { OutgoingRecord, Position, RecordBatch } from '../record.ts';
 import type { TopicSettings } from '../topics.ts';
 import { Appender } from './append/appender.ts';
@@ -191,8 +192,11 @@ export class KafkaLog implements Log {
     return this.#query(`read the bounds of "${topic}"`, () => this.#offsets.bounds(topic, partition));
   }
 
-  offsetAt(topic: string, partition: number, timeMs: number): Promise<number> {
-    return this.#query(`look up an offset by time in "${topic}"`, () => this.#offsets.atTime(topic, partition, timeMs));
+  async offsetAt(topic: string, partition: number, timeMs: number): Promise<number> {
+    const { found, end } = await this.#query(`look up an offset by time in "${topic}"`, () =>
+      this.#offsets.atTime(topic, partition, timeMs),
+    );
+    return found === undefined ? end : offsetPastLeap(this, { topic, partition }, { found, timeMs, end });
   }
 
   partitions(topic: string): Promise<number> {

@@ -7,7 +7,7 @@ import { type Clock, runningSince } from './running-time.ts';
 export type Starts = Map<string, number>;
 
 /**
- * Returns the starts that the topics' limits of age and size ask for. A record that is not known to be delivered ages
+ * Returns the starts that the topics' limits of age and size ask for. A record that a consumer may still need ages
  * only while the log runs.
  *
  * @throws {SegmentReplaced}
@@ -15,12 +15,13 @@ export type Starts = Map<string, number>;
 export function retainedStarts(partitions: readonly Delivery[], clock: Clock, nowMs: number): Starts {
   const starts: Starts = new Map();
   for (const delivery of partitions) {
-    const { topic, partition, start, delivered = start } = delivery;
+    const { topic, partition, start, delivered = start, keepMs } = delivery;
     if (topic.policy === 'compact' || start === partition.end) continue;
     const { retentionMs = Infinity } = topic;
     const firstAt = (timeMs: number): number => partition.firstAt(start, timeMs, nowMs)?.offset ?? partition.end;
-    const unread = Math.max(delivered, firstAt(runningSince(clock, nowMs, retentionMs)));
-    const retained = Math.max(Math.min(firstAt(nowMs - retentionMs), unread), startForSize(delivery));
+    const ranFor = (durationMs: number): number => firstAt(runningSince(clock, nowMs, durationMs));
+    const needed = Math.max(keepMs > 0 ? Math.min(delivered, ranFor(keepMs)) : delivered, ranFor(retentionMs));
+    const retained = Math.max(Math.min(firstAt(nowMs - retentionMs), needed), startForSize(delivery));
     if (retained > start) starts.set(partition.key, retained);
   }
   return starts;

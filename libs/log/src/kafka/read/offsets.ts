@@ -6,6 +6,7 @@ import {
   type CommittedOffset,
   decodeOffsetFetchResponse,
   EARLIEST,
+  type FoundOffset,
   LATEST,
   listOffset,
   type ListOffsetsFields,
@@ -25,18 +26,22 @@ export class Offsets {
   async bounds(topic: string, partition: number): Promise<PartitionBounds> {
     const lookup = await this.#leaderLookup(topic, partition);
     // Fetch the start first, so that retention cannot move it past the end in between.
-    return { start: await lookup(EARLIEST), end: await lookup(LATEST) };
+    return { start: (await lookup(EARLIEST)).offset, end: (await lookup(LATEST)).offset };
   }
 
-  /** Returns the first offset appended at or after a time, or the end offset. */
-  async atTime(topic: string, partition: number, timeMs: number): Promise<number> {
+  /** Returns the first record whose append time is at or after a time, if there is one, and the end offset. */
+  async atTime(
+    topic: string,
+    partition: number,
+    timeMs: number,
+  ): Promise<{ readonly found: FoundOffset | undefined; readonly end: number }> {
     const lookup = await this.#leaderLookup(topic, partition);
-    const end = await lookup(LATEST);
-    const offset = await lookup(Math.max(0, Math.ceil(timeMs)));
-    return offset < 0 ? end : offset;
+    const { offset: end } = await lookup(LATEST);
+    const found = await lookup(Math.max(0, Math.ceil(timeMs)));
+    return { found: found.offset < 0 ? undefined : found, end };
   }
 
-  async #leaderLookup(topic: string, partition: number): Promise<(timestamp: number) => Promise<number>> {
+  async #leaderLookup(topic: string, partition: number): Promise<(timestamp: number) => Promise<FoundOffset>> {
     const leadership = await this.#cluster.leadership(topic, partition);
     await this.#cluster.confirmLeader(topic, partition, leadership).catch((error: unknown) => {
       // No replica answers, so the partition may have moved to other brokers altogether.
@@ -47,7 +52,7 @@ export class Offsets {
       this.#listOffset(leadership.leader, { topic, partition, leaderEpoch: leadership.epoch, timestamp });
   }
 
-  async #listOffset(leader: number, fields: ListOffsetsFields): Promise<number> {
+  async #listOffset(leader: number, fields: ListOffsetsFields): Promise<FoundOffset> {
     try {
       return await listOffset(await this.#cluster.connection(leader, 'control'), fields);
     } catch (error) {

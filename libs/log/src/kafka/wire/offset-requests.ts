@@ -10,6 +10,12 @@ export interface ListOffsetsFields {
   readonly timestamp: number;
 }
 
+export interface FoundOffset {
+  readonly offset: number;
+  /** The append time of its record, if the look-up was by time. */
+  readonly timestampMs: number;
+}
+
 export const EARLIEST = -2;
 export const LATEST = -1;
 
@@ -23,11 +29,11 @@ const NO_REPLICA = -1;
  */
 const READ_UNCOMMITTED = Buffer.from([0]);
 
-/** Looks up an offset by timestamp. Returns -1 if no record is that recent. */
+/** Looks up the first record with at least a timestamp. Its offset is -1 if no record is that recent. */
 export async function listOffset(
   broker: Pick<BrokerConnection, 'version' | 'send'>,
   { topic, partition, leaderEpoch, timestamp }: ListOffsetsFields,
-): Promise<number> {
+): Promise<FoundOffset> {
   const version = broker.version('ListOffsets', LIST_OFFSETS_VERSION);
   const partitions = [
     int32(1),
@@ -41,8 +47,7 @@ export async function listOffset(
   reader.text();
   reader.slice(8); // Number of partitions, and the partition.
   expectOk(reader.int16());
-  reader.int64(); // Timestamp.
-  return reader.int64();
+  return { timestampMs: reader.int64(), offset: reader.int64() };
 }
 
 export interface OffsetFetchFields {
