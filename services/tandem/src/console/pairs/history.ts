@@ -2,6 +2,7 @@ import { type PairCommand, type PairHistory, type PairName, type Range, RANGES_M
 import type { TallyRow } from '@tandem/dedup';
 import type { LogRecord, RecordReader } from '@tandem/log';
 import { commandRecord, type Election, isSettings } from '@tandem/records';
+import { neverBack } from '@tandem/runtime/time';
 import { z } from 'zod';
 
 import { readLedger, sumRows, switchesOf } from '../../operations/ledger/ledger.ts';
@@ -31,21 +32,23 @@ interface Kept {
 export class PairHistories {
   readonly #context: ConsoleContext;
   readonly #kept = new Map<string, Kept>();
+  readonly #steadyNow: () => number;
   #reading = 0;
 
   constructor(context: ConsoleContext) {
     this.#context = context;
+    this.#steadyNow = neverBack(context.now);
   }
 
   read({ tenant, cluster }: PairName, elections: readonly Election[], query: URLSearchParams): Promise<PairHistory> {
     const { range } = QUERY.parse(Object.fromEntries(query));
-    const { now } = this.#context;
+    const now = this.#steadyNow;
     const key = JSON.stringify([tenant, cluster, range, elections.at(-1)?.epoch]);
     const startMs = now();
     const known = this.#kept.get(key);
     if (known !== undefined && startMs < known.untilMs) return known.history;
     if (this.#reading >= MAX_READING) throw new Refused(503, 'Other histories are being read. This one follows.');
-    const fromMs = Math.floor((startMs - RANGES_MS[range]) / MINUTE_MS) * MINUTE_MS;
+    const fromMs = Math.floor((this.#context.now() - RANGES_MS[range]) / MINUTE_MS) * MINUTE_MS;
     const kept: Kept = { history: this.#load({ tenant, cluster, range, fromMs }, elections), untilMs: Infinity };
     const keep = (keptMs: number): void => {
       this.#reading--;

@@ -19,12 +19,12 @@ type Complete = (query: URLSearchParams, running: Running, request: Caller['requ
 export function completions(context: ConsoleContext): Complete {
   const { log, config, now, stopping } = context;
   const limited = atOnce(1, 'other names are being read, so try again in a moment');
-  let kept: { readonly tenant: string; readonly untilMs: number; readonly names: Promise<SeriesNames> } | undefined;
+  let kept: { readonly tenant: string; readonly atMs: number; readonly names: Promise<SeriesNames> } | undefined;
   const namesOf = (tenant: string): Promise<SeriesNames> => {
-    if (kept?.tenant === tenant && now() < kept.untilMs) return kept.names;
+    if (kept?.tenant === tenant && Math.abs(now() - kept.atMs) < KEPT_MS) return kept.names;
     const request = { ...backtestSettings(config()), tenant, fromMs: now() - RECENT_MS };
     return limited(() => {
-      kept = { tenant, untilMs: now() + KEPT_MS, names: readSeriesNames(limitedLog(log, [stopping]), request) };
+      kept = { tenant, atMs: now(), names: readSeriesNames(limitedLog(log, [stopping]), request) };
       return kept.names;
     });
   };

@@ -21,7 +21,8 @@ export class Cached<Value> {
   /** Answers with the latest result or failure, and starts a refresh if one is due. */
   get(): Promise<Value> {
     const overdueMs = this.#now() - this.#dueAtMs;
-    if (this.#settled === undefined || overdueMs > GRACE_MS) return this.#loading ?? this.refresh();
+    const isSetBack = overdueMs < -MAX_REFRESH_MS;
+    if (this.#settled === undefined || overdueMs > GRACE_MS || isSetBack) return this.#loading ?? this.refresh();
     if (overdueMs >= 0 && this.#loading === undefined) void this.refresh();
     return this.#settled;
   }

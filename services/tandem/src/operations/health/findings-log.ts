@@ -32,7 +32,7 @@ export class FindingsLog {
       this.#open.set(key, { problem, seenAtMs: nowMs });
     }
     for (const [key, { problem, seenAtMs }] of this.#open) {
-      if (nowMs - seenAtMs < ENDED_AFTER_MS) continue;
+      if (Math.abs(nowMs - seenAtMs) < ENDED_AFTER_MS) continue;
       this.#open.delete(key);
       this.#logger.info({ problem }, 'problem has ended');
     }

@@ -56,6 +56,6 @@ export class Reception {
     const ends = (await endOffsets(log, topic)).join();
     if (ends !== (this.#ends ?? ends)) this.#grewAtMs = now();
     this.#ends = ends;
-    return now() - this.#grewAtMs < FLOWING_MS;
+    return Math.abs(now() - this.#grewAtMs) < FLOWING_MS;
   }
 }

@@ -1,4 +1,5 @@
 import { type Log, type LogRecord, readToBarrier } from '@tandem/log';
+import { isFarAhead } from '@tandem/prometheus/series';
 import { type InstanceReport, instanceReportRecord } from '@tandem/records';
 import { describeError } from '@tandem/runtime/errors';
 import { runWithin, sleep } from '@tandem/runtime/time';
@@ -116,6 +117,11 @@ export class InstanceReader {
 
   #apply(record: LogRecord): void {
     const id = idOf(record);
+    // An instance that died while the clock was ahead would seem alive until that time.
+    for (const [other, entry] of this.#entries) {
+      if (isFarAhead(entry.appendedAtMs, record.timestampMs))
+        this.#entries.set(other, { ...entry, appendedAtMs: record.timestampMs - 1 });
+    }
     const known = this.#entries.get(id);
     if (record.value === null) {
       this.#entries.delete(id);
@@ -177,9 +183,10 @@ function instanceOf(report: InstanceReport, ageMs: number, logged: Entry | undef
   return { report, ageMs: Math.max(0, ageMs), isSilent: ageMs > SILENT_AFTER_MS, clockSkewMs };
 }
 
-/** Whether an instance is the restart of one that crashed. */
-function replaces(later: Instance, { report }: Instance): boolean {
-  return later.report.url === report.url && later.report.startedAtMs > report.sentAtMs;
+/** Whether an instance is the restart of one that crashed. Its clock may have been set back in between. */
+function replaces(later: Instance, { report, ageMs, isSilent }: Instance): boolean {
+  if (later.report.url !== report.url || later.ageMs > ageMs || later.report.id === report.id) return false;
+  return later.report.startedAtMs > report.sentAtMs || (isSilent && isFarAhead(report.sentAtMs, later.report.sentAtMs));
 }
 
 function sortKey({ report }: Instance): string {

@@ -19,7 +19,7 @@ export function rulePacker(
   let packed: Promise<Buffer> | undefined;
   let dueMs = 0;
   return async () => {
-    if (packed !== undefined && now() < dueMs) return packed;
+    if (packed !== undefined && now() < dueMs && dueMs - now() <= MAX_PAUSE_MS) return packed;
     const groups = await report();
     const count = groups.reduce((sum, { rules }) => sum + rules.length, 0);
     dueMs = now() + Math.min(MAX_PAUSE_MS, count * PAUSE_PER_RULE_MS);

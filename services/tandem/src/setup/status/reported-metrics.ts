@@ -119,7 +119,7 @@ export class MetricSampler {
       if (!name.endsWith('_total') || value === 0) return { labels, value, perSecond: 0, grewAtMs: 0 };
       const key = name + JSON.stringify(labels);
       const before = last?.counters.get(key);
-      const grewAtMs = before?.value === value ? before.grewAtMs : atMs;
+      const grewAtMs = before?.value === value ? Math.min(before.grewAtMs, atMs) : atMs;
       counters.set(key, { value, grewAtMs });
       if (first === undefined) return { labels, value, perSecond: 0, grewAtMs };
       const base = first.counters.get(key)?.value ?? 0;

@@ -1,11 +1,12 @@
 import { hostname } from 'node:os';
 
+import { isFarAhead } from '@tandem/prometheus/series';
 import { type InstanceReport, instanceReportRecord } from '@tandem/records';
 import { describeError } from '@tandem/runtime/errors';
 import type { App, Component } from '@tandem/runtime/lifecycle';
 import type { HttpServer } from '@tandem/runtime/server';
 import type { Logger, Metrics } from '@tandem/runtime/telemetry';
-import { runWithin, sleep } from '@tandem/runtime/time';
+import { runWithin, sleep, SYSTEM_CLOCK } from '@tandem/runtime/time';
 
 import { configHash } from './config-hash.ts';
 import { type InstancesTopic, isUnusable } from './instances-topic.ts';
@@ -48,9 +49,10 @@ export class Reporter implements Component, OwnReports {
   readonly name = 'instance reports';
   readonly history = new RateHistory();
   readonly #options: ReporterOptions;
-  readonly #startedAtMs: number;
+  readonly #elapsedAtStartMs = SYSTEM_CLOCK.now();
   readonly #sampler: MetricSampler;
   readonly #leaving = new AbortController();
+  #startedAtMs: number;
   #latest: InstanceReport | undefined;
   #isWriting = false;
   #hasWritten = false;
@@ -84,7 +86,9 @@ export class Reporter implements Component, OwnReports {
   }
 
   async latest(): Promise<InstanceReport> {
-    return this.#latest ?? this.#take();
+    const latest = this.#latest;
+    // After a leap of the clock, the last report would make this process look dead to itself.
+    return latest === undefined || isFarAhead(this.#options.now(), latest.sentAtMs) ? this.#take() : latest;
   }
 
   async #run(signal: AbortSignal): Promise<void> {
@@ -103,6 +107,8 @@ export class Reporter implements Component, OwnReports {
     const { id, services, version, config, server, routePrefix = '', now } = this.#options;
     const notReady = await server().notReady();
     const metrics = await this.#sampler.sample(now());
+    const startedAtMs = Math.round(now() - (SYSTEM_CLOCK.now() - this.#elapsedAtStartMs));
+    if (isFarAhead(this.#startedAtMs, startedAtMs)) this.#startedAtMs = startedAtMs;
     this.#latest = {
       id,
       services: [...services],
@@ -122,8 +128,8 @@ export class Reporter implements Component, OwnReports {
 
   /** Never rejects. A report is skipped while the previous one is still on its way. */
   async #write(report: InstanceReport): Promise<void> {
-    const { topic, logger, now } = this.#options;
-    if (this.#isWriting || this.#leaving.signal.aborted || now() < (this.#retryAtMs ?? 0)) return;
+    const { topic, logger } = this.#options;
+    if (this.#isWriting || this.#leaving.signal.aborted || SYSTEM_CLOCK.now() < (this.#retryAtMs ?? 0)) return;
     this.#isWriting = true;
     this.#hasWritten = true;
     try {
@@ -140,13 +146,13 @@ export class Reporter implements Component, OwnReports {
   }
 
   #pause(): void {
-    const { topic, logger, now } = this.#options;
+    const { topic, logger } = this.#options;
     if (this.#retryAtMs === undefined) {
       const remedy = 'run "tandem topics create", and grant Write on the topic';
       logger.info({ topic: topic.name, remedy }, 'this instance cannot report to consoles in other processes');
     }
     this.#hasWritten = false;
-    this.#retryAtMs = now() + RETRY_UNUSABLE_MS;
+    this.#retryAtMs = SYSTEM_CLOCK.now() + RETRY_UNUSABLE_MS;
     topic.disconnect();
   }
 }

@@ -75,6 +75,22 @@ test('an instance leaves with its tombstone or its restart, and a record that ca
   expect(await states(1)).toEqual(['b again']);
 });
 
+test.each([
+  ['elsewhere', ['a silent', 'b']],
+  ['a', ['b']],
+])('an instance that died while the clock was ahead is not taken for alive beside one at %s', async (url, expected) => {
+  const { report, states } = await setUp();
+  await states(0);
+  jest.setSystemTime(NOW_MS + 86_400_000);
+  await report('a', 0, { startedAtMs: Date.now() });
+  jest.setSystemTime(NOW_MS);
+  for (let i = 0; i < 4; i++) {
+    await report('b', 0, { url, startedAtMs: NOW_MS });
+    expect(await states(5000)).toContain('b');
+  }
+  expect(await states(0)).toEqual(expected);
+});
+
 test('an instance that dies is silent, then forgotten, and a service deletes its key', async () => {
   const { report, states, keys } = await setUp({ isService: true });
   await report('a');

@@ -37,6 +37,23 @@ test('reports every three seconds, and ends with a tombstone', async () => {
   expect(writes).toEqual(['report of one', 'report of one', 'tombstone of one']);
 });
 
+test('an instance that started with its clock ahead reports its real start once the clock is right', async () => {
+  const startedAtMs = Date.now() - 86_400_000;
+  const { reporter } = startReporter(() => Promise.resolve());
+  jest.setSystemTime(startedAtMs);
+  await jest.advanceTimersByTimeAsync(4000);
+  await reporter.stop();
+  expect(await reporter.latest()).toMatchObject({ startedAtMs });
+});
+
+test('the own report is fresh right after a leap of the clock', async () => {
+  const { reporter } = startReporter(() => Promise.resolve());
+  await reporter.latest();
+  jest.setSystemTime(Date.now() + 3_600_000);
+  expect(await reporter.latest()).toMatchObject({ sentAtMs: Date.now() });
+  await reporter.stop();
+});
+
 test('a log that hangs gets one report, and holds up neither the own reports nor the stop', async () => {
   const { reporter, writes } = startReporter(() => new Promise(() => undefined));
   await jest.advanceTimersByTimeAsync(31_000);
