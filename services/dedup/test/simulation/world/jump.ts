@@ -10,16 +10,18 @@ export const JUMP_EVERY = 4;
 const SIZES_S = [5, 20, 45, 100, 300, 3600, 86_400, 3 * 86_400] as const;
 
 /** Draws the jump of some worlds, around the time of its stories. */
-export function jumpOf(seed: number, random: Random, beginMs: number): Jump | undefined {
+export function jumpOf(seed: number, random: Random, beginMs: number, hasWrongSender: boolean): Jump | undefined {
   if (seed < FIRST_JUMP_SEED || (seed - FIRST_JUMP_SEED) % JUMP_EVERY !== 0) return undefined;
   const fromMs = Math.max(25_000, beginMs + random.int(-150_000, 60_000));
-  return {
+  const jump: Jump = {
     clock: random.pick(['both', 'both', 'log', 'ingest']),
     byMs: random.pick([1000, -1000]) * random.pick(SIZES_S),
     fromMs,
     untilMs: fromMs + random.pick([3000, 40_000, 150_000, 400_000]),
     isRestarted: random.chance(0.4),
   };
+  // An ingest that starts with its clock behind has only the senders' time, so it cannot tell that one is ahead.
+  return hasWrongSender && jump.byMs < 0 && jump.clock !== 'log' ? { ...jump, isRestarted: false } : jump;
 }
 
 /** Returns the time that the clock of the log or of ingest shows. */

@@ -49,7 +49,7 @@ export function makeWorld(seed: number): World {
   const partitions = cluster.shards > 1 ? random.int(1, 2) : 1;
   const ticksEveryMs = random.pick([9000, Infinity, Infinity]);
   const twisted = twist(new Random(seed ^ 0x7157), cluster, beginMs);
-  const jump = jumpOf(seed, new Random(seed ^ 0xc10c), beginMs);
+  const jump = jumpOf(seed, new Random(seed ^ 0xc10c), beginMs, stories.includes('clock-jump'));
   durationMs = Math.max(durationMs, (jump?.untilMs ?? 0) + 60_000 + QUIET_END_MS);
   return { seed, stories, twist: twisted, durationMs, partitions, ticksEveryMs, clusters, outages, jump };
 }
