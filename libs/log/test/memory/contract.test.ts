@@ -1,5 +1,5 @@
-import { MemoryLogStorage } from '../../src/memory/memory-log-storage.ts';
-import { MemoryLog } from '../../src/memory/memory-log.ts';
+import { MemoryLogStorage } from '../../fake/memory-log-storage.ts';
+import { MemoryLog } from '../../fake/memory-log.ts';
 import { describeLogContract } from '../contract/log-contract.ts';
 
 let nowMs = 1_700_000_000_000;

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 
-import { MemoryLog, MemoryLogStorage } from '../../../src/memory/index.ts';
+import { MemoryLog, MemoryLogStorage } from '../../../fake/index.ts';
 import { offsetPastLeap } from '../../../src/kafka/read/past-leap.ts';
 
 const SOURCE = { topic: 'kept', partition: 0 };

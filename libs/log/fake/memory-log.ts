@@ -1,5 +1,5 @@
-import { partitionKey } from '../assignment.ts';
-import { LogError } from '../log-error.ts';
+import { partitionKey } from '../src/assignment.ts';
+import { LogError } from '../src/log-error.ts';
 import type {
   CommittedProgress,
   JoinRequest,
@@ -8,10 +8,10 @@ import type {
   ReadRequest,
   TopicMismatch,
   TopicOutcome,
-} from '../log.ts';
-import { endOfRead } from '../read.ts';
-import type { LogRecord, OutgoingRecord, Position, RecordBatch } from '../record.ts';
-import type { TopicSettings } from '../topics.ts';
+} from '../src/log.ts';
+import { endOfRead } from '../src/read.ts';
+import type { LogRecord, OutgoingRecord, Position, RecordBatch } from '../src/record.ts';
+import type { TopicSettings } from '../src/topics.ts';
 import { MemoryMembership } from './memory-log-member.ts';
 import type { MemoryLogStorage, MemoryPartition } from './memory-log-storage.ts';
 

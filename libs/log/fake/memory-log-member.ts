@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
-import { partitionKey, type TopicPartition } from '../assignment.ts';
-import { LogError } from '../log-error.ts';
-import type { Claim, JoinRequest, Membership } from '../log.ts';
-import type { OutgoingRecord } from '../record.ts';
+import { partitionKey, type TopicPartition } from '../src/assignment.ts';
+import { LogError } from '../src/log-error.ts';
+import type { Claim, JoinRequest, Membership } from '../src/log.ts';
+import type { OutgoingRecord } from '../src/record.ts';
 import type { MemoryLogStorage, MemoryMember } from './memory-log-storage.ts';
 
 const BACK_OFF_MS = 5;

@@ -1,7 +1,7 @@
-import { assignPartitions, partitionKey, type TopicPartition } from '../assignment.ts';
-import { LogError } from '../log-error.ts';
-import type { LogRecord, OutgoingRecord, Position } from '../record.ts';
-import type { TopicSettings } from '../topics.ts';
+import { assignPartitions, partitionKey, type TopicPartition } from '../src/assignment.ts';
+import { LogError } from '../src/log-error.ts';
+import type { LogRecord, OutgoingRecord, Position } from '../src/record.ts';
+import type { TopicSettings } from '../src/topics.ts';
 
 export interface MemoryPartition {
   readonly records: LogRecord[];
