@@ -204,6 +204,16 @@ export class Cluster {
     return nodeId;
   }
 
+  /** Runs a request with the node id of a group's coordinator. After a failure, the next one looks it up again. */
+  async withGroupCoordinator<T>(group: string, request: (nodeId: number) => Promise<T>): Promise<T> {
+    try {
+      return await request(await this.coordinator('group', group));
+    } catch (error) {
+      this.forgetCoordinator('group', group);
+      throw error;
+    }
+  }
+
   /** Rejects if another broker names a different coordinator. A coordinator that was paused returns stale offsets. */
   async confirmCoordinator(group: string, nodeId: number): Promise<void> {
     const others = this.#brokers.nodeIds.filter((other) => other !== nodeId);

@@ -135,14 +135,8 @@ export class GroupClient {
   async #connect(): Promise<BrokerConnection> {
     // Retry while the coordinator is being elected or is initialising on first use.
     return retry({ timeoutMs: this.#timeouts.session.ms }, async () => {
-      try {
-        const connection = await this.#cluster.dedicated(await this.#cluster.coordinator('group', this.#group));
-        this.#connection = connection;
-        return connection;
-      } catch (error) {
-        this.#cluster.forgetCoordinator('group', this.#group);
-        throw error;
-      }
+      this.#connection = await this.#cluster.withGroupCoordinator(this.#group, (node) => this.#cluster.dedicated(node));
+      return this.#connection;
     });
   }
 }

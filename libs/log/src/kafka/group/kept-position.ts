@@ -92,15 +92,10 @@ export class PositionKeeper {
     }
   }
 
-  async #commit(position: CommittedOffset): Promise<void> {
-    const { group } = this.#fields;
-    try {
-      const coordinator = await this.#cluster.connection(await this.#cluster.coordinator('group', group), 'copies');
-      await commitLasting(coordinator, this.#fields, position, RETENTION_MS);
-    } catch (error) {
-      this.#cluster.forgetCoordinator('group', group);
-      throw error;
-    }
+  #commit(position: CommittedOffset): Promise<void> {
+    return this.#cluster.withGroupCoordinator(this.#fields.group, async (node) => {
+      await commitLasting(await this.#cluster.connection(node, 'copies'), this.#fields, position, RETENTION_MS);
+    });
   }
 }
 

@@ -3,9 +3,9 @@ import { expectOk } from '../wire/errors.ts';
 import { isOfOlderBuild } from './consumer-protocol.ts';
 
 /** Returns `undefined` during a rebalance, when the coordinator shows no subscriptions. */
-export async function olderMembers(cluster: Cluster, group: string): Promise<readonly string[] | undefined> {
-  try {
-    const connection = await cluster.connection(await cluster.coordinator('group', group), 'control');
+export function olderMembers(cluster: Cluster, group: string): Promise<readonly string[] | undefined> {
+  return cluster.withGroupCoordinator(group, async (node) => {
+    const connection = await cluster.connection(node, 'control');
     const [described] = (await connection.call('DescribeGroups', { groupIds: [group] })).groups;
     expectOk(described?.errorCode ?? 0);
     const members = described?.members ?? [];
@@ -13,8 +13,5 @@ export async function olderMembers(cluster: Cluster, group: string): Promise<rea
     return members.flatMap(({ memberMetadata, clientHost }) =>
       memberMetadata !== null && isOfOlderBuild(memberMetadata) ? clientHost.replace(/^.*\//u, '') : [],
     );
-  } catch (error) {
-    cluster.forgetCoordinator('group', group);
-    throw error;
-  }
+  });
 }

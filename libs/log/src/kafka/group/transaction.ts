@@ -211,20 +211,16 @@ export class TransactionalProducer {
   }
 
   async #sendOffset({ group, source, next }: Commit, metadata: string | null): Promise<void> {
-    const { timeoutMs, signal } = this.#options;
+    const { timeoutMs, signal, transactionalId } = this.#options;
     const partitions = [{ partition: source.partition, offset: String(next), metadata }];
     const fields = { ...this.#fields, groupId: group, topics: [{ topic: source.topic, partitions }] };
-    await retry({ timeoutMs, signal, shouldRetry: isSafeToRetry }, async () => {
-      try {
-        const node = await this.#cluster.coordinator('group', group);
-        const coordinator = await this.#cluster.connection(node, this.#purpose);
+    await retry({ timeoutMs, signal, shouldRetry: isSafeToRetry }, () =>
+      this.#cluster.withGroupCoordinator(group, async (node) => {
+        const coordinator = await this.#cluster.connection(node, purpose(transactionalId));
         const { topics } = await coordinator.call('TxnOffsetCommit', fields);
         for (const { errorCode } of topics.flatMap((entry) => entry.partitions)) expectOk(errorCode);
-      } catch (error) {
-        this.#cluster.forgetCoordinator('group', group);
-        throw error;
-      }
-    });
+      }),
+    );
   }
 
   #endTransaction(transactionResult: boolean): Promise<void> {
@@ -232,10 +228,6 @@ export class TransactionalProducer {
       expectOk((await coordinator.call('EndTxn', { ...this.#fields, transactionResult })).errorCode);
       this.#isInTransaction = false;
     });
-  }
-
-  get #purpose(): string {
-    return purpose(this.#options.transactionalId);
   }
 }
 

@@ -65,19 +65,12 @@ export class Offsets {
 /**
  * Fetches a group's committed offset, if any. It fails while a transaction on that offset is open, and does not retry.
  */
-export async function committedOffset(
-  cluster: Cluster,
-  fields: OffsetFetchFields,
-): Promise<CommittedOffset | undefined> {
-  try {
-    const coordinator = await cluster.coordinator('group', fields.group);
+export function committedOffset(cluster: Cluster, fields: OffsetFetchFields): Promise<CommittedOffset | undefined> {
+  return cluster.withGroupCoordinator(fields.group, async (coordinator) => {
     await cluster.confirmCoordinator(fields.group, coordinator);
     const connection = await cluster.connection(coordinator, 'control');
     const response = decodeOffsetFetchResponse(await connection.send(offsetFetchRequest(fields)));
     expectOk(response.errorCode);
     return response.offset < 0 ? undefined : response;
-  } catch (error) {
-    cluster.forgetCoordinator('group', fields.group);
-    throw error;
-  }
+  });
 }
