@@ -9,8 +9,8 @@ import type { LogRecord, OutgoingRecord, RecordHeaders } from '../../record.ts';
 //   varint  number of headers, then for each: varint length, name, varint length, value (UTF-8)
 //   varint  length of the key, then the key (absent without a key)
 //   bytes   the value, to the end
-const HAS_KEY = 1;
-const HAS_VALUE = 2;
+export const HAS_KEY = 1;
+export const HAS_VALUE = 2;
 const HEAD_BYTES = 1;
 
 /** Encodes everything before a record's value. */
@@ -50,7 +50,7 @@ export function headersOf(encodedHead: Buffer, written: RecordHeaders = {}): Rec
 
 const assembler = new HeaderAssembler();
 
-function decodeHeaders(cursor: Cursor): RecordHeaders {
+export function decodeHeaders(cursor: Cursor): RecordHeaders {
   try {
     for (let texts = 2 * cursor.varint(); texts > 0; texts--) cursor.text(assembler);
   } catch (error) {
@@ -61,7 +61,7 @@ function decodeHeaders(cursor: Cursor): RecordHeaders {
 }
 
 /** Reads the fields of a stored record, and throws if it is truncated. */
-class Cursor {
+export class Cursor {
   readonly #from: Buffer;
   #at: number;
 
@@ -98,7 +98,7 @@ class Cursor {
   /** Advances the cursor and returns its new position. */
   #advance(length: number): number {
     const end = this.#at + length;
-    if (end > this.#from.length) throw truncatedError();
+    if (!(end <= this.#from.length)) throw truncatedError();
     this.#at = end;
     return end;
   }

@@ -1,5 +1,5 @@
-import { HeaderAssembler } from '../../header-assembler.ts';
 import type { LogRecord } from '../../record.ts';
+import { Cursor, decodeHeaders, HAS_KEY, HAS_VALUE } from '../files/record-codec.ts';
 import type { LmdbFile, Row, TableShape } from './lmdb-file.ts';
 import { lostTopics, type TopicRow } from './lost-topics.ts';
 
@@ -27,8 +27,6 @@ const RECORDS: TableShape = {
   matches: ({ key, size }) => key.length === 10 && key[0] === 0 && size >= 8,
 };
 
-const HAS_KEY = 1;
-const HAS_VALUE = 2;
 const HEAD_BYTES = 7;
 /** These topics hold compressed samples, in which a whole page of zeros, or many at the end, can only be damage. */
 const COMPRESSED_TOPIC = /(?:samples|deduped|rollups)(?:\.v\d+)?$/;
@@ -79,7 +77,6 @@ export class OldLog {
   readonly #file: LmdbFile;
   readonly #firstIds = new Map<string, number>();
   readonly #malformed = new Set<string>();
-  readonly #headers = new HeaderAssembler();
   #unplaced = 0;
 
   constructor(file: LmdbFile) {
@@ -139,7 +136,7 @@ export class OldLog {
       const offset = key.readUIntBE(4, 6);
       // A search of a damaged file also finds records that retention has removed.
       if (offset < (of?.bounds?.start ?? 0) && this.#file.damage !== undefined) continue;
-      const record = this.#decode(value, offset);
+      const record = decode(value, offset);
       if (of === undefined) this.#unplaced += 1;
       else if (record === undefined || !this.#isPlausible(of, record, value)) this.#malformed.add(RECORDS.name);
       else yield { of, record, bytes: value.length, tail: this.#tailOf(row) };
@@ -198,38 +195,22 @@ export class OldLog {
       of.groups.set(group, { position: Number.isNaN(value.readDoubleLE(8)) ? undefined : countAt(value, 8) });
     } else if (claim?.position === value.readDoubleLE(0)) claim.progress = value.toString('utf8', 8);
   }
+}
 
-  #decode(stored: Buffer, offset: number): LogRecord | undefined {
-    let at = HEAD_BYTES;
-    const varint = (): number => {
-      for (let value = 0, scale = 1; ; scale *= 128) {
-        const byte = stored.readUInt8(at++);
-        value += (byte & 0x7f) * scale;
-        if (byte < 0x80) return value;
-      }
-    };
-    const field = (): Buffer => {
-      const length = varint();
-      if (!(at + length <= stored.length)) throw new RangeError('the record is cut');
-      at += length;
-      return stored.subarray(at - length, at);
-    };
-    try {
-      const flags = stored.readUInt8(0);
-      for (let texts = 2 * varint(); texts > 0; texts--) {
-        const text = field();
-        this.#headers.add(text, 0, text.length);
-      }
-      const headers = this.#headers.finish();
-      const key = (flags & HAS_KEY) === 0 ? null : field();
-      const value = (flags & HAS_VALUE) === 0 ? null : stored.subarray(at);
-      const timestampMs = stored.readUIntBE(1, 6);
-      const isWhole = flags <= HAS_KEY + HAS_VALUE && timestampMs > 0 && (value !== null || at === stored.length);
-      return isWhole ? { offset, timestampMs, key, value, headers } : undefined;
-    } catch {
-      this.#headers.reset();
-      return undefined;
-    }
+/** Apart from the append time after its flags, a record is stored as in the journal. */
+function decode(stored: Buffer, offset: number): LogRecord | undefined {
+  try {
+    const flags = stored.readUInt8(0);
+    const timestampMs = stored.readUIntBE(1, 6);
+    const cursor = new Cursor(stored, HEAD_BYTES);
+    const headers = decodeHeaders(cursor);
+    const key = (flags & HAS_KEY) === 0 ? null : cursor.bytes();
+    const rest = cursor.rest();
+    const value = (flags & HAS_VALUE) === 0 ? null : rest;
+    const isWhole = flags <= HAS_KEY + HAS_VALUE && timestampMs > 0 && (value !== null || rest.length === 0);
+    return isWhole ? { offset, timestampMs, key, value, headers } : undefined;
+  } catch {
+    return undefined;
   }
 }
 
