@@ -249,7 +249,7 @@ class Client implements EmbeddedLog {
 
   #change<T>(action: string, run: (transaction: Transaction) => T): Promise<T> {
     this.#checkOpen(action);
-    return this.#track(this.#store.queue.run({ bytes: 0, run }));
+    return this.#track(this.#store.queue.change(run));
   }
 
   #checkOpen(action: string): void {

@@ -34,15 +34,13 @@ export async function openSharedTable<T>(options: EmbeddedLogOptions, name: stri
       return current;
     },
     update: (change) =>
-      store.queue.run({
-        bytes: 0,
-        run: (transaction) =>
-          change({
-            get: (key) => transaction.get(table, key) as T | undefined,
-            set: (key, value) => transaction.set(table, key, value),
-            delete: (key) => transaction.delete(table, key),
-          }),
-      }),
+      store.queue.change((transaction) =>
+        change({
+          get: (key) => transaction.get(table, key) as T | undefined,
+          set: (key, value) => transaction.set(table, key, value),
+          delete: (key) => transaction.delete(table, key),
+        }),
+      ),
     watch: (listener) => {
       // After a load nothing tells which rows were deleted meanwhile, except that they were there before.
       const known = new Set(rows().keys());

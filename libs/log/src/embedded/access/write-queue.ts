@@ -89,6 +89,11 @@ export class WriteQueue {
     });
   }
 
+  /** Commits a change of rows, as {@link run} does. */
+  change<T>(run: (transaction: Transaction) => T): Promise<T> {
+    return this.run({ bytes: 0, run });
+  }
+
   /** Resolves when the queue is empty. */
   async idle(): Promise<void> {
     while (this.#running !== undefined) await this.#running;

@@ -74,7 +74,7 @@ export class ClaimRunner {
     while (!this.#stopping.signal.aborted) {
       const version = groupVersion(store.rows, source.group);
       const force = timeout.aborted;
-      const acquired = await store.queue.run({ bytes: 0, run: (t) => acquireClaim(t, source, member, force) });
+      const acquired = await store.queue.change((t) => acquireClaim(t, source, member, force));
       if (acquired !== undefined || force) return acquired;
       await store.changes.wait(
         groupChange(source.group),
@@ -105,7 +105,7 @@ export class ClaimRunner {
     if (claim === undefined) return;
     claim.end();
     const { store, source } = this.#options;
-    await store.queue.run({ bytes: 0, run: (t) => releaseClaim(t, source, claim.fence) });
+    await store.queue.change((t) => releaseClaim(t, source, claim.fence));
   }
 }
 

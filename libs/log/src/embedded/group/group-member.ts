@@ -68,10 +68,7 @@ export class GroupMember implements Membership {
 
   async #updateMembers(change: Parameters<typeof changeMembers>[2]): Promise<void> {
     const { store, request } = this.#options;
-    await store.queue.run({
-      bytes: 0,
-      run: (transaction) => changeMembers(transaction, request.group, change),
-    });
+    await store.queue.change((transaction) => changeMembers(transaction, request.group, change));
   }
 
   async #follow(): Promise<void> {

@@ -57,10 +57,7 @@ export class Session {
     this.#ended = true;
     clearTimeout(this.#timer);
     if (this.#beat === 0) return;
-    await this.#options.store.queue.run({
-      bytes: 0,
-      run: (transaction) => transaction.delete('sessions', this.id),
-    });
+    await this.#options.store.queue.change((transaction) => transaction.delete('sessions', this.id));
   }
 
   #schedule(): void {
@@ -84,13 +81,10 @@ export class Session {
     if (isAlone && dead.size === 0) return;
     this.#beat += 1;
     const row = { beat: this.#beat, process: this.#process };
-    await store.queue.run({
-      bytes: 0,
-      run: (transaction) => {
-        if (this.#ended) return;
-        transaction.set('sessions', this.id, row);
-        for (const [session, beat] of dead) this.#evict(transaction, session, beat);
-      },
+    await store.queue.change((transaction) => {
+      if (this.#ended) return;
+      transaction.set('sessions', this.id, row);
+      for (const [session, beat] of dead) this.#evict(transaction, session, beat);
     });
     for (const session of dead.keys()) {
       this.#options.logger.info({ session }, 'evicted a dead client from its groups');

@@ -62,7 +62,7 @@ export async function repair(store: Store): Promise<readonly Damage[]> {
   const rewrite = async (): Promise<void> => {
     await cleaner.endSegments();
     while (await cleaner.cleanNext(isDamaged, space.limits.segmentBytes));
-    await queue.run({ bytes: 0, run: (transaction) => store.damage.clear(transaction, damage) });
+    await queue.change((transaction) => store.damage.clear(transaction, damage));
   };
   while (!(await cleaner.inTurn(rewrite))) await delay(RETRY_MS);
   return damage;

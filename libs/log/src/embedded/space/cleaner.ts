@@ -61,13 +61,14 @@ export class Cleaner {
 
   /** Runs work as the only process that replaces segments. Returns `false` if it is another's turn. */
   async inTurn(work: () => Promise<void>): Promise<boolean> {
+    const { queue } = this.#options;
     if (this.#isWorking) return false;
     this.#isWorking = true;
     try {
-      if (!(await this.#commit((transaction) => this.isFree(transaction) && this.#renew(transaction)))) return false;
+      if (!(await queue.change((transaction) => this.isFree(transaction) && this.#renew(transaction)))) return false;
       await this.#sweep();
       await work();
-      await this.#commit((transaction) => this.#holds(transaction) && transaction.delete('cleaner', ''));
+      await queue.change((transaction) => this.#holds(transaction) && transaction.delete('cleaner', ''));
       return true;
     } finally {
       this.#isWorking = false;
@@ -142,16 +143,12 @@ export class Cleaner {
   }
 
   #commitInTurn(change: (transaction: Transaction) => void): Promise<void> {
-    return this.#commit((transaction) => {
+    return this.#options.queue.change((transaction) => {
       if (!this.#holds(transaction))
         throw new LogError('fenced', 'cannot clean the log: another process has taken over');
       this.#renew(transaction);
       change(transaction);
     });
-  }
-
-  #commit<T>(run: (transaction: Transaction) => T): Promise<T> {
-    return this.#options.queue.run({ bytes: 0, run });
   }
 
   #holds(rows: RowReader): boolean {

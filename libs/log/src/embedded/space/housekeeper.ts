@@ -156,7 +156,7 @@ export class Housekeeper {
       // Another process may have stored a gap meanwhile.
       const run = (transaction: Transaction): void =>
         transaction.set('clock', '', advance(clockIn(transaction), now(), housekeepingMs));
-      await queue.run({ bytes: 0, run });
+      await queue.change(run);
     }
     await this.#move(retainedStarts(deliveries(journal.contents, needs), clock, nowMs));
   }
@@ -193,13 +193,10 @@ export class Housekeeper {
 
   async #move(starts: Starts): Promise<void> {
     if (starts.size === 0) return;
-    await this.#parts.queue.run({
-      bytes: 0,
-      run: (transaction) => {
-        for (const [key, start] of starts) {
-          if (start > (transaction.get('starts', key) ?? 0)) transaction.set('starts', key, start);
-        }
-      },
+    await this.#parts.queue.change((transaction) => {
+      for (const [key, start] of starts) {
+        if (start > (transaction.get('starts', key) ?? 0)) transaction.set('starts', key, start);
+      }
     });
   }
 

@@ -88,7 +88,7 @@ export class Store {
       ...options,
       path,
       rows: () => this.rows,
-      store: (run) => queue.run({ bytes: 0, run }),
+      store: (run) => queue.change(run),
     });
     this.#options = options;
     this.copy = copy;
