@@ -20,7 +20,8 @@ import { Appender } from './append/appender.ts';
 import { parseAddress } from './cluster/brokers.ts';
 import { Cluster, retryOrFail } from './cluster/cluster.ts';
 import type { ThrottleListener } from './cluster/throttling.ts';
-import { GroupMembership, type MembershipContext } from './group/group-membership.ts';
+import type { GroupContext } from './group/claim-runner.ts';
+import { GroupMembership } from './group/group-membership.ts';
 import { storedPosition } from './group/kept-position.ts';
 import { olderMembers } from './group/older-members.ts';
 import { progressAt } from './group/offset-metadata.ts';
@@ -117,7 +118,7 @@ export class KafkaLog implements Log {
   readonly #offsets: Offsets;
   readonly #topics: KafkaTopicAdmin;
   readonly #readContext: ReadContext;
-  readonly #groupContext: MembershipContext;
+  readonly #groupContext: GroupContext;
   readonly #timeoutMs: number;
   readonly #closing = new AbortController();
   readonly #memberships = new Set<GroupMembership>();

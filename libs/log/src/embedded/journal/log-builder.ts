@@ -2,13 +2,12 @@ import { join } from 'node:path';
 
 import { partitionKey } from '../../assignment.ts';
 import type { LogRecord } from '../../record.ts';
-import type { Commit, Row } from '../files/commit.ts';
+import type { Checkpoint, Commit, Row } from '../files/commit.ts';
 import { newSegmentName, removeSegment, syncFolder, writeWhole } from '../files/folder.ts';
 import { type EncodedRecord, encodeRecord } from '../files/frame-body.ts';
 import { encodeFrame } from '../files/frame.ts';
 import { createHead } from '../files/head.ts';
 import { PackWriter } from '../files/pack-writer.ts';
-import type { LogContent } from './tables.ts';
 
 /** Small enough that a small volume has room to clean one. */
 const SEGMENT_BYTES = 16 * 1_048_576;
@@ -45,7 +44,7 @@ export class LogBuilder {
     if (writer.bytes >= this.#segmentBytes || writer.records >= SEGMENT_RECORDS) await this.#endSegment();
   }
 
-  async finish({ rows, ends }: LogContent): Promise<void> {
+  async finish({ rows, ends }: Checkpoint): Promise<void> {
     await this.#endSegment();
     const listed = [...this.#segments].map(([name, bytes]): Row => ['segments', name, { bytes }]);
     const file = newSegmentName(this.#segments.size + 1, 'log');

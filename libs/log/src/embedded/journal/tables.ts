@@ -111,9 +111,6 @@ export function parseClaimKey(key: string): GroupPartition {
   return { topic, partition: Number(partition), group: group.join('/') };
 }
 
-/** What a log has apart from its records. */
-export type LogContent = Checkpoint;
-
 interface ContentParts {
   readonly topics: readonly StoredTopic[];
   readonly bounds: readonly (TopicPartition & Readonly<Record<'start' | 'end' | 'lastMs', number>>)[];
@@ -122,7 +119,8 @@ interface ContentParts {
   readonly damage?: readonly Damage[];
 }
 
-export function logContent({ topics, bounds, committed, sealed, damage = [] }: ContentParts): LogContent {
+/** Returns what a log has apart from its records. */
+export function logContent({ topics, bounds, committed, sealed, damage = [] }: ContentParts): Checkpoint {
   const rows = [
     ...topics.map((topic): Row => ['topics', topic.name, topic]),
     ...sealed.map((topic): Row => ['sealed', topic, true]),

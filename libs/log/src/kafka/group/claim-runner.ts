@@ -11,18 +11,24 @@ import { asLogError } from '../wire/errors.ts';
 import { FIRST_BACKOFF_MS, retry } from '../wire/retry.ts';
 import { PositionKeeper, storedPosition } from './kept-position.ts';
 import { offsetMetadata, progressAt } from './offset-metadata.ts';
+import type { SessionTimeout } from './session-timeout.ts';
 import { TransactionalProducer } from './transaction.ts';
 
-/** The dependencies shared by a member's claims. */
-interface ClaimContext {
+/** The dependencies shared by all members of a client. */
+export interface GroupContext {
   readonly cluster: Cluster;
   readonly offsets: Offsets;
   readonly logger: Logger;
-  readonly request: JoinRequest;
   readonly timeoutMs: number;
+  readonly session: SessionTimeout;
   readonly transactionTimeoutMs: number;
   /** Called when a claim resumes from the copy of a position that the brokers have deleted. */
   readonly onExpired: (group: string) => void;
+}
+
+/** The dependencies shared by a member's claims. */
+interface ClaimContext extends GroupContext {
+  readonly request: JoinRequest;
   /** Confirms the membership with the coordinator. Rejects if the partition may belong to another member. */
   readonly confirm: (source: TopicPartition) => Promise<void>;
 }

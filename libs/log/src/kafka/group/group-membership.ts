@@ -1,27 +1,13 @@
-import type { Logger } from '@tandem/runtime/telemetry';
 import { Backoff, sleep, withTimeout } from '@tandem/runtime/time';
 
 import { partitionKey, type TopicPartition } from '../../assignment.ts';
 import { LogError } from '../../log-error.ts';
 import type { JoinRequest, Membership } from '../../log.ts';
 import { rebalance } from '../../group/rebalance.ts';
-import type { Cluster } from '../cluster/cluster.ts';
-import type { Offsets } from '../read/offsets.ts';
 import { asLogError, BrokerError, isTransient } from '../wire/errors.ts';
 import { FIRST_BACKOFF_MS } from '../wire/retry.ts';
-import { ClaimRunner } from './claim-runner.ts';
+import { ClaimRunner, type GroupContext } from './claim-runner.ts';
 import { GroupClient, isEvicted, isRebalance } from './group-client.ts';
-import type { SessionTimeout } from './session-timeout.ts';
-
-export interface MembershipContext {
-  readonly cluster: Cluster;
-  readonly offsets: Offsets;
-  readonly logger: Logger;
-  readonly timeoutMs: number;
-  readonly session: SessionTimeout;
-  readonly transactionTimeoutMs: number;
-  readonly onExpired: (group: string) => void;
-}
 
 const MAX_BACKOFF_MS = 2000;
 const MAX_HEARTBEAT_MS = 1000;
@@ -33,7 +19,7 @@ const LEAVE_TIMEOUT_MS = 3000;
  * fenced by their transactional ids. A rebalance does not interrupt claims whose partition stays with the member.
  */
 export class GroupMembership implements Membership {
-  readonly #context: MembershipContext;
+  readonly #context: GroupContext;
   readonly #request: JoinRequest;
   readonly #client: GroupClient;
   readonly #runners = new Map<string, ClaimRunner>();
@@ -47,7 +33,7 @@ export class GroupMembership implements Membership {
   #confirmedAt = performance.now();
   #left: Promise<void> | undefined;
 
-  constructor(context: MembershipContext, request: JoinRequest) {
+  constructor(context: GroupContext, request: JoinRequest) {
     this.#context = context;
     this.#request = request;
     const { cluster, session, timeoutMs } = context;
