@@ -1,22 +1,8 @@
 import { ERROR_CATALOGUE, type ErrorCategory, isErrorCode } from './catalogue.ts';
+import { causeOf, MAX_DEPTH } from './describe-error.ts';
 
 /** A low-cardinality metric label for an error: a catalogue category or a kind of system error. */
 export type ErrorClass = ErrorCategory | 'timeout' | 'network' | 'storage' | 'aborted' | 'unknown';
-
-/** Every label that `classify` can return, so that series can be initialised to zero. */
-export const ERROR_CLASSES = [
-  'input',
-  'config',
-  'unavailable',
-  'limit',
-  'conflict',
-  'state',
-  'timeout',
-  'network',
-  'storage',
-  'aborted',
-  'unknown',
-] as const satisfies readonly ErrorClass[];
 
 const NETWORK = [
   'ECONNREFUSED',
@@ -54,9 +40,6 @@ const BY_CODE: ReadonlyMap<string, ErrorClass> = new Map<string, ErrorClass>([
   ...ABORTED.map((code) => [code, 'aborted'] as const),
 ]);
 
-/** Limits how many causes are followed, in case they form a cycle. */
-const MAX_DEPTH = 8;
-
 /**
  * Maps any thrown value to a low-cardinality label, and never throws. It looks for a catalogue code, a system or
  * client code, or the name of an abort or timeout, first on the error and then on its causes. The checks are
@@ -69,7 +52,7 @@ export function classify(error: unknown): ErrorClass {
     const errorClass = classifyOne(current);
     if (errorClass !== undefined) return errorClass;
     retryable ||= read(current, 'retryable') === true || read(current, 'retriable') === true;
-    current = findCause(current);
+    current = causeOf(current);
   }
   return retryable ? 'unavailable' : 'unknown';
 }
@@ -83,14 +66,6 @@ function classifyOne(error: object): ErrorClass | undefined {
   if (name === 'AbortError') return 'aborted';
   if (typeof name === 'string' && /Timeout(?:Error)?$/u.test(name)) return 'timeout';
   return undefined;
-}
-
-/** Returns the cause, or the first error of an aggregate, which Node throws after trying several addresses. */
-function findCause(error: object): unknown {
-  const cause = read(error, 'cause');
-  if (cause !== undefined) return cause;
-  const errors = read(error, 'errors');
-  return Array.isArray(errors) ? errors[0] : undefined;
 }
 
 /** Reads a property, treating a getter that throws as absent. */

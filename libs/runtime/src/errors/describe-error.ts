@@ -1,4 +1,5 @@
-const MAX_DEPTH = 8;
+/** Limits how many causes are followed, in case they form a cycle. */
+export const MAX_DEPTH = 8;
 const MAX_LENGTH = 2000;
 /** Matches the password in a URL. */
 const CREDENTIALS = /(\w[\w+.-]*:\/\/[^\s/:@]*):[^\s/@]*@/gu;
@@ -51,7 +52,8 @@ function asText(value: unknown): string {
   return String(value);
 }
 
-function causeOf(value: unknown): unknown {
+/** Returns the cause, or the first error of an aggregate, which Node throws after trying several addresses. */
+export function causeOf(value: unknown): unknown {
   try {
     if (typeof value !== 'object' || value === null) return undefined;
     if ('cause' in value && value.cause !== undefined) return value.cause;

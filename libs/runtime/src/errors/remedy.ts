@@ -1,6 +1,5 @@
 import { ERROR_CATALOGUE, isErrorCode } from './catalogue.ts';
-
-const MAX_DEPTH = 8;
+import { MAX_DEPTH } from './describe-error.ts';
 
 /** Returns the catalogue's remedy for the innermost cause that has one, since the outer ones only say what failed. */
 export function remedyOf(error: unknown): string | undefined {

@@ -1,6 +1,20 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { classify, describeError, ERROR_CLASSES, TandemError } from '../../src/errors/index.ts';
+import { classify, describeError, type ErrorClass, TandemError } from '../../src/errors/index.ts';
+
+const ERROR_CLASSES = [
+  'input',
+  'config',
+  'unavailable',
+  'limit',
+  'conflict',
+  'state',
+  'timeout',
+  'network',
+  'storage',
+  'aborted',
+  'unknown',
+] as const satisfies readonly ErrorClass[];
 
 const withCode = (code: string): Error => Object.assign(new Error('x'), { code });
 
