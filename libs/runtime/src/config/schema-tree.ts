@@ -48,14 +48,15 @@ export function nodeAt(schema: z.core.$ZodType, path: readonly PropertyKey[]): S
   let current: z.core.$ZodType | undefined = schema;
   for (const segment of path) {
     if (current === undefined) return undefined;
-    current = childSchema(nodeOf(current), segment);
+    const { shape }: SchemaNode = nodeOf(current);
+    current = shape.type === 'list' ? shape.item : keySchema(shape, String(segment));
   }
   return current === undefined ? undefined : nodeOf(current);
 }
 
-function childSchema({ shape }: SchemaNode, segment: PropertyKey): z.core.$ZodType | undefined {
-  if (shape.type === 'section') return Object.hasOwn(shape.keys, segment) ? shape.keys[String(segment)] : undefined;
-  if (shape.type === 'list') return shape.item;
+/** Returns the schema of a key of a section or a map. */
+export function keySchema(shape: NodeShape, key: string): z.core.$ZodType | undefined {
+  if (shape.type === 'section') return Object.hasOwn(shape.keys, key) ? shape.keys[key] : undefined;
   return shape.type === 'map' ? shape.value : undefined;
 }
 

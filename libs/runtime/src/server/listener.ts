@@ -115,7 +115,8 @@ function limitsOf(options: ServerOptions): NodeOptions {
     maxHeaderSize: options.maxHeaderBytes ?? 16 * 1024,
     headersTimeout: options.headersTimeoutMs ?? 10_000,
     requestTimeout: options.requestTimeoutMs ?? 30_000,
-    keepAliveTimeout: options.keepAliveTimeoutMs ?? 330_000,
+    // This exceeds the idle timeout of common clients and load balancers.
+    keepAliveTimeout: 330_000,
     // Node checks the timeouts every 30 s by default, which would triple the headers timeout.
     connectionsCheckingInterval: Math.min(2000, options.headersTimeoutMs ?? 2000, options.requestTimeoutMs ?? 2000),
     noDelay: true,

@@ -1,13 +1,10 @@
+import type { Address } from '../config/address.ts';
 import type { Logger } from '../telemetry/logger.ts';
 import type { Metrics } from '../telemetry/metrics.ts';
 import type { ReadinessCheck, Route } from './http.ts';
 import type { ServerSecurity } from './security.ts';
 
-/** A listen address. Port 0 picks a free port, and an empty host means all interfaces. */
-export interface ListenAddress {
-  readonly host: string;
-  readonly port: number;
-}
+export type ListenAddress = Address;
 
 export interface ServerOptions {
   readonly listenAddress: ListenAddress;
@@ -43,8 +40,6 @@ export interface ServerOptions {
   readonly requestTimeoutMs?: number;
   /** The inactivity timeout during a request. Defaults to 120 s. */
   readonly socketTimeoutMs?: number;
-  /** The idle timeout. The default of 330 s exceeds that of common clients and load balancers. */
-  readonly keepAliveTimeoutMs?: number;
   /** The time that `stop` gives in-flight requests. Defaults to 8 s. */
   readonly stopDeadlineMs?: number;
   /** The timeout of each readiness check. Defaults to 2 s. */

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 
-import { nodeOf, type NodeShape } from '../schema-tree.ts';
+import { keySchema, nodeOf } from '../schema-tree.ts';
 import type { Assignment } from './flags-and-env.ts';
 
 export type RawMap = Record<string, unknown>;
@@ -75,11 +75,6 @@ export function* childrenOf(value: unknown, schema: z.core.$ZodType): Generator<
       if (child !== undefined) yield { segment, value: item, schema: child };
     }
   }
-}
-
-function keySchema(shape: NodeShape, key: string): z.core.$ZodType | undefined {
-  if (shape.type === 'map') return shape.value;
-  return shape.type === 'section' && Object.hasOwn(shape.keys, key) ? shape.keys[key] : undefined;
 }
 
 function coerceMap(value: RawMap, schemaOf: (key: string) => z.core.$ZodType | undefined): RawMap {
