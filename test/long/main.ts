@@ -24,12 +24,16 @@ import { launchStage, type Stage } from './pairs/setup.ts';
 import { verdictsOf } from './queries/outcome.ts';
 import { queriesReport } from './queries/report.ts';
 import { runQueries } from './queries/run.ts';
+import { soakOutcomeOf } from './soak/outcome.ts';
+import { soakReport } from './soak/report.ts';
+import { runSoak } from './soak/run.ts';
 import { runWebhookPlans, webhooksReport } from './webhooks/report.ts';
 
 const USAGE = `usage: npm run long -- [mixed|alerts|console] [--faults=<list>] [--intervals=<list>] [--parallel=<n>]
        npm run long -- queries [--tandem=<file>]
        npm run long -- rules <folder> [--match=<text>]
        npm run long -- fleet [<folder>] [--cut=<minutes>] [--journal=<file>]
+       npm run long -- soak
 
 Runs real Prometheus pairs through Tandem on Kafka and Redis, injects a fault into each elected replica, and compares
 the stored samples with other deduplication methods. A batch of --parallel runs takes up to about ten minutes. Unless
@@ -37,10 +41,11 @@ faults or intervals are chosen, the mixed run goes beside them, and the results 
 
   mixed        only run a Prometheus pair and a vmagent pair with mixed jobs through many faults (twenty minutes)
   queries      compare queries on a store and on the replicas, through churn and faults, instead (eight minutes)
-  alerts       run tandem alerts and Alertmanager against a slow and a failing webhook instead (ten minutes)
+  alerts       run tandem alerts and Alertmanager against a slow and a failing webhook instead (12 minutes)
   console      measure how soon the console answers clicks in a large installation instead (two minutes)
   rules        compare the alerting rules in a folder with promtool, over random series (TANDEM_SEED) instead
   fleet        compare the pages of five clusters with Prometheus', through cuts and a kill, instead (70 minutes)
+  soak         run a week on a driven clock, and judge whether memory and the log level off, instead (12 minutes)
   --cut        the minutes for which one cluster is cut off (default 60)
   --journal    judge the results/fleet.jsonl of an earlier run again
   --tandem     the bin/tandem.js of another build, whose results are only printed
@@ -85,6 +90,8 @@ if (command === 'rules' && folder !== undefined && more.length === 1) {
   const outcomes = await runWebhookPlans(report);
   for (const { id, findings } of outcomes) for (const finding of findings) fail(`${id}: ${finding}\n`);
   await publish(await webhooksReport(outcomes), true);
+} else if (command === 'soak') {
+  await soak();
 } else if (command === 'console') {
   await publish(await measureClicks(), true);
 } else if (command === 'queries') {
@@ -110,6 +117,15 @@ async function compareFleet(cutMs: number, earlier: string | undefined): Promise
   const { setup } = outcome;
   const isWhole = setup.plan.endMs === planOf(WHOLE_CUT_MS).endMs && entries.some(({ kind }) => kind === 'ended');
   await publish(fleetReport(entries, outcome), isWhole && setup.folder !== undefined);
+}
+
+async function soak(): Promise<void> {
+  const file = join(ROOT, 'results/soak.log');
+  mkdirSync(dirname(file), { recursive: true });
+  const run = await runSoak(file, report);
+  const outcome = soakOutcomeOf(run);
+  for (const finding of outcome.findings) fail(`soak: ${finding}\n`);
+  await publish(soakReport(run, outcome), true);
 }
 
 async function compareQueries(script: string | undefined): Promise<void> {
