@@ -290,6 +290,14 @@ export class KafkaLog implements Log {
     }
   }
 
+  /**
+   * Returns the cause for each broker that Kafka takes for healthy but this client cannot use, by address. Kafka moves
+   * no partition away from such a broker, so what it leads or coordinates waits.
+   */
+  unreachableBrokers(timeoutMs: number): Promise<ReadonlyMap<string, string>> {
+    return this.#query('reach Kafka', () => this.#cluster.unreachableBrokers(timeoutMs));
+  }
+
   close(): Promise<void> {
     this.#closed ??= this.#close();
     return this.#closed;

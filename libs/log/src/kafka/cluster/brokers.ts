@@ -1,4 +1,6 @@
-import { LogError } from '../../log-error.ts';
+import { withTimeout } from '@tandem/runtime/time';
+
+import { LogError, messageOf } from '../../log-error.ts';
 import { type Address, BrokerConnection, type ConnectionSettings } from '../wire/connection.ts';
 import { BrokerError } from '../wire/errors.ts';
 import { hedge } from '../wire/retry.ts';
@@ -63,6 +65,18 @@ export class Brokers {
       needed,
       query,
     );
+  }
+
+  /** Asks every live broker. Returns the cause for each address that fails or does not answer in time. */
+  async unreachable(query: BrokerQuery<unknown>, timeoutMs: number): Promise<ReadonlyMap<string, string>> {
+    const causes = new Map<string, string>();
+    const late = (): Promise<never> => Promise.reject(new Error(`no answer within ${timeoutMs} ms`));
+    const ask = (address: Address): Promise<unknown> =>
+      withTimeout(this.#query(address, query), timeoutMs, late).catch((error: unknown) =>
+        causes.set(formatAddress(address), messageOf(error)),
+      );
+    await Promise.all([...this.#brokers.values()].map(ask));
+    return causes;
   }
 
   /** Brokers with a live connection come first, and the one that failed last comes last. */

@@ -232,6 +232,12 @@ export class Cluster {
     await this.askAny(metadataQuery([]));
   }
 
+  /** See {@link Brokers.unreachable}. */
+  async unreachableBrokers(timeoutMs: number): Promise<ReadonlyMap<string, string>> {
+    this.#updateMetadata(await this.askAny(metadataQuery([])));
+    return this.#brokers.unreachable(metadataQuery([]), timeoutMs);
+  }
+
   /** Closes every connection, failing any requests in flight. Idempotent. */
   close(): void {
     clearInterval(this.#refresher);

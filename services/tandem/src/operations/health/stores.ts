@@ -5,7 +5,8 @@ import { resolve } from 'node:path';
 import type { Finding } from '@tandem/console/api/common';
 import type { Facts, Store } from '@tandem/console/api/system';
 import { formatBytes } from '@tandem/console/format';
-import { type Log, type TopicMismatch, topicName } from '@tandem/log';
+import { type Log, RepartitionedLog, type TopicMismatch, topicName } from '@tandem/log';
+import type { KafkaLog } from '@tandem/log/kafka';
 import { formatDuration } from '@tandem/runtime/config';
 import { describeError } from '@tandem/runtime/errors';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
@@ -26,7 +27,7 @@ export async function examineLog(config: TandemConfig, log: Log, timeoutMs: numb
   const { driver, kafka, samples_retention_time: timeMs, samples_retention_size: bytes } = config.stream;
   const isKafka = driver === 'kafka';
   const [topics, disk] = await Promise.all([
-    within(timeoutMs, () => examineTopics(config, log)).catch((error: unknown) => ({
+    within(timeoutMs, () => examineTopics(config, log, timeoutMs)).catch((error: unknown) => ({
       facts: [],
       findings: [logFinding(config, error)],
     })),
@@ -59,8 +60,21 @@ export function logFinding({ stream }: TandemConfig, error: unknown): Finding {
   return { health: 'failing', problem: `The log cannot be used: ${describeError(error)}.`, remedy };
 }
 
-async function examineTopics(config: TandemConfig, log: Log): Promise<Examined> {
+async function brokerFindings(log: Log, timeoutMs: number): Promise<readonly Finding[]> {
+  const driver = log instanceof RepartitionedLog ? log.driver : log;
+  if (!('unreachableBrokers' in driver)) return [];
+  return [...(await (driver as KafkaLog).unreachableBrokers(timeoutMs))].map(([address, cause]) => ({
+    health: 'failing',
+    problem: `The broker ${address} cannot be reached from here (${cause}). Kafka takes it for healthy, so its partitions wait.`,
+    remedy:
+      'Check the network, the firewall and its advertised.listeners. Or stop that broker, so that the others take over.',
+  }));
+}
+
+async function examineTopics(config: TandemConfig, log: Log, timeoutMs: number): Promise<Examined> {
   await log.ping();
+  const unreachable = await brokerFindings(log, Math.ceil(timeoutMs / 2));
+  if (unreachable.length > 0) return { facts: [], findings: unreachable };
   const weak: TopicMismatch[] = [];
   const mismatches = await log.checkTopics(essentialTopics(config), (setting) => weak.push(setting));
   if (mismatches.length === 0) {
