@@ -15,11 +15,12 @@ import { FlakyReceiver } from '../harness/servers/flaky-receiver.ts';
 import { type Backend, type BackendSource, EMBEDDED, KafkaAndRedis, PARTITIONS } from '../harness/stage/backend.ts';
 import { cleanUpOpenRuns, runAllSteps, settleAll, withCleanup } from '../harness/stage/cleanup.ts';
 import type { Fleet, FleetSize } from '../harness/stage/fleet.ts';
-import { launchAlternating, type Pipeline } from '../harness/stage/pipeline.ts';
+import { launchAlternating, launchPipeline, type Pipeline } from '../harness/stage/pipeline.ts';
 import { RollupProgress } from '../harness/stage/topics.ts';
 
 /** The shortest timeout that the election settings allow. */
 const FAILOVER_TIMEOUT_MS = 3000;
+export const WATERMARK_DELAY_MS = 10_000;
 export const TARGET = 'receiver';
 /** The time between a sender's requests. A dense load takes most of a run's CPU, so it needs `TANDEM_RUNS`. */
 const LOAD_INTERVAL_MS = Math.max(50, 250 / testRuns(1));
@@ -30,6 +31,11 @@ export interface RunOptions {
   readonly size: FleetSize;
   readonly clusters: readonly string[];
   readonly failoverTimeoutMs?: number;
+  /**
+   * Senders, dedup and forward write once a second and nothing reloads, which leaves the CPU to the servers. The target
+   * does not fail by itself, so every repeated sample is due to the scenario.
+   */
+  readonly isLight?: boolean;
 }
 
 export interface AuditResult {
@@ -58,6 +64,7 @@ export class ChaosRun {
   readonly backend: Backend;
   readonly fleet: Fleet;
   readonly load: Load;
+  readonly receiver: FlakyReceiver;
   readonly #parts: Parts;
   readonly #timeline: string[] = [];
   readonly #beganMs = performance.now();
@@ -70,22 +77,29 @@ export class ChaosRun {
     this.backend = parts.pipeline.backend;
     this.fleet = parts.pipeline.fleet;
     this.load = parts.load;
+    this.receiver = parts.receiver;
   }
 
   /** Resolves once the load is flowing. */
   static async start(options: RunOptions): Promise<ChaosRun> {
-    const { source, size, clusters } = options;
+    const { source, size, clusters, isLight = false } = options;
     const seed = testSeed();
     const random = new Random(seed);
-    const receiver = await new FlakyReceiver(random.fork()).start();
+    const receiver = await new FlakyReceiver(random.fork(), isLight ? 0 : undefined).start();
     const ends = [() => receiver.stop()];
     try {
       const backend = await source.open();
       const rules = size.rollup === undefined ? '' : rollupConfig(backend.dir);
-      const pipeline = await launchAlternating(backend, pipelineConfig(options, receiver, random) + rules, size);
+      const launch = isLight ? launchPipeline : launchAlternating;
+      const pipeline = await launch(backend, pipelineConfig(options, receiver, random) + rules, size);
       ends.unshift(() => pipeline.stop({ keepOutput: true }));
       const ports = pipeline.fleet.of('ingest').map(({ port }) => port);
-      const load = await Load.open({ clusters, random: random.fork(), ports, intervalMs: LOAD_INTERVAL_MS });
+      const load = await Load.open({
+        clusters,
+        random: random.fork(),
+        ports,
+        intervalMs: isLight ? 1000 : LOAD_INTERVAL_MS,
+      });
       load.start();
       return new ChaosRun(options, { seed, random, receiver, pipeline, load });
     } catch (error) {
@@ -124,7 +138,7 @@ export class ChaosRun {
     await runAllSteps([
       () => this.load.close(),
       () => this.#parts.pipeline.stop({ keepOutput: this.#failed }),
-      () => this.#parts.receiver.stop(),
+      () => this.receiver.stop(),
     ]);
   }
 
@@ -145,10 +159,10 @@ export class ChaosRun {
     auditDeduped(contents, failoverTimeout(this.options), findings);
     const elections = contents.elections.map(({ value }) => value);
     const evaluations = this.fleet.of('rollup').length > 0 ? auditRollups(contents, findings) : 0;
-    const { repeats } = auditDelivery(this.#parts.receiver.deliveries, forwarded(contents), findings);
-    const repeatedRequests = mostRequestsRepeated(this.#parts.receiver.deliveries);
+    const { repeats } = auditDelivery(this.receiver.deliveries, forwarded(contents), findings);
+    const repeatedRequests = mostRequestsRepeated(this.receiver.deliveries);
     for (const refusal of this.load.ledger.refusals) findings.add('refused', refusal);
-    for (const problem of this.#parts.receiver.problems) findings.add('bad request at the target', problem);
+    for (const problem of this.receiver.problems) findings.add('bad request at the target', problem);
     for (const failure of this.fleet.failures) findings.add('process', failure);
     this.#failed = findings.lines.length > 0;
     this.note(
@@ -171,7 +185,7 @@ export class ChaosRun {
 
   async #arrived(contents: LogContents): Promise<void> {
     const records = forwarded(contents);
-    await until(() => records.every(({ samples }) => samples.every((sample) => this.#parts.receiver.has(sample))), {
+    await until(() => records.every(({ samples }) => samples.every((sample) => this.receiver.has(sample))), {
       what: 'everything of deduped and rollups at the target',
       intervalMs: 200,
       detail: () => this.describe(),
@@ -188,15 +202,18 @@ function forwarded({ deduped, rollups }: LogContents): LogContents['deduped'] {
  * Elections and watermarks are fast. The replay window is sometimes far too short, which forces dedup to look back.
  */
 function pipelineConfig(options: RunOptions, { writeUrl }: FlakyReceiver, random: Random): string {
+  const isLight = options.isLight === true;
+  const target = isLight ? 'timeout: 5s, queue_config: { batch_send_deadline: 1s }' : '';
   return `
 dedup:
+  ${isLight ? 'commit_interval: 1s' : ''}
   update_timeout: 1s
   update_timeout_jitter: 0s
   failover_timeout: ${failoverTimeout(options)}ms
   replay_window: ${random.pick(['1s', '5s', '2m'])}
-  watermark_delay: 10s
+  watermark_delay: ${WATERMARK_DELAY_MS}ms
 forward:
-  targets: [{ name: ${TARGET}, url: "${writeUrl}" }]
+  targets: [{ name: ${TARGET}, url: "${writeUrl}", ${target} }]
 `;
 }
 

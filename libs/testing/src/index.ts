@@ -4,6 +4,7 @@ export { DOCKER, DOCKER_COMPOSE, IMAGE_COMMIT, laneEngine } from './containers/l
 export { acquireBinary, findBinary, installPackage, type Program, program, TOOLS_CACHE } from './launch/binary.ts';
 export { type Certificates, createCertificates, type KeyPair } from './launch/certificates.ts';
 export { withFileLock } from './launch/file-lock.ts';
+export { expectOwnNamespaces, ownNamespaces } from './launch/namespaces.ts';
 export { type Output } from './launch/output.ts';
 export { freePort, freePorts, httpOk, portOpen } from './launch/ports.ts';
 export {

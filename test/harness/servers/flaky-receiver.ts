@@ -7,9 +7,6 @@ import { assertSnappy } from '../data/decode-body.ts';
 import { sampleKey, samplesOf, type TracedSample } from '../data/traced-samples.ts';
 import { LoopbackServer, readBody } from './loopback-server.ts';
 
-/** This share of requests gets a 503, and the same share is accepted without a response. */
-const FAILURE_RATE = 1 / 15;
-
 /** A request that the target accepted, whether or not the sender got the response. */
 export interface Delivery {
   readonly samples: readonly TracedSample[];
@@ -17,14 +14,15 @@ export interface Delivery {
 
 /** A remote-write target that records requests in order of arrival and sometimes fails. */
 export class FlakyReceiver extends LoopbackServer {
-  readonly #random: Random;
+  readonly #fails: () => boolean;
   readonly #deliveries: Delivery[] = [];
   readonly #keys = new Set<string>();
   readonly #problems: string[] = [];
 
-  constructor(random: Random) {
+  /** @param failureRate this share of requests gets a 503, and the same share is accepted without a response */
+  constructor(random: Random, failureRate = 1 / 15) {
     super();
-    this.#random = random;
+    this.#fails = () => random.chance(failureRate);
   }
 
   protected async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -49,7 +47,7 @@ export class FlakyReceiver extends LoopbackServer {
   /** Returns the response status, or 0 to drop the connection. */
   async #take(request: IncomingMessage): Promise<number> {
     const received = await readBody(request);
-    if (this.#random.chance(FAILURE_RATE)) return 503;
+    if (this.#fails()) return 503;
     const protocol = protocolOf(request.headers['content-type']);
     if (!protocol.ok) return this.#problem(protocol.problem.message);
     try {
@@ -60,7 +58,7 @@ export class FlakyReceiver extends LoopbackServer {
     } catch (error) {
       return this.#problem(String(error));
     }
-    return this.#random.chance(FAILURE_RATE) ? 0 : 204;
+    return this.#fails() ? 0 : 204;
   }
 
   #problem(problem: string): number {

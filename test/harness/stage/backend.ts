@@ -28,6 +28,8 @@ export interface Backend {
   readonly config: string;
   /** The prefix of topics and groups. */
   readonly prefix: string;
+  /** Returns the wrapper command of a process, by its name. */
+  readonly runWith?: (name: string) => readonly string[];
   openLog(): Promise<Log>;
   remove(): Promise<void>;
 }
@@ -87,6 +89,7 @@ export class KafkaAndRedis implements BackendSource {
 interface KafkaBackendOptions {
   /** The prefix of topics and groups. By default it is unique, because the brokers may be shared. */
   readonly prefix?: string;
+  readonly partitions?: number;
   /** An extra key of `stream`. */
   readonly stream?: string;
   /** Extra keys of `stream.kafka`. The default is a short request timeout, because `topics grow` waits it out. */
@@ -115,11 +118,16 @@ export async function kafkaBackend(
 
 /** Returns the `stream` section for Kafka. */
 export function kafkaConfig({ brokers }: Pick<Kafka, 'brokers'>, options: KafkaBackendOptions): string {
-  const { prefix = uniquePrefix('test'), stream = '', kafka = 'request_timeout: 5s' } = options;
+  const {
+    prefix = uniquePrefix('test'),
+    partitions = PARTITIONS,
+    stream = '',
+    kafka = 'request_timeout: 5s',
+  } = options;
   return `
 stream:
   driver: kafka
-  partitions: ${PARTITIONS}
+  partitions: ${partitions}
   kafka: { brokers: ${JSON.stringify(brokers)}, topic_prefix: "${prefix}", ${kafka} }
   ${stream}
 `;

@@ -6,24 +6,22 @@ import { Instance, type InstanceOptions, type Service, SERVICES } from './instan
 /** The number of processes per service. The default is none. */
 export type FleetSize = Readonly<Partial<Record<Service, number>>>;
 
+type Common = Pick<InstanceOptions, 'config' | 'dir' | 'runWith'>;
+
 /** All Tandem processes of one run. */
 export class Fleet {
   readonly #instances: Instance[] = [];
   #launched = 0;
   #isOver = false;
-  readonly #common: Pick<InstanceOptions, 'config' | 'dir'>;
+  readonly #common: Common;
   readonly #outputDir: string;
 
-  private constructor(common: Pick<InstanceOptions, 'config' | 'dir'>, outputDir: string) {
+  private constructor(common: Common, outputDir: string) {
     this.#common = common;
     this.#outputDir = outputDir;
   }
 
-  static async launch(
-    common: Pick<InstanceOptions, 'config' | 'dir'>,
-    outputDir: string,
-    size: FleetSize,
-  ): Promise<Fleet> {
+  static async launch(common: Common, outputDir: string, size: FleetSize): Promise<Fleet> {
     const fleet = new Fleet(common, outputDir);
     const services = SERVICES.flatMap((service) => Array.from({ length: size[service] ?? 0 }, () => service));
     const launched = await Promise.allSettled(services.map((service) => fleet.#launch(service)));

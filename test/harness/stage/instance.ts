@@ -15,6 +15,7 @@ export interface InstanceOptions {
   readonly config: string;
   readonly dir: string;
   readonly outputFile: string;
+  readonly runWith?: ((name: string) => readonly string[]) | undefined;
 }
 
 /** A Tandem process that can be killed and restarted with the same address and configuration. */
@@ -38,7 +39,8 @@ export class Instance {
 
   static async launch(options: InstanceOptions): Promise<Instance> {
     const { service, name, config, dir } = options;
-    return new Instance(options, await launchTandem({ command: service, name, config, dir }));
+    const runWith = options.runWith?.(name);
+    return new Instance(options, await launchTandem({ command: service, name, config, dir, runWith }));
   }
 
   get url(): string {

@@ -29,7 +29,7 @@ export async function launchPipeline(
   const outputDir = mkdtempSync(join(tmpdir(), 'tandem-pipeline-'));
   try {
     const configFile = await writeConfig({ path: backend.dir }, config);
-    const fleet = await Fleet.launch({ config, dir: backend.dir }, outputDir, size);
+    const fleet = await Fleet.launch({ config, dir: backend.dir, runWith: backend.runWith }, outputDir, size);
     const stop: Pipeline['stop'] = async (options) => {
       await runAllSteps([() => fleet.stop(), () => backend.remove()]);
       if (options?.keepOutput !== true) rmSync(outputDir, { recursive: true, force: true });

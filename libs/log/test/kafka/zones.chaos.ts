@@ -23,9 +23,11 @@ describeWith('three brokers in three zones, with their default of one in-sync re
 
   beforeAll(async () => {
     cluster = await KafkaCluster.start((nodeId) => ({
-      'broker.rack': `zone-${nodeId - 1}`,
-      'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector',
-      'min.insync.replicas': '1',
+      properties: {
+        'broker.rack': `zone-${nodeId - 1}`,
+        'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector',
+        'min.insync.replicas': '1',
+      },
     }));
     log = new KafkaLog({ brokers: cluster.brokers, clientId: 'test', timeoutMs: 60_000 });
   });

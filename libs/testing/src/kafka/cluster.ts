@@ -5,7 +5,7 @@ import type { Admin } from 'kafkajs';
 
 import { freePorts } from '../launch/ports.ts';
 import { until } from '../until.ts';
-import { type KafkaProcess, startKafka } from './process.ts';
+import { type KafkaOptions, type KafkaProcess, startKafka } from './process.ts';
 
 const REPLICATED = {
   'default.replication.factor': '3',
@@ -25,12 +25,15 @@ export class KafkaCluster {
     this.nodes = nodes;
   }
 
-  /** @param propertiesOf returns a node's own entries of `server.properties` */
-  static async start(propertiesOf?: (nodeId: number) => Record<string, string>): Promise<KafkaCluster> {
+  /** @param optionsOf returns what a node has of its own */
+  static async start(
+    optionsOf?: (nodeId: number) => Pick<KafkaOptions, 'properties' | 'runWith'>,
+  ): Promise<KafkaCluster> {
     const controllerPorts = await freePorts(3);
-    const starts = [1, 2, 3].map((nodeId) =>
-      startKafka({ properties: { ...REPLICATED, ...propertiesOf?.(nodeId) }, node: { nodeId, controllerPorts } }),
-    );
+    const starts = [1, 2, 3].map((nodeId) => {
+      const { properties, runWith } = optionsOf?.(nodeId) ?? {};
+      return startKafka({ properties: { ...REPLICATED, ...properties }, runWith, node: { nodeId, controllerPorts } });
+    });
     try {
       return new KafkaCluster(await Promise.all(starts));
     } catch (error) {

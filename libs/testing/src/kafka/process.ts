@@ -1,4 +1,4 @@
-import { cp, mkdir, writeFile } from 'node:fs/promises';
+import { cp, mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { freePorts } from '../launch/ports.ts';
@@ -21,6 +21,7 @@ export interface KafkaOptions {
   /** The data directory of an earlier broker. This one starts from a copy of it. */
   readonly dataFrom?: string;
   readonly env?: Readonly<Record<string, string>>;
+  readonly runWith?: LaunchOptions['runWith'];
 }
 
 const CLUSTER_ID = 'dGFuZGVtLXRlc3RzLTAwMQ';
@@ -54,6 +55,9 @@ export class KafkaProcess {
   /** The protected listeners, in the order of {@link KafkaOptions.security}. */
   readonly secured: readonly SecuredListener[];
   readonly dataPath: string;
+  /** The ports for clients and for the other controllers. */
+  readonly ports: readonly number[];
+  readonly #format: () => Promise<void>;
   readonly #folder: TempDir;
   readonly #options: LaunchOptions;
   #process: LaunchedProcess;
@@ -61,8 +65,11 @@ export class KafkaProcess {
   constructor(
     process: LaunchedProcess,
     folder: TempDir,
-    described: Pick<KafkaProcess, 'version' | 'brokers' | 'secured' | 'dataPath'>,
+    described: Pick<KafkaProcess, 'version' | 'brokers' | 'secured' | 'dataPath' | 'ports'>,
+    formatData: () => Promise<void>,
   ) {
+    this.ports = described.ports;
+    this.#format = formatData;
     this.version = described.version;
     this.brokers = described.brokers;
     this.secured = described.secured;
@@ -89,6 +96,13 @@ export class KafkaProcess {
   async restart(): Promise<void> {
     await this.#process.stop();
     this.#process = await launch(this.#options);
+  }
+
+  /** Kills the broker and gives it an empty disk, formatted as for its first start. */
+  async replaceDisk(): Promise<void> {
+    await this.kill();
+    await rm(this.dataPath, { recursive: true });
+    await this.#format();
   }
 
   /** Sends SIGSTOP: connections stay open, but the broker does not answer. */
@@ -121,22 +135,26 @@ export async function startKafka(options: KafkaOptions = {}): Promise<KafkaProce
   const configuration = join(folder.path, 'server.properties');
   await mkdir(layout.dataPath);
   await writeFile(configuration, brokerProperties(layout, security, options.properties ?? {}));
-  if (options.dataFrom === undefined) await format(artifacts, configuration, security);
+  const formatData = (): Promise<void> => format(artifacts, configuration, security);
+  if (options.dataFrom === undefined) await formatData();
   else await cp(options.dataFrom, layout.dataPath, { recursive: true });
   const broker = await launch({
     name: `kafka-${artifacts.version}`,
     ...java(artifacts, ['kafka.Kafka', configuration], options.jvm),
+    runWith: options.runWith,
     cwd: folder.path,
     env: { ...options.env },
     ready: ({ output }) => output.sinceMark.includes('Kafka Server started'),
     readyTimeoutMs: 240_000,
   });
-  return new KafkaProcess(broker, folder, {
+  const described = {
     version: artifacts.version,
     brokers: [`127.0.0.1:${layout.clientPort}`],
     dataPath: layout.dataPath,
     secured: security.map(({ client }) => client),
-  });
+    ports: [layout.clientPort, ...layout.controllerPorts.slice(layout.nodeId - 1, layout.nodeId)],
+  };
+  return new KafkaProcess(broker, folder, described, formatData);
 }
 
 async function layOut({ node }: KafkaOptions, folder: TempDir): Promise<BrokerLayout> {

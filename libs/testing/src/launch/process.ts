@@ -12,6 +12,8 @@ export interface LaunchOptions {
   readonly name: string;
   readonly command: string;
   readonly args?: readonly string[];
+  /** A wrapper that replaces itself with the command, such as `setpriv`. */
+  readonly runWith?: readonly string[] | undefined;
   readonly cwd?: string;
   /** These variables are added to the inherited environment. `undefined` removes one. */
   readonly env?: Readonly<Record<string, string | undefined>>;
@@ -95,7 +97,9 @@ export class LaunchedProcess {
   }
 
   #spawn(): Promise<void> {
-    const { command, args = [], cwd, env } = this.options;
+    const { runWith = [], cwd, env } = this.options;
+    const [command, ...before] = [...runWith, this.options.command];
+    const args = [...before, ...(this.options.args ?? [])];
     const merged = Object.entries({ ...process.env, ...env }).filter(([, value]) => value !== undefined);
     const child = spawn(command, args, { cwd, env: Object.fromEntries(merged), stdio: ['ignore', 'pipe', 'pipe'] });
     this.#child = child;

@@ -18,11 +18,17 @@ export interface RedisSentinels {
 const NAME = 'tandem';
 const DOWN_AFTER_MS = 4000;
 
-/** Starts five servers; resolves when a failover would succeed. */
-export async function startRedisSentinels(): Promise<RedisSentinels> {
+/**
+ * Starts five servers; resolves when a failover would succeed.
+ *
+ * @param runWith wraps all but the first primary
+ */
+export async function startRedisSentinels(runWith?: readonly string[]): Promise<RedisSentinels> {
   const first = await startRedisServer({ name: 'redis-a' });
-  const second = await startRedisServer({ name: 'redis-b', config: [`replicaof 127.0.0.1 ${first.port}`] });
-  const sentinels = await Promise.all(['1', '2', '3'].map((number) => startSentinel(`sentinel-${number}`, first.port)));
+  const second = await startRedisServer({ name: 'redis-b', runWith, config: [`replicaof 127.0.0.1 ${first.port}`] });
+  const sentinels = await Promise.all(
+    ['1', '2', '3'].map((number) => startSentinel(`sentinel-${number}`, first.port, runWith)),
+  );
   const servers = [first, second] as const;
   const everything = [...servers, ...sentinels];
 
@@ -42,9 +48,10 @@ export async function startRedisSentinels(): Promise<RedisSentinels> {
   };
 }
 
-function startSentinel(name: string, primaryPort: number): Promise<RedisServer> {
+function startSentinel(name: string, primaryPort: number, runWith?: readonly string[]): Promise<RedisServer> {
   return startRedisServer({
     name,
+    runWith,
     sentinel: true,
     config: [
       `sentinel monitor ${NAME} 127.0.0.1 ${primaryPort} 2`,

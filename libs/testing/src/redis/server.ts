@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import { acquireBinary } from '../launch/binary.ts';
 import { freePort } from '../launch/ports.ts';
-import { LaunchedProcess } from '../launch/process.ts';
+import { LaunchedProcess, type LaunchOptions } from '../launch/process.ts';
 import type { Requirement } from '../launch/requirement.ts';
 import { type TempDir, tempDir } from '../launch/temp-dir.ts';
 import { until } from '../until.ts';
@@ -40,6 +40,7 @@ export interface RedisServerOptions {
   /** Writes files into the server's directory, and returns more configuration lines. */
   readonly prepare?: (dir: string) => Promise<readonly string[]>;
   readonly sentinel?: boolean;
+  readonly runWith?: LaunchOptions['runWith'];
   /** The administrator's credentials or TLS settings, if the server needs any. */
   readonly admin?: Omit<RedisAddress, 'port'> | (() => Omit<RedisAddress, 'port'>);
 }
@@ -55,7 +56,7 @@ export async function startRedisServer(options: RedisServerOptions): Promise<Red
   const folder = tempDir(options.name);
   const args = await configure(options, port, folder.path);
   const admin = typeof options.admin === 'function' ? options.admin() : options.admin;
-  const control = await createProcessControl(options.name, args);
+  const control = await createProcessControl(options, args);
   const server = assemble(control, { port, ...admin }, folder);
   await server.start();
   return server;
@@ -88,8 +89,11 @@ function assemble(control: RedisControl, address: RedisAddress, folder: TempDir)
   };
 }
 
-async function createProcessControl(name: string, args: readonly string[]): Promise<RedisControl> {
-  const server = new LaunchedProcess({ name, command: await acquireBinary(PROGRAM), args });
+async function createProcessControl(
+  { name, runWith }: RedisServerOptions,
+  args: readonly string[],
+): Promise<RedisControl> {
+  const server = new LaunchedProcess({ name, runWith, command: await acquireBinary(PROGRAM), args });
   return {
     start: async () => {
       await server.start();

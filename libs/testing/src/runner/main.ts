@@ -2,9 +2,11 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 
-import { acquireKafka, kafka, type Kafka } from '../kafka/acquire.ts';
+import { acquireKafka, kafka, type Kafka, kafkaProcess } from '../kafka/acquire.ts';
+import { inOwnNamespaces, newNamespaces } from '../launch/namespaces.ts';
 import { availability } from '../launch/requirement.ts';
 import { testSeed } from '../random.ts';
+import { redisServer } from '../redis/server.ts';
 import { acquireRedis, redis, type RedisEndpoint } from '../redis/standalone.ts';
 import { inBackground, say, withContainerEngine } from './command.ts';
 import { inLanes, listTestFiles, runJest } from './jest.ts';
@@ -73,11 +75,24 @@ async function runFiles(files: readonly string[], flags: readonly string[]): Pro
     runJest(inLanes(files, ['unit']), { workers: CORES, flags, wrap: inBackground }),
     runOnSharedServers(inLanes(files, ['e2e', 'integration']), flags),
   ]);
+  const chaos = inLanes(files, ['chaos']);
+  const apart = chaos.filter((file) => file.includes('/namespaces/'));
+  const others = chaos.filter((file) => !apart.includes(file));
   const slow = await Promise.all([
     runJest(inLanes(files, ['containers']), { workers: 1, flags, wrap: withContainerEngine }),
-    runOnSharedServers(inLanes(files, ['chaos']), flags),
+    runOnSharedServers(others, flags),
   ]);
-  return [...quick, ...slow].flat();
+  // They come last, because their three brokers would starve those of the other files.
+  return [...quick, ...slow, await runInOwnNamespaces(apart, flags)].flat();
+}
+
+/** Where the machine cannot make namespaces, the files run without them, and their requirement says why. */
+async function runInOwnNamespaces(files: readonly string[], flags: readonly string[]): Promise<Result[]> {
+  if (files.length === 0) return [];
+  if ((await availability(newNamespaces)).missing !== undefined) return runJest(files, { workers: 1, flags });
+  // Nothing can be installed in them, because they have no network.
+  for (const server of [kafkaProcess, redisServer]) await availability(server);
+  return runJest(files, { workers: 1, flags, wrap: inOwnNamespaces });
 }
 
 /**

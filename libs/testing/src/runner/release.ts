@@ -27,7 +27,7 @@ const SEEDED = 'testSeed|testRuns|fast-check';
 /** This step builds, and needs the machine to itself. An even seed gives each scenario the other log than `.ci/run`. */
 function chaosStep(seed: number): Step {
   const files =
-    'test/chaos/members test/chaos/outages test/chaos/brokers test/chaos/kills long-windows.chaos kill.chaos';
+    'test/chaos/members test/chaos/outages test/chaos/brokers test/chaos/kills test/chaos/namespaces long-windows.chaos kill.chaos';
   return { title: 'Chaos', command: `TANDEM_SEED=${seed} TANDEM_RUNS=2 npm test -- --lane=chaos ${files}` };
 }
 

@@ -29,7 +29,7 @@ export interface TandemOptions {
   /** The `Authorization` header of the readiness probe. */
   readonly authorization?: string;
   /** A wrapper command, such as `nice` or `unshare`. */
-  readonly runWith?: readonly string[];
+  readonly runWith?: readonly string[] | undefined;
   /** The script of another build of Tandem to run instead of this one. */
   readonly script?: string | undefined;
 }
@@ -55,12 +55,12 @@ export async function launchTandem(options: TandemOptions): Promise<TandemPeer> 
   const file = join(dir, `${name}.yaml`);
   await writeFile(file, options.config);
   const path = (options.untilReady ?? true) ? '/-/ready' : '/-/healthy';
-  const [command, ...before] = nodeWith(options);
   const launched = new LaunchedProcess({
     name: `tandem-${name}`,
-    command,
+    command: process.execPath,
+    runWith: options.runWith,
     args: [
-      ...before,
+      ...SERVER_FLAGS,
       options.script ?? TANDEM,
       options.command,
       `--config.file=${file}`,
@@ -83,11 +83,6 @@ export async function launchTandem(options: TandemOptions): Promise<TandemPeer> 
       return exit;
     },
   };
-}
-
-function nodeWith({ runWith = [] }: TandemOptions): [command: string, ...args: string[]] {
-  const [command, ...args] = [...runWith, process.execPath];
-  return [command, ...args, ...SERVER_FLAGS];
 }
 
 /** Starts `tandem sink`, a target that checks what it is sent; its findings are at `url` + `/report`. */
@@ -121,11 +116,10 @@ export function runTandem(
     readonly env?: Record<string, string | undefined>;
   } = {},
 ): Promise<{ readonly exit: Exit; readonly output: string }> {
-  const [command, ...before] = [...(options.runWith ?? []), process.execPath];
   return runToEnd({
     name: `tandem ${args.join(' ')}`,
-    command,
-    args: [...before, options.script ?? TANDEM, ...args],
+    command: process.execPath,
+    args: [options.script ?? TANDEM, ...args],
     ...options,
     env: { ...withoutTestVariables(), ...options.env },
   });
