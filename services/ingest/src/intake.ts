@@ -17,6 +17,7 @@ import type { PartialRefusal, Plan, PlanSettings } from './plan/records.ts';
 import { type IncomingRequest, parseNamedPair, scanRequest } from './plan/request.ts';
 import { type Admission, RateLimiter } from './rate-limiter.ts';
 import { type Refusal, refuse } from './refusal.ts';
+import { type Destinations, OtherWriters } from './senders/other-writers.ts';
 import { missingLabel, removedLabels, SenderNotes } from './senders/sender-notes.ts';
 import { originOf, SenderSamples } from './senders/sender-samples.ts';
 import type { IngestSettings, TenantSettings } from './settings.ts';
@@ -37,6 +38,8 @@ export interface IntakeOptions {
   readonly encoding?: () => Encoding;
   /** Returns the times of the log's last records, Unix ms. Never rejects. */
   readonly lastTimes: () => Promise<readonly number[]>;
+  /** Without it, no other Tandem is looked for. */
+  readonly destinations?: () => Destinations;
   readonly clock: Clock;
   /** Wall clock, Unix ms. */
   readonly now: () => number;
@@ -65,6 +68,7 @@ export interface Decoded {
 
 /** Senders retry within this time after an outage. Prometheus waits 5 s at most. */
 const RESUMING_MS = 15_000;
+const NOWHERE: Destinations = { log: '', stores: new Map() };
 
 /**
  * Takes a request of any protocol to the log. The cheapest checks run first: tenant, size, decoding, series. It reports
@@ -83,6 +87,7 @@ export class Intake {
   readonly #steadyNow: () => number;
   #recalling: Promise<void> | undefined;
   readonly #counters: KnownCounters;
+  readonly #others: OtherWriters;
   readonly #queue: FairQueue;
   #settings: IngestSettings;
   /** Cached after the log first responds, because partition counts are fixed for the life of the process. */
@@ -95,6 +100,7 @@ export class Intake {
     this.#logger = throttleLogger(options.logger);
     this.#steadyNow = neverBack(options.now, options.clock);
     this.#counters = new KnownCounters(options.metrics);
+    this.#others = new OtherWriters(options.destinations ?? (() => NOWHERE), options.now());
     this.#queue = new FairQueue(options.clock, options.settings.maxInflightBytes);
     this.#settings = options.settings;
   }
@@ -102,6 +108,7 @@ export class Intake {
   /** Updates gauges before a scrape. */
   collect(): void {
     this.#newest.collect(this.#options.metrics.newestSample, this.#steadyNow());
+    this.#others.collect(this.#options.metrics, this.#options.now());
   }
 
   /** Updates the tenants and senders in the instance's report. */
@@ -109,6 +116,7 @@ export class Intake {
     const { metrics, now } = this.#options;
     this.#newest.collectTenants(metrics.tenants, this.#steadyNow());
     this.#senders.collect(metrics.sampledSenders, now());
+    this.#others.collect(metrics, now());
   }
 
   /** Applies the reloadable settings. */
@@ -150,6 +158,7 @@ export class Intake {
     const steadyMs = this.#steadyNow();
     this.#resumedAtMs ??= steadyMs;
     const origin = originOf(request, tenant, labels, named);
+    const seen = { hasRoutes: false };
     const incoming = {
       protocol: decoded.protocol,
       tenant,
@@ -160,6 +169,9 @@ export class Intake {
       isResuming: steadyMs - this.#resumedAtMs < RESUMING_MS,
       isUnordered: decoded.isUnordered,
       sampler: this.#senders.samplerOf(origin),
+      onInflated: (data: Uint8Array): void => {
+        seen.hasRoutes = this.#others.isMarked(data, receivedAtMs);
+      },
       counters: this.#counters,
       encoding: this.#options.encoding?.(),
     };
@@ -189,6 +201,8 @@ export class Intake {
       return failed;
     }
     this.#newest.observe(tenant, plan, steadyMs);
+    this.#others.observe(tenant, plan.summary, receivedAtMs);
+    if (seen.hasRoutes) this.#others.read(incoming);
     if (decoded.protocol === 'v1' && plan.summary.metadata > 0) this.#counters.learn(tenant, decoded.body);
     if (planned.partial === undefined && removed === undefined) this.#senders.observe(origin, incoming, plan.summary);
     return plan;

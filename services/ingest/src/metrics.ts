@@ -69,6 +69,16 @@ export const INGEST_METRICS = {
     help: 'A few series of each sender with their latest timestamps, from which doubled senders are found. The value is a priority.',
     labels: ['sender'],
   }),
+  route: gauge({
+    name: 'tandem_ingest_route_info',
+    help: 'Always 1. Hashes of the log and of up to eight routes from a cluster to a store. A Tandem that is sent these series finds another that doubles its samples.',
+    labels: ['log', 'route'],
+  }),
+  otherWriter: internalGauge({
+    name: 'tandem_ingest_other_writer',
+    help: 'A Tandem with another log, at the instance `other`, that sends the same cluster to the same store.',
+    labels: ['tenant', 'cluster', 'target', 'other'],
+  }),
   missingLabel: counter({
     name: 'tandem_ingest_lacking_label_requests_total',
     help: 'Requests that are not deduplicated because their series have only one of the cluster and replica labels, by missing label.',

@@ -52,6 +52,7 @@ function planInflated(
   const limits = limitsOf(settings.limits, request.tenant);
   const scanned = scanRequest(request, data, limits);
   if (!scanned.ok) return toRefusal(scanned);
+  request.onInflated?.(data);
   const { suspectSeries, identity } = scanned.summary;
   const { kind, cluster, replica } = identity;
   if (settings.firstSeriesDecides && kind === 'mixed' && cluster !== undefined && replica !== undefined) {

@@ -30,6 +30,8 @@ export interface IncomingRequest {
   readonly encoding?: Encoding | undefined;
   /** Chooses the `up` series that the summary lists. */
   readonly sampler?: TargetSampler;
+  /** Sees the uncompressed body, which it must not keep. */
+  readonly onInflated?: (data: Uint8Array) => void;
   /** Lists the counters of a 1.0 body. */
   readonly counters?: Pick<KnownCounters, 'headerOf'>;
 }

@@ -1,18 +1,9 @@
-import {
-  type DecodedSample,
-  type Identity,
-  inflate,
-  readSamples,
-  type SampledTarget,
-  type SampleReader,
-  type Summary,
-  type TargetSampler,
-} from '@tandem/remote-write';
+import type { Identity, SampledTarget, Summary, TargetSampler } from '@tandem/remote-write';
 import type { HttpRequest } from '@tandem/runtime/server';
 
 import type { IngestMetrics } from '../metrics.ts';
-import { foldReplicas } from '../plan/fold-replicas.ts';
 import type { IncomingRequest } from '../plan/request.ts';
+import { decodeSeries, type Series, valueOf } from './decode-series.ts';
 import type { SampledSender } from './sampled-sender.ts';
 import { HIGHEST_HASH, SeriesSample } from './series-sample.ts';
 
@@ -33,7 +24,6 @@ export function originOf(
   return { tenant, labels, named, address, isRelay, isRetry: headers['retry-attempt'] !== undefined };
 }
 
-type Series = Omit<SampledTarget, 'hash'>;
 type Names = Omit<Identity, 'kind'>;
 
 interface Sender {
@@ -52,12 +42,10 @@ const MAX_SENDERS = 512;
 /** A report has no room for more. */
 const MAX_REPORTED = 64;
 const MAX_NAME_LENGTH = 256;
-const MAX_SERIES_LENGTH = 2048;
 
 /** Whole requests are decoded at this rate, whatever the load. It takes about a thousandth of a core. */
 const DECODED_SERIES_PER_SECOND = 250;
 const MAX_SAVED_SERIES = 5000;
-const MAX_DECODED_BYTES = 2 * 1024 ** 2;
 /** The start times of a sender's targets are looked for in its first minute, and then this often. */
 const STARTS_EVERY_MS = 60_000;
 
@@ -169,30 +157,6 @@ function isPaired({ cluster, replica }: Sender['about']): boolean {
 
 function emptySample(about: Sender['about']): SeriesSample {
   return new SeriesSample(isPaired(about) ? PAIRED_SAMPLE : UNPAIRED_SAMPLE);
-}
-
-function valueOf({ labels }: Series, wanted: string): string | undefined {
-  return labels.find(({ name }) => name === wanted)?.value;
-}
-
-/** Series of 2.0 can share huge symbols, so the labels are bounded apart from the body. */
-function decodeSeries({ protocol, body, labels: names }: IncomingRequest): readonly Series[] {
-  const all: { labels: Series['labels']; samples: DecodedSample[] }[] = [];
-  let decodedLength = 0;
-  const reader: SampleReader = {
-    series: (_high, _low, readLabels) => {
-      if (decodedLength > MAX_DECODED_BYTES) return -1;
-      const labels = readLabels();
-      const length = labels.reduce((sum, { name, value }) => sum + name.length + value.length, 0);
-      decodedLength += length;
-      return length > MAX_SERIES_LENGTH ? -1 : all.push({ labels: foldReplicas(labels, names), samples: [] }) - 1;
-    },
-    sample: (series, timestampMs, value) => void all[series]?.samples.push({ timestampMs, value, stale: false }),
-    stale: () => undefined,
-    histogram: () => undefined,
-  };
-  inflate(body, MAX_DECODED_BYTES, (data) => readSamples(protocol, data, reader));
-  return all;
 }
 
 function noteStarts(sample: SeriesSample, all: readonly Series[]): void {

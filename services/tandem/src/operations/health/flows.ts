@@ -11,6 +11,7 @@ import {
   dropFindings,
   filterFindings,
   lossFindings,
+  otherWriterFindings,
   tenantFindings,
 } from './target-findings.ts';
 
@@ -114,6 +115,7 @@ export function targetFlow(facts: Facts, target: string): JudgedFlow & { readonl
     lossFindings(facts, target),
     ageLimitFindings(facts, target),
     asideFindings(facts, target),
+    otherWriterFindings(facts, target),
     drops,
     filterFindings(facts, target),
     tenantFindings(facts, target),

@@ -69,12 +69,32 @@ const DROPS: ReadonlyMap<string, readonly [string, string]> = new Map([
   ],
 ]);
 
+/** How Prometheus, Mimir, Cortex and Thanos say that a series already has a sample at that time or after it. */
+const IS_TAKEN = /out.of.order sample|sample.out.of.order|duplicate sample|duplicate.timestamp/u;
+const SECOND_WRITER =
+  ' The store already has newer or other samples of these series. If that goes on, something else writes them too, such as a second Tandem with a log of its own, or a replica directly.';
+
+/** Ingest finds the other Tandem by its metrics, where the senders scrape those. */
+export function otherWriterFindings({ instances }: Facts, target: string): readonly Finding[] {
+  const found = seriesOf(instances, 'tandem_ingest_other_writer', { target });
+  if (found.length === 0) return [];
+  const all = (label: string): string => listed(found.map(({ labels }) => labels[label] ?? ''));
+  return [
+    {
+      health: 'failing',
+      problem: `A second Tandem with a log of its own also writes to ${target}, which gets samples and rule results twice.`,
+      remedy: `It runs at ${all('other')}, and also takes the samples of ${all('cluster')}. Stop one of the two. To survive the loss of a machine, let both share a log on Kafka.`,
+      link: '#/system',
+    },
+  ];
+}
+
 /** Says which samples the target will never have, and whether it takes any. */
 export function dropFindings({ instances }: Facts, target: string): readonly Finding[] {
   const lately = (name: MetricName, labels = {}): boolean =>
     seriesOf(instances, name, { target, ...labels }).some(grew);
   const detail = seriesOf(instances, 'tandem_forward_refusal', { target })[0]?.labels['detail'];
-  const answer = detail === undefined ? '' : ` Its answer is: ${detail}`;
+  const answer = detail === undefined ? '' : `${IS_TAKEN.test(detail) ? SECOND_WRITER : ''} Its answer is: ${detail}`;
   const failing = (problem: string, remedy: string): Finding => ({
     health: 'failing',
     problem,

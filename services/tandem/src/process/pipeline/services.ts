@@ -17,6 +17,7 @@ import {
   tenantSettings,
 } from '../../setup/config/service-settings.ts';
 import { openLeases } from '../../setup/log/drivers.ts';
+import { destinationsOf } from '../../setup/status/destinations.ts';
 import { onStop } from '../assemble.ts';
 import { json } from '../json-response.ts';
 import { Reception } from './reception.ts';
@@ -158,6 +159,7 @@ async function dedup(options: ProcessOptions, log: RepartitionedLog, reception: 
 
 function ingest({ config, logger, metrics, encoding }: ProcessOptions, log: RepartitionedLog): Part {
   const { driver, kafka } = config.stream;
+  let inForce = config;
   const service = createIngest({
     log,
     reader: log,
@@ -165,6 +167,7 @@ function ingest({ config, logger, metrics, encoding }: ProcessOptions, log: Repa
     lastTimesTopic: topicName(kafka.topic_prefix, driver === 'kafka' ? 'clusters' : 'samples'),
     settings: ingestSettings(config),
     ...defined({ encoding }),
+    destinations: () => destinationsOf(inForce),
     logger: logger.child({ component: 'ingest' }),
     metrics,
     clock: SYSTEM_CLOCK,
@@ -175,6 +178,9 @@ function ingest({ config, logger, metrics, encoding }: ProcessOptions, log: Repa
     routes: service.routes,
     onTenants: (changed) => {
       service.reload(tenantSettings(changed));
+    },
+    onReloaded: (changed) => {
+      inForce = changed;
     },
   };
 }

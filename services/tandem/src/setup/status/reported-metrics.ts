@@ -12,6 +12,7 @@ export const REPORTED = [
   'tandem_ingest_relabel_unpaired_requests_total',
   'tandem_ingest_tenants',
   'tandem_ingest_sampled_senders',
+  'tandem_ingest_other_writer',
   'tandem_stream_reads_compact',
   'tandem_stream_compact_held_back',
   'tandem_dedup_received_samples_total',

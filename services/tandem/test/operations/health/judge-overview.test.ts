@@ -227,6 +227,15 @@ test('a target that takes nothing is red, with its answer and a remedy for that 
   expect(judge(running(dropped('custom-buckets-on-1.0'))).findings[0]?.remedy).toContain('protobuf_message');
 });
 
+test.each(['out of order sample', 'duplicate sample for timestamp', '(err-mimir-sample-out-of-order)'])(
+  'a store that answers "%s" may have a second writer',
+  (detail) => {
+    const refusal = { tandem_forward_refusal: [{ labels: { ...labels, detail } }] };
+    const [finding] = judge(running({ ...dropped('refused'), ...refusal })).findings;
+    expect(finding).toMatchObject({ health: 'failing', remedy: expect.stringContaining('a second Tandem') });
+  },
+);
+
 test('a loss to retention is told in samples and times, over all instances', () => {
   expect(judge(running(LOSING)).findings[0]?.remedy).toContain('lost 1,200 samples, from 10:00 to 10:20.');
   const instances = [instanceOf({ ...FLOWING, ...LOSING }), instanceOf(lost(34, 'estimate', '09:50', '10:10'))];
