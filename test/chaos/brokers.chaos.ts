@@ -4,9 +4,11 @@ import { openKafkaLog } from '@tandem/log/kafka';
 import { KafkaCluster, kafkaProcess, redisServer, testSeed, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
+import { oldBuild } from '../e2e/upgrade/old-build.ts';
 import { cleanUpOpenRuns } from '../harness/stage/cleanup.ts';
 import { rounds, RUN_TIMEOUT_MS } from './run.ts';
 import { type BrokerFailure, expectToSurviveBrokers } from './scenarios/broker-failures.ts';
+import { expectToMove } from './scenarios/move-to-kafka.ts';
 
 /** A removal is a kill without a return. The next seed swaps who gets which. */
 const [KILLED, REMOVED] =
@@ -18,7 +20,7 @@ const ROUND: readonly BrokerFailure[] = [
   [KILLED, 'is killed'],
 ];
 
-const describeWith = await requires(kafkaProcess, redisServer);
+const describeWith = await requires(kafkaProcess, redisServer, oldBuild('5a7df2f6'));
 
 describeWith('a cluster of three brokers', () => {
   let cluster: KafkaCluster;
@@ -57,6 +59,12 @@ describeWith('a cluster of three brokers', () => {
         await Promise.all([writer.close(), reader.close()]);
       }
     },
+    RUN_TIMEOUT_MS,
+  );
+
+  test(
+    'an embedded Tandem moves here while its store is down: no sample is lost, and nobody is paged again',
+    () => expectToMove(cluster.brokers),
     RUN_TIMEOUT_MS,
   );
 

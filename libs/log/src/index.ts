@@ -15,6 +15,7 @@ export {
   type PastLayout,
   readLayout,
   type SpreadClusterLayout,
+  startOf,
   validateGrowth,
 } from './repartition/layout.ts';
 export { LogError, type LogErrorReason, OUT_OF_SPACE } from './log-error.ts';

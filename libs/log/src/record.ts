@@ -12,6 +12,8 @@ export interface OutgoingRecord {
   readonly headers?: RecordHeaders;
   /** The caller gives the value away. The log may free it once it is stored, if it has a buffer to itself. */
   readonly isTransient?: boolean;
+  /** The append time that it had in another log, Unix ms. Only a Kafka topic that `isBeingFilled` keeps it. */
+  readonly appendedMs?: number;
 }
 
 /** Returns the buffer that the log may free: that of a transient value which shares it with nothing else. */

@@ -14,6 +14,8 @@ export interface TopicSettings {
   /** The longest time that deleted records may stay in a compacted topic. Unlimited if absent. */
   readonly maxCompactionLagMs?: number;
   readonly maxRecordBytes: number;
+  /** Kafka keeps each record's `appendedMs` until `finishFilling`. No service accepts the topic before that. */
+  readonly isBeingFilled?: boolean;
 }
 
 const HOUR = 3_600_000;

@@ -8,7 +8,7 @@ import { auditRecord, clusterKey } from '@tandem/records';
 import { acquireKafka, acquireRedis, kafka, redis, uniquePrefix, until, untilPasses, Webhook } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
-import type { Sample } from '../../harness/data/samples.ts';
+import { distinct, type Sample } from '../../harness/data/samples.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';
 import { settleAll } from '../../harness/stage/cleanup.ts';
 import { clusterStatus, metric, untilSeen } from '../../harness/stage/tandem-api.ts';
@@ -34,11 +34,6 @@ const ALERTING_GROUP = `
     interval: 1s
     rules: [{ alert: Firing, expr: 'count(scrape_number) > 0', labels: { cluster: alerting } }]
 `;
-
-/** Drops exact repeats, and keeps the order of first arrival. */
-function distinct(samples: readonly Sample[]): Sample[] {
-  return [...new Map(samples.map((sample) => [`${sample.timestampMs} ${sample.value}`, sample])).values()];
-}
 
 /** Stores a result of the audit in each partition, because the audit itself needs minutes for its first one. */
 async function storeAudits(log: Log, topic: string): Promise<void> {

@@ -52,3 +52,8 @@ export function completeUntil(samples: Samples): number {
   const highMs = Math.max(0, ...newest);
   return Math.min(highMs, ...newest.filter((timeMs) => timeMs > highMs - ENDED_MS));
 }
+
+/** Drops exact repeats, and keeps the order of first arrival. */
+export function distinct(samples: readonly Sample[]): Sample[] {
+  return [...new Map(samples.map((sample) => [`${sample.timestampMs} ${sample.value}`, sample])).values()];
+}

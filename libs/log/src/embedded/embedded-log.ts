@@ -1,3 +1,4 @@
+import { hasEnded, isSameScope } from '@tandem/runtime/lifecycle';
 import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { LogError, messageOf } from '../log-error.ts';
@@ -17,7 +18,7 @@ import type { Damage } from './files/damage.ts';
 import { GroupMember } from './group/group-member.ts';
 import { readClaim } from './group/group-tables.ts';
 import { Session } from './group/session.ts';
-import type { GroupPartition, StoredClaim } from './journal/tables.ts';
+import { type GroupPartition, parseClaimKey, type StoredClaim } from './journal/tables.ts';
 import type { Transaction } from './journal/transaction.ts';
 import { backUp, type Backup, type BackupOptions } from './repair/backup.ts';
 import { repair, type Verification, verify } from './repair/verify.ts';
@@ -35,6 +36,10 @@ export interface EmbeddedLog extends Log {
   /** Whether the folder has an older format, so that this client reads a temporary copy. */
   readonly isCopy: boolean;
   usage(): LogUsage;
+  /** Lists the partitions that groups have claimed at any time. */
+  claimed(): readonly GroupPartition[];
+  /** Returns the ids of the running processes that have joined a group. It misses those in other containers. */
+  consumerPids(): readonly number[];
   /** Returns the damage that any process has found since the last repair. */
   damage(): readonly Damage[];
   /** Checks the records, the newest first, until the signal aborts. The result includes the damage that was known. */
@@ -190,6 +195,15 @@ class Client implements EmbeddedLog {
 
   usage(): LogUsage {
     return this.#store.usage();
+  }
+
+  claimed(): readonly GroupPartition[] {
+    return Array.from(this.#store.rows.all('claims').keys(), parseClaimKey);
+  }
+
+  consumerPids(): readonly number[] {
+    const processes = Array.from(this.#store.rows.all('sessions').values(), ({ process }) => process);
+    return [...new Set(processes.filter((one) => isSameScope(one) && !hasEnded(one)).map(({ pid }) => pid))];
   }
 
   damage(): readonly Damage[] {

@@ -271,6 +271,12 @@ export class KafkaLog implements Log {
     return this.#topics.checkTopics(topics, onWeak);
   }
 
+  /** Lets the brokers set the append times of a topic that was created with `isBeingFilled`. */
+  async finishFilling(topic: string): Promise<void> {
+    this.#expectOpen();
+    return this.#topics.finishFilling(topic);
+  }
+
   async seal(topics: readonly TopicSettings[], isSealed: boolean): Promise<void> {
     this.#expectOpen();
     return this.#topics.seal(topics, isSealed);

@@ -13,6 +13,11 @@ export interface LogLayout {
   readonly past: readonly PastLayout[];
   /** The clusters that are spread over shards. If absent, each process uses its own configuration. */
   readonly spread?: readonly SpreadClusterLayout[];
+  /**
+   * Set if the log was moved here from another. Kafka numbers the copies from 0, so this has the offset that the first
+   * one had before, by unprefixed physical topic and partition.
+   */
+  readonly starts?: Readonly<Record<string, readonly number[]>> | undefined;
 }
 
 /** A cluster whose series are spread over shards, each with a key of its own. */
@@ -28,7 +33,7 @@ export interface SpreadClusterLayout {
 export interface PastLayout {
   readonly version: number;
   readonly partitions: number;
-  /** End offsets by topic and partition. */
+  /** End offsets by topic and partition. In a log that was moved, they include the `starts`. */
   readonly ends: Readonly<Partial<Record<TopicId, readonly number[]>>>;
   /**
    * Keys, decoded as UTF-8, whose records were copied to the next layout under new keys. Readers skip the originals.
@@ -63,7 +68,7 @@ export const REPARTITIONED_TOPICS = Object.keys(ON_REPARTITION) as readonly Repa
 export interface Segment {
   readonly version: number;
   readonly partition: number;
-  /** The logical start offset. */
+  /** The logical offset of its physical offset 0. */
   readonly base: number;
   /** The logical end offset, or `Infinity` for the active segment. */
   readonly end: number;
@@ -88,10 +93,16 @@ export function segmentsOf(layout: LogLayout, topic: RepartitionedTopic, partiti
   for (const { version, partitions, ends } of layout.past) {
     const physical = partition % (ON_REPARTITION[topic] === 'split' ? partitions : originalPartitions(layout));
     const end = base + (ends[topic]?.[physical] ?? 0);
-    segments.push({ version, partition: physical, base, end });
+    segments.push({ version, partition: physical, base: base + startOf(layout, topic, version, physical), end });
     base = end;
   }
-  return [...segments, { version: layout.version, partition, base, end: Infinity }];
+  const { version } = layout;
+  return [...segments, { version, partition, base: base + startOf(layout, topic, version, partition), end: Infinity }];
+}
+
+/** Returns the number of offsets that a physical partition lacks at its beginning because the log was moved. */
+export function startOf({ starts }: LogLayout, topic: RepartitionedTopic, version: number, partition: number): number {
+  return starts?.[physicalTopicName(topic, version)]?.[partition] ?? 0;
 }
 
 /** Returns a topic's physical name in a layout. Layout 0 has no suffix. */
@@ -111,9 +122,16 @@ const KEY = new TextEncoder().encode('layout');
 /** The `layout` topic uses only this partition. */
 export const LAYOUT_PARTITION = 0;
 
+/** A release that knows no `starts` would misread every offset. It refuses this form, in which it finds no `past`. */
+interface StoredLayout extends Partial<LogLayout> {
+  readonly copied?: Pick<LogLayout, 'past' | 'starts'>;
+}
+
 /** Builds the record that activates a layout. */
 export function layoutRecord(topic: string, layout: LogLayout): OutgoingRecord {
-  const json = JSON.stringify(layout, (key, value: unknown) =>
+  const { past, starts, ...rest } = layout;
+  const stored: StoredLayout = starts === undefined ? layout : { ...rest, copied: { past, starts } };
+  const json = JSON.stringify(stored, (key, value: unknown) =>
     key === 'by' && value === 'series' ? undefined : value,
   );
   return { topic, partition: LAYOUT_PARTITION, key: KEY, value: new TextEncoder().encode(json) };
@@ -164,10 +182,11 @@ export async function waitForNewerLayout(
 
 function decode(topic: string, value: Uint8Array | null): LogLayout | undefined {
   if (value === null) return undefined;
-  const parsed = JSON.parse(new TextDecoder().decode(value)) as Partial<LogLayout>;
-  const { version, partitions, past, spread } = parsed;
+  const parsed = JSON.parse(new TextDecoder().decode(value)) as StoredLayout;
+  const { version, partitions, spread, copied } = parsed;
+  const { past } = copied ?? parsed;
   if (version !== undefined && partitions !== undefined && past !== undefined) {
-    return { version, partitions, past, ...(spread === undefined ? {} : { spread }) };
+    return { version, partitions, past, ...(spread === undefined ? {} : { spread }), ...copied };
   }
   throw new LogError('misconfigured', `cannot read the layout in "${topic}": a newer version has written it`);
 }

@@ -10,13 +10,16 @@ const DAY_MS = 24 * 60 * MINUTE_MS;
 /** The `max.message.bytes` of a sealed topic. It rejects all our batches but still admits transaction markers. */
 export const SEALED_BYTES = 128;
 
+export const TIMESTAMP_TYPE = 'message.timestamp.type';
+export const APPEND_TIME = 'LogAppendTime';
+
 /** Translates topic settings to Kafka configuration entries. */
 export function topicConfiguration(settings: TopicSettings): Readonly<Record<string, string>> {
   const { replicationFactor = 1, policy, maxCompactionLagMs } = settings;
   return {
     'cleanup.policy': policy,
     // Elections are decided in log time, so the broker must set the timestamps.
-    'message.timestamp.type': 'LogAppendTime',
+    [TIMESTAMP_TYPE]: settings.isBeingFilled === true ? 'CreateTime' : APPEND_TIME,
     'max.message.bytes': String(settings.maxRecordBytes + BATCH_OVERHEAD_BYTES),
     // Values are already compressed. Any other setting works too, at the cost of CPU in brokers and readers.
     'compression.type': 'producer',
@@ -48,7 +51,7 @@ function retention({ retentionMs = -1, retentionBytes = -1 }: TopicSettings): Re
 /** The settings that affect correctness, each with a test for an acceptable value. */
 const CHECKS: Readonly<Record<string, (actual: string, expected: string) => boolean>> = {
   'cleanup.policy': (actual, expected) => actual === expected,
-  'message.timestamp.type': (actual, expected) => actual === expected,
+  [TIMESTAMP_TYPE]: (actual, expected) => actual === expected,
   // Services that replicate by majority, such as Redpanda, have no such setting.
   'min.insync.replicas': (actual, expected) => actual === 'unset' || atLeast(actual, expected),
   // Sealing is temporary and does not affect readers.

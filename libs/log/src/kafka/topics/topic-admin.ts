@@ -8,9 +8,11 @@ import type { Exchanges } from '../wire/messages.ts';
 import { decodeProduceResponse, produceRequest } from '../wire/produce.ts';
 import { encodeBatch, recordBytes } from '../wire/record-batch.ts';
 import {
+  APPEND_TIME,
   configurationMismatches,
   isSealedAt,
   SEALED_BYTES,
+  TIMESTAMP_TYPE,
   topicConfiguration,
   weakSettings,
 } from './configuration.ts';
@@ -130,6 +132,17 @@ export class KafkaTopicAdmin implements TopicAdmin {
         weak: [],
       };
     }
+  }
+
+  async finishFilling(name: string): Promise<void> {
+    await retryOrFail(this.#timeoutMs, `set ${TIMESTAMP_TYPE} of "${name}"`, async () => {
+      await override(this.#cluster, name, await fetchConfig(this.#cluster, name), {
+        name: TIMESTAMP_TYPE,
+        value: APPEND_TIME,
+      });
+      if ((await this.#configuration(name)).get(TIMESTAMP_TYPE) !== APPEND_TIME)
+        throw new BrokerError(REQUEST_TIMED_OUT);
+    });
   }
 
   async seal(topics: readonly TopicSettings[], isSealed: boolean): Promise<void> {

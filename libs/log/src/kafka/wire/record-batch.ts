@@ -39,7 +39,7 @@ export const MAX_BATCH_BYTES = 900_000;
 /** Bits of the attributes. */
 const ATTRIBUTES = { codec: 0x07, logAppendTime: 0x08, transactional: 0x10, control: 0x20 } as const;
 
-export type BatchRecord = Pick<OutgoingRecord, 'key' | 'value' | 'headers'>;
+export type BatchRecord = Pick<OutgoingRecord, 'key' | 'value' | 'headers' | 'appendedMs'>;
 
 /** The producer of a batch, and the batch's sequence number in its partition. */
 interface BatchOrigin extends Producer {
@@ -64,26 +64,30 @@ export function recordBytes({ key, value, headers }: BatchRecord): number {
 export function encodeBatch(records: readonly BatchRecord[], origin: BatchOrigin): Buffer {
   const bound = records.reduce<number>((sum, record) => sum + recordBytes(record), BATCH.records);
   const bytes = Buffer.allocUnsafe(bound);
+  // The broker sets offset, epoch and, with LogAppendTime, the times.
+  const firstMs = records[0]?.appendedMs ?? Date.now();
+  let maxMs = firstMs;
   let end: number = BATCH.records;
   for (let i = 0; i < records.length; i++) {
     const record = records[i];
-    if (record !== undefined) end = writeRecord(bytes, end, record, i);
+    if (record === undefined) continue;
+    const timeMs = record.appendedMs ?? firstMs;
+    maxMs = Math.max(maxMs, timeMs);
+    end = writeRecord(bytes, end, record, i, timeMs - firstMs);
   }
+  bytes.writeBigInt64BE(BigInt(firstMs), BATCH.firstTimestamp);
+  bytes.writeBigInt64BE(BigInt(maxMs), BATCH.maxTimestamp);
   writeFields(bytes, end, records.length, origin);
   return bytes.subarray(0, end);
 }
 
 function writeFields(bytes: Buffer, end: number, count: number, origin: BatchOrigin): void {
-  // The broker sets offset, epoch and, with LogAppendTime, the times.
-  const now = BigInt(Date.now());
   bytes.writeBigInt64BE(0n, BATCH.baseOffset);
   bytes.writeInt32BE(end - BATCH_PREFIX_BYTES, BATCH.length);
   bytes.writeInt32BE(-1, BATCH.leaderEpoch);
   bytes.writeInt8(MAGIC, BATCH.magic);
   bytes.writeInt16BE(origin.transactional ? ATTRIBUTES.transactional : 0, BATCH.attributes);
   bytes.writeInt32BE(count - 1, BATCH.lastOffsetDelta);
-  bytes.writeBigInt64BE(now, BATCH.firstTimestamp);
-  bytes.writeBigInt64BE(now, BATCH.maxTimestamp);
   bytes.writeBigInt64BE(BigInt(origin.producerId), BATCH.producerId);
   bytes.writeInt16BE(origin.producerEpoch, BATCH.producerEpoch);
   bytes.writeInt32BE(origin.baseSequence, BATCH.baseSequence);
@@ -91,11 +95,11 @@ function writeFields(bytes: Buffer, end: number, count: number, origin: BatchOri
   bytes.writeUInt32BE(crc32c(bytes.subarray(BATCH.attributes, end)), BATCH.crc);
 }
 
-function writeRecord(bytes: Buffer, at: number, record: BatchRecord, offsetDelta: number): number {
+function writeRecord(bytes: Buffer, at: number, record: BatchRecord, offsetDelta: number, deltaMs: number): number {
   const headers = Object.entries(record.headers ?? {});
-  let next = writeVarint(bytes, at, bodySize(record, headers, offsetDelta));
+  let next = writeVarint(bytes, at, varintSize(deltaMs) + bodySize(record, headers, offsetDelta));
   bytes[next++] = 0;
-  next = writeVarint(bytes, next, 0);
+  next = writeVarint(bytes, next, deltaMs);
   next = writeVarint(bytes, next, offsetDelta);
   next = writeBytes(bytes, next, record.key);
   next = writeBytes(bytes, next, record.value);
@@ -104,9 +108,10 @@ function writeRecord(bytes: Buffer, at: number, record: BatchRecord, offsetDelta
   return next;
 }
 
+/** Leaves out the timestamp delta. */
 function bodySize(record: BatchRecord, headers: readonly [string, string][], offsetDelta: number): number {
-  // The attributes and the timestamp delta take one byte each.
-  let size = 2 + varintSize(offsetDelta) + bytesSize(record.key) + bytesSize(record.value) + varintSize(headers.length);
+  // The attributes take one byte.
+  let size = 1 + varintSize(offsetDelta) + bytesSize(record.key) + bytesSize(record.value) + varintSize(headers.length);
   for (const [name, value] of headers) size += textSize(name) + textSize(value);
   return size;
 }

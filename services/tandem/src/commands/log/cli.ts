@@ -25,10 +25,11 @@ export function addLogCommands(program: TandemCommand): void {
     .runs(async () => (await import('./command.ts')).backUpLog);
   add(
     'restore',
-    'make a backup the log of storage.path',
+    'make a backup the configured log, or move a data folder to Kafka',
     'It replaces no log, and exits with 1 if it had to leave out damaged records.',
   )
     .example('tandem log restore /backup/monday --storage.path=data')
-    .argument('<folder>', 'a folder that "tandem log backup" has written')
+    .example('tandem log restore data --config.file=kafka.yaml')
+    .argument('<folder>', 'a folder that "tandem log backup" has written, or that of a stopped Tandem')
     .runs(async () => (await import('./command.ts')).restoreLog);
 }

@@ -7,6 +7,7 @@ import { createLogger, type Logger } from '@tandem/runtime/telemetry';
 
 import { CommandExit } from '../../command-exit.ts';
 import { backUp, type Copied, restore } from '../../operations/backup/backup.ts';
+import { moveToKafka } from '../../operations/repartition/move-to-kafka.ts';
 import { loadConfig } from '../../setup/config/load.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { describeDamage, REPAIR_REMEDY } from '../../setup/log/damage.ts';
@@ -49,6 +50,7 @@ export async function repairLog(argv: readonly string[], flags: LogFlags): Promi
 /** Runs `tandem log backup`. Returns 1 if damaged records are left out. */
 export async function backUpLog(args: readonly string[], flags: LogFlags): Promise<number> {
   const { folder, config, logger } = withFolder(args, 'backup');
+  requireEmbedded(config);
   const copied = await backUp(config, folder, flags.stateOnly === true, logger);
   return report(copyOutcome(copied, folder, `The backup has all the rest. ${REPAIR_REMEDY}`), flags);
 }
@@ -56,9 +58,17 @@ export async function backUpLog(args: readonly string[], flags: LogFlags): Promi
 /** Runs `tandem log restore`. Returns 1 if damaged records are left out. */
 export async function restoreLog(args: readonly string[], flags: LogFlags): Promise<number> {
   const { folder, config, logger } = withFolder(args, 'restore');
+  if (config.stream.driver === 'kafka') return report(await restoreToKafka(config, folder, logger), flags);
   const copied = await restore(config, folder, logger);
   const remedy = 'All the rest is restored. Start Tandem on it, or move it away and restore another backup.';
   return report(copyOutcome(copied, config.storage.path, remedy), flags);
+}
+
+async function restoreToKafka(config: TandemConfig, folder: string, logger: Logger): Promise<Outcome> {
+  const { records, bytes, damage } = await moveToKafka({ config, folder, logger, report: console.error });
+  const prefix = config.stream.kafka.topic_prefix;
+  const summary = `Copied ${plural(records, 'record')} (${formatBytes(bytes)}) to the topics ${prefix}*. Start Tandem on Kafka, and never again on ${resolve(folder)}.`;
+  return { summary, fields: { topic_prefix: prefix, records, bytes }, damage, remedy: 'All the rest is restored.' };
 }
 
 function copyOutcome({ bytes, records, damage, isConverted }: Copied, to: string, remedy: string): Outcome {
@@ -88,12 +98,16 @@ interface Site {
   readonly logger: Logger;
 }
 
-/** @throws {CommandExit} 2 if the configuration is invalid or has no embedded log */
-function siteOf(argv: readonly string[]): Site {
-  const { config } = loadConfig(argv);
-  if (config.stream.driver !== 'embedded') {
+/** @throws {CommandExit} 2 if the configuration has no embedded log */
+function requireEmbedded({ stream }: TandemConfig): void {
+  if (stream.driver !== 'embedded') {
     throw CommandExit.usage('"tandem log" is for the embedded log: Kafka checks and replicates its records by itself');
   }
+}
+
+/** @throws {CommandExit} 2 if the configuration is invalid */
+function siteOf(argv: readonly string[]): Site {
+  const { config } = loadConfig(argv);
   return { config, logger: createLogger({ level: 'warn', format: config.log.format }) };
 }
 
@@ -108,6 +122,7 @@ async function withDriver<T>(
   work: (log: EmbeddedLog) => Promise<T>,
 ): Promise<T> {
   const { config, logger } = siteOf(argv);
+  requireEmbedded(config);
   const log = await openExistingDriver(config, logger, access);
   try {
     return await work(log);

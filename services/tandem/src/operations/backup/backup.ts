@@ -45,15 +45,20 @@ function notState({ stream }: TandemConfig): (topic: string) => boolean {
 /** Copies a backup to `storage.path`. @throws {CommandExit} 1 if there is no backup, or a log is in the way */
 export function restore(config: TandemConfig, folder: string, logger: Logger): Promise<Copied> {
   const { path } = config.storage;
-  if (!hasEmbeddedLog(join(folder, 'log'))) {
-    throw CommandExit.failed(`cannot restore "${resolve(folder)}": it is not a complete backup by "tandem log backup"`);
-  }
+  requireBackup(folder);
   requireNoLog(path, 'stop Tandem and move that folder away, or set another storage.path');
   const without = notState(config);
   // An earlier version left the consumers behind in a backup of the state.
   const optionsFor = (log: EmbeddedLog): CopyOptions =>
     log.usage().topics.some(({ topic, bytes }) => bytes > 0 && without(topic)) ? {} : { without };
   return copy({ storage: { path: folder } }, path, optionsFor, logger);
+}
+
+/** @throws {CommandExit} 1 if the folder has no log */
+export function requireBackup(folder: string): void {
+  if (!hasEmbeddedLog(join(folder, 'log'))) {
+    throw CommandExit.failed(`cannot restore "${resolve(folder)}": it is not a complete backup by "tandem log backup"`);
+  }
 }
 
 function requireNoLog(folder: string, remedy: string): void {

@@ -8,6 +8,7 @@ import {
   REPARTITIONED_TOPICS,
   repartitionedTopicsByName,
   type SpreadClusterLayout,
+  startOf,
   topicName,
   validateGrowth,
 } from '@tandem/log';
@@ -147,7 +148,7 @@ async function drainedLayout(
         moved: moved.flatMap((move) => keysOf(move, move.before).map(keyText)),
       };
       const version = await unusedVersion(options, current.version + 1);
-      const layout: LogLayout = { version, partitions, past: [...current.past, past], spread };
+      const layout: LogLayout = { version, partitions, past: [...current.past, past], spread, starts: current.starts };
       await log.createTopics(physicalTopics(config, layout));
       return { layout, moved };
     });
@@ -167,7 +168,8 @@ async function physicalEnds({ log, config }: GrowOptions, layout: LogLayout): Pr
       const name = topicName(config.stream.kafka.topic_prefix, id);
       const partitions = Array.from({ length: map.partitionsOf(name) }, (_, partition) => partition);
       const bounds = partitions.map((partition) => log.bounds(map.nameOf(name), partition));
-      return [id, (await Promise.all(bounds)).map(({ end }) => end)] as const;
+      const own = (await Promise.all(bounds)).map(({ end }, at) => startOf(layout, id, layout.version, at) + end);
+      return [id, own] as const;
     }),
   );
   return Object.fromEntries(ends);

@@ -27,6 +27,9 @@ export const WEAK = {
 
 type LogCheck = (signal: AbortSignal) => Promise<void>;
 
+const UNFINISHED_RESTORE =
+  'if "tandem log restore" has created them, wait for it, or delete them and run it again if it was interrupted';
+
 const RETRY_MS = 1000;
 /** An unchanged error is logged again after this many attempts, which is at most twice a minute. */
 const REMIND_ATTEMPTS = 30;
@@ -116,6 +119,7 @@ export function describeMismatches(mismatches: readonly TopicMismatch[]): string
     ...(missing.length > 0 ? [`${firstFew(missing, MAX_LISTED)} missing: run "tandem topics create"`] : []),
     ...(wrong.length > 0 ? [firstFew(wrong, MAX_LISTED, '; ')] : []),
     ...(hasPartitionMismatch ? ['"tandem topics grow" adds partitions'] : []),
+    ...(mismatches.some(({ actual }) => actual === 'CreateTime') ? [UNFINISHED_RESTORE] : []),
   ];
   return problems.join('; ');
 }

@@ -57,7 +57,7 @@ export function deduped(
   cluster: string,
   timestampMs: number,
   { names = [cluster], partitions = 2, prefix = 'tandem.' } = {},
-): Required<Omit<OutgoingRecord, 'isTransient'>> {
+): Required<Omit<OutgoingRecord, 'isTransient' | 'appendedMs'>> {
   const key = clusterKey('t', cluster);
   const series = names.map((value) => ({
     labels: [{ name: '__name__', value }],

@@ -1,4 +1,4 @@
-import { topicName, topicSettings } from '@tandem/log';
+import { type Log, topicName, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
 import { configFromText } from '../../../src/setup/config/load.ts';
@@ -23,7 +23,7 @@ export async function newLog(): Promise<MemoryLog> {
 }
 
 /** Commits the end offset of every partition for a group. */
-export async function readAll(log: MemoryLog, group: string, topics: readonly string[]): Promise<void> {
+export async function readAll(log: Log, group: string, topics: readonly string[]): Promise<void> {
   const view = withActiveLayout(log, CONFIG);
   const left = new Set<string>();
   for (const name of topics) {
