@@ -8,7 +8,7 @@ import { sleep } from '@tandem/runtime/time';
 import { overviewReader } from '../../operations/health/overview.ts';
 import { loadConfig } from '../../setup/config/load.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import { layoutWatch } from '../../setup/log/active-layout.ts';
+import { followSpread, layoutWatch } from '../../setup/log/active-layout.ts';
 import { openExistingLog } from '../../setup/log/existing-log.ts';
 import { VERSION } from '../../version.ts';
 import { formatJson } from '../terminal/output.ts';
@@ -55,10 +55,11 @@ export async function top(argv: readonly string[], { once = false, json = false 
 
 /** Log lines would tear the screen, and the overview says when the log is away. */
 async function withOverview<T>(
-  config: TandemConfig,
+  configured: TandemConfig,
   work: (read: () => Promise<Overview>, log: RepartitionedLog, done: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const log = await openExistingLog(config, NO_LOGGER);
+  const { config, onLayout } = followSpread(configured, NO_LOGGER);
+  const log = await openExistingLog(config, NO_LOGGER, { onLayout });
   const done = new AbortController();
   setMaxListeners(Infinity, done.signal);
   const context = {

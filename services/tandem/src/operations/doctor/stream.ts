@@ -17,7 +17,12 @@ import { InstanceReader } from '../../setup/status/instance-reader.ts';
 import { InstancesTopic } from '../../setup/status/instances-topic.ts';
 import type { Instances } from '../../setup/status/instances.ts';
 import { groupBy } from '../group-by.ts';
-import { clockFindings, differenceFindings, instanceClockFindings } from '../health/compare-instances.ts';
+import {
+  clockFindings,
+  differenceFindings,
+  instanceClockFindings,
+  rollbackFindings,
+} from '../health/compare-instances.ts';
 import { within } from '../health/deadline.ts';
 import { reportedFacts } from '../health/facts.ts';
 import { judgeOverview, notCheckedYet, uncheckedOf } from '../health/judge-overview.ts';
@@ -194,7 +199,11 @@ function judgeInstances({ config, signOfLife }: Installation, reports: Instances
   const services = [...new Set(running.flatMap(({ report }) => report.services))];
   const ofSpace = new Set(spaceFindings(instances).map((finding) => finding.problem));
   const reported = judgeOverview(reportedFacts(config, reports)).findings.filter((one) => !ofSpace.has(one.problem));
-  const findings = [...reported, ...differenceFindings(instances)];
+  const findings = [
+    ...reported,
+    ...differenceFindings(instances),
+    ...rollbackFindings(instances, config.stream.spread),
+  ];
   return { summary: `${running.length} running${services.length > 0 ? ` (${services.join(', ')})` : ''}`, findings };
 }
 

@@ -1,6 +1,7 @@
 // What only a comparison of the instances shows.
 import type { Finding } from '@tandem/console/api/common';
 import { formatSeconds } from '@tandem/console/format';
+import type { SpreadCluster } from '@tandem/records';
 
 import { hashMethod } from '../../setup/status/config-hash.ts';
 import { type Instance, seriesOf } from '../../setup/status/instances.ts';
@@ -9,6 +10,8 @@ import { listed } from './facts.ts';
 
 /** Dedup calls a sender's clock ahead from the same offset. */
 const MAX_OFFSET_MS = 5000;
+const FINISH_UPGRADE =
+  'Finish the upgrade. Roll back only while no cluster is silent, behind or failing over, and no tenant is set aside: an earlier build loses the samples and rule results that wait for those, and repeats others.';
 
 export function isClockOff(offsetMs: number | null): boolean {
   return Math.abs(offsetMs ?? 0) >= MAX_OFFSET_MS;
@@ -68,10 +71,37 @@ export function differenceFindings(instances: readonly Instance[]): readonly Fin
       remedy: 'Give all of them the same file, and reload or restart them. Local keys, such as the zone, may differ.',
     });
   }
-  const versions = new Set(instances.flatMap(({ isSilent, report }) => (isSilent ? [] : report.version)));
+  const versions = new Set(instances.flatMap((one) => (one.isSilent ? [] : versionOf(one))));
   if (versions.size > 1) {
     const problem = `The instances run different versions: ${[...versions].sort().join(', ')}.`;
-    findings.push({ health: 'warning', problem, remedy: 'Finish the upgrade.' });
+    findings.push({ health: 'warning', problem, remedy: FINISH_UPGRADE });
   }
   return findings;
+}
+
+/** The first builds all report the same version, and are known by how they hash their configuration. */
+function isEarlierBuild({ report }: Instance): boolean {
+  return hashMethod(report.configHash) === '1';
+}
+
+function versionOf(instance: Instance): string {
+  return `${instance.report.version}${isEarlierBuild(instance) ? ' (an earlier build)' : ''}`;
+}
+
+/** An earlier build reads the stored list without its `by`, and says nothing. @param spread the list in force */
+export function rollbackFindings(instances: readonly Instance[], spread: readonly SpreadCluster[]): readonly Finding[] {
+  const clusters = spread.flatMap(({ cluster, shards, by }) => (shards > 1 && by === 'target' ? cluster : []));
+  const unfit = instances.filter(
+    (one) => !one.isSilent && isEarlierBuild(one) && one.report.services.includes('ingest'),
+  );
+  if (clusters.length === 0 || unfit.length === 0) return [];
+  return [
+    {
+      health: 'failing',
+      problem: `The ingest at ${listed(unfit.map(({ report }) => report.url))} is too old to spread ${listed(clusters)} by target. It sends their series to other shards, so samples can be doubled or out of order.`,
+      remedy:
+        'Stop it. To roll back, first set "by: series" in stream.spread, and run "tandem topics renew" with this version.',
+      link: '#/system',
+    },
+  ];
 }

@@ -7,7 +7,7 @@ import { embeddedDriverOf } from '../../setup/log/space.ts';
 import { alertCounts } from '../alerts-api/client.ts';
 import { currentInstances, type OperationContext } from '../context.ts';
 import { pairsReaderOf } from '../pairs/pairs-reader.ts';
-import { differenceFindings, instanceClockFindings } from './compare-instances.ts';
+import { differenceFindings, instanceClockFindings, rollbackFindings } from './compare-instances.ts';
 import { configuredFacts } from './facts.ts';
 import { judgeOverview } from './judge-overview.ts';
 import { damageFindings } from './log-space.ts';
@@ -43,6 +43,7 @@ export function overviewReader(context: OperationContext, { countsAlerts = true 
         ...damageFindings(embeddedDriverOf(log)?.damage() ?? []),
         ...(disk.value ?? []),
         ...differenceFindings(instances.instances),
+        ...rollbackFindings(instances.instances, stream.spread),
         ...instanceClockFindings(instances.instances),
       ],
       alerts: alerts.value ?? null,

@@ -109,8 +109,9 @@ async function submitCommand(log: CommandLog, topics: CommandTopics, request: Co
     request.timeoutMs,
   );
   if (outcome !== undefined) return outcome;
+  const unless = request.command === 'retire' ? ', unless that dedup is of an older version, which rejects it' : '';
   throw CommandExit.failed(
-    `dedup has not processed the command within ${request.timeoutMs / 1000} s: it is in the log, and takes effect when dedup reaches it`,
+    `dedup has not processed the command within ${request.timeoutMs / 1000} s: it is in the log, and takes effect when dedup reaches it${unless}`,
   );
 }
 

@@ -1,6 +1,10 @@
 import { expect, test } from '@jest/globals';
 
-import { differenceFindings, oddlyConfigured } from '../../../src/operations/health/compare-instances.ts';
+import {
+  differenceFindings,
+  oddlyConfigured,
+  rollbackFindings,
+} from '../../../src/operations/health/compare-instances.ts';
 import { configHash } from '../../../src/setup/status/config-hash.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
 import type { Instance } from '../../../src/setup/status/instances.ts';
@@ -56,4 +60,22 @@ test('during an upgrade, only hashes of the same version and method are compared
   const next = instanceOf({}, { configHash: '2-0123456789ab', version: '2' });
   const odd = [instanceOf({}, { configHash: 'ba9876543210' }), configured('dedup: { fill: false }')];
   expect(oddlyConfigured([old, old, configured('{}'), configured('{}'), next, ...odd])).toEqual(odd);
+});
+
+const released = (...services: string[]): Instance => instanceOf({}, { configHash: '0123456789ab', services });
+
+test('an earlier build is named although it has the same version', () => {
+  expect(differenceFindings([released('ingest'), configured('{}')])).toMatchObject([
+    { problem: expect.stringContaining('(an earlier build)'), remedy: expect.stringContaining('Roll back only while') },
+  ]);
+  expect(differenceFindings([released('ingest'), released('dedup')])).toEqual([]);
+});
+
+test('an earlier ingest fails the installation only while a cluster is spread by target', () => {
+  const wide = { tenant: 't', cluster: 'wide', shards: 2, by: 'target' } as const;
+  expect(rollbackFindings([released('ingest')], [wide])).toMatchObject([
+    { health: 'failing', problem: expect.stringContaining('too old to spread wide by target') },
+  ]);
+  expect(rollbackFindings([released('ingest')], [{ ...wide, by: 'series' }])).toEqual([]);
+  expect(rollbackFindings([released('forward'), configured('{}')], [wide])).toEqual([]);
 });
