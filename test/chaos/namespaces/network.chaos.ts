@@ -93,11 +93,18 @@ describeWith('Tandem, three brokers, Redis and a store on a network that drops p
     network.separate([hosts.redisPrimary], [hosts.redisOthers]);
     const [before = ''] = await leasesOn(successor);
     const [cluster = '', , replica = ''] = before.split(' ');
-    await run.load.crashReplica(cluster, replica);
-    run.note("Redis' primary is cut off from the Sentinels, and an elected replica dies");
+    run.note("Redis' primary is cut off from the Sentinels");
+    const failover = [
+      'ha',
+      'failover',
+      cluster,
+      replica === 'a' ? 'b' : 'a',
+      '--timeout=1m',
+      '--config.file=tandem.yaml',
+    ];
+    expect(await runTandem(failover, { cwd: run.backend.dir })).toMatchObject({ exit: { code: 0 } });
     await until(async () => (await redis.primary()) === successor, { what: 'the Sentinels to fail over' });
     await untilAnnouncedOn(former, before);
-    run.load.startReplica(cluster, replica);
     expect(await leasesOn(successor)).toContain(before);
     // The next seed takes the other way.
     const fallsSilent = testSeed() % 2 === 1;
