@@ -40,21 +40,6 @@ const DEFAULT_TRANSACTION_MS = 15_000;
 const MAX_CONNECT_MS = 5000;
 const REMINDER_MS = 30_000;
 
-/** TLS settings for broker connections. Certificates and keys are PEM contents. */
-interface KafkaTls {
-  /** Defaults to the certificate authorities that Node trusts. */
-  readonly ca?: string;
-  /** Certificate and key of this client. */
-  readonly cert?: string;
-  readonly key?: string;
-  /** The name expected in the broker's certificate. Defaults to the host name. */
-  readonly serverName?: string;
-  /** Accepts any certificate. */
-  readonly insecure?: boolean;
-  /** Options of `tls.connect`, which override the settings above. */
-  readonly connectOptions?: ConnectionOptions;
-}
-
 /** `group` covers joining, claiming and committing. `describe` covers offset and partition lookups. */
 type KafkaOperation = 'append' | 'read' | 'group' | 'describe';
 
@@ -63,7 +48,8 @@ export interface KafkaLogOptions {
   readonly brokers: readonly string[];
   /** The client's name in broker logs and quotas. */
   readonly clientId: string;
-  readonly tls?: KafkaTls;
+  /** Options of `tls.connect`. Without them, connections are not encrypted. */
+  readonly tls?: ConnectionOptions;
   readonly sasl?: KafkaSasl;
   readonly logger?: Logger;
   /** Called for each failure that needs operator action, such as a missing ACL. */
@@ -138,7 +124,7 @@ export class KafkaLog implements Log {
       options.brokers.map(parseAddress),
       {
         clientId: options.clientId,
-        ssl: options.tls === undefined ? null : tlsOptions(options.tls),
+        ssl: options.tls ?? null,
         sasl: options.sasl ?? null,
         connectTimeoutMs: Math.min(MAX_CONNECT_MS, Math.ceil(timeoutMs / 2)),
         requestTimeoutMs: timeoutMs,
@@ -345,16 +331,5 @@ function persistentErrorReporter({
   return (operation, error) => {
     throttled.warn({ cause: error.message }, `Kafka is rejecting ${operation} requests; operator action is required`);
     onLastingError?.(operation, error);
-  };
-}
-
-function tlsOptions({ ca, cert, key, serverName, insecure = false, connectOptions }: KafkaTls): object {
-  return {
-    ...(ca === undefined ? {} : { ca }),
-    ...(cert === undefined ? {} : { cert }),
-    ...(key === undefined ? {} : { key }),
-    ...(serverName === undefined ? {} : { servername: serverName }),
-    rejectUnauthorized: !insecure,
-    ...connectOptions,
   };
 }

@@ -44,7 +44,7 @@ export class KafkaConnection {
     return {
       brokers,
       clientId: clientId || 'tandem-alerts',
-      ...(tls && { tls: { connectOptions: tls } }),
+      ...(tls && { tls }),
       ...(sasl && {
         sasl: { mechanism: sasl.mechanism.toUpperCase() as Mechanism, username: sasl.username, password },
       }),

@@ -1,5 +1,6 @@
 import { statfsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import type { ConnectionOptions } from 'node:tls';
 
 import type { LeaseStore } from '@tandem/leases';
 import type { Log, LogLayout, RepartitionedLog, TopicOptions } from '@tandem/log';
@@ -137,8 +138,9 @@ function tlsOf(tls: TlsConfig): DriverTls & { readonly insecureSkipVerify: boole
   return { ...readTlsFiles(tls), insecureSkipVerify: tls.insecure_skip_verify };
 }
 
-function kafkaTls(tls: TlsConfig): DriverTls & { readonly insecure: boolean } {
-  return { ...readTlsFiles(tls), insecure: tls.insecure_skip_verify };
+function kafkaTls(tls: TlsConfig): ConnectionOptions {
+  const { serverName: servername, ...files } = readTlsFiles(tls);
+  return defined({ ...files, servername, rejectUnauthorized: !tls.insecure_skip_verify });
 }
 
 function readTlsFiles(tls: TlsConfig): DriverTls {
