@@ -11,6 +11,7 @@ export async function bundleConsole(dir) {
     write: false,
     cwd: ROOT,
     input: join(SOURCE, 'main.tsx'),
+    resolve: { conditionNames: ['@tandem/source', 'browser', 'import', 'default'] },
     platform: 'browser',
     tsconfig: false,
     transform: { jsx: { runtime: 'automatic', importSource: 'preact' } },

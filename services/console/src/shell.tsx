@@ -1,7 +1,7 @@
+import type { Scope } from '@tandem/api/session';
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
-import type { Scope } from './api/session.ts';
 import { useAddress } from './live/address.ts';
 import { useIsConnectionLost, useView } from './live/hooks.ts';
 import { AlertsPage } from './pages/alerts/alerts-page.tsx';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
+import type { PairElection } from '@tandem/api/pairs';
 
-import type { PairElection } from '../src/api/pairs.ts';
 import { spansOf } from '../src/pages/pairs/spans.ts';
 
 const PAIR = { elected: 'b', electedAtMs: 50, heardAtMs: 90, failoverAtMs: null, health: 'ok', replicas: [] } as const;

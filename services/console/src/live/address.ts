@@ -1,7 +1,6 @@
 // The page and its filters are in the fragment, so every state has a link and the console works under any path.
+import type { Query } from '@tandem/api/common';
 import { useEffect, useState } from 'preact/hooks';
-
-import type { Query } from '../api/common.ts';
 
 export interface Address {
   /** The decoded segments. `#/pairs/a/b` has three. */

@@ -1,4 +1,5 @@
-import { EVENTS_PATH, type ViewEvent } from '../api/common.ts';
+import { EVENTS_PATH, type ViewEvent } from '@tandem/api/common';
+
 import { queryText } from './address.ts';
 
 type Listener = (event: ViewEvent) => void;

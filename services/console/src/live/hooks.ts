@@ -1,7 +1,7 @@
+import type { Actions, Views } from '@tandem/api';
+import { ACTIONS_PATH, type Refusal, type ViewEvent, VIEWS_PATH } from '@tandem/api/common';
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 
-import { ACTIONS_PATH, type Refusal, type ViewEvent, VIEWS_PATH } from '../api/common.ts';
-import type { Actions, Views } from '../api/index.ts';
 import { queryText } from './address.ts';
 import { connection } from './connection.ts';
 

@@ -1,6 +1,6 @@
+import type { Views } from '@tandem/api';
 import { useLayoutEffect, useState } from 'preact/hooks';
 
-import type { Views } from '../api/index.ts';
 import { queryText } from './address.ts';
 import { ask, type Loaded } from './hooks.ts';
 

@@ -1,6 +1,6 @@
+import type { Finding, Health } from '@tandem/api/common';
 import type { ComponentChildren, JSX } from 'preact';
 
-import type { Finding, Health } from '../api/common.ts';
 import { Snippet } from './controls.tsx';
 import { Sentence } from './times.tsx';
 

@@ -1,7 +1,7 @@
+import { formatCount } from '@tandem/api/format';
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
-import { formatCount } from '../format.ts';
 import { linkWith } from '../live/address.ts';
 
 export interface Column<Row> {

@@ -1,6 +1,6 @@
+import { formatSeconds, UNKNOWN } from '@tandem/api/format';
 import type { JSX } from 'preact';
 
-import { formatSeconds, UNKNOWN } from '../format.ts';
 import { useNow } from '../live/hooks.ts';
 import { localRfc3339, splitAtTimes } from '../local-time.ts';
 

@@ -1,4 +1,4 @@
-import type { Actions, Views } from '@tandem/console/api';
+import type { Actions, Views } from '@tandem/api';
 
 import { alertsClientOf } from '../operations/alerts-api/client.ts';
 import { alertsHandlers } from './alerts/handlers.ts';

@@ -1,5 +1,5 @@
-import type { Refusal } from '@tandem/console/api/common';
-import type { Session } from '@tandem/console/api/session';
+import type { Refusal } from '@tandem/api/common';
+import type { Session } from '@tandem/api/session';
 import { LogError } from '@tandem/log';
 import { describeError } from '@tandem/runtime/errors';
 import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';

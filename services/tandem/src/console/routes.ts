@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 
-import type { Scope } from '@tandem/console/api/session';
+import type { Scope } from '@tandem/api/session';
 import type { Handler, HttpRequest, Route } from '@tandem/runtime/server';
 
 import { localTransport } from '../operations/alerts-api/transport.ts';

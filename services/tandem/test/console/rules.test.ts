@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import type { RuleList } from '@tandem/console/api/rules';
+import type { RuleList } from '@tandem/api/rules';
 import type { GroupReport, RuleReport } from '@tandem/rollup';
+import { combineGroups } from '@tandem/rollup/status';
 
 import { listRules } from '../../src/console/rules/rule-list.ts';
-import { combineGroups } from '@tandem/rollup/status';
 import { rulePacker, unpackRules } from '../../src/setup/status/packed-rules.ts';
 
 function rule(

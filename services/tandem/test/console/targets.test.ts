@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { RejectRow } from '@tandem/console/api/system';
+import type { RejectRow } from '@tandem/api/system';
 
 import { describeTargets } from '../../src/console/system/targets.ts';
 import { configFromText } from '../../src/setup/config/load.ts';

@@ -1,8 +1,8 @@
+import type { Alert, AlertGroup, Severity } from '@tandem/api/alerts';
+import { plural } from '@tandem/api/format';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 
-import type { Alert, AlertGroup, Severity } from '../../api/alerts.ts';
-import { plural } from '../../format.ts';
 import { linkTo } from '../../live/address.ts';
 import { Badge } from '../../ui/figures.tsx';
 import { RelativeTime } from '../../ui/times.tsx';

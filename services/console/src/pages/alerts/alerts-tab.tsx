@@ -1,8 +1,8 @@
+import { ALERT_STATES, type AlertList, type AlertState } from '@tandem/api/alerts';
+import { plural } from '@tandem/api/format';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
-import { ALERT_STATES, type AlertList, type AlertState } from '../../api/alerts.ts';
-import { plural } from '../../format.ts';
 import { setQuery, useAddress } from '../../live/address.ts';
 import { useView } from '../../live/hooks.ts';
 import { Empty } from '../../ui/page.tsx';

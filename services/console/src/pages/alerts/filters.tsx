@@ -1,7 +1,7 @@
 // The controls that choose what a tab lists. Their state is in the address.
+import { type Label, MAX_LISTED } from '@tandem/api/alerts';
 import type { ComponentChildren, JSX, TargetedKeyboardEvent } from 'preact';
 
-import { type Label, MAX_LISTED } from '../../api/alerts.ts';
 import { currentAddress, setQuery, useAddress } from '../../live/address.ts';
 import type { Loaded } from '../../live/hooks.ts';
 import { Empty, WhenLoaded } from '../../ui/page.tsx';

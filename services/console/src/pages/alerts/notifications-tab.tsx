@@ -1,10 +1,11 @@
+import { type Decision, OUTCOMES, type WhyTold } from '@tandem/api/alerts';
+import type { Health } from '@tandem/api/common';
 import type { JSX, TargetedSubmitEvent } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-import { type Decision, OUTCOMES, type WhyTold } from '../../api/alerts.ts';
-import type { Health } from '../../api/common.ts';
 import { linkTo, setQuery, useAddress } from '../../live/address.ts';
 import { useView } from '../../live/hooks.ts';
+import { useAnswer } from '../../live/use-answer.ts';
 import { localInput } from '../../local-time.ts';
 import { Field } from '../../ui/controls.tsx';
 import { Badge } from '../../ui/figures.tsx';
@@ -13,7 +14,6 @@ import { ClockTime } from '../../ui/times.tsx';
 import { LabelButtons, Listed, More, Toggle, useFilters } from './filters.tsx';
 import { textOf } from './silence-parts.tsx';
 import { Reason } from './texts.tsx';
-import { useAnswer } from '../../live/use-answer.ts';
 
 interface Question {
   readonly filter: readonly string[];

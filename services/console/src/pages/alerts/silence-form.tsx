@@ -1,7 +1,7 @@
+import type { Silence } from '@tandem/api/alerts';
 import type { JSX, TargetedSubmitEvent } from 'preact';
 import { useState } from 'preact/hooks';
 
-import type { Silence } from '../../api/alerts.ts';
 import { linkTo } from '../../live/address.ts';
 import { act, useView } from '../../live/hooks.ts';
 import { localInput } from '../../local-time.ts';

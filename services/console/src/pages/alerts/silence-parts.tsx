@@ -1,16 +1,16 @@
 // What the list of silences, a silence's page and its form share.
+import type { Coverage, Silence } from '@tandem/api/alerts';
+import { plural } from '@tandem/api/format';
 import type { JSX } from 'preact';
 
-import type { Coverage, Silence } from '../../api/alerts.ts';
-import { plural } from '../../format.ts';
 import { linkTo } from '../../live/address.ts';
 import { act, useNow } from '../../live/hooks.ts';
+import { useAnswer } from '../../live/use-answer.ts';
 import { Confirm, Field } from '../../ui/controls.tsx';
 import { Badge, Labels } from '../../ui/figures.tsx';
 import { Card, WhenLoaded } from '../../ui/page.tsx';
 import { ClockTime, RelativeTime } from '../../ui/times.tsx';
 import { StateOf } from './alert-group.tsx';
-import { useAnswer } from '../../live/use-answer.ts';
 
 interface SilenceProps {
   readonly silence: Silence;

@@ -1,8 +1,8 @@
+import { SILENCE_CHOICES, type SilenceList } from '@tandem/api/alerts';
+import { plural } from '@tandem/api/format';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
-import { SILENCE_CHOICES, type SilenceList } from '../../api/alerts.ts';
-import { plural } from '../../format.ts';
 import { linkTo, setQuery, useAddress } from '../../live/address.ts';
 import { useView } from '../../live/hooks.ts';
 import { Badge } from '../../ui/figures.tsx';

@@ -1,7 +1,7 @@
 // Texts with links in them. They come from users, so nothing but an http or https address becomes a link.
+import type { Annotation } from '@tandem/api/alerts';
 import type { ComponentChildren, JSX } from 'preact';
 
-import type { Annotation } from '../../api/alerts.ts';
 import { linkTo } from '../../live/address.ts';
 import { Sentence } from '../../ui/times.tsx';
 

@@ -1,8 +1,8 @@
+import type { Health } from '@tandem/api/common';
+import { formatCount, formatSeconds, plural } from '@tandem/api/format';
+import type { FirstSteps, Flow, Overview } from '@tandem/api/overview';
 import type { ComponentChildren, JSX } from 'preact';
 
-import type { Health } from '../../api/common.ts';
-import type { FirstSteps, Flow, Overview } from '../../api/overview.ts';
-import { formatCount, formatSeconds, plural } from '../../format.ts';
 import { useView } from '../../live/hooks.ts';
 import { Snippet } from '../../ui/controls.tsx';
 import { Findings, Sparkline } from '../../ui/figures.tsx';

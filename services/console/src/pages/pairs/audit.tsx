@@ -1,7 +1,7 @@
+import { auditScope, formatSeconds, plural, UNKNOWN } from '@tandem/api/format';
+import type { AuditFault, PairAudit } from '@tandem/api/pairs';
 import type { JSX } from 'preact';
 
-import type { AuditFault, PairAudit } from '../../api/pairs.ts';
-import { auditScope, formatSeconds, plural, UNKNOWN } from '../../format.ts';
 import { linkWith } from '../../live/address.ts';
 import { Badge, Findings } from '../../ui/figures.tsx';
 import { Card, Empty } from '../../ui/page.tsx';

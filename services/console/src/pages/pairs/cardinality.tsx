@@ -1,8 +1,8 @@
+import { formatCount, plural, UNKNOWN } from '@tandem/api/format';
+import type { Cardinality, PairName, Ranked } from '@tandem/api/pairs';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
-import type { Cardinality, PairName, Ranked } from '../../api/pairs.ts';
-import { formatCount, plural, UNKNOWN } from '../../format.ts';
 import { ask, type Loaded } from '../../live/hooks.ts';
 import { Snippet } from '../../ui/controls.tsx';
 import { Card, Empty, WhenLoaded } from '../../ui/page.tsx';

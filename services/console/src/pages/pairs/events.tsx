@@ -1,7 +1,7 @@
+import { formatSeconds, plural } from '@tandem/api/format';
+import type { PairCommand, PairDetail, PairElection, PairHistory, Seam } from '@tandem/api/pairs';
 import type { JSX } from 'preact';
 
-import type { PairCommand, PairDetail, PairElection, PairHistory, Seam } from '../../api/pairs.ts';
-import { formatSeconds, plural } from '../../format.ts';
 import { setQuery } from '../../live/address.ts';
 import { useNow } from '../../live/hooks.ts';
 import { Empty } from '../../ui/page.tsx';

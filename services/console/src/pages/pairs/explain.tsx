@@ -1,7 +1,7 @@
+import type { PairName, SampleExplanation, SampleFate, SeriesChoice } from '@tandem/api/pairs';
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
-import type { PairName, SampleExplanation, SampleFate, SeriesChoice } from '../../api/pairs.ts';
 import { linkWith, setQuery, useAddress } from '../../live/address.ts';
 import { connection } from '../../live/connection.ts';
 import { ask, type Loaded } from '../../live/hooks.ts';

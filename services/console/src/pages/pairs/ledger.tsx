@@ -1,7 +1,7 @@
+import { formatCount } from '@tandem/api/format';
+import type { PairHistory, ReplicaLedger } from '@tandem/api/pairs';
 import type { JSX } from 'preact';
 
-import type { PairHistory, ReplicaLedger } from '../../api/pairs.ts';
-import { formatCount } from '../../format.ts';
 import { Empty } from '../../ui/page.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 

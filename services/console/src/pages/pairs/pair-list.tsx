@@ -1,7 +1,7 @@
+import { formatCount, plural } from '@tandem/api/format';
+import { type Pair, type PairList, PAIRS_PER_PAGE } from '@tandem/api/pairs';
 import type { JSX } from 'preact';
 
-import { type Pair, type PairList, PAIRS_PER_PAGE } from '../../api/pairs.ts';
-import { formatCount, plural } from '../../format.ts';
 import { linkTo, useAddress } from '../../live/address.ts';
 import { useView } from '../../live/hooks.ts';
 import { Filter } from '../../ui/controls.tsx';

@@ -1,8 +1,8 @@
+import { formatSeconds, plural, UNKNOWN } from '@tandem/api/format';
+import { type Pair, type PairDetail, type PairName, type Range, RANGES_MS, type Replica } from '@tandem/api/pairs';
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
-import { type Pair, type PairDetail, type PairName, type Range, RANGES_MS, type Replica } from '../../api/pairs.ts';
-import { formatSeconds, plural, UNKNOWN } from '../../format.ts';
 import { linkTo, useAddress } from '../../live/address.ts';
 import { useView } from '../../live/hooks.ts';
 import { Findings } from '../../ui/figures.tsx';

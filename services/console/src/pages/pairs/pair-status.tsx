@@ -1,7 +1,7 @@
+import { formatSeconds } from '@tandem/api/format';
+import type { Pair, Replica } from '@tandem/api/pairs';
 import type { JSX } from 'preact';
 
-import type { Pair, Replica } from '../../api/pairs.ts';
-import { formatSeconds } from '../../format.ts';
 import { useNow } from '../../live/hooks.ts';
 import { Badge } from '../../ui/figures.tsx';
 

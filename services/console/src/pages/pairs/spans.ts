@@ -1,4 +1,4 @@
-import type { Pair, PairDetail } from '../../api/pairs.ts';
+import type { Pair, PairDetail } from '@tandem/api/pairs';
 
 export interface Span {
   readonly replica: string;

@@ -1,6 +1,6 @@
+import type { Pair, PairOrder, Replica } from '@tandem/api/pairs';
 import type { JSX } from 'preact';
 
-import type { Pair, PairOrder, Replica } from '../../api/pairs.ts';
 import { act, type Loaded } from '../../live/hooks.ts';
 import { Confirm, Field } from '../../ui/controls.tsx';
 import { Role } from './pair-status.tsx';

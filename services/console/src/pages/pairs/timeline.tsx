@@ -1,7 +1,7 @@
+import { formatSeconds } from '@tandem/api/format';
+import type { PairDetail } from '@tandem/api/pairs';
 import { Fragment, type JSX } from 'preact';
 
-import type { PairDetail } from '../../api/pairs.ts';
-import { formatSeconds } from '../../format.ts';
 import { useNow } from '../../live/hooks.ts';
 import { ClockTime } from '../../ui/times.tsx';
 import { type Span, spansOf } from './spans.ts';

@@ -1,7 +1,7 @@
+import { formatCount, UNKNOWN } from '@tandem/api/format';
+import type { AlertEpisode } from '@tandem/api/rules';
 import type { JSX } from 'preact';
 
-import type { AlertEpisode } from '../../api/rules.ts';
-import { formatCount, UNKNOWN } from '../../format.ts';
 import { Labels } from '../../ui/figures.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ClockTime } from '../../ui/times.tsx';

@@ -1,8 +1,8 @@
+import { formatBytes, plural } from '@tandem/api/format';
+import type { FederationPreview } from '@tandem/api/rules';
 import type { JSX } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 
-import type { FederationPreview } from '../../api/rules.ts';
-import { formatBytes, plural } from '../../format.ts';
 import { queryText, setQuery, useAddress } from '../../live/address.ts';
 import { ask } from '../../live/hooks.ts';
 import { Field, Snippet } from '../../ui/controls.tsx';

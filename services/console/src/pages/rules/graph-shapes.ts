@@ -1,4 +1,4 @@
-import type { GraphSeries, RuleRun } from '../../api/rules.ts';
+import type { GraphSeries, RuleRun } from '@tandem/api/rules';
 
 /** Places times and values in a square from 0 to 100. A margin keeps lines off its edges. */
 export interface Scale {

@@ -1,7 +1,7 @@
+import { plural } from '@tandem/api/format';
+import type { GraphSeries, RuleRun } from '@tandem/api/rules';
 import type { JSX } from 'preact';
 
-import type { GraphSeries, RuleRun } from '../../api/rules.ts';
-import { plural } from '../../format.ts';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ClockTime } from '../../ui/times.tsx';
 import { pathOf, scaleOf } from './graph-shapes.ts';

@@ -1,7 +1,7 @@
+import { formatCount } from '@tandem/api/format';
+import { RULE_HEALTH, type RuleAlerting } from '@tandem/api/rules';
 import type { JSX } from 'preact';
 
-import { RULE_HEALTH, type RuleAlerting } from '../../api/rules.ts';
-import { formatCount } from '../../format.ts';
 import { linkTo } from '../../live/address.ts';
 import { Badge, Labels } from '../../ui/figures.tsx';
 import { RelativeTime } from '../../ui/times.tsx';

@@ -1,7 +1,7 @@
+import { formatCount, formatSeconds, plural } from '@tandem/api/format';
+import { RULE_HEALTH, type RuleList as List, type RuleRow, RULES_PER_PAGE, type RuleState } from '@tandem/api/rules';
 import type { JSX } from 'preact';
 
-import { RULE_HEALTH, type RuleList as List, type RuleRow, RULES_PER_PAGE, type RuleState } from '../../api/rules.ts';
-import { formatCount, formatSeconds, plural } from '../../format.ts';
 import { linkTo, setQuery, useAddress } from '../../live/address.ts';
 import { useView } from '../../live/hooks.ts';
 import { Filter, Snippet } from '../../ui/controls.tsx';

@@ -1,8 +1,8 @@
+import { formatBytes, formatCount, plural } from '@tandem/api/format';
+import type { RuleTrial as Trial, TriedRule } from '@tandem/api/rules';
 import type { JSX, TargetedSubmitEvent } from 'preact';
 import { useState } from 'preact/hooks';
 
-import type { RuleTrial as Trial, TriedRule } from '../../api/rules.ts';
-import { formatBytes, formatCount, plural } from '../../format.ts';
 import { useAddress } from '../../live/address.ts';
 import { ask } from '../../live/hooks.ts';
 import { Field } from '../../ui/controls.tsx';

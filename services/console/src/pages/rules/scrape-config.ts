@@ -1,4 +1,4 @@
-import type { FederationPreview } from '../../api/rules.ts';
+import type { FederationPreview } from '@tandem/api/rules';
 
 /** Writes the part of prometheus.yml that scrapes a preview's series. `page` is the console's own address. */
 export function scrapeConfig(

@@ -1,9 +1,9 @@
+import type { Health } from '@tandem/api/common';
+import { formatCount, formatSeconds, UNKNOWN } from '@tandem/api/format';
+import { type AlertWhy, CAUSES, type KnownEpisode, type WhyEvaluation, type WhySupplier } from '@tandem/api/why';
 import type { JSX, TargetedSubmitEvent } from 'preact';
 import { useState } from 'preact/hooks';
 
-import type { Health } from '../../api/common.ts';
-import { type AlertWhy, CAUSES, type KnownEpisode, type WhyEvaluation, type WhySupplier } from '../../api/why.ts';
-import { formatCount, formatSeconds, UNKNOWN } from '../../format.ts';
 import { linkTo, setQuery, useAddress } from '../../live/address.ts';
 import { useAnswer } from '../../live/use-answer.ts';
 import { localInput } from '../../local-time.ts';

@@ -1,6 +1,6 @@
+import type { AlertsStatus } from '@tandem/api/alerts';
 import type { JSX } from 'preact';
 
-import type { AlertsStatus } from '../../api/alerts.ts';
 import { useView } from '../../live/hooks.ts';
 import { Snippet } from '../../ui/controls.tsx';
 import { Badge } from '../../ui/figures.tsx';

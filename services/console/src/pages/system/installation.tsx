@@ -1,7 +1,7 @@
+import { formatSeconds, UNKNOWN } from '@tandem/api/format';
+import type { InstanceRow, Store } from '@tandem/api/system';
 import type { JSX } from 'preact';
 
-import type { InstanceRow, Store } from '../../api/system.ts';
-import { formatSeconds, UNKNOWN } from '../../format.ts';
 import { useNow, useView } from '../../live/hooks.ts';
 import { Badge, Findings } from '../../ui/figures.tsx';
 import { Card, Empty, Problem, WhenLoaded } from '../../ui/page.tsx';

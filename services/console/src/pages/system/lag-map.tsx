@@ -1,8 +1,8 @@
+import type { Health } from '@tandem/api/common';
+import { formatSeconds, plural } from '@tandem/api/format';
+import type { ConsumerRow, PartitionCell } from '@tandem/api/system';
 import type { JSX } from 'preact';
 
-import type { Health } from '../../api/common.ts';
-import type { ConsumerRow, PartitionCell } from '../../api/system.ts';
-import { formatSeconds, plural } from '../../format.ts';
 import { useView } from '../../live/hooks.ts';
 import { Card, WhenLoaded } from '../../ui/page.tsx';
 

@@ -1,8 +1,8 @@
+import { formatCount, plural, UNKNOWN } from '@tandem/api/format';
+import type { RejectDetails, RejectedSeries, RejectRow, RetryResult } from '@tandem/api/system';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 
-import type { RejectDetails, RejectedSeries, RejectRow, RetryResult } from '../../api/system.ts';
-import { formatCount, plural, UNKNOWN } from '../../format.ts';
 import { linkTo, useAddress } from '../../live/address.ts';
 import { ask, type Loaded, useView } from '../../live/hooks.ts';
 import { Filter } from '../../ui/controls.tsx';

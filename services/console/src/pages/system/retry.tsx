@@ -1,8 +1,8 @@
+import { plural } from '@tandem/api/format';
+import type { RetryRequest, RetryResult } from '@tandem/api/system';
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 
-import type { RetryRequest, RetryResult } from '../../api/system.ts';
-import { plural } from '../../format.ts';
 import { act, type Loaded } from '../../live/hooks.ts';
 import { Confirm } from '../../ui/controls.tsx';
 

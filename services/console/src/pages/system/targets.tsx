@@ -1,9 +1,9 @@
+import type { Health } from '@tandem/api/common';
+import { formatCount, formatSeconds } from '@tandem/api/format';
+import type { RetryResult, TargetRow } from '@tandem/api/system';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
-import type { Health } from '../../api/common.ts';
-import type { RetryResult, TargetRow } from '../../api/system.ts';
-import { formatCount, formatSeconds } from '../../format.ts';
 import { linkTo } from '../../live/address.ts';
 import { useView } from '../../live/hooks.ts';
 import { Badge, Findings } from '../../ui/figures.tsx';

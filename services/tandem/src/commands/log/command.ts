@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 
-import { formatBytes, plural } from '@tandem/console/format';
+import { formatBytes, plural } from '@tandem/api/format';
 import type { Damage, EmbeddedLog } from '@tandem/log/embedded';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { createLogger, type Logger } from '@tandem/runtime/telemetry';

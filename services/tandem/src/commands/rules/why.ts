@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 
-import type { AlertWhy } from '@tandem/console/api/why';
+import type { AlertWhy } from '@tandem/api/why';
 
 import { CommandExit } from '../../command-exit.ts';
 import { Refused } from '../../operations/refused.ts';

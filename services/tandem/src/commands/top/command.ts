@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 
-import type { Overview } from '@tandem/console/api/overview';
+import type { Overview } from '@tandem/api/overview';
 import type { RepartitionedLog } from '@tandem/log';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { sleep } from '@tandem/runtime/time';

@@ -1,6 +1,6 @@
-import type { Health } from '@tandem/console/api/common';
-import type { Flow, Overview } from '@tandem/console/api/overview';
-import { formatCount, formatSeconds, plural } from '@tandem/console/format';
+import type { Health } from '@tandem/api/common';
+import { formatCount, formatSeconds, plural } from '@tandem/api/format';
+import type { Flow, Overview } from '@tandem/api/overview';
 
 import { printable } from '../../text/words.ts';
 import { wrapText } from '../terminal/help-text.ts';

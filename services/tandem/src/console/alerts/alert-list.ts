@@ -1,6 +1,6 @@
 import { compareText, matchesAll } from '@tandem/alertmanager';
 import { inSlices } from '@tandem/alerts';
-import { ALERT_STATES, type AlertGroup, type AlertList, type AlertState } from '@tandem/console/api/alerts';
+import { ALERT_STATES, type AlertGroup, type AlertList, type AlertState } from '@tandem/api/alerts';
 
 import { type KnownAlert, type KnownGroup, type Snapshot, worstFirst } from '../../operations/alerts-api/snapshot.ts';
 import { countOf, filterOf, hasWords, receiverTest } from './parameters.ts';

@@ -1,6 +1,6 @@
 import { type Matcher, matchesAll } from '@tandem/alertmanager';
 import { inSlices, matchersOf, type SilenceView } from '@tandem/alerts';
-import type { AlertList, Coverage } from '@tandem/console/api/alerts';
+import type { AlertList, Coverage } from '@tandem/api/alerts';
 
 import { type KnownAlert, type Snapshot, worstFirst } from '../../operations/alerts-api/snapshot.ts';
 import { listAlerts } from './alert-list.ts';

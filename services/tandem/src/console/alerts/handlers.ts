@@ -1,5 +1,5 @@
 import type { StatusView } from '@tandem/alerts';
-import type { AlertsActions, AlertsStatus, AlertsViews } from '@tandem/console/api/alerts';
+import type { AlertsActions, AlertsStatus, AlertsViews } from '@tandem/api/alerts';
 
 import { AlertsClient, orNull } from '../../operations/alerts-api/client.ts';
 import type { Transport } from '../../operations/alerts-api/transport.ts';

@@ -1,5 +1,5 @@
 import { formatMatcher, type Matcher } from '@tandem/alertmanager';
-import type { Decision, DecisionList, WhyTold } from '@tandem/console/api/alerts';
+import type { Decision, DecisionList, WhyTold } from '@tandem/api/alerts';
 import { topicName } from '@tandem/log';
 import type { NotificationDecision } from '@tandem/records';
 

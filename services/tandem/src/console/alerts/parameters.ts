@@ -1,6 +1,6 @@
 import { compileAnchored, type Matcher, patternSizeProblem } from '@tandem/alertmanager';
 import { readFilter } from '@tandem/alerts';
-import { MAX_LISTED } from '@tandem/console/api/alerts';
+import { MAX_LISTED } from '@tandem/api/alerts';
 
 import { Refused } from '../../operations/refused.ts';
 

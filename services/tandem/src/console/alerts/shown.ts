@@ -1,6 +1,6 @@
 // Turns alerts into what the browser shows.
 import { createMatcher, formatMatcher } from '@tandem/alertmanager';
-import type { Alert, Label, Severity } from '@tandem/console/api/alerts';
+import type { Alert, Label, Severity } from '@tandem/api/alerts';
 
 import type { KnownAlert, Snapshot } from '../../operations/alerts-api/snapshot.ts';
 

@@ -1,5 +1,5 @@
 import { matcherViews, type SilenceView } from '@tandem/alerts';
-import type { AlertsActions } from '@tandem/console/api/alerts';
+import type { AlertsActions } from '@tandem/api/alerts';
 import { parseDuration } from '@tandem/runtime/config/duration';
 import { z } from 'zod';
 

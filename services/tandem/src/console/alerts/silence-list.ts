@@ -1,6 +1,6 @@
 import { formatMatcher, type Matcher } from '@tandem/alertmanager';
 import { inSlices, matchersOf, type SilenceView } from '@tandem/alerts';
-import { type Silence, SILENCE_CHOICES, type SilenceList } from '@tandem/console/api/alerts';
+import { type Silence, SILENCE_CHOICES, type SilenceList } from '@tandem/api/alerts';
 
 import { Refused } from '../../operations/refused.ts';
 import type { AlertSearch } from './alert-search.ts';

@@ -1,4 +1,4 @@
-import type { OverviewViews } from '@tandem/console/api/overview';
+import type { OverviewViews } from '@tandem/api/overview';
 
 import { overviewReader } from '../../operations/health/overview.ts';
 import type { ConsoleContext, Handlers } from '../context.ts';

@@ -1,12 +1,12 @@
-import type { PairName, SampleExplanation, SampleFate, SeriesChoice } from '@tandem/console/api/pairs';
+import type { PairName, SampleExplanation, SampleFate, SeriesChoice } from '@tandem/api/pairs';
 import { parseTime } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import { explainSettings, findExplanation, SeveralSeries } from '../../operations/explain/explain.ts';
 import { conclusion, type Explanation, originText } from '../../operations/explain/explanation.ts';
 import { formatValue } from '../../operations/explain/samples.ts';
-import { isEmitted } from '../../operations/explain/verdict.ts';
 import { plainVerdictText, verdictText } from '../../operations/explain/verdict-text.ts';
+import { isEmitted } from '../../operations/explain/verdict.ts';
 import { Refused } from '../../operations/refused.ts';
 import { haTopics } from '../../setup/log/existing-log.ts';
 import { parseSelector } from '../../text/series-selector.ts';

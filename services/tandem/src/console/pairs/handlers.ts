@@ -1,4 +1,4 @@
-import type { Pair, PairDetail, PairName, PairsActions, PairsViews } from '@tandem/console/api/pairs';
+import type { Pair, PairDetail, PairName, PairsActions, PairsViews } from '@tandem/api/pairs';
 import { z } from 'zod';
 
 import { findCardinality } from '../../operations/cardinality/cardinality.ts';

@@ -1,4 +1,4 @@
-import { type PairCommand, type PairHistory, type PairName, type Range, RANGES_MS } from '@tandem/console/api/pairs';
+import { type PairCommand, type PairHistory, type PairName, type Range, RANGES_MS } from '@tandem/api/pairs';
 import type { TallyRow } from '@tandem/dedup';
 import type { LogRecord, RecordReader } from '@tandem/log';
 import { commandRecord, type Election, isSettings } from '@tandem/records';

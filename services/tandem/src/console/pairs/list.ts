@@ -1,5 +1,5 @@
-import type { Health } from '@tandem/console/api/common';
-import { type Pair, type PairList, PAIRS_PER_PAGE } from '@tandem/console/api/pairs';
+import type { Health } from '@tandem/api/common';
+import { type Pair, type PairList, PAIRS_PER_PAGE } from '@tandem/api/pairs';
 import { z } from 'zod';
 
 import type { PairsSnapshot } from '../../operations/pairs/pairs-reader.ts';

@@ -1,4 +1,4 @@
-import type { SeriesChoice } from '@tandem/console/api/pairs';
+import type { SeriesChoice } from '@tandem/api/pairs';
 
 import { parseSelector } from '../../text/series-selector.ts';
 import { formatSeries, type Matchers } from '../../text/series.ts';

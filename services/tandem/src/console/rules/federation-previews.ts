@@ -1,4 +1,4 @@
-import type { FederationPreview } from '@tandem/console/api/rules';
+import type { FederationPreview } from '@tandem/api/rules';
 import { parseText } from '@tandem/prometheus/exposition';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import { createFederation, type Federation, type FederationOptions } from '@tandem/rollup';

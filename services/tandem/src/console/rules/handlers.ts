@@ -1,5 +1,5 @@
-import type { RulesViews } from '@tandem/console/api/rules';
-import type { WhyViews } from '@tandem/console/api/why';
+import type { RulesViews } from '@tandem/api/rules';
+import type { WhyViews } from '@tandem/api/why';
 
 import { RunningRules } from '../../operations/rules/running-rules.ts';
 import { atOnce } from '../at-once.ts';

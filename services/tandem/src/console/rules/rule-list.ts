@@ -6,7 +6,7 @@ import {
   type RuleRow,
   RULES_PER_PAGE,
   type RuleState,
-} from '@tandem/console/api/rules';
+} from '@tandem/api/rules';
 import type { GroupReport, RuleReport } from '@tandem/rollup';
 
 import { Refused } from '../../operations/refused.ts';

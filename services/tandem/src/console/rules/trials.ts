@@ -1,4 +1,4 @@
-import type { RuleTrial } from '@tandem/console/api/rules';
+import type { RuleTrial } from '@tandem/api/rules';
 import { parseDuration } from '@tandem/runtime/config/duration';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 

@@ -1,4 +1,4 @@
-import type { AlertWhy } from '@tandem/console/api/why';
+import type { AlertWhy } from '@tandem/api/why';
 
 import { runApart } from '../../operations/rules/run-apart.ts';
 import type { Running } from '../../operations/rules/running-rules.ts';

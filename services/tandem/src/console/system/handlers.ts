@@ -1,4 +1,4 @@
-import type { ConsumerRow, Facts, InstanceList, SystemActions, SystemViews, Store } from '@tandem/console/api/system';
+import type { ConsumerRow, Facts, InstanceList, Store, SystemActions, SystemViews } from '@tandem/api/system';
 import { printConfig } from '@tandem/runtime/config';
 
 import { currentInstances } from '../../operations/context.ts';
@@ -9,10 +9,10 @@ import {
   oddlyConfigured,
 } from '../../operations/health/compare-instances.ts';
 import { damageFindings, spaceFacts, spaceFindings } from '../../operations/health/log-space.ts';
-import { embeddedDriverOf } from '../../setup/log/space.ts';
 import { examineLeases, examineLog } from '../../operations/health/stores.ts';
 import { type ConsumerLag, measureLag } from '../../operations/lag/measure-lag.ts';
 import { tandemSchema } from '../../setup/config/schema.ts';
+import { embeddedDriverOf } from '../../setup/log/space.ts';
 import type { Instance, Instances } from '../../setup/status/instances.ts';
 import { describeVersion } from '../../version.ts';
 import type { ConsoleContext, Handlers } from '../context.ts';

@@ -1,4 +1,4 @@
-import type { RejectDetails, Rejects } from '@tandem/console/api/system';
+import type { RejectDetails, Rejects } from '@tandem/api/system';
 import { findReject, OpenRejects, rejectedRecord } from '@tandem/forward/replay';
 import { type RecordReader, topicName } from '@tandem/log';
 

@@ -1,4 +1,4 @@
-import type { RetryResult } from '@tandem/console/api/system';
+import type { RetryResult } from '@tandem/api/system';
 import { type RejectFilter, retryRejects } from '@tandem/forward/replay';
 import { z } from 'zod';
 

@@ -1,4 +1,4 @@
-import type { RejectRow, Targets } from '@tandem/console/api/system';
+import type { RejectRow, Targets } from '@tandem/api/system';
 
 import { reportedFacts } from '../../operations/health/facts.ts';
 import { targetFlow } from '../../operations/health/flows.ts';

@@ -1,6 +1,6 @@
 import { fingerprint, type LabelSet } from '@tandem/alertmanager';
 import { type AlertView, type GroupView, inSlices } from '@tandem/alerts';
-import type { AlertState } from '@tandem/console/api/alerts';
+import type { AlertState } from '@tandem/api/alerts';
 
 export interface KnownAlert {
   readonly view: AlertView;

@@ -1,5 +1,5 @@
-import type { Finding } from '@tandem/console/api/common';
-import type { PairAudit } from '@tandem/console/api/pairs';
+import type { Finding } from '@tandem/api/common';
+import type { PairAudit } from '@tandem/api/pairs';
 import type { LogRecord } from '@tandem/log';
 import { type Audit, auditRecord, clusterIdOf, type DifferingTarget, readHeader } from '@tandem/records';
 

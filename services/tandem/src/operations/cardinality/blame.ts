@@ -1,4 +1,4 @@
-import type { Cardinality, Ranked } from '@tandem/console/api/pairs';
+import type { Cardinality, Ranked } from '@tandem/api/pairs';
 
 import type { Census, Scope } from './census.ts';
 

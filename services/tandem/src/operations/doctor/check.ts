@@ -1,5 +1,5 @@
-import type { Finding } from '@tandem/console/api/common';
-import type { Store } from '@tandem/console/api/system';
+import type { Finding } from '@tandem/api/common';
+import type { Store } from '@tandem/api/system';
 import { describeError } from '@tandem/runtime/errors';
 
 import { within } from '../health/deadline.ts';

@@ -1,4 +1,4 @@
-import type { Finding } from '@tandem/console/api/common';
+import type { Finding } from '@tandem/api/common';
 import { describeError } from '@tandem/runtime/errors';
 import { createLogger } from '@tandem/runtime/telemetry';
 

@@ -1,4 +1,4 @@
-import type { Finding } from '@tandem/console/api/common';
+import type { Finding } from '@tandem/api/common';
 import { type SpreadCluster, spreadOf } from '@tandem/records';
 
 /** Names the clusters that are still spread by series, although the configuration says by target. */

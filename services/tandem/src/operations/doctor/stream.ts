@@ -1,9 +1,9 @@
 // The checks that read the log.
 import { setMaxListeners } from 'node:events';
 
-import type { Finding } from '@tandem/console/api/common';
-import type { Pair, PairAudit } from '@tandem/console/api/pairs';
-import { auditScope, formatBytes, formatSeconds, plural } from '@tandem/console/format';
+import type { Finding } from '@tandem/api/common';
+import { auditScope, formatBytes, formatSeconds, plural } from '@tandem/api/format';
+import type { Pair, PairAudit } from '@tandem/api/pairs';
 import { LogError, type RepartitionedLog } from '@tandem/log';
 import type { EmbeddedLog } from '@tandem/log/embedded';
 import { describeError } from '@tandem/runtime/errors';

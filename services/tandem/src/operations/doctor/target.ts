@@ -1,4 +1,4 @@
-import type { Finding } from '@tandem/console/api/common';
+import type { Finding } from '@tandem/api/common';
 import { ageLimitOf, likelyPaths, recognize, type TargetConfig, targetSettings, tenancyOf } from '@tandem/forward';
 import { compress, encode, type Protocol } from '@tandem/remote-write';
 import { RemoteWriteClient, type WriteOutcome } from '@tandem/remote-write/client';

@@ -1,6 +1,6 @@
 // What only a comparison of the instances shows.
-import type { Finding } from '@tandem/console/api/common';
-import { formatSeconds } from '@tandem/console/format';
+import type { Finding } from '@tandem/api/common';
+import { formatSeconds } from '@tandem/api/format';
 import type { SpreadCluster } from '@tandem/records';
 
 import { hashMethod } from '../../setup/status/config-hash.ts';

@@ -1,5 +1,5 @@
-import type { Finding } from '@tandem/console/api/common';
-import type { Overview } from '@tandem/console/api/overview';
+import type { Finding } from '@tandem/api/common';
+import type { Overview } from '@tandem/api/overview';
 import { type AgeLimit, ageLimitOf, type Target, tenancyOf } from '@tandem/forward';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';

@@ -1,4 +1,4 @@
-import type { Finding } from '@tandem/console/api/common';
+import type { Finding } from '@tandem/api/common';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { Facts } from './facts.ts';

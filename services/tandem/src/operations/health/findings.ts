@@ -1,5 +1,5 @@
 // What needs attention apart from the arrows of the stream. The runbook has the longer remedies.
-import type { Finding } from '@tandem/console/api/common';
+import type { Finding } from '@tandem/api/common';
 
 import { type InstanceSeries, seriesOf } from '../../setup/status/instances.ts';
 import type { MetricName } from '../../setup/status/reported-metrics.ts';

@@ -1,5 +1,5 @@
-import type { Finding } from '@tandem/console/api/common';
-import type { Flow } from '@tandem/console/api/overview';
+import type { Finding } from '@tandem/api/common';
+import type { Flow } from '@tandem/api/overview';
 
 import { type InstanceSeries, largest, perSecond, seriesOf } from '../../setup/status/instances.ts';
 import type { MetricName } from '../../setup/status/reported-metrics.ts';

@@ -1,6 +1,6 @@
-import type { Finding } from '@tandem/console/api/common';
-import type { Overview } from '@tandem/console/api/overview';
-import { plural } from '@tandem/console/format';
+import type { Finding } from '@tandem/api/common';
+import { plural } from '@tandem/api/format';
+import type { Overview } from '@tandem/api/overview';
 
 import { exposureFindings } from '../../setup/security/exposure.ts';
 import { perSecond, seriesOf } from '../../setup/status/instances.ts';

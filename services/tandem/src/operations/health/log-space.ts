@@ -1,7 +1,7 @@
 // What the embedded log's size and damage mean for the operator. Only a running process knows the rates.
-import type { Finding } from '@tandem/console/api/common';
-import type { Facts } from '@tandem/console/api/system';
-import { formatBytes, formatSeconds } from '@tandem/console/format';
+import type { Finding } from '@tandem/api/common';
+import { formatBytes, formatSeconds } from '@tandem/api/format';
+import type { Facts } from '@tandem/api/system';
 import type { Damage, LogUsage } from '@tandem/log/embedded';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';

@@ -1,4 +1,4 @@
-import type { Overview } from '@tandem/console/api/overview';
+import type { Overview } from '@tandem/api/overview';
 import { describeError } from '@tandem/runtime/errors';
 import { runWithin } from '@tandem/runtime/time';
 

@@ -2,9 +2,9 @@ import { constants, type StatsFs } from 'node:fs';
 import { access, statfs } from 'node:fs/promises';
 import { resolve } from 'node:path';
 
-import type { Finding } from '@tandem/console/api/common';
-import type { Facts, Store } from '@tandem/console/api/system';
-import { formatBytes } from '@tandem/console/format';
+import type { Finding } from '@tandem/api/common';
+import { formatBytes } from '@tandem/api/format';
+import type { Facts, Store } from '@tandem/api/system';
 import { type Log, RepartitionedLog, type TopicMismatch, topicName } from '@tandem/log';
 import type { KafkaLog } from '@tandem/log/kafka';
 import { formatDuration } from '@tandem/runtime/config';

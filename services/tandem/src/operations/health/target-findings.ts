@@ -1,6 +1,6 @@
 // What is wrong with a target, beyond its rate and lag.
-import type { Finding } from '@tandem/console/api/common';
-import { plural } from '@tandem/console/format';
+import type { Finding } from '@tandem/api/common';
+import { plural } from '@tandem/api/format';
 import { mergedTenants } from '@tandem/forward';
 
 import { seriesOf } from '../../setup/status/instances.ts';

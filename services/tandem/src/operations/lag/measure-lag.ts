@@ -1,5 +1,5 @@
-import type { Health } from '@tandem/console/api/common';
-import type { PartitionCell } from '@tandem/console/api/system';
+import type { Health } from '@tandem/api/common';
+import type { PartitionCell } from '@tandem/api/system';
 import { topicName } from '@tandem/log';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';

@@ -1,5 +1,5 @@
-import type { Finding } from '@tandem/console/api/common';
-import type { Pair, PairFinding } from '@tandem/console/api/pairs';
+import type { Finding } from '@tandem/api/common';
+import type { Pair, PairFinding } from '@tandem/api/pairs';
 import type { Sender } from '@tandem/records';
 
 import { formatSpan, formatTime } from '../../text/times.ts';

@@ -1,4 +1,4 @@
-import type { Pair, Replica } from '@tandem/console/api/pairs';
+import type { Pair, Replica } from '@tandem/api/pairs';
 import { aliveAtMs, silentAfterMs } from '@tandem/dedup/election';
 
 import type { Instance } from '../../setup/status/instances.ts';

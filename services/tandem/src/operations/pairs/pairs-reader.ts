@@ -1,5 +1,5 @@
-import type { Finding } from '@tandem/console/api/common';
-import type { Pair, PairAudit } from '@tandem/console/api/pairs';
+import type { Finding } from '@tandem/api/common';
+import type { Pair, PairAudit } from '@tandem/api/pairs';
 import { decodeActiveSettings } from '@tandem/dedup';
 import { DEFAULT_ELECTION_SETTINGS } from '@tandem/dedup/election';
 import { LogError, type LogRecord, type RecordReader } from '@tandem/log';

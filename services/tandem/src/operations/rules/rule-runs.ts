@@ -1,5 +1,5 @@
 // Turns a backtest into what a page can draw.
-import type { AlertEpisode, RuleRun } from '@tandem/console/api/rules';
+import type { AlertEpisode, RuleRun } from '@tandem/api/rules';
 import type { RecordReader } from '@tandem/log';
 import { type Expression, isComparison, METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';

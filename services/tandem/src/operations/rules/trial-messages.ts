@@ -1,5 +1,5 @@
 // What a trial's process and its parent tell each other. The parent reads the log, so the child needs no credentials.
-import type { RuleTrial } from '@tandem/console/api/rules';
+import type { RuleTrial } from '@tandem/api/rules';
 import type { ReadRequest, RecordBatch, RecordReader } from '@tandem/log';
 
 import type { ReplayRequest } from './replay-rules.ts';

@@ -1,4 +1,4 @@
-import type { RuleTrial } from '@tandem/console/api/rules';
+import type { RuleTrial } from '@tandem/api/rules';
 import type { RecordReader } from '@tandem/log';
 import type { GroupReport } from '@tandem/rollup';
 import type { ClusterLabels, RuleGroup } from '@tandem/rollup/engine';

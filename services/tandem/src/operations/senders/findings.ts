@@ -1,5 +1,5 @@
 // The words for doubled senders.
-import type { Finding } from '@tandem/console/api/common';
+import type { Finding } from '@tandem/api/common';
 
 import { shorten } from '../../text/words.ts';
 import { type Copy, isPaired, isReplicaLike } from './copies.ts';

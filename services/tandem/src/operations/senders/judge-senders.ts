@@ -1,4 +1,4 @@
-import type { Finding } from '@tandem/console/api/common';
+import type { Finding } from '@tandem/api/common';
 import type { SampledSender } from '@tandem/ingest';
 
 import type { Instance } from '../../setup/status/instances.ts';

@@ -1,13 +1,13 @@
 import { formatMatchers, matchesAll } from '@tandem/alertmanager';
 import { summarizeDecision } from '@tandem/alerts';
-import type { AlertWhy, Cause } from '@tandem/console/api/why';
+import type { AlertWhy, Cause } from '@tandem/api/why';
 import { LogError, type RecordReader, topicName } from '@tandem/log';
 import type { Label, Matcher } from '@tandem/prometheus/series';
 import { relabelingOf } from '@tandem/remote-write/relabel-config';
 import { outgoingLabels, type PastAlert } from '@tandem/rollup/offline';
 
-import { tenantLabelling } from '../../setup/config/tenant-labelling.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
+import { tenantLabelling } from '../../setup/config/tenant-labelling.ts';
 import { formatTime } from '../../text/times.ts';
 import { liveMembers } from '../alerts-api/members.ts';
 import { findWhy, type TargetWhy, type Why, type WhyQuery } from '../nflog/why-evidence.ts';

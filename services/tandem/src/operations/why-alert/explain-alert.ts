@@ -1,5 +1,5 @@
 import { TENANT_LABEL } from '@tandem/alertmanager';
-import type { AlertWhy, KnownEpisode, WhyEvaluation } from '@tandem/console/api/why';
+import type { AlertWhy, KnownEpisode, WhyEvaluation } from '@tandem/api/why';
 import { type RecordReader, topicName } from '@tandem/log';
 import type { Label } from '@tandem/prometheus/series';
 import { type AlertHistory, alertIdOf, type PastAlert, readAlertHistory } from '@tandem/rollup/offline';

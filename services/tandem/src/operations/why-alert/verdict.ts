@@ -1,5 +1,5 @@
 // Says in a sentence or two at which step an alert's way has ended.
-import type { AlertWhy } from '@tandem/console/api/why';
+import type { AlertWhy } from '@tandem/api/why';
 import type { RuleReport } from '@tandem/rollup';
 import type { GroupEvaluation, PastAlert } from '@tandem/rollup/offline';
 

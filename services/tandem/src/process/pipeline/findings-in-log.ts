@@ -1,4 +1,4 @@
-import type { Finding } from '@tandem/console/api/common';
+import type { Finding } from '@tandem/api/common';
 import type { Component } from '@tandem/runtime/lifecycle';
 import type { Logger } from '@tandem/runtime/telemetry';
 import { sleep } from '@tandem/runtime/time';

@@ -1,4 +1,4 @@
-import type { Finding } from '@tandem/console/api/common';
+import type { Finding } from '@tandem/api/common';
 import type { ServerSecurity } from '@tandem/runtime/server';
 import { gauge, type Logger, type Metrics } from '@tandem/runtime/telemetry';
 

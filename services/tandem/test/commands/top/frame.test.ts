@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Flow, Overview } from '@tandem/console/api/overview';
+import type { Flow, Overview } from '@tandem/api/overview';
 
 import { formatFrame } from '../../../src/commands/top/frame.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { auditScope } from '@tandem/console/format';
+import { auditScope } from '@tandem/api/format';
 import { LogError } from '@tandem/log';
 import { auditRecord } from '@tandem/records';
 import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
@@ -7,8 +7,8 @@ import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetr
 import { Auditor } from '../../../src/operations/audit/auditor.ts';
 import { type Check, checkOf } from '../../../src/operations/doctor/check.ts';
 import { judgeAudit } from '../../../src/operations/doctor/stream.ts';
-import { tandemSchema } from '../../../src/setup/config/schema.ts';
 import { PairsReader, type PairsSnapshot } from '../../../src/operations/pairs/pairs-reader.ts';
+import { tandemSchema } from '../../../src/setup/config/schema.ts';
 import { clusterOutput, electionOutput, T0, TOPICS } from '../../commands/ha/ha-log.ts';
 import { onlyA, PairLog, scrapes, selfScrape, type Sent, type Shape, without } from './pair-log.ts';
 

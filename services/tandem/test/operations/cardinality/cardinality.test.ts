@@ -1,5 +1,5 @@
-import type { Cardinality } from '@tandem/console/api/pairs';
 import { describe, expect, test } from '@jest/globals';
+import type { Cardinality } from '@tandem/api/pairs';
 import type { OutgoingRecord } from '@tandem/log';
 import type { Label } from '@tandem/prometheus/series';
 import { clusterKey, encodeDedupedHeaders } from '@tandem/records';

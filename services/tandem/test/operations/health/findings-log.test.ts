@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Finding } from '@tandem/console/api/common';
+import type { Finding } from '@tandem/api/common';
 import type { LogFields } from '@tandem/runtime/telemetry';
 
 import { reportedFacts } from '../../../src/operations/health/facts.ts';

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from '@jest/globals';
-import type { RuleTrial } from '@tandem/console/api/rules';
+import type { RuleTrial } from '@tandem/api/rules';
 import type { RecordReader } from '@tandem/log';
 import type { RuleReport } from '@tandem/rollup';
 import { readSeriesNames } from '@tandem/rollup/offline';

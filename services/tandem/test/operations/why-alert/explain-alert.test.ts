@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from '@jest/globals';
-import type { AlertWhy } from '@tandem/console/api/why';
+import type { AlertWhy } from '@tandem/api/why';
 import type { OutgoingRecord } from '@tandem/log';
 import { type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
 
