@@ -46,7 +46,7 @@ const { output } = await build({
   input: [
     'services/tandem/src/main.ts',
     'services/tandem/src/process/rollup-thread/rollup-worker.ts',
-    'services/tandem/src/operations/rules/trial-process.ts',
+    'services/tandem/src/operations/run-apart/trial-process.ts',
     'services/tandem/src/setup/security/password-worker.ts',
   ],
   resolve: {

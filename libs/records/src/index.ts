@@ -119,3 +119,4 @@ export {
   SETTINGS_KIND,
   SUBQUERY_KIND,
 } from './headers/kinds.ts';
+export { MAX_BODY_BYTES, MAX_RECORD_BYTES } from './sizes.ts';

@@ -4,8 +4,8 @@ export { OTLP_PATHS_OF_STORES, PATHS_OF_STORES } from '@tandem/ingest';
 // `tools/reference` renders `docs/reference` from these definitions.
 export { ALERT_FLAGS } from './commands/alerts/alert-flags.ts';
 export type { Flag } from './commands/alerts/flag.ts';
-export { commandPath, commandTree } from './commands/parsing/tandem-command.ts';
-export { AUDIT_METRICS } from './operations/audit/metrics.ts';
+export { commandPath, commandTree } from '@tandem/admin/command/tandem-command';
+export { AUDIT_METRICS } from '@tandem/pairs';
 export { createProgram } from './program.ts';
 export { tandemSchema } from './setup/config/schema.ts';
 export { ENCODING_METRICS } from './process/pipeline/encoding-switch.ts';

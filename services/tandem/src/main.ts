@@ -1,7 +1,6 @@
+import { CommandExit } from '@tandem/admin/command-exit';
 import { describeError, remedyOf, TandemError } from '@tandem/runtime/errors';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
-
-import { CommandExit } from './command-exit.ts';
 
 const [command, ...argv] = process.argv.slice(2);
 

@@ -1,32 +1,31 @@
+import { addOutputOptions } from '@tandem/admin/command/output-option';
+import { TandemCommand } from '@tandem/admin/command/tandem-command';
+import { addNflogCommands, addTemplateCommands } from '@tandem/alerts/cli';
+import { addCardinalityCommand, addHaCommands } from '@tandem/pairs/cli';
+import { addRulesCommands } from '@tandem/rollup/cli';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import type { Command } from 'commander';
 
 import { addAlertsCommand } from './commands/alerts/cli.ts';
 import { addBackfillCommand } from './commands/backfill/cli.ts';
-import { addCardinalityCommand } from './commands/cardinality/cli.ts';
 import { addCheckCommands } from './commands/check/cli.ts';
 import { addCompletionCommand } from './commands/completion/cli.ts';
 import { addDoctorCommand } from './commands/doctor/cli.ts';
-import { addHaCommands } from './commands/ha/cli.ts';
 import { addHelpCommand } from './commands/help/cli.ts';
 import { addLogCommands } from './commands/log/cli.ts';
-import { addNflogCommands } from './commands/nflog/cli.ts';
-import { addOutputOptions } from './commands/parsing/output-option.ts';
-import { TandemCommand } from './commands/parsing/tandem-command.ts';
 import { addPrometheusConfigCommand } from './commands/prometheus-config/cli.ts';
 import { addRejectsCommands } from './commands/rejects/cli.ts';
 import { addReplayCommand } from './commands/replay/cli.ts';
-import { addRulesCommands } from './commands/rules/cli.ts';
 import { addServiceCommands } from './commands/run/cli.ts';
 import { addSinkCommand } from './commands/sink/cli.ts';
-import { addTemplateCommands } from './commands/template/cli.ts';
 import { addTopCommand } from './commands/top/cli.ts';
 import { addPartitionOfCommand, addTopicCommands } from './commands/topics/cli.ts';
+import { addWhyCommand } from './commands/why-alert/cli.ts';
 import { describeVersion } from './version.ts';
 
 /** Defines the command line. */
 export function createProgram(): Command {
-  const program = new TandemCommand('tandem')
+  const program = new TandemCommand('tandem', async () => (await import('./commands/parsing/tandem-host.ts')).HOST)
     .description('two Prometheus replicas in, one gapless stream out')
     .example('tandem up --config.file=tandem.yaml')
     .version(describeVersion(), '--version', 'print the version and the commit')
@@ -53,7 +52,7 @@ export function createProgram(): Command {
   addBackfillCommand(program);
   program.commandsGroup('Try and set up:');
   addCheckCommands(program);
-  addRulesCommands(program);
+  addWhyCommand(addRulesCommands(program));
   addTemplateCommands(program);
   addPrometheusConfigCommand(program);
   addSinkCommand(program);

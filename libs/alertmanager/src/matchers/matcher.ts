@@ -26,13 +26,13 @@ export function isReserved(character: string): boolean {
 }
 
 /** Formats `name="value"`. If the name has a reserved character, both name and value are Go-quoted. */
-export function formatMatcher({ type, name, value }: Matcher): string {
+export function formatMatcher({ type, name, value }: Omit<Matcher, 'matches'>): string {
   if (RESERVED.test(name)) return `${quote(name)}${type}${quote(value)}`;
   return `${name}${type}"${escapeOpenMetrics(value)}"`;
 }
 
 /** Formats `{a="b",c=~"d"}` without sorting. */
-export function formatMatchers(matchers: readonly Matcher[]): string {
+export function formatMatchers(matchers: readonly Omit<Matcher, 'matches'>[]): string {
   return `{${matchers.map(formatMatcher).join(',')}}`;
 }
 

@@ -1,3 +1,6 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import type { Caller } from '@tandem/admin/console/handlers';
+import { Refused } from '@tandem/admin/refused';
 import type { Refusal } from '@tandem/api/common';
 import type { Session } from '@tandem/api/session';
 import { LogError } from '@tandem/log';
@@ -6,12 +9,9 @@ import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
 import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
 import { z } from 'zod';
 
-import { CommandExit } from '../command-exit.ts';
-import { Refused } from '../operations/refused.ts';
 import type { AlertsContext } from '../process/context.ts';
 import { json } from '../process/json-response.ts';
 import { type ConsoleAccess, consoleLimits } from '../setup/security/roles.ts';
-import type { Caller } from './context.ts';
 import { viewEvents } from './events.ts';
 
 /** Each open page has one stream, with a few views. */

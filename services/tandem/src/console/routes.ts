@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 
+import { localTransport } from '@tandem/alerts/transport';
 import type { Scope } from '@tandem/api/session';
 import type { Handler, HttpRequest, Route } from '@tandem/runtime/server';
 
-import { localTransport } from '../operations/alerts-api/transport.ts';
 import type { AlertsContext, ConsoleSite } from '../process/context.ts';
 import { json } from '../process/json-response.ts';
 import { isCrossSite } from '../setup/security/cross-site.ts';
@@ -66,7 +66,7 @@ function alertsOffers(context: AlertsContext, { access }: ConsoleSite): readonly
   const transport = localTransport(context.localRoutes, context.stopping);
   if (transport === undefined) return [];
   const load = async (): Promise<NamedHandlers> =>
-    (await import('./alerts/handlers.ts')).ownAlertsHandlers(context, transport);
+    (await import('@tandem/alerts/admin')).ownAlertsHandlers(context, transport);
   return [offer('alerts', context, { ...access, console: { mode: 'full' } }, load)];
 }
 

@@ -1,6 +1,6 @@
+import { formatTable } from '@tandem/admin/terminal/output';
 import type { TallyRow } from '@tandem/dedup';
 
-import { formatTable } from '../commands/terminal/output.ts';
 import type { ReplicaBalance } from './balance.ts';
 
 /** What became of a replica's samples. The other counts add up to `acknowledged`. */

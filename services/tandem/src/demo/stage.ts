@@ -3,19 +3,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { dedupTopics, type TallyRow } from '@tandem/dedup';
+import { COMMAND_TIMEOUT_MS, haTopics, isRefused, readLedger, steerCluster } from '@tandem/pairs';
 import { RemoteWriteClient } from '@tandem/remote-write/client';
 import { createServer, type Handler, type HttpServer } from '@tandem/runtime/server';
 import { createLogger, createMetrics, type RootLogger } from '@tandem/runtime/telemetry';
 
 import { consoleRoutes } from '../console/routes.ts';
-import { readLedger } from '../operations/ledger/ledger.ts';
 import { createSink, type Sink } from '../operations/sink/sink.ts';
-import { COMMAND_TIMEOUT_MS, isRefused, steerCluster } from '../operations/steer/steer.ts';
 import type { TandemProcess } from '../process/assemble.ts';
 import { composeProcess } from '../process/pipeline/compose.ts';
 import { SERVICES } from '../process/pipeline/service-parts.ts';
 import type { TandemConfig } from '../setup/config/schema.ts';
-import { haTopics } from '../setup/log/existing-log.ts';
 import { VERSION } from '../version.ts';
 import { Balance } from './balance.ts';
 import { demoConfig, LOOPBACK } from './demo-config.ts';

@@ -1,13 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 
+import { defined } from '@tandem/admin/defined';
 import type { Log, LogLayout, RepartitionedLog } from '@tandem/log';
 import type { Needs } from '@tandem/log/embedded';
 import { App, type Component } from '@tandem/runtime/lifecycle';
 import { createServer, type HttpServer, type Route, type ServerOptions } from '@tandem/runtime/server';
 import { createMetrics, type Metrics, type RootLogger } from '@tandem/runtime/telemetry';
 
-import { defined } from '../setup/config/defined.ts';
 import type { TandemConfig } from '../setup/config/schema.ts';
 import { type LogConfig, openLog } from '../setup/log/drivers.ts';
 import { LogHealth } from '../setup/log/health.ts';

@@ -1,13 +1,13 @@
 import { EventEmitter, once } from 'node:events';
 
 import { expect, test } from '@jest/globals';
+import type { Caller } from '@tandem/admin/console/handlers';
+import { alertsClientOf, alertsHandlers } from '@tandem/alerts/admin';
 import type { ReadRequest } from '@tandem/log';
 
-import { loadConfig } from '../../src/setup/config/load.ts';
-import { alertsHandlers } from '../../src/console/alerts/handlers.ts';
-import type { Caller, ConsoleContext } from '../../src/console/context.ts';
-import { alertsClientOf } from '../../src/operations/alerts-api/client.ts';
+import type { ConsoleContext } from '../../src/console/context.ts';
 import { systemHandlers } from '../../src/console/system/handlers.ts';
+import { loadConfig } from '../../src/setup/config/load.ts';
 
 /** Its reads stall until they are aborted, as during an outage. */
 function stalledLog() {

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
+import type { Instances } from '@tandem/admin/status/instances';
+import { instanceOf } from '@tandem/admin/test/reports';
 import type { RejectRow } from '@tandem/api/system';
 
 import { describeTargets } from '../../src/console/system/targets.ts';
 import { configFromText } from '../../src/setup/config/load.ts';
-import type { Instances } from '../../src/setup/status/instances.ts';
-import { instanceOf } from '../setup/status/reports.ts';
 
 function reject(rejectedAtMs: number, detail: string): RejectRow {
   const origin = { by: 'forward', target: 'refusing', tenant: null, cluster: null, samples: 1 };

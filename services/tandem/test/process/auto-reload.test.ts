@@ -2,10 +2,10 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { filesMatching } from '@tandem/admin/glob';
 import { projectVolume, tempDir, type TempDir } from '@tandem/testing';
 
 import { FilePoller } from '../../src/process/auto-reload.ts';
-import { filesMatching } from '../../src/setup/config/glob.ts';
 
 const FILES = { 'a.yml': 'a', 'b.yml': 'b', 'notes.txt': 'n' };
 let dir: TempDir;

@@ -1,5 +1,6 @@
+import type { TandemCommand } from '@tandem/admin/command/tandem-command';
+
 import type { AlertsConsole } from '../../process/context.ts';
-import type { TandemCommand } from '../parsing/tandem-command.ts';
 import { formatShortHelp } from './short-help.ts';
 
 /** Passes all flags, including --help, to the Alertmanager-compatible parser. */

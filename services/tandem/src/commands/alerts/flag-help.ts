@@ -1,4 +1,5 @@
-import { formatExamples, wrapText } from '../terminal/help-text.ts';
+import { formatExamples, wrapText } from '@tandem/admin/terminal/help-text';
+
 import type { Flag, FlagTable } from './flag.ts';
 
 /** These match kingpin's help layout. */

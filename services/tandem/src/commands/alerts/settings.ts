@@ -2,12 +2,12 @@ import { hostname } from 'node:os';
 
 import { failure, type MatcherMode, type Outcome, success } from '@tandem/alertmanager';
 import { type AlertsSettings, parseCorsOrigin } from '@tandem/alerts';
+import { MATCHER_MODES } from '@tandem/alerts/setup';
 import { parseAddress } from '@tandem/runtime/config/address';
 import type { ListenAddress } from '@tandem/runtime/server';
 
 import type { PeerNaming } from '../../process/alerts/instance.ts';
 import { type AlertsOptions, type AlertsWeb, orThrow, webAddress } from '../../process/alerts/options.ts';
-import { MATCHER_MODES } from '../../setup/config/alerts-file.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import type { AlertFlags, AlertsCommandLine } from './alert-flags.ts';
 

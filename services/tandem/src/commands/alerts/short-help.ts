@@ -1,4 +1,4 @@
-import { formatExamples } from '../terminal/help-text.ts';
+import { formatExamples } from '@tandem/admin/terminal/help-text';
 
 /** Formats `tandem alerts --help`. It does not read the table of flags, which the other commands would have to load. */
 export function formatShortHelp(): string {

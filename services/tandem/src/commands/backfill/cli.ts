@@ -1,4 +1,4 @@
-import { collect, type TandemCommand } from '../parsing/tandem-command.ts';
+import { collect, type TandemCommand } from '@tandem/admin/command/tandem-command';
 
 const NOTE =
   'A backfill works beside the running services, which use its samples without a restart. If it is interrupted, ' +

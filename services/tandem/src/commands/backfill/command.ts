@@ -1,3 +1,10 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import { tenantFlag, timeFlag } from '@tandem/admin/command/flags';
+import { INTERRUPTED, withInterruption } from '@tandem/admin/terminal/interruption';
+import { formatJson, formatTable, printReport } from '@tandem/admin/terminal/output';
+import { ProgressDisplay } from '@tandem/admin/terminal/progress';
+import { formatTime } from '@tandem/admin/text/times';
+import { counted, firstFew, printable } from '@tandem/admin/text/words';
 import { labelsOfTenants } from '@tandem/dedup';
 import type { LogLayout } from '@tandem/log';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
@@ -10,24 +17,17 @@ import {
   type Selection,
   selectionsOf,
 } from '@tandem/rollup/backfill';
+import { readRules, rollupSettings } from '@tandem/rollup/setup';
 import { formatDuration } from '@tandem/runtime/config';
 import { oneLine } from '@tandem/runtime/http-client';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { createLogger } from '@tandem/runtime/telemetry';
 
-import { CommandExit } from '../../command-exit.ts';
 import { loadConfig } from '../../setup/config/load.ts';
-import { readRules, rollupSettings } from '../../setup/config/rollup-settings.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { readHttpFile, tenantHeaderOf } from '../../setup/config/store-source.ts';
 import { openExistingLog } from '../../setup/log/existing-log.ts';
-import { formatTime } from '../../text/times.ts';
-import { counted, firstFew, printable } from '../../text/words.ts';
 import { VERSION } from '../../version.ts';
-import { tenantFlag, timeFlag } from '../parsing/flags.ts';
-import { INTERRUPTED, withInterruption } from '../terminal/interruption.ts';
-import { formatJson, formatTable, printReport } from '../terminal/output.ts';
-import { ProgressDisplay } from '../terminal/progress.ts';
 
 const UNFILLED =
   'could not be filled, so windows over that time are incomplete: check how long the store keeps raw samples and how ' +

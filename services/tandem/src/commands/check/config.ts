@@ -1,11 +1,11 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import { validateAlertsConfig } from '@tandem/alerts/setup';
+import { readRules } from '@tandem/rollup/setup';
 import { printConfig } from '@tandem/runtime/config';
 import { describeError } from '@tandem/runtime/errors';
 import { createLogger } from '@tandem/runtime/telemetry';
 
-import { CommandExit } from '../../command-exit.ts';
-import { validateAlertsConfig } from '../../setup/config/alerts-file.ts';
 import { loadConfig } from '../../setup/config/load.ts';
-import { readRules } from '../../setup/config/rollup-settings.ts';
 import { tandemSchema } from '../../setup/config/schema.ts';
 import { openSecurity } from '../../setup/security/tenant-auth.ts';
 

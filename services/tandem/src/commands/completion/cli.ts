@@ -1,6 +1,6 @@
+import type { TandemCommand } from '@tandem/admin/command/tandem-command';
 import { Argument } from 'commander';
 
-import type { TandemCommand } from '../parsing/tandem-command.ts';
 import type { Shell } from './script.ts';
 
 const SHELLS: readonly Shell[] = ['bash', 'zsh', 'fish'];

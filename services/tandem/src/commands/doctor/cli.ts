@@ -1,4 +1,4 @@
-import type { TandemCommand } from '../parsing/tandem-command.ts';
+import type { TandemCommand } from '@tandem/admin/command/tandem-command';
 
 export function addDoctorCommand(program: TandemCommand): void {
   program

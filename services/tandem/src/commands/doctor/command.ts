@@ -1,12 +1,12 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import { durationFlag } from '@tandem/admin/command/flags';
+import { formatJson, printReport } from '@tandem/admin/terminal/output';
+import { counted, printable } from '@tandem/admin/text/words';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
-import { CommandExit } from '../../command-exit.ts';
 import { type Check, type Verdict, verdictOf } from '../../operations/doctor/check.ts';
 import { examine } from '../../operations/doctor/examine.ts';
 import { inspectConfig } from '../../setup/config/load.ts';
-import { counted, printable } from '../../text/words.ts';
-import { durationFlag } from '../parsing/flags.ts';
-import { formatJson, printReport } from '../terminal/output.ts';
 
 interface DoctorFlags {
   readonly timeout: string;

@@ -1,7 +1,6 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import { commandPath, type TandemCommand } from '@tandem/admin/command/tandem-command';
 import type { Command } from 'commander';
-
-import { CommandExit } from '../../command-exit.ts';
-import { commandPath, type TandemCommand } from '../parsing/tandem-command.ts';
 
 export function addHelpCommand(program: TandemCommand): void {
   const help = program

@@ -1,8 +1,8 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import { formatExamples, helpWidth, wrapText } from '@tandem/admin/terminal/help-text';
 import { type ConfigKey, configKeys } from '@tandem/runtime/config';
 
-import { CommandExit } from '../../command-exit.ts';
 import { type TandemConfig, tandemSchema } from '../../setup/config/schema.ts';
-import { formatExamples, helpWidth, wrapText } from '../terminal/help-text.ts';
 
 export const SECTIONS: Readonly<Record<keyof TandemConfig, string>> = {
   web: 'the address to listen on, TLS and users',

@@ -1,4 +1,4 @@
-import type { TandemCommand } from '../parsing/tandem-command.ts';
+import type { TandemCommand } from '@tandem/admin/command/tandem-command';
 
 export function addLogCommands(program: TandemCommand): void {
   const log = program.command('log').description('verify, repair, back up and restore the embedded log');

@@ -1,20 +1,21 @@
 import { resolve } from 'node:path';
 
+import { CommandExit } from '@tandem/admin/command-exit';
+import type { CommandAccess } from '@tandem/admin/command/host';
+import { formatJson, printReport } from '@tandem/admin/terminal/output';
+import { printable } from '@tandem/admin/text/words';
 import { formatBytes, plural } from '@tandem/api/format';
 import type { Damage, EmbeddedLog } from '@tandem/log/embedded';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { createLogger, type Logger } from '@tandem/runtime/telemetry';
 
-import { CommandExit } from '../../command-exit.ts';
 import { backUp, type Copied, restore } from '../../operations/backup/backup.ts';
 import { moveToKafka } from '../../operations/repartition/move-to-kafka.ts';
 import { loadConfig } from '../../setup/config/load.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { describeDamage, REPAIR_REMEDY } from '../../setup/log/damage.ts';
-import { type CommandAccess, openExistingDriver } from '../../setup/log/existing-log.ts';
-import { printable } from '../../text/words.ts';
+import { openExistingDriver } from '../../setup/log/existing-log.ts';
 import { takeOperands } from '../parsing/operands.ts';
-import { formatJson, printReport } from '../terminal/output.ts';
 
 interface LogFlags {
   readonly json?: boolean;

@@ -1,6 +1,7 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import type { Operands, OperandSpec } from '@tandem/admin/command/host';
 import { configKeys } from '@tandem/runtime/config';
 
-import { CommandExit } from '../../command-exit.ts';
 import { tandemSchema } from '../../setup/config/schema.ts';
 
 /** Returns a lookup of whether a key such as `stream.driver` is boolean. It yields undefined for unknown keys. */
@@ -9,19 +10,6 @@ export function tandemFlags(): (name: string) => boolean | undefined {
   return (name) => switches.get(`--${name}`);
 }
 
-interface Operands {
-  readonly operands: readonly string[];
-  /** The remaining arguments, which are configuration flags. */
-  readonly argv: readonly string[];
-}
-
-export interface OperandSpec {
-  /** The name and usage example appear in the error for a missing operand. */
-  readonly name: string;
-  readonly usage: string;
-}
-
-/** Extracts the operands, which may appear anywhere among the flags. @throws {CommandExit} 2 if one is missing */
 export function takeOperands(args: readonly string[], expected: readonly OperandSpec[]): Operands {
   const switches = flagsWithoutValue();
   const operands: string[] = [];
@@ -38,7 +26,6 @@ export function takeOperands(args: readonly string[], expected: readonly Operand
   return { operands, argv };
 }
 
-/** Extracts any number of operands. */
 export function takeAllOperands(args: readonly string[]): Operands {
   const switches = flagsWithoutValue();
   const isOperand = (argument: string, index: number): boolean =>

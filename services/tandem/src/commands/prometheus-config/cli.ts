@@ -1,4 +1,4 @@
-import type { TandemCommand } from '../parsing/tandem-command.ts';
+import type { TandemCommand } from '@tandem/admin/command/tandem-command';
 
 const PROMETHEUS_CONFIG_NOTE =
   'The base configures a single server for all targets, and needs the external label named by dedup.cluster_label. ' +

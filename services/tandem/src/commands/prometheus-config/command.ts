@@ -1,15 +1,15 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
+import { CommandExit } from '@tandem/admin/command-exit';
+import { tenantFlag } from '@tandem/admin/command/flags';
 import { labelsOfTenants } from '@tandem/dedup';
 import { emitYaml } from '@tandem/go/yaml';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
-import { CommandExit } from '../../command-exit.ts';
 import { movePaths, readBase } from '../../operations/prometheus-config/base-file.ts';
 import { fleetConfigs, REPLICA_NAMES } from '../../operations/prometheus-config/fleet.ts';
 import { loadConfig } from '../../setup/config/load.ts';
-import { tenantFlag } from '../parsing/flags.ts';
 
 interface PrometheusConfigFlags {
   readonly base: string;

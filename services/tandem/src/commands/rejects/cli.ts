@@ -1,4 +1,4 @@
-import type { TandemCommand } from '../parsing/tandem-command.ts';
+import type { TandemCommand } from '@tandem/admin/command/tandem-command';
 
 export function addRejectsCommands(program: TandemCommand): void {
   const rejects = program.command('rejects').description('inspect and resend records that were refused');

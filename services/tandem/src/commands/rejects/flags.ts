@@ -1,6 +1,5 @@
+import { tenantFlag, timeFlag } from '@tandem/admin/command/flags';
 import type { RejectFilter } from '@tandem/forward/replay';
-
-import { tenantFlag, timeFlag } from '../parsing/flags.ts';
 
 export interface RejectFilterFlags {
   readonly target?: string;

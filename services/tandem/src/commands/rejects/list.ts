@@ -1,11 +1,11 @@
+import { countFlag } from '@tandem/admin/command/flags';
+import { formatJson, formatTable } from '@tandem/admin/terminal/output';
+import { formatTime, NOTHING, rfc3339 } from '@tandem/admin/text/times';
+import { unreadableNote } from '@tandem/admin/text/words';
 import { listRejects, type RejectSummary } from '@tandem/forward/replay';
 import { topicName } from '@tandem/log';
 
-import { formatTime, NOTHING, rfc3339 } from '../../text/times.ts';
-import { unreadableNote } from '../../text/words.ts';
-import { countFlag } from '../parsing/flags.ts';
-import { reportFromLog } from '../parsing/with-log.ts';
-import { formatJson, formatTable } from '../terminal/output.ts';
+import { HOST } from '../parsing/tandem-host.ts';
 import { parseFilter, type RejectFilterFlags } from './flags.ts';
 
 interface RejectsListFlags extends RejectFilterFlags {
@@ -21,7 +21,7 @@ export function rejectsList(args: readonly string[], flags: RejectsListFlags): P
   const { includeRetried = false, json = false } = flags;
   const filter = { ...parseFilter(flags, Date.now()), includeRetried };
   const limit = countFlag('--limit', flags.limit);
-  return reportFromLog(args, async (log, _topics, { stream }) => {
+  return HOST.report(args, async (log, { stream }) => {
     const topic = topicName(stream.kafka.topic_prefix, 'rejects');
     const { rejects, total, unreadable } = await listRejects(log, topic, filter, limit);
     const notes = [...unreadableNote(topic, unreadable)];

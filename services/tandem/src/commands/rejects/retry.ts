@@ -1,13 +1,13 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import { INTERRUPTED } from '@tandem/admin/terminal/interruption';
+import { formatJson, printReport } from '@tandem/admin/terminal/output';
+import { counted, printable } from '@tandem/admin/text/words';
 import { type RetryOutcome, retryRejects } from '@tandem/forward/replay';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
-import { CommandExit } from '../../command-exit.ts';
 import { parseId } from '../../operations/rejects/reject-id.ts';
-import { counted, printable } from '../../text/words.ts';
 import { takeAllOperands } from '../parsing/operands.ts';
 import { targetFlag, withResendContext } from '../replay/resend-context.ts';
-import { INTERRUPTED } from '../terminal/interruption.ts';
-import { formatJson, printReport } from '../terminal/output.ts';
 import { parseFilter, type RejectFilterFlags } from './flags.ts';
 
 interface RejectsRetryFlags extends RejectFilterFlags {

@@ -1,14 +1,14 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import { countFlag } from '@tandem/admin/command/flags';
+import { formatFields, formatJson, formatTable } from '@tandem/admin/terminal/output';
+import { formatTimeAndAge, NOTHING } from '@tandem/admin/text/times';
 import { findReject, rejectedRecord } from '@tandem/forward/replay';
 import { topicName } from '@tandem/log';
 
-import { CommandExit } from '../../command-exit.ts';
 import { parseId } from '../../operations/rejects/reject-id.ts';
 import { readSeries, seriesJson, type SeriesJson } from '../../operations/rejects/series.ts';
-import { formatTimeAndAge, NOTHING } from '../../text/times.ts';
-import { countFlag } from '../parsing/flags.ts';
 import { takeOperands } from '../parsing/operands.ts';
-import { reportFromLog } from '../parsing/with-log.ts';
-import { formatFields, formatJson, formatTable } from '../terminal/output.ts';
+import { HOST } from '../parsing/tandem-host.ts';
 import { rejectJson } from './list.ts';
 
 interface RejectsShowFlags {
@@ -21,7 +21,7 @@ export function rejectsShow(args: readonly string[], flags: RejectsShowFlags): P
   const { operands, argv } = takeOperands(args, [{ name: 'ID', usage: 'tandem rejects show ID' }]);
   const id = parseId(operands[0] ?? '');
   const limit = countFlag('--limit', flags.limit);
-  return reportFromLog(argv, async (log, _topics, { stream, ingest }) => {
+  return HOST.report(argv, async (log, { stream, ingest }) => {
     const stored = await findReject(log, topicName(stream.kafka.topic_prefix, 'rejects'), id);
     if (stored === undefined) throw CommandExit.failed(`cannot find reject ${id}: see "tandem rejects list"`);
     const { summary, reject } = stored;

@@ -1,4 +1,4 @@
-import type { TandemCommand } from '../parsing/tandem-command.ts';
+import type { TandemCommand } from '@tandem/admin/command/tandem-command';
 
 const NOTE =
   'A replay has its own consumer group, and works whether or not the services are running. If it is ' +

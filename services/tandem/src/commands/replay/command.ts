@@ -1,16 +1,15 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import { tenantFlag, timeFlag } from '@tandem/admin/command/flags';
+import { INTERRUPTED } from '@tandem/admin/terminal/interruption';
+import { formatJson, printReport } from '@tandem/admin/terminal/output';
+import { ProgressDisplay } from '@tandem/admin/terminal/progress';
+import { formatTime } from '@tandem/admin/text/times';
+import { counted } from '@tandem/admin/text/words';
 import { planReplay, replay, type ReplayPlan, type ReplayRequest, type ReplayResult } from '@tandem/forward/replay';
 import { topicName } from '@tandem/log';
+import { findCluster, readClusters } from '@tandem/pairs';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
-import { CommandExit } from '../../command-exit.ts';
-import { findCluster } from '../../operations/clusters/cluster-name.ts';
-import { readClusters } from '../../operations/clusters/read-clusters.ts';
-import { formatTime } from '../../text/times.ts';
-import { counted } from '../../text/words.ts';
-import { tenantFlag, timeFlag } from '../parsing/flags.ts';
-import { INTERRUPTED } from '../terminal/interruption.ts';
-import { formatJson, printReport } from '../terminal/output.ts';
-import { ProgressDisplay } from '../terminal/progress.ts';
 import { targetFlag, withResendContext } from './resend-context.ts';
 
 interface ReplayFlags {

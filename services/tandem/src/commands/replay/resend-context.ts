@@ -1,13 +1,13 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import type { CommandAccess } from '@tandem/admin/command/host';
+import { withInterruption } from '@tandem/admin/terminal/interruption';
 import type { ForwardSettings, Target } from '@tandem/forward';
 import type { ResendContext } from '@tandem/forward/replay';
 import { createLogger } from '@tandem/runtime/telemetry';
 
-import { CommandExit } from '../../command-exit.ts';
 import { resendContext } from '../../operations/rejects/resend-context.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import type { CommandAccess } from '../../setup/log/existing-log.ts';
-import { withExistingLog } from '../parsing/with-log.ts';
-import { withInterruption } from '../terminal/interruption.ts';
+import { HOST } from '../parsing/tandem-host.ts';
 
 /** Runs a command that sends to targets. A signal interrupts it. */
 export function withResendContext<T>(
@@ -15,9 +15,9 @@ export function withResendContext<T>(
   access: CommandAccess,
   work: (context: ResendContext, config: TandemConfig) => Promise<T>,
 ): Promise<T> {
-  return withExistingLog(
+  return HOST.withLog(
     argv,
-    (log, _topics, config) =>
+    (log, config) =>
       withInterruption((signal) => {
         const logger = createLogger({ level: 'info', format: config.log.format });
         return work(resendContext(config, { log, logger, signal }), config);

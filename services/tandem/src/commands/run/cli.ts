@@ -1,5 +1,6 @@
+import type { TandemCommand } from '@tandem/admin/command/tandem-command';
+
 import type { ProcessOptions, ServiceName } from '../../process/pipeline/service-parts.ts';
-import type { TandemCommand } from '../parsing/tandem-command.ts';
 
 interface ServiceCommand {
   readonly name: string;

@@ -1,3 +1,4 @@
+import { hasRollups } from '@tandem/rollup/setup';
 import { logProcessWarnings, runUntilSignal } from '@tandem/runtime/lifecycle';
 import { createLogger } from '@tandem/runtime/telemetry';
 
@@ -8,7 +9,6 @@ import type { ProcessOptions, ServiceName } from '../../process/pipeline/service
 import { RestartableProcess } from '../../process/restartable.ts';
 import { loadConfig, type LoadedConfig } from '../../setup/config/load.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import { hasRollups } from '../../setup/config/service-settings.ts';
 import { echoesFullDisk } from '../../setup/log/health.ts';
 import { tellStoragePath } from '../../setup/status/whereabouts.ts';
 import { VERSION } from '../../version.ts';
@@ -59,7 +59,7 @@ async function runOnce(
   for (const warning of warnings) logger.warn({ warning }, 'configuration');
   const services = command.services.filter((name) => shouldRun(name, config, command.services));
   if (services.includes('alerts')) {
-    const { validateAlertsConfig } = await import('../../setup/config/alerts-file.ts');
+    const { validateAlertsConfig } = await import('@tandem/alerts/setup');
     validateAlertsConfig(config);
   }
   logger.info(

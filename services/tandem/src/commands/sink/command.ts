@@ -1,8 +1,8 @@
+import { CommandExit } from '@tandem/admin/command-exit';
 import { parseAddress } from '@tandem/runtime/config';
 import { App, EXIT_CODES, runUntilSignal } from '@tandem/runtime/lifecycle';
 import { createLogger, createMetrics } from '@tandem/runtime/telemetry';
 
-import { CommandExit } from '../../command-exit.ts';
 import type { SinkReport } from '../../operations/sink/checker.ts';
 import { createSink } from '../../operations/sink/sink.ts';
 import { VERSION } from '../../version.ts';

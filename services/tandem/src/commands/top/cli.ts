@@ -1,4 +1,4 @@
-import type { TandemCommand } from '../parsing/tandem-command.ts';
+import type { TandemCommand } from '@tandem/admin/command/tandem-command';
 
 const NOTE =
   'It reads the log, so it needs the configuration of the services. q or Ctrl-C quits. Without a terminal it prints ' +

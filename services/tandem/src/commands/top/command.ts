@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 
+import { formatJson } from '@tandem/admin/terminal/output';
 import type { Overview } from '@tandem/api/overview';
 import type { RepartitionedLog } from '@tandem/log';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
@@ -11,7 +12,6 @@ import type { TandemConfig } from '../../setup/config/schema.ts';
 import { followSpread, layoutWatch } from '../../setup/log/active-layout.ts';
 import { openExistingLog } from '../../setup/log/existing-log.ts';
 import { VERSION } from '../../version.ts';
-import { formatJson } from '../terminal/output.ts';
 import { formatFrame } from './frame.ts';
 import { withFullScreen } from './terminal.ts';
 

@@ -1,10 +1,9 @@
+import { wrapText } from '@tandem/admin/terminal/help-text';
+import { formatTable } from '@tandem/admin/terminal/output';
+import { printable } from '@tandem/admin/text/words';
 import type { Health } from '@tandem/api/common';
 import { formatCount, formatSeconds, plural } from '@tandem/api/format';
 import type { Flow, Overview } from '@tandem/api/overview';
-
-import { printable } from '../../text/words.ts';
-import { wrapText } from '../terminal/help-text.ts';
-import { formatTable } from '../terminal/output.ts';
 
 export interface Screen {
   readonly columns: number;

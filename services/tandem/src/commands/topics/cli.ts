@@ -1,4 +1,4 @@
-import type { TandemCommand } from '../parsing/tandem-command.ts';
+import type { TandemCommand } from '@tandem/admin/command/tandem-command';
 
 const DRAIN_NOTE =
   'The services keep running. Senders get 503 and buffer their samples until the pipeline has drained. Until ' +

@@ -1,16 +1,16 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import { durationFlag } from '@tandem/admin/command/flags';
 import type { Log } from '@tandem/log';
 import { type PlannedGroup, reachOf } from '@tandem/rollup/engine';
+import { readRules } from '@tandem/rollup/setup';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { createLogger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import { CommandExit } from '../../command-exit.ts';
 import { growPartitions, openSamples } from '../../operations/repartition/change-layout.ts';
 import type { LayoutOptions } from '../../operations/repartition/layout.ts';
 import { loadConfig } from '../../setup/config/load.ts';
-import { readRules } from '../../setup/config/rollup-settings.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { openDriver } from '../../setup/log/drivers.ts';
-import { durationFlag } from '../parsing/flags.ts';
 
 interface GrowTopicsFlags {
   /** Only `grow` takes this flag. */

@@ -1,11 +1,11 @@
+import { tenantFlag } from '@tandem/admin/command/flags';
+import { formatJson, formatTable, type WithJson } from '@tandem/admin/terminal/output';
 import { labelsOfTenants } from '@tandem/dedup';
+import { locationsOf, type PartitionQuery, type PartitionSettings } from '@tandem/pairs';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
-import { locationsOf, type PartitionQuery, type PartitionSettings } from '../../operations/clusters/locate-keys.ts';
 import { loadConfig } from '../../setup/config/load.ts';
-import { tenantFlag } from '../parsing/flags.ts';
 import { takeOperands } from '../parsing/operands.ts';
-import { formatJson, formatTable, type WithJson } from '../terminal/output.ts';
 
 interface PartitionOfFlags {
   readonly tenant?: string;

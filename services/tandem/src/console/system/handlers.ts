@@ -1,3 +1,5 @@
+import type { Handlers } from '@tandem/admin/console/handlers';
+import type { Instance, Instances } from '@tandem/admin/status/instances';
 import type { ConsumerRow, Facts, InstanceList, Store, SystemActions, SystemViews } from '@tandem/api/system';
 import { printConfig } from '@tandem/runtime/config';
 
@@ -13,9 +15,8 @@ import { examineLeases, examineLog } from '../../operations/health/stores.ts';
 import { type ConsumerLag, measureLag } from '../../operations/lag/measure-lag.ts';
 import { tandemSchema } from '../../setup/config/schema.ts';
 import { embeddedDriverOf } from '../../setup/log/space.ts';
-import type { Instance, Instances } from '../../setup/status/instances.ts';
 import { describeVersion } from '../../version.ts';
-import type { ConsoleContext, Handlers } from '../context.ts';
+import type { ConsoleContext } from '../context.ts';
 import { filterRejects, openRejectsOf, rejectReader } from './rejects.ts';
 import { retryAction } from './retry.ts';
 import { fromLog, sharedRead, WAIT_MS } from './shared-read.ts';

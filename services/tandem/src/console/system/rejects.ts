@@ -1,13 +1,13 @@
+import { atOnce } from '@tandem/admin/console/at-once';
+import { limitedLog } from '@tandem/admin/console/limited-log';
+import { Refused } from '@tandem/admin/refused';
 import type { RejectDetails, Rejects } from '@tandem/api/system';
 import { findReject, OpenRejects, rejectedRecord } from '@tandem/forward/replay';
 import { type RecordReader, topicName } from '@tandem/log';
 
-import { Refused } from '../../operations/refused.ts';
 import { parseId } from '../../operations/rejects/reject-id.ts';
 import { readSeries, seriesJson } from '../../operations/rejects/series.ts';
-import { atOnce } from '../at-once.ts';
 import type { ConsoleContext } from '../context.ts';
-import { limitedLog } from '../limited-log.ts';
 import { fromLog, sharedRead } from './shared-read.ts';
 
 const MAX_LISTED = 200;

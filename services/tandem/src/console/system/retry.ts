@@ -1,11 +1,11 @@
+import { atOnce } from '@tandem/admin/console/at-once';
+import { Refused } from '@tandem/admin/refused';
 import type { RetryResult } from '@tandem/api/system';
 import { type RejectFilter, retryRejects } from '@tandem/forward/replay';
 import { z } from 'zod';
 
-import { Refused } from '../../operations/refused.ts';
 import { parseId } from '../../operations/rejects/reject-id.ts';
 import { resendContext } from '../../operations/rejects/resend-context.ts';
-import { atOnce } from '../at-once.ts';
 import type { ConsoleContext } from '../context.ts';
 import { fromLog } from './shared-read.ts';
 

@@ -1,5 +1,6 @@
+import { Refused } from '@tandem/admin/refused';
+
 import { NoAnswer, within } from '../../operations/health/deadline.ts';
-import { Refused } from '../../operations/refused.ts';
 
 /** The longest time that a view waits for a server. */
 export const WAIT_MS = 5000;

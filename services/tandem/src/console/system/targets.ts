@@ -1,10 +1,10 @@
+import { type Instances, seriesOf } from '@tandem/admin/status/instances';
 import type { RejectRow, Targets } from '@tandem/api/system';
 
 import { reportedFacts } from '../../operations/health/facts.ts';
 import { targetFlow } from '../../operations/health/flows.ts';
 import type { ConsumerLag } from '../../operations/lag/measure-lag.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import { type Instances, seriesOf } from '../../setup/status/instances.ts';
 
 /** The rejects come newest first. */
 export function describeTargets(

@@ -2,11 +2,11 @@
 import { mkdir, open, rename, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 
+import { CommandExit } from '@tandem/admin/command-exit';
 import type { TopicId } from '@tandem/log';
 import { type Backup, type EmbeddedLog, giveToFolderOwner, hasEmbeddedLog } from '@tandem/log/embedded';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import { CommandExit } from '../../command-exit.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { openExistingDriver } from '../../setup/log/existing-log.ts';
 import { isTopicOf } from '../../setup/log/space.ts';

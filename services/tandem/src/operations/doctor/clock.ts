@@ -1,8 +1,8 @@
+import { REPORT_INTERVAL_MS } from '@tandem/admin/status/rate-history';
 import { lastRecordBefore, type Log } from '@tandem/log';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { InstancesTopic, isUnusable } from '../../setup/status/instances-topic.ts';
-import { REPORT_INTERVAL_MS } from '../../setup/status/rate-history.ts';
 
 const LISTEN_MS = 2 * REPORT_INTERVAL_MS;
 

@@ -1,11 +1,11 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import { validateAlertsConfig } from '@tandem/alerts/setup';
 import type { Finding } from '@tandem/api/common';
+import { readRules } from '@tandem/rollup/setup';
 import { describeError } from '@tandem/runtime/errors';
 import { createLogger } from '@tandem/runtime/telemetry';
 
-import { CommandExit } from '../../command-exit.ts';
-import { validateAlertsConfig } from '../../setup/config/alerts-file.ts';
 import type { InspectedConfig } from '../../setup/config/load.ts';
-import { readRules } from '../../setup/config/rollup-settings.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { exposureFindings, openKeys } from '../../setup/security/exposure.ts';
 import { openSecurity } from '../../setup/security/tenant-auth.ts';

@@ -1,22 +1,23 @@
 // The checks that read the log.
 import { setMaxListeners } from 'node:events';
 
+import { groupBy } from '@tandem/admin/group-by';
+import type { Instances } from '@tandem/admin/status/instances';
 import type { Finding } from '@tandem/api/common';
 import { auditScope, formatBytes, formatSeconds, plural } from '@tandem/api/format';
 import type { Pair, PairAudit } from '@tandem/api/pairs';
 import { LogError, type RepartitionedLog } from '@tandem/log';
 import type { EmbeddedLog } from '@tandem/log/embedded';
+import { haTopics, MAX_LISTED, pairFindings, PairsReader, type PairsSnapshot } from '@tandem/pairs';
 import { describeError } from '@tandem/runtime/errors';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { followSpread } from '../../setup/log/active-layout.ts';
-import { haTopics, isLogMissing, openExistingLog } from '../../setup/log/existing-log.ts';
+import { isLogMissing, openExistingLog } from '../../setup/log/existing-log.ts';
 import { embeddedDriverOf } from '../../setup/log/space.ts';
 import { InstanceReader } from '../../setup/status/instance-reader.ts';
 import { InstancesTopic } from '../../setup/status/instances-topic.ts';
-import type { Instances } from '../../setup/status/instances.ts';
-import { groupBy } from '../group-by.ts';
 import {
   clockFindings,
   differenceFindings,
@@ -29,8 +30,6 @@ import { judgeOverview, notCheckedYet, uncheckedOf } from '../health/judge-overv
 import { damageFindings, spaceFacts, spaceFindings } from '../health/log-space.ts';
 import { examineDisk, examineLog, logFinding } from '../health/stores.ts';
 import { type ConsumerLag, measureLag } from '../lag/measure-lag.ts';
-import { MAX_LISTED, pairFindings } from '../pairs/findings.ts';
-import { PairsReader, type PairsSnapshot } from '../pairs/pairs-reader.ts';
 import { type Check, checkOf, type Outcome, outcomeOfStore, runCheck } from './check.ts';
 import { measureClock } from './clock.ts';
 import type { Installation } from './locate.ts';

@@ -1,11 +1,11 @@
 // What only a comparison of the instances shows.
+import { groupBy } from '@tandem/admin/group-by';
+import { type Instance, seriesOf } from '@tandem/admin/status/instances';
 import type { Finding } from '@tandem/api/common';
 import { formatSeconds } from '@tandem/api/format';
 import type { SpreadCluster } from '@tandem/records';
 
 import { hashMethod } from '../../setup/status/config-hash.ts';
-import { type Instance, seriesOf } from '../../setup/status/instances.ts';
-import { groupBy } from '../group-by.ts';
 import { listed } from './facts.ts';
 
 /** Dedup calls a sender's clock ahead from the same offset. */

@@ -1,11 +1,11 @@
+import type { Instances, InstanceSeries } from '@tandem/admin/status/instances';
+import { firstFew } from '@tandem/admin/text/words';
 import type { Finding } from '@tandem/api/common';
 import type { Overview } from '@tandem/api/overview';
 import { type AgeLimit, ageLimitOf, type Target, tenancyOf } from '@tandem/forward';
+import { hasRollups } from '@tandem/rollup/setup';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import { hasRollups } from '../../setup/config/service-settings.ts';
-import type { Instances, InstanceSeries } from '../../setup/status/instances.ts';
-import { firstFew } from '../../text/words.ts';
 
 export type StreamService = 'ingest' | 'dedup' | 'forward' | 'rollup';
 

@@ -1,8 +1,8 @@
 // What needs attention apart from the arrows of the stream. The runbook has the longer remedies.
+import { type InstanceSeries, seriesOf } from '@tandem/admin/status/instances';
+import type { MetricName } from '@tandem/admin/status/reported-metrics';
 import type { Finding } from '@tandem/api/common';
 
-import { type InstanceSeries, seriesOf } from '../../setup/status/instances.ts';
-import type { MetricName } from '../../setup/status/reported-metrics.ts';
 import { type Facts, grew, isRunning, listed } from './facts.ts';
 import { spaceFindings } from './log-space.ts';
 import { CHECK_DAMAGE, isDamaged, lossFindings, RAISE_RETENTION } from './target-findings.ts';

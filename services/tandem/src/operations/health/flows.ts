@@ -1,9 +1,9 @@
+import { type InstanceSeries, largest, perSecond, seriesOf } from '@tandem/admin/status/instances';
+import type { MetricName } from '@tandem/admin/status/reported-metrics';
 import type { Finding } from '@tandem/api/common';
 import type { Flow } from '@tandem/api/overview';
+import { CHECK_RELABELING, relabeledOf, UNHEARD_SECONDS } from '@tandem/pairs';
 
-import { type InstanceSeries, largest, perSecond, seriesOf } from '../../setup/status/instances.ts';
-import type { MetricName } from '../../setup/status/reported-metrics.ts';
-import { CHECK_RELABELING, relabeledOf, UNHEARD_SECONDS } from '../senders/relabeling.ts';
 import { type Facts, isRunning, type StreamService } from './facts.ts';
 import {
   ageLimitFindings,

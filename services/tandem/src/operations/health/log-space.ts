@@ -1,4 +1,8 @@
 // What the embedded log's size and damage mean for the operator. Only a running process knows the rates.
+import { type Instance, type InstanceSeries, largest, seriesOf } from '@tandem/admin/status/instances';
+import type { MetricName } from '@tandem/admin/status/reported-metrics';
+import { formatTimeAndAge } from '@tandem/admin/text/times';
+import { firstFew } from '@tandem/admin/text/words';
 import type { Finding } from '@tandem/api/common';
 import { formatBytes, formatSeconds } from '@tandem/api/format';
 import type { Facts } from '@tandem/api/system';
@@ -7,10 +11,6 @@ import type { Damage, LogUsage } from '@tandem/log/embedded';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { describeDamage, REPAIR_REMEDY } from '../../setup/log/damage.ts';
 import { replayableFromMs } from '../../setup/log/space.ts';
-import { type Instance, type InstanceSeries, largest, seriesOf } from '../../setup/status/instances.ts';
-import type { MetricName } from '../../setup/status/reported-metrics.ts';
-import { formatTimeAndAge } from '../../text/times.ts';
-import { firstFew } from '../../text/words.ts';
 import { grew, listed } from './facts.ts';
 
 /** The shipped alert has the same limit. */

@@ -1,12 +1,11 @@
+import { alertCounts } from '@tandem/alerts/admin';
 import type { Overview } from '@tandem/api/overview';
+import { haTopics, pairsReaderOf } from '@tandem/pairs';
 import { describeError } from '@tandem/runtime/errors';
 import { runWithin } from '@tandem/runtime/time';
 
-import { haTopics } from '../../setup/log/existing-log.ts';
 import { embeddedDriverOf } from '../../setup/log/space.ts';
-import { alertCounts } from '../alerts-api/client.ts';
-import { currentInstances, type OperationContext } from '../context.ts';
-import { pairsReaderOf } from '../pairs/pairs-reader.ts';
+import { adminContext, currentInstances, type OperationContext } from '../context.ts';
 import { differenceFindings, instanceClockFindings, rollbackFindings } from './compare-instances.ts';
 import { configuredFacts } from './facts.ts';
 import { judgeOverview } from './judge-overview.ts';
@@ -16,7 +15,7 @@ import { examineDisk } from './stores.ts';
 /** Returns a function that gathers the overview. It answers even while the log or the alerts service is away. */
 export function overviewReader(context: OperationContext, { countsAlerts = true } = {}): () => Promise<Overview> {
   const { log, config, localRoutes } = context;
-  const readPairs = latestOf(() => pairsReaderOf(context).read());
+  const readPairs = latestOf(() => pairsReaderOf(adminContext(context)).read());
   const countAlerts = latestOf(async () => (countsAlerts ? alertCounts(context) : null));
   // `tandem topics grow` can have changed what the configuration says.
   const countPartitions = latestOf(() => log.partitions(haTopics(config().stream.kafka.topic_prefix).samples));

@@ -1,10 +1,10 @@
 // What is wrong with a target, beyond its rate and lag.
+import { seriesOf } from '@tandem/admin/status/instances';
+import type { MetricName } from '@tandem/admin/status/reported-metrics';
 import type { Finding } from '@tandem/api/common';
 import { plural } from '@tandem/api/format';
 import { mergedTenants } from '@tandem/forward';
 
-import { seriesOf } from '../../setup/status/instances.ts';
-import type { MetricName } from '../../setup/status/reported-metrics.ts';
 import { type Facts, grew, listed } from './facts.ts';
 
 export const RAISE_RETENTION = 'stream.samples_retention_time or stream.samples_retention_size';

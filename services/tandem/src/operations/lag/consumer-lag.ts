@@ -1,3 +1,5 @@
+import { endOffsets } from '@tandem/admin/read-topic';
+import { firstFew } from '@tandem/admin/text/words';
 import { dedupTopics, electorGroup } from '@tandem/dedup';
 import {
   firstRecordFrom,
@@ -10,8 +12,6 @@ import {
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { dedupSettings, forwardSettings } from '../../setup/config/service-settings.ts';
-import { endOffsets } from '../../setup/log/read-topic.ts';
-import { firstFew } from '../../text/words.ts';
 
 export type LagLog = RecordReader & Pick<RepartitionedLog, 'committed' | 'initialOffset'>;
 

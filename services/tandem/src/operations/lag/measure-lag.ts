@@ -1,9 +1,9 @@
 import type { Health } from '@tandem/api/common';
 import type { PartitionCell } from '@tandem/api/system';
 import { topicName } from '@tandem/log';
+import { hasRollups } from '@tandem/rollup/setup';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import { hasRollups } from '../../setup/config/service-settings.ts';
 import { type Consumer, consumersOf, electorOf, type LagLog, partitionLag } from './consumer-lag.ts';
 
 export interface ConsumerLag extends Consumer {

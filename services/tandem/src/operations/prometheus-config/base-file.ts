@@ -1,10 +1,10 @@
 import path from 'node:path';
 
+import { CommandExit } from '@tandem/admin/command-exit';
 import { copyNode, DecodingAborted, type Emitted, oddCharacters, readDocument, type YamlNode } from '@tandem/go/yaml';
 import { readTextFile } from '@tandem/runtime/config/text-file';
 import { describeError } from '@tandem/runtime/errors';
 
-import { CommandExit } from '../../command-exit.ts';
 import { clusterOf } from './fleet.ts';
 import { at, itemsOf } from './yaml-tree.ts';
 

@@ -1,4 +1,4 @@
-import { CommandExit } from '../../command-exit.ts';
+import { CommandExit } from '@tandem/admin/command-exit';
 
 /** @throws {CommandExit} 2 if the text is not an ID */
 export function parseId(text: string): string {

@@ -1,8 +1,7 @@
+import { formatTime } from '@tandem/admin/text/times';
 import type { LogRecord } from '@tandem/log';
 import { bodyProtocolOf, isBody } from '@tandem/records';
 import { decode, type DecodedSeries, decompress } from '@tandem/remote-write';
-
-import { formatTime } from '../../text/times.ts';
 
 /** Decodes a rejected record, or says why that is not possible. */
 export function readSeries(

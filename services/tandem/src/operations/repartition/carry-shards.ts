@@ -8,6 +8,7 @@ import {
   type SpreadClusterLayout,
   topicName,
 } from '@tandem/log';
+import { type ClusterName, readClusters } from '@tandem/pairs';
 import {
   bySeries,
   CARRIED_KIND,
@@ -22,8 +23,6 @@ import {
 import { compressAs, type Group, inflate, type Sharding, split } from '@tandem/remote-write';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import type { ClusterName } from '../clusters/cluster-name.ts';
-import { readClusters } from '../clusters/read-clusters.ts';
 import { readKeys } from './read-keys.ts';
 
 /** A cluster whose series move to other keys in the next layout. */

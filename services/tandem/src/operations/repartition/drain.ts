@@ -1,8 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
+import { endOffsets } from '@tandem/admin/read-topic';
+
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { withActiveLayout } from '../../setup/log/active-layout.ts';
-import { endOffsets } from '../../setup/log/read-topic.ts';
 import { consumersOf, describeLag, electorOf, hasRead, type LagLog, snapshotEndOffsets } from '../lag/consumer-lag.ts';
 import { type LayoutOptions, retryWhileUnavailable, sealSamples } from './layout.ts';
 

@@ -2,19 +2,9 @@
 // therefore go on as they do after a restart.
 import { resolve } from 'node:path';
 
-import { formatBytes, formatSeconds } from '@tandem/console/format';
-import {
-  LayoutMap,
-  layoutRecord,
-  type LogLayout,
-  type LogRecord,
-  physicalTopicName,
-  REPARTITIONED_TOPICS,
-  repartitionedTopicsByName,
-  topicName,
-  type TopicSettings,
-  topicSettings,
-} from '@tandem/log';
+import { CommandExit } from '@tandem/admin/command-exit';
+import { formatBytes, formatSeconds } from '@tandem/api/format';
+import { LayoutMap, layoutRecord, type LogLayout, type LogRecord, physicalTopicName, REPARTITIONED_TOPICS, repartitionedTopicsByName, topicName, type TopicSettings, topicSettings } from '@tandem/log';
 import type { Backup, EmbeddedLog } from '@tandem/log/embedded';
 import type { KafkaLog } from '@tandem/log/kafka';
 import { windowPartRecord } from '@tandem/records';
@@ -22,7 +12,6 @@ import { describeError } from '@tandem/runtime/errors';
 import type { Logger } from '@tandem/runtime/telemetry';
 import { sleep, whenAborted } from '@tandem/runtime/time';
 
-import { CommandExit } from '../../command-exit.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { withActiveLayout } from '../../setup/log/active-layout.ts';
 import { openKafka, topicOptions } from '../../setup/log/drivers.ts';

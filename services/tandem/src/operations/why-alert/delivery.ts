@@ -1,5 +1,17 @@
+import { formatTime } from '@tandem/admin/text/times';
 import { formatMatchers, matchesAll } from '@tandem/alertmanager';
 import { summarizeDecision } from '@tandem/alerts';
+import {
+  decisive,
+  findWhy,
+  liveMembers,
+  nothingDecided,
+  type TargetWhy,
+  toldOf,
+  verdict,
+  type Why,
+  type WhyQuery,
+} from '@tandem/alerts/admin';
 import type { AlertWhy, Cause } from '@tandem/api/why';
 import { LogError, type RecordReader, topicName } from '@tandem/log';
 import type { Label, Matcher } from '@tandem/prometheus/series';
@@ -8,10 +20,6 @@ import { outgoingLabels, type PastAlert } from '@tandem/rollup/offline';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { tenantLabelling } from '../../setup/config/tenant-labelling.ts';
-import { formatTime } from '../../text/times.ts';
-import { liveMembers } from '../alerts-api/members.ts';
-import { findWhy, type TargetWhy, type Why, type WhyQuery } from '../nflog/why-evidence.ts';
-import { decisive, nothingDecided, toldOf, verdict } from '../nflog/why-verdict.ts';
 import { equalTo, type WhyQuestion } from './question.ts';
 
 /** A group has usually decided on a new alert after this time, which covers the default `group_interval`. */

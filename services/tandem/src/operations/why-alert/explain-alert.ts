@@ -1,20 +1,24 @@
+import { Refused } from '@tandem/admin/refused';
+import { formatSeries, matches } from '@tandem/admin/text/series';
+import { formatTime } from '@tandem/admin/text/times';
+import { unreadableNote } from '@tandem/admin/text/words';
 import { TENANT_LABEL } from '@tandem/alertmanager';
 import type { AlertWhy, KnownEpisode, WhyEvaluation } from '@tandem/api/why';
 import { type RecordReader, topicName } from '@tandem/log';
+import { readElections } from '@tandem/pairs';
 import type { Label } from '@tandem/prometheus/series';
+import {
+  backtestSettings,
+  episodeOf,
+  type ReplayRequest,
+  roundedValue,
+  type RuleRuns,
+  type Running,
+} from '@tandem/rollup/admin';
 import { type AlertHistory, alertIdOf, type PastAlert, readAlertHistory } from '@tandem/rollup/offline';
+import { clusterLabelsOf } from '@tandem/rollup/setup';
 
-import { clusterLabelsOf } from '../../setup/config/rule-files.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import { formatSeries, matches } from '../../text/series.ts';
-import { formatTime } from '../../text/times.ts';
-import { unreadableNote } from '../../text/words.ts';
-import { readElections } from '../clusters/read-elections.ts';
-import { Refused } from '../refused.ts';
-import { backtestSettings, roundedValue } from '../rules/backtest.ts';
-import type { ReplayRequest } from '../rules/replay-rules.ts';
-import { episodeOf, type RuleRuns } from '../rules/rule-runs.ts';
-import type { Running } from '../rules/running-rules.ts';
 import { labelsAsSent, traceDelivery } from './delivery.ts';
 import { describeHold } from './hold.ts';
 import type { WhyQuestion } from './question.ts';

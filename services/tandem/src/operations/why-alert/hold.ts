@@ -1,6 +1,5 @@
+import { formatTime } from '@tandem/admin/text/times';
 import { MISSING_CLUSTERS, type PastAlert } from '@tandem/rollup/offline';
-
-import { formatTime } from '../../text/times.ts';
 
 /**
  * Says whether an alert stays as it was because of a cluster, or returns the empty string.

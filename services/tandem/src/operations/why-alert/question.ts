@@ -1,7 +1,6 @@
+import { Refused } from '@tandem/admin/refused';
 import { parseMatchers, patternSizeProblem, TENANT_LABEL } from '@tandem/alertmanager';
 import type { Label, Matcher } from '@tandem/prometheus/series';
-
-import { Refused } from '../refused.ts';
 
 export interface WhyQuestion {
   readonly name: string;

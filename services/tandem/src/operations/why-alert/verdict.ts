@@ -1,14 +1,12 @@
 // Says in a sentence or two at which step an alert's way has ended.
+import { formatSeries } from '@tandem/admin/text/series';
+import { formatSpan, formatTime } from '@tandem/admin/text/times';
+import { counted, firstFew } from '@tandem/admin/text/words';
 import type { AlertWhy } from '@tandem/api/why';
 import type { RuleReport } from '@tandem/rollup';
+import { roundedValue, type RuleRuns, type Running } from '@tandem/rollup/admin';
 import type { GroupEvaluation, PastAlert } from '@tandem/rollup/offline';
 
-import { formatSeries } from '../../text/series.ts';
-import { formatSpan, formatTime } from '../../text/times.ts';
-import { counted, firstFew } from '../../text/words.ts';
-import { roundedValue } from '../rules/backtest.ts';
-import type { RuleRuns } from '../rules/rule-runs.ts';
-import type { Running } from '../rules/running-rules.ts';
 import type { Delivery } from './delivery.ts';
 import type { WhyQuestion } from './question.ts';
 

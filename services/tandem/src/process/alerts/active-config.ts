@@ -1,14 +1,13 @@
+import { filesMatching } from '@tandem/admin/glob';
 import { buildRoutes, type MatcherMode, type Route } from '@tandem/alertmanager';
 import { routeSpec } from '@tandem/alertmanager/config';
 import { type AlertsConfig, type AlertsService, CONFIGURATION_METRICS } from '@tandem/alerts';
 import { createIntegrations, type Integrations, type OwnLog } from '@tandem/alerts/receivers';
+import { type AlertsConfigFile, readAlertsConfigFile } from '@tandem/alerts/setup';
 import { formatPrometheusDuration } from '@tandem/go/time';
 import { describeError, TandemError } from '@tandem/runtime/errors';
 import type { ReloadAnswer } from '@tandem/runtime/server';
 import type { Logger, Metrics } from '@tandem/runtime/telemetry';
-
-import { type AlertsConfigFile, readAlertsConfigFile } from '../../setup/config/alerts-file.ts';
-import { filesMatching } from '../../setup/config/glob.ts';
 
 interface AlertsConfigurationOptions {
   readonly file: string;

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 
+import { defined } from '@tandem/admin/defined';
 import type { ConditionalLabelDrop } from '@tandem/alertmanager';
 import {
   type AlertsInstance,
@@ -22,7 +23,6 @@ import type { ReadinessCheck, Route } from '@tandem/runtime/server';
 import { throttleLogger } from '@tandem/runtime/telemetry';
 import { WALL_CLOCK } from '@tandem/runtime/time';
 
-import { defined } from '../../setup/config/defined.ts';
 import type { LogConfig } from '../../setup/log/drivers.ts';
 import type { LogHealth } from '../../setup/log/health.ts';
 import { onStop, type ProcessBasics } from '../assemble.ts';

@@ -1,9 +1,9 @@
 import { setMaxListeners } from 'node:events';
 
+import { defined } from '@tandem/admin/defined';
 import { topicName, type TopicSettings, topicSettings } from '@tandem/log';
 import type { HttpResponse, ReloadAnswer, Route, ServerSecurity } from '@tandem/runtime/server';
 
-import { defined } from '../../setup/config/defined.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { type LogConfig, topicOptions } from '../../setup/log/drivers.ts';
 import { refusingForgedPosts } from '../../setup/security/cross-site.ts';

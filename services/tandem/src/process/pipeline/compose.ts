@@ -1,11 +1,11 @@
 import { setMaxListeners } from 'node:events';
 
+import { defined } from '@tandem/admin/defined';
 import { type LogLayout, type RepartitionedLog, topicName } from '@tandem/log';
 import { type Reloaded, Reloader } from '@tandem/runtime/lifecycle';
 import { type ReloadAnswer, reloadRoute } from '@tandem/runtime/server';
 
 import { loggedInstances } from '../../operations/context.ts';
-import { defined } from '../../setup/config/defined.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { followSpread, layoutWatch } from '../../setup/log/active-layout.ts';
 import { needsOf, type Readers } from '../../setup/log/needs.ts';

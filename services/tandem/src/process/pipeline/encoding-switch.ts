@@ -1,9 +1,9 @@
+import type { Instance, Instances } from '@tandem/admin/status/instances';
 import type { Encoding } from '@tandem/remote-write';
 import type { Component } from '@tandem/runtime/lifecycle';
 import { gauge, type Instruments, type Logger, type Metrics } from '@tandem/runtime/telemetry';
 import { runWithin, sleep } from '@tandem/runtime/time';
 
-import type { Instance, Instances } from '../../setup/status/instances.ts';
 import type { OlderReaders } from '../../setup/status/older-readers.ts';
 
 export const ENCODING_METRICS = {

@@ -1,6 +1,5 @@
+import type { MetricName } from '@tandem/admin/status/reported-metrics';
 import type { InstanceReport } from '@tandem/records';
-
-import type { MetricName } from '../../setup/status/reported-metrics.ts';
 
 /** After a change, every turn is a look for this long, because its findings may take a while to show. */
 const ALERT_MS = 30_000;

@@ -1,9 +1,9 @@
 import { publishAlerts } from '@tandem/alerts';
+import { liveMembers } from '@tandem/alerts/admin';
 import { type RepartitionedLog, topicName } from '@tandem/log';
 import type { Label } from '@tandem/prometheus/series';
 import type { Destination } from '@tandem/rollup';
 
-import { liveMembers } from '../../operations/alerts-api/members.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { DEFAULT_ALERTS_SETTINGS } from '../alerts/defaults.ts';
 import { labelDrops } from './alerts.ts';

@@ -1,7 +1,6 @@
+import { endOffsets } from '@tandem/admin/read-topic';
+import type { Instances } from '@tandem/admin/status/instances';
 import type { Log } from '@tandem/log';
-
-import { endOffsets } from '../../setup/log/read-topic.ts';
-import type { Instances } from '../../setup/status/instances.ts';
 
 interface ReceptionOptions {
   readonly log: Pick<Log, 'isSealed' | 'bounds' | 'partitions'>;

@@ -1,12 +1,12 @@
+import { filesMatching } from '@tandem/admin/glob';
 import { labelProblems } from '@tandem/dedup';
 import type { TargetConfig } from '@tandem/forward';
+import { forwardsRollups } from '@tandem/rollup/setup';
 import { changedKeys } from '@tandem/runtime/config';
 import type { Reloaded } from '@tandem/runtime/lifecycle';
 import type { RootLogger } from '@tandem/runtime/telemetry';
 
-import { filesMatching } from '../../setup/config/glob.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import { forwardsRollups } from '../../setup/config/service-settings.ts';
 
 /** The dedup keys that need a restart: tuning, and the default labels, which records do not carry. */
 const RESTART_KEYS: ReadonlySet<string> = new Set([

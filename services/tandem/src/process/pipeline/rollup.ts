@@ -1,21 +1,21 @@
 import type { RepartitionedLog } from '@tandem/log';
 import { ActiveRules, createFederation, hasLongWindows, type RollupRules } from '@tandem/rollup';
-import { TandemError } from '@tandem/runtime/errors';
-import type { Logger } from '@tandem/runtime/telemetry';
-
 import {
   federationSettings,
   longestLookbackOf,
   readRules,
   rollupSettings,
-} from '../../setup/config/rollup-settings.ts';
-import { ruleConfigOf } from '../../setup/config/rule-files.ts';
+  ruleConfigOf,
+  rulePacker,
+} from '@tandem/rollup/setup';
+import { TandemError } from '@tandem/runtime/errors';
+import type { Logger } from '@tandem/runtime/telemetry';
+
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { storeSourceOf } from '../../setup/config/store-source.ts';
 import { embeddedDriverOf, WindowsRoom } from '../../setup/log/space.ts';
 import { logGate } from '../../setup/log/stream-gate.ts';
 import { hasStoredWindows, requireWindowTopics } from '../../setup/log/window-topics.ts';
-import { rulePacker } from '../../setup/status/packed-rules.ts';
 import { RollupThread, type RuleSource } from '../rollup-thread/rollup-thread.ts';
 import { createNotifier } from './notifier.ts';
 import type { Reception } from './reception.ts';

@@ -1,9 +1,9 @@
 import { type GroupReport, type Notifier, type NotifierSettings, queryRules, withAlerts } from '@tandem/rollup';
+import { unpackRules } from '@tandem/rollup/setup';
 import { combineGroups } from '@tandem/rollup/status';
 import type { HttpRequest, HttpResponse, Route } from '@tandem/runtime/server';
 
 import { loggedInstances, type OperationContext } from '../../operations/context.ts';
-import { unpackRules } from '../../setup/status/packed-rules.ts';
 import { json } from '../json-response.ts';
 
 /** An instance's report has to fit into one record, so it lists only the first alerts of each rule. */

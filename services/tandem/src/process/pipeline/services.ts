@@ -1,21 +1,16 @@
+import { defined } from '@tandem/admin/defined';
 import { createDedup, dedupTopics } from '@tandem/dedup';
 import { createForward, targetSettings } from '@tandem/forward';
 import { createIngest } from '@tandem/ingest';
 import { type RepartitionedLog, topicName } from '@tandem/log';
+import { Auditor } from '@tandem/pairs';
+import { hasRollups } from '@tandem/rollup/setup';
 import { changedKeys } from '@tandem/runtime/config';
 import type { Component } from '@tandem/runtime/lifecycle';
 import { SYSTEM_CLOCK } from '@tandem/runtime/time';
 
-import { Auditor } from '../../operations/audit/auditor.ts';
 import { loggedInstances } from '../../operations/context.ts';
-import { defined } from '../../setup/config/defined.ts';
-import {
-  dedupSettings,
-  forwardSettings,
-  hasRollups,
-  ingestSettings,
-  tenantSettings,
-} from '../../setup/config/service-settings.ts';
+import { dedupSettings, forwardSettings, ingestSettings, tenantSettings } from '../../setup/config/service-settings.ts';
 import { openLeases } from '../../setup/log/drivers.ts';
 import { destinationsOf } from '../../setup/status/destinations.ts';
 import { onStop } from '../assemble.ts';

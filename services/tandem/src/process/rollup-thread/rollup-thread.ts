@@ -1,10 +1,10 @@
 import { Worker } from 'node:worker_threads';
 
 import { type GroupReport, ROLLUP_METRICS, type RollupOptions } from '@tandem/rollup';
+import type { RuleConfig } from '@tandem/rollup/setup';
 import type { Component } from '@tandem/runtime/lifecycle';
 import type { Metrics } from '@tandem/runtime/telemetry';
 
-import type { RuleConfig } from '../../setup/config/rule-files.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import type { StoreSource } from '../../setup/config/store-source.ts';
 import { Bridge } from './bridge.ts';

@@ -2,9 +2,9 @@
 import { parentPort } from 'node:worker_threads';
 
 import { ActiveRules, createRollup, type RollupService, type SeriesLayout, type StoreFill } from '@tandem/rollup';
+import { readRules } from '@tandem/rollup/setup';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import { readRules } from '../../setup/config/rollup-settings.ts';
 import { Bridge } from './bridge.ts';
 import type { RollupHost, RollupWorker, RuleSource } from './rollup-thread.ts';
 import { borrowLog } from './shared-log.ts';

@@ -2,11 +2,11 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 
+import { CommandExit } from '@tandem/admin/command-exit';
 import { type ConfigProblem, type ConfigSources, formatProblem, parseConfig } from '@tandem/runtime/config';
 import { readPemFile, readTextFile } from '@tandem/runtime/config/text-file';
 import { describeError } from '@tandem/runtime/errors';
 
-import { CommandExit } from '../../command-exit.ts';
 import { DEFAULT_CONFIG_FILE } from './default-file.ts';
 import { idleSettings } from './idle-settings.ts';
 import { type TandemConfig, tandemSchema } from './schema.ts';

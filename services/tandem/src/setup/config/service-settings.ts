@@ -2,12 +2,10 @@ import { type DedupSettings, dedupSettings as settingsOfDedup, labelsOfTenants }
 import { type ForwardSettings, targetSettings } from '@tandem/forward';
 import { type IngestSettings, limitSettings, type TenantSettings } from '@tandem/ingest';
 import { topicName } from '@tandem/log';
+import { MAX_BODY_BYTES, MAX_RECORD_BYTES } from '@tandem/records';
+import { forwardsRollups } from '@tandem/rollup/setup';
 
 import type { TandemConfig } from './schema.ts';
-
-/** The maximum record size in any topic, and the part of it reserved for the key and headers. */
-const MAX_RECORD_BYTES = 1_048_576;
-const RECORD_MARGIN_BYTES = 64 * 1024;
 
 export function ingestSettings(config: TandemConfig): IngestSettings {
   const { ingest, stream } = config;
@@ -23,7 +21,7 @@ export function ingestSettings(config: TandemConfig): IngestSettings {
     maxBodyBytes: ingest.max_body_size,
     maxInflightBytes: ingest.max_inflight_size,
     maxDecodedBytes: ingest.max_decoded_size,
-    maxRecordBytes: MAX_RECORD_BYTES - RECORD_MARGIN_BYTES,
+    maxRecordBytes: MAX_BODY_BYTES,
     maxFutureMs: ingest.max_future,
     retryAfterSeconds: ingest.retry_after,
   };
@@ -32,11 +30,6 @@ export function ingestSettings(config: TandemConfig): IngestSettings {
 /** Returns the reloadable part of the ingest settings. */
 export function tenantSettings({ ingest, dedup }: TandemConfig): TenantSettings {
   return { labelsOf: labelsOfTenants(dedup), limits: limitSettings(ingest), otlp: ingest.otlp };
-}
-
-/** Returns whether rollup produces series that are forwarded to the targets. */
-export function forwardsRollups({ rollup }: TandemConfig): boolean {
-  return rollup.rule_files.length + rollup.stream_aggregation_files.length > 0;
 }
 
 export function forwardSettings(config: TandemConfig): ForwardSettings {
@@ -62,11 +55,6 @@ export function dedupSettings(config: TandemConfig): DedupSettings {
     prefix: config.stream.kafka.topic_prefix,
     spread: config.stream.spread,
     maxDecodedBytes: config.ingest.max_decoded_size,
-    maxRecordBytes: MAX_RECORD_BYTES - RECORD_MARGIN_BYTES,
+    maxRecordBytes: MAX_BODY_BYTES,
   });
-}
-
-/** Returns whether any rules, stream aggregations or federation selectors are configured. */
-export function hasRollups(config: TandemConfig): boolean {
-  return forwardsRollups(config) || config.rollup.federate.match.length > 0;
 }

@@ -1,10 +1,10 @@
 // The store from which long windows are filled, by `tandem backfill` or by rollup itself.
+import { CommandExit } from '@tandem/admin/command-exit';
 import { duration, formatProblem, parseConfig } from '@tandem/runtime/config';
 import type { HttpConfig } from '@tandem/runtime/http-client';
 import { httpConfigOf, httpKeys, httpRules } from '@tandem/runtime/http-config';
 import { z } from 'zod';
 
-import { CommandExit } from '../../command-exit.ts';
 import { unreadableFiles } from './load.ts';
 import type { TandemConfig } from './schema.ts';
 

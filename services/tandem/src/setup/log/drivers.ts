@@ -2,6 +2,7 @@ import { statfsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 
+import { defined, type Defined } from '@tandem/admin/defined';
 import type { LeaseStore } from '@tandem/leases';
 import type { Log, LogLayout, RepartitionedLog, TopicOptions } from '@tandem/log';
 import type { Needs } from '@tandem/log/embedded';
@@ -9,7 +10,6 @@ import type { KafkaLog, KafkaSasl } from '@tandem/log/kafka';
 import { readPemFile } from '@tandem/runtime/config/text-file';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import { defined, type Defined } from '../config/defined.ts';
 import { usesTls } from '../config/redis-tls.ts';
 import type { TandemConfig } from '../config/schema.ts';
 import { withActiveLayout } from './active-layout.ts';

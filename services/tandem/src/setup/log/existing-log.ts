@@ -1,13 +1,7 @@
 import { join } from 'node:path';
 
-import {
-  type ConsumerGroups,
-  LogError,
-  type LogLayout,
-  type RecordReader,
-  type RepartitionedLog,
-  topicName,
-} from '@tandem/log';
+import type { CommandAccess } from '@tandem/admin/command/host';
+import { LogError, type LogLayout, type RepartitionedLog } from '@tandem/log';
 import type { EmbeddedLog } from '@tandem/log/embedded';
 import type { Logger } from '@tandem/runtime/telemetry';
 
@@ -16,40 +10,10 @@ import { withActiveLayout } from './active-layout.ts';
 import { openLog } from './drivers.ts';
 import { hasFiles } from './storage-path.ts';
 
-/** The full names of the topics that `tandem ha` uses. */
-export interface HaTopics {
-  readonly clusters: string;
-  readonly elections: string;
-  readonly samples: string;
-  readonly heartbeats: string;
-  readonly deduped: string;
-  readonly commands: string;
-  readonly ledger: string;
-  readonly tallies: string;
-}
-
-export type HaLog = RecordReader & Pick<ConsumerGroups, 'committed'>;
-
-export function haTopics(prefix: string): HaTopics {
-  return {
-    clusters: topicName(prefix, 'clusters'),
-    elections: topicName(prefix, 'elections'),
-    samples: topicName(prefix, 'samples'),
-    heartbeats: topicName(prefix, 'heartbeats'),
-    deduped: topicName(prefix, 'deduped'),
-    commands: topicName(prefix, 'commands'),
-    ledger: topicName(prefix, 'ledger'),
-    tallies: topicName(prefix, 'tallies'),
-  };
-}
-
 /** Whether the log is embedded and has not been created. */
 export function isLogMissing({ stream, storage }: TandemConfig): boolean {
   return stream.driver === 'embedded' && !hasFiles(join(storage.path, 'log'));
 }
-
-/** A command only reads the log unless it asks for more. */
-export type CommandAccess = 'read' | 'write';
 
 interface ExistingLogOptions {
   readonly access?: CommandAccess;

@@ -2,9 +2,10 @@
 import { electorGroup } from '@tandem/dedup';
 import { TOPICS } from '@tandem/log';
 import type { Need, Needs } from '@tandem/log/embedded';
+import { forwardsRollups, hasRollups } from '@tandem/rollup/setup';
 
 import type { TandemConfig } from '../config/schema.ts';
-import { dedupSettings, forwardsRollups, hasRollups } from '../config/service-settings.ts';
+import { dedupSettings } from '../config/service-settings.ts';
 
 /** What a process knows about the readers of the log. A reload changes it. */
 export interface Readers {

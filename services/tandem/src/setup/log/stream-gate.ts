@@ -1,12 +1,11 @@
+import { defined } from '@tandem/admin/defined';
+import { firstFew } from '@tandem/admin/text/words';
 import { type Log, LogError, type LogRecord, partitionOf, type TopicMismatch, type TopicSettings } from '@tandem/log';
 import { forgottenRecord, isSettings, senderRecord } from '@tandem/records';
 import { TandemError } from '@tandem/runtime/errors';
 import type { Component } from '@tandem/runtime/lifecycle';
 import type { Logger } from '@tandem/runtime/telemetry';
 import { MAX_TIMER_MS, sleep } from '@tandem/runtime/time';
-
-import { firstFew } from '../../text/words.ts';
-import { defined } from '../config/defined.ts';
 
 export interface StreamGateOptions {
   readonly log: Pick<Log, 'ping' | 'createTopics' | 'checkTopics' | 'bounds' | 'partitions' | 'read'>;

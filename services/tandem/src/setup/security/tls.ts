@@ -1,9 +1,9 @@
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 
+import { defined } from '@tandem/admin/defined';
 import { readPemFile } from '@tandem/runtime/config/text-file';
 import { TandemError } from '@tandem/runtime/errors';
 
-import { defined } from '../config/defined.ts';
 import { CIPHER_SUITES, CURVES, TLS13_SUITES, TLS_VERSIONS, type TlsServerConfig } from './web-config-schema.ts';
 
 export function wantsTls(tls: TlsServerConfig): boolean {

@@ -1,3 +1,5 @@
+import { type Instance, type Instances, recentRates } from '@tandem/admin/status/instances';
+import { HISTORY_MS, RateHistory, REPORT_INTERVAL_MS, SILENT_AFTER_MS } from '@tandem/admin/status/rate-history';
 import { type Log, type LogRecord, readToBarrier } from '@tandem/log';
 import { isFarAhead } from '@tandem/prometheus/series';
 import { type InstanceReport, instanceReportRecord } from '@tandem/records';
@@ -5,8 +7,6 @@ import { describeError } from '@tandem/runtime/errors';
 import { runWithin, sleep } from '@tandem/runtime/time';
 
 import { type InstancesTopic, isUnusable } from './instances-topic.ts';
-import { type Instance, type Instances, recentRates } from './instances.ts';
-import { HISTORY_MS, RateHistory, REPORT_INTERVAL_MS, SILENT_AFTER_MS } from './rate-history.ts';
 import type { OwnReports } from './reporter.ts';
 
 interface InstanceReaderOptions {

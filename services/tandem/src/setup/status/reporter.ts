@@ -1,5 +1,7 @@
 import { hostname } from 'node:os';
 
+import { RateHistory, REPORT_INTERVAL_MS } from '@tandem/admin/status/rate-history';
+import { MetricSampler } from '@tandem/admin/status/reported-metrics';
 import { isFarAhead } from '@tandem/prometheus/series';
 import { type InstanceReport, instanceReportRecord } from '@tandem/records';
 import { describeError } from '@tandem/runtime/errors';
@@ -10,8 +12,6 @@ import { runWithin, sleep, SYSTEM_CLOCK } from '@tandem/runtime/time';
 
 import { configHash } from './config-hash.ts';
 import { type InstancesTopic, isUnusable } from './instances-topic.ts';
-import { RateHistory, REPORT_INTERVAL_MS } from './rate-history.ts';
-import { MetricSampler } from './reported-metrics.ts';
 
 export interface ReporterOptions {
   readonly id: string;

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { buildRoutes, type Route } from '@tandem/alertmanager';
 import { readAlertmanagerConfig, routeSpec } from '@tandem/alertmanager/config';
+import { configHashMetric } from '@tandem/alerts/setup';
 
 import { ALERT_FLAGS, type AlertFlags } from '../../../src/commands/alerts/alert-flags.ts';
 import { parseFlags } from '../../../src/commands/alerts/parse-flags.ts';
@@ -9,7 +10,6 @@ import { intervalWarnings } from '../../../src/process/alerts/active-config.ts';
 import { DEFAULT_ALERTS_SETTINGS } from '../../../src/process/alerts/defaults.ts';
 import { alertsInstance, remotePeers } from '../../../src/process/alerts/instance.ts';
 import { webAddress } from '../../../src/process/alerts/options.ts';
-import { configHashMetric } from '../../../src/setup/config/alerts-file.ts';
 
 function flagsOf(...argv: readonly string[]): AlertFlags {
   const outcome = parseFlags(argv, { flags: ALERT_FLAGS, prefix: 'tandem.', isPrefixedSwitch: () => undefined });

@@ -33,7 +33,10 @@ test.each([
   ['the reader of snapshots', /\/node_modules\/protobufjs\/|\/alertmanager\/src\/snapshot\//u],
   ['a driver of Kafka or Redis', /\/src\/(?:kafka|redis)\//u],
   ['the other services', /\/services\/(?:ingest|dedup|forward)\/|\/libs\/remote-write\//u],
-  ['the code behind the console', /\/src\/console\/(?!routes\.ts)|\/operations\/(?!alerts-api\/transport\.ts)/u],
+  [
+    'the code behind the console',
+    /\/src\/console\/(?!routes\.ts)|\/operations\/|\/src\/admin\/(?!client\/transport\.ts)|\/services\/pairs\//u,
+  ],
   ['the other commands', /\/node_modules\/commander\/|\/program\.ts/u],
 ])('starting with an embedded log does not load %s', (_what, pattern) => {
   const loaded = loadedBy(peer.process.output.text);

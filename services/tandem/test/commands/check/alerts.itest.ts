@@ -4,6 +4,7 @@ import path from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { buildRoutes, matchRoutes } from '@tandem/alertmanager';
 import { formatAlertmanagerConfig, readAlertmanagerConfig, routeSpec } from '@tandem/alertmanager/config';
+import { matchingTree, parseAlertLabels, routeTree } from '@tandem/alerts/admin';
 import {
   acquireBinary,
   alertmanager35,
@@ -15,7 +16,6 @@ import {
 } from '@tandem/testing';
 import { onDemand, peerAnswers } from '@tandem/testing/suites';
 
-import { matchingTree, parseAlertLabels, routeTree } from '../../../src/commands/check/alert-routes.ts';
 import { BAD_FILES } from './alertmanager/bad-files.ts';
 import { BAD_GLOBAL } from './alertmanager/bad-global.ts';
 import { BAD_RECEIVERS } from './alertmanager/bad-receivers.ts';

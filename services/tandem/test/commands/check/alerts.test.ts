@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, describe, expect, it } from '@jest/globals';
+import { BadPattern, glob } from '@tandem/admin/glob';
 import { buildRoutes, TimeIntervals } from '@tandem/alertmanager';
 import {
   type AlertmanagerConfig,
@@ -10,19 +11,11 @@ import {
   routeSpec,
 } from '@tandem/alertmanager/config';
 import { templateData } from '@tandem/alertmanager/templates';
+import { checkReport, isExpected, matchingTree, parseAlertLabels, routeTree, testRoute } from '@tandem/alerts/admin';
 import { unsupportedReceivers } from '@tandem/alerts/receivers';
+import { checkAlertsFile, isUsable } from '@tandem/alerts/setup';
 import { tempDir } from '@tandem/testing';
 
-import { checkAlertsFile, isUsable } from '../../../src/setup/config/alerts-file.ts';
-import {
-  isExpected,
-  matchingTree,
-  parseAlertLabels,
-  routeTree,
-  testRoute,
-} from '../../../src/commands/check/alert-routes.ts';
-import { checkReport } from '../../../src/commands/check/alerts.ts';
-import { BadPattern, glob } from '../../../src/setup/config/glob.ts';
 import { BAD_FILES } from './alertmanager/bad-files.ts';
 import { BAD_GLOBAL } from './alertmanager/bad-global.ts';
 import { BAD_RECEIVERS } from './alertmanager/bad-receivers.ts';

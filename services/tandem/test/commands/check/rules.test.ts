@@ -2,12 +2,11 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, describe, expect, it } from '@jest/globals';
+import { type CheckedRule, checkRuleFiles, rulesReport } from '@tandem/rollup/admin';
+import { perClusterAsIn } from '@tandem/rollup/setup';
 import { tempDir } from '@tandem/testing';
 
-import { rulesReport } from '../../../src/commands/check/rules.ts';
-import { type CheckedRule, checkRuleFiles } from '../../../src/operations/check/rules.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
-import { perClusterAsIn } from '../../../src/setup/config/rule-files.ts';
 import { BAD_RULE_FILES, GOOD_RULE_FILES } from './rule-files.ts';
 
 const dir = tempDir('check-rules');

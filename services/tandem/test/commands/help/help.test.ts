@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { commandPath, commandTree, isConfigured } from '@tandem/admin/command/tandem-command';
 import { configKeys } from '@tandem/runtime/config';
 import type { Command } from 'commander';
 
@@ -8,7 +9,6 @@ import { parseFlags } from '../../../src/commands/alerts/parse-flags.ts';
 import { formatShortHelp } from '../../../src/commands/alerts/short-help.ts';
 import { configurationHelp, SECTIONS } from '../../../src/commands/help/configuration-help.ts';
 import { takeAllOperands, tandemFlags } from '../../../src/commands/parsing/operands.ts';
-import { commandPath, commandTree, isConfigured } from '../../../src/commands/parsing/tandem-command.ts';
 import { createProgram } from '../../../src/program.ts';
 import { tandemSchema } from '../../../src/setup/config/schema.ts';
 

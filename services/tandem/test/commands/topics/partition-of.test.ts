@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { partitionOf } from '@tandem/log';
+import type { PartitionSettings } from '@tandem/pairs';
 import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
 import { clusterKey, shardKey } from '@tandem/records';
 
 import { partitionOfSeries } from '../../../src/commands/topics/partition-of.ts';
-import type { PartitionSettings } from '../../../src/operations/clusters/locate-keys.ts';
 
 const SETTINGS: PartitionSettings = {
   partitions: 8,

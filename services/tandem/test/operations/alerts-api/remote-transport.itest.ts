@@ -3,10 +3,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
 import { expect, test } from '@jest/globals';
+import { remoteTransport } from '@tandem/alerts/admin';
 
-import { configFromText } from '../../../src/setup/config/load.ts';
-import { remoteTransport } from '../../../src/operations/alerts-api/remote-transport.ts';
 import type { ConsoleContext } from '../../../src/console/context.ts';
+import { configFromText } from '../../../src/setup/config/load.ts';
 
 const TOKEN = 'a1b2c3d4e5f6a1b2c3d4e5f6';
 

@@ -1,14 +1,14 @@
 import { expect, test } from '@jest/globals';
+import type { Instance } from '@tandem/admin/status/instances';
+import { instanceOf } from '@tandem/admin/test/reports';
 
 import {
   differenceFindings,
   oddlyConfigured,
   rollbackFindings,
 } from '../../../src/operations/health/compare-instances.ts';
-import { configHash } from '../../../src/setup/status/config-hash.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
-import type { Instance } from '../../../src/setup/status/instances.ts';
-import { instanceOf } from '../../setup/status/reports.ts';
+import { configHash } from '../../../src/setup/status/config-hash.ts';
 
 const configured = (text: string): Instance => instanceOf({}, { configHash: configHash(configFromText(text)) });
 const kafka = (keys: string): string => `stream: { kafka: { ${keys} } }`;

@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
+import { instanceOf } from '@tandem/admin/test/reports';
 import type { Finding } from '@tandem/api/common';
 import type { LogFields } from '@tandem/runtime/telemetry';
 
 import { reportedFacts } from '../../../src/operations/health/facts.ts';
 import { FindingsLog, ownFindings } from '../../../src/operations/health/findings-log.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
-import { instanceOf } from '../../setup/status/reports.ts';
 
 /** Returns the lines that are logged for the findings at each second. */
 function logged(looks: Readonly<Record<number, readonly Finding[]>>): readonly string[] {

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
+import { instanceOf, type MetricFields, NOW_MS } from '@tandem/admin/test/reports';
 import type { InstanceReport } from '@tandem/records';
 
-import { configFromText } from '../../../src/setup/config/load.ts';
 import { configuredFacts, type Facts } from '../../../src/operations/health/facts.ts';
 import { judgeOverview } from '../../../src/operations/health/judge-overview.ts';
-import { instanceOf, type MetricFields, NOW_MS } from '../../setup/status/reports.ts';
+import { configFromText } from '../../../src/setup/config/load.ts';
 
 const labels = { target: 'store' };
 const FLOWING: MetricFields = {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
+import type { Instance } from '@tandem/admin/status/instances';
+import { instanceOf, NOW_MS } from '@tandem/admin/test/reports';
 import { ReplicaLife } from '@tandem/dedup/election';
 import type { OutgoingRecord, RecordReader } from '@tandem/log';
+import { PairsReader, type PairsSnapshot } from '@tandem/pairs';
+import { clusterOutput, electionOutput, emptyLog, T0, TOPICS } from '@tandem/pairs/test/ha-log';
 import { type Cluster, headersOf, senderRecord } from '@tandem/records';
 
-import { PairsReader, type PairsSnapshot } from '../../../src/operations/pairs/pairs-reader.ts';
-import type { Instance } from '../../../src/setup/status/instances.ts';
-import { clusterOutput, electionOutput, emptyLog, T0, TOPICS } from '../../commands/ha/ha-log.ts';
-import { instanceOf, NOW_MS } from '../../setup/status/reports.ts';
 import { Site } from '../senders/site.ts';
 
 const NOW = T0 + 600_000;

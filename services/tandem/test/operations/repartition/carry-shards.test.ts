@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import { type LogRecord, type OutgoingRecord, partitionOf, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { clusterOutput } from '@tandem/pairs/test/ha-log';
 import {
   clusterKey,
   clusterRecord,
@@ -15,11 +16,10 @@ import {
 } from '@tandem/records';
 import { compress, decode, decompress, encode, split } from '@tandem/remote-write';
 
-import { configFromText } from '../../../src/setup/config/load.ts';
-import { withActiveLayout } from '../../../src/setup/log/active-layout.ts';
 import { growPartitions } from '../../../src/operations/repartition/change-layout.ts';
 import { movedElection } from '../../../src/operations/repartition/populate-layout.ts';
-import { clusterOutput } from '../../commands/ha/ha-log.ts';
+import { configFromText } from '../../../src/setup/config/load.ts';
+import { withActiveLayout } from '../../../src/setup/log/active-layout.ts';
 import { PREFIX, readAll, topic } from './layout-fixture.ts';
 
 const NAME = { tenant: 'anonymous', cluster: 'prod' };

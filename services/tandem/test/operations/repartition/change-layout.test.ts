@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { type Claim, LogError, type OutgoingRecord, partitionOf, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { clusterOutput } from '@tandem/pairs/test/ha-log';
 import {
   clusterKey,
   forgottenKey,
@@ -13,13 +14,12 @@ import {
 } from '@tandem/records';
 import { WAIT_TIMEOUT_MS } from '@tandem/testing';
 
-import { configFromText } from '../../../src/setup/config/load.ts';
-import { withActiveLayout } from '../../../src/setup/log/active-layout.ts';
-import { growPartitions, openSamples } from '../../../src/operations/repartition/change-layout.ts';
 import { electorOf } from '../../../src/operations/lag/consumer-lag.ts';
+import { growPartitions, openSamples } from '../../../src/operations/repartition/change-layout.ts';
 import { waitUntilDrained } from '../../../src/operations/repartition/drain.ts';
 import { currentLayout } from '../../../src/operations/repartition/layout.ts';
-import { clusterOutput } from '../../commands/ha/ha-log.ts';
+import { configFromText } from '../../../src/setup/config/load.ts';
+import { withActiveLayout } from '../../../src/setup/log/active-layout.ts';
 import { CONFIG, newLog, PREFIX, readAll, topic } from './layout-fixture.ts';
 
 const VALUE = new Uint8Array([1]);

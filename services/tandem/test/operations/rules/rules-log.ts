@@ -1,14 +1,13 @@
 import type { MemoryLog } from '@tandem/log/memory';
+import { electionOutput, emptyLog, T0, TOPICS } from '@tandem/pairs/test/ha-log';
 import { encodeDedupedHeaders, encodeWatermark } from '@tandem/records';
 import { compress, encode } from '@tandem/remote-write';
 import type { GroupReport, RuleReport } from '@tandem/rollup';
+import { type BacktestLimits, backtestSettings, parseRuleFile } from '@tandem/rollup/admin';
 import { planGroups } from '@tandem/rollup/engine';
 import { encodeSnapshot, RuleRunner } from '@tandem/rollup/offline';
 
-import { parseRuleFile } from '../../../src/operations/check/rules.ts';
-import { type BacktestLimits, backtestSettings } from '../../../src/operations/rules/backtest.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
-import { electionOutput, emptyLog, T0, TOPICS } from '../../commands/ha/ha-log.ts';
 
 export const MINUTE = 60_000;
 export const at = (minute: number): number => T0 + minute * MINUTE;

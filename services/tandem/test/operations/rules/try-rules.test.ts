@@ -2,11 +2,9 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import type { RuleTrial } from '@tandem/api/rules';
 import type { RecordReader } from '@tandem/log';
 import type { RuleReport } from '@tandem/rollup';
+import { type BacktestLimits, logServer, remoteLog, type TrialRequest, tryRules } from '@tandem/rollup/admin';
 import { readSeriesNames } from '@tandem/rollup/offline';
 
-import type { BacktestLimits } from '../../../src/operations/rules/backtest.ts';
-import { logServer, remoteLog } from '../../../src/operations/rules/trial-messages.ts';
-import { type TrialRequest, tryRules } from '../../../src/operations/rules/try-rules.ts';
 import { at, DEFAULTS, NO_LIMITS, rulesLog, RUNNING, SETTINGS } from './rules-log.ts';
 
 const log = await rulesLog();

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
+import type { Instance } from '@tandem/admin/status/instances';
+import { judgeSenders } from '@tandem/pairs';
 
-import { judgeSenders } from '../../../src/operations/senders/judge-senders.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
-import type { Instance } from '../../../src/setup/status/instances.ts';
 import { nodes, type Server, Site } from './site.ts';
 
 /** Returns all that the samples show, as text. */

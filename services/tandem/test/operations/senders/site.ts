@@ -1,4 +1,7 @@
 // Simulated Prometheus servers that write to two real instances of ingest, in virtual time.
+import type { Instance } from '@tandem/admin/status/instances';
+import { MetricSampler } from '@tandem/admin/status/reported-metrics';
+import { instanceOf } from '@tandem/admin/test/reports';
 import { createIngest } from '@tandem/ingest';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { compress, encode, type Protocol, REQUEST_HEADERS, type SeriesInput } from '@tandem/remote-write';
@@ -7,9 +10,6 @@ import { VirtualClock } from '@tandem/testing';
 
 import { configFromText } from '../../../src/setup/config/load.ts';
 import { ingestSettings } from '../../../src/setup/config/service-settings.ts';
-import type { Instance } from '../../../src/setup/status/instances.ts';
-import { MetricSampler } from '../../../src/setup/status/reported-metrics.ts';
-import { instanceOf } from '../../setup/status/reports.ts';
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -1,15 +1,15 @@
 import { afterAll, describe, expect, it } from '@jest/globals';
+import { Refused } from '@tandem/admin/refused';
+import { SENT } from '@tandem/alerts/test/admin/sent-decision';
 import type { AlertWhy } from '@tandem/api/why';
 import type { OutgoingRecord } from '@tandem/log';
 import { type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
+import { replayRules } from '@tandem/rollup/admin';
 
-import { whyText } from '../../../src/commands/rules/why.ts';
-import { Refused } from '../../../src/operations/refused.ts';
-import { replayRules } from '../../../src/operations/rules/replay-rules.ts';
+import { whyText } from '../../../src/commands/why-alert/command.ts';
 import { explainAlert, type WhySources } from '../../../src/operations/why-alert/explain-alert.ts';
 import { readAlert } from '../../../src/operations/why-alert/question.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
-import { SENT } from '../../commands/nflog/sent-decision.ts';
 import { at, CONFIG, END, NO_LIMITS, rulesLog, RUNNING, time } from '../rules/rules-log.ts';
 
 const log = await rulesLog();

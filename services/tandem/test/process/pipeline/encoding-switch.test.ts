@@ -1,10 +1,10 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
+import type { Instance, Instances } from '@tandem/admin/status/instances';
+import { instanceOf } from '@tandem/admin/test/reports';
 import type { Encoding } from '@tandem/remote-write';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { EncodingSwitch } from '../../../src/process/pipeline/encoding-switch.ts';
-import type { Instance, Instances } from '../../../src/setup/status/instances.ts';
-import { instanceOf } from '../../setup/status/reports.ts';
 
 const NEW = instanceOf({ tandem_stream_reads_compact: [{ value: 1 }] }, { services: ['dedup'] });
 const old = (service: string): Instance => instanceOf({}, { services: [service], url: 'http://old' });

@@ -1,9 +1,9 @@
+import { expect, test } from '@jest/globals';
+import type { Instance } from '@tandem/admin/status/instances';
 import { topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-import { expect, test } from '@jest/globals';
 
 import { Reception } from '../../../src/process/pipeline/reception.ts';
-import type { Instance } from '../../../src/setup/status/instances.ts';
 
 const TOPICS = topicSettings({ prefix: '', partitions: 1 });
 const ingest = (isSilent: boolean): Instance => ({ report: { services: ['ingest'] }, isSilent }) as unknown as Instance;

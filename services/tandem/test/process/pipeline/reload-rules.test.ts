@@ -4,13 +4,13 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { ActiveRules, hasLongWindows } from '@tandem/rollup';
 import { prometheusOffsetOf } from '@tandem/rollup/rule-files';
+import { readRules } from '@tandem/rollup/setup';
 import { Reloader, type ReloadOutcome } from '@tandem/runtime/lifecycle';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tempDir, type TempDir } from '@tandem/testing';
 
-import { configFromText } from '../../../src/setup/config/load.ts';
-import { readRules } from '../../../src/setup/config/rollup-settings.ts';
 import { RunningConfig } from '../../../src/process/pipeline/reload.ts';
+import { configFromText } from '../../../src/setup/config/load.ts';
 
 const metrics = createMetrics({ version: 'test', processMetrics: false });
 const logger = { level: 'info' as const };

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { readTopic } from '@tandem/admin/read-topic';
 import { type LogRecord, topicName } from '@tandem/log';
 import { decodeSamplesHeaders } from '@tandem/records';
 import { until } from '@tandem/testing';
 
-import { readTopic } from '../../../src/setup/log/read-topic.ts';
 import {
   type Answer,
   call,

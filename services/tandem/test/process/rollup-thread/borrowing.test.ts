@@ -4,6 +4,7 @@ import { MessageChannel } from 'node:worker_threads';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { type Claim, LogError, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { rollupSettings } from '@tandem/rollup/setup';
 import { counter, createMetrics, gauge, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { until } from '@tandem/testing';
 
@@ -15,7 +16,6 @@ import {
   type TelemetryOwner,
 } from '../../../src/process/rollup-thread/shared-telemetry.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
-import { rollupSettings } from '../../../src/setup/config/rollup-settings.ts';
 import { topicOptions } from '../../../src/setup/log/drivers.ts';
 
 const CONFIG = configFromText('{ stream: { partitions: 1 }, rollup: { rule_files: [rules.yml] } }');

@@ -2,11 +2,10 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, describe, expect, it } from '@jest/globals';
+import { readRules, type RuleConfig, ruleConfigOf } from '@tandem/rollup/setup';
 import { tempDir } from '@tandem/testing';
 
 import { configFromText } from '../../../src/setup/config/load.ts';
-import { readRules } from '../../../src/setup/config/rollup-settings.ts';
-import { type RuleConfig, ruleConfigOf } from '../../../src/setup/config/rule-files.ts';
 import { forwardSettings } from '../../../src/setup/config/service-settings.ts';
 
 const dir = tempDir('rollup-settings');

@@ -2,11 +2,11 @@ import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
 import { afterAll, expect, test } from '@jest/globals';
+import { readRules } from '@tandem/rollup/setup';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tempDir } from '@tandem/testing';
 
 import { configFromText } from '../../../src/setup/config/load.ts';
-import { readRules } from '../../../src/setup/config/rollup-settings.ts';
 
 const folder = tempDir('rule-groups');
 afterAll(() => folder.remove());

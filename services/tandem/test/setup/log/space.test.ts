@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
+import { instanceOf, NOW_MS } from '@tandem/admin/test/reports';
 import type { LogUsage } from '@tandem/log/embedded';
 import { createMetrics } from '@tandem/runtime/telemetry';
 
 import { spaceFacts } from '../../../src/operations/health/log-space.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
 import { awaitedConsumers, SpaceMeter, WindowsRoom } from '../../../src/setup/log/space.ts';
-import { instanceOf, NOW_MS } from '../status/reports.ts';
 
 type Topics = Readonly<Record<string, Partial<LogUsage['topics'][number]>>>;
 

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { readTopic } from '@tandem/admin/read-topic';
 import { type LogRecord, topicName } from '@tandem/log';
 import { SETTINGS_KIND } from '@tandem/records';
 import {
@@ -16,7 +17,6 @@ import {
 } from '@tandem/testing';
 
 import { allHandlers } from '../../../src/console/all-handlers.ts';
-import { readTopic } from '../../../src/setup/log/read-topic.ts';
 import {
   ALERTMANAGER_YML,
   call,

@@ -1,4 +1,6 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { RateHistory } from '@tandem/admin/status/rate-history';
+import { NOW_MS, reportOf } from '@tandem/admin/test/reports';
 import { LogError, readToBarrier, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { type InstanceReport, instanceReportRecord } from '@tandem/records';
@@ -6,8 +8,6 @@ import { type InstanceReport, instanceReportRecord } from '@tandem/records';
 import { ALERTS_TANDEM_DEFAULTS } from '../../../src/commands/alerts/tandem-config.ts';
 import { InstanceReader } from '../../../src/setup/status/instance-reader.ts';
 import { InstancesTopic } from '../../../src/setup/status/instances-topic.ts';
-import { RateHistory } from '../../../src/setup/status/rate-history.ts';
-import { NOW_MS, reportOf } from './reports.ts';
 
 let stopping: AbortController;
 beforeEach(() => {

@@ -15,12 +15,12 @@ import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { HEADER, isBody, rollupProgressRecord } from '@tandem/records';
 import { decode, decompress } from '@tandem/remote-write';
 import { ActiveRules, createRollup, type RollupSettings } from '@tandem/rollup';
+import { readRules, rollupSettings } from '@tandem/rollup/setup';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { SYSTEM_CLOCK } from '@tandem/runtime/time';
 import { delay, tempDir, until } from '@tandem/testing';
 
 import { configFromText } from '../../../../src/setup/config/load.ts';
-import { readRules, rollupSettings } from '../../../../src/setup/config/rollup-settings.ts';
 import type { TandemConfig } from '../../../../src/setup/config/schema.ts';
 import { dedupSettings } from '../../../../src/setup/config/service-settings.ts';
 import { openDriver, topicOptions } from '../../../../src/setup/log/drivers.ts';

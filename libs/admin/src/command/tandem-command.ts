@@ -1,0 +1,136 @@
+import { type Argument, Command, type Help, type Option } from 'commander';
+
+import { formatExamples, helpWidth } from '../terminal/help-text.ts';
+import type { Host } from './host.ts';
+
+/** Runs a command with its operands and remaining arguments, and returns the exit code. Commander checks no types. */
+type Run<Config> = (args: readonly string[], flags: never, host: Host<Config>) => number | Promise<number>;
+
+/** A command whose help begins with examples and is short enough for one screen. */
+export class TandemCommand<Config = unknown> extends Command {
+  readonly #loadHost: () => Promise<Host<Config>>;
+  readonly #examples: string[] = [];
+  #note = '';
+  #isConfigured = false;
+
+  constructor(name: string | undefined, loadHost: () => Promise<Host<Config>>) {
+    super(name);
+    this.#loadHost = loadHost;
+  }
+
+  /** Whether it accepts the keys of the configuration as flags. */
+  get isConfigured(): boolean {
+    return this.#isConfigured;
+  }
+
+  override createCommand(name?: string): TandemCommand<Config> {
+    return new TandemCommand(name, this.#loadHost);
+  }
+
+  override createHelp(): Help {
+    return Object.assign(super.createHelp(), {
+      helpWidth: helpWidth(),
+      formatHelp: (_command: Command, help: Help) => this.#formatHelp(help),
+    });
+  }
+
+  /** Sets the implementation. It is loaded only if the command runs, to keep startup fast. */
+  runs(load: () => Promise<Run<Config>>): this {
+    return this.action(async () => {
+      const [run, host] = await Promise.all([load(), this.#loadHost()]);
+      process.exitCode = await run(this.args, this.opts<never>(), host);
+    });
+  }
+
+  /** Lets the command accept the keys of the configuration as flags. They stay among its arguments. */
+  configured(): this {
+    this.#isConfigured = true;
+    return this.allowUnknownOption().allowExcessArguments();
+  }
+
+  /** Adds a whole command line to the top of the help. Without any, the help shows the first of each subcommand. */
+  example(line: string): this {
+    this.#examples.push(line);
+    return this;
+  }
+
+  /** Sets the paragraph that ends the help. It is wrapped when it is printed. */
+  note(text: string): this {
+    this.#note = text;
+    return this;
+  }
+
+  /** Lists the values of the flag added last in the help and in completions, but leaves the check to the command. */
+  offering(values: readonly string[]): this {
+    const option = this.options.at(-1);
+    if (option !== undefined) option.argChoices = [...values];
+    return this;
+  }
+
+  #shownExamples(): readonly string[] {
+    if (this.#examples.length > 0) return this.#examples;
+    const children = this.commands.filter((command) => command instanceof TandemCommand);
+    return children.flatMap((child) => child.#shownExamples().slice(0, 1)).slice(0, 3);
+  }
+
+  #formatHelp(help: Help): string {
+    const width = helpWidth();
+    const description = this.description().replace(/^./u, (letter) => letter.toUpperCase());
+    const footer = this.#isConfigured ? 'Configuration keys also work as flags: see "tandem help configuration".' : '';
+    const paragraphs = [
+      formatExamples(this.#shownExamples()),
+      help.boxWrap(`Usage: ${help.commandUsage(this)}\n${description}.`, width),
+      ...this.#commandGroups(help),
+      formatRows(help, [...this.registeredArguments.map(operandRow), ...this.options.flatMap(optionRows)]),
+      help.boxWrap([this.#note, footer].join('\n').trim(), width),
+    ];
+    return `${paragraphs.filter((paragraph) => paragraph !== '').join('\n\n')}\n`;
+  }
+
+  #commandGroups(help: Help): readonly string[] {
+    const termWidth = Math.max(...this.commands.map((command) => command.name().length));
+    const groups = new Set(this.commands.map((command) => command.helpGroup()));
+    return [...groups].map((group) => {
+      const members = this.commands.filter((command) => command.helpGroup() === group);
+      const rows = members.map((command): Row => [command.name(), help.subcommandDescription(command)]);
+      return `${group || 'Commands:'}\n${formatRows(help, rows, termWidth)}`;
+    });
+  }
+}
+
+export function isConfigured(command: Command): boolean {
+  return command instanceof TandemCommand && command.isConfigured;
+}
+
+/** Collects the values of a flag that may be repeated. */
+export function collect(value: string, earlier: readonly string[] = []): readonly string[] {
+  return [...earlier, value];
+}
+
+/** Lists a command and all commands below it. */
+export function commandTree(command: Command): readonly Command[] {
+  return [command, ...command.commands.flatMap(commandTree)];
+}
+
+/** Returns the words that name a command, such as `tandem ha list`. */
+export function commandPath(command: Command): string {
+  return command.parent === null ? command.name() : `${commandPath(command.parent)} ${command.name()}`;
+}
+
+type Row = readonly [term: string, description: string];
+
+function formatRows(help: Help, rows: readonly Row[], width = Math.max(...rows.map(([term]) => term.length))): string {
+  return rows.map(([term, description]) => help.formatItem(term, width, description, help)).join('\n');
+}
+
+function operandRow(operand: Argument): Row {
+  const name = `${operand.name()}${operand.variadic ? '...' : ''}`;
+  return [operand.required ? `<${name}>` : `[${name}]`, operand.description];
+}
+
+function optionRows({ flags, description, argChoices, defaultValue, mandatory, hidden }: Option): readonly Row[] {
+  if (hidden) return [];
+  const choices = argChoices === undefined ? '' : `: ${argChoices.join(', ')}`;
+  const fallback = typeof defaultValue === 'string' ? ` (default: ${defaultValue})` : '';
+  return [[flags, `${description}${choices}${fallback}${mandatory ? ' (required)' : ''}`]];
+}

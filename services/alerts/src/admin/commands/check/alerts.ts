@@ -1,0 +1,191 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import { formatJson } from '@tandem/admin/terminal/output';
+import { buildRoutes, type LabelSet, type MatcherMode, type Route, TimeIntervals } from '@tandem/alertmanager';
+import {
+  type AlertmanagerConfig,
+  formatAlertmanagerConfig,
+  namedTimeIntervals,
+  routeSpec,
+} from '@tandem/alertmanager/config';
+import { parseTime } from '@tandem/runtime/config';
+import { describeError } from '@tandem/runtime/errors';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+
+import {
+  checkAlertsFile,
+  type CheckedFile,
+  checkIntegrations,
+  isUsable,
+  MATCHER_MODES,
+} from '../../../setup/alerts-file.ts';
+import { SampleNotifications } from '../../check/sample-notifications.ts';
+import { isExpected, matchingTree, parseAlertLabels, routeTree, testRoute } from './alert-routes.ts';
+import { sampleReport } from './sample-report.ts';
+
+interface CheckAlertsFlags {
+  readonly route?: string;
+  readonly verify?: string;
+  readonly at?: string;
+  readonly tree?: boolean;
+  readonly print?: boolean;
+  readonly render?: boolean;
+  readonly receiver?: string;
+  readonly json?: boolean;
+  readonly enableFeature?: string;
+}
+
+/** Runs `tandem check alerts`. Returns 1 if a file is invalid, or `--verify` or `--render` fails. */
+export function checkAlerts(files: readonly string[], flags: CheckAlertsFlags): number {
+  const mode = parseMatcherMode(flags.enableFeature ?? '');
+  if (flags.render === true) return renderFile(files, flags, mode);
+  if (flags.receiver !== undefined || flags.json === true)
+    throw usage('--receiver, --json and -o json|yaml require --render');
+  if (isInspection(flags)) return inspectFile(files, flags, mode);
+  if (flags.verify !== undefined || flags.at !== undefined) throw usage('--verify and --at require --route');
+  return checkFiles(files, mode);
+}
+
+function checkFiles(files: readonly string[], mode: MatcherMode): number {
+  const checked = files.map((file) => checkAlertsFile(file, mode));
+  for (const result of checked) {
+    console.log(checkReport(result));
+    for (const warning of [...result.warnings, ...startErrors(result), ...sampleErrors(result)])
+      console.error(`warning: ${warning}`);
+  }
+  const refused = checked.filter((result) => !isUsable(result)).length;
+  if (refused > 0) console.error(`tandem: ${refused} of ${files.length} files refused`);
+  return refused > 0 ? EXIT_CODES.failed : EXIT_CODES.clean;
+}
+
+/** These are only warnings, because a file's certificates may exist only where it is deployed. */
+function startErrors({ file, config, problems }: CheckedFile): readonly string[] {
+  try {
+    if (config !== undefined && problems.length === 0) checkIntegrations(config);
+    return [];
+  } catch (error) {
+    return [`${file}: the service would not start here: ${describeError(error)}`];
+  }
+}
+
+/** These do not make a file invalid, because the templates may work for real alerts. */
+function sampleErrors(checked: CheckedFile): readonly string[] {
+  const { file, config, templates } = checked;
+  if (config === undefined || templates === undefined || !isUsable(checked)) return [];
+  const { errors } = new SampleNotifications(config, templates, { nowMs: Date.now() });
+  return [...errors].map((error) => `${file}: ${error} (for a sample group)`);
+}
+
+function renderFile(files: readonly string[], flags: CheckAlertsFlags, mode: MatcherMode): number {
+  const [file, ...others] = files;
+  if (file === undefined || others.length > 0) throw usage('--render takes one file');
+  const other = (['verify', 'at', 'tree', 'print'] as const).find((name) => flags[name] !== undefined);
+  if (other !== undefined) throw usage(`--render cannot be combined with --${other}`);
+  const checked = checkAlertsFile(file, mode);
+  const samples = renderSamples(checked, flags, mode);
+  const inFile = (lines: Iterable<string>): string[] => Array.from(lines, (line) => `${file}: ${line}`);
+  const errors = [...checked.problems, ...checked.templateProblems, ...inFile(samples.errors)];
+  const warnings = [...checked.warnings, ...startErrors(checked), ...inFile(samples.warnings)];
+  const { notifications } = samples;
+  if (flags.json === true) console.log(formatJson({ notifications, errors, warnings }));
+  else console.log(sampleReport(notifications) || 'No notifications.');
+  for (const warning of warnings) console.error(`warning: ${warning}`);
+  for (const error of errors) console.error(`tandem: ${error}`);
+  return errors.length > 0 ? EXIT_CODES.failed : EXIT_CODES.clean;
+}
+
+function renderSamples(
+  { config, templates, templateProblems }: CheckedFile,
+  { receiver, route }: CheckAlertsFlags,
+  mode: MatcherMode,
+): Pick<SampleNotifications, 'notifications' | 'errors' | 'warnings'> {
+  if (config === undefined || templates === undefined || templateProblems.length > 0) {
+    return { notifications: [], errors: new Set(), warnings: new Set() };
+  }
+  const names = config.receivers.map(({ name }) => name);
+  if (receiver !== undefined && !names.includes(receiver)) {
+    throw usage(`--receiver: expected one of ${names.join(', ')}, got "${receiver}"`);
+  }
+  const labels = route === undefined ? undefined : routeFlag(route, mode);
+  return new SampleNotifications(config, templates, { nowMs: Date.now(), labels, receiver });
+}
+
+function routeFlag(text: string, mode: MatcherMode): LabelSet {
+  const labels = parseAlertLabels(text, mode);
+  if (!labels.ok) throw usage(`--route: ${labels.error}`);
+  return labels.value;
+}
+
+function isInspection({ route, tree, print }: CheckAlertsFlags): boolean {
+  return route !== undefined || tree === true || print === true;
+}
+
+function parseMatcherMode(features: string): MatcherMode {
+  const names = features.split(',').filter((name) => name !== '');
+  const [name, ...others] = names;
+  if (name === undefined) return 'default';
+  const mode = MATCHER_MODES.get(name);
+  if (mode !== undefined && others.length === 0) return mode;
+  throw usage(`--enable-feature: expected ${[...MATCHER_MODES.keys()].join(' or ')}, got "${features}"`);
+}
+
+/** Unsupported receivers are only warnings here, because the routes can still be shown. */
+function inspectFile(files: readonly string[], flags: CheckAlertsFlags, mode: MatcherMode): number {
+  const [file, ...others] = files;
+  if (file === undefined || others.length > 0) throw usage('--route, --tree and --print take one file');
+  const checked = checkAlertsFile(file, mode);
+  for (const line of [...checked.warnings, ...checked.problems, ...checked.templateProblems]) {
+    console.error(`${checked.config === undefined ? 'tandem' : 'warning'}: ${line}`);
+  }
+  if (checked.config === undefined) return EXIT_CODES.failed;
+  if (flags.print === true) process.stdout.write(formatAlertmanagerConfig(checked.config));
+  const root = buildRoutes(routeSpec(checked.config.route));
+  if (flags.route === undefined) {
+    if (flags.tree === true) console.log(routeTree(root));
+    return EXIT_CODES.clean;
+  }
+  return showRoute(root, checked.config, flags, mode);
+}
+
+function showRoute(root: Route, config: AlertmanagerConfig, flags: CheckAlertsFlags, mode: MatcherMode): number {
+  const labels = routeFlag(flags.route ?? '', mode);
+  const timeMs = flags.at === undefined ? Date.now() : parseTime(flags.at);
+  if (timeMs === undefined) throw usage(`--at: expected RFC 3339 or Unix seconds, got "${flags.at ?? ''}"`);
+  if (flags.tree === true) console.log(`${matchingTree(root, labels)}\n`);
+  const test = testRoute(root, labels, new TimeIntervals(namedTimeIntervals(config)), timeMs);
+  console.log(test.receivers.join(','));
+  console.log(`\n${test.details}`);
+  if (flags.verify === undefined || isExpected(test.receivers, flags.verify)) return EXIT_CODES.clean;
+  console.error(`tandem: expected the receivers ${flags.verify}, got ${test.receivers.join(',')}`);
+  return EXIT_CODES.failed;
+}
+
+function usage(message: string): CommandExit {
+  return CommandExit.usage(`tandem: ${message}`);
+}
+
+/** Formats the result like `amtool check-config`, including the trailing empty line. */
+export function checkReport(checked: CheckedFile): string {
+  const { file, config, problems } = checked;
+  const head = `Checking '${file}'  ${problems.length === 0 ? 'SUCCESS' : formatFailure(problems)}`;
+  return [head, ...(config === undefined ? [] : summaryLines(config, checked)), ''].join('\n');
+}
+
+function summaryLines(config: AlertmanagerConfig, { templateProblems }: CheckedFile): readonly string[] {
+  const templates = config.templates.length;
+  return [
+    'Found:',
+    ' - global config',
+    ' - route',
+    ` - ${config.inhibit_rules.length} inhibit rules`,
+    ` - ${config.receivers.length} receivers`,
+    ` - ${templates} templates`,
+    ...(templates === 0 ? [] : [`  ${templateProblems.length === 0 ? 'SUCCESS' : formatFailure(templateProblems)}`]),
+  ];
+}
+
+function formatFailure(problems: readonly string[]): string {
+  const [first = ''] = problems;
+  return problems.length === 1
+    ? `FAILED: ${first}`
+    : ['FAILED:', ...problems.map((problem) => `  ${problem}`)].join('\n');
+}

@@ -1,0 +1,8 @@
+export { alertCounts, alertsClientOf } from './client/client.ts';
+export { alertsHandlers, ownAlertsHandlers } from './console/handlers.ts';
+export { liveMembers } from './client/members.ts';
+export { findWhy, type TargetWhy, type Why, type WhyQuery } from './nflog/why-evidence.ts';
+export { decisive, nothingDecided, toldOf, verdict } from './nflog/why-verdict.ts';
+export { isExpected, matchingTree, parseAlertLabels, routeTree, testRoute } from './commands/check/alert-routes.ts';
+export { checkReport } from './commands/check/alerts.ts';
+export { remoteTransport } from './client/remote-transport.ts';

@@ -1,0 +1,9 @@
+export {
+  type AlertsConfigFile,
+  checkAlertsFile,
+  configHashMetric,
+  isUsable,
+  MATCHER_MODES,
+  readAlertsConfigFile,
+  validateAlertsConfig,
+} from './alerts-file.ts';

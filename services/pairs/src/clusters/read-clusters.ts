@@ -1,0 +1,224 @@
+import { readTopic } from '@tandem/admin/read-topic';
+import { compareText } from '@tandem/admin/text/words';
+import { ReplicaLife, type ReplicaScore, scoresOf, UNPAIRED_SILENT_MS } from '@tandem/dedup/election';
+import type { LogRecord, RecordReader } from '@tandem/log';
+import {
+  type Cluster,
+  clusterRecord,
+  forgottenRecord,
+  isSettings,
+  readHeader,
+  type Sender,
+  senderRecord,
+  type SettingsScope,
+  type Shard,
+  shardRecord,
+} from '@tandem/records';
+
+import type { ClusterName } from './cluster-name.ts';
+
+/** A cluster's latest state in the `clusters` topic. Times are log time, Unix ms. */
+export interface ClusterState extends ClusterName {
+  /** The elected replica, or null if the cluster is vacant. */
+  readonly replica: string | null;
+  /** Whether an operator has pinned the elected replica. */
+  readonly pinned: boolean;
+  readonly epoch: number;
+  readonly electedAtMs: number | null;
+  readonly receivedAtMs: number | null;
+  /** The newest record from any replica, or null if unknown. */
+  readonly heardAtMs: number | null;
+  /** For how long the elected replica had been silent by then, while others were sending. */
+  readonly silentMs: number;
+  /** Null if the cluster is vacant. */
+  readonly failoverTimeoutMs: number | null;
+  readonly replicas: readonly ReplicaStatus[];
+  /** The first sample timestamp that the epoch covers, or null if there is no lower bound. */
+  readonly fromTimestampMs: number | null;
+  readonly partition: number;
+  /** 1 unless the cluster is spread. */
+  readonly shards: number;
+  /** The offset that this state reflects, in `samples` or, for a spread cluster, in `heartbeats`. */
+  readonly sourceOffset: number;
+  readonly fill: ClusterFill | null;
+  /** While its clock says that it is behind, the time up to which its samples are complete. */
+  readonly behindMs: number | null;
+  /** While its clock says that it is silent, for how long. */
+  readonly unheardMs: number | null;
+}
+
+type ShardState = Shard & { readonly behindMs: number | undefined };
+
+interface ClustersSnapshot {
+  /** Sorted by tenant, then by cluster. */
+  readonly clusters: readonly ClusterState[];
+  /** The unpaired senders, sorted by tenant. */
+  readonly senders: readonly Sender[];
+  /** The number of clusters omitted because their newest record is unreadable. Older records would be out of date. */
+  readonly unreadable: number;
+}
+
+/** Reads the `clusters` topic to its current end. @throws {LogError} `unknown-topic` */
+export async function readClusters(reader: RecordReader, topic: string): Promise<ClustersSnapshot> {
+  const table = new ClusterTable();
+  await readTopic(reader, { topic, apply: (record, partition) => table.apply(record, partition) });
+  return table.snapshot();
+}
+
+/** The newest record of each key in the `clusters` topic. */
+export class ClusterTable {
+  readonly #newest = new Map<string, ClusterState | 'unreadable'>();
+  readonly #senders = new Map<string, Sender>();
+  readonly #shards = new Map<string, ShardState>();
+
+  apply(record: LogRecord, partition: number): void {
+    if (isSettings(record.headers) || forgottenRecord.is(record.headers)) return;
+    const key = `${partition}/${keyText(record.key)}`;
+    if (record.value === null) {
+      this.#newest.delete(key);
+      this.#senders.delete(key);
+      this.#shards.delete(key);
+    } else if (shardRecord.is(record.headers)) {
+      const decoded = shardRecord.decode(record);
+      if (decoded.ok) this.#shards.set(key, { ...decoded.value, behindMs: readHeader(record.headers, 'behindMs') });
+    } else if (senderRecord.is(record.headers)) {
+      const decoded = senderRecord.decode(record);
+      if (decoded.ok) this.#senders.set(key, decoded.value);
+    } else this.#newest.set(key, decodeState(record, partition) ?? 'unreadable');
+  }
+
+  snapshot(): ClustersSnapshot {
+    const readable = [...this.#newest.values()].filter((state) => state !== 'unreadable');
+    // Epoch 0 marks a forgotten cluster that is kept only while its records are still being read.
+    const clusters = readable.filter(({ epoch }) => epoch > 0).map((state) => withShards(state, this.#shards.values()));
+    const senders = [...this.#senders.values()].toSorted((a, b) => compareText(a.tenant, b.tenant));
+    return { clusters: clusters.toSorted(byName), senders, unreadable: this.#newest.size - readable.length };
+  }
+}
+
+function decodeState(record: LogRecord, partition: number): ClusterState | undefined {
+  const decoded = clusterRecord.decode(record);
+  if (!decoded.ok) return undefined;
+  const { tenant, cluster, replica, pinned, epoch, electedAtMs, receivedAtMs, ...rest }: Cluster = decoded.value;
+  const { fromTimestampMs, sourceOffset, shards, failoverTimeoutMs, heardAtMs, silentMs } = rest;
+  return {
+    ...{ tenant, cluster, replica, pinned, epoch, electedAtMs, receivedAtMs, heardAtMs, silentMs },
+    ...{ failoverTimeoutMs, fromTimestampMs, partition, shards, sourceOffset },
+    replicas: replicaStatuses(decoded.value),
+    fill: openFill([decoded.value]),
+    behindMs: readHeader(record.headers, 'behindMs') ?? null,
+    unheardMs: readHeader(record.headers, 'unheardMs') ?? null,
+  };
+}
+
+/** A spread cluster's fills and clocks are stored with its shards. */
+function withShards(state: ClusterState, shards: Iterable<ShardState>): ClusterState {
+  if (state.shards === 1) return state;
+  const { tenant, cluster, epoch } = state;
+  const own = Array.from(shards).filter(
+    (shard) => shard.tenant === tenant && shard.cluster === cluster && shard.epoch === epoch,
+  );
+  const behind = own.flatMap(({ shard, behindMs }) => (shard < state.shards ? (behindMs ?? []) : []));
+  return { ...state, fill: openFill(own), behindMs: behind.length === 0 ? null : Math.min(...behind) };
+}
+
+const latin1 = new TextDecoder('latin1');
+
+/** Latin-1 maps each byte to one character, so distinct keys never collide. */
+function keyText(key: Uint8Array | null): string {
+  return key === null ? '' : latin1.decode(key);
+}
+
+function byName(a: ClusterName, b: ClusterName): number {
+  return compareText(a.tenant, b.tenant) || compareText(a.cluster, b.cluster);
+}
+
+/** The topic and partition whose records decide a cluster's elections. */
+export interface ClusterLocation {
+  /** `samples`, or `heartbeats` for a spread cluster. */
+  readonly of: SettingsScope;
+  readonly partition: number;
+  /** 1 unless the cluster is spread. */
+  readonly shards: number;
+}
+
+/** Returns the location of the cluster's most recent state. */
+export function locateCluster(clusters: readonly ClusterState[], { tenant, cluster }: ClusterName): ClusterLocation {
+  const states = clusters.filter((state) => state.tenant === tenant && state.cluster === cluster);
+  const newest = states.reduce<ClusterState | undefined>(
+    (latest, state) => ((state.receivedAtMs ?? 0) > (latest?.receivedAtMs ?? -1) ? state : latest),
+    undefined,
+  );
+  const { partition, shards } = newest ?? { partition: 0, shards: 1 };
+  return { of: shards > 1 ? 'heartbeats' : 'samples', partition, shards };
+}
+
+/** A replica's latest recorded health. */
+export interface ReplicaStatus extends ReplicaScore {
+  readonly replica: string;
+  /** Log time of its newest record, Unix ms. */
+  readonly lastRecordMs: number;
+  /** The sender verdict, or null if the replica has not been observed for long enough. */
+  readonly verdict: string | null;
+  /** The clock skew in ms, or 0 if its clock is not ahead. */
+  readonly aheadMs: number;
+  /** The longest recent pause between its records, or 0 if unknown. */
+  readonly longestGapMs: number;
+  /** The usual step between its samples' timestamps, or 0 if unknown. */
+  readonly expectedStepMs: number;
+}
+
+/** Scores a cluster's replicas and sorts them by name. */
+function replicaStatuses({ replicas, heardAtMs, verdicts }: Cluster): readonly ReplicaStatus[] {
+  const seen = replicas.map(({ replica, lastRecordMs, health }) =>
+    Object.assign(new ReplicaLife(replica), health, { lastRecordMs }),
+  );
+  const scores = scoresOf(seen, heardAtMs ?? -Infinity);
+  return seen
+    .map((life) => {
+      const { replica, lastRecordMs } = life;
+      const { verdict = null, aheadMs = 0 } = verdicts.find((entry) => entry.replica === replica) ?? {};
+      const pace = { longestGapMs: Math.max(life.openGapMs, ...life.gapsMs), expectedStepMs: life.expectedStepMs };
+      return { replica, lastRecordMs, ...scores(replica), verdict, aheadMs, ...pace };
+    })
+    .toSorted((a, b) => (a.replica < b.replica ? -1 : 1));
+}
+
+/** Series that come from a standby, because the elected replica does not send them. */
+interface ClusterFill {
+  readonly standby: string;
+  /** The number of targets that only the elected replica reports down. */
+  readonly targets: number;
+  /** The log time at which the fill began, Unix ms. */
+  readonly sinceMs: number;
+}
+
+/** The fill steps stored with a cluster or a shard. */
+type StoredFills = Pick<Cluster, 'fills' | 'epoch'>;
+
+/** Returns the active fill of a cluster or of its shards, or null if there is none. */
+function openFill(stored: readonly StoredFills[]): ClusterFill | null {
+  const terms = stored.map(openTerm).filter((term) => term.length > 0);
+  const [first, ...more] = terms.flatMap(([open]) => (open === undefined ? [] : [open]));
+  if (first === undefined) return null;
+  // All shards fill the same targets, each for its own series.
+  const targets = new Set(terms.flat().flatMap((step) => step.targets));
+  return {
+    standby: first.standby,
+    targets: targets.size,
+    sinceMs: Math.min(first.atMs, ...more.map(({ atMs }) => atMs)),
+  };
+}
+
+/** Returns the steps of the open term, starting with `open`, or an empty list. */
+function openTerm({ fills, epoch }: StoredFills): StoredFills['fills'] {
+  const steps = fills.filter((step) => step.epoch === epoch);
+  const term = steps.slice(steps.findLastIndex(({ kind }) => kind === 'open'));
+  return term[0]?.kind !== 'open' || term.some(({ kind }) => kind === 'close') ? [] : term;
+}
+
+/** Whether an unpaired sender still sends. Dedup does not expire a silent one while its partition is idle. */
+export function isStillSending({ heardAtMs }: Sender, nowMs: number): boolean {
+  // The limit is doubled because the stored time can itself be a few minutes old.
+  return nowMs - heardAtMs <= 2 * UNPAIRED_SILENT_MS;
+}

@@ -1,0 +1,123 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import { durationFlag } from '@tandem/admin/command/flags';
+import type { Host } from '@tandem/admin/command/host';
+import { formatFields, formatJson, formatTable, type Report, type WithJson } from '@tandem/admin/terminal/output';
+import { formatSpan, formatTime, NOTHING, rfc3339 } from '@tandem/admin/text/times';
+import type { TallyRow } from '@tandem/dedup';
+import type { RecordReader } from '@tandem/log';
+
+import type { PairsConfig } from '../config.ts';
+import {
+  type ClusterLedger,
+  type LedgerBy,
+  type LedgerQuery,
+  type LedgerSwitch,
+  summariseLedger,
+} from '../ledger/ledger.ts';
+import type { HaTopics } from '../topics.ts';
+import { takeCluster } from './cluster-operand.ts';
+import { reportFromLog } from './with-log.ts';
+
+interface HaLedgerFlags {
+  readonly tenant?: string;
+  readonly range: string;
+  readonly by: string;
+  readonly json?: boolean;
+}
+
+export async function haLedger(
+  args: readonly string[],
+  flags: HaLedgerFlags,
+  host: Host<PairsConfig>,
+): Promise<number> {
+  const { tenant, json = false } = flags;
+  const rangeMs = durationFlag('--range', flags.range, '1h') ?? 0;
+  const by = parseGroupBy(flags.by);
+  const { cluster, argv } = takeCluster(host, args);
+  const query = { tenant, cluster, json, rangeMs, by, nowMs: Date.now() };
+  return reportFromLog(host, argv, (log, topics) => clusterLedger(log, topics, query));
+}
+
+function parseGroupBy(text: string): LedgerBy {
+  if (text === 'minute' || text === 'replica') return text;
+  throw CommandExit.usage(`--by: expected minute or replica, got "${text}"`);
+}
+
+export async function clusterLedger(
+  reader: RecordReader,
+  topics: HaTopics,
+  query: WithJson<LedgerQuery>,
+): Promise<Report> {
+  const { ledger, notes } = await summariseLedger(reader, topics, query);
+  return { text: query.json ? ledgerJson(ledger) : ledgerText(ledger), notes };
+}
+
+const HEAD = ['REPLICA', 'RECORDS', 'SAMPLES', 'EMITTED', 'CAUGHT-UP', 'FILLED', 'MARKERS', 'DROPPED'];
+const SWITCH_HEAD = ['EPOCH', 'TIME', 'FROM', 'TO', 'REASON', 'CAUGHT-UP', 'HELD', 'MARKERS', 'WIDEST-SEAM'];
+
+function ledgerText({ name, fromMs, untilMs, by, rows, total, switches }: ClusterLedger): string {
+  const fields = formatFields([
+    ['cluster', name.cluster],
+    ['tenant', name.tenant],
+    ['range', `${formatTime(fromMs)} to ${formatTime(untilMs)} (${formatSpan(untilMs - fromMs)})`],
+  ]);
+  if (rows.length === 0) return fields;
+  const parts = [fields];
+  if (by === 'minute') {
+    const minutes = rows.map((row) => [formatTime(row.minuteMs), ...rowCells(row)]);
+    parts.push(formatTable(['MINUTE', ...HEAD], minutes), 'Total:');
+  }
+  parts.push(formatTable(HEAD, total.map(rowCells)));
+  if (switches.length > 0) parts.push('Switches:', formatTable(SWITCH_HEAD, switches.map(switchCells)));
+  return parts.join('\n\n');
+}
+
+function rowCells(row: TallyRow): readonly string[] {
+  const { replica, records, samples, emitted, caughtUp, filled, markers, dropped } = row;
+  const drops = sortedReasons(dropped).map(([reason, count]) => `${reason} ${count}`);
+  const counts = [records, samples, emitted, caughtUp, filled, markers].map(String);
+  return [replica ?? NOTHING, ...counts, drops.length === 0 ? NOTHING : drops.join(', ')];
+}
+
+function switchCells({ election, caughtUp, held, markers, widestSeamMs }: LedgerSwitch): readonly string[] {
+  const { epoch, electedAtMs, previousReplica, replica, reason } = election;
+  const widest = widestSeamMs === 0 ? NOTHING : formatSpan(widestSeamMs);
+  const counts = [caughtUp, held, markers].map(String);
+  return [String(epoch), formatTime(electedAtMs), previousReplica ?? NOTHING, replica, reason, ...counts, widest];
+}
+
+function ledgerJson({ name, fromMs, untilMs, by, rows, switches }: ClusterLedger): string {
+  return formatJson({
+    tenant: name.tenant,
+    cluster: name.cluster,
+    from: rfc3339(fromMs),
+    until: rfc3339(untilMs),
+    by,
+    rows: rows.map((row) => ({
+      ...(by === 'minute' ? { minute: rfc3339(row.minuteMs) } : {}),
+      replica: row.replica,
+      records: row.records,
+      samples: row.samples,
+      emitted: row.emitted,
+      caught_up: row.caughtUp,
+      filled: row.filled,
+      stale_markers: row.markers,
+      dropped: Object.fromEntries(sortedReasons(row.dropped)),
+    })),
+    switches: switches.map(({ election, caughtUp, held, markers, widestSeamMs }) => ({
+      epoch: election.epoch,
+      time: rfc3339(election.electedAtMs),
+      from: election.previousReplica,
+      to: election.replica,
+      reason: election.reason,
+      caught_up: caughtUp,
+      held,
+      stale_markers: markers,
+      widest_seam_seconds: widestSeamMs === 0 ? null : widestSeamMs / 1000,
+    })),
+  });
+}
+
+function sortedReasons(dropped: Readonly<Record<string, number>>): readonly (readonly [string, number])[] {
+  return Object.entries(dropped).toSorted(([a], [b]) => (a < b ? -1 : 1));
+}

@@ -1,0 +1,124 @@
+import type { Host } from '@tandem/admin/command/host';
+import { formatJson, formatTable, type Report } from '@tandem/admin/terminal/output';
+import { formatSpan, formatTimeAndAge, NOTHING, rfc3339 } from '@tandem/admin/text/times';
+import { unreadableNote } from '@tandem/admin/text/words';
+import { unpairedVerdict, type UnpairedVerdict } from '@tandem/dedup/election';
+import type { RecordReader } from '@tandem/log';
+import type { Sender } from '@tandem/records';
+
+import { type ClusterState, isStillSending, readClusters } from '../clusters/read-clusters.ts';
+import type { PairsConfig } from '../config.ts';
+import type { HaTopics } from '../topics.ts';
+import { clusterJson, verdictText } from './cluster-format.ts';
+import { reportFromLog } from './with-log.ts';
+
+interface HaListFlags {
+  readonly tenant?: string;
+  readonly json?: boolean;
+}
+
+export async function haList(
+  argv: readonly string[],
+  { tenant, json = false }: HaListFlags,
+  host: Host<PairsConfig>,
+): Promise<number> {
+  const query = { tenant, json, nowMs: Date.now() };
+  return reportFromLog(host, argv, (reader, topics) => listClusters(reader, topics, query));
+}
+
+export interface ListQuery {
+  readonly tenant: string | undefined;
+  readonly json: boolean;
+  /** Unix ms. */
+  readonly nowMs: number;
+}
+
+const HEAD = [
+  'TENANT',
+  'CLUSTER',
+  'ELECTED',
+  'EPOCH',
+  'ELECTED-SINCE',
+  'LAST-HEARD',
+  'FAILOVER-TIMEOUT',
+  'PARTITION',
+  'SENDERS',
+];
+const SENDERS_HEAD = ['TENANT', 'CLUSTER', 'REPLICA', 'VERDICT', 'SINCE', 'LAST-HEARD'];
+
+/** Lists all clusters with their elected replicas, and the unpaired senders. @throws {LogError} `unknown-topic` */
+export async function listClusters(reader: RecordReader, topics: HaTopics, query: ListQuery): Promise<Report> {
+  const { tenant, json, nowMs } = query;
+  const state = await readClusters(reader, topics.clusters);
+  const matchesTenant = (entry: { readonly tenant: string }): boolean =>
+    tenant === undefined || entry.tenant === tenant;
+  const clusters = state.clusters.filter(matchesTenant);
+  const senders = state.senders
+    .filter(matchesTenant)
+    .filter((sender) => isStillSending(sender, nowMs))
+    .map((sender) => ({ ...sender, verdict: unpairedVerdict(sender) }));
+  const notes = unreadableNote(topics.clusters, state.unreadable);
+  if (json) return { text: formatJson([...clusters.map(clusterJson), ...senders.map(senderJson)]), notes };
+  const tables = [
+    ...(clusters.length === 0
+      ? []
+      : [
+          formatTable(
+            HEAD,
+            clusters.map((clusterState) => clusterRow(clusterState, nowMs)),
+          ),
+        ]),
+    ...(senders.length === 0 ? [] : [sendersText(senders, nowMs)]),
+  ];
+  if (clusters.length === 0) {
+    return {
+      text: tables.join('\n\n'),
+      notes: [`no clusters${tenant === undefined ? '' : ' of this tenant'}`, ...notes],
+    };
+  }
+  return { text: tables.join('\n\n'), notes };
+}
+
+function sendersText(senders: readonly SenderStatus[], nowMs: number): string {
+  const rows = senders.map(({ tenant, cluster, replica, verdict, sinceMs, heardAtMs }) => {
+    const times = [formatTimeAndAge(sinceMs, nowMs), formatTimeAndAge(heardAtMs, nowMs)];
+    return [tenant, cluster ?? NOTHING, replica ?? NOTHING, verdict, ...times];
+  });
+  return `Senders whose series are not deduplicated:\n\n${formatTable(SENDERS_HEAD, rows)}`;
+}
+
+/** Names the replicas whose verdict is not ok. */
+function formatVerdicts({ replicas }: ClusterState): string {
+  const reported = replicas.filter(({ verdict }) => verdict !== null);
+  const unhealthy = reported.filter(({ verdict }) => verdict !== 'ok');
+  if (unhealthy.length === 0) return reported.length === 0 ? NOTHING : 'ok';
+  return unhealthy.map((replica) => `${replica.replica}: ${verdictText(replica)}`).join(', ');
+}
+
+function electedText({ replica, pinned }: ClusterState): string {
+  return replica === null ? NOTHING : `${replica}${pinned ? ' (pinned)' : ''}`;
+}
+
+function clusterRow(clusterState: ClusterState, nowMs: number): readonly string[] {
+  return [
+    clusterState.tenant,
+    clusterState.cluster,
+    electedText(clusterState),
+    String(clusterState.epoch),
+    formatTimeAndAge(clusterState.electedAtMs, nowMs),
+    formatTimeAndAge(clusterState.receivedAtMs, nowMs),
+    clusterState.failoverTimeoutMs === null ? NOTHING : formatSpan(clusterState.failoverTimeoutMs),
+    String(clusterState.partition),
+    formatVerdicts(clusterState),
+  ];
+}
+
+/** An unpaired sender's latest recorded state. Times are log time, Unix ms. */
+interface SenderStatus extends Sender {
+  readonly verdict: UnpairedVerdict;
+}
+
+/** A sender in `--json` output. Times are RFC 3339, and `last_heard` may lag by a few minutes. */
+function senderJson({ tenant, cluster, replica, verdict, sinceMs, heardAtMs }: SenderStatus): object {
+  return { tenant, cluster, replica, verdict, since: rfc3339(sinceMs), last_heard: rfc3339(heardAtMs) };
+}

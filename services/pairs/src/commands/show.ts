@@ -1,0 +1,134 @@
+import type { Host } from '@tandem/admin/command/host';
+import { formatFields, formatJson, formatTable, type Report } from '@tandem/admin/terminal/output';
+import { formatSpan, formatTime, formatTimeAndAge, NOTHING } from '@tandem/admin/text/times';
+import { unreadableNote } from '@tandem/admin/text/words';
+import type { RecordReader } from '@tandem/log';
+import type { Election } from '@tandem/records';
+
+import { type ClusterQuery, findCluster } from '../clusters/cluster-name.ts';
+import { type ClusterState, readClusters, type ReplicaStatus } from '../clusters/read-clusters.ts';
+import { readElections } from '../clusters/read-elections.ts';
+import type { PairsConfig } from '../config.ts';
+import type { HaTopics } from '../topics.ts';
+import { clusterJson, verdictText } from './cluster-format.ts';
+import { takeCluster } from './cluster-operand.ts';
+import { electionJson, electionTable } from './election-format.ts';
+import { reportFromLog } from './with-log.ts';
+
+interface HaShowFlags {
+  readonly tenant?: string;
+  readonly json?: boolean;
+}
+
+export async function haShow(
+  args: readonly string[],
+  { tenant, json = false }: HaShowFlags,
+  host: Host<PairsConfig>,
+): Promise<number> {
+  const { cluster, argv } = takeCluster(host, args);
+  const query = { tenant, cluster, json, nowMs: Date.now() };
+  return reportFromLog(host, argv, (reader, topics) => showCluster(reader, topics, query));
+}
+
+export interface ShowQuery extends ClusterQuery {
+  readonly json: boolean;
+  /** Unix ms. */
+  readonly nowMs: number;
+}
+
+const SHOWN_ELECTIONS = 5;
+
+/**
+ * Reports a cluster's state and its latest elections.
+ *
+ * @throws {CommandExit} 1 if the cluster is unknown, 2 if several tenants have it
+ * @throws {LogError} `unknown-topic`
+ */
+export async function showCluster(reader: RecordReader, topics: HaTopics, query: ShowQuery): Promise<Report> {
+  const { json, nowMs } = query;
+  const { clusters, unreadable } = await readClusters(reader, topics.clusters);
+  const name = findCluster(clusters, query);
+  const shown = clusters.filter(({ tenant, cluster }) => tenant === name.tenant && cluster === name.cluster);
+  const history = await readElections(reader, topics.elections, name);
+  const elections = history.elections.slice(-SHOWN_ELECTIONS);
+  const notes = [
+    ...unreadableNote(topics.clusters, unreadable),
+    ...unreadableNote(topics.elections, history.unreadable),
+  ];
+  if (json) {
+    const [state] = shown.map(clusterJson);
+    return { text: formatJson({ ...state, elections: elections.map(electionJson) }), notes };
+  }
+  const state = shown.flatMap((clusterState) => [
+    formatFields(clusterFields(clusterState, nowMs)),
+    ...replicasText(clusterState, nowMs),
+  ]);
+  return { text: [...state, formatElections(elections, nowMs)].join('\n\n'), notes };
+}
+
+function clusterFields(clusterState: ClusterState, nowMs: number): readonly (readonly [name: string, value: string])[] {
+  const { behindMs } = clusterState;
+  return [
+    ['cluster', clusterState.cluster],
+    ['tenant', clusterState.tenant],
+    ['elected', electedText(clusterState)],
+    ['epoch', String(clusterState.epoch)],
+    ['elected since', formatTimeAndAge(clusterState.electedAtMs, nowMs)],
+    ['last heard', formatTimeAndAge(clusterState.receivedAtMs, nowMs)],
+    [
+      'failover timeout',
+      clusterState.failoverTimeoutMs === null ? NOTHING : formatSpan(clusterState.failoverTimeoutMs),
+    ],
+    ...(behindMs === null ? [] : [['behind', `complete up to ${formatTimeAndAge(behindMs, nowMs)}`] as const]),
+    ['samples from', formatTime(clusterState.fromTimestampMs)],
+    ['filled', fillText(clusterState.fill, nowMs)],
+    ...(clusterState.shards > 1 ? [['shards', `${clusterState.shards}, elected from heartbeats`] as const] : []),
+    ['partition/offset', `${clusterState.partition}/${clusterState.sourceOffset}`],
+  ];
+}
+
+function electedText({ replica, pinned }: ClusterState): string {
+  if (replica === null) return `${NOTHING} (vacant: it fell silent)`;
+  return pinned ? `${replica} (pinned: it stays elected until it is released)` : replica;
+}
+
+function fillText(fill: ClusterState['fill'], nowMs: number): string {
+  if (fill === null) return NOTHING;
+  const { standby, targets, sinceMs } = fill;
+  const what = targets === 0 ? 'some series' : targets === 1 ? '1 target' : `${targets} targets`;
+  return `${what} from ${standby}, since ${formatTimeAndAge(sinceMs, nowMs)}`;
+}
+
+const REPLICAS_HEAD = ['REPLICA', 'LAST-RECORD', 'LAG', 'SAMPLES', 'TARGETS-UP', 'SCORE', 'VERDICT'];
+
+function replicasText({ replicas }: ClusterState, nowMs: number): readonly string[] {
+  if (replicas.length === 0) return [];
+  return [
+    formatTable(
+      REPLICAS_HEAD,
+      replicas.map((replica) => replicaRow(replica, nowMs)),
+    ),
+  ];
+}
+
+function replicaRow(state: ReplicaStatus, nowMs: number): readonly string[] {
+  const { replica, lastRecordMs, lagMs, ...scores } = state;
+  return [
+    replica,
+    formatTimeAndAge(lastRecordMs, nowMs),
+    lagMs === null ? NOTHING : formatSpan(lagMs),
+    percent(scores.completeness),
+    percent(scores.targetsUp),
+    scores.score.toFixed(2),
+    verdictText(state),
+  ];
+}
+
+function percent(share: number): string {
+  return `${Math.round(100 * share)} %`;
+}
+
+function formatElections(elections: readonly Election[], nowMs: number): string {
+  if (elections.length === 0) return 'The log retains no elections of this cluster.';
+  return `Newest elections:\n\n${electionTable(elections, nowMs)}`;
+}

@@ -1,0 +1,15 @@
+export { type ClusterName, findCluster } from './clusters/cluster-name.ts';
+export { readClusters } from './clusters/read-clusters.ts';
+export { locationsOf, type PartitionQuery, type PartitionSettings } from './clusters/locate-keys.ts';
+export { pairsHandlers } from './console/handlers.ts';
+export { readLedger } from './ledger/ledger.ts';
+export { COMMAND_TIMEOUT_MS, isRefused, steerCluster } from './steer/steer.ts';
+export { haTopics } from './topics.ts';
+export { AUDIT_METRICS } from './audit/metrics.ts';
+export { MAX_LISTED, pairFindings } from './pairs/findings.ts';
+export { PairsReader, pairsReaderOf, type PairsSnapshot } from './pairs/pairs-reader.ts';
+export { CHECK_RELABELING, relabeledOf, UNHEARD_SECONDS } from './senders/relabeling.ts';
+export { readElections } from './clusters/read-elections.ts';
+export { Auditor } from './audit/auditor.ts';
+export { takeCluster } from './commands/cluster-operand.ts';
+export { judgeSenders } from './senders/judge-senders.ts';

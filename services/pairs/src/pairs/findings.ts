@@ -1,0 +1,149 @@
+import { formatSpan, formatTime } from '@tandem/admin/text/times';
+import { shorten } from '@tandem/admin/text/words';
+import type { Finding } from '@tandem/api/common';
+import type { Pair, PairFinding } from '@tandem/api/pairs';
+import type { Sender } from '@tandem/records';
+
+import type { ClusterName } from '../clusters/cluster-name.ts';
+import { CHECK_RELABELING } from '../senders/relabeling.ts';
+
+const RETIRE = 'If it was renamed or is gone for good, run "tandem ha retire CLUSTER", or retire it in the console.';
+const MAYBE_RELABELED =
+  'Also check that ingest.relabel_configs, which are dropping samples, keep those of this cluster.';
+
+/** For each verdict: what it says of one cluster or of several, and what to do. The worst come first. */
+const VERDICTS = {
+  'pinned and silent': {
+    health: 'failing',
+    says: 'a pinned replica that is silent, so no failover can happen',
+    remedy: 'Release the pin, so that a standby takes over.',
+  },
+  silent: {
+    health: 'failing',
+    says: 'gone silent',
+    remedy: `Check that the replicas run and can reach Tandem. ${RETIRE}`,
+  },
+  relabeled: {
+    health: 'failing',
+    says: 'no samples left, because ingest.relabel_configs drop all that arrive',
+    remedy: CHECK_RELABELING,
+  },
+  unwatched: {
+    health: 'failing',
+    says: 'not been heard since Tandem stopped or fell behind',
+    remedy: 'Check that ingest and dedup run and keep up. Its replicas may well be sending.',
+  },
+  'shared name': {
+    health: 'failing',
+    says: 'two senders with the same replica name',
+    remedy:
+      'Their samples are mixed in each series. Give each sender its own value of the replica label, and check that a variable in it is expanded. Servers that are not a pair need different values of the cluster label.',
+  },
+  'several shards': {
+    health: 'failing',
+    says: 'replicas from different shards of the Prometheus Operator, of which only one is elected',
+    remedy: 'The other shards lose samples. Put $(SHARD) into the value of the cluster label in externalLabels.',
+  },
+  gaps: {
+    health: 'failing',
+    says: 'had gaps or other faults in its output within 24 hours',
+    remedy: 'The pair’s page lists the series that the audit found. Run "tandem ha audit" to check all of them.',
+  },
+  behind: {
+    health: 'warning',
+    says: 'fallen behind',
+    remedy:
+      'A backlog is being sent, and later samples follow. If it does not shrink, check the link and queue_config.',
+  },
+  overdue: {
+    health: 'warning',
+    says: 'an elected replica that is overdue',
+    remedy: 'Check that replica. If it stays silent, a standby takes over and fills the gap.',
+  },
+  'other targets': {
+    health: 'warning',
+    says: 'replicas with different targets, which only one of them scrapes',
+    remedy:
+      'Give each pair, and each Prometheus shard, its own value of the cluster label. If they are one pair, compare their service discovery.',
+  },
+  'clock ahead': { health: 'warning', says: 'a replica whose clock is ahead', remedy: 'Fix the sender’s clock.' },
+  flapping: {
+    health: 'warning',
+    says: 'failed over more than three times in 30 minutes',
+    remedy: 'Check the replicas for restarts, or try a longer timeout with "tandem ha whatif".',
+  },
+  'no standby': {
+    health: 'warning',
+    says: 'only one replica that sends',
+    remedy:
+      'Check that the other server runs and writes to Tandem, with the same tenant and cluster label and a replica label of its own.',
+  },
+  pinned: {
+    health: 'warning',
+    says: 'a pin, which prevents failovers',
+    remedy: 'Release the pin when it is no longer needed.',
+  },
+  vacant: {
+    health: 'warning',
+    says: 'been silent for so long that no replica is elected',
+    remedy: `Start the replicas. ${RETIRE} Otherwise it is forgotten after dedup.forget_after.`,
+  },
+} as const;
+
+export interface Problem {
+  readonly kind: keyof typeof VERDICTS;
+  /** The replica that it concerns, if any. */
+  readonly replica?: string;
+  readonly aheadMs?: number;
+  readonly completeMs?: number;
+  /** Whether relabeling at the door could explain a silence. */
+  readonly mayBeRelabeled?: boolean;
+}
+
+export function finding(
+  { tenant, cluster }: ClusterName,
+  { kind, replica, aheadMs, completeMs, mayBeRelabeled = false }: Problem,
+): PairFinding {
+  const { health, says, remedy } = VERDICTS[kind];
+  const ahead = aheadMs === undefined ? '' : `, by ${formatSpan(aheadMs)}`;
+  const detail = replica === undefined ? '' : ` (${shorten(replica)}${ahead})`;
+  const complete = completeMs === undefined ? '' : `, and is complete up to ${formatTime(completeMs)}`;
+  const problem = `Cluster ${shorten(tenant)}/${shorten(cluster)} has ${says}${detail}${complete}.`;
+  const link = `#/pairs/${encodeURIComponent(tenant)}/${encodeURIComponent(cluster)}`;
+  return { verdict: kind, health, problem, remedy: mayBeRelabeled ? `${remedy} ${MAYBE_RELABELED}` : remedy, link };
+}
+
+/** More findings of one kind than this become a single one. */
+export const MAX_LISTED = 3;
+
+/** Lists what is wrong with all clusters, worst first. The length does not grow with their number. */
+export function pairFindings(pairs: readonly Pair[]): readonly Finding[] {
+  return Object.entries(VERDICTS).flatMap(([kind, { health, says }]): readonly Finding[] => {
+    const isOfKind = ({ verdict }: PairFinding): boolean => verdict === kind;
+    const found = pairs.flatMap(({ findings }) => findings.find(isOfKind) ?? []);
+    const [first] = found;
+    if (first === undefined || found.length <= MAX_LISTED) return found.map(({ verdict: _verdict, ...rest }) => rest);
+    const link = `#/pairs?verdict=${encodeURIComponent(kind)}`;
+    return [{ health, problem: `${found.length} clusters have ${says}.`, remedy: first.remedy, link }];
+  });
+}
+
+/** Lists the senders that lack the replica label or the cluster label. */
+export function senderFindings(senders: readonly Sender[]): readonly Finding[] {
+  return (['replica', 'cluster'] as const).flatMap((label) => {
+    const lacking = senders.filter((sender) => sender[label] === null);
+    const subjects = lacking.length > MAX_LISTED ? [`${lacking.length} senders lack`] : lacking.map(senderLacks);
+    return subjects.map((subject): Finding => ({
+      health: 'warning',
+      problem: `${subject} the ${label} label, so those series are not deduplicated.`,
+      remedy: `Add the ${label} label to the sender’s external_labels, and check that its write_relabel_configs keep it.`,
+      link: '#/pairs',
+    }));
+  });
+}
+
+function senderLacks({ tenant, cluster, replica }: Sender): string {
+  return cluster === null
+    ? `Sender ${shorten(replica ?? '')} of tenant ${shorten(tenant)} lacks`
+    : `A sender of cluster ${shorten(tenant)}/${shorten(cluster)} lacks`;
+}

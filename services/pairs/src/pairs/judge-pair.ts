@@ -1,0 +1,183 @@
+import type { Instance } from '@tandem/admin/status/instances';
+import { REPORT_INTERVAL_MS } from '@tandem/admin/status/rate-history';
+import type { Pair, Replica } from '@tandem/api/pairs';
+import { aliveAtMs, silentAfterMs } from '@tandem/dedup/election';
+
+import type { ClusterState, ReplicaStatus } from '../clusters/read-clusters.ts';
+import type { SampledCluster } from '../senders/judge-senders.ts';
+import type { Relabeled } from '../senders/relabeling.ts';
+import { finding, type Problem } from './findings.ts';
+import type { ClusterElections } from './recent-elections.ts';
+
+interface Circumstances extends ClusterElections {
+  /** The update timeout plus its jitter. */
+  readonly recordedEveryMs: number;
+  /** Whether the audit has found a fault within a day. */
+  readonly hasFaults: boolean;
+  /** What ingest's samples show, minutes before dedup's verdicts do. */
+  readonly sampled: SampledCluster | undefined;
+  readonly relabeled: Relabeled;
+  readonly nowMs: number;
+}
+
+/** These match the alert `TandemFrequentFailovers`. */
+const FLAP_WINDOW_MS = 1_800_000;
+const MAX_CALM_ELECTIONS = 3;
+
+/** Works out the roles of a cluster's replicas, and what is wrong with it. */
+export function judgePair(state: ClusterState, circumstances: Circumstances): Pair {
+  const { tenant, cluster, replica: elected, electedAtMs, failoverTimeoutMs, fill } = state;
+  const { recordedEveryMs } = circumstances;
+  const heardAtMs = state.heardAtMs ?? state.receivedAtMs;
+  const absence = absenceOf(state, circumstances);
+  const isSilent = absence !== undefined;
+  const replicas = state.replicas.map((replica) => describeReplica(replica, state, isSilent));
+  const problems: readonly Problem[] =
+    elected === null
+      ? [silence('vacant', circumstances.relabeled)]
+      : [
+          ...(isSilent
+            ? [absence]
+            : [...backlog(state), ...withSampled(liveProblems(state, replicas), state, circumstances)]),
+          ...habits(state, circumstances),
+        ];
+  const findings = [...(circumstances.hasFaults ? [{ kind: 'gaps' } as const] : []), ...problems]
+    .map((problem) => finding(state, problem))
+    .toSorted((a, b) => Number(b.health === 'failing') - Number(a.health === 'failing'));
+  const isCountingDown = problems.some(({ kind }) => kind === 'overdue');
+  return {
+    ...{ tenant, cluster, elected, electedAtMs, replicas, heardAtMs, recordedEveryMs, failoverTimeoutMs, findings },
+    health: findings[0]?.health ?? 'ok',
+    isPinned: state.pinned,
+    behindMs: isSilent || elected === null ? null : state.behindMs,
+    failoverAtMs: isCountingDown ? (heardAtMs ?? 0) + (failoverTimeoutMs ?? 0) - state.silentMs : null,
+    failoversIn24h: circumstances.failoverTimesMs.length,
+    fill: fill && { standby: fill.standby, targets: fill.targets },
+  };
+}
+
+/** Dedup says whether a cluster is silent. If it has long said nothing at all, the fault is Tandem's. */
+function absenceOf(state: ClusterState, { recordedEveryMs, relabeled, nowMs }: Circumstances): Problem | undefined {
+  if (state.unheardMs !== null) return silence('silent', relabeled);
+  const dueMs = aliveAtMs(state.receivedAtMs, state.replicas) + 2 * silentAfterMs(state.replicas, recordedEveryMs);
+  return nowMs > dueMs ? { kind: 'unwatched' } : undefined;
+}
+
+function silence(kind: 'silent' | 'vacant', relabeled: Relabeled): Problem {
+  return relabeled === 'all' ? { kind: 'relabeled' } : { kind, mayBeRelabeled: relabeled === 'some' };
+}
+
+/** The second replica of a cluster shows within this time, after the first one or after a start of ingest. */
+const PEER_WITHIN_MS = 45_000;
+
+/** Whether a cluster has a second replica, or it is too early to say that it has none. */
+export function mayHavePeer(state: ClusterState | undefined, instances: readonly Instance[], nowMs: number): boolean {
+  if (state === undefined || nowMs - (state.electedAtMs ?? 0) < PEER_WITHIN_MS) return true;
+  const ingests = instances.filter(({ isSilent, report }) => !isSilent && report.services.includes('ingest'));
+  if (ingests.every(({ report }) => report.sentAtMs - report.startedAtMs < PEER_WITHIN_MS)) return true;
+  return state.replicas.filter((one) => describeReplica(one, state, false).role !== 'gone').length > 1;
+}
+
+/** A replica's longest normal pause. Senders with a long scrape interval exceed the failover timeout between scrapes. */
+function quietLimitMs({ failoverTimeoutMs, replicas }: ClusterState): number {
+  return Math.max(failoverTimeoutMs ?? 0, ...replicas.map(({ expectedStepMs }) => 2 * expectedStepMs));
+}
+
+/** A shorter backlog is over before anybody has read of it. */
+const REPORTED_BACKLOG_MS = 60_000;
+
+function backlog({ behindMs: completeMs, heardAtMs }: ClusterState): readonly Problem[] {
+  return completeMs === null || (heardAtMs ?? 0) - completeMs < REPORTED_BACKLOG_MS
+    ? []
+    : [{ kind: 'behind', completeMs }];
+}
+
+function describeReplica(status: ReplicaStatus, state: ClusterState, isClusterSilent: boolean): Replica {
+  const { replica: name, lastRecordMs: heardAtMs, lagMs, score, completeness, targetsUp } = status;
+  const isGone = isClusterSilent || (state.heardAtMs ?? 0) - heardAtMs >= quietLimitMs(state);
+  const standbyRole = isGone ? 'gone' : 'standby';
+  return {
+    name,
+    role: name === state.replica ? 'elected' : standbyRole,
+    heardAtMs,
+    lagMs,
+    score: isGone ? null : score,
+    completeness,
+    targetsUp,
+  };
+}
+
+function liveProblems(state: ClusterState, replicas: readonly Replica[]): readonly Problem[] {
+  const gone = new Set(replicas.filter(({ role }) => role === 'gone').map(({ name }) => name));
+  const live = state.replicas.filter(({ replica }) => !gone.has(replica));
+  const problems = [...shardProblems(live), ...live.flatMap(senderProblems)];
+  const replica = state.replica ?? '';
+  if (state.pinned && state.silentMs >= (state.failoverTimeoutMs ?? Infinity)) {
+    return [{ kind: 'pinned and silent', replica }, ...problems];
+  }
+  if (replicas.some(({ role }) => role === 'standby')) {
+    return !state.pinned && isOverdue(state) ? [{ kind: 'overdue', replica }, ...problems] : problems;
+  }
+  // The second replica of a new pair gets some time to appear.
+  const isNew = gone.size === 0 && (state.heardAtMs ?? 0) - (state.electedAtMs ?? 0) < quietLimitMs(state);
+  return isNew ? problems : [...problems, { kind: 'no standby', replica }];
+}
+
+const REPORTED_WITHIN_MS = 2 * REPORT_INTERVAL_MS;
+/** Within this time it shows whether the uneven timestamps of a new cluster come from two senders. */
+const NEW_MS = 120_000;
+
+/** A replica that seems to be alone may be two senders, or have its peer under other labels. Those are the causes. */
+function withSampled(
+  problems: readonly Problem[],
+  state: ClusterState,
+  { sampled, nowMs }: Circumstances,
+): readonly Problem[] {
+  if (sampled === undefined) return problems;
+  const early: readonly Problem[] = [
+    ...sampled.shared.map((replica) => ({ kind: 'shared name', replica }) as const),
+    ...sampled.unlike(state.replica ?? '').map((replica) => ({ kind: 'other targets', replica }) as const),
+  ];
+  const isNamed = (one: Problem): boolean =>
+    problems.some(({ kind, replica }) => kind === one.kind && replica === one.replica);
+  const all = [...early.filter((one) => !isNamed(one)), ...problems];
+  const ageMs = nowMs - (state.electedAtMs ?? 0);
+  const isTooEarly = ageMs < (sampled.isUneven ? NEW_MS : quietLimitMs(state) + REPORTED_WITHIN_MS);
+  const isExplained = sampled.isDoubled || all.some(({ kind }) => kind === 'shared name');
+  return isTooEarly || isExplained ? all.filter(({ kind }) => kind !== 'no standby') : all;
+}
+
+/** Ingest separates shards only if the cluster label has the Operator's own value. */
+function shardProblems(replicas: readonly ReplicaStatus[]): readonly Problem[] {
+  const shards = replicas.flatMap(({ replica }) => {
+    const pod = /^(?:prometheus|prom-agent)-.+?(?:-shard-(\d+))?-\d+$/u.exec(replica);
+    return pod === null ? [] : [pod[1] ?? '0'];
+  });
+  return new Set(shards).size > 1 ? [{ kind: 'several shards' }] : [];
+}
+
+function senderProblems({ replica, verdict, aheadMs }: ReplicaStatus): readonly Problem[] {
+  if (verdict === 'shared') return [{ kind: 'shared name', replica }];
+  if (verdict === 'other-targets') return [{ kind: 'other targets', replica }];
+  return verdict === 'clock-ahead' ? [{ kind: 'clock ahead', replica, aheadMs }] : [];
+}
+
+/** A replica is overdue after this many of its longest pauses, and at the latest after this share of the timeout. */
+const OVERDUE_GAPS = 1.5;
+const OVERDUE_SHARE = 0.6;
+const MIN_OVERDUE_MS = 2000;
+
+function isOverdue({ replicas, replica: elected, silentMs, failoverTimeoutMs }: ClusterState): boolean {
+  const gapMs = replicas.find(({ replica }) => replica === elected)?.longestGapMs ?? 0;
+  const usualMs = gapMs === 0 ? Infinity : Math.max(MIN_OVERDUE_MS, OVERDUE_GAPS * gapMs);
+  return silentMs > Math.min(usualMs, OVERDUE_SHARE * (failoverTimeoutMs ?? Infinity));
+}
+
+function habits({ pinned, replica }: ClusterState, { elections, nowMs }: Circumstances): readonly Problem[] {
+  if (pinned) return [{ kind: 'pinned', replica: replica ?? '' }];
+  const automatic = elections.filter(
+    ({ reason, electedAtMs }) =>
+      reason !== 'operator' && reason !== 'first-seen' && nowMs - electedAtMs < FLAP_WINDOW_MS,
+  );
+  return automatic.length > MAX_CALM_ELECTIONS ? [{ kind: 'flapping' }] : [];
+}

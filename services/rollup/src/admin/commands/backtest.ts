@@ -1,0 +1,97 @@
+import { resolve } from 'node:path';
+
+import { CommandExit } from '@tandem/admin/command-exit';
+import { countFlag, tenantFlag, timeFlag } from '@tandem/admin/command/flags';
+import type { Host } from '@tandem/admin/command/host';
+import { withInterruption } from '@tandem/admin/terminal/interruption';
+import { formatJson, printReport } from '@tandem/admin/terminal/output';
+import { ProgressDisplay } from '@tandem/admin/terminal/progress';
+import { counted } from '@tandem/admin/text/words';
+import { parseSize } from '@tandem/runtime/config';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+import { createLogger, NO_LOGGER } from '@tandem/runtime/telemetry';
+
+import type { RuleGroup } from '../../engine/plan/rule.ts';
+import type { RollupConfig } from '../../setup/rollup-config.ts';
+import { aggregatedAs, readAggregations, readRuleGroups } from '../../setup/rule-files.ts';
+import { backtestRules, backtestSettings } from '../rules/backtest.ts';
+import { backtestJson, backtestText } from './backtest-report.ts';
+
+/** A short run shows no progress. */
+const QUIET_MS = 1000;
+
+interface BacktestFlags {
+  readonly from: string;
+  readonly to: string;
+  readonly tenant?: string;
+  readonly limit: string;
+  readonly maxMemory: string;
+  readonly perCluster?: boolean;
+  readonly json?: boolean;
+}
+
+/** Runs `tandem rules backtest`. Returns 1 if nothing could be evaluated, a rule cannot run, or it stopped early. */
+export function backtest(args: readonly string[], flags: BacktestFlags, host: Host<RollupConfig>): Promise<number> {
+  const nowMs = Date.now();
+  const fromMs = timeFlag('--from', flags.from, nowMs) ?? nowMs;
+  const toMs = Math.min(nowMs, timeFlag('--to', flags.to, nowMs) ?? nowMs);
+  if (fromMs >= toMs)
+    throw CommandExit.usage(`--from: expected a time before --to and before now, got "${flags.from}"`);
+  const listed = countFlag('--limit', flags.limit);
+  const maxBytes = parseSize(flags.maxMemory);
+  if (maxBytes === undefined)
+    throw CommandExit.usage(`--max-memory: expected a size such as 2GiB, got "${flags.maxMemory}"`);
+  const { operands: files, argv } = host.takeAllOperands(args);
+  if (files.length === 0)
+    throw CommandExit.usage('the rule file is missing: tandem rules backtest rules.yml --from 6h');
+  return withInterruption((interrupted) =>
+    host.withLog(argv, async (log, config) => {
+      const tenant = tenantFlag(flags.tenant) ?? config.ingest.default_tenant;
+      const running = readRuleGroups(config, NO_LOGGER);
+      const tried = groupsIn(files, config, flags.perCluster === true).map((group) => likeRunning(group, running));
+      const tooLarge = new AbortController();
+      const display = new ProgressDisplay(process.stderr, () => performance.now());
+      const outcome = await backtestRules(log, backtestSettings(config), {
+        ...{ tried, running, tenant, fromMs, toMs, nowMs, listed },
+        isAggregated: aggregatedAs(readAggregations(config, NO_LOGGER).names),
+        signal: AbortSignal.any([interrupted, tooLarge.signal]),
+        onProgress: (done, samples) => {
+          if (Date.now() > nowMs + QUIET_MS) display.update({ done, total: 1 }, `${counted(samples, 'sample')} read`);
+          if (process.memoryUsage.rss() > maxBytes) tooLarge.abort();
+        },
+      }).finally(() => display.clear());
+      const stopped = tooLarge.signal.aborted
+        ? `stopped at --max-memory (${flags.maxMemory}): raise it, or try fewer rules, narrower selectors or shorter windows`
+        : 'interrupted';
+      const warnings = [...outcome.warnings, ...(outcome.isFinished ? [] : [stopped])];
+      const text =
+        flags.json === true
+          ? formatJson(backtestJson({ ...outcome, warnings }, tenant))
+          : backtestText(outcome, tenant);
+      printReport({ text, notes: warnings.map((warning) => `warning: ${warning}`) });
+      const hasRun = outcome.range !== undefined && outcome.rules.every(({ refusal }) => refusal === undefined);
+      return hasRun && outcome.isFinished ? EXIT_CODES.clean : EXIT_CODES.failed;
+    }),
+  );
+}
+
+/** A group runs for each cluster if a running one with its name does, because the file may be an edited copy. */
+function likeRunning(group: RuleGroup, running: readonly RuleGroup[]): RuleGroup {
+  const perCluster = running.find((other) => other.perCluster && other.name === group.name)?.perCluster;
+  return { ...group, ...(perCluster && { perCluster }) };
+}
+
+/** Alerting rules are tried even while `rollup.alerting.enabled` is off. @throws {CommandExit} 2 if a file is invalid */
+function groupsIn(files: readonly string[], config: RollupConfig, isPerCluster: boolean): readonly RuleGroup[] {
+  const alerting = { ...config.rollup.alerting, enabled: true };
+  const paths = files.map((file) => resolve(file));
+  const rollup = {
+    ...config.rollup,
+    alerting,
+    rule_files: paths,
+    per_cluster: { files: isPerCluster ? paths : [], groups: [] },
+  };
+  const groups = readRuleGroups({ ...config, rollup }, createLogger({ level: 'warn', format: config.log.format }));
+  if (groups.some(({ rules }) => rules.length > 0)) return groups;
+  throw CommandExit.usage(`there are no rules in ${files.join(', ')}`);
+}

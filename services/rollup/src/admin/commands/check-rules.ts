@@ -1,0 +1,126 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import { durationFlag } from '@tandem/admin/command/flags';
+import type { Host } from '@tandem/admin/command/host';
+import { formatJson } from '@tandem/admin/terminal/output';
+import { counted } from '@tandem/admin/text/words';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+
+import type { RollupConfig } from '../../setup/rollup-config.ts';
+import { perClusterAsIn } from '../../setup/rule-files.ts';
+import { type CheckedRule, type CheckedRuleFile, checkRuleFiles } from '../check/rules.ts';
+
+export interface CheckRulesFlags {
+  readonly evaluationInterval: string;
+  readonly maxWindow: string;
+  readonly scrapeInterval: string;
+  readonly 'config.file'?: string;
+  readonly perCluster?: boolean;
+  readonly lintFatal?: boolean;
+  readonly alerting?: boolean;
+  readonly json?: boolean;
+}
+
+/** The exit code of `promtool check rules --lint-fatal` when there are only warnings. */
+export const LINT_EXIT_CODE = 3;
+
+const ALERTING_NOTE = 'Alerting rules run only with rollup.alerting.enabled: true. See docs/alerting-rules.md.';
+
+/**
+ * Runs `tandem check rules`. Returns 1 if Prometheus would reject a file. With `--lint-fatal`, it returns 3 if a rule
+ * has a warning or cannot be computed on the stream. Alerting rules may stay on the replicas, so they count only with
+ * `--alerting`.
+ */
+export function checkRules(files: readonly string[], flags: CheckRulesFlags, host: Host<RollupConfig>): number {
+  const intervalMs = intervalFlag('--evaluation-interval', flags.evaluationInterval, '1m');
+  const scrapeIntervalMs = intervalFlag('--scrape-interval', flags.scrapeInterval, '15s');
+  const maxWindowMs = durationFlag('--max-window', flags.maxWindow, '1h') ?? 0;
+  const check = { defaults: { intervalMs, queryOffsetMs: 0 }, maxWindowMs, scrapeIntervalMs };
+  const warn = (problems: string): void => console.error(`warning: rollup.per_cluster is not applied: ${problems}`);
+  const checked = checkRuleFiles(
+    files,
+    check,
+    perClusterAsIn(host.configOrDefaults(flags['config.file'], warn), flags.perCluster === true),
+  );
+  if (flags.json === true) console.log(formatJson(checked));
+  else printRulesReport(checked);
+  if (checked.some(({ problems }) => problems.length > 0)) return EXIT_CODES.failed;
+  const linted = checked
+    .flatMap(({ rules }) => rules)
+    .filter(({ type }) => type === 'recording' || flags.alerting === true);
+  const failsLint = linted.some(hasLintProblems);
+  return flags.lintFatal === true && failsLint ? LINT_EXIT_CODE : EXIT_CODES.clean;
+}
+
+/** @throws {CommandExit} 2 unless it is a positive duration */
+function intervalFlag(flag: string, text: string, example: string): number {
+  const intervalMs = durationFlag(flag, text, example) ?? 0;
+  if (intervalMs > 0) return intervalMs;
+  throw CommandExit.usage(`${flag}: expected a positive duration such as ${example}, got "${text}"`);
+}
+
+function hasLintProblems({ verdict, warnings }: CheckedRule): boolean {
+  return verdict === 'refused' || warnings.length > 0;
+}
+
+function printRulesReport(checked: readonly CheckedRuleFile[]): void {
+  for (const result of checked) console.log(rulesReport(result));
+  const rules = checked.flatMap((result) => result.rules);
+  const count = (verdict: CheckedRule['verdict']): number => rules.filter((rule) => rule.verdict === verdict).length;
+  const streamed = count('streamed');
+  const refused = count('refused');
+  const alerting = count('alerting');
+  if (alerting > 0) console.log(`${ALERTING_NOTE}\n`);
+  console.log(
+    `${counted(streamed, 'rule')} on the stream, ${refused} not, ${counted(alerting, 'alerting rule')} if enabled`,
+  );
+}
+
+/** Formats the result for one file. It starts like `promtool check rules` and ends with an empty line. */
+export function rulesReport({ file, problems, warnings, rules }: CheckedRuleFile): string {
+  if (problems.length > 0) {
+    return [
+      `Checking ${file}`,
+      '  FAILED:',
+      ...problems.map((problem) => (problem.startsWith(file) ? problem : `${file}:${problem}`)),
+      '',
+    ].join('\n');
+  }
+  return [
+    `Checking ${file}`,
+    `  SUCCESS: ${rules.length} rules found`,
+    ...warnings.map((warning) => `  WARNING: ${file}:${warning}`),
+    ...rules.flatMap((rule) => formatRule(file, rule)),
+    '',
+  ].join('\n');
+}
+
+function formatRule(
+  file: string,
+  { line, group, name, verdict, perCluster, refusal, cost, warnings }: CheckedRule,
+): readonly string[] {
+  const head = `${file}:${line}: group ${JSON.stringify(group)}, ${JSON.stringify(name)}: `;
+  const advice = warnings.map((warning) => `${head}warning: ${warning}`);
+  const kind = verdict === 'alerting' ? 'an alerting rule, ' : '';
+  if (refusal === undefined)
+    return [`${head}${kind}on the stream${perCluster ? ' for each cluster' : ''}${formatCost(cost)}`, ...advice];
+  const { reason, at } = refusal;
+  const marks = ' '.repeat(at.column - 1) + '^'.repeat(at.length);
+  return [
+    `${head}not on the stream: ${at.line}:${at.column}: ${reason}`,
+    `    ${at.lineText}`,
+    `    ${marks}`,
+    ...advice,
+  ];
+}
+
+function formatCost(cost: CheckedRule['cost']): string {
+  if (cost === undefined || cost.memoryBytes === 0) return ', keeps no series';
+  const log = cost.logBytes > 0 ? ` and ${roughSize(cost.logBytes)} in the log` : '';
+  return `, about ${roughSize(cost.memoryBytes)} of memory${log} per ${cost.series} series`;
+}
+
+/** Formats an estimate with two significant digits. */
+function roughSize(bytes: number): string {
+  const power = Math.min(3, Math.max(1, Math.floor(Math.log2(bytes) / 10)));
+  return `${Number((bytes / 1024 ** power).toPrecision(2))} ${['B', 'KiB', 'MiB', 'GiB'][power] ?? ''}`;
+}

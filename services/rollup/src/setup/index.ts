@@ -1,0 +1,4 @@
+export { federationSettings, longestLookbackOf, readRules, rollupSettings } from './rollup-settings.ts';
+export { forwardsRollups, hasRollups } from './rollup-config.ts';
+export { clusterLabelsOf, perClusterAsIn, type RuleConfig, ruleConfigOf } from './rule-files.ts';
+export { rulePacker, unpackRules } from './packed-rules.ts';

@@ -1,0 +1,38 @@
+import type { StreamConfig } from '@tandem/admin/context';
+import type { ConfigOf } from '@tandem/runtime/config';
+import type { LogFormat } from '@tandem/runtime/telemetry';
+
+import type { rollupSection } from '../config.ts';
+
+/** The keys of `tandem.yaml` that rollup reads. */
+export interface RollupConfig extends StreamConfig {
+  readonly rollup: ConfigOf<typeof rollupSection>;
+  readonly stream: StreamConfig['stream'] & { readonly samples_retention_time: number };
+  readonly ingest: {
+    readonly default_tenant: string;
+    readonly tenant_header: string;
+    readonly max_decoded_size: number;
+    readonly credentials: { readonly length: number };
+  };
+  readonly dedup: {
+    readonly cluster_label: string;
+    readonly overrides: readonly { readonly tenant: string; readonly cluster_label?: string | undefined }[];
+    readonly forget_after: number;
+    readonly watermark_delay: number;
+    readonly watermark_early: boolean;
+    readonly watermark_patience: number;
+  };
+  readonly forward: { readonly targets: { readonly length: number } };
+  readonly web: { readonly external_url?: URL | undefined };
+  readonly log: { readonly format: LogFormat };
+}
+
+/** Returns whether rollup produces series that are forwarded to the targets. */
+export function forwardsRollups({ rollup }: Pick<RollupConfig, 'rollup'>): boolean {
+  return rollup.rule_files.length + rollup.stream_aggregation_files.length > 0;
+}
+
+/** Returns whether any rules, stream aggregations or federation selectors are configured. */
+export function hasRollups(config: Pick<RollupConfig, 'rollup'>): boolean {
+  return forwardsRollups(config) || config.rollup.federate.match.length > 0;
+}
