@@ -6,7 +6,7 @@ export { ALERT_FLAGS } from './commands/alerts/alert-flags.ts';
 export type { Flag } from './commands/alerts/flag.ts';
 export { commandPath, commandTree } from '@tandem/admin/command/tandem-command';
 export { AUDIT_METRICS } from '@tandem/pairs';
-export { createProgram } from './program.ts';
+export { createProgram, MOST_USED } from './program.ts';
 export { tandemSchema } from './setup/config/schema.ts';
 export { ENCODING_METRICS } from './process/pipeline/encoding-switch.ts';
 export { LOG_METRICS } from './setup/log/health.ts';

@@ -23,6 +23,9 @@ import { addPartitionOfCommand, addTopicCommands } from './commands/topics/cli.t
 import { addWhyCommand } from './commands/why-alert/cli.ts';
 import { describeVersion } from './version.ts';
 
+/** The help and the reference begin with these commands. */
+export const MOST_USED: ReadonlySet<string> = new Set('up alerts top doctor ha nflog check rules demo help'.split(' '));
+
 /** Defines the command line. */
 export function createProgram(): Command {
   const program = new TandemCommand('tandem', async () => (await import('./commands/parsing/tandem-host.ts')).HOST)
@@ -35,10 +38,10 @@ export function createProgram(): Command {
       process.exitCode = error.exitCode === 0 ? 0 : EXIT_CODES.usage;
       throw error;
     });
-  program.commandsGroup('Run:');
+  program.commandsGroup('Advanced: run and set up');
   addServiceCommands(program, async () => (await import('./console/routes.ts')).consoleRoutes);
   addAlertsCommand(program, async () => (await import('./console/routes.ts')).alertsConsoleRoutes);
-  program.commandsGroup('Inspect and steer:');
+  program.commandsGroup('Advanced: the log and its samples');
   addTopCommand(program);
   addDoctorCommand(program);
   addHaCommands(program);
@@ -50,7 +53,7 @@ export function createProgram(): Command {
   addLogCommands(program);
   addReplayCommand(program);
   addBackfillCommand(program);
-  program.commandsGroup('Try and set up:');
+  program.commandsGroup('Advanced: run and set up');
   addCheckCommands(program);
   addWhyCommand(addRulesCommands(program));
   addTemplateCommands(program);
@@ -64,6 +67,7 @@ export function createProgram(): Command {
     .runs(async () => (await import('./demo/command.ts')).demo);
   addCompletionCommand(program);
   addHelpCommand(program);
+  for (const command of program.commands) if (MOST_USED.has(command.name())) command.helpGroup('Most used:');
   addOutputOptions(program);
   return program;
 }

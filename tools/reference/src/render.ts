@@ -13,7 +13,6 @@ import { DEDUP_METRICS } from '@tandem/dedup';
 import { FORWARD_METRICS } from '@tandem/forward';
 import { INGEST_METRICS } from '@tandem/ingest';
 import { NOTIFIER_METRICS, ROLLUP_METRICS } from '@tandem/rollup';
-import { configKeys } from '@tandem/runtime/config';
 import { ERROR_CATALOGUE } from '@tandem/runtime/errors';
 import { RELOAD_METRICS } from '@tandem/runtime/lifecycle';
 import { SERVER_METRICS } from '@tandem/runtime/server';
@@ -24,14 +23,15 @@ import {
   commandPath,
   commandTree,
   createProgram,
-  type Flag,
   ENCODING_METRICS,
   EXPOSURE_METRICS,
+  type Flag,
   LOG_METRICS,
+  MOST_USED,
   SPACE_METRICS,
-  tandemSchema,
 } from '@tandem/tandem';
 
+import { configPage } from './config-page.ts';
 import { CONSOLE_ACTIONS, CONSOLE_VIEWS, HTTP_ROUTES } from './http.ts';
 import { code, type Page, page, table } from './markdown.ts';
 import { topicsPage } from './topics-page.ts';
@@ -39,24 +39,6 @@ import { topicsPage } from './topics-page.ts';
 /** Generates the pages of `docs/reference` from the definitions that the code uses. */
 export function renderReference(): readonly Page[] {
   return [configPage(), metricsPage(), errorsPage(), httpPage(), cliPage(), topicsPage()];
-}
-
-function configPage(): Page {
-  const rows = configKeys(tandemSchema).map((key) => [
-    code(key.path),
-    key.type,
-    key.required ? 'required' : code(key.default),
-    key.description,
-    key.flag === undefined ? 'file only' : `${code(key.flag)} ${code(key.env)}`,
-  ]);
-  return page('config', 'Configuration', [
-    'Tandem reads the file in `--config.file`, or `tandem.yaml` in the working directory if it exists. Flags override\n' +
-      'environment variables, which override the file. Lists are comma-separated in flags and variables.\n' +
-      '`${NAME}` in a value in the file expands to that environment variable, except in the text of relabeling rules.\n' +
-      'Unknown keys are rejected. Paths in the file are\n' +
-      'relative to the file. Paths in flags and variables, and `storage.path`, are relative to the working directory.\n',
-    table(['key', 'type', 'default', 'description', 'flag and variable'], rows),
-  ]);
 }
 
 function metricsPage(): Page {
@@ -126,16 +108,22 @@ function httpPage(): Page {
 
 function cliPage(): Page {
   const leaves = commandTree(createProgram()).filter(({ commands }) => commands.length === 0);
-  const rows = leaves.map((command) => [
-    code(commandPath(command)),
-    command.description(),
-    command.options.map((option) => code(option.flags)).join(', '),
-  ]);
+  const rows = (isMostUsed: boolean): readonly (readonly string[])[] =>
+    leaves
+      .filter((command) => MOST_USED.has(commandPath(command).split(' ')[1] ?? '') === isMostUsed)
+      .map((command) => [
+        code(commandPath(command)),
+        command.description(),
+        command.options.map((option) => code(option.flags)).join(', '),
+      ]);
   return page('cli', 'Command line', [
     'Commands that read the configuration also accept its keys as flags, which `tandem help configuration` lists.\nLists of sections, such as `forward.targets`, can only be set in the file.\n\n' +
       '`-o table`, the default, prints for people. `-o json` is the same as `--json`, and `-o yaml` prints the same data as\nYAML. A stream such as `tandem nflog tail` prints a line of JSON or a YAML document for each item.\n\n' +
       'The exit code is 0 on success, 1 on failure, 2 for an invalid configuration or command line, and 3 if shutdown did\nnot finish in time or `doctor` could not look.\n',
-    table(['command', 'description', 'flags'], rows),
+    '## Most used\n',
+    table(['command', 'description', 'flags'], rows(true)),
+    '## Advanced\n',
+    table(['command', 'description', 'flags'], rows(false)),
     '## tandem alerts\n\n' +
       'This command accepts the flags of Alertmanager 0.35. Like Alertmanager, it exits with 0 after a shutdown and with 1\n' +
       'otherwise. Tandem’s configuration flags take the prefix `--tandem.`, as in `--tandem.stream.driver=kafka`.\n',
