@@ -165,7 +165,7 @@ export const HEADER_GROUPS = {
     ),
   }),
   clusters: group('A cluster or shard in `clusters`', ['dedup'], {
-    pulses: header('pulses', TEXT, '5a7df2f6', ['dedup']).means('The replicas’ signs of life, in JSON.'),
+    signsOfLife: header('pulses', TEXT, '5a7df2f6', ['dedup']).means('The replicas’ signs of life, in JSON.'),
     historyMs: header('history-ts', BOUND, '5a7df2f6', ['dedup']).means(
       'How far back the next owner must read to know the series.',
     ),

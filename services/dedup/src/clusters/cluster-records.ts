@@ -78,7 +78,7 @@ export function clusterOutput(
   source: SourcePosition,
 ): OutgoingRecord {
   const merged = encodeMerge(merge);
-  const { replicas, pulses } = encodeLives(state.replicas.slotted);
+  const { replicas, signs } = encodeLives(state.replicas.slotted);
   const { value, headers } = clusterRecord.encode({
     tenant,
     cluster,
@@ -98,7 +98,7 @@ export function clusterOutput(
     value,
     headers: {
       ...headers,
-      ...(state.kind === 'elected' && { [HEADER.pulses]: pulses }),
+      ...(state.kind === 'elected' && { [HEADER.signsOfLife]: signs }),
       ...merged.headers,
       ...headersOf({ behindMs, unheardMs }),
     },
@@ -123,7 +123,12 @@ export function readCluster(record: Pick<LogRecord, 'value' | 'headers'>): Store
   const known = replicas.map(({ replica, lastRecordMs, highTimestampMs }) => {
     return { replica, heardAtMs: lastRecordMs, highTimestampMs };
   });
-  const merge = decodeMerge(decoded.value, record.headers, known, decodeLives(replicas, record.headers[HEADER.pulses]));
+  const merge = decodeMerge(
+    decoded.value,
+    record.headers,
+    known,
+    decodeLives(replicas, record.headers[HEADER.signsOfLife]),
+  );
   const state = toClusterState(decoded.value, merge.replicas);
   return { tenant, cluster, sourceOffset, shards, merge, state, unheardMs: readHeader(record.headers, 'unheardMs') };
 }

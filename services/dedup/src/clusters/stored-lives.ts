@@ -7,8 +7,8 @@ const FIELDS = [
   'firstMs',
   'lastMs',
   'samples',
-  'lifeDebt',
-  'witnessDebt',
+  'lifeShortfall',
+  'healthShortfall',
   'signMs',
   'signActiveMs',
   'gapMs',
@@ -21,17 +21,17 @@ const FIELDS = [
 ] as const satisfies readonly (keyof ReplicaLife)[];
 
 /** Encodes the lives that have a slot. JSON keeps every bit of a finite number, so a new owner continues exactly. */
-export function encodeLives(lives: readonly ReplicaLife[]): { replicas: Cluster['replicas']; pulses: string } {
+export function encodeLives(lives: readonly ReplicaLife[]): { replicas: Cluster['replicas']; signs: string } {
   const replicas = lives.map((life) => {
     const { replica, lastRecordMs, highMs } = life;
     return { replica, lastRecordMs, highTimestampMs: highMs === -Infinity ? null : highMs, health: life };
   });
-  return { replicas, pulses: JSON.stringify(lives.map((life) => FIELDS.map((field) => life[field]))) };
+  return { replicas, signs: JSON.stringify(lives.map((life) => FIELDS.map((field) => life[field]))) };
 }
 
 /** A replica whose part of the header is absent or unreadable counts as alive at its last record. */
-export function decodeLives(replicas: Cluster['replicas'], pulses = '[]'): readonly ReplicaLife[] {
-  const rows = parseRows(pulses);
+export function decodeLives(replicas: Cluster['replicas'], signs = '[]'): readonly ReplicaLife[] {
+  const rows = parseRows(signs);
   return replicas.map(({ replica, lastRecordMs, highTimestampMs, health }, at) => {
     const life = new ReplicaLife(replica);
     life.begin(lastRecordMs, health.heardActiveMs);

@@ -49,7 +49,7 @@ export function count({ replicas, replica: elected }: ElectedState, record: Obse
   const others = replicas.slotted.filter((life) => life !== sender);
   for (const life of others) {
     life.missedScrapes += (record.upSamples ?? 0) / others.length;
-    life.witnessedBy(sender, beat);
+    life.compareWith(sender, beat);
   }
 }
 

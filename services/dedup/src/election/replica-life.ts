@@ -47,11 +47,11 @@ const ENOUGH_SPAN_MS = 360_000;
 const TARGETS_KEPT = 0.9;
 const MIN_UP_SAMPLES = 0.001;
 
-/** The shares of the cluster's rate that keep a replica alive, and that let it witness the death of another. */
+/** The shares of the cluster's rate that keep a replica alive, and that make it a healthy peer of the others. */
 const LIFE_SHARE = 0.1;
-const WITNESS_SHARE = 0.5;
-/** A debt covers at most this many failover timeouts, so that a replica that returns soon pays it. */
-const DEBT_TIMEOUTS = 2;
+const HEALTHY_SHARE = 0.5;
+/** A shortfall covers at most this many failover timeouts, so that a replica that returns soon makes it up. */
+const SHORTFALL_TIMEOUTS = 2;
 /** A replica's recent rate is averaged over about this much log time, and over at least the shorter one. */
 const RECENT_MS = 120_000;
 const LEAST_RECENT_MS = 15_000;
@@ -93,10 +93,10 @@ export class ReplicaLife {
   /** Log time and active time of its last sign of life. */
   signMs = -Infinity;
   signActiveMs = 0;
-  /** The decayed count of its samples, and those that it lacks for a sign of life and for being a witness. */
+  /** The decayed count of its samples, and those that it lacks for a sign of life and for being healthy. */
   samples = 0;
-  lifeDebt = 0;
-  witnessDebt = 0;
+  lifeShortfall = 0;
+  healthShortfall = 0;
   /** The longest active time between its signs of life, in the current period and in the one before. */
   gapMs = 0;
   earlierGapMs = 0;
@@ -272,15 +272,15 @@ export class ReplicaLife {
   }
 
   /** Lapses if the record that another replica has just counted shows that this one is dead. */
-  witnessedBy(witness: ReplicaLife, { activeMs, timeoutMs }: Beat): void {
+  compareWith(peer: ReplicaLife, { activeMs, timeoutMs }: Beat): void {
     const overdueMs = activeMs - this.signActiveMs - timeoutMs;
-    if (overdueMs < 0 || this.isLapsed || witness.witnessDebt > 0) return;
+    if (overdueMs < 0 || this.isLapsed || peer.healthShortfall > 0) return;
     // A new replica may have large and slow targets whose turn has not come, unless it misses too many scrapes for that.
     const isNew = this.signMs - this.firstMs < LONGEST_GAP_MS;
     if (isNew && this.hasTargets && this.missedScrapes < MOST_MISSED_SCRAPES && overdueMs < LONGEST_GAP_MS) return;
-    // If the witness has just paused too, the cause is a slow job or an outage of Tandem.
-    const usualMs = quietMs(Math.max(this.gapMs, this.earlierGapMs, witness.pauseMs), timeoutMs);
-    this.isLapsed = overdueMs >= usualMs && witness.lastMs - witness.firstMs >= usualMs + timeoutMs;
+    // If the peer has just paused too, the cause is a slow job or an outage of Tandem.
+    const usualMs = quietMs(Math.max(this.gapMs, this.earlierGapMs, peer.pauseMs), timeoutMs);
+    this.isLapsed = overdueMs >= usualMs && peer.lastMs - peer.firstMs >= usualMs + timeoutMs;
     if (this.isLapsed && this.lastRecordMs > this.signMs) this.#disbelieve();
   }
 
@@ -291,21 +291,21 @@ export class ReplicaLife {
     this.weighedSamples = this.weighedSpanMs = this.openSamples = 0;
   }
 
-  /** Pays its debts with a record's samples. Clearing the first is a sign of life. */
+  /** Makes up its shortfalls with a record's samples. Clearing the first is a sign of life. */
   #pay({ timestampMs, samples = 0, upSamples = 0, downSamples = 0 }: ObservedRecord, beat: Beat): void {
     const elapsedMs = Math.max(0, timestampMs - this.lastMs);
     const decayed = (count: number): number => (count * RECENT_MS) / (RECENT_MS + elapsedMs);
-    const owed = (debt: number, rate: number): number =>
-      Math.max(0, Math.min(debt + rate * elapsedMs, rate * DEBT_TIMEOUTS * beat.timeoutMs) - samples);
+    const lacking = (shortfall: number, rate: number): number =>
+      Math.max(0, Math.min(shortfall + rate * elapsedMs, rate * SHORTFALL_TIMEOUTS * beat.timeoutMs) - samples);
     this.lastMs = timestampMs;
     this.samples = decayed(this.samples) + samples;
     this.missedScrapes = decayed(this.missedScrapes) - OWN_SCRAPES * upSamples;
     this.hasTargets ||= upSamples > 0;
     // A replica that keeps scraping and reports targets as down explains why it sends little. Its score deals with that.
     const isExcused = downSamples > 0 && this.missedScrapes <= 0;
-    this.lifeDebt = isExcused ? 0 : owed(this.lifeDebt, LIFE_SHARE * beat.rate);
-    this.witnessDebt = owed(this.witnessDebt, WITNESS_SHARE * beat.rate);
-    if (this.lifeDebt === 0) this.#noteSign(timestampMs, beat);
+    this.lifeShortfall = isExcused ? 0 : lacking(this.lifeShortfall, LIFE_SHARE * beat.rate);
+    this.healthShortfall = lacking(this.healthShortfall, HEALTHY_SHARE * beat.rate);
+    if (this.lifeShortfall === 0) this.#noteSign(timestampMs, beat);
   }
 
   #noteSign(timestampMs: number, { activeMs, timeoutMs }: Beat): void {

@@ -18,7 +18,7 @@ const RETRY_MS = 6000;
 const PERIOD_MS = 60_000;
 
 /** The greatest values of one period. */
-interface Habit {
+interface Peaks {
   /** The age of a record that has the key's newest sample, and of any record. */
   delayMs: number;
   oldestMs: number;
@@ -76,8 +76,8 @@ export class ClusterClock {
   #isOnTime = true;
   #backlog: Backlog | undefined;
   #periodFromMs = -Infinity;
-  #habit: Habit = { delayMs: 0, oldestMs: 0, gapMs: 0 };
-  #usual: Habit = { ...this.#habit };
+  #peaks: Peaks = { delayMs: 0, oldestMs: 0, gapMs: 0 };
+  #usual: Peaks = { ...this.#peaks };
 
   /** Log time of its last record. */
   get nowMs(): number {
@@ -102,7 +102,7 @@ export class ClusterClock {
     const ageMs = receivedAtMs - timeMs;
     const beforeMs = this.#newestMs;
     const gapMs = beforeMs === -Infinity ? 0 : Math.max(0, nowMs - this.#nowMs);
-    const isAfterPause = gapMs > Math.max(this.#usual.gapMs, this.#habit.gapMs) + LATE_MS;
+    const isAfterPause = gapMs > Math.max(this.#usual.gapMs, this.#peaks.gapMs) + LATE_MS;
     const isLate = ageMs > this.#usual.delayMs + LATE_MS;
     if (this.#backlog !== undefined && isAfterPause && this.behindMs !== undefined) this.#backlog.lateAtMs = nowMs;
     this.#moveTo(nowMs, gapMs);
@@ -146,19 +146,19 @@ export class ClusterClock {
     if (nowMs >= this.#periodFromMs + PERIOD_MS) {
       this.#periodFromMs = nowMs;
       // A backlog says nothing about the usual ages.
-      this.#usual = this.#habit;
-      this.#habit = this.#backlog === undefined ? { delayMs: 0, oldestMs: 0, gapMs } : { ...this.#usual, gapMs };
+      this.#usual = this.#peaks;
+      this.#peaks = this.#backlog === undefined ? { delayMs: 0, oldestMs: 0, gapMs } : { ...this.#usual, gapMs };
     }
-    this.#habit.gapMs = Math.max(this.#habit.gapMs, gapMs);
+    this.#peaks.gapMs = Math.max(this.#peaks.gapMs, gapMs);
   }
 
-  #learn(delayMs: number, oldestMs: number, habit = this.#habit): void {
-    habit.delayMs = Math.max(habit.delayMs, delayMs);
-    habit.oldestMs = Math.max(habit.oldestMs, oldestMs);
+  #learn(delayMs: number, oldestMs: number, peaks = this.#peaks): void {
+    peaks.delayMs = Math.max(peaks.delayMs, delayMs);
+    peaks.oldestMs = Math.max(peaks.oldestMs, oldestMs);
   }
 
   #noteLate(backlog: Backlog, ageMs: number): void {
-    const isAlwaysOld = Math.abs(ageMs - Math.max(this.#usual.oldestMs, this.#habit.oldestMs)) <= LATE_MS;
+    const isAlwaysOld = Math.abs(ageMs - Math.max(this.#usual.oldestMs, this.#peaks.oldestMs)) <= LATE_MS;
     if (this.#isOnTime && isAlwaysOld) return;
     backlog.lateAtMs = this.#nowMs;
     const { lag } = backlog;
@@ -171,7 +171,7 @@ export class ClusterClock {
 
   /** Takes the age of a late record as usual. */
   #settle(ageMs: number): void {
-    for (const habit of [this.#usual, this.#habit]) this.#learn(this.#isOnTime ? 0 : ageMs, ageMs, habit);
+    for (const peaks of [this.#usual, this.#peaks]) this.#learn(this.#isOnTime ? 0 : ageMs, ageMs, peaks);
     this.#backlog = undefined;
     this.#isOnTime = true;
   }

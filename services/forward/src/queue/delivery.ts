@@ -57,18 +57,18 @@ const PATIENCE = 5;
 const SLOW_MS = 1000;
 /** Data is at fault once it has failed this often in a row while other data passed. Half do for a proven status. */
 const PROOFS = 8;
-/** After a witness has failed too, the round tries no other for a tenth of the time that it has failed, or this long. */
+/** After a probe has failed too, the round tries no other for a tenth of the time that it has failed, or this long. */
 const MAX_PAUSE_MS = 30_000;
-/** Series that are set aside need no witness if the target has accepted samples within this time. */
+/** Series that are set aside need no probe if the target has accepted samples within this time. */
 const RECENT_MS = 60_000;
-/** A 429, a 401 or 403 and a wrong route are mostly about one tenant, so they need no witness either. */
+/** A 429, a 401 or 403 and a wrong route are mostly about one tenant, so they need no probe either. */
 const TENANT_REASONS: ReadonlySet<FailedAttempt['reason']> = new Set(['throttled', 'not-accepted', 'misconfigured']);
 /** No limit of size is as low as this. */
 const SMALL_SAMPLES = 100;
 
 /**
  * Sends the requests of one tenant in one round, and finds who is to blame for a failure. Whatever the status, data is
- * to blame only while other data gets through. The witness of that is a single sample, which the target also gets in
+ * to blame only while other data gets through. The probe for that is a single sample, which the target also gets in
  * its usual request. The first must be new to the target, because one that can store nothing may still accept a repeat.
  */
 export class Delivery {
@@ -121,11 +121,11 @@ export class Delivery {
         const isLast = content === 'last';
         const isDue = attempt + 1 >= PATIENCE || (isLast && isProven);
         const isLarge = content === 'records' || (!isLast && request.samples > SMALL_SAMPLES);
-        // A rate limit lets a small witness through, and a timeout gives no answer to compare.
+        // A rate limit lets a small probe through, and a timeout gives no answer to compare.
         const isThrottled = reason === 'throttled' && (isLarge || (!isLast && status !== undefined));
         const isHalved = isThrottled || (reason === 'timeout' && content === 'records');
         const isTested = isDue && !isHalved && (status !== undefined || (reason === 'network' && isLarge));
-        // Every other proof takes two witnesses, or a balancer with a dead backend could fail this request alone.
+        // Every other proof takes two probes, or a balancer with a dead backend could fail this request alone.
         const passes =
           isTested && (await this.#takesOtherData()) && (proofs % 2 === 0 || (await this.#takesOtherData()));
         if (passes && !isLast) return stuck;

@@ -9,7 +9,7 @@ export const THROTTLED = { outcome: 'retry', reason: 'throttled', status: 429, m
 export class TenantRig extends Rig {
   readonly failing = new Map<string, WriteOutcome>();
   readonly written: Sample[] = [];
-  /** The samples that were sent again, not counting failed attempts and the single samples that serve as witnesses. */
+  /** The samples that were sent again, not counting failed attempts and the single samples that serve as probes. */
   readonly repeats: string[] = [];
 
   constructor(config: object = {}) {

@@ -140,43 +140,43 @@ function judgeHole(stretch: Stretch, shortestMs: number, evidence: Evidence): Fa
   const offers = evidence.sent
     .flat()
     .filter(({ timeMs }) => timeMs >= before.timeMs + marginMs && timeMs <= (after?.timeMs ?? Infinity))
-    .filter((point) => isOwed(point) && isSpare(point, stretch, evidence));
+    .filter((point) => isOwed(point) && couldFollow(point, stretch, evidence));
   const toMs = after?.timeMs ?? null;
   if (marker !== undefined && !isNew) {
     // Before dedup makes up a marker, it has to wait until the series is overdue.
     const endedMs = originOf(marker, evidence.sent)?.atMs ?? arrivalOf(before, evidence) + 1.5 * shortestMs;
     const latestMs = before.timeMs + 1.5 * (1 - JITTER) * shortestMs;
     const proof = offers.find(
-      (spare) =>
-        spare.timeMs <= latestMs &&
-        spare.atMs < endedMs + QUEUES_APART_MS &&
-        isInTime(spare, before, endedMs, intervalMs, evidence),
+      (candidate) =>
+        candidate.timeMs <= latestMs &&
+        candidate.atMs < endedMs + QUEUES_APART_MS &&
+        isInTime(candidate, before, endedMs, intervalMs, evidence),
     );
     if (proof !== undefined) return { kind: 'false-end', fromMs: before.timeMs, toMs, proof };
   }
   const from = marker ?? before;
   // Where the series stops for long, only a sample that is itself a gap away shows that it went on.
   const end = after !== undefined && after.timeMs - from.timeMs <= BREAK_MS ? after : undefined;
-  const proof = offers.find((spare) => {
-    if (spare.timeMs < from.timeMs + marginMs || spare.timeMs > (toMs ?? Infinity) - marginMs) return false;
-    if ((end ?? spare).timeMs - from.timeMs <= widestMs) return false;
+  const proof = offers.find((candidate) => {
+    if (candidate.timeMs < from.timeMs + marginMs || candidate.timeMs > (toMs ?? Infinity) - marginMs) return false;
+    if ((end ?? candidate).timeMs - from.timeMs <= widestMs) return false;
     // A target that has ended resumes without waiting for anyone.
-    if (marker !== undefined && after !== undefined && spare.atMs >= arrivalOf(after, evidence)) return false;
+    if (marker !== undefined && after !== undefined && candidate.atMs >= arrivalOf(after, evidence)) return false;
     const isDue =
       after === undefined
-        ? spare.atMs <= dueMs
-        : isInTime(spare, from, arrivalOf(after, evidence), intervalMs, evidence);
-    const hasPaused = Math.max(spare.timeMs - from.timeMs, spare.atMs - arrivalOf(from, evidence)) > BREAK_MS;
-    return isDue && (!(isNew || hasPaused || marker !== undefined) || isThirdAfter(from, spare, evidence));
+        ? candidate.atMs <= dueMs
+        : isInTime(candidate, from, arrivalOf(after, evidence), intervalMs, evidence);
+    const hasPaused = Math.max(candidate.timeMs - from.timeMs, candidate.atMs - arrivalOf(from, evidence)) > BREAK_MS;
+    return isDue && (!(isNew || hasPaused || marker !== undefined) || isThirdAfter(from, candidate, evidence));
   });
   return proof && { kind: after === undefined ? 'stopped' : 'gap', fromMs: from.timeMs, toMs, proof };
 }
 
 /** A target need not move to a replica whose counters do not continue its own. */
-function couldMoveTo(spare: Point, before: Point, target: TargetFacts): boolean {
-  if (spare.replica === before.replica) return true;
+function couldMoveTo(candidate: Point, before: Point, target: TargetFacts): boolean {
+  if (candidate.replica === before.replica) return true;
   if (target.mayDiffer) return false;
-  const { lower, farOff } = target.falls(before, spare);
+  const { lower, farOff } = target.falls(before, candidate);
   return lower <= 0.25 && farOff <= 0.05;
 }
 
@@ -197,7 +197,7 @@ function isThirdAfter(start: Point, { replica, timeMs }: Point, { sent }: Eviden
 }
 
 /** Returns whether a sample could follow the start of a stretch, as far as its clock and its value go. */
-function isSpare(point: Point, { before, after }: Stretch, evidence: Evidence): boolean {
+function couldFollow(point: Point, { before, after }: Stretch, evidence: Evidence): boolean {
   const { timeMs, value, atMs, replica } = point;
   const own = evidence.sent[replica] ?? [];
   const hasJumped = timeMs > atMs && own.some((earlier) => earlier.timeMs <= Math.min(timeMs, earlier.atMs));
@@ -220,17 +220,17 @@ export function isInRange({ atMs }: Point, { fromMs, toMs }: Pick<Evidence, 'fro
 }
 
 /** `endedMs` is the arrival of what ended the gap. */
-function isInTime(spare: Point, before: Point, endedMs: number, intervalMs: number, evidence: Evidence): boolean {
-  const lateMs = spare.atMs - endedMs;
+function isInTime(candidate: Point, before: Point, endedMs: number, intervalMs: number, evidence: Evidence): boolean {
+  const lateMs = candidate.atMs - endedMs;
   if (lateMs <= GRACE_MS || lateMs > evidence.seamWindowMs) return lateMs <= GRACE_MS;
   const beganMs = arrivalOf(before, evidence);
   const isWithin = (spanMs: number, atMs: number): boolean => atMs <= beganMs && atMs >= beganMs - spanMs;
   // The requests alone prove nothing, because stray series of another pair may come under the same name.
-  const hadSeries = evidence.sent[spare.replica]?.some(
+  const hadSeries = evidence.sent[candidate.replica]?.some(
     ({ atMs, isStale }) => !isStale && isWithin(intervalMs + QUEUES_APART_MS, atMs),
   );
   return (
-    hadSeries === true && evidence.heardMs[spare.replica]?.some((atMs) => isWithin(QUEUES_APART_MS, atMs)) === true
+    hadSeries === true && evidence.heardMs[candidate.replica]?.some((atMs) => isWithin(QUEUES_APART_MS, atMs)) === true
   );
 }
 

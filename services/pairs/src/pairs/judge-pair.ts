@@ -39,7 +39,7 @@ export function judgePair(state: ClusterState, circumstances: Circumstances): Pa
           ...(isSilent
             ? [absence]
             : [...backlog(state), ...withSampled(liveProblems(state, replicas), state, circumstances)]),
-          ...habits(state, circumstances),
+          ...electionProblems(state, circumstances),
         ];
   const findings = [...(circumstances.hasFaults ? [{ kind: 'gaps' } as const] : []), ...problems]
     .map((problem) => finding(state, problem))
@@ -173,7 +173,7 @@ function isOverdue({ replicas, replica: elected, silentMs, failoverTimeoutMs }: 
   return silentMs > Math.min(usualMs, OVERDUE_SHARE * (failoverTimeoutMs ?? Infinity));
 }
 
-function habits({ pinned, replica }: ClusterState, { elections, nowMs }: Circumstances): readonly Problem[] {
+function electionProblems({ pinned, replica }: ClusterState, { elections, nowMs }: Circumstances): readonly Problem[] {
   if (pinned) return [{ kind: 'pinned', replica: replica ?? '' }];
   const automatic = elections.filter(
     ({ reason, electedAtMs }) =>
