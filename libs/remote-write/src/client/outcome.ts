@@ -30,6 +30,8 @@ export type WriteOutcome = {
       readonly message: string;
       /** The target's `Retry-After`, capped at one hour. */
       readonly retryAfterMs?: number;
+      /** No connection was made, so the content is not the cause. */
+      readonly isUnsent?: true;
     }
   /** The target permanently rejected the content. The message quotes the start of its response. */
   | {

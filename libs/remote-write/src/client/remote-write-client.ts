@@ -1,4 +1,4 @@
-import { describeError } from '@tandem/runtime/errors';
+import { describeError, isConnectError } from '@tandem/runtime/errors';
 import {
   checkTls,
   type Environment,
@@ -105,7 +105,8 @@ export class RemoteWriteClient {
         timeout: '',
         aborted: '',
       };
-      return { outcome: 'retry', reason, message: prefix[reason] + this.#redactor.redact(describeError(error)) };
+      const message = prefix[reason] + this.#redactor.redact(describeError(error));
+      return { outcome: 'retry', reason, message, ...(isConnectError(error) && { isUnsent: true }) };
     }
   }
 

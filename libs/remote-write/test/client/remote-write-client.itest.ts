@@ -153,7 +153,7 @@ describe('a failed request', () => {
     const { url } = target;
     await target.close();
     const outcome = await clientOf({ url }).send({ body: BODY, protocol: 'v1' });
-    expect(outcome).toMatchObject({ outcome: 'retry', reason: 'network' });
+    expect(outcome).toMatchObject({ outcome: 'retry', reason: 'network', isUnsent: true });
     expect('message' in outcome && outcome.message).toContain('ECONNREFUSED');
   });
 

@@ -57,6 +57,17 @@ export function classify(error: unknown): ErrorClass {
   return retryable ? 'unavailable' : 'unknown';
 }
 
+/** Checks whether an error came before there was a connection, so that the other side has seen nothing. */
+export function isConnectError(error: unknown): boolean {
+  let current = error;
+  for (let depth = 0; depth < MAX_DEPTH && typeof current === 'object' && current !== null; depth++) {
+    const call = read(current, 'syscall');
+    if (call === 'connect' || call === 'getaddrinfo') return true;
+    current = causeOf(current);
+  }
+  return false;
+}
+
 function classifyOne(error: object): ErrorClass | undefined {
   const code = read(error, 'code');
   if (isErrorCode(code)) return ERROR_CATALOGUE[code].category;

@@ -124,7 +124,8 @@ export class Delivery {
         // A rate limit lets a small probe through, and a timeout gives no answer to compare.
         const isThrottled = reason === 'throttled' && (isLarge || (!isLast && status !== undefined));
         const isHalved = isThrottled || (reason === 'timeout' && content === 'records');
-        const isTested = isDue && !isHalved && (status !== undefined || (reason === 'network' && isLarge));
+        const isCutOff = reason === 'network' && outcome.outcome === 'retry' && outcome.isUnsent !== true;
+        const isTested = isDue && !isHalved && (status !== undefined || (isCutOff && isLarge));
         // Every other proof takes two probes, or a balancer with a dead backend could fail this request alone.
         const passes =
           isTested && (await this.#takesOtherData()) && (proofs % 2 === 0 || (await this.#takesOtherData()));

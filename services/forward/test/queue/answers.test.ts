@@ -22,6 +22,18 @@ describe('retries', () => {
     expect(rig.store.requests.map(({ attempt }) => attempt)).toEqual([0, 1, 2, 3]);
   });
 
+  it.each([4, 5, 6, 7, 8])(
+    'send no sample twice to a target that is back after %i refused connections',
+    async (count) => {
+      const rig = new Rig();
+      const away = { outcome: 'retry', reason: 'network', message: 'refused', isUnsent: true } as const;
+      rig.store.script(...Array<WriteOutcome>(count).fill(away));
+      rig.append(scrape(200, 1));
+      await rig.drain();
+      expect(rig.store.requests.slice(count).flatMap(({ samples }) => samples)).toHaveLength(200);
+    },
+  );
+
   it('honour Retry-After up to five minutes, and log a longer one', async () => {
     const rig = new Rig();
     const outcomes = [0, 7000, 3_600_000].map((retryAfterMs) => ({ ...FAILED, retryAfterMs }));

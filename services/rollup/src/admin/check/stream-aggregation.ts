@@ -2,7 +2,11 @@ import { readTextFile } from '@tandem/runtime/config/text-file';
 import { describeError } from '@tandem/runtime/errors';
 
 import type { OutputName } from '../../stream-aggregation/outputs.ts';
-import { type ReadAggregation, readStreamAggregation, type StreamAggregationOptions } from '../../stream-aggregation/read-stream-aggregation.ts';
+import {
+  type ReadAggregation,
+  readStreamAggregation,
+  type StreamAggregationOptions,
+} from '../../stream-aggregation/read-stream-aggregation.ts';
 import { withPosition } from './rules.ts';
 
 export interface CheckedAggregation {

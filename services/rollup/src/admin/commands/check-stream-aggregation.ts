@@ -3,7 +3,11 @@ import { formatJson } from '@tandem/admin/terminal/output';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import type { OutputName } from '../../stream-aggregation/outputs.ts';
-import { checkAggregationFile, type CheckedAggregation, type CheckedAggregationFile } from '../check/stream-aggregation.ts';
+import {
+  checkAggregationFile,
+  type CheckedAggregation,
+  type CheckedAggregationFile,
+} from '../check/stream-aggregation.ts';
 import { type CheckRulesFlags, LINT_EXIT_CODE } from './check-rules.ts';
 
 /**
