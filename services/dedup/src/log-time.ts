@@ -1,10 +1,10 @@
 // The log time of a record of `samples` or `heartbeats`, also where a clock was wrong (SPEC.md, "Wrong clocks").
 import type { LogRecord } from '@tandem/log';
 import { FAR_AHEAD_MS, isFarAhead } from '@tandem/prometheus/series';
-import { HEADER, heartbeatRecord, isBody, readHeader } from '@tandem/records';
+import { HEADER, heartbeatRecord, isBody, readHeader, type SamplesHeaders } from '@tandem/records';
 
 /** The times that ingest and the sender have given a record, Unix ms. */
-interface Witnesses {
+interface OwnTimes {
   readonly receivedAtMs: number;
   readonly newestMs: number;
 }
@@ -12,17 +12,28 @@ interface Witnesses {
 /** Returns the append time, or ingest's if the samples show that the log's clock was behind. */
 export function logTimeOf(record: LogRecord): number {
   const { timestampMs } = record;
-  const witnesses = witnessesOf(record);
-  if (witnesses === undefined || !isFarAhead(witnesses.receivedAtMs, timestampMs)) return timestampMs;
-  const { receivedAtMs, newestMs } = witnesses;
+  const times = ownTimesOf(record);
+  if (times === undefined || !isFarAhead(times.receivedAtMs, timestampMs)) return timestampMs;
+  const { receivedAtMs, newestMs } = times;
   return newestMs > Math.min(timestampMs + FAR_AHEAD_MS, (timestampMs + receivedAtMs) / 2) ? receivedAtMs : timestampMs;
 }
 
 /** Checks whether the log, ingest and the sender all agree that it is much earlier than the partition's clock shows. */
 export function setsClockBack(record: LogRecord, clockMs: number): boolean {
   if (!isFarAhead(clockMs, record.timestampMs)) return false;
-  const { receivedAtMs = Infinity, newestMs = Infinity } = witnessesOf(record) ?? {};
+  const { receivedAtMs = Infinity, newestMs = Infinity } = ownTimesOf(record) ?? {};
   return isFarAhead(clockMs, receivedAtMs) && !isFarAhead(newestMs, record.timestampMs);
+}
+
+/**
+ * Checks whether a record's samples were stamped and received by clocks that were ahead together, and have been set back.
+ * Dedup forgets such samples, because the correct ones would all look like repeats until that time.
+ */
+export function isTakenBack(
+  { span, receivedAtMs }: Pick<SamplesHeaders, 'span' | 'receivedAtMs'>,
+  clockMs: number,
+): boolean {
+  return clockMs !== -Infinity && isFarAhead(receivedAtMs, clockMs) && isFarAhead(span?.maxTimestampMs, clockMs);
 }
 
 /** Returns when the merge takes a record to have come. Old samples alone cannot correct a log whose clock is behind. */
@@ -33,13 +44,13 @@ export function arrivalMs({ timestampMs }: LogRecord, clockMs: number): number {
 /** Checks whether a record surely came before a log time. One without samples, or with only old ones, may not tell. */
 export function cameBefore(record: LogRecord, timeMs: number): boolean {
   const { timestampMs } = record;
-  const witnesses = timestampMs < timeMs ? witnessesOf(record) : undefined;
-  if (witnesses === undefined) return false;
-  const { receivedAtMs, newestMs } = witnesses;
+  const times = timestampMs < timeMs ? ownTimesOf(record) : undefined;
+  if (times === undefined) return false;
+  const { receivedAtMs, newestMs } = times;
   return receivedAtMs < timeMs || !isFarAhead(receivedAtMs, timestampMs) || !isFarAhead(timestampMs, newestMs);
 }
 
-function witnessesOf(record: LogRecord): Witnesses | undefined {
+function ownTimesOf(record: LogRecord): OwnTimes | undefined {
   const { headers } = record;
   const newestMs = readHeader(headers, 'maxTimestampMs');
   if (newestMs !== undefined) return { receivedAtMs: readHeader(headers, 'receivedAtMs') ?? NaN, newestMs };

@@ -1,4 +1,4 @@
-import { QUEUES_APART_MS, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
+import { isFarAhead, QUEUES_APART_MS, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
 
 /** What a record says about its replica. It all comes from its headers, size and append time. Times are Unix ms. */
 export interface ObservedRecord {
@@ -207,11 +207,15 @@ export class ReplicaLife {
     this.highMs = -Infinity;
   }
 
-  /** Brings the log times that it remembers back to a clock that was set back. */
+  /** Brings the times that it remembers back to a clock that was set back. */
   setBack(nowMs: number): void {
     for (const field of ['heardAtMs', 'firstMs', 'lastMs', 'lastRecordMs', 'signMs', 'resumedMs'] as const)
       this[field] = Math.min(this[field], nowMs);
     this.down = new Map(Array.from(this.down, ([target, atMs]) => [target, Math.min(atMs, nowMs)]));
+    // Its own clock has probably been ahead too.
+    if (!isFarAhead(this.highMs, nowMs)) return;
+    this.highMs = nowMs;
+    this.weighedToMs &&= nowMs;
   }
 
   /** Counts a record towards its signs of life and, unless that is a stray, towards its health. */

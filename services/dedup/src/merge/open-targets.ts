@@ -1,7 +1,7 @@
 import { isFarAhead } from '@tandem/prometheus/series';
 import { isUpKey, parseScrapes, type RunScrapes, type TargetRuns } from '@tandem/remote-write';
 
-import { arrivalMs, setsClockBack } from '../log-time.ts';
+import { arrivalMs, isTakenBack, setsClockBack } from '../log-time.ts';
 import type { BodySamples } from '../output/body-samples.ts';
 import type { ReplicaRecord } from '../replica-record.ts';
 import { OpenTarget } from './open-target.ts';
@@ -110,7 +110,8 @@ export class OpenTargets {
         clockMs = isSetBack ? record.timestampMs : Math.max(clockMs, record.timestampMs);
         if (isSetBack) listed = notAfter(listed, clockMs);
         const entry = entryIn(this.#stream, record);
-        if (entry !== undefined) listed.push(listedOf(entry, this.#reader.runsOf(entry), false, clockMs));
+        if (entry === undefined || isTakenBack(entry.headers, this.#options.state.elections.nowMs)) continue;
+        listed.push(listedOf(entry, this.#reader.runsOf(entry), false, clockMs));
       }
     }
     const nextMs = this.#listed[0]?.arrivedMs ?? this.#options.state.elections.nowMs;

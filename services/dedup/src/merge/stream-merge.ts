@@ -88,6 +88,7 @@ export class StreamMerge {
   /** Follows a clock that has been set back. */
   setBack(nowMs: number): void {
     for (const life of this.state.replicas.all) life.setBack(nowMs);
+    this.state.historyMs = Math.min(this.state.historyMs, nowMs);
     this.#surveyedAtMs = -Infinity;
     this.reset();
   }

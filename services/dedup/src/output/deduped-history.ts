@@ -11,6 +11,7 @@ import { decodeDedupedHeaders, type DedupedHeaders, isWatermark, watermarkOf } f
 import { inflate, observe, type SeriesTracker, throwIfNoMemory } from '@tandem/remote-write';
 import { type Clock, inTurn } from '@tandem/runtime/time';
 
+import { isTakenBack } from '../log-time.ts';
 import { keyText } from '../replica-record.ts';
 import type { WatermarkSettings } from '../settings/output-settings.ts';
 import { BodySamples } from './body-samples.ts';
@@ -25,6 +26,8 @@ interface HistoryOptions {
   /** The partition of `deduped`. */
   readonly source: PartitionSource;
   readonly clock: Clock;
+  /** Returns the partition's clock, Unix ms. */
+  readonly logTime: () => number;
   readonly replayWindowMs: number;
   readonly watermark: WatermarkSettings;
   readonly maxDecodedBytes: number;
@@ -146,7 +149,7 @@ export class DedupedHistory {
     for (const { key: recordKey, headers = {}, value } of unwritten) {
       if (keyText(recordKey) !== key) continue;
       const decoded = decodeDedupedHeaders(headers);
-      if (decoded.ok && visit({ headers, value }, decoded.headers) === 'enough') break;
+      if (decoded.ok && this.#counts(decoded.headers) && visit({ headers, value }, decoded.headers) === 'enough') break;
     }
     return floorMs;
   }
@@ -189,13 +192,17 @@ export class DedupedHistory {
       if (isWatermark(record.headers)) return false;
       const decoded = decodeDedupedHeaders(record.headers);
       if (!decoded.ok) onUnreadable(record.offset, decoded.problem);
-      return decoded.ok && visit(record, decoded.headers) === 'enough';
+      return decoded.ok && this.#counts(decoded.headers) && visit(record, decoded.headers) === 'enough';
     };
     for await (const { records } of reader.read({ ...source, from, until: end })) {
       for (const record of records) if (await inTurn(() => isEnough(record), clock)) return true;
     }
     source.signal.throwIfAborted();
     return false;
+  }
+
+  #counts(headers: DedupedHeaders): boolean {
+    return !isTakenBack(headers, this.#options.logTime());
   }
 
   /** Adds a record's far-ahead samples to the index and returns their number. */

@@ -89,6 +89,15 @@ export class SeriesIndex {
     entry.pruneAt = Math.max(PRUNE_FROM, targets.table.size * 2);
   }
 
+  /** Follows a clock that was set back. A key with samples far ahead of it has to be read from the log again. */
+  setBack(nowMs: number): void {
+    for (const [key, { highMs, floorMs, sources, lastSeenMs }] of this.#entries) {
+      if (!isFarAhead(highMs, nowMs)) continue;
+      this.#entries.delete(key);
+      Object.assign(this.#entry(key), { sources, lastSeenMs, floorMs: Math.max(floorMs, highMs), highMs: nowMs });
+    }
+  }
+
   /** Notes a key's newest emitted sample. */
   advanced(key: string, maxTimestampMs: number): void {
     const entry = this.#entry(key);

@@ -56,6 +56,7 @@ export class PartitionProcessor {
         for (const merge of this.merges.all) merge.reset();
       },
       setBack: (record, transaction) => {
+        options.state.index.setBack(record.timestampMs);
         for (const merge of this.merges.all) merge.setBack(record.timestampMs);
         this.#external.writeAll({ ...record, offset: record.offset - 1 }, transaction);
       },

@@ -51,6 +51,7 @@ export async function takeOver(options: TakeOverOptions, external: ExternalStrea
     reader,
     source: { topic: topics.deduped, partition, signal },
     clock,
+    logTime: () => elections.nowMs,
     replayWindowMs: settings.replayWindowMs,
     watermark: settings.watermark,
     maxDecodedBytes: settings.maxDecodedBytes,

@@ -19,9 +19,10 @@ import { timedReader } from './timed-reader.ts';
 export function loadRecord(
   record: LogRecord,
   evaluator: SourceEvaluator,
-  { settings: { maxDecodedBytes }, present }: ReplaySource,
+  { settings: { maxDecodedBytes }, present, isTakenBack }: ReplaySource,
   observer?: SourceObserver,
 ): boolean {
+  if (isTakenBack?.(record) === true) return false;
   let hasSamples = false;
   let selected = 0;
   const problem = readBody(record, maxDecodedBytes, (headers, { minTimestampMs, maxTimestampMs }) => {
@@ -70,6 +71,8 @@ export interface ReplaySource {
   readonly claim: Claim;
   readonly settings: RollupSettings;
   readonly present: Present;
+  /** Checks whether a record's samples are for a time that has not come. They would hide all correct ones until then. */
+  readonly isTakenBack?: (record: LogRecord) => boolean;
 }
 
 /**

@@ -1,6 +1,7 @@
 // Rebuilds a source from the log when it gets its partition.
-import { lastRecordBefore } from '@tandem/log';
-import { watermarkOf } from '@tandem/records';
+import { lastRecordBefore, type LogRecord } from '@tandem/log';
+import { isFarAhead } from '@tandem/prometheus/series';
+import { readHeader, watermarkOf } from '@tandem/records';
 
 import { notAfter, type Position, timeOf } from '../engine/lanes.ts';
 import type { Waiting } from '../engine/leaves/lane-clocks.ts';
@@ -24,6 +25,8 @@ interface ResumeOptions extends ReplaySource {
 
 export interface Resumed {
   readonly evaluator: SourceEvaluator;
+  /** For all further records of this claim. */
+  readonly source: ReplaySource;
   /** What the evaluations after the committed ones need. */
   readonly kept: Kept | undefined;
   /** A partition that has inherited only watermarks from an earlier layout has no sender to wait for. */
@@ -57,13 +60,26 @@ export async function resume(options: ResumeOptions): Promise<Resumed> {
   // The commit says nothing about a new version's lanes, nor after a change of the layout.
   const isKeptKnown = claim.progress !== undefined && untilMs === Infinity;
   const kept = withLanesBehind(parseKept(claim.progress), (isKeptKnown ? replaced : recorded).values());
-  if (last !== undefined) await replayWindows(evaluator, last, options, fromMs, kept);
+  const source = { ...options, isTakenBack: await findTakenBack(options, nowMs) };
+  if (last !== undefined) await replayWindows(evaluator, last, source, fromMs, kept);
   const ofTenants = groups.flatMap(({ id, hasClusterLanes }) =>
     hasClusterLanes === true ? [] : (recorded.get(id) ?? replaced.get(id) ?? []),
   );
   evaluator.senders.recall((tenant) => ofTenants.map((each) => timeOf(each, tenant)));
   const isInUse = watermarkMs !== undefined || evaluator.senders.size > 0;
-  return { evaluator, kept, isInUse, reachedMs: Math.min(reachedMs, untilMs) };
+  return { evaluator, source, kept, isInUse, reachedMs: Math.min(reachedMs, untilMs) };
+}
+
+/** Finds the records so far that senders have stamped with the same wrong clock as ingest, if the present is certain. */
+async function findTakenBack(
+  { log, claim, settings }: ReplaySource,
+  nowMs: number,
+): Promise<(record: LogRecord) => boolean> {
+  const { end } = await log.bounds(claim.topic, claim.partition);
+  if (end === 0 || !(await isStillToCome(Infinity, nowMs, { log, settings, signal: claim.signal }))) return () => false;
+  const isAhead = ({ headers }: LogRecord, key: 'receivedAtMs' | 'maxTimestampMs'): boolean =>
+    isFarAhead(readHeader(headers, key), nowMs);
+  return (record) => record.offset < end && isAhead(record, 'receivedAtMs') && isAhead(record, 'maxTimestampMs');
 }
 
 function timesOf(positions: ReadonlyMap<string, Position>): number[] {

@@ -22,8 +22,8 @@ import { type DueEvaluation, SourceEvaluator } from '../engine/leaves/source-eva
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
 import { isEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { LongWindows, type SharedParts } from '../long-windows/long-windows.ts';
-import { isStillToCome } from '../sample-times.ts';
 import { WentAheadError } from '../records/went-back.ts';
+import { isStillToCome } from '../sample-times.ts';
 import { SerialQueue } from '../serial-queue.ts';
 import { checkIntervalOf } from '../settings.ts';
 import { type Kept, keptOf, progressOf } from './kept-windows.ts';
@@ -98,6 +98,7 @@ export class SourcePartition {
   readonly #outbox = new PartialsOutbox();
   /** What the evaluations after the committed ones need. */
   #kept: Kept | undefined;
+  #source: ReplaySource;
 
   readonly #waiting = (): Waiting => {
     const { settings, rules } = this.#options;
@@ -113,7 +114,7 @@ export class SourcePartition {
   };
 
   constructor(options: SourcePartitionOptions) {
-    this.#options = options;
+    this.#options = this.#source = options;
     this.#groups = options.rules.groups;
     this.#evaluator = new SourceEvaluator(this.#groups, { recorded: new Map() });
     this.#signal = AbortSignal.any([options.claim.signal, this.#failed.signal]);
@@ -178,11 +179,12 @@ export class SourcePartition {
 
   async #resume(): Promise<void> {
     const recorded = await this.#lead.refresh();
-    const { evaluator, kept, isInUse, reachedMs } = await resume({
+    const { evaluator, source, kept, isInUse, reachedMs } = await resume({
       ...{ ...this.#options, recorded, loadedAtMs: this.#options.loadedAtMs() },
       ...{ groups: this.#groups, longWindows: this.#longWindows, waiting: this.#waiting },
     });
     this.#evaluator = evaluator;
+    this.#source = source;
     this.#kept = kept;
     this.#reachedMs = reachedMs;
     if (isInUse) this.#clock.heard();
@@ -216,9 +218,9 @@ export class SourcePartition {
     const next = new SourceEvaluator(groups, { recorded: new Map() }, this.#waiting);
     const position = this.#position;
     const last = await lastRecordBefore(this.#options.log, { topic, partition, signal }, position);
-    if (last !== undefined) await replayWindows(next, last, this.#options, watermarkOf(last.headers), this.#kept);
+    if (last !== undefined) await replayWindows(next, last, this.#source, watermarkOf(last.headers), this.#kept);
     await this.#queue.run(async () => {
-      await replaySamples(next, { from: position, until: this.#position }, this.#options);
+      await replaySamples(next, { from: position, until: this.#position }, this.#source);
       signal.throwIfAborted();
       next.takeOver(this.#evaluator);
       this.#evaluator = next;
@@ -251,7 +253,7 @@ export class SourcePartition {
   /** Returns whether the record has samples. Without rules nothing is kept, since later rules replay the log. */
   #consume(record: LogRecord): boolean {
     if (this.#groups.length === 0) return true;
-    return loadRecord(record, this.#evaluator, this.#options, this.#options.observer);
+    return loadRecord(record, this.#evaluator, this.#source, this.#options.observer);
   }
 
   /** Emits the evaluations that are due. If this is interrupted, reading resumes at the offset `at`. */

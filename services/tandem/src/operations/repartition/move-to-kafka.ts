@@ -4,7 +4,18 @@ import { resolve } from 'node:path';
 
 import { CommandExit } from '@tandem/admin/command-exit';
 import { formatBytes, formatSeconds } from '@tandem/api/format';
-import { LayoutMap, layoutRecord, type LogLayout, type LogRecord, physicalTopicName, REPARTITIONED_TOPICS, repartitionedTopicsByName, topicName, type TopicSettings, topicSettings } from '@tandem/log';
+import {
+  LayoutMap,
+  layoutRecord,
+  type LogLayout,
+  type LogRecord,
+  physicalTopicName,
+  REPARTITIONED_TOPICS,
+  repartitionedTopicsByName,
+  topicName,
+  type TopicSettings,
+  topicSettings,
+} from '@tandem/log';
 import type { Backup, EmbeddedLog } from '@tandem/log/embedded';
 import type { KafkaLog } from '@tandem/log/kafka';
 import { windowPartRecord } from '@tandem/records';

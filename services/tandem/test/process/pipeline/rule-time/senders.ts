@@ -72,17 +72,17 @@ function scrapesOf(target: Target, { replica, until }: Queue): Scraped[] {
   return scrapes;
 }
 
-/** Returns the record that ingest writes for a request. */
-export function recordOf({ queue, samples }: Request, topic: string, receivedAtMs: number): OutgoingRecord {
+/** Returns the record that ingest writes for a request. The sender's clock is off by `off` seconds. */
+export function recordOf({ queue, samples }: Request, topic: string, receivedAtMs: number, off = 0): OutgoingRecord {
   const { tenant = 'anonymous', cluster, replica, partition } = queue;
   const series = samples.map(({ metric, instance, at, isStale }) => ({
     labels: Object.entries({ __name__: metric, __replica__: replica, cluster, instance }).map(([name, value]) => ({
       name,
       value,
     })),
-    samples: [{ timestampMs: START_MS + at * 1000, value: at, stale: isStale }],
+    samples: [{ timestampMs: START_MS + (at + off) * 1000, value: at, stale: isStale }],
   }));
-  const times = samples.map(({ at }) => START_MS + at * 1000);
+  const times = samples.map(({ at }) => START_MS + (at + off) * 1000);
   const headers = encodeSamplesHeaders({
     tenant,
     pair: { cluster, replica },

@@ -61,6 +61,8 @@ export class Stage {
   isReceiving = true;
   /** The seconds by which the clock of Tandem and of a log in memory is off. */
   clockOff = 0;
+  /** Whether the senders have the same clock, as on one machine. */
+  isClockShared = false;
   /** How often rollup has asked for dedup's offset in each partition. */
   readonly #looks = Array.from({ length: PARTITIONS }, () => 0);
   readonly #clock = new TestClock();
@@ -187,7 +189,8 @@ export class Stage {
     while (this.now < seconds) {
       await this.jumpTo(this.now + step);
       const due = this.#requests.splice(0, this.#requests.findLastIndex(({ at }) => at <= this.now) + 1);
-      const ends = await this.#log.append(due.map((request) => recordOf(request, topics.samples, this.#wallMs)));
+      const off = this.isClockShared ? this.clockOff : 0;
+      const ends = await this.#log.append(due.map((request) => recordOf(request, topics.samples, this.#wallMs, off)));
       await this.#untilAll('dedup to read', async (partition) => {
         const last = ends.findLast((position) => position.partition === partition);
         if (last === undefined || this.stalled.has(partition)) return true;
