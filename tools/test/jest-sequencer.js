@@ -6,6 +6,7 @@ const LONGEST = [
   'long-windows/long-windows',
   'alerting/agents',
   'outages/kafka-access',
+  'mixed/mixed',
   'chaos/outages',
   'outages/broker',
   'chaos/members',

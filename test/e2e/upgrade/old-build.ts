@@ -15,6 +15,8 @@ export type OldCommit = (typeof OLD_COMMITS)[number];
 const SINCE = {
   /** Long windows, subqueries, fills, retries of rejects and replays. */
   openWork: 'b42d96ef',
+  /** Reports in the topic `instances`. */
+  reports: 'b42d96ef',
   /** Format 2 of the embedded log. */
   journal: '5a7df2f6',
   compact: '5a7df2f6',

@@ -21,6 +21,8 @@ interface LoadOptions {
   readonly intervalMs: number;
   /** Ports of the ingest processes. */
   readonly ports: readonly number[];
+  /** Otherwise a replica's senders share their targets but not their times, so dedup often waits after a failover. */
+  readonly hasJobPerSender?: boolean;
 }
 
 /** Sends HA pairs with one shard per remote-write version, series without HA labels, and requests that mix both. */
@@ -36,10 +38,10 @@ export class Load {
     this.#pools = proxies.map(({ url }) => new Pool(url, { pipelining: 1 }));
     const zeroMs = Date.now() - COUNTER_AGE_MS;
     const common = { targets: this.#pools, ledger: this.ledger, intervalMs: options.intervalMs, zeroMs };
-    this.#senders = sendersOf(
-      options.clusters,
-      (sender) => new Sender({ ...common, ...sender, random: options.random.fork() }),
-    );
+    this.#senders = sendersOf(options.clusters, (sender) => {
+      const job = options.hasJobPerSender === true ? sender.name.replace(/.*\//u, 'chaos-') : 'chaos';
+      return new Sender({ ...common, ...sender, job, random: options.random.fork() });
+    });
   }
 
   /** Starts the proxies without sending anything yet. */

@@ -16,6 +16,7 @@ const BATCH_SCRAPES = 3;
 
 export interface SenderOptions {
   readonly name: string;
+  readonly job: string;
   readonly protocol: Protocol;
   readonly sources: readonly Source[];
   /** Each attempt picks one at random, as a load balancer would. */
@@ -110,7 +111,7 @@ export class Sender {
         taken.map((one) => ({ series: seriesName(pair?.cluster, series), replica: pair?.replica ?? '', ...one })),
       ),
       input: all.map(({ source, target, series, taken }) => ({
-        labels: labelsOf(source, target, series),
+        labels: labelsOf(source, this.#options.job, target, series),
         samples: taken,
       })),
     };
@@ -159,11 +160,11 @@ export class Sender {
   }
 }
 
-function labelsOf({ pair }: Source, target: number, series: string): SeriesInput['labels'] {
+function labelsOf({ pair }: Source, job: string, target: number, series: string): SeriesInput['labels'] {
   return [
     { name: '__name__', value: 'chaos_total' },
     { name: 'instance', value: String(target) },
-    { name: 'job', value: 'chaos' },
+    { name: 'job', value: job },
     { name: 'series', value: series },
     ...(pair === undefined
       ? []

@@ -17,11 +17,13 @@ const RULES = {
   'cluster:chaos:share': 'cluster:chaos:sum / on () group_left () sum(cluster:chaos:sum)',
 } as const;
 
+/** The group whose results {@link auditRollups} knows. */
+export const CHAOS_GROUP = { name: 'chaos', rules: Object.entries(RULES).map(([record, expr]) => ({ record, expr })) };
+
 /** Writes the rule file and returns the `rollup` section that uses it. */
 export function rollupConfig(dir: string): string {
   const file = join(dir, 'rules.yml');
-  const rules = Object.entries(RULES).map(([record, expr]) => ({ record, expr }));
-  writeFileSync(file, JSON.stringify({ groups: [{ name: 'chaos', rules }] }));
+  writeFileSync(file, JSON.stringify({ groups: [CHAOS_GROUP] }));
   return `rollup: { rule_files: [${JSON.stringify(file)}], evaluation_interval: ${EVALUATION_INTERVAL_MS}ms }\n`;
 }
 
