@@ -15,14 +15,13 @@ import type { MergeObserver } from './merge/merge-observer.ts';
 import { MergePartition } from './merge/merge-partition.ts';
 import { ROLLUP_METRICS } from './metrics.ts';
 import { longWindowsIn } from './past/beginnings.ts';
-import { Past, type PastOptions } from './past/past.ts';
+import type { PastOptions } from './past/past.ts';
 import { readCommonProgress } from './records/rollups.ts';
 import { checkIntervalOf, type RollupSettings } from './settings.ts';
 import { Present } from './source/present.ts';
 import { type PartitionObserver, SourcePartition } from './source/source-partition.ts';
 import { RuleStatus } from './status/rule-status.ts';
 import type { GroupReport } from './status/rules-report.ts';
-import { withOutlooks } from './status/with-outlooks.ts';
 
 export interface RollupOptions {
   readonly log: ConsumerGroups & RecordAppender & Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
@@ -76,7 +75,6 @@ export function createRollup(options: RollupOptions): RollupService {
   const stopping = new AbortController();
   const parts = createSharedParts(options);
   const status = new RuleStatus(options.rules);
-  const pasts = new Set<Past>();
   const join = ({ group, topic, run }: Stage): Promise<Membership> =>
     log.join({
       group,
@@ -98,14 +96,12 @@ export function createRollup(options: RollupOptions): RollupService {
   return {
     name: 'rollup',
     loadParts: (signal) => parts.index.refresh(signal),
-    report: () =>
-      withOutlooks(status.report(), options.rules.configured, new Map([...pasts].flatMap((past) => past.outlooks()))),
+    report: () => status.report(),
     async start() {
       const stopRetiring = every(settings.tickMs, () => void retireReplaced(options, stopping.signal));
       stopping.signal.addEventListener('abort', stopRetiring, { once: true });
       stopping.signal.addEventListener('abort', tendParts(options, parts.index, stopping.signal), { once: true });
-      for (const stage of createStages(options, parts, rebuilding, { status, pasts }))
-        memberships.push(await join(stage));
+      for (const stage of createStages(options, parts, rebuilding, status)) memberships.push(await join(stage));
     },
     async stop() {
       stopping.abort();
@@ -176,7 +172,7 @@ function createStages(
   { log, groupPrefix, settings, rules, metrics, now, isReceiving, storeFill }: RollupOptions,
   parts: SharedParts,
   rebuilding: Set<Claim>,
-  { status, pasts }: { readonly status: RuleStatus; readonly pasts: Set<Past> },
+  status: RuleStatus,
 ): readonly Stage[] {
   const peers = new Set<SourcePartition>();
   const present = new Present(now, settings.usedIdleAfterMs);
@@ -228,18 +224,7 @@ function createStages(
     }
   };
   const merge: Stage['run'] = (claim, telemetry) => {
-    const startPast = async (atHome: readonly PlannedGroup[], signal: AbortSignal): Promise<Past> => {
-      const common = { ...telemetry, log, settings, parts, storeFill, now, signal };
-      const past = await Past.start(
-        { ...common, groups: rules.configured, atHome, loadedAtMs: loadedAtMs() },
-        rules.groups,
-        claim.signal,
-      );
-      if (!signal.aborted) pasts.add(past);
-      signal.addEventListener('abort', () => pasts.delete(past), { once: true });
-      return past;
-    };
-    const common = { log, claim, settings, rules, parts, now, loadedAtMs, startPast };
+    const common = { log, claim, settings, rules, parts, now, loadedAtMs, storeFill, logger: telemetry.logger };
     return runAmong(status.merges, new MergePartition({ ...common, observer: observeMerge(telemetry) }));
   };
   return [

@@ -1,4 +1,4 @@
-import type { Claim, LogRecord, OutgoingRecord, RecordReader } from '@tandem/log';
+import type { Claim, LogRecord, OutgoingRecord } from '@tandem/log';
 import { FEDERATED_KIND, SUBQUERY_KIND } from '@tandem/records';
 
 import type { ActiveRules } from '../active-rules.ts';
@@ -17,14 +17,13 @@ import { longReachOf } from '../engine/plan/program.ts';
 import type { TickOutcome } from '../engine/results/merge-stage.ts';
 import { ruleNameOf } from '../engine/plan/rule.ts';
 import { type CompleteEvaluation, isReturn } from '../engine/results/pending-evaluations.ts';
-import { LongWindows, type SharedParts } from '../long-windows/long-windows.ts';
+import { LongWindows } from '../long-windows/long-windows.ts';
 import { HISTORY_PARTITION, historyWriterOf } from '../long-windows/part-index.ts';
-import type { Past } from '../past/past.ts';
+import { Past, type PastOptions } from '../past/past.ts';
 import { addedGroupsHeaders, readAddedGroups } from '../records/added-groups.ts';
 import { decodePartials } from '../records/partials.ts';
 import { encodeProgress, encodeRecorded, readProgress, type Recorded } from '../records/rollups.ts';
 import { readWentBack, WentAheadError, type WentBack, wentBackHeaders } from '../records/went-back.ts';
-import type { RollupSettings } from '../settings.ts';
 import { MergeResults } from '../status/rule-status.ts';
 import type { GroupState } from './group-state.ts';
 import { groupStatesOf } from './group-states.ts';
@@ -35,18 +34,15 @@ import { readLastRecorded } from './last-recorded.ts';
 import type { MergeObserver } from './merge-observer.ts';
 import { retireSeries, type Successor } from './retired-series.ts';
 
-interface MergePartitionOptions {
-  readonly log: RecordReader;
+interface MergePartitionOptions extends Pick<
+  PastOptions,
+  'log' | 'settings' | 'parts' | 'now' | 'logger' | 'storeFill'
+> {
   readonly claim: Claim;
-  readonly settings: RollupSettings;
   readonly rules: ActiveRules;
-  readonly parts: SharedParts;
   readonly observer: MergeObserver;
-  /** Wall clock, Unix ms. */
-  readonly now: () => number;
   /** Returns when this instance began to run its present rules, Unix ms. */
   readonly loadedAtMs: () => number;
-  readonly startPast: (atHome: readonly PlannedGroup[], signal: AbortSignal) => Promise<Past>;
 }
 
 /** Runs the merge stage on one claimed partition of `partials` (see "Two stages" in SPEC.md). */
@@ -85,6 +81,10 @@ export class MergePartition {
   /** The windows of the recorded series that rules read, if this partition keeps them. */
   get history(): TenantWindows | undefined {
     return this.#history?.current?.windows;
+  }
+
+  get past(): Past | undefined {
+    return this.#past;
   }
 
   /** Runs until the claim ends. Rejects when a commit fails. */
@@ -198,7 +198,9 @@ export class MergePartition {
     const lastOf = await readLastRecorded(access, claim.partition, recorded, all);
     const partitions = await log.partitions(partials);
     const atHome = new Set(all.filter((planned) => homePartitionOf(planned, partitions) === claim.partition));
-    const past = (this.#past = await this.#options.startPast([...atHome], signal));
+    const own = { partition: claim.partition, groups: rules.configured, atHome: [...atHome], signal };
+    const options = { ...this.#options, ...own, loadedAtMs: this.#options.loadedAtMs() };
+    const past = (this.#past = await Past.start(options, rules.groups, claim.signal));
     for (const planned of atHome) this.#alerts.of(planned).sureFor = (tenant, timeMs) => past.sureFor(tenant, timeMs);
     this.#history = this.#createHistory(
       all,

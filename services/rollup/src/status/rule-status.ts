@@ -5,6 +5,7 @@ import { groupNameOf, isEvaluation, type PlannedGroup, type PlannedRule } from '
 import type { TickOutcome } from '../engine/results/merge-stage.ts';
 import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
 import { recordOf } from '../notifier/outgoing-labels.ts';
+import type { Past, RuleOutlook } from '../past/past.ts';
 import { MAX_PROBLEM_LENGTH } from './alert-status.ts';
 import type { GroupReport, RuleReport } from './rules-report.ts';
 import { countSeriesRead } from './series-read.ts';
@@ -72,7 +73,11 @@ export class MergeResults {
 /** Reports how each rule does in the partitions that this instance owns. Those register here while they run. */
 export class RuleStatus {
   readonly sources = new Set<{ readonly windows: TenantWindows }>();
-  readonly merges = new Set<{ readonly results: MergeResults; readonly history: TenantWindows | undefined }>();
+  readonly merges = new Set<{
+    readonly results: MergeResults;
+    readonly history: TenantWindows | undefined;
+    readonly past: Past | undefined;
+  }>();
   readonly #rules: ActiveRules;
 
   constructor(rules: ActiveRules) {
@@ -85,21 +90,32 @@ export class RuleStatus {
       stream: [...this.sources].map(({ windows }) => windows),
       history: [...this.merges].flatMap(({ history }) => history ?? []),
     });
-    return configured.map((planned) => this.#reportGroup(planned, seriesIn));
+    // Only the instance with a group's home knows until when its new rules lack some of their past.
+    const outlooks = new Map([...this.merges].flatMap(({ past }) => past?.outlooks() ?? []));
+    return configured.map((planned) => this.#reportGroup(planned, seriesIn, outlooks));
   }
 
-  #reportGroup(planned: PlannedGroup, seriesIn: ReadonlyMap<PlannedRule, number>): GroupReport {
+  #reportGroup(
+    planned: PlannedGroup,
+    seriesIn: ReadonlyMap<PlannedRule, number>,
+    outlooks: ReadonlyMap<PlannedRule['rule'], RuleOutlook>,
+  ): GroupReport {
     const { name, file, intervalMs, queryOffsetMs, evaluationOffsetMs, limit, passedOver, perCluster } = planned.group;
     const results = [...this.merges].flatMap((merge) => merge.results.of(planned) ?? []);
     const [oldest] = results.toSorted((a, b) => a.timeMs - b.timeMs || b.delayMs - a.delayMs);
-    const running = planned.rules.map((own, index) => {
+    const running = planned.rules.map((own, index): RuleReport => {
       const lastError = results.map(({ problems }) => problems[index]).find((problem) => problem !== undefined);
       const figures: Figures = {
         ...(lastError === undefined ? { health: oldest ? 'ok' : 'unknown' } : { health: 'err', lastError }),
         seriesIn: seriesIn.get(own) ?? 0,
         seriesOut: results.reduce((sum, { series }) => sum + (series[index] ?? 0), 0),
       };
-      return reportOf(own.rule, figures);
+      const { wholeMs, firesMs } = outlooks.get(own.rule) ?? {};
+      return {
+        ...reportOf(own.rule, figures),
+        ...(wholeMs !== undefined && { incompleteUntil: new Date(wholeMs).toISOString() }),
+        ...(firesMs !== undefined && own.rule.alerting && { pendingUntil: new Date(firesMs).toISOString() }),
+      };
     });
     const skipped = this.#rules.skipped
       .filter(({ group }) => group.file === file && group.name === name)
