@@ -17,9 +17,10 @@ import { ROLLUP_METRICS } from './metrics.ts';
 import { longWindowsIn } from './past/beginnings.ts';
 import type { PastOptions } from './past/past.ts';
 import { readCommonProgress } from './records/rollups.ts';
-import { checkIntervalOf, type RollupSettings } from './settings.ts';
+import type { RollupSettings } from './settings.ts';
 import { Present } from './source/present.ts';
-import { type PartitionObserver, SourcePartition } from './source/source-partition.ts';
+import type { SourceObserver } from './source/source-observer.ts';
+import { SourcePartition } from './source/source-partition.ts';
 import { RuleStatus } from './status/rule-status.ts';
 import type { GroupReport } from './status/rules-report.ts';
 
@@ -134,7 +135,11 @@ function createSharedParts({ log, settings, rules, layout, metrics, now }: Rollu
       else oldestPart.set({ stage }, oldestMs / 1000);
     }
   });
-  return { index, layout, onWritten: (stage, bytes) => partBytes.inc({ stage }, bytes) };
+  const onWritten: SharedParts['onWritten'] = (stage, records) => {
+    const bytes = records.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
+    partBytes.inc({ stage }, bytes);
+  };
+  return { index, layout, onWritten };
 }
 
 /** Retires old versions of groups once every merge partition has recorded the new version. */
@@ -198,25 +203,13 @@ function createStages(
     const onRebuilt = (): void => {
       rebuilding.delete(claim);
     };
-    const onInterval = (step: () => void): (() => void) => every(checkIntervalOf(settings), step);
     const observer = observeSource(telemetry);
     const lag = new LagTracker(log, claim, now);
     const label = { partition: String(claim.partition) };
     lags.set(lag, label);
     try {
-      const common = {
-        log,
-        claim,
-        settings,
-        rules,
-        parts,
-        isReceiving,
-        peers,
-        loadedAtMs,
-        present,
-        now: () => present.now(),
-      };
-      await runAmong(status.sources, new SourcePartition({ ...common, observer, lag, onInterval, onRebuilt }));
+      const common = { log, claim, settings, rules, parts, isReceiving, peers, loadedAtMs, present };
+      await runAmong(status.sources, new SourcePartition({ ...common, observer, lag, onRebuilt }));
     } finally {
       onRebuilt();
       lags.delete(lag);
@@ -255,7 +248,7 @@ function groupLabel({ group }: PlannedGroup): string {
 }
 
 /** Reports a source partition's events as metrics and log lines. */
-function observeSource({ metrics, logger, partition }: PartitionTelemetry): PartitionObserver {
+function observeSource({ metrics, logger, partition }: PartitionTelemetry): SourceObserver {
   const label = { partition: String(partition) };
   return {
     late: (group) => {

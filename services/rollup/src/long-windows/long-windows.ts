@@ -1,3 +1,5 @@
+import type { OutgoingRecord } from '@tandem/log';
+
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
 import {
   sampleSpansOf,
@@ -25,8 +27,8 @@ export interface SharedParts {
   readonly index: PartIndex;
   /** It is only called after the log has been used, which loads its layout. */
   readonly layout: () => SeriesLayout;
-  /** Reports the bytes of each commit of parts. */
-  readonly onWritten: (stage: string, bytes: number) => void;
+  /** Reports each commit of parts. */
+  readonly onWritten: (stage: string, records: readonly OutgoingRecord[]) => void;
 }
 
 interface LongWindowsOptions extends SharedParts, Omit<PartStoreOptions, 'author' | 'spread'> {
@@ -57,8 +59,7 @@ export class LongWindows {
     const { version: layout, spread } = options.layout();
     const commit: PartStoreOptions['commit'] = async (records) => {
       await options.commit(records);
-      const bytes = records.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
-      options.onWritten(options.owner.stage, bytes);
+      options.onWritten(options.owner.stage, records);
     };
     const author = { writer: SERVICE_WRITER, ...options.owner, layout };
     this.#store = new PartStore({ ...options, spread, commit, author });

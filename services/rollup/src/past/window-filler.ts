@@ -154,10 +154,7 @@ export class WindowFiller {
     const commit = async (records: readonly OutgoingRecord[]): Promise<void> => {
       signal.throwIfAborted();
       await log.append(records);
-      parts.onWritten(
-        stage,
-        records.reduce((sum, { value }) => sum + (value?.length ?? 0), 0),
-      );
+      parts.onWritten(stage, records);
     };
     const unreadable = (problem: string): void => logger.error({ problem }, 'cannot read a part of the long windows');
     const common = { log, topics: settings.topics, index: parts.index, spread, signal, commit, unreadable };

@@ -2,13 +2,13 @@ import { type Claim, type ConsumerGroups, firstRecordFrom, type RecordReader } f
 import { ActiveTime } from '@tandem/prometheus/series';
 
 import type { RollupSettings } from '../settings.ts';
+import type { Present } from './present.ts';
 
 interface SourceClockOptions {
   readonly log: Pick<RecordReader, 'read' | 'bounds'> & Pick<ConsumerGroups, 'committed'>;
   readonly claim: Pick<Claim, 'partition' | 'signal'>;
   readonly settings: RollupSettings;
-  /** Unix ms. */
-  readonly now: () => number;
+  readonly present: Present;
   /** Resolves to whether senders can deliver samples. */
   readonly isReceiving: () => Promise<boolean>;
 }
@@ -23,14 +23,14 @@ export class SourceClock {
 
   constructor(options: SourceClockOptions) {
     this.#options = options;
-    this.#lookedAtMs = options.now();
+    this.#lookedAtMs = options.present.now();
   }
 
   /** Notes samples or a watermark. */
   heard(): void {
     this.isInUse = true;
     this.#silentMs = 0;
-    this.#lookedAtMs = this.#options.now();
+    this.#lookedAtMs = this.#options.present.now();
   }
 
   /** Returns the watermark at a time if nothing arrives until then, or −∞ while senders are still waited for. */

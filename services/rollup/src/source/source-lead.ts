@@ -6,10 +6,10 @@ import type { Step } from '../engine/leaves/schedule.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { readCommonProgress } from '../records/rollups.ts';
 import { checkIntervalOf, type LogAccess } from '../settings.ts';
+import type { Present } from './present.ts';
 
 interface SourceLeadOptions extends LogAccess {
-  /** Unix ms. */
-  readonly now: () => number;
+  readonly present: Present;
 }
 
 /**
@@ -31,11 +31,11 @@ export class SourceLead {
 
   /** Reads the progress, and returns it by group id. */
   async refresh(): Promise<ReadonlyMap<string, Position>> {
-    const { log, settings, signal, now } = this.#options;
+    const { log, settings, signal, present } = this.#options;
     this.isLimiting = false;
     const recorded = await readCommonProgress(log, { topic: settings.topics.rollups, signal });
     for (const [id, position] of recorded)
-      if (!isFarAhead(position.atMs, now())) this.#raise(groupNameOf(id), position);
+      if (!isFarAhead(position.atMs, present.now())) this.#raise(groupNameOf(id), position);
     return recorded;
   }
 
@@ -75,12 +75,12 @@ export class SourceLead {
    * begun the group at a later time.
    */
   async waitFor(evaluation: Step): Promise<void> {
-    const { settings, signal, now } = this.#options;
+    const { settings, signal, present } = this.#options;
     const name = groupNameOf(evaluation.group.id);
-    const untilMs = now() + settings.pending.timeoutMs / 4;
+    const untilMs = present.now() + settings.pending.timeoutMs / 4;
     for (;;) {
       const isRecorded = [...(await this.refresh()).keys()].some((id) => groupNameOf(id) === name);
-      if (!isRecorded || now() >= untilMs) this.#raise(name, levelAt(evaluation.timeMs));
+      if (!isRecorded || present.now() >= untilMs) this.#raise(name, levelAt(evaluation.timeMs));
       if (!this.isTooFar(evaluation)) return;
       await sleep(checkIntervalOf(settings), signal);
       signal.throwIfAborted();

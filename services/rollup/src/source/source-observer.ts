@@ -1,4 +1,7 @@
+import type { LostRange } from '@tandem/log';
+
 import type { SenderName } from '../engine/leaves/sender.ts';
+import type { PlannedGroup } from '../engine/plan/planned-group.ts';
 
 export interface SourceObserver {
   /** A sample arrived after the group's evaluation that should have included it. */
@@ -11,4 +14,17 @@ export interface SourceObserver {
   old(): void;
   /** Rules have selected this many samples of a record. */
   selected(samples: number): void;
+  lost(lost: LostRange): void;
+  /** Records of a part of the long windows are missing or damaged. */
+  unreadablePart(problem: string): void;
+  /** Reports the number of selected series. */
+  progress(series: number): void;
+  /** A sender has been silent for so long that evaluations no longer count as lacking it. */
+  forgotten(sender: SenderName): void;
+  /** A cluster has been silent for so long that some of a group's evaluations are left out for it. */
+  skipped(group: PlannedGroup, evaluations: number): void;
+  /** Reports by how much its evaluations are ahead of the clock. */
+  ahead(aheadMs: number): void;
+  /** The claim on the partition has ended. */
+  ended(): void;
 }

@@ -5,7 +5,6 @@ import {
   lastRecordBefore,
   type LogRecord,
   lostBefore,
-  type LostRange,
   type OutgoingRecord,
   type RecordBatch,
   type RecordReader,
@@ -13,6 +12,7 @@ import {
 import type { LagTracker } from '@tandem/log/lag';
 import { isFarAhead } from '@tandem/prometheus/series';
 import { isWatermark, watermarkOf } from '@tandem/records';
+import { every } from '@tandem/runtime/time';
 
 import type { ActiveRules } from '../active-rules.ts';
 import type { Horizon, Waiting } from '../engine/leaves/lane-clocks.ts';
@@ -34,38 +34,18 @@ import { SourceClock } from './source-clock.ts';
 import { SourceLead } from './source-lead.ts';
 import type { SourceObserver } from './source-observer.ts';
 
-export interface PartitionObserver extends SourceObserver {
-  lost(lost: LostRange): void;
-  /** Records of a part of the long windows are missing or damaged. */
-  unreadablePart(problem: string): void;
-  /** Reports the number of selected series. */
-  progress(series: number): void;
-  /** A sender has been silent for so long that evaluations no longer count as lacking it. */
-  forgotten(sender: SenderName): void;
-  /** A cluster has been silent for so long that some of a group's evaluations are left out for it. */
-  skipped(group: PlannedGroup, evaluations: number): void;
-  /** Reports by how much its evaluations are ahead of the clock. */
-  ahead(aheadMs: number): void;
-  /** The claim on the partition has ended. */
-  ended(): void;
-}
-
 interface SourcePartitionOptions extends ReplaySource {
   readonly log: RecordReader & Pick<ConsumerGroups, 'committed'>;
   readonly rules: ActiveRules;
   readonly parts: SharedParts;
-  readonly observer: PartitionObserver;
+  readonly observer: SourceObserver;
   readonly lag: Pick<LagTracker, 'advance'>;
-  /** The time of `present`, Unix ms. */
-  readonly now: () => number;
   /** Returns when this instance began to run its present rules, Unix ms. */
   readonly loadedAtMs: () => number;
   /** Resolves to whether senders can deliver samples. */
   readonly isReceiving: () => Promise<boolean>;
   /** The running sources of this instance. */
   readonly peers: Set<SourcePartition>;
-  /** Calls `step` periodically. Returns a function that stops it. */
-  readonly onInterval: (step: () => void) => () => void;
   /** Called once the partition's windows have been rebuilt. */
   readonly onRebuilt: () => void;
 }
@@ -121,7 +101,7 @@ export class SourcePartition {
     this.#checksPerTick = Math.ceil(options.settings.tickMs / checkIntervalOf(options.settings));
     this.#position = options.claim.position;
     this.#committed = options.claim.position;
-    this.#startedAtMs = options.now();
+    this.#startedAtMs = options.present.now();
     this.#clock = new SourceClock(options);
     this.#lead = new SourceLead({ ...options, signal: this.#signal });
     const { log, claim, settings, parts, observer } = options;
@@ -142,7 +122,7 @@ export class SourcePartition {
 
   /** Runs until the claim ends. Rejects when a commit fails. */
   async run(): Promise<void> {
-    const { log, claim, settings, onInterval } = this.#options;
+    const { log, claim, settings } = this.#options;
     this.#mergePartitions = await log.partitions(settings.topics.partials);
     // This pins the starting offset for later owners if nothing has been committed yet.
     await claim.commit(claim.position, [], claim.progress);
@@ -156,7 +136,7 @@ export class SourcePartition {
     };
     this.#options.peers.add(this);
     let looks = 0;
-    const stopTicking = onInterval(() => {
+    const stopTicking = every(checkIntervalOf(settings), () => {
       // A check may wait for the log, and that time must not look like a leap of the clock.
       this.#options.present.now();
       if (++looks % this.#checksPerTick === 0) orFail(this.#checkPresent());
@@ -192,10 +172,11 @@ export class SourcePartition {
 
   /** Rejects if a clock that was ahead has taken this source into the future, from which only the log leads back. */
   async #checkPresent(): Promise<void> {
-    const { log, settings, observer, now } = this.#options;
-    observer.ahead(isFarAhead(this.#reachedMs, now()) ? this.#reachedMs - now() : 0);
+    const { log, settings, observer, present } = this.#options;
+    const nowMs = present.now();
+    observer.ahead(isFarAhead(this.#reachedMs, nowMs) ? this.#reachedMs - nowMs : 0);
     const reachedMs = Math.max(this.#startedAtMs, this.#reachedMs, this.#evaluator.senders.horizonMs);
-    if (await isStillToCome(reachedMs, now(), { log, settings, signal: this.#signal }))
+    if (await isStillToCome(reachedMs, nowMs, { log, settings, signal: this.#signal }))
       throw new WentAheadError(reachedMs);
   }
 
@@ -261,7 +242,7 @@ export class SourcePartition {
     const { observer, claim, settings } = this.#options;
     const { senders } = this.#evaluator;
     const destination = { source: claim.partition, topic: settings.topics.partials, partitions: this.#mergePartitions };
-    const nowMs = this.#options.now();
+    const nowMs = this.#options.present.now();
     let hasEmitted = false;
     for (const due of this.#evaluator.advance(watermarkMs, horizon)) {
       this.#failed.signal.throwIfAborted();
@@ -313,11 +294,10 @@ export class SourcePartition {
 
   /** Emits the evaluations that are due without a watermark from dedup, and now and then commits the offset. */
   async #check(): Promise<void> {
-    const { now } = this.#options;
     if (this.#signal.aborted) return;
     if (this.#lead.isLimiting) await this.#lead.refresh();
     const isTick = ++this.#checks % this.#checksPerTick === 0;
-    const nowMs = now();
+    const nowMs = this.#options.present.now();
     const { senders } = this.#evaluator;
     const clockMs = this.#clock.watermarkAt(nowMs);
     const sequels = senders.sequelsIn(
