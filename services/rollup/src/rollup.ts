@@ -296,7 +296,7 @@ function observeSource({ metrics, logger, partition }: PartitionTelemetry): Sour
 
 /** Reports a merge partition's events as metrics and log lines. */
 function observeMerge({ metrics, logger, partition }: PartitionTelemetry): MergeObserver {
-  const twinMetrics = new Set<string>();
+  const duplicateMetrics = new Set<string>();
   return {
     recorded: (group, timeMs, series) => {
       const label = { rule_group: groupLabel(group) };
@@ -322,8 +322,8 @@ function observeMerge({ metrics, logger, partition }: PartitionTelemetry): Merge
       }
       for (const [metric, series] of counts) {
         metrics.withheld.inc({ rule_group: groupLabel(group), metric }, series);
-        if (twinMetrics.has(metric)) continue;
-        twinMetrics.add(metric);
+        if (duplicateMetrics.has(metric)) continue;
+        duplicateMetrics.add(metric);
         const message = 'senders run the same rule, so targets get their series and not these results';
         logger.info({ group: groupLabel(group), metric, series }, message);
       }

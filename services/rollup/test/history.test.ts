@@ -64,7 +64,7 @@ describe('a tenant that stops sending', () => {
   });
 });
 
-test('a range has every result of a rule that left the home partition and came back', async () => {
+test('a range has every result of a rule that left the primary partition and came back', async () => {
   const writer = groupOf('writer', { total: 'sum by (job) (load)' });
   const both = { groups: [writer, groupOf('reader', { results: 'count_over_time(total[30m])' })] };
   const pipeline = new Pipeline(both);

@@ -39,7 +39,7 @@ export class StoredAlerts {
     this.#options = options;
   }
 
-  /** The headers for the partition's progress record, by which the next owner or home finds the snapshots. */
+  /** The headers for the partition's progress record, by which the next owner or primary finds the snapshots. */
   get headers(): RecordHeaders {
     const listing = [...this.#byName].flatMap(([name, { timeMs }]) => (timeMs === -Infinity ? [] : [[name, timeMs]]));
     return listing.length === 0 ? {} : { [HEADER.alerts]: JSON.stringify(listing) };
@@ -50,7 +50,7 @@ export class StoredAlerts {
     return this.#named(groupNameOf(id));
   }
 
-  /** Reads this partition's last snapshots back, except those of groups that another home has continued. */
+  /** Reads this partition's last snapshots back, except those of groups that another primary has continued. */
   async restore(external: External): Promise<void> {
     this.#external = external;
     const { log, topic, partition, signal } = this.#options;
@@ -61,10 +61,10 @@ export class StoredAlerts {
     await this.#load(partition, new Map([...own].filter(([name, timeMs]) => newestOf(all, name).timeMs <= timeMs)));
   }
 
-  /** Prepares the first tick of a group's version. If another partition has newer alerts, a home takes them over. */
-  async follow(planned: PlannedGroup, isHome: boolean): Promise<void> {
+  /** Prepares the first tick of a group's version. If another partition has newer alerts, a primary takes them over. */
+  async follow(planned: PlannedGroup, isPrimary: boolean): Promise<void> {
     const alerts = this.of(planned);
-    const isNeeded = isHome && hasAlertingRules(planned);
+    const isNeeded = isPrimary && hasAlertingRules(planned);
     if (!isNeeded && alerts.timeMs === -Infinity) return;
     const name = groupNameOf(planned.id);
     const { partition, timeMs } = newestOf(await this.#readListings(), name);

@@ -7,6 +7,6 @@ export { estimateCosts, type RuleCost } from './plan/cost.ts';
 export { planGroups, type RefusedRule } from './plan/plan-groups.ts';
 export { groupNameOf, type PlannedGroup, type PlannedRule } from './plan/planned-group.ts';
 export { LOOKBACK_MS } from './plan/series-program.ts';
-export { withTwinLeaves } from './plan/twins.ts';
+export { withDuplicateLeaves } from './plan/duplicates.ts';
 export { type Leaf, longReachOf, reachOf } from './plan/program.ts';
 export { type ClusterLabels, type RecordingRule, type Refusal, type RuleGroup, ruleNameOf } from './plan/rule.ts';

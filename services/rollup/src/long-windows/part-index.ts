@@ -15,7 +15,7 @@ export const SERVICE_WRITER = 'rollup';
 /** The writers of the parts that are filled from the log begin with this. */
 export const LOG_WRITER = 'log-';
 
-/** All parts of the history count as those of one partition, so that every home finds them wherever it is. */
+/** All parts of the history count as those of one partition, so that every primary finds them wherever it is. */
 export const HISTORY_PARTITION = 0;
 
 /** A coverage of this stage says up to when parts were deleted for lack of space. No window has that stage. */

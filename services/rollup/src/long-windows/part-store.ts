@@ -113,7 +113,7 @@ export class PartStore {
     }
   }
 
-  /** Each home summarises only the series that it has written in a span, but with the samples of all authors. */
+  /** Each primary summarises only the series that it has written in a span, but with the samples of all authors. */
   async #ownSeriesIn(span: Span): Promise<(series: PartSeries) => boolean> {
     const { author } = this.#options;
     const below = spansOf(span, span.level - 1).flatMap((inner) => this.#visibleParts(inner));

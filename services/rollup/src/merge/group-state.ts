@@ -30,15 +30,15 @@ import type { Recorded } from '../records/rollups.ts';
 import type { RollupSettings } from '../settings.ts';
 import { laneOfResult, type RecordedOutput } from './last-recorded.ts';
 import { RecordedSeries } from './recorded-series.ts';
-import { TwinSeries } from './twin-series.ts';
+import { DuplicateSeries } from './duplicate-series.ts';
 
 export interface GroupStateOptions {
   readonly planned: PlannedGroup;
   /** The number of source partitions. */
   readonly sources: number;
   readonly limits: RollupSettings['pending'];
-  /** Whether this partition is the group's home. */
-  readonly isHome: boolean;
+  /** Whether this partition is the group's primary. */
+  readonly isPrimary: boolean;
   readonly last: LastEvaluation;
   /** Whether the group's series are only for `/federate`. */
   readonly isFederatedOnly: boolean;
@@ -68,24 +68,24 @@ export interface LaneOutcome extends TickOutcome {
 export class GroupState {
   readonly planned: PlannedGroup;
   readonly pending: PendingEvaluations;
-  readonly twins = new TwinSeries();
+  readonly duplicates = new DuplicateSeries();
   readonly isFederatedOnly: boolean;
-  readonly isHome: boolean;
+  readonly isPrimary: boolean;
   readonly #series: RecordedSeries;
   readonly #last: LastEvaluation;
   readonly #alerts: GroupAlerts;
   #hasBegun: boolean;
   /** What earlier versions have recorded, until this one has passed it. */
   #earlier: RecordedOutput | undefined;
-  /** How far the alerts had come when this state first recorded. A new home may repeat those ticks. */
+  /** How far the alerts had come when this state first recorded. A new primary may repeat those ticks. */
   #alerted: Position | undefined;
 
-  constructor({ planned, sources, limits, isHome, last, isFederatedOnly, hasBegun, alerts }: GroupStateOptions) {
+  constructor({ planned, sources, limits, isPrimary, last, isFederatedOnly, hasBegun, alerts }: GroupStateOptions) {
     this.#alerts = alerts ?? new GroupAlerts();
     this.planned = planned;
     this.#series = new RecordedSeries(planned.isCumulative);
     this.isFederatedOnly = isFederatedOnly;
-    this.isHome = isHome;
+    this.isPrimary = isPrimary;
     this.#last = last;
     this.#hasBegun = hasBegun;
     this.pending = new PendingEvaluations(planned, sources, limits, this.#position);
@@ -105,7 +105,7 @@ export class GroupState {
     this.#series.restore(byLane, this.planned.rules);
   }
 
-  /** Continues the series of the rules at home from the output of earlier versions, just before the first tick. */
+  /** Continues the series of the rules on the primary from what earlier versions wrote, just before the first tick. */
   inherit(earlier: RecordedOutput, timeMs: number): void {
     this.#earlier = earlier;
     const own = Array.from(
@@ -115,9 +115,9 @@ export class GroupState {
     this.restore(new Map(own));
   }
 
-  /** Whether the group's home takes over a series from earlier versions, and ends it if need be. */
+  /** Whether the group's primary takes over a series from earlier versions, and ends it if need be. */
   inherits(labels: readonly Label[]): boolean {
-    return this.planned.rules.some(({ rule, isAtHome }) => isAtHome === true && isRecordedAs(rule, labels));
+    return this.planned.rules.some(({ rule, isOnPrimary }) => isOnPrimary === true && isRecordedAs(rule, labels));
   }
 
   /** Takes over the series of an earlier version's lane that is behind, and returns those that no rule records. */
@@ -174,7 +174,7 @@ export class GroupState {
     if (!this.isNew(evaluation)) return [];
     const alerted = (this.#alerted ??= { ...before, atMs: this.#alerts.timeMs });
     const isDue = (lane: Lane): boolean => isNew(lane) && timeMs > timeOf(alerted, lane);
-    const alerts = this.#alerts.begin(planned, this.isHome, { timeMs, lanes: all, includes: isDue, missing });
+    const alerts = this.#alerts.begin(planned, this.isPrimary, { timeMs, lanes: all, includes: isDue, missing });
     const results = [...new Set([...all.filter(isNew), ...alerts.keys()])].map((lane) =>
       this.#evaluateFor(lane, timeMs, lanes.get(lane), {
         isNow: false,
@@ -207,7 +207,7 @@ export class GroupState {
 
   /** @param partials `undefined` for an inactive lane, whose constants go stale too */
   #evaluateFor(lane: Lane, timeMs: number, partials: PartialsByLeaf | undefined, run: Run): LaneOutcome {
-    const { planned, isHome } = this;
+    const { planned, isPrimary } = this;
     const { isNow, evaluation } = run;
     const tenant = tenantOf(lane);
     // A cluster's own lane goes through a gap as a Prometheus would, and only its alerts stand still.
@@ -228,7 +228,7 @@ export class GroupState {
     const context = {
       tenant,
       timeMs,
-      isHome,
+      isPrimary,
       isInactive,
       isOutdated,
       history,

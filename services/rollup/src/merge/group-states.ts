@@ -5,17 +5,17 @@ import { GroupState, type GroupStateOptions, type LastEvaluation } from './group
 interface GroupStatesOptions {
   /** All versions of the groups, newer ones first. */
   readonly all: readonly PlannedGroup[];
-  readonly atHome: ReadonlySet<PlannedGroup>;
+  readonly onPrimary: ReadonlySet<PlannedGroup>;
   /** The partition's progress, by group id. */
   readonly recorded: ReadonlyMap<string, Position>;
   /** Returns the name that all versions of a group share. */
   readonly nameOf: (id: string) => string;
-  readonly optionsOf: (planned: PlannedGroup) => Omit<GroupStateOptions, 'planned' | 'isHome' | 'last' | 'hasBegun'>;
+  readonly optionsOf: (planned: PlannedGroup) => Omit<GroupStateOptions, 'planned' | 'isPrimary' | 'last' | 'hasBegun'>;
 }
 
 /** Returns by id the versions that a merge partition still runs, each where its progress has left it. */
 export function groupStatesOf(options: GroupStatesOptions): Map<string, GroupState> {
-  const { all, atHome, recorded, nameOf, optionsOf } = options;
+  const { all, onPrimary, recorded, nameOf, optionsOf } = options;
   const lastByName = new Map<string, LastEvaluation>();
   for (const [id, position] of recorded) {
     const last = lastByName.get(nameOf(id));
@@ -26,15 +26,15 @@ export function groupStatesOf(options: GroupStatesOptions): Map<string, GroupSta
   for (const planned of all) {
     const name = nameOf(planned.id);
     if (started.has(name)) continue;
-    const isHome = atHome.has(planned);
+    const isPrimary = onPrimary.has(planned);
     const hasBegun = recorded.has(planned.id);
-    // Without a reload, the earlier home may have stopped before this partition, so the sources say where to begin.
+    // Without a reload, the earlier primary may have stopped before this partition, so the sources say where to begin.
     const isAlone = all.every((other) => other === planned || nameOf(other.id) !== name);
-    if (isHome && planned.home !== undefined && !hasBegun && isAlone) lastByName.delete(name);
+    if (isPrimary && planned.primary !== undefined && !hasBegun && isAlone) lastByName.delete(name);
     const last = lastByName.get(name) ?? { position: levelAt(-Infinity) };
     lastByName.set(name, last);
     if (hasBegun) started.add(name);
-    groups.set(planned.id, new GroupState({ ...optionsOf(planned), planned, isHome, last, hasBegun }));
+    groups.set(planned.id, new GroupState({ ...optionsOf(planned), planned, isPrimary, last, hasBegun }));
   }
   return groups;
 }

@@ -8,7 +8,7 @@ import type { LogAccess } from '../settings.ts';
 import { RecordedOutput } from './last-recorded.ts';
 
 const POLL_MS = 50;
-/** Two homes may wait for each other, and a partition may have no owner, so the wait ends after about a minute. */
+/** Two primaries may wait for each other, and a partition may have no owner, so the wait ends after about a minute. */
 const MAX_POLLS = 1200;
 
 interface HandoverOptions extends LogAccess {
@@ -20,8 +20,8 @@ interface HandoverOptions extends LogAccess {
 }
 
 /**
- * Prepares a home for the first tick of a group's version (see "Moving a home" in SPEC.md). It waits until all
- * partitions have recorded the earlier ticks of the groups with this home. The caller must have committed its own.
+ * Prepares a primary for the first tick of a group's version (see "Moving a primary" in SPEC.md). It waits until all
+ * partitions have recorded the earlier ticks of the groups with this primary. The caller must have committed its own.
  *
  * @returns what earlier versions have recorded from the previous evaluation on, if there are any
  */
@@ -31,7 +31,7 @@ export async function takeOver(
   { log, settings, rules: { configured: groups, groups: versions }, nameOf, signal, onLate }: HandoverOptions,
 ): Promise<RecordedOutput | undefined> {
   const topic = settings.topics.rollups;
-  const neighbours = groups.filter(({ home }) => home === planned.home);
+  const neighbours = groups.filter(({ primary }) => primary === planned.primary);
   /** Returns the last ticks that other versions of a group have recorded in a partition, Unix ms. */
   const otherVersions = ({ id }: PlannedGroup, progress: ReadonlyMap<string, Position>): readonly number[] =>
     [...progress].flatMap(([other, { atMs }]) => (other !== id && nameOf(other) === nameOf(id) ? [atMs] : []));

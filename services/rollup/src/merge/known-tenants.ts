@@ -25,7 +25,7 @@ export class KnownTenants {
     this.#silentMs = (tenant) => (tenant === defaultTenant ? Infinity : forMs);
   }
 
-  /** Reads the silent tenants of every partition, because a home may have moved. The sources report the others. */
+  /** Reads the silent tenants of every partition, because a primary may have moved. The sources report the others. */
   async restore({ log, settings, signal }: LogAccess): Promise<void> {
     const all = await readAllLast(log, { topic: settings.topics.rollups, signal });
     const lists = all.map((last) => last?.headers[HEADER.silentTenants]);

@@ -11,7 +11,7 @@ export interface MergeObserver {
   skipped(group: PlannedGroup, evaluations: number): void;
   /** A record, or a native histogram in it, could not be decoded. */
   unreadable(topic: 'partials' | 'rollups' | 'windows', problem: string): void;
-  /** A home began a group although another partition had not recorded the evaluations before. */
+  /** A primary began a group although another partition had not recorded the evaluations before. */
   beganEarly(group: PlannedGroup, behind: number): void;
   /** A group is no longer evaluated in this partition. */
   gone(group: PlannedGroup): void;

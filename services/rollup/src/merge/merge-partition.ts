@@ -7,10 +7,10 @@ import { type Lane, levelAt, notAfter, type Position } from '../engine/lanes.ts'
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
 import {
   groupNameOf,
-  homePartitionOf,
   isEvaluation,
   lastEvaluation,
   type PlannedGroup,
+  primaryPartitionOf,
   sharedNames,
 } from '../engine/plan/planned-group.ts';
 import { longReachOf } from '../engine/plan/program.ts';
@@ -28,7 +28,7 @@ import { MergeResults } from '../status/rule-status.ts';
 import type { GroupState } from './group-state.ts';
 import { groupStatesOf } from './group-states.ts';
 import { takeOver } from './handover.ts';
-import { HomeHistory } from './home-history.ts';
+import { PrimaryHistory } from './primary-history.ts';
 import { KnownTenants } from './known-tenants.ts';
 import { readLastRecorded } from './last-recorded.ts';
 import type { MergeObserver } from './merge-observer.ts';
@@ -50,7 +50,7 @@ export class MergePartition {
   readonly results = new MergeResults();
   readonly #options: MergePartitionOptions;
   #groups = new Map<string, GroupState>();
-  #history: HomeHistory | undefined;
+  #history: PrimaryHistory | undefined;
   #past: Past | undefined;
   readonly #alerts: StoredAlerts;
   readonly #tenants: KnownTenants;
@@ -152,7 +152,7 @@ export class MergePartition {
   }
 
   #write(group: GroupState, lane: Lane, recorded: Recorded): void {
-    const { forwarded, withheld } = group.twins.split(lane, recorded);
+    const { forwarded, withheld } = group.duplicates.split(lane, recorded);
     this.#encode(group, forwarded, group.isFederatedOnly ? FEDERATED_KIND : undefined);
     if (withheld !== undefined) {
       this.#encode(group, withheld, FEDERATED_KIND, true);
@@ -197,20 +197,21 @@ export class MergePartition {
     await this.#tenants.restore(access);
     const lastOf = await readLastRecorded(access, claim.partition, recorded, all);
     const partitions = await log.partitions(partials);
-    const atHome = new Set(all.filter((planned) => homePartitionOf(planned, partitions) === claim.partition));
-    const own = { partition: claim.partition, groups: rules.configured, atHome: [...atHome], signal };
+    const onPrimary = new Set(all.filter((planned) => primaryPartitionOf(planned, partitions) === claim.partition));
+    const own = { partition: claim.partition, groups: rules.configured, onPrimary: [...onPrimary], signal };
     const options = { ...this.#options, ...own, loadedAtMs: this.#options.loadedAtMs() };
     const past = (this.#past = await Past.start(options, rules.groups, claim.signal));
-    for (const planned of atHome) this.#alerts.of(planned).sureFor = (tenant, timeMs) => past.sureFor(tenant, timeMs);
+    for (const planned of onPrimary)
+      this.#alerts.of(planned).sureFor = (tenant, timeMs) => past.sureFor(tenant, timeMs);
     this.#history = this.#createHistory(
       all,
-      atHome,
+      onPrimary,
       past,
       Math.max(...Array.from(recorded.values(), ({ atMs }) => atMs)),
     );
     const nameOf = (this.#nameOf = sharedNames(all));
     const groups = groupStatesOf({
-      ...{ all, atHome, recorded, nameOf },
+      ...{ all, onPrimary, recorded, nameOf },
       optionsOf: (planned) => {
         const isFederatedOnly = rules.isFederatedOnly(planned);
         return { sources, limits: settings.pending, isFederatedOnly, alerts: this.#alerts.of(planned) };
@@ -222,10 +223,10 @@ export class MergePartition {
 
   #createHistory(
     all: readonly PlannedGroup[],
-    atHome: ReadonlySet<PlannedGroup>,
+    onPrimary: ReadonlySet<PlannedGroup>,
     past: Past,
     recordedMs: number,
-  ): HomeHistory {
+  ): PrimaryHistory {
     const { log, claim, settings, rules, parts, observer } = this.#options;
     const { partition, signal } = claim;
     // The offset stays, because other evaluations that the same record completed may not have been recorded yet.
@@ -242,11 +243,11 @@ export class MergePartition {
     });
     const unreadable = (problem: string): void => observer.unreadable('rollups', problem);
     const otherIds = new Set(rules.configured.map(({ id }) => id));
-    for (const { id } of atHome) otherIds.delete(id);
+    for (const { id } of onPrimary) otherIds.delete(id);
     const positionOf = ({ id }: PlannedGroup): Position | undefined => this.#groups.get(id)?.recorded;
     const clusterLabels = rules.external.clusters?.labels;
-    const groups = { partition, groups: [...atHome], otherIds, clusterLabels, positionOf };
-    return new HomeHistory({ log, settings, ...groups, recordedMs, longWindows, past, commit, signal, unreadable });
+    const groups = { partition, groups: [...onPrimary], otherIds, clusterLabels, positionOf };
+    return new PrimaryHistory({ log, settings, ...groups, recordedMs, longWindows, past, commit, signal, unreadable });
   }
 
   async #consume(record: LogRecord): Promise<void> {
@@ -278,11 +279,11 @@ export class MergePartition {
       if (!mayBegin && this.#replacedBy(group).length > 0) continue;
       if (group.isNew(evaluation)) {
         const isFirst = group.recorded === undefined;
-        if (isFirst && group.isHome && planned.home !== undefined) await this.#takeOver(group, timeMs);
-        if (isFirst) await this.#alerts.follow(planned, group.isHome);
+        if (isFirst && group.isPrimary && planned.primary !== undefined) await this.#takeOver(group, timeMs);
+        if (isFirst) await this.#alerts.follow(planned, group.isPrimary);
         await this.#history?.prepare(planned, evaluation, isFirst);
       }
-      const hasConstants = group.isHome && planned.hasClusterLanes !== true;
+      const hasConstants = group.isPrimary && planned.hasClusterLanes !== true;
       this.#record(group, hasConstants ? this.#tenants.complete(evaluation) : evaluation);
     }
   }
@@ -319,8 +320,8 @@ export class MergePartition {
     const { planned } = group;
     const { timeMs, dueAtMs } = evaluation;
     const [isNew, isAhead] = [group.isNew(evaluation), group.isAhead(timeMs)];
-    group.twins.note(planned, evaluation);
-    const evaluated = group.evaluate(evaluation, group.isHome ? this.#history?.current : undefined);
+    group.duplicates.note(planned, evaluation);
+    const evaluated = group.evaluate(evaluation, group.isPrimary ? this.#history?.current : undefined);
     if (!isNew) return;
     for (const { lane, tenant, outcomes, steps, elements, ended, alerts } of evaluated) {
       this.#reportFailures(planned, { outcomes, steps });

@@ -7,7 +7,7 @@ import type { PlannedGroup } from '../engine/plan/planned-group.ts';
 import type { Recorded } from '../records/rollups.ts';
 import type { GroupState, LaneOutcome } from './group-state.ts';
 
-/** The version that replaces a group. Its home ends the series that it inherits. */
+/** The version that replaces a group. Its primary ends the series that it inherits. */
 export interface Successor {
   readonly group: GroupState;
   /** Its output at the switch, which gets no markers. */

@@ -106,7 +106,7 @@ export async function readAlertHistory(log: RecordReader, query: HistoryQuery): 
   return { ...collector.history, unreadable };
 }
 
-/** A group's home can move to another partition, so its snapshots are in order only within each. */
+/** A group's primary can move to another partition, so its snapshots are in order only within each. */
 class Collector {
   readonly #query: HistoryQuery;
   readonly #evaluations: GroupEvaluation[] = [];

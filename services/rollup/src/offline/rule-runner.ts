@@ -59,7 +59,7 @@ export class RuleRunner {
       const state = new GroupState({
         // All clusters have their samples at once here.
         planned: { ...planned, hasClusterLanes: false },
-        ...{ sources: 1, limits: NO_LIMITS, isHome: true, isFederatedOnly: false, hasBegun: false },
+        ...{ sources: 1, limits: NO_LIMITS, isPrimary: true, isFederatedOnly: false, hasBegun: false },
         last: { position: levelAt(-Infinity) },
         alerts: new GroupAlerts(external),
       });

@@ -114,7 +114,7 @@ function* evaluate(
   for (const [tenant, stage] of stream.stages) {
     if (!stage.hasBegun(timeMs)) continue;
     const partials = new Map(planned.leaves.map((leaf, index) => [index, stage.evaluate(timeMs, leaf)]));
-    const context = { tenant, timeMs, isHome: true, history: history.of(tenant) };
+    const context = { tenant, timeMs, isPrimary: true, history: history.of(tenant) };
     const [outcome] = evaluateRules(planned, partials, context).outcomes;
     if (outcome?.ok === true) yield [tenant, outcome.elements];
   }

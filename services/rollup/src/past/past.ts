@@ -13,8 +13,8 @@ import { type FillerOptions, WindowFiller } from './window-filler.ts';
 
 export interface PastOptions extends Omit<FillerOptions, 'beginnings'> {
   readonly partition: number;
-  /** The running groups, old versions included, whose home is this partition. */
-  readonly atHome: readonly PlannedGroup[];
+  /** The running groups, old versions included, whose primary is this partition. */
+  readonly onPrimary: readonly PlannedGroup[];
   /** When this instance began to run its present rules, Unix ms. */
   readonly loadedAtMs: number;
 }
@@ -47,7 +47,7 @@ export class Past {
     this.#options = options;
     this.beginnings = beginnings;
     this.#logStarts = logStarts;
-    for (const window of readsIn(options.atHome).flatMap(windowsOf)) {
+    for (const window of readsIn(options.onPrimary).flatMap(windowsOf)) {
       const reachMs = isLong(window) ? UNSEALED_MS : window.reachMs;
       for (const source of window.sources) {
         const isRecent = (beginnings.of(source) ?? Infinity) + reachMs > options.now();
@@ -63,11 +63,11 @@ export class Past {
    */
   static async start(options: PastOptions, running: readonly PlannedGroup[], signal: AbortSignal): Promise<Past> {
     const access = { ...options, signal };
-    const { partition, atHome, loadedAtMs, now } = options;
+    const { partition, onPrimary, loadedAtMs, now } = options;
     const beginnings = await Beginnings.read(access, partition, running, loadedAtMs);
     const isRecent = (rule: RuleReads): boolean =>
       windowsOf(rule).some((window) => (beginnings.of(rule) ?? Infinity) + window.reachMs > now());
-    const past = new Past(options, beginnings, readsIn(atHome).some(isRecent) ? await readLogStarts(access) : {});
+    const past = new Past(options, beginnings, readsIn(onPrimary).some(isRecent) ? await readLogStarts(access) : {});
     if (past.#uncomputed.size > 0) void past.#repeat(() => past.#computeSteps());
     const filler = partition === 0 ? new WindowFiller({ ...options, beginnings }) : undefined;
     if (filler !== undefined) void past.#repeat(() => filler.step());
@@ -93,9 +93,9 @@ export class Past {
       (wholeness ??= this.#wholeness(timeMs, tenant, this.#inHistory)).certaintyOf(rule, expression).sureMs;
   }
 
-  /** Returns the outlook of the rules at home, for the tenant that has to wait longest. */
+  /** Returns the outlook of the rules on the primary, for the tenant that has to wait longest. */
   outlooks(): readonly (readonly [PlannedRule['rule'], RuleOutlook])[] {
-    const { atHome, parts, now } = this.#options;
+    const { onPrimary, parts, now } = this.#options;
     const nowMs = now();
     const filled = parts.index.coverage.flatMap(({ tenant }) => tenant ?? []);
     // Tenants differ only by their backfills.
@@ -106,7 +106,7 @@ export class Past {
     );
     const all = (tenants.size === 0 ? [undefined] : [...tenants]).map((tenant) => this.#wholeness(nowMs, tenant));
     const toCome = (timeMs: number): number | undefined => (timeMs > nowMs ? timeMs : undefined);
-    return atHome
+    return onPrimary
       .flatMap(({ rules }) => rules)
       .flatMap(({ rule, reads }) => {
         if (reads === undefined) return [];
@@ -134,7 +134,7 @@ export class Past {
 
   /** Computes the steps up to a subquery's first tick, as far back as memory holds them. */
   async #computeSteps(): Promise<void> {
-    const { atHome, now } = this.#options;
+    const { onPrimary, now } = this.#options;
     if (now() > this.#stepsUntilMs) this.#steps = [];
     const wholeness = this.#wholeness(now());
     const begun = [...this.#uncomputed].filter(([subquery]) => this.beginnings.of(subquery) !== undefined);
@@ -144,7 +144,7 @@ export class Past {
       const reachMs = Math.max(...due.map(([, ownMs]) => ownMs));
       const range = { fromMs: Math.min(...wanted.values()) - reachMs, toMs: Math.max(...wanted.values()) };
       const records: StepRecord[] = [];
-      const steps = await new PastSteps(this.#options, atHome, wanted).scan(range);
+      const steps = await new PastSteps(this.#options, onPrimary, wanted).scan(range);
       await steps.compute(range, (record) => records.push(record));
       this.#steps = [...this.#steps, ...records];
       this.#stepsUntilMs = now() + reachMs + UNSEALED_MS;

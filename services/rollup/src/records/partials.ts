@@ -39,7 +39,7 @@ const labelBlock = new LabelBlock({
 /** The partials that one source partition sends to one merge partition. */
 interface OutgoingPartials extends Pick<
   SourcePartials,
-  'source' | 'timeMs' | 'dueAtMs' | 'tenants' | 'missing' | 'isSequel'
+  'source' | 'timeMs' | 'dueAtMs' | 'tenants' | 'missing' | 'isContinuation'
 > {
   readonly position?: Position | undefined;
 }
@@ -50,7 +50,7 @@ interface OutgoingPartials extends Pick<
  */
 export function* encodePartials(
   group: string,
-  { source, timeMs, dueAtMs, tenants, missing, position = levelAt(timeMs), isSequel }: OutgoingPartials,
+  { source, timeMs, dueAtMs, tenants, missing, position = levelAt(timeMs), isContinuation }: OutgoingPartials,
   topic: string,
   partition: number,
 ): Generator<OutgoingRecord, void, void> {
@@ -74,7 +74,7 @@ export function* encodePartials(
       key: encoder.encode(group),
       value,
       headers: {
-        ...{ ...headers, ...headersOf({ dueAtMs }), [HEADER.piece]: `${isSequel === true ? '+' : ''}${piece++}` },
+        ...{ ...headers, ...headersOf({ dueAtMs }), [HEADER.piece]: `${isContinuation === true ? '+' : ''}${piece++}` },
         ...(isLast && positionsHeaderOf({ groups: new Map([['', position]]), missing })),
       },
       ...(value.length >= TRANSIENT_BYTES && { isTransient: true }),
@@ -173,7 +173,7 @@ export function decodePartials(record: LogRecord): DecodedPartials {
   const piece = headers[HEADER.piece];
   const step = {
     isFirst: Number(piece) === 0,
-    isSequel: piece?.startsWith('+'),
+    isContinuation: piece?.startsWith('+'),
     dueAtMs: readHeader(headers, 'dueAtMs'),
   };
   return { ok: true, group, partials: { ...partials, ...step, position, missing } };

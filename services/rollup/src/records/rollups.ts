@@ -33,7 +33,7 @@ interface RecordAddress {
   readonly partition: number;
   /** It marks a body that is not forwarded. */
   readonly kind: string | undefined;
-  /** Whether the body holds results that have twins in the stream. Rules still read those. */
+  /** Whether the body holds results that have duplicates in the stream. Rules still read those. */
   readonly isWithheld?: boolean;
 }
 

@@ -11,7 +11,7 @@ import type { PlannedGroup } from '../engine/plan/planned-group.ts';
 import { reachOf } from '../engine/plan/program.ts';
 import { type RuleGroup, ruleNameOf } from '../engine/plan/rule.ts';
 import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
-import { withTwinLeaves } from '../engine/plan/twins.ts';
+import { withDuplicateLeaves } from '../engine/plan/duplicates.ts';
 import type { FederationSettings, RollupSettings } from '../settings.ts';
 import type { RollupConfig } from './rollup-config.ts';
 import { aggregatedAs, clusterLabelsOf, readAggregations, readRuleGroups, type RuleConfig } from './rule-files.ts';
@@ -99,7 +99,7 @@ export function readRules(config: RuleConfig, logger: Pick<Logger, 'warn'>, long
     defaultStepMs: rollup.evaluation_interval,
     isAggregated: aggregatedAs(aggregations.names),
   });
-  const groups = [...plan.groups.map(withTwinLeaves), ...aggregations.groups];
+  const groups = [...plan.groups.map(withDuplicateLeaves), ...aggregations.groups];
   refuseShortRetention(groups, stream.samples_retention_time);
   handleUnsupported([...plan.refused.map(formatRefusal), ...aggregations.refused], rollup.unsupported, logger);
   warnOfAlerting(plan, logger);

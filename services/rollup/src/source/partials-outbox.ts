@@ -3,9 +3,9 @@ import type { OutgoingRecord } from '@tandem/log';
 import type { GroupPartial } from '../engine/aggregate/aggregator.ts';
 import { type Position, slowestOf } from '../engine/lanes.ts';
 import type { SourceEvaluation } from '../engine/leaves/source-evaluator.ts';
-import { homePartitionOf } from '../engine/plan/planned-group.ts';
+import { primaryPartitionOf } from '../engine/plan/planned-group.ts';
 import type { Leaf } from '../engine/plan/program.ts';
-import { sourceLeavesOf } from '../engine/plan/twins.ts';
+import { sourceLeavesOf } from '../engine/plan/duplicates.ts';
 import { partitionerOf } from '../engine/results/merge-stage.ts';
 import { encodePartials } from '../records/partials.ts';
 
@@ -24,7 +24,7 @@ interface Destination {
   readonly partitions: number;
   readonly dueAtMs?: number | undefined;
   readonly position?: Position;
-  readonly isSequel?: boolean;
+  readonly isContinuation?: boolean;
 }
 
 /** Holds a source's partials until they are committed, and keeps its transactions small. */
@@ -51,9 +51,9 @@ export class PartialsOutbox {
   async add(evaluation: SourceEvaluation, destination: Destination, commit: () => Promise<void>): Promise<void> {
     const { group, timeMs, missing } = evaluation;
     const { topic, partitions, ...step } = destination;
-    const isBetween = step.isSequel === true && step.position !== undefined && slowestOf(step.position) < timeMs;
+    const isBetween = step.isContinuation === true && step.position !== undefined && slowestOf(step.position) < timeMs;
     for (const [partition, tenants] of distribute(evaluation, partitions).entries()) {
-      if (isBetween && tenants.size === 0 && partition !== homePartitionOf(group, partitions)) continue;
+      if (isBetween && tenants.size === 0 && partition !== primaryPartitionOf(group, partitions)) continue;
       if (this.#bytes >= MAX_BYTES) await commit();
       const undivided: OutgoingRecord[] = [];
       let shareBytes = 0;
@@ -81,14 +81,14 @@ type Share = Map<string, Map<number, readonly GroupPartial[]>>;
 /** Returns each merge partition's partials, by tenant and leaf. */
 function distribute({ group, tenants }: SourceEvaluation, partitions: number): readonly Share[] {
   const shares = Array.from({ length: partitions }, (): Share => new Map());
-  const home = homePartitionOf(group, partitions);
+  const primary = primaryPartitionOf(group, partitions);
   const leaves = sourceLeavesOf(group);
   for (const [tenant, partials] of tenants) {
-    // The home emits constants, so it needs to know every tenant.
-    shares[home]?.set(tenant, new Map());
+    // The primary emits constants, so it needs to know every tenant.
+    shares[primary]?.set(tenant, new Map());
     for (const [index, all] of partials) {
       const leaf = leaves[index % leaves.length];
-      for (const [partition, list] of leaf === undefined ? [] : divide(all, leaf, partitions, home)) {
+      for (const [partition, list] of leaf === undefined ? [] : divide(all, leaf, partitions, primary)) {
         const share = shares[partition];
         share?.set(tenant, (share.get(tenant) ?? new Map<number, readonly GroupPartial[]>()).set(index, list));
       }
@@ -102,12 +102,12 @@ function divide(
   partials: readonly GroupPartial[],
   leaf: Leaf,
   partitions: number,
-  home: number,
+  primary: number,
 ): Iterable<readonly [number, readonly GroupPartial[]]> {
   if (partials.length === 0) return [];
-  if (leaf.partitionBy.mode === 'by' && leaf.partitionBy.labels.length === 0) return [[home, partials]];
+  if (leaf.partitionBy.mode === 'by' && leaf.partitionBy.labels.length === 0) return [[primary, partials]];
   const lists = new Map<number, GroupPartial[]>();
-  const partitionOf = partitionerOf(leaf, partitions, home);
+  const partitionOf = partitionerOf(leaf, partitions, primary);
   for (const partial of partials) {
     const partition = partitionOf(partial.labels);
     if (lists.get(partition)?.push(partial) === undefined) lists.set(partition, [partial]);

@@ -249,9 +249,9 @@ export class SourcePartition {
       hasEmitted = true;
       this.#reachedMs = Math.max(this.#reachedMs, due.timeMs);
       await this.#prepare(due);
-      const { group, timeMs, position, isSequel } = due;
+      const { group, timeMs, position, isContinuation } = due;
       const isPrompt = timeMs >= this.#startedAtMs && senders.isPrompt(due.senders, group, timeMs, nowMs);
-      const step = { ...destination, position, isSequel, dueAtMs: isPrompt ? nowMs : undefined };
+      const step = { ...destination, position, isContinuation, dueAtMs: isPrompt ? nowMs : undefined };
       await this.#outbox.add(due.run(), step, () => this.#commitMidway([]));
       for (const sender of isEvaluation(group, timeMs) ? lackingIn(due) : []) observer.incomplete(sender);
       // Either way, other partitions get their turn between evaluations.
@@ -300,18 +300,18 @@ export class SourcePartition {
     const nowMs = this.#options.present.now();
     const { senders } = this.#evaluator;
     const clockMs = this.#clock.watermarkAt(nowMs);
-    const sequels = senders.sequelsIn(
+    const nextRequests = senders.nextRequestsIn(
       Array.from(this.#options.peers, (peer) => peer.#evaluator.senders),
       nowMs,
     );
     // Asking the log costs requests, so it is left to the ticks unless an evaluation waits for the answer.
     const isWanted =
-      !this.#hasHeard && (isTick || sequels.size > 0 || this.#evaluator.hasDue(clockMs, this.#horizonAt(nowMs)));
+      !this.#hasHeard && (isTick || nextRequests.size > 0 || this.#evaluator.hasDue(clockMs, this.#horizonAt(nowMs)));
     const isConfirmed = isWanted && (await this.#clock.confirm(this.#position, nowMs));
     this.#hasHeard = false;
     if (isConfirmed) {
       senders.reach(nowMs);
-      senders.follow(sequels);
+      senders.follow(nextRequests);
     }
     const horizon = this.#horizonAt(Math.min(nowMs, senders.horizonMs));
     if (isConfirmed || this.#evaluator.hasDue(-Infinity, horizon))

@@ -21,7 +21,7 @@ function combineRule(a: RuleReport, b: RuleReport): RuleReport {
   const worse = a.health === 'err' || b.health === 'unknown' ? a : b;
   // Every instance reports the same state of an alerting rule.
   const base = a.type === 'alerting' && a.health !== 'unknown' ? a : worse;
-  // Only the instance with the rule's home has these.
+  // Only the instance with the rule's primary has these.
   const { incompleteUntil, pendingUntil } = { ...a, ...b };
   const outlook = {
     ...(incompleteUntil !== undefined && { incompleteUntil }),

@@ -90,7 +90,7 @@ export class RuleStatus {
       stream: [...this.sources].map(({ windows }) => windows),
       history: [...this.merges].flatMap(({ history }) => history ?? []),
     });
-    // Only the instance with a group's home knows until when its new rules lack some of their past.
+    // Only the instance with a group's primary knows until when its new rules lack some of their past.
     const outlooks = new Map([...this.merges].flatMap(({ past }) => past?.outlooks() ?? []));
     return configured.map((planned) => this.#reportGroup(planned, seriesIn, outlooks));
   }

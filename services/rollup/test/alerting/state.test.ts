@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { MemoryLog } from '@tandem/log/memory';
 import { testRuns, testSeed, until } from '@tandem/testing';
 
-import { homePartitionOf } from '../../src/engine/plan/planned-group.ts';
+import { primaryPartitionOf } from '../../src/engine/plan/planned-group.ts';
 import { readProgress } from '../../src/records/rollups.ts';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from '../pipeline.ts';
 import { randomOf } from '../prometheus/series.ts';
@@ -108,7 +108,7 @@ test('a reload gives templates the new external labels, and the alert goes on', 
   expect([lastText(), ...lastAlerts(pipeline)]).toEqual(['eu', 'Busy a firing 1 3 -']);
 });
 
-describe('alerts whose home moves at a restart', () => {
+describe('alerts whose primary moves at a restart', () => {
   const ALONE = hostsWith(BUSY);
   const readBy = (name: string): object => ({
     groups: [
@@ -116,13 +116,13 @@ describe('alerts whose home moves at a restart', () => {
       { name, rules: [{ record: 'n', expr: 'count(ALERTS)' }] },
     ],
   });
-  const homeOf = (rules: object): number => homePartitionOf(new Pipeline(rules).groups[0] ?? {}, PARTITIONS);
-  const shared = Array.from('abcdefghijklmnop', readBy).find((rules) => homeOf(rules) !== homeOf(ALONE)) ?? {};
+  const primaryOf = (rules: object): number => primaryPartitionOf(new Pipeline(rules).groups[0] ?? {}, PARTITIONS);
+  const shared = Array.from('abcdefghijklmnop', readBy).find((rules) => primaryOf(rules) !== primaryOf(ALONE)) ?? {};
 
   test.each([
-    ['old', homeOf(ALONE)],
-    ['new', homeOf(shared)],
-  ])('have each evaluation once if the %s home was behind', async (_, behind) => {
+    ['old', primaryOf(ALONE)],
+    ['new', primaryOf(shared)],
+  ])('have each evaluation once if the %s primary was behind', async (_, behind) => {
     const pipeline = new Pipeline(ALONE);
     const hasRecorded = async (partition: number, minute: number): Promise<boolean> => {
       const source = { topic: 'rollups', partition, signal: new AbortController().signal };
@@ -150,7 +150,7 @@ describe('alerts whose home moves at a restart', () => {
       ...Array<string>(2).fill('Busy a pending 1 - -'),
       ...Array<string>(4).fill('Busy a firing 1 3 -'),
     ]);
-    expect([snapshots[0]?.partition, snapshots.at(-1)?.partition]).toEqual([homeOf(ALONE), homeOf(shared)]);
+    expect([snapshots[0]?.partition, snapshots.at(-1)?.partition]).toEqual([primaryOf(ALONE), primaryOf(shared)]);
   });
 });
 
@@ -158,7 +158,7 @@ describe('alerts', () => {
   const MINUTES = 24;
   const HOSTS = ['a', 'b', 'c'];
 
-  /** Odd versions have a reader of the alerts. Its name varies, and so does the home that they share. */
+  /** Odd versions have a reader of the alerts. Its name varies, and so does the primary that they share. */
   const versionOf = (version: number): object => ({
     groups: [
       { name: 'hosts', rules: [{ ...BUSY, keep_firing_for: '1m', annotations: { text: `${version} {{ $value }}` } }] },

@@ -81,7 +81,7 @@ describe('the history of recorded metrics', () => {
     expect([refusals(...groups), historyReaders(...groups)]).toEqual([[], readers]);
   });
 
-  test('moves the rules that it holds to the home partition, under a new id', () => {
+  test('moves the rules that it holds to the primary partition, under a new id', () => {
     const [alone] = plan(sum).groups;
     const [read] = plan(sum, groupOf('b', { y: 'rate(x:sum[5m])' })).groups;
     expect([alone, read].map((group) => group?.leaves[0]?.partitionBy)).toEqual([WITHOUT_NAME, NO_LABELS]);

@@ -45,7 +45,7 @@ test('a sender that always holds its samples for long has no backlog', () => {
 test('a cluster whose clock is ahead has no gaps', () => {
   const sender = new Sender({ tenant: 't', cluster: 'c' });
   for (let at = 0; at <= 120; at += 15) deliver(sender, at, at + 60);
-  expect(sender.standAt(110_000, STOP_MS)).toBeUndefined();
+  expect(sender.lastSeenAt(110_000, STOP_MS)).toBeUndefined();
 });
 
 test.each<[string, (sender: Sender) => void, number, readonly [number, boolean] | undefined]>([
@@ -69,6 +69,6 @@ test.each<[string, (sender: Sender) => void, number, readonly [number, boolean] 
 ])('alerts know where a cluster stands that %s', (_, then, second, expected) => {
   const sender = punctual();
   then(sender);
-  const stand = sender.standAt(second * 1000, STOP_MS);
-  expect(stand && [stand.ms / 1000, stand.isMissing]).toEqual(expected);
+  const seen = sender.lastSeenAt(second * 1000, STOP_MS);
+  expect(seen && [seen.ms / 1000, seen.isMissing]).toEqual(expected);
 });

@@ -59,6 +59,6 @@ test.each<[string, string, readonly number[], number, boolean]>([
     }
     return sender;
   };
-  const sequel = senderOf([0, 15, 30]).sequelIn(senderOf(elsewhere), horizon * 1000);
-  expect(sequel?.newestMs).toBe(isWaitedFor ? undefined : 45_000);
+  const nextRequest = senderOf([0, 15, 30]).nextRequestIn(senderOf(elsewhere), horizon * 1000);
+  expect(nextRequest?.newestMs).toBe(isWaitedFor ? undefined : 45_000);
 });

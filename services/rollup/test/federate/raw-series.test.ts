@@ -31,7 +31,7 @@ function select(instances: number): RuleOutcome | undefined {
     source.add(source.open(instance, instance, labels), 30_000, instance);
   }
   const partials = group.leaves.map((leaf) => source.evaluate(60_000, leaf));
-  const [outcome] = evaluateRules(group, new Map(partials.entries()), { timeMs: 60_000, isHome: true }).outcomes;
+  const [outcome] = evaluateRules(group, new Map(partials.entries()), { timeMs: 60_000, isPrimary: true }).outcomes;
   return outcome;
 }
 

@@ -14,7 +14,7 @@ import type { TestSample, TestSeries } from './series.ts';
 
 export const MERGE_PARTITIONS = 3;
 const SOURCES = 2;
-const HOME_PARTITION = 1;
+const PRIMARY_PARTITION = 1;
 
 /** Plans a rule file with one group, and throws if a rule is unsupported. */
 export function planOf(text: string): PlannedGroup {
@@ -57,7 +57,7 @@ function take(source: SourceStage, series: number, { timeMs, value }: TestSample
   else source.addHistogram(series, timeMs, value);
 }
 
-/** What the home partition remembers between evaluations. */
+/** What the primary partition remembers between evaluations. */
 interface Memory {
   readonly history: RecordedHistory;
   readonly series: ReadonlyMap<PlannedGroup, RecordedSeries>;
@@ -79,7 +79,7 @@ export function partialsAt(
   const partitions = Array.from({ length: MERGE_PARTITIONS }, () => new Map<number, GroupPartial[]>());
   for (const [index, leaf] of group.leaves.entries()) {
     for (const partial of sources.flatMap((source) => source.evaluate(timeMs, leaf))) {
-      const partition = partitions[partitionerOf(leaf, MERGE_PARTITIONS, HOME_PARTITION)(partial.labels)];
+      const partition = partitions[partitionerOf(leaf, MERGE_PARTITIONS, PRIMARY_PARTITION)(partial.labels)];
       partition?.set(index, [...(partition.get(index) ?? []), partial]);
     }
   }
@@ -94,15 +94,15 @@ export function evaluate(
   { history, series } = memoryOf([group]),
 ): readonly (ReadonlyMap<string, Value> | string)[] {
   const recordedBefore = series.get(group);
-  const home = {
+  const primary = {
     history: history.of(''),
     lastOf: (rule: number) => ({ series: recordedBefore?.of('', rule) ?? [], isNow: false }),
   };
   const outcomes = partialsAt(group, sources, timeMs).map((partials, partition) => {
-    const isHome = partition === HOME_PARTITION;
-    return evaluateRules(group, partials, { timeMs, isHome, ...(isHome && home) }).outcomes;
+    const isPrimary = partition === PRIMARY_PARTITION;
+    return evaluateRules(group, partials, { timeMs, isPrimary, ...(isPrimary && primary) }).outcomes;
   });
-  recordedBefore?.replace('', group.rules.length, outcomes[HOME_PARTITION] ?? []);
+  recordedBefore?.replace('', group.rules.length, outcomes[PRIMARY_PARTITION] ?? []);
   return group.rules.map((_, index) => {
     const recorded = new Map<string, Value>();
     for (const outcome of outcomes.map((all) => all[index])) {

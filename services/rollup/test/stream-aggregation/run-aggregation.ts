@@ -81,7 +81,7 @@ export function aggregate(
       partials.flatMap((own, partition) => {
         const { outcomes } = evaluateRules(group, own, {
           timeMs,
-          isHome: partition === 0,
+          isPrimary: partition === 0,
           lastOf: (rule) => ({ series: [...(last[partition]?.get(rule)?.values() ?? [])], isNow: false }),
         });
         return outcomes.flatMap((outcome, rule) => {

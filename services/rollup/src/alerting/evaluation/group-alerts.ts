@@ -68,10 +68,10 @@ export class GroupAlerts {
    * Begins a tick, and returns the evaluation of each lane, all of which must be finished. There are none where
    * another partition has the alerts.
    */
-  begin(planned: PlannedGroup, isHome: boolean, tick: Tick): ReadonlyMap<Lane, AlertsEvaluation> {
+  begin(planned: PlannedGroup, isPrimary: boolean, tick: Tick): ReadonlyMap<Lane, AlertsEvaluation> {
     const { timeMs, includes = () => true } = tick;
     const isFinal = !hasAlertingRules(planned);
-    const isHere = isFinal ? this.timeMs > -Infinity : isHome;
+    const isHere = isFinal ? this.timeMs > -Infinity : isPrimary;
     if (!isHere || !isEvaluation(planned, timeMs)) return new Map();
     this.#regroup(planned);
     const { name: group, file, intervalMs, limit } = planned.group;
@@ -123,7 +123,7 @@ export class GroupAlerts {
 
   #missingIn(lane: Lane, { missing, timeMs }: Tick): Missing | undefined {
     const own = [...(missing ?? [])].filter(([cluster]) => cluster === lane || tenantOf(cluster) === lane);
-    const clusters = new Map(own.map(([cluster, standMs]) => [clusterOf(cluster) ?? '', timeMs - standMs]));
+    const clusters = new Map(own.map(([cluster, lastSeenMs]) => [clusterOf(cluster) ?? '', timeMs - lastSeenMs]));
     return own.length === 0 ? undefined : { label: this.labelOf(tenantOf(lane)), clusters };
   }
 

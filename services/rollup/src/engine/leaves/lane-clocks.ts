@@ -1,7 +1,7 @@
 // When a lane's evaluations run, and which clusters they lack (SPEC.md, "Time").
 import { clusterOf, type Lane, laneOf, tenantOf } from '../lanes.ts';
 import { hasAlertingRules, type PlannedGroup } from '../plan/planned-group.ts';
-import { type Convoy, isAwaited } from './convoys.ts';
+import { isAwaited, type LinkedGroups } from './linked-groups.ts';
 import type { Clocks } from './schedule.ts';
 import { MARGIN_MS, type Sender, USUAL_DELAY_MS } from './sender.ts';
 import { LACKING_MS, type Senders } from './senders.ts';
@@ -59,14 +59,14 @@ export class LaneClocks implements Clocks {
     });
   }
 
-  ofOthers({ groups }: Convoy): number {
+  ofOthers({ groups }: LinkedGroups): number {
     const { waiting, horizon } = this.#present;
     const delayMs = waiting.isEarly ? (horizon?.newcomerDelayMs ?? 0) + MARGIN_MS : Infinity;
     const timeMs = this.#atMs - Math.min(delayMs, groups.some(hasAlertingRules) ? waiting.alertDelayMs : Infinity) - 1;
     return waiting.lead?.limit(timeMs, groups) ?? timeMs;
   }
 
-  of(lane: Lane, { groups }: Convoy): number | undefined {
+  of(lane: Lane, { groups }: LinkedGroups): number | undefined {
     const { lead } = this.#present.waiting;
     const timeMs = this.#of(lane, groups);
     if (timeMs === undefined || lead === undefined) return timeMs;

@@ -1,7 +1,7 @@
 import { joinPositions, type Lane, laneOf, lanesOfKind, levelAt, type Position, slowestOf, timeOf } from '../lanes.ts';
 import { entryOf } from '../maps.ts';
 import { groupNameOf, lastTick, nextTick, type PlannedGroup, sharedNameOf } from '../plan/planned-group.ts';
-import { type Convoy, convoysOf } from './convoys.ts';
+import { type LinkedGroups, linkGroups } from './linked-groups.ts';
 
 export interface Evaluation {
   readonly group: PlannedGroup;
@@ -11,12 +11,12 @@ export interface Evaluation {
 
 /** A tick of a group for some of its lanes. */
 export interface Step extends Evaluation {
-  readonly convoy: Convoy;
+  readonly linked: LinkedGroups;
   /** The known lanes that it is for. */
   readonly lanes: readonly Lane[];
   readonly includes: (lane: Lane) => boolean;
   /** Whether an earlier step has had other lanes of the same tick. */
-  readonly isSequel: boolean;
+  readonly isContinuation: boolean;
   /** Where the group stands afterwards. */
   readonly position: Position;
 }
@@ -26,9 +26,9 @@ export interface Clocks {
   /** The lanes that the source knows. */
   lanesOf(group: PlannedGroup): Iterable<Lane>;
   /** The time for all other lanes. */
-  ofOthers(convoy: Convoy): number;
+  ofOthers(linked: LinkedGroups): number;
   /** Returns `undefined` for a cluster that is no longer waited for. It skips the evaluations that it has missed. */
-  of(lane: Lane, convoy: Convoy): number | undefined;
+  of(lane: Lane, linked: LinkedGroups): number | undefined;
 }
 
 /** The progress of a source partition, from which its schedule resumes. */
@@ -63,7 +63,7 @@ const SLICE_MS = 120_000;
 /** Derives the due evaluations of a source partition from the clocks of its lanes. */
 export class Schedule {
   readonly #groups: readonly PlannedGroup[];
-  readonly #convoys: readonly Convoy[];
+  readonly #allLinked: readonly LinkedGroups[];
   /** A group without a position starts at the next watermark. */
   readonly #positions = new Map<PlannedGroup, Position>();
   /** The newest due evaluation of any group, Unix ms. It is cached because every sample reads it. */
@@ -77,7 +77,7 @@ export class Schedule {
 
   constructor(groups: readonly PlannedGroup[], from: SourceProgress) {
     this.#groups = groups;
-    this.#convoys = convoysOf(groups);
+    this.#allLinked = linkGroups(groups);
     this.#beginsAfterMs = from.beginsAfterMs ?? -Infinity;
     this.#watermarkMs = from.watermarkMs;
     const isWaiting = (id: string): boolean =>
@@ -92,9 +92,9 @@ export class Schedule {
   /** Returns the newly due evaluations, ordered by time and then by group. */
   advance(watermarkMs: number, clocks?: Clocks): readonly Step[] {
     const steps = new Map<PlannedGroup, readonly Step[]>();
-    for (const { group, convoy, markMs, from, untilMs, skipped } of this.#plan(watermarkMs, clocks)) {
+    for (const { group, linked, markMs, from, untilMs, skipped } of this.#plan(watermarkMs, clocks)) {
       if (skipped > 0) this.#skipped.set(group, (this.#skipped.get(group) ?? 0) + skipped);
-      const own = stepsOf(group, convoy, from, lastDue(group, markMs), untilMs);
+      const own = stepsOf(group, linked, from, lastDue(group, markMs), untilMs);
       steps.set(group, own);
       this.#move(group, own.at(-1)?.position ?? from);
       if (own.length > 0) this.#waiting.delete(group.id);
@@ -122,10 +122,10 @@ export class Schedule {
 
   /** Yields for each group how far its lanes may go. No lane goes further than the unknown ones. */
   *#plan(watermarkMs: number, clocks: Clocks | undefined): Generator<Plan, void, void> {
-    for (const convoy of this.#convoys) {
-      const markMs = this.#markOf(convoy, watermarkMs, clocks);
+    for (const linked of this.#allLinked) {
+      const markMs = this.#markOf(linked, watermarkMs, clocks);
       const completeMs = new Map<Lane, number | undefined>();
-      for (const group of convoy.groups) {
+      for (const group of linked.groups) {
         const last = this.#positions.get(group);
         if (last === undefined && markMs === -Infinity) continue;
         const { atMs, behind } = last ?? levelAt(lastDue(group, markMs));
@@ -135,24 +135,24 @@ export class Schedule {
         let skipped = 0;
         for (const lane of new Set([...behind.keys(), ...(topMs > atMs ? (clocks?.lanesOf(group) ?? []) : [])])) {
           if (!completeMs.has(lane))
-            completeMs.set(lane, clocks === undefined ? markMs : this.#reachOf(lane, convoy, clocks));
+            completeMs.set(lane, clocks === undefined ? markMs : this.#reachOf(lane, linked, clocks));
           const laneMs = completeMs.get(lane);
           if (laneMs === undefined) {
             skipped += Math.floor((atMs - timeOf(from, lane)) / group.group.intervalMs);
             from.behind.delete(lane);
           } else untilMs.set(lane, Math.min(topMs, lastDue(group, laneMs)));
         }
-        yield { group, convoy, markMs, from, untilMs, skipped };
+        yield { group, linked, markMs, from, untilMs, skipped };
       }
     }
   }
 
   /** Returns how far a lane goes in this round. A tenant's rules must not overtake the clusters' that they read. */
-  #reachOf(lane: Lane, convoy: Convoy, clocks: Clocks): number | undefined {
-    const completeMs = clocks.of(lane, convoy);
-    if (completeMs === undefined || !convoy.groups.every(({ hasClusterLanes }) => hasClusterLanes)) return completeMs;
+  #reachOf(lane: Lane, linked: LinkedGroups, clocks: Clocks): number | undefined {
+    const completeMs = clocks.of(lane, linked);
+    if (completeMs === undefined || !linked.groups.every(({ hasClusterLanes }) => hasClusterLanes)) return completeMs;
     let nextMs = Infinity;
-    for (const group of convoy.groups) {
+    for (const group of linked.groups) {
       const position = this.#positions.get(group);
       if (position !== undefined)
         nextMs = Math.min(nextMs, nextTick(group, timeOf(position, lane)) + group.group.queryOffsetMs);
@@ -160,13 +160,13 @@ export class Schedule {
     return Math.min(completeMs, nextMs + SLICE_MS);
   }
 
-  #markOf(convoy: Convoy, watermarkMs: number, clocks: Clocks | undefined): number {
+  #markOf(linked: LinkedGroups, watermarkMs: number, clocks: Clocks | undefined): number {
     // A group begins at the partition's watermark, so that an early start skips nothing.
-    if (clocks === undefined || convoy.groups.some((group) => !this.#positions.has(group))) return watermarkMs;
+    if (clocks === undefined || linked.groups.some((group) => !this.#positions.has(group))) return watermarkMs;
     // All tenants must switch to a new version at one evaluation, so they go together until then.
-    const changing = convoy.groups.find(({ hasClusterLanes }) => convoy.isChanging && hasClusterLanes !== true);
+    const changing = linked.groups.find(({ hasClusterLanes }) => linked.isChanging && hasClusterLanes !== true);
     const tenants = changing === undefined ? [] : [...clocks.lanesOf(changing)];
-    const leastMs = tenants.reduce((ms, lane) => Math.min(ms, clocks.of(lane, convoy) ?? ms), clocks.ofOthers(convoy));
+    const leastMs = tenants.reduce((ms, lane) => Math.min(ms, clocks.of(lane, linked) ?? ms), clocks.ofOthers(linked));
     return Math.max(watermarkMs, leastMs);
   }
 
@@ -181,8 +181,8 @@ export class Schedule {
     };
   }
 
-  convoyOf(group: PlannedGroup): readonly PlannedGroup[] {
-    return this.#convoys.find(({ groups }) => groups.includes(group))?.groups ?? [];
+  groupsLinkedTo(group: PlannedGroup): readonly PlannedGroup[] {
+    return this.#allLinked.find(({ groups }) => groups.includes(group))?.groups ?? [];
   }
 
   /** The most that a group's next evaluation can lag the watermark. */
@@ -212,7 +212,7 @@ export class Schedule {
 
 interface Plan {
   readonly group: PlannedGroup;
-  readonly convoy: Convoy;
+  readonly linked: LinkedGroups;
   readonly markMs: number;
   readonly from: Position;
   /** The last due tick of each known lane. */
@@ -226,7 +226,13 @@ export function laneIn({ hasClusterLanes }: PlannedGroup, tenant: string, cluste
   return laneOf(tenant, hasClusterLanes === true ? cluster : undefined);
 }
 
-function stepsOf(group: PlannedGroup, convoy: Convoy, from: Position, topMs: number, untilMs: Plan['untilMs']): Step[] {
+function stepsOf(
+  group: PlannedGroup,
+  linked: LinkedGroups,
+  from: Position,
+  topMs: number,
+  untilMs: Plan['untilMs'],
+): Step[] {
   const byTick = new Map<number, Lane[]>();
   for (let ms = nextTick(group, from.atMs); ms <= topMs; ms = nextTick(group, ms)) byTick.set(ms, []);
   for (const [lane, laneMs] of untilMs) {
@@ -244,7 +250,7 @@ function stepsOf(group: PlannedGroup, convoy: Convoy, from: Position, topMs: num
       for (const [lane, laneMs] of behind) if (nextTick(group, laneMs) > atMs) behind.delete(lane);
       const position = (before = { atMs, behind });
       const includes = (lane: Lane): boolean => timeOf(start, lane) < timeMs && timeOf(position, lane) >= timeMs;
-      return { group, convoy, timeMs, lanes, includes, position, isSequel: timeMs <= start.atMs };
+      return { group, linked, timeMs, lanes, includes, position, isContinuation: timeMs <= start.atMs };
     });
 }
 

@@ -25,7 +25,7 @@ export interface Delivery {
 }
 
 /** Where alerts see a cluster that has not come as far as their evaluation. */
-export interface Stand {
+export interface LastSeen {
   /** Unix ms. */
   readonly ms: number;
   /** A cluster whose samples always come late is not missing. */
@@ -33,7 +33,7 @@ export interface Stand {
 }
 
 /** How a sender has behaved in one period. A step leads from its newest timestamp to the next newer one. */
-interface Habit {
+interface Timing {
   delayMs: number;
   shortestStepMs: number;
   longestStepMs: number;
@@ -49,7 +49,7 @@ export interface LeafSelection extends Selection {
   readonly leaves: readonly string[];
 }
 
-/** Habits are taken from this period and the one before. */
+/** Timings are taken from this period and the one before. */
 const PERIOD_MS = 60_000;
 /** A sample may take this much longer than any before it. */
 export const MARGIN_MS = 1000;
@@ -98,8 +98,8 @@ export class Sender {
   #last: Delivery | undefined;
   #beforeLast: Delivery | undefined;
   #periodFromMs = -Infinity;
-  #habit = noHabit();
-  #earlier = noHabit();
+  #timing = noTiming();
+  #earlier = noTiming();
 
   /**
    * A sender that has always made one request per interval has no second queue that could stall, so a series that its
@@ -118,7 +118,7 @@ export class Sender {
 
   /** The longest time that a recent sample took to arrive. */
   get delayMs(): number {
-    return Math.max(this.#habit.delayMs, this.#earlier.delayMs);
+    return Math.max(this.#timing.delayMs, this.#earlier.delayMs);
   }
 
   note(delivery: Delivery): void {
@@ -134,17 +134,17 @@ export class Sender {
     const isUsual = !this.#noteGap(oldestMs, newestMs) && this.behindMs === undefined;
     if (receivedAtMs >= this.#periodFromMs + PERIOD_MS) {
       this.#periodFromMs = receivedAtMs;
-      this.#earlier = this.#habit;
-      this.#habit = noHabit();
+      this.#earlier = this.#timing;
+      this.#timing = noTiming();
     }
-    const habit = this.#habit;
+    const timing = this.#timing;
     const stepMs = Math.min(newestMs, receivedAtMs) - this.newestMs;
     // The delay of a backlog says nothing about later samples.
-    if (this.behindMs === undefined) habit.delayMs = Math.max(habit.delayMs, receivedAtMs - oldestMs);
+    if (this.behindMs === undefined) timing.delayMs = Math.max(timing.delayMs, receivedAtMs - oldestMs);
     else this.backlogAtMs = receivedAtMs;
     if (stepMs > 0 && stepMs !== Infinity) {
-      habit.shortestStepMs = Math.min(habit.shortestStepMs, stepMs);
-      habit.longestStepMs = Math.max(habit.longestStepMs, isUsual ? stepMs : Math.min(stepMs, longestMs || stepMs));
+      timing.shortestStepMs = Math.min(timing.shortestStepMs, stepMs);
+      timing.longestStepMs = Math.max(timing.longestStepMs, isUsual ? stepMs : Math.min(stepMs, longestMs || stepMs));
     }
     this.#closestMs = Math.min(this.#closestMs, oldestMs - this.newestMs);
     this.newestMs = Math.max(this.newestMs, Math.min(newestMs, receivedAtMs));
@@ -177,7 +177,7 @@ export class Sender {
    *
    * @param other the same key in another partition
    */
-  sequelIn(other: Sender, horizonMs: number): Delivery | undefined {
+  nextRequestIn(other: Sender, horizonMs: number): Delivery | undefined {
     const shared = other.#beforeLast;
     const next = other.#last;
     if (this.name.cluster !== '' || shared === undefined || next === undefined) return undefined;
@@ -188,13 +188,13 @@ export class Sender {
   }
 
   get #longestStepMs(): number {
-    return Math.max(this.#habit.longestStepMs, this.#earlier.longestStepMs);
+    return Math.max(this.#timing.longestStepMs, this.#earlier.longestStepMs);
   }
 
   /** Returns the time before which no new series can begin, given all that had arrived by `horizonMs`. */
   completeMs(horizonMs: number): number {
     if (this.behindMs !== undefined) return Math.min(this.heldFromMs, this.behindMs);
-    const stepMs = Math.min(this.#habit.shortestStepMs, this.#earlier.shortestStepMs);
+    const stepMs = Math.min(this.#timing.shortestStepMs, this.#earlier.shortestStepMs);
     const nextMs = this.newestMs + (stepMs === Infinity ? 0 : this.#share * stepMs);
     const waitMs = this.delayMs + MARGIN_MS;
     // Silence proves nothing, unless the sender has nothing to send yet.
@@ -214,13 +214,13 @@ export class Sender {
   }
 
   /** Returns how an evaluation sees this cluster, unless it has come so far, or has been silent for `stopMs`. */
-  standAt(timeMs: number, stopMs: number): Stand | undefined {
+  lastSeenAt(timeMs: number, stopMs: number): LastSeen | undefined {
     if (this.name.cluster === '' || stopMs === 0) return undefined;
     const gap = this.#gaps.find(({ dueMs, untilMs }) => dueMs <= timeMs && timeMs < untilMs);
     if (gap !== undefined) return timeMs - gap.fromMs > stopMs ? undefined : { ms: gap.fromMs, isMissing: true };
     if (this.behindMs !== undefined && this.behindMs < timeMs && this.heardAtMs + stopMs >= timeMs) {
       // What happened within a backlog may be long over, so it is seen as it was before.
-      return { ms: Math.min(timeMs, this.#standMs(stopMs)), isMissing: true };
+      return { ms: Math.min(timeMs, this.#lastSeenMs(stopMs)), isMissing: true };
     }
     if (!this.isBehind(timeMs) || this.heardAtMs + stopMs < timeMs) return undefined;
     return { ms: this.newestMs, isMissing: this.heardAtMs + this.#longestStepMs + MARGIN_MS < timeMs };
@@ -230,10 +230,10 @@ export class Sender {
   keep(nextMs: number, stopMs: number): number {
     this.#gaps = this.#gaps.filter(({ fromMs, untilMs }) => untilMs > nextMs && fromMs + stopMs >= nextMs);
     if (this.name.cluster === '' || this.heardAtMs + stopMs < nextMs) return Infinity;
-    return Math.max(nextMs - 2 * stopMs, Math.min(this.#standMs(stopMs), ...this.#gaps.map(({ fromMs }) => fromMs)));
+    return Math.max(nextMs - 2 * stopMs, Math.min(this.#lastSeenMs(stopMs), ...this.#gaps.map(({ fromMs }) => fromMs)));
   }
 
-  #standMs(stopMs: number): number {
+  #lastSeenMs(stopMs: number): number {
     return Math.max(this.#liveMs, (this.behindMs ?? -Infinity) - stopMs);
   }
 
@@ -274,6 +274,6 @@ export class Sender {
   }
 }
 
-function noHabit(): Habit {
+function noTiming(): Timing {
   return { delayMs: 0, shortestStepMs: Infinity, longestStepMs: 0 };
 }

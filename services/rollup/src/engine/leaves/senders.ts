@@ -67,22 +67,22 @@ export class Senders {
   }
 
   /** Finds the requests up to a horizon that only other partitions have had a part of. */
-  sequelsIn(partitions: readonly Senders[], horizonMs: number): ReadonlyMap<Sender, Delivery> {
-    const sequels = new Map<Sender, Delivery>();
+  nextRequestsIn(partitions: readonly Senders[], horizonMs: number): ReadonlyMap<Sender, Delivery> {
+    const nextRequests = new Map<Sender, Delivery>();
     for (const [key, sender] of this.#byKey) {
       for (const partition of partitions) {
         const other = partition.#byKey.get(key);
-        const sequel = other && sender.sequelIn(other, horizonMs);
-        if (sequel !== undefined) sequels.set(sender, sequel);
+        const nextRequest = other && sender.nextRequestIn(other, horizonMs);
+        if (nextRequest !== undefined) nextRequests.set(sender, nextRequest);
       }
     }
-    return sequels;
+    return nextRequests;
   }
 
   /** Notes those requests, once the horizon has been reached. */
-  follow(sequels: ReadonlyMap<Sender, Delivery>): void {
-    for (const [sender, delivery] of sequels) sender.note(delivery);
-    if (sequels.size > 0) this.#surveyedMs = undefined;
+  follow(nextRequests: ReadonlyMap<Sender, Delivery>): void {
+    for (const [sender, delivery] of nextRequests) sender.note(delivery);
+    if (nextRequests.size > 0) this.#surveyedMs = undefined;
   }
 
   paceOf(stage: SourceStage): SeriesPace {

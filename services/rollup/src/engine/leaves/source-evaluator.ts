@@ -2,12 +2,12 @@ import type { GroupPartial, PartialsByLeaf } from '../aggregate/aggregator.ts';
 import { type Lane, laneOf, type MissingClusters, type Position, slowestOf, timeOf } from '../lanes.ts';
 import { hasAlertingRules, type PlannedGroup } from '../plan/planned-group.ts';
 import { type Leaf, longReachOf } from '../plan/program.ts';
-import { sourceLeavesOf } from '../plan/twins.ts';
-import { isAwaited } from './convoys.ts';
+import { sourceLeavesOf } from '../plan/duplicates.ts';
+import { isAwaited } from './linked-groups.ts';
 import { type Horizon, LaneClocks, type Waiting } from './lane-clocks.ts';
 import { LateTotals } from './late-totals.ts';
 import { type Evaluation, laneIn, Schedule, type SourceProgress, type Step } from './schedule.ts';
-import type { Sender, Stand } from './sender.ts';
+import type { LastSeen, Sender } from './sender.ts';
 import { Senders } from './senders.ts';
 import type { SourceStage } from './source-stage.ts';
 import { dueLeaves, partialsOf } from './step-partials.ts';
@@ -97,7 +97,7 @@ export class SourceEvaluator {
 
   /** Whether a group waits for all its samples. */
   isExact(group: PlannedGroup): boolean {
-    return this.#waiting().alertDelayMs === Infinity || !this.#schedule.convoyOf(group).some(hasAlertingRules);
+    return this.#waiting().alertDelayMs === Infinity || !this.#schedule.groupsLinkedTo(group).some(hasAlertingRules);
   }
 
   /** Whether a tenant's sample of this time is late for a cumulative output. */
@@ -144,7 +144,7 @@ export class SourceEvaluator {
       yield { ...step, leaves, senders, oldestMs: Math.min(step.timeMs, longMs), run };
     }
     // A sweep visits every series, so only the first and the last lane of a tick bring one about.
-    if (steps.some(({ isSequel, timeMs, position }) => !isSequel || slowestOf(position) >= timeMs))
+    if (steps.some(({ isContinuation, timeMs, position }) => !isContinuation || slowestOf(position) >= timeMs))
       this.#sweep(watermarkMs);
   }
 
@@ -169,26 +169,26 @@ export class SourceEvaluator {
   }
 
   #evaluate(step: Step, leaves: readonly Leaf[], senders: readonly Sender[]): SourceEvaluation {
-    const { group, timeMs, convoy, includes } = step;
-    const standing = new Map<string, Map<string, Stand>>();
+    const { group, timeMs, linked, includes } = step;
+    const lastSeen = new Map<string, Map<string, LastSeen>>();
     const missing = new Map<Lane, number>();
-    for (const sender of isAwaited(convoy, group.hasClusterLanes) ? senders : []) {
+    for (const sender of isAwaited(linked, group.hasClusterLanes) ? senders : []) {
       const { tenant, cluster } = sender.name;
-      const stand = includes(laneIn(group, tenant, cluster))
-        ? sender.standAt(timeMs, this.#waiting().stopMs)
+      const seen = includes(laneIn(group, tenant, cluster))
+        ? sender.lastSeenAt(timeMs, this.#waiting().stopMs)
         : undefined;
-      if (stand === undefined || !convoy.groups.some((each) => each.hasClusterLanes ?? sender.readBy(each).length > 0))
+      if (seen === undefined || !linked.groups.some((each) => each.hasClusterLanes ?? sender.readBy(each).length > 0))
         continue;
-      const own = standing.get(tenant) ?? new Map<string, Stand>();
+      const own = lastSeen.get(tenant) ?? new Map<string, LastSeen>();
       // The slowest shard of a cluster counts.
-      if (stand.ms > (own.get(cluster)?.ms ?? Infinity)) continue;
-      standing.set(tenant, own.set(cluster, stand));
-      if (stand.isMissing) missing.set(laneOf(tenant, cluster), stand.ms);
+      if (seen.ms > (own.get(cluster)?.ms ?? Infinity)) continue;
+      lastSeen.set(tenant, own.set(cluster, seen));
+      if (seen.isMissing) missing.set(laneOf(tenant, cluster), seen.ms);
     }
     const tenants = new Map<string, Map<number, readonly GroupPartial[]>>();
     for (const [tenant, stage] of this.windows.stages) {
       if (group.hasClusterLanes !== true && !includes(tenant)) continue;
-      const partials = partialsOf(step, leaves, { tenant, stage }, standing.get(tenant) ?? new Map());
+      const partials = partialsOf(step, leaves, { tenant, stage }, lastSeen.get(tenant) ?? new Map());
       const isActive = group.hasClusterLanes !== true && stage.hasBegun(timeMs) && stage.isActive(timeMs);
       if (partials.size > 0 || isActive) tenants.set(tenant, partials);
     }

@@ -122,8 +122,8 @@ export function addPresence(scope: Scope): void {
   if (scope.node.group.perCluster !== undefined) add(scope.dependencies.leaves, PRESENCE, scope);
 }
 
-function add(leaves: Map<string, Leaf>, plain: Leaf, { node, isAtHome }: Scope): Leaf {
+function add(leaves: Map<string, Leaf>, plain: Leaf, { node, isOnPrimary }: Scope): Leaf {
   const { perCluster } = node.group;
-  const leaf = perCluster === undefined ? plain : forEachCluster(plain, perCluster, isAtHome);
+  const leaf = perCluster === undefined ? plain : forEachCluster(plain, perCluster, isOnPrimary);
   return entryOf(leaves, leaf.id, () => leaf);
 }

@@ -41,7 +41,7 @@ export function compileRules(
       ...common,
       node,
       dependencies,
-      isAtHome: common.graph.isAtHome(node),
+      isOnPrimary: common.graph.isOnPrimary(node),
       partitionBy: widestPartitioning(node, common.graph),
     };
     try {
@@ -76,7 +76,7 @@ function refuseClusterLabel({ group: { perCluster }, written }: RuleNode): void 
 
 function widestPartitioning(node: RuleNode, graph: RuleGraph): LabelFilter {
   // A limit applies to a rule's whole output, so all of it must go to one merge partition.
-  if (node.group.limit > 0 || graph.isAtHome(node)) return NO_LABELS;
+  if (node.group.limit > 0 || graph.isOnPrimary(node)) return NO_LABELS;
   return except(WITHOUT_NAME, [METRIC_NAME, ...node.rule.labels.map(({ name }) => name)]);
 }
 

@@ -69,14 +69,16 @@ function compileAggregation({ operator, grouping, parameter, body }: Aggregation
     const counted = compileVector(body, { ...scope, partitionBy });
     return (inputs) => countValues(counted(inputs), parameter.value, groups);
   }
-  const isAtHome = parameter !== undefined && compileConstant(parameter) === undefined;
+  const isOnPrimary = parameter !== undefined && compileConstant(parameter) === undefined;
   const elements = compileVector(body, {
     ...scope,
-    partitionBy: isAtHome ? NO_LABELS : intersect(groups, scope.partitionBy),
+    partitionBy: isOnPrimary ? NO_LABELS : intersect(groups, scope.partitionBy),
   });
   const number = parameter === undefined ? () => 0 : compileScalar(parameter, scope);
   return (inputs) =>
-    isAtHome && !inputs.isHome ? [] : aggregate(elements(inputs), { operator, by: groups, parameter: number(inputs) });
+    isOnPrimary && !inputs.isPrimary
+      ? []
+      : aggregate(elements(inputs), { operator, by: groups, parameter: number(inputs) });
 }
 
 /** Functions that do more than map each value. */
@@ -137,7 +139,7 @@ function compileLateParameter(call: Call, scope: Scope): VectorProgram {
 function compileDate(call: Call): VectorProgram {
   const datePart = DATE_FUNCTIONS.get(call.name);
   if (datePart === undefined) return refuseCall(call);
-  return ({ isHome, timeMs }) => (isHome ? [{ labels: [], value: datePart(timeMs / 1000) }] : []);
+  return ({ isPrimary, timeMs }) => (isPrimary ? [{ labels: [], value: datePart(timeMs / 1000) }] : []);
 }
 
 /** Compiles `vector(1)`. */
@@ -145,10 +147,10 @@ function compileConstantVector({ args: [number], span }: Call, scope: Scope): Ve
   return number === undefined ? refuse('vector() needs a number', { span }) : numberAsVector(number, scope);
 }
 
-/** Yields one element, in the home partition. */
+/** Yields one element, in the primary partition. */
 function numberAsVector(number: Expression, scope: Scope): VectorProgram {
   const value = compileScalar(number, scope);
-  return (inputs) => (inputs.isHome ? [{ labels: [], value: value(inputs) }] : []);
+  return (inputs) => (inputs.isPrimary ? [{ labels: [], value: value(inputs) }] : []);
 }
 
 /** Compiles a scalar. Unless it is constant, its value is known in only one merge partition. */
@@ -299,7 +301,7 @@ function compileAbsent(call: Call, scope: Scope): VectorProgram {
     partitionBy: NO_LABELS,
   });
   const labels = absentLabels(argument);
-  return (inputs) => (inputs.isHome && elements(inputs).length === 0 ? [{ labels, value: 1 }] : []);
+  return (inputs) => (inputs.isPrimary && elements(inputs).length === 0 ? [{ labels, value: 1 }] : []);
 }
 
 /** Returns the labels that a selector fixes to one value. Other expressions yield no labels. */

@@ -17,14 +17,14 @@ export function clusterLabelOf({ general, ofTenants }: ClusterLabels, tenant: st
 }
 
 /** Makes a leaf keep the clusters apart, and send all of a cluster to one merge partition. */
-export function forEachCluster(leaf: Leaf, names: ClusterLabels, isAtHome: boolean): Leaf {
+export function forEachCluster(leaf: Leaf, names: ClusterLabels, isOnPrimary: boolean): Leaf {
   const { id, relabel, aggregation } = leaf;
   const by = aggregation?.by;
   return {
     ...leaf,
-    id: JSON.stringify([id, names, isAtHome]),
+    id: JSON.stringify([id, names, isOnPrimary]),
     perCluster: names,
-    partitionBy: isAtHome ? NO_LABELS : BY_CLUSTER,
+    partitionBy: isOnPrimary ? NO_LABELS : BY_CLUSTER,
     relabel: (labels, tenant) => {
       const own = relabel === undefined ? labels : relabel(labels, tenant);
       return own && renameLabel(filterLabels(own, WITHOUT_CLUSTER), clusterLabelOf(names, tenant), CLUSTER);

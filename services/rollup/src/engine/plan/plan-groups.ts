@@ -2,7 +2,7 @@ import { fingerprintOf, toHex } from '@tandem/prometheus/series';
 
 import { type Alerting, isTemplateQuery } from './alerting.ts';
 import { type CompiledRule, compileRules } from './compile-rules.ts';
-import { homesOf } from './homes.ts';
+import { primariesOf } from './primaries.ts';
 import type { PlannedGroup, PlannedRule, PlannedSubquery } from './planned-group.ts';
 import type { Leaf } from './program.ts';
 import { RuleGraph, type RuleNode } from './rule-graph.ts';
@@ -40,7 +40,7 @@ export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): 
   const { maxWindowMs, longWindowProblem, defaultStepMs = 60_000, isAggregated = () => false } = options;
   const graph = new RuleGraph(groups, defaultStepMs, options.alsoStreamed);
   const { compiled, refusals } = compileRules({ graph, isAggregated, maxWindowMs, longWindowProblem });
-  const homes = homesOf(
+  const primaries = primariesOf(
     compiled.map(({ node }) => node),
     graph,
   );
@@ -52,7 +52,10 @@ export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): 
     groups: groups.map((group) => {
       const own = compiled.filter(({ node }) => node.group === group);
       const timed = withHistory.has(group) ? { ...group, queryOffsetMs } : group;
-      return { ...planGroup(timed, own, graph, homes.get(group)), ...(apart.has(group) && { hasClusterLanes: true }) };
+      return {
+        ...planGroup(timed, own, graph, primaries.get(group)),
+        ...(apart.has(group) && { hasClusterLanes: true }),
+      };
     }),
     refused: groups.flatMap((group) =>
       group.rules.flatMap((rule) => {
@@ -88,7 +91,12 @@ function queryProblemsOf(
   return problems.length === 0 ? [] : [[rule, problems]];
 }
 
-function planGroup(group: RuleGroup, compiled: readonly CompiledRule[], graph: RuleGraph, home?: number): PlannedGroup {
+function planGroup(
+  group: RuleGroup,
+  compiled: readonly CompiledRule[],
+  graph: RuleGraph,
+  primary?: number,
+): PlannedGroup {
   const rules: PlannedRule[] = [];
   let subqueries: PlannedSubquery[] = [];
   let queries: PlannedRule[] = [];
@@ -99,7 +107,7 @@ function planGroup(group: RuleGroup, compiled: readonly CompiledRule[], graph: R
       program,
       ...reads,
       ...{ reads: own, branches },
-      isAtHome: graph.isAtHome(node),
+      isOnPrimary: graph.isOnPrimary(node),
       isInHistory: graph.isInHistory(node),
       outlastsInput,
     };
@@ -112,8 +120,8 @@ function planGroup(group: RuleGroup, compiled: readonly CompiledRule[], graph: R
     }
   }
   return {
-    id: computeGroupId(group, compiled, graph, home),
-    ...(home !== undefined && { home }),
+    id: computeGroupId(group, compiled, graph, primary),
+    ...(primary !== undefined && { primary }),
     group,
     rules,
     leaves: distinct(compiled.map(({ leaves }) => leaves)),
@@ -135,25 +143,30 @@ function distinct(leaves: readonly ReadonlyMap<string, Leaf>[]): readonly Leaf[]
 }
 
 /**
- * The id covers everything that decides the group's partials: its rules, the rules inlined into them, its home and the
- * leaves that go there. Ids are stored, so that of a group without a home must never change.
+ * The id covers everything that decides the group's partials: its rules, the rules inlined into them, its primary and
+ * the leaves that go there. Ids are stored, so that of a group without a primary must never change.
  */
-function computeGroupId(group: RuleGroup, compiled: readonly CompiledRule[], graph: RuleGraph, home?: number): string {
+function computeGroupId(
+  group: RuleGroup,
+  compiled: readonly CompiledRule[],
+  graph: RuleGraph,
+  primary?: number,
+): string {
   const { file, name, intervalMs, evaluationOffsetMs, limit } = group;
   const inlined = new Set(compiled.flatMap((rule) => [...rule.inlined]));
   const texts = [compiled.map(({ node }) => node), [...inlined]].map((nodes) =>
     nodes.map(({ rule: { record, text, labels, alerting } }) => [record, text, labels, ...definitionOf(alerting)]),
   );
-  const atHome = compiled.flatMap(({ node, leaves }, index) =>
-    graph.isAtHome(node) ? [[index, ...leaves.keys()]] : [],
+  const onPrimary = compiled.flatMap(({ node, leaves }, index) =>
+    graph.isOnPrimary(node) ? [[index, ...leaves.keys()]] : [],
   );
   const value = JSON.stringify([
     intervalMs,
     evaluationOffsetMs,
     limit,
     ...texts,
-    ...atHome,
-    ...(home === undefined ? [] : [home]),
+    ...onPrimary,
+    ...(primary === undefined ? [] : [primary]),
     ...(group.perCluster === undefined ? [] : [group.perCluster]),
   ]);
   return `${file};${name};${toHex(fingerprintOf([{ name: 'rules', value }]))}`;

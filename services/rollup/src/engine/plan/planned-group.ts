@@ -14,8 +14,8 @@ export interface PlannedRule {
   readonly historyLeaves?: readonly Leaf[];
   readonly reads?: RuleReads | undefined;
   readonly branches?: readonly Branch[];
-  /** Whether the home of its group evaluates all of it. */
-  readonly isAtHome?: boolean;
+  /** Whether the primary of its group evaluates all of it. */
+  readonly isOnPrimary?: boolean;
   /** Whether its output goes into the history, because rules read it from there. */
   readonly isInHistory?: boolean;
   /** Whether it goes on for an inactive tenant while it finds series in the history. A cycle would never end. */
@@ -38,26 +38,26 @@ export interface PlannedGroup {
   readonly group: GroupSettings;
   /** The `file;name` under which a reload has continued it. It then counts as an old version of that group. */
   readonly renamedTo?: string | undefined;
-  /** The hash that selects its home, if any of its rules needs one. Groups that share a history have the same. */
-  readonly home?: number;
+  /** The hash that selects its primary, if any of its rules needs one. Groups that share a history have the same. */
+  readonly primary?: number;
   /** Whether each cluster is evaluated on its own clock. Otherwise each tenant is. */
   readonly hasClusterLanes?: boolean;
   readonly rules: readonly PlannedRule[];
   /** The subexpressions that the source stage computes. */
   readonly leaves: readonly Leaf[];
-  /** The subexpressions that the home partition computes from the history of recorded series. */
+  /** The subexpressions that the primary partition computes from the history of recorded series. */
   readonly historyLeaves: readonly Leaf[];
   /** The leaves that look for series of the stream with the labels of its results. No evaluation waits for them. */
-  readonly twinLeaves?: readonly Leaf[];
+  readonly duplicateLeaves?: readonly Leaf[];
   /** The steps of its subqueries. The group ticks at their multiples as well as at its own evaluations. */
   readonly stepsMs: readonly number[];
   /** Whether rules add to their previous output. */
   readonly isCumulative: boolean;
 }
 
-/** Returns the merge partition for a group's constants, its results without labels and its rules that need a home. */
-export function homePartitionOf({ home = 0 }: Pick<PlannedGroup, 'home'>, partitions: number): number {
-  return home % partitions;
+/** Returns the merge partition for a group's constants, results without labels and rules that need a primary. */
+export function primaryPartitionOf({ primary = 0 }: Pick<PlannedGroup, 'primary'>, partitions: number): number {
+  return primary % partitions;
 }
 
 /** Returns the `file;name` prefix of a group id, which stays the same when the rules change. */

@@ -11,8 +11,8 @@ export type VectorProgram = (inputs: Inputs) => readonly Element[];
 /** The inputs of one evaluation in one merge partition. */
 export interface Inputs {
   readonly timeMs: number;
-  /** Whether this is the home partition, which is the only one that emits constants. */
-  readonly isHome: boolean;
+  /** Whether this is the primary partition, which is the only one that emits constants. */
+  readonly isPrimary: boolean;
   /** Returns a leaf's merged result. */
   readonly elementsOf: (leaf: Leaf) => readonly Element[];
   /** Evaluates a leaf over the recorded series, merged with the same leaf over other series of the stream if given. */

@@ -73,8 +73,8 @@ export class RuleGraph {
     return this.#inHistory.has(node) || this.#readsHistory.has(node);
   }
 
-  /** Whether the home of a rule's group evaluates all of the rule. The home keeps the history and the alerts. */
-  isAtHome(node: RuleNode): boolean {
+  /** Whether the primary of a rule's group evaluates all of the rule. The primary keeps the history and the alerts. */
+  isOnPrimary(node: RuleNode): boolean {
     return isAlerting(node.written) || this.usesHistory(node);
   }
 

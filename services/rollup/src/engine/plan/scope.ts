@@ -10,8 +10,8 @@ export interface Scope {
   readonly node: RuleNode;
   /** Elements that agree on these labels must go to the same merge partition. More labels spread the work wider. */
   readonly partitionBy: LabelFilter;
-  /** Whether the group's home evaluates all of the rule, including the rules that are inlined into it. */
-  readonly isAtHome: boolean;
+  /** Whether the group's primary evaluates all of the rule, including the rules that are inlined into it. */
+  readonly isOnPrimary: boolean;
   readonly graph: RuleGraph;
   /** Whether a stream aggregation records a metric. Rules cannot read such metrics. */
   readonly isAggregated: (metric: string) => boolean;

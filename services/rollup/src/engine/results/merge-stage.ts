@@ -41,11 +41,11 @@ interface EvaluationContext {
   readonly tenant?: string;
   /** Unix ms. */
   readonly timeMs: number;
-  /** Whether this is the home partition, which handles results without labels. */
-  readonly isHome: boolean;
+  /** Whether this is the primary partition, which handles results without labels. */
+  readonly isPrimary: boolean;
   /** Whether no source has had recent samples of the tenant. Only rules that still find recorded series run then. */
   readonly isInactive?: boolean;
-  /** The history that rules read and add to. Only the home partition has one. */
+  /** The history that rules read and add to. Only the primary partition has one. */
   readonly history?: TenantHistory | undefined;
   /** The same without the clusters that are missing, if any are. */
   readonly presentHistory?: Pick<TenantHistory, 'evaluate'> | undefined;
@@ -53,7 +53,7 @@ interface EvaluationContext {
   readonly isOutdated?: ((labels: readonly Label[]) => boolean) | undefined;
   /** Returns the previous output of the rule at an index, if known. */
   readonly lastOf?: (rule: number) => LastRecorded;
-  /** Evaluates alerting rules. Without it they are passed over, as in other partitions than the home and in a replay. */
+  /** Evaluates alerting rules. Without it they are passed over, as outside the primary and in a replay. */
   readonly alerts?: { run(rule: PlannedRule, alerting: Alerting, inputs: Inputs | undefined): RuleOutcome } | undefined;
 }
 
@@ -160,11 +160,11 @@ function endedSeries(
 
 /** Returns a function that gives a rule its inputs, just before it runs. */
 function inputsOfRules(
-  { leaves, twinLeaves = [], group }: PlannedGroup,
+  { leaves, duplicateLeaves = [], group }: PlannedGroup,
   partials: PartialsByLeaf,
   context: EvaluationContext,
 ): (rule: PlannedRule) => Inputs {
-  const { timeMs, isHome, history, tenant = '' } = context;
+  const { timeMs, isPrimary, history, tenant = '' } = context;
   const indexOf = (leaf: Leaf): number => leaves.findIndex(({ id }) => id === leaf.id);
   const present: Partials = {
     ofStream: (leaf) => partials.get(indexOf(leaf)) ?? [],
@@ -172,26 +172,26 @@ function inputsOfRules(
   };
   const all: Partials = {
     ofStream: (leaf) => {
-      const missing = partials.get(leaves.length + twinLeaves.length + indexOf(leaf));
+      const missing = partials.get(leaves.length + duplicateLeaves.length + indexOf(leaf));
       return missing === undefined ? present.ofStream(leaf) : [...present.ofStream(leaf), ...missing];
     },
     ofHistory: (leaf) => history?.evaluate(leaf, timeMs) ?? [],
   };
-  const inputs = { ...inputsOf(all, timeMs, isHome), ofPresent: () => inputsOf(present, timeMs, isHome) };
+  const inputs = { ...inputsOf(all, timeMs, isPrimary), ofPresent: () => inputsOf(present, timeMs, isPrimary) };
   if (group.perCluster === undefined) return () => inputs;
   const name = clusterLabelOf(group.perCluster, tenant);
-  // All of a cluster is in one partition, which is therefore the home of its constants.
+  // All of a cluster is in one partition, which is therefore the primary of its constants.
   const shares = new ClusterShares(all, (share, value) => inputsOf(share, timeMs, true, sharedLabel({ name, value })));
   return (rule) => ({ ...inputs, clusters: { name, inputs: shares.inputsFor(rule) } });
 }
 
-function inputsOf({ ofStream, ofHistory }: Partials, timeMs: number, isHome: boolean, cluster?: Label): Inputs {
+function inputsOf({ ofStream, ofHistory }: Partials, timeMs: number, isPrimary: boolean, cluster?: Label): Inputs {
   const merged = new Map<string, readonly Element[]>();
   const elementsOf = (leaf: Leaf): readonly Element[] =>
     entryOf(merged, leaf.id, () => mergePartials(leaf, ofStream(leaf)));
   const historyOf: Inputs['historyOf'] = (leaf, streamLeaf) =>
     mergePartials(leaf, streamLeaf ? [...ofStream(streamLeaf), ...ofHistory(leaf)] : ofHistory(leaf));
-  return { timeMs, isHome, elementsOf, historyOf, partialsOf: ofStream, last: NOTHING_RECORDED, cluster };
+  return { timeMs, isPrimary, elementsOf, historyOf, partialsOf: ofStream, last: NOTHING_RECORDED, cluster };
 }
 
 function dropUnstorable(elements: readonly Element[]): RuleOutcome {
@@ -224,7 +224,7 @@ function singleSeries(partials: readonly GroupPartial[]): readonly Element[] {
 export function partitionerOf(
   { partitionBy: { mode, labels: names } }: Pick<Leaf, 'partitionBy'>,
   partitions: number,
-  homePartition = 0,
+  primaryPartition = 0,
 ): (labels: readonly Label[]) => number {
   // Arithmetic drops `__type__` and `__unit__`, so series that differ only in those need the same partition.
   const counts = ({ name, value }: Label): boolean =>
@@ -244,6 +244,6 @@ export function partitionerOf(
       const hash = hashes[index];
       if (hash !== undefined) low = ((low ?? 0) + hash) | 0;
     }
-    return low === undefined ? homePartition : (low >>> 0) % partitions;
+    return low === undefined ? primaryPartition : (low >>> 0) % partitions;
   };
 }

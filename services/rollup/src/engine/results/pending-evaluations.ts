@@ -26,7 +26,7 @@ export interface SourcePartials {
   /** Whether this is the first of them. A source that was interrupted sends all of them again. */
   readonly isFirst?: boolean;
   /** Whether the source has sent other lanes of this tick before. */
-  readonly isSequel?: boolean | undefined;
+  readonly isContinuation?: boolean | undefined;
   /** When the source ran the evaluation, Unix ms. It leaves this out after an outage or a backlog. */
   readonly dueAtMs?: number | undefined;
   readonly tenants: ReadonlyMap<string, PartialsByLeaf>;
@@ -76,11 +76,11 @@ const NOTHING: Progress = { complete: [], skipped: 0 };
 
 /** Whether a source has returned from a time that had not come when the log got its record. Times are Unix ms. */
 export function isReturn(
-  { timeMs, isSequel }: SourcePartials,
+  { timeMs, isContinuation }: SourcePartials,
   reachedMs: number | undefined,
   appendedMs: number,
 ): boolean {
-  return isSequel !== true && isFarAhead(reachedMs, Math.max(timeMs, appendedMs));
+  return isContinuation !== true && isFarAhead(reachedMs, Math.max(timeMs, appendedMs));
 }
 
 /** Holds one rule group's ticks in a merge partition until all partials of a lane have arrived. */
@@ -137,7 +137,7 @@ export class PendingEvaluations {
     this.#activeMs += Math.min(Math.max(0, appendedMs - this.#appendedMs), this.#limits.timeoutMs / 4);
     this.#appendedMs = appendedMs;
     this.#keep(step.records, step.from, (lane) => timeMs > Math.max(timeOf(before, lane), timeOf(this.#done, lane)));
-    if (partials.isSequel !== true && timeMs > Math.max(before.atMs, this.#done.atMs))
+    if (partials.isContinuation !== true && timeMs > Math.max(before.atMs, this.#done.atMs))
       this.#pendingAt(timeMs, step.from).reached.add(source);
     const slowestMs = this.#reachedMs;
     this.#sent[source] = joinPositions(before, position, Math.max);
@@ -174,8 +174,8 @@ export class PendingEvaluations {
         const { shares } = this.#pendingAt(timeMs, from);
         if (shares.get(lane)?.push({ source, leaves }) === undefined) shares.set(lane, [{ source, leaves }]);
       }
-      for (const [cluster, standMs] of missing)
-        if (isNew(this.#laneOf(cluster))) this.#pendingAt(timeMs, from).missing.set(cluster, standMs);
+      for (const [cluster, lastSeenMs] of missing)
+        if (isNew(this.#laneOf(cluster))) this.#pendingAt(timeMs, from).missing.set(cluster, lastSeenMs);
     }
   }
 

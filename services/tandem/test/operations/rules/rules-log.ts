@@ -107,7 +107,7 @@ export async function rulesLog(
         electionOutput({ replica: 'b', previousReplica: 'a', reason: 'failover', electedAtMs: nowMs }),
       ]);
     for (const { alerts, group } of runner.advance(nowMs)) {
-      // The group's home moves to an earlier partition while an alert is pending.
+      // The group's primary moves to an earlier partition while an alert is pending.
       const place = { group: group.id, topic: 'tandem.rollups', partition: minute < FAILOVER ? 2 : 1 };
       if (alerts === undefined) continue;
       const annotations = missing === undefined ? [] : [{ name: 'missing_clusters', value: missing }];

@@ -18,11 +18,11 @@ import type { LogAccess } from '../settings.ts';
 
 type Stored = Pick<LogRecord, 'headers' | 'value'> & Partial<Pick<LogRecord, 'key'>>;
 
-interface HomeHistoryOptions extends LogAccess {
+interface PrimaryHistoryOptions extends LogAccess {
   readonly partition: number;
-  /** The groups whose home is this partition. */
+  /** The groups whose primary is this partition. */
   readonly groups: readonly PlannedGroup[];
-  /** The ids of the configured groups that have another home. */
+  /** The ids of the configured groups that have another primary. */
   readonly otherIds: ReadonlySet<string>;
   /** The newest evaluation that this partition has recorded (Unix ms), or −∞. */
   readonly recordedMs: number;
@@ -37,17 +37,17 @@ interface HomeHistoryOptions extends LogAccess {
   readonly unreadable: (problem: string) => void;
 }
 
-/** Keeps a home's history equal to what is in `rollups` (see "Rules that read rules" in SPEC.md). */
-export class HomeHistory {
-  readonly #options: HomeHistoryOptions;
+/** Keeps a primary's history equal to what is in `rollups` (see "Rules that read rules" in SPEC.md). */
+export class PrimaryHistory {
+  readonly #options: PrimaryHistoryOptions;
   #history: RecordedHistory | undefined;
   /** The time of the evaluation for which the history was read from the log. */
   #readAtMs = -Infinity;
   #newestMs: number;
   /** The clusters that evaluations see at an earlier time. */
-  readonly #missing = new Map<Lane, { readonly standMs: number; readonly untilMs: number }>();
+  readonly #missing = new Map<Lane, { readonly lastSeenMs: number; readonly untilMs: number }>();
 
-  constructor(options: HomeHistoryOptions) {
+  constructor(options: PrimaryHistoryOptions) {
     this.#options = options;
     this.#newestMs = options.recordedMs;
   }
@@ -66,7 +66,7 @@ export class HomeHistory {
     for (const [cluster, { untilMs }] of this.#missing) if (untilMs < timeMs) this.#missing.delete(cluster);
     // Another lane's evaluation says nothing about a cluster, so each is remembered beyond the group's next one.
     const untilMs = timeMs + this.#lagMs + LOOKBACK_MS;
-    for (const [cluster, standMs] of missing) this.#missing.set(cluster, { standMs, untilMs });
+    for (const [cluster, lastSeenMs] of missing) this.#missing.set(cluster, { lastSeenMs, untilMs });
     const due = this.#options.groups.includes(planned) ? dueRules(planned, timeMs) : [];
     const leaves = due.flatMap(({ historyLeaves = [] }) => historyLeaves);
     const isUsed = leaves.length > 0 || due.some(({ isInHistory }) => isInHistory);
@@ -86,7 +86,7 @@ export class HomeHistory {
       const lastMs = readers.map(([group, position]) => timeOf(position, laneIn(group, tenant, cluster)));
       // A cluster that turns out to be missing at the next evaluation is seen at its last scrape before this one.
       const liveMs = Math.min(timeMs, ...lastMs) - (this.#options.clusterLabels === undefined ? 0 : CLOCK_SKEW_MS);
-      return Math.min(liveMs, this.#missing.get(laneOf(tenant, cluster))?.standMs ?? Infinity);
+      return Math.min(liveMs, this.#missing.get(laneOf(tenant, cluster))?.lastSeenMs ?? Infinity);
     });
   }
 
@@ -109,7 +109,7 @@ export class HomeHistory {
     return Math.min(timeMs, ...this.#readers().map(([group, position]) => nextTick(group, slowestOf(position))));
   }
 
-  /** Reads all partitions, because a rule has had no home before another read it, and homes move. */
+  /** Reads all partitions, because a rule has had no primary before another read it, and primaries move. */
   async #read(timeMs: number): Promise<RecordedHistory> {
     const { log, settings, partition: own, groups, commit, signal } = this.#options;
     const history = new RecordedHistory(groups, this.#options.clusterLabels);
@@ -118,11 +118,11 @@ export class HomeHistory {
     await commit();
     for (const step of this.#options.past.takeSteps()) this.#load(history, step);
     const { rollups: topic, partials } = settings.topics;
-    const standsMs = Array.from(this.#missing.values(), ({ standMs }) => standMs);
+    const lastSeenTimes = Array.from(this.#missing.values(), ({ lastSeenMs }) => lastSeenMs);
     const lastMs = Math.min(
       this.#oldestMs(timeMs),
       this.#newestMs === -Infinity ? timeMs : this.#newestMs,
-      ...standsMs,
+      ...lastSeenTimes,
     );
     const fromMs = lastMs - history.windows.reachMs - this.#lagMs - CLOCK_SKEW_MS;
     const read = async (partition: number, onRecord: (record: LogRecord) => void): Promise<void> => {
@@ -179,7 +179,7 @@ export class HomeHistory {
     return selected > 0 || problem !== undefined;
   }
 
-  /** No rule reads a group with another home. Any group may have recorded the steps of an equal subquery. */
+  /** No rule reads a group with another primary. Any group may have recorded the steps of an equal subquery. */
   #mayBeRead({ key, headers }: Stored): boolean {
     const isResult = isBody(headers) || HEADER.withheld in headers;
     return isSubquerySteps(headers) || (isResult && !this.#options.otherIds.has(decoder.decode(key ?? undefined)));

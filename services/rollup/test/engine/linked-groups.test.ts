@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 
-import { convoysOf } from '../../src/engine/leaves/convoys.ts';
+import { linkGroups } from '../../src/engine/leaves/linked-groups.ts';
 import { Pipeline } from '../pipeline.ts';
 
 test('groups advance together if a history or a name connects them', () => {
@@ -9,6 +9,6 @@ test('groups advance together if a history or a name connects them', () => {
   const { groups } = new Pipeline({ groups: rules });
   const older = groups.slice(0, 1).map((group) => ({ ...group, id: `${group.id}0` }));
   const all = [...groups, ...older];
-  const convoys = convoysOf(all).map((convoy) => convoy.groups.map((group) => all.indexOf(group)).join());
-  expect(convoys.sort()).toEqual(['0,5', '1', '2,3', '4']);
+  const allLinked = linkGroups(all).map((linked) => linked.groups.map((group) => all.indexOf(group)).join());
+  expect(allLinked.sort()).toEqual(['0,5', '1', '2,3', '4']);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { until } from '@tandem/testing';
 
-import { homePartitionOf } from '../src/engine/plan/planned-group.ts';
+import { primaryPartitionOf } from '../src/engine/plan/planned-group.ts';
 import { MINUTE, PARTITIONS, Pipeline, planOf, START_MS } from './pipeline.ts';
 
 const groupOf = (name: string, rules: Readonly<Record<string, string>>) => ({
@@ -10,30 +10,33 @@ const groupOf = (name: string, rules: Readonly<Record<string, string>>) => ({
 });
 const NAMES = Array.from({ length: 30 }, (_, index) => `g${index}`);
 
-function homesOf(...groups: readonly unknown[]): readonly number[] {
-  return planOf({ groups }).map((planned) => homePartitionOf(planned, PARTITIONS));
+function primariesOf(...groups: readonly unknown[]): readonly number[] {
+  return planOf({ groups }).map((planned) => primaryPartitionOf(planned, PARTITIONS));
 }
 
 test('groups that do not read each other spread over all partitions, and those that do share one', () => {
   const writers = NAMES.map((name) => groupOf(name, { [name]: 'sum(x)' }));
-  const homes = homesOf(...writers, ...NAMES.map((name) => groupOf(`${name} reader`, { y: `rate(${name}[5m])` })));
-  expect(new Set(homes).size).toBe(PARTITIONS);
-  expect(homes.slice(NAMES.length)).toEqual(homes.slice(0, NAMES.length));
+  const primaries = primariesOf(
+    ...writers,
+    ...NAMES.map((name) => groupOf(`${name} reader`, { y: `rate(${name}[5m])` })),
+  );
+  expect(new Set(primaries).size).toBe(PARTITIONS);
+  expect(primaries.slice(NAMES.length)).toEqual(primaries.slice(0, NAMES.length));
 });
 
-describe('a home that moves', () => {
+describe('a primary that moves', () => {
   const moving = groupOf('moving', {
     total: 'sum by (job) (load > 0)',
     ticks: '(sum(ticks) + 1) or vector(1)',
     recent: 'count_over_time(total{job="a"}[30m])',
     long: 'count_over_time(total{job="a"}[20h])',
   });
-  const [from = 0] = homesOf(moving);
+  const [from = 0] = primariesOf(moving);
   /** A reader joins the group's history, and takes it to another partition. */
   const reader = NAMES.map((name) => groupOf(name, { read: 'total{job="a"} offset 1m' })).find(
-    (group) => homesOf(moving, group)[0] !== from,
+    (group) => primariesOf(moving, group)[0] !== from,
   );
-  const [to = 0] = homesOf(moving, reader);
+  const [to = 0] = primariesOf(moving, reader);
 
   /** Job `b` has no result from `endOfB` on. */
   async function scrapeUntil(pipeline: Pipeline, lastMinute: number, endOfB: number): Promise<void> {

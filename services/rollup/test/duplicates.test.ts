@@ -3,7 +3,7 @@ import { HEADER } from '@tandem/records';
 import { until } from '@tandem/testing';
 
 import { planGroups } from '../src/engine/plan/plan-groups.ts';
-import { withTwinLeaves } from '../src/engine/plan/twins.ts';
+import { withDuplicateLeaves } from '../src/engine/plan/duplicates.ts';
 import { readSeries } from '../src/offline/unit-tests/notation.ts';
 import { readRuleFile } from '../src/rule-files/index.ts';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from './pipeline.ts';
@@ -18,7 +18,7 @@ async function start(...rules: readonly object[]): Promise<void> {
 }
 
 async function begin(): Promise<void> {
-  pipeline.groups = pipeline.groups.map(withTwinLeaves);
+  pipeline.groups = pipeline.groups.map(withDuplicateLeaves);
   await pipeline.startInstance();
   for (let partition = 0; partition < PARTITIONS; partition++) await pipeline.watermark(partition, START_MS);
 }
@@ -89,7 +89,7 @@ test.each(['sum(load)', 'absent(other)', 'max_over_time(sum(load)[2m:30s])'])(
   },
 );
 
-test('a series that differs in a label is no twin', async () => {
+test('a series that differs in a label is no duplicate', async () => {
   await start({ record: 'r', expr: 'sum(load)' }, { record: 'each', expr: 'load' });
   await step(1, ['r{cluster="a"}', 'each{cluster="a",region="eu"}']);
   expect([forwarded('r').length, forwarded('each').length]).toEqual([5, 4]);
@@ -110,7 +110,7 @@ test('rules read a withheld result, also after a restart, and it is counted unde
   );
 });
 
-test('the rule takes over after the stale marker of a twin, or once the twin is older than the lookback', async () => {
+test('the rule takes over after the stale marker of a duplicate, or once the duplicate is older than the lookback', async () => {
   await start({ record: 'r', expr: 'sum by (cluster) (load)' });
   await step(1, ['r{cluster="a"}', 'r{cluster="b"}']);
   await step(2, ['r{cluster="a"}'], true);
@@ -118,7 +118,7 @@ test('the rule takes over after the stale marker of a twin, or once the twin is 
   expect([forwarded('cluster a'), forwarded('cluster b')]).toEqual([[3, 4, 5, 6, 7], [7]]);
 });
 
-test('a rule that is removed does not end its twins', async () => {
+test('a rule that is removed does not end its duplicates', async () => {
   await start({ record: 'r', expr: 'sum by (cluster) (load)' });
   await step(1, ['r{cluster="a"}']);
   pipeline.change({ groups: [{ name: 'other', rules: [{ record: 'count', expr: 'count(load)' }] }] });

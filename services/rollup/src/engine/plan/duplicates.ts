@@ -1,4 +1,4 @@
-// A twin is a series of the stream with exactly the labels of a rule's result, as when replicas run the same rule.
+// A duplicate is a series of the stream with exactly the labels of a rule's result, as when replicas run the same rule.
 import { type Expression, METRIC_NAME, typeOf } from '@tandem/prometheus/promql';
 import type { Label, Matcher } from '@tandem/prometheus/series';
 
@@ -10,18 +10,20 @@ import type { Leaf } from './program.ts';
 import { metricsOf } from './rule.ts';
 import { LOOKBACK_MS } from './series-program.ts';
 
-/** Adds the leaves that look for twins. The group keeps its id, because other versions pass over their partials. */
-export function withTwinLeaves(planned: PlannedGroup): PlannedGroup {
-  const leaves = planned.rules.flatMap((rule) => metricsOf(rule.rule).map((metric) => twinLeaf(rule, metric, planned)));
-  return { ...planned, twinLeaves: [...new Map(leaves.map((leaf) => [leaf.id, leaf])).values()] };
+/** Adds the leaves that look for duplicates. The group keeps its id, as other versions pass over their partials. */
+export function withDuplicateLeaves(planned: PlannedGroup): PlannedGroup {
+  const leaves = planned.rules.flatMap((rule) =>
+    metricsOf(rule.rule).map((metric) => duplicateLeaf(rule, metric, planned)),
+  );
+  return { ...planned, duplicateLeaves: [...new Map(leaves.map((leaf) => [leaf.id, leaf])).values()] };
 }
 
 /** Returns all leaves that a source evaluates for a group. Partials name them by their index in this list. */
-export function sourceLeavesOf({ leaves, twinLeaves }: PlannedGroup): readonly Leaf[] {
-  return twinLeaves === undefined ? leaves : [...leaves, ...twinLeaves];
+export function sourceLeavesOf({ leaves, duplicateLeaves }: PlannedGroup): readonly Leaf[] {
+  return duplicateLeaves === undefined ? leaves : [...leaves, ...duplicateLeaves];
 }
 
-function twinLeaf({ rule, leaves = [] }: PlannedRule, metric: string, { group }: PlannedGroup): Leaf {
+function duplicateLeaf({ rule, leaves = [] }: PlannedRule, metric: string, { group }: PlannedGroup): Leaf {
   const { intervalMs, perCluster } = group;
   const rangeMs = Math.max(LOOKBACK_MS, 1.5 * intervalMs);
   const fixed = [{ name: METRIC_NAME, value: metric }, ...rule.labels];
@@ -31,7 +33,7 @@ function twinLeaf({ rule, leaves = [] }: PlannedRule, metric: string, { group }:
     value,
     matches: (text) => text === value,
   }));
-  // Results keep the labels that their rule is partitioned by, so a twin goes to the same merge partition.
+  // Results keep the labels that their rule is partitioned by, so a duplicate goes to the same merge partition.
   const partitionBy = leaves[0]?.partitionBy ?? NO_LABELS;
   const kept =
     rule.alerting === undefined && perCluster === undefined
@@ -41,7 +43,7 @@ function twinLeaf({ rule, leaves = [] }: PlannedRule, metric: string, { group }:
   const relabel = (labels: readonly Label[]): readonly Label[] | undefined =>
     labels.every(({ name }) => possible?.includes(name) ?? true) ? labels : undefined;
   const leaf: Leaf = {
-    id: JSON.stringify(['twins', fixed, partitionBy, possible, rangeMs]),
+    id: JSON.stringify(['duplicates', fixed, partitionBy, possible, rangeMs]),
     program: {
       ...{ matchers, metric, rangeMs, offsetMs: 0, nameless: false, seesAhead: true },
       evaluate: ({ ended }) => (ended ? undefined : 1),

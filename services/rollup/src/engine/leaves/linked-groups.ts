@@ -1,14 +1,14 @@
 import { hasAlertingRules, type PlannedGroup, sharedNameOf } from '../plan/planned-group.ts';
 
 /** Groups whose evaluations every source must send in the same order, lane by lane. */
-export interface Convoy {
+export interface LinkedGroups {
   readonly groups: readonly PlannedGroup[];
   /** Whether it has several versions of a group. */
   readonly isChanging: boolean;
 }
 
 /** Joins the versions of a group, and the groups that share a history. */
-export function convoysOf(groups: readonly PlannedGroup[]): readonly Convoy[] {
+export function linkGroups(groups: readonly PlannedGroup[]): readonly LinkedGroups[] {
   const byTie = new Map<string, Set<PlannedGroup>>();
   for (const group of groups) {
     const joined = new Set([group, ...tiesOf(group).flatMap((tie) => [...(byTie.get(tie) ?? [])])]);
@@ -21,10 +21,10 @@ export function convoysOf(groups: readonly PlannedGroup[]): readonly Convoy[] {
 }
 
 /** Whether alerts wait for a kind of lanes. No rule in a cluster's lane reads what a tenant's lane records. */
-export function isAwaited({ groups }: Pick<Convoy, 'groups'>, isOfCluster = false): boolean {
+export function isAwaited({ groups }: Pick<LinkedGroups, 'groups'>, isOfCluster = false): boolean {
   return groups.some((group) => hasAlertingRules(group) && (isOfCluster || group.hasClusterLanes !== true));
 }
 
 function tiesOf(group: PlannedGroup): readonly string[] {
-  return [`name ${sharedNameOf(group)}`, ...(group.home === undefined ? [] : [`home ${group.home}`])];
+  return [`name ${sharedNameOf(group)}`, ...(group.primary === undefined ? [] : [`primary ${group.primary}`])];
 }
