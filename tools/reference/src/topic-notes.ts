@@ -34,7 +34,8 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
     ],
     remarks:
       'A body of a spread cluster has the key tenant/cluster/shard, one of unpaired series tenant//partition, and ' +
-      'metadata alone has the tenant. It is a snappy block or [compact](../encoding.md). Dedup appends an empty ' +
+      'metadata alone has the tenant. It is a snappy block or [compact](formats.md#the-compact-encoding). ' +
+      'Dedup appends an empty ' +
       'request while samples wait in an idle partition.\n\n' +
       'An entry of the header `scrapes` begins with 0 if its run has only stale markers, 1 if zeros too, or else 2. ' +
       'Its timestamp minus `min-ts` follows in base 36. The entry is empty for several timestamps or a native histogram.',

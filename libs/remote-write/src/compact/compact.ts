@@ -1,4 +1,4 @@
-// The compact encoding of a request in the log. docs/encoding.md describes the format.
+// The compact encoding of a request in the log. docs/reference/formats.md describes the format.
 import { compressZstd, inflateZstd } from '@tandem/runtime/zstd';
 
 import { failure, type Failure, NoMemoryError } from '../problem.ts';
