@@ -69,7 +69,7 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
              (default all, or cost with --subjects or --workloads),
              or of rollup: rates, wide, waits, slo (default all, or slo with --slos)
 
-These flags change what is measured, so docs/benchmarks.md stays as it is. Lists are comma-separated:
+These flags change what is measured, so docs/contribute/benchmarks.md stays as it is. Lists are comma-separated:
   --series     series counts for rates, wide and waits of rollup (default ${SERIES});
                a million needs two idle cores and a lot of memory;
                or per replica for paced (default ${PACED.series})

@@ -61,7 +61,7 @@ const SECTIONS: { [Name in keyof Results]: [title: string, render: (result: Resu
 
 export type Result = Results[keyof Results];
 
-/** Renders a benchmark's section of docs/benchmarks.md. */
+/** Renders a benchmark's section of docs/contribute/benchmarks.md. */
 export function reportOf<Name extends keyof Results>(result: Results[Name] & { readonly benchmark: Name }): Report {
   const [title, render] = SECTIONS[result.benchmark];
   const { measuredAt, memoryBytes, pinned } = result.environment;

@@ -37,7 +37,7 @@ const USAGE = `usage: npm run long -- [mixed|alerts|console] [--faults=<list>] [
 
 Runs real Prometheus pairs through Tandem on Kafka and Redis, injects a fault into each elected replica, and compares
 the stored samples with other deduplication methods. A batch of --parallel runs takes up to about ten minutes. Unless
-faults or intervals are chosen, the mixed run goes beside them, and the results go into docs/benchmarks.md.
+faults or intervals are chosen, the mixed run goes beside them, and the results go into docs/contribute/benchmarks.md.
 
   mixed        only run a Prometheus pair and a vmagent pair with mixed jobs through many faults (twenty minutes)
   queries      compare queries on a store and on the replicas, through churn and faults, instead (eight minutes)

@@ -1,4 +1,4 @@
-// Runs the configuration of docs/senders.md, with other addresses, shorter times and a smaller batch.
+// Runs the configuration of docs/samples/senders.md, with other addresses, shorter times and a smaller batch.
 import { writeFile } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join } from 'node:path';
@@ -56,7 +56,7 @@ describeWith('a pair of Telegrafs', () => {
 
   const launchTelegraf = async (replica: string, target: string, tandem: string): Promise<LaunchedProcess> => {
     const file = join(folder.path, `${replica}.conf`);
-    const config = documentedFile('senders.md', 'telegraf.conf', {
+    const config = documentedFile('samples/senders.md', 'telegraf.conf', {
       '__replica__ = "a"': `__replica__ = "${replica}"`,
       '[agent]': `[agent]\nhostname = "${replica}"\nmetric_batch_size = ${BATCH_SIZE}`,
       '"1s"': `"${INTERVAL_MS / 10}ms"`,

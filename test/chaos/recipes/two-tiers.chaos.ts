@@ -1,4 +1,4 @@
-// Runs the files of docs/federation.md, with other addresses and shorter times.
+// Runs the files of docs/rules/federation.md, with other addresses and shorter times.
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
@@ -25,7 +25,7 @@ import { clusterStatus, untilElected, untilSeen } from '../../harness/stage/tand
 import { stoppedAfterAll } from '../stopped-after-all.ts';
 import { documentedFile } from './documented-file.ts';
 
-const PAGE = 'federation.md';
+const PAGE = 'rules/federation.md';
 /** No sample lies on its edge, where Prometheus 2 and 3 differ. */
 const WINDOW_MS = 2.5 * STEP_MS;
 const FLAGS = [

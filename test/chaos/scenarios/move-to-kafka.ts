@@ -96,7 +96,7 @@ async function move(site: Site, brokers: readonly string[]): Promise<void> {
   store.isDown = true;
   await until(async () => (await metric(before.url, 'tandem_forward_lag_records')) > 5, { ...WAIT, what: 'a backlog' });
 
-  const steps = documentedFile('kafka.md', 'the move').matchAll(/^tandem (.+)$/gmu);
+  const steps = documentedFile('run/kafka.md', 'the move').matchAll(/^tandem (.+)$/gmu);
   const [restore = '', start] = Array.from(steps, ([, command]) => command);
   await expect(site.run(restore)).rejects.toThrow(/process \d+ is using it; stop Tandem first/u);
   expect(await before.stop()).toMatchObject({ code: 0 });

@@ -4,7 +4,7 @@ import type { Recorder } from '../../harness/servers/recorder.ts';
 import { deliveredMs, rollupsIn, Scrapes, WATERMARK_DELAY_MS } from './scrapes.ts';
 import { alertmanagerConfig, type Site, untilFlushed } from './site.ts';
 
-/** The order of docs/upgrading.md. */
+/** The order of docs/run/upgrading.md. */
 export const ORDER = ['forward', 'rollup', 'dedup', 'ingest', 'alerts'] as const;
 
 type Service = (typeof ORDER)[number];

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { ROOT } from '@tandem/testing';
 import { format } from 'oxfmt';
 
-const PAGE = join(ROOT, 'docs/benchmarks.md');
+const PAGE = join(ROOT, 'docs/contribute/benchmarks.md');
 const RESULTS = join(ROOT, 'results');
 
 /** What a benchmark or a long run has measured. */
 export interface Report {
-  /** The heading of its section in docs/benchmarks.md. */
+  /** The heading of its section in docs/contribute/benchmarks.md. */
   readonly title: string;
   /** The section's Markdown blocks. */
   readonly blocks: readonly string[];
@@ -19,7 +19,7 @@ export interface Report {
 
 /**
  * Prints a report, and keeps its rounds in `results/`, which git ignores. A run of everything that the section shows
- * also replaces that section of docs/benchmarks.md.
+ * also replaces that section of docs/contribute/benchmarks.md.
  */
 export async function publish({ title, blocks, result }: Report, isWhole: boolean): Promise<void> {
   const file = join(RESULTS, `${title.toLowerCase().replaceAll(/\W+/g, '-')}.json`);

@@ -33,8 +33,8 @@ must be a replica's from at most an interval away, or lie between theirs. It may
     `- A live answer may be ${LATE_MS / 60_000} minutes late, plus Tandem's downtime, and a live \`increase\` may fall short.
 - A query over a window may be off by one interval of it, which is ${Math.round(100 * TOLERANCE)}%. If both replicas have a gap
   in the window, it is also compared with their earlier answers.
-- Self-scrapes are not judged around an election, where [they jump](audit.md#targets-that-differ-by-replica). Nor is a
-  target while its only replica is down, nor [a window in which a target changes its spelling](elections.md#limits-of-the-promises).`,
+- Self-scrapes are not judged around an election, where [they jump](../samples/audit.md#targets-that-differ-by-replica). Nor is a
+  target while its only replica is down, nor [a window in which a target changes its spelling](../samples/elections.md#limits-of-the-promises).`,
     table(['', 'wrong live', 'wrong afterwards', 'not judged'], rows),
     `Measured on ${new Date(run.beganMs).toISOString().slice(0, 10)}: ${machineText(environment)}, Prometheus
 ${run.versions.join(' and ')}.`,

@@ -18,7 +18,7 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
       'request on 400 (invalid content), 413 (too large) and 415 (unsupported content type or encoding). 429 ' +
       '(tenant rate limit) and 503 (log unavailable, or too much in flight) carry Retry-After. With ' +
       '`ingest.credentials`, missing credentials get 401 and those of another tenant 403. The parameters ' +
-      '`cluster` and `replica` take the place of the labels for all series. [The paths of other stores](../senders.md#keep-the-path-of-your-store) ' +
+      '`cluster` and `replica` take the place of the labels for all series. [The paths of other stores](../samples/senders.md#keep-the-path-of-your-store) ' +
       'are accepted too, and a remote write to any other path gets 404.',
   },
   {
@@ -26,7 +26,7 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
     path: '/v1/metrics',
     by: 'ingest',
     answer:
-      'Accepts [OTLP](../opentelemetry.md) as protobuf or JSON, and returns 200 once the request is in the log. ' +
+      'Accepts [OTLP](../samples/opentelemetry.md) as protobuf or JSON, and returns 200 once the request is in the log. ' +
       'Parameters, credentials and limits are those of `/api/v1/write`. Senders retry on 429 and 503. ' +
       '`/api/v1/otlp/v1/metrics` and `/otlp/v1/metrics` are accepted too.',
   },
@@ -162,9 +162,9 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
     path: '/',
     by: 'alerts, console',
     answer:
-      'Serves [the console](../console.md) under `tandem up` and `tandem console`. Its API returns JSON, with ' +
+      'Serves [the console](../start/console.md) under `tandem up` and `tandem console`. Its API returns JSON, with ' +
       '`error` in a refusal, and 403 to other origins and to those without ' +
-      '[access](../security.md#access-to-the-console). ' +
+      '[access](../run/security.md#access-to-the-console). ' +
       '`tandem alerts` serves its pages about alerts and `#/status`, with their views and actions. Both accept the ' +
       'parameters used by links in notifications.',
   },

@@ -98,7 +98,7 @@ function httpPage(): Page {
     Object.entries(texts).map(([name, text]) => [code(name), text]);
   return page('http', 'HTTP', [
     '`tandem up` serves the routes of all its services on one address. It runs alerts only if `alerts.config_file` is set.\n' +
-      '[Security](../security.md) says who may call which route, and how senders get an address of their own.\n',
+      '[Security](../run/security.md) says who may call which route, and how senders get an address of their own.\n',
     table(['request', 'service', 'response'], rows),
     '## The console\n\nRead a view with `GET /api/v1/console/views/NAME`, and run an action by posting JSON to\n`/api/v1/console/actions/NAME`. Both answer in JSON, with times in Unix milliseconds.\n',
     table(['view', 'result'], named(CONSOLE_VIEWS)),

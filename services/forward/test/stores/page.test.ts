@@ -35,7 +35,7 @@ it.each([
   ['Amazon', 60],
   ['Mimir', undefined],
 ])('the entry for %s in the manual has an age limit of %s minutes', (store, minutes) => {
-  const [, text = ''] = /^```yaml\n([^`]+)```/mu.exec(sectionOf('stores.md', store)) ?? [];
+  const [, text = ''] = /^```yaml\n([^`]+)```/mu.exec(sectionOf('samples/stores.md', store)) ?? [];
   const parsed = parseConfig(section({ forward: forwardSection }), { text, file: 'tandem.yaml', argv: [], env: {} });
   const limits = parsed.ok && parsed.config.forward.targets.map((target) => ageLimitOf(target)?.maxAgeMs);
   expect(limits).toEqual([minutes && minutes * 60_000]);
@@ -45,7 +45,7 @@ describe.each([...new Set(REAL_ANSWERS.map(({ store }) => store))])('the manual 
   it('has entries that are valid', () => {
     const schema = section({ forward: forwardSection });
     const entries = Array.from(
-      sectionOf('stores.md', store).matchAll(/^```yaml\n([^`]+)```/gmu),
+      sectionOf('samples/stores.md', store).matchAll(/^```yaml\n([^`]+)```/gmu),
       ([, yaml = '']) => yaml,
     );
     const problems = entries.flatMap((yaml) => {

@@ -76,7 +76,7 @@ export function yamlBlocksOf(page: string): object[] {
 
 /** Returns the blocks of the Operator's page that are headed as the values of a chart. */
 export function documentedValues(chart: 'Tandem' | 'kube-prometheus-stack'): object[] {
-  const page = readFileSync(join(ROOT, 'docs/prometheus-operator.md'), 'utf8');
+  const page = readFileSync(join(ROOT, 'docs/start/prometheus-operator.md'), 'utf8');
   const blocks = page.split(`# values of ${chart}\n`).slice(1);
   return blocks.map((block) => parse(block.split('```')[0] ?? '') as object);
 }

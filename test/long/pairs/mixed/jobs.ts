@@ -67,7 +67,7 @@ export function scrapeConfig(sender: Sender, replica: string, ports: Ports): obj
   };
 }
 
-/** This is the recipe in docs/senders.md. */
+/** This is the recipe in docs/samples/senders.md. */
 function federationJob(workerPort: number): object {
   return {
     job_name: 'federate',

@@ -23,7 +23,7 @@ export interface CheckRulesFlags {
 /** The exit code of `promtool check rules --lint-fatal` when there are only warnings. */
 export const LINT_EXIT_CODE = 3;
 
-const ALERTING_NOTE = 'Alerting rules run only with rollup.alerting.enabled: true. See docs/alerting-rules.md.';
+const ALERTING_NOTE = 'Alerting rules run only with rollup.alerting.enabled: true. See docs/rules/alerting-rules.md.';
 
 /**
  * Runs `tandem check rules`. Returns 1 if Prometheus would reject a file. With `--lint-fatal`, it returns 3 if a rule
