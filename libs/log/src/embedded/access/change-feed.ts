@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import { messageOf } from '../../log-error.ts';
-import { HEAD_FILE } from '../files/head.ts';
+import { HEAD_FILE } from '../files/folder.ts';
 import type { WrittenCommit } from '../journal/contents.ts';
 
 /** Polling finds another process's first commit, and one whose writer died before it could tell anybody. */

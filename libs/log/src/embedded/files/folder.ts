@@ -1,7 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { lchownSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { existsSync, lchownSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+
+import { ReadFailed } from './reads.ts';
 
 /** A `log` is a segment of the journal. A `packed` segment has what was left of one or more others. */
 type SegmentKind = 'log' | 'packed';
@@ -9,6 +11,8 @@ type SegmentKind = 'log' | 'packed';
 const SEGMENT_NAME = /^\d{10}-[\da-f]+\.(?:log|packed)$/;
 const NUMBER_DIGITS = 10;
 const TEMPORARY = '.tmp';
+
+export const HEAD_FILE = 'head';
 
 /** Processes that create a log at the same time must agree on its first segment. */
 export const FIRST_SEGMENT = '0000000000-0.log';
@@ -44,6 +48,18 @@ export function listSegments(path: string): string[] {
 
 export function isMissing(error: unknown): boolean {
   return (error as NodeJS.ErrnoException | undefined)?.code === 'ENOENT';
+}
+
+/**
+ * Checks that the folder of a segment is still in its place. Open files work on without it, but what is written to them
+ * may be gone at the next start, and no file that is missing then is damage.
+ *
+ * @throws {ReadFailed}
+ */
+export function checkPresent(segmentFile: string): void {
+  const path = dirname(segmentFile);
+  if (existsSync(segmentFile) || existsSync(join(path, HEAD_FILE))) return;
+  throw new ReadFailed('the folder is gone or empty; is its volume mounted?');
 }
 
 export function removeSegment(path: string, name: string): void {

@@ -5,12 +5,11 @@ import { crc32c } from '@node-rs/crc32';
 
 import { LogError } from '../../log-error.ts';
 import type { Damage } from './damage.ts';
-import { giveToFolderOwner, segmentOf } from './folder.ts';
+import { giveToFolderOwner, HEAD_FILE, segmentOf } from './folder.ts';
 import { readAt, ReadFailed } from './reads.ts';
 
 /** The version of the storage format. Format 1 was LMDB. */
 const FORMAT = 2;
-export const HEAD_FILE = 'head';
 
 // The file, with little-endian numbers: u32 CRC-32C of the rest, u16 format, u48 sequence number. The name of
 // that commit's segment may follow, padded with blanks. It is only a hint, and has no checksum.

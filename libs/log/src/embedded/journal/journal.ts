@@ -6,7 +6,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { LogError } from '../../log-error.ts';
 import type { Commit, Row } from '../files/commit.ts';
 import { covers, type Damage, lostCommits } from '../files/damage.ts';
-import { FIRST_SEGMENT, giveToFolderOwner, newSegmentName, numberOf, syncFolder } from '../files/folder.ts';
+import {
+  checkPresent,
+  FIRST_SEGMENT,
+  giveToFolderOwner,
+  newSegmentName,
+  numberOf,
+  syncFolder,
+} from '../files/folder.ts';
 import { encodeFrame, type Frame } from '../files/frame.ts';
 import { HeadWriter, lostHead } from '../files/head.ts';
 import { patiently } from '../files/reads.ts';
@@ -142,6 +149,7 @@ export class Journal {
    */
   async commit<T>(build: (transaction: Transaction) => T, isLast = false): Promise<T> {
     if (this.isReadOnly) throw new LogError('misconfigured', 'cannot write to the log: it is open for reading only');
+    checkPresent(this.#active.file.path);
     for (let waitedMs = 0; ;) {
       this.catchUp();
       const { file, items } = this.#active;
@@ -343,6 +351,8 @@ export class Journal {
   }
 
   #has(name: string): boolean {
+    if (this.#isClosed) throw new LogError('unavailable', 'cannot read the log: it is closed');
+    checkPresent(this.#active.file.path);
     this.catchUp();
     return name === this.#active.file.name || this.contents.rows.get('segments', name) !== undefined;
   }

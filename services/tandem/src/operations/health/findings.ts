@@ -207,7 +207,8 @@ const CHECKS: readonly Check[] = [
     when: isZero,
     health: 'warning',
     problem: () => 'The lease store does not answer.',
-    remedy: 'Check Redis and the lease.redis settings. Samples and failovers continue meanwhile.',
+    remedy:
+      'Check Redis and the lease.redis settings, or the disk if leases are embedded. Samples and failovers continue meanwhile.',
     link: '#/system',
   },
   {
