@@ -9,6 +9,7 @@ import type { RollupSettings } from '../settings.ts';
 import type { Kept } from './kept-windows.ts';
 import type { Present } from './present.ts';
 import type { SourceObserver } from './source-observer.ts';
+import type { WithoutTakenBack } from './taken-back.ts';
 import { timedReader } from './timed-reader.ts';
 
 /**
@@ -19,10 +20,9 @@ import { timedReader } from './timed-reader.ts';
 export function loadRecord(
   record: LogRecord,
   evaluator: SourceEvaluator,
-  { settings: { maxDecodedBytes }, present, isTakenBack }: ReplaySource,
+  { settings: { maxDecodedBytes }, present }: Pick<ReplaySource, 'settings' | 'present'>,
   observer?: SourceObserver,
 ): boolean {
-  if (isTakenBack?.(record) === true) return false;
   let hasSamples = false;
   let selected = 0;
   const problem = readBody(record, maxDecodedBytes, (headers, { minTimestampMs, maxTimestampMs }) => {
@@ -71,8 +71,7 @@ export interface ReplaySource {
   readonly claim: Claim;
   readonly settings: RollupSettings;
   readonly present: Present;
-  /** Checks whether a record's samples are for a time that has not come. They would hide all correct ones until then. */
-  readonly isTakenBack?: (record: LogRecord) => boolean;
+  readonly counting: WithoutTakenBack;
 }
 
 /**
@@ -112,7 +111,7 @@ export async function replaySamples(
   const isWanted = ({ [HEADER.tenant]: tenant = '', [HEADER.cluster]: cluster }: LogRecord['headers']): boolean =>
     cluster === undefined || (lanes?.some((lane) => lane === tenant || lane === laneOf(tenant, cluster)) ?? true);
   for await (const batch of source.log.read({ topic, partition, ...range, isTransient: true, signal })) {
-    for (const record of batch.records) {
+    for (const record of await source.counting(batch.records)) {
       if (!isWatermark(record.headers) && isWanted(record.headers)) loadRecord(record, evaluator, source);
     }
   }

@@ -1,7 +1,6 @@
 // Rebuilds a source from the log when it gets its partition.
-import { lastRecordBefore, type LogRecord } from '@tandem/log';
-import { isFarAhead } from '@tandem/prometheus/series';
-import { readHeader, watermarkOf } from '@tandem/records';
+import { lastRecordBefore } from '@tandem/log';
+import { watermarkOf } from '@tandem/records';
 
 import { notAfter, type Position, timeOf } from '../engine/lanes.ts';
 import type { Waiting } from '../engine/leaves/lane-clocks.ts';
@@ -12,8 +11,9 @@ import { readAddedGroups } from '../records/added-groups.ts';
 import { isStillToCome } from '../sample-times.ts';
 import { type Kept, parseKept, withLanesBehind } from './kept-windows.ts';
 import { type ReplaySource, replayWindows } from './load-samples.ts';
+import { withoutTakenBack } from './taken-back.ts';
 
-interface ResumeOptions extends ReplaySource {
+interface ResumeOptions extends Omit<ReplaySource, 'counting'> {
   readonly groups: readonly PlannedGroup[];
   /** What all merge partitions have recorded, by group id. */
   readonly recorded: ReadonlyMap<string, Position>;
@@ -60,7 +60,8 @@ export async function resume(options: ResumeOptions): Promise<Resumed> {
   // The commit says nothing about a new version's lanes, nor after a change of the layout.
   const isKeptKnown = claim.progress !== undefined && untilMs === Infinity;
   const kept = withLanesBehind(parseKept(claim.progress), (isKeptKnown ? replaced : recorded).values());
-  const source = { ...options, isTakenBack: await findTakenBack(options, nowMs) };
+  const { end } = await log.bounds(topic, partition);
+  const source = { ...options, counting: withoutTakenBack({ log, settings, signal }, end, nowMs) };
   if (last !== undefined) await replayWindows(evaluator, last, source, fromMs, kept);
   const ofTenants = groups.flatMap(({ id, hasClusterLanes }) =>
     hasClusterLanes === true ? [] : (recorded.get(id) ?? replaced.get(id) ?? []),
@@ -68,18 +69,6 @@ export async function resume(options: ResumeOptions): Promise<Resumed> {
   evaluator.senders.recall((tenant) => ofTenants.map((each) => timeOf(each, tenant)));
   const isInUse = watermarkMs !== undefined || evaluator.senders.size > 0;
   return { evaluator, source, kept, isInUse, reachedMs: Math.min(reachedMs, untilMs) };
-}
-
-/** Finds the records so far that senders have stamped with the same wrong clock as ingest, if the present is certain. */
-async function findTakenBack(
-  { log, claim, settings }: ReplaySource,
-  nowMs: number,
-): Promise<(record: LogRecord) => boolean> {
-  const { end } = await log.bounds(claim.topic, claim.partition);
-  if (end === 0 || !(await isStillToCome(Infinity, nowMs, { log, settings, signal: claim.signal }))) return () => false;
-  const isAhead = ({ headers }: LogRecord, key: 'receivedAtMs' | 'maxTimestampMs'): boolean =>
-    isFarAhead(readHeader(headers, key), nowMs);
-  return (record) => record.offset < end && isAhead(record, 'receivedAtMs') && isAhead(record, 'maxTimestampMs');
 }
 
 function timesOf(positions: ReadonlyMap<string, Position>): number[] {

@@ -34,7 +34,7 @@ import { SourceClock } from './source-clock.ts';
 import { SourceLead } from './source-lead.ts';
 import type { SourceObserver } from './source-observer.ts';
 
-interface SourcePartitionOptions extends ReplaySource {
+interface SourcePartitionOptions extends Omit<ReplaySource, 'counting'> {
   readonly log: RecordReader & Pick<ConsumerGroups, 'committed'>;
   readonly rules: ActiveRules;
   readonly parts: SharedParts;
@@ -94,7 +94,8 @@ export class SourcePartition {
   };
 
   constructor(options: SourcePartitionOptions) {
-    this.#options = this.#source = options;
+    this.#options = options;
+    this.#source = { ...options, counting: (records) => records };
     this.#groups = options.rules.groups;
     this.#evaluator = new SourceEvaluator(this.#groups, { recorded: new Map() });
     this.#signal = AbortSignal.any([options.claim.signal, this.#failed.signal]);
@@ -214,7 +215,7 @@ export class SourcePartition {
     const lost = lostBefore(batch);
     if (lost !== undefined) observer.lost(lost);
     let isActive = false;
-    for (const record of batch.records) {
+    for (const record of await this.#source.counting(batch.records)) {
       const watermarkMs = isWatermark(record.headers) ? watermarkOf(record.headers) : undefined;
       if (watermarkMs !== undefined) {
         await this.#advance(watermarkMs, record.offset);
