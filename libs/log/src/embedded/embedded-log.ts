@@ -14,6 +14,10 @@ import type {
 } from '../log.ts';
 import type { OutgoingRecord, Position, RecordBatch } from '../record.ts';
 import type { TopicSettings } from '../topics.ts';
+import { appendAll, prepare } from './access/append.ts';
+import { checkRange } from './access/partition-reader.ts';
+import { checkedKey, checkTopics, createTopics, expectUnsealed, topicOf } from './access/topic-catalogue.ts';
+import { writeError } from './access/write-queue.ts';
 import type { Damage } from './files/damage.ts';
 import { GroupMember } from './group/group-member.ts';
 import { readClaim } from './group/group-tables.ts';
@@ -23,9 +27,6 @@ import type { Transaction } from './journal/transaction.ts';
 import { backUp, type Backup, type BackupOptions } from './repair/backup.ts';
 import { repair, type Verification, verify } from './repair/verify.ts';
 import type { LogUsage } from './space/usage.ts';
-import { appendAll, prepare } from './access/append.ts';
-import { checkRange } from './access/partition-reader.ts';
-import { checkedKey, checkTopics, createTopics, expectUnsealed, topicOf } from './access/topic-catalogue.ts';
 import { type EmbeddedLogOptions, openStore } from './store/options.ts';
 import type { Store } from './store/store.ts';
 
@@ -187,6 +188,11 @@ class Client implements EmbeddedLog {
 
   async ping(): Promise<void> {
     await this.#refresh('ping');
+    try {
+      this.#store.journal.checkPresent();
+    } catch (cause) {
+      throw writeError(cause, this.#store.path);
+    }
   }
 
   get isCopy(): boolean {

@@ -32,6 +32,7 @@ test.each(['is gone', 'is empty'])('while its folder %s the log waits, and after
     const reading = readAll(log, 1);
     const refusal = { reason: 'unavailable', message: expect.stringContaining('is its volume mounted?') };
     await expect(append(log, 'meanwhile')).rejects.toMatchObject(refusal);
+    await expect(log.ping()).rejects.toMatchObject(refusal);
     rmSync(path, { recursive: true, force: true });
     renameSync(away, path);
 

@@ -114,6 +114,11 @@ export class Journal {
     }
   }
 
+  /** @throws {ReadFailed} if the folder is gone */
+  checkPresent(): void {
+    checkPresent(this.#active.file.path);
+  }
+
   /** Resolves once readers see every commit that any process had written before the call. */
   async refresh(): Promise<void> {
     this.catchUp();
@@ -149,7 +154,7 @@ export class Journal {
    */
   async commit<T>(build: (transaction: Transaction) => T, isLast = false): Promise<T> {
     if (this.isReadOnly) throw new LogError('misconfigured', 'cannot write to the log: it is open for reading only');
-    checkPresent(this.#active.file.path);
+    this.checkPresent();
     for (let waitedMs = 0; ;) {
       this.catchUp();
       const { file, items } = this.#active;
@@ -352,7 +357,7 @@ export class Journal {
 
   #has(name: string): boolean {
     if (this.#isClosed) throw new LogError('unavailable', 'cannot read the log: it is closed');
-    checkPresent(this.#active.file.path);
+    this.checkPresent();
     this.catchUp();
     return name === this.#active.file.name || this.contents.rows.get('segments', name) !== undefined;
   }
