@@ -35,7 +35,7 @@ async function scrape(pipeline: Pipeline, minute: number): Promise<void> {
   for (let partition = 0; partition < PARTITIONS; partition++) {
     for (let quarter = 0; quarter < 4; quarter++) {
       const timestampMs = START_MS + minute * MINUTE + quarter * 15_000 + partition * 1000 + 500;
-      pipeline.nowMs = timestampMs;
+      pipeline.nowMs = Math.max(pipeline.nowMs, timestampMs);
       const targets = [0, 1, ...(minute < 8 ? [2] : []), ...(minute >= 9 ? [3] : [])];
       const series = targets.flatMap((target) => {
         const labels = [

@@ -9,7 +9,14 @@ const ROOM_BYTES = 400_000;
 
 test('no mutated input breaks a parser or a later stage, under caps on memory and time', async () => {
   const main = typeScriptArgs(join(import.meta.dirname, 'main.ts'));
-  const args = ['--max-old-space-size=192', '--no-warnings', ...main, String(RUNS), String(ROOM_BYTES)];
+  const args = [
+    '--max-old-space-size=192',
+    '--no-warnings',
+    '--conditions=@tandem/source',
+    ...main,
+    String(RUNS),
+    String(ROOM_BYTES),
+  ];
   const { exit, output } = await runToEnd({ name: 'fuzz', command: process.execPath, args });
   expect(exit.code === 0 ? '' : output.slice(-3000)).toBe('');
   const { outcomes } = JSON.parse(/^\{.*/mu.exec(output)?.[0] ?? '') as { outcomes: Record<string, object> };

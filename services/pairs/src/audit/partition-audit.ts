@@ -2,9 +2,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import type { ReadOnlyLog } from '@tandem/admin/context';
 import { formatSeries } from '@tandem/admin/text/series';
-import { logTimeOf } from '@tandem/dedup/election';
 import { firstRecordFrom, LogError, type LogRecord, partitionOf } from '@tandem/log';
-import { fingerprintOf, type Label, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
+import { fingerprintOf, isFarAhead, type Label, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
 import {
   bodyProtocolOf,
   CARRIED_KIND,
@@ -13,6 +12,7 @@ import {
   type DifferingTarget,
   HEADER,
   isBody,
+  readHeader,
   type SamplesHeaders,
 } from '@tandem/records';
 import { decode, inflate } from '@tandem/remote-write';
@@ -110,7 +110,7 @@ export class PartitionAudit {
     let pending = await input.next();
     const readInput = async (until: number): Promise<void> => {
       for (; pending.done !== true && pending.value.offset < until && !this.#isStopped; pending = await input.next()) {
-        this.#addSent({ ...pending.value, timestampMs: logTimeOf(pending.value) });
+        this.#addSent({ ...pending.value, timestampMs: arrivalOf(pending.value) });
         next.samples = pending.value.offset + 1;
       }
     };
@@ -284,4 +284,11 @@ export class PartitionAudit {
     if (points > this.#options.maxPoints && largest !== undefined && largest.slice.bits < MAX_SLICE_BITS)
       largest.halve();
   }
+}
+
+/** Returns when a record came, Unix ms. If both ingest and the sender say much later, the log's clock was behind. */
+function arrivalOf({ timestampMs, headers }: LogRecord): number {
+  const receivedAtMs = readHeader(headers, 'receivedAtMs') ?? timestampMs;
+  const newestMs = readHeader(headers, 'maxTimestampMs') ?? timestampMs;
+  return isFarAhead(Math.min(receivedAtMs, newestMs), timestampMs) ? receivedAtMs : timestampMs;
 }

@@ -61,7 +61,7 @@ export async function resume(options: ResumeOptions): Promise<Resumed> {
   const isKeptKnown = claim.progress !== undefined && untilMs === Infinity;
   const kept = withLanesBehind(parseKept(claim.progress), (isKeptKnown ? replaced : recorded).values());
   const { end } = await log.bounds(topic, partition);
-  const source = { ...options, counting: withoutTakenBack({ log, settings, signal }, end, nowMs) };
+  const source = { ...options, counting: withoutTakenBack(log, { topic, partition, signal }, end, nowMs) };
   if (last !== undefined) await replayWindows(evaluator, last, source, fromMs, kept);
   const ofTenants = groups.flatMap(({ id, hasClusterLanes }) =>
     hasClusterLanes === true ? [] : (recorded.get(id) ?? replaced.get(id) ?? []),

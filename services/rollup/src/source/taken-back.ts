@@ -1,32 +1,39 @@
 // What was written for the future while a clock was ahead would hide all correct samples until then (SPEC.md, "A wrong
 // clock").
-import type { LogRecord } from '@tandem/log';
+import { lastRecordBefore, type LogRecord, type PartitionSource, type RecordReader } from '@tandem/log';
 import { isFarAhead } from '@tandem/prometheus/series';
 import { isWatermark, readHeader, watermarkOf } from '@tandem/records';
-
-import { isStillToCome } from '../sample-times.ts';
-import type { LogAccess } from '../settings.ts';
 
 /** Returns the records of a batch that count. */
 export type WithoutTakenBack = (records: readonly LogRecord[]) => readonly LogRecord[] | Promise<readonly LogRecord[]>;
 
 /**
- * Passes over the watermarks and samples for the future that a partition has before the offset `end`, if the clock and
- * a fresh sample agree on the present.
+ * Passes over watermarks and samples for the future, if a partition's last samples before the offset `end` follow them
+ * and are back in the present. Otherwise it may be this machine's clock that is behind.
  */
-export function withoutTakenBack(access: LogAccess, end: number, nowMs: number): WithoutTakenBack {
-  let isCertain: Promise<boolean> | undefined;
-  const isAhead = ({ offset, headers }: LogRecord): boolean => {
-    if (offset >= end) return false;
-    if (isWatermark(headers)) return isFarAhead(watermarkOf(headers), nowMs);
-    // A sender whose clock alone is ahead is not taken back, and harms no other.
-    return (
-      isFarAhead(readHeader(headers, 'receivedAtMs'), nowMs) && isFarAhead(readHeader(headers, 'maxTimestampMs'), nowMs)
-    );
+export function withoutTakenBack(
+  log: RecordReader,
+  source: PartitionSource,
+  end: number,
+  nowMs: number,
+): WithoutTakenBack {
+  const timesAhead = ({ headers }: LogRecord): number =>
+    [readHeader(headers, 'receivedAtMs'), readHeader(headers, 'maxTimestampMs')].filter((ms) => isFarAhead(ms, nowMs))
+      .length;
+  // A sender whose clock alone is ahead is not taken back, and harms no other.
+  const isAhead = (record: LogRecord): boolean =>
+    isWatermark(record.headers) ? isFarAhead(watermarkOf(record.headers), nowMs) : timesAhead(record) === 2;
+  /** Returns the offset of the last samples if they are in the present, or else 0. */
+  const findPresent = async (before: number): Promise<number> => {
+    const last = await lastRecordBefore(log, source, before);
+    if (last === undefined) return 0;
+    if (isWatermark(last.headers)) return findPresent(last.offset);
+    return timesAhead(last) === 0 ? last.offset : 0;
   };
+  let present: Promise<number> | undefined;
   return (records) => {
-    if (!records.some(isAhead)) return records;
-    isCertain ??= isStillToCome(Infinity, nowMs, access);
-    return isCertain.then((isSo) => (isSo ? records.filter((record) => !isAhead(record)) : records));
+    if (!records.some((record) => record.offset < end && isAhead(record))) return records;
+    present ??= findPresent(end);
+    return present.then((offset) => records.filter((record) => record.offset >= offset || !isAhead(record)));
   };
 }

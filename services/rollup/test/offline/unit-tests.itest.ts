@@ -18,8 +18,8 @@ groups:
       - { record: seen, expr: total }
       - { record: total, expr: sum(load) }
       - { record: peak, expr: 'max_over_time((2 * load)[10m:2m])' }
-      - { record: twice, expr: sum(duplicate) }
-      - { record: twice, expr: max(duplicate) }
+      - { record: twice, expr: sum(twin) }
+      - { record: twice, expr: max(twin) }
       - alert: Busy
         expr: total > 2
         for: 2m
