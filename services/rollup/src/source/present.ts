@@ -34,6 +34,11 @@ export class Present {
     return wallMs - this.#doubtedMs;
   }
 
+  /** Returns the latest time that it may be, Unix ms. */
+  latest(): number {
+    return Math.max(this.now(), this.#wallMs);
+  }
+
   /** Notes a record's newest sample, and returns when the record has arrived. Times are Unix ms. */
   arrivalOf(receivedAtMs: number, newestMs: number): number {
     const steadyMs = this.now();

@@ -60,8 +60,9 @@ export async function resume(options: ResumeOptions): Promise<Resumed> {
   // The commit says nothing about a new version's lanes, nor after a change of the layout.
   const isKeptKnown = claim.progress !== undefined && untilMs === Infinity;
   const kept = withLanesBehind(parseKept(claim.progress), (isKeptKnown ? replaced : recorded).values());
+  // The clock is read after the end, because the log may have stalled, and what came meanwhile is not ahead.
   const { end } = await log.bounds(topic, partition);
-  const source = { ...options, counting: withoutTakenBack(log, { topic, partition, signal }, end, nowMs) };
+  const source = { ...options, counting: withoutTakenBack(log, { topic, partition, signal }, end, present.latest()) };
   if (last !== undefined) await replayWindows(evaluator, last, source, fromMs, kept);
   const ofTenants = groups.flatMap(({ id, hasClusterLanes }) =>
     hasClusterLanes === true ? [] : (recorded.get(id) ?? replaced.get(id) ?? []),
