@@ -1,5 +1,5 @@
-// What the senders of the soak scrape. Names of pods, replicas, clusters and tenants never come back, so whatever
-// Tandem keeps for a name grows all week unless it is let go.
+// This file makes the series that the soak's senders scrape. It never reuses the name of a pod, replica, cluster or
+// tenant, so Tandem's memory grows all week if Tandem fails to forget such a name.
 import { createHash } from 'node:crypto';
 
 import type { SeriesInput } from '@tandem/remote-write';
@@ -33,7 +33,7 @@ export function lifeOf(pod: number): Period {
   return { fromMs: pod * POD_EVERY_MS, toMs: pod * POD_EVERY_MS + POD_LIFE_MS };
 }
 
-/** Such a pod is sick for the second quarter of its life. */
+/** Picks every fifth pod to be sick during the second quarter of its life. */
 export function fallsSick(pod: number): boolean {
   return pod % 5 === 0;
 }

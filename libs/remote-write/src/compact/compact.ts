@@ -1,4 +1,4 @@
-// The compact encoding of a request in the log. docs/reference/formats.md describes the format.
+// This file packs a request into the log's compact encoding, and unpacks it. docs/reference/formats.md has the format.
 import { compressZstd, inflateZstd } from '@tandem/runtime/zstd';
 
 import { failure, type Failure, NoMemoryError } from '../problem.ts';

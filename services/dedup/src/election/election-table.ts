@@ -68,7 +68,7 @@ export class ElectionTable {
     this.#resolveSettings = settingsResolver(settings, overrides);
   }
 
-  /** The partition's clock: the newest append time seen, Unix ms. Only `setBack` lowers it. */
+  /** Returns the newest log time that dedup has read in this partition, Unix ms. Only `setBack` lowers it. */
   get nowMs(): number {
     return this.#nowMs;
   }

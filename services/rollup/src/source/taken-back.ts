@@ -8,8 +8,9 @@ import { isWatermark, readHeader, watermarkOf } from '@tandem/records';
 export type WithoutTakenBack = (records: readonly LogRecord[]) => readonly LogRecord[] | Promise<readonly LogRecord[]>;
 
 /**
- * Passes over watermarks and samples for the future, if a partition's last samples before the offset `end` follow them
- * and are back in the present. Otherwise it may be this machine's clock that is behind.
+ * Returns a filter that drops the watermarks and samples that are stamped far ahead of `nowMs`. It does so only if
+ * ingest and a sender have since written samples with the present time, as the last ones before the offset `end`.
+ * Without those, the stamps may be right and this machine's clock behind, so the filter keeps every record.
  */
 export function withoutTakenBack(
   log: RecordReader,
