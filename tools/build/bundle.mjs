@@ -47,7 +47,7 @@ const { output } = await build({
     'services/tandem/src/main.ts',
     'services/tandem/src/process/rollup-thread/rollup-worker.ts',
     'services/tandem/src/operations/run-apart/trial-process.ts',
-    'services/tandem/src/setup/security/password-worker.ts',
+    'libs/access/src/users/password-worker.ts',
   ],
   resolve: {
     conditionNames: ['@tandem/source', 'node', 'default'],

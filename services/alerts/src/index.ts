@@ -1,4 +1,4 @@
-export { type CorsPolicy, parseCorsOrigin } from './api/cors.ts';
+export { corsPatternOf, type CorsPolicy, parseCorsOrigin } from './api/cors.ts';
 export { matchersOf, matcherViews, readFilter } from './api/matcher-views.ts';
 export type { AlertView, GroupView, SilenceView, StatusView } from './api/views.ts';
 export { matchesDecision, parseDecisionFilter, type DecisionFilter } from './decisions/decision-filter.ts';

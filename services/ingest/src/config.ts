@@ -1,6 +1,6 @@
-import { isValidTenant, TENANT_RULE } from '@tandem/records';
+import { tenantKeys } from '@tandem/access/config';
 import { relabelConfigs, relabelingOf } from '@tandem/remote-write/relabel-config';
-import { type ConfigOf, duration, filePath, section, size } from '@tandem/runtime/config';
+import { type ConfigOf, duration, section, size } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import type { LimitSettings, TenantLimits } from './limits.ts';
@@ -11,31 +11,6 @@ const MAX_EXPANSION = 8;
 
 const count = (): z.ZodInt => z.int().min(1);
 const rate = (): z.ZodInt => z.int().min(0);
-
-const credential = z
-  .strictObject({
-    username: z.string().min(1).optional().describe('A user defined in web.config_file.'),
-    bearer_token_file: filePath()
-      .optional()
-      .describe('File with one bearer token per line. It is reloaded when it changes.'),
-    tenant: z
-      .string()
-      .refine(isValidTenant, `expected ${TENANT_RULE}`)
-      .optional()
-      .describe('Tenant of this credential. Requests whose header names another tenant get 403.'),
-    any_tenant: z
-      .boolean()
-      .default(false)
-      .describe(
-        'Allows any tenant in the header, as an alternative to tenant. Use it for a gateway or to read the roll-ups of all tenants.',
-      ),
-  })
-  .refine(({ username, bearer_token_file: file }) => (username === undefined) !== (file === undefined), {
-    error: 'expected one of username and bearer_token_file',
-  })
-  .refine(({ tenant, any_tenant: any }) => (tenant === undefined) === any, {
-    error: 'expected one of tenant and any_tenant',
-  });
 
 const attributes = (): z.ZodDefault<z.ZodArray<z.ZodString>> => z.array(z.string().trim().min(1)).default([]);
 
@@ -110,17 +85,7 @@ export const ingestSection = section({
   max_future: duration({ min: '1s' })
     .prefault('10m')
     .describe('Maximum time a sample may be in the future. Later samples are dropped, and the request gets 400.'),
-  credentials: z
-    .array(credential)
-    .default([])
-    .describe(
-      'Credentials that may write samples and read /federate, with their tenants. Other clients get 401. A credential listed several times has all those tenants and defaults to the first. If the list is empty, tenant_header is trusted from any client.',
-    ),
-  tenant_header: z
-    .string()
-    .regex(/^[A-Za-z0-9-]+$/, 'expected the name of a header')
-    .default('X-Scope-OrgID')
-    .describe('Header that names the tenant of a request.'),
+  ...tenantKeys,
   default_tenant: z.string().min(1).default('anonymous').describe('Tenant of requests without that header.'),
   first_series_decides: z
     .boolean()

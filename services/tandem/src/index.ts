@@ -11,4 +11,4 @@ export { tandemSchema } from './setup/config/schema.ts';
 export { ENCODING_METRICS } from './process/pipeline/encoding-switch.ts';
 export { LOG_METRICS } from './setup/log/health.ts';
 export { SPACE_METRICS } from './setup/log/space.ts';
-export { EXPOSURE_METRICS } from './setup/security/exposure.ts';
+export { EXPOSURE_METRICS } from '@tandem/access';

@@ -86,3 +86,8 @@ function headerText({ headers }: HttpRequest, name: string): string {
   const value = headers[name];
   return typeof value === 'string' ? value : (value?.join(',') ?? '');
 }
+
+/** Returns `web.allowed_origins` in the form of `alerts.cors_origin`. */
+export function corsPatternOf(origins: readonly string[] | undefined): string | undefined {
+  return origins?.map((origin) => origin.replaceAll(/[^\w:/]/gu, '\\$&')).join('|');
+}

@@ -1,3 +1,4 @@
+import { type ConsoleAccess, consoleLimits } from '@tandem/access';
 import { CommandExit } from '@tandem/admin/command-exit';
 import type { Caller } from '@tandem/admin/console/handlers';
 import { Refused } from '@tandem/admin/refused';
@@ -11,7 +12,6 @@ import { z } from 'zod';
 
 import type { AlertsContext } from '../process/context.ts';
 import { json } from '../process/json-response.ts';
-import { type ConsoleAccess, consoleLimits } from '../setup/security/roles.ts';
 import { viewEvents } from './events.ts';
 
 /** Each open page has one stream, with a few views. */

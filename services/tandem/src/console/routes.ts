@@ -1,13 +1,12 @@
 import { readFile } from 'node:fs/promises';
 
+import { type ConsoleAccess, consoleLimits, isCrossSite } from '@tandem/access';
 import { localTransport } from '@tandem/alerts/transport';
 import type { Scope } from '@tandem/api/session';
 import type { Handler, HttpRequest, Route } from '@tandem/runtime/server';
 
 import type { AlertsContext, ConsoleSite } from '../process/context.ts';
 import { json } from '../process/json-response.ts';
-import { isCrossSite } from '../setup/security/cross-site.ts';
-import { type ConsoleAccess, consoleLimits } from '../setup/security/roles.ts';
 import type { ConsoleApi, NamedHandlers } from './api.ts';
 import type { ConsoleContext } from './context.ts';
 

@@ -1,9 +1,9 @@
+import type { AccessConfig } from '@tandem/access';
 import type { Route, ServerSecurity } from '@tandem/runtime/server';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { OperationContext } from '../operations/context.ts';
 import type { LogConfig } from '../setup/log/drivers.ts';
-import type { AccessConfig } from '../setup/security/roles.ts';
 
 /** What a running process offers to the console. */
 export interface ProcessContext extends OperationContext {

@@ -1,5 +1,7 @@
 import { hostname } from 'node:os';
 
+import { openWebSecurity, reportExposure } from '@tandem/access';
+import { corsPatternOf } from '@tandem/alerts';
 import { TandemError } from '@tandem/runtime/errors';
 import type { RootLogger } from '@tandem/runtime/telemetry';
 
@@ -8,12 +10,10 @@ import { orThrow } from '../../process/alerts/options.ts';
 import { composeAlertsProcess } from '../../process/alerts/standalone.ts';
 import { processBasics, type TandemProcess } from '../../process/assemble.ts';
 import type { AlertsConsole } from '../../process/context.ts';
-import { corsPatternOf } from '../../setup/security/entrance.ts';
-import { reportExposure } from '../../setup/security/exposure.ts';
-import { openWebSecurity } from '../../setup/security/open-web-security.ts';
+import { PASSWORD_WORKER } from '../../setup/security.ts';
 import type { AlertFlags, AlertsCommandLine } from './alert-flags.ts';
 import { alertsOptions, parseFeatures } from './settings.ts';
-import { type AlertsTandemConfig, alertsTandemConfig } from './tandem-config.ts';
+import { alertsTandemConfig, type AlertsTandemConfig } from './tandem-config.ts';
 
 /** Builds the process from flags, environment and files. @throws {Error} if any of them is invalid */
 export async function prepareAlerts(
@@ -36,7 +36,10 @@ export async function prepareAlerts(
     setting: '--web.config.file',
     routePrefix: options.web.routePrefix,
   };
-  const security = await openWebSecurity(source, web && ingest && { web, ingest }, logger);
+  const security = await openWebSecurity(source, web && ingest && { web, ingest }, {
+    logger,
+    passwordWorker: PASSWORD_WORKER,
+  });
   warnAboutRemotePeers(flags, config, logger);
   const access = { web: web ?? {}, ingest: ingest ?? { credentials: [], tenant_header: '' } };
   const basics = processBasics(logger);

@@ -7,7 +7,7 @@ import { createLogger } from '@tandem/runtime/telemetry';
 
 import { loadConfig } from '../../setup/config/load.ts';
 import { tandemSchema } from '../../setup/config/schema.ts';
-import { openSecurity } from '../../setup/security/tenant-auth.ts';
+import { securityOf } from '../../setup/security.ts';
 
 /** Runs `tandem check config`, which also checks the files that the configuration refers to. */
 export async function checkConfig(
@@ -17,7 +17,7 @@ export async function checkConfig(
   const [file = '-', ...rest] = args;
   const loaded = file.startsWith('-') ? loadConfig(args) : loadConfig(rest, file);
   const warnings = [...loaded.warnings, ...validateAlertsConfig(loaded.config)];
-  await openSecurity(loaded.config, createLogger({ level: 'error', format: 'logfmt' })).catch((error: unknown) => {
+  await securityOf(loaded.config, createLogger({ level: 'error', format: 'logfmt' })).catch((error: unknown) => {
     throw CommandExit.usage(describeError(error));
   });
   readRules(loaded.config, {

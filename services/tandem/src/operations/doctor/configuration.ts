@@ -1,3 +1,4 @@
+import { exposureFindings, openKeys } from '@tandem/access';
 import { CommandExit } from '@tandem/admin/command-exit';
 import { validateAlertsConfig } from '@tandem/alerts/setup';
 import type { Finding } from '@tandem/api/common';
@@ -7,8 +8,7 @@ import { createLogger } from '@tandem/runtime/telemetry';
 
 import type { InspectedConfig } from '../../setup/config/load.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import { exposureFindings, openKeys } from '../../setup/security/exposure.ts';
-import { openSecurity } from '../../setup/security/tenant-auth.ts';
+import { securityOf } from '../../setup/security.ts';
 import type { Outcome } from './check.ts';
 
 const CONFIG_REMEDY = 'Correct it. "tandem help configuration" lists the keys.';
@@ -53,7 +53,7 @@ export async function checkConfiguration({ loaded, problems }: InspectedConfig):
 /** @throws {TandemError} if the users or tokens cannot be read */
 async function checkExposure(config: TandemConfig): Promise<readonly Finding[]> {
   const { web, alerts } = config;
-  const security = await openSecurity(config, createLogger({ level: 'error', format: 'logfmt' }));
+  const security = await securityOf(config, createLogger({ level: 'error', format: 'logfmt' }));
   const hasDefaultCors = alerts.config_file !== undefined && alerts.cors_origin === undefined;
   return exposureFindings(openKeys({ web, security, hasDefaultCors }));
 }

@@ -1,5 +1,6 @@
+import { EXPOSURE_REMEDY } from '@tandem/access';
+
 import type { InspectedConfig } from '../../setup/config/load.ts';
-import { EXPOSURE_REMEDY } from '../../setup/security/exposure.ts';
 import { examineLeases } from '../health/stores.ts';
 import { type Check, checkOf, outcomeOfStore, runCheck } from './check.ts';
 import { checkConfiguration } from './configuration.ts';

@@ -1,10 +1,10 @@
+import { exposureFindings } from '@tandem/access';
 import { perSecond, seriesOf } from '@tandem/admin/status/instances';
 import type { MetricName } from '@tandem/admin/status/reported-metrics';
 import type { Finding } from '@tandem/api/common';
 import { plural } from '@tandem/api/format';
 import type { Overview } from '@tandem/api/overview';
 
-import { exposureFindings } from '../../setup/security/exposure.ts';
 import { restartFindings } from './compare-instances.ts';
 import { type Facts, isRunning, listed } from './facts.ts';
 import { instanceFindings, logFindings, metricFindings } from './findings.ts';

@@ -1,14 +1,12 @@
 import { setMaxListeners } from 'node:events';
 
+import { type AccessConfig, guardEntrance, refusingForgedPosts } from '@tandem/access';
 import { defined } from '@tandem/admin/defined';
 import { topicName, type TopicSettings, topicSettings } from '@tandem/log';
 import type { HttpResponse, ReloadAnswer, Route, ServerSecurity } from '@tandem/runtime/server';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { type LogConfig, topicOptions } from '../../setup/log/drivers.ts';
-import { refusingForgedPosts } from '../../setup/security/cross-site.ts';
-import { guardEntrance } from '../../setup/security/entrance.ts';
-import type { AccessConfig } from '../../setup/security/roles.ts';
 import { assembleProcess, onStop, type ProcessBasics, type TandemProcess } from '../assemble.ts';
 import type { AlertsConsole } from '../context.ts';
 import type { AlertsOptions } from './options.ts';

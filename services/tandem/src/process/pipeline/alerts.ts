@@ -1,13 +1,12 @@
 import { hostname } from 'node:os';
 
 import type { ConditionalLabelDrop } from '@tandem/alertmanager';
-import { parseCorsOrigin } from '@tandem/alerts';
+import { corsPatternOf, parseCorsOrigin } from '@tandem/alerts';
 import { replicaLabelsOfTenants } from '@tandem/dedup';
 import type { Log } from '@tandem/log';
 import type { ListenAddress } from '@tandem/runtime/server';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import { corsPatternOf } from '../../setup/security/entrance.ts';
 import { DEFAULT_ALERTS_SETTINGS } from '../alerts/defaults.ts';
 import { type AlertsOptions, type AlertsWeb, orThrow, webAddress } from '../alerts/options.ts';
 import { type AlertsParts, createAlertsParts } from '../alerts/parts.ts';

@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 
+import { guardEntrance, refusingForgedPosts, reportExposure } from '@tandem/access';
 import { defined } from '@tandem/admin/defined';
 import { type LogLayout, type RepartitionedLog, topicName } from '@tandem/log';
 import { type Reloaded, Reloader } from '@tandem/runtime/lifecycle';
@@ -10,10 +11,7 @@ import type { TandemConfig } from '../../setup/config/schema.ts';
 import { followSpread, layoutWatch } from '../../setup/log/active-layout.ts';
 import { needsOf, type Readers } from '../../setup/log/needs.ts';
 import { requiredTopics } from '../../setup/log/window-topics.ts';
-import { refusingForgedPosts } from '../../setup/security/cross-site.ts';
-import { guardEntrance } from '../../setup/security/entrance.ts';
-import { reportExposure } from '../../setup/security/exposure.ts';
-import { openSecurity } from '../../setup/security/tenant-auth.ts';
+import { securityOf } from '../../setup/security.ts';
 import { OlderReaders } from '../../setup/status/older-readers.ts';
 import { assembleProcess, onStop, type ProcessParts, type TandemProcess } from '../assemble.ts';
 import type { Reloadable } from '../auto-reload.ts';
@@ -50,7 +48,7 @@ export async function composeProcess(options: ProcessOptions): Promise<TandemPro
 async function pipelineParts(log: RepartitionedLog, options: ProcessOptions, readers: Readers): Promise<ProcessParts> {
   const { config, logger, metrics, version, readConfig, onLayoutChange } = options;
   // This comes first because the services open handles that would keep the process alive if it failed.
-  const security = await openSecurity(config, logger);
+  const security = await securityOf(config, logger);
   const encoding = new EncodingSwitch(metrics, logger.child({ component: 'ingest' }));
   const isTls = security?.tls !== undefined;
   const built = await createServices({ ...options, isTls, encoding: encoding.current }, log);

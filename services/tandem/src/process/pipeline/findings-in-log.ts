@@ -1,3 +1,4 @@
+import { EXPOSURE_REMEDY } from '@tandem/access';
 import { REPORT_INTERVAL_MS, SILENT_AFTER_MS } from '@tandem/admin/status/rate-history';
 import type { Finding } from '@tandem/api/common';
 import type { Component } from '@tandem/runtime/lifecycle';
@@ -5,7 +6,6 @@ import type { Logger } from '@tandem/runtime/telemetry';
 import { sleep } from '@tandem/runtime/time';
 
 import type { OperationContext } from '../../operations/context.ts';
-import { EXPOSURE_REMEDY } from '../../setup/security/exposure.ts';
 import type { OwnReports } from '../../setup/status/reporter.ts';
 import { LookSchedule } from './look-schedule.ts';
 import type { BuiltServices, ServiceName } from './service-parts.ts';

@@ -1,12 +1,12 @@
-import type { TandemConfig } from '../config/schema.ts';
+import type { TenantKeys, WebSection } from '../config.ts';
+import type { RequestKind } from '../requests/request-kind.ts';
 import { credentialsOf } from './credentials.ts';
-import type { RequestKind } from './request-kind.ts';
 
 type Role = 'steerer' | 'sender' | 'tenant' | 'reader';
 
 export interface AccessConfig {
-  readonly web: Pick<TandemConfig['web'], 'steering_users' | 'sending_users'>;
-  readonly ingest: Pick<TandemConfig['ingest'], 'credentials' | 'tenant_header'>;
+  readonly web: Pick<WebSection, 'steering_users' | 'sending_users'>;
+  readonly ingest: TenantKeys;
 }
 
 /** Whether roles are configured. Without them, every user but those of ingest.credentials may use every route. */
@@ -48,7 +48,7 @@ export function limitOf(role: Role): string {
 }
 
 export interface ConsoleAccess extends AccessConfig {
-  readonly console: Pick<TandemConfig['console'], 'mode'>;
+  readonly console: { readonly mode?: 'full' | 'read-only' | 'disabled' | undefined };
 }
 
 /** The reasons why a client may not do something in the console. Each is undefined if it may. */

@@ -1,12 +1,11 @@
 import { hostname } from 'node:os';
 
 import { describe, expect, test } from '@jest/globals';
-import { parseCorsOrigin } from '@tandem/alerts';
 import type { RequestHead } from '@tandem/runtime/server';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import { configFromText } from '../../../src/setup/config/load.ts';
-import { corsPatternOf, guardEntrance } from '../../../src/setup/security/entrance.ts';
+import { guardEntrance } from '../src/guards/entrance.ts';
+import { configFromText } from './config-text.ts';
 
 type Headers = RequestHead['headers'];
 
@@ -85,14 +84,6 @@ describe('web.allowed_origins', () => {
     const headers = { host: 'localhost', origin: 'https://other.example' };
     expect(await answerTo('allowed_origins: []', 'POST /api/v2/silences', headers)).toBe(REFUSED);
     expect(await answerTo('allowed_hosts: [localhost]', 'POST /api/v2/silences', headers)).toBe('admitted');
-  });
-
-  test('gives CORS headers to exactly its origins', () => {
-    const listed = ['https://my-karma.example', 'http://[::1]:8080'];
-    const cors = parseCorsOrigin(corsPatternOf(listed));
-    const allows = (origin: string): boolean =>
-      cors.ok && cors.value !== 'off' && cors.value.allowOrigin(origin) === origin;
-    expect([...listed, 'https://my-karmaxexample'].filter(allows)).toEqual(listed);
   });
 });
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 
 import type { HttpResponse, RequestHead } from '@tandem/runtime/server';
 
-import { FairQueue } from './fair-queue.ts';
+import { CheckQueue } from './check-queue.ts';
 import type { ComparePassword } from './password-thread.ts';
 import type { WebConfig } from './web-config-schema.ts';
 
@@ -46,7 +46,7 @@ interface Account {
 export class BasicAuth {
   readonly #compare: ComparePassword;
   /** Each user has a lane, and all unknown names share one. */
-  readonly #queue = new FairQueue<string | undefined>();
+  readonly #queue = new CheckQueue<string | undefined>();
   /** By digest, because a sender opens many connections at once. */
   readonly #checking = new Map<string, Promise<boolean>>();
   /** Digests, oldest first. */

@@ -4,7 +4,7 @@ import { defined } from '@tandem/admin/defined';
 import { readPemFile } from '@tandem/runtime/config/text-file';
 import { TandemError } from '@tandem/runtime/errors';
 
-import { CIPHER_SUITES, CURVES, TLS13_SUITES, TLS_VERSIONS, type TlsServerConfig } from './web-config-schema.ts';
+import { CIPHER_SUITES, CURVES, TLS13_SUITES, TLS_VERSIONS, type TlsServerConfig } from '../users/web-config-schema.ts';
 
 export function wantsTls(tls: TlsServerConfig): boolean {
   const { cert, cert_file: certFile, key, key_file: keyFile, client_ca: ca, client_ca_file: caFile } = tls;

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 
-import { isCrossSite } from '../../../src/setup/security/cross-site.ts';
+import { isCrossSite } from '../src/requests/cross-site.ts';
 
 const EXTERNAL = new URL('http://ops.example/tandem/');
 

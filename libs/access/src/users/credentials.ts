@@ -2,19 +2,16 @@ import type { IncomingHttpHeaders } from 'node:http';
 
 import type { Admission, HttpResponse } from '@tandem/runtime/server';
 
-import type { TandemConfig } from '../config/schema.ts';
+import type { TenantKeys } from '../config.ts';
 
-export type Credential = TandemConfig['ingest']['credentials'][number];
+export type Credential = TenantKeys['credentials'][number];
 export type Refusal = Extract<Admission, { readonly outcome: 'refused' }>;
 
 /** Every write looks up its user, which must not take longer with thousands of tenants. */
 const INDEXES = new WeakMap<readonly Credential[], ReadonlyMap<string | undefined, readonly Credential[]>>();
 
 /** Returns the entries of `ingest.credentials` that name a user, in their order. */
-export function credentialsOf(
-  { credentials }: Pick<TandemConfig['ingest'], 'credentials'>,
-  user: string,
-): readonly Credential[] {
+export function credentialsOf({ credentials }: Pick<TenantKeys, 'credentials'>, user: string): readonly Credential[] {
   let index = INDEXES.get(credentials);
   if (index === undefined) {
     const byUser = new Map<string | undefined, Credential[]>();

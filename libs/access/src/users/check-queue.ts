@@ -11,7 +11,7 @@ interface Job {
  * Runs one job at a time. The lanes take turns, and one client can fill only a part of a lane, so a flood delays
  * others by one job a turn. The caller bounds the number of lanes.
  */
-export class FairQueue<Lane> {
+export class CheckQueue<Lane> {
   /** The first lane has the next turn. */
   readonly #lanes = new Map<Lane, Job[]>();
   #isRunning = false;

@@ -6,10 +6,10 @@ import type { RequestHead } from '@tandem/runtime/server';
 import { createLogger } from '@tandem/runtime/telemetry';
 import { tempDir } from '@tandem/testing';
 
-import { configFromText } from '../../../src/setup/config/load.ts';
-import { kindOf } from '../../../src/setup/security/request-kind.ts';
-import { consoleLimits } from '../../../src/setup/security/roles.ts';
-import { openSecurity } from '../../../src/setup/security/tenant-auth.ts';
+import { openSecurity } from '../src/open-security.ts';
+import { kindOf } from '../src/requests/request-kind.ts';
+import { consoleLimits } from '../src/users/roles.ts';
+import { configFromText } from './config-text.ts';
 
 const folder = tempDir('roles');
 afterAll(() => folder.remove());
@@ -30,7 +30,10 @@ describe('the roles are rejected', () => {
     ['steering_users: [alice], sending_users: []', 'web.config_file, which defines the users, is not set'],
   ])('with problem %#', async (web, problem) => {
     const open = async (): Promise<unknown> =>
-      openSecurity(configFromText(`web: { ${web} }`), createLogger({ level: 'error', format: 'logfmt' }));
+      openSecurity(configFromText(`web: { ${web} }`), {
+        logger: createLogger({ level: 'error', format: 'logfmt' }),
+        passwordWorker: new URL('file:///unused'),
+      });
     await expect(open()).rejects.toThrow(problem);
   });
 });

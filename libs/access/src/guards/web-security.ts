@@ -7,22 +7,21 @@ import { describeError, TandemError } from '@tandem/runtime/errors';
 import type { Admission, RequestHead, ServerSecurity, ServerTls } from '@tandem/runtime/server';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import { type Authentication, BasicAuth, UNAUTHORIZED } from './basic-auth.ts';
-import { chooseTenant, credentialsOf, refused } from './credentials.ts';
-import { signatureOf } from './file-signature.ts';
-import { type ComparePassword, passwordThread } from './password-thread.ts';
-import { kindOf } from './request-kind.ts';
-import { type AccessConfig, hasRoles, limitOf, mayRequest, roleOf } from './roles.ts';
+import { kindOf } from '../requests/request-kind.ts';
+import { type Authentication, BasicAuth, UNAUTHORIZED } from '../users/basic-auth.ts';
+import { chooseTenant, credentialsOf, refused } from '../users/credentials.ts';
+import { signatureOf } from '../users/file-signature.ts';
+import type { ComparePassword } from '../users/password-thread.ts';
+import { type AccessConfig, hasRoles, limitOf, mayRequest, roleOf } from '../users/roles.ts';
+import { type WebConfig, webConfigSchema } from '../users/web-config-schema.ts';
 import { filesOf, refusalOf, requestsClientCert, secureContextOf, tlsProblem, wantsTls } from './tls.ts';
-import { type WebConfig, webConfigSchema } from './web-config-schema.ts';
 
 interface WebSecurityOptions {
   /** Without it, every user may do everything. */
   readonly access?: AccessConfig | undefined;
   /** The path under which the server has its routes. */
   readonly routePrefix?: string;
-  /** Defaults to bcrypt in a thread of its own. */
-  readonly compare?: ComparePassword;
+  readonly compare: ComparePassword;
 }
 
 /**
@@ -44,8 +43,8 @@ export class WebSecurity implements ServerSecurity {
   #version = 0;
 
   /** @throws {TandemError} `TANDEM_SERVER_WEB_CONFIG` if the file is invalid, or lacks a user who has a role */
-  constructor(file: string, logger: Logger, options: WebSecurityOptions = {}) {
-    const { access, compare = passwordThread() } = options;
+  constructor(file: string, logger: Logger, options: WebSecurityOptions) {
+    const { access, compare } = options;
     this.#options = options;
     this.#basicAuth = new BasicAuth(compare);
     this.#file = file;

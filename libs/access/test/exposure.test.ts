@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 
-import { configFromText } from '../../../src/setup/config/load.ts';
-import { exposureFindings, openKeys } from '../../../src/setup/security/exposure.ts';
+import { exposureFindings, openKeys } from '../src/guards/exposure.ts';
+import { configFromText } from './config-text.ts';
 
 const BOTH = ['web.allowed_hosts', 'web.allowed_origins'];
 

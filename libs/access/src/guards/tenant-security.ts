@@ -2,24 +2,12 @@ import type { IncomingHttpHeaders } from 'node:http';
 
 import { TandemError } from '@tandem/runtime/errors';
 import type { Admission, RequestHead, ServerSecurity } from '@tandem/runtime/server';
-import type { Logger, RootLogger } from '@tandem/runtime/telemetry';
+import type { Logger } from '@tandem/runtime/telemetry';
 
-import type { TandemConfig } from '../config/schema.ts';
-import { chooseTenant, type Credential, credentialsOf, refused } from './credentials.ts';
-import { openWebSecurity } from './open-web-security.ts';
-import { Tokens } from './tokens.ts';
+import type { TenantKeys } from '../config.ts';
+import { chooseTenant, type Credential, credentialsOf, refused } from '../users/credentials.ts';
+import { Tokens } from '../users/tokens.ts';
 import type { WebSecurity } from './web-security.ts';
-
-/** Loads the TLS settings, users and tenant credentials, if any. @throws {TandemError} if a file is invalid */
-export async function openSecurity(
-  { web, ingest }: TandemConfig,
-  logger: RootLogger,
-): Promise<WebSecurity | TenantSecurity | undefined> {
-  const source = { file: web.config_file, setting: 'web.config_file' };
-  const security = await openWebSecurity(source, { web, ingest }, logger);
-  if (ingest.credentials.length === 0) return security;
-  return new TenantSecurity({ ingest, web: security, logger: logger.child({ component: 'web' }) });
-}
 
 /** Whether the route reads or writes a single tenant's data. */
 function isTenantRoute({ takesSamples, route }: RequestHead): boolean {
@@ -27,7 +15,7 @@ function isTenantRoute({ takesSamples, route }: RequestHead): boolean {
 }
 
 interface TenantSecurityOptions {
-  readonly ingest: Pick<TandemConfig['ingest'], 'credentials' | 'tenant_header'>;
+  readonly ingest: TenantKeys;
   /** Provides the users, and guards all other routes. */
   readonly web: WebSecurity | undefined;
   readonly logger: Logger;
@@ -41,7 +29,7 @@ interface TenantSecurityOptions {
 export class TenantSecurity implements ServerSecurity {
   readonly tls: ServerSecurity['tls'];
   readonly #web: WebSecurity | undefined;
-  readonly #ingest: TenantSecurityOptions['ingest'];
+  readonly #ingest: TenantKeys;
   readonly #tokens: Tokens;
   readonly #unauthorized: Admission;
 

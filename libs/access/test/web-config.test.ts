@@ -6,8 +6,8 @@ import type { RequestHead } from '@tandem/runtime/server';
 import { tempDir } from '@tandem/testing';
 import { compare, hashSync } from 'bcryptjs';
 
-import { type Authentication, BasicAuth } from '../../../src/setup/security/basic-auth.ts';
-import { readWebConfig } from '../../../src/setup/security/web-security.ts';
+import { readWebConfig } from '../src/guards/web-security.ts';
+import { type Authentication, BasicAuth } from '../src/users/basic-auth.ts';
 
 const folder = tempDir('web-config');
 const HASH = hashSync('opensesame', 4);

@@ -7,9 +7,9 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createServer, type HttpServer, type ServerOptions } from '@tandem/runtime/server';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { type Certificates, createCertificates, tempDir, until } from '@tandem/testing';
-import { hashSync } from 'bcryptjs';
+import { compare, hashSync } from 'bcryptjs';
 
-import { WebSecurity } from '../../../src/setup/security/web-security.ts';
+import { WebSecurity } from '../src/guards/web-security.ts';
 
 const folder = tempDir('web-security');
 const file = path.join(folder.path, 'web.yml');
@@ -32,7 +32,7 @@ async function serve(config: string, options: Partial<ServerOptions> = {}): Prom
     logger: NO_LOGGER,
     metrics: createMetrics({ version: '1', processMetrics: false }),
     stopDeadlineMs: 200,
-    security: new WebSecurity(file, NO_LOGGER),
+    security: new WebSecurity(file, NO_LOGGER, { compare }),
     ...options,
   });
   await server.start();

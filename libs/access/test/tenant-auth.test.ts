@@ -7,9 +7,9 @@ import { createLogger, type Logger, NO_LOGGER } from '@tandem/runtime/telemetry'
 import { tempDir } from '@tandem/testing';
 import { compare, hashSync } from 'bcryptjs';
 
-import { configFromText } from '../../../src/setup/config/load.ts';
-import { TenantSecurity } from '../../../src/setup/security/tenant-auth.ts';
-import { WebSecurity } from '../../../src/setup/security/web-security.ts';
+import { TenantSecurity } from '../src/guards/tenant-security.ts';
+import { WebSecurity } from '../src/guards/web-security.ts';
+import { configFromText } from './config-text.ts';
 
 const folder = tempDir('credentials');
 afterAll(() => folder.remove());

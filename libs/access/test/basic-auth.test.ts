@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { beforeEach, expect, test } from '@jest/globals';
 import { Secret } from '@tandem/runtime/config';
 
-import { BasicAuth } from '../../../src/setup/security/basic-auth.ts';
+import { BasicAuth } from '../src/users/basic-auth.ts';
 
 let auth: BasicAuth;
 /** The passwords that were compared, in order. */

@@ -5,12 +5,12 @@ import { hostname } from 'node:os';
 import type { RequestHead, ServerSecurity } from '@tandem/runtime/server';
 import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
 
-import type { TandemConfig } from '../config/schema.ts';
-import { isCrossSite } from './cross-site.ts';
-import { isSending, kindOf } from './request-kind.ts';
+import type { WebSection } from '../config.ts';
+import { isCrossSite } from '../requests/cross-site.ts';
+import { isSending, kindOf } from '../requests/request-kind.ts';
 
 export interface EntranceRules extends Partial<
-  Pick<TandemConfig['web'], 'allowed_hosts' | 'allowed_origins' | 'senders_listen_address'>
+  Pick<WebSection, 'allowed_hosts' | 'allowed_origins' | 'senders_listen_address'>
 > {
   readonly external_url?: Pick<URL, 'href'> | undefined;
   /** The path under which the server has its routes. */
@@ -100,9 +100,4 @@ const MAX_QUOTED = 253;
 
 function quoted(text: string): string {
   return JSON.stringify(text.slice(0, MAX_QUOTED));
-}
-
-/** Returns `web.allowed_origins` in the form of `alerts.cors_origin`. */
-export function corsPatternOf(origins: readonly string[] | undefined): string | undefined {
-  return origins?.map((origin) => origin.replaceAll(/[^\w:/]/gu, '\\$&')).join('|');
 }

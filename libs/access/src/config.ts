@@ -1,0 +1,132 @@
+import { isValidTenant, TENANT_RULE } from '@tandem/records';
+import { address, type ConfigOf, filePath, section, url } from '@tandem/runtime/config';
+import { z } from 'zod';
+
+const hostName = z
+  .string()
+  .regex(
+    /^(?:\*\.)?[\w-]+(?:\.[\w-]+)*\.?$/u,
+    'expected a host name without scheme or port, such as tandem.example.org or *.example.org',
+  );
+
+const origin = z
+  .string()
+  .refine(
+    (text) => !text.includes('*') && URL.parse(text)?.origin === text,
+    'expected an origin as browsers send it, such as https://karma.example.org: lower case, no path, no default port',
+  );
+
+export const webSection = section({
+  listen_address: address()
+    .optional()
+    .describe(
+      'Address to listen on. The default depends on the command: up :9460, ingest :9461, dedup :9462, rollup :9463, forward :9464, console :9465.',
+    ),
+  senders_listen_address: address()
+    .optional()
+    .describe(
+      'A second address, which serves only remote write, posted alerts and the health checks. The main address then refuses samples and posted alerts. Only processes that run ingest or alerts listen on it.',
+    ),
+  allowed_hosts: z
+    .array(hostName)
+    .default([])
+    .describe(
+      'Host names under which Tandem answers, so that a web page cannot point its own name at it. `*.example.org` stands for all names below. IP addresses, localhost and the host of the external URL always pass, as do the samples and alerts of senders. An empty list allows all names.',
+    ),
+  allowed_origins: z
+    .array(origin)
+    .optional()
+    .describe(
+      'Origins of other web pages that may call the alerts API, such as https://karma.example.org. Pages of any other origin can neither read nor change anything, so [] allows none. If unset, alerts.cors_origin alone decides.',
+    ),
+  config_file: filePath()
+    .optional()
+    .describe(
+      'File that configures TLS, users and headers, in the Prometheus exporter-toolkit format. It is reloaded when it changes.',
+    ),
+  steering_users: z
+    .array(z.string().min(1))
+    .optional()
+    .describe(
+      'Users of web.config_file who may do everything. If this is set, users who are neither here nor in sending_users may only read. If unset, no user is limited to reading.',
+    ),
+  sending_users: z
+    .array(z.string().min(1))
+    .optional()
+    .describe(
+      'Users of web.config_file who may only write samples, post alerts, and read /federate, /metrics and the health checks. The users of ingest.credentials need not be listed, and those with a tenant cannot read /metrics. Set it together with steering_users.',
+    ),
+  external_url: url()
+    .optional()
+    .describe(
+      'External URL of `tandem up`, used for links in notifications. A reverse proxy must strip any path in it. Defaults to the hostname and port.',
+    ),
+  enable_lifecycle: z
+    .boolean()
+    .default(false)
+    .describe('Enables POST /-/reload. SIGHUP always reloads the configuration.'),
+}).superRefine((web, context) => {
+  for (const [key, message] of roleProblems(web)) context.addIssue({ code: 'custom', path: [key], message });
+});
+
+interface Roles {
+  readonly steering_users?: readonly string[] | undefined;
+  readonly sending_users?: readonly string[] | undefined;
+}
+
+/** Requiring both lists keeps a forgotten sender from becoming a reader, whose samples would be lost. */
+function roleProblems(web: Roles): readonly (readonly [key: string, message: string])[] {
+  const { steering_users: steering, sending_users: sending } = web;
+  if (steering === undefined) {
+    return sending === undefined ? [] : [['steering_users', 'required with web.sending_users, and may be []']];
+  }
+  if (sending === undefined) {
+    return [['sending_users', 'required with web.steering_users: list the users of Prometheus, or write []']];
+  }
+  const both = sending.filter((user) => steering.includes(user));
+  return both.map((user) => ['sending_users', `${JSON.stringify(user)} is also in web.steering_users`]);
+}
+
+export type WebSection = ConfigOf<typeof webSection>;
+
+const credential = z
+  .strictObject({
+    username: z.string().min(1).optional().describe('A user defined in web.config_file.'),
+    bearer_token_file: filePath()
+      .optional()
+      .describe('File with one bearer token per line. It is reloaded when it changes.'),
+    tenant: z
+      .string()
+      .refine(isValidTenant, `expected ${TENANT_RULE}`)
+      .optional()
+      .describe('Tenant of this credential. Requests whose header names another tenant get 403.'),
+    any_tenant: z
+      .boolean()
+      .default(false)
+      .describe(
+        'Allows any tenant in the header, as an alternative to tenant. Use it for a gateway or to read the roll-ups of all tenants.',
+      ),
+  })
+  .refine(({ username, bearer_token_file: file }) => (username === undefined) !== (file === undefined), {
+    error: 'expected one of username and bearer_token_file',
+  })
+  .refine(({ tenant, any_tenant: any }) => (tenant === undefined) === any, {
+    error: 'expected one of tenant and any_tenant',
+  });
+
+/** The keys of the section `ingest` that say to which tenant a request belongs. */
+export const tenantKeys = {
+  credentials: z
+    .array(credential)
+    .default([])
+    .describe(
+      'Credentials that may write samples and read /federate, with their tenants. Other clients get 401. A credential listed several times has all those tenants and defaults to the first. If the list is empty, tenant_header is trusted from any client.',
+    ),
+  tenant_header: z
+    .string()
+    .regex(/^[A-Za-z0-9-]+$/, 'expected the name of a header')
+    .default('X-Scope-OrgID')
+    .describe('Header that names the tenant of a request.'),
+};
+
+export type TenantKeys = ConfigOf<z.ZodObject<typeof tenantKeys>>;
