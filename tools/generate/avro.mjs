@@ -1,49 +1,35 @@
-/** Generates a TypeScript interface, schema and fingerprint for each proto/avro/*.avsc. */
+/** Generates one TypeScript module with the schema, the type and the fingerprint of each proto/avro/*.avsc. */
 import { readdir, readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 
 const SOURCE = 'proto/avro';
-const TARGET = 'libs/records/src/generated';
-const PRIMITIVES = {
-  null: 'null',
-  boolean: 'boolean',
-  int: 'number',
-  long: 'number',
-  double: 'number',
-  string: 'string',
-  bytes: 'Uint8Array',
-};
+const TARGET = 'libs/records/src/generated/schemas.ts';
+const PRIMITIVES = ['boolean', 'bytes', 'double', 'int', 'long', 'string'];
 
 /**
  * @param {string} root the repository
  * @returns {Promise<Map<string, string>>} content by path from the root, not yet formatted
  */
 export async function generateAvro(root) {
-  const files = new Map();
+  const parts = [
+    `/* Generated from ${SOURCE} by tools/generate/avro.mjs. Do not edit. */`,
+    `import { array, map, nullable, record, stored, type TypeOf, ${PRIMITIVES.join(', ')} } from '../shapes.ts';`,
+  ];
   const names = (await readdir(join(root, SOURCE))).filter((name) => name.endsWith('.avsc')).sort();
-  for (const name of names) {
-    const schema = JSON.parse(await readFile(join(root, SOURCE, name), 'utf8'));
-    files.set(`${TARGET}/${basename(name, '.avsc')}.ts`, moduleOf(name, schema));
-  }
-  return files;
+  for (const name of names) parts.push(declarationOf(JSON.parse(await readFile(join(root, SOURCE, name), 'utf8'))));
+  return new Map([[TARGET, parts.join('\n\n')]]);
 }
 
-function moduleOf(file, schema) {
-  const constant = schema.name.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase();
-  const fields = schema.fields.map(({ name, type, doc }) => `${comment(doc)}\n  readonly ${name}: ${typeOf(type)};`);
+function declarationOf(schema) {
+  const { name, namespace, doc, fields } = schema;
+  if (namespace !== 'tandem') throw new Error(`cannot generate ${name}: its namespace is not "tandem"`);
+  const constant = name.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase();
+  const documented = fields.map((field) => `${comment(field.doc)}\n${fieldOf(field)}`);
   return [
-    `/* Generated from ${SOURCE}/${file} by tools/generate/avro.mjs. Do not edit. */`,
-    '',
-    comment(schema.doc),
-    `export interface ${schema.name} {\n${fields.join('\n')}\n}`,
-    '',
-    `/** The schema of {@link ${schema.name}}, without its comments. */`,
-    `export const ${constant}_SCHEMA = ${JSON.stringify(withoutDocs(schema))} as const;`,
-    '',
-    `/** CRC-64-AVRO of the schema's canonical form, hexadecimal. */`,
-    `export const ${constant}_FINGERPRINT = '${fingerprint(schema)}';`,
-    '',
+    comment(doc),
+    `export interface ${name} extends TypeOf<typeof ${constant}> {}`,
+    `export const ${constant} = stored('${name}', '${fingerprint(schema)}', {\n${documented.join(',\n')}\n});`,
   ].join('\n');
 }
 
@@ -53,30 +39,18 @@ function comment(text) {
   return lines.length === 1 ? `/** ${text} */` : ['/**', ...lines.map((line) => ` * ${line}`), ' */'].join('\n');
 }
 
-function typeOf(type) {
-  if (Array.isArray(type)) return type.map(typeOf).reverse().join(' | ');
-  if (type.type === 'map') return `Readonly<Record<string, ${typeOf(type.values)}>>`;
-  if (type.type === 'array') return `readonly ${itemsOf(type.items)}[]`;
-  if (type.type === 'record')
-    return `{ ${type.fields.map((field) => `readonly ${field.name}: ${typeOf(field.type)}`).join('; ')} }`;
-  const primitive = PRIMITIVES[type];
-  if (primitive === undefined) throw new Error(`cannot generate a type for ${JSON.stringify(type)}`);
-  return primitive;
+function fieldOf(field) {
+  const fallback = 'default' in field ? `.withDefault(${JSON.stringify(field.default)})` : '';
+  return `${field.name}: ${shapeOf(field.type)}${fallback}`;
 }
 
-function itemsOf(items) {
-  const type = typeOf(items);
-  return items.type === 'array' || Array.isArray(items) ? `(${type})` : type;
-}
-
-function withoutDocs({ doc: _doc, fields, ...schema }) {
-  return { ...schema, fields: fields.map(({ doc: _fieldDoc, ...field }) => ({ ...field, type: bare(field.type) })) };
-}
-
-function bare(type) {
-  if (Array.isArray(type)) return type.map(bare);
-  if (type.type === 'array') return { ...type, items: bare(type.items) };
-  return type.type === 'record' ? withoutDocs(type) : type;
+function shapeOf(type) {
+  if (PRIMITIVES.includes(type)) return type;
+  if (Array.isArray(type) && type.length === 2 && type[0] === 'null') return `nullable(${shapeOf(type[1])})`;
+  if (type.type === 'map') return `map(${shapeOf(type.values)})`;
+  if (type.type === 'array') return `array(${shapeOf(type.items)})`;
+  if (type.type === 'record') return `record('${type.name}', {\n${type.fields.map(fieldOf).join(', ')} })`;
+  throw new Error(`cannot generate a type for ${JSON.stringify(type)}`);
 }
 
 function fingerprint(schema) {

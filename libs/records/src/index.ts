@@ -28,34 +28,27 @@ export {
   windowPartRecord,
 } from './avro/records.ts';
 export { decodeDecisionOutline, type DecisionOutline } from './avro/decision-outline.ts';
-export { type Alert } from './generated/alert.ts';
-export { type AlertGroup } from './generated/alert-group.ts';
-export { type AlertSnapshot } from './generated/alert-snapshot.ts';
-export { type Audit } from './generated/audit.ts';
-export { type Barrier } from './generated/barrier.ts';
-export { type Cluster } from './generated/cluster.ts';
-export { type Command } from './generated/command.ts';
-export { type Election } from './generated/election.ts';
-export { type Forgotten } from './generated/forgotten.ts';
-export { type Heartbeat } from './generated/heartbeat.ts';
-export { type InstanceReport } from './generated/instance-report.ts';
-export { type LedgerRow } from './generated/ledger-row.ts';
-export { type Member } from './generated/member.ts';
-export { type NotificationClaim } from './generated/notification-claim.ts';
-export { type NotificationDecision } from './generated/notification-decision.ts';
-export { type NotificationEntry } from './generated/notification-entry.ts';
-export { type Parts } from './generated/parts.ts';
-export { type Reject } from './generated/reject.ts';
-export { type Replay } from './generated/replay.ts';
-export { type RollupProgress } from './generated/rollup-progress.ts';
-export { type SettingsInForce } from './generated/settings-in-force.ts';
-export { type Sender } from './generated/sender.ts';
-export { type Settings } from './generated/settings.ts';
-export { type Shard } from './generated/shard.ts';
-export { type Silence } from './generated/silence.ts';
-export { type Tally } from './generated/tally.ts';
-export { type WindowCoverage } from './generated/window-coverage.ts';
-export { type WindowPart } from './generated/window-part.ts';
+export type {
+  AlertSnapshot,
+  Audit,
+  Barrier,
+  Cluster,
+  Command,
+  Election,
+  Heartbeat,
+  InstanceReport,
+  LedgerRow,
+  NotificationDecision,
+  NotificationEntry,
+  Reject,
+  Replay,
+  Sender,
+  Settings,
+  SettingsInForce,
+  Shard,
+  WindowCoverage,
+  WindowPart,
+} from './generated/schemas.ts';
 export {
   alertsClusterOf,
   alertsKey,

@@ -5,6 +5,7 @@ import avro from 'avsc';
 
 import { isReadableVersion, RECORD_VERSION } from '../headers/kinds.ts';
 import { HEADER } from '../headers/values.ts';
+import type { AvroSchema } from '../shapes.ts';
 
 export interface EncodedRecord {
   readonly value: Uint8Array;
@@ -16,13 +17,7 @@ export type AvroResult<T> =
   /** The problem is a log message such as `cannot read Election: …`. */
   | { readonly ok: false; readonly problem: string };
 
-export interface AvroSchema {
-  readonly schema: unknown;
-  /** CRC-64-AVRO of the schema's canonical form, as 16 hex digits. */
-  readonly fingerprint: string;
-}
-
-export interface AvroRecordOptions extends AvroSchema {
+export interface AvroRecordOptions<T = unknown> extends AvroSchema<T> {
   /** Schemas of the previous version that must remain readable. */
   readonly previous?: readonly AvroSchema[];
 }
@@ -51,7 +46,7 @@ export class AvroRecord<T> {
   #compiled: Compiled | undefined;
 
   /** Schemas are compiled on first use, because most processes need only a few record types. */
-  constructor(options: AvroRecordOptions) {
+  constructor(options: AvroRecordOptions<T>) {
     this.#options = options;
     this.#prologue.writeUInt16BE(MARKER, 0);
     littleEndian(options.fingerprint).copy(this.#prologue, 2);
@@ -147,7 +142,7 @@ export class KindRecord<T> {
   readonly #kind: string;
   readonly #record: AvroRecord<T>;
 
-  constructor(kind: string, schema: AvroSchema) {
+  constructor(kind: string, schema: AvroSchema<T>) {
     this.#kind = kind;
     this.#record = new AvroRecord<T>(schema);
   }

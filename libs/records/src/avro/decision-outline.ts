@@ -1,53 +1,22 @@
 import type { LogRecord } from '@tandem/log';
 
-import {
-  NOTIFICATION_DECISION_FINGERPRINT,
-  NOTIFICATION_DECISION_SCHEMA,
-  type NotificationDecision,
-} from '../generated/notification-decision.ts';
+import { NOTIFICATION_DECISION } from '../generated/schemas.ts';
 import { RECORD_VERSION } from '../headers/kinds.ts';
 import { HEADER } from '../headers/values.ts';
+import { array, record, stored, string, type TypeOf } from '../shapes.ts';
 import { AvroRecord, type AvroResult } from './avro-record.ts';
 import { notificationDecisionRecord } from './records.ts';
 
-const FIELDS = [
-  'cluster',
-  'instance',
-  'writer',
-  'sequence',
-  'decidedAtMs',
-  'groupKey',
-  'receiver',
-  'outcome',
-] as const satisfies readonly (keyof NotificationDecision)[];
+const { cluster, instance, writer, sequence, decidedAtMs, groupKey, receiver, outcome } = NOTIFICATION_DECISION.fields;
+const alerts = array(record('DecidedAlert', { fingerprint: string }));
+const fields = { cluster, instance, writer, sequence, decidedAtMs, groupKey, receiver, outcome, alerts };
+/** This reader schema skips all other fields. It is never used for writing. */
+const OUTLINE = stored('NotificationDecision', 'outline', fields);
 
 /** The identifying fields of a decision, without the labels, texts and responses that make up most of its size. */
-export type DecisionOutline = Pick<NotificationDecision, (typeof FIELDS)[number]> & {
-  readonly alerts: readonly Pick<NotificationDecision['alerts'][number], 'fingerprint'>[];
-};
+export type DecisionOutline = TypeOf<typeof OUTLINE>;
 
-const FULL_SCHEMA = { schema: NOTIFICATION_DECISION_SCHEMA, fingerprint: NOTIFICATION_DECISION_FINGERPRINT };
-const { fields, ...baseSchema } = NOTIFICATION_DECISION_SCHEMA;
-const outlineFields: ReadonlySet<string> = new Set(FIELDS);
-
-/** This reader schema skips all other fields. It is never used for writing. */
-const outline = new AvroRecord<DecisionOutline>({
-  schema: {
-    ...baseSchema,
-    fields: [
-      ...fields.filter(({ name }) => outlineFields.has(name)),
-      {
-        name: 'alerts',
-        type: {
-          type: 'array',
-          items: { type: 'record', name: 'DecidedAlert', fields: [{ name: 'fingerprint', type: 'string' }] },
-        },
-      },
-    ],
-  },
-  fingerprint: 'outline',
-  previous: [FULL_SCHEMA],
-});
+const outline = new AvroRecord<DecisionOutline>({ ...OUTLINE, previous: [NOTIFICATION_DECISION] });
 
 /** Decodes only the outline, which is much faster. Records of other versions are decoded in full. */
 export function decodeDecisionOutline(record: Pick<LogRecord, 'value' | 'headers'>): AvroResult<DecisionOutline> {

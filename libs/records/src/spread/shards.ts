@@ -1,7 +1,5 @@
 import { AvroRecord, KindRecord } from '../avro/avro-record.ts';
-import { type Barrier, BARRIER_FINGERPRINT, BARRIER_SCHEMA } from '../generated/barrier.ts';
-import { type Heartbeat, HEARTBEAT_FINGERPRINT, HEARTBEAT_SCHEMA } from '../generated/heartbeat.ts';
-import { type Shard, SHARD_FINGERPRINT, SHARD_SCHEMA } from '../generated/shard.ts';
+import * as schemas from '../generated/schemas.ts';
 import { clusterIdOf } from '../keys.ts';
 
 /** A cluster that is too big for one partition. */
@@ -47,16 +45,10 @@ export function shardKey(tenant: string, cluster: string, shard: number): Uint8A
 }
 
 /** Heartbeats in the topic `heartbeats`, which also carries commands. */
-export const heartbeatRecord = new AvroRecord<Heartbeat>({
-  schema: HEARTBEAT_SCHEMA,
-  fingerprint: HEARTBEAT_FINGERPRINT,
-});
+export const heartbeatRecord = new AvroRecord<schemas.Heartbeat>(schemas.HEARTBEAT);
 
 /** Barriers carry a spread cluster's elections to its shards, in band in `samples`. */
-export const barrierRecord = new KindRecord<Barrier>('barrier', {
-  schema: BARRIER_SCHEMA,
-  fingerprint: BARRIER_FINGERPRINT,
-});
+export const barrierRecord = new KindRecord<schemas.Barrier>('barrier', schemas.BARRIER);
 
 /** The election that each shard follows, in `clusters`. */
-export const shardRecord = new KindRecord<Shard>('shard', { schema: SHARD_SCHEMA, fingerprint: SHARD_FINGERPRINT });
+export const shardRecord = new KindRecord<schemas.Shard>('shard', schemas.SHARD);
