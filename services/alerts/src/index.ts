@@ -1,4 +1,4 @@
-export { corsPatternOf, type CorsPolicy, parseCorsOrigin } from './api/cors.ts';
+export { type CorsPolicy } from './api/cors.ts';
 export { matchersOf, matcherViews, readFilter } from './api/matcher-views.ts';
 export type { AlertView, GroupView, SilenceView, StatusView } from './api/views.ts';
 export { matchesDecision, parseDecisionFilter, type DecisionFilter } from './decisions/decision-filter.ts';
@@ -6,10 +6,8 @@ export { summarizeDecision, decisionJson } from './decisions/format-decision.ts'
 export { DecisionLog } from './decisions/decision-log.ts';
 export { DecisionTopic, type FoundDecisions } from './decisions/decision-topic.ts';
 export { notificationRoutes } from './decisions/notification-routes.ts';
-export { type AlertsObserver } from './dispatch/observer.ts';
 export { NOTIFICATION_METRICS, NotificationMetrics } from './dispatch/notification-metrics.ts';
 export { type AlertsConfig } from './dispatch/routing.ts';
-export { prepareSnapshotImport, type SnapshotImport } from './import/snapshot-import.ts';
 export { inSlices } from './time/slices.ts';
 export { DISPATCHER_METRICS, IMPORT_METRICS, INTAKE_METRICS, SILENCE_METRICS } from './metrics/alerts.ts';
 export { CLUSTER_METRICS, CONFIGURATION_METRICS, HTTP_METRICS } from './metrics/instance.ts';

@@ -2,8 +2,8 @@ export { type ClusterStatus, type DedupStatus } from '@tandem/dedup';
 export { OTLP_PATHS_OF_STORES, PATHS_OF_STORES } from '@tandem/ingest';
 
 // `tools/reference` renders `docs/reference` from these definitions.
-export { ALERT_FLAGS } from './commands/alerts/alert-flags.ts';
-export type { Flag } from './commands/alerts/flag.ts';
+export { ALERT_FLAGS } from '@tandem/alerts/flags';
+export type { Flag } from '@tandem/alerts/flags';
 export { commandPath, commandTree } from '@tandem/admin/command/tandem-command';
 export { AUDIT_METRICS } from '@tandem/pairs';
 export { createProgram, MOST_USED } from './program.ts';

@@ -4,3 +4,4 @@ export { RELOAD_METRICS, Reloader, type Reloaded, type ReloaderOptions, type Rel
 export { logProcessWarnings } from './process-warnings.ts';
 export { EXIT_CODES, runUntilSignal, type HostProcess, type ProcessEvent, type RunOptions } from './signals.ts';
 export { APP_EVENTS, APP_STATES, transition, type AppEvent, type AppState, type Transition } from './transition.ts';
+export { onStop } from './on-stop.ts';

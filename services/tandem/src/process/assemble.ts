@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import { defined } from '@tandem/admin/defined';
 import type { Log, LogLayout, RepartitionedLog } from '@tandem/log';
 import type { Needs } from '@tandem/log/embedded';
-import { App, type Component } from '@tandem/runtime/lifecycle';
+import { App, type Component, onStop } from '@tandem/runtime/lifecycle';
 import { createServer, type HttpServer, type Route, type ServerOptions } from '@tandem/runtime/server';
 import { createMetrics, type Metrics, type RootLogger } from '@tandem/runtime/telemetry';
 
@@ -133,9 +133,4 @@ function assembleOn(log: Log, parts: ProcessParts, options: AssemblyOptions): Om
     await Promise.all(reloadables.map((each) => each.reload()));
   };
   return { app, server, log, reload };
-}
-
-/** Returns a component that has nothing to start. */
-export function onStop(name: string, stop: Component['stop']): Component {
-  return { name, start: () => undefined, stop };
 }

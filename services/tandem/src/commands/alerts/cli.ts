@@ -1,7 +1,7 @@
 import type { TandemCommand } from '@tandem/admin/command/tandem-command';
+import { formatShortHelp } from '@tandem/alerts/help';
 
 import type { AlertsConsole } from '../../process/context.ts';
-import { formatShortHelp } from './short-help.ts';
 
 /** Passes all flags, including --help, to the Alertmanager-compatible parser. */
 export function addAlertsCommand(program: TandemCommand, loadConsole: () => Promise<AlertsConsole>): void {

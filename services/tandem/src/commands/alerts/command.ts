@@ -1,20 +1,21 @@
 import { setFlagsFromString } from 'node:v8';
 
+import { ALERT_FLAGS, type AlertsCommandLine, formatFlagHelp, parseFlags } from '@tandem/alerts/flags';
+import { formatShortHelp } from '@tandem/alerts/help';
 import { describeError } from '@tandem/runtime/errors';
 import { EXIT_CODES, type HostProcess, logProcessWarnings, runUntilSignal } from '@tandem/runtime/lifecycle';
 import { createLogger, type RootLogger } from '@tandem/runtime/telemetry';
 
 import type { AlertsConsole } from '../../process/context.ts';
+import { type AlertsTandemConfig, alertsTandemConfig } from '../../setup/config/alerts-config.ts';
 import { VERSION } from '../../version.ts';
-import { ALERT_FLAGS, type AlertsCommandLine } from './alert-flags.ts';
-import { parseFlags } from './parse-flags.ts';
 
 const NAME = 'tandem alerts';
 const TANDEM_PREFIX = 'tandem.';
 
 const ANSWERS = {
-  help: async () => (await import('./short-help.ts')).formatShortHelp(),
-  'help-long': async () => (await import('./flag-help.ts')).formatFlagHelp(NAME, ALERT_FLAGS),
+  help: formatShortHelp,
+  'help-long': () => formatFlagHelp(NAME, ALERT_FLAGS),
   version: versionText,
 };
 
@@ -47,8 +48,12 @@ async function run(commandLine: AlertsCommandLine, loadConsole: () => Promise<Al
   logger.info({ version: VERSION, node: process.version, pid: process.pid }, 'Starting Tandem alerts');
   logIgnoredFlags(commandLine, logger);
   try {
-    const [{ prepareAlerts }, console] = await Promise.all([import('./prepare.ts'), loadConsole()]);
-    const { app, reload } = await prepareAlerts(commandLine, logger, console);
+    const [{ composeAlertsProcess }, console] = await Promise.all([
+      import('../../process/alerts-process.ts'),
+      loadConsole(),
+    ]);
+    const config = await tandemConfig(commandLine, logger);
+    const { app, reload } = await composeAlertsProcess(commandLine, config, logger, console);
     // Changing a flag makes V8 reject Node's cached code, so this comes after the imports.
     setFlagsFromString(HEAP_GROWTH);
     return await runUntilSignal(app, { logger, reload, host: UPSTREAM_EXITS });
@@ -56,6 +61,21 @@ async function run(commandLine: AlertsCommandLine, loadConsole: () => Promise<Al
     logger.error({ err: describeError(error) }, 'tandem alerts exited with error');
     return EXIT_CODES.failed;
   }
+}
+
+/** Only an explicit `--storage.path` overrides the Tandem configuration, so that services can share a log. */
+async function tandemConfig(
+  { values, given, prefixed }: AlertsCommandLine,
+  logger: RootLogger,
+): Promise<AlertsTandemConfig> {
+  const { config, warnings } = await alertsTandemConfig({
+    flags: prefixed,
+    file: values['tandem.config-file'],
+    storagePath: given.has('storage.path') ? values['storage.path'] : undefined,
+    environment: process.env,
+  });
+  for (const warning of warnings) logger.warn({ warning }, 'configuration');
+  return config;
 }
 
 /** An incomplete shutdown still exits with 0, which is what supervisors expect from Alertmanager. */

@@ -1,10 +1,9 @@
 import { commandPath, commandTree, isConfigured } from '@tandem/admin/command/tandem-command';
+import { ALERT_FLAGS, type Flag } from '@tandem/alerts/flags';
 import { type ConfigKey, configKeys } from '@tandem/runtime/config';
 import type { Argument, Command, Option } from 'commander';
 
 import { tandemSchema } from '../../setup/config/schema.ts';
-import { ALERT_FLAGS } from '../alerts/alert-flags.ts';
-import type { Flag } from '../alerts/flag.ts';
 
 /** What a flag or an operand takes. An empty list stands for free text. */
 export type Values = 'file' | 'folder' | readonly string[];

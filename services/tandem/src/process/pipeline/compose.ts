@@ -3,7 +3,7 @@ import { setMaxListeners } from 'node:events';
 import { guardEntrance, refusingForgedPosts, reportExposure } from '@tandem/access';
 import { defined } from '@tandem/admin/defined';
 import { type LogLayout, type RepartitionedLog, topicName } from '@tandem/log';
-import { type Reloaded, Reloader } from '@tandem/runtime/lifecycle';
+import { onStop, type Reloaded, Reloader } from '@tandem/runtime/lifecycle';
 import { type ReloadAnswer, reloadRoute } from '@tandem/runtime/server';
 
 import { loggedInstances } from '../../operations/context.ts';
@@ -13,7 +13,7 @@ import { needsOf, type Readers } from '../../setup/log/needs.ts';
 import { requiredTopics } from '../../setup/log/window-topics.ts';
 import { securityOf } from '../../setup/security.ts';
 import { OlderReaders } from '../../setup/status/older-readers.ts';
-import { assembleProcess, onStop, type ProcessParts, type TandemProcess } from '../assemble.ts';
+import { assembleProcess, type ProcessParts, type TandemProcess } from '../assemble.ts';
 import type { Reloadable } from '../auto-reload.ts';
 import type { ProcessContext } from '../context.ts';
 import { EncodingSwitch } from './encoding-switch.ts';

@@ -1,11 +1,11 @@
 import { publishAlerts } from '@tandem/alerts';
 import { liveMembers } from '@tandem/alerts/admin';
+import { DEFAULT_ALERTS_SETTINGS } from '@tandem/alerts/flags';
 import { type RepartitionedLog, topicName } from '@tandem/log';
 import type { Label } from '@tandem/prometheus/series';
 import type { Destination } from '@tandem/rollup';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import { DEFAULT_ALERTS_SETTINGS } from '../alerts/defaults.ts';
 import { labelDrops } from './alerts.ts';
 
 /** Its alerts are in the log, where they outlast any restart, and so they must stay valid through one. */

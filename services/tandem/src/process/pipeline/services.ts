@@ -6,14 +6,13 @@ import { type RepartitionedLog, topicName } from '@tandem/log';
 import { Auditor } from '@tandem/pairs';
 import { hasRollups } from '@tandem/rollup/setup';
 import { changedKeys } from '@tandem/runtime/config';
-import type { Component } from '@tandem/runtime/lifecycle';
+import { type Component, onStop } from '@tandem/runtime/lifecycle';
 import { SYSTEM_CLOCK } from '@tandem/runtime/time';
 
 import { loggedInstances } from '../../operations/context.ts';
 import { dedupSettings, forwardSettings, ingestSettings, tenantSettings } from '../../setup/config/service-settings.ts';
 import { openLeases } from '../../setup/log/drivers.ts';
 import { destinationsOf } from '../../setup/status/destinations.ts';
-import { onStop } from '../assemble.ts';
 import { json } from '../json-response.ts';
 import { Reception } from './reception.ts';
 import type { BuiltServices, ProcessOptions, ServiceName } from './service-parts.ts';

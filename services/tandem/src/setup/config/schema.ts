@@ -1,43 +1,17 @@
 import { webSection } from '@tandem/access/config';
+import { alertsSection } from '@tandem/alerts/config';
 import { dedupSection } from '@tandem/dedup/config';
 import { forwardSection } from '@tandem/forward/config';
 import { ingestSection } from '@tandem/ingest/config';
 import { isValidTenant, TENANT_RULE } from '@tandem/records';
 import { rollupSection, UNSUPPORTED_DISCOVERIES } from '@tandem/rollup/config';
-import { type ConfigOf, duration, filePath, section, size, withForeignKeys } from '@tandem/runtime/config';
+import { type ConfigOf, duration, section, size, withForeignKeys } from '@tandem/runtime/config';
 import { LOG_FORMATS, LOG_LEVELS } from '@tandem/runtime/telemetry';
 import { z } from 'zod';
 
 import { consoleSection } from './console-section.ts';
 import { leaseSection } from './lease-section.ts';
 import { streamSection } from './stream-section.ts';
-
-/** Holds the alerting settings that have no equivalent Alertmanager flag. */
-const alertsSection = section({
-  config_file: filePath()
-    .optional()
-    .describe(
-      'Path to alertmanager.yml. If set, `tandem up` also receives alerts and sends notifications. `tandem alerts` uses it unless --config.file is given.',
-    ),
-  cors_origin: z
-    .string()
-    .optional()
-    .describe(
-      'Anchored regular expression for the origins whose pages may call the alerts API. An empty value allows none. If unset, web.allowed_origins decides, and without that any origin may read and post. `tandem alerts` uses it unless --web.cors.origin is given.',
-    ),
-  drop_labels: z
-    .array(z.string().min(1))
-    .default([])
-    .describe(
-      'Labels to remove from incoming alerts, so that alerts differing only in them are merged. Use it for a replica label that Prometheus does not drop itself. `tandem up` always removes dedup.replica_label and extra_replica_labels, and removes a tenant’s own in dedup.overrides from alerts that have that tenant’s cluster label.',
-    ),
-  mode: z
-    .enum(['all', 'owners'])
-    .default('all')
-    .describe(
-      'Selects the instances that notify for a group. With `all`, each instance waits its turn and sends unless an earlier one has. With `owners`, only the group’s owner sends, so the instances share the work.',
-    ),
-});
 
 const reloadSection = section({
   poll_interval: duration({ max: '1d' })

@@ -1,12 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import { commandPath, commandTree, isConfigured } from '@tandem/admin/command/tandem-command';
+import { ALERT_FLAGS, type FlagTable, parseFlags } from '@tandem/alerts/flags';
+import { formatShortHelp } from '@tandem/alerts/help';
 import { configKeys } from '@tandem/runtime/config';
 import type { Command } from 'commander';
 
-import { ALERT_FLAGS } from '../../../src/commands/alerts/alert-flags.ts';
-import type { FlagTable } from '../../../src/commands/alerts/flag.ts';
-import { parseFlags } from '../../../src/commands/alerts/parse-flags.ts';
-import { formatShortHelp } from '../../../src/commands/alerts/short-help.ts';
 import { configurationHelp, SECTIONS } from '../../../src/commands/help/configuration-help.ts';
 import { takeAllOperands, tandemFlags } from '../../../src/commands/parsing/operands.ts';
 import { createProgram } from '../../../src/program.ts';

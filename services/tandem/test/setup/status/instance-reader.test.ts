@@ -5,7 +5,7 @@ import { LogError, readToBarrier, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { type InstanceReport, instanceReportRecord } from '@tandem/records';
 
-import { ALERTS_TANDEM_DEFAULTS } from '../../../src/commands/alerts/tandem-config.ts';
+import { ALERTS_TANDEM_DEFAULTS } from '../../../src/setup/config/alerts-config.ts';
 import { InstanceReader } from '../../../src/setup/status/instance-reader.ts';
 import { InstancesTopic } from '../../../src/setup/status/instances-topic.ts';
 

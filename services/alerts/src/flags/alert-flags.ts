@@ -1,4 +1,4 @@
-import { DEFAULT_ALERTS_SETTINGS as DEFAULTS } from '../../process/alerts/defaults.ts';
+import { DEFAULT_ALERTS_SETTINGS as DEFAULTS } from './defaults.ts';
 import { decimal, duration, type FlagValues, integer, optionalText, text, texts, toggle, word } from './flag.ts';
 import type { ParsedFlags } from './parse-flags.ts';
 

@@ -1,15 +1,15 @@
 import { describe, expect, test } from '@jest/globals';
 import { buildRoutes, type Route } from '@tandem/alertmanager';
 import { readAlertmanagerConfig, routeSpec } from '@tandem/alertmanager/config';
-import { configHashMetric } from '@tandem/alerts/setup';
 
-import { ALERT_FLAGS, type AlertFlags } from '../../../src/commands/alerts/alert-flags.ts';
-import { parseFlags } from '../../../src/commands/alerts/parse-flags.ts';
-import { alertsSettings, listenAddresses, parseFeatures, peerNaming } from '../../../src/commands/alerts/settings.ts';
-import { intervalWarnings } from '../../../src/process/alerts/active-config.ts';
-import { DEFAULT_ALERTS_SETTINGS } from '../../../src/process/alerts/defaults.ts';
-import { alertsInstance, remotePeers } from '../../../src/process/alerts/instance.ts';
-import { webAddress } from '../../../src/process/alerts/options.ts';
+import { ALERT_FLAGS, type AlertFlags } from '../../src/flags/alert-flags.ts';
+import { DEFAULT_ALERTS_SETTINGS } from '../../src/flags/defaults.ts';
+import { parseFlags } from '../../src/flags/parse-flags.ts';
+import { configHashMetric } from '../../src/setup/alerts-file.ts';
+import { intervalWarnings } from '../../src/start/active-config.ts';
+import { alertsSettings, listenAddresses, parseFeatures, peerNaming } from '../../src/start/from-flags.ts';
+import { alertsInstance, remotePeers } from '../../src/start/instance.ts';
+import { webAddress } from '../../src/start/options.ts';
 
 function flagsOf(...argv: readonly string[]): AlertFlags {
   const outcome = parseFlags(argv, { flags: ALERT_FLAGS, prefix: 'tandem.', isPrefixedSwitch: () => undefined });

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 
-import { DEFAULT_CONFIG_FILE } from '../../setup/config/default-file.ts';
-import type { TandemConfig } from '../../setup/config/schema.ts';
+import { DEFAULT_CONFIG_FILE } from './default-file.ts';
+import type { TandemConfig } from './schema.ts';
 
 /** The sections of the Tandem configuration that `tandem alerts` uses. `web` and `ingest` give users their roles. */
 export type AlertsTandemConfig = Pick<TandemConfig, 'storage' | 'stream' | 'alerts'> &
@@ -58,7 +58,7 @@ export async function alertsTandemConfig(sources: AlertsTandemSources): Promise<
     const storage = storagePath === undefined ? ALERTS_TANDEM_DEFAULTS.storage : { path: storagePath };
     return { config: { ...ALERTS_TANDEM_DEFAULTS, storage }, warnings: [] };
   }
-  const { loadConfig } = await import('../../setup/config/load.ts');
+  const { loadConfig } = await import('./load.ts');
   return loadConfig([...flags, ...(storagePath === undefined ? [] : [`--storage.path=${storagePath}`])], file);
 }
 

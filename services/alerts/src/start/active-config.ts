@@ -1,13 +1,17 @@
 import { filesMatching } from '@tandem/admin/glob';
 import { buildRoutes, type MatcherMode, type Route } from '@tandem/alertmanager';
 import { routeSpec } from '@tandem/alertmanager/config';
-import { type AlertsConfig, type AlertsService, CONFIGURATION_METRICS } from '@tandem/alerts';
-import { createIntegrations, type Integrations, type OwnLog } from '@tandem/alerts/receivers';
-import { type AlertsConfigFile, readAlertsConfigFile } from '@tandem/alerts/setup';
 import { formatPrometheusDuration } from '@tandem/go/time';
 import { describeError, TandemError } from '@tandem/runtime/errors';
 import type { ReloadAnswer } from '@tandem/runtime/server';
 import type { Logger, Metrics } from '@tandem/runtime/telemetry';
+
+import type { AlertsConfig } from '../dispatch/routing.ts';
+import { CONFIGURATION_METRICS } from '../metrics/instance.ts';
+import type { OwnLog } from '../receivers/common/receiver-type.ts';
+import { createIntegrations, type Integrations } from '../receivers/create-integrations.ts';
+import type { AlertsService } from '../service/options.ts';
+import { type AlertsConfigFile, readAlertsConfigFile } from '../setup/alerts-file.ts';
 
 interface AlertsConfigurationOptions {
   readonly file: string;

@@ -4,7 +4,7 @@ import {
   ALERTS_TANDEM_DEFAULTS,
   alertsTandemConfig,
   type AlertsTandemSources,
-} from '../../../src/commands/alerts/tandem-config.ts';
+} from '../../../src/setup/config/alerts-config.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
 
 async function configOf(sources: Partial<AlertsTandemSources> = {}) {

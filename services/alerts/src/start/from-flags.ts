@@ -1,22 +1,38 @@
 import { hostname } from 'node:os';
 
 import { failure, type MatcherMode, type Outcome, success } from '@tandem/alertmanager';
-import { type AlertsSettings, parseCorsOrigin } from '@tandem/alerts';
-import { MATCHER_MODES } from '@tandem/alerts/setup';
 import { parseAddress } from '@tandem/runtime/config/address';
+import { TandemError } from '@tandem/runtime/errors';
 import type { ListenAddress } from '@tandem/runtime/server';
+import type { Logger } from '@tandem/runtime/telemetry';
 
-import type { PeerNaming } from '../../process/alerts/instance.ts';
-import { type AlertsOptions, type AlertsWeb, orThrow, webAddress } from '../../process/alerts/options.ts';
-import type { TandemConfig } from '../../setup/config/schema.ts';
-import type { AlertFlags, AlertsCommandLine } from './alert-flags.ts';
+import { corsPatternOf, parseCorsOrigin } from '../api/cors.ts';
+import type { AlertsSection } from '../config.ts';
+import type { AlertFlags, AlertsCommandLine } from '../flags/alert-flags.ts';
+import type { AlertsSettings } from '../service/options.ts';
+import { MATCHER_MODES } from '../setup/alerts-file.ts';
+import { machineAddresses, type PeerNaming, remotePeers } from './instance.ts';
+import { type AlertsOptions, type AlertsWeb, orThrow, webAddress } from './options.ts';
 
-/** Resolves the flags, and the `alerts` section of the Tandem configuration. @throws {TandemError} if one is invalid */
-export function alertsOptions(
+/** The sections of the Tandem configuration that the flags are combined with. */
+interface Sections {
+  readonly alerts: AlertsSection;
+  readonly stream: { readonly driver: string };
+  readonly web?: { readonly allowed_origins?: readonly string[] | undefined };
+}
+
+/** Resolves the flags of `tandem alerts`, and warns of those that mislead. @throws {TandemError} if one is invalid */
+export function optionsFromFlags(
   { values: flags, given }: AlertsCommandLine,
-  features: Features,
-  section: TandemConfig['alerts'],
+  { alerts: section, stream, web }: Sections,
+  logger: Logger,
 ): AlertsOptions {
+  if (flags['web.systemd-socket'])
+    throw new TandemError('TANDEM_ALERTS_CONFIG', '--web.systemd-socket is not supported');
+  const features = orThrow(parseFeatures(flags['enable-feature']), 'error parsing the feature flag list');
+  if (features.unused.length > 0)
+    logger.warn({ features: features.unused.join(',') }, 'ignoring features that have no effect in Tandem');
+  if (stream.driver === 'embedded') warnAboutRemotePeers(flags['cluster.peer'], logger);
   const listen = orThrow(listenAddresses(flags['web.listen-address']));
   return {
     // Without an explicit `--config.file`, this prefers the file that `tandem up` would read.
@@ -24,10 +40,22 @@ export function alertsOptions(
     settings: orThrow(alertsSettings(flags, features, section)),
     peer: peerNaming(flags),
     listen,
-    web: webSettings(flags, listen[0], section.cors_origin),
+    web: webSettings(flags, listen[0], section.cors_origin ?? corsPatternOf(web?.allowed_origins)),
     receiverNameInMetrics: features.receiverNameInMetrics,
     snapshotDirectory: flags['storage.path'],
   };
+}
+
+/** Machines cannot share an embedded log, so each of them would send its own notifications. */
+function warnAboutRemotePeers(given: readonly string[], logger: Logger): void {
+  if (given.length === 0) return;
+  const machine = { hostname: hostname(), addresses: new Set(machineAddresses({ loopback: true })) };
+  void remotePeers(given, machine).then((peers) => {
+    if (peers.length === 0) return;
+    const remedy =
+      'set stream.driver to kafka in the Tandem configuration, or each machine will send its own notifications';
+    logger.warn({ peers: peers.join(' '), remedy }, 'peers on other machines need the log on Kafka');
+  });
 }
 
 export function peerNaming(flags: AlertFlags): PeerNaming {
@@ -57,7 +85,7 @@ function webSettings(flags: AlertFlags, { port }: ListenAddress, corsOrigin: str
 export function alertsSettings(
   flags: AlertFlags,
   { matcherMode, alertNamesInMetrics, groupKeysInMetrics }: Features,
-  { drop_labels: dropLabels, mode }: TandemConfig['alerts'],
+  { drop_labels: dropLabels, mode }: AlertsSection,
 ): Outcome<AlertsSettings> {
   const invalid = POSITIVE.find((name) => flags[name] <= 0);
   if (invalid !== undefined) return failure(`--${invalid} must be positive`);

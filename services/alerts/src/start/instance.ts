@@ -2,8 +2,9 @@ import { randomBytes } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
 import { hostname, networkInterfaces } from 'node:os';
 
-import type { AlertsInstance } from '@tandem/alerts';
 import type { ListenAddress } from '@tandem/runtime/server';
+
+import type { AlertsInstance } from '../service/options.ts';
 
 /** Names this instance, and says where other processes reach its API. */
 export function thisInstance(

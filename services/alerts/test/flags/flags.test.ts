@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { ALERT_FLAGS } from '../../../src/commands/alerts/alert-flags.ts';
-import { formatFlagHelp } from '../../../src/commands/alerts/flag-help.ts';
-import { type FlagsOutcome, parseFlags } from '../../../src/commands/alerts/parse-flags.ts';
+import { ALERT_FLAGS } from '../../src/flags/alert-flags.ts';
+import { formatFlagHelp } from '../../src/flags/flag-help.ts';
+import { type FlagsOutcome, parseFlags } from '../../src/flags/parse-flags.ts';
 
 const SWITCHES: ReadonlyMap<string, boolean> = new Map([
   ['stream.driver', false],

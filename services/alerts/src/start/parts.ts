@@ -2,31 +2,22 @@ import { randomUUID } from 'node:crypto';
 
 import { defined } from '@tandem/admin/defined';
 import type { ConditionalLabelDrop } from '@tandem/alertmanager';
-import {
-  type AlertsInstance,
-  type AlertsObserver,
-  type AlertsService,
-  apiRoutes,
-  COMPATIBLE_VERSION,
-  CONFIGURATION_METRICS,
-  createAlerts,
-  DecisionLog,
-  DecisionTopic,
-  NotificationMetrics,
-  notificationRoutes,
-  prepareSnapshotImport,
-  type SnapshotImport,
-} from '@tandem/alerts';
 import { type Log, topicName } from '@tandem/log';
-import type { Component } from '@tandem/runtime/lifecycle';
-import type { ReadinessCheck, Route } from '@tandem/runtime/server';
-import { throttleLogger } from '@tandem/runtime/telemetry';
+import { type Component, onStop } from '@tandem/runtime/lifecycle';
+import type { ReadinessCheck, ReloadAnswer, Route } from '@tandem/runtime/server';
+import { type Metrics, type RootLogger, throttleLogger } from '@tandem/runtime/telemetry';
 import { WALL_CLOCK } from '@tandem/runtime/time';
 
-import type { LogConfig } from '../../setup/log/drivers.ts';
-import type { LogHealth } from '../../setup/log/health.ts';
-import { onStop, type ProcessBasics } from '../assemble.ts';
-import type { Reloadable } from '../auto-reload.ts';
+import { DecisionLog } from '../decisions/decision-log.ts';
+import { DecisionTopic } from '../decisions/decision-topic.ts';
+import { notificationRoutes } from '../decisions/notification-routes.ts';
+import { NotificationMetrics } from '../dispatch/notification-metrics.ts';
+import type { AlertsObserver } from '../dispatch/observer.ts';
+import { prepareSnapshotImport, type SnapshotImport } from '../import/snapshot-import.ts';
+import { CONFIGURATION_METRICS } from '../metrics/instance.ts';
+import { createAlerts } from '../service/alerts.ts';
+import type { AlertsInstance, AlertsService } from '../service/options.ts';
+import { apiRoutes, COMPATIBLE_VERSION } from '../web/routes.ts';
 import { ActiveAlertsConfig } from './active-config.ts';
 import { thisInstance } from './instance.ts';
 import type { AlertsOptions } from './options.ts';
@@ -34,12 +25,17 @@ import type { AlertsOptions } from './options.ts';
 export const ALERTS_TOPICS = ['alerts', 'silences', 'nflog', 'notifications', 'members'] as const;
 
 /** The process that the service runs in. */
-interface AlertsHost extends Omit<ProcessBasics, 'instance'> {
+interface AlertsHost {
   readonly log: Log;
-  readonly config: LogConfig;
+  readonly config: {
+    readonly stream: { readonly driver: string; readonly kafka: { readonly topic_prefix: string } };
+  };
   readonly isTls?: boolean;
   /** Omitted if the process serves `/-/ready` itself. */
-  readonly health?: LogHealth;
+  readonly readiness?: ReadinessCheck;
+  readonly logger: RootLogger;
+  readonly metrics: Metrics;
+  readonly version: string;
 }
 
 interface AlertsPartsOptions extends AlertsOptions, AlertsHost {
@@ -47,7 +43,11 @@ interface AlertsPartsOptions extends AlertsOptions, AlertsHost {
   readonly instance: AlertsInstance;
 }
 
-export interface AlertsParts extends Reloadable {
+export interface AlertsParts {
+  /** Lists alertmanager.yml and its templates. */
+  readonly files: () => readonly string[];
+  /** Reads them again. It never rejects. */
+  readonly reload: () => Promise<ReloadAnswer>;
   /** Components that must start before the service, in order. */
   readonly dependencies: readonly Component[];
   /** Keeps working while the log is unavailable. */
@@ -90,7 +90,7 @@ export async function createAlertsParts(given: AlertsOptions, host: AlertsHost):
       ...apiRoutes({
         ...web,
         backend: service.backend,
-        readiness: options.health?.readiness,
+        readiness: host.readiness,
         matcherMode,
         metrics,
         version,

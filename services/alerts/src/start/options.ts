@@ -1,8 +1,9 @@
 import { failure, type Outcome, success } from '@tandem/alertmanager';
-import type { AlertsSettings, CorsPolicy } from '@tandem/alerts';
 import { TandemError } from '@tandem/runtime/errors';
 import type { ListenAddress } from '@tandem/runtime/server';
 
+import type { CorsPolicy } from '../api/cors.ts';
+import type { AlertsSettings } from '../service/options.ts';
 import type { PeerNaming } from './instance.ts';
 
 /** Everything that is configured about the alerts service, whether by the flags of `tandem alerts` or by a file. */

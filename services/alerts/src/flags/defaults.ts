@@ -1,4 +1,4 @@
-import type { AlertsSettings } from '@tandem/alerts';
+import type { AlertsSettings } from '../service/options.ts';
 
 /** The settings of an alerts service that is given no flags. They are Alertmanager's, except for the peer timeout. */
 export const DEFAULT_ALERTS_SETTINGS: Omit<AlertsSettings, 'dropLabels' | 'mode'> = {

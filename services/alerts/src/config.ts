@@ -1,0 +1,31 @@
+import { type ConfigOf, filePath, section } from '@tandem/runtime/config';
+import { z } from 'zod';
+
+/** Holds the alerting settings that have no equivalent Alertmanager flag. */
+export const alertsSection = section({
+  config_file: filePath()
+    .optional()
+    .describe(
+      'Path to alertmanager.yml. If set, `tandem up` also receives alerts and sends notifications. `tandem alerts` uses it unless --config.file is given.',
+    ),
+  cors_origin: z
+    .string()
+    .optional()
+    .describe(
+      'Anchored regular expression for the origins whose pages may call the alerts API. An empty value allows none. If unset, web.allowed_origins decides, and without that any origin may read and post. `tandem alerts` uses it unless --web.cors.origin is given.',
+    ),
+  drop_labels: z
+    .array(z.string().min(1))
+    .default([])
+    .describe(
+      'Labels to remove from incoming alerts, so that alerts differing only in them are merged. Use it for a replica label that Prometheus does not drop itself. `tandem up` always removes dedup.replica_label and extra_replica_labels, and removes a tenant’s own in dedup.overrides from alerts that have that tenant’s cluster label.',
+    ),
+  mode: z
+    .enum(['all', 'owners'])
+    .default('all')
+    .describe(
+      'Selects the instances that notify for a group. With `all`, each instance waits its turn and sends unless an earlier one has. With `owners`, only the group’s owner sends, so the instances share the work.',
+    ),
+});
+
+export type AlertsSection = ConfigOf<typeof alertsSection>;

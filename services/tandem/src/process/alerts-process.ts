@@ -1,0 +1,88 @@
+import { setMaxListeners } from 'node:events';
+
+import { guardEntrance, openWebSecurity, refusingForgedPosts, reportExposure } from '@tandem/access';
+import { defined } from '@tandem/admin/defined';
+import type { AlertsCommandLine } from '@tandem/alerts/flags';
+import { ALERTS_TOPICS, alertsReloadRoute, createAlertsParts, optionsFromFlags } from '@tandem/alerts/start';
+import { topicName, topicSettings, type TopicSettings } from '@tandem/log';
+import { onStop } from '@tandem/runtime/lifecycle';
+import type { RootLogger } from '@tandem/runtime/telemetry';
+
+import type { AlertsTandemConfig } from '../setup/config/alerts-config.ts';
+import { type LogConfig, topicOptions } from '../setup/log/drivers.ts';
+import { PASSWORD_WORKER } from '../setup/security.ts';
+import { assembleProcess, processBasics, type TandemProcess } from './assemble.ts';
+import type { AlertsConsole } from './context.ts';
+
+/** The deadlines for the whole shutdown and for in-flight requests. Alertmanager stops within 5 s. */
+const STOP_MS = 4800;
+const REQUESTS_STOP_MS = 2000;
+
+/**
+ * Builds `tandem alerts` without starting it. Its server behaves like Alertmanager's, and accepts alerts even before
+ * the log is available.
+ *
+ * @throws {TandemError} if the configuration is invalid
+ */
+export async function composeAlertsProcess(
+  commandLine: AlertsCommandLine,
+  config: AlertsTandemConfig,
+  logger: RootLogger,
+  consoleRoutes: AlertsConsole,
+): Promise<TandemProcess> {
+  const { values: flags } = commandLine;
+  const { web, ingest } = config;
+  const alerts = optionsFromFlags(commandLine, config, logger);
+  const { routePrefix } = alerts.web;
+  const externalUrl = new URL(alerts.web.externalUrl);
+  const [listenAddress, ...additionalAddresses] = alerts.listen;
+  const source = { file: flags['web.config.file'] || undefined, setting: '--web.config.file', routePrefix };
+  const security = await openWebSecurity(source, web && ingest && { web, ingest }, {
+    logger,
+    passwordWorker: PASSWORD_WORKER,
+  });
+  const access = { web: web ?? {}, ingest: ingest ?? { credentials: [], tenant_header: '' } };
+  const entrance = guardEntrance({ ...web, external_url: externalUrl, routePrefix }, security, logger);
+  const options = { ...processBasics(logger), config, services: ['alerts'] };
+  const { version, metrics } = options;
+  return assembleProcess(options, async (log, { readiness }) => {
+    const host = { ...options, log, readiness, isTls: security?.tls !== undefined };
+    const { dependencies, service, routes, files, reload } = await createAlertsParts(alerts, host);
+    const hasDefaultCors = (flags['web.cors.origin'] ?? config.alerts.cors_origin) === undefined;
+    reportExposure({ web, security, hasDefaultCors }, metrics, logger);
+    const stopping = new AbortController();
+    // Each open page listens to it.
+    setMaxListeners(Infinity, stopping.signal);
+    const context = { log, config: () => config, localRoutes: routes, version, stopping: stopping.signal };
+    const ofConsole = consoleRoutes(
+      { ...context, logger: logger.child({ component: 'console' }), now: Date.now },
+      { access, externalUrl, routePrefix },
+    );
+    return {
+      server: {
+        listenAddress,
+        additionalAddresses,
+        sendersAddress: web?.senders_listen_address,
+        listeningMessage: 'Listening on',
+        routePrefix,
+        logger,
+        stopDeadlineMs: REQUESTS_STOP_MS,
+        ...defined({ security: entrance }),
+      },
+      routes: () => [refusingForgedPosts(alertsReloadRoute(routePrefix, reload), externalUrl), ...ofConsole, ...routes],
+      reported: { config: () => config },
+      gate: { topics: alertsTopicSettings(config) },
+      afterServer: [onStop('console', () => stopping.abort())],
+      failOpen: [...dependencies, service],
+      drainDeadlineMs: STOP_MS,
+      reloadables: [{ files, reload }],
+    };
+  });
+}
+
+function alertsTopicSettings(config: LogConfig): readonly TopicSettings[] {
+  const options = topicOptions(config);
+  const names = new Set(ALERTS_TOPICS.map((id) => topicName(options.prefix, id)));
+  if (config.stream.driver === 'embedded') names.add(topicName(options.prefix, 'instances'));
+  return topicSettings(options).filter(({ name }) => names.has(name));
+}
