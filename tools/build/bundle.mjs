@@ -46,7 +46,7 @@ const { output } = await build({
   input: [
     'services/tandem/src/main.ts',
     'services/tandem/src/process/rollup-thread/rollup-worker.ts',
-    'services/tandem/src/operations/run-apart/trial-process.ts',
+    'services/rollup/src/admin/rules/trial-process.ts',
     'libs/access/src/users/password-worker.ts',
   ],
   resolve: {

@@ -13,3 +13,4 @@ export { readElections } from './clusters/read-elections.ts';
 export { Auditor } from './audit/auditor.ts';
 export { takeCluster } from './commands/cluster-operand.ts';
 export { judgeSenders } from './senders/judge-senders.ts';
+export { dedupSettingsOf, type PairsConfig } from './config.ts';

@@ -1,6 +1,8 @@
 import { addOutputOptions } from '@tandem/admin/command/output-option';
 import { TandemCommand } from '@tandem/admin/command/tandem-command';
 import { addNflogCommands, addTemplateCommands } from '@tandem/alerts/cli';
+import type { Installations } from '@tandem/doctor';
+import { addDoctorCommand, addTopCommand, addWhyCommand } from '@tandem/doctor/cli';
 import { addCardinalityCommand, addHaCommands } from '@tandem/pairs/cli';
 import { addRulesCommands } from '@tandem/rollup/cli';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
@@ -10,7 +12,6 @@ import { addAlertsCommand } from './commands/alerts/cli.ts';
 import { addBackfillCommand } from './commands/backfill/cli.ts';
 import { addCheckCommands } from './commands/check/cli.ts';
 import { addCompletionCommand } from './commands/completion/cli.ts';
-import { addDoctorCommand } from './commands/doctor/cli.ts';
 import { addHelpCommand } from './commands/help/cli.ts';
 import { addLogCommands } from './commands/log/cli.ts';
 import { addPrometheusConfigCommand } from './commands/prometheus-config/cli.ts';
@@ -18,13 +19,15 @@ import { addRejectsCommands } from './commands/rejects/cli.ts';
 import { addReplayCommand } from './commands/replay/cli.ts';
 import { addServiceCommands } from './commands/run/cli.ts';
 import { addSinkCommand } from './commands/sink/cli.ts';
-import { addTopCommand } from './commands/top/cli.ts';
 import { addPartitionOfCommand, addTopicCommands } from './commands/topics/cli.ts';
-import { addWhyCommand } from './commands/why-alert/cli.ts';
 import { describeVersion } from './version.ts';
 
 /** The help and the reference begin with these commands. */
 export const MOST_USED: ReadonlySet<string> = new Set('up alerts top doctor ha nflog check rules demo help'.split(' '));
+
+async function installations(): Promise<Installations> {
+  return (await import('./setup/installation.ts')).INSTALLATIONS;
+}
 
 /** Defines the command line. */
 export function createProgram(): Command {
@@ -42,8 +45,8 @@ export function createProgram(): Command {
   addServiceCommands(program, async () => (await import('./console/routes.ts')).consoleRoutes);
   addAlertsCommand(program, async () => (await import('./console/routes.ts')).alertsConsoleRoutes);
   program.commandsGroup('Advanced: the log and its samples');
-  addTopCommand(program);
-  addDoctorCommand(program);
+  addTopCommand(program, installations);
+  addDoctorCommand(program, installations);
   addHaCommands(program);
   addCardinalityCommand(program);
   addNflogCommands(program);
@@ -55,7 +58,7 @@ export function createProgram(): Command {
   addBackfillCommand(program);
   program.commandsGroup('Advanced: run and set up');
   addCheckCommands(program);
-  addWhyCommand(addRulesCommands(program));
+  addWhyCommand(addRulesCommands(program), installations);
   addTemplateCommands(program);
   addPrometheusConfigCommand(program);
   addSinkCommand(program);

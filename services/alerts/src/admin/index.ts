@@ -1,5 +1,6 @@
 export { alertCounts, alertsClientOf } from './client/client.ts';
 export { alertsHandlers, ownAlertsHandlers } from './console/handlers.ts';
+export type { ClientConfig } from './client/context.ts';
 export { liveMembers } from './client/members.ts';
 export { findWhy, type TargetWhy, type Why, type WhyQuery } from './nflog/why-evidence.ts';
 export { decisive, nothingDecided, toldOf, verdict } from './nflog/why-verdict.ts';

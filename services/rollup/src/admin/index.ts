@@ -16,3 +16,4 @@ export { type BacktestLimits, type BacktestSettings, backtestSettings, roundedVa
 export { episodeOf, type RuleRuns } from './rules/rule-runs.ts';
 export { rulesReport } from './commands/check-rules.ts';
 export { type CheckedRule, checkRuleFiles, parseRuleFile } from './check/rules.ts';
+export { runApart } from './rules/run-apart.ts';

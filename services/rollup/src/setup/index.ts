@@ -1,4 +1,5 @@
 export { federationSettings, longestLookbackOf, readRules, rollupSettings } from './rollup-settings.ts';
-export { forwardsRollups, hasRollups } from './rollup-config.ts';
+export { forwardsRollups, hasRollups, type RollupConfig } from './rollup-config.ts';
 export { clusterLabelsOf, perClusterAsIn, type RuleConfig, ruleConfigOf } from './rule-files.ts';
 export { rulePacker, unpackRules } from './packed-rules.ts';
+export { tenantLabelling } from './tenant-labelling.ts';

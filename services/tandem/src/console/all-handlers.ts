@@ -1,26 +1,39 @@
 import type { Handlers } from '@tandem/admin/console/handlers';
 import { alertsClientOf, alertsHandlers } from '@tandem/alerts/admin';
 import type { Actions, Views } from '@tandem/api';
+import { doctorHandlers } from '@tandem/doctor';
 import { pairsHandlers } from '@tandem/pairs';
-import { rulesHandlers } from '@tandem/rollup/admin';
+import { rulesHandlers, runApart } from '@tandem/rollup/admin';
+import { printConfig } from '@tandem/runtime/config';
 
 import { adminContext } from '../operations/context.ts';
-import { runApart } from '../operations/run-apart/run-apart.ts';
+import { tandemSchema } from '../setup/config/schema.ts';
+import { installationOf } from '../setup/installation.ts';
+import { describeVersion } from '../version.ts';
 import type { ConsoleContext } from './context.ts';
-import { overviewHandlers } from './overview/handlers.ts';
 import { systemHandlers } from './system/handlers.ts';
-import { whyHandlers } from './why-alert/handlers.ts';
+import { openRejectsOf } from './system/rejects.ts';
 
 export function allHandlers(context: ConsoleContext): Handlers<Omit<Views, 'session'>, Actions> {
   const admin = adminContext(context);
-  const overview = overviewHandlers(context);
   const pairs = pairsHandlers(admin);
   const alerts = alertsHandlers(context, alertsClientOf(context));
   const rules = rulesHandlers({ ...context, ...admin, runApart });
-  const why = whyHandlers(context);
-  const system = systemHandlers(context);
+  const openRejects = openRejectsOf(context);
+  const system = systemHandlers(context, openRejects);
+  const doctor = doctorHandlers({
+    ...context,
+    ...admin,
+    installation: () => installationOf(context.config()),
+    configuration: () => ({
+      yaml: printConfig(tandemSchema, context.config()),
+      awaitingRestart: context.awaitingRestart(),
+    }),
+    build: describeVersion(),
+    openRejects,
+  });
   return {
-    views: { ...overview.views, ...pairs.views, ...alerts.views, ...rules.views, ...why.views, ...system.views },
+    views: { ...doctor.views, ...pairs.views, ...alerts.views, ...rules.views, ...system.views },
     actions: { ...pairs.actions, ...alerts.actions, ...system.actions },
   };
 }

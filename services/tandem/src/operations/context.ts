@@ -1,10 +1,9 @@
 import { type AdminContext, oncePerProcess } from '@tandem/admin/context';
+import { InstanceReader, type OwnReports } from '@tandem/admin/status/instance-reader';
 import type { Instances } from '@tandem/admin/status/instances';
 
 import type { TandemConfig } from '../setup/config/schema.ts';
-import { InstanceReader } from '../setup/status/instance-reader.ts';
-import { InstancesTopic } from '../setup/status/instances-topic.ts';
-import type { OwnReports } from '../setup/status/reporter.ts';
+import { instancesTopicOf } from '../setup/log/drivers.ts';
 
 export interface OperationContext extends Omit<AdminContext<TandemConfig>, 'instances'> {
   /** A command such as `tandem top` does not report. */
@@ -18,7 +17,7 @@ export function adminContext(context: OperationContext): AdminContext<TandemConf
 
 const instanceReaderOf = oncePerProcess(
   ({ config, log, ownReports, stopping, now }: OperationContext) =>
-    new InstanceReader({ topic: new InstancesTopic(config(), log), own: ownReports, signal: stopping, now }),
+    new InstanceReader({ topic: instancesTopicOf(config(), log), own: ownReports, signal: stopping, now }),
 );
 
 /** Returns the reports of all processes from memory. */

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 
 import { defined } from '@tandem/admin/defined';
+import type { OwnReports } from '@tandem/admin/status/instance-reader';
 import type { Log, LogLayout, RepartitionedLog } from '@tandem/log';
 import type { Needs } from '@tandem/log/embedded';
 import { App, type Component, onStop } from '@tandem/runtime/lifecycle';
@@ -9,11 +10,10 @@ import { createServer, type HttpServer, type Route, type ServerOptions } from '@
 import { createMetrics, type Metrics, type RootLogger } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../setup/config/schema.ts';
-import { type LogConfig, openLog } from '../setup/log/drivers.ts';
+import { instancesTopicOf, type LogConfig, openLog } from '../setup/log/drivers.ts';
 import { LogHealth } from '../setup/log/health.ts';
 import { behindGate, streamGate, type StreamGateOptions } from '../setup/log/stream-gate.ts';
-import { InstancesTopic } from '../setup/status/instances-topic.ts';
-import { type OwnReports, Reporter, type ReporterOptions } from '../setup/status/reporter.ts';
+import { Reporter, type ReporterOptions } from '../setup/status/reporter.ts';
 import { VERSION } from '../version.ts';
 import { autoReload, type Reloadable } from './auto-reload.ts';
 
@@ -100,7 +100,7 @@ function assembleOn(log: Log, parts: ProcessParts, options: AssemblyOptions): Om
     version,
     server: () => server,
     routePrefix: parts.server.routePrefix ?? '',
-    topic: new InstancesTopic(config, log),
+    topic: instancesTopicOf(config, log),
     metrics,
     logger: logger.child({ component: 'status' }),
     now: Date.now,

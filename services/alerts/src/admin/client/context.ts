@@ -5,7 +5,7 @@ import type { HttpConfig } from '@tandem/runtime/http-client';
 export type PagesContext<Config = StreamConfig> = Omit<AdminContext<Config>, 'instances'>;
 
 /** The keys of `tandem.yaml` that say where the alerts service is. */
-interface ClientConfig extends StreamConfig {
+export interface ClientConfig extends StreamConfig {
   readonly alerts: { readonly config_file?: string | undefined };
   readonly console: {
     readonly alerts_url?: URL | undefined;

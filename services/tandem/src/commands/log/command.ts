@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 
 import { CommandExit } from '@tandem/admin/command-exit';
 import type { CommandAccess } from '@tandem/admin/command/host';
+import { describeDamage, REPAIR_REMEDY } from '@tandem/admin/log/damage';
 import { formatJson, printReport } from '@tandem/admin/terminal/output';
 import { printable } from '@tandem/admin/text/words';
 import { formatBytes, plural } from '@tandem/api/format';
@@ -13,7 +14,6 @@ import { backUp, type Copied, restore } from '../../operations/backup/backup.ts'
 import { moveToKafka } from '../../operations/repartition/move-to-kafka.ts';
 import { loadConfig } from '../../setup/config/load.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import { describeDamage, REPAIR_REMEDY } from '../../setup/log/damage.ts';
 import { openExistingDriver } from '../../setup/log/existing-log.ts';
 import { takeOperands } from '../parsing/operands.ts';
 

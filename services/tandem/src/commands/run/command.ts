@@ -1,3 +1,4 @@
+import { tellStoragePath } from '@tandem/admin/status/whereabouts';
 import { hasRollups } from '@tandem/rollup/setup';
 import { logProcessWarnings, runUntilSignal } from '@tandem/runtime/lifecycle';
 import { createLogger } from '@tandem/runtime/telemetry';
@@ -10,7 +11,6 @@ import { RestartableProcess } from '../../process/restartable.ts';
 import { loadConfig, type LoadedConfig } from '../../setup/config/load.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { echoesFullDisk } from '../../setup/log/health.ts';
-import { tellStoragePath } from '../../setup/status/whereabouts.ts';
 import { VERSION } from '../../version.ts';
 
 interface RunCommand extends Pick<ProcessOptions, 'console'> {

@@ -1,9 +1,9 @@
+import { describeMismatches, WEAK } from '@tandem/admin/log/topic-problems';
 import { type TopicMismatch, topicSettings } from '@tandem/log';
 import { createLogger } from '@tandem/runtime/telemetry';
 
 import { loadConfig } from '../../setup/config/load.ts';
 import { openLog, topicOptions } from '../../setup/log/drivers.ts';
-import { describeMismatches, WEAK } from '../../setup/log/stream-gate.ts';
 
 /** Creates missing topics and checks all of them. Returns 1 if a setting is wrong. */
 export async function createTopics(argv: readonly string[]): Promise<number> {

@@ -1,5 +1,6 @@
 import { atOnce } from '@tandem/admin/console/at-once';
 import { limitedLog } from '@tandem/admin/console/limited-log';
+import { fromLog, sharedRead } from '@tandem/admin/console/shared-read';
 import { Refused } from '@tandem/admin/refused';
 import type { RejectDetails, Rejects } from '@tandem/api/system';
 import { findReject, OpenRejects, rejectedRecord } from '@tandem/forward/replay';
@@ -8,7 +9,6 @@ import { type RecordReader, topicName } from '@tandem/log';
 import { parseId } from '../../operations/rejects/reject-id.ts';
 import { readSeries, seriesJson } from '../../operations/rejects/series.ts';
 import type { ConsoleContext } from '../context.ts';
-import { fromLog, sharedRead } from './shared-read.ts';
 
 const MAX_LISTED = 200;
 const MAX_SERIES = 100;

@@ -1,4 +1,5 @@
 import { atOnce } from '@tandem/admin/console/at-once';
+import { fromLog } from '@tandem/admin/console/shared-read';
 import { Refused } from '@tandem/admin/refused';
 import type { RetryResult } from '@tandem/api/system';
 import { type RejectFilter, retryRejects } from '@tandem/forward/replay';
@@ -7,7 +8,6 @@ import { z } from 'zod';
 import { parseId } from '../../operations/rejects/reject-id.ts';
 import { resendContext } from '../../operations/rejects/resend-context.ts';
 import type { ConsoleContext } from '../context.ts';
-import { fromLog } from './shared-read.ts';
 
 const REQUEST = z.union([z.strictObject({ id: z.string() }), z.strictObject({ target: z.string() })], {
   error: 'expected either the id of a reject or the name of a target',

@@ -3,13 +3,13 @@ import { mkdir, open, rename, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 
 import { CommandExit } from '@tandem/admin/command-exit';
+import { isTopicOf } from '@tandem/admin/log/embedded';
 import type { TopicId } from '@tandem/log';
 import { type Backup, type EmbeddedLog, giveToFolderOwner, hasEmbeddedLog } from '@tandem/log/embedded';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { openExistingDriver } from '../../setup/log/existing-log.ts';
-import { isTopicOf } from '../../setup/log/space.ts';
 import { hasFiles, requireWritable } from '../../setup/log/storage-path.ts';
 
 /** The samples, and what describes only them or the running processes. */

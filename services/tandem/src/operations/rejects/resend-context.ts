@@ -1,9 +1,9 @@
+import { embeddedDriverOf, replayableFromMs } from '@tandem/admin/log/embedded';
 import type { ResendContext } from '@tandem/forward/replay';
 import { throttleLogger } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { forwardSettings } from '../../setup/config/service-settings.ts';
-import { embeddedDriverOf, replayableFromMs } from '../../setup/log/space.ts';
 import { VERSION } from '../../version.ts';
 
 export function resendContext(

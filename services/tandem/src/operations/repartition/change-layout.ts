@@ -1,3 +1,4 @@
+import { snapshotEndOffsets } from '@tandem/doctor';
 import {
   type Claim,
   LayoutMap,
@@ -14,7 +15,6 @@ import {
 } from '@tandem/log';
 
 import { withActiveLayout } from '../../setup/log/active-layout.ts';
-import { snapshotEndOffsets } from '../lag/consumer-lag.ts';
 import { actualSpread, keysOf, movedClusters } from './carry-shards.ts';
 import { waitUntilDrained } from './drain.ts';
 import { isLayoutLost, withLayoutLock } from './layout-lock.ts';

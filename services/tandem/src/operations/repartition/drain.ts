@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { endOffsets } from '@tandem/admin/read-topic';
+import { consumersOf, describeLag, electorOf, hasRead, type LagLog, snapshotEndOffsets } from '@tandem/doctor';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { withActiveLayout } from '../../setup/log/active-layout.ts';
-import { consumersOf, describeLag, electorOf, hasRead, type LagLog, snapshotEndOffsets } from '../lag/consumer-lag.ts';
 import { type LayoutOptions, retryWhileUnavailable, sealSamples } from './layout.ts';
 
 const POLL_MS = 500;

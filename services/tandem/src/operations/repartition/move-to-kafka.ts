@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 
 import { CommandExit } from '@tandem/admin/command-exit';
 import { formatBytes, formatSeconds } from '@tandem/api/format';
+import { consumersOf, partitionLag } from '@tandem/doctor';
 import {
   LayoutMap,
   layoutRecord,
@@ -13,8 +14,8 @@ import {
   REPARTITIONED_TOPICS,
   repartitionedTopicsByName,
   topicName,
-  type TopicSettings,
   topicSettings,
+  type TopicSettings,
 } from '@tandem/log';
 import type { Backup, EmbeddedLog } from '@tandem/log/embedded';
 import type { KafkaLog } from '@tandem/log/kafka';
@@ -28,7 +29,6 @@ import { withActiveLayout } from '../../setup/log/active-layout.ts';
 import { openKafka, topicOptions } from '../../setup/log/drivers.ts';
 import { openExistingDriver } from '../../setup/log/existing-log.ts';
 import { requireBackup } from '../backup/backup.ts';
-import { consumersOf, partitionLag } from '../lag/consumer-lag.ts';
 import { copyPartition } from './copy-topic.ts';
 import { currentLayout } from './layout.ts';
 

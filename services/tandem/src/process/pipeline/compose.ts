@@ -2,11 +2,12 @@ import { setMaxListeners } from 'node:events';
 
 import { guardEntrance, refusingForgedPosts, reportExposure } from '@tandem/access';
 import { defined } from '@tandem/admin/defined';
+import { findingsInLog } from '@tandem/doctor/process';
 import { type LogLayout, type RepartitionedLog, topicName } from '@tandem/log';
 import { onStop, type Reloaded, Reloader } from '@tandem/runtime/lifecycle';
 import { type ReloadAnswer, reloadRoute } from '@tandem/runtime/server';
 
-import { loggedInstances } from '../../operations/context.ts';
+import { adminContext, loggedInstances } from '../../operations/context.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { followSpread, layoutWatch } from '../../setup/log/active-layout.ts';
 import { needsOf, type Readers } from '../../setup/log/needs.ts';
@@ -17,7 +18,6 @@ import { assembleProcess, type ProcessParts, type TandemProcess } from '../assem
 import type { Reloadable } from '../auto-reload.ts';
 import type { ProcessContext } from '../context.ts';
 import { EncodingSwitch } from './encoding-switch.ts';
-import { findingsInLog } from './findings-in-log.ts';
 import { RunningConfig } from './reload.ts';
 import type { ProcessOptions } from './service-parts.ts';
 import { createServices } from './services.ts';
@@ -104,7 +104,7 @@ async function pipelineParts(log: RepartitionedLog, options: ProcessOptions, rea
       ...defined({ security: entrance }),
     },
     routes: (ownReports) => {
-      findings.follow({ ...context, ownReports });
+      findings.follow({ ...adminContext({ ...context, ownReports }), ownReports });
       built.follow({ ...context, ownReports });
       if (options.services.includes('ingest')) {
         const instances = (): ReturnType<typeof loggedInstances> => loggedInstances({ ...context, ownReports });

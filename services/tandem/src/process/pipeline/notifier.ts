@@ -3,9 +3,9 @@ import { hostname } from 'node:os';
 import { labelsOfTenants } from '@tandem/dedup';
 import { type RepartitionedLog, topicName } from '@tandem/log';
 import { type ActiveRules, type Destination, Notifier, type NotifierSettings } from '@tandem/rollup';
+import { tenantLabelling } from '@tandem/rollup/setup';
 import { WALL_CLOCK } from '@tandem/runtime/time';
 
-import { tenantLabelling } from '../../setup/config/tenant-labelling.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import type { ProcessOptions } from './service-parts.ts';
 

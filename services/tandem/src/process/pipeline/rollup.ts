@@ -1,3 +1,4 @@
+import { embeddedDriverOf } from '@tandem/admin/log/embedded';
 import type { RepartitionedLog } from '@tandem/log';
 import { ActiveRules, createFederation, hasLongWindows, type RollupRules } from '@tandem/rollup';
 import {
@@ -13,7 +14,7 @@ import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { storeSourceOf } from '../../setup/config/store-source.ts';
-import { embeddedDriverOf, WindowsRoom } from '../../setup/log/space.ts';
+import { WindowsRoom } from '../../setup/log/space.ts';
 import { logGate } from '../../setup/log/stream-gate.ts';
 import { hasStoredWindows, requireWindowTopics } from '../../setup/log/window-topics.ts';
 import { RollupThread, type RuleSource } from '../rollup-thread/rollup-thread.ts';

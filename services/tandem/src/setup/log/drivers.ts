@@ -1,14 +1,15 @@
-import { statfsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 
-import { defined, type Defined } from '@tandem/admin/defined';
+import { type Defined, defined } from '@tandem/admin/defined';
+import { warnAboutNetworkFileSystem } from '@tandem/admin/log/network-file-system';
+import { InstancesTopic } from '@tandem/admin/status/instances-topic';
 import type { LeaseStore } from '@tandem/leases';
 import type { Log, LogLayout, RepartitionedLog, TopicOptions } from '@tandem/log';
 import type { Needs } from '@tandem/log/embedded';
 import type { KafkaLog, KafkaSasl } from '@tandem/log/kafka';
 import { readPemFile } from '@tandem/runtime/config/text-file';
-import type { Logger } from '@tandem/runtime/telemetry';
+import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { usesTls } from '../config/redis-tls.ts';
 import type { TandemConfig } from '../config/schema.ts';
@@ -80,6 +81,11 @@ export async function openKafka(config: LogConfig, logger: Logger, health?: LogH
       failReads: health === undefined,
     }),
   );
+}
+
+export function instancesTopicOf(config: LogConfig, shared: Log): InstancesTopic {
+  const connect = config.stream.driver === 'embedded' ? undefined : () => openKafka(config, NO_LOGGER);
+  return new InstancesTopic(config.stream.kafka.topic_prefix, shared, connect);
 }
 
 export async function openLeases(config: TandemConfig, logger: Logger): Promise<LeaseStore> {
@@ -161,33 +167,4 @@ export function topicOptions({ stream }: Pick<TandemConfig, 'stream'>): TopicOpt
     samplesRetentionMs: stream.samples_retention_time,
     samplesRetentionBytes: stream.samples_retention_size,
   });
-}
-
-/** The keys are the statfs(2) types from `linux/magic.h`. */
-const NETWORK_FILE_SYSTEMS = new Map([
-  [0x6969, 'NFS'],
-  [0x517b, 'SMB'],
-  [0xff534d42, 'CIFS'],
-  [0xfe534d42, 'SMB2'],
-  [0x00c36400, 'CephFS'],
-  [0x01021997, '9P'],
-  [0x5346414f, 'AFS'],
-  [0x6b414653, 'AFS'],
-  [0x7461636f, 'OCFS2'],
-  [0x65735546, 'FUSE'],
-]);
-
-/** Processes share the log by appending to one file, and a network file system does not keep appends whole. */
-export function warnAboutNetworkFileSystem(
-  path: string,
-  logger: Pick<Logger, 'warn'>,
-  statfs: (path: string) => { readonly type: number } = statfsSync,
-): void {
-  const type = NETWORK_FILE_SYSTEMS.get(statfs(path).type >>> 0);
-  if (type === undefined) return;
-  const remedy = 'use a local disk or a block volume, or Kafka and Redis';
-  logger.warn(
-    { path, type, remedy },
-    'storage.path seems to be on a network file system, where the data can be corrupted',
-  );
 }

@@ -1,5 +1,6 @@
 // Turns the usage of the embedded log into what an operator asks: how fast it grows, and how long it holds out.
-import { type Log, RepartitionedLog, type TopicId, topicName } from '@tandem/log';
+import { FORWARDED, replayableFromMs, topicsOf } from '@tandem/admin/log/embedded';
+import type { TopicId } from '@tandem/log';
 import type { EmbeddedLog, LogUsage } from '@tandem/log/embedded';
 import { counter, gauge, type Instruments, internalGauge, type Metrics, Note } from '@tandem/runtime/telemetry';
 
@@ -47,35 +48,11 @@ export const SPACE_METRICS = {
 const RATE_WINDOW_MS = 5 * 60_000;
 /** Samples come in bursts, once in each scrape interval. */
 const SHORTEST_WINDOW_MS = 15_000;
-/** In an outage of the store these pile up, while dedup and rollup go on and let the log free the others. */
-const FORWARDED: readonly TopicId[] = ['deduped', 'rollups'];
 /** The topics that give way when space is short. */
 const FREEABLE: readonly TopicId[] = [...FORWARDED, 'samples', 'heartbeats', 'partials', 'tallies'];
 
-/** Returns the driver under a log if it is the embedded one. */
-export function embeddedDriverOf(log: Log): EmbeddedLog | undefined {
-  const driver = log instanceof RepartitionedLog ? log.driver : log;
-  return 'usage' in driver ? (driver as EmbeddedLog) : undefined;
-}
-
-/** Whether a topic of the driver is one of the given ones, in any layout. */
-export function isTopicOf(prefix: string, ids: readonly TopicId[], topic: string): boolean {
-  const name = topic.replace(/\.v\d+$/u, '');
-  return ids.some((id) => name === topicName(prefix, id));
-}
-
-function topicsOf({ topics }: LogUsage, prefix: string, ids: readonly TopicId[]): LogUsage['topics'] {
-  return topics.filter(({ topic }) => isTopicOf(prefix, ids, topic));
-}
-
 function total(topics: LogUsage['topics'], field: 'bytes' | 'appendedBytes' | 'undeliveredBytes'): number {
   return topics.reduce((sum, topic) => sum + topic[field], 0);
-}
-
-/** Returns the time from which a replay finds every sample, or `undefined` if none was ever removed. */
-export function replayableFromMs(usage: LogUsage, prefix: string): number | undefined {
-  const times = topicsOf(usage, prefix, FORWARDED).flatMap(({ reachesBackToMs }) => reachesBackToMs ?? []);
-  return times.length === 0 ? undefined : Math.max(...times);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { defined } from '@tandem/admin/defined';
-import { firstFew } from '@tandem/admin/text/words';
+import { describeMismatches, WEAK } from '@tandem/admin/log/topic-problems';
 import { type Log, LogError, type LogRecord, partitionOf, type TopicMismatch, type TopicSettings } from '@tandem/log';
 import { forgottenRecord, isSettings, senderRecord } from '@tandem/records';
 import { TandemError } from '@tandem/runtime/errors';
@@ -17,23 +17,11 @@ export interface StreamGateOptions {
   readonly logger: Logger;
 }
 
-/** What is said about topics that work, but are not safe. */
-export const WEAK = {
-  problem: 'The failure of one broker can lose acknowledged records',
-  remedy:
-    'Give the topics three replicas, min.insync.replicas=2 and no unclean elections. "tandem topics create" raises min.insync.replicas where it is only the brokers’ default.',
-} as const;
-
 type LogCheck = (signal: AbortSignal) => Promise<void>;
-
-const UNFINISHED_RESTORE =
-  'if "tandem log restore" has created them, wait for it, or delete them and run it again if it was interrupted';
 
 const RETRY_MS = 1000;
 /** An unchanged error is logged again after this many attempts, which is at most twice a minute. */
 const REMIND_ATTEMPTS = 30;
-/** One wrong setting is usually wrong in every topic. */
-const MAX_LISTED = 3;
 
 /**
  * Blocks startup until the log is reachable and its topics have the right settings. During an outage the process stays
@@ -103,24 +91,6 @@ async function checkPartitioning({ log, clustersTopic: topic }: StreamGateOption
   if (misplaced === undefined) return;
   const remedy = 'partitions were added without "tandem topics grow"; start a new log (stream.kafka.topic_prefix)';
   throw new TandemError('TANDEM_LOG_MISCONFIGURED', `cannot use the topics: ${misplaced}: ${remedy}`);
-}
-
-/** Says what is wrong with topics, and what to do about it. */
-export function describeMismatches(mismatches: readonly TopicMismatch[]): string {
-  const missing = mismatches.filter(({ actual }) => actual === 'missing').map(({ topic }) => topic);
-  const wrong = mismatches
-    .filter(({ actual }) => actual !== 'missing')
-    .map(({ topic, setting, expected, actual }) => `${topic}: ${setting} is ${actual}, expected ${expected}`);
-  const hasPartitionMismatch = mismatches.some(
-    ({ setting, actual }) => setting === 'partitions' && actual !== 'missing',
-  );
-  const problems = [
-    ...(missing.length > 0 ? [`${firstFew(missing, MAX_LISTED)} missing: run "tandem topics create"`] : []),
-    ...(wrong.length > 0 ? [firstFew(wrong, MAX_LISTED, '; ')] : []),
-    ...(hasPartitionMismatch ? ['"tandem topics grow" adds partitions'] : []),
-    ...(mismatches.some(({ actual }) => actual === 'CreateTime') ? [UNFINISHED_RESTORE] : []),
-  ];
-  return problems.join('; ');
 }
 
 /**

@@ -1,11 +1,11 @@
 // Only rules with long windows need `windows` and `window-index`, so an installation on Kafka may lack these topics
 // or their ACLs.
-import { firstRecordFrom, type Log, LogError, topicName, type TopicSettings, topicSettings } from '@tandem/log';
+import { describeMismatches } from '@tandem/admin/log/topic-problems';
+import { firstRecordFrom, type Log, LogError, topicName, topicSettings, type TopicSettings } from '@tandem/log';
 import { TandemError } from '@tandem/runtime/errors';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { type LogConfig, openLog, topicOptions } from './drivers.ts';
-import { describeMismatches } from './stream-gate.ts';
 
 /** No part has this key. */
 const PROBE_KEY = new TextEncoder().encode('probe');

@@ -1,10 +1,10 @@
 // The oldest builds write no reports, so on Kafka only the consumer groups show them.
+import { isUnusable } from '@tandem/admin/status/instances-topic';
 import type { KafkaLog } from '@tandem/log/kafka';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../config/schema.ts';
 import { openKafka } from '../log/drivers.ts';
-import { isUnusable } from './instances-topic.ts';
 
 /** Finds the members of the groups that read samples which cannot read compact ones. It connects at its first use. */
 export class OlderReaders {

@@ -1,5 +1,8 @@
 import { hostname } from 'node:os';
 
+import { configHash } from '@tandem/admin/status/config-hash';
+import type { OwnReports } from '@tandem/admin/status/instance-reader';
+import { type InstancesTopic, isUnusable } from '@tandem/admin/status/instances-topic';
 import { RateHistory, REPORT_INTERVAL_MS } from '@tandem/admin/status/rate-history';
 import { MetricSampler } from '@tandem/admin/status/reported-metrics';
 import { isFarAhead } from '@tandem/prometheus/series';
@@ -9,9 +12,6 @@ import type { App, Component } from '@tandem/runtime/lifecycle';
 import type { HttpServer } from '@tandem/runtime/server';
 import type { Logger, Metrics } from '@tandem/runtime/telemetry';
 import { runWithin, sleep, SYSTEM_CLOCK } from '@tandem/runtime/time';
-
-import { configHash } from './config-hash.ts';
-import { type InstancesTopic, isUnusable } from './instances-topic.ts';
 
 export interface ReporterOptions {
   readonly id: string;
@@ -28,12 +28,6 @@ export interface ReporterOptions {
   readonly logger: Logger;
   /** Unix ms. */
   readonly now: () => number;
-}
-
-/** The reports of this process, which do not depend on the log. */
-export interface OwnReports {
-  readonly history: RateHistory;
-  latest(): Promise<InstanceReport>;
 }
 
 /** The first report leaves the CPU to the start. */

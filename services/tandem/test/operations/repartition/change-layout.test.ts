@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { electorOf } from '@tandem/doctor';
 import { type Claim, LogError, type OutgoingRecord, partitionOf, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { clusterOutput } from '@tandem/pairs/test/ha-log';
@@ -14,7 +15,6 @@ import {
 } from '@tandem/records';
 import { WAIT_TIMEOUT_MS } from '@tandem/testing';
 
-import { electorOf } from '../../../src/operations/lag/consumer-lag.ts';
 import { growPartitions, openSamples } from '../../../src/operations/repartition/change-layout.ts';
 import { waitUntilDrained } from '../../../src/operations/repartition/drain.ts';
 import { currentLayout } from '../../../src/operations/repartition/layout.ts';

@@ -1,10 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { instanceOf, NOW_MS } from '@tandem/admin/test/reports';
 import type { LogUsage } from '@tandem/log/embedded';
 import { createMetrics } from '@tandem/runtime/telemetry';
 
-import { spaceFacts } from '../../../src/operations/health/log-space.ts';
-import { configFromText } from '../../../src/setup/config/load.ts';
 import { awaitedConsumers, SpaceMeter, WindowsRoom } from '../../../src/setup/log/space.ts';
 
 type Topics = Readonly<Record<string, Partial<LogUsage['topics'][number]>>>;
@@ -62,19 +59,6 @@ test('a full log names the consumers of its largest backlog, unless other things
   expect(awaitedConsumers(usageOf(backlogs), 'tandem.')).toBe('a replay to old, forward to mimir');
   expect(awaitedConsumers({ ...usageOf(backlogs), isDiskExhausted: true }, 'tandem.')).toBe('');
   expect(awaitedConsumers(usageOf({ ...backlogs, windows: { bytes: 900 } }), 'tandem.')).toBe('');
-});
-
-test.each([
-  [5400, '1h 30m at today’s rate, until it is full'],
-  [86_400, '6h, its retention time'],
-  [Infinity, 'unknown length, as no samples arrive'],
-])('room for %d seconds bridges an outage of %s', (value, text) => {
-  const instances = [instanceOf({ tandem_log_bridgeable_outage_seconds: [{ value }] })];
-  const usage = usageOf({ samples: { reachesBackToMs: NOW_MS }, deduped: { reachesBackToMs: NOW_MS - 600_000 } });
-  expect(Object.fromEntries(spaceFacts(configFromText(''), usage, instances, NOW_MS))).toMatchObject({
-    'Bridges an outage of': text,
-    'Replay reaches back to': expect.stringContaining('(10m ago)'),
-  });
 });
 
 test.each([

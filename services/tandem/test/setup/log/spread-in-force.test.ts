@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
+import { spreadFindings } from '@tandem/doctor';
 import { readLayout, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import { spreadFindings } from '../../../src/operations/doctor/spread.ts';
 import { growPartitions } from '../../../src/operations/repartition/change-layout.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
 import type { TandemConfig } from '../../../src/setup/config/schema.ts';

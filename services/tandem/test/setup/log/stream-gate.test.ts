@@ -14,8 +14,6 @@ import { App } from '@tandem/runtime/lifecycle';
 import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { sleep } from '@tandem/runtime/time';
 
-import { examineLog } from '../../../src/operations/health/stores.ts';
-import { configFromText } from '../../../src/setup/config/load.ts';
 import { behindGate, streamGate } from '../../../src/setup/log/stream-gate.ts';
 
 const PREFIX = 'tandem.';
@@ -132,7 +130,7 @@ describe('the stream gate', () => {
   });
 });
 
-test('a weak topic is named at the start and in a finding, and stops nothing', async () => {
+test('a weak topic is named at the start, and stops nothing', async () => {
   const checkTopics: Log['checkTopics'] = (_, onWeak) => {
     onWeak?.({ topic: 't', setting: 'min.insync.replicas', expected: '2', actual: '1' });
     return Promise.resolve([]);
@@ -144,11 +142,6 @@ test('a weak topic is named at the start and in a finding, and stops nothing', a
     new AbortController().signal,
   );
   expect(warn.mock.calls).toMatchObject([[{ settings }, 'The failure of one broker can lose acknowledged records']]);
-  const config = configFromText('stream: { driver: kafka, kafka: { brokers: [kafka:9092] } }');
-  expect(await examineLog(config, log, 60_000)).toMatchObject({
-    isReadable: true,
-    findings: [{ health: 'warning', problem: expect.stringContaining(settings) }],
-  });
 });
 
 test('a component behind the gate may wait for the log beyond the deadline of a start', async () => {

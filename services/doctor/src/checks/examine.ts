@@ -1,0 +1,43 @@
+import { EXPOSURE_REMEDY } from '@tandem/access';
+
+import { examineLeases } from '../findings/stores.ts';
+import type { Inspected } from '../installation.ts';
+import { type Check, checkOf, outcomeOfStore, runCheck } from './check.ts';
+import { checkConfiguration } from './configuration.ts';
+import { locate, type Located } from './locate.ts';
+import { checkStream } from './stream.ts';
+import { checkTarget } from './target.ts';
+
+interface ExamineOptions {
+  readonly timeoutMs: number;
+  /** Whether the user has named `storage.path` outside the file. */
+  readonly isPathGiven: boolean;
+}
+
+/** Runs every check that the configuration allows. Never rejects. */
+export async function examine(
+  inspected: Inspected,
+  { timeoutMs, isPathGiven }: ExamineOptions,
+): Promise<readonly Check[]> {
+  const configuration = await runCheck('configuration', timeoutMs, () => checkConfiguration(inspected));
+  if (inspected.loaded === undefined) {
+    return [configuration, checkOf('everything else', { skipped: 'needs a valid configuration' })];
+  }
+  const site = await checkSite(await locate(inspected.loaded, isPathGiven), timeoutMs);
+  // Running instances report the same about themselves, and once is enough.
+  const isReported = site.some(({ findings }) => findings.some(({ remedy }) => remedy === EXPOSURE_REMEDY));
+  const findings = configuration.findings.filter(({ remedy }) => !isReported || remedy !== EXPOSURE_REMEDY);
+  return [checkOf('configuration', { ...configuration, findings }), ...site];
+}
+
+async function checkSite(located: Located, timeoutMs: number): Promise<readonly Check[]> {
+  const { installation } = located;
+  const checks = await Promise.all([
+    checkStream(located, timeoutMs),
+    examineLeases(installation, timeoutMs).then((store) => checkOf('leases', outcomeOfStore(store))),
+    ...installation.config.forward.targets.map(async (target) =>
+      checkOf(`target ${target.name}`, await checkTarget(target, installation, timeoutMs)),
+    ),
+  ]);
+  return checks.flat();
+}

@@ -1,0 +1,88 @@
+import { NoAnswer, within } from '@tandem/admin/deadline';
+import type { Finding } from '@tandem/api/common';
+import { ageLimitOf, likelyPaths, recognize, type TargetConfig, targetSettings, tenancyOf } from '@tandem/forward';
+import { compress, encode, type Protocol } from '@tandem/remote-write';
+import { RemoteWriteClient, type WriteOutcome } from '@tandem/remote-write/client';
+import { describeError } from '@tandem/runtime/errors';
+
+import type { Installation } from '../installation.ts';
+import type { Outcome } from './check.ts';
+
+type Failure = Exclude<WriteOutcome, { readonly outcome: 'delivered' }>;
+
+/** The client's own timeout comes first, because its message is the more exact one. */
+const CLOSE_MS = 1000;
+
+/** Sends a request without series, with the target's own TLS, proxy and credentials. Never rejects. */
+export async function checkTarget(
+  config: TargetConfig,
+  { config: { ingest }, version }: Pick<Installation, 'config' | 'version'>,
+  timeoutMs: number,
+): Promise<Outcome> {
+  const tenant = tenantToName(config, ingest.default_tenant);
+  const outcome = await within(timeoutMs + CLOSE_MS, () => probe(config, tenant, version, timeoutMs)).catch(
+    (error: unknown): Failure => ({
+      outcome: 'retry',
+      reason: error instanceof NoAnswer ? 'timeout' : 'credentials',
+      message: describeError(error),
+    }),
+  );
+  const url = String(config.url);
+  // The limit is no finding, because nothing can be done about it.
+  const limit = ageLimitOf(config);
+  const note = limit === undefined ? '' : `; ${limit.text}, so a longer outage leaves a gap`;
+  if (outcome.outcome === 'delivered') return { summary: `${url} accepts an empty request${note}`, findings: [] };
+  const problem = `An empty request${tenant === undefined ? '' : ` of the tenant ${tenant}`} failed: ${outcome.message}`;
+  return { summary: url + note, findings: [{ problem, ...adviceOn(outcome) }] };
+}
+
+/** A target that is told of tenants refuses a request without one. */
+function tenantToName(config: TargetConfig, defaultTenant: string): string | undefined {
+  const { isInRequest, only, ids } = tenancyOf(config);
+  if (!isInRequest) return undefined;
+  // A URL with a tenant is usually that of VictoriaMetrics, which takes only numbers.
+  const [tenant = config.tenant_header === undefined ? '0' : defaultTenant] = only ?? ids.keys();
+  return tenant;
+}
+
+async function probe(
+  config: TargetConfig,
+  tenant: string | undefined,
+  version: string,
+  limitMs: number,
+): Promise<WriteOutcome> {
+  const target = targetSettings(config);
+  const timeoutMs = Math.min(limitMs, target.client.timeoutMs ?? Infinity);
+  const client = new RemoteWriteClient({ userAgent: `tandem/${version}`, ...target.client, timeoutMs });
+  const send = (protocol: Protocol): Promise<WriteOutcome> =>
+    client.send({ body: compress(encode(protocol, [])), protocol, tenant });
+  try {
+    const outcome = await send(target.protocol);
+    // Forward falls back in the same way.
+    return outcome.status === 415 && target.protocol === 'v2' ? await send('v1') : outcome;
+  } finally {
+    await client.close();
+  }
+}
+
+function adviceOn(failure: Failure): Omit<Finding, 'problem'> {
+  const { status = 0, message } = failure;
+  const failing = (remedy: string): Omit<Finding, 'problem'> => ({ health: 'failing', remedy });
+  const known = recognize({ status, text: failure.text ?? '', protocol: 'v1' });
+  if (known?.meaning === 'broken') return failing(known.advice ?? likelyPaths);
+  if (failure.outcome === 'retry' && failure.reason === 'misconfigured') return failing(likelyPaths);
+  if (status === 429) return { health: 'warning', remedy: 'Raise the store’s rate limit. Forward retries meanwhile.' };
+  if (status === 400 || status === 422) {
+    const remedy = 'Some stores refuse requests without samples. "tandem rejects list" shows if it refuses others.';
+    return { health: 'warning', remedy };
+  }
+  if (status === 401 || status === 403) return failing('Correct the target’s credentials or its tenant header.');
+  if (status >= 500) return failing('Check the store’s own log. The samples wait in the log until it recovers.');
+  if (status > 0) return failing(`Check the target’s url, and that the store accepts remote write. ${likelyPaths}`);
+  if (failure.outcome === 'retry' && failure.reason === 'credentials') {
+    return failing('Check the files and the token endpoint that the target’s credentials come from.');
+  }
+  return /certificate|\b(?:ssl|tls)/iu.test(message)
+    ? failing('Check the scheme of the target’s url, and its tls_config: ca_file, server_name and client certificate.')
+    : failing('Check that the store runs, and the target’s url and proxy.');
+}

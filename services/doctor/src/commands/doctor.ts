@@ -1,0 +1,61 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import { durationFlag } from '@tandem/admin/command/flags';
+import { formatJson, printReport } from '@tandem/admin/terminal/output';
+import { counted, printable } from '@tandem/admin/text/words';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+
+import { type Check, type Verdict, verdictOf } from '../checks/check.ts';
+import { examine } from '../checks/examine.ts';
+import type { Installations } from '../installation.ts';
+
+interface DoctorFlags {
+  readonly timeout: string;
+  readonly json?: boolean;
+}
+
+const MIN_TIMEOUT_MS = 1000;
+const MAX_TIMEOUT_MS = 3_600_000;
+/** A connection that a check has given up on keeps the process alive no longer than this. */
+const LINGER_MS = 1000;
+const EXIT_CODE_OF: Readonly<Record<Verdict, number>> = {
+  well: EXIT_CODES.clean,
+  'not-well': EXIT_CODES.failed,
+  'could-not-look': EXIT_CODES.incomplete,
+};
+
+/** Runs `tandem doctor`. Returns 1 if a check fails, and otherwise 3 if one could not look. */
+export async function doctor(
+  installations: Installations,
+  argv: readonly string[],
+  flags: DoctorFlags,
+): Promise<number> {
+  const timeoutMs = durationFlag('--timeout', flags.timeout, '15s') ?? 0;
+  if (timeoutMs < MIN_TIMEOUT_MS || timeoutMs > MAX_TIMEOUT_MS) {
+    throw CommandExit.usage(`--timeout: expected 1s to 1h, got "${flags.timeout}"`);
+  }
+  const isPathGiven = argv.some((flag) => flag.startsWith('--storage.path')) || 'TANDEM_STORAGE_PATH' in process.env;
+  const checks = await examine(installations.inspect(argv), { timeoutMs, isPathGiven });
+  const verdict = verdictOf(checks);
+  const ok = verdict === 'well';
+  printReport({ text: flags.json === true ? formatJson({ ok, verdict, checks }) : formatChecks(checks), notes: [] });
+  process.stdout.write('', () => setTimeout(() => process.exit(), LINGER_MS).unref());
+  return EXIT_CODE_OF[verdict];
+}
+
+const INDENT = ' '.repeat('warning  '.length);
+
+function formatChecks(checks: readonly Check[]): string {
+  const lines = checks.flatMap(({ name, state, summary, findings }) => [
+    `${(state === 'failing' || state === 'unknown' ? state.toUpperCase() : state).padEnd(INDENT.length)}${name}: ${summary}`,
+    ...findings.flatMap(({ problem, remedy, paste }) =>
+      [...problem.split('\n'), `→ ${remedy}`, ...(paste?.split('\n').map((line) => `    ${line}`) ?? [])].map(
+        (line) => INDENT + line,
+      ),
+    ),
+  ]);
+  const count = (wanted: Check['state']): number => checks.filter(({ state }) => state === wanted).length;
+  const skipped = count('skipped') === 0 ? '' : `, ${count('skipped')} not checked`;
+  const unknown = count('unknown') === 0 ? '' : `, ${count('unknown')} could not look`;
+  const totals = `${counted(checks.length, 'check')}: ${count('failing')} failing, ${count('warning')} with warnings${unknown}${skipped}`;
+  return `${lines.map(printable).join('\n')}\n\n${count('ok') === checks.length ? 'All is well.' : totals}`;
+}

@@ -1,0 +1,75 @@
+import { formatJson } from '@tandem/admin/terminal/output';
+import type { Overview } from '@tandem/api/overview';
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
+import { sleep } from '@tandem/runtime/time';
+
+import { withLog } from '../context.ts';
+import { overviewReader } from '../findings/overview.ts';
+import type { DoctorContext, Installation, Installations } from '../installation.ts';
+import { formatFrame } from './frame.ts';
+import { withFullScreen } from './terminal.ts';
+
+interface TopFlags {
+  readonly once?: boolean;
+  readonly json?: boolean;
+}
+
+const REFRESH_MS = 1000;
+
+/** Shows the console's overview. The exit code does not depend on the verdict. */
+export async function top(
+  installations: Installations,
+  argv: readonly string[],
+  { once = false, json = false }: TopFlags,
+): Promise<number> {
+  const installation = installations.load(argv);
+  const { stdout, env } = process;
+  const isTerminal = stdout.isTTY && env['TERM'] !== 'dumb';
+  const hasColour = isTerminal && (env['NO_COLOR'] ?? '') === '';
+  const columns = (): number => (isTerminal ? stdout.columns || 80 : Infinity);
+  if (once || json || !isTerminal) {
+    const overview = await withOverview(installation, (read) => read());
+    console.log(
+      json ? formatJson(overview) : formatFrame(overview, { columns: columns(), rows: Infinity, hasColour }).join('\n'),
+    );
+    return 0;
+  }
+  await withFullScreen(async ({ show, quit }) => {
+    show(() => ['Reading the log …']);
+    while (!quit.aborted) {
+      await withOverview(installation, async (read, context) => {
+        const ended = AbortSignal.any([quit, whenOutdated(context)]);
+        while (!ended.aborted) {
+          const overview = await read();
+          const rows = (): number => Math.max(1, (stdout.rows || 24) - 2);
+          show(() => [...formatFrame(overview, { columns: columns(), rows: rows(), hasColour }), '', 'q quits']);
+          await sleep(REFRESH_MS, ended);
+        }
+      });
+    }
+  });
+  return 0;
+}
+
+/** Log lines would tear the screen, and the overview says when the log is away. */
+function withOverview<T>(
+  installation: Installation,
+  work: (read: () => Promise<Overview>, context: DoctorContext) => Promise<T>,
+): Promise<T> {
+  const { config } = installation;
+  // A server with users or TLS would refuse this command, which has credentials only for console.alerts_url.
+  const countsAlerts = config.web.config_file === undefined || config.console.alerts_url !== undefined;
+  return withLog(installation, NO_LOGGER, (context) => work(overviewReader(context, { countsAlerts }), context));
+}
+
+/** After `tandem topics grow` the log must be opened anew. */
+function whenOutdated({ log, stopping }: DoctorContext): AbortSignal {
+  const outdated = new AbortController();
+  const watch = async (): Promise<void> => {
+    while (!stopping.aborted && !(await log.waitUntilOutdated(stopping).catch(() => false)))
+      await sleep(REFRESH_MS, stopping);
+    outdated.abort();
+  };
+  void watch();
+  return outdated.signal;
+}

@@ -1,0 +1,43 @@
+import { setMaxListeners } from 'node:events';
+
+import { InstanceReader } from '@tandem/admin/status/instance-reader';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import type { DoctorContext, Installation, OpenLog } from './installation.ts';
+
+/** Gives a command the context that a process gives the console. Its readers stop when `work` has ended. */
+export async function withContext<T>(
+  installation: Installation,
+  { log, config }: OpenLog,
+  work: (context: DoctorContext) => Promise<T>,
+  now = Date.now,
+): Promise<T> {
+  const done = new AbortController();
+  const stopping = done.signal;
+  setMaxListeners(Infinity, stopping);
+  const reader = new InstanceReader({ topic: installation.instancesTopic(log), signal: stopping, now });
+  const { version } = installation;
+  try {
+    return await work({
+      log,
+      config: () => config,
+      instances: () => reader.current(),
+      localRoutes: [],
+      version,
+      stopping,
+      now,
+    });
+  } finally {
+    done.abort();
+  }
+}
+
+/** Opens the log for `work`, and closes it afterwards. */
+export async function withLog<T>(
+  installation: Installation,
+  logger: Logger,
+  work: (context: DoctorContext) => Promise<T>,
+): Promise<T> {
+  const open = await installation.openLog(logger);
+  return withContext(installation, open, work).finally(() => open.log.close());
+}

@@ -1,0 +1,107 @@
+// What only a comparison of the instances shows.
+import { groupBy } from '@tandem/admin/group-by';
+import { hashMethod } from '@tandem/admin/status/config-hash';
+import { type Instance, seriesOf } from '@tandem/admin/status/instances';
+import type { Finding } from '@tandem/api/common';
+import { formatSeconds } from '@tandem/api/format';
+import type { SpreadCluster } from '@tandem/records';
+
+import { listed } from './facts.ts';
+
+/** Dedup calls a sender's clock ahead from the same offset. */
+const MAX_OFFSET_MS = 5000;
+const FINISH_UPGRADE =
+  'Finish the upgrade. Roll back only while no cluster is silent, behind or failing over, and no tenant is set aside: an earlier build loses the samples and rule results that wait for those, and repeats others.';
+
+export function isClockOff(offsetMs: number | null): boolean {
+  return Math.abs(offsetMs ?? 0) >= MAX_OFFSET_MS;
+}
+
+/** @param offsetMs how far the clock is ahead of the log's */
+export function clockFindings(owner: string, offsetMs: number | null): readonly Finding[] {
+  if (offsetMs === null || !isClockOff(offsetMs)) return [];
+  const offset = `${formatSeconds(Math.abs(offsetMs) / 1000)} ${offsetMs > 0 ? 'ahead of' : 'behind'}`;
+  const remedy = 'Synchronise that machine and those of the log with NTP.';
+  return [{ health: 'warning', problem: `The clock of ${owner} is ${offset} the log’s.`, remedy }];
+}
+
+export function instanceClockFindings(instances: readonly Instance[]): readonly Finding[] {
+  return instances.flatMap((one) => (one.isSilent ? [] : clockFindings(nameOf(one), one.clockSkewMs)));
+}
+
+function nameOf({ report }: Instance): string {
+  return `${report.services.join('+')} at ${report.url}`;
+}
+
+/** Returns the running instances whose configuration is not the most common one. In a tie, the oldest one's counts. */
+export function oddlyConfigured(instances: readonly Instance[]): readonly Instance[] {
+  const running = instances.filter(({ isSilent }) => !isSilent);
+  // `tandem alerts` has a configuration of its own, and another version may hash the same file differently.
+  const kinds = groupBy(running, ({ report }) =>
+    [report.services.join() === 'alerts', report.version, hashMethod(report.configHash)].join(),
+  );
+  return [...kinds.values()].flatMap((kind) => {
+    const oldestFirst = kind.toSorted((a, b) => a.report.startedAtMs - b.report.startedAtMs);
+    const alike = [...groupBy(oldestFirst, ({ report }) => report.configHash).values()];
+    return alike
+      .sort((a, b) => b.length - a.length)
+      .slice(1)
+      .flat();
+  });
+}
+
+/** Names every key, because any of them may be the one that the operator relies on. */
+export function restartFindings(instances: readonly Instance[]): readonly Finding[] {
+  const waiting = seriesOf(instances, 'tandem_config_awaiting_restart');
+  if (waiting.length === 0) return [];
+  const keys = [...new Set(waiting.map(({ labels }) => labels['key'] ?? ''))].sort();
+  const problem = `A reload has changed ${keys.join(', ')}, which ${keys.length === 1 ? 'takes' : 'take'} effect only after a restart.`;
+  const remedy = `Restart ${listed(waiting.map(({ instance }) => instance.report.url))}, or undo the change and reload.`;
+  return [{ health: 'warning', problem, remedy, link: '#/system' }];
+}
+
+export function differenceFindings(instances: readonly Instance[]): readonly Finding[] {
+  const findings: Finding[] = [];
+  const [odd, ...more] = oddlyConfigured(instances);
+  if (odd !== undefined) {
+    const others = more.length === 0 ? '' : ` and ${more.length} more`;
+    findings.push({
+      health: 'warning',
+      problem: `The instances have different configurations: see ${nameOf(odd)}${others}.`,
+      remedy: 'Give all of them the same file, and reload or restart them. Local keys, such as the zone, may differ.',
+    });
+  }
+  const versions = new Set(instances.flatMap((one) => (one.isSilent ? [] : versionOf(one))));
+  if (versions.size > 1) {
+    const problem = `The instances run different versions: ${[...versions].sort().join(', ')}.`;
+    findings.push({ health: 'warning', problem, remedy: FINISH_UPGRADE });
+  }
+  return findings;
+}
+
+/** The first builds all report the same version, and are known by how they hash their configuration. */
+function isEarlierBuild({ report }: Instance): boolean {
+  return hashMethod(report.configHash) === '1';
+}
+
+function versionOf(instance: Instance): string {
+  return `${instance.report.version}${isEarlierBuild(instance) ? ' (an earlier build)' : ''}`;
+}
+
+/** An earlier build reads the stored list without its `by`, and says nothing. @param spread the list in force */
+export function rollbackFindings(instances: readonly Instance[], spread: readonly SpreadCluster[]): readonly Finding[] {
+  const clusters = spread.flatMap(({ cluster, shards, by }) => (shards > 1 && by === 'target' ? cluster : []));
+  const unfit = instances.filter(
+    (one) => !one.isSilent && isEarlierBuild(one) && one.report.services.includes('ingest'),
+  );
+  if (clusters.length === 0 || unfit.length === 0) return [];
+  return [
+    {
+      health: 'failing',
+      problem: `The ingest at ${listed(unfit.map(({ report }) => report.url))} is too old to spread ${listed(clusters)} by target. It sends their series to other shards, so samples can be doubled or out of order.`,
+      remedy:
+        'Stop it. To roll back, first set "by: series" in stream.spread, and run "tandem topics renew" with this version.',
+      link: '#/system',
+    },
+  ];
+}

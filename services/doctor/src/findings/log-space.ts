@@ -1,0 +1,120 @@
+// What the embedded log's size and damage mean for the operator. Only a running process knows the rates.
+import { describeDamage, REPAIR_REMEDY } from '@tandem/admin/log/damage';
+import { replayableFromMs } from '@tandem/admin/log/embedded';
+import { type Instance, type InstanceSeries, largest, seriesOf } from '@tandem/admin/status/instances';
+import type { MetricName } from '@tandem/admin/status/reported-metrics';
+import { formatTimeAndAge } from '@tandem/admin/text/times';
+import { firstFew } from '@tandem/admin/text/words';
+import type { Finding } from '@tandem/api/common';
+import { formatBytes, formatSeconds } from '@tandem/api/format';
+import type { Facts } from '@tandem/api/system';
+import type { Damage, LogUsage } from '@tandem/log/embedded';
+
+import type { DoctorConfig } from '../config.ts';
+import { grew, listed } from './facts.ts';
+
+/** The shipped alert has the same limit. */
+const SHORT_OUTAGE_SECONDS = 3600;
+const ENLARGE = 'enlarge the volume or storage.max_size';
+
+/** The process that runs forward knows best which consumers there are. */
+function figuresOf(instances: readonly Instance[], name: MetricName): readonly InstanceSeries[] {
+  const all = seriesOf(instances, name);
+  const ofForward = all.filter(({ instance }) => instance.report.services.includes('forward'));
+  return ofForward.length > 0 ? ofForward : all;
+}
+
+export function spaceFacts(
+  { stream }: DoctorConfig,
+  usage: LogUsage,
+  instances: readonly Instance[],
+  nowMs: number,
+): Facts {
+  const fromMs = replayableFromMs(usage, stream.kafka.topic_prefix);
+  const undelivered = largest(figuresOf(instances, 'tandem_log_undelivered_bytes'));
+  const rates = seriesOf(instances, 'tandem_log_appended_bytes_total').map(({ perSecond }) => perSecond);
+  const outageSeconds = largest(figuresOf(instances, 'tandem_log_bridgeable_outage_seconds')) ?? Infinity;
+  const running: Facts =
+    undelivered === null
+      ? []
+      : [
+          ['Undelivered', formatBytes(undelivered)],
+          ['Growth', `${formatBytes(Math.max(0, ...rates) * 3600)} an hour`],
+        ];
+  return [
+    ['Size', `${formatBytes(usage.bytes)}, full at ${formatBytes(usage.limitBytes)}`],
+    ...running,
+    ['Replay reaches back to', fromMs === undefined ? 'the first sample' : formatTimeAndAge(fromMs, nowMs)],
+    ['Bridges an outage of', describeOutage(outageSeconds, stream)],
+  ];
+}
+
+function describeOutage(seconds: number, stream: DoctorConfig['stream']): string {
+  if (seconds === Infinity) return 'unknown length, as no samples arrive';
+  const retentionSeconds = stream.samples_retention_time / 1000;
+  const bySize = stream.samples_retention_size === undefined ? '' : ', or less by stream.samples_retention_size';
+  return seconds < retentionSeconds
+    ? `${formatSeconds(seconds)} at today’s rate, until it is full${bySize}`
+    : `${formatSeconds(retentionSeconds)}, its retention time${bySize}`;
+}
+
+/** The figures are in the remedies, because a problem can become the verdict, which must not keep changing. */
+export function spaceFindings(instances: readonly Instance[]): readonly Finding[] {
+  const link = '#/system';
+  const paths = seriesOf(instances, 'tandem_log_disk_full').filter(({ value }) => value > 0);
+  if (paths.length > 0) {
+    const path = listed(paths.map(({ labels }) => labels['path'] ?? ''));
+    const consumers = figuresOf(instances, 'tandem_log_waits_for')[0]?.labels['consumers'];
+    const [problem, remedy] =
+      consumers === undefined
+        ? [`The disk of ${path} is full, so samples wait at their senders.`, `Free space on it, or ${ENLARGE}.`]
+        : [
+            `The log in ${path} is full and waits for ${consumers}, so samples wait at their senders.`,
+            `Bring that back or remove it from the configuration, or ${ENLARGE}.`,
+          ];
+    const after = 'Writes resume by themselves, and Prometheus retries for about two hours.';
+    return [{ health: 'failing', problem, remedy: `${remedy} ${after}`, link }];
+  }
+  const findings: Finding[] = [];
+  const seconds = largest(figuresOf(instances, 'tandem_log_bridgeable_outage_seconds')) ?? Infinity;
+  if (seconds < SHORT_OUTAGE_SECONDS) {
+    findings.push({
+      health: 'warning',
+      problem: 'The log has room for less than an hour of samples that no store takes.',
+      remedy: `It would be full in ${formatSeconds(seconds)} at today’s rate. Bring back a target that is behind, or ${ENLARGE}.`,
+      link,
+    });
+  }
+  if (seriesOf(instances, 'tandem_log_freed_needed_bytes_total').some(grew)) {
+    findings.push({
+      health: 'warning',
+      problem:
+        'The log is so short of space that it frees rejects, or the history of samples, notifications and commands.',
+      remedy: `No undelivered sample is lost, but a failover or restart can leave a gap or a short window. To keep them, ${ENLARGE}.`,
+      link,
+    });
+  }
+  const trimmedSeconds = largest(seriesOf(instances, 'tandem_rollup_long_window_trimmed_seconds')) ?? 0;
+  if (trimmedSeconds > 0) {
+    findings.push({
+      health: 'warning',
+      problem: 'The long windows of rules do not fit the log, so they have lost their oldest samples.',
+      remedy: `The longest lacks its first ${formatSeconds(trimmedSeconds)}, so its results are wrong. Shorten it, select fewer series, or ${ENLARGE}.`,
+      link,
+    });
+  }
+  return findings;
+}
+
+export function damageFindings(damage: readonly Damage[]): readonly Finding[] {
+  if (damage.length === 0) return [];
+  const where = firstFew(damage.map(describeDamage), 3, '; ');
+  return [
+    {
+      health: 'failing',
+      problem: 'The log is damaged, and what cannot be read is skipped.',
+      remedy: `${REPAIR_REMEDY} The damage is in ${where}.`,
+      link: '#/system',
+    },
+  ];
+}

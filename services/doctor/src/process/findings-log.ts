@@ -1,0 +1,57 @@
+import type { Finding } from '@tandem/api/common';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import type { Facts } from '../findings/facts.ts';
+import { metricFindings } from '../findings/findings.ts';
+import { targetFlow } from '../findings/flows.ts';
+import { targetNames } from '../findings/judge-overview.ts';
+
+/** A finding that comes back within this time has not ended, so one that comes and goes does not flood the log. */
+const ENDED_AFTER_MS = 30_000;
+/** Further findings are logged when others have ended. */
+const MAX_OPEN = 100;
+
+/** Logs each finding when it appears and when it has ended. */
+export class FindingsLog {
+  readonly #logger: Logger;
+  readonly #open = new Map<string, { readonly problem: string; readonly seenAtMs: number }>();
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  update(findings: readonly Finding[], nowMs: number): void {
+    for (const finding of findings) {
+      const { health, problem, remedy, paste } = finding;
+      const key = keyOf(finding);
+      if (!this.#open.has(key)) {
+        if (this.#open.size >= MAX_OPEN) continue;
+        const fields = { problem, remedy, ...(paste === undefined ? {} : { paste }) };
+        this.#logger[health === 'failing' ? 'error' : 'warn'](fields, 'problem found');
+      }
+      this.#open.set(key, { problem, seenAtMs: nowMs });
+    }
+    for (const [key, { problem, seenAtMs }] of this.#open) {
+      if (Math.abs(nowMs - seenAtMs) < ENDED_AFTER_MS) continue;
+      this.#open.delete(key);
+      this.#logger.info({ problem }, 'problem has ended');
+    }
+  }
+
+  /** Drops the open findings without a line, because it is no longer known here when they end. */
+  forget(): void {
+    this.#open.clear();
+  }
+}
+
+/** A count of clusters or a clock's lead changes while the problem stays the same. */
+function keyOf({ health, problem }: Finding): string {
+  return `${health} ${problem.replace(/^\d+ /u, '').replace(/, by [^)]*/u, '')}`;
+}
+
+/** Returns the findings that a process can make from its own report, without reading the log. */
+export function ownFindings(facts: Facts): readonly Finding[] {
+  const forwards = facts.instances.some(({ report }) => report.services.includes('forward'));
+  const targets = forwards ? targetNames(facts) : [];
+  return [...targets.flatMap((name) => targetFlow(facts, name).findings), ...metricFindings(facts)];
+}

@@ -1,0 +1,261 @@
+import { expect, test } from '@jest/globals';
+import { instanceOf, type MetricFields, NOW_MS } from '@tandem/admin/test/reports';
+import type { InstanceReport } from '@tandem/records';
+
+import { configuredFacts, type Facts } from '../../src/findings/facts.ts';
+import { judgeOverview } from '../../src/findings/judge-overview.ts';
+import { configFromText } from '../config.ts';
+
+const labels = { target: 'store' };
+const FLOWING: MetricFields = {
+  tandem_ingest_samples_total: [{ perSecond: 190, quiet: 1 }],
+  tandem_ingest_histograms_total: [{ perSecond: 10, quiet: 9 }],
+  tandem_dedup_received_samples_total: [{ perSecond: 200, quiet: 1 }],
+  tandem_dedup_emitted_samples_total: [{ perSecond: 100, quiet: 1 }],
+  tandem_dedup_dropped_samples_total: [{ labels: { reason: 'standby' }, quiet: 1 }],
+  tandem_dedup_lag_seconds: [{ value: 0 }, { value: 0.5 }],
+  tandem_dedup_lease_store_up: [{ value: 1 }],
+  tandem_forward_claimed_partitions: [{ labels }],
+  tandem_forward_samples_total: [{ labels, perSecond: 100, quiet: 1 }],
+  tandem_forward_lag_seconds: [{ labels, value: 0 }],
+};
+const STOPPED: MetricFields = {
+  tandem_forward_samples_total: [{ labels, perSecond: 70, quiet: 20 }],
+  tandem_forward_lag_seconds: [{ labels, value: 20 }],
+};
+const UNHEARD: MetricFields = { tandem_ingest_samples_total: [], tandem_ingest_histograms_total: [] };
+const NO_SENDERS = { senders: { clusters: 0, replicas: 0, failoversIn24h: 0 } };
+const SILENT_PAIR = {
+  pairFindings: [{ health: 'failing', problem: 'Cluster c has gone silent.', remedy: 'r' }],
+} as const;
+const CONFIGURED = {
+  targets: ['store'],
+  tenancies: new Map(),
+  ageLimits: new Map(),
+  hasRollups: false,
+  servesIngest: true,
+  clusterLabel: 'c',
+  replicaLabel: 'r',
+};
+const UNUSABLE = { problem: { kind: 'unusable', message: 'm' } } as const;
+const WELL = 'ok: All is well: samples arrive, and 1 target keeps up.';
+
+const running = (metrics: MetricFields, fields: Partial<InstanceReport> = {}): Partial<Facts> => ({
+  instances: [instanceOf({ ...FLOWING, ...metrics }, fields)],
+});
+const lately = (more: Record<string, string>, quiet = 10) => [{ labels: { ...labels, ...more }, quiet }];
+
+const lost = (value: number, accuracy: string, oldest: string, newest: string): MetricFields => ({
+  tandem_forward_retention_loss: [{ labels: { ...labels, accuracy, oldest, newest }, value }],
+});
+const failure = (reason: string): MetricFields => ({
+  tandem_forward_failure: [{ labels: { ...labels, reason, detail: 'the answer' } }],
+});
+const NOTHING_TAKEN: MetricFields = { tandem_forward_samples_total: [{ labels, value: 0 }] };
+const dropped = (reason: string): MetricFields => ({
+  tandem_forward_dropped_samples_total: lately({ reason }),
+  tandem_forward_refusal: [{ labels: { ...labels, detail: 'HTTP 400: no such tenant' } }],
+});
+const LOSING: MetricFields = {
+  ...lost(1200, 'exact', '10:00', '10:20'),
+  tandem_forward_retention_used_ratio: [{ labels, value: 1.1 }],
+  tandem_forward_lost_to_retention_records_total: lately({}),
+};
+
+const twoTenants = (keys: string): Partial<Facts> => ({
+  instances: ['a', 'b'].map((user) => instanceOf({ ...FLOWING, tandem_ingest_tenants: [{ labels: { user } }] })),
+  configured: configuredFacts(
+    configFromText(`forward: { targets: [{ name: store, url: "http://s", ${keys} }] }`),
+    true,
+  ),
+});
+
+const behind = (seconds: number, keys: string): Partial<Facts> => ({
+  ...running({ tandem_forward_lag_seconds: [{ labels, value: seconds }] }),
+  configured: configuredFacts(configFromText(`forward: { targets: [{ name: store, ${keys} }] }`), true),
+});
+const AZURE = 'url: "http://proxy/dataCollectionRules/dcr-1/streams/Microsoft-PrometheusMetrics/api/v1/write"';
+const AMAZON = 'url: "http://proxy/workspaces/ws-1/api/v1/remote_write"';
+const AZURE_GAP =
+  'failing: Target store will have a gap: Azure Monitor takes no samples older than 20 minutes, and it is further behind (and 1 more finding).';
+
+function judge(facts: Partial<Facts>) {
+  return judgeOverview({
+    ...{ instances: [instanceOf(FLOWING)], problem: null, recent: () => [1, 2], pairFindings: [], errors: {} },
+    ...{ configured: CONFIGURED, log: { driver: 'kafka', partitions: 8 } },
+    ...{ senders: { clusters: 1, replicas: 2, failoversIn24h: 0 }, alerts: null },
+    ...facts,
+  });
+}
+
+// prettier-ignore
+const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: string])[] = [
+  ['a stream that flows', {}, WELL],
+  ['no target', { ...running({ tandem_forward_claimed_partitions: [] }), configured: { ...CONFIGURED, targets: [], hasRollups: false } }, 'warning: No target is configured, so samples reach no store.'],
+  ['rules in place of a target', { ...running({ tandem_forward_claimed_partitions: [] }, { services: ['ingest', 'dedup', 'rollup'] }), configured: { ...CONFIGURED, targets: [], hasRollups: true } }, 'ok: All is well: samples arrive, and rules are evaluated.'],
+  ['senders of which none is a pair', running({ tandem_dedup_dropped_samples_total: [] }), 'idle: Samples arrive. Not checked yet: that a pair is deduplicated.'],
+  ['a target that has not answered yet', running(NOTHING_TAKEN), 'idle: Samples arrive. Not checked yet: that samples reach store.'],
+  ['a target that refuses every sample', running({ ...NOTHING_TAKEN, ...dropped('refused') }), 'failing: Target store takes nothing: it refuses every sample.'],
+  ['a target that refuses every request without a count', running({ ...NOTHING_TAKEN, ...dropped('refused'), tandem_forward_unconfirmed_samples_total: lately({}) }), 'failing: Target store has refused every request, and may have taken nothing.'],
+  ['relabeling that leaves nothing', running({ ...NOTHING_TAKEN, ...dropped('relabeled') }), 'warning: Target store has got no sample yet, because its write_relabel_configs have left out all of them.'],
+  ['an age limit', running(dropped('too-old')), 'failing: Samples for store were dropped: they were too old.'],
+  ['too many clusters', running({ tandem_dedup_dropped_samples_total: lately({ reason: 'too-many-clusters' }) }), 'failing: Dedup drops samples because of a limit (too-many-clusters).'],
+  ['samples out of order', running({ tandem_dedup_dropped_samples_total: lately({ reason: 'out-of-order' }) }), 'warning: Dedup drops samples that are older than the newest of their series.'],
+  ['requests that are repeated', running({ tandem_ingest_refused_requests_total: lately({ reason: 'overloaded' }) }), 'warning: Senders had to repeat requests (overloaded).'],
+  ['a first start', { ...running(UNHEARD, { startedAtMs: NOW_MS - 5000 }), ...NO_SENDERS }, 'idle: Tandem is running, and waits for samples.'],
+  ['a first start that nobody sends to', { ...running(UNHEARD), ...NO_SENDERS }, 'warning: No sender has been heard since ingest started.'],
+  ['a restart that nobody sends to', running(UNHEARD), 'failing: No sender has been heard since ingest started.'],
+  ['senders that stop', { ...running({ ...UNHEARD, tandem_ingest_samples_total: [{ quiet: 120 }] }), ...SILENT_PAIR }, 'failing: No sender has been heard for over two minutes.'],
+  ['one cluster that stops', SILENT_PAIR, 'failing: Cluster c has gone silent.'],
+  ['no dedup', { ...running({}, { services: ['ingest', 'forward'] }), ...SILENT_PAIR }, 'failing: No instance of dedup is running, so nothing new reaches the targets.'],
+  ['no forward for two targets', { ...running({ tandem_forward_claimed_partitions: [] }, { services: ['ingest', 'dedup'] }), configured: { ...CONFIGURED, targets: ['a', 'b'], hasRollups: false } }, 'failing: No instance of forward is running, so no target receives samples.'],
+  ['rules without rollup', { configured: { ...CONFIGURED, targets: [], hasRollups: true } }, 'failing: No instance of rollup is running, so no rules are evaluated.'],
+  ['a crash of everything', { instances: [{ ...instanceOf(FLOWING), isSilent: true }] }, 'failing: No instance of ingest is running, so no samples are accepted (and 3 more findings).'],
+  ['a crash of one of two', { instances: [instanceOf(FLOWING), { ...instanceOf(STOPPED, { url: 'http://two' }), isSilent: true }] }, 'warning: http://two has stopped reporting.'],
+  ['a sender at the wrong port', running({ tandem_http_requests_not_admitted_total: [{ labels: { route: '/api/v1/write', status: '403' }, quiet: 1 }] }), 'failing: Remote writes were not admitted (403), so their samples do not arrive.'],
+  ['alerts without a password', running({ tandem_http_refused_alert_posts_total: lately({ status: '401' }) }), 'failing: Posts of alerts were refused (401), so nobody is notified of them.'],
+  ['a browser that is asked for its password', running({ tandem_http_requests_not_admitted_total: [{ labels: { route: '/', status: '401' }, quiet: 1 }] }), WELL],
+  ['an instance that is not ready', running({}, { notReady: ['kafka: denied'] }), 'warning: http://one:9460 is not ready.'],
+  ['dedup behind', running({ tandem_dedup_lag_seconds: [{ value: 60 }] }), 'warning: Dedup is behind.'],
+  ['dedup stopped', running({ tandem_dedup_lag_seconds: [{ value: 15 }], tandem_dedup_received_samples_total: [{ quiet: 15 }] }), 'failing: Dedup has stopped.'],
+  ['rollup behind', running({ tandem_rollup_lag_seconds: [{ value: 90 }], tandem_rollup_selected_samples_total: [{ quiet: 1 }] }, { services: ['ingest', 'dedup', 'forward', 'rollup'] }), 'warning: Rollup is behind.'],
+  ['a target with nothing to send', running({ tandem_forward_samples_total: [{ labels, quiet: 500 }] }), WELL],
+  ['a target that stops', running({ ...STOPPED, tandem_forward_retries_total: [...lately({ reason: 'timeout' }, 50), ...lately({ reason: 'network' })] }), 'failing: Target store has stopped: it cannot be reached.'],
+  ['a target that stops without a retry', running({ ...STOPPED, tandem_forward_retries_total: lately({ reason: 'network' }, 3000) }), 'failing: Target store has stopped.'],
+  ['a target that throttles', running({ tandem_forward_lag_seconds: [{ labels, value: 61 }], tandem_forward_retries_total: lately({ reason: 'throttled' }) }), 'warning: Target store is behind: it asks Tandem to slow down.'],
+  ['a broken target, before it lags', running(failure('misconfigured')), 'failing: Target store is broken: it takes no samples at this URL.'],
+  ['a target that denies access', running({ ...STOPPED, ...failure('not-accepted') }), 'failing: Target store is broken: it does not accept the requests.'],
+  ['Azure Monitor without a lag', behind(0, AZURE), WELL],
+  ['Azure Monitor beyond its limit', behind(1201, AZURE), AZURE_GAP],
+  ['a store with a token for Azure Monitor', behind(1201, 'url: "http://s", azuread: { sdk: {} }'), AZURE_GAP],
+  ['a store with a token of another scope', behind(9000, 'url: "http://s", azuread: { sdk: {}, scope: own }'), 'warning: Target store is behind.'],
+  ['Amazon within its limit', behind(3600, AMAZON), 'warning: Target store is behind.'],
+  ['Amazon beyond its limit', behind(3601, AMAZON), 'failing: Target store will have a gap: Amazon takes no samples older than an hour, and it is further behind (and 1 more finding).'],
+  ['a short outage', running(failure('network')), WELL],
+  ['tenants in one place', twoTenants(''), 'warning: Several tenants end up in one place at store, where their equal series become one: a, b.'],
+  ['tenants that are meant to be merged', twoTenants('merge_tenants: true'), WELL],
+  ['tenants that are passed on', twoTenants('tenant_header: X-Scope-OrgID'), WELL],
+  ['a target for one of two tenants', twoTenants('tenants: [a]'), WELL],
+  ['retention nearly used', running({ tandem_forward_retention_used_ratio: [{ labels, value: 0.75 }] }), 'failing: Retention is about to remove samples that have not reached store.'],
+  ['loss to retention', running({ tandem_dedup_lost_to_retention_records_total: [{ quiet: 1 }] }), 'failing: Retention has removed samples before they were read.'],
+  ['a target that loses samples', running(LOSING), 'failing: Retention has removed samples that had not reached store.'],
+  ['a loss that could not be counted', running({ tandem_forward_lost_to_retention_records_total: lately({}) }), 'failing: Retention has removed samples before they were read.'],
+  ['rejects', running({ tandem_forward_dropped_samples_total: lately({ reason: 'refused' }) }), 'failing: Samples for store were dropped: it has refused them.'],
+  ['partial refusals', running({ tandem_forward_unconfirmed_samples_total: lately({}) }), 'warning: Samples for store may be missing, because requests were refused in part.'],
+  ['old rejects', running({ tandem_forward_dropped_samples_total: lately({ reason: 'refused' }, 300) }), WELL],
+  ['relabeling', running({ tandem_forward_dropped_samples_total: lately({ reason: 'relabeled' }) }), WELL],
+  ['rejects of dedup', running({ tandem_dedup_rejected_records_total: lately({ reason: 'unreadable' }) }), 'failing: Dedup has rejected records (unreadable).'],
+  ['refused requests', running({ tandem_ingest_refused_requests_total: lately({ reason: 'too-large' }) }), 'failing: Ingest has refused requests or samples (too-large).'],
+  ['a full disk', running({ tandem_ingest_refused_requests_total: lately({ reason: 'log-full' }) }), 'failing: Ingest cannot append to the log (log-full).'],
+  ['a disk that is known to be full', running({ tandem_log_disk_full: [{ labels: { path: '/data' }, value: 1 }] }), 'failing: The disk of /data is full, so samples wait at their senders.'],
+  ['a log that is full of a backlog', running({ tandem_log_disk_full: [{ labels: { path: '/data' }, value: 1 }], tandem_log_waits_for: [{ labels: { consumers: 'forward to store' } }] }), 'failing: The log in /data is full and waits for forward to store, so samples wait at their senders.'],
+  ['room for a short outage', running({ tandem_log_bridgeable_outage_seconds: [{ value: 3599 }] }), 'warning: The log has room for less than an hour of samples that no store takes.'],
+  ['room for an hour', running({ tandem_log_bridgeable_outage_seconds: [{ value: 3600 }] }), WELL],
+  ['history freed for space', running({ tandem_log_freed_needed_bytes_total: [{ quiet: 1 }] }), 'warning: The log is so short of space that it frees rejects, or the history of samples, notifications and commands.'],
+  ['long windows that were trimmed', running({ tandem_rollup_long_window_trimmed_seconds: [{ value: 1800 }] }), 'warning: The long windows of rules do not fit the log, so they have lost their oldest samples.'],
+  ['a target that loses samples to damage', running({ ...LOSING, tandem_log_damaged_ranges: [{ value: 1 }] }), 'failing: Damage to the log, or retention, has removed samples that had not reached store.'],
+  ['loss to damage', running({ tandem_dedup_lost_to_retention_records_total: [{ quiet: 1 }], tandem_log_damaged_ranges: [{ value: 1 }] }), 'failing: Damage to the log, or retention, has removed samples before they were read.'],
+  ['a disk that has room again', running({ tandem_log_disk_full: [{ labels: { path: '/data' }, value: 0 }] }), WELL],
+  ['writes to a wrong path', running({ tandem_http_misdirected_writes_total: lately({ reason: 'unknown-path' }) }), 'failing: Remote writes go to a wrong path or service, and their samples are lost (unknown-path).'],
+  ['a wrong scheme', running({ tandem_http_client_errors_total: lately({ reason: 'http-to-tls-port' }) }), 'warning: A client uses the wrong scheme (http-to-tls-port). If it is a sender, its samples do not arrive.'],
+  ['a slow client', running({ tandem_http_client_errors_total: lately({ reason: 'timeout' }) }), WELL],
+  ['a cluster that explodes', running({ tandem_dedup_sudden_growth_series: [{ labels: { user: 't', cluster: 'eu' }, value: 9000 }] }), 'warning: The series of cluster eu have more than doubled within an hour.'],
+  ['other senders that explode', running({ tandem_dedup_sudden_growth_series: [{ labels: { user: 't', cluster: '' }, value: 9000 }] }), 'warning: The series of senders of t that are no pair have more than doubled within an hour.'],
+  ['a limit of series that is near', running({ tandem_ingest_series_limit_used_ratio: [{ labels: { user: 't', cluster: '' }, value: 0.8 }] }), 'warning: Tenant t or one of its clusters is near its limit of series, or has reached it.'],
+  ['a rule that removes an HA label', running({ tandem_ingest_relabel_unpaired_requests_total: lately({ label: 'cluster' }) }), 'failing: ingest.relabel_configs remove the label cluster, so pairs are not deduplicated.'],
+  ['Redis away', running({ tandem_dedup_lease_store_up: [{ value: 0 }] }), 'warning: The lease store does not answer.'],
+  ['a quota', running({ tandem_log_throttled_seconds_total: lately({ requests: 'produce' }) }), 'warning: Kafka throttles Tandem’s requests (produce), because a quota is used up.'],
+  ['expired offsets', running({ tandem_log_expired_positions_total: lately({ group: 'g' }) }), 'warning: Kafka had deleted the offsets of g, so Tandem has resumed from its copy of them.'],
+  ['rules that fail', running({ tandem_rollup_rule_evaluation_failures_total: ['a', 'b', 'c', 'd', 'e'].flatMap((group) => lately({ rule_group: group })) }), 'warning: Rules have failed in a, b, c and 2 more.'],
+  ['missed evaluations', running({ tandem_rollup_rule_group_iterations_missed_total: lately({ rule_group: 'g' }) }), 'warning: Evaluations of g were missed.'],
+  ['alerts without a destination', running({ tandem_rollup_notifications_without_destination: [{ value: 1 }] }), 'failing: Alerting rules are enabled, but their alerts have nowhere to go.'],
+  ['an Alertmanager that is down', running({ tandem_rollup_notifications_failing: [{ labels: { alertmanager: 'a' }, value: 1 }, { labels: { alertmanager: 'b' }, value: 0 }] }), 'failing: Alerts from rules cannot be sent to a.'],
+  ['refused alerts', running({ tandem_rollup_notifications_dropped_total: lately({ alertmanager: 'a', reason: 'refused' }) }), 'warning: Alerts from rules have not reached a (refused).'],
+  ['alerting rules that are far behind', running({ tandem_rollup_alerting_group_behind_seconds: [{ labels: { rule_group: 'g' }, value: 400 }, { labels: { rule_group: 'h' }, value: 200 }] }), 'failing: The alerting rules of g are more than five minutes behind, so new alerts wait.'],
+  ['rules in the future', running({ tandem_rollup_ahead_seconds: [{ labels: {}, value: 3600 }] }), 'failing: Rules stand still, because they have been evaluated for a time that has not come.'],
+  ['rules without a cluster', running({ tandem_rollup_incomplete_evaluations_total: lately({ tenant: 't', cluster: 'eu' }) }), 'warning: Rules were evaluated without samples of eu, so their results may be wrong.'],
+  ['rules without other senders', running({ tandem_rollup_incomplete_evaluations_total: lately({ tenant: 't', cluster: '' }) }), 'warning: Rules were evaluated without samples of senders of t that are no pair.'],
+  ['a rule that the senders keep', running({ tandem_rollup_withheld_samples_total: lately({ rule_group: 'g', metric: 'cluster:x:sum' }) }), 'warning: Senders also record cluster:x:sum, so targets get their series and not Tandem’s.'],
+  ['failed notifications', running({ alertmanager_notifications_failed_total: lately({ integration: 'slack' }) }), 'warning: Notifications by slack have failed.'],
+  ['an instance too old for compact', running({ tandem_stream_compact_held_back: lately({ reason: 'old-instance', by: 'http://old' }) }), 'warning: stream.encoding is compact, but ingest writes snappy: http://old is too old to read it.'],
+  ['compact without the reports', running({ tandem_stream_compact_held_back: lately({ reason: 'no-reports', by: 'denied' }) }), 'warning: stream.encoding is compact, but ingest writes snappy: it cannot see whether all instances read it (denied).'],
+  ['keys that wait for a restart', running({ tandem_config_awaiting_restart: ['d', 'c', 'b', 'a'].map((key) => ({ labels: { key } })) }), 'warning: A reload has changed a, b, c, d, which take effect only after a restart.'],
+  ['relabeling that drops some', running({ tandem_ingest_relabel_dropped_samples_total: lately({}) }), WELL],
+  ['relabeling that drops all', { ...running({ ...UNHEARD, tandem_ingest_relabel_dropped_samples_total: lately({}) }), ...SILENT_PAIR }, 'failing: Samples arrive, but ingest.relabel_configs drop all of them.'],
+  ['a failed reload', running({ tandem_config_last_reload_successful: [{ value: 0 }] }), 'warning: The last reload failed, so a restart would fail too.'],
+  ['an alerts service that is away', { errors: { alerts: 'refused' } }, 'warning: The alerts cannot be counted.'],
+  ['the log away', { instances: [{ ...instanceOf(FLOWING), isSilent: true }], problem: { kind: 'away', message: 'm' }, errors: { pairs: 'm' }, ...SILENT_PAIR }, 'failing: The log cannot be reached.'],
+  ['tandem up without the topic', UNUSABLE, WELL],
+  ['a console without the topic', { ...UNUSABLE, instances: [instanceOf({}, { services: ['console'] })] }, 'warning: The reports of the services cannot be read.'],
+  ['a warning and a failure', running({ ...STOPPED, tandem_dedup_lag_seconds: [{ value: 60 }] }), 'failing: Target store has stopped (and 1 more finding).'],
+];
+
+test.each(CASES)('the verdict on %s', (_name, facts, expected) => {
+  const { health, sentence } = judge(facts).verdict;
+  expect(`${health}: ${sentence}`).toBe(expected);
+});
+
+test('an arrow has the rates of all instances and the age of the worst', () => {
+  const other = instanceOf({ ...FLOWING, tandem_dedup_lag_seconds: [{ value: 3 }] }, { id: 'two' });
+  expect(judge({ instances: [instanceOf(FLOWING), other] })).toMatchObject({
+    ingest: { health: 'ok', samplesPerSecond: 400, ageSeconds: 1, recent: [2, 4] },
+    dedup: { health: 'ok', samplesPerSecond: 400, ageSeconds: 3 },
+    emittedPerSecond: 200,
+    targets: [{ name: 'store', flow: { health: 'ok', samplesPerSecond: 200, ageSeconds: 0 } }],
+  });
+});
+
+test('a target that stops is the only red arrow, and shows no rate', () => {
+  const { ingest, dedup, targets } = judge(running(STOPPED));
+  expect([ingest.health, dedup.health]).toEqual(['ok', 'ok']);
+  expect(targets[0]?.flow).toMatchObject({ health: 'failing', samplesPerSecond: 0, ageSeconds: 20 });
+});
+
+test.each(['misconfigured', 'server-error'])('a target that fails as %s is red, with its own answer', (reason) => {
+  expect(judge(running({ ...STOPPED, ...failure(reason) }))).toMatchObject({
+    targets: [{ flow: { health: 'failing' } }],
+    findings: [{ remedy: expect.stringMatching(/The error is: the answer$/u) }],
+  });
+});
+
+test('a target that takes nothing is red, with its answer and a remedy for that reason alone', () => {
+  const { targets, findings } = judge(running({ ...NOTHING_TAKEN, ...dropped('refused') }));
+  expect(targets[0]?.flow.health).toBe('failing');
+  expect(findings.map(({ remedy }) => remedy)).toEqual([
+    'Remove the cause, and send them again with "tandem rejects retry". Its answer is: HTTP 400: no such tenant',
+  ]);
+  expect(judge(running(dropped('custom-buckets-on-1.0'))).findings[0]?.remedy).toContain('protobuf_message');
+});
+
+test.each(['out of order sample', 'duplicate sample for timestamp', '(err-mimir-sample-out-of-order)'])(
+  'a store that answers "%s" may have a second writer',
+  (detail) => {
+    const refusal = { tandem_forward_refusal: [{ labels: { ...labels, detail } }] };
+    const [finding] = judge(running({ ...dropped('refused'), ...refusal })).findings;
+    expect(finding).toMatchObject({ health: 'failing', remedy: expect.stringContaining('a second Tandem') });
+  },
+);
+
+test('a loss to retention is told in samples and times, over all instances', () => {
+  expect(judge(running(LOSING)).findings[0]?.remedy).toContain('lost 1,200 samples, from 10:00 to 10:20.');
+  const instances = [instanceOf({ ...FLOWING, ...LOSING }), instanceOf(lost(34, 'estimate', '09:50', '10:10'))];
+  expect(judge({ instances }).findings[0]?.remedy).toContain('an estimated 1,234 samples, from 09:50 to 10:20.');
+});
+
+test('the first steps name an ingest that runs apart, and end with the first samples', () => {
+  const first = { ...running(UNHEARD), ...NO_SENDERS };
+  expect(judge(first).firstSteps).toEqual({ ingestUrl: null, clusterLabel: 'c', replicaLabel: 'r' });
+  const apart = judge({ ...first, configured: { ...CONFIGURED, servesIngest: false } });
+  expect(apart.firstSteps?.ingestUrl).toBe('http://one:9460');
+  const separate = judge({ ...first, configured: { ...CONFIGURED, sendersPort: 9459 } });
+  expect(separate.firstSteps?.ingestUrl).toBe('http://one:9459');
+  expect(judge(NO_SENDERS).firstSteps).toBeNull();
+});
+
+test('warns while web pages can control an instance, and keeps the verdict on the stream', () => {
+  const withGauge = (value: number) =>
+    judge(running({ tandem_web_open_to_pages: [{ labels: { key: 'web.allowed_hosts' }, value }] }));
+  const { verdict, findings } = withGauge(1);
+  expect(findings).toMatchObject([{ health: 'warning', paste: 'web:\n  allowed_hosts: [localhost]' }]);
+  expect(withGauge(0)).toMatchObject({ verdict, findings: [] });
+});

@@ -1,0 +1,25 @@
+import { expect, test } from '@jest/globals';
+import { instanceOf, NOW_MS } from '@tandem/admin/test/reports';
+import type { LogUsage } from '@tandem/log/embedded';
+
+import { spaceFacts } from '../../src/findings/log-space.ts';
+import { configFromText } from '../config.ts';
+
+function topicOf(name: string, reachesBackToMs: number): LogUsage['topics'][number] {
+  const empty = { bytes: 0, appendedBytes: 0, undeliveredBytes: 0, oldestMs: undefined, waitsFor: [] };
+  return { ...empty, topic: `tandem.${name}`, reachesBackToMs };
+}
+
+test.each([
+  [5400, '1h 30m at today’s rate, until it is full'],
+  [86_400, '6h, its retention time'],
+  [Infinity, 'unknown length, as no samples arrive'],
+])('room for %d seconds bridges an outage of %s', (value, text) => {
+  const instances = [instanceOf({ tandem_log_bridgeable_outage_seconds: [{ value }] })];
+  const topics = [topicOf('samples', NOW_MS), topicOf('deduped', NOW_MS - 600_000)];
+  const usage = { bytes: 0, limitBytes: 1_000_000, isFull: false, freedEarlyBytes: 0, freedNeededBytes: 0, topics };
+  expect(Object.fromEntries(spaceFacts(configFromText(''), usage, instances, NOW_MS))).toMatchObject({
+    'Bridges an outage of': text,
+    'Replay reaches back to': expect.stringContaining('(10m ago)'),
+  });
+});

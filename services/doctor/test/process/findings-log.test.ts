@@ -1,0 +1,45 @@
+import { expect, test } from '@jest/globals';
+import { instanceOf } from '@tandem/admin/test/reports';
+import type { Finding } from '@tandem/api/common';
+import type { LogFields } from '@tandem/runtime/telemetry';
+
+import { reportedFacts } from '../../src/findings/facts.ts';
+import { FindingsLog, ownFindings } from '../../src/process/findings-log.ts';
+import { configFromText } from '../config.ts';
+
+/** Returns the lines that are logged for the findings at each second. */
+function logged(looks: Readonly<Record<number, readonly Finding[]>>): readonly string[] {
+  const lines: string[] = [];
+  const at = (level: string) => (fields: LogFields, message: string) =>
+    void lines.push([level, message, ...Object.values(fields)].join(' | '));
+  const log = new FindingsLog({ debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') });
+  for (const [second, findings] of Object.entries(looks)) log.update(findings, Number(second) * 1000);
+  return lines;
+}
+
+const warning = (problem: string): Finding => ({ health: 'warning', problem, remedy: 'r' });
+
+test('a finding is logged with its remedy when it appears, and once when it has ended', () => {
+  const doubled: Finding = { health: 'failing', problem: 'p', remedy: 'r', paste: 'a: b', link: '#/pairs' };
+  expect(logged({ 0: [doubled], 5: [doubled], 35: [], 40: [] })).toEqual([
+    'error | problem found | p | r | a: b',
+    'info | problem has ended | p',
+  ]);
+});
+
+test('a finding that comes and goes, or whose figure changes, is logged once', () => {
+  const at = (figure: number): Finding[] => [
+    warning(`${figure} clusters have a pin.`),
+    warning(`Cluster c is ahead (b, by ${figure}s).`),
+  ];
+  expect(logged({ 0: at(5), 29: [], 30: at(6) })).toHaveLength(2);
+});
+
+test('a process that does not lead reports its own trouble, and misses no other service', () => {
+  const metrics = { tandem_ingest_refused_requests_total: [{ labels: { reason: 'too-large' }, quiet: 1 }] };
+  const instances = [instanceOf(metrics, { services: ['ingest'] })];
+  const config = configFromText('forward: { targets: [{ name: store, url: "http://s" }] }');
+  expect(ownFindings(reportedFacts(config, { instances, problem: null, recent: () => [] }))).toMatchObject([
+    { problem: 'Ingest has refused requests or samples (too-large).' },
+  ]);
+});

@@ -1,0 +1,44 @@
+// Gives `@tandem/doctor` the configuration and the drivers.
+import { openKeys } from '@tandem/access';
+import type { Installation, Installations } from '@tandem/doctor';
+import { createLogger, NO_LOGGER } from '@tandem/runtime/telemetry';
+
+import { VERSION } from '../version.ts';
+import { inspectConfig, loadConfig } from './config/load.ts';
+import type { TandemConfig } from './config/schema.ts';
+import { followSpread } from './log/active-layout.ts';
+import { instancesTopicOf, openLeases } from './log/drivers.ts';
+import { isLogMissing, openExistingLog } from './log/existing-log.ts';
+import { essentialTopics } from './log/window-topics.ts';
+import { securityOf } from './security.ts';
+
+export const INSTALLATIONS: Installations = {
+  load: (argv) => installationOf(loadConfig(argv).config),
+  inspect(argv) {
+    const { loaded, problems } = inspectConfig(argv);
+    return { loaded: loaded && { ...loaded, installation: installationOf(loaded.config) }, problems };
+  },
+};
+
+export function installationOf(config: TandemConfig): Installation {
+  const { storage, stream, web, alerts } = config;
+  return {
+    config,
+    version: VERSION,
+    at: (path) => installationOf({ ...config, storage: { ...storage, path } }),
+    isLogMissing: () => isLogMissing(config),
+    essentialTopics: () => essentialTopics(config),
+    async openLog(logger, requestTimeoutMs = Infinity) {
+      const kafka = { ...stream.kafka, request_timeout: Math.min(stream.kafka.request_timeout, requestTimeoutMs) };
+      const { config: inForce, onLayout } = followSpread({ ...config, stream: { ...stream, kafka } }, NO_LOGGER);
+      return { log: await openExistingLog(inForce, logger, { onLayout }), config: inForce };
+    },
+    instancesTopic: (log) => instancesTopicOf(config, log),
+    openLeases: () => openLeases(config, NO_LOGGER),
+    async openKeys() {
+      const security = await securityOf(config, createLogger({ level: 'error', format: 'logfmt' }));
+      const hasDefaultCors = alerts.config_file !== undefined && alerts.cors_origin === undefined;
+      return openKeys({ web, security, hasDefaultCors });
+    },
+  };
+}
