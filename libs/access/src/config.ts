@@ -31,7 +31,7 @@ export const webSection = section({
     .array(hostName)
     .default([])
     .describe(
-      'Host names under which Tandem answers, so that a web page cannot point its own name at it. `*.example.org` stands for all names below. IP addresses, localhost and the host of the external URL always pass, as do the samples and alerts of senders. An empty list allows all names.',
+      'Host names under which Tandem answers, against DNS rebinding. `*.example.org` stands for all names below. IP addresses, localhost, the external URL’s host, and senders’ samples and alerts always pass. An empty list allows all names.',
     ),
   allowed_origins: z
     .array(origin)

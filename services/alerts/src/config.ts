@@ -18,7 +18,7 @@ export const alertsSection = section({
     .array(z.string().min(1))
     .default([])
     .describe(
-      'Labels to remove from incoming alerts, so that alerts differing only in them are merged. Use it for a replica label that Prometheus does not drop itself. `tandem up` always removes dedup.replica_label and extra_replica_labels, and removes a tenant’s own in dedup.overrides from alerts that have that tenant’s cluster label.',
+      'Labels to remove from incoming alerts, so that alerts differing only in them are merged. Use it for a replica label that Prometheus does not drop itself. `tandem up` always removes dedup’s replica labels.',
     ),
   mode: z
     .enum(['all', 'owners'])

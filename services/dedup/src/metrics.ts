@@ -49,7 +49,7 @@ export const DEDUP_METRICS = {
   }),
   dropped: counter({
     name: 'tandem_dedup_dropped_samples_total',
-    help: 'Dropped samples by reason: standby, too-many-clusters, too-many-replicas, series-limit (removed by ingest), no-samples, unelected (a spread cluster awaits an election, after which they are re-read), repeat (already emitted, or too old to check), out-of-order (older than the last in the series and not allowed), seam (held back because the series continues from an earlier epoch), fill (held back because the series has a hole, ends, or comes from a standby; most of these are emitted later), reject.',
+    help: 'Dropped samples by reason: standby, too-many-clusters, too-many-replicas, series-limit, no-samples, repeat, out-of-order, reject, unelected (re-read after a spread cluster’s election), seam (its series continues from an earlier epoch), fill (held at a hole, and mostly emitted later).',
     labels: ['reason'],
   }),
   overLimit: counter({
@@ -69,7 +69,7 @@ export const DEDUP_METRICS = {
   }),
   senderVerdict: gauge({
     name: 'tandem_dedup_sender_verdict',
-    help: "1 for a sender's verdict over the last minutes: ok, alone (no other replica is sending), other-targets (a standby has targets that the elected replica lacks), shared (two senders use one replica name), clock-ahead, replica-label-missing or cluster-label-missing (its series are not deduplicated, and the missing label is empty here).",
+    help: "1 for a sender's verdict over the last minutes: ok, alone (no other replica sends), other-targets (a standby has extra targets), shared (two senders use one replica name), clock-ahead, replica-label-missing or cluster-label-missing (not deduplicated; that label is empty here).",
     labels: ['user', 'cluster', 'replica', 'verdict'],
   }),
   sendersOverlooked: counter({

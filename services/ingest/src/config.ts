@@ -1,6 +1,6 @@
 import { tenantKeys } from '@tandem/access/config';
 import { relabelConfigs, relabelingOf } from '@tandem/remote-write/relabel-config';
-import { type ConfigOf, duration, section, size } from '@tandem/runtime/config';
+import { type ConfigOf, duration, section, size, unlisted } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import type { LimitSettings, TenantLimits } from './limits.ts';
@@ -76,12 +76,14 @@ export const ingestSection = section({
     .describe(
       'Maximum total size of in-flight requests. One tenant gets three quarters of what the others leave. Further requests get 503 with Retry-After.',
     ),
-  retry_after: z
-    .int()
-    .min(1)
-    .max(3600)
-    .default(5)
-    .describe('Value of Retry-After, in seconds, when the log cannot accept a request.'),
+  retry_after: unlisted(
+    z
+      .int()
+      .min(1)
+      .max(3600)
+      .default(5)
+      .describe('Value of Retry-After, in seconds, when the log cannot accept a request.'),
+  ),
   max_future: duration({ min: '1s' })
     .prefault('10m')
     .describe('Maximum time a sample may be in the future. Later samples are dropped, and the request gets 400.'),
@@ -110,7 +112,7 @@ export const ingestSection = section({
   max_samples_per_second: rate()
     .default(0)
     .describe(
-      'Rate limit per tenant and instance, with a burst of 20 seconds’ worth. A backlog of up to a day counts at the time of its samples. Excess requests get 429 with Retry-After, which Prometheus only retries with retry_on_http_429. 0 means unlimited.',
+      'Rate limit per tenant and instance, with a burst of 20 seconds’ worth. A backlog of up to a day counts at its samples’ time. Excess requests get 429, which Prometheus only retries with retry_on_http_429. 0 means unlimited.',
     ),
   max_series_per_cluster: rate()
     .default(0)

@@ -73,7 +73,7 @@ const alertingSection = section({
   max_delay: duration({ min: '1s', max: '1h' })
     .optional()
     .describe(
-      'Longest time for which alerting rules wait for late clusters and series, except after an outage of Tandem. Without it they wait 10s, or as long as recording rules do if dedup.watermark_early is off or dedup.watermark_patience is changed. 1h always waits that long.',
+      'Longest wait of alerting rules for late clusters and series, except after an outage of Tandem. With 1h they wait as long as recording rules. The default is 10s, or 1h once you change dedup.watermark_delay or dedup.watermark_patience.',
     ),
   ...notifierKeys,
 });

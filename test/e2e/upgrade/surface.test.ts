@@ -3,9 +3,9 @@ import { ROOT } from '@tandem/testing';
 
 import { oldSurface } from './fixtures.ts';
 import { OLD_COMMITS } from './old-build.ts';
-import { referenceOf, surfaceOf, withdrawn } from './surface.ts';
+import { everyKey, referenceOf, surfaceOf, withdrawn } from './surface.ts';
 
-const pages = referenceOf(ROOT);
+const pages = [...referenceOf(ROOT), everyKey()];
 
 describe.each(OLD_COMMITS)('what %s offered', (commit) => {
   const before = oldSurface(commit);

@@ -1,6 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { configKeys } from '@tandem/runtime/config';
+import { tandemSchema } from '@tandem/tandem';
+
 /** What users can rely on, such as `topic samples`, each with its properties, such as `retention 6h`. */
 export type Surface = Readonly<Record<string, readonly string[]>>;
 
@@ -40,6 +43,20 @@ export function referenceOf(root: string): readonly Page[] {
   return GENERATED.map((path) => ({ path, text: readFileSync(join(root, 'docs/reference', path), 'utf8') })).filter(
     ({ text }) => text.includes('Made by `npm run generate`'),
   );
+}
+
+/** Lists every key of today's schema as the released builds did. Today's reference no longer has a row for each. */
+export function everyKey(): Page {
+  const code = (text: string | undefined): string => (text === undefined || text === '' ? '' : `\`${text}\``);
+  const rows = configKeys(tandemSchema).map(({ path, type, required, default: value, flag, env }) => [
+    code(path),
+    type.replaceAll('|', '\\|'),
+    required ? 'required' : code(value),
+    '',
+    `${code(flag)} ${code(env)}`,
+  ]);
+  const lines = [['key'], ['---'], ...rows].map((cells) => `| ${cells.join(' | ')} |\n`);
+  return { path: 'config.md', text: lines.join('') };
 }
 
 /** Reads the reference pages that a build renders from its own definitions. */

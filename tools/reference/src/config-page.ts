@@ -1,7 +1,8 @@
-import { type ConfigKey, configKeys } from '@tandem/runtime/config';
+import { type ConfigKey, listedKeys } from '@tandem/runtime/config';
 import { tandemSchema } from '@tandem/tandem';
 
 import { code, type Page, page, table } from './markdown.ts';
+import { takeSharedBlocks } from './shared-blocks.ts';
 
 /** The keys that most installations need, in the order in which they come to them. */
 const MOST_USED = [
@@ -15,14 +16,17 @@ const MOST_USED = [
   ...['stream.driver', 'stream.kafka.brokers', 'lease.driver', 'lease.redis.url'],
 ];
 
+const COLUMNS = ['key', 'type', 'default', 'description'];
+
 export function configPage(): Page {
-  const keys = configKeys(tandemSchema);
+  const keys = listedKeys(tandemSchema);
   const mostUsed = MOST_USED.map((wanted) => {
     const key = keys.find(({ path }) => path === wanted);
     if (key === undefined) throw new Error(`cannot list ${wanted} as most used: there is no such key`);
     return key;
   });
-  const advanced = keys.filter((key) => !mostUsed.includes(key));
+  const { blocks, rest } = takeSharedBlocks(keys);
+  const advanced = rest.filter((key) => !mostUsed.includes(key));
   return page('config', 'Configuration', [
     'Tandem reads the file in `--config.file`, or `tandem.yaml` in the working directory if it exists. Flags override\n' +
       'environment variables, which override the file. Lists are comma-separated in flags and variables.\n' +
@@ -32,9 +36,18 @@ export function configPage(): Page {
     '## Most used\n',
     keyTable(mostUsed),
     '## Advanced\n',
+    'Keys that several sections have in common are under [shared blocks](#shared-blocks).\n',
     ...[...new Set(advanced.map(sectionOf))].flatMap((section) => [
       `### ${code(section)}\n`,
       keyTable(advanced.filter((key) => sectionOf(key) === section)),
+    ]),
+    '## Shared blocks\n',
+    'Outside a list or a map, these keys have a flag and a variable like any other, such as\n' +
+      '`--lease.redis.tls.ca-file` and `TANDEM_LEASE_REDIS_TLS_CA_FILE`.\n',
+    ...blocks.flatMap(({ title, prefixes, keys: shared }) => [
+      `### ${title}\n`,
+      `These keys go under:\n\n${prefixes.map((prefix) => `- ${code(prefix)}\n`).join('')}`,
+      table(COLUMNS, shared.map(cellsOf)),
     ]),
   ]);
 }
@@ -45,11 +58,12 @@ function sectionOf({ path }: ConfigKey): string {
 
 function keyTable(keys: readonly ConfigKey[]): string {
   const rows = keys.map((key) => [
-    code(key.path),
-    key.type,
-    key.required ? 'required' : code(key.default),
-    key.description,
+    ...cellsOf(key),
     key.flag === undefined ? 'file only' : `${code(key.flag)} ${code(key.env)}`,
   ]);
-  return table(['key', 'type', 'default', 'description', 'flag and variable'], rows);
+  return table([...COLUMNS, 'flag and variable'], rows);
+}
+
+function cellsOf(key: ConfigKey): readonly string[] {
+  return [code(key.path), key.type, key.required ? 'required' : code(key.default), key.description];
 }

@@ -1,6 +1,6 @@
 export { changedKeys, printConfig } from './effective-config.ts';
 export { formatAddress, parseAddress, type Address } from './address.ts';
-export { configKeys, type ConfigKey } from './config-key.ts';
+export { configKeys, type ConfigKey, listedKeys } from './config-key.ts';
 export {
   type ConfigOf,
   type ConfigOutcome,
@@ -24,6 +24,7 @@ export {
   secretUrl,
   section,
   size,
+  unlisted,
   url,
   verbatim,
   type Bounds,

@@ -16,7 +16,7 @@ export const NOTIFICATION_METRICS = {
   }),
   failed: counter({
     name: 'alertmanager_notifications_failed_total',
-    help: 'Notifications that failed, by integration and reason of the last attempt: other, clientError (4xx), serverError (5xx), authError (401, 403), rateLimited (429), contextCanceled (the instance stopped), contextDeadlineExceeded (the flush deadline passed). PagerDuty also reports templateError (as does WeChat), fileReadError, configError, encodingError and requestError. missingContext stays 0.',
+    help: 'Failed notifications, by integration and the last attempt’s reason: other, clientError (4xx), serverError (5xx), authError (401, 403), rateLimited (429), contextCanceled (shutdown), contextDeadlineExceeded (flush deadline). PagerDuty adds templateError (WeChat too), fileReadError, configError, encodingError and requestError. missingContext stays 0.',
     labels: [...INTEGRATION, 'reason'],
   }),
   requests: counter({

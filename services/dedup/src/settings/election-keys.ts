@@ -1,4 +1,4 @@
-import { type ConfigOf, derived, duration, durationOr } from '@tandem/runtime/config';
+import { type ConfigOf, derived, duration, durationOr, unlisted } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import { EVALUATION_INTERVAL_MS } from '../election/observe-record.ts';
@@ -99,13 +99,19 @@ export const electionKeys = {
     .describe(
       'Whether a live elected replica is replaced by a standby that has fresher samples, more samples or more targets up.',
     ),
-  handover_margin: z.number().default(0.25).describe('The lead in score (0 to 1) that a standby needs for a handover.'),
-  handover_after: duration({ min: '15s', max: '1h' })
-    .prefault('1m')
-    .describe('The time for which the standby must keep that lead, in steps of 15s.'),
-  handover_cool_down: duration()
-    .prefault('10m')
-    .describe('The minimum time from an automatic or manual handover to the next automatic one.'),
+  handover_margin: unlisted(
+    z.number().default(0.25).describe('The lead in score (0 to 1) that a standby needs for a handover.'),
+  ),
+  handover_after: unlisted(
+    duration({ min: '15s', max: '1h' })
+      .prefault('1m')
+      .describe('The time for which the standby must keep that lead, in steps of 15s.'),
+  ),
+  handover_cool_down: unlisted(
+    duration()
+      .prefault('10m')
+      .describe('The minimum time from an automatic or manual handover to the next automatic one.'),
+  ),
   overrides: overrideList
     .default([])
     .describe("Settings for individual tenants and clusters. A cluster's override wins over its tenant's."),

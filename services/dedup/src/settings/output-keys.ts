@@ -1,4 +1,4 @@
-import { derived, duration } from '@tandem/runtime/config';
+import { derived, duration, unlisted } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import type {
@@ -59,13 +59,15 @@ export const dedupedKeys = {
   out_of_order: outOfOrderRule()
     .default('drop')
     .describe(
-      'The treatment of samples that come too late to be put in order, but are not repeats. drop keeps them out of the output, and in rejects. pass emits those up to an hour older than the last in their series in separate records, for targets that accept them.',
+      'The treatment of samples that come too late to be put in order, but are not repeats. drop puts them in rejects. pass forwards those up to an hour behind their series, for targets that accept them.',
     ),
   watermark_delay: derived(duration({ min: '10s', max: '1h' }), '70s').describe(
     "The distance by which watermarks in the deduped topic trail the newest samples. Allow 10s for the senders' shards plus the slowest scrape interval, so that watermarks wait for a failover.",
   ),
-  watermark_early: derived(z.boolean(), 'true').describe(
-    'Whether a rule group runs ahead of the watermark as soon as its senders have shown that its samples are complete. The default is false if watermark_delay is set.',
+  watermark_early: unlisted(
+    derived(z.boolean(), 'true').describe(
+      'Whether a rule group runs ahead of the watermark as soon as its senders have shown that its samples are complete. The default is false if watermark_delay is set.',
+    ),
   ),
   watermark_patience: duration({ min: '10s', max: '1d' })
     .prefault('2m')

@@ -1,5 +1,5 @@
 import type { SpreadCluster } from '@tandem/records';
-import { type ConfigOf, duration, section, size } from '@tandem/runtime/config';
+import { type ConfigOf, duration, section, size, unlisted } from '@tandem/runtime/config';
 import type { z } from 'zod';
 
 import { checkElectionSettings } from '../election/settings.ts';
@@ -14,28 +14,34 @@ const writtenSection = section({
   ...labelKeys,
   ...electionKeys,
   ...fillKeys,
-  replay_window: duration({ min: '1s' })
-    .prefault('2m')
-    .describe(
-      'The least span of the deduped topic that is read when a partition is taken over. Older samples are looked up on demand.',
-    ),
+  replay_window: unlisted(
+    duration({ min: '1s' })
+      .prefault('2m')
+      .describe(
+        'The least span of the deduped topic that is read when a partition is taken over. Older samples are looked up on demand.',
+      ),
+  ),
   seam_window: duration({ max: '1h' })
     .prefault('2m')
     .describe(
       'The time for which a target with a hole waits for the scrapes of another replica. It need not match any scrape interval. 0s turns fills and seams off, so that a failover leaves a hole.',
     ),
   ...dedupedKeys,
-  commit_interval: duration({ min: '1ms', max: '10s' })
-    .prefault('100ms')
-    .describe('The time for which input is collected into one transaction.'),
+  commit_interval: unlisted(
+    duration({ min: '1ms', max: '10s' })
+      .prefault('100ms')
+      .describe(
+        'The time for which input is collected into one transaction. Any but the default makes commit_spacing default to 0s.',
+      ),
+  ),
   commit_spacing: duration({ max: '5s' })
     .optional()
     .describe(
-      'Under a steady load, partitions rest between transactions and commit together, at most this far apart. That saves CPU and delays samples by up to this time. The default is 500ms while commit_interval is 100ms, and otherwise 0s, which means no rest.',
+      'Under a steady load, partitions rest between transactions and commit together, at most this far apart. That saves CPU and delays samples by up to this time. The default is 500ms, and 0s means no rest.',
     ),
-  commit_bytes: size({ min: '64KiB', max: '64MiB' })
-    .prefault('4MiB')
-    .describe('The maximum input size of one transaction.'),
+  commit_bytes: unlisted(
+    size({ min: '64KiB', max: '64MiB' }).prefault('4MiB').describe('The maximum input size of one transaction.'),
+  ),
   ...auditKeys,
 });
 

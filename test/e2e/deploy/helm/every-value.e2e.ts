@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { expect, test } from '@jest/globals';
-import { ROOT } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
+import { everyKey } from '../../upgrade/surface.ts';
 import { helm, HELM_FOLDER, type Release, render } from './chart.ts';
 import { configOf, named, ofKind, workloadsOf } from './manifests.ts';
 
@@ -117,7 +117,7 @@ describeWith('the Helm chart drops no value', () => {
   });
 
   test.each(['single', 'split'] as const)('of tandem.yaml in mode %s', async (example) => {
-    const reference = readFileSync(join(ROOT, 'docs/reference/config.md'), 'utf8');
+    const reference = everyKey().text;
     const valid: Record<string, unknown> = {
       'stream.driver': 'kafka',
       'stream.partitions': 9,

@@ -1,6 +1,6 @@
 import { commandPath, commandTree, isConfigured } from '@tandem/admin/command/tandem-command';
 import { ALERT_FLAGS, type Flag } from '@tandem/alerts/flags';
-import { type ConfigKey, configKeys } from '@tandem/runtime/config';
+import { type ConfigKey, listedKeys } from '@tandem/runtime/config';
 import type { Argument, Command, Option } from 'commander';
 
 import { tandemSchema } from '../../setup/config/schema.ts';
@@ -46,7 +46,7 @@ const CONFIG_FLAG: FlagCandidate = { name: '--config.file', summary: 'configurat
 /** Collects what the shells complete from the command tree, the configuration schema and the flags of alerts. */
 export function candidatesOf(program: Command): Candidates {
   const commands = commandTree(program);
-  const keys = configKeys(tandemSchema);
+  const keys = listedKeys(tandemSchema);
   const topics = commands.slice(1).filter((command) => !commandPath(command).startsWith(HELP));
   return {
     places: [...commands.map((command) => placeOf(command, keys)), ...topics.map(helpPlaceOf)],

@@ -1,6 +1,6 @@
 import { CommandExit } from '@tandem/admin/command-exit';
 import { formatExamples, helpWidth, wrapText } from '@tandem/admin/terminal/help-text';
-import { type ConfigKey, configKeys } from '@tandem/runtime/config';
+import { type ConfigKey, configKeys, listedKeys } from '@tandem/runtime/config';
 
 import { type TandemConfig, tandemSchema } from '../../setup/config/schema.ts';
 
@@ -32,9 +32,11 @@ const SOURCES =
 export function configurationHelp(name: string | undefined): string {
   if (name === undefined) return overview();
   const prefix = name.replaceAll('-', '_');
-  const keys = configKeys(tandemSchema).filter(({ path }) =>
-    [path, path.replaceAll('[]', '')].some((spelling) => `${spelling}.`.startsWith(`${prefix}.`)),
-  );
+  const isNamed = ({ path }: ConfigKey): boolean =>
+    [path, path.replaceAll('[]', '')].some((spelling) => `${spelling}.`.startsWith(`${prefix}.`));
+  const listed = listedKeys(tandemSchema).filter(isNamed);
+  // Whoever finds an unlisted key in an old file can still ask for it by name.
+  const keys = listed.length > 0 ? listed : configKeys(tandemSchema).filter(isNamed);
   if (keys.length > 0) return keys.flatMap(describeKey).join('\n');
   const hint = `the sections are ${Object.keys(SECTIONS).join(', ')}`;
   throw CommandExit.usage(`unknown section or key ${JSON.stringify(name)}: ${hint}`);

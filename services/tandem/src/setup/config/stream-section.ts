@@ -94,7 +94,7 @@ export const streamSection = section({
     .enum(['snappy', 'compact'])
     .default('snappy')
     .describe(
-      'How new samples are stored in the log. `compact` takes about a quarter of the bytes of remote write 1.0 for more CPU, and only Tandem can read it. Ingest writes it once every instance can read it. A reload switches it.',
+      'How new samples are stored in the log. `compact` takes about a quarter of the bytes of remote write 1.0 for more CPU, and only Tandem can read it. Ingest writes it once every instance can read it.',
     ),
   samples_retention_time: duration({ min: '10m' })
     .default(6 * 3_600_000)

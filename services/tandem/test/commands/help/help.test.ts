@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { commandPath, commandTree, isConfigured } from '@tandem/admin/command/tandem-command';
 import { ALERT_FLAGS, type FlagTable, parseFlags } from '@tandem/alerts/flags';
 import { formatShortHelp } from '@tandem/alerts/help';
-import { configKeys } from '@tandem/runtime/config';
+import { listedKeys } from '@tandem/runtime/config';
 import type { Command } from 'commander';
 
 import { configurationHelp, SECTIONS } from '../../../src/commands/help/configuration-help.ts';
@@ -11,7 +11,7 @@ import { createProgram } from '../../../src/program.ts';
 import { tandemSchema } from '../../../src/setup/config/schema.ts';
 
 const COMMANDS = commandTree(createProgram()).map((command) => [commandPath(command), command] as const);
-const KEYS = configKeys(tandemSchema);
+const KEYS = listedKeys(tandemSchema);
 
 function helpOf(command: Command): string {
   let text = '';
@@ -119,6 +119,11 @@ describe('tandem help configuration', () => {
     const names = KEYS.flatMap(({ path, flag, env }) => [path, flag ?? path, env ?? path]);
     expect(names.filter((name) => !words.has(name))).toEqual([]);
     expect(tooWide(help)).toEqual([]);
+  });
+
+  test('leaves an unlisted key out of its section, and explains it when it is asked for', () => {
+    expect(configurationHelp('dedup')).not.toContain('dedup.commit_bytes');
+    expect(configurationHelp('dedup.commit_bytes')).toContain('TANDEM_DEDUP_COMMIT_BYTES');
   });
 
   test.each([
