@@ -14,3 +14,5 @@ export { Auditor } from './audit/auditor.ts';
 export { takeCluster } from './commands/cluster-operand.ts';
 export { judgeSenders } from './senders/judge-senders.ts';
 export { dedupSettingsOf, type PairsConfig } from './config.ts';
+export { movePaths, readBase } from './prometheus-config/base-file.ts';
+export { fleetConfigs, REPLICA_NAMES } from './prometheus-config/fleet.ts';

@@ -1,5 +1,6 @@
 import { addOutputOptions } from '@tandem/admin/command/output-option';
 import { TandemCommand } from '@tandem/admin/command/tandem-command';
+import { addCompletionCommand } from '@tandem/admin/completion/cli';
 import { addNflogCommands, addTemplateCommands } from '@tandem/alerts/cli';
 import type { Installations } from '@tandem/doctor';
 import { addDoctorCommand, addTopCommand, addWhyCommand } from '@tandem/doctor/cli';
@@ -11,7 +12,6 @@ import type { Command } from 'commander';
 import { addAlertsCommand } from './commands/alerts/cli.ts';
 import { addBackfillCommand } from './commands/backfill/cli.ts';
 import { addCheckCommands } from './commands/check/cli.ts';
-import { addCompletionCommand } from './commands/completion/cli.ts';
 import { addHelpCommand } from './commands/help/cli.ts';
 import { addLogCommands } from './commands/log/cli.ts';
 import { addPrometheusConfigCommand } from './commands/prometheus-config/cli.ts';
@@ -67,8 +67,14 @@ export function createProgram(): Command {
     .example('tandem demo')
     .description('tour the console with a pair, a failover, a rule and an alert')
     .option('--keep', 'run on with a handover now and then, and give the verdict at Ctrl-C')
-    .runs(async () => (await import('./demo/command.ts')).demo);
-  addCompletionCommand(program);
+    .runs(async () => {
+      const [{ demo }, { DEMO_HOST }] = await Promise.all([
+        import('@tandem/demo/tour/command'),
+        import('./demo-host.ts'),
+      ]);
+      return (_args, flags) => demo(flags, DEMO_HOST);
+    });
+  addCompletionCommand(program, async () => (await import('./commands/parsing/other-flags.ts')).OTHER_FLAGS);
   addHelpCommand(program);
   for (const command of program.commands) if (MOST_USED.has(command.name())) command.helpGroup('Most used:');
   addOutputOptions(program);

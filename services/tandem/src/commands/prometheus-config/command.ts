@@ -5,10 +5,9 @@ import { CommandExit } from '@tandem/admin/command-exit';
 import { tenantFlag } from '@tandem/admin/command/flags';
 import { labelsOfTenants } from '@tandem/dedup';
 import { emitYaml } from '@tandem/go/yaml';
+import { fleetConfigs, movePaths, readBase, REPLICA_NAMES } from '@tandem/pairs';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
-import { movePaths, readBase } from '../../operations/prometheus-config/base-file.ts';
-import { fleetConfigs, REPLICA_NAMES } from '../../operations/prometheus-config/fleet.ts';
 import { loadConfig } from '../../setup/config/load.ts';
 
 interface PrometheusConfigFlags {

@@ -1,10 +1,10 @@
 import { CommandExit } from '@tandem/admin/command-exit';
+import type { SinkReport } from '@tandem/demo/sink/checker';
+import { createSink } from '@tandem/demo/sink/sink';
 import { parseAddress } from '@tandem/runtime/config';
 import { App, EXIT_CODES, runUntilSignal } from '@tandem/runtime/lifecycle';
 import { createLogger, createMetrics } from '@tandem/runtime/telemetry';
 
-import type { SinkReport } from '../../operations/sink/checker.ts';
-import { createSink } from '../../operations/sink/sink.ts';
 import { VERSION } from '../../version.ts';
 
 interface SinkFlags {

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 
 import { bashScript } from './bash.ts';
-import { candidatesOf } from './candidates.ts';
+import { candidatesOf, type OtherFlags } from './candidates.ts';
 import { fishScript } from './fish.ts';
 import { zshScript } from './zsh.ts';
 
@@ -10,6 +10,6 @@ const SCRIPTS = { bash: bashScript, zsh: zshScript, fish: fishScript };
 export type Shell = keyof typeof SCRIPTS;
 
 /** Returns a script that holds all candidates, so that the Tab key never waits for Node.js to start. */
-export function completionScript(shell: Shell, program: Command): string {
-  return SCRIPTS[shell](candidatesOf(program));
+export function completionScript(shell: Shell, program: Command, others: OtherFlags): string {
+  return SCRIPTS[shell](candidatesOf(program, others));
 }

@@ -1,11 +1,12 @@
-import type { TandemCommand } from '@tandem/admin/command/tandem-command';
 import { Argument } from 'commander';
 
+import type { TandemCommand } from '../command/tandem-command.ts';
+import type { OtherFlags } from './candidates.ts';
 import type { Shell } from './script.ts';
 
 const SHELLS: readonly Shell[] = ['bash', 'zsh', 'fish'];
 
-export function addCompletionCommand(program: TandemCommand): void {
+export function addCompletionCommand(program: TandemCommand, loadOtherFlags: () => Promise<OtherFlags>): void {
   program
     .command('completion')
     .description('print a script that completes commands, flags and files in a shell')
@@ -16,6 +17,6 @@ export function addCompletionCommand(program: TandemCommand): void {
     .note('The folder must exist, and for zsh be in $fpath. Write the file again after an upgrade.')
     .action(async (shell: Shell) => {
       const { completionScript } = await import('./script.ts');
-      console.log(completionScript(shell, program));
+      console.log(completionScript(shell, program, await loadOtherFlags()));
     });
 }

@@ -1,9 +1,7 @@
-import { commandPath, commandTree, isConfigured } from '@tandem/admin/command/tandem-command';
-import { ALERT_FLAGS, type Flag } from '@tandem/alerts/flags';
-import { type ConfigKey, listedKeys } from '@tandem/runtime/config';
+import type { ConfigKey } from '@tandem/runtime/config';
 import type { Argument, Command, Option } from 'commander';
 
-import { tandemSchema } from '../../setup/config/schema.ts';
+import { commandPath, commandTree, isConfigured } from '../command/tandem-command.ts';
 
 /** What a flag or an operand takes. An empty list stands for free text. */
 export type Values = 'file' | 'folder' | readonly string[];
@@ -37,6 +35,21 @@ export interface Candidates {
   readonly shared: readonly SharedFlags[];
 }
 
+/** A flag of a command that has a parser of its own. */
+interface ForeignFlag {
+  readonly kind: 'value' | 'list' | 'switch';
+  readonly help: string;
+  readonly choices?: readonly string[];
+  /** Set if it has no effect. */
+  readonly ignored?: string;
+}
+
+/** The flags that the command tree does not know. */
+export interface OtherFlags {
+  readonly keys: readonly ConfigKey[];
+  readonly ofAlerts: Readonly<Record<string, ForeignFlag>>;
+}
+
 const ALERTS = 'tandem alerts';
 const HELP = 'tandem help';
 const HELP_FLAG: FlagCandidate = { name: '--help', summary: 'show the help', values: undefined };
@@ -44,12 +57,12 @@ const HELP_LONG_FLAG: FlagCandidate = { name: '--help-long', summary: 'list all 
 const CONFIG_FLAG: FlagCandidate = { name: '--config.file', summary: 'configuration file', values: 'file' };
 
 /** Collects what the shells complete from the command tree, the configuration schema and the flags of alerts. */
-export function candidatesOf(program: Command): Candidates {
+export function candidatesOf(program: Command, others: OtherFlags): Candidates {
   const commands = commandTree(program);
-  const keys = listedKeys(tandemSchema);
+  const { keys } = others;
   const topics = commands.slice(1).filter((command) => !commandPath(command).startsWith(HELP));
   return {
-    places: [...commands.map((command) => placeOf(command, keys)), ...topics.map(helpPlaceOf)],
+    places: [...commands.map((command) => placeOf(command, others)), ...topics.map(helpPlaceOf)],
     shared: [
       {
         paths: commands.filter(isConfigured).map(commandPath),
@@ -60,11 +73,11 @@ export function candidatesOf(program: Command): Candidates {
   };
 }
 
-function placeOf(command: Command, keys: readonly ConfigKey[]): Place {
+function placeOf(command: Command, { keys, ofAlerts }: OtherFlags): Place {
   const path = commandPath(command);
   const flags = [HELP_FLAG, ...command.options.flatMap(optionFlags)];
   if (isConfigured(command)) flags.push(CONFIG_FLAG);
-  if (path === ALERTS) flags.push(HELP_LONG_FLAG, ...Object.entries(ALERT_FLAGS).flatMap(alertFlags));
+  if (path === ALERTS) flags.push(HELP_LONG_FLAG, ...Object.entries(ofAlerts).flatMap(alertFlags));
   const topics = path === HELP ? (command.parent?.commands.filter((other) => other !== command) ?? []) : [];
   return {
     path,
@@ -100,7 +113,7 @@ function optionFlags({ short, long, flags, description, argChoices }: Option): r
   return [short, long].filter((name) => name !== undefined).map((name) => ({ name, summary: description, values }));
 }
 
-function alertFlags([name, flag]: readonly [string, Flag<unknown>]): readonly FlagCandidate[] {
+function alertFlags([name, flag]: readonly [string, ForeignFlag]): readonly FlagCandidate[] {
   if (flag.ignored !== undefined) return [];
   return dottedFlags(name, flag.help, flag.kind === 'switch' ? undefined : (flag.choices ?? valuesByName(name)));
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { DecodedSeries } from '@tandem/remote-write';
 
-import { type SinkReport, StreamChecker } from '../../../src/operations/sink/checker.ts';
+import { type SinkReport, StreamChecker } from '../../src/sink/checker.ts';
 
 const T0 = 1_700_000_000_000;
 

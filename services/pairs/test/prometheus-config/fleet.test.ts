@@ -5,8 +5,8 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { emitYaml } from '@tandem/go/yaml';
 import { tempDir } from '@tandem/testing';
 
-import { movePaths, readBase } from '../../../src/operations/prometheus-config/base-file.ts';
-import { fleetConfigs } from '../../../src/operations/prometheus-config/fleet.ts';
+import { movePaths, readBase } from '../../src/prometheus-config/base-file.ts';
+import { fleetConfigs } from '../../src/prometheus-config/fleet.ts';
 import { BASE } from './base.ts';
 
 const dir = tempDir('prometheus-config');

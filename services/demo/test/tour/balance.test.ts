@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { Balance } from '../../src/demo/balance.ts';
+import { Balance } from '../../src/tour/balance.ts';
 
 /** Replica a scrapes at 0, 10, 20 … and b at 5, 15, 25 …. All scrapes are acknowledged. */
 function balance(delivered: { readonly a: readonly number[]; readonly b: readonly number[] }): Balance {

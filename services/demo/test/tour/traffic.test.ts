@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 
-import { RuleResults } from '../../src/demo/traffic.ts';
+import { RuleResults } from '../../src/tour/traffic.ts';
 
 it.each([
   ['none in steady results', { 1000: 100, 2000: 100 }, 0],

@@ -1,11 +1,12 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
+import { accountOf } from '@tandem/demo/tour/accounts';
+import { buildStage, type Stage } from '@tandem/demo/tour/stage';
+import { Tour } from '@tandem/demo/tour/tour';
+import { checkResults } from '@tandem/demo/tour/verdict';
 import { RemoteWriteClient } from '@tandem/remote-write/client';
 import { delay } from '@tandem/testing';
 
-import { accountOf } from '../../src/demo/accounts.ts';
-import { buildStage, type Stage } from '../../src/demo/stage.ts';
-import { Tour } from '../../src/demo/tour.ts';
-import { checkResults } from '../../src/demo/verdict.ts';
+import { DEMO_HOST } from '../src/demo-host.ts';
 
 /** The timeout is so long that a slow replica is not taken for a dead one. */
 const PACE = { failoverTimeoutMs: 6000, lookMs: 0, restMs: 0 };
@@ -32,7 +33,7 @@ test('the demo kills a replica that has fallen behind only after both have sent 
   jest.spyOn(console, 'log').mockReturnValue();
   slowDownFirstReplica();
   const errors: unknown[] = [];
-  stage = await buildStage(PACE.failoverTimeoutMs, (error) => errors.push(error));
+  stage = await buildStage(DEMO_HOST, PACE.failoverTimeoutMs, (error) => errors.push(error));
   const tour = new Tour(stage, PACE);
   await tour.run(new AbortController().signal);
   await tour.finish();

@@ -3,20 +3,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { dedupTopics, type TallyRow } from '@tandem/dedup';
+import type { Log } from '@tandem/log';
 import { COMMAND_TIMEOUT_MS, haTopics, isRefused, readLedger, steerCluster } from '@tandem/pairs';
 import { RemoteWriteClient } from '@tandem/remote-write/client';
 import { createServer, type Handler, type HttpServer } from '@tandem/runtime/server';
-import { createLogger, createMetrics, type RootLogger } from '@tandem/runtime/telemetry';
+import { createLogger, createMetrics, type Metrics, type RootLogger } from '@tandem/runtime/telemetry';
 
-import { consoleRoutes } from '../console/routes.ts';
-import { createSink, type Sink } from '../operations/sink/sink.ts';
-import type { TandemProcess } from '../process/assemble.ts';
-import { composeProcess } from '../process/pipeline/compose.ts';
-import { SERVICES } from '../process/pipeline/service-parts.ts';
-import type { TandemConfig } from '../setup/config/schema.ts';
-import { VERSION } from '../version.ts';
+import { createSink, type Sink } from '../sink/sink.ts';
 import { Balance } from './balance.ts';
-import { demoConfig, LOOPBACK } from './demo-config.ts';
+import { type DemoConfig, demoConfig, LOOPBACK } from './demo-config.ts';
 import { Replica } from './replica.ts';
 import { ALERT, RULE, RuleResults } from './traffic.ts';
 
@@ -33,9 +28,25 @@ interface Elected {
   readonly pinned: boolean;
 }
 
+/** A running `tandem up`. */
+export interface Pipeline {
+  readonly url: string;
+  readonly log: Log;
+  readonly topicPrefix: string;
+  readonly tenant: string;
+  stop(): Promise<unknown>;
+}
+
+/** What the `tandem` command does for the demo. */
+export interface DemoHost {
+  readonly version: string;
+  /** Starts all services and the console in this process. */
+  readonly startPipeline: (config: DemoConfig, logger: RootLogger) => Promise<Pipeline>;
+}
+
 export interface Stage {
   readonly sink: Sink;
-  readonly pipeline: TandemProcess;
+  readonly pipeline: Pipeline;
   readonly replicas: readonly [Replica, Replica];
   readonly balance: Balance;
   readonly results: RuleResults;
@@ -51,22 +62,27 @@ export interface Stage {
 }
 
 /** Sets up two replicas, a pipeline on a temporary embedded log, a sink and a webhook. */
-export async function buildStage(failoverTimeoutMs: number, onError: (error: unknown) => void): Promise<Stage> {
+export async function buildStage(
+  { version, startPipeline }: DemoHost,
+  failoverTimeoutMs: number,
+  onError: (error: unknown) => void,
+): Promise<Stage> {
   const directory = mkdtempSync(join(tmpdir(), 'tandem-demo-'));
   const logger = createLogger({ level: 'error', format: 'logfmt' });
+  const telemetry = (): Telemetry => ({ logger, metrics: createMetrics({ version, processMetrics: false }) });
   const balance = new Balance(failoverTimeoutMs);
   const results = new RuleResults();
-  const sink = await startSink(balance, results, logger);
+  const sink = await startSink(balance, results, telemetry());
   let notifications = 0;
-  const webhook = await startWebhook(() => notifications++, logger);
+  const webhook = await startWebhook(() => notifications++, telemetry());
   const config = demoConfig(directory, { sinkUrl: sink.server.url, webhookUrl: webhook.url, failoverTimeoutMs });
   const pipeline = await startPipeline(config, logger);
   const clients: RemoteWriteClient[] = [];
   const startMs = Date.now() + TIMING.intervalMs / 10;
   const replica = (name: string, firstScrapeMs: number): Replica => {
     const client = new RemoteWriteClient({
-      url: `${pipeline.server.url}/api/v1/write`,
-      userAgent: `tandem-demo/${VERSION}`,
+      url: `${pipeline.url}/api/v1/write`,
+      userAgent: `tandem-demo/${version}`,
     });
     clients.push(client);
     return new Replica({
@@ -87,11 +103,11 @@ export async function buildStage(failoverTimeoutMs: number, onError: (error: unk
     replicas,
     ...{ balance, results, notifications: () => notifications },
     elected: () => electedReplica(pipeline),
-    handOver: (name) => handOver(pipeline, config, name),
-    ledger: () => ledgerRows(pipeline, config),
+    handOver: (name) => handOver(pipeline, name),
+    ledger: () => ledgerRows(pipeline),
     close: async () => {
       await Promise.all(replicas.map((instance) => instance.kill()));
-      await pipeline.app.stop();
+      await pipeline.stop();
       await Promise.all([sink.server.stop(), webhook.stop()]);
       await Promise.all(clients.map((client) => client.close()));
       rmSync(directory, { recursive: true, force: true });
@@ -99,13 +115,17 @@ export async function buildStage(failoverTimeoutMs: number, onError: (error: unk
   };
 }
 
-async function startSink(balance: Balance, results: RuleResults, logger: RootLogger): Promise<Sink> {
+interface Telemetry {
+  readonly logger: RootLogger;
+  readonly metrics: Metrics;
+}
+
+async function startSink(balance: Balance, results: RuleResults, telemetry: Telemetry): Promise<Sink> {
   const sink = createSink({
     listenAddress: { host: LOOPBACK, port: 0 },
     replicaLabel: '__replica__',
     maxSeries: 100_000,
-    logger,
-    metrics: createMetrics({ version: VERSION, processMetrics: false }),
+    ...telemetry,
     onSample: (series, timestampMs, value) => {
       if (series.startsWith(`${RULE.record}{`)) results.add(timestampMs, value ?? NaN);
       else if (series.startsWith('ALERTS')) results.ofAlerts++;
@@ -116,7 +136,7 @@ async function startSink(balance: Balance, results: RuleResults, logger: RootLog
   return sink;
 }
 
-async function startWebhook(onNotification: () => void, logger: RootLogger): Promise<HttpServer> {
+async function startWebhook(onNotification: () => void, telemetry: Telemetry): Promise<HttpServer> {
   const handler: Handler = async (request) => {
     const body = await request.readBody();
     if (body.outcome === 'refused') return body.response;
@@ -127,24 +147,23 @@ async function startWebhook(onNotification: () => void, logger: RootLogger): Pro
   const server = createServer({
     listenAddress: { host: LOOPBACK, port: 0 },
     routes: [{ method: 'POST', path: '/', handler }],
-    logger,
-    metrics: createMetrics({ version: VERSION, processMetrics: false }),
+    ...telemetry,
   });
   await server.start();
   return server;
 }
 
-async function electedReplica({ server }: TandemProcess): Promise<Elected | undefined> {
-  const response = await fetch(`${server.url}/api/v1/ha/clusters`);
+async function electedReplica({ url }: Pipeline): Promise<Elected | undefined> {
+  const response = await fetch(`${url}/api/v1/ha/clusters`);
   const { clusters } = (await response.json()) as {
     readonly clusters: readonly { readonly elected?: Elected }[];
   };
   return clusters[0]?.elected;
 }
 
-async function handOver({ log }: TandemProcess, { stream, ingest }: TandemConfig, replica: string): Promise<boolean> {
-  const result = await steerCluster(log, haTopics(stream.kafka.topic_prefix), {
-    ...{ tenant: ingest.default_tenant, cluster: CLUSTER, command: 'failover', replica, force: false },
+async function handOver({ log, topicPrefix, tenant }: Pipeline, replica: string): Promise<boolean> {
+  const result = await steerCluster(log, haTopics(topicPrefix), {
+    ...{ tenant, cluster: CLUSTER, command: 'failover', replica, force: false },
     ...{ by: 'tandem demo', why: 'A planned handover, as before an upgrade.' },
     forceHint: 'the demo elects no silent replica',
     nowMs: Date.now(),
@@ -153,29 +172,8 @@ async function handOver({ log }: TandemProcess, { stream, ingest }: TandemConfig
   return !isRefused(result);
 }
 
-async function ledgerRows({ log }: TandemProcess, { stream, ingest }: TandemConfig): Promise<readonly TallyRow[]> {
-  const request = { tenant: ingest.default_tenant, cluster: CLUSTER, fromMs: 0 };
-  const { rows } = await readLedger(log, dedupTopics(stream.kafka.topic_prefix), request);
+async function ledgerRows({ log, topicPrefix, tenant }: Pipeline): Promise<readonly TallyRow[]> {
+  const request = { tenant, cluster: CLUSTER, fromMs: 0 };
+  const { rows } = await readLedger(log, dedupTopics(topicPrefix), request);
   return rows;
-}
-
-async function startPipeline(config: TandemConfig, logger: RootLogger): Promise<TandemProcess> {
-  let current = config;
-  const pipeline = await composeProcess({
-    config,
-    readConfig: () => current,
-    services: SERVICES,
-    defaultAddress: { host: LOOPBACK, port: 0 },
-    logger,
-    metrics: createMetrics({ version: VERSION }),
-    instance: 'demo',
-    console: consoleRoutes,
-    version: VERSION,
-  });
-  await pipeline.app.start();
-  // Alerts link to the console, whose port is known only now.
-  const alerting = { ...config.rollup.alerting, external_url: new URL(pipeline.server.url) };
-  current = { ...config, rollup: { ...config.rollup, alerting } };
-  await pipeline.reload();
-  return pipeline;
 }

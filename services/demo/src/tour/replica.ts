@@ -4,7 +4,7 @@ import { compress, encode, type SeriesInput } from '@tandem/remote-write';
 import type { RemoteWriteClient } from '@tandem/remote-write/client';
 import { backoffMs } from '@tandem/runtime/time';
 
-import { seriesName } from '../operations/sink/checker.ts';
+import { seriesName } from '../sink/checker.ts';
 import { shopSamples } from './traffic.ts';
 
 interface ReplicaOptions {

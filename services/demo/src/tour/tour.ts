@@ -192,6 +192,6 @@ export class Tour {
   }
 
   #point(page: string, what: string): void {
-    console.log(`        look at ${this.#stage.pipeline.server.url}/#/${page} - ${what}`);
+    console.log(`        look at ${this.#stage.pipeline.url}/#/${page} - ${what}`);
   }
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { accountOf, formatAccounts } from '../../src/demo/accounts.ts';
+import { accountOf, formatAccounts } from '../../src/tour/accounts.ts';
 
 const LEDGER = [
   { replica: 'a', dropped: { standby: 20 }, caughtUp: 0, filled: 0 },

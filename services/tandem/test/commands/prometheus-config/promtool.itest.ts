@@ -2,10 +2,9 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { BASE } from '@tandem/pairs/test/prometheus-config/base';
 import { promtool3, runPromtool, runTandem, tempDir } from '@tandem/testing';
 import { peerAnswers } from '@tandem/testing/suites';
-
-import { BASE } from './base.ts';
 
 const SHARDS = 3;
 const answers = await peerAnswers(import.meta.url, promtool3);
