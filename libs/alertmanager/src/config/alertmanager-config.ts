@@ -2,11 +2,11 @@ import { always, type Decoding, list, omitEmpty, optionalStruct, struct, type St
 
 import { addTrailingSlashes, inheritAll } from './inherit.ts';
 import { receiver, type ReceiverConfig } from './receivers/receiver.ts';
-import { eventRecorder, type EventRecorderConfig } from './schema/event-recorder.ts';
-import { checkGlobal, type GlobalConfig, globalConfig } from './schema/global.ts';
+import { eventRecorder } from './schema/event-recorder.ts';
+import { checkGlobal, globalConfig, type GlobalConfig } from './schema/global.ts';
 import { muteIntervals, namedIntervals, type NamedIntervalsConfig } from './schema/intervals.ts';
 import { inhibitRule, type InhibitRuleConfig, route, type RouteConfig } from './schema/route.ts';
-import { tracing, type TracingConfig } from './schema/tracing.ts';
+import { tracing } from './schema/tracing.ts';
 
 const fields = {
   global: omitEmpty(optionalStruct(globalConfig)),
@@ -26,16 +26,9 @@ type ConfigFile = StructOf<typeof fields>;
  * The effective configuration, with defaults applied and `global` inherited by the receivers. Keys match the file.
  * Durations are in ms and secrets are `SecretText`.
  */
-export interface AlertmanagerConfig {
+export interface AlertmanagerConfig extends ConfigFile {
   readonly global: GlobalConfig;
   readonly route: RouteConfig;
-  readonly inhibit_rules: readonly InhibitRuleConfig[];
-  readonly receivers: readonly ReceiverConfig[];
-  readonly templates: readonly string[];
-  readonly mute_time_intervals: readonly NamedIntervalsConfig[];
-  readonly time_intervals: readonly NamedIntervalsConfig[];
-  readonly tracing: TracingConfig;
-  readonly event_recorder: EventRecorderConfig;
 }
 
 /** The schema of the whole file. */

@@ -1,5 +1,5 @@
 import type { AlertmanagerConfig } from './alertmanager-config.ts';
-import type { ReceiverConfig } from './receivers/receiver.ts';
+import { mapIntegrations, type ReceiverConfig } from './receivers/receiver.ts';
 import type { HeaderValues, HttpConfig } from './schema/http-config.ts';
 import type { TlsConfig } from './schema/tls.ts';
 
@@ -25,41 +25,25 @@ export function resolvePaths(config: AlertmanagerConfig, resolvePath: ResolvePat
       ...recorder,
       file_outputs: recorder.file_outputs.map(({ name, path }) => ({ name, path: resolve(path) })),
       webhook_outputs: recorder.webhook_outputs.map((output) => withPaths(output, resolve)),
-      kafka_outputs: recorder.kafka_outputs.map((output) => {
-        return {
-          ...output,
-          tls_config: output.tls_config === undefined ? undefined : tlsPaths(output.tls_config, resolve),
-        };
-      }),
+      kafka_outputs: recorder.kafka_outputs.map((output) => ({
+        ...output,
+        tls_config: output.tls_config && tlsPaths(output.tls_config, resolve),
+      })),
     },
   };
 }
 
 function receiverPaths(receiver: ReceiverConfig, resolve: ResolvePath): ReceiverConfig {
-  return {
-    ...receiver,
-    discord_configs: receiver.discord_configs.map((config) => withPaths(config, resolve)),
-    pagerduty_configs: receiver.pagerduty_configs.map((config) => withPaths(config, resolve)),
-    slack_configs: receiver.slack_configs.map((config) => withPaths(config, resolve)),
-    webhook_configs: receiver.webhook_configs.map((config) => withPaths(config, resolve)),
-    opsgenie_configs: receiver.opsgenie_configs.map((config) => withPaths(config, resolve)),
-    wechat_configs: receiver.wechat_configs.map((config) => withPaths(config, resolve)),
-    pushover_configs: receiver.pushover_configs.map((config) => withPaths(config, resolve)),
-    victorops_configs: receiver.victorops_configs.map((config) => withPaths(config, resolve)),
-    sns_configs: receiver.sns_configs.map((config) => withPaths(config, resolve)),
-    telegram_configs: receiver.telegram_configs.map((config) => withPaths(config, resolve)),
-    webex_configs: receiver.webex_configs.map((config) => withPaths(config, resolve)),
-    msteams_configs: receiver.msteams_configs.map((config) => withPaths(config, resolve)),
-    msteamsv2_configs: receiver.msteamsv2_configs.map((config) => withPaths(config, resolve)),
-    jira_configs: receiver.jira_configs.map((config) => withPaths(config, resolve)),
-    rocketchat_configs: receiver.rocketchat_configs.map((config) => withPaths(config, resolve)),
-    kafka_configs: receiver.kafka_configs.map(({ tls_config: tls, sasl, ...config }) => ({
+  return mapIntegrations(receiver, (config, key) => {
+    if ('http_config' in config) return key === 'incidentio_configs' ? config : withPaths(config, resolve);
+    if (!('brokers' in config)) return config;
+    const { tls_config: tls, sasl } = config;
+    return {
       ...config,
       tls_config: tls && tlsPaths(tls, resolve),
       sasl: sasl && { ...sasl, password_file: resolve(sasl.password_file) },
-    })),
-    mattermost_configs: receiver.mattermost_configs.map((config) => withPaths(config, resolve)),
-  };
+    };
+  });
 }
 
 function withPaths<T extends { readonly http_config: HttpConfig | undefined }>(config: T, resolve: ResolvePath): T {

@@ -1,4 +1,5 @@
-import { createMatcher, failure, type Matcher, type MatchType, type Outcome, success } from '@tandem/prometheus/series';
+import { allOf } from '@tandem/go/outcome';
+import { createMatcher, failure, type Matcher, type MatchType, type Outcome } from '@tandem/prometheus/series';
 
 /** Matches the name and operator. `=~` must come before `=`, or the `~` would become part of the value. */
 const HEAD = /^[\t\n\f\r ]*([A-Za-z_:][\w:]*)[\t\n\f\r ]*(=~|=|!=|!~)/;
@@ -9,13 +10,7 @@ const BLANK: ReadonlySet<string> = new Set(['\t', '\n', '\f', '\r', ' ']);
  * One leading `{` and one trailing `}` are ignored, even if unbalanced.
  */
 export function parseClassicMatchers(input: string): Outcome<readonly Matcher[]> {
-  const matchers: Matcher[] = [];
-  for (const piece of split(input.replace(/^\{/u, '').replace(/\}$/u, ''))) {
-    const matcher = parseClassicMatcher(piece);
-    if (!matcher.ok) return matcher;
-    matchers.push(matcher.value);
-  }
-  return success(matchers);
+  return allOf(split(input.replace(/^\{/u, '').replace(/\}$/u, '')), parseClassicMatcher);
 }
 
 /** Splits at commas outside quotes and drops a blank last item. */
@@ -59,29 +54,12 @@ function trimBlanks(text: string): string {
   return text.slice(from, to);
 }
 
-/** Returns `undefined` for an unescaped or unbalanced quote. */
+/** Returns `undefined` for an unescaped or unbalanced quote. An unknown escape keeps its backslash. */
 function unescapeValue(raw: string): string | undefined {
-  const opened = raw.startsWith('"');
-  const text = opened ? raw.slice(1) : raw;
-  let value = '';
-  let closed = !opened;
-  for (let at = 0; at < text.length; at++) {
-    const character = text.charAt(at);
-    if (character === '"') {
-      if (!opened || at < text.length - 1) return undefined;
-      closed = true;
-    } else if (character === '\\' && at < text.length - 1) {
-      at++;
-      value += unescapeCharacter(text.charAt(at));
-    } else {
-      value += character;
-    }
-  }
-  return closed ? value : undefined;
-}
-
-/** An unknown escape keeps its backslash. */
-function unescapeCharacter(character: string): string {
-  if (character === 'n') return '\n';
-  return character === '"' || character === '\\' ? character : `\\${character}`;
+  const isQuoted = raw.startsWith('"');
+  const withoutEscapes = raw.replaceAll(/\\[^]/g, '_');
+  if (!(isQuoted ? /^"[^"]*"$/ : /^[^"]*$/).test(withoutEscapes)) return undefined;
+  return (isQuoted ? raw.slice(1, -1) : raw).replaceAll(/\\([n"\\])/g, (_, letter: string) =>
+    letter.replace('n', '\n'),
+  );
 }

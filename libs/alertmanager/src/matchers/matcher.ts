@@ -18,12 +18,7 @@ export function compareMatchers(a: Matcher, b: Matcher): number {
 }
 
 /** Unicode whitespace and syntax characters end an unquoted name. */
-const RESERVED = /[\p{White_Space}{}!=~,\\"'`]/u;
-
-/** Checks whether a character forces a name to be quoted. */
-export function isReserved(character: string): boolean {
-  return RESERVED.test(character);
-}
+export const RESERVED = /[\p{White_Space}{}!=~,\\"'`]/u;
 
 /** Formats `name="value"`. If the name has a reserved character, both name and value are Go-quoted. */
 export function formatMatcher({ type, name, value }: Omit<Matcher, 'matches'>): string {

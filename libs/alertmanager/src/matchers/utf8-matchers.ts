@@ -1,7 +1,7 @@
 import { unquote } from '@tandem/go/strconv';
 import { createMatcher, failure, type Matcher, type MatchType, type Outcome, success } from '@tandem/prometheus/series';
 
-import { isReserved } from './matcher.ts';
+import { RESERVED } from './matcher.ts';
 
 const OPERATORS: readonly TokenKind[] = ['=', '!=', '=~', '!~'];
 const TEXTS: readonly TokenKind[] = ['quoted', 'unquoted'];
@@ -22,186 +22,111 @@ export function parseUtf8Matchers(input: string): Outcome<readonly Matcher[]> {
 }
 
 class Utf8Parser {
-  readonly #lexer: MatcherLexer;
-  readonly #matchers: Matcher[] = [];
-  #braced = false;
+  readonly #tokens: Iterator<Token, Token>;
+  #next: Token;
   /** The column after the last consumed token. */
   #column = 0;
 
   constructor(input: string) {
-    this.#lexer = new MatcherLexer(input);
+    this.#tokens = tokenize(input);
+    this.#next = this.#tokens.next().value;
   }
 
   parse(): readonly Matcher[] {
-    const first = this.#peek();
-    if (first.kind === 'end') return [];
-    if (first.kind === '{') {
-      this.#consume();
-      this.#braced = true;
+    const matchers: Matcher[] = [];
+    const isBraced = this.#accept('{');
+    if (this.#isAt(['error'])) throw new MatcherSyntaxError(describe(this.#next));
+    while (!this.#isAt(['}', 'end'])) {
+      matchers.push(this.#matcher());
+      this.#expect([',', '}', 'end'], 'expected a comma or close brace');
+      if (this.#accept(',')) this.#expect(['}', ...TEXTS, 'end'], 'expected a matcher or close brace after comma');
     }
-    const next = this.#peek().kind;
-    if (next !== 'end' && next !== '}') this.#list();
-    this.#close();
-    return this.#matchers;
+    if (this.#accept('}') !== isBraced) {
+      const problem = isBraced ? 'end of input: expected close brace' : '}: expected opening brace';
+      throw new MatcherSyntaxError(`0:${this.#column}: ${problem}`);
+    }
+    if (!this.#isAt(['end'])) throw new MatcherSyntaxError(`${describe(this.#next)}: expected end of input`);
+    return matchers;
   }
 
-  #list(): void {
-    for (;;) {
-      this.#matcher();
-      const after = this.#expectPeek([',', '}', 'end'], 'expected a comma or close brace');
-      if (after !== ',') return;
-      this.#consume();
-      const then = this.#expectPeek(['}', ...TEXTS, 'end'], 'expected a matcher or close brace after comma');
-      if (then === '}' || then === 'end') return;
-    }
-  }
-
-  #matcher(): void {
+  #matcher(): Matcher {
     const name = this.#text('expected label name');
-    const operator = this.#expect(OPERATORS, "expected an operator such as '=', '!=', '=~' or '!~'");
-    const value = this.#text('expected label value');
-    const matcher = createMatcher(operator.kind as MatchType, name, value);
+    this.#expect(OPERATORS, "expected an operator such as '=', '!=', '=~' or '!~'");
+    const type = this.#consume().kind as MatchType;
+    const matcher = createMatcher(type, name, this.#text('expected label value'));
     if (!matcher.ok) throw new MatcherSyntaxError(`failed to create matcher: ${matcher.error}`);
-    this.#matchers.push(matcher.value);
+    return matcher.value;
   }
 
   #text(expected: string): string {
-    const token = this.#expect(TEXTS, expected);
-    if (token.kind === 'unquoted') return token.text;
-    const text = unquote(token.text);
-    if (text === undefined) throw new MatcherSyntaxError(`${token.start}:${token.end}: ${token.text}: invalid input`);
+    this.#expect(TEXTS, expected);
+    const token = this.#consume();
+    const text = token.kind === 'unquoted' ? token.text : unquote(token.text);
+    if (text === undefined) throw new MatcherSyntaxError(`${describe(token)}: invalid input`);
     return text;
   }
 
-  #close(): void {
-    const next = this.#peek();
-    if (this.#braced && next.kind !== '}') {
-      const actual = next.kind === 'end' ? 'end of input' : unexpected(next);
-      throw new MatcherSyntaxError(`0:${this.#column}: ${actual}: expected close brace`);
-    }
-    if (next.kind === '}') {
-      this.#consume();
-      if (!this.#braced) throw new MatcherSyntaxError(`0:${this.#column}: }: expected opening brace`);
-    }
-    const end = this.#lexer.peek();
-    if (end.kind === 'error') throw new MatcherSyntaxError(`${end.message}: expected end of input`);
-    if (end.kind !== 'end') throw new MatcherSyntaxError(`${end.start}:${end.end}: ${end.text}: expected end of input`);
+  #isAt(kinds: readonly TokenKind[]): boolean {
+    return kinds.includes(this.#next.kind);
   }
 
-  #expectPeek(kinds: readonly TokenKind[], expected: string): TokenKind {
-    const token = this.#lexer.peek();
-    if (token.kind === 'error') throw new MatcherSyntaxError(`${token.message}: ${expected}`);
-    if (kinds.includes(token.kind)) return token.kind;
-    throw new MatcherSyntaxError(`${unexpected(token)}: ${expected}`);
+  #expect(kinds: readonly TokenKind[], expected: string): void {
+    if (this.#isAt(kinds)) return;
+    const { kind, text } = this.#next;
+    const found =
+      kind === 'end' ? 'end of input' : describe(this.#next, kind === 'error' ? text : `unexpected ${text}`);
+    throw new MatcherSyntaxError(`${found}: ${expected}`);
   }
 
-  #expect(kinds: readonly TokenKind[], expected: string): Token {
-    const token = this.#lexer.peek();
-    if (token.kind === 'end') throw new MatcherSyntaxError(`end of input: ${expected}`);
-    this.#expectPeek(kinds, expected);
-    return this.#consume();
-  }
-
-  #peek(): Token {
-    const token = this.#lexer.peek();
-    if (token.kind === 'error') throw new MatcherSyntaxError(token.message);
-    return token;
+  #accept(kind: TokenKind): boolean {
+    const matches = this.#isAt([kind]);
+    if (matches) this.#consume();
+    return matches;
   }
 
   #consume(): Token {
-    const token = this.#peek();
-    this.#lexer.take();
+    const token = this.#next;
+    this.#next = this.#tokens.next().value;
     this.#column = token.end;
     return token;
   }
 }
 
-function unexpected(token: Token): string {
-  return `${token.start}:${token.end}: unexpected ${token.text}`;
+function describe(token: Token, text = token.text): string {
+  return `${token.start}:${token.end}: ${text}`;
 }
 
-type TokenKind = '{' | '}' | ',' | '=' | '!=' | '=~' | '!~' | 'quoted' | 'unquoted' | 'end';
+type TokenKind = '{' | '}' | ',' | MatchType | 'quoted' | 'unquoted' | 'end' | 'error';
 
-/** Columns count characters from 0, and `end` is exclusive. */
-export interface Token {
+/** Columns count characters from 0, and `end` is exclusive. The text of an error says what is wrong. */
+interface Token {
   readonly kind: TokenKind;
   readonly text: string;
   readonly start: number;
   readonly end: number;
 }
 
-interface LexicalError {
-  readonly kind: 'error';
-  readonly message: string;
+const SIGN = '[{},]|=~?|![=~]';
+const QUOTED = String.raw`"[^"\\]*(?:\\[^][^"\\]*)*"`;
+const UNQUOTED = `[^${RESERVED.source.slice(1)}+`;
+/** The last group takes what is no token: a quoted text that does not end, or a stray character. */
+const TOKEN = new RegExp(String.raw`(\p{White_Space}+)|(${SIGN})|(${QUOTED})|(${UNQUOTED})|("[^]*|[^])`, 'gu');
+
+function* tokenize(input: string): Generator<Token, Token> {
+  let end = 0;
+  for (const { 0: text, 1: spaces, 2: sign, 3: quoted, 4: unquoted, index } of input.matchAll(TOKEN)) {
+    const start = end;
+    end += Array.from(text).length;
+    if (sign !== undefined) yield { kind: sign as TokenKind, text, start, end };
+    else if (quoted !== undefined) yield { kind: 'quoted', text, start, end };
+    else if (unquoted !== undefined) yield { kind: 'unquoted', text, start, end };
+    else if (spaces === undefined)
+      return { kind: 'error', text: strayProblem(text, index === input.length - 1), start, end };
+  }
+  return { kind: 'end', text: '', start: end, end };
 }
 
-const PUNCTUATION: ReadonlySet<string> = new Set(['{', '}', ',']);
-const SPACE = /^\p{White_Space}$/u;
-
-/** Splits the input into tokens. It does not advance past an error or the end. */
-class MatcherLexer {
-  readonly #input: readonly string[];
-  #at = 0;
-  #next: Token | LexicalError | undefined;
-
-  constructor(input: string) {
-    this.#input = Array.from(input);
-  }
-
-  peek(): Token | LexicalError {
-    this.#next ??= this.#scan();
-    return this.#next;
-  }
-
-  take(): Token | LexicalError {
-    const token = this.peek();
-    if (token.kind !== 'error' && token.kind !== 'end') this.#next = undefined;
-    return token;
-  }
-
-  #scan(): Token | LexicalError {
-    while (this.#at < this.#input.length && SPACE.test(this.#input[this.#at] ?? '')) this.#at++;
-    const start = this.#at;
-    const character = this.#input[start];
-    if (character === undefined) return { kind: 'end', text: '', start, end: start };
-    if (PUNCTUATION.has(character)) return this.#token(character as TokenKind, start, start + 1);
-    if (character === '=' || character === '!') return this.#operator(start);
-    if (character === '"') return this.#quoted(start);
-    if (!isReserved(character)) return this.#unquoted(start);
-    return this.#error(start, start + 1, 'invalid input');
-  }
-
-  #operator(start: number): Token | LexicalError {
-    const first = this.#input[start];
-    const second = this.#input[start + 1] ?? '';
-    if (first === '=') return this.#token(second === '~' ? '=~' : '=', start, second === '~' ? start + 2 : start + 1);
-    if (second === '=' || second === '~') return this.#token(`!${second}`, start, start + 2);
-    const end = start + 1;
-    if (end >= this.#input.length) {
-      return { kind: 'error', message: `${start}:${end}: unexpected end of input, expected one of '=~'` };
-    }
-    return this.#error(start, end, "expected one of '=~'");
-  }
-
-  #quoted(start: number): Token | LexicalError {
-    let at = start + 1;
-    while (at < this.#input.length && this.#input[at] !== '"') at += this.#input[at] === '\\' ? 2 : 1;
-    if (at >= this.#input.length) return this.#error(start, this.#input.length, 'missing end "');
-    return this.#token('quoted', start, at + 1);
-  }
-
-  #unquoted(start: number): Token {
-    let at = start + 1;
-    while (at < this.#input.length && !isReserved(this.#input[at] ?? '')) at++;
-    return this.#token('unquoted', start, at);
-  }
-
-  #token(kind: TokenKind, start: number, end: number): Token {
-    this.#at = end;
-    return { kind, text: this.#input.slice(start, end).join(''), start, end };
-  }
-
-  #error(start: number, end: number, reason: string): LexicalError {
-    return { kind: 'error', message: `${start}:${end}: ${this.#input.slice(start, end).join('')}: ${reason}` };
-  }
+function strayProblem(text: string, isLast: boolean): string {
+  if (text === '!') return `${isLast ? 'unexpected end of input,' : '!:'} expected one of '=~'`;
+  return `${text}: ${text.startsWith('"') ? 'missing end "' : 'invalid input'}`;
 }

@@ -1,4 +1,4 @@
-import { TimeZone, type WallTime } from '@tandem/go/time';
+import type { TimeZone } from '@tandem/go/time';
 
 /** The reason a route is muted. */
 export type MutedBy =
@@ -15,13 +15,9 @@ export interface RouteTimes {
 /** The time intervals of a configuration, by name. */
 export class TimeIntervals {
   readonly #byName: ReadonlyMap<string, readonly TimeInterval[]>;
-  readonly #utc: TimeZone;
 
   constructor(named: readonly NamedTimeIntervals[]) {
     this.#byName = new Map(named.map(({ name, intervals }) => [name, intervals]));
-    const utc = TimeZone.of('UTC');
-    if (utc === undefined) throw new Error('cannot find the time zone UTC');
-    this.#utc = utc;
   }
 
   /** Returns why a route is muted at a time (Unix ms), if it is. Active intervals are checked first. */
@@ -44,7 +40,7 @@ export class TimeIntervals {
 
   /** Checks whether a time (Unix ms) is inside a named interval. An unknown name never matches. */
   contains(name: string, timeMs: number): boolean {
-    return this.#byName.get(name)?.some((interval) => containsTime(interval, timeMs, this.#utc)) ?? false;
+    return this.#byName.get(name)?.some((interval) => containsTime(interval, timeMs)) ?? false;
   }
 }
 
@@ -81,15 +77,16 @@ export interface NamedTimeIntervals {
   readonly intervals: readonly TimeInterval[];
 }
 
-/** Checks whether an interval contains a time (Unix ms). `utc` is used if it has no location. */
-function containsTime(interval: TimeInterval, timeMs: number, utc: TimeZone): boolean {
-  const wall = (interval.location ?? utc).wallTime(timeMs);
+function containsTime(interval: TimeInterval, timeMs: number): boolean {
+  // Its UTC fields hold the date and time at the location.
+  const wall = new Date(timeMs + 1000 * (interval.location?.offsetSeconds(timeMs) ?? 0));
+  const minute = wall.getUTCHours() * 60 + wall.getUTCMinutes();
   return (
-    holds(interval.times, (range) => wall.minute >= range.startMinute && wall.minute < range.endMinute) &&
+    holds(interval.times, (range) => minute >= range.startMinute && minute < range.endMinute) &&
     holds(interval.daysOfMonth, (range) => containsDay(range, wall)) &&
-    holds(interval.months, (range) => within(range, wall.month)) &&
-    holds(interval.weekdays, (range) => containsWeekday(range, wall.weekday)) &&
-    holds(interval.years, (range) => within(range, wall.year))
+    holds(interval.months, (range) => within(range, wall.getUTCMonth() + 1)) &&
+    holds(interval.weekdays, (range) => containsWeekday(range, wall.getUTCDay())) &&
+    holds(interval.years, (range) => within(range, wall.getUTCFullYear()))
   );
 }
 
@@ -106,13 +103,9 @@ function containsWeekday(range: InclusiveRange, weekday: number): boolean {
 }
 
 /** A range that starts after the month's last day is empty. An end after the last day is clamped. */
-function containsDay(range: InclusiveRange, { year, month, day }: WallTime): boolean {
-  const days = daysInMonth(year, month);
+function containsDay(range: InclusiveRange, wall: Date): boolean {
+  const days = new Date(Date.UTC(wall.getUTCFullYear(), wall.getUTCMonth() + 1, 0)).getUTCDate();
   const begin = range.begin < 0 ? days + range.begin + 1 : range.begin;
   const end = range.end < 0 ? days + range.end + 1 : range.end;
-  return begin <= days && day >= begin && day <= end;
-}
-
-function daysInMonth(year: number, month: number): number {
-  return new Date(Date.UTC(year, month, 0)).getUTCDate();
+  return within({ begin, end }, wall.getUTCDate());
 }

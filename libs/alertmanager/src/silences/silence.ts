@@ -1,3 +1,4 @@
+import { allOf } from '@tandem/go/outcome';
 import { quote } from '@tandem/go/strconv';
 import {
   compilePattern,
@@ -8,7 +9,6 @@ import {
   type MatchType,
   type Outcome,
   patternSizeProblem,
-  success,
 } from '@tandem/prometheus/series';
 
 import { isLabelName, type LabelSet, type MatcherMode } from '../labels/label-set.ts';
@@ -82,16 +82,12 @@ export function checkSilence(requested: RequestedSilence, mode: MatcherMode): Ou
   const patterns = requested.matcherSets.flat().filter(({ type }) => type.endsWith('~'));
   const tooLarge = patternSizeProblem(patterns.map(({ value }) => value));
   if (tooLarge !== undefined) return failure(tooLarge);
-  const sets: Matcher[][] = [];
-  for (const [set, matchers] of requested.matcherSets.entries()) {
-    const outcome = compileMatcherSet(matchers, set, mode);
-    if (!outcome.ok) return outcome;
-    sets.push([...outcome.value]);
-  }
+  const sets = allOf(requested.matcherSets, (matchers, set) => compileMatcherSet(matchers, set, mode));
+  if (!sets.ok) return sets;
   if (requested.startsAtMs !== undefined && requested.endsAtMs < requested.startsAtMs) {
     return failure('end time must not be before start time');
   }
-  return success(sets);
+  return sets;
 }
 
 function compileMatcherSet(
@@ -100,15 +96,13 @@ function compileMatcherSet(
   mode: MatcherMode,
 ): Outcome<readonly Matcher[]> {
   if (requested.length === 0) return failure(`matcher set ${set}: at least one matcher required`);
-  const result: Matcher[] = [];
-  for (const [index, { type, name, value }] of requested.entries()) {
+  const compiled = allOf(requested, ({ type, name, value }, index) => {
     const problem = validateMatcher({ type, name, value }, mode);
     const matcher = problem === undefined ? createMatcher(type, name, value) : failure(problem);
-    if (!matcher.ok) return failure(`invalid label matcher ${index} in set ${set}: ${matcher.error}`);
-    result.push(matcher.value);
-  }
+    return matcher.ok ? matcher : failure(`invalid label matcher ${index} in set ${set}: ${matcher.error}`);
+  });
   // Like in Alertmanager, a negative matcher never counts as matching the empty string.
-  if (result.some(({ type, matches }) => type.startsWith('!') || !matches(''))) return success(result);
+  if (!compiled.ok || compiled.value.some(({ type, matches }) => type.startsWith('!') || !matches(''))) return compiled;
   return failure(`matcher set ${set}: at least one matcher must not match the empty string`);
 }
 

@@ -25,7 +25,7 @@ export class Message {
 
   /** @throws {SnapshotError} if the message is malformed */
   constructor(bytes: Uint8Array) {
-    this.#fields = [...readFields(bytes)];
+    this.#fields = readAll(bytes, readField);
   }
 
   /** Returns 0 for a missing field. */
@@ -88,7 +88,9 @@ export class Message {
   uints(number: number): readonly bigint[] {
     return this.#fields.flatMap((field) => {
       if (field.number !== number) return [];
-      return field.value instanceof Uint8Array ? unpack(field.value) : [field.value];
+      return field.value instanceof Uint8Array
+        ? readAll(field.value, (reader) => toBigInt(reader.uint64()))
+        : [field.value];
     });
   }
 
@@ -104,15 +106,24 @@ export class Message {
   }
 }
 
-function* readFields(bytes: Uint8Array): Generator<Field> {
+/** @throws {SnapshotError} also if the input is truncated or a varint is too long */
+function readAll<T>(bytes: Uint8Array, read: (reader: protobuf.Reader) => T): readonly T[] {
   const reader = protobuf.Reader.create(bytes);
-  while (reader.pos < reader.len) {
-    const tag = readOrThrow(() => reader.uint32());
-    const number = tag >>> 3;
-    const wireType = tag & 7;
-    if (number === 0) throw new SnapshotError('it has an invalid field number 0');
-    yield { number, wireType, value: readOrThrow(() => readValue(reader, wireType)) };
+  const values: T[] = [];
+  try {
+    while (reader.pos < reader.len) values.push(read(reader));
+  } catch (error) {
+    throw error instanceof SnapshotError ? error : new SnapshotError('it is truncated');
   }
+  return values;
+}
+
+function readField(reader: protobuf.Reader): Field {
+  const tag = reader.uint32();
+  const number = tag >>> 3;
+  const wireType = tag & 7;
+  if (number === 0) throw new SnapshotError('it has an invalid field number 0');
+  return { number, wireType, value: readValue(reader, wireType) };
 }
 
 function readValue(reader: protobuf.Reader, wireType: number): FieldValue {
@@ -127,23 +138,6 @@ function readValue(reader: protobuf.Reader, wireType: number): FieldValue {
       return BigInt(reader.fixed32());
     default:
       throw new SnapshotError(`it has an unsupported wire type ${wireType}`);
-  }
-}
-
-function unpack(bytes: Uint8Array): readonly bigint[] {
-  const reader = protobuf.Reader.create(bytes);
-  const values: bigint[] = [];
-  while (reader.pos < reader.len) values.push(readOrThrow(() => toBigInt(reader.uint64())));
-  return values;
-}
-
-/** @throws {SnapshotError} if the input is truncated or a varint is too long */
-function readOrThrow<T>(read: () => T): T {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof SnapshotError) throw error;
-    throw new SnapshotError('it is truncated');
   }
 }
 

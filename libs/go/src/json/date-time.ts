@@ -30,7 +30,8 @@ export function parseDateTime(text: string): Outcome<number> {
 type Parts = Readonly<Partial<Record<string, string>>>;
 
 function toEpochMs(parts: Parts): number | undefined {
-  const { year, month, day, hour, minute, second } = parseNumbers(parts);
+  // The first six groups are the same in every format, as far as it has them.
+  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = Object.values(parts).map(Number);
   const offsetMs = parseOffset(parts['offset']);
   if (hour > 23 || minute > 59 || second > 59 || offsetMs === undefined) return undefined;
   const date = new Date(0);
@@ -39,20 +40,6 @@ function toEpochMs(parts: Parts): number | undefined {
   if (date.getUTCMonth() !== month - 1 || date.getUTCDate() !== day) return undefined;
   const fractionMs = Number((parts['fraction'] ?? '').slice(0, 3).padEnd(3, '0'));
   return date.setUTCHours(hour, minute, second, fractionMs) - offsetMs;
-}
-
-type Numbers = Readonly<Record<'year' | 'month' | 'day' | 'hour' | 'minute' | 'second', number>>;
-
-function parseNumbers(parts: Parts): Numbers {
-  const number = (name: keyof Numbers): number => Number(parts[name] ?? 0);
-  return {
-    year: number('year'),
-    month: number('month'),
-    day: number('day'),
-    hour: number('hour'),
-    minute: number('minute'),
-    second: number('second'),
-  };
 }
 
 /** Returns `undefined` for an invalid offset. Go accepts up to 24 hours and 60 minutes. */

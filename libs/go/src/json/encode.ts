@@ -4,18 +4,14 @@ import { toValidUtf8 } from '../strings/valid-utf8.ts';
 /** Characters that JSON must escape, plus the ones Go escapes to make JSON safe in HTML. */
 const ESCAPED = /["\\<>&\u0000-\u001f\u2028\u2029\ud800-\udfff]/;
 const FOR_HTML = /[<>&\u2028\u2029]/g;
-const HTML_ESCAPES: Readonly<Record<string, string>> = {
-  '<': String.raw`\u003c`,
-  '>': String.raw`\u003e`,
-  '&': String.raw`\u0026`,
-  '\u2028': String.raw`\u2028`,
-  '\u2029': String.raw`\u2029`,
-};
 
 /** Encodes a string like Go's `encoding/json`. */
 export function jsonString(text: string): string {
   if (!ESCAPED.test(text)) return `"${text}"`;
-  return JSON.stringify(text).replace(FOR_HTML, (character) => HTML_ESCAPES[character] ?? character);
+  return JSON.stringify(text).replace(
+    FOR_HTML,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
 }
 
 /** A value that JSON cannot hold. */

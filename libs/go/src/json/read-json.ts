@@ -50,180 +50,126 @@ export function countValues(bytes: Buffer): number {
   return count;
 }
 
-const ESCAPES = '"\\/bfnrt';
-const LITERALS: ReadonlyMap<string, string> = new Map([
-  ['t', 'true'],
-  ['f', 'false'],
-  ['n', 'null'],
-]);
-const UNEXPECTED_END = 'unexpected EOF';
+const SPACES = ' \t\r\n';
+const DIGITS = '0123456789';
+const HEX_DIGITS = `${DIGITS}abcdefABCDEF`;
 
-type Expectation = 'value' | 'first-element' | 'first-key' | 'key' | 'colon' | 'after';
+class JsonSyntaxError extends Error {}
 
 /**
  * Scans the first value of a JSON text and returns its end offset. Syntax errors use the wording of Go's
  * `encoding/json`, which Alertmanager's clients know.
  */
 export function endOfFirstValue(text: string): Outcome<number> {
-  return new JsonScanner(text).run();
+  try {
+    return success(new JsonScanner(text).run());
+  } catch (error) {
+    if (error instanceof JsonSyntaxError) return failure(error.message);
+    throw error;
+  }
 }
 
 class JsonScanner {
   readonly #text: string;
-  /** The closing brackets of the open objects and arrays. */
-  readonly #open: ('}' | ']')[] = [];
+  /** The closing brackets of the open objects and arrays. A body can nest deeper than the call stack. */
+  readonly #open: string[] = [];
   #at = 0;
-  #expected: Expectation = 'value';
 
   constructor(text: string) {
     this.#text = text;
   }
 
-  run(): Outcome<number> {
-    for (;;) {
-      if (this.#expected === 'after' && this.#open.length === 0) return success(this.#at);
-      this.#skipSpace();
-      const character = this.#text[this.#at];
-      if (character === undefined) return failure(UNEXPECTED_END);
-      const problem = this.#step(character);
-      if (problem !== undefined) return failure(problem);
+  run(): number {
+    do {
+      if (this.#open.at(-1) === '}') this.#key();
+      this.#skip(SPACES);
+      if (this.#accept('{')) this.#begin('}');
+      else if (this.#accept('[')) this.#begin(']');
+      else {
+        this.#scalar();
+        this.#endValue();
+      }
+    } while (this.#open.length > 0);
+    return this.#at;
+  }
+
+  #begin(closer: string): void {
+    this.#skip(SPACES);
+    if (this.#accept(closer)) this.#endValue();
+    else this.#open.push(closer);
+  }
+
+  /** Reads the brackets that close after a value, and the comma before the next one. */
+  #endValue(): void {
+    for (let closer = this.#open.at(-1); closer !== undefined; closer = this.#open.at(-1)) {
+      this.#skip(SPACES);
+      if (this.#accept(',')) return;
+      this.#expect(closer, closer === '}' ? 'after object key:value pair' : 'after array element');
+      this.#open.pop();
     }
   }
 
-  #skipSpace(): void {
-    while (' \t\r\n'.includes(this.#text[this.#at] ?? 'x')) this.#at++;
+  #key(): void {
+    this.#skip(SPACES);
+    this.#expect('"', 'looking for beginning of object key string');
+    this.#restOfString();
+    this.#skip(SPACES);
+    this.#expect(':', 'after object key');
   }
 
-  #step(character: string): string | undefined {
-    switch (this.#expected) {
-      case 'first-element':
-        return character === ']' ? this.#close() : this.#value(character);
-      case 'value':
-        return this.#value(character);
-      case 'first-key':
-        return character === '}' ? this.#close() : this.#key(character);
-      case 'key':
-        return this.#key(character);
-      case 'colon':
-        return this.#consume(character, ':', 'value') ? undefined : invalid(character, 'after object key');
-      case 'after':
-        return this.#after(character);
+  #scalar(): void {
+    const literal = ['true', 'false', 'null'].find((word) => this.#text.startsWith(word.charAt(0), this.#at));
+    if (literal !== undefined) {
+      for (const letter of literal) this.#expect(letter, `in literal ${literal} (expecting '${letter}')`);
+    } else if (this.#accept('"')) this.#restOfString();
+    else this.#number();
+  }
+
+  #restOfString(): void {
+    while (!this.#accept('"')) {
+      if (this.#text.charAt(this.#at) < ' ') throw this.#error('in string literal');
+      if (!this.#accept('\\')) this.#at++;
+      else if (!this.#accept('u')) this.#expect('"\\/bfnrt', 'in string escape code');
+      else for (let digit = 0; digit < 4; digit++) this.#expect(HEX_DIGITS, 'in \\u hexadecimal character escape');
     }
   }
 
-  #after(character: string): string | undefined {
-    const closer = this.#open.at(-1);
-    if (character === closer) return this.#close();
-    if (this.#consume(character, ',', closer === '}' ? 'key' : 'value')) return undefined;
-    return invalid(character, closer === '}' ? 'after object key:value pair' : 'after array element');
+  #number(): void {
+    const where = this.#accept('-') ? 'in numeric literal' : 'looking for beginning of value';
+    // Only a decimal point or an exponent may follow a leading zero.
+    if (!this.#accept('0')) this.#digits(where);
+    if (this.#accept('.')) this.#digits('after decimal point in numeric literal');
+    if (!this.#accept('eE')) return;
+    this.#accept('-+');
+    this.#digits('in exponent of numeric literal');
   }
 
-  #close(): string | undefined {
-    this.#open.pop();
-    this.#at++;
-    this.#expected = 'after';
-    return undefined;
+  #digits(where: string): void {
+    this.#expect(DIGITS, where);
+    this.#skip(DIGITS);
   }
 
-  #consume(character: string, expected: string, next: Expectation): boolean {
-    if (character !== expected) return false;
-    this.#at++;
-    this.#expected = next;
-    return true;
+  /** Reads the next character if it is one of these. */
+  #accept(characters: string): boolean {
+    const matches = this.#at < this.#text.length && characters.includes(this.#text.charAt(this.#at));
+    if (matches) this.#at++;
+    return matches;
   }
 
-  #key(character: string): string | undefined {
-    if (character !== '"') return invalid(character, 'looking for beginning of object key string');
-    const problem = this.#string();
-    this.#expected = 'colon';
-    return problem;
+  #skip(characters: string): void {
+    while (this.#accept(characters));
   }
 
-  #value(character: string): string | undefined {
-    if (this.#consume(character, '{', 'first-key')) return this.#opened('}');
-    if (this.#consume(character, '[', 'first-element')) return this.#opened(']');
-    this.#expected = 'after';
-    if (character === '"') return this.#string();
-    if (/[-\d]/.test(character)) return this.#number();
-    const literal = LITERALS.get(character);
-    return literal === undefined ? invalid(character, 'looking for beginning of value') : this.#literal(literal);
+  #expect(characters: string, where: string): void {
+    if (!this.#accept(characters)) throw this.#error(where);
   }
 
-  #opened(closer: '}' | ']'): string | undefined {
-    this.#open.push(closer);
-    return undefined;
+  #error(where: string): JsonSyntaxError {
+    const found = this.#text[this.#at];
+    return new JsonSyntaxError(
+      found === undefined ? 'unexpected EOF' : `invalid character ${quoteCharacter(found)} ${where}`,
+    );
   }
-
-  #string(): string | undefined {
-    this.#at++;
-    for (;;) {
-      const character = this.#next();
-      if (character === undefined) return UNEXPECTED_END;
-      if (character === '"') return undefined;
-      if (character < ' ') return invalid(character, 'in string literal');
-      const problem = character === '\\' ? this.#escape() : undefined;
-      if (problem !== undefined) return problem;
-    }
-  }
-
-  #escape(): string | undefined {
-    const character = this.#next();
-    if (character === undefined) return UNEXPECTED_END;
-    if (ESCAPES.includes(character)) return undefined;
-    if (character !== 'u') return invalid(character, 'in string escape code');
-    for (let digits = 0; digits < 4; digits++) {
-      const digit = this.#next();
-      if (digit === undefined) return UNEXPECTED_END;
-      if (!/[\dA-Fa-f]/.test(digit)) return invalid(digit, String.raw`in \u hexadecimal character escape`);
-    }
-    return undefined;
-  }
-
-  #number(): string | undefined {
-    if (this.#text[this.#at] === '-') this.#at++;
-    const problem = this.#text[this.#at] === '0' ? this.#zero() : this.#digits('in numeric literal');
-    if (problem !== undefined) return problem;
-    if (this.#text[this.#at] === '.') {
-      this.#at++;
-      const missing = this.#digits('after decimal point in numeric literal');
-      if (missing !== undefined) return missing;
-    }
-    if (!/[eE]/.test(this.#text[this.#at] ?? '')) return undefined;
-    this.#at++;
-    if (/[-+]/.test(this.#text[this.#at] ?? '')) this.#at++;
-    return this.#digits('in exponent of numeric literal');
-  }
-
-  /** Only a decimal point or an exponent may follow a leading zero. */
-  #zero(): string | undefined {
-    this.#at++;
-    return undefined;
-  }
-
-  #digits(where: string): string | undefined {
-    const first = this.#text[this.#at];
-    if (first === undefined) return UNEXPECTED_END;
-    if (!/\d/.test(first)) return invalid(first, where);
-    while (/\d/.test(this.#text[this.#at] ?? '')) this.#at++;
-    return undefined;
-  }
-
-  #literal(literal: string): string | undefined {
-    for (const expected of literal) {
-      const character = this.#next();
-      if (character === undefined) return UNEXPECTED_END;
-      if (character !== expected) return invalid(character, `in literal ${literal} (expecting '${expected}')`);
-    }
-    return undefined;
-  }
-
-  #next(): string | undefined {
-    return this.#text[this.#at++];
-  }
-}
-
-function invalid(character: string, where: string): string {
-  return `invalid character ${quoteCharacter(character)} ${where}`;
 }
 
 /** Go scans bytes, so it reports only the first byte of a non-ASCII character. */

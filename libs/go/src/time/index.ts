@@ -1,3 +1,3 @@
 export { formatGoDuration, parseGoDuration } from './duration.ts';
 export { formatPrometheusDuration, parsePrometheusDuration } from './prometheus-duration.ts';
-export { TimeZone, type WallTime } from './time-zone.ts';
+export { TimeZone } from './time-zone.ts';

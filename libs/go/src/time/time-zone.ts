@@ -1,15 +1,3 @@
-/** Wall-clock time in a zone. */
-export interface WallTime {
-  readonly year: number;
-  /** 1 is January. */
-  readonly month: number;
-  readonly day: number;
-  /** 0 is Sunday. */
-  readonly weekday: number;
-  /** Minutes since midnight. */
-  readonly minute: number;
-}
-
 /** Like in Go, `Local` is the process's time zone (`TZ`). */
 const LOCAL = 'Local';
 
@@ -37,29 +25,22 @@ export class TimeZone {
     }
   }
 
-  /** Converts Unix ms to the zone's wall-clock time. */
-  wallTime(timeMs: number): WallTime {
+  /** Returns the seconds east of UTC at an instant (Unix ms). */
+  offsetSeconds(timeMs: number): number {
     this.#format ??= createFormatter(this.name === LOCAL ? undefined : this.name);
-    const parts = new Map(this.#format.formatToParts(timeMs).map(({ type, value }) => [type, Number(value)]));
-    const part = (type: Intl.DateTimeFormatPartTypes): number => parts.get(type) ?? 0;
-    const year = part('year');
-    const month = part('month');
-    const day = part('day');
-    const weekday = new Date(Date.UTC(year, month - 1, day)).getUTCDay();
-    return { year, month, day, weekday, minute: part('hour') * 60 + part('minute') };
+    return parseOffset(this.#format.format(timeMs).split('GMT')[1] ?? '');
   }
 }
 
 function createFormatter(timeZone: string | undefined): Intl.DateTimeFormat {
-  return new Intl.DateTimeFormat('en-US-u-ca-iso8601-nu-latn', {
-    ...(timeZone === undefined ? {} : { timeZone }),
-    hourCycle: 'h23',
-    year: 'numeric',
-    month: 'numeric',
-    day: 'numeric',
-    hour: 'numeric',
-    minute: 'numeric',
-  });
+  return new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' });
+}
+
+/** Parses `+02`, `-0330`, `+05:45:00` and the like into seconds. */
+export function parseOffset(text: string): number {
+  const [hours = 0, minutes = 0, seconds = 0] = (text.match(/\d\d/gu) ?? []).map(Number);
+  const size = hours * 3600 + minutes * 60 + seconds;
+  return text.startsWith('+') ? size : 0 - size;
 }
 
 /** Intl accepts `europe/berlin`, but Go programs that read the same configuration would not. */

@@ -1,4 +1,4 @@
-import { type Decoding, FAILED, type Failed, type Type } from './decoding.ts';
+import { type Decoding, type Failed, FAILED, type Type } from './decoding.ts';
 import { emitLiteral, type Emitted, emitText } from './emit.ts';
 import { isMergeKey, type MapNode, resolveAlias, type ScalarNode, type YamlNode } from './node.ts';
 import { formatFloat, resolveNode, text, textOf } from './scalars.ts';
@@ -45,16 +45,13 @@ export function list<T>(item: Type<T>): Type<readonly T[]> {
 export function listOf<T>(item: Type<T>, missing: string): Type<readonly T[]> {
   const nullableList = list(optional(item));
   return {
-    name: nullableList.name,
-    zero: () => [],
-    isZero: (value) => value.length === 0,
+    ...list(item),
     decode: (node, decoding) => {
       const values = nullableList.decode(node, decoding, []);
       if (values === FAILED) return FAILED;
       const present = values.filter((value) => value !== undefined);
       return present.length === values.length ? present : decoding.fail(node.at, missing);
     },
-    encode: (value) => nullableList.encode(value),
   };
 }
 
@@ -67,32 +64,31 @@ export function mapOf<T>(item: Type<T>): Type<ReadonlyMap<string, T>> {
     isZero: (value) => value.size === 0,
     decode: (node, decoding) => {
       if (node.kind !== 'map') return decoding.mismatch(node, name);
-      const values = new Map<string, T>();
-      decodeEntries(values, node, item, decoding);
-      return values;
+      return decodeEntries(node, (key) => textOf(resolveAlias(key), decoding, 'a string'), item, decoding);
     },
-    encode: (value) => ({
-      kind: 'map',
-      entries: [...value]
-        .toSorted(([a], [b]) => compareKeys(a, b))
-        .map(([key, element]) => ({ key: emitText(key), value: item.encode(element) })),
-    }),
+    encode: (value) => emitMap(value, (element) => item.encode(element)),
   };
 }
 
-function decodeEntries<T>(values: Map<string, T>, node: MapNode, item: Type<T>, decoding: Decoding): void {
+function decodeEntries<Key extends AnyKey, T>(
+  node: MapNode,
+  readKey: (key: YamlNode) => Key | Failed,
+  item: Type<T>,
+  decoding: Decoding,
+  values = new Map<Key, T>(),
+): ReadonlyMap<Key, T> {
   for (const { key, value } of node.entries) {
     if (isMergeKey(key)) {
-      for (const merged of mergedMaps(value, decoding)) decodeEntries(values, merged, item, decoding);
+      for (const merged of mergedMaps(value, decoding)) decodeEntries(merged, readKey, item, decoding, values);
       continue;
     }
-    const name = textOf(resolveAlias(key), decoding, 'a string');
-    if (name === FAILED) continue;
+    const name = readKey(key);
     const decoded = decoding.read(item, value, item.zero());
-    if (decoded === FAILED) continue;
-    if (values.has(name)) decoding.fail(value.at, `key ${JSON.stringify(name)} already set in map`);
+    if (name === FAILED || decoded === FAILED) continue;
+    if (values.has(name)) decoding.fail(value.at, `key ${JSON.stringify(String(name))} already set in map`);
     else values.set(name, decoded);
   }
+  return values;
 }
 
 export const textMap: Type<ReadonlyMap<string, string>> = mapOf(text);
@@ -116,26 +112,10 @@ export const anyValue: Type<AnyValue> = {
     if (node.kind === 'list') {
       return node.items.map((item) => decoding.read(anyValue, item, null)).filter((value) => value !== FAILED);
     }
-    const values = new Map<AnyKey, AnyValue>();
-    decodeAnyEntries(values, node, decoding);
-    return values;
+    return decodeEntries(node, (key) => decodeKey(key, decoding), anyValue, decoding);
   },
   encode: emitAny,
 };
-
-function decodeAnyEntries(values: Map<AnyKey, AnyValue>, node: MapNode, decoding: Decoding): void {
-  for (const { key, value } of node.entries) {
-    if (isMergeKey(key)) {
-      for (const merged of mergedMaps(value, decoding)) decodeAnyEntries(values, merged, decoding);
-      continue;
-    }
-    const name = decodeKey(key, decoding);
-    const decoded = decoding.read(anyValue, value, null);
-    if (name === FAILED || decoded === FAILED) continue;
-    if (values.has(name)) decoding.fail(value.at, `key ${JSON.stringify(String(name))} already set in map`);
-    else values.set(name, decoded);
-  }
-}
 
 function decodeKey(key: YamlNode, decoding: Decoding): AnyKey | Failed {
   const node = resolveAlias(key);
@@ -152,13 +132,13 @@ function emitAny(value: AnyValue): Emitted {
   if (typeof value === 'string') return emitText(value);
   if (typeof value === 'number') return { kind: 'scalar', text: formatFloat(value), as: 'literal' };
   if (value === null || typeof value !== 'object') return emitLiteral(value);
-  if (value instanceof Map) return emitMap(value as AnyMap);
+  if (value instanceof Map) return emitMap(value as AnyMap, emitAny);
   return { kind: 'list', items: (value as readonly AnyValue[]).map(emitAny) };
 }
 
-function emitMap(value: AnyMap): Emitted {
+function emitMap<T>(value: ReadonlyMap<AnyKey, T>, emit: (element: T) => Emitted): Emitted {
   const entries = [...value].toSorted(([a], [b]) => compareAnyKeys(a, b));
-  return { kind: 'map', entries: entries.map(([key, element]) => ({ key: emitAny(key), value: emitAny(element) })) };
+  return { kind: 'map', entries: entries.map(([key, element]) => ({ key: emitAny(key), value: emit(element) })) };
 }
 
 /** The sort order of keys that cannot be compared numerically. `object` is null. */
@@ -179,12 +159,8 @@ const DIGIT = /^\p{Nd}$/u;
 function compareKeys(a: string, b: string): number {
   const left = Array.from(a);
   const right = Array.from(b);
-  for (let at = 0; at < left.length && at < right.length; at++) {
-    const x = left[at] ?? '';
-    const y = right[at] ?? '';
-    if (x !== y) return compareAt(left, right, at);
-  }
-  return left.length - right.length;
+  const at = left.findIndex((character, index) => character !== (right[index] ?? character));
+  return at === -1 ? left.length - right.length : compareAt(left, right, at);
 }
 
 function compareAt(left: readonly string[], right: readonly string[], at: number): number {

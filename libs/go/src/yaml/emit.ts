@@ -1,7 +1,6 @@
 import { Buffer } from 'node:buffer';
 
-import { styleOfText } from './scalar-style.ts';
-import { INDENT, LineWriter, writeBlock, writeDoubleQuoted, writePlain, writeSingleQuoted } from './write-scalar.ts';
+import { INDENT, LineWriter, styleOf, writeScalar } from './write-scalar.ts';
 
 /** Longer keys are written with an explicit `?`. */
 const SIMPLE_KEY_BYTES = 128;
@@ -15,14 +14,8 @@ export function emitYaml(value: Emitted): string {
   return emitter.document(value);
 }
 
-interface NodeContext {
-  readonly parent: 'root' | 'list' | 'map';
-  readonly simpleKey: boolean;
-}
-
-const IN_LIST: NodeContext = { parent: 'list', simpleKey: false };
-const AS_VALUE: NodeContext = { parent: 'map', simpleKey: false };
-const AS_KEY: NodeContext = { parent: 'map', simpleKey: true };
+/** The part that a node plays in its parent. A key that is not simple is written like a value. */
+type Role = 'item' | 'simple key' | 'value';
 
 class Emitter {
   readonly #writer = new LineWriter();
@@ -36,38 +29,34 @@ class Emitter {
   #flow = false;
 
   document(value: Emitted): string {
-    this.#node(value, { parent: 'root', simpleKey: false });
+    this.#node(value, 'item');
     this.#writer.indent(0);
     return this.#writer.text;
   }
 
-  #node(value: Emitted, context: NodeContext): void {
-    if (value.kind === 'scalar') this.#scalar(value, context);
-    else if (value.kind === 'list') this.#list(value, context);
+  #node(value: Emitted, role: Role): void {
+    if (value.kind === 'scalar') this.#scalar(value, role);
+    else if (value.kind === 'list') this.#list(value, role);
     else this.#map(value);
   }
 
-  #scalar({ text, as }: EmittedScalar, { simpleKey }: NodeContext): void {
-    const indent = this.#nextIndent(true);
-    const style = as === 'literal' ? 'plain' : styleOfText(text, this.#flowLevel > 0, simpleKey);
-    if (style === 'plain') writePlain(this.#writer, text, indent, !simpleKey);
-    else if (style === 'single') writeSingleQuoted(this.#writer, text, indent, !simpleKey);
-    else if (style === 'double') writeDoubleQuoted(this.#writer, text, indent, !simpleKey);
-    else writeBlock(this.#writer, text, indent);
+  #scalar({ text, as }: EmittedScalar, role: Role): void {
+    const place = { indent: this.#nextIndent(true), inFlow: this.#flowLevel > 0, isSimpleKey: role === 'simple key' };
+    writeScalar(this.#writer, text, as === 'literal' ? 'plain' : styleOf(text, place), place);
   }
 
-  #list({ items }: EmittedList, { parent }: NodeContext): void {
+  #list({ items }: EmittedList, role: Role): void {
     if (this.#consumeFlowFlag() || items.length === 0) {
       this.#flowList(items);
       return;
     }
     // A list under a key is not indented, but a list inside a list is.
-    const indentless = parent === 'map' && !this.#writer.indention;
+    const indentless = role !== 'item' && !this.#writer.indention;
     this.#withIndent(this.#nextIndent(false, indentless), () => {
       for (const item of items) {
         this.#writer.indent(this.#indent);
         this.#writer.indicator('-', { needsSpace: true, indention: true });
-        this.#node(item, IN_LIST);
+        this.#node(item, 'item');
       }
     });
   }
@@ -85,16 +74,16 @@ class Emitter {
   #entry({ key, value, flow }: EmittedEntry): void {
     this.#writer.indent(this.#indent);
     if (isSimpleKey(key)) {
-      this.#node(key, AS_KEY);
+      this.#node(key, 'simple key');
       this.#writer.indicator(':');
     } else {
       this.#writer.indicator('?', { needsSpace: true, indention: true });
-      this.#node(key, AS_VALUE);
+      this.#node(key, 'value');
       this.#writer.indent(this.#indent);
       this.#writer.indicator(':', { needsSpace: true, indention: true });
     }
     if (flow !== undefined) this.#flow = flow;
-    this.#node(value, AS_VALUE);
+    this.#node(value, 'value');
   }
 
   #flowList(items: readonly Emitted[]): void {
@@ -102,7 +91,7 @@ class Emitter {
     this.#inFlow(() => {
       for (const [index, item] of items.entries()) {
         this.#flowItem(index);
-        this.#node(item, IN_LIST);
+        this.#node(item, 'item');
       }
     });
     this.#writer.indicator(']');
@@ -114,10 +103,10 @@ class Emitter {
       for (const [index, { key, value, flow }] of entries.entries()) {
         this.#flowItem(index);
         if (!isSimpleKey(key)) this.#writer.indicator('?', { needsSpace: true });
-        this.#node(key, isSimpleKey(key) ? AS_KEY : AS_VALUE);
+        this.#node(key, isSimpleKey(key) ? 'simple key' : 'value');
         this.#writer.indicator(':', { needsSpace: !isSimpleKey(key) });
         if (flow !== undefined) this.#flow = flow;
-        this.#node(value, AS_VALUE);
+        this.#node(value, 'value');
       }
     });
     this.#writer.indicator('}');

@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 
 import type { Outcome } from '../outcome.ts';
+import { formatShortest } from '../strconv/float.ts';
 import { type Decoding, type Failed, FAILED, type Type } from './decoding.ts';
 import { emitLiteral, emitText } from './emit.ts';
 import type { ScalarNode, YamlNode } from './node.ts';
@@ -82,32 +83,25 @@ function toNumber(node: Resolved): number | undefined {
   return resolved?.tag === '!!float' ? resolved.value : undefined;
 }
 
-/** Formats a float like Go, which uses an exponent from 1e+06 up and below 1e-04. */
+/** Formats a float like yaml.v2. */
 export function formatFloat(value: number): string {
   if (Number.isNaN(value)) return '.nan';
   if (!Number.isFinite(value)) return value > 0 ? '.inf' : '-.inf';
-  const [digits = '0', exponent = '0'] = value.toExponential().split('e');
-  const power = Number(exponent);
-  if (power >= -4 && power < 6) return plainDecimal(value);
-  return `${digits}e${power < 0 ? '-' : '+'}${String(Math.abs(power)).padStart(2, '0')}`;
-}
-
-function plainDecimal(value: number): string {
-  const raw = String(value);
-  return raw.includes('e') ? value.toFixed(20).replace(/0+$/, '') : raw;
+  return formatShortest(value);
 }
 
 export interface ParsedText<T> {
   readonly name: string;
   readonly zero: T;
-  readonly isZero: (value: T) => boolean;
+  /** By default only `zero` itself is. */
+  readonly isZero?: (value: T) => boolean;
   readonly parse: (text: string) => Outcome<T>;
   /** Returning `null` writes a YAML null. */
   readonly format: (value: T) => string | null;
 }
 
 /** Builds the type of a value that is parsed from a string and formatted back into one. */
-export function parsed<T>({ name, zero, isZero, parse, format }: ParsedText<T>): Type<T> {
+export function parsed<T>({ name, zero, isZero = (value) => value === zero, parse, format }: ParsedText<T>): Type<T> {
   return {
     name,
     zero: () => zero,
@@ -123,4 +117,18 @@ export function parsed<T>({ name, zero, isZero, parse, format }: ParsedText<T>):
       return raw === null ? emitLiteral(null) : emitText(raw);
     },
   };
+}
+
+/** Like `parsed`, for a value that is `undefined` unless it is set. */
+export function optionalParsed<T>(
+  name: string,
+  parse: ParsedText<T>['parse'],
+  format: ParsedText<T>['format'],
+): Type<T | undefined> {
+  return parsed<T | undefined>({
+    name,
+    zero: undefined,
+    parse,
+    format: (value) => (value === undefined ? null : format(value)),
+  });
 }

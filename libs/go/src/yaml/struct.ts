@@ -9,16 +9,18 @@ export interface Field<T> {
   readonly omitEmpty: boolean;
   /** Go's `flow`: the value is printed in flow style. */
   readonly flow: boolean;
+  /** The value if the key is missing, where that is not the zero value. */
+  readonly initial?: T | undefined;
 }
 
 /** Declares a field that is always printed. */
-export function always<T>(type: Type<T>): Field<T> {
-  return { type, omitEmpty: false, flow: false };
+export function always<T>(type: Type<T>, initial?: NoInfer<T>): Field<T> {
+  return { type, omitEmpty: false, flow: false, initial };
 }
 
 /** Declares a field that is printed only if it is not zero. */
-export function omitEmpty<T>(type: Type<T>): Field<T> {
-  return { type, omitEmpty: true, flow: false };
+export function omitEmpty<T>(type: Type<T>, initial?: NoInfer<T>): Field<T> {
+  return { type, omitEmpty: true, flow: false, initial };
 }
 
 /** Declares a field that is printed in flow style, and only if it is not zero. */
@@ -39,9 +41,9 @@ export interface StructOptions<F extends Fields> {
   /** The name used in error messages. */
   readonly name: string;
   readonly fields: F;
-  /** Values for missing keys. */
-  readonly defaults?: Partial<StructOf<F>>;
-  /** Validates and completes the decoded value. It is not called if any field failed to decode. */
+  /** Validates the decoded value. It is not called if any field failed to decode. */
+  check?(value: StructOf<F>, refuse: Refuse, decoding: Decoding): void;
+  /** Like `check`, and returns the value with what follows from its fields. */
   finish?(value: StructOf<F>, refuse: Refuse, decoding: Decoding): StructOf<F>;
 }
 
@@ -65,7 +67,9 @@ export class StructType<F extends Fields> implements Type<StructOf<F>> {
 
   /** Returns the zero value with the defaults applied. */
   initial(): StructOf<F> {
-    return { ...this.zero(), ...this.#options.defaults };
+    return Object.fromEntries(
+      this.#entries.map(([key, { type, initial }]) => [key, initial ?? type.zero()]),
+    ) as StructOf<F>;
   }
 
   isZero(value: StructOf<F>): boolean {
@@ -79,11 +83,13 @@ export class StructType<F extends Fields> implements Type<StructOf<F>> {
   ): StructOf<F> | typeof FAILED {
     if (node.kind !== 'map') return decoding.mismatch(node, this.name);
     const before = decoding.problems.length;
-    const draft: Record<string, unknown> = this.#options.defaults === undefined ? { ...current } : this.initial();
+    const hasDefaults = this.#entries.some(([, { initial }]) => initial !== undefined);
+    const draft: Record<string, unknown> = hasDefaults ? this.initial() : { ...current };
     this.#apply(node, decoding, draft);
     if (decoding.problems.length > before) return FAILED;
     const value = draft as StructOf<F>;
     decoding.locate(value, node);
+    this.#options.check?.(value, refuseAt(value, decoding), decoding);
     const finished = this.#options.finish?.(value, refuseAt(value, decoding), decoding) ?? value;
     if (decoding.problems.length > before) return FAILED;
     decoding.locate(finished, node);

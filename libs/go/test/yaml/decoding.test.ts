@@ -106,8 +106,7 @@ describe('anchors and merge keys', () => {
 describe('defaults and validation', () => {
   const validated = struct({
     name: 'server',
-    fields,
-    defaults: { port: 9093 },
+    fields: { ...fields, port: omitEmpty(integer, 9093) },
     finish: (value, refuse) => {
       if (value.host === '') refuse('missing host', 'host');
       return { ...value, host: value.host.toLowerCase() };

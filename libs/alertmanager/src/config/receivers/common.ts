@@ -1,24 +1,38 @@
-import { always, flag, omitEmpty, optionalStruct, type Refuse } from '@tandem/go/yaml';
+import {
+  always,
+  type Field,
+  flag,
+  listOf,
+  omitEmpty,
+  optional,
+  optionalStruct,
+  struct,
+  type StructOf,
+  text,
+} from '@tandem/go/yaml';
 
-import { httpConfig } from '../schema/http-config.ts';
-import { countSet } from '../schema/secret.ts';
+import { type HttpConfig, httpConfig } from '../schema/http-config.ts';
 
-/** The field that all integrations share. */
-export const sendResolved = { send_resolved: always(flag) };
-
-/** The fields that all HTTP integrations share. */
-export const httpIntegrationFields = { ...sendResolved, http_config: omitEmpty(optionalStruct(httpConfig)) };
-
-/** Rejects a setting that is given both inline and as a file. */
-export function atMostOne(value: object, keys: readonly [string, string], refuse: Refuse): void {
-  const [inline, file] = keys.map((key): unknown => Reflect.get(value, key));
-  if (countSet(inline, file) > 1) refuse(`at most one of ${keys[0]} & ${keys[1]} must be configured`, keys[1]);
+/** The fields that all HTTP integrations share, with the default of `send_resolved`. */
+export function httpIntegration({ sendResolved }: { readonly sendResolved: boolean }): {
+  readonly send_resolved: Field<boolean>;
+  readonly http_config: Field<HttpConfig | undefined>;
+} {
+  return { send_resolved: always(flag, sendResolved), http_config: omitEmpty(optionalStruct(httpConfig)) };
 }
 
-/** Requires a setting either inline or as a file, but not both. */
-export function oneOf(value: object, keys: readonly [string, string], refuse: Refuse): void {
-  if (countSet(...keys.map((key): unknown => Reflect.get(value, key))) === 0) {
-    refuse(`one of ${keys[0]} or ${keys[1]} must be configured`);
-  }
-  atMostOne(value, keys, refuse);
+const tableField = { title: omitEmpty(text), value: omitEmpty(text), short: omitEmpty(optional(flag)) };
+
+/** The table in an attachment, which Mattermost has taken over from Slack. */
+export function attachmentFields(chat: string): Field<readonly StructOf<typeof tableField>[]> {
+  const field = struct({
+    name: 'fields',
+    fields: tableField,
+    check: (value, refuse) => {
+      for (const key of ['title', 'value'] as const) {
+        if (value[key] === '') refuse(`missing ${key} in ${chat} field configuration`);
+      }
+    },
+  });
+  return omitEmpty(listOf(field, 'missing field: an item of fields is empty'));
 }

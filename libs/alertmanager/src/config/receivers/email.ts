@@ -1,4 +1,5 @@
 import {
+  always,
   flag,
   omitEmpty,
   optional,
@@ -13,7 +14,6 @@ import {
 import { canonicalHeader } from '../schema/http-config.ts';
 import { tlsConfig } from '../schema/tls.ts';
 import { hostPort, secret } from '../schema/values.ts';
-import { sendResolved } from './common.ts';
 
 const threading = struct({
   name: 'threading',
@@ -21,7 +21,7 @@ const threading = struct({
 });
 
 const fields = {
-  ...sendResolved,
+  send_resolved: always(flag),
   to: omitEmpty(text),
   from: omitEmpty(text),
   hello: omitEmpty(text),
@@ -33,7 +33,7 @@ const fields = {
   auth_secret_file: omitEmpty(text),
   auth_identity: omitEmpty(text),
   headers: omitEmpty(textMap),
-  html: omitEmpty(text),
+  html: omitEmpty(text, '{{ template "email.default.html" . }}'),
   text: omitEmpty(text),
   require_tls: omitEmpty(optional(flag)),
   tls_config: omitEmpty(optionalStruct(tlsConfig)),
@@ -46,7 +46,6 @@ export type EmailConfig = StructOf<typeof fields>;
 export const email = struct({
   name: 'email_configs',
   fields,
-  defaults: { html: '{{ template "email.default.html" . }}' },
   finish: (value, refuse) => {
     if (value.to === '') refuse('missing to address in email config');
     const headers = new Map<string, string>();

@@ -19,14 +19,14 @@ import {
   type Type,
 } from '@tandem/go/yaml';
 
-import { countSet } from '../schema/secret.ts';
+import { atMostOne, countSet, oneOf } from '../schema/secret.ts';
 import { duration, secret, timeout, url } from '../schema/values.ts';
-import { atMostOne, httpIntegrationFields, oneOf } from './common.ts';
+import { httpIntegration } from './common.ts';
 
 export const incidentio = struct({
   name: 'incidentio_configs',
   fields: {
-    ...httpIntegrationFields,
+    ...httpIntegration({ sendResolved: true }),
     url: always(url),
     url_file: always(text),
     alert_source_token: omitEmpty(secret),
@@ -35,10 +35,9 @@ export const incidentio = struct({
     timeout: always(timeout),
     metadata: omitEmpty(textMap),
   },
-  defaults: { send_resolved: true },
-  finish: (value, refuse) => {
-    oneOf(value, ['url', 'url_file'], refuse);
-    atMostOne(value, ['alert_source_token', 'alert_source_token_file'], refuse);
+  check: (value, refuse) => {
+    oneOf(value, 'url', refuse);
+    atMostOne(value, 'alert_source_token', refuse);
     const tokens = countSet(value.alert_source_token, value.alert_source_token_file);
     const http = value.http_config;
     if (http?.authorization !== undefined && tokens > 0) {
@@ -52,7 +51,6 @@ export const incidentio = struct({
         'at least one of alert_source_token, alert_source_token_file or http_config.authorization must be configured',
       );
     }
-    return value;
   },
 });
 
@@ -78,14 +76,17 @@ const field: Type<JiraField> = {
 export const jira = struct({
   name: 'jira_configs',
   fields: {
-    ...httpIntegrationFields,
+    ...httpIntegration({ sendResolved: true }),
     api_url: omitEmpty(url),
-    api_type: omitEmpty(text),
+    api_type: omitEmpty(text, 'auto'),
     project: omitEmpty(text),
-    summary: omitEmpty(field),
-    description: omitEmpty(field),
+    summary: omitEmpty(field, { template: '{{ template "jira.default.summary" . }}', enable_update: undefined }),
+    description: omitEmpty(field, {
+      template: '{{ template "jira.default.description" . }}',
+      enable_update: undefined,
+    }),
     labels: omitEmpty(texts),
-    priority: omitEmpty(text),
+    priority: omitEmpty(text, '{{ template "jira.default.priority" . }}'),
     issue_type: omitEmpty(text),
     reopen_transition: omitEmpty(text),
     resolve_transition: omitEmpty(text),
@@ -93,20 +94,12 @@ export const jira = struct({
     reopen_duration: omitEmpty(duration),
     fields: omitEmpty(mapOf(anyValue)),
   },
-  defaults: {
-    send_resolved: true,
-    api_type: 'auto',
-    summary: { template: '{{ template "jira.default.summary" . }}', enable_update: undefined },
-    description: { template: '{{ template "jira.default.description" . }}', enable_update: undefined },
-    priority: '{{ template "jira.default.priority" . }}',
-  },
-  finish: (value, refuse) => {
+  check: (value, refuse) => {
     if (value.project === '') refuse('missing project in jira_config');
     if (value.issue_type === '') refuse('missing issue_type in jira_config');
     if (!JIRA_API_TYPES.has(value.api_type)) {
       refuse('unknown api_type on jira_config, must be auto, cloud or datacenter', 'api_type');
     }
-    return value;
   },
 });
 
@@ -124,13 +117,13 @@ const responder = struct({ name: 'responders', fields: responderFields });
 export const opsgenie = struct({
   name: 'opsgenie_configs',
   fields: {
-    ...httpIntegrationFields,
+    ...httpIntegration({ sendResolved: true }),
     api_key: omitEmpty(secret),
     api_key_file: omitEmpty(text),
     api_url: omitEmpty(url),
-    message: omitEmpty(text),
-    description: omitEmpty(text),
-    source: omitEmpty(text),
+    message: omitEmpty(text, '{{ template "opsgenie.default.message" . }}'),
+    description: omitEmpty(text, '{{ template "opsgenie.default.description" . }}'),
+    source: omitEmpty(text, '{{ template "opsgenie.default.source" . }}'),
     details: omitEmpty(textMap),
     entity: omitEmpty(text),
     responders: omitEmpty(list(responder)),
@@ -140,16 +133,9 @@ export const opsgenie = struct({
     priority: omitEmpty(text),
     update_alerts: omitEmpty(flag),
   },
-  defaults: {
-    send_resolved: true,
-    message: '{{ template "opsgenie.default.message" . }}',
-    description: '{{ template "opsgenie.default.description" . }}',
-    source: '{{ template "opsgenie.default.source" . }}',
-  },
-  finish: (value, refuse) => {
-    atMostOne(value, ['api_key', 'api_key_file'], refuse);
+  check: (value, refuse) => {
+    atMostOne(value, 'api_key', refuse);
     for (const entry of value.responders) checkResponder(entry, refuse);
-    return value;
   },
 });
 
@@ -168,8 +154,6 @@ function checkResponder(value: StructOf<typeof responderFields>, refuse: Refuse)
   }
 }
 
-export type OpsgenieConfig = StructOf<(typeof opsgenie)['fields']>;
-
 const PAGERDUTY_DEFAULT_DETAILS: ReadonlyMap<string, AnyValue> = new Map([
   ['firing', '{{ .Alerts.Firing | toJson }}'],
   ['resolved', '{{ .Alerts.Resolved | toJson }}'],
@@ -183,15 +167,15 @@ const link = struct({ name: 'links', fields: { href: omitEmpty(text), text: omit
 export const pagerduty = struct({
   name: 'pagerduty_configs',
   fields: {
-    ...httpIntegrationFields,
+    ...httpIntegration({ sendResolved: true }),
     service_key: omitEmpty(secret),
     service_key_file: omitEmpty(text),
     routing_key: omitEmpty(secret),
     routing_key_file: omitEmpty(text),
     url: omitEmpty(url),
-    client: omitEmpty(text),
-    client_url: omitEmpty(text),
-    description: omitEmpty(text),
+    client: omitEmpty(text, '{{ template "pagerduty.default.client" . }}'),
+    client_url: omitEmpty(text, '{{ template "pagerduty.default.clientURL" . }}'),
+    description: omitEmpty(text, '{{ template "pagerduty.default.description" .}}'),
     details: omitEmpty(mapOf(anyValue)),
     images: omitEmpty(list(image)),
     links: omitEmpty(list(link)),
@@ -202,19 +186,13 @@ export const pagerduty = struct({
     group: omitEmpty(text),
     timeout: always(timeout),
   },
-  defaults: {
-    send_resolved: true,
-    description: '{{ template "pagerduty.default.description" .}}',
-    client: '{{ template "pagerduty.default.client" . }}',
-    client_url: '{{ template "pagerduty.default.clientURL" . }}',
-  },
   finish: (value, refuse) => {
     const { routing_key: routing, service_key: service } = value;
     if (countSet(routing, service, value.routing_key_file, value.service_key_file) === 0) {
       refuse('missing service or routing key in PagerDuty config');
     }
-    atMostOne(value, ['routing_key', 'routing_key_file'], refuse);
-    atMostOne(value, ['service_key', 'service_key_file'], refuse);
+    atMostOne(value, 'routing_key', refuse);
+    atMostOne(value, 'service_key', refuse);
     const source = value.source === '' ? value.client : value.source;
     return { ...value, source, details: new Map([...PAGERDUTY_DEFAULT_DETAILS, ...value.details]) };
   },
@@ -234,35 +212,25 @@ const VICTOROPS_RESERVED_FIELDS = [
 export const victorops = struct({
   name: 'victorops_configs',
   fields: {
-    ...httpIntegrationFields,
+    ...httpIntegration({ sendResolved: true }),
     api_key: omitEmpty(secret),
     api_key_file: omitEmpty(text),
     api_url: always(url),
     routing_key: always(text),
-    message_type: always(text),
-    state_message: always(text),
-    entity_display_name: always(text),
-    monitoring_tool: always(text),
+    message_type: always(text, 'CRITICAL'),
+    state_message: always(text, '{{ template "victorops.default.state_message" . }}'),
+    entity_display_name: always(text, '{{ template "victorops.default.entity_display_name" . }}'),
+    monitoring_tool: always(text, '{{ template "victorops.default.monitoring_tool" . }}'),
     custom_fields: omitEmpty(textMap),
   },
-  defaults: {
-    send_resolved: true,
-    message_type: 'CRITICAL',
-    state_message: '{{ template "victorops.default.state_message" . }}',
-    entity_display_name: '{{ template "victorops.default.entity_display_name" . }}',
-    monitoring_tool: '{{ template "victorops.default.monitoring_tool" . }}',
-  },
-  finish: (value, refuse) => {
+  check: (value, refuse) => {
     if (value.routing_key === '') refuse('missing Routing key in VictorOps config');
-    atMostOne(value, ['api_key', 'api_key_file'], refuse);
+    atMostOne(value, 'api_key', refuse);
     for (const name of VICTOROPS_RESERVED_FIELDS.filter((reserved) => value.custom_fields.has(reserved))) {
       refuse(
         `victorOps config contains custom field ${name} which cannot be used as it conflicts with the fixed/static fields`,
         'custom_fields',
       );
     }
-    return value;
   },
 });
-
-export type VictoropsConfig = StructOf<(typeof victorops)['fields']>;

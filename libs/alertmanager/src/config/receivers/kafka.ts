@@ -1,10 +1,20 @@
 import { parseHostPort } from '@tandem/go/net';
-import { always, anyValue, count, omitEmpty, optionalStruct, struct, text, textMap, texts } from '@tandem/go/yaml';
+import {
+  always,
+  anyValue,
+  count,
+  flag,
+  omitEmpty,
+  optionalStruct,
+  struct,
+  text,
+  textMap,
+  texts,
+} from '@tandem/go/yaml';
 
-import { isSet } from '../schema/secret.ts';
+import { isSet, oneOf } from '../schema/secret.ts';
 import { tlsConfig } from '../schema/tls.ts';
 import { secret } from '../schema/values.ts';
-import { oneOf, sendResolved } from './common.ts';
 
 const MECHANISMS = ['plain', 'scram-sha-256', 'scram-sha-512'];
 
@@ -16,13 +26,12 @@ const sasl = struct({
     password: omitEmpty(secret),
     password_file: omitEmpty(text),
   },
-  finish: (value, refuse) => {
+  check: (value, refuse) => {
     if (!MECHANISMS.includes(value.mechanism.toLowerCase())) {
       refuse(`sasl mechanism must be one of ${MECHANISMS.join(', ')}`, 'mechanism');
     }
     if (value.username === '') refuse('missing username in sasl config');
-    oneOf(value, ['password', 'password_file'], refuse);
-    return value;
+    oneOf(value, 'password', refuse);
   },
 });
 
@@ -30,7 +39,7 @@ const sasl = struct({
 export const kafka = struct({
   name: 'kafka_configs',
   fields: {
-    ...sendResolved,
+    send_resolved: always(flag, true),
     topic: always(text),
     brokers: omitEmpty(texts),
     client_id: omitEmpty(text),
@@ -42,8 +51,7 @@ export const kafka = struct({
     message: omitEmpty(text),
     max_alerts: omitEmpty(count),
   },
-  defaults: { send_resolved: true },
-  finish: (value, refuse) => {
+  check: (value, refuse) => {
     if (value.topic === '') refuse('missing topic in kafka config');
     else if (!/^[\w.-]{1,249}$/u.test(value.topic)) {
       refuse('topic must be at most 249 letters, digits, dots, underscores and hyphens', 'topic');
@@ -55,7 +63,6 @@ export const kafka = struct({
     }
     if (value.payload !== null && value.message !== '')
       refuse('at most one of payload & message must be configured', 'message');
-    return value;
   },
 });
 

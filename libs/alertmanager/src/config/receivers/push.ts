@@ -1,45 +1,35 @@
 // This file holds the schemas of the integrations for push notification services. Durations are in ms.
 import { always, flag, omitEmpty, type Refuse, struct, text, textMap } from '@tandem/go/yaml';
 
-import { isSet } from '../schema/secret.ts';
+import { isSet, oneOf } from '../schema/secret.ts';
 import { secret, strictTimeout } from '../schema/values.ts';
-import { httpIntegrationFields, oneOf } from './common.ts';
+import { httpIntegration } from './common.ts';
 
 export const pushover = struct({
   name: 'pushover_configs',
   fields: {
-    ...httpIntegrationFields,
+    ...httpIntegration({ sendResolved: true }),
     user_key: omitEmpty(secret),
     user_key_file: omitEmpty(text),
     token: omitEmpty(secret),
     token_file: omitEmpty(text),
-    title: omitEmpty(text),
-    message: omitEmpty(text),
-    url: omitEmpty(text),
+    title: omitEmpty(text, '{{ template "pushover.default.title" . }}'),
+    message: omitEmpty(text, '{{ template "pushover.default.message" . }}'),
+    url: omitEmpty(text, '{{ template "pushover.default.url" . }}'),
     url_title: omitEmpty(text),
     device: omitEmpty(text),
     sound: omitEmpty(text),
-    priority: omitEmpty(text),
-    retry: omitEmpty(strictTimeout),
-    expire: omitEmpty(strictTimeout),
+    priority: omitEmpty(text, '{{ if eq .Status "firing" }}2{{ else }}0{{ end }}'),
+    retry: omitEmpty(strictTimeout, 60_000),
+    expire: omitEmpty(strictTimeout, 3_600_000),
     ttl: omitEmpty(strictTimeout),
     html: omitEmpty(flag),
     monospace: omitEmpty(flag),
   },
-  defaults: {
-    send_resolved: true,
-    title: '{{ template "pushover.default.title" . }}',
-    message: '{{ template "pushover.default.message" . }}',
-    url: '{{ template "pushover.default.url" . }}',
-    priority: '{{ if eq .Status "firing" }}2{{ else }}0{{ end }}',
-    retry: 60_000,
-    expire: 3_600_000,
-  },
-  finish: (value, refuse) => {
-    oneOf(value, ['user_key', 'user_key_file'], refuse);
-    oneOf(value, ['token', 'token_file'], refuse);
+  check: (value, refuse) => {
+    oneOf(value, 'user_key', refuse);
+    oneOf(value, 'token', refuse);
     if (value.html && value.monospace) refuse('at most one of monospace & html must be configured', 'monospace');
-    return value;
   },
 });
 
@@ -57,13 +47,12 @@ const sigv4 = struct({
     use_fips_sts_endpoint: omitEmpty(flag),
     service_name: omitEmpty(text),
   },
-  finish: (value, refuse) => {
+  check: (value, refuse) => {
     if (isSet(value.access_key) !== isSet(value.secret_key)) {
       refuse('must provide a AWS SigV4 Access key and Secret Key if credentials are specified in the SigV4 config');
     }
     if (value.external_id !== '' && value.role_arn === '') refuse('external_id can only be used with role_arn');
     checkRoleSession(value.role_arn, value.session_name, value.tags, refuse);
-    return value;
   },
 });
 
@@ -83,28 +72,22 @@ function checkRoleSession(role: string, name: string, tags: ReadonlyMap<string, 
 export const sns = struct({
   name: 'sns_configs',
   fields: {
-    ...httpIntegrationFields,
+    ...httpIntegration({ sendResolved: true }),
     api_url: omitEmpty(text),
     sigv4: always(sigv4),
     topic_arn: omitEmpty(text),
     phone_number: omitEmpty(text),
     target_arn: omitEmpty(text),
-    subject: omitEmpty(text),
-    message: omitEmpty(text),
+    subject: omitEmpty(text, '{{ template "sns.default.subject" . }}'),
+    message: omitEmpty(text, '{{ template "sns.default.message" . }}'),
     attributes: omitEmpty(textMap),
     use_aws_http_client: omitEmpty(flag),
   },
-  defaults: {
-    send_resolved: true,
-    subject: '{{ template "sns.default.subject" . }}',
-    message: '{{ template "sns.default.message" . }}',
-  },
-  finish: (value, refuse) => {
+  check: (value, refuse) => {
     // Like Alertmanager, this rejects zero or two targets but accepts all three.
     const targets = [value.target_arn, value.topic_arn, value.phone_number];
     if (targets.filter((target) => target === '').length % 2 === 1) {
       refuse('must provide either a Target ARN, Topic ARN, or Phone Number for SNS config');
     }
-    return value;
   },
 });

@@ -52,6 +52,8 @@ export type ReceiverConfig = StructOf<typeof fields>;
 /** The configuration key of an integration type. */
 export type IntegrationKey = Exclude<keyof ReceiverConfig, 'name' | 'labels'>;
 
+export type IntegrationConfig = ReceiverConfig[IntegrationKey][number];
+
 /** Integration types, in the order in which Alertmanager builds them, and then our own. */
 export const INTEGRATION_KEYS: readonly IntegrationKey[] = [
   'webhook_configs',
@@ -87,3 +89,12 @@ export const receiver = struct({
     return { ...value, labels: new Map([...value.labels, ['name', value.name]]) };
   },
 });
+
+/** Returns a receiver with each of its integrations changed. The change must keep an integration's type. */
+export function mapIntegrations(
+  receiver: ReceiverConfig,
+  change: (config: IntegrationConfig, key: IntegrationKey) => object,
+): ReceiverConfig {
+  const lists = INTEGRATION_KEYS.map((key) => [key, receiver[key].map((config) => change(config, key))] as const);
+  return { ...receiver, ...Object.fromEntries(lists) };
+}

@@ -3,7 +3,6 @@ import {
   flag,
   listOf,
   omitEmpty,
-  optional,
   optionalStruct,
   type Refuse,
   struct,
@@ -12,18 +11,17 @@ import {
   texts,
 } from '@tandem/go/yaml';
 
-import { countSet } from '../schema/secret.ts';
+import { atMostOne, countSet } from '../schema/secret.ts';
 import { secret, secretUrl, timeout, url } from '../schema/values.ts';
-import { atMostOne, httpIntegrationFields } from './common.ts';
+import { attachmentFields, httpIntegration } from './common.ts';
 
 const POST_MESSAGE = 'https://slack.com/api/chat.postMessage';
 
 const confirmation = struct({
   name: 'confirm',
   fields: { text: omitEmpty(text), title: omitEmpty(text), ok_text: omitEmpty(text), dismiss_text: omitEmpty(text) },
-  finish: (value, refuse) => {
+  check: (value, refuse) => {
     if (value.text === '') refuse('missing text in Slack confirmation configuration');
-    return value;
   },
 });
 
@@ -49,41 +47,30 @@ const action = struct({
   },
 });
 
-const field = struct({
-  name: 'fields',
-  fields: { title: omitEmpty(text), value: omitEmpty(text), short: omitEmpty(optional(flag)) },
-  finish: (value, refuse) => {
-    for (const key of ['title', 'value'] as const) {
-      if (value[key] === '') refuse(`missing ${key} in Slack field configuration`);
-    }
-    return value;
-  },
-});
-
 export const slack = struct({
   name: 'slack_configs',
   fields: {
-    ...httpIntegrationFields,
+    ...httpIntegration({ sendResolved: false }),
     api_url: omitEmpty(secretUrl),
     api_url_file: omitEmpty(text),
     app_token: omitEmpty(secret),
     app_token_file: omitEmpty(text),
     app_url: omitEmpty(url),
     channel: omitEmpty(text),
-    username: omitEmpty(text),
-    color: omitEmpty(text),
-    title: omitEmpty(text),
-    title_link: omitEmpty(text),
-    pretext: omitEmpty(text),
-    text: omitEmpty(text),
+    username: omitEmpty(text, '{{ template "slack.default.username" . }}'),
+    color: omitEmpty(text, '{{ template "slack.default.color" . }}'),
+    title: omitEmpty(text, '{{ template "slack.default.title" . }}'),
+    title_link: omitEmpty(text, '{{ template "slack.default.titlelink" . }}'),
+    pretext: omitEmpty(text, '{{ template "slack.default.pretext" . }}'),
+    text: omitEmpty(text, '{{ template "slack.default.text" . }}'),
     message_text: omitEmpty(text),
-    fields: omitEmpty(listOf(field, 'missing field: an item of fields is empty')),
+    fields: attachmentFields('Slack'),
     short_fields: always(flag),
-    footer: omitEmpty(text),
-    fallback: omitEmpty(text),
-    callback_id: omitEmpty(text),
-    icon_emoji: omitEmpty(text),
-    icon_url: omitEmpty(text),
+    footer: omitEmpty(text, '{{ template "slack.default.footer" . }}'),
+    fallback: omitEmpty(text, '{{ template "slack.default.fallback" . }}'),
+    callback_id: omitEmpty(text, '{{ template "slack.default.callbackid" . }}'),
+    icon_emoji: omitEmpty(text, '{{ template "slack.default.iconemoji" . }}'),
+    icon_url: omitEmpty(text, '{{ template "slack.default.iconurl" . }}'),
     image_url: omitEmpty(text),
     thumb_url: omitEmpty(text),
     link_names: always(flag),
@@ -93,27 +80,13 @@ export const slack = struct({
     post_updates_to_thread: always(flag),
     timeout: always(timeout),
   },
-  defaults: {
-    color: '{{ template "slack.default.color" . }}',
-    username: '{{ template "slack.default.username" . }}',
-    title: '{{ template "slack.default.title" . }}',
-    title_link: '{{ template "slack.default.titlelink" . }}',
-    icon_emoji: '{{ template "slack.default.iconemoji" . }}',
-    icon_url: '{{ template "slack.default.iconurl" . }}',
-    pretext: '{{ template "slack.default.pretext" . }}',
-    text: '{{ template "slack.default.text" . }}',
-    fallback: '{{ template "slack.default.fallback" . }}',
-    callback_id: '{{ template "slack.default.callbackid" . }}',
-    footer: '{{ template "slack.default.footer" . }}',
-  },
-  finish: (value, refuse) => {
-    atMostOne(value, ['api_url', 'api_url_file'], refuse);
-    atMostOne(value, ['app_token', 'app_token_file'], refuse);
+  check: (value, refuse) => {
+    atMostOne(value, 'api_url', refuse);
+    atMostOne(value, 'app_token', refuse);
     const { api_url: api, api_url_file: file, app_token: token, app_token_file: tokenFile } = value;
     if ((api !== undefined || file !== '') && countSet(token, tokenFile) > 0) {
       refuse('at most one of api_url/api_url_file & app_token/app_token_file must be configured', 'app_token');
     }
-    return value;
   },
 });
 

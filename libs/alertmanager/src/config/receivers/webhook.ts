@@ -2,9 +2,9 @@ import { templateProblem } from '@tandem/go/template/syntax';
 import { always, anyValue, count, omitEmpty, parsed, struct, text } from '@tandem/go/yaml';
 import { failure, success } from '@tandem/prometheus/series';
 
-import { MASK, SecretText } from '../schema/secret.ts';
+import { MASK, oneOf, SecretText } from '../schema/secret.ts';
 import { parseHttpUrl, timeout } from '../schema/values.ts';
-import { httpIntegrationFields, oneOf } from './common.ts';
+import { httpIntegration } from './common.ts';
 
 /** A secret URL that may be a template. It is validated as a URL only if it is not a template. */
 const templateUrl = parsed({
@@ -26,16 +26,12 @@ const templateUrl = parsed({
 export const webhook = struct({
   name: 'webhook_configs',
   fields: {
-    ...httpIntegrationFields,
+    ...httpIntegration({ sendResolved: true }),
     url: omitEmpty(templateUrl),
     url_file: always(text),
     max_alerts: always(count),
     timeout: always(timeout),
     payload: omitEmpty(anyValue),
   },
-  defaults: { send_resolved: true },
-  finish: (value, refuse) => {
-    oneOf(value, ['url', 'url_file'], refuse);
-    return value;
-  },
+  check: (value, refuse) => oneOf(value, 'url', refuse),
 });

@@ -19,9 +19,8 @@ import { duration, secretUrl } from './values.ts';
 const file = struct({
   name: 'file_outputs',
   fields: { name: always(text), path: always(text) },
-  finish: (value, refuse) => {
+  check: (value, refuse) => {
     if (value.path === '') refuse('event_recorder file output requires a path');
-    return value;
   },
 });
 
@@ -40,7 +39,7 @@ const webhook = struct({
     batch_max_bytes: omitEmpty(integer),
     batch_flush_interval: omitEmpty(duration),
   },
-  finish: (value, refuse) => {
+  check: (value, refuse) => {
     if (value.url === undefined) refuse('event_recorder webhook output requires a url');
     else if (value.url.empty) refuse('event_recorder webhook output requires an absolute http(s) url', 'url');
     const { batch, batch_max_events: events, batch_max_bytes: bytes, batch_flush_interval: interval } = value;
@@ -48,7 +47,6 @@ const webhook = struct({
     if (!batch && (events !== 0 || bytes !== 0 || interval !== 0)) {
       refuse('event_recorder webhook batch settings require batch: true');
     }
-    return value;
   },
 });
 
@@ -102,7 +100,7 @@ export const eventRecorder = struct({
     kafka_outputs: omitEmpty(list(kafka)),
     stdout_outputs: omitEmpty(list(stdout)),
   },
-  finish: (value, _refuse, decoding) => {
+  check: (value, _refuse, decoding) => {
     for (const kind of ['file', 'webhook', 'kafka', 'stdout'] as const) {
       const names = new Set<string>();
       for (const output of value[`${kind}_outputs`]) {
@@ -115,8 +113,5 @@ export const eventRecorder = struct({
         names.add(output.name);
       }
     }
-    return value;
   },
 });
-
-export type EventRecorderConfig = StructOf<(typeof eventRecorder)['fields']>;

@@ -126,10 +126,7 @@ const oauth2 = struct({
     tls_config: omitEmpty(tlsConfig),
     ...proxyFields,
   },
-  finish: (value, refuse) => {
-    checkProxy(value, refuse);
-    return value;
-  },
+  check: (value, refuse) => checkProxy(value, refuse),
 });
 
 const httpFields = {
@@ -139,8 +136,8 @@ const httpFields = {
   bearer_token: omitEmpty(secret),
   bearer_token_file: omitEmpty(text),
   tls_config: omitEmpty(tlsConfig),
-  follow_redirects: always(flag),
-  enable_http2: always(flag),
+  follow_redirects: always(flag, true),
+  enable_http2: always(flag, true),
   ...proxyFields,
   http_headers: omitEmpty(headers),
 };
@@ -150,7 +147,6 @@ export type HttpConfig = StructOf<typeof httpFields>;
 export const httpConfig = struct({
   name: 'http_config',
   fields: httpFields,
-  defaults: { follow_redirects: true, enable_http2: true },
   finish: (value, refuse) => {
     checkBearer(value, refuse);
     if (value.basic_auth !== undefined) checkBasicAuth(value.basic_auth, refuse);

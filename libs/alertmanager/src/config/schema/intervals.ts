@@ -8,6 +8,7 @@ import {
   parsed,
   struct,
   type StructOf,
+  type StructType,
   text,
   type Type,
 } from '@tandem/go/yaml';
@@ -33,7 +34,7 @@ function ranges(
   parse: (raw: string) => Outcome<InclusiveRange>,
   format: (range: InclusiveRange) => string,
 ): Type<readonly InclusiveRange[] | undefined> {
-  return optionalList(parsed({ name, zero: EMPTY_RANGE, isZero: () => false, parse, format }));
+  return optionalList(parsed({ name, zero: EMPTY_RANGE, parse, format }));
 }
 
 const clockTimes = struct({
@@ -65,13 +66,12 @@ const timeInterval = struct({
     years: inline(ranges('a range of years', parseYears, formatRange)),
     location: inline(location),
   },
-  finish: (value, _refuse, decoding) => {
+  check: (value, _refuse, decoding) => {
     const months = new Set(value.months?.flatMap(({ begin, end }) => [begin, end]));
     for (const month of [...months].filter((number) => number < 1 || number > 12)) {
       const message = `${month} is not a valid month: it never matches, and Alertmanager 0.35 rejects it`;
       decoding.warn(decoding.positionOf(value, 'months'), message);
     }
-    return value;
   },
 });
 
@@ -81,21 +81,16 @@ const namedFields = { name: always(text), time_intervals: always(list<TimeInterv
 
 export type NamedIntervalsConfig = StructOf<typeof namedFields>;
 
-export const namedIntervals = struct({
-  name: 'time_intervals',
-  fields: namedFields,
-  finish: (value, refuse) => {
-    if (value.name === '') refuse('missing name in time interval');
-    return value;
-  },
-});
+function intervalsCalled(name: string, kind: string): StructType<typeof namedFields> {
+  return struct({
+    name,
+    fields: namedFields,
+    check: (value, refuse) => {
+      if (value.name === '') refuse(`missing name in ${kind}`);
+    },
+  });
+}
 
+export const namedIntervals = intervalsCalled('time_intervals', 'time interval');
 /** The deprecated name of `time_intervals`. */
-export const muteIntervals = struct({
-  name: 'mute_time_intervals',
-  fields: namedFields,
-  finish: (value, refuse) => {
-    if (value.name === '') refuse('missing name in mute time interval');
-    return value;
-  },
-});
+export const muteIntervals = intervalsCalled('mute_time_intervals', 'mute time interval');

@@ -12,6 +12,7 @@ import {
   type StructOf,
   type StructType,
   text,
+  textMap,
   texts,
   type Type,
 } from '@tandem/go/yaml';
@@ -19,7 +20,7 @@ import type { Matcher } from '@tandem/prometheus/series';
 
 import { isClassicLabelName, isLabelName } from '../../labels/label-set.ts';
 import { matcherModeOf } from './matcher-mode.ts';
-import { duration, labelSet, matchers, matchExpressions, matchValues } from './values.ts';
+import { duration, labelSet, matchers, matchExpressions } from './values.ts';
 
 /** The `group_by` wildcard. */
 export const ALL_LABELS = '...';
@@ -57,7 +58,7 @@ export const route: StructType<RouteFields> = struct<RouteFields>({
   fields: {
     receiver: omitEmpty(text),
     group_by: omitEmpty(optionalList(text)),
-    match: omitEmpty(matchValues),
+    match: omitEmpty(textMap),
     match_re: omitEmpty(matchExpressions),
     matchers: omitEmpty(matchers),
     mute_time_intervals: omitEmpty(texts),
@@ -69,7 +70,7 @@ export const route: StructType<RouteFields> = struct<RouteFields>({
     repeat_interval: omitEmpty(optional(duration)),
     labels: omitEmpty(labelSet),
   },
-  finish: (value, refuse, decoding) => {
+  check: (value, refuse, decoding) => {
     for (const name of value.match.keys()) {
       if (!isClassicLabelName(name)) refuse(`invalid label name "${name}"`, 'match');
     }
@@ -77,7 +78,6 @@ export const route: StructType<RouteFields> = struct<RouteFields>({
     for (const key of ['group_interval', 'repeat_interval'] as const) {
       if (value[key] === 0) refuse(`${key} cannot be zero`, key);
     }
-    return value;
   },
 });
 
@@ -97,10 +97,10 @@ function checkGroupBy(names: readonly string[], refuse: Refuse, decoding: Decodi
 
 const inhibitFields = {
   name: omitEmpty(text),
-  source_match: omitEmpty(matchValues),
+  source_match: omitEmpty(textMap),
   source_match_re: omitEmpty(matchExpressions),
   source_matchers: omitEmpty(matchers),
-  target_match: omitEmpty(matchValues),
+  target_match: omitEmpty(textMap),
   target_match_re: omitEmpty(matchExpressions),
   target_matchers: omitEmpty(matchers),
   equal: omitEmpty(texts),
@@ -111,7 +111,7 @@ export type InhibitRuleConfig = StructOf<typeof inhibitFields>;
 export const inhibitRule = struct({
   name: 'inhibit_rules',
   fields: inhibitFields,
-  finish: (value, refuse, decoding) => {
+  check: (value, refuse, decoding) => {
     for (const key of ['source_match', 'target_match'] as const) {
       for (const name of value[key].keys()) {
         if (!isClassicLabelName(name)) refuse(`invalid label name "${name}"`, key);
@@ -120,6 +120,5 @@ export const inhibitRule = struct({
     for (const name of value.equal) {
       if (!isLabelName(name, matcherModeOf(decoding))) refuse(`invalid label name "${name}" in equal list`, 'equal');
     }
-    return value;
   },
 });

@@ -1,3 +1,5 @@
+import type { Refuse } from '@tandem/go/yaml';
+
 /** The placeholder printed instead of a secret. */
 export const MASK = '<secret>';
 
@@ -34,4 +36,19 @@ export function isSet(value: unknown): boolean {
 
 export function countSet(...values: readonly unknown[]): number {
   return values.filter(isSet).length;
+}
+
+/** Rejects a setting that is given both inline and as a file. */
+export function atMostOne(value: object, key: string, refuse: Refuse): void {
+  if (formsOf(value, key) > 1) refuse(`at most one of ${key} & ${key}_file must be configured`, `${key}_file`);
+}
+
+/** Requires a setting either inline or as a file, but not both. */
+export function oneOf(value: object, key: string, refuse: Refuse): void {
+  if (formsOf(value, key) === 0) refuse(`one of ${key} or ${key}_file must be configured`);
+  atMostOne(value, key, refuse);
+}
+
+function formsOf(value: object, key: string): number {
+  return countSet(Reflect.get(value, key), Reflect.get(value, `${key}_file`));
 }

@@ -9,7 +9,6 @@ const VERSIONS: ReadonlySet<string> = new Set(['TLS10', 'TLS11', 'TLS12', 'TLS13
 const tlsVersion = parsed<string>({
   name: 'a TLS version',
   zero: '',
-  isZero: (value) => value === '',
   parse: (raw) => (VERSIONS.has(raw) ? success(raw) : failure(`unknown TLS version: ${raw}`)),
   format: (value) => value,
 });
@@ -35,10 +34,7 @@ export type TlsConfig = StructOf<typeof fields>;
 export const tlsConfig = struct({
   name: 'tls_config',
   fields,
-  finish: (value, refuse) => {
-    checkTls(value, refuse);
-    return value;
-  },
+  check: checkTls,
 });
 
 function checkTls(value: TlsConfig, refuse: Refuse): void {

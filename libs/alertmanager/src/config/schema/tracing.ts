@@ -1,4 +1,4 @@
-import { flag, fraction, omitEmpty, optionalStruct, parsed, struct, type StructOf, text } from '@tandem/go/yaml';
+import { flag, fraction, omitEmpty, optionalStruct, parsed, struct, text } from '@tandem/go/yaml';
 import { failure, success } from '@tandem/prometheus/series';
 
 import { headers } from './http-config.ts';
@@ -8,7 +8,6 @@ import { duration } from './values.ts';
 const clientType = parsed<string>({
   name: 'http or grpc',
   zero: '',
-  isZero: (value) => value === '',
   parse: (raw) =>
     raw === 'http' || raw === 'grpc'
       ? success(raw)
@@ -17,7 +16,7 @@ const clientType = parsed<string>({
 });
 
 const fields = {
-  client_type: omitEmpty(clientType),
+  client_type: omitEmpty(clientType, 'grpc'),
   endpoint: omitEmpty(text),
   sampling_fraction: omitEmpty(fraction),
   insecure: omitEmpty(flag),
@@ -27,18 +26,13 @@ const fields = {
   timeout: omitEmpty(duration),
 };
 
-/** Durations are in ms. */
-export type TracingConfig = StructOf<typeof fields>;
-
 export const tracing = struct({
   name: 'tracing',
   fields,
-  defaults: { client_type: 'grpc' },
-  finish: (value, refuse) => {
+  check: (value, refuse) => {
     if (value.endpoint === '') refuse('tracing endpoint must be set');
     if (value.compression !== '' && value.compression !== 'gzip') {
       refuse(`invalid compression type ${value.compression} provided, valid options: gzip`, 'compression');
     }
-    return value;
   },
 });

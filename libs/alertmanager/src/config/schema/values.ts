@@ -19,7 +19,7 @@ import {
   FAILED,
   list,
   mapOf,
-  optional,
+  optionalParsed,
   parsed,
   resolveNode,
   text,
@@ -49,7 +49,6 @@ export const secret: Type<SecretText> = parsed({
 export const duration: Type<number> = parsed({
   name: 'a duration',
   zero: 0,
-  isZero: (ms) => ms === 0,
   parse: parsePrometheusDuration,
   format: formatPrometheusDuration,
 });
@@ -75,24 +74,12 @@ export const timeout: Type<number> = {
 export const strictTimeout: Type<number> = parsed({
   name: 'a duration such as 10s',
   zero: 0,
-  isZero: (ms) => ms === 0,
   parse: (raw) => {
     const nanoseconds = parseGoDuration(raw);
     return nanoseconds.ok ? success(nanoseconds.value / NANOSECONDS_PER_MS) : nanoseconds;
   },
   format: (ms) => formatGoDuration(Math.round(ms * NANOSECONDS_PER_MS)),
 });
-
-const NO_URL: GoUrl = {
-  scheme: '',
-  opaque: '',
-  user: undefined,
-  host: '',
-  path: '',
-  rawPath: '',
-  query: undefined,
-  fragment: '',
-};
 
 /** Parses an integration's URL, which must be http or https and have a host. */
 export function parseHttpUrl(text: string): Outcome<GoUrl> {
@@ -105,39 +92,23 @@ export function parseHttpUrl(text: string): Outcome<GoUrl> {
 }
 
 /** An http or https URL. */
-export const url: Type<GoUrl | undefined> = optional(
-  parsed({ name: 'a URL', zero: NO_URL, isZero: () => false, parse: parseHttpUrl, format: formatGoUrl }),
-);
+export const url: Type<GoUrl | undefined> = optionalParsed('a URL', parseHttpUrl, formatGoUrl);
 
 /** A secret URL. It also accepts `<secret>`, so that a printed configuration can be read back. */
-export const secretUrl: Type<SecretText | undefined> = optional(
-  parsed({
-    name: 'a URL',
-    zero: NO_SECRET,
-    isZero: () => false,
-    parse: (raw) => {
-      if (raw === MASK) return success(NO_SECRET);
-      const outcome = parseHttpUrl(raw);
-      return outcome.ok ? success(new SecretText(formatGoUrl(outcome.value))) : outcome;
-    },
-    format: () => MASK,
-  }),
-);
+export const secretUrl: Type<SecretText | undefined> = optionalParsed('a URL', parseSecretUrl, () => MASK);
+
+function parseSecretUrl(raw: string): Outcome<SecretText> {
+  if (raw === MASK) return success(NO_SECRET);
+  const outcome = parseHttpUrl(raw);
+  return outcome.ok ? success(new SecretText(formatGoUrl(outcome.value))) : outcome;
+}
 
 /** A proxy URL with any scheme. Its password is masked when printed. */
-export const proxyUrl: Type<GoUrl | undefined> = optional(
-  parsed({
-    name: 'a URL',
-    zero: NO_URL,
-    isZero: () => false,
-    parse: parseGoUrl,
-    format: (value) => {
-      const { user } = value;
-      if (user?.password === undefined) return formatGoUrl(value);
-      return formatGoUrl({ ...value, user: { name: user.name, password: 'xxxxx' } });
-    },
-  }),
-);
+export const proxyUrl: Type<GoUrl | undefined> = optionalParsed('a URL', parseGoUrl, (value) => {
+  const { user } = value;
+  if (user?.password === undefined) return formatGoUrl(value);
+  return formatGoUrl({ ...value, user: { name: user.name, password: 'xxxxx' } });
+});
 
 /** Parses a constant URL, and throws if it is invalid. */
 export function mustParseUrl(raw: string): GoUrl {
@@ -155,18 +126,12 @@ export const hostPort: Type<HostPort> = parsed({
 });
 
 /** A time zone name. */
-export const location: Type<TimeZone | undefined> = optional(
-  parsed<TimeZone | undefined>({
-    name: 'a location',
-    zero: undefined,
-    isZero: (zone) => zone === undefined,
-    parse: (name) => {
-      const zone = TimeZone.of(name);
-      return zone === undefined ? failure(`unknown time zone ${name}`) : success(zone);
-    },
-    format: (zone) => zone?.name ?? null,
-  }),
-);
+export const location: Type<TimeZone | undefined> = optionalParsed('a location', parseZone, (zone) => zone.name);
+
+function parseZone(name: string): Outcome<TimeZone> {
+  const zone = TimeZone.of(name);
+  return zone === undefined ? failure(`unknown time zone ${name}`) : success(zone);
+}
 
 /** A list of matchers, sorted after parsing. One item may contain several matchers. */
 export const matchers: Type<readonly Matcher[]> = {
@@ -190,26 +155,18 @@ export const matchers: Type<readonly Matcher[]> = {
 };
 
 /** A validated regular expression, kept as written. */
-const expression: Type<string | undefined> = optional(
-  parsed<string>({
-    name: 'a regular expression',
-    zero: '',
-    isZero: () => false,
-    parse: (raw) => {
-      const compiled = compileAnchored(raw);
-      return compiled.ok ? success(raw) : compiled;
-    },
-    format: (raw) => (raw === '' ? null : raw),
-  }),
-);
+const expression = optionalParsed('a regular expression', checkExpression, (raw) => (raw === '' ? null : raw));
+
+function checkExpression(raw: string): Outcome<string> {
+  const compiled = compileAnchored(raw);
+  return compiled.ok ? success(raw) : compiled;
+}
 
 const expressions = mapOf(expression);
 
 /** The `match_re` map from label names to regular expressions. */
 export const matchExpressions: Type<ReadonlyMap<string, string>> = {
-  name: expressions.name,
-  zero: () => new Map(),
-  isZero: (value) => value.size === 0,
+  ...textMap,
   decode: (node, decoding) => {
     const before = decoding.problems.length;
     const decoded = expressions.decode(node, decoding, new Map());
@@ -222,9 +179,6 @@ export const matchExpressions: Type<ReadonlyMap<string, string>> = {
   },
   encode: (value) => expressions.encode(value),
 };
-
-/** The `match` map, deprecated since Alertmanager 0.22. */
-export const matchValues: Type<ReadonlyMap<string, string>> = textMap;
 
 export const labelSet: Type<ReadonlyMap<string, string>> = {
   ...textMap,

@@ -1,6 +1,7 @@
+import { parseOffset } from '../../time/time-zone.ts';
 import { ELEMENT, MONTHS, WEEKDAYS } from './layout.ts';
 import { GoTime } from './time.ts';
-import { fixedZone, parseOffset, UTC } from './zone.ts';
+import { fixedZone, UTC } from './zone.ts';
 
 type Field =
   | 'year'

@@ -30,26 +30,16 @@ export function loadZone(name: string): Zone {
 }
 
 function createZone(name: string): Zone {
-  if (TimeZone.of(name) === undefined) throw new ValueError(`unknown time zone ${name}`);
-  const format = new Intl.DateTimeFormat('en-US', {
-    timeZone: name === 'Local' ? undefined : name,
-    timeZoneName: 'longOffset',
-  });
-  const listed = name === 'Local' ? format.resolvedOptions().timeZone : name;
+  const zone = TimeZone.of(name);
+  if (zone === undefined) throw new ValueError(`unknown time zone ${name}`);
+  const listed = name === 'Local' ? new Intl.DateTimeFormat().resolvedOptions().timeZone : name;
   const [abbreviations] = ABBREVIATIONS.find(([, names]) => names.split(/\s+/u).includes(listed)) ?? [];
   return {
     name,
-    offsetSeconds: (timeMs) => parseOffset(format.format(timeMs).split('GMT')[1] ?? ''),
+    offsetSeconds: (timeMs) => zone.offsetSeconds(timeMs),
     abbreviation: (offset) =>
       abbreviations?.[offset / 60] ?? formatOffset(offset, offset % 3600 === 0 ? '-07' : '-0700'),
   };
-}
-
-/** Parses `+02`, `-0330`, `+05:45:00` and the like into seconds. */
-export function parseOffset(text: string): number {
-  const [hours = 0, minutes = 0, seconds = 0] = (text.match(/\d\d/gu) ?? []).map(Number);
-  const size = hours * 3600 + minutes * 60 + seconds;
-  return text.startsWith('+') ? size : 0 - size;
 }
 
 /** Formats an offset after a layout element such as `-0700` or `Z07:00`. */
