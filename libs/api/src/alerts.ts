@@ -140,13 +140,24 @@ type Listing<More extends string> = Readonly<
 
 /** The lists are null without an alerts service. */
 export interface AlertsViews {
-  /** The group with the id `open` lists `rows` alerts, and the others their first few. */
+  /**
+   * The first `limit` (default 20) groups, or null without an alerts service. It takes the parameters of `#/alerts`.
+   * The group with the id `open` lists `rows` alerts.
+   */
   readonly alerts: View<AlertList | null, Listing<AlertState | 'receiver' | 'open' | 'rows'>>;
+  /** The first `limit` (default 25) silences by `filter` and `state`, with the number of alerts that each matches. */
   readonly silences: View<SilenceList | null, Listing<'state'>>;
+  /** The silence with an `id`. */
   readonly silence: View<Silence, Readonly<{ id: string }>>;
+  /** The number of alerts that the matchers in `filter` match, and the worst 20. */
   readonly silencePreview: View<Coverage, Readonly<{ filter: string }>>;
+  /** The last `limit` (default 25) decisions by `filter`, `receiver` and `outcome`, until 30 minutes after `at`. */
   readonly notifications: View<DecisionList | null, Listing<'receiver' | 'outcome' | 'at'>>;
+  /**
+   * The answer of `tandem nflog why` for the matchers in `filter` and the time `at`, optionally for one `receiver`.
+   */
   readonly whyTold: View<WhyTold, Listing<'receiver' | 'at'>>;
+  /** An alerts instance’s peers, and its alertmanager.yml without secrets. It is null without an alerts service. */
   readonly alertsStatus: View<AlertsStatus | null>;
 }
 
@@ -168,8 +179,13 @@ interface SilenceId {
 }
 
 export interface AlertsActions {
-  /** Other matchers make a new silence, and end the old one. */
+  /**
+   * Makes a silence, or changes the one with `id`, from `filter`, `startsAtMs`, `duration`, `createdBy` and `comment`.
+   * `id` and `startsAtMs` may be null. Other matchers make a new silence, and end the old one.
+   */
   readonly saveSilence: Action<SilenceDraft, SilenceId>;
+  /** Adds `duration` to the end of the silence with `id`. Returns 409 if it has expired. */
   readonly extendSilence: Action<SilenceId & { readonly duration: string }, SilenceId>;
+  /** Ends the silence with `id` now. */
   readonly expireSilence: Action<SilenceId, SilenceId>;
 }

@@ -42,5 +42,6 @@ export interface Overview {
 }
 
 export interface OverviewViews {
+  /** The verdict, the findings, and the rate and age of each arrow. `tandem top --json` prints the same. */
   readonly overview: View<Overview>;
 }

@@ -213,10 +213,18 @@ export interface PairOrder extends PairName {
 type Named<Name extends string> = Readonly<Record<Name, string | undefined>>;
 
 export interface PairsViews {
+  /** A page of 50 clusters with their verdicts, problems first. Parameters: `q`, `verdict` and `page`. */
   readonly pairs: View<PairList, Named<'q' | 'verdict' | 'page'>>;
+  /** The cluster named by `tenant` and `cluster`, with its elections of the last 24 hours. */
   readonly pair: View<PairDetail, Named<keyof PairName>>;
+  /** That cluster’s ledger, seams and commands within `range`: `15m`, `1h` (default), `6h` or `24h`. */
   readonly pairHistory: View<PairHistory, Named<keyof PairName | 'range'>>;
+  /** That cluster’s largest and fastest-growing metrics and labels, as in `tandem cardinality`. */
   readonly cardinality: View<Cardinality, Named<keyof PairName>>;
+  /**
+   * What became of that cluster’s `series` within `window` seconds (default 30) of `time`. If several series match, it
+   * has `choices`. `offsets=true` adds offsets in the log.
+   */
   readonly explainSample: View<
     SampleExplanation | SeriesChoice,
     Named<keyof PairName | 'series' | 'time' | 'window' | 'offsets'>
@@ -224,5 +232,9 @@ export interface PairsViews {
 }
 
 export interface PairsActions {
+  /**
+   * Runs the `command` `failover`, `pin` or `release` on `tenant` and `cluster`. It needs `why`, and `replica` except
+   * for a release. Returns 409 if dedup refuses it.
+   */
   readonly steerPair: Action<PairOrder, { readonly outcome: string }>;
 }

@@ -160,19 +160,26 @@ export interface FederationPreview {
 }
 
 export interface RulesViews {
+  /** A page of the rules with their health, delay and series. Parameters: `filter`, `state` and `page`. */
   readonly rules: View<
     RuleList,
     { filter?: string | undefined; state?: string | undefined; page?: string | undefined }
   >;
-  /** `text` is a rule file, a list of rules, one rule or an expression. */
+  /**
+   * The verdicts and costs of `text`, planned with the running rules. It is a rule file, a list of rules, one rule or
+   * an expression. Optional: `scrapeInterval`.
+   */
   readonly ruleTrial: View<
     RuleTrial,
     { text: string; scrapeInterval?: string; range?: string; tenant?: string; perCluster?: string }
   >;
-  /** The values of `label` among the newest series of a metric or of all, or else the names of their labels. */
+  /**
+   * The values of `label` among a `tenant`’s newest series of `metric` or of all, or else the names of their labels.
+   */
   readonly seriesNames: View<
     readonly string[],
     { tenant: string; metric?: string | undefined; label?: string | undefined }
   >;
+  /** The count, size and first series that `/federate` serves for `match` (repeatable) and `tenant`. */
   readonly federation: View<FederationPreview, { match: readonly string[]; tenant?: string | undefined }>;
 }

@@ -12,5 +12,6 @@ export interface Session {
 }
 
 export interface SessionViews {
+  /** The version, the user and `maySteer`. */
   readonly session: View<Session>;
 }

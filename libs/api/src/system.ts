@@ -129,15 +129,25 @@ export interface RetryResult {
 }
 
 export interface SystemViews {
+  /** Each target with its state, rate, lag in seconds, number of open rejects and the store’s answer. */
   readonly targets: View<Targets>;
+  /** The age of each consumer’s oldest unread record, for up to 64 partitions of each topic. */
   readonly lag: View<{ readonly consumers: readonly ConsumerRow[] }>;
+  /** The processes that report to the log, with their versions, readiness, clocks and configuration hashes. */
   readonly instances: View<InstanceList>;
+  /** The state of the log and the lease store, and this process’ versions. */
   readonly stores: View<{ readonly log: Store; readonly leases: Store; readonly versions: Facts }>;
+  /** The configuration in force as YAML without secrets, and the keys that wait for a restart. */
   readonly configuration: View<Configuration>;
+  /** The newest 200 open rejects. Parameters: `target`, and `search` for text. */
   readonly rejects: View<Rejects, { readonly target?: string | undefined; readonly search?: string | undefined }>;
+  /** The reject named by `id`, with its first 100 series. */
   readonly reject: View<RejectDetails, { readonly id: string }>;
 }
 
 export interface SystemActions {
+  /**
+   * Sends the reject `id`, or all open rejects of `target`, again for up to 15 s. Returns 409 while another retry runs.
+   */
   readonly retry: Action<RetryRequest, RetryResult>;
 }

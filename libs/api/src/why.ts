@@ -81,6 +81,9 @@ export interface AlertWhy {
 }
 
 export interface WhyViews {
-  /** `labels` holds matchers such as `instance="a"`. `id` picks one alert, as the link in a notification does. */
+  /**
+   * The answer of `tandem rules why` for `alert`, with matchers in `labels`, `tenant` and `at`. `id` picks one alert,
+   * as the link in a notification does.
+   */
   readonly whyAlert: View<AlertWhy, Partial<Record<'alert' | 'labels' | 'id' | 'tenant' | 'at', string>>>;
 }

@@ -11,7 +11,6 @@ export { PairsReader, pairsReaderOf, type PairsSnapshot } from './pairs/pairs-re
 export { CHECK_RELABELING, relabeledOf, UNHEARD_SECONDS } from './senders/relabeling.ts';
 export { readElections } from './clusters/read-elections.ts';
 export { Auditor } from './audit/auditor.ts';
-export { takeCluster } from './commands/cluster-operand.ts';
 export { judgeSenders } from './senders/judge-senders.ts';
 export { dedupSettingsOf, type PairsConfig } from './config.ts';
 export { movePaths, readBase } from './prometheus-config/base-file.ts';

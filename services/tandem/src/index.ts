@@ -12,3 +12,5 @@ export { ENCODING_METRICS } from './process/pipeline/encoding-switch.ts';
 export { LOG_METRICS } from './setup/log/health.ts';
 export { SPACE_METRICS } from './setup/log/space.ts';
 export { EXPOSURE_METRICS } from '@tandem/access';
+export { OPERATIONS } from './catalogue.ts';
+export { routeName } from '@tandem/admin/operation/operation';

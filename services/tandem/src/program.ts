@@ -1,14 +1,14 @@
+import { addOperations, groupOf } from '@tandem/admin/command/add-operations';
 import { addOutputOptions } from '@tandem/admin/command/output-option';
 import { TandemCommand } from '@tandem/admin/command/tandem-command';
 import { addCompletionCommand } from '@tandem/admin/completion/cli';
-import { addNflogCommands, addTemplateCommands } from '@tandem/alerts/cli';
 import type { Installations } from '@tandem/doctor';
 import { addDoctorCommand, addTopCommand, addWhyCommand } from '@tandem/doctor/cli';
-import { addCardinalityCommand, addHaCommands } from '@tandem/pairs/cli';
-import { addRulesCommands } from '@tandem/rollup/cli';
+import { RULES } from '@tandem/rollup/operations';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import type { Command } from 'commander';
 
+import { OPERATIONS } from './catalogue.ts';
 import { addAlertsCommand } from './commands/alerts/cli.ts';
 import { addBackfillCommand } from './commands/backfill/cli.ts';
 import { addCheckCommands } from './commands/check/cli.ts';
@@ -47,9 +47,7 @@ export function createProgram(): Command {
   program.commandsGroup('Advanced: the log and its samples');
   addTopCommand(program, installations);
   addDoctorCommand(program, installations);
-  addHaCommands(program);
-  addCardinalityCommand(program);
-  addNflogCommands(program);
+  addOperations(program, OPERATIONS, async () => (await import('./commands/hosting.ts')).HOSTING);
   addRejectsCommands(program);
   addPartitionOfCommand(program);
   addTopicCommands(program);
@@ -58,8 +56,7 @@ export function createProgram(): Command {
   addBackfillCommand(program);
   program.commandsGroup('Advanced: run and set up');
   addCheckCommands(program);
-  addWhyCommand(addRulesCommands(program), installations);
-  addTemplateCommands(program);
+  addWhyCommand(groupOf(program, RULES), installations);
   addPrometheusConfigCommand(program);
   addSinkCommand(program);
   program
@@ -76,6 +73,7 @@ export function createProgram(): Command {
     });
   addCompletionCommand(program, async () => (await import('./commands/parsing/other-flags.ts')).OTHER_FLAGS);
   addHelpCommand(program);
+  program.commands.find((command) => command.name() === 'template')?.helpGroup('Advanced: run and set up');
   for (const command of program.commands) if (MOST_USED.has(command.name())) command.helpGroup('Most used:');
   addOutputOptions(program);
   return program;

@@ -4,6 +4,7 @@ interface DocumentedRoute {
   readonly path: string;
   /** The service that serves the route, or `all` for every process. */
   readonly by: string;
+  /** The first sentence goes into the table, and the others below it. */
   readonly answer: string;
 }
 
@@ -74,15 +75,14 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
     path: '/api/v2/status',
     by: 'alerts',
     answer:
-      'Compatible with Alertmanager 0.35. Returns the cluster status, the active configuration with secrets ' +
-      'masked, versions and the start time.',
+      'Returns the cluster status, the active configuration with secrets ' + 'masked, versions and the start time.',
   },
   {
     method: 'GET',
     path: '/api/v2/receivers',
     by: 'alerts',
     answer:
-      'Compatible with Alertmanager 0.35. `receiver_matchers` filters by receiver labels. If it is repeated, all ' +
+      'Lists the receivers. `receiver_matchers` filters by receiver labels. If it is repeated, all ' +
       'matchers must match.',
   },
   {
@@ -90,7 +90,7 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
     path: '/api/v2/alerts',
     by: 'alerts',
     answer:
-      'Compatible with Alertmanager 0.35. Lists unresolved alerts, sorted by fingerprint. Parameters: `filter` ' +
+      'Lists unresolved alerts, sorted by fingerprint. Parameters: `filter` ' +
       'and `receiver_matchers` (repeatable, all must match), `receiver` (an anchored regular expression), and ' +
       '`active`, `silenced` and `inhibited` (default true).',
   },
@@ -99,7 +99,7 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
     path: '/api/v2/alerts',
     by: 'alerts',
     answer:
-      'Compatible with Alertmanager 0.35. Returns 200 once the alerts are in the log, or buffered while it is ' +
+      'Returns 200 once the alerts are in the log, or buffered while it is ' +
       'unavailable. If some are invalid, it accepts the rest and returns 400. Returns 415 or 422 if the body is ' +
       'not a list of alerts.',
   },
@@ -107,16 +107,14 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
     method: 'GET',
     path: '/api/v2/alerts/groups',
     by: 'alerts',
-    answer:
-      'Compatible with Alertmanager 0.35. Lists alerts by group. It takes the parameters of `/api/v2/alerts`, ' +
-      'plus `muted` (default true).',
+    answer: 'Lists alerts by group. It takes the parameters of `/api/v2/alerts`, ' + 'plus `muted` (default true).',
   },
   {
     method: 'GET',
     path: '/api/v2/silences',
     by: 'alerts',
     answer:
-      'Compatible with Alertmanager 0.35. Lists active silences by end time, pending silences by start time, and ' +
+      'Lists active silences by end time, pending silences by start time, and ' +
       'expired silences newest first. Parameters: `filter` (repeatable, a silence must have every matcher), and ' +
       '`active`, `pending` and `expired` (default true).',
   },
@@ -125,23 +123,21 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
     path: '/api/v2/silences',
     by: 'alerts',
     answer:
-      'Compatible with Alertmanager 0.35. Returns 200 with `silenceID` once the silence is in the log, 400, 404 ' +
+      'Returns 200 with `silenceID` once the silence is in the log, 400, 404 ' +
       'or 422 like Alertmanager, and 503 while the log is unavailable.',
   },
   {
     method: 'GET',
     path: '/api/v2/silence/{silenceID}',
     by: 'alerts',
-    answer:
-      'Compatible with Alertmanager 0.35. Returns the silence, 404 if it is unknown, or 422 if the ID is not a ' +
-      'UUID.',
+    answer: 'Returns the silence, 404 if it is unknown, or 422 if the ID is not a ' + 'UUID.',
   },
   {
     method: 'DELETE',
     path: '/api/v2/silence/{silenceID}',
     by: 'alerts',
     answer:
-      'Compatible with Alertmanager 0.35. Expires the silence and returns 200, even if it has already expired. ' +
+      'Expires the silence and returns 200, even if it has already expired. ' +
       'Returns 503 while the log is unavailable.',
   },
   {
@@ -173,8 +169,7 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
     path: '/api/v1/console/views/{name}',
     by: 'alerts, console',
     answer:
-      'Returns the result of a view, or 404 for an unknown name. The view `session` has the version, the user and ' +
-      '`maySteer`. Long parameters can be sent with POST, as a JSON object.',
+      'Returns the result of a view, or 404 for an unknown name. Long parameters can be sent with POST, as a JSON object.',
   },
   {
     method: 'GET',
@@ -210,51 +205,3 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
   },
   { method: 'GET', path: '/metrics', by: 'all', answer: 'Returns metrics in the Prometheus text format.' },
 ];
-
-/** The console's views, with what each returns. */
-export const CONSOLE_VIEWS: Readonly<Record<string, string>> = {
-  overview: 'The verdict, the findings, and the rate and age of each arrow. `tandem top --json` prints the same.',
-  pairs: 'A page of 50 clusters with their verdicts, problems first. Parameters: `q`, `verdict` and `page`.',
-  pair: 'The cluster named by `tenant` and `cluster`, with its elections of the last 24 hours.',
-  pairHistory: 'That cluster’s ledger, seams and commands within `range`: `15m`, `1h` (default), `6h` or `24h`.',
-  cardinality: 'That cluster’s largest and fastest-growing metrics and labels, as in `tandem cardinality`.',
-  explainSample:
-    'What became of that cluster’s `series` within `window` seconds (default 30) of `time`. If several series match, it has `choices`. `offsets=true` adds offsets in the log.',
-  alerts:
-    'The first `limit` (default 20) groups, or null without an alerts service. It takes the parameters of `#/alerts`.',
-  silences:
-    'The first `limit` (default 25) silences by `filter` and `state`, with the number of alerts that each matches.',
-  silence: 'The silence with an `id`.',
-  silencePreview: 'The number of alerts that the matchers in `filter` match, and the worst 20.',
-  notifications:
-    'The last `limit` (default 25) decisions by `filter`, `receiver` and `outcome`, until 30 minutes after `at`.',
-  whyTold:
-    'The answer of `tandem nflog why` for the matchers in `filter` and the time `at`, optionally for one `receiver`.',
-  rules: 'A page of the rules with their health, delay and series. Parameters: `filter`, `state` and `page`.',
-  ruleTrial:
-    'The verdicts and costs of the rules in `text`, planned with the running ones. Optional: `scrapeInterval`.',
-  federation: 'The count, size and first series that `/federate` serves for `match` (repeatable) and `tenant`.',
-  targets: 'Each target with its state, rate, lag in seconds, number of open rejects and the store’s answer.',
-  lag: 'The age of each consumer’s oldest unread record, for up to 64 partitions of each topic.',
-  instances: 'The processes that report to the log, with their versions, readiness, clocks and configuration hashes.',
-  stores: 'The state of the log and the lease store, and this process’ versions.',
-  configuration: 'The configuration in force as YAML without secrets, and the keys that wait for a restart.',
-  alertsStatus:
-    'An alerts instance’s peers, and its alertmanager.yml without secrets. It is null without an alerts service.',
-  rejects: 'The newest 200 open rejects. Parameters: `target`, and `search` for text.',
-  reject: 'The reject named by `id`, with its first 100 series.',
-};
-
-/** The console's actions, with what each does. */
-export const CONSOLE_ACTIONS: Readonly<Record<string, string>> = {
-  steerPair:
-    'Runs the `command` `failover`, `pin` or `release` on `tenant` and `cluster`. It needs `why`, and `replica` ' +
-    'except for a release. Returns 409 if dedup refuses it.',
-  saveSilence:
-    'Makes a silence, or changes the one with `id`, from `filter`, `startsAtMs`, `duration`, `createdBy` and ' +
-    '`comment`. `id` and `startsAtMs` may be null.',
-  extendSilence: 'Adds `duration` to the end of the silence with `id`. Returns 409 if it has expired.',
-  expireSilence: 'Ends the silence with `id` now.',
-  retry:
-    'Sends the reject `id`, or all open rejects of `target`, again for up to 15 s. Returns 409 while another retry runs.',
-};

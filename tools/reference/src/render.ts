@@ -28,12 +28,14 @@ import {
   type Flag,
   LOG_METRICS,
   MOST_USED,
+  OPERATIONS,
+  routeName,
   SPACE_METRICS,
 } from '@tandem/tandem';
 
 import { configPage } from './config-page.ts';
-import { CONSOLE_ACTIONS, CONSOLE_VIEWS, HTTP_ROUTES } from './http.ts';
-import { code, type Page, page, table } from './markdown.ts';
+import { httpPage } from './http-page.ts';
+import { code, page, type Page, table } from './markdown.ts';
 import { topicsPage } from './topics-page.ts';
 
 /** Generates the pages of `docs/reference` from the definitions that the code uses. */
@@ -92,22 +94,15 @@ function errorsPage(): Page {
   return page('errors', 'Errors', [table(['code', 'category', 'retryable', 'what it means', 'what to do'], rows)]);
 }
 
-function httpPage(): Page {
-  const rows = HTTP_ROUTES.map(({ method, path, by, answer }) => [code(`${method} ${path}`), by, answer]);
-  const named = (texts: Readonly<Record<string, string>>): string[][] =>
-    Object.entries(texts).map(([name, text]) => [code(name), text]);
-  return page('http', 'HTTP', [
-    '`tandem up` serves the routes of all its services on one address. It runs alerts only if `alerts.config_file` is set.\n' +
-      '[Security](../run/security.md) says who may call which route, and how senders get an address of their own.\n',
-    table(['request', 'service', 'response'], rows),
-    '## The console\n\nRead a view with `GET /api/v1/console/views/NAME`, and run an action by posting JSON to\n`/api/v1/console/actions/NAME`. Both answer in JSON, with times in Unix milliseconds.\n',
-    table(['view', 'result'], named(CONSOLE_VIEWS)),
-    table(['action', 'effect'], named(CONSOLE_ACTIONS)),
-  ]);
-}
-
 function cliPage(): Page {
   const leaves = commandTree(createProgram()).filter(({ commands }) => commands.length === 0);
+  const routes = new Map(
+    OPERATIONS.map((operation) => {
+      const path = ['tandem', operation.group?.name ?? [], operation.name].flat().join(' ');
+      const { role } = operation;
+      return [path, role === 'local' ? '' : `${role === 'read' ? 'view' : 'action'} ${code(routeName(operation))}`];
+    }),
+  );
   const rows = (isMostUsed: boolean): readonly (readonly string[])[] =>
     leaves
       .filter((command) => MOST_USED.has(commandPath(command).split(' ')[1] ?? '') === isMostUsed)
@@ -115,15 +110,19 @@ function cliPage(): Page {
         code(commandPath(command)),
         command.description(),
         command.options.map((option) => code(option.flags)).join(', '),
+        routes.get(commandPath(command)) ?? '',
       ]);
   return page('cli', 'Command line', [
     'Commands that read the configuration also accept its keys as flags, which `tandem help configuration` lists.\nLists of sections, such as `forward.targets`, can only be set in the file.\n\n' +
       '`-o table`, the default, prints for people. `-o json` is the same as `--json`, and `-o yaml` prints the same data as\nYAML. A stream such as `tandem nflog tail` prints a line of JSON or a YAML document for each item.\n\n' +
       'The exit code is 0 on success, 1 on failure, 2 for an invalid configuration or command line, and 3 if shutdown did\nnot finish in time or `doctor` could not look.\n',
+    'A command with a route is also [a view or an action](http.md#the-console) of the console. Its operands and flags are\n' +
+      'the parameters, and the answer has the JSON in `result` and the notes in `notes`. A failure gets 400 or 409.\n\n' +
+      "```sh\ncurl 'http://localhost:9460/api/v1/console/views/ha-history?cluster=prod&since=24h'\n```\n",
     '## Most used\n',
-    table(['command', 'description', 'flags'], rows(true)),
+    table(['command', 'description', 'flags', 'route'], rows(true)),
     '## Advanced\n',
-    table(['command', 'description', 'flags'], rows(false)),
+    table(['command', 'description', 'flags', 'route'], rows(false)),
     '## tandem alerts\n\n' +
       'This command accepts the flags of Alertmanager 0.35. Like Alertmanager, it exits with 0 after a shutdown and with 1\n' +
       'otherwise. Tandem’s configuration flags take the prefix `--tandem.`, as in `--tandem.stream.driver=kafka`.\n',

@@ -1,3 +1,4 @@
+import type { Answer } from '../operation/operation.ts';
 import { printable } from '../text/words.ts';
 
 export interface Report {
@@ -5,6 +6,12 @@ export interface Report {
   readonly text: string;
   /** Printed to standard error, one per line. */
   readonly notes: readonly string[];
+}
+
+/** Returns what a command prints for an answer. */
+export function reportOf({ result, text, notes = [], nothing }: Answer, json: boolean): Report {
+  if (json) return { text: formatJson(result), notes };
+  return { text, notes: nothing === undefined ? notes : [nothing, ...notes] };
 }
 
 export function printReport({ text, notes }: Report): void {

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { CommandExit } from '@tandem/admin/command-exit';
-import { countFlag } from '@tandem/admin/command/flags';
+import { argumentsOf, type Flags, printed } from '@tandem/admin/test/printed';
 import { pointInTime } from '@tandem/admin/text/point-in-time';
 import { createMatcher, fingerprint, type Matcher } from '@tandem/alertmanager';
 import { topicSettings } from '@tandem/log';
@@ -8,12 +8,17 @@ import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { alertRecord, alertsKey, type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
 import { until } from '@tandem/testing';
 
-import { parseFilterFlags } from '../../src/admin/commands/nflog/flags.ts';
-import { searchDecisions } from '../../src/admin/commands/nflog/search.ts';
+import { filterOf } from '../../src/admin/commands/nflog/filter.ts';
+import { searchDecisions as searchAnswer } from '../../src/admin/commands/nflog/search.ts';
 import { tailDecisions } from '../../src/admin/commands/nflog/tail.ts';
 import { whyJson, whyText } from '../../src/admin/commands/nflog/why.ts';
+import { FILTER, SEARCH } from '../../src/admin/commands/operations.ts';
 import { findWhy, type WhyQuery } from '../../src/admin/nflog/why-evidence.ts';
 import { SENT, T } from './sent-decision.ts';
+
+const searchDecisions = printed(searchAnswer);
+const parseFilterFlags = (flags: Flags & { cluster?: string }, nowMs: number): ReturnType<typeof filterOf> =>
+  filterOf(argumentsOf(FILTER, flags, nowMs));
 
 const MINUTE = 60_000;
 const PARTITIONS = 3;
@@ -202,7 +207,7 @@ describe('tandem nflog', () => {
     it('prints JSON', async () => {
       await append(at(-2));
       const found = await findWhy(log, { notifications: TOPIC, alerts: 'alerts' }, query());
-      expect(JSON.parse(whyJson(found, query()))).toMatchObject({
+      expect(whyJson(found, query())).toMatchObject({
         time: '2026-03-01T03:12:00.000Z',
         targets: [
           {
@@ -231,7 +236,7 @@ describe('tandem nflog', () => {
       [() => parseFilterFlags({ since: 'noon' }, T), '--since: expected a duration'],
       [() => parseFilterFlags({ outcome: ['lost'] }, T), 'bad outcome "lost"'],
       [() => parseFilterFlags({ filter: ['a'] }, T), 'bad matcher format'],
-      [() => countFlag('--limit', '0'), '--limit: expected a positive integer, got "0"'],
+      [() => argumentsOf(SEARCH, { limit: '0' }), '--limit: expected a positive integer, got "0"'],
     ])('are rejected if they are invalid', (read, problem) => {
       expect(read).toThrow(CommandExit);
       expect(read).toThrow(problem);

@@ -1,42 +1,27 @@
-import { countFlag, durationFlag, tenantFlag } from '@tandem/admin/command/flags';
-import type { Host } from '@tandem/admin/command/host';
-import { formatJson, formatTable } from '@tandem/admin/terminal/output';
+import type { Answer, Host } from '@tandem/admin/operation/operation';
+import type { Arguments } from '@tandem/admin/operation/parameters';
+import { formatTable } from '@tandem/admin/terminal/output';
 import { firstFew, printable } from '@tandem/admin/text/words';
 import type { Cardinality, Ranked } from '@tandem/api/pairs';
+import { formatDuration } from '@tandem/runtime/config';
 
 import { findCardinality } from '../cardinality/cardinality.ts';
 import type { PairsConfig } from '../config.ts';
-import { reportFromLog } from './with-log.ts';
+import { topicsOf } from './on-topics.ts';
+import type { CARDINALITY } from './operations.ts';
 
-interface CardinalityFlags {
-  readonly cluster?: string;
-  readonly tenant?: string;
-  readonly window: string;
-  readonly since: string;
-  readonly limit: string;
-  readonly json?: boolean;
-}
+type Query = Arguments<typeof CARDINALITY>;
 
-/** Runs `tandem cardinality`. */
-export function runCardinality(
-  argv: readonly string[],
-  flags: CardinalityFlags,
-  host: Host<PairsConfig>,
-): Promise<number> {
-  const query = {
-    cluster: flags.cluster,
-    tenant: tenantFlag(flags.tenant),
-    windowMs: durationFlag('--window', flags.window, '5m') ?? 0,
-    sinceMs: durationFlag('--since', flags.since, '1h') ?? 0,
-    limit: countFlag('--limit', flags.limit),
-  };
-  return reportFromLog(host, argv, async (log, topics) => {
-    const { notes, ...found } = await findCardinality(log, topics, { ...query, nowMs: Date.now() });
-    return { text: flags.json === true ? formatJson(found) : formatCardinality(found, flags), notes };
+export function runCardinality(query: Query, host: Host<PairsConfig>): Promise<Answer> {
+  return host.withLog(async (site) => {
+    const { notes, ...result } = await findCardinality(site.log, topicsOf(site), query);
+    return { result, text: formatCardinality(result, query), notes };
   });
 }
 
-function formatCardinality(found: Omit<Cardinality, 'notes'>, { window, since }: CardinalityFlags): string {
+function formatCardinality(found: Omit<Cardinality, 'notes'>, { windowMs, sinceMs }: Query): string {
+  const window = formatDuration(windowMs);
+  const since = formatDuration(sinceMs);
   const { series, growth, blame } = found;
   if (series === 0) return `No series has a sample in the last ${window}.`;
   const table = (name: string, unit: string, rows: readonly Ranked[]): string[] => {

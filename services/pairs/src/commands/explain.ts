@@ -1,68 +1,50 @@
 import { CommandExit } from '@tandem/admin/command-exit';
-import { durationFlag } from '@tandem/admin/command/flags';
-import type { Host } from '@tandem/admin/command/host';
 import type { ReadOnlyLog } from '@tandem/admin/context';
-import { formatFields, formatJson, formatTable, type Report, type WithJson } from '@tandem/admin/terminal/output';
+import type { Answer, Host } from '@tandem/admin/operation/operation';
+import type { Arguments } from '@tandem/admin/operation/parameters';
+import { formatFields, formatTable } from '@tandem/admin/terminal/output';
 import { parseSelector } from '@tandem/admin/text/series-selector';
 import { formatSpan, formatTime, NOTHING, rfc3339 } from '@tandem/admin/text/times';
 import { printable } from '@tandem/admin/text/words';
 import { parseTime } from '@tandem/runtime/config';
 
 import type { PairsConfig } from '../config.ts';
-import { type ExplainQuery, explainSettings, type ExplainSettings, findExplanation } from '../explain/explain.ts';
+import { type ExplainQuery, type ExplainSettings, explainSettings, findExplanation } from '../explain/explain.ts';
 import { conclusion, type Explanation, type JudgedCopy, originText, type Unmatched } from '../explain/explanation.ts';
 import { formatValue, type SampleKind, type SeriesSample } from '../explain/samples.ts';
 import { verdictText } from '../explain/verdict-text.ts';
 import { isEmitted, type Nearest } from '../explain/verdict.ts';
 import type { HaTopics } from '../topics.ts';
-import { reportFromLog } from './with-log.ts';
+import { topicsOf } from './on-topics.ts';
+import type { EXPLAIN } from './operations.ts';
 
-interface HaExplainFlags {
-  readonly tenant?: string;
-  readonly cluster?: string;
-  readonly window: string;
-  readonly search: string;
-  readonly json?: boolean;
-}
-
-const USAGE = `tandem ha explain 'up{cluster="team1"}' 2026-03-01T12:00:00Z`;
-
-export async function haExplain(
-  args: readonly string[],
-  flags: HaExplainFlags,
-  host: Host<PairsConfig>,
-): Promise<number> {
-  const { tenant, cluster, json = false } = flags;
-  const windowMs = durationFlag('--window', flags.window, '30s') ?? 0;
-  const searchMs = durationFlag('--search', flags.search, '1h') ?? 0;
-  const expected = ['series', 'time'].map((name) => ({ name, usage: USAGE }));
-  const { operands, argv } = host.takeOperands(args, expected);
-  const [series = '', time = ''] = operands;
+export function haExplain(args: Arguments<typeof EXPLAIN>, host: Host<PairsConfig>): Promise<Answer> {
+  const { series, time, tenant, cluster, windowMs, searchMs } = args;
   const selector = parseSelector(series);
   if (!selector.ok) throw CommandExit.usage(`cannot read SERIES: ${selector.problem}: ${series}`);
   const timeMs = parseTime(time);
   if (timeMs === undefined) throw CommandExit.usage(`TIME: expected RFC 3339 or Unix seconds, got "${time}"`);
   // A sample is appended after its timestamp, so the search must cover at least the window.
   const appendedMs = Math.max(searchMs, windowMs);
-  const query = { tenant, cluster, json, matchers: selector.matchers, timeMs, windowMs, searchMs: appendedMs };
-  return reportFromLog(host, argv, (log, topics, config) => explainSeries(log, topics, query, explainSettings(config)));
+  const query = { tenant, cluster, matchers: selector.matchers, timeMs, windowMs, searchMs: appendedMs };
+  return host.withLog((site) => explainSeries(site.log, topicsOf(site), query, explainSettings(site.config)));
 }
 
 /** Formats what `findExplanation` finds. */
 export async function explainSeries(
   log: ReadOnlyLog,
   topics: HaTopics,
-  query: WithJson<ExplainQuery>,
+  query: ExplainQuery,
   settings: ExplainSettings,
-): Promise<Report> {
+): Promise<Answer> {
   const { explanation, notes } = await findExplanation(log, topics, query, settings);
-  return { text: query.json ? explanationJson(explanation) : explanationText(explanation), notes };
+  return { result: explanationJson(explanation), text: explanationText(explanation), notes };
 }
 
 /** Times are RFC 3339. Float values are strings, like in the Prometheus API, and other values are null. */
-function explanationJson(explanation: Explanation): string {
+function explanationJson(explanation: Explanation): object {
   const { name, partition, shard, series, timeMs, windowMs, copies, unmatched } = explanation;
-  return formatJson({
+  return {
     tenant: name.tenant,
     cluster: name.cluster,
     series,
@@ -82,7 +64,7 @@ function explanationJson(explanation: Explanation): string {
       reason: output.reason ?? null,
     })),
     conclusion: conclusion(explanation),
-  });
+  };
 }
 
 function copyJson(copy: JudgedCopy, partition: number): unknown {

@@ -1,53 +1,22 @@
-import { countFlag, durationFlag } from '@tandem/admin/command/flags';
-import type { Host } from '@tandem/admin/command/host';
-import { formatJson, formatTable, type Report, type WithJson } from '@tandem/admin/terminal/output';
+import type { Answer } from '@tandem/admin/operation/operation';
+import { formatTable } from '@tandem/admin/terminal/output';
 import { formatTimeAndAge, NOTHING, rfc3339 } from '@tandem/admin/text/times';
 import type { RecordReader } from '@tandem/log';
 
-import type { PairsConfig } from '../config.ts';
 import { type HistoryQuery, readHistory } from '../history/history.ts';
 import type { ChangedSetting, HistoryEvent, SettingsEvent } from '../history/settings-events.ts';
 import type { HaTopics } from '../topics.ts';
-import { takeCluster } from './cluster-operand.ts';
 import { ELECTION_HEAD, electionJson, electionRow } from './election-format.ts';
-import { reportFromLog } from './with-log.ts';
+import { onTopics } from './on-topics.ts';
 
-interface HaHistoryFlags {
-  readonly tenant?: string;
-  readonly since?: string;
-  readonly limit: string;
-  readonly json?: boolean;
-}
+export const haHistory = onTopics(clusterHistory);
 
-export async function haHistory(
-  args: readonly string[],
-  flags: HaHistoryFlags,
-  host: Host<PairsConfig>,
-): Promise<number> {
-  const { tenant, since, json = false } = flags;
-  const limit = countFlag('--limit', flags.limit);
-  const sinceMs = durationFlag('--since', since, '24h');
-  const { cluster, argv } = takeCluster(host, args);
-  const query = { tenant, cluster, sinceMs, limit, json, nowMs: Date.now() };
-  return reportFromLog(host, argv, (reader, topics) => clusterHistory(reader, topics, query));
-}
-
-export async function clusterHistory(
-  reader: RecordReader,
-  topics: HaTopics,
-  query: WithJson<HistoryQuery>,
-): Promise<Report> {
+export async function clusterHistory(reader: RecordReader, topics: HaTopics, query: HistoryQuery): Promise<Answer> {
   const { events, notes } = await readHistory(reader, topics, query);
-  if (query.json) return { text: historyJson(events), notes };
-  return { text: events.length === 0 ? '' : historyText(events, query.nowMs), notes };
-}
-
-function historyJson(events: readonly HistoryEvent[]): string {
-  return formatJson(
-    events.map((event) =>
-      event.kind === 'election' ? { kind: event.kind, ...electionJson(event.election) } : settingsJson(event),
-    ),
+  const result = events.map((event) =>
+    event.kind === 'election' ? { kind: event.kind, ...electionJson(event.election) } : settingsJson(event),
   );
+  return { result, text: events.length === 0 ? '' : historyText(events, query.nowMs), notes };
 }
 
 function settingsJson({ kind, notedMs, fromOffset, ...event }: SettingsEvent): unknown {

@@ -1,55 +1,18 @@
-import { CommandExit } from '@tandem/admin/command-exit';
-import { durationFlag } from '@tandem/admin/command/flags';
-import type { Host } from '@tandem/admin/command/host';
-import { formatFields, formatJson, formatTable, type Report, type WithJson } from '@tandem/admin/terminal/output';
+import type { Answer } from '@tandem/admin/operation/operation';
+import { formatFields, formatTable } from '@tandem/admin/terminal/output';
 import { formatSpan, formatTime, NOTHING, rfc3339 } from '@tandem/admin/text/times';
 import type { TallyRow } from '@tandem/dedup';
 import type { RecordReader } from '@tandem/log';
 
-import type { PairsConfig } from '../config.ts';
-import {
-  type ClusterLedger,
-  type LedgerBy,
-  type LedgerQuery,
-  type LedgerSwitch,
-  summariseLedger,
-} from '../ledger/ledger.ts';
+import { type ClusterLedger, type LedgerQuery, type LedgerSwitch, summariseLedger } from '../ledger/ledger.ts';
 import type { HaTopics } from '../topics.ts';
-import { takeCluster } from './cluster-operand.ts';
-import { reportFromLog } from './with-log.ts';
+import { onTopics } from './on-topics.ts';
 
-interface HaLedgerFlags {
-  readonly tenant?: string;
-  readonly range: string;
-  readonly by: string;
-  readonly json?: boolean;
-}
+export const haLedger = onTopics(clusterLedger);
 
-export async function haLedger(
-  args: readonly string[],
-  flags: HaLedgerFlags,
-  host: Host<PairsConfig>,
-): Promise<number> {
-  const { tenant, json = false } = flags;
-  const rangeMs = durationFlag('--range', flags.range, '1h') ?? 0;
-  const by = parseGroupBy(flags.by);
-  const { cluster, argv } = takeCluster(host, args);
-  const query = { tenant, cluster, json, rangeMs, by, nowMs: Date.now() };
-  return reportFromLog(host, argv, (log, topics) => clusterLedger(log, topics, query));
-}
-
-function parseGroupBy(text: string): LedgerBy {
-  if (text === 'minute' || text === 'replica') return text;
-  throw CommandExit.usage(`--by: expected minute or replica, got "${text}"`);
-}
-
-export async function clusterLedger(
-  reader: RecordReader,
-  topics: HaTopics,
-  query: WithJson<LedgerQuery>,
-): Promise<Report> {
+export async function clusterLedger(reader: RecordReader, topics: HaTopics, query: LedgerQuery): Promise<Answer> {
   const { ledger, notes } = await summariseLedger(reader, topics, query);
-  return { text: query.json ? ledgerJson(ledger) : ledgerText(ledger), notes };
+  return { result: ledgerJson(ledger), text: ledgerText(ledger), notes };
 }
 
 const HEAD = ['REPLICA', 'RECORDS', 'SAMPLES', 'EMITTED', 'CAUGHT-UP', 'FILLED', 'MARKERS', 'DROPPED'];
@@ -86,8 +49,8 @@ function switchCells({ election, caughtUp, held, markers, widestSeamMs }: Ledger
   return [String(epoch), formatTime(electedAtMs), previousReplica ?? NOTHING, replica, reason, ...counts, widest];
 }
 
-function ledgerJson({ name, fromMs, untilMs, by, rows, switches }: ClusterLedger): string {
-  return formatJson({
+function ledgerJson({ name, fromMs, untilMs, by, rows, switches }: ClusterLedger): object {
+  return {
     tenant: name.tenant,
     cluster: name.cluster,
     from: rfc3339(fromMs),
@@ -115,7 +78,7 @@ function ledgerJson({ name, fromMs, untilMs, by, rows, switches }: ClusterLedger
       stale_markers: markers,
       widest_seam_seconds: widestSeamMs === 0 ? null : widestSeamMs / 1000,
     })),
-  });
+  };
 }
 
 function sortedReasons(dropped: Readonly<Record<string, number>>): readonly (readonly [string, number])[] {

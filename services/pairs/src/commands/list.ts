@@ -1,5 +1,5 @@
-import type { Host } from '@tandem/admin/command/host';
-import { formatJson, formatTable, type Report } from '@tandem/admin/terminal/output';
+import type { Answer } from '@tandem/admin/operation/operation';
+import { formatTable } from '@tandem/admin/terminal/output';
 import { formatSpan, formatTimeAndAge, NOTHING, rfc3339 } from '@tandem/admin/text/times';
 import { unreadableNote } from '@tandem/admin/text/words';
 import { unpairedVerdict, type UnpairedVerdict } from '@tandem/dedup/election';
@@ -7,28 +7,14 @@ import type { RecordReader } from '@tandem/log';
 import type { Sender } from '@tandem/records';
 
 import { type ClusterState, isStillSending, readClusters } from '../clusters/read-clusters.ts';
-import type { PairsConfig } from '../config.ts';
 import type { HaTopics } from '../topics.ts';
 import { clusterJson, verdictText } from './cluster-format.ts';
-import { reportFromLog } from './with-log.ts';
+import { onTopics } from './on-topics.ts';
 
-interface HaListFlags {
-  readonly tenant?: string;
-  readonly json?: boolean;
-}
-
-export async function haList(
-  argv: readonly string[],
-  { tenant, json = false }: HaListFlags,
-  host: Host<PairsConfig>,
-): Promise<number> {
-  const query = { tenant, json, nowMs: Date.now() };
-  return reportFromLog(host, argv, (reader, topics) => listClusters(reader, topics, query));
-}
+export const haList = onTopics(listClusters);
 
 export interface ListQuery {
   readonly tenant: string | undefined;
-  readonly json: boolean;
   /** Unix ms. */
   readonly nowMs: number;
 }
@@ -47,8 +33,8 @@ const HEAD = [
 const SENDERS_HEAD = ['TENANT', 'CLUSTER', 'REPLICA', 'VERDICT', 'SINCE', 'LAST-HEARD'];
 
 /** Lists all clusters with their elected replicas, and the unpaired senders. @throws {LogError} `unknown-topic` */
-export async function listClusters(reader: RecordReader, topics: HaTopics, query: ListQuery): Promise<Report> {
-  const { tenant, json, nowMs } = query;
+export async function listClusters(reader: RecordReader, topics: HaTopics, query: ListQuery): Promise<Answer> {
+  const { tenant, nowMs } = query;
   const state = await readClusters(reader, topics.clusters);
   const matchesTenant = (entry: { readonly tenant: string }): boolean =>
     tenant === undefined || entry.tenant === tenant;
@@ -57,26 +43,17 @@ export async function listClusters(reader: RecordReader, topics: HaTopics, query
     .filter(matchesTenant)
     .filter((sender) => isStillSending(sender, nowMs))
     .map((sender) => ({ ...sender, verdict: unpairedVerdict(sender) }));
-  const notes = unreadableNote(topics.clusters, state.unreadable);
-  if (json) return { text: formatJson([...clusters.map(clusterJson), ...senders.map(senderJson)]), notes };
+  const rows = clusters.map((clusterState) => clusterRow(clusterState, nowMs));
   const tables = [
-    ...(clusters.length === 0
-      ? []
-      : [
-          formatTable(
-            HEAD,
-            clusters.map((clusterState) => clusterRow(clusterState, nowMs)),
-          ),
-        ]),
+    ...(clusters.length === 0 ? [] : [formatTable(HEAD, rows)]),
     ...(senders.length === 0 ? [] : [sendersText(senders, nowMs)]),
   ];
-  if (clusters.length === 0) {
-    return {
-      text: tables.join('\n\n'),
-      notes: [`no clusters${tenant === undefined ? '' : ' of this tenant'}`, ...notes],
-    };
-  }
-  return { text: tables.join('\n\n'), notes };
+  return {
+    result: [...clusters.map(clusterJson), ...senders.map(senderJson)],
+    text: tables.join('\n\n'),
+    notes: unreadableNote(topics.clusters, state.unreadable),
+    nothing: clusters.length === 0 ? `no clusters${tenant === undefined ? '' : ' of this tenant'}` : undefined,
+  };
 }
 
 function sendersText(senders: readonly SenderStatus[], nowMs: number): string {

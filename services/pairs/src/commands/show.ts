@@ -1,5 +1,5 @@
-import type { Host } from '@tandem/admin/command/host';
-import { formatFields, formatJson, formatTable, type Report } from '@tandem/admin/terminal/output';
+import type { Answer } from '@tandem/admin/operation/operation';
+import { formatFields, formatTable } from '@tandem/admin/terminal/output';
 import { formatSpan, formatTime, formatTimeAndAge, NOTHING } from '@tandem/admin/text/times';
 import { unreadableNote } from '@tandem/admin/text/words';
 import type { RecordReader } from '@tandem/log';
@@ -8,30 +8,14 @@ import type { Election } from '@tandem/records';
 import { type ClusterQuery, findCluster } from '../clusters/cluster-name.ts';
 import { type ClusterState, readClusters, type ReplicaStatus } from '../clusters/read-clusters.ts';
 import { readElections } from '../clusters/read-elections.ts';
-import type { PairsConfig } from '../config.ts';
 import type { HaTopics } from '../topics.ts';
 import { clusterJson, verdictText } from './cluster-format.ts';
-import { takeCluster } from './cluster-operand.ts';
 import { electionJson, electionTable } from './election-format.ts';
-import { reportFromLog } from './with-log.ts';
+import { onTopics } from './on-topics.ts';
 
-interface HaShowFlags {
-  readonly tenant?: string;
-  readonly json?: boolean;
-}
-
-export async function haShow(
-  args: readonly string[],
-  { tenant, json = false }: HaShowFlags,
-  host: Host<PairsConfig>,
-): Promise<number> {
-  const { cluster, argv } = takeCluster(host, args);
-  const query = { tenant, cluster, json, nowMs: Date.now() };
-  return reportFromLog(host, argv, (reader, topics) => showCluster(reader, topics, query));
-}
+export const haShow = onTopics(showCluster);
 
 export interface ShowQuery extends ClusterQuery {
-  readonly json: boolean;
   /** Unix ms. */
   readonly nowMs: number;
 }
@@ -44,8 +28,8 @@ const SHOWN_ELECTIONS = 5;
  * @throws {CommandExit} 1 if the cluster is unknown, 2 if several tenants have it
  * @throws {LogError} `unknown-topic`
  */
-export async function showCluster(reader: RecordReader, topics: HaTopics, query: ShowQuery): Promise<Report> {
-  const { json, nowMs } = query;
+export async function showCluster(reader: RecordReader, topics: HaTopics, query: ShowQuery): Promise<Answer> {
+  const { nowMs } = query;
   const { clusters, unreadable } = await readClusters(reader, topics.clusters);
   const name = findCluster(clusters, query);
   const shown = clusters.filter(({ tenant, cluster }) => tenant === name.tenant && cluster === name.cluster);
@@ -55,15 +39,12 @@ export async function showCluster(reader: RecordReader, topics: HaTopics, query:
     ...unreadableNote(topics.clusters, unreadable),
     ...unreadableNote(topics.elections, history.unreadable),
   ];
-  if (json) {
-    const [state] = shown.map(clusterJson);
-    return { text: formatJson({ ...state, elections: elections.map(electionJson) }), notes };
-  }
+  const result = { ...shown.map(clusterJson)[0], elections: elections.map(electionJson) };
   const state = shown.flatMap((clusterState) => [
     formatFields(clusterFields(clusterState, nowMs)),
     ...replicasText(clusterState, nowMs),
   ]);
-  return { text: [...state, formatElections(elections, nowMs)].join('\n\n'), notes };
+  return { result, text: [...state, formatElections(elections, nowMs)].join('\n\n'), notes };
 }
 
 function clusterFields(clusterState: ClusterState, nowMs: number): readonly (readonly [name: string, value: string])[] {

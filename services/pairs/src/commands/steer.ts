@@ -1,53 +1,27 @@
-import { durationFlag } from '@tandem/admin/command/flags';
-import type { Host, OperandSpec } from '@tandem/admin/command/host';
-import { formatJson } from '@tandem/admin/terminal/output';
+import type { Answer, Site } from '@tandem/admin/operation/operation';
+import type { Arguments } from '@tandem/admin/operation/parameters';
 import { rfc3339 } from '@tandem/admin/text/times';
+import type { RepartitionedLog } from '@tandem/log';
 import type { Command } from '@tandem/records';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import type { PairsConfig } from '../config.ts';
-import { COMMAND_TIMEOUT_MS, type CommandRequest, formatOutcome, isRefused, steerCluster } from '../steer/steer.ts';
-import { operatorName } from './operator-name.ts';
-import { withLog } from './with-log.ts';
+import { type CommandRequest, formatOutcome, isRefused, steerCluster } from '../steer/steer.ts';
+import { topicsOf } from './on-topics.ts';
+import type { STEER } from './operations.ts';
 
-interface HaCommandFlags {
-  readonly tenant?: string;
-  readonly why?: string;
-  readonly force?: boolean;
-  readonly timeout?: string;
-  readonly json?: boolean;
-}
+type Order = Arguments<typeof STEER> & { readonly replica?: string; readonly force?: boolean };
 
-/** Runs `tandem ha failover`, `pin`, `release` or `retire`. Returns 1 if dedup rejects the command. */
-export async function haCommand(
+/** Returns `tandem ha failover`, `pin`, `release` or `retire`. It fails if dedup rejects the command. */
+export function steering(
   command: CommandRequest['command'],
-  args: readonly string[],
-  flags: HaCommandFlags,
-  host: Host<PairsConfig>,
-): Promise<number> {
-  const { operands, argv } = host.takeOperands(args, operandsOf(command));
-  const [cluster = '', replica] = operands;
-  const timeoutMs = durationFlag('--timeout', flags.timeout, '15s') ?? COMMAND_TIMEOUT_MS;
-  const { tenant, why = '', force = false } = flags;
-  const order = { tenant, cluster, command, replica, by: operatorName(), why, force, timeoutMs };
-  const result = await withLog(
-    host,
-    argv,
-    (log, topics) => steerCluster(log, topics, { ...order, forceHint: 'use --force to override', nowMs: Date.now() }),
-    'write',
-  );
-  console.log(flags.json === true ? formatJson(commandJson(result)) : formatOutcome(result));
-  return isRefused(result) ? EXIT_CODES.failed : EXIT_CODES.clean;
-}
-
-function operandsOf(command: CommandRequest['command']): readonly OperandSpec[] {
-  const cluster = { name: 'cluster', usage: `tandem ha ${command} CLUSTER` };
-  if (command === 'release' || command === 'retire') return [cluster];
-  const usage = `tandem ha ${command} CLUSTER REPLICA`;
-  return [
-    { ...cluster, usage },
-    { name: 'replica', usage },
-  ];
+): (order: Order, site: Site<PairsConfig, RepartitionedLog>) => Promise<Answer> {
+  return async ({ replica, why = '', force = false, ...order }, site) => {
+    const request = { ...order, command, replica, why, force, by: site.by, forceHint: 'use --force to override' };
+    const outcome = await steerCluster(site.log, topicsOf(site), request);
+    const exitCode = isRefused(outcome) ? EXIT_CODES.failed : EXIT_CODES.clean;
+    return { result: commandJson(outcome), text: formatOutcome(outcome), exitCode };
+  };
 }
 
 function commandJson(result: Command): unknown {

@@ -1,8 +1,9 @@
 import { CommandExit } from '@tandem/admin/command-exit';
-import { durationFlag } from '@tandem/admin/command/flags';
-import type { Host } from '@tandem/admin/command/host';
 import { defined } from '@tandem/admin/defined';
-import { formatFields, formatJson, formatTable, type Report, type WithJson } from '@tandem/admin/terminal/output';
+import { readValue } from '@tandem/admin/operation/arguments';
+import type { Answer, Host } from '@tandem/admin/operation/operation';
+import type { Arguments } from '@tandem/admin/operation/parameters';
+import { formatFields, formatTable } from '@tandem/admin/terminal/output';
 import { formatSpan, formatTime, NOTHING, rfc3339 } from '@tandem/admin/text/times';
 import { type ElectionSettings, settingsResolver } from '@tandem/dedup/election';
 import type { RecordReader } from '@tandem/log';
@@ -13,55 +14,34 @@ import type { HaTopics } from '../topics.ts';
 import type { ReplayedElection, ReplayOutcome } from '../what-if/election-replay.ts';
 import type { ProgressListener } from '../what-if/replay-records.ts';
 import { compareSettings, type Replayed, type WhatIf, type WhatIfQuery } from '../what-if/what-if.ts';
-import { takeCluster } from './cluster-operand.ts';
-import { reportFromLog } from './with-log.ts';
+import { topicsOf } from './on-topics.ts';
+import type { WHAT_IF } from './operations.ts';
 
-interface HaWhatIfFlags {
-  readonly tenant?: string;
-  readonly failoverTimeout?: string;
-  readonly failoverSampleTimeout?: string;
-  readonly handover?: boolean;
-  readonly range: string;
-  readonly json?: boolean;
-}
-
-export async function haWhatIf(
-  args: readonly string[],
-  flags: HaWhatIfFlags,
-  host: Host<PairsConfig>,
-): Promise<number> {
-  const { tenant, json = false } = flags;
-  const rangeMs = durationFlag('--range', flags.range, '6h') ?? 0;
+export function haWhatIf(args: Arguments<typeof WHAT_IF>, host: Host<PairsConfig>): Promise<Answer> {
+  const { failoverTimeout: timeout, failoverSampleTimeoutMs, handover } = args;
   const failoverTimeoutMs =
-    flags.failoverTimeout === 'auto'
-      ? ('auto' as const)
-      : durationFlag('--failover-timeout', flags.failoverTimeout, '10s');
-  const changes = defined({
-    failoverTimeoutMs,
-    failoverSampleTimeoutMs: durationFlag('--failover-sample-timeout', flags.failoverSampleTimeout, '15s'),
-    handover: flags.handover,
-  });
+    timeout === undefined || timeout === 'auto' ? timeout : readValue('duration', '--failover-timeout', timeout);
+  const changes = defined({ failoverTimeoutMs, failoverSampleTimeoutMs, handover } as const);
   if (Object.keys(changes).length === 0) {
     const expected = '--failover-timeout, --failover-sample-timeout, --handover or --no-handover';
     throw CommandExit.usage(`nothing to compare with: expected ${expected}`);
   }
-  const { cluster, argv } = takeCluster(host, args);
   const onProgress = progressLines({ doing: 'replaying', write: console.error, now: Date.now });
-  return reportFromLog(host, argv, (log, topics, config) => {
-    const { elections, overrides = [] } = dedupSettingsOf(config);
+  return host.withLog((site) => {
+    const { elections, overrides = [] } = dedupSettingsOf(site.config);
     const settingsOf = settingsResolver(elections, overrides);
-    return whatIf(log, topics, { tenant, cluster, json, rangeMs, nowMs: Date.now(), settingsOf, changes, onProgress });
+    return whatIf(site.log, topicsOf(site), { ...args, settingsOf, changes, onProgress });
   });
 }
 
-export async function whatIf(reader: RecordReader, topics: HaTopics, query: WithJson<WhatIfQuery>): Promise<Report> {
+export async function whatIf(reader: RecordReader, topics: HaTopics, query: WhatIfQuery): Promise<Answer> {
   const { result, notes } = await compareSettings(reader, topics, query);
-  return { text: query.json ? whatIfJson(result) : whatIfText(result), notes };
+  return { result: whatIfJson(result), text: whatIfText(result), notes };
 }
 
-function whatIfJson(result: WhatIf): string {
+function whatIfJson(result: WhatIf): object {
   const { name, location, fromMs, untilMs, read, electedAtStart, configured, other } = result;
-  return formatJson({
+  return {
     tenant: name.tenant,
     cluster: name.cluster,
     topic: location.of,
@@ -81,7 +61,7 @@ function whatIfJson(result: WhatIf): string {
       flaps: other.outcome.flaps - configured.outcome.flaps,
       longest_gap_seconds: seconds(difference(configured.outcome.longestGapMs, other.outcome.longestGapMs)),
     },
-  });
+  };
 }
 
 /** The top-level settings are those at the end of the range. `settings` lists all of them. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { auditReport } from '../../src/commands/audit.ts';
+import { auditAnswer } from '../../src/commands/audit.ts';
 import { T0, TOPICS } from '../ha-log.ts';
 import { faultsOf, onlyA, PairLog, scrapes, type Sent, type Shape, without } from './pair-log.ts';
 
@@ -266,7 +266,7 @@ test('series that do not fit into memory are audited in passes, each of them onc
 
 test('the report says what was checked, and does not call an unchecked range gapless', async () => {
   const report = async (sent: readonly Sent[]): Promise<string> =>
-    auditReport({ tenant: 't', cluster: 'prod' }, await (await logOf(sent)).audit(), false).text;
+    auditAnswer({ tenant: 't', cluster: 'prod' }, await (await logOf(sent)).audit()).text;
   expect(await report(LOAD)).toBe('No gap in 1 series from 2026-03-01T12:00:00.000Z to 2026-03-01T12:16:50.000Z.');
   expect(await report(scrapes('load', 15, { end: 60 }))).toBe('Nothing was checked in full: the range is too recent.');
   expect(await report(HOLE)).toMatch(/^gap +2026-03-01T12:09:45.000Z +45.0s +b +2026-03-01T12:10:05.000Z +load$/mu);

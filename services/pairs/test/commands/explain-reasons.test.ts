@@ -1,11 +1,14 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { printed } from '@tandem/admin/test/printed';
 import { type OutgoingRecord, partitionKey } from '@tandem/log';
 import { MERGE_REASONS, type MergeReason } from '@tandem/records';
 import { compress, encode } from '@tandem/remote-write';
 
-import { explainSeries } from '../../src/commands/explain.ts';
+import { explainSeries as explainSeriesAnswer } from '../../src/commands/explain.ts';
 import { clusterOutput, electionOutput, T0, TOPICS } from '../ha-log.ts';
 import { dedupedOutput, type Labels, sample, SamplesLog, samplesOutput } from '../samples-log.ts';
+
+const explainSeries = printed(explainSeriesAnswer);
 
 const SETTINGS = {
   labelsOf: () => ({ clusterLabel: 'cluster', replicaLabel: '__replica__' }),

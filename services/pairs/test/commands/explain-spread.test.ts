@@ -1,13 +1,16 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Report } from '@tandem/admin/terminal/output';
+import { printed } from '@tandem/admin/test/printed';
 import { parseSelector } from '@tandem/admin/text/series-selector';
 import { type OutgoingRecord, partitionKey, partitionOf } from '@tandem/log';
 import { type Barrier, barrierRecord, shardKey } from '@tandem/records';
 import { type Sharding, shardOfLabels } from '@tandem/remote-write';
 
-import { explainSeries } from '../../src/commands/explain.ts';
+import { explainSeries as explainSeriesAnswer } from '../../src/commands/explain.ts';
 import { clusterOutput, electionOutput, T0, TOPICS } from '../ha-log.ts';
 import { dedupedOutput, type Labels, sample, SamplesLog, samplesOutput } from '../samples-log.ts';
+
+const explainSeries = printed(explainSeriesAnswer);
 
 const SECOND = 1000;
 const SHARDS = 4;

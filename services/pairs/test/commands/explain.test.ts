@@ -1,14 +1,17 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Report, WithJson } from '@tandem/admin/terminal/output';
+import { printed } from '@tandem/admin/test/printed';
 import type { Matchers } from '@tandem/admin/text/series';
 import { parseSelector } from '@tandem/admin/text/series-selector';
 import { type OutgoingRecord, partitionKey } from '@tandem/log';
 import { encodeWatermark } from '@tandem/records';
 
-import { explainSeries } from '../../src/commands/explain.ts';
+import { explainSeries as explainSeriesAnswer } from '../../src/commands/explain.ts';
 import type { ExplainQuery } from '../../src/explain/explain.ts';
 import { clusterOutput, electionOutput, T0, TOPICS } from '../ha-log.ts';
 import { dedupedOutput, sample, SamplesLog, samplesOutput } from '../samples-log.ts';
+
+const explainSeries = printed(explainSeriesAnswer);
 
 const SECOND = 1000;
 const SETTINGS = {

@@ -1,12 +1,15 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Report, WithJson } from '@tandem/admin/terminal/output';
+import { printed } from '@tandem/admin/test/printed';
 import { clusterIdOf, HEADER } from '@tandem/records';
 
-import { clusterHistory } from '../../src/commands/history.ts';
+import { clusterHistory as clusterHistoryAnswer } from '../../src/commands/history.ts';
 import type { HistoryQuery } from '../../src/history/history.ts';
 import { clusterOutput, electionOutput, T0, TOPICS } from '../ha-log.ts';
 import { commandOutput, SamplesLog } from '../samples-log.ts';
 import { documentOf, type DocumentOptions, settingsOutput } from './settings-log.ts';
+
+const clusterHistory = printed(clusterHistoryAnswer);
 
 const SECOND = 1000;
 const MINUTE = 60_000;

@@ -1,11 +1,14 @@
 import { describe, expect, test } from '@jest/globals';
+import { printed } from '@tandem/admin/test/printed';
 import type { TallyRow } from '@tandem/dedup';
 import type { OutgoingRecord } from '@tandem/log';
 import { clusterKey, ledgerRowRecord, tallyRecord } from '@tandem/records';
 
-import { clusterLedger } from '../../src/commands/ledger.ts';
+import { clusterLedger as clusterLedgerAnswer } from '../../src/commands/ledger.ts';
 import type { LedgerBy } from '../../src/ledger/ledger.ts';
 import { clusterOutput, electionOutput, emptyLog, T0, TOPICS } from '../ha-log.ts';
+
+const clusterLedger = printed(clusterLedgerAnswer);
 
 const MINUTE = 60_000;
 const ROW: TallyRow = {

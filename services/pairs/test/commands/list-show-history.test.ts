@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Report, WithJson } from '@tandem/admin/terminal/output';
+import { printed } from '@tandem/admin/test/printed';
 import { ReplicaLife } from '@tandem/dedup/election';
 import type { OutgoingRecord } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
@@ -20,12 +21,12 @@ beforeEach(async () => {
 });
 afterEach(() => log.close());
 
-const list = (over: Partial<ListQuery> = {}): Promise<Report> =>
-  listClusters(log, TOPICS, { tenant: undefined, json: false, nowMs: NOW, ...over });
-const show = (cluster: string, over: Partial<ShowQuery> = {}): Promise<Report> =>
-  showCluster(log, TOPICS, { tenant: undefined, cluster, json: false, nowMs: NOW, ...over });
+const list = (over: Partial<ListQuery & { json: boolean }> = {}): Promise<Report> =>
+  printed(listClusters)(log, TOPICS, { tenant: undefined, json: false, nowMs: NOW, ...over });
+const show = (cluster: string, over: Partial<ShowQuery & { json: boolean }> = {}): Promise<Report> =>
+  printed(showCluster)(log, TOPICS, { tenant: undefined, cluster, json: false, nowMs: NOW, ...over });
 const history = (cluster: string, over: Partial<WithJson<HistoryQuery>> = {}): Promise<Report> =>
-  clusterHistory(log, TOPICS, {
+  printed(clusterHistory)(log, TOPICS, {
     tenant: undefined,
     cluster,
     sinceMs: undefined,
@@ -145,7 +146,9 @@ describe('tandem ha list', () => {
 
   it('suggests a remedy if the topics are missing', async () => {
     const bare = new MemoryLog(new MemoryLogStorage());
-    await expect(listClusters(bare, TOPICS, { tenant: undefined, json: false, nowMs: NOW })).rejects.toMatchObject({
+    await expect(
+      printed(listClusters)(bare, TOPICS, { tenant: undefined, json: false, nowMs: NOW }),
+    ).rejects.toMatchObject({
       reason: 'unknown-topic',
       message: expect.stringContaining('stream.kafka.topic_prefix') as unknown,
     });

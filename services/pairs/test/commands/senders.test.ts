@@ -1,13 +1,17 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Report } from '@tandem/admin/terminal/output';
+import { printed } from '@tandem/admin/test/printed';
 import { ReplicaLife } from '@tandem/dedup/election';
 import type { OutgoingRecord } from '@tandem/log';
 import type { MemoryLog } from '@tandem/log/memory';
 import { type Sender, senderKey, senderRecord } from '@tandem/records';
 
-import { listClusters } from '../../src/commands/list.ts';
-import { showCluster } from '../../src/commands/show.ts';
+import { listClusters as listClustersAnswer } from '../../src/commands/list.ts';
+import { showCluster as showClusterAnswer } from '../../src/commands/show.ts';
 import { clusterOutput, emptyLog, T0, TOPICS } from '../ha-log.ts';
+
+const listClusters = printed(listClustersAnswer);
+const showCluster = printed(showClusterAnswer);
 
 const MINUTE = 60_000;
 const NOW = T0 + 3 * MINUTE;

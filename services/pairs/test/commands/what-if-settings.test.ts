@@ -1,14 +1,17 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Report, WithJson } from '@tandem/admin/terminal/output';
+import { printed } from '@tandem/admin/test/printed';
 import { DEFAULT_ELECTION_SETTINGS } from '@tandem/dedup/election';
 import type { OutgoingRecord } from '@tandem/log';
 import { clusterKey, heartbeatRecord } from '@tandem/records';
 
-import { whatIf } from '../../src/commands/what-if.ts';
+import { whatIf as whatIfAnswer } from '../../src/commands/what-if.ts';
 import type { WhatIfQuery } from '../../src/what-if/what-if.ts';
 import { clusterOutput, electionOutput, T0, TOPICS } from '../ha-log.ts';
 import { commandOutput, sample, SamplesLog, samplesOutput } from '../samples-log.ts';
 import { activeSettingsOutput, documentOf, settingsOutput } from './settings-log.ts';
+
+const whatIf = printed(whatIfAnswer);
 
 const SECOND = 1000;
 const MINUTE = 60_000;

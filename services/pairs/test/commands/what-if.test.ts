@@ -1,11 +1,14 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Report, WithJson } from '@tandem/admin/terminal/output';
+import { printed } from '@tandem/admin/test/printed';
 import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '@tandem/dedup/election';
 
-import { progressLines, whatIf } from '../../src/commands/what-if.ts';
+import { progressLines, whatIf as whatIfAnswer } from '../../src/commands/what-if.ts';
 import type { WhatIfQuery } from '../../src/what-if/what-if.ts';
 import { clusterOutput, electionOutput, T0, TOPICS } from '../ha-log.ts';
 import { commandOutput, sample, SamplesLog, samplesOutput } from '../samples-log.ts';
+
+const whatIf = printed(whatIfAnswer);
 
 const SECOND = 1000;
 const MINUTE = 60_000;

@@ -1,4 +1,5 @@
 import type { Handlers } from '@tandem/admin/console/handlers';
+import { serveOperations } from '@tandem/admin/console/serve-operations';
 import { alertsClientOf, alertsHandlers } from '@tandem/alerts/admin';
 import type { Actions, Views } from '@tandem/api';
 import { doctorHandlers } from '@tandem/doctor';
@@ -6,6 +7,7 @@ import { pairsHandlers } from '@tandem/pairs';
 import { rulesHandlers, runApart } from '@tandem/rollup/admin';
 import { printConfig } from '@tandem/runtime/config';
 
+import { OPERATIONS } from '../catalogue.ts';
 import { adminContext } from '../operations/context.ts';
 import { tandemSchema } from '../setup/config/schema.ts';
 import { installationOf } from '../setup/installation.ts';
@@ -32,8 +34,9 @@ export function allHandlers(context: ConsoleContext): Handlers<Omit<Views, 'sess
     build: describeVersion(),
     openRejects,
   });
+  const operations = serveOperations(OPERATIONS, context);
   return {
-    views: { ...doctor.views, ...pairs.views, ...alerts.views, ...rules.views, ...system.views },
-    actions: { ...pairs.actions, ...alerts.actions, ...system.actions },
+    views: { ...operations.views, ...doctor.views, ...pairs.views, ...alerts.views, ...rules.views, ...system.views },
+    actions: { ...operations.actions, ...pairs.actions, ...alerts.actions, ...system.actions },
   };
 }

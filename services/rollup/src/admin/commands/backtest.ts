@@ -1,13 +1,13 @@
 import { resolve } from 'node:path';
 
 import { CommandExit } from '@tandem/admin/command-exit';
-import { countFlag, tenantFlag, timeFlag } from '@tandem/admin/command/flags';
-import type { Host } from '@tandem/admin/command/host';
+import type { Answer, Host } from '@tandem/admin/operation/operation';
+import type { Arguments } from '@tandem/admin/operation/parameters';
 import { withInterruption } from '@tandem/admin/terminal/interruption';
-import { formatJson, printReport } from '@tandem/admin/terminal/output';
 import { ProgressDisplay } from '@tandem/admin/terminal/progress';
+import { formatTime } from '@tandem/admin/text/times';
 import { counted } from '@tandem/admin/text/words';
-import { parseSize } from '@tandem/runtime/config';
+import { formatSize } from '@tandem/runtime/config';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { createLogger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
@@ -16,39 +16,23 @@ import type { RollupConfig } from '../../setup/rollup-config.ts';
 import { aggregatedAs, readAggregations, readRuleGroups } from '../../setup/rule-files.ts';
 import { backtestRules, backtestSettings } from '../rules/backtest.ts';
 import { backtestJson, backtestText } from './backtest-report.ts';
+import type { BACKTEST } from './operations.ts';
 
 /** A short run shows no progress. */
 const QUIET_MS = 1000;
 
-interface BacktestFlags {
-  readonly from: string;
-  readonly to: string;
-  readonly tenant?: string;
-  readonly limit: string;
-  readonly maxMemory: string;
-  readonly perCluster?: boolean;
-  readonly json?: boolean;
-}
-
-/** Runs `tandem rules backtest`. Returns 1 if nothing could be evaluated, a rule cannot run, or it stopped early. */
-export function backtest(args: readonly string[], flags: BacktestFlags, host: Host<RollupConfig>): Promise<number> {
-  const nowMs = Date.now();
-  const fromMs = timeFlag('--from', flags.from, nowMs) ?? nowMs;
-  const toMs = Math.min(nowMs, timeFlag('--to', flags.to, nowMs) ?? nowMs);
-  if (fromMs >= toMs)
-    throw CommandExit.usage(`--from: expected a time before --to and before now, got "${flags.from}"`);
-  const listed = countFlag('--limit', flags.limit);
-  const maxBytes = parseSize(flags.maxMemory);
-  if (maxBytes === undefined)
-    throw CommandExit.usage(`--max-memory: expected a size such as 2GiB, got "${flags.maxMemory}"`);
-  const { operands: files, argv } = host.takeAllOperands(args);
-  if (files.length === 0)
-    throw CommandExit.usage('the rule file is missing: tandem rules backtest rules.yml --from 6h');
+/** Runs `tandem rules backtest`. It fails if nothing could be evaluated, a rule cannot run, or it stopped early. */
+export function backtest(args: Arguments<typeof BACKTEST>, host: Host<RollupConfig>): Promise<Answer> {
+  const { files, fromMs, listed, maxBytes, nowMs } = args;
+  const toMs = Math.min(nowMs, args.toMs);
+  if (fromMs >= toMs) {
+    throw CommandExit.usage(`--from: expected a time before --to and before now, got ${formatTime(fromMs)}`);
+  }
   return withInterruption((interrupted) =>
-    host.withLog(argv, async (log, config) => {
-      const tenant = tenantFlag(flags.tenant) ?? config.ingest.default_tenant;
+    host.withLog(async ({ log, config }) => {
+      const tenant = args.tenant ?? config.ingest.default_tenant;
       const running = readRuleGroups(config, NO_LOGGER);
-      const tried = groupsIn(files, config, flags.perCluster === true).map((group) => likeRunning(group, running));
+      const tried = groupsIn(files, config, args.perCluster).map((group) => likeRunning(group, running));
       const tooLarge = new AbortController();
       const display = new ProgressDisplay(process.stderr, () => performance.now());
       const outcome = await backtestRules(log, backtestSettings(config), {
@@ -61,16 +45,16 @@ export function backtest(args: readonly string[], flags: BacktestFlags, host: Ho
         },
       }).finally(() => display.clear());
       const stopped = tooLarge.signal.aborted
-        ? `stopped at --max-memory (${flags.maxMemory}): raise it, or try fewer rules, narrower selectors or shorter windows`
+        ? `stopped at --max-memory (${formatSize(maxBytes)}): raise it, or try fewer rules, narrower selectors or shorter windows`
         : 'interrupted';
       const warnings = [...outcome.warnings, ...(outcome.isFinished ? [] : [stopped])];
-      const text =
-        flags.json === true
-          ? formatJson(backtestJson({ ...outcome, warnings }, tenant))
-          : backtestText(outcome, tenant);
-      printReport({ text, notes: warnings.map((warning) => `warning: ${warning}`) });
       const hasRun = outcome.range !== undefined && outcome.rules.every(({ refusal }) => refusal === undefined);
-      return hasRun && outcome.isFinished ? EXIT_CODES.clean : EXIT_CODES.failed;
+      return {
+        result: backtestJson({ ...outcome, warnings }, tenant),
+        text: backtestText(outcome, tenant),
+        notes: warnings.map((warning) => `warning: ${warning}`),
+        exitCode: hasRun && outcome.isFinished ? EXIT_CODES.clean : EXIT_CODES.failed,
+      };
     }),
   );
 }

@@ -1,27 +1,16 @@
 import { CommandExit } from '@tandem/admin/command-exit';
-import { durationFlag } from '@tandem/admin/command/flags';
-import type { Host } from '@tandem/admin/command/host';
-import { formatJson } from '@tandem/admin/terminal/output';
+import type { Answer, Host } from '@tandem/admin/operation/operation';
+import type { Arguments } from '@tandem/admin/operation/parameters';
 import { counted } from '@tandem/admin/text/words';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import type { RollupConfig } from '../../setup/rollup-config.ts';
 import { perClusterAsIn } from '../../setup/rule-files.ts';
 import { type CheckedRule, type CheckedRuleFile, checkRuleFiles } from '../check/rules.ts';
-
-export interface CheckRulesFlags {
-  readonly evaluationInterval: string;
-  readonly maxWindow: string;
-  readonly scrapeInterval: string;
-  readonly 'config.file'?: string;
-  readonly perCluster?: boolean;
-  readonly lintFatal?: boolean;
-  readonly alerting?: boolean;
-  readonly json?: boolean;
-}
+import type { CHECK_RULES } from './operations.ts';
 
 /** The exit code of `promtool check rules --lint-fatal` when there are only warnings. */
-export const LINT_EXIT_CODE = 3;
+const LINT_EXIT_CODE = 3;
 
 const ALERTING_NOTE = 'Alerting rules run only with rollup.alerting.enabled: true. See docs/rules/alerting-rules.md.';
 
@@ -30,49 +19,39 @@ const ALERTING_NOTE = 'Alerting rules run only with rollup.alerting.enabled: tru
  * has a warning or cannot be computed on the stream. Alerting rules may stay on the replicas, so they count only with
  * `--alerting`.
  */
-export function checkRules(files: readonly string[], flags: CheckRulesFlags, host: Host<RollupConfig>): number {
-  const intervalMs = intervalFlag('--evaluation-interval', flags.evaluationInterval, '1m');
-  const scrapeIntervalMs = intervalFlag('--scrape-interval', flags.scrapeInterval, '15s');
-  const maxWindowMs = durationFlag('--max-window', flags.maxWindow, '1h') ?? 0;
+export function checkRules(args: Arguments<typeof CHECK_RULES>, host: Host<RollupConfig>): Answer {
+  const { files, intervalMs, scrapeIntervalMs, maxWindowMs } = args;
+  const zero = intervalMs === 0 ? '--evaluation-interval' : scrapeIntervalMs === 0 ? '--scrape-interval' : undefined;
+  if (zero !== undefined) throw CommandExit.usage(`${zero}: expected a positive duration such as 1m, got 0`);
   const check = { defaults: { intervalMs, queryOffsetMs: 0 }, maxWindowMs, scrapeIntervalMs };
   const warn = (problems: string): void => console.error(`warning: rollup.per_cluster is not applied: ${problems}`);
-  const checked = checkRuleFiles(
-    files,
-    check,
-    perClusterAsIn(host.configOrDefaults(flags['config.file'], warn), flags.perCluster === true),
-  );
-  if (flags.json === true) console.log(formatJson(checked));
-  else printRulesReport(checked);
-  if (checked.some(({ problems }) => problems.length > 0)) return EXIT_CODES.failed;
-  const linted = checked
-    .flatMap(({ rules }) => rules)
-    .filter(({ type }) => type === 'recording' || flags.alerting === true);
-  const failsLint = linted.some(hasLintProblems);
-  return flags.lintFatal === true && failsLint ? LINT_EXIT_CODE : EXIT_CODES.clean;
+  const config = host.configOrDefaults(args.configFile, warn);
+  const checked = checkRuleFiles(files, check, perClusterAsIn(config, args.perCluster));
+  const linted = checked.flatMap(({ rules }) => rules).filter(({ type }) => type === 'recording' || args.alerting);
+  const exitCode = exitCodeOf(checked, args.lintFatal && linted.some(hasLintProblems));
+  return { result: checked, text: formatFiles(checked), exitCode };
 }
 
-/** @throws {CommandExit} 2 unless it is a positive duration */
-function intervalFlag(flag: string, text: string, example: string): number {
-  const intervalMs = durationFlag(flag, text, example) ?? 0;
-  if (intervalMs > 0) return intervalMs;
-  throw CommandExit.usage(`${flag}: expected a positive duration such as ${example}, got "${text}"`);
+export function exitCodeOf(files: readonly { readonly problems: readonly string[] }[], failsLint: boolean): number {
+  if (files.some(({ problems }) => problems.length > 0)) return EXIT_CODES.failed;
+  return failsLint ? LINT_EXIT_CODE : EXIT_CODES.clean;
 }
 
 function hasLintProblems({ verdict, warnings }: CheckedRule): boolean {
   return verdict === 'refused' || warnings.length > 0;
 }
 
-function printRulesReport(checked: readonly CheckedRuleFile[]): void {
-  for (const result of checked) console.log(rulesReport(result));
+function formatFiles(checked: readonly CheckedRuleFile[]): string {
   const rules = checked.flatMap((result) => result.rules);
   const count = (verdict: CheckedRule['verdict']): number => rules.filter((rule) => rule.verdict === verdict).length;
   const streamed = count('streamed');
   const refused = count('refused');
   const alerting = count('alerting');
-  if (alerting > 0) console.log(`${ALERTING_NOTE}\n`);
-  console.log(
+  return [
+    ...checked.map(rulesReport),
+    ...(alerting > 0 ? [`${ALERTING_NOTE}\n`] : []),
     `${counted(streamed, 'rule')} on the stream, ${refused} not, ${counted(alerting, 'alerting rule')} if enabled`,
-  );
+  ].join('\n');
 }
 
 /** Formats the result for one file. It starts like `promtool check rules` and ends with an empty line. */

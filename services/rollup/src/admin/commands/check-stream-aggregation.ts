@@ -1,6 +1,5 @@
-import { durationFlag } from '@tandem/admin/command/flags';
-import { formatJson } from '@tandem/admin/terminal/output';
-import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+import type { Answer } from '@tandem/admin/operation/operation';
+import type { Arguments } from '@tandem/admin/operation/parameters';
 
 import type { OutputName } from '../../stream-aggregation/outputs.ts';
 import {
@@ -8,24 +7,19 @@ import {
   type CheckedAggregation,
   type CheckedAggregationFile,
 } from '../check/stream-aggregation.ts';
-import { type CheckRulesFlags, LINT_EXIT_CODE } from './check-rules.ts';
+import { exitCodeOf } from './check-rules.ts';
+import type { CHECK_AGGREGATION } from './operations.ts';
 
 /**
  * Runs `tandem check stream-aggregation`. Returns 1 if vmagent would reject a file. With `--lint-fatal`, it returns 3
  * if an entry cannot be computed on the stream.
  */
-export function checkStreamAggregation(
-  files: readonly string[],
-  flags: Omit<CheckRulesFlags, 'evaluationInterval'>,
-): number {
-  const maxWindowMs = durationFlag('--max-window', flags.maxWindow, '1h') ?? 0;
+export function checkStreamAggregation({ files, maxWindowMs, lintFatal }: Arguments<typeof CHECK_AGGREGATION>): Answer {
   const options = { maxWindowMs, queryOffsetMs: 0, isInputForwarded: false, env: process.env };
   const checked = files.map((file) => checkAggregationFile(file, options));
-  if (flags.json === true) console.log(formatJson(checked));
-  else for (const result of checked) console.log(aggregationReport(result));
-  if (checked.some(({ problems }) => problems.length > 0)) return EXIT_CODES.failed;
   const failsLint = checked.some(({ aggregations }) => aggregations.some(({ verdict }) => verdict === 'refused'));
-  return flags.lintFatal === true && failsLint ? LINT_EXIT_CODE : EXIT_CODES.clean;
+  const exitCode = exitCodeOf(checked, lintFatal && failsLint);
+  return { result: checked, text: checked.map(aggregationReport).join('\n'), exitCode };
 }
 
 const MEANINGS: Readonly<Record<OutputName, string>> = {

@@ -1,19 +1,16 @@
 import { CommandExit } from '@tandem/admin/command-exit';
+import type { LocalArguments } from '@tandem/admin/operation/operation';
 import { formatJson } from '@tandem/admin/terminal/output';
 import { counted } from '@tandem/admin/text/words';
 import { describeError } from '@tandem/runtime/errors';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { type TestedFile, testRuleFile } from '../rules/unit-tests.ts';
-
-interface TestFlags {
-  readonly run?: readonly string[];
-  readonly json?: boolean;
-}
+import type { TEST } from './operations.ts';
 
 /** Runs `tandem rules test`. Like `promtool test rules`, it returns 1 if a test fails or a file is invalid. */
-export function testRules(files: readonly string[], { run = [], json = false }: TestFlags): number {
-  const names = namesFlag(run);
+export function testRules({ files, patterns, json }: LocalArguments<typeof TEST>): number {
+  const names = namesFlag(patterns);
   const tested = files.map((file) => {
     const result = testRuleFile(file, (name) => names.test(name));
     if (!json) console.log(formatFile(result));

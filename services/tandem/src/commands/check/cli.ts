@@ -1,11 +1,11 @@
+import { groupOf } from '@tandem/admin/command/add-operations';
 import type { TandemCommand } from '@tandem/admin/command/tandem-command';
-import { addCheckAlerts } from '@tandem/alerts/cli';
-import { addCheckRules, addCheckStreamAggregation } from '@tandem/rollup/cli';
+import { CHECK } from '@tandem/admin/operation/operation';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 
 export function addCheckCommands(program: TandemCommand<TandemConfig>): void {
-  const check = program.command('check').description('check files before they are used');
+  const check = groupOf(program, CHECK);
   check
     .command('config')
     .description('check the configuration from the file, flags and environment')
@@ -14,7 +14,4 @@ export function addCheckCommands(program: TandemCommand<TandemConfig>): void {
     .option('--print', 'print the effective configuration with secrets masked')
     .configured()
     .runs(async () => (await import('./config.ts')).checkConfig);
-  addCheckAlerts(check);
-  addCheckRules(check);
-  addCheckStreamAggregation(check);
 }

@@ -126,6 +126,17 @@ describe('tandem ha on the data directory of tandem up', () => {
     expect(conclusion).toMatch(/ b was elected at 20\S+Z \(epoch 2, failover: a had been silent for \d+\.\ds\)\.$/);
   });
 
+  test('the routes answer as the commands do', async () => {
+    const api = `${tandem.url}/api/v1/console`;
+    const history = await fetch(`${api}/views/ha-history?cluster=team1&limit=2`);
+    expect(await history.json()).toMatchObject({ result: await json('history', 'team1', '--limit=2') });
+    const headers = { 'content-type': 'application/json' };
+    const release = await fetch(`${api}/actions/ha-release`, { method: 'POST', headers, body: '{"cluster":"team2"}' });
+    expect(await release.json()).toMatchObject({
+      result: { cluster: 'team2', outcome: 'unchanged', by: 'anonymous@127.0.0.1 (API)' },
+    });
+  });
+
   test('reads the log without disturbing the running process', async () => {
     await expectWhatHappened();
     await send(tandem.url, 'team1', 'b');

@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { takeCluster } from '@tandem/pairs';
+import { takeOperands } from '@tandem/admin/command/run-operation';
 
-import { HOST } from '../../../src/commands/parsing/tandem-host.ts';
+import { HOSTING } from '../../../src/commands/hosting.ts';
+import { createProgram } from '../../../src/program.ts';
 
 describe('the cluster operand among configuration flags', () => {
   it.each([
@@ -11,10 +12,12 @@ describe('the cluster operand among configuration flags', () => {
     ['after a flag without a value', ['--stream.kafka.tls.enabled', 'prod'], ['--stream.kafka.tls.enabled']],
     ['after its negation', ['--no-stream.kafka.tls.enabled', 'prod'], ['--no-stream.kafka.tls.enabled']],
   ])('is found %s', (_where, args, argv) => {
-    expect(takeCluster(HOST, args)).toEqual({ cluster: 'prod', argv });
+    expect(takeOperands(args, 1, HOSTING.isSwitch)).toEqual({ operands: ['prod'], argv });
   });
 
-  it('is required', () => {
-    expect(() => takeCluster(HOST, ['--config.file', 'x.yaml'])).toThrow('the cluster is missing');
+  it('is required', async () => {
+    await expect(
+      createProgram().parseAsync(['ha', 'show', '--config.file', 'x.yaml'], { from: 'user' }),
+    ).rejects.toThrow('the cluster is missing');
   });
 });

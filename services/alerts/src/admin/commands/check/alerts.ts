@@ -1,4 +1,5 @@
 import { CommandExit } from '@tandem/admin/command-exit';
+import type { LocalArguments } from '@tandem/admin/operation/operation';
 import { formatJson } from '@tandem/admin/terminal/output';
 import { buildRoutes, type LabelSet, type MatcherMode, type Route, TimeIntervals } from '@tandem/alertmanager';
 import {
@@ -19,27 +20,18 @@ import {
   MATCHER_MODES,
 } from '../../../setup/alerts-file.ts';
 import { SampleNotifications } from '../../check/sample-notifications.ts';
+import type { CHECK_ALERTS } from '../operations.ts';
 import { isExpected, matchingTree, parseAlertLabels, routeTree, testRoute } from './alert-routes.ts';
 import { sampleReport } from './sample-report.ts';
 
-interface CheckAlertsFlags {
-  readonly route?: string;
-  readonly verify?: string;
-  readonly at?: string;
-  readonly tree?: boolean;
-  readonly print?: boolean;
-  readonly render?: boolean;
-  readonly receiver?: string;
-  readonly json?: boolean;
-  readonly enableFeature?: string;
-}
+type CheckAlertsFlags = LocalArguments<typeof CHECK_ALERTS>;
 
 /** Runs `tandem check alerts`. Returns 1 if a file is invalid, or `--verify` or `--render` fails. */
-export function checkAlerts(files: readonly string[], flags: CheckAlertsFlags): number {
-  const mode = parseMatcherMode(flags.enableFeature ?? '');
-  if (flags.render === true) return renderFile(files, flags, mode);
-  if (flags.receiver !== undefined || flags.json === true)
-    throw usage('--receiver, --json and -o json|yaml require --render');
+export function checkAlerts(flags: CheckAlertsFlags): number {
+  const { files } = flags;
+  const mode = parseMatcherMode(flags.features.at(-1) ?? '');
+  if (flags.render) return renderFile(files, flags, mode);
+  if (flags.receiver !== undefined || flags.json) throw usage('--receiver, --json and -o json|yaml require --render');
   if (isInspection(flags)) return inspectFile(files, flags, mode);
   if (flags.verify !== undefined || flags.at !== undefined) throw usage('--verify and --at require --route');
   return checkFiles(files, mode);
@@ -78,7 +70,7 @@ function sampleErrors(checked: CheckedFile): readonly string[] {
 function renderFile(files: readonly string[], flags: CheckAlertsFlags, mode: MatcherMode): number {
   const [file, ...others] = files;
   if (file === undefined || others.length > 0) throw usage('--render takes one file');
-  const other = (['verify', 'at', 'tree', 'print'] as const).find((name) => flags[name] !== undefined);
+  const other = (['verify', 'at', 'tree', 'print'] as const).find((name) => (flags[name] ?? false) !== false);
   if (other !== undefined) throw usage(`--render cannot be combined with --${other}`);
   const checked = checkAlertsFile(file, mode);
   const samples = renderSamples(checked, flags, mode);
@@ -86,7 +78,7 @@ function renderFile(files: readonly string[], flags: CheckAlertsFlags, mode: Mat
   const errors = [...checked.problems, ...checked.templateProblems, ...inFile(samples.errors)];
   const warnings = [...checked.warnings, ...startErrors(checked), ...inFile(samples.warnings)];
   const { notifications } = samples;
-  if (flags.json === true) console.log(formatJson({ notifications, errors, warnings }));
+  if (flags.json) console.log(formatJson({ notifications, errors, warnings }));
   else console.log(sampleReport(notifications) || 'No notifications.');
   for (const warning of warnings) console.error(`warning: ${warning}`);
   for (const error of errors) console.error(`tandem: ${error}`);
@@ -116,7 +108,7 @@ function routeFlag(text: string, mode: MatcherMode): LabelSet {
 }
 
 function isInspection({ route, tree, print }: CheckAlertsFlags): boolean {
-  return route !== undefined || tree === true || print === true;
+  return route !== undefined || tree || print;
 }
 
 function parseMatcherMode(features: string): MatcherMode {
@@ -137,10 +129,10 @@ function inspectFile(files: readonly string[], flags: CheckAlertsFlags, mode: Ma
     console.error(`${checked.config === undefined ? 'tandem' : 'warning'}: ${line}`);
   }
   if (checked.config === undefined) return EXIT_CODES.failed;
-  if (flags.print === true) process.stdout.write(formatAlertmanagerConfig(checked.config));
+  if (flags.print) process.stdout.write(formatAlertmanagerConfig(checked.config));
   const root = buildRoutes(routeSpec(checked.config.route));
   if (flags.route === undefined) {
-    if (flags.tree === true) console.log(routeTree(root));
+    if (flags.tree) console.log(routeTree(root));
     return EXIT_CODES.clean;
   }
   return showRoute(root, checked.config, flags, mode);
@@ -150,7 +142,7 @@ function showRoute(root: Route, config: AlertmanagerConfig, flags: CheckAlertsFl
   const labels = routeFlag(flags.route ?? '', mode);
   const timeMs = flags.at === undefined ? Date.now() : parseTime(flags.at);
   if (timeMs === undefined) throw usage(`--at: expected RFC 3339 or Unix seconds, got "${flags.at ?? ''}"`);
-  if (flags.tree === true) console.log(`${matchingTree(root, labels)}\n`);
+  if (flags.tree) console.log(`${matchingTree(root, labels)}\n`);
   const test = testRoute(root, labels, new TimeIntervals(namedTimeIntervals(config)), timeMs);
   console.log(test.receivers.join(','));
   console.log(`\n${test.details}`);

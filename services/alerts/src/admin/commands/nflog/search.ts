@@ -1,38 +1,22 @@
-import { countFlag } from '@tandem/admin/command/flags';
-import type { Host } from '@tandem/admin/command/host';
 import type { StreamConfig } from '@tandem/admin/context';
-import { formatJson, type Report, type WithJson } from '@tandem/admin/terminal/output';
+import type { Answer, Site } from '@tandem/admin/operation/operation';
+import type { Arguments } from '@tandem/admin/operation/parameters';
 import { unreadableNote } from '@tandem/admin/text/words';
 import { type RecordReader, topicName } from '@tandem/log';
 
 import { decisionJson } from '../../../decisions/format-decision.ts';
 import { type DecisionsQuery, readDecisions } from '../../nflog/read-decisions.ts';
+import type { SEARCH } from '../operations.ts';
 import { decisionTable } from './decision-table.ts';
-import { type NflogFilterFlags, parseFilterFlags } from './flags.ts';
+import { filterOf } from './filter.ts';
 
-interface NflogSearchFlags extends NflogFilterFlags {
-  readonly limit: string;
-}
-
-export async function nflogSearch(
-  args: readonly string[],
-  flags: NflogSearchFlags,
-  host: Host<StreamConfig>,
-): Promise<number> {
-  const filter = parseFilterFlags(flags, Date.now());
-  const { cluster, json = false } = flags;
-  const query = { filter, cluster, json, limit: countFlag('--limit', flags.limit) };
-  return host.report(args, (reader, { stream }) =>
-    searchDecisions(reader, topicName(stream.kafka.topic_prefix, 'notifications'), query),
-  );
+export function nflogSearch(args: Arguments<typeof SEARCH>, { log, config }: Site<StreamConfig>): Promise<Answer> {
+  const topic = topicName(config.stream.kafka.topic_prefix, 'notifications');
+  return searchDecisions(log, topic, { ...args, filter: filterOf(args) });
 }
 
 /** Lists the matching decisions, oldest first. @throws {LogError} `unknown-topic` */
-export async function searchDecisions(
-  reader: RecordReader,
-  topic: string,
-  { json, ...query }: WithJson<DecisionsQuery>,
-): Promise<Report> {
+export async function searchDecisions(reader: RecordReader, topic: string, query: DecisionsQuery): Promise<Answer> {
   const { decisions, cut, unreadable } = await readDecisions(reader, topic, query);
   const notes = [
     ...(decisions.length === 0 ? ['no decisions'] : []),
@@ -41,6 +25,5 @@ export async function searchDecisions(
       : []),
     ...unreadableNote(topic, unreadable),
   ];
-  if (json) return { text: formatJson(decisions.map(decisionJson)), notes };
-  return { text: decisions.length === 0 ? '' : decisionTable(decisions), notes };
+  return { result: decisions.map(decisionJson), text: decisions.length === 0 ? '' : decisionTable(decisions), notes };
 }

@@ -1,35 +1,27 @@
-import { countFlag } from '@tandem/admin/command/flags';
-import type { Host } from '@tandem/admin/command/host';
 import type { StreamConfig } from '@tandem/admin/context';
+import type { Host, LocalArguments } from '@tandem/admin/operation/operation';
 import { withInterruption } from '@tandem/admin/terminal/interruption';
 import { formatJsonItem } from '@tandem/admin/terminal/output';
 import { type RecordReader, topicName } from '@tandem/log';
 
 import { decisionJson } from '../../../decisions/format-decision.ts';
 import { type DecisionsQuery, followDecisions } from '../../nflog/read-decisions.ts';
+import type { TAIL } from '../operations.ts';
 import { decisionLine } from './decision-table.ts';
-import { type NflogFilterFlags, parseFilterFlags } from './flags.ts';
+import { filterOf } from './filter.ts';
 
-interface NflogTailFlags extends NflogFilterFlags {
-  readonly lines: string;
-}
+const DEFAULT_SINCE_MS = 86_400_000;
 
 /** Runs `tandem nflog tail` until a signal arrives or standard output is closed. */
-export async function nflogTail(
-  args: readonly string[],
-  flags: NflogTailFlags,
-  host: Host<StreamConfig>,
-): Promise<number> {
-  const filter = parseFilterFlags({ ...flags, since: flags.since ?? '1d' }, Date.now());
-  const { cluster, json = false } = flags;
+export async function nflogTail(args: LocalArguments<typeof TAIL>, host: Host<StreamConfig>): Promise<number> {
+  const filter = filterOf({ ...args, sinceMs: args.sinceMs ?? args.nowMs - DEFAULT_SINCE_MS });
   const closed = new AbortController();
   process.stdout.once('error', () => closed.abort());
   const write = (line: string): void => void process.stdout.write(`${line}\n`);
-  const query = { filter, cluster, json, limit: countFlag('--lines', flags.lines), write };
   await withInterruption((interrupted) =>
-    host.withLog(args, (reader, { stream }) =>
-      tailDecisions(reader, topicName(stream.kafka.topic_prefix, 'notifications'), {
-        ...query,
+    host.withLog(({ log, config }) =>
+      tailDecisions(log, topicName(config.stream.kafka.topic_prefix, 'notifications'), {
+        ...{ ...args, filter, write },
         signal: AbortSignal.any([interrupted, closed.signal]),
       }),
     ),

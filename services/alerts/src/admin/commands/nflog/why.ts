@@ -1,8 +1,7 @@
 import { CommandExit } from '@tandem/admin/command-exit';
-import { durationFlag } from '@tandem/admin/command/flags';
-import type { Host } from '@tandem/admin/command/host';
 import type { StreamConfig } from '@tandem/admin/context';
-import { formatJson } from '@tandem/admin/terminal/output';
+import type { Answer, Site } from '@tandem/admin/operation/operation';
+import type { Arguments } from '@tandem/admin/operation/parameters';
 import { pointInTime } from '@tandem/admin/text/point-in-time';
 import { rfc3339 } from '@tandem/admin/text/times';
 import { printable, unreadableNote } from '@tandem/admin/text/words';
@@ -12,40 +11,22 @@ import { topicName } from '@tandem/log';
 import { decisionJson } from '../../../decisions/format-decision.ts';
 import { findWhy, type TargetWhy, type Why, type WhyQuery } from '../../nflog/why-evidence.ts';
 import { nothingDecided, verdict } from '../../nflog/why-verdict.ts';
+import type { WHY } from '../operations.ts';
 import { decisionTable } from './decision-table.ts';
 
-interface NflogWhyFlags {
-  readonly window: string;
-  readonly cluster?: string;
-  readonly json?: boolean;
-}
-
-const USAGE = `tandem nflog why 'alertname="Down"' 2026-03-01T03:12:00Z`;
-
-/** Runs `tandem nflog why`, which explains why a notification was or was not sent at a given time. */
-export async function nflogWhy(
-  args: readonly string[],
-  flags: NflogWhyFlags,
-  host: Host<StreamConfig>,
-): Promise<number> {
-  const { operands, argv } = host.takeOperands(
-    args,
-    ['alert matchers', 'time'].map((name) => ({ name, usage: USAGE })),
-  );
-  const [text = '', time = ''] = operands;
-  const parsed = parseMatchers(text, 'default');
+/** Explains why a notification was or was not sent at a given time. */
+export async function nflogWhy(args: Arguments<typeof WHY>, { log, config }: Site<StreamConfig>): Promise<Answer> {
+  const { alerts, time, windowMs, cluster, nowMs } = args;
+  const parsed = parseMatchers(alerts, 'default');
   if (!parsed.ok) throw CommandExit.usage(`cannot read ALERTS: ${parsed.error}`);
-  if (parsed.value.matchers.length === 0) throw CommandExit.usage(`ALERTS: no matchers: ${USAGE}`);
-  const timeMs = pointInTime(time, Date.now());
-  const windowMs = durationFlag('--window', flags.window, '30m') ?? 0;
-  const query = { matchers: parsed.value.matchers, timeMs, windowMs, cluster: flags.cluster };
-  return host.report(argv, async (reader, { stream }) => {
-    const prefix = stream.kafka.topic_prefix;
-    const notifications = topicName(prefix, 'notifications');
-    const why = await findWhy(reader, { notifications, alerts: topicName(prefix, 'alerts') }, query);
-    const notes = unreadableNote(notifications, why.unreadable);
-    return { text: flags.json === true ? whyJson(why, query) : whyText(why, query), notes };
-  });
+  const { matchers } = parsed.value;
+  if (matchers.length === 0) throw CommandExit.usage(`ALERTS: no matchers, such as 'alertname="Down"'`);
+  const query = { matchers, timeMs: pointInTime(time, nowMs), windowMs, cluster };
+  const prefix = config.stream.kafka.topic_prefix;
+  const notifications = topicName(prefix, 'notifications');
+  const why = await findWhy(log, { notifications, alerts: topicName(prefix, 'alerts') }, query);
+  const notes = unreadableNote(notifications, why.unreadable);
+  return { result: whyJson(why, query), text: whyText(why, query), notes };
 }
 
 export function whyText(why: Why, query: WhyQuery): string {
@@ -53,8 +34,8 @@ export function whyText(why: Why, query: WhyQuery): string {
   return why.targets.map((target) => targetText(target, query)).join('\n\n');
 }
 
-export function whyJson(why: Why, query: WhyQuery): string {
-  return formatJson({
+export function whyJson(why: Why, query: WhyQuery): object {
+  return {
     time: rfc3339(query.timeMs),
     targets: why.targets.map((target) => ({
       target: target.target,
@@ -66,7 +47,7 @@ export function whyJson(why: Why, query: WhyQuery): string {
       standing: target.before.map(decisionJson),
     })),
     reasons: why.targets.length === 0 ? nothingDecided(why, query) : [],
-  });
+  };
 }
 
 function targetText(target: TargetWhy, { timeMs }: WhyQuery): string {

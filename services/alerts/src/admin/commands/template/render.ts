@@ -1,31 +1,26 @@
 import { CommandExit } from '@tandem/admin/command-exit';
 import { globFiles } from '@tandem/admin/glob';
+import type { Arguments } from '@tandem/admin/operation/parameters';
 import { type TemplateData, templateData, TemplateError, type Templates } from '@tandem/alertmanager/templates';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { checkAlertsFile } from '../../../setup/alerts-file.ts';
 import { loadTemplates } from '../../../setup/template-files.ts';
 import { SAMPLE_ALERT_NAME, SAMPLE_EXTERNAL_URL, sampleAlerts } from '../../check/sample-alerts.ts';
+import type { RENDER } from '../operations.ts';
 import { readDataFile } from './data-file.ts';
 
-interface RenderFlags {
-  readonly 'template.text'?: string;
-  readonly 'template.glob'?: readonly string[];
-  readonly 'template.data'?: string;
-  readonly 'template.type': 'text' | 'html';
-  readonly 'config.file'?: string;
-}
+type RenderArguments = Arguments<typeof RENDER>;
 
-/** Runs `tandem template render`. */
-export function renderTemplate([name]: readonly string[], flags: RenderFlags): number {
-  const { 'template.text': text, 'template.data': dataFile } = flags;
+export function renderTemplate(args: RenderArguments): number {
+  const { name, text, dataFile, type } = args;
   if ((name === undefined) === (text === undefined)) {
     throw CommandExit.usage('tandem: expected either a template name or --template.text');
   }
-  const templates = openTemplates(flags);
+  const templates = openTemplates(args);
   const data = dataFile === undefined ? sampleData() : readDataFile(dataFile);
   try {
-    print(templates[flags['template.type']](text ?? `{{ template ${JSON.stringify(name)} . }}`, data));
+    print(templates[type](text ?? `{{ template ${JSON.stringify(name)} . }}`, data));
   } catch (error) {
     if (!(error instanceof TemplateError)) throw error;
     // The user did not write the call of a named template, so a position in it would mislead.
@@ -39,7 +34,7 @@ function print(text: string): void {
   process.stdout.write(process.stdout.isTTY && !text.endsWith('\n') ? `${text}\n` : text);
 }
 
-function openTemplates({ 'config.file': file, 'template.glob': globs = [] }: RenderFlags): Templates {
+function openTemplates({ configFile: file, globs }: RenderArguments): Templates {
   const patterns = [...(file === undefined ? [] : configuredPatterns(file)), ...globs];
   const { templates, problems } = loadTemplates(patterns);
   if (problems.length > 0) throw failed(problems);

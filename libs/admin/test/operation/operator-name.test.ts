@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 
-import { operatorName } from '../../src/commands/operator-name.ts';
+import { operatorName } from '../../src/command/operator-name.ts';
 
 const hostname = (): string => 'pod-0';
 

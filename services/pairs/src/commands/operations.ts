@@ -1,0 +1,197 @@
+import { type Group, type Operation, operation } from '@tandem/admin/operation/operation';
+import { takes } from '@tandem/admin/operation/parameters';
+
+import type { PairsConfig } from '../config.ts';
+
+const HA: Group = { name: 'ha', summary: 'inspect and control the elections of HA clusters' };
+const REPORT = {
+  group: HA,
+  json: 'print JSON, with RFC 3339 times',
+  note: 'This command only reads the log, and works even if no service is running.',
+};
+const LAST_HEARD_NOTE =
+  `${REPORT.note} "Last heard" is the last recorded log time, which can lag by up to dedup.update_timeout ` +
+  'plus its jitter.';
+
+const tenant = takes.text('--tenant <tenant>', 'only clusters of this tenant');
+const cluster = takes.text('<cluster>', 'value of the cluster label');
+
+export const AUDIT = {
+  cluster,
+  tenant,
+  fromMs: takes.time('--from <time>', 'earliest arrival: a duration before now, RFC 3339 or Unix seconds', '1h'),
+  toMs: takes.time('--to <time>', 'latest arrival', 'now'),
+  maxListed: takes.count('--limit <number>', 'maximum number of faults to list', '100'),
+};
+
+export const WHAT_IF = {
+  cluster,
+  tenant,
+  failoverTimeout: takes.text(
+    '--failover-timeout <duration>',
+    'override dedup.failover_timeout with a duration or auto',
+  ),
+  failoverSampleTimeoutMs: takes.duration(
+    '--failover-sample-timeout <duration>',
+    'override dedup.failover_sample_timeout',
+  ),
+  handover: takes.onOrOff('--handover', 'enable dedup.handover', 'disable dedup.handover'),
+  rangeMs: takes.duration('--range <duration>', 'time to look back', '6h'),
+};
+
+export const EXPLAIN = {
+  series: takes.text(
+    '<series>',
+    'PromQL selector of = matchers, including the cluster label unless --cluster is given',
+  ),
+  time: takes.text('<time>', 'RFC 3339 or Unix seconds'),
+  tenant,
+  cluster: takes.text('--cluster <cluster>', 'cluster name, if senders pass it in the URL instead of a label'),
+  windowMs: takes.duration('--window <duration>', 'show samples within this duration of TIME', '30s'),
+  searchMs: takes.duration('--search <duration>', 'read records appended up to this long after TIME', '10m'),
+};
+
+export const STEER = {
+  cluster,
+  tenant: takes.text('--tenant <tenant>', 'tenant of the cluster, if the cluster name is ambiguous'),
+  why: takes.text('--why <text>', 'reason to record with the command'),
+  timeoutMs: takes.duration('--timeout <duration>', 'maximum time to wait for the command to take effect', '15s'),
+};
+const force = takes.switch('--force', 'proceed even if the replica was not seen in the last minute');
+const ELECT = { ...STEER, replica: takes.text('<replica>', 'value of the replica label'), force };
+
+export const CARDINALITY = {
+  cluster: takes.text('--cluster <cluster>', 'only series of this cluster'),
+  tenant: takes.tenant('--tenant <tenant>', 'only series of this tenant'),
+  windowMs: takes.duration('--window <duration>', 'count the series that have a sample within this time', '5m'),
+  sinceMs: takes.duration('--since <duration>', 'measure growth against this long ago', '1h'),
+  limit: takes.count('--limit <count>', 'the length of each list', '10'),
+};
+
+export const PAIRS_OPERATIONS: readonly Operation<PairsConfig>[] = [
+  operation({
+    ...REPORT,
+    name: 'list',
+    summary: 'list all clusters and their elected replicas',
+    examples: ['tandem ha list', 'tandem ha list -o yaml'],
+    note: LAST_HEARD_NOTE,
+    role: 'read',
+    parameters: { tenant },
+    load: async () => (await import('./list.ts')).haList,
+  }),
+  operation({
+    ...REPORT,
+    name: 'show',
+    summary: 'show a cluster and its last five elections',
+    examples: ['tandem ha show prod-eu'],
+    note: LAST_HEARD_NOTE,
+    role: 'read',
+    parameters: { cluster, tenant },
+    load: async () => (await import('./show.ts')).haShow,
+  }),
+  operation({
+    ...REPORT,
+    name: 'history',
+    summary: 'list a cluster’s elections, their reasons and settings changes',
+    examples: ['tandem ha history prod-eu --since=24h'],
+    note: LAST_HEARD_NOTE,
+    role: 'read',
+    parameters: {
+      cluster,
+      tenant,
+      sinceMs: takes.duration('--since <duration>', 'time to look back, such as 24h (default: the whole retention)'),
+      limit: takes.count('--limit <number>', 'maximum number of entries, keeping the newest', '100'),
+    },
+    load: async () => (await import('./history.ts')).haHistory,
+  }),
+  operation({
+    ...REPORT,
+    name: 'ledger',
+    summary: 'count the samples received, emitted and dropped per replica, with drop reasons',
+    examples: ['tandem ha ledger prod-eu --range=15m --by=minute'],
+    role: 'read',
+    parameters: {
+      cluster,
+      tenant,
+      rangeMs: takes.duration('--range <duration>', 'time to look back, in whole minutes', '1h'),
+      by: takes.choice('--by <what>', 'what to group by', ['replica', 'minute']),
+    },
+    load: async () => (await import('./ledger.ts')).haLedger,
+  }),
+  operation({
+    ...REPORT,
+    name: 'audit',
+    summary: 'compare what the replicas sent with what came out, and exit with 1 for a gap',
+    examples: ['tandem ha audit prod-eu --from=3h --to=1h'],
+    role: 'local',
+    isConfigured: true,
+    parameters: AUDIT,
+    load: async () => (await import('./audit.ts')).haAudit,
+  }),
+  operation({
+    ...REPORT,
+    name: 'whatif',
+    summary: 'replay a cluster’s elections with different settings',
+    examples: ['tandem ha whatif prod-eu --failover-timeout=20s'],
+    role: 'local',
+    isConfigured: true,
+    parameters: WHAT_IF,
+    load: async () => (await import('./what-if.ts')).haWhatIf,
+  }),
+  operation({
+    ...REPORT,
+    name: 'explain',
+    summary: 'explain why each replica’s copy of a sample was emitted or dropped',
+    examples: [`tandem ha explain 'up{cluster="prod-eu",job="node"}' 2026-11-21T17:00:20Z`],
+    role: 'local',
+    isConfigured: true,
+    parameters: EXPLAIN,
+    load: async () => (await import('./explain.ts')).haExplain,
+  }),
+  operation({
+    group: HA,
+    name: 'failover',
+    summary: 'elect another replica now',
+    examples: ['tandem ha failover prod-eu prom-1 --why "upgrade of prom-0"'],
+    role: 'steer',
+    parameters: ELECT,
+    load: async () => (await import('./steer.ts')).steering('failover'),
+  }),
+  operation({
+    group: HA,
+    name: 'pin',
+    summary: 'elect a replica and keep it elected until it is released',
+    examples: ['tandem ha pin prod-eu prom-1'],
+    role: 'steer',
+    parameters: ELECT,
+    load: async () => (await import('./steer.ts')).steering('pin'),
+  }),
+  operation({
+    group: HA,
+    name: 'release',
+    summary: 'remove a pin and resume automatic elections',
+    examples: ['tandem ha release prod-eu'],
+    role: 'steer',
+    parameters: { ...STEER, force },
+    load: async () => (await import('./steer.ts')).steering('release'),
+  }),
+  operation({
+    group: HA,
+    name: 'retire',
+    summary: 'forget a silent cluster that was renamed or is gone',
+    examples: ['tandem ha retire team1 --why "now prod-eu"'],
+    role: 'steer',
+    parameters: STEER,
+    load: async () => (await import('./steer.ts')).steering('retire'),
+  }),
+  operation({
+    name: 'cardinality',
+    summary: 'show which metrics and labels make the most series, and which have grown',
+    examples: ['tandem cardinality --cluster=prod'],
+    role: 'local',
+    isConfigured: true,
+    json: 'print JSON',
+    parameters: CARDINALITY,
+    load: async () => (await import('./cardinality.ts')).runCardinality,
+  }),
+];
