@@ -2,12 +2,3 @@ export { spreadFindings } from './checks/spread.ts';
 export { doctorHandlers } from './console/handlers.ts';
 export { differenceFindings } from './findings/compare-instances.ts';
 export type { Installation, Installations } from './installation.ts';
-export {
-  consumersOf,
-  describeLag,
-  electorOf,
-  hasRead,
-  type LagLog,
-  partitionLag,
-  snapshotEndOffsets,
-} from './lag/consumer-lag.ts';

@@ -11,6 +11,12 @@ export interface PairsConfig extends StreamConfig {
   readonly stream: StreamConfig['stream'] & { readonly spread: readonly SpreadCluster[] };
 }
 
+/** The commands also read the keys that say where a sender's samples go. */
+export type CommandsConfig = PairsConfig & {
+  readonly ingest: { readonly default_tenant: string; readonly tenant_header: string };
+  readonly stream: { readonly partitions: number };
+};
+
 export function dedupSettingsOf({ dedup, ingest, stream }: PairsConfig): DedupSettings {
   return dedupSettings(dedup, {
     prefix: stream.kafka.topic_prefix,

@@ -1,6 +1,5 @@
 export { type ClusterName, findCluster } from './clusters/cluster-name.ts';
 export { readClusters } from './clusters/read-clusters.ts';
-export { locationsOf, type PartitionQuery, type PartitionSettings } from './clusters/locate-keys.ts';
 export { pairsHandlers } from './console/handlers.ts';
 export { readLedger } from './ledger/ledger.ts';
 export { COMMAND_TIMEOUT_MS, isRefused, steerCluster } from './steer/steer.ts';
@@ -13,5 +12,3 @@ export { readElections } from './clusters/read-elections.ts';
 export { Auditor } from './audit/auditor.ts';
 export { judgeSenders } from './senders/judge-senders.ts';
 export { dedupSettingsOf, type PairsConfig } from './config.ts';
-export { movePaths, readBase } from './prometheus-config/base-file.ts';
-export { fleetConfigs, REPLICA_NAMES } from './prometheus-config/fleet.ts';

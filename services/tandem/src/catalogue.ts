@@ -1,16 +1,38 @@
-import type { Host, Operation } from '@tandem/admin/operation/operation';
+import { CHECK, type Host, type Operation, operation } from '@tandem/admin/operation/operation';
+import { takes } from '@tandem/admin/operation/parameters';
 import { ALERTS_OPERATIONS } from '@tandem/alerts/operations';
+import { DEMO_OPERATIONS } from '@tandem/demo/operations';
+import type { DemoHost } from '@tandem/demo/tour/stage';
 import { PAIRS_OPERATIONS } from '@tandem/pairs/operations';
 import { ROLLUP_OPERATIONS } from '@tandem/rollup/operations';
+import type { TopicsHost } from '@tandem/topics';
+import { TOPICS_OPERATIONS } from '@tandem/topics/operations';
 
 import type { TandemConfig } from './setup/config/schema.ts';
 
 /** All that the packages' local operations need from this one. */
-export type TandemHost = Host<TandemConfig>;
+export type TandemHost = Host<TandemConfig> & TopicsHost & DemoHost;
+
+const CHECK_CONFIG: Operation<TandemConfig, TandemHost> = operation({
+  group: CHECK,
+  name: 'config',
+  summary: 'check the configuration from the file, flags and environment',
+  examples: ['tandem check config tandem.yaml --print'],
+  role: 'local',
+  isConfigured: true,
+  parameters: {
+    file: takes.text('[file]', 'the file to check (default: --config.file, or tandem.yaml)'),
+    print: takes.switch('--print', 'print the effective configuration with secrets masked'),
+  },
+  load: async () => (await import('./commands/check-config.ts')).checkConfig,
+});
 
 /** The operations of all packages, in the order of the help. */
 export const OPERATIONS: readonly Operation<TandemConfig, TandemHost>[] = [
   ...PAIRS_OPERATIONS,
+  CHECK_CONFIG,
   ...ALERTS_OPERATIONS,
   ...ROLLUP_OPERATIONS,
+  ...TOPICS_OPERATIONS,
+  ...DEMO_OPERATIONS,
 ];

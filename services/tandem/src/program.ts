@@ -11,19 +11,16 @@ import type { Command } from 'commander';
 import { OPERATIONS } from './catalogue.ts';
 import { addAlertsCommand } from './commands/alerts/cli.ts';
 import { addBackfillCommand } from './commands/backfill/cli.ts';
-import { addCheckCommands } from './commands/check/cli.ts';
 import { addHelpCommand } from './commands/help/cli.ts';
-import { addLogCommands } from './commands/log/cli.ts';
-import { addPrometheusConfigCommand } from './commands/prometheus-config/cli.ts';
 import { addRejectsCommands } from './commands/rejects/cli.ts';
 import { addReplayCommand } from './commands/replay/cli.ts';
 import { addServiceCommands } from './commands/run/cli.ts';
-import { addSinkCommand } from './commands/sink/cli.ts';
-import { addPartitionOfCommand, addTopicCommands } from './commands/topics/cli.ts';
 import { describeVersion } from './version.ts';
 
 /** The help and the reference begin with these commands. */
 export const MOST_USED: ReadonlySet<string> = new Set('up alerts top doctor ha nflog check rules demo help'.split(' '));
+/** The other operations are about the log and its samples. */
+const SET_UP: ReadonlySet<string> = new Set(['template', 'prometheus-config', 'sink']);
 
 async function installations(): Promise<Installations> {
   return (await import('./setup/installation.ts')).INSTALLATIONS;
@@ -49,31 +46,13 @@ export function createProgram(): Command {
   addDoctorCommand(program, installations);
   addOperations(program, OPERATIONS, async () => (await import('./commands/hosting.ts')).HOSTING);
   addRejectsCommands(program);
-  addPartitionOfCommand(program);
-  addTopicCommands(program);
-  addLogCommands(program);
   addReplayCommand(program);
   addBackfillCommand(program);
   program.commandsGroup('Advanced: run and set up');
-  addCheckCommands(program);
   addWhyCommand(groupOf(program, RULES), installations);
-  addPrometheusConfigCommand(program);
-  addSinkCommand(program);
-  program
-    .command('demo')
-    .example('tandem demo')
-    .description('tour the console with a pair, a failover, a rule and an alert')
-    .option('--keep', 'run on with a handover now and then, and give the verdict at Ctrl-C')
-    .runs(async () => {
-      const [{ demo }, { DEMO_HOST }] = await Promise.all([
-        import('@tandem/demo/tour/command'),
-        import('./demo-host.ts'),
-      ]);
-      return (_args, flags) => demo(flags, DEMO_HOST);
-    });
   addCompletionCommand(program, async () => (await import('./commands/parsing/other-flags.ts')).OTHER_FLAGS);
   addHelpCommand(program);
-  program.commands.find((command) => command.name() === 'template')?.helpGroup('Advanced: run and set up');
+  for (const command of program.commands) if (SET_UP.has(command.name())) command.helpGroup('Advanced: run and set up');
   for (const command of program.commands) if (MOST_USED.has(command.name())) command.helpGroup('Most used:');
   addOutputOptions(program);
   return program;

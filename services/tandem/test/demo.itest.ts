@@ -6,7 +6,7 @@ import { checkResults } from '@tandem/demo/tour/verdict';
 import { RemoteWriteClient } from '@tandem/remote-write/client';
 import { delay } from '@tandem/testing';
 
-import { DEMO_HOST } from '../src/demo-host.ts';
+import { startPipeline } from '../src/commands/demo-pipeline.ts';
 
 /** The timeout is so long that a slow replica is not taken for a dead one. */
 const PACE = { failoverTimeoutMs: 6000, lookMs: 0, restMs: 0 };
@@ -33,7 +33,7 @@ test('the demo kills a replica that has fallen behind only after both have sent 
   jest.spyOn(console, 'log').mockReturnValue();
   slowDownFirstReplica();
   const errors: unknown[] = [];
-  stage = await buildStage(DEMO_HOST, PACE.failoverTimeoutMs, (error) => errors.push(error));
+  stage = await buildStage({ version: 'test', startPipeline }, PACE.failoverTimeoutMs, (error) => errors.push(error));
   const tour = new Tour(stage, PACE);
   await tour.run(new AbortController().signal);
   await tour.finish();

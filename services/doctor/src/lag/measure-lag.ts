@@ -2,9 +2,9 @@ import type { Health } from '@tandem/api/common';
 import type { PartitionCell } from '@tandem/api/system';
 import { topicName } from '@tandem/log';
 import { hasRollups } from '@tandem/rollup/setup';
+import { type Consumer, consumersOf, electorOf, type LagLog, partitionLag } from '@tandem/topics';
 
 import type { DoctorConfig } from '../config.ts';
-import { type Consumer, consumersOf, electorOf, type LagLog, partitionLag } from './consumer-lag.ts';
 
 export interface ConsumerLag extends Consumer {
   /** In partition order. */

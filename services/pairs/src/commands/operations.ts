@@ -1,7 +1,7 @@
 import { type Group, type Operation, operation } from '@tandem/admin/operation/operation';
-import { takes } from '@tandem/admin/operation/parameters';
+import { required, takes } from '@tandem/admin/operation/parameters';
 
-import type { PairsConfig } from '../config.ts';
+import type { CommandsConfig } from '../config.ts';
 
 const HA: Group = { name: 'ha', summary: 'inspect and control the elections of HA clusters' };
 const REPORT = {
@@ -68,7 +68,29 @@ export const CARDINALITY = {
   limit: takes.count('--limit <count>', 'the length of each list', '10'),
 };
 
-export const PAIRS_OPERATIONS: readonly Operation<PairsConfig>[] = [
+export const PARTITION_OF = {
+  cluster,
+  series: takes.text('--series <series>', 'all labels of a series except the replica label, as PromQL = matchers'),
+  tenant: takes.tenant('--tenant <tenant>', 'tenant of the cluster (default: ingest.default_tenant)'),
+};
+
+export const PROMETHEUS_CONFIG = {
+  base: required(takes.text('--base <file>', 'prometheus.yml to start from')),
+  shards: takes.text('--shards <number>', 'number of shards to divide the targets among', '1'),
+  replicas: takes.text('--replicas <number>', 'number of servers per shard', '2'),
+  output: takes.text('--output <folder>', 'directory for the files (default: print them)'),
+  tenant: takes.tenant('--tenant <tenant>', 'tenant of the servers, which selects the tenant header and label names'),
+  url: takes.text('--url <url>', 'base URL of Tandem for remote write', 'http://localhost:9460'),
+  federateUrl: takes.text('--federate-url <url>', 'base URL of Tandem for /federate (default: --url)'),
+};
+
+const PROMETHEUS_CONFIG_NOTE =
+  'The base configures a single server for all targets, and needs the external label named by dedup.cluster_label. ' +
+  'Its targets are divided among the shards by hash. Each replica writes to Tandem and drops its replica label from ' +
+  'alerts. An extra file configures a global Prometheus that scrapes the recorded series from /federate. With ' +
+  '--tenant, that server must be version 2.55 or newer to send the tenant header.';
+
+export const PAIRS_OPERATIONS: readonly Operation<CommandsConfig>[] = [
   operation({
     ...REPORT,
     name: 'list',
@@ -193,5 +215,26 @@ export const PAIRS_OPERATIONS: readonly Operation<PairsConfig>[] = [
     json: 'print JSON',
     parameters: CARDINALITY,
     load: async () => (await import('./cardinality.ts')).runCardinality,
+  }),
+  operation({
+    name: 'partition-of',
+    summary: 'print the key, shard and partition that the configuration assigns to a cluster or series',
+    shortSummary: 'print the key, shard and partition of a cluster or series',
+    examples: ['tandem partition-of prod-eu --config.file=tandem.yaml'],
+    role: 'local',
+    isConfigured: true,
+    json: 'print JSON',
+    parameters: PARTITION_OF,
+    load: async () => (await import('./partition-of.ts')).runPartitionOf,
+  }),
+  operation({
+    name: 'prometheus-config',
+    summary: 'generate configurations for sharded, replicated Prometheus servers',
+    examples: ['tandem prometheus-config --base=prometheus.yml --shards=3 --output=fleet/'],
+    note: PROMETHEUS_CONFIG_NOTE,
+    role: 'local',
+    isConfigured: true,
+    parameters: PROMETHEUS_CONFIG,
+    load: async () => (await import('./prometheus-config.ts')).prometheusConfig,
   }),
 ];

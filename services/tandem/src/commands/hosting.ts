@@ -6,6 +6,7 @@ import { createLogger } from '@tandem/runtime/telemetry';
 import type { TandemHost } from '../catalogue.ts';
 import { configFromText, inspectConfig, loadConfig } from '../setup/config/load.ts';
 import { tandemSchema } from '../setup/config/schema.ts';
+import { openDriver, openKafka } from '../setup/log/drivers.ts';
 import { openExistingLog } from '../setup/log/existing-log.ts';
 import { VERSION } from '../version.ts';
 
@@ -25,6 +26,12 @@ function hostOf(argv: readonly string[]): TandemHost {
       if (loaded === undefined) warn(problems.join('; '));
       return loaded?.config ?? configFromText('{}');
     },
+    drivers() {
+      const { config } = loadConfig(argv);
+      const logger = createLogger({ level: 'warn', format: config.log.format });
+      return { config, logger, open: () => openDriver(config, logger), openKafka: () => openKafka(config, logger) };
+    },
+    startPipeline: async (config, logger) => (await import('./demo-pipeline.ts')).startPipeline(config, logger),
     async withLog(work, access = 'read') {
       const { config } = loadConfig(argv);
       const log = await openExistingLog(config, createLogger({ level: 'warn', format: config.log.format }), { access });

@@ -7,9 +7,10 @@ import { ALERTS_TOPICS, alertsReloadRoute, createAlertsParts, optionsFromFlags }
 import { topicName, topicSettings, type TopicSettings } from '@tandem/log';
 import { onStop } from '@tandem/runtime/lifecycle';
 import type { RootLogger } from '@tandem/runtime/telemetry';
+import { topicOptions } from '@tandem/topics/setup';
 
 import type { AlertsTandemConfig } from '../setup/config/alerts-config.ts';
-import { type LogConfig, topicOptions } from '../setup/log/drivers.ts';
+import type { LogConfig } from '../setup/log/drivers.ts';
 import { PASSWORD_WORKER } from '../setup/security.ts';
 import { assembleProcess, processBasics, type TandemProcess } from './assemble.ts';
 import type { AlertsConsole } from './context.ts';

@@ -2,11 +2,11 @@
 import { openKeys } from '@tandem/access';
 import type { Installation, Installations } from '@tandem/doctor';
 import { createLogger, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { followSpread } from '@tandem/topics/setup';
 
 import { VERSION } from '../version.ts';
 import { inspectConfig, loadConfig } from './config/load.ts';
 import type { TandemConfig } from './config/schema.ts';
-import { followSpread } from './log/active-layout.ts';
 import { instancesTopicOf, openLeases } from './log/drivers.ts';
 import { isLogMissing, openExistingLog } from './log/existing-log.ts';
 import { essentialTopics } from './log/window-topics.ts';

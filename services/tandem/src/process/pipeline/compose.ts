@@ -6,10 +6,10 @@ import { findingsInLog } from '@tandem/doctor/process';
 import { type LogLayout, type RepartitionedLog, topicName } from '@tandem/log';
 import { onStop, type Reloaded, Reloader } from '@tandem/runtime/lifecycle';
 import { type ReloadAnswer, reloadRoute } from '@tandem/runtime/server';
+import { followSpread, layoutWatch } from '@tandem/topics/setup';
 
 import { adminContext, loggedInstances } from '../../operations/context.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import { followSpread, layoutWatch } from '../../setup/log/active-layout.ts';
 import { needsOf, type Readers } from '../../setup/log/needs.ts';
 import { requiredTopics } from '../../setup/log/window-topics.ts';
 import { securityOf } from '../../setup/security.ts';

@@ -1,21 +1,20 @@
 import { join, resolve } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 
-import { type Defined, defined } from '@tandem/admin/defined';
+import { defined, type Defined } from '@tandem/admin/defined';
 import { warnAboutNetworkFileSystem } from '@tandem/admin/log/network-file-system';
 import { InstancesTopic } from '@tandem/admin/status/instances-topic';
 import type { LeaseStore } from '@tandem/leases';
-import type { Log, LogLayout, RepartitionedLog, TopicOptions } from '@tandem/log';
+import type { Log, LogLayout, RepartitionedLog } from '@tandem/log';
 import type { Needs } from '@tandem/log/embedded';
 import type { KafkaLog, KafkaSasl } from '@tandem/log/kafka';
 import { readPemFile } from '@tandem/runtime/config/text-file';
 import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { requireWritable, withActiveLayout } from '@tandem/topics/setup';
 
 import { usesTls } from '../config/redis-tls.ts';
 import type { TandemConfig } from '../config/schema.ts';
-import { withActiveLayout } from './active-layout.ts';
 import type { LogHealth } from './health.ts';
-import { requireWritable } from './storage-path.ts';
 
 /** The sections of the configuration that say where the log is. */
 export type LogConfig = Pick<TandemConfig, 'storage' | 'stream'>;
@@ -156,15 +155,5 @@ function readTlsFiles(tls: TlsConfig): DriverTls {
     cert: read(tls.cert_file),
     key: read(tls.key_file),
     serverName: tls.server_name,
-  });
-}
-
-export function topicOptions({ stream }: Pick<TandemConfig, 'stream'>): TopicOptions {
-  return defined({
-    prefix: stream.kafka.topic_prefix,
-    partitions: stream.partitions,
-    replicationFactor: stream.kafka.replication_factor,
-    samplesRetentionMs: stream.samples_retention_time,
-    samplesRetentionBytes: stream.samples_retention_size,
   });
 }

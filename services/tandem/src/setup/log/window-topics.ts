@@ -4,8 +4,9 @@ import { describeMismatches } from '@tandem/admin/log/topic-problems';
 import { firstRecordFrom, type Log, LogError, topicName, topicSettings, type TopicSettings } from '@tandem/log';
 import { TandemError } from '@tandem/runtime/errors';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
+import { topicOptions } from '@tandem/topics/setup';
 
-import { type LogConfig, openLog, topicOptions } from './drivers.ts';
+import { type LogConfig, openLog } from './drivers.ts';
 
 /** No part has this key. */
 const PROBE_KEY = new TextEncoder().encode('probe');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { tempDir } from '@tandem/testing';
 
-import { checkConfig } from '../../../src/commands/check/config.ts';
+import { checkConfig } from '../../../src/commands/check-config.ts';
 
 const folder = tempDir('check-config');
 afterAll(() => folder.remove());
@@ -13,7 +13,7 @@ function check(ruleFile: string, rules: string): Promise<number> {
   const file = join(folder.path, 'tandem.yaml');
   writeFileSync(file, `rollup: { rule_files: [${ruleFile}] }`);
   writeFileSync(join(folder.path, 'rules.yml'), rules);
-  return checkConfig([file], {});
+  return checkConfig({ file, print: false }, { argv: [] });
 }
 
 function groupOf(expression: string): string {

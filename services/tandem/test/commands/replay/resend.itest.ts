@@ -13,13 +13,13 @@ import { rejectRecord } from '@tandem/records';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { launchPrometheus, prometheus } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+import { growPartitions } from '@tandem/topics';
+import { withActiveLayout } from '@tandem/topics/setup';
+import { PREFIX, readAll, topic } from '@tandem/topics/test/layout/layout-fixture';
 
+import { targetFlag } from '../../../src/commands/replay/resend-context.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
 import { forwardSettings } from '../../../src/setup/config/service-settings.ts';
-import { withActiveLayout } from '../../../src/setup/log/active-layout.ts';
-import { targetFlag } from '../../../src/commands/replay/resend-context.ts';
-import { growPartitions } from '../../../src/operations/repartition/change-layout.ts';
-import { PREFIX, readAll, topic } from '../../operations/repartition/layout-fixture.ts';
 import { deduped, MINUTE, Store } from './fixture.ts';
 
 const describeWithPrometheus = await requires(prometheus);

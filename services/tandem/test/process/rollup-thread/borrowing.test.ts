@@ -7,6 +7,7 @@ import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { rollupSettings } from '@tandem/rollup/setup';
 import { counter, createMetrics, gauge, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { until } from '@tandem/testing';
+import { topicOptions } from '@tandem/topics/setup';
 
 import { Bridge } from '../../../src/process/rollup-thread/bridge.ts';
 import { borrowLog, lendLog, type LogBorrower, type LogOwner } from '../../../src/process/rollup-thread/shared-log.ts';
@@ -16,7 +17,6 @@ import {
   type TelemetryOwner,
 } from '../../../src/process/rollup-thread/shared-telemetry.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
-import { topicOptions } from '../../../src/setup/log/drivers.ts';
 
 const CONFIG = configFromText('{ stream: { partitions: 1 }, rollup: { rule_files: [rules.yml] } }');
 const { deduped: INPUT, partials: OUTPUT } = rollupSettings(CONFIG).topics;

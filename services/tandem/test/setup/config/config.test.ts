@@ -5,11 +5,11 @@ import { rootCertificates } from 'node:tls';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { configKeys, formatProblem, parseConfig, printConfig } from '@tandem/runtime/config';
 import { tempDir } from '@tandem/testing';
+import { topicOptions } from '@tandem/topics/setup';
 
 import { configFromText } from '../../../src/setup/config/load.ts';
 import { tandemSchema } from '../../../src/setup/config/schema.ts';
 import { dedupSettings, forwardSettings, ingestSettings } from '../../../src/setup/config/service-settings.ts';
-import { topicOptions } from '../../../src/setup/log/drivers.ts';
 
 const folder = tempDir('config');
 afterAll(() => folder.remove());

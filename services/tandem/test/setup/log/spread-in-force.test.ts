@@ -3,12 +3,12 @@ import { spreadFindings } from '@tandem/doctor';
 import { readLayout, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
+import { growPartitions } from '@tandem/topics';
+import { followSpread, withActiveLayout } from '@tandem/topics/setup';
+import { newLog, PREFIX, topic } from '@tandem/topics/test/layout/layout-fixture';
 
-import { growPartitions } from '../../../src/operations/repartition/change-layout.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
 import type { TandemConfig } from '../../../src/setup/config/schema.ts';
-import { followSpread, withActiveLayout } from '../../../src/setup/log/active-layout.ts';
-import { newLog, PREFIX, topic } from '../../operations/repartition/layout-fixture.ts';
 
 const TOPICS = topicSettings({ prefix: PREFIX, partitions: 2 });
 const listing = (more = ''): TandemConfig =>

@@ -19,11 +19,12 @@ import { readRules, rollupSettings } from '@tandem/rollup/setup';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { SYSTEM_CLOCK } from '@tandem/runtime/time';
 import { delay, tempDir, until } from '@tandem/testing';
+import { topicOptions } from '@tandem/topics/setup';
 
 import { configFromText } from '../../../../src/setup/config/load.ts';
 import type { TandemConfig } from '../../../../src/setup/config/schema.ts';
 import { dedupSettings } from '../../../../src/setup/config/service-settings.ts';
-import { openDriver, topicOptions } from '../../../../src/setup/log/drivers.ts';
+import { openDriver } from '../../../../src/setup/log/drivers.ts';
 import type { Pager } from './pager.ts';
 import { recordOf, type Request, START_MS } from './senders.ts';
 import { replacing, TestClock } from './test-clock.ts';

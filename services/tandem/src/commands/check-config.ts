@@ -1,0 +1,36 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import { validateAlertsConfig } from '@tandem/alerts/setup';
+import { readRules } from '@tandem/rollup/setup';
+import { printConfig } from '@tandem/runtime/config';
+import { describeError } from '@tandem/runtime/errors';
+import { createLogger } from '@tandem/runtime/telemetry';
+
+import { loadConfig } from '../setup/config/load.ts';
+import { tandemSchema } from '../setup/config/schema.ts';
+import { securityOf } from '../setup/security.ts';
+
+interface CheckArguments {
+  readonly file: string | undefined;
+  readonly print: boolean;
+}
+
+/** Runs `tandem check config`, which also checks the files that the configuration refers to. */
+export async function checkConfig(
+  { file, print }: CheckArguments,
+  { argv }: { readonly argv: readonly string[] },
+): Promise<number> {
+  const loaded = loadConfig(argv, file);
+  const warnings = [...loaded.warnings, ...validateAlertsConfig(loaded.config)];
+  await securityOf(loaded.config, createLogger({ level: 'error', format: 'logfmt' })).catch((error: unknown) => {
+    throw CommandExit.usage(describeError(error));
+  });
+  readRules(loaded.config, {
+    warn: ({ reason }, message) => {
+      console.error(`warning: ${message}: ${String(reason)}`);
+    },
+  });
+  for (const warning of warnings) console.error(`warning: ${warning}`);
+  if (print) console.log(printConfig(tandemSchema, loaded.config));
+  else console.log(`${loaded.file ?? 'the defaults, flags and environment'}: ok`);
+  return 0;
+}

@@ -1,0 +1,106 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import type { Arguments } from '@tandem/admin/operation/parameters';
+import { type PlannedGroup, reachOf } from '@tandem/rollup/engine';
+import { readRules } from '@tandem/rollup/setup';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
+
+import { growPartitions, openSamples } from '../layout/change-layout.ts';
+import type { LayoutOptions } from '../layout/layout.ts';
+import type { Drivers, TopicsHost } from './host.ts';
+import type { GROW, RENEW } from './operations.ts';
+
+const OPEN_TIMEOUT_MS = 600_000;
+
+/**
+ * Adds partitions to the topics while the services keep running.
+ *
+ * @throws {CommandExit} 1 if it was aborted, in which case nothing has changed
+ */
+export async function growTopics({ to, timeoutMs }: Arguments<typeof GROW>, host: TopicsHost): Promise<number> {
+  const partitions = Number(to);
+  if (to === undefined || !Number.isInteger(partitions)) {
+    throw CommandExit.usage('--to: expected the new number of partitions');
+  }
+  return withLog(host.drivers(), timeoutMs, async (options) => {
+    const layout = await growPartitions({ ...options, partitions });
+    const suffix = layout === undefined ? ' already' : ': running processes restart automatically';
+    options.report(`there are ${partitions} partitions${suffix}`);
+  });
+}
+
+/**
+ * Drains the pipeline and then activates `stream.spread` for all processes.
+ *
+ * @throws {CommandExit} 1 if it was aborted, in which case nothing has changed
+ */
+export function renewTopics({ timeoutMs }: Arguments<typeof RENEW>, host: TopicsHost): Promise<number> {
+  const drivers = host.drivers();
+  const { config } = drivers;
+  return withLog(drivers, timeoutMs, async (options) => {
+    await growPartitions({ ...options, spread: config.stream.spread, unsealedMs: unsealedMsOf(config) });
+    options.report('the list is active: running processes restart automatically');
+  });
+}
+
+/** Returns the age up to which samples of long windows may be in no part yet. A gap there would last for weeks. */
+function unsealedMsOf(config: Drivers['config']): number {
+  const reaches = groupsOf(config).map(({ group, leaves }) => {
+    const reachMs = reachOf(leaves.filter(({ long }) => long !== undefined));
+    return reachMs === 0 ? 0 : reachMs + group.intervalMs + group.queryOffsetMs + config.dedup.watermark_delay;
+  });
+  return Math.max(0, ...reaches);
+}
+
+/** The command may run where the rule files are not, so unreadable ones do not stop it. */
+function groupsOf(config: Drivers['config']): readonly PlannedGroup[] {
+  try {
+    return readRules(config, NO_LOGGER).groups;
+  } catch (error) {
+    if (!(error instanceof CommandExit)) throw error;
+    console.error(`cannot read the rules, so long windows may lose up to an hour of moved clusters: ${error.message}`);
+    return [];
+  }
+}
+
+/** Resumes ingestion after `grow` or `renew` was killed. */
+export function openTopics(_args: unknown, host: TopicsHost): Promise<number> {
+  return withLog(host.drivers(), OPEN_TIMEOUT_MS, async (options) => {
+    await openSamples(options);
+    options.report('ingestion has resumed');
+  });
+}
+
+/** Runs `work` on the log, aborting it on a signal or timeout. A second signal also aborts the cleanup. */
+async function withLog(
+  { config, open }: Drivers,
+  timeoutMs: number,
+  work: (options: LayoutOptions) => Promise<void>,
+): Promise<number> {
+  const cancelled = new AbortController();
+  const abandoned = new AbortController();
+  const cancel = (reason: string): void => cancelled.abort(CommandExit.failed(`aborted: ${reason}`));
+  const onSignal = (): void => {
+    if (cancelled.signal.aborted) abandoned.abort();
+    else cancel('received a stop signal');
+  };
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, onSignal);
+  const timer = setTimeout(() => cancel(`the pipeline did not drain within ${timeoutMs / 1000} s`), timeoutMs);
+  const log = await open();
+  try {
+    await work({
+      log,
+      config,
+      report: (text) => console.log(text),
+      signal: cancelled.signal,
+      abandoned: abandoned.signal,
+    });
+    return EXIT_CODES.clean;
+  } catch (error) {
+    throw error instanceof RangeError ? CommandExit.usage(error.message) : error;
+  } finally {
+    clearTimeout(timer);
+    for (const signal of ['SIGINT', 'SIGTERM'] as const) process.off(signal, onSignal);
+    await log.close();
+  }
+}

@@ -1,0 +1,122 @@
+import { isDeepStrictEqual } from 'node:util';
+
+import {
+  type InheritanceFilter,
+  type Log,
+  type LogLayout,
+  partitionOf,
+  RepartitionedLog,
+  type RepartitionedLogOptions,
+} from '@tandem/log';
+import { bySeries, isUnpairedKey, withPastWatermark } from '@tandem/records';
+import type { Component } from '@tandem/runtime/lifecycle';
+import type { Logger } from '@tandem/runtime/telemetry';
+import { sleep } from '@tandem/runtime/time';
+
+import type { LogKeys, SpreadEntry } from '../config.ts';
+
+/** Wraps a driver so that its topics are mapped through the active layout. */
+export function withActiveLayout(
+  log: Log,
+  { stream }: Pick<LogKeys, 'stream'>,
+  onLayout: (layout: LogLayout) => void = () => undefined,
+): RepartitionedLog {
+  return new RepartitionedLog({
+    log,
+    prefix: stream.kafka.topic_prefix,
+    past: PAST,
+    firstSpread: stream.spread,
+    onLayout,
+  });
+}
+
+/** Readers of these topics filter by cluster themselves. */
+const inheritAll: InheritanceFilter = (record) => record;
+
+/**
+ * Keeps the `deduped` records whose key maps to this partition. Keyless records, such as watermarks, belong to every
+ * partition. The progress of a rollup source is dropped, because its parts restart after the last recorded result.
+ */
+const inheritByKey: InheritanceFilter = (record, from, { partition, partitions }) => {
+  if (record.key !== null && targetPartition(record.key, from.partition, partitions) !== partition) return undefined;
+  return { ...record, headers: withPastWatermark(record.headers) };
+};
+
+/** Unpaired series stay in their original partition. */
+function targetPartition(key: Uint8Array, from: number, partitions: number): number {
+  return isUnpairedKey(key) ? from : partitionOf(key, partitions);
+}
+
+const PAST: RepartitionedLogOptions['past'] = {
+  samples: inheritAll,
+  heartbeats: inheritAll,
+  deduped: inheritByKey,
+  // Readers of these topics read all partitions.
+  elections: 'first',
+  commands: 'first',
+  ledger: 'first',
+  tallies: 'first',
+  rejects: 'first',
+  rollups: 'first',
+  // The contents of these topics are rewritten in the new layout.
+  clusters: 'none',
+  partials: 'none',
+};
+
+const RETRY_MS = 1000;
+
+/** Calls `onChange` once when `tandem topics grow` or `renew` activates another layout. */
+export function layoutWatch(
+  log: Pick<RepartitionedLog, 'waitUntilOutdated'>,
+  onChange: () => void,
+  logger: Logger,
+): Component {
+  const stopping = new AbortController();
+  const watch = async (): Promise<void> => {
+    try {
+      if (await log.waitUntilOutdated(stopping.signal)) onChange();
+    } catch (error) {
+      if (stopping.signal.aborted) return;
+      logger.warn({ error }, 'cannot watch the log for layout changes');
+      await sleep(RETRY_MS, stopping.signal);
+      await watch();
+    }
+  };
+  return {
+    name: 'layout',
+    start: () => void watch(),
+    stop: () => stopping.abort(),
+  };
+}
+
+interface FollowingConfig<Config> {
+  /** Services read `stream.spread` only after connecting to the log, by which time it has been updated. */
+  readonly config: Config;
+  readonly onLayout: (layout: LogLayout) => void;
+  /** Gives a reloaded configuration the list in force, unless its own has changed since the start. */
+  readonly reloaded: (config: Config) => Config;
+}
+
+/**
+ * Replaces `stream.spread` with the list stored in the log, so that all instances agree. If there is none, the
+ * configured clusters are spread by series, as an earlier version does that may run beside this one.
+ */
+export function followSpread<Config extends LogKeys>(configured: Config, logger: Logger): FollowingConfig<Config> {
+  const spread: SpreadEntry[] = bySeries(configured.stream.spread);
+  return {
+    config: { ...configured, stream: { ...configured.stream, spread } },
+    reloaded: (config) =>
+      isDeepStrictEqual(config.stream.spread, configured.stream.spread)
+        ? { ...config, stream: { ...config.stream, spread } }
+        : config,
+    onLayout: (layout) => {
+      if (layout.spread === undefined) return;
+      const active = layout.spread.map(({ by = 'series', ...entry }) => ({ ...entry, by }));
+      spread.splice(0, spread.length, ...active);
+      if (isDeepStrictEqual(active, configured.stream.spread)) return;
+      const message =
+        'stream.spread differs from the active list in the log, which takes precedence; run "tandem topics renew" to apply it';
+      logger.warn({ in_force: JSON.stringify(active) }, message);
+    },
+  };
+}

@@ -1,0 +1,3 @@
+export { topicOptions } from './topic-options.ts';
+export { followSpread, layoutWatch, withActiveLayout } from './active-layout.ts';
+export { hasFiles, openExistingDriver, requireWritable } from './storage-path.ts';
