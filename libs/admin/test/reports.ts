@@ -1,7 +1,6 @@
 import type { InstanceReport } from '@tandem/records';
 
 import type { Instance } from '../src/status/instances.ts';
-import type { MetricName } from '../src/status/reported-metrics.ts';
 
 export const NOW_MS = 1_700_000_000_000;
 
@@ -13,7 +12,7 @@ interface SeriesFields {
   readonly quiet?: number;
 }
 
-export type MetricFields = Partial<Record<MetricName, readonly SeriesFields[]>>;
+export type MetricFields = Readonly<Record<string, readonly SeriesFields[]>>;
 
 export function reportOf(metrics: MetricFields, fields: Partial<InstanceReport> = {}): InstanceReport {
   return {

@@ -20,7 +20,7 @@ export interface Instances {
   /** Why the reports of other processes cannot be read: the log is `away`, or the topic is `unusable`. */
   readonly problem: { readonly kind: 'away' | 'unusable'; readonly message: string } | null;
   /** Returns a counter's rates over all instances in the last minutes, oldest first. */
-  readonly recent: (name: MetricName, target?: string) => readonly number[];
+  readonly recent: (name: string, target?: string) => readonly number[];
 }
 
 export interface InstanceSeries extends ReportedSeries {
@@ -32,7 +32,11 @@ export interface InstanceSeries extends ReportedSeries {
 type Labels = Readonly<Record<string, string>>;
 
 /** Lists the series of a metric that have the given labels, on all instances that are not silent. */
-export function seriesOf(instances: readonly Instance[], name: MetricName, labels: Labels = {}): InstanceSeries[] {
+export function seriesOf<Reported extends string = MetricName>(
+  instances: readonly Instance[],
+  name: NoInfer<Reported>,
+  labels: Labels = {},
+): InstanceSeries[] {
   const wanted = Object.entries(labels);
   return instances.flatMap((instance) => {
     const { report, ageMs, isSilent } = instance;
@@ -61,7 +65,7 @@ const STEP_MS = 5000;
 /** Sums the rates of instances at fixed times, from the first time at which any of them reported. */
 export function recentRates(
   histories: readonly { readonly history: RateHistory; readonly nowMs: number }[],
-  name: MetricName,
+  name: string,
   target?: string,
 ): readonly number[] {
   const rates: number[] = [];

@@ -1,7 +1,5 @@
 import type { InstanceReport } from '@tandem/records';
 
-import type { MetricName } from './reported-metrics.ts';
-
 /** An instance reports this often. */
 export const REPORT_INTERVAL_MS = 3000;
 /** An instance that has not reported for this long is silent, and its figures no longer count. */
@@ -27,7 +25,7 @@ export class RateHistory {
   }
 
   /** Returns `undefined` if the instance did not report around that time. */
-  at(atMs: number, name: MetricName, target?: string): number | undefined {
+  at(atMs: number, name: string, target?: string): number | undefined {
     const point = this.#points.findLast((one) => one.atMs <= atMs);
     if (point === undefined || atMs - point.atMs > SILENT_AFTER_MS) return undefined;
     return point.rates.get(keyOf(name, target)) ?? 0;

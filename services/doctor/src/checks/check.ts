@@ -3,6 +3,8 @@ import type { Finding } from '@tandem/api/common';
 import type { Store } from '@tandem/api/system';
 import { describeError } from '@tandem/runtime/errors';
 
+import { withoutLink, worstFirst } from '../findings/finding.ts';
+
 export interface Check {
   readonly name: string;
   /** A check is `skipped` if there is nothing to look at yet, and `unknown` if there is but it could not look. */
@@ -31,15 +33,17 @@ export function checkOf(name: string, outcome: Outcome): Check {
     const { problem, remedy } = outcome.unknown;
     return { name, state: 'unknown', summary: 'could not look', findings: [{ health: 'warning', problem, remedy }] };
   }
-  const findings = outcome.findings
-    .map(({ link: _page, ...finding }: Finding) => finding)
-    .sort((a, b) => Number(b.health === 'failing') - Number(a.health === 'failing'));
+  const findings = worstFirst(outcome.findings).map(withoutLink);
   const [worst] = findings;
   return { name, state: worst?.health ?? 'ok', summary: outcome.summary, findings };
 }
 
 export function outcomeOfStore({ title, facts, findings }: Store): Outcome {
-  return { summary: [title, ...facts.map(([name, value]) => `${name.toLowerCase()} ${value}`)].join('; '), findings };
+  return { summary: [title, ...inWords(facts)].join('; '), findings };
+}
+
+export function inWords(facts: Store['facts']): readonly string[] {
+  return facts.map(([name, value]) => `${name.toLowerCase()} ${value}`);
 }
 
 /** Never rejects. A check that throws or takes too long could not look. */

@@ -5,7 +5,7 @@ import type { Inspected } from '../installation.ts';
 import { type Check, checkOf, outcomeOfStore, runCheck } from './check.ts';
 import { checkConfiguration } from './configuration.ts';
 import { locate, type Located } from './locate.ts';
-import { checkStream } from './stream.ts';
+import { checkLog } from './log.ts';
 import { checkTarget } from './target.ts';
 
 interface ExamineOptions {
@@ -33,7 +33,7 @@ export async function examine(
 async function checkSite(located: Located, timeoutMs: number): Promise<readonly Check[]> {
   const { installation } = located;
   const checks = await Promise.all([
-    checkStream(located, timeoutMs),
+    checkLog(located, timeoutMs),
     examineLeases(installation, timeoutMs).then((store) => checkOf('leases', outcomeOfStore(store))),
     ...installation.config.forward.targets.map(async (target) =>
       checkOf(`target ${target.name}`, await checkTarget(target, installation, timeoutMs)),

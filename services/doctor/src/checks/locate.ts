@@ -4,6 +4,7 @@ import { askStoragePaths, listeningPorts } from '@tandem/admin/status/whereabout
 
 import type { DoctorConfig } from '../config.ts';
 import type { Installation, Loaded } from '../installation.ts';
+import type { Outcome } from './check.ts';
 
 export interface Located {
   /** It has the `storage.path` to examine. */
@@ -30,6 +31,13 @@ export async function locate({ installation, file }: Loaded, isPathGiven: boolea
   const paths = isPathGiven || told.includes(here) ? [here] : told.length > 0 ? told : [here, ...atFile];
   const found = paths.map((path) => installation.at(path)).find((one) => !one.isLogMissing()) ?? installation.at(here);
   return { installation: found, signOfLife: answers.length > 0 ? serviceSign(told[0]) : portSign(config) };
+}
+
+/** Says that the installation runs, but cannot be examined from here. */
+export function outOfSight(signOfLife: string, obstacle: string): Outcome {
+  const remedy =
+    'Run doctor where the service runs, such as in its container, with its configuration, flags and version. On Kafka, it needs the topic instances.';
+  return { unknown: { problem: `${signOfLife}, but ${obstacle}.`, remedy } };
 }
 
 function serviceSign(path: string | undefined): string {

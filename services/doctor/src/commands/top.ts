@@ -1,10 +1,11 @@
 import { formatJson } from '@tandem/admin/terminal/output';
-import type { Overview } from '@tandem/api/overview';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { sleep } from '@tandem/runtime/time';
 
 import { withLog } from '../context.ts';
-import { overviewReader } from '../findings/overview.ts';
+import type { Facts } from '../findings/facts.ts';
+import { judgeOverview } from '../findings/overview.ts';
+import { factsReader } from '../findings/read-facts.ts';
 import type { DoctorContext, Installation, Installations } from '../installation.ts';
 import { formatFrame } from './frame.ts';
 import { withFullScreen } from './terminal.ts';
@@ -28,7 +29,7 @@ export async function top(
   const hasColour = isTerminal && (env['NO_COLOR'] ?? '') === '';
   const columns = (): number => (isTerminal ? stdout.columns || 80 : Infinity);
   if (once || json || !isTerminal) {
-    const overview = await withOverview(installation, (read) => read());
+    const overview = judgeOverview(await withFacts(installation, (read) => read()));
     console.log(
       json ? formatJson(overview) : formatFrame(overview, { columns: columns(), rows: Infinity, hasColour }).join('\n'),
     );
@@ -37,10 +38,10 @@ export async function top(
   await withFullScreen(async ({ show, quit }) => {
     show(() => ['Reading the log …']);
     while (!quit.aborted) {
-      await withOverview(installation, async (read, context) => {
+      await withFacts(installation, async (read, context) => {
         const ended = AbortSignal.any([quit, whenOutdated(context)]);
         while (!ended.aborted) {
-          const overview = await read();
+          const overview = judgeOverview(await read());
           const rows = (): number => Math.max(1, (stdout.rows || 24) - 2);
           show(() => [...formatFrame(overview, { columns: columns(), rows: rows(), hasColour }), '', 'q quits']);
           await sleep(REFRESH_MS, ended);
@@ -52,14 +53,14 @@ export async function top(
 }
 
 /** Log lines would tear the screen, and the overview says when the log is away. */
-function withOverview<T>(
+function withFacts<T>(
   installation: Installation,
-  work: (read: () => Promise<Overview>, context: DoctorContext) => Promise<T>,
+  work: (read: () => Promise<Facts>, context: DoctorContext) => Promise<T>,
 ): Promise<T> {
   const { config } = installation;
   // A server with users or TLS would refuse this command, which has credentials only for console.alerts_url.
   const countsAlerts = config.web.config_file === undefined || config.console.alerts_url !== undefined;
-  return withLog(installation, NO_LOGGER, (context) => work(overviewReader(context, { countsAlerts }), context));
+  return withLog(installation, NO_LOGGER, (context) => work(factsReader(context, { countsAlerts }), context));
 }
 
 /** After `tandem topics grow` the log must be opened anew. */

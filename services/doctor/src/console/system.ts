@@ -4,12 +4,7 @@ import { embeddedDriverOf } from '@tandem/admin/log/embedded';
 import type { Instance, Instances } from '@tandem/admin/status/instances';
 import type { ConsumerRow, Facts, InstanceList, Store, SystemViews } from '@tandem/api/system';
 
-import {
-  differenceFindings,
-  instanceClockFindings,
-  isClockOff,
-  oddlyConfigured,
-} from '../findings/compare-instances.ts';
+import { differenceFindings, instanceClockFindings, isClockOff, oddlyConfigured } from '../findings/instances.ts';
 import { damageFindings, spaceFacts, spaceFindings } from '../findings/log-space.ts';
 import { examineLeases, examineLog } from '../findings/stores.ts';
 import { type ConsumerLag, measureLag } from '../lag/measure-lag.ts';

@@ -1,8 +1,9 @@
-import { type Instances, seriesOf } from '@tandem/admin/status/instances';
+import type { Instances } from '@tandem/admin/status/instances';
 import type { RejectRow, Targets } from '@tandem/api/system';
 
 import type { DoctorConfig } from '../config.ts';
-import { reportedFacts } from '../findings/facts.ts';
+import { reportedFacts, seriesOf } from '../findings/facts.ts';
+import { distinct, withoutLink } from '../findings/finding.ts';
 import { targetFlow } from '../findings/flows.ts';
 import type { ConsumerLag } from '../lag/measure-lag.ts';
 
@@ -25,9 +26,6 @@ export function describeTargets(
     const row = { name, url: String(url), health, isBroken, samplesPerSecond, lagSeconds, openRejects: open.length };
     return { row: { ...row, ...answers }, findings };
   });
-  const findings = judged.flatMap((one) => one.findings).map(({ link: _thisPage, ...finding }) => finding);
-  return {
-    targets: judged.map(({ row }) => row),
-    findings: [...new Map(findings.map((finding) => [finding.problem, finding])).values()],
-  };
+  const findings = distinct(judged.flatMap((one) => one.findings)).map(withoutLink);
+  return { targets: judged.map(({ row }) => row), findings };
 }

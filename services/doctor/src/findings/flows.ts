@@ -1,19 +1,13 @@
-import { type InstanceSeries, largest, perSecond, seriesOf } from '@tandem/admin/status/instances';
-import type { MetricName } from '@tandem/admin/status/reported-metrics';
+import { type InstanceSeries, largest, perSecond } from '@tandem/admin/status/instances';
 import type { Finding } from '@tandem/api/common';
 import type { Flow } from '@tandem/api/overview';
 import { CHECK_RELABELING, relabeledOf, UNHEARD_SECONDS } from '@tandem/pairs';
+import { hasRollups } from '@tandem/rollup/setup';
 
-import { type Facts, isRunning, type StreamService } from './facts.ts';
-import {
-  ageLimitFindings,
-  asideFindings,
-  dropFindings,
-  filterFindings,
-  lossFindings,
-  otherWriterFindings,
-  tenantFindings,
-} from './target-findings.ts';
+import type { MetricName } from '../reported-metrics.ts';
+import { type Facts, isRunning, seriesOf, type StreamService } from './facts.ts';
+import { failing } from './finding.ts';
+import { dropFindings, targetFindings, targetNames } from './targets.ts';
 
 /** An arrow of the stream, and what is wrong with it. */
 interface JudgedFlow {
@@ -26,7 +20,25 @@ const STOPPED_SECONDS = 15;
 /** Forward logs that a target is behind from the same lag. */
 const BEHIND_SECONDS = 60;
 
-export function ingestFlow(facts: Facts): JudgedFlow {
+/** The arrows of the overview. */
+export interface Flows {
+  readonly ingest: JudgedFlow;
+  readonly dedup: JudgedFlow;
+  readonly targets: readonly (JudgedFlow & { readonly name: string })[];
+  /** It is undefined without rules. */
+  readonly rollup: JudgedFlow | undefined;
+}
+
+export function judgeFlows(facts: Facts): Flows {
+  return {
+    ingest: ingestFlow(facts),
+    dedup: dedupFlow(facts),
+    targets: targetNames(facts).map((name) => ({ name, ...targetFlow(facts, name) })),
+    rollup: hasRollups(facts.config) || isRunning(facts, 'rollup') ? rollupFlow(facts) : undefined,
+  };
+}
+
+function ingestFlow(facts: Facts): JudgedFlow {
   const names = ['tandem_ingest_samples_total', 'tandem_ingest_histograms_total'] as const;
   const [samples = [], histograms = []] = names.map((name) => facts.recent(name));
   const recent = samples.map((rate, at) => rate + (histograms[at] ?? 0));
@@ -53,7 +65,7 @@ export function ingestFlow(facts: Facts): JudgedFlow {
   return { flow: { ...flow, health: health === 'failing' ? health : 'idle' }, findings: [finding] };
 }
 
-export function dedupFlow(facts: Facts): JudgedFlow {
+function dedupFlow(facts: Facts): JudgedFlow {
   return consumerFlow(facts, {
     service: 'dedup',
     subject: 'Dedup',
@@ -64,7 +76,7 @@ export function dedupFlow(facts: Facts): JudgedFlow {
   });
 }
 
-export function rollupFlow(facts: Facts): JudgedFlow {
+function rollupFlow(facts: Facts): JudgedFlow {
   return consumerFlow(facts, {
     service: 'rollup',
     subject: 'Rollup',
@@ -110,23 +122,15 @@ export function targetFlow(facts: Facts, target: string): JudgedFlow & { readonl
     ifBehind:
       (remedy ?? 'Unless the lag is falling, speed up the target, or raise its queue_config.max_shards.') + answer,
   });
-  const drops = dropFindings(facts, target);
-  const others = [
-    lossFindings(facts, target),
-    ageLimitFindings(facts, target),
-    asideFindings(facts, target),
-    otherWriterFindings(facts, target),
-    drops,
-    filterFindings(facts, target),
-    tenantFindings(facts, target),
-  ].flat();
+  const others = targetFindings(facts, target);
   if (broken === undefined) {
-    const takesNothing = judged.flow.health === 'idle' && drops.some(({ health }) => health === 'failing');
+    const takesNothing =
+      judged.flow.health === 'idle' && dropFindings(facts, target).some(({ health }) => health === 'failing');
     const flow: Flow = takesNothing ? { ...judged.flow, health: 'failing' } : judged.flow;
     return { flow, findings: [...judged.findings, ...others], isBroken: false };
   }
   const problem = `Target ${target} is broken: ${reason ?? ''}.`;
-  const finding: Finding = { health: 'failing', problem, remedy: ifStopped, link: '#/system' };
+  const finding: Finding = failing(problem, ifStopped);
   return { flow: { ...judged.flow, health: 'failing' }, findings: [finding, ...others], isBroken: true };
 }
 
@@ -175,12 +179,10 @@ function absent({ problem }: Facts, service: StreamService, recent: readonly num
   const flow = { samplesPerSecond: null, ageSeconds: null, recent };
   if (problem !== null)
     return { flow: { ...flow, health: problem.kind === 'away' ? 'failing' : 'idle' }, findings: [] };
-  const finding: Finding = {
-    health: 'failing',
-    problem: `No instance of ${service} is running, so ${WITHOUT[service]}.`,
-    remedy: `Start "tandem ${service}". If it runs, check its /-/ready, its version, and that it may write the topic instances.`,
-    link: '#/system',
-  };
+  const finding: Finding = failing(
+    `No instance of ${service} is running, so ${WITHOUT[service]}.`,
+    `Start "tandem ${service}". If it runs, check its /-/ready, its version, and that it may write the topic instances.`,
+  );
   return { flow: { ...flow, health: 'failing' }, findings: [finding] };
 }
 

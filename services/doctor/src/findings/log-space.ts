@@ -1,8 +1,7 @@
 // What the embedded log's size and damage mean for the operator. Only a running process knows the rates.
 import { describeDamage, REPAIR_REMEDY } from '@tandem/admin/log/damage';
 import { replayableFromMs } from '@tandem/admin/log/embedded';
-import { type Instance, type InstanceSeries, largest, seriesOf } from '@tandem/admin/status/instances';
-import type { MetricName } from '@tandem/admin/status/reported-metrics';
+import { type Instance, type InstanceSeries, largest } from '@tandem/admin/status/instances';
 import { formatTimeAndAge } from '@tandem/admin/text/times';
 import { firstFew } from '@tandem/admin/text/words';
 import type { Finding } from '@tandem/api/common';
@@ -11,7 +10,9 @@ import type { Facts } from '@tandem/api/system';
 import type { Damage, LogUsage } from '@tandem/log/embedded';
 
 import type { DoctorConfig } from '../config.ts';
-import { grew, listed } from './facts.ts';
+import type { MetricName } from '../reported-metrics.ts';
+import { grew, listed, seriesOf } from './facts.ts';
+import { failing, warning } from './finding.ts';
 
 /** The shipped alert has the same limit. */
 const SHORT_OUTAGE_SECONDS = 3600;
@@ -60,7 +61,6 @@ function describeOutage(seconds: number, stream: DoctorConfig['stream']): string
 
 /** The figures are in the remedies, because a problem can become the verdict, which must not keep changing. */
 export function spaceFindings(instances: readonly Instance[]): readonly Finding[] {
-  const link = '#/system';
   const paths = seriesOf(instances, 'tandem_log_disk_full').filter(({ value }) => value > 0);
   if (paths.length > 0) {
     const path = listed(paths.map(({ labels }) => labels['path'] ?? ''));
@@ -73,35 +73,34 @@ export function spaceFindings(instances: readonly Instance[]): readonly Finding[
             `Bring that back or remove it from the configuration, or ${ENLARGE}.`,
           ];
     const after = 'Writes resume by themselves, and Prometheus retries for about two hours.';
-    return [{ health: 'failing', problem, remedy: `${remedy} ${after}`, link }];
+    return [failing(problem, `${remedy} ${after}`)];
   }
   const findings: Finding[] = [];
   const seconds = largest(figuresOf(instances, 'tandem_log_bridgeable_outage_seconds')) ?? Infinity;
   if (seconds < SHORT_OUTAGE_SECONDS) {
-    findings.push({
-      health: 'warning',
-      problem: 'The log has room for less than an hour of samples that no store takes.',
-      remedy: `It would be full in ${formatSeconds(seconds)} at today’s rate. Bring back a target that is behind, or ${ENLARGE}.`,
-      link,
-    });
+    findings.push(
+      warning(
+        'The log has room for less than an hour of samples that no store takes.',
+        `It would be full in ${formatSeconds(seconds)} at today’s rate. Bring back a target that is behind, or ${ENLARGE}.`,
+      ),
+    );
   }
   if (seriesOf(instances, 'tandem_log_freed_needed_bytes_total').some(grew)) {
-    findings.push({
-      health: 'warning',
-      problem:
+    findings.push(
+      warning(
         'The log is so short of space that it frees rejects, or the history of samples, notifications and commands.',
-      remedy: `No undelivered sample is lost, but a failover or restart can leave a gap or a short window. To keep them, ${ENLARGE}.`,
-      link,
-    });
+        `No undelivered sample is lost, but a failover or restart can leave a gap or a short window. To keep them, ${ENLARGE}.`,
+      ),
+    );
   }
   const trimmedSeconds = largest(seriesOf(instances, 'tandem_rollup_long_window_trimmed_seconds')) ?? 0;
   if (trimmedSeconds > 0) {
-    findings.push({
-      health: 'warning',
-      problem: 'The long windows of rules do not fit the log, so they have lost their oldest samples.',
-      remedy: `The longest lacks its first ${formatSeconds(trimmedSeconds)}, so its results are wrong. Shorten it, select fewer series, or ${ENLARGE}.`,
-      link,
-    });
+    findings.push(
+      warning(
+        'The long windows of rules do not fit the log, so they have lost their oldest samples.',
+        `The longest lacks its first ${formatSeconds(trimmedSeconds)}, so its results are wrong. Shorten it, select fewer series, or ${ENLARGE}.`,
+      ),
+    );
   }
   return findings;
 }
@@ -110,11 +109,6 @@ export function damageFindings(damage: readonly Damage[]): readonly Finding[] {
   if (damage.length === 0) return [];
   const where = firstFew(damage.map(describeDamage), 3, '; ');
   return [
-    {
-      health: 'failing',
-      problem: 'The log is damaged, and what cannot be read is skipped.',
-      remedy: `${REPAIR_REMEDY} The damage is in ${where}.`,
-      link: '#/system',
-    },
+    failing('The log is damaged, and what cannot be read is skipped.', `${REPAIR_REMEDY} The damage is in ${where}.`),
   ];
 }

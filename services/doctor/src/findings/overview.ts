@@ -1,75 +1,83 @@
-import { embeddedDriverOf } from '@tandem/admin/log/embedded';
-import { alertCounts } from '@tandem/alerts/admin';
+import { perSecond } from '@tandem/admin/status/instances';
+import type { Finding } from '@tandem/api/common';
+import { plural } from '@tandem/api/format';
 import type { Overview } from '@tandem/api/overview';
-import { haTopics, pairsReaderOf } from '@tandem/pairs';
-import { describeError } from '@tandem/runtime/errors';
-import { runWithin } from '@tandem/runtime/time';
 
-import type { DoctorContext } from '../installation.ts';
-import { differenceFindings, instanceClockFindings, rollbackFindings } from './compare-instances.ts';
-import { configuredFacts } from './facts.ts';
-import { judgeOverview } from './judge-overview.ts';
-import { damageFindings } from './log-space.ts';
-import { examineDisk } from './stores.ts';
+import type { MetricName } from '../reported-metrics.ts';
+import { findingsOf, inOrder, openToPages } from './all-findings.ts';
+import { type Facts, isRunning, listed, seriesOf } from './facts.ts';
+import { judgeFlows } from './flows.ts';
+import { targetNames } from './targets.ts';
 
-/** Returns a function that gathers the overview. It answers even while the log or the alerts service is away. */
-export function overviewReader(context: DoctorContext, { countsAlerts = true } = {}): () => Promise<Overview> {
-  const { log, config, localRoutes } = context;
-  const readPairs = latestOf(() => pairsReaderOf(context).read());
-  const countAlerts = latestOf(async () => (countsAlerts ? alertCounts(context) : null));
-  // `tandem topics grow` can have changed what the configuration says.
-  const countPartitions = latestOf(() => log.partitions(haTopics(config().stream.kafka.topic_prefix).samples));
-  const readDisk = latestOf(async () =>
-    config().stream.driver === 'embedded' ? (await examineDisk(config(), FIRST_WAIT_MS, log)).findings : [],
-  );
-  return async () => {
-    const [instances, pairs, alerts, partitions, disk] = await Promise.all([
-      context.instances(),
-      readPairs(),
-      countAlerts(),
-      countPartitions(),
-      readDisk(),
-    ]);
-    const { stream } = config();
-    const servesIngest = localRoutes.some(({ path }) => path === '/api/v1/write');
-    return judgeOverview({
-      ...instances,
-      configured: configuredFacts(config(), servesIngest),
-      log: { driver: stream.driver, partitions: partitions.value ?? stream.partitions },
-      senders: pairs.value?.counts ?? { clusters: 0, replicas: 0, failoversIn24h: 0 },
-      pairFindings: pairs.value?.findings ?? [],
-      siteFindings: [
-        ...damageFindings(embeddedDriverOf(log)?.damage() ?? []),
-        ...(disk.value ?? []),
-        ...differenceFindings(instances.instances),
-        ...rollbackFindings(instances.instances, stream.spread),
-        ...instanceClockFindings(instances.instances),
-      ],
-      alerts: alerts.value ?? null,
-      errors: { pairs: pairs.error, alerts: alerts.error },
-    });
+/** Decides how the stream does. */
+export function judgeOverview(facts: Facts): Overview {
+  const { instances, senders, log, alerts } = facts;
+  const flows = judgeFlows(facts);
+  const { ingest, dedup, targets, rollup } = flows;
+  const selected = seriesOf(instances, 'tandem_rollup_selected_series').reduce((sum, { value }) => sum + value, 0);
+  const overview = {
+    findings: inOrder(findingsOf(facts, flows)),
+    senders,
+    log,
+    ingest: ingest.flow,
+    dedup: dedup.flow,
+    emittedPerSecond: isRunning(facts, 'dedup')
+      ? perSecond(seriesOf(instances, 'tandem_dedup_emitted_samples_total'))
+      : null,
+    targets: targets.map(({ name, flow }) => ({ name, flow })),
+    rollup: rollup === undefined ? null : { series: isRunning(facts, 'rollup') ? selected : null, flow: rollup.flow },
+    alerts,
+    firstSteps: senders.clusters === 0 && ingest.flow.ageSeconds === null ? firstSteps(facts) : null,
+  };
+  return {
+    verdict: verdictOf(overview, uncheckedOf(facts)),
+    ...overview,
+    findings: [...overview.findings, ...openToPages(facts)],
   };
 }
 
-const FIRST_WAIT_MS = 5000;
-const WAIT_MS = 100;
+/** Lists the steps of the stream that no sample has been seen to take since the instances started. */
+export function uncheckedOf(facts: Facts): readonly string[] {
+  const lacks = (name: MetricName, labels = {}): boolean =>
+    !seriesOf(facts.instances, name, labels).some(({ value }) => value > 0);
+  const waiting = targetNames(facts).filter((target) => lacks('tandem_forward_samples_total', { target }));
+  return [
+    ...(lacks('tandem_ingest_samples_total') && lacks('tandem_ingest_histograms_total') ? ['samples arrive'] : []),
+    ...(lacks('tandem_dedup_dropped_samples_total', { reason: 'standby' }) ? ['a pair is deduplicated'] : []),
+    ...(waiting.length > 0 ? [`samples reach ${listed(waiting)}`] : []),
+  ];
+}
 
-/** Runs one read at a time, and answers with the previous outcome if it is slow. An error keeps the last value. */
-function latestOf<T>(read: () => Promise<T>): () => Promise<{ readonly value?: T; readonly error?: string }> {
-  let latest: { readonly value?: T; readonly error?: string } = { error: 'there is no answer yet' };
-  let waitMs = FIRST_WAIT_MS;
-  let reading: Promise<void> | undefined;
-  const settle = (outcome: typeof latest): void => {
-    latest = outcome;
-    reading = undefined;
-  };
-  return async () => {
-    const current = (reading ??= read().then(
-      (value) => settle({ value }),
-      (error: unknown) => settle({ ...latest, error: describeError(error) }),
-    ));
-    await runWithin(() => current, waitMs);
-    waitMs = WAIT_MS;
-    return latest;
-  };
+export function notCheckedYet(unchecked: readonly string[]): string {
+  return `Not checked yet: ${unchecked.map((step) => `that ${step}`).join(', and ')}.`;
+}
+
+function firstSteps({ instances, config, servesIngest }: Facts): Overview['firstSteps'] {
+  const { cluster_label: clusterLabel, replica_label: replicaLabel } = config.dedup;
+  const sendersPort = config.web.senders_listen_address?.port;
+  const ingest = instances.find(({ isSilent, report }) => !isSilent && report.services.includes('ingest'));
+  if (ingest === undefined) return null;
+  const { url } = ingest.report;
+  if (sendersPort === undefined) return { ingestUrl: servesIngest ? null : url, clusterLabel, replicaLabel };
+  return { ingestUrl: url.replace(/:\d+$/u, `:${sendersPort}`), clusterLabel, replicaLabel };
+}
+
+/** Screen readers announce each new sentence, so it holds no figure that keeps changing. */
+function verdictOf(
+  { findings, ingest, targets }: Omit<Overview, 'verdict'>,
+  unchecked: readonly string[],
+): Overview['verdict'] {
+  const [worst, ...others] = findings;
+  if (worst !== undefined) return { health: worst.health, sentence: withCount(worst, others.length) };
+  if (ingest.health === 'idle') return { health: 'idle', sentence: 'Tandem is running, and waits for samples.' };
+  if (unchecked.length > 0) return { health: 'idle', sentence: `Samples arrive. ${notCheckedYet(unchecked)}` };
+  const delivery =
+    targets.length === 0
+      ? 'and rules are evaluated'
+      : `and ${plural(targets.length, 'target keeps', 'targets keep')} up`;
+  return { health: 'ok', sentence: `All is well: samples arrive, ${delivery}.` };
+}
+
+function withCount({ problem }: Finding, more: number): string {
+  return more === 0 ? problem : `${problem.replace(/\.$/u, '')} (and ${plural(more, 'more finding')}).`;
 }

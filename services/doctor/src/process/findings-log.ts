@@ -1,11 +1,6 @@
 import type { Finding } from '@tandem/api/common';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import type { Facts } from '../findings/facts.ts';
-import { metricFindings } from '../findings/findings.ts';
-import { targetFlow } from '../findings/flows.ts';
-import { targetNames } from '../findings/judge-overview.ts';
-
 /** A finding that comes back within this time has not ended, so one that comes and goes does not flood the log. */
 const ENDED_AFTER_MS = 30_000;
 /** Further findings are logged when others have ended. */
@@ -47,11 +42,4 @@ export class FindingsLog {
 /** A count of clusters or a clock's lead changes while the problem stays the same. */
 function keyOf({ health, problem }: Finding): string {
   return `${health} ${problem.replace(/^\d+ /u, '').replace(/, by [^)]*/u, '')}`;
-}
-
-/** Returns the findings that a process can make from its own report, without reading the log. */
-export function ownFindings(facts: Facts): readonly Finding[] {
-  const forwards = facts.instances.some(({ report }) => report.services.includes('forward'));
-  const targets = forwards ? targetNames(facts) : [];
-  return [...targets.flatMap((name) => targetFlow(facts, name).findings), ...metricFindings(facts)];
 }

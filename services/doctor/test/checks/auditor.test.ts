@@ -8,7 +8,7 @@ import { auditRecord } from '@tandem/records';
 import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { type Check, checkOf } from '../../src/checks/check.ts';
-import { judgeAudit } from '../../src/checks/stream.ts';
+import { judgeAudit } from '../../src/checks/pairs.ts';
 import { configFromText } from '../config.ts';
 
 const PROD = { tenant: 't', cluster: 'prod' };

@@ -3,8 +3,9 @@ import { instanceOf } from '@tandem/admin/test/reports';
 import type { Finding } from '@tandem/api/common';
 import type { LogFields } from '@tandem/runtime/telemetry';
 
+import { ownFindings } from '../../src/findings/all-findings.ts';
 import { reportedFacts } from '../../src/findings/facts.ts';
-import { FindingsLog, ownFindings } from '../../src/process/findings-log.ts';
+import { FindingsLog } from '../../src/process/findings-log.ts';
 import { configFromText } from '../config.ts';
 
 /** Returns the lines that are logged for the findings at each second. */

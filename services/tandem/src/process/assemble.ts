@@ -3,6 +3,7 @@ import { hostname } from 'node:os';
 
 import { defined } from '@tandem/admin/defined';
 import type { OwnReports } from '@tandem/admin/status/instance-reader';
+import { REPORTED } from '@tandem/doctor/process';
 import type { Log, LogLayout, RepartitionedLog } from '@tandem/log';
 import type { Needs } from '@tandem/log/embedded';
 import { App, type Component, onStop } from '@tandem/runtime/lifecycle';
@@ -102,6 +103,7 @@ function assembleOn(log: Log, parts: ProcessParts, options: AssemblyOptions): Om
     routePrefix: parts.server.routePrefix ?? '',
     topic: instancesTopicOf(config, log),
     metrics,
+    reported: REPORTED,
     logger: logger.child({ component: 'status' }),
     now: Date.now,
   });

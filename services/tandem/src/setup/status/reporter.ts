@@ -25,6 +25,8 @@ export interface ReporterOptions {
   readonly rules?: (() => Promise<Buffer>) | undefined;
   readonly topic: Pick<InstancesTopic, 'name' | 'isOptional' | 'write' | 'disconnect'>;
   readonly metrics: Pick<Metrics, 'read'>;
+  /** The names of the metrics to report. */
+  readonly reported: readonly string[];
   readonly logger: Logger;
   /** Unix ms. */
   readonly now: () => number;
@@ -57,7 +59,7 @@ export class Reporter implements Component, OwnReports {
   constructor(options: ReporterOptions) {
     this.#options = options;
     this.#startedAtMs = options.now();
-    this.#sampler = new MetricSampler(options.metrics, this.#startedAtMs);
+    this.#sampler = new MetricSampler(options.metrics, this.#startedAtMs, options.reported);
   }
 
   start(): void {

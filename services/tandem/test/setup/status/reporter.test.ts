@@ -15,6 +15,7 @@ function startReporter(answer: () => Promise<void>) {
     return answer();
   };
   const reporter = new Reporter({
+    reported: [],
     ...{ id: 'one', services: ['dedup'], version: '1', config: () => ({}), now: () => Date.now() },
     server: () => ({
       url: 'http://10.0.0.1:1',

@@ -1,12 +1,13 @@
-// What only a comparison of the instances shows.
+// What is wrong with the instances, and what only a comparison of them shows.
 import { groupBy } from '@tandem/admin/group-by';
 import { hashMethod } from '@tandem/admin/status/config-hash';
-import { type Instance, seriesOf } from '@tandem/admin/status/instances';
+import type { Instance } from '@tandem/admin/status/instances';
 import type { Finding } from '@tandem/api/common';
 import { formatSeconds } from '@tandem/api/format';
 import type { SpreadCluster } from '@tandem/records';
 
-import { listed } from './facts.ts';
+import { type Facts, isRunning, listed, seriesOf } from './facts.ts';
+import { failing, warning } from './finding.ts';
 
 /** Dedup calls a sender's clock ahead from the same offset. */
 const MAX_OFFSET_MS = 5000;
@@ -50,6 +51,41 @@ export function oddlyConfigured(instances: readonly Instance[]): readonly Instan
   });
 }
 
+export function logFindings(facts: Facts): readonly Finding[] {
+  const { problem } = facts;
+  if (problem?.kind === 'away') {
+    const remedy = `Check the brokers or the disk. Prometheus retries for about two hours. The error is: ${problem.message}`;
+    return [failing('The log cannot be reached.', remedy)];
+  }
+  // `tandem up` sees the whole stream in its own report.
+  if (problem === null || isRunning(facts, 'dedup')) return [];
+  const remedy = `Run "tandem topics create", and grant Read and Write on the topic instances. The error is: ${problem.message}`;
+  return [{ health: 'warning', problem: 'The reports of the services cannot be read.', remedy }];
+}
+
+export function instanceFindings({ instances, problem, errors }: Facts): readonly Finding[] {
+  // While the log is away, that explains all of these.
+  if (problem?.kind === 'away') return [];
+  const silent = instances.filter(({ isSilent }) => isSilent);
+  const unready = instances.filter(({ isSilent, report }) => !isSilent && report.notReady.length > 0);
+  const subject = (some: typeof instances, one: string, many: string): string =>
+    `${listed(some.map(({ report }) => report.url))} ${some.length === 1 ? one : many}`;
+  const findings: Finding[] = [];
+  if (silent.length > 0) {
+    const remedy = 'Check whether the process has crashed or cannot reach the log. It is forgotten after five minutes.';
+    findings.push(warning(`${subject(silent, 'has', 'have')} stopped reporting.`, remedy));
+  }
+  if (unready.length > 0) {
+    const remedy = `Its /-/ready says: ${unready[0]?.report.notReady.join('; ') ?? ''}`;
+    findings.push(warning(`${subject(unready, 'is', 'are')} not ready.`, remedy));
+  }
+  if (errors.pairs !== undefined)
+    findings.push(warning('The HA pairs cannot be read.', `The error is: ${errors.pairs}`, '#/pairs'));
+  if (errors.alerts !== undefined)
+    findings.push(warning('The alerts cannot be counted.', `The error is: ${errors.alerts}`, '#/alerts'));
+  return findings;
+}
+
 /** Names every key, because any of them may be the one that the operator relies on. */
 export function restartFindings(instances: readonly Instance[]): readonly Finding[] {
   const waiting = seriesOf(instances, 'tandem_config_awaiting_restart');
@@ -57,7 +93,7 @@ export function restartFindings(instances: readonly Instance[]): readonly Findin
   const keys = [...new Set(waiting.map(({ labels }) => labels['key'] ?? ''))].sort();
   const problem = `A reload has changed ${keys.join(', ')}, which ${keys.length === 1 ? 'takes' : 'take'} effect only after a restart.`;
   const remedy = `Restart ${listed(waiting.map(({ instance }) => instance.report.url))}, or undo the change and reload.`;
-  return [{ health: 'warning', problem, remedy, link: '#/system' }];
+  return [warning(problem, remedy)];
 }
 
 export function differenceFindings(instances: readonly Instance[]): readonly Finding[] {
@@ -96,12 +132,9 @@ export function rollbackFindings(instances: readonly Instance[], spread: readonl
   );
   if (clusters.length === 0 || unfit.length === 0) return [];
   return [
-    {
-      health: 'failing',
-      problem: `The ingest at ${listed(unfit.map(({ report }) => report.url))} is too old to spread ${listed(clusters)} by target. It sends their series to other shards, so samples can be doubled or out of order.`,
-      remedy:
-        'Stop it. To roll back, first set "by: series" in stream.spread, and run "tandem topics renew" with this version.',
-      link: '#/system',
-    },
+    failing(
+      `The ingest at ${listed(unfit.map(({ report }) => report.url))} is too old to spread ${listed(clusters)} by target. It sends their series to other shards, so samples can be doubled or out of order.`,
+      'Stop it. To roll back, first set "by: series" in stream.spread, and run "tandem topics renew" with this version.',
+    ),
   ];
 }

@@ -1,11 +1,10 @@
-// What needs attention apart from the arrows of the stream. The runbook has the longer remedies.
-import { type InstanceSeries, seriesOf } from '@tandem/admin/status/instances';
-import type { MetricName } from '@tandem/admin/status/reported-metrics';
+// The findings that one metric shows. The runbook has the longer remedies.
+import type { InstanceSeries } from '@tandem/admin/status/instances';
 import type { Finding } from '@tandem/api/common';
 
-import { type Facts, grew, isRunning, listed } from './facts.ts';
-import { spaceFindings } from './log-space.ts';
-import { CHECK_DAMAGE, isDamaged, lossFindings, RAISE_RETENTION } from './target-findings.ts';
+import type { MetricName } from '../reported-metrics.ts';
+import { type Facts, grew, listed, seriesOf } from './facts.ts';
+import { CHECK_DAMAGE, isDamaged, lossFindings, RAISE_RETENTION } from './targets.ts';
 
 /** Forward warns from the same share. */
 const NEAR_RETENTION = 0.75;
@@ -16,7 +15,7 @@ const MAX_BEHIND_SECONDS = 300;
 const CHECK_LATE_SENDERS =
   'Find out why the senders are silent or late. To wait longer for them, raise dedup.watermark_patience, dedup.watermark_delay or rollup.alerting.max_delay.';
 
-interface Check extends Omit<Finding, 'problem'> {
+interface Row extends Omit<Finding, 'problem'> {
   readonly metrics: readonly MetricName[];
   /** Selects the series that show the problem. */
   readonly when: (series: InstanceSeries, facts: Facts) => boolean;
@@ -39,7 +38,7 @@ const LOST_RECORDS: readonly MetricName[] = [
   'tandem_rollup_lost_to_retention_records_total',
 ];
 
-const CHECKS: readonly Check[] = [
+const ROWS: readonly Row[] = [
   {
     metrics: ['tandem_http_misdirected_writes_total'],
     when: grew,
@@ -122,7 +121,7 @@ const CHECKS: readonly Check[] = [
     problem: (list) => `ingest.relabel_configs remove the label ${list('label')}, so pairs are not deduplicated.`,
     remedy: 'Change the rule so that it keeps the label, and reload. The senders are set up correctly.',
   },
-  ...[true, false].map((isPair): Check => ({
+  ...[true, false].map((isPair): Row => ({
     metrics: ['tandem_dedup_sudden_growth_series'],
     when: ({ labels }) => (labels['cluster'] !== '') === isPair,
     health: 'warning',
@@ -333,56 +332,9 @@ const CHECKS: readonly Check[] = [
 ];
 
 export function metricFindings(facts: Facts): readonly Finding[] {
-  const ofChecks = CHECKS.flatMap(({ metrics, when, problem, ...rest }) => {
+  return ROWS.flatMap(({ metrics, when, problem, ...rest }) => {
     const found = metrics.flatMap((name) => seriesOf(facts.instances, name)).filter((one) => when(one, facts));
     const list = (label: string): string => listed(found.map(({ labels }) => labels[label] ?? ''));
     return found.length === 0 ? [] : [{ ...rest, problem: problem(list) }];
   });
-  return [...spaceFindings(facts.instances), ...ofChecks];
-}
-
-export function logFindings(facts: Facts): readonly Finding[] {
-  const { problem } = facts;
-  if (problem?.kind === 'away') {
-    const remedy = `Check the brokers or the disk. Prometheus retries for about two hours. The error is: ${problem.message}`;
-    return [{ health: 'failing', problem: 'The log cannot be reached.', remedy, link: '#/system' }];
-  }
-  // `tandem up` sees the whole stream in its own report.
-  if (problem === null || isRunning(facts, 'dedup')) return [];
-  const remedy = `Run "tandem topics create", and grant Read and Write on the topic instances. The error is: ${problem.message}`;
-  return [{ health: 'warning', problem: 'The reports of the services cannot be read.', remedy }];
-}
-
-/** While the log is away, that explains all of these. */
-export function instanceFindings({ instances, errors }: Facts): readonly Finding[] {
-  const silent = instances.filter(({ isSilent }) => isSilent);
-  const unready = instances.filter(({ isSilent, report }) => !isSilent && report.notReady.length > 0);
-  const subject = (some: typeof instances, one: string, many: string): string =>
-    `${listed(some.map(({ report }) => report.url))} ${some.length === 1 ? one : many}`;
-  const warning = (when: boolean, problem: string, remedy: string, link = '#/system'): Finding[] =>
-    when ? [{ health: 'warning', problem, remedy, link }] : [];
-  return [
-    warning(
-      silent.length > 0,
-      `${subject(silent, 'has', 'have')} stopped reporting.`,
-      'Check whether the process has crashed or cannot reach the log. It is forgotten after five minutes.',
-    ),
-    warning(
-      unready.length > 0,
-      `${subject(unready, 'is', 'are')} not ready.`,
-      `Its /-/ready says: ${unready[0]?.report.notReady.join('; ') ?? ''}`,
-    ),
-    warning(
-      errors.pairs !== undefined,
-      'The HA pairs cannot be read.',
-      `The error is: ${errors.pairs ?? ''}`,
-      '#/pairs',
-    ),
-    warning(
-      errors.alerts !== undefined,
-      'The alerts cannot be counted.',
-      `The error is: ${errors.alerts ?? ''}`,
-      '#/alerts',
-    ),
-  ].flat();
 }

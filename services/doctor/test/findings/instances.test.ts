@@ -3,7 +3,7 @@ import { configHash } from '@tandem/admin/status/config-hash';
 import type { Instance } from '@tandem/admin/status/instances';
 import { instanceOf } from '@tandem/admin/test/reports';
 
-import { differenceFindings, oddlyConfigured, rollbackFindings } from '../../src/findings/compare-instances.ts';
+import { differenceFindings, oddlyConfigured, rollbackFindings } from '../../src/findings/instances.ts';
 import { configFromText } from '../config.ts';
 
 const configured = (text: string): Instance => instanceOf({}, { configHash: configHash(configFromText(text)) });

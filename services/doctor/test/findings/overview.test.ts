@@ -2,8 +2,9 @@ import { expect, test } from '@jest/globals';
 import { instanceOf, type MetricFields, NOW_MS } from '@tandem/admin/test/reports';
 import type { InstanceReport } from '@tandem/records';
 
-import { configuredFacts, type Facts } from '../../src/findings/facts.ts';
-import { judgeOverview } from '../../src/findings/judge-overview.ts';
+import type { DoctorConfig } from '../../src/config.ts';
+import type { Facts } from '../../src/findings/facts.ts';
+import { judgeOverview } from '../../src/findings/overview.ts';
 import { configFromText } from '../config.ts';
 
 const labels = { target: 'store' };
@@ -28,15 +29,13 @@ const NO_SENDERS = { senders: { clusters: 0, replicas: 0, failoversIn24h: 0 } };
 const SILENT_PAIR = {
   pairFindings: [{ health: 'failing', problem: 'Cluster c has gone silent.', remedy: 'r' }],
 } as const;
-const CONFIGURED = {
-  targets: ['store'],
-  tenancies: new Map(),
-  ageLimits: new Map(),
-  hasRollups: false,
-  servesIngest: true,
-  clusterLabel: 'c',
-  replicaLabel: 'r',
-};
+function configWith(names: readonly string[], rollup = {}): DoctorConfig {
+  const targets = names.map((name) => ({ name, url: `http://${name}` }));
+  const dedup = { cluster_label: 'c', replica_label: 'r' };
+  return configFromText(JSON.stringify({ forward: { targets }, dedup, rollup }));
+}
+const CONFIG = configWith(['store']);
+const ONLY_RULES = configWith([], { rule_files: ['rules.yml'] });
 const UNUSABLE = { problem: { kind: 'unusable', message: 'm' } } as const;
 const WELL = 'ok: All is well: samples arrive, and 1 target keeps up.';
 
@@ -64,15 +63,12 @@ const LOSING: MetricFields = {
 
 const twoTenants = (keys: string): Partial<Facts> => ({
   instances: ['a', 'b'].map((user) => instanceOf({ ...FLOWING, tandem_ingest_tenants: [{ labels: { user } }] })),
-  configured: configuredFacts(
-    configFromText(`forward: { targets: [{ name: store, url: "http://s", ${keys} }] }`),
-    true,
-  ),
+  config: configFromText(`forward: { targets: [{ name: store, url: "http://s", ${keys} }] }`),
 });
 
 const behind = (seconds: number, keys: string): Partial<Facts> => ({
   ...running({ tandem_forward_lag_seconds: [{ labels, value: seconds }] }),
-  configured: configuredFacts(configFromText(`forward: { targets: [{ name: store, ${keys} }] }`), true),
+  config: configFromText(`forward: { targets: [{ name: store, ${keys} }] }`),
 });
 const AZURE = 'url: "http://proxy/dataCollectionRules/dcr-1/streams/Microsoft-PrometheusMetrics/api/v1/write"';
 const AMAZON = 'url: "http://proxy/workspaces/ws-1/api/v1/remote_write"';
@@ -82,7 +78,7 @@ const AZURE_GAP =
 function judge(facts: Partial<Facts>) {
   return judgeOverview({
     ...{ instances: [instanceOf(FLOWING)], problem: null, recent: () => [1, 2], pairFindings: [], errors: {} },
-    ...{ configured: CONFIGURED, log: { driver: 'kafka', partitions: 8 } },
+    ...{ config: CONFIG, servesIngest: true, diskFindings: [], log: { driver: 'kafka', partitions: 8 } },
     ...{ senders: { clusters: 1, replicas: 2, failoversIn24h: 0 }, alerts: null },
     ...facts,
   });
@@ -91,8 +87,8 @@ function judge(facts: Partial<Facts>) {
 // prettier-ignore
 const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: string])[] = [
   ['a stream that flows', {}, WELL],
-  ['no target', { ...running({ tandem_forward_claimed_partitions: [] }), configured: { ...CONFIGURED, targets: [], hasRollups: false } }, 'warning: No target is configured, so samples reach no store.'],
-  ['rules in place of a target', { ...running({ tandem_forward_claimed_partitions: [] }, { services: ['ingest', 'dedup', 'rollup'] }), configured: { ...CONFIGURED, targets: [], hasRollups: true } }, 'ok: All is well: samples arrive, and rules are evaluated.'],
+  ['no target', { ...running({ tandem_forward_claimed_partitions: [] }), config: configWith([]) }, 'warning: No target is configured, so samples reach no store.'],
+  ['rules in place of a target', { ...running({ tandem_forward_claimed_partitions: [] }, { services: ['ingest', 'dedup', 'rollup'] }), config: ONLY_RULES }, 'ok: All is well: samples arrive, and rules are evaluated.'],
   ['senders of which none is a pair', running({ tandem_dedup_dropped_samples_total: [] }), 'idle: Samples arrive. Not checked yet: that a pair is deduplicated.'],
   ['a target that has not answered yet', running(NOTHING_TAKEN), 'idle: Samples arrive. Not checked yet: that samples reach store.'],
   ['a target that refuses every sample', running({ ...NOTHING_TAKEN, ...dropped('refused') }), 'failing: Target store takes nothing: it refuses every sample.'],
@@ -108,8 +104,8 @@ const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: s
   ['senders that stop', { ...running({ ...UNHEARD, tandem_ingest_samples_total: [{ quiet: 120 }] }), ...SILENT_PAIR }, 'failing: No sender has been heard for over two minutes.'],
   ['one cluster that stops', SILENT_PAIR, 'failing: Cluster c has gone silent.'],
   ['no dedup', { ...running({}, { services: ['ingest', 'forward'] }), ...SILENT_PAIR }, 'failing: No instance of dedup is running, so nothing new reaches the targets.'],
-  ['no forward for two targets', { ...running({ tandem_forward_claimed_partitions: [] }, { services: ['ingest', 'dedup'] }), configured: { ...CONFIGURED, targets: ['a', 'b'], hasRollups: false } }, 'failing: No instance of forward is running, so no target receives samples.'],
-  ['rules without rollup', { configured: { ...CONFIGURED, targets: [], hasRollups: true } }, 'failing: No instance of rollup is running, so no rules are evaluated.'],
+  ['no forward for two targets', { ...running({ tandem_forward_claimed_partitions: [] }, { services: ['ingest', 'dedup'] }), config: configWith(['a', 'b']) }, 'failing: No instance of forward is running, so no target receives samples.'],
+  ['rules without rollup', { config: ONLY_RULES }, 'failing: No instance of rollup is running, so no rules are evaluated.'],
   ['a crash of everything', { instances: [{ ...instanceOf(FLOWING), isSilent: true }] }, 'failing: No instance of ingest is running, so no samples are accepted (and 3 more findings).'],
   ['a crash of one of two', { instances: [instanceOf(FLOWING), { ...instanceOf(STOPPED, { url: 'http://two' }), isSilent: true }] }, 'warning: http://two has stopped reporting.'],
   ['a sender at the wrong port', running({ tandem_http_requests_not_admitted_total: [{ labels: { route: '/api/v1/write', status: '403' }, quiet: 1 }] }), 'failing: Remote writes were not admitted (403), so their samples do not arrive.'],
@@ -245,9 +241,12 @@ test('a loss to retention is told in samples and times, over all instances', () 
 test('the first steps name an ingest that runs apart, and end with the first samples', () => {
   const first = { ...running(UNHEARD), ...NO_SENDERS };
   expect(judge(first).firstSteps).toEqual({ ingestUrl: null, clusterLabel: 'c', replicaLabel: 'r' });
-  const apart = judge({ ...first, configured: { ...CONFIGURED, servesIngest: false } });
+  const apart = judge({ ...first, servesIngest: false });
   expect(apart.firstSteps?.ingestUrl).toBe('http://one:9460');
-  const separate = judge({ ...first, configured: { ...CONFIGURED, sendersPort: 9459 } });
+  const separate = judge({
+    ...first,
+    config: { ...CONFIG, web: { senders_listen_address: { host: '', port: 9459 } } },
+  });
   expect(separate.firstSteps?.ingestUrl).toBe('http://one:9459');
   expect(judge(NO_SENDERS).firstSteps).toBeNull();
 });

@@ -1,11 +1,11 @@
 // What is wrong with a target, beyond its rate and lag.
-import { seriesOf } from '@tandem/admin/status/instances';
-import type { MetricName } from '@tandem/admin/status/reported-metrics';
 import type { Finding } from '@tandem/api/common';
 import { plural } from '@tandem/api/format';
-import { mergedTenants } from '@tandem/forward';
+import { ageLimitOf, mergedTenants, type TargetConfig, tenancyOf } from '@tandem/forward';
 
-import { type Facts, grew, listed } from './facts.ts';
+import type { MetricName } from '../reported-metrics.ts';
+import { type Facts, grew, listed, seriesOf } from './facts.ts';
+import { failing, warning } from './finding.ts';
 
 export const RAISE_RETENTION = 'stream.samples_retention_time or stream.samples_retention_size';
 
@@ -14,6 +14,31 @@ export const CHECK_DAMAGE = 'Compare the offsets in Tandem’s log with the dama
 /** Consumers see a gap in the offsets, and cannot tell whether damage or retention made it. */
 export function isDamaged({ instances }: Pick<Facts, 'instances'>): boolean {
   return seriesOf(instances, 'tandem_log_damaged_ranges').some(({ value }) => value > 0);
+}
+
+export function targetFindings(facts: Facts, target: string): readonly Finding[] {
+  const finders = [
+    lossFindings,
+    ageLimitFindings,
+    asideFindings,
+    otherWriterFindings,
+    dropFindings,
+    filterFindings,
+    tenantFindings,
+  ];
+  return finders.flatMap((find) => find(facts, target));
+}
+
+/** A running forward knows its targets better than this process' configuration does. */
+export function targetNames({ instances, config }: Facts): readonly string[] {
+  const reported = seriesOf(instances, 'tandem_forward_claimed_partitions').flatMap(
+    ({ labels }) => labels['target'] ?? [],
+  );
+  return [...new Set(reported.length > 0 ? reported : config.forward.targets.map(({ name }) => name))].sort();
+}
+
+function configOf({ config }: Facts, target: string): TargetConfig | undefined {
+  return config.forward.targets.find(({ name }) => name === target);
 }
 
 /** The figures are in the remedy, because the problem can become the verdict, which must not keep changing. */
@@ -31,27 +56,24 @@ export function lossFindings({ instances }: Facts, target: string): readonly Fin
     ? ['Damage to the log, or retention,', CHECK_DAMAGE]
     : ['Retention', `Fix the cause of the lag, and raise ${RAISE_RETENTION}.`];
   return [
-    {
-      health: 'failing',
-      problem: `${cause} has removed samples that had not reached ${target}.`,
-      remedy: `It has lost ${count}, ${range}. ${remedy}`,
-      link: '#/system',
-    },
+    failing(
+      `${cause} has removed samples that had not reached ${target}.`,
+      `It has lost ${count}, ${range}. ${remedy}`,
+    ),
   ];
 }
 
 /** A hosted store may drop old samples without saying so, so only the lag shows the loss. */
-export function ageLimitFindings({ instances, configured }: Facts, target: string): readonly Finding[] {
-  const limit = configured.ageLimits.get(target);
-  const lags = seriesOf(instances, 'tandem_forward_lag_seconds', { target });
+function ageLimitFindings(facts: Facts, target: string): readonly Finding[] {
+  const config = configOf(facts, target);
+  const limit = config && ageLimitOf(config);
+  const lags = seriesOf(facts.instances, 'tandem_forward_lag_seconds', { target });
   if (limit === undefined || lags.every(({ value }) => value * 1000 <= limit.maxAgeMs)) return [];
   return [
-    {
-      health: 'failing',
-      problem: `Target ${target} will have a gap: ${limit.text}, and it is further behind.`,
-      remedy: 'Fix the cause of the lag. Only another store can still take these samples, with "tandem replay".',
-      link: '#/system',
-    },
+    failing(
+      `Target ${target} will have a gap: ${limit.text}, and it is further behind.`,
+      'Fix the cause of the lag. Only another store can still take these samples, with "tandem replay".',
+    ),
   ];
 }
 
@@ -75,17 +97,15 @@ const SECOND_WRITER =
   ' The store already has newer or other samples of these series. If that goes on, something else writes them too, such as a second Tandem with a log of its own, or a replica directly.';
 
 /** Ingest finds the other Tandem by its metrics, where the senders scrape those. */
-export function otherWriterFindings({ instances }: Facts, target: string): readonly Finding[] {
+function otherWriterFindings({ instances }: Facts, target: string): readonly Finding[] {
   const found = seriesOf(instances, 'tandem_ingest_other_writer', { target });
   if (found.length === 0) return [];
   const all = (label: string): string => listed(found.map(({ labels }) => labels[label] ?? ''));
   return [
-    {
-      health: 'failing',
-      problem: `A second Tandem with a log of its own also writes to ${target}, which gets samples and rule results twice.`,
-      remedy: `It runs at ${all('other')}, and also takes the samples of ${all('cluster')}. Stop one of the two. To survive the loss of a machine, let both share a log on Kafka.`,
-      link: '#/system',
-    },
+    failing(
+      `A second Tandem with a log of its own also writes to ${target}, which gets samples and rule results twice.`,
+      `It runs at ${all('other')}, and also takes the samples of ${all('cluster')}. Stop one of the two. To survive the loss of a machine, let both share a log on Kafka.`,
+    ),
   ];
 }
 
@@ -95,12 +115,6 @@ export function dropFindings({ instances }: Facts, target: string): readonly Fin
     seriesOf(instances, name, { target, ...labels }).some(grew);
   const detail = seriesOf(instances, 'tandem_forward_refusal', { target })[0]?.labels['detail'];
   const answer = detail === undefined ? '' : `${IS_TAKEN.test(detail) ? SECOND_WRITER : ''} Its answer is: ${detail}`;
-  const failing = (problem: string, remedy: string): Finding => ({
-    health: 'failing',
-    problem,
-    remedy,
-    link: '#/system',
-  });
   const isPartial = lately('tandem_forward_unconfirmed_samples_total');
   const takesSome = lately('tandem_forward_samples_total');
   // A store that refuses a request may still keep a part of it, and few say so.
@@ -116,7 +130,7 @@ export function dropFindings({ instances }: Facts, target: string): readonly Fin
   if (!isPartial || (!takesSome && findings.length > 0)) return findings;
   const problem = `Samples for ${target} may be missing, because requests were refused in part.`;
   const remedy = `The store does not say how much it kept, so tandem_forward_unconfirmed_samples_total is an upper bound.${answer}`;
-  return [...findings, { health: 'warning', problem, remedy, link: '#/system' }];
+  return [...findings, warning(problem, remedy)];
 }
 
 /** For each kind of what forward sets aside: what happens, and what to do. */
@@ -134,7 +148,7 @@ const ASIDE = [
 ] as const;
 
 /** Names what a target will not take, in its own words. The names are in the remedy, because they keep changing. */
-export function asideFindings({ instances }: Facts, target: string): readonly Finding[] {
+function asideFindings({ instances }: Facts, target: string): readonly Finding[] {
   return ASIDE.flatMap(([kind, problem, remedy]): Finding[] => {
     // Several instances can report the same metric or tenant.
     const byAnswer = new Map<string, Map<string, number>>();
@@ -153,12 +167,12 @@ export function asideFindings({ instances }: Facts, target: string): readonly Fi
       });
     if (sentences.length === 0) return [];
     const named = `${remedy} ${sentences.join(' ')}`;
-    return [{ health: 'warning', problem: `Target ${target} ${problem}.`, remedy: named, link: '#/system' }];
+    return [warning(`Target ${target} ${problem}.`, named)];
   });
 }
 
 /** Relabeling or a list of tenants that leaves nothing is a mistake, although each is meant to drop samples. */
-export function filterFindings({ instances }: Facts, target: string): readonly Finding[] {
+function filterFindings({ instances }: Facts, target: string): readonly Finding[] {
   const hasSent = seriesOf(instances, 'tandem_forward_samples_total', { target }).some(({ value }) => value > 0);
   const keys = [
     ['relabeled', 'write_relabel_configs'],
@@ -168,14 +182,7 @@ export function filterFindings({ instances }: Facts, target: string): readonly F
   );
   if (hasSent || keys.length === 0) return [];
   const problem = `Target ${target} has got no sample yet, because its ${keys.join(' and ')} have left out all of them.`;
-  return [
-    {
-      health: 'warning',
-      problem,
-      remedy: 'Check that they let through what this store should have.',
-      link: '#/system',
-    },
-  ];
+  return [warning(problem, 'Check that they let through what this store should have.')];
 }
 
 /** Rules are also of use without a target, because `/federate` serves their results. */
@@ -192,11 +199,11 @@ export function noTargetFindings(targets: readonly unknown[], hasRollups: boolea
   ];
 }
 
-export function tenantFindings({ instances, configured }: Facts, target: string): readonly Finding[] {
-  const tenancy = configured.tenancies.get(target);
-  const tenants = seriesOf(instances, 'tandem_ingest_tenants').flatMap(({ labels }) => labels['user'] ?? []);
-  const merged = tenancy && mergedTenants({ tenancy }, tenants);
+function tenantFindings(facts: Facts, target: string): readonly Finding[] {
+  const config = configOf(facts, target);
+  const tenants = seriesOf(facts.instances, 'tandem_ingest_tenants').flatMap(({ labels }) => labels['user'] ?? []);
+  const merged = config && mergedTenants({ tenancy: tenancyOf(config) }, tenants);
   if (merged === undefined) return [];
   const problem = `Several tenants end up in one place at ${target}, where their equal series become one: ${listed(merged.tenants)}.`;
-  return [{ health: 'warning', problem, remedy: merged.remedy, link: '#/system' }];
+  return [warning(problem, merged.remedy)];
 }

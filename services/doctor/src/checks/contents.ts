@@ -1,0 +1,147 @@
+// The checks of what the log holds.
+import { within } from '@tandem/admin/deadline';
+import { groupBy } from '@tandem/admin/group-by';
+import { embeddedDriverOf } from '@tandem/admin/log/embedded';
+import type { Finding } from '@tandem/api/common';
+import { formatSeconds, plural } from '@tandem/api/format';
+import type { Pair } from '@tandem/api/pairs';
+import type { LogUsage } from '@tandem/log/embedded';
+import { haTopics, PairsReader, type PairsSnapshot } from '@tandem/pairs';
+
+import { withContext } from '../context.ts';
+import { findingsOf, inOrder, openToPages } from '../findings/all-findings.ts';
+import { type Facts, reportedFacts } from '../findings/facts.ts';
+import { clockFindings, instanceClockFindings } from '../findings/instances.ts';
+import { spaceFacts, spaceFindings } from '../findings/log-space.ts';
+import { notCheckedYet, uncheckedOf } from '../findings/overview.ts';
+import { examineDisk } from '../findings/stores.ts';
+import type { DoctorContext, OpenLog } from '../installation.ts';
+import { type ConsumerLag, measureLag } from '../lag/measure-lag.ts';
+import { type Check, inWords, type Outcome, runCheck } from './check.ts';
+import { measureClock } from './clock.ts';
+import { type Located, outOfSight } from './locate.ts';
+import { judgeAudit, judgeSenders, pairFindingsOn } from './pairs.ts';
+
+/** What the checks share. Each waits only for what it needs. */
+interface Seen extends Pick<Located, 'signOfLife'> {
+  readonly context: DoctorContext;
+  readonly facts: Promise<Facts>;
+  readonly pairs: Promise<PairsSnapshot>;
+  /** How far this machine's clock is ahead of the log's, if that is known. */
+  readonly offsetMs: number | undefined;
+  /** Whether the disk of the embedded log is too full or read-only. */
+  readonly refusesWrites: boolean;
+}
+
+/** By name, in the order in which they are printed. */
+export const CHECKS: Readonly<Record<string, (seen: Seen) => Promise<Outcome>>> = {
+  lag: async ({ context: { log, config, now, stopping } }) =>
+    judgeLag(await measureLag(log, config(), { now, signal: stopping })),
+  instances: async (seen) => judgeInstances(await seen.facts, seen),
+  clocks: async ({ facts, pairs, offsetMs }) =>
+    judgeClocks(await facts, offsetMs, (await pairs.catch(() => undefined))?.pairs ?? []),
+  senders: async ({ pairs }) => judgeSenders(await pairs),
+  audit: async ({ context, pairs }) => judgeAudit(context.config(), await pairs),
+  samples: async ({ facts }) => judgeSamples(await facts),
+};
+
+export async function checkContents(
+  { installation, signOfLife }: Located,
+  open: OpenLog,
+  timeoutMs: number,
+): Promise<Check[]> {
+  const { log, config } = open;
+  // Ages are measured in the log's time, so that a wrong clock here does not make everything else look late.
+  const offsetMs = await within(timeoutMs, () => measureClock(installation.instancesTopic(log), timeoutMs)).catch(
+    () => undefined,
+  );
+  const now = (): number => Date.now() - (offsetMs ?? 0);
+  const driver = embeddedDriverOf(log);
+  const refusesWrites = driver !== undefined && (await examineDisk(config, timeoutMs)).refusesWrites;
+  const checkAll = (context: DoctorContext): Promise<Check[]> => {
+    const instances = context.instances();
+    const topics = haTopics(config.stream.kafka.topic_prefix);
+    const pairs = new PairsReader({
+      log,
+      topics,
+      timeoutMs,
+      now,
+      signal: context.stopping,
+      instances: () => instances,
+    }).read();
+    const facts = instances.then((reports) => reportedFacts(config, reports));
+    const seen = { context, facts, pairs, offsetMs, signOfLife, refusesWrites };
+    const checks =
+      driver === undefined ? CHECKS : { space: async () => judgeSpace(await facts, driver.usage()), ...CHECKS };
+    return Promise.all(Object.entries(checks).map(([name, check]) => runCheck(name, timeoutMs, () => check(seen))));
+  };
+  return withContext(installation, open, checkAll, now);
+}
+
+export function judgeSpace({ config, instances }: Facts, usage: LogUsage): Outcome {
+  const summary = inWords(spaceFacts(config, usage, instances, Date.now())).join('; ');
+  return { summary, findings: spaceFindings(instances) };
+}
+
+function judgeLag(lags: readonly ConsumerLag[]): Outcome {
+  const findings = lags.flatMap(({ name, topic, seconds, cells }): readonly Finding[] => {
+    const late = cells.filter(({ health }) => health === 'warning' || health === 'failing');
+    if (late.length === 0) return [];
+    const where = `${late.length} of ${plural(cells.length, 'partition')} of ${topic}`;
+    return [
+      {
+        health: late.some(({ health }) => health === 'failing') ? 'failing' : 'warning',
+        problem: `The consumer ${name} is up to ${formatSeconds(seconds)} behind, in ${where}.`,
+        remedy: 'Check that the service runs and that nothing holds it up, before retention removes what is waiting.',
+      },
+    ];
+  });
+  const worst = [...groupBy(lags, ({ name }) => name)].map(
+    ([name, topics]) => `${name} ${formatSeconds(Math.max(...topics.map(({ seconds }) => seconds)))}`,
+  );
+  return { summary: worst.join(', '), findings };
+}
+
+/** It has every finding for which there is no other check. */
+export function judgeInstances(
+  facts: Facts,
+  { signOfLife, refusesWrites }: Pick<Seen, 'signOfLife' | 'refusesWrites'>,
+): Outcome {
+  const { instances, problem } = facts;
+  if (refusesWrites && (instances.length === 0 || instances.some(({ isSilent }) => isSilent))) {
+    return { skipped: 'they cannot report while the log’s disk refuses writes; ask their /-/ready' };
+  }
+  if (signOfLife !== undefined && problem?.kind !== 'away' && instances.length === 0) {
+    return outOfSight(
+      signOfLife,
+      problem === null ? 'no instance reports to this log' : `its reports cannot be read: ${problem.message}`,
+    );
+  }
+  if (problem === null && instances.length === 0) {
+    const remedy = 'Start "tandem up", or each service. Instances of an earlier version do not report.';
+    return { summary: 'none', findings: [{ health: 'warning', problem: 'No instance reports to this log.', remedy }] };
+  }
+  const running = instances.filter(({ isSilent }) => !isSilent);
+  const services = [...new Set(running.flatMap(({ report }) => report.services))];
+  const { space: _space, clocks: _clocks, differences, ...others } = findingsOf(facts);
+  const findings = [...inOrder(others), ...openToPages(facts), ...differences];
+  return { summary: `${running.length} running${services.length > 0 ? ` (${services.join(', ')})` : ''}`, findings };
+}
+
+/** That nothing is wrong does not mean that anything works, so this check passes only on samples that were seen. */
+function judgeSamples(facts: Facts): Outcome {
+  const unchecked = uncheckedOf(facts);
+  if (unchecked.length > 0) return { skipped: notCheckedYet(unchecked) };
+  return { summary: 'seen to arrive, be deduplicated and be taken by every target', findings: [] };
+}
+
+export function judgeClocks({ instances }: Facts, offsetMs: number | undefined, pairs: readonly Pair[]): Outcome {
+  const findings = [
+    ...clockFindings('this machine', offsetMs ?? null),
+    ...instanceClockFindings(instances),
+    ...pairFindingsOn(pairs, 'clocks'),
+  ];
+  if (offsetMs === undefined && findings.length === 0) return { skipped: 'needs an instance that reports to the log' };
+  const compared = [plural(instances.length, 'instance'), `the senders of ${plural(pairs.length, 'cluster')}`];
+  return { summary: `${offsetMs === undefined ? '' : 'this machine, '}${compared.join(' and ')}`, findings };
+}

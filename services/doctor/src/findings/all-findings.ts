@@ -1,0 +1,58 @@
+import { exposureFindings } from '@tandem/access';
+import type { Finding } from '@tandem/api/common';
+
+import { type Facts, isRunning, seriesOf } from './facts.ts';
+import { distinct, worstFirst } from './finding.ts';
+import { type Flows, judgeFlows, targetFlow } from './flows.ts';
+import {
+  differenceFindings,
+  instanceClockFindings,
+  instanceFindings,
+  logFindings,
+  restartFindings,
+  rollbackFindings,
+} from './instances.ts';
+import { spaceFindings } from './log-space.ts';
+import { metricFindings } from './metrics.ts';
+import { noTargetFindings, targetNames } from './targets.ts';
+
+type BySubject = Readonly<Record<string, readonly Finding[]>>;
+/** The subjects for which `doctor` has a check, or a place, of their own. */
+type Apart = Readonly<Record<'space' | 'differences' | 'clocks', readonly Finding[]>>;
+
+/** The one list from which the console, `top`, `doctor` and a process' log tell what is wrong. Causes come first. */
+export function findingsOf(facts: Facts, flows: Flows = judgeFlows(facts)): BySubject & Apart {
+  const { instances, config } = facts;
+  const { ingest, dedup, targets, rollup } = flows;
+  return {
+    log: logFindings(facts),
+    flows: [ingest, dedup, ...targets, rollup].flatMap((judged) => judged?.findings ?? []),
+    space: spaceFindings(instances),
+    metrics: metricFindings(facts),
+    restarts: restartFindings(instances),
+    instances: instanceFindings(facts),
+    disk: facts.diskFindings,
+    differences: [...differenceFindings(instances), ...rollbackFindings(instances, config.stream.spread)],
+    clocks: instanceClockFindings(instances),
+    // Every cluster looks silent while nothing reaches dedup.
+    pairs: [ingest, dedup].some(({ flow }) => flow.health === 'failing') ? [] : facts.pairFindings,
+    noTarget: isRunning(facts, 'dedup') ? noTargetFindings(targets, rollup !== undefined) : [],
+  };
+}
+
+export function inOrder(findings: BySubject): readonly Finding[] {
+  return worstFirst(distinct(Object.values(findings).flat()));
+}
+
+/** Returns the findings that a process can make from its own report, without reading the log. */
+export function ownFindings(facts: Facts): readonly Finding[] {
+  const targets = isRunning(facts, 'forward') ? targetNames(facts) : [];
+  const ofTargets = targets.flatMap((name) => targetFlow(facts, name).findings);
+  return [...ofTargets, ...spaceFindings(facts.instances), ...metricFindings(facts)];
+}
+
+/** This standing warning is kept apart. It would hide the verdict, and each process logs it at its start. */
+export function openToPages({ instances }: Facts): readonly Finding[] {
+  const open = seriesOf(instances, 'tandem_web_open_to_pages').filter(({ value }) => value === 1);
+  return exposureFindings(open.map(({ labels }) => labels['key'] ?? ''));
+}

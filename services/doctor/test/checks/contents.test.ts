@@ -1,0 +1,28 @@
+import { expect, test } from '@jest/globals';
+import { instanceOf } from '@tandem/admin/test/reports';
+
+import { checkOf } from '../../src/checks/check.ts';
+import { judgeClocks, judgeInstances, judgeSpace } from '../../src/checks/contents.ts';
+import { reportedFacts } from '../../src/findings/facts.ts';
+import { judgeOverview } from '../../src/findings/overview.ts';
+import { configFromText } from '../config.ts';
+
+test('each finding of the overview is in exactly one check of doctor', () => {
+  const troubled = instanceOf({
+    tandem_log_bridgeable_outage_seconds: [{ value: 60 }],
+    tandem_dedup_lease_store_up: [{ value: 0 }],
+    tandem_config_awaiting_restart: [{ labels: { key: 'stream.driver' } }],
+    tandem_web_open_to_pages: [{ labels: { key: 'web.allowed_hosts' } }],
+  });
+  const other = { ...instanceOf({}, { url: 'http://two', version: '2', notReady: ['busy'] }), clockSkewMs: 9000 };
+  const facts = reportedFacts(configFromText(''), { instances: [troubled, other], problem: null, recent: () => [] });
+  const usage = { bytes: 0, limitBytes: 1, isFull: false, freedEarlyBytes: 0, freedNeededBytes: 0, topics: [] };
+  const ofDoctor = [
+    judgeSpace(facts, usage),
+    judgeInstances(facts, { signOfLife: undefined, refusesWrites: false }),
+    judgeClocks(facts, 0, []),
+  ].flatMap((outcome) => checkOf('any', outcome).findings.map(({ problem }) => problem));
+  const ofOverview = judgeOverview(facts).findings.map(({ problem }) => problem);
+  expect(ofOverview).toHaveLength(9);
+  expect(ofDoctor.toSorted()).toEqual(ofOverview.toSorted());
+});
