@@ -3,59 +3,36 @@ import type { Claim, Log, Membership } from '@tandem/log';
 import { type SettingsScope, unescapeSegment } from '@tandem/records';
 import { classify } from '@tandem/runtime/errors';
 import type { Component } from '@tandem/runtime/lifecycle';
-import { type Logger, type Metrics, throttleLogger } from '@tandem/runtime/telemetry';
-import type { Clock } from '@tandem/runtime/time';
+import { type Metrics, throttleLogger } from '@tandem/runtime/telemetry';
 
-import { ClusterLimit, ClusterSlots } from './clusters/cluster-limit.ts';
-import { type ClusterStatus, silentPins } from './clusters/cluster-status.ts';
+import { ClusterLimit } from './clusters/cluster-limit.ts';
+import { ClusterSlots } from './clusters/cluster-slots.ts';
+import { type ClusterStatus, clusterStatus, type ShardStatus, silentPins } from './clusters/cluster-status.ts';
 import { LeaseKeeper } from './clusters/lease-keeper.ts';
-import { LeasePurge } from './clusters/lease-purge.ts';
-import type { ClaimState } from './clusters/restore-elections.ts';
+import { purgeLeases } from './clusters/lease-purge.ts';
+import type { InstanceContext } from './context.ts';
 import { DEDUP_METRICS } from './metrics.ts';
 import { suddenGains } from './output/series-growth.ts';
-import type { ClaimStatus, ClaimWorker, WorkerContext } from './partition/claim-worker.ts';
+import { type ClaimStatus, ClaimWorker, type WorkerContext } from './partition/claim-worker.ts';
 import { CommitBeat } from './partition/commit-beat.ts';
-import { type PartitionStatus, PartitionWorker } from './partition/partition-worker.ts';
+import type { PartitionProcessor } from './partition/partition-processor.ts';
 import { retryWhileUnavailable } from './retry.ts';
 import { type UnpairedStatus, unpairedStatuses } from './senders/unpaired-watch.ts';
-import type { ConfiguredSettings, PartitionSettings } from './settings/partition-settings.ts';
+import type { ConfiguredSettings } from './settings/partition-settings.ts';
 import { settingsDocument } from './settings/settings-document.ts';
-import { type DecisionSettings, type DedupSettings, type DedupTopics, electorGroup } from './settings/settings.ts';
-import { ElectorWorker } from './spread/elector-worker.ts';
-import { PartitionShards, type ShardStatus } from './spread/partition-shards.ts';
+import { type DecisionSettings, type DedupSettings, electorGroup, electsSpread } from './settings/settings.ts';
 import { timedReader } from './timed-reader.ts';
 
-export interface DedupOptions {
+export interface DedupOptions extends Omit<InstanceContext, 'reader' | 'appender' | 'metrics'> {
   readonly log: Log;
   readonly leases: LeaseStore;
-  readonly topics: DedupTopics;
   readonly settings: DedupSettings;
-  /** The unique name of this instance, which is also the owner of its leases. */
-  readonly instance: string;
-  readonly logger: Logger;
   readonly metrics: Metrics;
-  readonly clock: Clock;
-  /** Wall clock, Unix ms. */
-  readonly now: () => number;
-  /** Resolves to whether senders can deliver samples. Without it, only records make time pass. */
-  readonly isReceiving?: () => Promise<boolean>;
 }
 
-/** The service as a component of a process. */
-export interface DedupService extends Component {
-  readonly name: 'dedup';
-  /**
-   * Publishes new decision settings to the log, where they apply from their offset on. All other settings keep their
-   * initial values.
-   */
-  reload(settings: DecisionSettings): void;
-  status(): DedupStatus;
-  /** The number of series that this instance keeps track of. */
-  seriesCount(): number;
-  /** Whether this instance holds a partition of `samples`. */
-  holds(partition: number): boolean;
-  /** Returns the reason why the service is not ready, if any. A degraded instance is ready. */
-  readiness(): string | undefined;
+export interface PartitionStatus extends ClaimStatus {
+  /** The number of streams whose records are being read again. */
+  readonly catchingUp: number;
 }
 
 export interface DedupStatus {
@@ -74,19 +51,21 @@ export interface DedupStatus {
 
 /** Creates the service that elects one replica per cluster and writes its samples to `deduped` exactly once. */
 export function createDedup(options: DedupOptions): DedupService {
-  return new Dedup(options);
+  return new DedupService(options);
 }
 
-class Dedup implements DedupService {
+/** The service as a component of a process. */
+export class DedupService implements Component {
   readonly name = 'dedup';
   readonly #options: DedupOptions;
   readonly #context: WorkerContext;
-  readonly #leasePurge: LeasePurge;
-  readonly #workers = new Set<PartitionWorker<PartitionShards>>();
+  readonly #workers = new Set<ClaimWorker>();
+  readonly #stopped = new AbortController();
+  /** The loops that end with `#stopped`. */
+  readonly #background: Promise<void>[] = [];
+  readonly #memberships: Membership[] = [];
   #configured: ConfiguredSettings;
-  readonly #electors = new Set<ElectorWorker>();
-  #memberships: readonly Membership[] = [];
-  #phase: 'new' | 'running' | 'stopped' = 'new';
+  #isRunning = false;
 
   constructor(options: DedupOptions) {
     this.#options = options;
@@ -95,106 +74,69 @@ class Dedup implements DedupService {
     const logger = throttleLogger(options.logger, { now: options.now });
     const metrics = options.metrics.instruments(DEDUP_METRICS);
     const { updateTimeoutMs, updateTimeoutJitterMs } = settings.elections;
-    const slots = new ClusterSlots({
-      reader: log,
-      appender: log,
-      held: () => [...this.#workers, ...this.#electors].map((worker) => worker.held),
-      electsSpread: () => this.#electsSpread,
-      topic: topics.clusters,
-      intervalMs: updateTimeoutMs,
-      clock,
-      logger,
-    });
-    const leases = new LeaseKeeper({
-      store: options.leases,
-      owner: options.instance,
-      ttlMs: settings.leaseTtlMs,
-      renewAfterMs: updateTimeoutMs + updateTimeoutJitterMs,
-      clock,
-      logger,
-      metrics,
-    });
-    this.#leasePurge = new LeasePurge({
-      store: options.leases,
-      afterMs: () => this.#configured.settings.elections.forgetAfterMs,
-      clock,
-      logger,
-    });
+    const reader = timedReader(log, [topics.samples, topics.heartbeats]);
+    const context = { ...options, reader, appender: log, logger, metrics };
+    const renewAfterMs = updateTimeoutMs + updateTimeoutJitterMs;
+    const lease = { store: options.leases, owner: options.instance, ttlMs: settings.leaseTtlMs, renewAfterMs };
     this.#context = {
-      ...options,
-      reader: timedReader(log, [topics.samples, topics.heartbeats]),
-      appender: log,
+      ...context,
       configured: () => this.#configured,
       beat: new CommitBeat(settings, clock),
-      leases,
-      limit: new ClusterLimit({ clock, logger }),
-      logger,
-      metrics,
-      slots,
+      leases: new LeaseKeeper({ ...context, ...lease }),
+      limit: new ClusterLimit(context),
+      slots: new ClusterSlots(context, () => [...this.#workers], updateTimeoutMs),
     };
+    const forgetAfterMs = (): number => this.#configured.settings.elections.forgetAfterMs;
+    this.#background.push(purgeLeases(context, options.leases, forgetAfterMs, this.#stopped.signal));
     options.metrics.beforeRender(() => this.#collect());
     options.metrics.beforeRead(async () => {
       this.#collectGrowth();
-      await Promise.all([...this.#workers, ...this.#electors].map((worker) => worker.collectLag()));
+      await Promise.all([...this.#workers].map((worker) => worker.collectLag()));
     });
   }
 
   async start(signal: AbortSignal): Promise<void> {
-    const { clock } = this.#options;
-    const { logger } = this.#context;
-    await this.#context.slots.census.start(signal);
-    const samples = await retryWhileUnavailable(() => this.#joinSamples(), { clock, logger, signal });
-    this.#memberships = [samples];
-    if (this.#electsSpread) {
-      const heartbeats = await retryWhileUnavailable(() => this.#joinHeartbeats(), { clock, logger, signal });
-      this.#memberships = [samples, heartbeats];
-    }
+    const { slots, settings } = this.#context;
+    await slots.start(AbortSignal.any([signal, this.#stopped.signal]));
+    this.#background.push(slots.follow(this.#stopped.signal));
+    await this.#join('samples', settings.group, signal);
+    if (electsSpread(settings)) await this.#join('heartbeats', electorGroup(settings), signal);
     // A `stop` call during startup found no groups to leave.
-    if (this.#phase === 'stopped') await this.#leave();
-    else this.#phase = 'running';
+    if (this.#stopped.signal.aborted) await this.#leave();
+    this.#isRunning = true;
   }
 
-  get #electsSpread(): boolean {
-    return this.#options.settings.spread?.some(({ shards }) => shards > 1) === true;
-  }
-
-  #joinSamples(): Promise<Membership> {
-    const { topics, settings } = this.#options;
-    return this.#join(settings.group, topics.samples, (claim) =>
-      runTracked(this.#workers, new PartitionWorker(this.#context, claim, new PartitionShards())),
+  async #join(scope: SettingsScope, group: string, signal: AbortSignal): Promise<void> {
+    const { topics, metrics, logger, clock } = this.#context;
+    const onClaim = (claim: Claim): Promise<void> => {
+      const worker = new ClaimWorker(this.#context, claim, scope);
+      this.#workers.add(worker);
+      return worker.run().finally(() => this.#workers.delete(worker));
+    };
+    const onError = (error: unknown): void => {
+      metrics.claimsEnded.inc({ error: classify(error) });
+      logger.warn({ error }, 'partition or membership interrupted');
+    };
+    const request = { group, topics: [topics[scope]], onClaim, onError };
+    this.#memberships.push(
+      await retryWhileUnavailable(() => this.#options.log.join(request), { clock, logger, signal }),
     );
-  }
-
-  #joinHeartbeats(): Promise<Membership> {
-    const { topics, settings } = this.#options;
-    return this.#join(electorGroup(settings), topics.heartbeats, (claim) =>
-      runTracked(this.#electors, new ElectorWorker(this.#context, claim)),
-    );
-  }
-
-  #join(group: string, topic: string, onClaim: (claim: Claim) => Promise<void>): Promise<Membership> {
-    return this.#options.log.join({
-      group,
-      topics: [topic],
-      onClaim,
-      onError: (error) => {
-        this.#context.metrics.claimsEnded.inc({ error: classify(error) });
-        this.#context.logger.warn({ error }, 'partition or membership interrupted');
-      },
-    });
   }
 
   async stop(): Promise<void> {
-    this.#phase = 'stopped';
+    this.#stopped.abort();
     await this.#leave();
     await this.#context.leases.stop();
-    await this.#leasePurge.stop();
-    await this.#context.slots.census.stop();
+    await Promise.all(this.#background);
   }
 
+  /**
+   * Publishes new decision settings to the log, where they apply from their offset on. All other settings keep their
+   * initial values.
+   */
   reload(settings: DecisionSettings): void {
     this.#configured = this.#toConfigured(settings, true);
-    for (const worker of [...this.#workers, ...this.#electors]) worker.offerSettings();
+    for (const worker of this.#workers) worker.offerSettings();
   }
 
   #toConfigured(settings: DecisionSettings, isReload: boolean): ConfiguredSettings {
@@ -203,82 +145,76 @@ class Dedup implements DedupService {
   }
 
   async #leave(): Promise<void> {
-    const memberships = this.#memberships;
-    this.#memberships = [];
-    await Promise.all(memberships.map((membership) => membership.leave()));
+    await Promise.all(this.#memberships.splice(0).map((membership) => membership.leave()));
   }
 
+  /** Returns the workers of one input topic, by partition. */
+  #workersOf(scope: SettingsScope): readonly ClaimWorker[] {
+    return [...this.#workers].filter((worker) => worker.scope === scope).sort((a, b) => a.partition - b.partition);
+  }
+
+  get #processors(): readonly PartitionProcessor[] {
+    return this.#workersOf('samples').flatMap(({ samples }) => samples ?? []);
+  }
+
+  /** Whether this instance holds a partition of `samples`. */
   holds(partition: number): boolean {
-    return [...this.#workers].some(({ status }) => status.partition === partition);
+    return this.#workersOf('samples').some((worker) => worker.partition === partition);
   }
 
+  /** The number of series that this instance keeps track of. */
   seriesCount(): number {
-    return [...this.#workers].reduce((sum, { state }) => sum + (state?.index.size ?? 0), 0);
+    return sum(this.#processors.map(({ state }) => state.index.size));
   }
 
   status(): DedupStatus {
-    const workers = [...this.#workers].sort((a, b) => a.status.partition - b.status.partition);
-    const clusters = [...workers, ...this.#electors].flatMap((worker) => worker.clusters);
+    const workers = this.#workersOf('samples');
+    const electors = this.#workersOf('heartbeats');
+    const clusters = [...workers, ...electors].flatMap((worker) =>
+      worker.clusters.map((cluster) => clusterStatus(worker.partition, cluster)),
+    );
     return {
       instance: this.#options.instance,
-      partitions: workers.map(({ status }) => status),
-      electors: Array.from(this.#electors, ({ status }) => status).sort((a, b) => a.partition - b.partition),
+      partitions: workers.map(({ status, samples }) => {
+        return { ...status, catchingUp: samples?.merges.all.filter(({ isReading }) => isReading).length ?? 0 };
+      }),
+      electors: electors.map(({ status }) => status),
       clusters,
-      shards: workers.flatMap(({ state, status, external }) =>
-        state === undefined ? [] : external.statuses(status.partition, state.streams),
-      ),
-      senders: workers.flatMap(({ state, status }) =>
-        state === undefined ? [] : unpairedStatuses(status.partition, state.senders),
+      shards: this.#processors.flatMap(({ shardStatuses }) => shardStatuses),
+      senders: workers.flatMap(({ partition, samples }) =>
+        samples ? unpairedStatuses(partition, samples.state.senders) : [],
       ),
       degraded: [
         ...this.#context.leases.degraded,
         ...this.#context.limit.degraded,
         ...silentPins(clusters),
-        ...this.#foreignSettings(),
-        ...waitingNote(workers.reduce((sum, worker) => sum + worker.external.waitingLong, 0)),
+        ...foreignNote(workers, ''),
+        ...foreignNote(electors, ' of heartbeats'),
+        ...waitingNote(sum(this.#processors.map(({ shards }) => shards.waiting.long))),
       ],
     };
   }
 
-  /** Describes the partitions whose active settings differ from this instance's configuration. */
-  #foreignSettings(): readonly string[] {
-    const { samples, heartbeats } = this.#foreignPartitions();
-    const message = "use settings that differ from this instance's configuration";
-    return [
-      ...(samples.length === 0 ? [] : [`partitions ${samples.join(', ')} ${message}`]),
-      ...(heartbeats.length === 0 ? [] : [`partitions ${heartbeats.join(', ')} of heartbeats ${message}`]),
-    ];
-  }
-
-  #foreignPartitions(): Readonly<Record<SettingsScope, readonly number[]>> {
-    const { hash } = this.#configured;
-    const isForeign = (activeSettings: PartitionSettings | undefined): boolean =>
-      activeSettings !== undefined && activeSettings.newest.hash !== hash;
-    const samples = [...this.#workers].filter(({ state }) => isForeign(state?.activeSettings));
-    const heartbeats = [...this.#electors].filter(({ state }) => isForeign(state?.activeSettings));
-    const partitionOf = ({ status }: ClaimWorker<ClaimState>): number => status.partition;
-    return { samples: samples.map(partitionOf), heartbeats: heartbeats.map(partitionOf) };
-  }
-
+  /** Returns the reason why the service is not ready, if any. A degraded instance is ready. */
   readiness(): string | undefined {
-    if (this.#phase === 'running') return undefined;
-    return this.#phase === 'new' ? 'dedup has not joined its group yet' : 'dedup has stopped';
+    if (this.#stopped.signal.aborted) return 'dedup has stopped';
+    return this.#isRunning ? undefined : 'dedup has not joined its group yet';
   }
 
   #collect(): void {
     const { metrics, leases } = this.#context;
-    const indexes = Array.from(this.#workers, ({ state }) => state?.index);
-    metrics.claims.set(this.#workers.size);
-    const foreign = this.#foreignPartitions();
-    metrics.settingsForeign.set(foreign.samples.length + foreign.heartbeats.length);
+    const processors = this.#processors;
+    const merges = processors.flatMap((processor) => processor.merges.all);
+    metrics.claims.set(this.#workersOf('samples').length);
+    metrics.settingsForeign.set([...this.#workers].filter(({ hasForeignSettings }) => hasForeignSettings).length);
     metrics.series.set(this.seriesCount());
-    const merges = [...this.#workers].flatMap((worker) => worker.merges);
-    metrics.seriesBytes.set([...indexes, ...merges].reduce((sum, part) => sum + (part?.memoryBytes ?? 0), 0));
+    const parts = [...processors.map(({ state }) => state.index), ...merges];
+    metrics.seriesBytes.set(sum(parts.map(({ memoryBytes }) => memoryBytes)));
     metrics.seamsOpen.set(merges.filter(({ isReading }) => isReading).length);
     metrics.fillsOpen.set(merges.filter(({ state }) => state.fill !== undefined).length);
     metrics.standbysRead.set(merges.filter(({ readsStandbys }) => readsStandbys).length);
     this.#collectClusters();
-    metrics.waitingShards.set(Array.from(this.#workers).reduce((sum, worker) => sum + worker.external.waiting, 0));
+    metrics.waitingShards.set(sum(processors.map(({ shards }) => shards.waiting.all)));
     metrics.leasesHeld.set(leases.counts.held);
     metrics.leaseQueue.set(leases.counts.queued);
   }
@@ -286,7 +222,7 @@ class Dedup implements DedupService {
   #collectGrowth(): void {
     const { suddenGrowth } = this.#context.metrics;
     suddenGrowth.reset();
-    const streams = [...this.#workers].flatMap(({ state }) => [...(state?.index.growths() ?? [])]);
+    const streams = this.#processors.flatMap(({ state }) => [...state.index.growths()]);
     for (const [clusterId, gain] of suddenGains(streams)) {
       const [user = '', cluster = ''] = clusterId.split('/').map(unescapeSegment);
       suddenGrowth.set({ user, cluster }, gain);
@@ -310,14 +246,14 @@ class Dedup implements DedupService {
   }
 }
 
-/** Runs a worker and keeps it in the set until it ends. */
-async function runTracked<W extends { run(): Promise<void> }>(workers: Set<W>, worker: W): Promise<void> {
-  workers.add(worker);
-  try {
-    await worker.run();
-  } finally {
-    workers.delete(worker);
-  }
+function sum(counts: readonly number[]): number {
+  return counts.reduce((a, b) => a + b, 0);
+}
+
+function foreignNote(workers: readonly ClaimWorker[], ofTopic: string): readonly string[] {
+  const partitions = workers.filter(({ hasForeignSettings }) => hasForeignSettings).map(({ partition }) => partition);
+  if (partitions.length === 0) return [];
+  return [`partitions ${partitions.join(', ')}${ofTopic} use settings that differ from this instance's configuration`];
 }
 
 function waitingNote(shards: number): readonly string[] {

@@ -1,12 +1,11 @@
 export { type ClusterStatus } from './clusters/cluster-status.ts';
-export { createDedup, type DedupOptions, type DedupService, type DedupStatus } from './dedup.ts';
+export { createDedup, type DedupOptions, type DedupService, type DedupStatus, type PartitionStatus } from './dedup.ts';
 export { DEDUP_METRICS } from './metrics.ts';
-export { readOpenLedger, type OpenLedger } from './output/ledger-records.ts';
+export { readOpenLedger, type OpenLedger } from './output/ledger.ts';
 export { Tally, type TallyRow } from './output/tally.ts';
 export { readCommand, type ReceivedCommand } from './partition/operator-commands.ts';
-export { type PartitionStatus } from './partition/partition-worker.ts';
-export { type ClusterName, judgedRecord } from './replica-record.ts';
-export { labelProblems, labelsOfTenants, replicaLabelsOfTenants, type LabelsOf } from './settings/label-keys.ts';
+export { type ClusterName, judgedHeartbeat, judgedRecord } from './replica-record.ts';
+export { labelProblems, labelsOfTenants, replicaLabelsOfTenants, type LabelsOf } from './settings/labels.ts';
 export { fillSettingsResolver, outOfOrderResolver } from './settings/output-settings.ts';
 export { type StoredSettings } from './settings/partition-settings.ts';
 export { dedupSection, dedupSettings, type DedupConfig, type DedupEnvironment } from './settings/section.ts';
@@ -19,4 +18,3 @@ export {
   type DedupSettings,
   type DedupTopics,
 } from './settings/settings.ts';
-export { judgedHeartbeat } from './spread/elector-state.ts';

@@ -1,5 +1,5 @@
 import { type LogRecord, TextCache } from '@tandem/log';
-import { clusterIdOf, type SamplesHeaders } from '@tandem/records';
+import { clusterIdOf, type Heartbeat, type SamplesHeaders } from '@tandem/records';
 
 import { isElectable } from './election/cluster-state.ts';
 import type { JudgedRecord } from './election/election-table.ts';
@@ -44,4 +44,21 @@ export function judgedRecord(
   const sizeBytes = headers.snappyBytes ?? value?.length ?? 0;
   const sent = { replica: pair.replica, isResumed: headers.resumed === true, isUnordered: headers.unordered === true };
   return { tenant, clusterId, timestampMs, samples, sizeBytes, upSamples, downSamples, ...sent, ...span };
+}
+
+/**
+ * Converts a heartbeat into the election input for the records that it summarizes.
+ *
+ * @param timestampMs the partition's clock at the heartbeat, Unix ms
+ */
+export function judgedHeartbeat(
+  { value }: Pick<LogRecord, 'value'>,
+  heartbeat: Heartbeat,
+  timestampMs: number,
+): JudgedRecord {
+  const { tenant, replica, samples, upSamples, downSamples, minTimestampMs, maxTimestampMs } = heartbeat;
+  const clusterId = clusterIdOf(tenant, heartbeat.cluster);
+  const sizeBytes = value?.length ?? 0;
+  const span = minTimestampMs === null || maxTimestampMs === null ? {} : { minTimestampMs, maxTimestampMs };
+  return { tenant, clusterId, replica, timestampMs, ...span, samples, sizeBytes, upSamples, downSamples };
 }

@@ -1,13 +1,11 @@
 import type { LeaseClaim } from '@tandem/leases';
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
 import {
+  type Barrier,
   type Cluster,
   clusterIdOf,
   clusterKey,
   clusterRecord,
-  electionRecord,
-  forgottenKey,
-  forgottenRecord,
   HEADER,
   headersOf,
   readHeader,
@@ -20,8 +18,7 @@ import { decodeMerge, encodeMerge, type StoredMerge } from '../merge/stored-merg
 import type { StreamState } from '../merge/stream.ts';
 import type { ClusterName, SourcePosition } from '../replica-record.ts';
 import type { SenderReport } from '../senders/sender-watch.ts';
-import type { SettingsSource } from '../settings/settings-records.ts';
-import type { DedupTopics } from '../settings/settings.ts';
+import type { ShardName } from '../spread/shard-records.ts';
 import { decodeLives, encodeLives } from './stored-lives.ts';
 
 /** A cluster as read from the `clusters` topic. */
@@ -41,7 +38,7 @@ export interface StoredCluster extends ClusterName {
 export interface WrittenCluster extends Omit<StoredCluster, 'sourceOffset' | 'shards' | 'merge'> {
   /** A spread cluster has none, because each shard is merged by itself. */
   readonly merge?: StreamState | undefined;
-  readonly shards?: number;
+  readonly shards?: number | undefined;
   /** How far it is complete while it is behind, Unix ms. The shards of a spread cluster have their own. */
   readonly behindMs?: number | undefined;
   /** The current failover timeout, or `null` when vacant. It is informational and is not read back. */
@@ -50,25 +47,18 @@ export interface WrittenCluster extends Omit<StoredCluster, 'sourceOffset' | 'sh
   readonly verdicts: readonly SenderReport[];
 }
 
-/** Encodes an election for the `elections` topic. */
-export function electionOutput(
-  topic: string,
-  name: ClusterName,
-  election: Election,
+/** Returns the fields in which an election and a barrier name the previous replica and the record that caused them. */
+export function causeFields(
+  previous: Election['previous'],
   source: SourcePosition,
-): OutgoingRecord {
-  const { previous, detail = null } = election;
-  const record = electionRecord.encode({
-    ...name,
-    ...election,
-    detail,
+): Omit<Barrier, keyof ShardName | keyof Election> {
+  return {
     previousReplica: previous?.replica ?? null,
     previousReceivedAtMs: previous?.receivedAtMs ?? null,
     previousHighTimestampMs: previous?.highTimestampMs ?? null,
     sourcePartition: source.partition,
     sourceOffset: source.offset,
-  });
-  return { topic, partition: source.partition, key: clusterKey(name.tenant, name.cluster), ...record };
+  };
 }
 
 /** Encodes a cluster's state for the `clusters` topic. */
@@ -145,22 +135,4 @@ function toClusterState(stored: Cluster, replicas: Replicas): ClusterState {
 export function leaseOf(name: ClusterName, state: ElectedState, owner: string): LeaseClaim {
   const { replica, epoch, electedAtMs, receivedAtMs } = state;
   return { cluster: clusterIdOf(name.tenant, name.cluster), replica, epoch, owner, electedAtMs, receivedAtMs };
-}
-
-/** Returns the tombstone that deletes a cluster from `clusters`. */
-export function tombstoneOutput(
-  { clusters }: Pick<DedupTopics, 'clusters'>,
-  { tenant, cluster }: ClusterName,
-  partition: number,
-): OutgoingRecord {
-  return { topic: clusters, partition, key: clusterKey(tenant, cluster), value: null };
-}
-
-/** Encodes the highest epoch among a partition's forgotten clusters. */
-export function forgottenOutput(
-  { clusters }: Pick<DedupTopics, 'clusters'>,
-  epoch: number,
-  { of, partition }: SettingsSource,
-): OutgoingRecord {
-  return { topic: clusters, partition, key: forgottenKey(of), ...forgottenRecord.encode({ epoch }) };
 }

@@ -2,8 +2,9 @@ import type { ClusterState } from '../election/cluster-state.ts';
 import { type ReplicaScore, scoresOf } from '../election/score.ts';
 import type { StreamState } from '../merge/stream.ts';
 import type { ClusterName } from '../replica-record.ts';
-import type { SenderReport, SenderWatch } from '../senders/sender-watch.ts';
-import type { ClaimState } from './restore-elections.ts';
+import type { SenderReport } from '../senders/sender-watch.ts';
+import type { ShardName } from '../spread/shard-records.ts';
+import type { WrittenCluster } from './cluster-records.ts';
 
 /** A cluster as this instance sees it. */
 export interface ClusterStatus extends ClusterName {
@@ -30,7 +31,7 @@ export interface ClusterStatus extends ClusterName {
 }
 
 /** Series that come from a standby, because the elected replica does not send them. */
-export interface FillStatus {
+interface FillStatus {
   readonly standby: string;
   readonly series: number;
   /** The number of targets that only the elected replica reports down. */
@@ -47,28 +48,30 @@ interface ReplicaStatus extends ReplicaScore, Partial<SenderReport> {
   readonly highTimestampMs?: number;
 }
 
-interface ElectedHere extends ClaimState {
-  readonly streams?: ReadonlyMap<string, StreamState>;
-  /** The shard count of each spread cluster. */
-  readonly shards?: ReadonlyMap<string, number>;
+/** A shard of a spread cluster, in a partition this instance holds. */
+export interface ShardStatus extends ShardName {
+  /** The partition of `samples`. */
+  readonly partition: number;
+  /** The epoch of the latest election that has reached the shard, or 0. */
+  readonly epoch: number;
+  /** The elected replica. Without one, records wait for an election. */
+  readonly elected?: string;
+  readonly fill?: FillStatus;
 }
 
-export function clusterStatuses(
-  partition: number,
-  { elections, names, streams, shards }: ElectedHere,
-  watches: ReadonlyMap<string, SenderWatch>,
-): readonly ClusterStatus[] {
-  const statuses: ClusterStatus[] = [];
-  for (const { clusterId, state } of elections.entries()) {
-    const name = names.get(clusterId);
-    if (name === undefined) continue;
-    const timeoutMs = elections.failoverTimeoutMs({ tenant: name.tenant, clusterId, state });
-    const replicas = replicaStatuses(state, watches.get(clusterId)?.reports() ?? []);
-    const spread = shards?.get(clusterId);
-    const more = { ...(spread === undefined ? {} : { shards: spread }), ...fillStatus(streams?.get(clusterId)) };
-    statuses.push({ ...name, partition, ...more, epoch: state.epoch, ...electedStatus(state, timeoutMs), replicas });
-  }
-  return statuses;
+export function clusterStatus(partition: number, written: WrittenCluster): ClusterStatus {
+  const { tenant, cluster, state, shards, merge, failoverTimeoutMs, verdicts } = written;
+  const more = { ...(shards === undefined ? {} : { shards }), ...fillStatus(merge) };
+  const replicas = replicaStatuses(state, verdicts);
+  return {
+    tenant,
+    cluster,
+    partition,
+    ...more,
+    epoch: state.epoch,
+    ...electedStatus(state, failoverTimeoutMs),
+    replicas,
+  };
 }
 
 /** Describes the clusters that cannot fail over because their silent replica is pinned. */

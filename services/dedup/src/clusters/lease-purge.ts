@@ -1,50 +1,25 @@
 import type { LeaseStore } from '@tandem/leases';
-import type { Logger } from '@tandem/runtime/telemetry';
-import type { Clock } from '@tandem/runtime/time';
+import { sleep } from '@tandem/runtime/time';
 
-interface LeasePurgeOptions {
-  readonly store: Pick<LeaseStore, 'purge'>;
-  /** Returns how long ago a lease must have expired to be removed. 0 disables purging. */
-  readonly afterMs: () => number;
-  readonly clock: Clock;
-  readonly logger: Logger;
-}
+import type { InstanceContext } from '../context.ts';
 
 const FIRST_AFTER_MS = 60_000;
 const INTERVAL_MS = 3_600_000;
 
-/** Periodically removes long-expired leases of any owner. Leases are informational, so this bypasses the log. */
-export class LeasePurge {
-  readonly #options: LeasePurgeOptions;
-  #cancel: () => void = () => undefined;
-  #purging: Promise<void> = Promise.resolve();
-  #stopped = false;
-
-  constructor(options: LeasePurgeOptions) {
-    this.#options = options;
-    this.#schedule(FIRST_AFTER_MS);
-  }
-
-  /** Stops purging and waits for a request in flight. */
-  async stop(): Promise<void> {
-    this.#stopped = true;
-    this.#cancel();
-    await this.#purging;
-  }
-
-  #schedule(delayMs: number): void {
-    if (this.#stopped) return;
-    this.#cancel = this.#options.clock.schedule(() => {
-      this.#purging = this.#purge().then(() => this.#schedule(INTERVAL_MS));
-    }, delayMs);
-  }
-
-  async #purge(): Promise<void> {
-    const { store, afterMs, logger } = this.#options;
-    const expiredForMs = afterMs();
-    if (expiredForMs === 0) return;
+/**
+ * Removes long-expired leases of any owner until the signal aborts. Leases only inform, so this bypasses the log.
+ *
+ * @param afterMs returns how long ago a lease must have expired to be removed. 0 disables purging.
+ */
+export async function purgeLeases(
+  { clock, logger }: Pick<InstanceContext, 'clock' | 'logger'>,
+  store: Pick<LeaseStore, 'purge'>,
+  afterMs: () => number,
+  signal: AbortSignal,
+): Promise<void> {
+  for (let delayMs = FIRST_AFTER_MS; await sleep(delayMs, signal, clock); delayMs = INTERVAL_MS) {
     try {
-      const leases = await store.purge(expiredForMs);
+      const leases = afterMs() === 0 ? 0 : await store.purge(afterMs());
       if (leases > 0) logger.info({ leases }, 'leases of silent clusters removed');
     } catch (error) {
       logger.warn({ error }, 'leases of silent clusters cannot be removed, retrying in an hour');

@@ -1,4 +1,4 @@
-import { type LogRecord, type PartitionSource, readToBarrier, type RecordReader } from '@tandem/log';
+import { type LogRecord, readToBarrier } from '@tandem/log';
 import {
   clusterIdOf,
   forgottenRecord,
@@ -7,116 +7,86 @@ import {
   senderId,
   senderRecord,
   settingsScope,
-  type SettingsScope,
   shardCountLookup,
+  shardRecord,
 } from '@tandem/records';
 
+import { type PartitionContext, skipUnreadable, sourceOf } from '../context.ts';
 import { vacate } from '../election/cluster-state.ts';
 import { Replicas } from '../election/replicas.ts';
 import { keyText } from '../replica-record.ts';
 import { type UnpairedSender, UnpairedSenders } from '../senders/unpaired-senders.ts';
 import type { StoredSettings } from '../settings/partition-settings.ts';
 import { decodeActiveSettings } from '../settings/settings-records.ts';
-import type { WorkSettings } from '../settings/settings.ts';
+import { readShard, type StoredShard } from '../spread/shard-records.ts';
 import { readCluster, type StoredCluster } from './cluster-records.ts';
 
+/** What `clusters` holds for a partition of one input topic. */
 export interface StoredClusters {
-  /** The clusters by id. */
+  /** The clusters that the configuration elects from this topic, by id. */
   readonly clusters: ReadonlyMap<string, StoredCluster>;
+  /** The stored settings, oldest first. An empty list means that they are unreadable. */
+  readonly changes: readonly StoredSettings[] | undefined;
+  /** The highest epoch among the forgotten clusters, or 0. */
+  readonly forgottenEpoch: number;
+  /** These two belong to `samples`. */
+  readonly shards: readonly StoredShard[];
   readonly senders: UnpairedSenders;
-  /** The stored settings of each input topic, oldest first. An empty list means that they are unreadable. */
-  readonly changes: Readonly<Partial<Record<SettingsScope, readonly StoredSettings[]>>>;
-  /** The highest epoch among the forgotten clusters of each input topic, or 0. */
-  readonly forgotten: Readonly<Record<SettingsScope, number>>;
-}
-
-/** Receives each unreadable record, which is then skipped. */
-type OnUnreadable = (topic: string, offset: number, problem: string) => void;
-
-/** Loads the kinds of state that a higher layer keeps in `clusters`. */
-export interface StateLoader {
-  /** Sees each state record and tombstone first. Returns true if it has consumed the record. */
-  load(record: LogRecord, onProblem: (problem: string) => void): boolean;
 }
 
 /** Reads a partition of `clusters` to its end. */
-export async function readClusters(
-  reader: RecordReader,
-  source: PartitionSource,
-  onUnreadable: OnUnreadable,
-  loader: StateLoader,
-): Promise<StoredClusters> {
-  const clusters = new Map<string, StoredCluster>();
-  const senders = new Map<string, UnpairedSender>();
-  const changes: Partial<Record<SettingsScope, readonly StoredSettings[]>> = {};
-  const forgotten = { samples: 0, heartbeats: 0 };
-  const apply = (record: LogRecord): void => {
-    const onProblem = (problem: string): void => onUnreadable(source.topic, record.offset, problem);
-    if (isSettings(record.headers)) {
-      changes[settingsScope(record.key)] = decodeActiveSettings(record, onProblem);
-      return;
-    }
-    if (forgottenRecord.is(record.headers)) {
-      const decoded = forgottenRecord.decode(record);
-      if (decoded.ok) forgotten[forgottenScope(record.key)] = decoded.value.epoch;
-      else onProblem(decoded.problem);
-      return;
-    }
-    if (loader.load(record, onProblem)) return;
-    const key = keyText(record.key);
-    const stored = record.value === null ? undefined : readStored(record);
-    if (typeof stored === 'string') onProblem(stored);
-    else if (stored === undefined) {
-      clusters.delete(key);
-      senders.delete(key);
-    } else if ('heardAtMs' in stored) senders.set(key, stored);
-    else clusters.set(key, stored);
-  };
+export async function readClusters(context: PartitionContext): Promise<StoredClusters> {
+  const { reader, scope, settings, signal } = context;
+  const states = new Map<string, StoredCluster | StoredShard | UnpairedSender>();
+  let changes: readonly StoredSettings[] | undefined;
+  let forgottenEpoch = 0;
+  const source = sourceOf(context, 'clusters');
   const { start } = await reader.bounds(source.topic, source.partition);
-  await readToBarrier(reader, source, start, apply);
-  source.signal.throwIfAborted();
-  return {
-    changes,
-    forgotten,
-    clusters: new Map(Array.from(clusters.values(), (entry) => [clusterIdOf(entry.tenant, entry.cluster), entry])),
-    senders: restoreUnpaired(senders.values()),
-  };
+  await readToBarrier(reader, source, start, (record) => {
+    const onProblem = (problem: string): void => skipUnreadable(context, 'clusters', record.offset, problem);
+    if (isSettings(record.headers)) {
+      if (settingsScope(record.key) === scope) changes = decodeActiveSettings(record, onProblem);
+    } else if (forgottenRecord.is(record.headers)) {
+      const decoded = forgottenRecord.decode(record);
+      if (!decoded.ok) onProblem(decoded.problem);
+      else if (forgottenScope(record.key) === scope) forgottenEpoch = decoded.value.epoch;
+    } else if (record.value === null) states.delete(keyText(record.key));
+    else {
+      const stored = readState(record);
+      if (typeof stored === 'string') onProblem(stored);
+      else states.set(keyText(record.key), stored);
+    }
+  });
+  signal.throwIfAborted();
+  const shardsOf = shardCountLookup(settings.spread ?? []);
+  const clusters = new Map<string, StoredCluster>();
+  const shards: StoredShard[] = [];
+  const senders = new UnpairedSenders();
+  for (const stored of states.values()) {
+    if ('heardAtMs' in stored) senders.restore(senderId(stored.tenant, stored.cluster, stored.replica), stored);
+    else if ('shard' in stored) shards.push(stored);
+    else {
+      const isSpread = shardsOf(stored.tenant, stored.cluster) > 1;
+      // An earlier version kept a forgotten cluster, with epoch 0, until it had read its seams.
+      if (isSpread !== (scope === 'heartbeats') || (!isSpread && stored.state.epoch === 0)) continue;
+      clusters.set(
+        clusterIdOf(stored.tenant, stored.cluster),
+        stored.shards > 1 === isSpread ? stored : vacated(stored),
+      );
+    }
+  }
+  return { clusters, changes, forgottenEpoch, shards, senders };
 }
 
-/** Decodes a cluster or a sender, or returns an error message. */
-function readStored(record: LogRecord): StoredCluster | UnpairedSender | string {
+/** Decodes a cluster, a shard or a sender, or returns an error message. */
+function readState(record: LogRecord): StoredCluster | StoredShard | UnpairedSender | string {
+  if (shardRecord.is(record.headers)) return readShard(record);
   if (!senderRecord.is(record.headers)) return readCluster(record);
   const decoded = senderRecord.decode(record);
   return decoded.ok ? decoded.value : decoded.problem;
 }
 
-function restoreUnpaired(stored: Iterable<UnpairedSender>): UnpairedSenders {
-  const senders = new UnpairedSenders();
-  for (const sender of stored) senders.restore(senderId(sender.tenant, sender.cluster, sender.replica), sender);
-  return senders;
-}
-
-/**
- * Selects the clusters that the configuration elects from one topic. A cluster that was stored for the other topic
- * becomes vacant and keeps only its epoch.
- */
-export function electedFrom(
-  topic: SettingsScope,
-  clusters: ReadonlyMap<string, StoredCluster>,
-  { spread = [] }: Pick<WorkSettings, 'spread'>,
-): ReadonlyMap<string, StoredCluster> {
-  const shardsOf = shardCountLookup(spread);
-  const elected = new Map<string, StoredCluster>();
-  for (const [clusterId, stored] of clusters) {
-    const isSpread = shardsOf(stored.tenant, stored.cluster) > 1;
-    if (isSpread !== (topic === 'heartbeats')) continue;
-    // An earlier version kept a forgotten cluster, with epoch 0, until it had read its seams.
-    if (!isSpread && stored.state.epoch === 0) continue;
-    elected.set(clusterId, stored.shards > 1 === isSpread ? stored : vacated(stored));
-  }
-  return elected;
-}
-
+/** A cluster that was stored for the other topic becomes vacant and keeps only its epoch. */
 function vacated(stored: StoredCluster): StoredCluster {
   const replicas = new Replicas();
   const merge = { replicas, historyMs: Infinity, fill: undefined };

@@ -1,15 +1,8 @@
 import type { MergeReason } from '@tandem/records';
-import {
-  compressAs,
-  encodingOf,
-  inflate,
-  SampleIndexFilter,
-  staleMarkers,
-  throwIfNoMemory,
-} from '@tandem/remote-write';
+import { compressAs, encodingOf, staleMarkers } from '@tandem/remote-write';
 
-import { BodyRewriter } from '../output/body-rewriter.ts';
-import { writeDeduped } from '../output/deduped-output.ts';
+import { readBody } from '../output/bodies.ts';
+import { bodyOf, writeDeduped, writeWaited } from '../output/deduped-output.ts';
 import type { Origin } from '../output/emitted-targets.ts';
 import { tallyKeyOf } from '../output/tally.ts';
 import type { ReplicaRecord } from '../replica-record.ts';
@@ -102,57 +95,32 @@ export class Emission {
   }
 
   #write(entry: ReplicaRecord, selection: Selection): boolean {
-    return selection.markers.size > 0 ? this.#writeMarkers(entry, selection) : this.#writeSamples(entry, selection);
-  }
-
-  #writeSamples(entry: ReplicaRecord, { positions, origin, reason, isCaughtUp }: Selection): boolean {
-    const { options, reader, transaction, offset } = this.#moment;
-    const { record, headers } = entry;
-    positions.sort((a, b) => a - b);
-    const body = new BodyRewriter(options.settings).rewrite({
-      protocol: headers.protocol,
-      value: record.value ?? new Uint8Array(),
-      replicaLabel: reader.replicaLabelOf(entry),
-      series: new SampleIndexFilter(true, positions),
-      onlyKept: true,
-    });
-    if (!body.ok) return false;
-    const { epoch, seenMs } = origin;
-    const emitted = { headers, epoch, seenMs, reason, fill: isCaughtUp ? undefined : offset };
-    for (const part of body.parts) writeDeduped(options, transaction, record, { ...emitted, part });
-    const samples = body.keptSamples;
-    if (isCaughtUp)
-      transaction.tally.count(tallyKeyOf(record, headers, epoch), { emitted: samples, caughtUp: samples });
-    else transaction.tally.count(tallyKeyOf(record, headers), { emitted: samples, filled: samples });
-    return true;
+    if (selection.markers.size > 0) return this.#writeMarkers(entry, selection);
+    const { options, transaction, offset } = this.#moment;
+    const { positions, origin, reason, isCaughtUp } = selection;
+    const how = { epoch: origin.epoch, seenMs: origin.seenMs, reason, fill: isCaughtUp ? undefined : offset };
+    return writeWaited(options, transaction, entry, positions, how);
   }
 
   /** Writes the stale markers that no replica has: for a dead one, or for series that the new source never had. */
   #writeMarkers(entry: ReplicaRecord, { markers: waiting, origin, reason }: Selection): boolean {
-    const { options, reader, stream, view, transaction, offset } = this.#moment;
-    const value = entry.record.value ?? new Uint8Array();
+    const { options, stream, view, transaction, offset } = this.#moment;
+    const body = bodyOf(options, entry);
     const markerOf = (high: number, low: number): number | undefined => {
       const row = view.table.find(high, low);
       const timestampMs = waiting.get(row);
       waiting.delete(row);
       return timestampMs;
     };
-    const protocol = entry.headers.protocol === '1.0' ? 'v1' : 'v2';
-    const inflated = inflate(value, options.settings.maxDecodedBytes, (data) =>
-      staleMarkers(protocol, data, { replicaLabel: reader.replicaLabelOf(entry), markerOf }),
+    const result = readBody(body, options.settings, (protocol, data) =>
+      staleMarkers(protocol, data, { replicaLabel: body.replicaLabel, markerOf }),
     );
-    const result = inflated.ok ? inflated.value : inflated;
-    if (!result.ok) throwIfNoMemory(result.problem);
     if (!result.ok) return false;
     const { markers, minTimestampMs, maxTimestampMs } = result;
     const { replica, epoch, seenMs } = origin;
     const { nowMs } = view.situation;
-    const part = {
-      value: compressAs(encodingOf(value), result.body),
-      samples: markers,
-      minTimestampMs,
-      maxTimestampMs,
-    };
+    const value = compressAs(encodingOf(body.value ?? new Uint8Array()), result.body);
+    const part = { value, samples: markers, minTimestampMs, maxTimestampMs };
     const headers = { ...entry.headers, pair: { cluster: stream.name.cluster, replica }, receivedAtMs: nowMs };
     const cause = { offset, key: stream.key, timestampMs: nowMs };
     writeDeduped(options, transaction, cause, { headers, epoch, seenMs, reason, part });

@@ -1,12 +1,13 @@
+import type { OutputOptions } from '../output/deduped-output.ts';
 import type { Source } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
 import type { OutputView } from './output-view.ts';
 import type { SampleReader } from './sample-reader.ts';
-import type { Stream, StreamOptions } from './stream.ts';
+import type { Stream } from './stream.ts';
 
 /** The moment at which decisions are taken. */
 export interface Moment {
-  readonly options: StreamOptions;
+  readonly options: OutputOptions;
   readonly stream: Stream;
   readonly elected: Source;
   readonly view: OutputView;

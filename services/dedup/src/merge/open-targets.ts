@@ -3,12 +3,13 @@ import { isUpKey, parseScrapes, type RunScrapes, type TargetRuns } from '@tandem
 
 import { arrivalMs, isTakenBack, setsClockBack } from '../log-time.ts';
 import type { BodySamples } from '../output/body-samples.ts';
+import type { OutputOptions } from '../output/deduped-output.ts';
 import type { ReplicaRecord } from '../replica-record.ts';
 import { OpenTarget } from './open-target.ts';
 import { type Listed, Piece, type Run, SAMPLE_BYTES } from './piece.ts';
 import type { SampleReader } from './sample-reader.ts';
 import { isBacklog, overtakenMs, type Situation } from './situation.ts';
-import { entryIn, offsetBefore, type OffsetRange, readSlices, type Stream, type StreamOptions } from './stream.ts';
+import { entryIn, offsetBefore, type OffsetRange, readSlices, type Stream } from './stream.ts';
 
 /** The open targets of a stream keep at most this many samples. */
 const MAX_SAMPLES = 1 << 25;
@@ -23,7 +24,7 @@ export class OpenTargets {
   readonly all = new Map<number, OpenTarget>();
   /** The oldest timestamp that was read since the caller last reset this, Unix ms. */
   oldestMs = Infinity;
-  readonly #options: StreamOptions;
+  readonly #options: OutputOptions;
   readonly #stream: Stream;
   readonly #reader: SampleReader;
   readonly #fillsUp: boolean;
@@ -32,7 +33,7 @@ export class OpenTargets {
   #listedFromMs = Infinity;
   #samples = 0;
 
-  constructor(options: StreamOptions, stream: Stream, reader: SampleReader, fillsUp: boolean) {
+  constructor(options: OutputOptions, stream: Stream, reader: SampleReader, fillsUp: boolean) {
     this.#fillsUp = fillsUp;
     this.#options = options;
     this.#stream = stream;

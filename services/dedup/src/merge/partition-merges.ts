@@ -2,23 +2,15 @@ import type { LogRecord } from '@tandem/log';
 import type { SamplesHeaders } from '@tandem/records';
 
 import type { Replicas } from '../election/replicas.ts';
-import type { RecordFilter } from '../output/record-filter.ts';
 import type { Source } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
 import type { WatermarkHold } from '../output/watermark.ts';
 import { keyText } from '../replica-record.ts';
-import { type FillChoices, type FillSettingsOf, fillSettingsResolver } from '../settings/output-settings.ts';
 import { SampleReader } from './sample-reader.ts';
 import { GRACE_MS, ticksBetween } from './situation.ts';
 import { streamState } from './stored-merge.ts';
 import { type MergeOptions, type Position, StreamMerge } from './stream-merge.ts';
-import { observeRecord, type Stream, type StreamOptions, type StreamState } from './stream.ts';
-
-interface PartitionMergesOptions extends StreamOptions {
-  readonly filter: RecordFilter;
-  /** Stores a stream whose fill has changed. */
-  readonly store: (streamId: string, transaction: Transaction) => void;
-}
+import { observeRecord, type Stream, type StreamState } from './stream.ts';
 
 interface ElectionKind {
   /** Whether another replica was elected before. */
@@ -30,31 +22,13 @@ interface ElectionKind {
 /** Holds the merges of a partition's streams and gives them their ticks. */
 export class PartitionMerges {
   readonly #options: MergeOptions;
-  readonly #streams: Map<string, StreamState>;
   readonly #merges = new Map<string, StreamMerge>();
   /** The streams that an election has reached at the current record, and whether that made a seam. */
   readonly #elected = new Map<StreamMerge, boolean>();
-  #resolved: { readonly choices: FillChoices; readonly settingsOf: FillSettingsOf } | undefined;
 
-  /** @param streams the restored streams, to which it adds new ones */
-  constructor(options: PartitionMergesOptions, streams: Map<string, StreamState>) {
-    this.#streams = streams;
-    this.#options = {
-      ...options,
-      sampleReader: new SampleReader(options),
-      fillSettingsOf: (tenant, clusterId) => this.#fillSettingsOf()(tenant, clusterId),
-      onFill: (state, step, transaction) => {
-        options.store(state.stream.id, transaction);
-        const { fill, elected, stream } = state;
-        const fields = { ...stream.name, elected: elected?.replica ?? '', standby: fill?.standby ?? '' };
-        transaction.afterCommit(() => {
-          options.metrics.fills.inc({ step });
-          if (fill === undefined) options.logger.info(fields, 'fill closed');
-          else options.logger.info({ ...fields, series: fill.series, targets: fill.targets.length }, FILLED);
-        });
-      },
-    };
-    for (const state of streams.values()) this.#merges.set(state.stream.id, new StreamMerge(this.#options, state));
+  constructor(options: Omit<MergeOptions, 'sampleReader'>, restored: Iterable<StreamState>) {
+    this.#options = { ...options, sampleReader: new SampleReader(options) };
+    for (const state of restored) this.#merges.set(state.stream.id, new StreamMerge(this.#options, state));
   }
 
   get all(): readonly StreamMerge[] {
@@ -69,19 +43,14 @@ export class PartitionMerges {
   open(streamId: string, describe: () => Stream, replicas?: Replicas): StreamMerge {
     let merge = this.#merges.get(streamId);
     if (merge === undefined) {
-      merge = new StreamMerge(
-        this.#options,
-        streamState({ stream: describe(), elected: undefined }, replicas && { replicas }),
-      );
+      merge = new StreamMerge(this.#options, streamState(describe(), undefined, replicas && { replicas }));
       this.#merges.set(streamId, merge);
-      this.#streams.set(streamId, merge.state);
     }
     return merge;
   }
 
   forget(streamId: string): void {
     this.#merges.delete(streamId);
-    this.#streams.delete(streamId);
   }
 
   /** Applies an election to a stream, whose targets then continue right after the current record. */
@@ -145,15 +114,7 @@ export class PartitionMerges {
       if (lastMs !== Infinity) yield { key: keyText(state.stream.key), lastMs };
     }
   }
-
-  #fillSettingsOf(): FillSettingsOf {
-    const choices = this.#options.state.activeSettings.current;
-    if (this.#resolved?.choices !== choices) this.#resolved = { choices, settingsOf: fillSettingsResolver(choices) };
-    return this.#resolved.settingsOf;
-  }
 }
-
-const FILLED = 'series that the elected replica does not send are filled from a standby';
 
 function tickAll(merges: readonly StreamMerge[], position: Position, from = 0): Promise<void> | undefined {
   for (let at = from; at < merges.length; at++) {

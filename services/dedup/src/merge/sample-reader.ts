@@ -1,16 +1,10 @@
-import {
-  inflate,
-  listedCounters,
-  observe,
-  type SeriesTracker,
-  type TargetRuns,
-  throwIfNoMemory,
-} from '@tandem/remote-write';
+import { listedCounters, type TargetRuns } from '@tandem/remote-write';
 
+import { readBody, runsOf, walkBody } from '../output/bodies.ts';
 import { BodySamples } from '../output/body-samples.ts';
-import { runsOf } from '../output/body-targets.ts';
+import { bodyOf, type OutputOptions } from '../output/deduped-output.ts';
 import type { ReplicaRecord } from '../replica-record.ts';
-import { readStream, type Stream, type StreamOptions } from './stream.ts';
+import { readStream, type Stream } from './stream.ts';
 
 /** The newest bodies with samples of open targets stay in memory, because those are likely to be emitted soon. */
 const CACHE_BYTES = 4 * 1_048_576;
@@ -18,24 +12,23 @@ const CACHE_MS = 60_000;
 
 /** Finds and decodes the records of a partition of `samples`. */
 export class SampleReader {
-  readonly #options: StreamOptions;
+  readonly #options: OutputOptions;
   readonly #samples = new BodySamples();
   readonly #cache = new Map<number, ReplicaRecord>();
   #cachedBytes = 0;
 
-  constructor(options: StreamOptions) {
+  constructor(options: OutputOptions) {
     this.#options = options;
   }
 
   runsOf(entry: ReplicaRecord): TargetRuns {
-    const body = { headers: entry.headers, value: entry.record.value, replicaLabel: this.replicaLabelOf(entry) };
-    return runsOf(body, this.#options.settings.maxDecodedBytes);
+    return runsOf(bodyOf(this.#options, entry), this.#options.settings);
   }
 
   /** Returns a record's samples, which are valid until the next call, or `undefined` if its body is unreadable. */
   decode(entry: ReplicaRecord): BodySamples | undefined {
-    if (this.#walk(entry, this.#samples.clear())) return this.#samples;
-    const { partition, logger } = this.#options;
+    const { partition, logger, settings } = this.#options;
+    if (walkBody(bodyOf(this.#options, entry), settings, this.#samples.clear()).ok) return this.#samples;
     logger.warn({ partition, offset: entry.record.offset }, 'cannot fill holes from a record: its body is unreadable');
     return undefined;
   }
@@ -43,13 +36,13 @@ export class SampleReader {
   /** Tells for each sample of a record whether its name, its type or the header `counters` makes it a counter. */
   countersOf(entry: ReplicaRecord): readonly boolean[] {
     const counters: boolean[] = [];
-    this.#walk(entry, { advance: (_high, _low, _timestampMs, { monotonic }) => counters.push(monotonic) > 0 });
-    const { record, headers } = entry;
-    const names = headers.counters;
-    if (names === undefined || record.value === null) return counters;
-    const listed = inflate(record.value, this.#options.settings.maxDecodedBytes, (data) => listedCounters(data, names));
-    if (!listed.ok) throwIfNoMemory(listed.problem);
-    return listed.ok ? counters.map((isCounter, at) => isCounter || listed.value[at] === true) : counters;
+    const { settings } = this.#options;
+    const body = bodyOf(this.#options, entry);
+    walkBody(body, settings, { advance: (_high, _low, _timestampMs, { monotonic }) => counters.push(monotonic) > 0 });
+    const names = entry.headers.counters;
+    if (names === undefined) return counters;
+    const listed = readBody(body, settings, (_, data) => ({ ok: true as const, are: listedCounters(data, names) }));
+    return listed.ok ? counters.map((isCounter, at) => isCounter || listed.are[at] === true) : counters;
   }
 
   /** Keeps a record at hand for a while. */
@@ -80,22 +73,5 @@ export class SampleReader {
       }
       yield this.#cache.get(offset) ?? slice.find(isWanted);
     }
-  }
-
-  replicaLabelOf({ record, headers }: ReplicaRecord): string {
-    return headers.replicaLabel ?? this.#options.state.activeSettings.at(record.offset).replicaLabel;
-  }
-
-  /** Returns false for an unreadable body. */
-  #walk(entry: ReplicaRecord, series: SeriesTracker): boolean {
-    const { record, headers } = entry;
-    if (record.value === null) return false;
-    const options = { replicaLabel: this.replicaLabelOf(entry), series };
-    const inflated = inflate(record.value, this.#options.settings.maxDecodedBytes, (data) =>
-      observe(headers.protocol === '1.0' ? 'v1' : 'v2', data, options),
-    );
-    const result = inflated.ok ? inflated.value : inflated;
-    if (!result.ok) throwIfNoMemory(result.problem);
-    return result.ok;
   }
 }

@@ -3,7 +3,7 @@ import { type Cluster, HEADER, headersOf, readHeader } from '@tandem/records';
 
 import { ReplicaLife } from '../election/replica-life.ts';
 import { Replicas } from '../election/replicas.ts';
-import type { StreamState } from './stream.ts';
+import type { Stream, StreamState } from './stream.ts';
 
 /** The fields that cluster and shard records of `clusters` have for the merge. */
 type MergeFields = Pick<Cluster, 'seams' | 'fills' | 'watch'>;
@@ -82,7 +82,8 @@ export function decodeMerge(
 
 /** Creates the state of a stream, which is new unless it was stored. */
 export function streamState(
-  { stream, elected }: Pick<StreamState, 'stream' | 'elected'>,
+  stream: Stream,
+  elected: StreamState['elected'],
   { replicas = new Replicas(), historyMs = Infinity, fill }: Partial<StoredMerge> = {},
 ): StreamState {
   return { stream, elected, replicas, historyMs, fill };

@@ -2,26 +2,25 @@ import { clusterIdOf } from '@tandem/records';
 import type { TargetRuns } from '@tandem/remote-write';
 
 import { arrivalMs } from '../log-time.ts';
+import type { OutputOptions } from '../output/deduped-output.ts';
 import type { RecordFilter } from '../output/record-filter.ts';
 import type { Source } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
 import { NOTHING_HELD } from '../output/watermark.ts';
 import { keyText, type ReplicaRecord } from '../replica-record.ts';
-import type { FillSettingsOf } from '../settings/output-settings.ts';
 import { Decisions } from './decisions.ts';
 import { ElectedGate } from './elected-gate.ts';
 import { OpenTargets } from './open-targets.ts';
 import { OutputView } from './output-view.ts';
 import type { SampleReader } from './sample-reader.ts';
 import { GRACE_MS, NEW_TARGET, reachMs, situationOf } from './situation.ts';
-import type { StreamOptions, StreamState } from './stream.ts';
+import type { StreamState } from './stream.ts';
 
-export interface MergeOptions extends StreamOptions {
+export interface MergeOptions extends OutputOptions {
   readonly filter: RecordFilter;
   readonly sampleReader: SampleReader;
-  readonly fillSettingsOf: FillSettingsOf;
-  /** Reports a fill that has opened, changed or closed. */
-  readonly onFill: (state: StreamState, step: 'open' | 'extend' | 'close', transaction: Transaction) => void;
+  /** Stores a stream whose fill has changed. */
+  readonly store: (streamId: string, transaction: Transaction) => void;
 }
 
 /** A position in the partition: the merge has been given the records before `until`. */
@@ -33,6 +32,8 @@ export interface Position {
   readonly offset: number;
   readonly until: number;
 }
+
+const FILLED = 'series that the elected replica does not send are filled from a standby';
 
 /**
  * Merges the replicas of one stream, target by target (SPEC.md, "Merge"). The output is defined as if every target were
@@ -106,7 +107,7 @@ export class StreamMerge {
     if (elected === undefined) return undefined;
     const { record, headers } = entry;
     const { filter, sampleReader } = this.#options;
-    const preparing = filter.prepare(record, headers) ?? this.#prepare(elected, position);
+    const preparing = filter.prepare(entry) ?? this.#prepare(elected, position);
     if (preparing !== undefined) return preparing.then(() => this.accept(entry, position));
     const runs = sampleReader.runsOf(entry);
     const open = this.#open;
@@ -118,9 +119,10 @@ export class StreamMerge {
       isUnordered: headers.unordered === true,
     };
     const gate = open && new ElectedGate(this.#viewAt(elected, position), open, sent, elected.epoch);
-    const seenMs = replicas.get(elected.replica)?.reachedMs ?? -Infinity;
-    const context = { headers, runs, epoch: elected.epoch, gate, ...(seenMs === -Infinity ? {} : { seenMs }) };
-    const passing = filter.pass(record, position.transaction, context);
+    const reachedMs = replicas.get(elected.replica)?.reachedMs;
+    const seenMs = reachedMs === -Infinity ? undefined : reachedMs;
+    const { transaction } = position;
+    const passing = filter.pass({ record, headers, transaction, runs, epoch: elected.epoch, gate, seenMs });
     if (gate === undefined) return passing;
     const after = (): Promise<void> | undefined => this.#accepted(entry, runs, gate, position);
     return passing === undefined ? after() : passing.then(after);
@@ -306,17 +308,24 @@ export class StreamMerge {
       const targets = state.replicas.downOnlyFor(state.elected?.replica ?? '', standby);
       state.fill = { standby, series, targets, offset: before?.offset ?? offset, sinceMs: before?.sinceMs ?? nowMs };
     }
-    if (before === undefined ? state.fill !== undefined : state.fill === undefined) {
-      this.#options.onFill(state, before === undefined ? 'open' : 'close', transaction);
-    } else if ((state.fill?.targets.length ?? 0) > (before?.targets.length ?? 0)) {
-      this.#options.onFill(state, 'extend', transaction);
-    }
+    const { fill, stream, elected } = state;
+    const isExtended = (fill?.targets.length ?? 0) > (before?.targets.length ?? 0);
+    if ((before === undefined) === (fill === undefined) && !isExtended) return;
+    const { store, metrics, logger } = this.#options;
+    const step = before === undefined ? 'open' : fill === undefined ? 'close' : 'extend';
+    const fields = { ...stream.name, elected: elected?.replica ?? '', standby: fill?.standby ?? '' };
+    store(stream.id, transaction);
+    transaction.afterCommit(() => {
+      metrics.fills.inc({ step });
+      if (fill === undefined) logger.info(fields, 'fill closed');
+      else logger.info({ ...fields, series: fill.series, targets: fill.targets.length }, FILLED);
+    });
   }
 
   #viewAt({ replica }: Source, { nowMs }: Pick<Position, 'nowMs'>): OutputView {
     const { index, activeSettings } = this.#options.state;
     const { tenant, cluster } = this.state.stream.name;
-    const { enabled: fills, up } = this.#options.fillSettingsOf(tenant, clusterIdOf(tenant, cluster));
+    const { enabled: fills, up } = activeSettings.rules().fill(tenant, clusterIdOf(tenant, cluster));
     const settings = { windowMs: activeSettings.current.seamWindowMs, fills, fillsUp: fills && up === 'any' };
     const situation = situationOf(this.state.replicas, replica, settings, nowMs);
     return new OutputView(index.targets(this.#key), index.sources(this.#key), situation);

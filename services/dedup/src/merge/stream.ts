@@ -1,8 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-import type { LogRecord, RecordReader } from '@tandem/log';
+import type { LogRecord } from '@tandem/log';
 import { clusterIdOf, clusterKey, decodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';
 
+import { sourceOf } from '../context.ts';
 import { isElectable } from '../election/cluster-state.ts';
 import type { Replicas } from '../election/replicas.ts';
 import { cameBefore } from '../log-time.ts';
@@ -60,10 +61,6 @@ export function observeRecord(state: StreamState, headers: SamplesHeaders, nowMs
   return replicas.report(replica, downTargets);
 }
 
-export interface StreamOptions extends OutputOptions {
-  readonly reader: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt'>;
-}
-
 /** `from` is inclusive and `until` is exclusive. */
 export interface OffsetRange {
   readonly from: number;
@@ -75,7 +72,7 @@ const SLICE_BYTES = 262_144;
 
 /** Reads a stream's records with samples again, a slice at a time and without decoding their bodies. */
 export async function* readStream(
-  options: StreamOptions,
+  options: OutputOptions,
   stream: Stream,
   range: OffsetRange,
 ): AsyncGenerator<readonly ReplicaRecord[]> {
@@ -84,11 +81,12 @@ export async function* readStream(
 
 /** Reads the records of all streams again. */
 export async function* readSlices(
-  { reader, sourceTopic: topic, partition, signal }: StreamOptions,
+  options: OutputOptions,
   { from, until }: OffsetRange,
 ): AsyncGenerator<readonly LogRecord[]> {
+  const { reader, signal } = options;
   if (from >= until) return;
-  for await (const { records } of reader.read({ topic, partition, signal, maxBatchBytes: SLICE_BYTES, from, until })) {
+  for await (const { records } of reader.read({ ...sourceOf(options), maxBatchBytes: SLICE_BYTES, from, until })) {
     yield records.filter(({ offset }) => offset >= from && offset < until);
     await nextTurn();
   }
@@ -99,8 +97,9 @@ export async function* readSlices(
  * Returns the offset of the last record of `samples` that surely came before a log time, Unix ms, or one below the
  * start. The log's own look-up passes over the records that it stamped too early, so this reads back from its answer.
  */
-export async function offsetBefore(options: StreamOptions, timeMs: number): Promise<number> {
-  const { reader, sourceTopic: topic, partition } = options;
+export async function offsetBefore(options: OutputOptions, timeMs: number): Promise<number> {
+  const { reader } = options;
+  const { topic, partition } = sourceOf(options);
   const { start } = await reader.bounds(topic, partition);
   let until = await reader.offsetAt(topic, partition, Math.max(0, Math.floor(timeMs)));
   for (let step = 1; until > start; step *= 2) {
@@ -115,7 +114,7 @@ export async function offsetBefore(options: StreamOptions, timeMs: number): Prom
 }
 
 /** Returns the offset of `samples` from which its samples came at or after a log time, Unix ms. */
-export async function offsetAt(options: StreamOptions, timeMs: number): Promise<number> {
+export async function offsetAt(options: OutputOptions, timeMs: number): Promise<number> {
   return (await offsetBefore(options, timeMs)) + 1;
 }
 

@@ -1,15 +1,13 @@
 import { firstRecordFrom, type LogRecord } from '@tandem/log';
 import { isFarAhead } from '@tandem/prometheus/series';
 import { decodeSamplesHeaders, isBody } from '@tandem/records';
-import { SampleIndexFilter } from '@tandem/remote-write';
 
+import { sourceOf } from '../context.ts';
 import { GRACE_MS, OVERTAKEN_MS, overtakenMs, ticksBetween } from '../merge/situation.ts';
-import { offsetAt, type StreamOptions } from '../merge/stream.ts';
-import { BodyRewriter } from '../output/body-rewriter.ts';
+import { offsetAt, readSlices } from '../merge/stream.ts';
 import { BodySamples } from '../output/body-samples.ts';
-import { writeDeduped } from '../output/deduped-output.ts';
+import { type OutputOptions, writeWaited } from '../output/deduped-output.ts';
 import type { RecordFilter } from '../output/record-filter.ts';
-import { tallyKeyOf } from '../output/tally.ts';
 import type { Transaction } from '../output/transaction.ts';
 import { NOTHING_HELD, type WatermarkHold } from '../output/watermark.ts';
 import { judgedRecord, keyText, type ReplicaRecord } from '../replica-record.ts';
@@ -24,12 +22,12 @@ const MAX_SAMPLES = 1 << 22;
  * "Overtaken requests"). It stores nothing: a recent sample waits exactly if it is newer than the last of its series.
  */
 export class UnpairedOrder {
-  readonly #options: StreamOptions;
+  readonly #options: OutputOptions;
   readonly #filter: RecordFilter;
   readonly #byKey = new Map<string, WaitingSamples>();
   readonly #holds = new Map<string, WatermarkHold>();
 
-  constructor(options: StreamOptions, filter: RecordFilter) {
+  constructor(options: OutputOptions, filter: RecordFilter) {
     this.#options = options;
     this.#filter = filter;
   }
@@ -50,16 +48,16 @@ export class UnpairedOrder {
     const key = keyText(record.key);
     const mayOvertake = headers.unordered === true && this.#waitMs > 0;
     if (headers.span === undefined || !(mayOvertake || this.#byKey.has(key))) {
-      return this.#filter.pass(record, transaction, { headers });
+      return this.#filter.pass({ record, headers, transaction });
     }
-    const reading = this.#filter.prepare(record, headers, HISTORY_MS);
+    const reading = this.#filter.prepare(entry, HISTORY_MS);
     return reading === undefined ? this.#pass(entry, transaction) : reading.then(() => this.#pass(entry, transaction));
   }
 
   #pass(entry: ReplicaRecord, transaction: Transaction): Promise<void> | undefined {
     const { record, headers } = entry;
     const runs = { keys: [0], counts: [headers.samples] };
-    return this.#withGate(entry, (gate) => this.#filter.pass(record, transaction, { headers, gate, runs }));
+    return this.#withGate(entry, (gate) => this.#filter.pass({ record, headers, transaction, gate, runs }));
   }
 
   #withGate<Result>(entry: ReplicaRecord, use: (gate: OrderGate) => Result): Result {
@@ -98,13 +96,15 @@ export class UnpairedOrder {
       keys.add(keyText(record.key));
       from = Math.min(from, record.offset);
     }
-    await state.history.lookBackAll([...keys], sinceMs - GRACE_MS - HISTORY_MS, state.index);
+    const historyMs = sinceMs - GRACE_MS - HISTORY_MS;
+    const short = [...keys].filter((key) => state.index.floorMs(key) >= historyMs);
+    if (short.length > 0) await state.history.lookBack(short, historyMs, [], state.index);
     const samples = new BodySamples();
     for await (const entry of this.#read(from, until)) {
       const { record, headers } = entry;
       const key = keyText(record.key);
       if (!keys.has(key)) continue;
-      await this.#filter.prepare(record, headers);
+      await this.#filter.prepare(entry);
       state.history.observe(record, { ...headers, sourceOffset: record.offset }, samples.clear());
       const table = state.index.table(key);
       this.#withGate(entry, (gate) => {
@@ -141,33 +141,16 @@ export class UnpairedOrder {
   }
 
   async #emit(offset: number, positions: number[], decidedAt: number, transaction: Transaction): Promise<void> {
-    const { reader, sourceTopic: topic, partition, signal, settings, metrics, logger } = this.#options;
-    const record = await firstRecordFrom(reader, { topic, partition, signal }, { from: offset, until: offset + 1 });
+    const options = this.#options;
+    const { reader, partition, signal, metrics, logger } = options;
+    const record = await firstRecordFrom(reader, sourceOf(options), { from: offset, until: offset + 1 });
     signal.throwIfAborted();
     const entry = record?.offset === offset ? unpairedEntry(record) : undefined;
-    const body =
-      entry &&
-      new BodyRewriter(settings).rewrite({
-        protocol: entry.headers.protocol,
-        value: entry.record.value ?? new Uint8Array(),
-        replicaLabel: null,
-        series: new SampleIndexFilter(
-          true,
-          positions.sort((a, b) => a - b),
-        ),
-        onlyKept: true,
-      });
-    if (entry === undefined || body?.ok !== true) {
-      transaction.afterCommit(() => {
-        metrics.fillForgotten.inc();
-        logger.warn({ partition, offset }, 'cannot emit samples that have waited: their record can no longer be read');
-      });
-      return;
-    }
-    const emitted = { headers: entry.headers, epoch: undefined, fill: decidedAt };
-    for (const part of body.parts) writeDeduped(this.#options, transaction, entry.record, { ...emitted, part });
-    const samples = body.keptSamples;
-    transaction.tally.count(tallyKeyOf(entry.record, entry.headers), { emitted: samples, filled: samples });
+    if (entry && writeWaited(options, transaction, entry, positions, { epoch: undefined, fill: decidedAt })) return;
+    transaction.afterCommit(() => {
+      metrics.fillForgotten.inc();
+      logger.warn({ partition, offset }, 'cannot emit samples that have waited: their record can no longer be read');
+    });
   }
 
   /** Tells the watermark what a key holds back. The samples that are missing lie after the last of each series. */
@@ -188,12 +171,9 @@ export class UnpairedOrder {
   }
 
   async *#read(from: number, until: number): AsyncGenerator<ReplicaRecord> {
-    const { reader, sourceTopic: topic, partition, signal } = this.#options;
-    if (from >= until) return;
-    for await (const { records } of reader.read({ topic, partition, signal, from, until, maxBatchBytes: 262_144 })) {
-      yield* records.flatMap((record) => (record.offset < until ? (unpairedEntry(record) ?? []) : []));
+    for await (const records of readSlices(this.#options, { from, until })) {
+      yield* records.flatMap((record) => unpairedEntry(record) ?? []);
     }
-    signal.throwIfAborted();
   }
 }
 

@@ -4,36 +4,20 @@ import {
   type LogRecord,
   type OutgoingRecord,
   type PartitionSource,
-  type RecordReader,
 } from '@tandem/log';
 import { isFarAhead, SeriesTable } from '@tandem/prometheus/series';
 import { decodeDedupedHeaders, type DedupedHeaders, isWatermark, watermarkOf } from '@tandem/records';
-import { inflate, observe, type SeriesTracker, throwIfNoMemory } from '@tandem/remote-write';
-import { type Clock, inTurn } from '@tandem/runtime/time';
+import type { SeriesTracker } from '@tandem/remote-write';
+import { inTurn } from '@tandem/runtime/time';
 
+import { type PartitionContext, skipUnreadable, sourceOf } from '../context.ts';
 import { isTakenBack } from '../log-time.ts';
 import { keyText } from '../replica-record.ts';
-import type { WatermarkSettings } from '../settings/output-settings.ts';
+import { runsOf, walkBody } from './bodies.ts';
 import { BodySamples } from './body-samples.ts';
-import { runsOf } from './body-targets.ts';
 import { EmittedTargets } from './emitted-targets.ts';
 import { SeriesIndex } from './series-index.ts';
-import type { Sources } from './sources.ts';
 import { Watermark } from './watermark.ts';
-
-interface HistoryOptions {
-  readonly reader: Pick<RecordReader, 'read' | 'bounds' | 'offsetAt'>;
-  /** The partition of `deduped`. */
-  readonly source: PartitionSource;
-  readonly clock: Clock;
-  /** Returns the partition's clock, Unix ms. */
-  readonly logTime: () => number;
-  readonly replayWindowMs: number;
-  readonly watermark: WatermarkSettings;
-  readonly maxDecodedBytes: number;
-  /** Receives each unreadable record of `deduped`. The record is then skipped. */
-  readonly onUnreadable: (offset: number, problem: string) => void;
-}
 
 /** The state rebuilt from a partition of `deduped`. */
 interface Replayed {
@@ -53,17 +37,7 @@ interface Start {
 /** A record of `deduped`, committed or not. */
 export type HistoryRecord = Pick<LogRecord, 'headers' | 'value'>;
 
-export interface HistoryRange {
-  /** Text of the record key. */
-  readonly key: string;
-  /** Unix ms. */
-  readonly sinceMs: number;
-  /** Records that may not be in the log yet; some may be in both. */
-  readonly unwritten: readonly OutgoingRecord[];
-}
-
-/** Visits records until it returns `enough`. */
-type HistoryVisitor = (record: HistoryRecord, headers: DedupedHeaders) => 'enough' | undefined;
+type Visitor<Visited> = (record: Visited, headers: DedupedHeaders, key: string) => void;
 
 /**
  * Reads emitted samples back from `deduped`. Each record has a header with the newest sample timestamp before it,
@@ -71,13 +45,16 @@ type HistoryVisitor = (record: HistoryRecord, headers: DedupedHeaders) => 'enoug
  * how far back to start. The history ends where retention does.
  */
 export class DedupedHistory {
-  readonly #options: HistoryOptions;
-  /** The append time of the last known record, Unix ms. Windows are measured back from it. */
-  #lastMs = 0;
+  readonly #context: PartitionContext;
+  readonly #source: PartitionSource;
+  readonly #logTime: () => number;
   readonly #samples = new BodySamples();
 
-  constructor(options: HistoryOptions) {
-    this.#options = options;
+  /** @param logTime returns the partition's clock, Unix ms */
+  constructor(context: PartitionContext, logTime: () => number) {
+    this.#context = context;
+    this.#source = sourceOf(context, 'deduped');
+    this.#logTime = logTime;
   }
 
   /**
@@ -86,123 +63,99 @@ export class DedupedHistory {
    * @param sinceMs the index also covers the samples from this time on, Unix ms
    */
   async replay(sinceMs: number): Promise<Replayed> {
-    const { reader, source } = this.#options;
-    const { end } = await reader.bounds(source.topic, source.partition);
-    const last = await lastRecordBefore(reader, source, end);
-    const watermark = new Watermark(this.#options.watermark, watermarkOf(last?.headers ?? {}) ?? -Infinity);
-    if (last === undefined) return { index: new SeriesIndex(-Infinity), highTimestampMs: -Infinity, watermark };
-    const { from, floorMs } = await this.#startBefore(sinceMs, end);
+    const { from, end, floorMs, last } = await this.#rangeSince(sinceMs);
+    const watermark = new Watermark(this.#context.settings.watermark, watermarkOf(last?.headers ?? {}) ?? -Infinity);
     const index = new SeriesIndex(floorMs);
     let highTimestampMs = floorMs;
-    await this.#scan(from, end, (record, headers): undefined => {
-      const key = keyText(record.key);
+    await this.#scan(from, end, (record, headers, key) => {
       index.touch(key, record.timestampMs);
-      this.#recall(record, headers, index.targets(key), index.sources(key));
-      this.noteAhead(record, headers, index, key);
+      this.#recall(record, headers, key, index, index.targets(key));
       const timestampMs = headers.span?.maxTimestampMs;
       highTimestampMs = Math.max(highTimestampMs, timestampMs ?? -Infinity, headers.highTimestampMs ?? -Infinity);
-      if (headers.span === undefined) return;
-      index.advanced(key, headers.span.maxTimestampMs);
+      if (timestampMs === undefined) return;
+      index.advanced(key, timestampMs);
       watermark.recall(key, headers, record.timestampMs);
     });
     return { index, highTimestampMs, watermark };
   }
 
-  /** Rebuilds the index of one key so that it covers samples from `sinceMs` on. */
-  async lookBack(range: HistoryRange, index: SeriesIndex): Promise<void> {
-    const { key } = range;
-    const targets = new EmittedTargets(new SeriesTable({ capacity: 0 }));
-    const floorMs = await this.forEach(range, (record, headers): undefined => {
-      this.#recall(record, headers, targets, index.sources(key));
-      this.noteAhead(record, headers, index, key);
-    });
-    index.replace(key, targets, floorMs);
-  }
-
-  /** Does the same for several keys in one pass. All their records must be in the log. */
-  async lookBackAll(keys: readonly string[], sinceMs: number, index: SeriesIndex): Promise<void> {
-    const short = keys.filter((key) => index.floorMs(key) >= sinceMs);
-    if (short.length === 0) return;
-    const { reader, source } = this.#options;
-    const { end } = await reader.bounds(source.topic, source.partition);
-    const { from, floorMs } = await this.#startBefore(sinceMs, end);
-    const rebuilt = new Map(short.map((key) => [key, new EmittedTargets(new SeriesTable({ capacity: 0 }))]));
-    await this.#scan(from, end, (record, headers): undefined => {
-      const key = keyText(record.key);
+  /** Rebuilds the index of some keys in one pass, so that it covers their samples from `sinceMs` on. */
+  async lookBack(
+    keys: readonly string[],
+    sinceMs: number,
+    unwritten: readonly OutgoingRecord[],
+    index: SeriesIndex,
+  ): Promise<void> {
+    const rebuilt = new Map(keys.map((key) => [key, new EmittedTargets(new SeriesTable({ capacity: 0 }))]));
+    const floorMs = await this.forEach(sinceMs, unwritten, (record, headers, key) => {
       const targets = rebuilt.get(key);
-      if (targets === undefined) return;
-      this.#recall(record, headers, targets, index.sources(key));
-      this.noteAhead(record, headers, index, key);
+      if (targets !== undefined) this.#recall(record, headers, key, index, targets);
     });
     for (const [key, targets] of rebuilt) index.replace(key, targets, floorMs);
   }
 
-  /** Visits a key's records in order, including all with samples from `sinceMs` on. Returns the floor. */
-  async forEach({ key, sinceMs, unwritten }: HistoryRange, visit: HistoryVisitor): Promise<number> {
-    const { reader, source } = this.#options;
-    const { end } = await reader.bounds(source.topic, source.partition);
-    const { from, floorMs } = await this.#startBefore(sinceMs, end);
-    const isEnough = await this.#scan(from, end, (record, headers) =>
-      keyText(record.key) === key ? visit(record, headers) : undefined,
-    );
-    if (isEnough) return floorMs;
-    for (const { key: recordKey, headers = {}, value } of unwritten) {
-      if (keyText(recordKey) !== key) continue;
+  /**
+   * Visits records in order, including all with samples from `sinceMs` on. Returns the floor.
+   *
+   * @param unwritten records that may not be in the log yet; some may be in both
+   */
+  async forEach(sinceMs: number, unwritten: readonly OutgoingRecord[], visit: Visitor<HistoryRecord>): Promise<number> {
+    const { from, end, floorMs } = await this.#rangeSince(sinceMs);
+    await this.#scan(from, end, visit);
+    for (const { key, headers = {}, value } of unwritten) {
       const decoded = decodeDedupedHeaders(headers);
-      if (decoded.ok && this.#counts(decoded.headers) && visit({ headers, value }, decoded.headers) === 'enough') break;
+      if (decoded.ok && !isTakenBack(decoded.headers, this.#logTime()))
+        visit({ headers, value }, decoded.headers, keyText(key));
     }
     return floorMs;
   }
 
   /** Widens the window until the floor is below `sinceMs` or the partition's start is reached. */
-  async #startBefore(sinceMs: number, end: number): Promise<Start> {
-    const last = await lastRecordBefore(this.#options.reader, this.#options.source, end);
-    this.#lastMs = last?.timestampMs ?? this.#lastMs;
-    for (let windowMs = this.#options.replayWindowMs; ;) {
-      const start = await this.#startAt(windowMs, end);
-      if (start.floorMs < sinceMs || start.floorMs === -Infinity) return start;
+  async #rangeSince(sinceMs: number): Promise<Start & { readonly end: number; readonly last: LogRecord | undefined }> {
+    const { reader, settings } = this.#context;
+    const { end } = await reader.bounds(this.#source.topic, this.#source.partition);
+    const last = await lastRecordBefore(reader, this.#source, end);
+    if (last === undefined) return { from: end, floorMs: -Infinity, end, last };
+    for (let windowMs = settings.replayWindowMs; ;) {
+      const start = await this.#startAt(last.timestampMs - windowMs, end);
+      if (start.floorMs < sinceMs || start.floorMs === -Infinity) return { ...start, end, last };
       // Sample time usually passes like log time, so the missing span is a good guess.
       windowMs += Math.min(3 * windowMs, Math.max(Math.ceil(windowMs / 4), start.floorMs - sinceMs));
     }
   }
 
-  async #startAt(windowMs: number, end: number): Promise<Start> {
-    const { reader, source } = this.#options;
-    const { start } = await reader.bounds(source.topic, source.partition);
-    let from = await reader.offsetAt(source.topic, source.partition, Math.max(0, this.#lastMs - windowMs));
-    for (; from > start && from < end;) {
-      const first = await firstRecordFrom(reader, source, { from, until: end });
+  async #startAt(timeMs: number, end: number): Promise<Start> {
+    const { reader } = this.#context;
+    const { topic, partition } = this.#source;
+    const { start } = await reader.bounds(topic, partition);
+    for (let from = await reader.offsetAt(topic, partition, Math.max(0, timeMs)); from > start && from < end;) {
+      const first = await firstRecordFrom(reader, this.#source, { from, until: end });
       if (first === undefined) break;
-      const decoded = isWatermark(first.headers) ? undefined : decodeDedupedHeaders(first.headers);
-      if (decoded?.ok === true) return { from: first.offset, floorMs: decoded.headers.highTimestampMs ?? -Infinity };
-      if (decoded !== undefined) this.#options.onUnreadable(first.offset, decoded.problem);
+      const headers = this.#headersOf(first);
+      if (headers !== undefined) return { from: first.offset, floorMs: headers.highTimestampMs ?? -Infinity };
       from = first.offset + 1;
     }
     return { from: start, floorMs: -Infinity };
   }
 
-  /** Visits the records in an offset range. Returns true if the visitor stopped early. */
-  async #scan(
-    from: number,
-    end: number,
-    visit: (record: LogRecord, headers: DedupedHeaders) => 'enough' | undefined,
-  ): Promise<boolean> {
-    const { reader, source, clock, onUnreadable } = this.#options;
-    const isEnough = (record: LogRecord): boolean => {
-      if (isWatermark(record.headers)) return false;
-      const decoded = decodeDedupedHeaders(record.headers);
-      if (!decoded.ok) onUnreadable(record.offset, decoded.problem);
-      return decoded.ok && this.#counts(decoded.headers) && visit(record, decoded.headers) === 'enough';
+  async #scan(from: number, until: number, visit: Visitor<LogRecord>): Promise<void> {
+    const { reader, clock, signal } = this.#context;
+    const step = (record: LogRecord): void => {
+      const headers = this.#headersOf(record);
+      if (headers !== undefined && !isTakenBack(headers, this.#logTime())) visit(record, headers, keyText(record.key));
     };
-    for await (const { records } of reader.read({ ...source, from, until: end })) {
-      for (const record of records) if (await inTurn(() => isEnough(record), clock)) return true;
+    if (from >= until) return;
+    for await (const { records } of reader.read({ ...this.#source, from, until })) {
+      for (const record of records) await inTurn(() => step(record), clock);
     }
-    source.signal.throwIfAborted();
-    return false;
+    signal.throwIfAborted();
   }
 
-  #counts(headers: DedupedHeaders): boolean {
-    return !isTakenBack(headers, this.#options.logTime());
+  /** Returns `undefined` for a watermark, and for an unreadable record. */
+  #headersOf({ headers, offset }: LogRecord): DedupedHeaders | undefined {
+    const decoded = isWatermark(headers) ? undefined : decodeDedupedHeaders(headers);
+    if (decoded?.ok === false) skipUnreadable(this.#context, 'deduped', offset, decoded.problem);
+    return decoded?.ok === true ? decoded.headers : undefined;
   }
 
   /** Adds a record's far-ahead samples to the index and returns their number. */
@@ -220,7 +173,14 @@ export class DedupedHistory {
   }
 
   /** Adds a record's samples to a table, as they were recorded when it was written. */
-  #recall(record: HistoryRecord, headers: DedupedHeaders, targets: EmittedTargets, sources: Sources): void {
+  #recall(
+    record: HistoryRecord,
+    headers: DedupedHeaders,
+    key: string,
+    index: SeriesIndex,
+    targets: EmittedTargets,
+  ): void {
+    this.noteAhead(record, headers, index, key);
     const { table } = targets;
     const { epoch, pair, span, receivedAtMs, seenTimestampMs } = headers;
     // Earlier versions did not store how far the replica had come.
@@ -228,10 +188,10 @@ export class DedupedHistory {
     const seenMs = seenTimestampMs ?? assumedMs;
     const samples = this.#samples.clear();
     this.observe(record, headers, samples);
-    table.setSource(sources.idOf(epoch, pair?.replica), seenMs);
+    table.setSource(index.sources(key).idOf(epoch, pair?.replica), seenMs);
     table.recordAll(samples);
     if (pair === undefined || epoch === undefined || samples.length === 0) return;
-    const runs = runsOf({ headers, value: record.value, replicaLabel: null }, this.#options.maxDecodedBytes);
+    const runs = runsOf({ headers, value: record.value, replicaLabel: null }, this.#context.settings);
     const dropped = headers.outOfOrder === true ? Array.from({ length: samples.length }, (_, at) => at) : [];
     targets.noteBody(samples, runs, { replica: pair.replica, epoch, seenMs }, receivedAtMs, dropped);
   }
@@ -243,13 +203,7 @@ export class DedupedHistory {
     series: SeriesTracker,
   ): void {
     if (record.value === null || headers.samples === 0) return;
-    const protocol = headers.protocol === '1.0' ? 'v1' : 'v2';
-    const seen = inflate(record.value, this.#options.maxDecodedBytes, (data) =>
-      observe(protocol, data, { replicaLabel: null, series }),
-    );
-    const failed = seen.ok ? seen.value : seen;
-    if (failed.ok) return;
-    throwIfNoMemory(failed.problem);
-    this.#options.onUnreadable(headers.sourceOffset, failed.problem.message);
+    const walked = walkBody({ headers, value: record.value, replicaLabel: null }, this.#context.settings, series);
+    if (!walked.ok) skipUnreadable(this.#context, 'deduped', headers.sourceOffset, walked.problem.message);
   }
 }

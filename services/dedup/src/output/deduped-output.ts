@@ -8,14 +8,15 @@ import {
 } from '@tandem/records';
 import { encodingOf } from '@tandem/remote-write';
 
+import type { PartitionContext } from '../context.ts';
 import type { ElectionTable } from '../election/election-table.ts';
-import { keyText } from '../replica-record.ts';
+import { keyText, type ReplicaRecord } from '../replica-record.ts';
 import type { PartitionSettings } from '../settings/partition-settings.ts';
-import type { Part } from './body-rewriter.ts';
+import { type Body, type Part, selectSamples } from './bodies.ts';
 import type { DedupedHistory } from './deduped-history.ts';
 import type { EmittedSamples } from './emitted-samples.ts';
-import type { PartitionContext } from './partition-context.ts';
 import type { SeriesIndex } from './series-index.ts';
+import { tallyKeyOf } from './tally.ts';
 import type { Transaction } from './transaction.ts';
 import type { Watermark } from './watermark.ts';
 
@@ -100,6 +101,33 @@ export function writeDeduped(
   state.index.advanced(key, timestampMs);
   if (outOfOrder === true) return;
   if (minTimestampMs <= state.watermark.currentMs) transaction.afterCommit(() => metrics.late.inc());
+}
+
+/** Returns a record's body, with the replica label that applied at its offset if it is of an HA pair. */
+export function bodyOf({ state }: OutputOptions, { record, headers }: ReplicaRecord, isPaired = true): Body {
+  const replicaLabel = isPaired ? (headers.replicaLabel ?? state.activeSettings.at(record.offset).replicaLabel) : null;
+  return { headers, value: record.value, replicaLabel };
+}
+
+/**
+ * Writes the samples at some positions of an earlier record. They count as filled if `fill` is set, and otherwise as
+ * caught up after the election. Returns false if the body is unreadable.
+ */
+export function writeWaited(
+  options: OutputOptions,
+  transaction: Transaction,
+  entry: ReplicaRecord,
+  positions: readonly number[],
+  how: Omit<EmittedPart, 'headers' | 'part'>,
+): boolean {
+  const { record, headers } = entry;
+  const body = selectSamples(bodyOf(options, entry, how.epoch !== undefined), options.settings, positions);
+  if (!body.ok) return false;
+  for (const part of body.parts) writeDeduped(options, transaction, record, { headers, part, ...how });
+  const emitted = body.keptSamples;
+  if (how.fill !== undefined) transaction.tally.count(tallyKeyOf(record, headers), { emitted, filled: emitted });
+  else transaction.tally.count(tallyKeyOf(record, headers, how.epoch), { emitted, caughtUp: emitted });
+  return true;
 }
 
 /** Writes a watermark to `deduped`, after everything emitted so far. */

@@ -1,7 +1,8 @@
+import type { OutgoingRecord } from '@tandem/log';
 import { CLOCKS_APART_MS, isFarAhead, SampleSet } from '@tandem/prometheus/series';
 import type { DedupedHeaders } from '@tandem/records';
 
-import type { DedupedHistory, HistoryRange, HistoryRecord } from './deduped-history.ts';
+import type { DedupedHistory, HistoryRecord } from './deduped-history.ts';
 import type { Source } from './sources.ts';
 
 /** A sample that the series index cannot distinguish from a repeat. */
@@ -15,6 +16,12 @@ export interface PossibleRepeat {
   readonly isBehindWrongClock: boolean;
   /** Another replica's sample within this distance is a copy of it. It is 0 if no other replica matters. */
   readonly twinMs: number;
+}
+
+/** A record key, and the records that may not be in the log yet. */
+interface History {
+  readonly key: string;
+  readonly unwritten: readonly OutgoingRecord[];
 }
 
 /** Everything that a key has emitted for one minute of sample time. */
@@ -50,7 +57,11 @@ export class EmittedSamples {
   advance(nowMs: number): void {
     const isNewMinute = minuteOf(nowMs) > minuteOf(this.#nowMs);
     this.#nowMs = nowMs;
-    if (isNewMinute) this.#forget(({ usedAtMs }) => usedAtMs < nowMs - KEPT_MS);
+    if (!isNewMinute) return;
+    for (const [key, minutes] of this.#byKey) {
+      for (const [start, { usedAtMs }] of minutes) if (usedAtMs < nowMs - KEPT_MS) minutes.delete(start);
+      if (minutes.size === 0) this.#byKey.delete(key);
+    }
   }
 
   /** Adds a record that is being written to `deduped`. */
@@ -65,8 +76,8 @@ export class EmittedSamples {
    */
   async takeNew<Sample extends PossibleRepeat>(
     possibleRepeats: readonly Sample[],
-    { epoch, replica, ...range }: Omit<HistoryRange, 'sinceMs'> & Source,
-    passes: (sample: Sample) => boolean = () => true,
+    { epoch, replica, ...range }: History & Source,
+    passes: (sample: Sample) => boolean,
   ): Promise<{ readonly taken: readonly Sample[]; readonly ofOthers: readonly Sample[] }> {
     const minutes = await this.#load(new Set(possibleRepeats.flatMap(minutesAround)), range);
     const taken: Sample[] = [];
@@ -97,7 +108,7 @@ export class EmittedSamples {
     this.#byKey.delete(key);
   }
 
-  async #load(requested: ReadonlySet<number>, range: Omit<HistoryRange, 'sinceMs'>): Promise<Map<number, Minute>> {
+  async #load(requested: ReadonlySet<number>, range: History): Promise<Map<number, Minute>> {
     const needed = new Map<number, Minute>();
     const missing = new Map<number, Minute>();
     for (const start of requested) {
@@ -116,7 +127,8 @@ export class EmittedSamples {
       (start) => !needed.has(start),
     );
     for (const start of ahead) missing.set(start, this.#emptyMinute());
-    await this.#history.forEach({ ...range, sinceMs }, (record, headers): undefined => {
+    await this.#history.forEach(sinceMs, range.unwritten, (record, headers, key) => {
+      if (key !== range.key) return;
       this.#enter(missing, record, headers);
       while (ahead.length > 0 && bytesOf(missing.values()) > MAX_BYTES / 2) missing.delete(ahead.pop() ?? NaN);
     });
@@ -148,13 +160,6 @@ export class EmittedSamples {
 
   get #memoryBytes(): number {
     return bytesOf([...this.#byKey.values()].flatMap((minutes) => [...minutes.values()]));
-  }
-
-  #forget(isUnwanted: (minute: Minute) => boolean): void {
-    for (const [key, minutes] of this.#byKey) {
-      for (const [start, minute] of minutes) if (isUnwanted(minute)) minutes.delete(start);
-      if (minutes.size === 0) this.#byKey.delete(key);
-    }
   }
 }
 

@@ -1,15 +1,12 @@
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
 import type { SeriesTable } from '@tandem/prometheus/series';
-import { clusterIdOf, encodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';
-import { encodingOf, SampleIndexFilter, type TargetRuns } from '@tandem/remote-write';
+import { clusterIdOf, encodeSamplesHeaders } from '@tandem/records';
+import { encodingOf, type Failure, SampleIndexFilter, type TargetRuns } from '@tandem/remote-write';
 
-import type { SettingsOf } from '../election/overrides.ts';
-import { keyText } from '../replica-record.ts';
-import { type OutOfOrderRule, outOfOrderResolver, type OutOfOrderSettings } from '../settings/output-settings.ts';
-import { type BodyRewrite, BodyRewriter, type Part, type RewrittenBody, type Unreadable } from './body-rewriter.ts';
+import { keyText, type ReplicaRecord } from '../replica-record.ts';
+import { type Body, type Part, rewriteBody, runsOf, selectSamples } from './bodies.ts';
 import { BodySamples } from './body-samples.ts';
-import { runsOf } from './body-targets.ts';
-import { type OutputOptions, writeDeduped } from './deduped-output.ts';
+import { bodyOf, type OutputOptions, writeDeduped } from './deduped-output.ts';
 import type { Origin } from './emitted-targets.ts';
 import { writeReject } from './rejects.ts';
 import { RepeatTracker, type SampleGate } from './repeat-tracker.ts';
@@ -21,27 +18,19 @@ interface FilterOptions extends OutputOptions {
   readonly watches: ReadonlyMap<string, { filtered(replica: string, repeats: number, table: SeriesTable): void }>;
 }
 
-/** Describes why and how a record reaches the filter. */
-interface FilterContext {
-  readonly headers: SamplesHeaders;
+/** A record that reaches the filter, and how it does. */
+interface Passage extends ReplicaRecord {
+  readonly transaction: Transaction;
   /** This is absent for non-HA records. */
   readonly epoch?: number;
   /** The newest timestamp that the replica has sent, Unix ms. */
-  readonly seenMs?: number;
+  readonly seenMs?: number | undefined;
   /** The targets of the samples, if the caller has looked them up. */
   readonly runs?: TargetRuns;
   /** Lets the merge hold samples back. Without it, every sample that is newer than its series' last one passes. */
   readonly gate?: SampleGate | undefined;
   /** The record waited in the log for an election, and its samples were counted as dropped on arrival. */
   readonly readAgain?: boolean;
-}
-
-/** A body whose samples have been judged. */
-interface JudgedBody {
-  readonly body: Omit<BodyRewrite, 'series'>;
-  /** The body with all its samples. */
-  readonly whole: RewrittenBody;
-  readonly order: RepeatTracker;
 }
 
 /** Why samples that are no repeats go to `rejects`. */
@@ -55,27 +44,23 @@ const LATE = {
 /** Removes repeated samples from records and writes the rest to `deduped`. */
 export class RecordFilter {
   readonly #options: FilterOptions;
-  readonly #bodies: BodyRewriter;
   readonly #samples = new BodySamples();
-  #rules: { readonly settings: OutOfOrderSettings; readonly of: SettingsOf<OutOfOrderRule> } | undefined;
 
   constructor(options: FilterOptions) {
     this.#options = options;
-    this.#bodies = new BodyRewriter(options.settings);
   }
 
   /**
    * Filters and emits a record, first extending the series index if the record reaches back beyond it. Returns a
    * promise only if it has to read the log.
    */
-  pass(record: LogRecord, transaction: Transaction, context: FilterContext): Promise<void> | undefined {
-    const reading = this.prepare(record, context.headers);
-    if (reading === undefined) return this.#judge(record, transaction, context);
-    return reading.then(() => this.#judge(record, transaction, context));
+  pass(passage: Passage): Promise<void> | undefined {
+    const reading = this.prepare(passage);
+    return reading === undefined ? this.#judge(passage) : reading.then(() => this.#judge(passage));
   }
 
   /** Makes the series index cover a record, and some time before it. This may replace the table of its key. */
-  prepare(record: LogRecord, { span }: SamplesHeaders, historyMs = 0): Promise<void> | undefined {
+  prepare({ record, headers: { span } }: ReplicaRecord, historyMs = 0): Promise<void> | undefined {
     const { index } = this.#options.state;
     const key = keyText(record.key);
     index.touch(key, record.timestampMs);
@@ -87,7 +72,7 @@ export class RecordFilter {
   /** Replaces a key's table with one that covers its samples from a time on, Unix ms, and all that it covered before. */
   async lookBack(key: string, sinceMs: number): Promise<void> {
     const { state, metrics } = this.#options;
-    await state.history.lookBack({ key, sinceMs, unwritten: this.#unwritten() }, state.index);
+    await state.history.lookBack([key], sinceMs, this.#unwritten(), state.index);
     metrics.lookBacks.inc();
   }
 
@@ -95,77 +80,59 @@ export class RecordFilter {
     return this.#options.unwritten().flatMap((transaction) => transaction.outputs);
   }
 
-  #judge(record: LogRecord, transaction: Transaction, context: FilterContext): Promise<void> | undefined {
-    const { index, activeSettings } = this.#options.state;
-    const { headers, epoch, gate } = context;
+  #judge(passage: Passage): Promise<void> | undefined {
+    const { settings, state } = this.#options;
+    const { index } = state;
+    const { record, headers, transaction, epoch, seenMs, gate } = passage;
+    const { tenant, pair, receivedAtMs } = headers;
     if (record.value === null) {
-      this.#reject(record, transaction, context, 'no-value', 'the record has no value');
+      this.#reject(passage, 'no-value', 'the record has no value');
       return undefined;
     }
-    const { replicaLabel, outOfOrder } = activeSettings.at(record.offset);
-    const body = {
-      protocol: headers.protocol,
-      value: record.value,
-      replicaLabel: epoch === undefined ? null : (headers.replicaLabel ?? replicaLabel),
-    };
+    const body = bodyOf(this.#options, passage, epoch !== undefined);
     const samples = this.#samples.clear();
     // Nearly all bodies keep every sample, so the walk that lists the samples also writes the result.
-    const whole = this.#bodies.rewrite({ series: samples, ...body });
+    const whole = rewriteBody(body, settings, samples);
     if (!whole.ok) {
-      this.#reject(record, transaction, context, whole.problem.code, whole.problem.message);
+      this.#reject(passage, whole.problem.code, whole.problem.message);
       return undefined;
     }
     const key = keyText(record.key);
     const table = index.table(key);
-    table.setSource(index.sources(key).idOf(epoch, headers.pair?.replica), context.seenMs);
-    const rule = this.#resolveRule(outOfOrder, context);
-    const { receivedAtMs } = headers;
-    const origin = originOf(context);
-    const runs = context.runs ?? (origin && runsOf({ headers, ...body }, this.#options.settings.maxDecodedBytes));
+    table.setSource(index.sources(key).idOf(epoch, pair?.replica), seenMs);
+    const clusterId = pair === undefined || epoch === undefined ? undefined : clusterIdOf(tenant, pair.cluster);
+    const rule = state.activeSettings.rules(record.offset).outOfOrder(tenant, clusterId);
+    const origin = originOf(passage);
+    const runs = passage.runs ?? (origin && runsOf(body, settings));
     const order = new RepeatTracker({ table, samples, gate, runs, rule, ahead: index.ahead(key), headers });
     order.judge();
-    if (origin && runs) index.targets(key).noteBody(samples, runs, origin, receivedAtMs, order.dropped);
-    return this.#emit(record, transaction, context, { body, whole, order });
-  }
-
-  #emit(
-    record: LogRecord,
-    transaction: Transaction,
-    context: FilterContext,
-    judged: JudgedBody,
-  ): Promise<void> | undefined {
-    const { body, whole, order } = judged;
-    const { headers, epoch, seenMs } = context;
-    const series = order.dropped.length === 0 ? undefined : new SampleIndexFilter(false, order.dropped);
-    const inOrder = series === undefined ? whole : this.#bodies.rewrite({ ...body, series });
-    if (!inOrder.ok) return this.#undo(record, transaction, context, inOrder);
+    const { dropped } = order;
+    if (origin && runs) index.targets(key).noteBody(samples, runs, origin, receivedAtMs, dropped);
+    const inOrder = dropped.length === 0 ? whole : rewriteBody(body, settings, new SampleIndexFilter(false, dropped));
+    if (!inOrder.ok) return this.#undo(passage, inOrder);
     for (const part of inOrder.parts)
       writeDeduped(this.#options, transaction, record, { headers, epoch, seenMs, part });
     if (order.passed.length + order.possibleRepeats.length + order.tooLate.length + order.refused.length > 0) {
-      return this.#passOutOfOrder(record, transaction, context, judged);
+      return this.#passOutOfOrder(passage, body, order, whole.keptSamples);
     }
-    this.#count(record, transaction, context, judged, 0);
+    this.#count(passage, order, whole.keptSamples, 0);
     return undefined;
   }
 
   /** Writes some samples to `rejects`, as a record of `samples` with only them. */
   #rejectLate(
-    record: LogRecord,
-    transaction: Transaction,
-    context: FilterContext,
-    judged: JudgedBody & { reason: keyof typeof LATE },
+    { record, headers, transaction }: Passage,
+    positions: readonly number[],
+    reason: keyof typeof LATE,
   ): void {
-    const { tenant, pair, protocol, receivedAtMs } = context.headers;
-    const { order, reason } = judged;
-    const positions = (reason === 'too-late' ? order.tooLate : order.refused).toSorted((a, b) => a - b);
+    const { tenant, pair, protocol, receivedAtMs } = headers;
     if (positions.length === 0) return;
-    const series = new SampleIndexFilter(true, positions);
-    const late = this.#bodies.rewrite({ ...judged.body, replicaLabel: null, series, onlyKept: true });
+    const late = selectSamples({ headers, value: record.value, replicaLabel: null }, this.#options.settings, positions);
     const recordOf = ({ value, samples, minTimestampMs = 0, maxTimestampMs = 0 }: Part): LogRecord => {
       const own = { tenant, protocol, samples, receivedAtMs, span: { minTimestampMs, maxTimestampMs } };
       const encoding = encodingOf(value) === 'compact' && ({ encoding: 'compact' } as const);
-      const headers = encodeSamplesHeaders({ ...own, ...(pair && { pair }), ...encoding, downTargets: [] });
-      return { ...record, value, headers };
+      const ofPart = encodeSamplesHeaders({ ...own, ...(pair && { pair }), ...encoding, downTargets: [] });
+      return { ...record, value, headers: ofPart };
     };
     for (const one of late.ok ? late.parts.map(recordOf) : [record]) {
       writeReject(this.#options, one, transaction, reason, LATE[reason]);
@@ -173,14 +140,8 @@ export class RecordFilter {
   }
 
   /** Rewrites a body once more to emit its out-of-order samples in a separate record. */
-  async #passOutOfOrder(
-    record: LogRecord,
-    transaction: Transaction,
-    context: FilterContext,
-    judged: JudgedBody,
-  ): Promise<void> {
-    const { headers, epoch } = context;
-    const { order, body } = judged;
+  async #passOutOfOrder(passage: Passage, body: Body, order: RepeatTracker, samples: number): Promise<void> {
+    const { record, headers, transaction, epoch } = passage;
     const source = { epoch: epoch ?? 0, replica: epoch === undefined ? '' : (headers.pair?.replica ?? '') };
     const range = { ...source, key: keyText(record.key), unwritten: this.#unwritten() };
     const { taken, ofOthers } = await this.#options.state.emitted.takeNew(order.undecided(), range, (sample) =>
@@ -189,56 +150,38 @@ export class RecordFilter {
     for (const sample of taken) order.settle(sample);
     // A replica that keeps its order has had its chance to fill that time.
     if (headers.unordered === true) for (const sample of ofOthers) order.reject(sample);
-    for (const reason of ['too-late', 'out-of-order'] as const)
-      this.#rejectLate(record, transaction, context, { ...judged, reason });
-    const positions = order.passed.map(({ position }) => position).sort((a, b) => a - b);
-    const series = new SampleIndexFilter(true, positions);
-    const late = positions.length === 0 ? undefined : this.#bodies.rewrite({ ...body, series, onlyKept: true });
-    this.#count(record, transaction, context, judged, late?.ok === true ? late.keptSamples : 0);
+    this.#rejectLate(passage, order.tooLate, 'too-late');
+    this.#rejectLate(passage, order.refused, 'out-of-order');
+    const positions = order.passed.map(({ position }) => position);
+    const late = positions.length === 0 ? undefined : selectSamples(body, this.#options.settings, positions);
+    this.#count(passage, order, samples, late?.ok === true ? late.keptSamples : 0);
     // Its samples have just been counted.
-    if (late?.ok === false) return this.#undo(record, transaction, { ...context, readAgain: true }, late);
+    if (late?.ok === false) return this.#undo({ ...passage, readAgain: true }, late);
     for (const part of late?.parts ?? []) {
       writeDeduped(this.#options, transaction, record, { headers, epoch, part, outOfOrder: true });
     }
   }
 
   /** Rejects a record whose samples the table has already recorded, and rebuilds the table from `deduped`. */
-  #undo(record: LogRecord, transaction: Transaction, context: FilterContext, { problem }: Unreadable): Promise<void> {
-    this.#reject(record, transaction, context, problem.code, problem.message);
+  #undo(passage: Passage, { problem }: Failure): Promise<void> {
+    this.#reject(passage, problem.code, problem.message);
     const { index, emitted } = this.#options.state;
-    const key = keyText(record.key);
+    const key = keyText(passage.record.key);
     emitted.invalidate(key);
     return this.lookBack(key, index.floorMs(key) + 1);
   }
 
-  #reject(
-    record: LogRecord,
-    transaction: Transaction,
-    { headers, readAgain = false }: FilterContext,
-    reason: string,
-    detail: string,
-  ): void {
-    writeReject(this.#options, record, transaction, reason, detail, readAgain ? 0 : headers.samples);
+  #reject({ record, headers, transaction, readAgain = false }: Passage, reason: string, detail: string): void {
+    writeReject(this.#options, record, transaction, reason, detail);
+    if (!readAgain) transaction.tally.dropped(tallyKeyOf(record, headers), 'reject', headers.samples);
   }
 
-  #resolveRule(settings: OutOfOrderSettings, { headers, epoch }: FilterContext): OutOfOrderRule {
-    const { tenant, pair } = headers;
-    if (this.#rules?.settings !== settings) this.#rules = { settings, of: outOfOrderResolver(settings) };
-    if (pair === undefined || epoch === undefined) return this.#rules.of(tenant);
-    return this.#rules.of(tenant, clusterIdOf(tenant, pair.cluster));
-  }
-
-  /** @param passed the number of samples that are emitted out of order */
-  #count(
-    record: LogRecord,
-    transaction: Transaction,
-    { headers, epoch, readAgain = false }: FilterContext,
-    { whole, order }: JudgedBody,
-    passed: number,
-  ): void {
+  /** Counts a body's samples, of which `passed` are emitted out of order. */
+  #count(passage: Passage, order: RepeatTracker, samples: number, passed: number): void {
+    const { record, headers, transaction, epoch, readAgain = false } = passage;
     const { tally } = transaction;
     const { dropped, held, outOfOrder, tooLate } = order;
-    const emitted = whole.keptSamples - dropped.length + passed;
+    const emitted = samples - dropped.length + passed;
     if (passed > 0) transaction.afterCommit(() => this.#options.metrics.outOfOrder.inc(passed));
     if (readAgain) {
       tally.count(tallyKeyOf(record, headers, epoch), { emitted, caughtUp: emitted });
@@ -260,7 +203,7 @@ export class RecordFilter {
 }
 
 /** Returns `undefined` for a non-HA record, and for one without samples. */
-function originOf({ headers: { pair, span, receivedAtMs }, epoch, seenMs }: FilterContext): Origin | undefined {
+function originOf({ headers: { pair, span, receivedAtMs }, epoch, seenMs }: Passage): Origin | undefined {
   if (pair === undefined || epoch === undefined || span === undefined) return undefined;
   return { replica: pair.replica, epoch, seenMs: seenMs ?? Math.min(span.maxTimestampMs, receivedAtMs) };
 }

@@ -28,39 +28,16 @@ interface TallyKey {
   readonly epoch?: number | undefined;
 }
 
-export interface TallyCount {
-  readonly emitted?: number;
-  readonly caughtUp?: number;
-  readonly filled?: number;
-  readonly markers?: number;
-  readonly held?: number;
-  readonly widestSeamMs?: number;
-}
+type TallyCount = Partial<Pick<TallyRow, 'emitted' | 'caughtUp' | 'filled' | 'markers' | 'held' | 'widestSeamMs'>>;
 
 const MINUTE_MS = 60_000;
 
 /** Accumulates counts by cluster, minute, replica and epoch. */
 export class Tally {
+  /** The rows in no particular order. */
+  readonly rows: OpenRow[] = [];
   /** Rows by tenant, cluster and replica. Each list has a few entries for the current minutes and epochs. */
   readonly #rows = new Map<string, Map<string | null, Map<string | null, OpenRow[]>>>();
-  #size = 0;
-
-  /** The rows in no particular order. */
-  get rows(): readonly TallyRow[] {
-    const rows: OpenRow[] = [];
-    for (const clusters of this.#rows.values()) {
-      for (const replicas of clusters.values()) for (const some of replicas.values()) rows.push(...some);
-    }
-    return rows;
-  }
-
-  get size(): number {
-    return this.#size;
-  }
-
-  get isEmpty(): boolean {
-    return this.#size === 0;
-  }
 
   /** Counts an incoming record and its samples. */
   received(tallyKey: TallyKey, samples: number): void {
@@ -80,7 +57,7 @@ export class Tally {
     if (Object.values(count).some((value) => value > 0)) addTo(this.#rowAt(tallyKey), count);
   }
 
-  add({ rows }: Pick<Tally, 'rows'>): void {
+  add({ rows }: { readonly rows: readonly TallyRow[] }): void {
     for (const row of rows) this.addRow(row);
   }
 
@@ -109,7 +86,7 @@ export class Tally {
     const sums = { records: 0, samples: 0, emitted: 0, caughtUp: 0, filled: 0, markers: 0, held: 0, widestSeamMs: 0 };
     const row = { tenant, cluster, replica, minuteMs, epoch, dropped: {}, ...sums };
     rows.push(row);
-    this.#size++;
+    this.rows.push(row);
     return row;
   }
 }

@@ -6,10 +6,11 @@ import { Tally } from './tally.ts';
 
 /** Collects the outputs, cluster states and position that are committed together, and callbacks for afterwards. */
 export class Transaction {
-  readonly #outputs: OutgoingRecord[] = [];
+  /** Records for `deduped`, `elections` and `rejects`, in order. */
+  readonly outputs: OutgoingRecord[] = [];
   readonly #clusters = new Map<string, OutgoingRecord>();
-  readonly #leases = new Map<string, LeaseClaim>();
-  readonly #withdrawn = new Set<string>();
+  /** The latest changed lease of each cluster, or `undefined` for a vacant one, whose lease is left to expire. */
+  readonly leases = new Map<string, LeaseClaim | undefined>();
   readonly #callbacks: (() => void)[] = [];
   readonly tally = new Tally();
   /** The time of its first record on the monotonic clock. */
@@ -29,51 +30,25 @@ export class Transaction {
     this.openedAtMs = openedAtMs;
   }
 
-  /** Records for `deduped`, `elections` and `rejects`, in order. */
-  get outputs(): readonly OutgoingRecord[] {
-    return this.#outputs;
-  }
-
   /** All records to write, with only the last state of each cluster. */
   get records(): readonly OutgoingRecord[] {
-    return [...this.#outputs, ...this.#clusters.values()];
-  }
-
-  /** The latest changed lease of each cluster. */
-  get leases(): Iterable<LeaseClaim> {
-    return this.#leases.values();
-  }
-
-  /** The ids of the clusters whose leases are no longer renewed. */
-  get withdrawn(): Iterable<string> {
-    return this.#withdrawn;
+    return [...this.outputs, ...this.#clusters.values()];
   }
 
   /** Whether it has no input, output, counts or callbacks. */
   get isEmpty(): boolean {
-    const isSilent = this.#outputs.length === 0 && this.#callbacks.length === 0;
-    return this.inputRecords === 0 && isSilent && this.tally.isEmpty;
+    const isSilent = this.outputs.length === 0 && this.#callbacks.length === 0;
+    return this.inputRecords === 0 && isSilent && this.tally.rows.length === 0;
   }
 
   write(record: OutgoingRecord): void {
-    this.#outputs.push(record);
+    this.outputs.push(record);
     this.outputBytes += record.value?.length ?? 0;
   }
 
   /** Writes a cluster's state, replacing any earlier state in this transaction. */
   writeCluster(record: OutgoingRecord): void {
     this.#clusters.set(keyText(record.key), record);
-  }
-
-  announce(lease: LeaseClaim): void {
-    this.#withdrawn.delete(lease.cluster);
-    this.#leases.set(lease.cluster, lease);
-  }
-
-  /** Lets the lease of a vacant cluster expire. */
-  withdraw(clusterId: string): void {
-    this.#leases.delete(clusterId);
-    this.#withdrawn.add(clusterId);
   }
 
   /** Registers a callback that runs only if the transaction commits. */

@@ -1,59 +1,30 @@
 import type { Lease } from '@tandem/leases';
-import { type Claim, LogError, type LostRange, type RecordAppender, type RecordReader } from '@tandem/log';
-import { type Lag, LagTracker } from '@tandem/log/lag';
+import { type Claim, LogError, type LostRange } from '@tandem/log';
+import { LagTracker } from '@tandem/log/lag';
 import type { SettingsScope } from '@tandem/records';
-import type { Logger } from '@tandem/runtime/telemetry';
-import type { Clock } from '@tandem/runtime/time';
 
-import type { ClusterLimit, ClusterSlots, HeldElections } from '../clusters/cluster-limit.ts';
-import { leaseOf } from '../clusters/cluster-records.ts';
-import { type ClusterStatus, clusterStatuses } from '../clusters/cluster-status.ts';
+import type { ClusterLimit } from '../clusters/cluster-limit.ts';
+import { leaseOf, type WrittenCluster } from '../clusters/cluster-records.ts';
+import type { HeldElections } from '../clusters/cluster-slots.ts';
 import type { LeaseHolder, LeaseKeeper } from '../clusters/lease-keeper.ts';
 import { DedupObserver } from '../clusters/observer.ts';
-import type { ClaimState, TakeOverOptions } from '../clusters/restore-elections.ts';
-import type { ElectedState } from '../election/cluster-state.ts';
-import type { DedupMetrics } from '../metrics.ts';
+import type { InstanceContext } from '../context.ts';
 import type { Transaction } from '../output/transaction.ts';
-import type { ClusterName } from '../replica-record.ts';
-import type { SenderWatch } from '../senders/sender-watch.ts';
-import type { ConfiguredSettings } from '../settings/partition-settings.ts';
-import type { DedupTopics, WorkSettings } from '../settings/settings.ts';
+import type { ClaimContext } from './claim-state.ts';
 import type { CommitBeat } from './commit-beat.ts';
-import { CommitLoop, type RecordProcessor } from './commit-loop.ts';
-import type { ClaimContext, ElectionKeeper } from './election-keeper.ts';
-import { watchIdle } from './idle-watch.ts';
+import { CommitLoop } from './commit-loop.ts';
+import { type Elector, takeOverHeartbeats } from './elector.ts';
+import { idleClock, watchIdle } from './idle.ts';
+import { PartitionProcessor } from './partition-processor.ts';
 import { SettingsPublisher } from './settings-sync.ts';
+import { takeOver } from './take-over.ts';
 
-/** The dependencies that all partitions of an instance share. */
-export interface WorkerContext {
-  readonly reader: RecordReader;
-  readonly appender: RecordAppender;
-  readonly topics: DedupTopics;
-  readonly settings: WorkSettings;
-  /** Returns the most recently loaded decision settings. */
-  readonly configured: () => ConfiguredSettings;
-  readonly instance: string;
+/** What all partitions of an instance share. */
+export interface WorkerContext extends InstanceContext, Pick<ClaimContext, 'configured' | 'slots'> {
   readonly beat: CommitBeat;
   readonly leases: LeaseKeeper;
   readonly limit: ClusterLimit;
-  readonly slots: ClusterSlots;
-  readonly logger: Logger;
-  readonly metrics: DedupMetrics;
-  readonly clock: Clock;
-  /** Wall clock, Unix ms. */
-  readonly now: () => number;
-  readonly isReceiving?: () => Promise<boolean>;
 }
-
-/** The messages that tell the claims of the two input topics apart. */
-const WORDING = {
-  samples: { claim: 'partition', released: 'lease lost, releasing the partition', rejected: 'record rejected' },
-  heartbeats: {
-    claim: 'heartbeats',
-    released: 'lease lost, releasing the heartbeats partition',
-    rejected: 'heartbeat record rejected',
-  },
-};
 
 export interface ClaimStatus {
   readonly partition: number;
@@ -64,159 +35,153 @@ export interface ClaimStatus {
   readonly end: number;
 }
 
-/** Owns one claimed partition. It rebuilds the state, runs the commit loop and keeps the clusters' leases current. */
-export abstract class ClaimWorker<State extends ClaimState> implements LeaseHolder {
-  protected readonly context: WorkerContext;
-  protected readonly claim: Claim;
-  protected readonly observer: DedupObserver;
-  protected readonly runner: CommitLoop;
-  readonly #scope: SettingsScope;
-  readonly #watches = new Map<string, SenderWatch>();
+/**
+ * Owns one claimed partition of `samples` or `heartbeats`. It rebuilds the state, runs the commit loop and keeps the
+ * clusters' leases current.
+ */
+export class ClaimWorker implements LeaseHolder, HeldElections {
+  readonly scope: SettingsScope;
+  readonly partition: number;
+  readonly #context: WorkerContext & ClaimContext;
+  readonly #claim: Claim;
   readonly #publisher: SettingsPublisher;
   readonly #lag: LagTracker;
+  /** This is absent during the takeover. */
+  #processor: PartitionProcessor | Elector | undefined;
+  #restartIdleClock: (() => void) | undefined;
   #hasEnded = false;
-  #state: State | undefined;
   #position: number;
   #endOffset = 0;
 
-  constructor(context: WorkerContext, claim: Claim, scope: SettingsScope) {
-    this.context = context;
-    this.claim = claim;
-    this.#scope = scope;
-    this.#position = claim.position;
-    this.#lag = new LagTracker(context.reader, claim, context.now);
-    this.observer = new DedupObserver(context.metrics, context.logger, context.limit);
-    this.runner = new CommitLoop({
-      ...context,
+  constructor(shared: WorkerContext, claim: Claim, scope: SettingsScope) {
+    const { partition, position } = claim;
+    this.scope = scope;
+    this.partition = partition;
+    this.#claim = claim;
+    this.#position = position;
+    this.#lag = new LagTracker(shared.reader, claim, shared.now);
+    const observer = new DedupObserver(shared.metrics, shared.logger, shared.limit);
+    const loop = new CommitLoop({
+      ...shared,
       claim,
       // The shards of a spread cluster wait for its elections, so those never rest.
-      beat: scope === 'samples' ? context.beat : undefined,
-      onCommit: (transaction) => this.beforeCommit?.(transaction),
-      onCommitted: (transaction, durationMs) => this.committed(transaction, durationMs),
-      onLost: (lost) => this.reportRetentionLoss(lost),
+      beat: scope === 'samples' ? shared.beat : undefined,
+      onCommit: (transaction) => this.samples?.settle(transaction),
+      onCommitted: (transaction, durationMs) => this.#committed(transaction, durationMs),
+      onLost: (lost) => this.#reportRetentionLoss(lost),
     });
-    this.#publisher = new SettingsPublisher({
-      ...context,
-      source: { of: scope, partition: claim.partition },
-      signal: this.runner.signal,
-    });
+    this.#context = { ...shared, scope, partition, position, observer, loop, signal: loop.signal };
+    this.#publisher = new SettingsPublisher(this.#context);
   }
 
-  protected abstract takeOver(options: TakeOverOptions): Promise<State>;
-  protected abstract process(context: WorkerContext & ClaimContext<State>): Promise<void>;
-  protected abstract reportRetentionLoss(lost: LostRange): void;
-  protected abstract reportLag(lag: Lag): void;
-  protected abstract removeMetrics(): void;
-  protected beforeCommit?(transaction: Transaction): void;
-
-  /** The state is `undefined` during the takeover. */
-  get state(): State | undefined {
-    return this.#state;
+  /** The processor of a partition of `samples`, once that is taken over. */
+  get samples(): PartitionProcessor | undefined {
+    return this.#processor instanceof PartitionProcessor ? this.#processor : undefined;
   }
 
-  get held(): HeldElections {
-    return { partition: this.claim.partition, from: this.#scope, elections: this.#state?.elections };
+  get elections(): HeldElections['elections'] {
+    return this.#processor?.keeper.state.elections;
   }
 
   get status(): ClaimStatus {
-    const phase = this.#state === undefined ? 'taking-over' : 'running';
-    return { partition: this.claim.partition, phase, position: this.#position, end: this.#endOffset };
+    const phase = this.#processor === undefined ? 'taking-over' : 'running';
+    return { partition: this.partition, phase, position: this.#position, end: this.#endOffset };
   }
 
-  get clusters(): readonly ClusterStatus[] {
-    return this.#state === undefined ? [] : clusterStatuses(this.claim.partition, this.#state, this.#watches);
+  get clusters(): readonly WrittenCluster[] {
+    return [...(this.elections?.entries() ?? [])].flatMap(
+      ({ clusterId }) => this.#processor?.keeper.describe(clusterId) ?? [],
+    );
+  }
+
+  /** Whether the active settings differ from this instance's configuration. */
+  get hasForeignSettings(): boolean {
+    const active = this.#processor?.keeper.state.activeSettings.newest;
+    return active !== undefined && active.hash !== this.#context.configured().hash;
   }
 
   /** Rebuilds the partition's state, then processes its records until the claim ends. */
   async run(): Promise<void> {
-    const { context, claim, observer } = this;
-    const { leases, slots, logger } = context;
-    const { partition } = claim;
+    const context = this.#context;
+    const { leases, observer, loop, instance, metrics } = context;
     try {
-      this.#state = await this.takeOver({
-        ...context,
-        claim,
-        configured: context.configured(),
-        clustersElsewhere: (tenant, clusterId) => slots.takenElsewhere({ tenant, clusterId }, this.held),
-        onUnreadable: (topic, offset, problem) =>
-          logger.error({ topic, partition, offset, problem }, 'skipping an unreadable internal record'),
-      });
-      for (const [name, state] of this.#electedClusters()) {
-        leases.announce(leaseOf(name, state, context.instance), this);
+      const processor = await (this.scope === 'samples' ? takeOver(context) : takeOverHeartbeats(context));
+      this.#processor = processor;
+      for (const { state, ...name } of this.clusters) {
+        if (state.kind !== 'elected') continue;
+        leases.announce(leaseOf(name, state, instance), this);
         observer.updateElected(name, state);
       }
       this.offerSettings();
-      await this.process({
-        ...context,
-        state: this.#state,
-        sourceTopic: context.topics[this.#scope],
-        partition,
-        observer,
-        watches: this.#watches,
-        onReject: ({ offset }, reason, detail) =>
-          logger.warn({ partition, offset, reason, detail }, WORDING[this.#scope].rejected),
-        signal: this.runner.signal,
-      });
+      const { samples } = this;
+      this.#restartIdleClock = samples && idleClock(context, samples.keeper, () => samples.waitingTenant);
+      watchIdle(context, processor.keeper).catch((error: unknown) => loop.fail(error));
+      await loop.run(processor);
     } catch (error) {
       // The end of a claim aborts everything in flight, which is not a failure.
-      if (!claim.signal.aborted) throw error;
+      if (!this.#claim.signal.aborted) throw error;
     } finally {
       leases.release(this);
-      for (const [name, { replica }] of this.#electedClusters()) observer.removeElected(name, replica);
+      for (const { state, ...name } of this.clusters)
+        if (state.kind === 'elected') observer.removeElected(name, state.replica);
       this.#hasEnded = true;
-      this.removeMetrics();
+      const { lagRecords, lagSeconds, watermark, electorLagSeconds } = metrics;
+      const gauges = this.scope === 'samples' ? [lagRecords, lagSeconds, watermark] : [electorLagSeconds];
+      for (const gauge of gauges) gauge.remove({ partition: String(this.partition) });
     }
   }
 
   /** Fails the claim, because another instance has one of its leases and therefore the partition. */
   lost({ cluster: clusterId, owner }: Lease): void {
-    const { partition } = this.claim;
-    const { claim, released } = WORDING[this.#scope];
-    this.context.logger.warn({ partition, cluster: clusterId, owner }, released);
-    this.runner.fail(new LogError('fenced', `cannot keep ${claim} ${partition}: a lease went to "${owner}"`));
+    const { partition, scope, logger, loop } = this.#context;
+    const what = scope === 'samples' ? 'partition' : 'heartbeats partition';
+    logger.warn({ partition, cluster: clusterId, owner }, `lease lost, releasing the ${what}`);
+    loop.fail(new LogError('fenced', `cannot keep ${what} ${partition}: a lease went to "${owner}"`));
   }
 
   /** Updates the lag gauges before a scrape. */
   async collectLag(): Promise<void> {
-    const lag = await this.#lag.measure();
-    if (!this.#hasEnded) this.reportLag(lag);
+    const { lagRecords, lagSeconds, electorLagSeconds } = this.#context.metrics;
+    const { records, seconds } = await this.#lag.measure();
+    if (this.#hasEnded) return;
+    const labels = { partition: String(this.partition) };
+    if (this.scope === 'samples') lagRecords.set(labels, records);
+    (this.scope === 'samples' ? lagSeconds : electorLagSeconds).set(labels, seconds);
   }
 
   /** Publishes this instance's configuration if the partition's active settings are older. */
   offerSettings(): void {
-    if (this.#state === undefined) return;
-    const { configured, logger } = this.context;
-    this.#publisher.offer(configured(), this.#state.activeSettings.newest).catch((error: unknown) => {
-      if (!this.runner.signal.aborted) logger.error({ error }, 'cannot publish settings to the log');
-    });
+    const active = this.#processor?.keeper.state.activeSettings.newest;
+    if (active !== undefined) this.#publisher.offer(this.#context.configured(), active);
   }
 
-  /** Processes the partition's records until the claim ends. */
-  protected async consume(state: State, processor: RecordProcessor & { keeper: ElectionKeeper }): Promise<void> {
-    const { context, claim, runner: loop } = this;
-    watchIdle({ ...context, claim, loop, state }, processor.keeper).catch((error: unknown) => loop.fail(error));
-    await loop.run(processor);
-  }
-
-  protected committed(transaction: Transaction, durationMs: number): void {
-    const { leases, metrics } = this.context;
+  #committed(transaction: Transaction, durationMs: number): void {
+    const { leases, observer, metrics } = this.#context;
     this.#position = transaction.next;
     if (transaction.inputRecords > 0) this.#endOffset = transaction.end;
     this.#lag.advance(transaction);
+    // Counting comes first, so that the callbacks can remove all metric series of a cluster that became vacant.
+    observer.counted(transaction.tally.rows);
     transaction.committed();
-    for (const lease of transaction.leases) leases.announce(lease, this);
-    for (const clusterId of transaction.withdrawn) leases.withdraw(clusterId, this);
-    metrics.commitDuration.observe(durationMs / 1000);
-  }
-
-  protected get metricLabels(): { readonly partition: string } {
-    return { partition: String(this.claim.partition) };
-  }
-
-  *#electedClusters(): Generator<[ClusterName, ElectedState]> {
-    for (const { clusterId, state } of this.#state?.elections.entries() ?? []) {
-      const name = this.#state?.names.get(clusterId);
-      if (name !== undefined && state.kind === 'elected') yield [name, state];
+    for (const [clusterId, lease] of transaction.leases) {
+      if (lease === undefined) leases.withdraw(clusterId, this);
+      else leases.announce(lease, this);
     }
+    metrics.commitDuration.observe(durationMs / 1000);
+    // The transaction may have applied settings that were still in flight at the last offer.
+    if (this.scope === 'samples') this.offerSettings();
+    this.#restartIdleClock?.();
+  }
+
+  #reportRetentionLoss({ topic, partition, from, to }: LostRange): void {
+    const { metrics, logger } = this.#context;
+    const fields = { topic, partition, from, to };
+    if (this.scope === 'heartbeats') {
+      // This is only a warning, because the samples themselves are still in `samples`.
+      logger.warn(fields, 'retention or damage removed heartbeats before they were read');
+      return;
+    }
+    metrics.lostToRetention.inc(to - from);
+    logger.error(fields, 'retention or damage removed records before they were read');
   }
 }

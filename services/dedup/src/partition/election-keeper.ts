@@ -1,39 +1,27 @@
 import type { LogRecord } from '@tandem/log';
 import { QUEUES_APART_MS } from '@tandem/prometheus/series';
-import { clusterIdOf, isCommand, isSettings } from '@tandem/records';
-
-import type { ClusterSlots } from '../clusters/cluster-limit.ts';
 import {
-  clusterOutput,
-  electionOutput,
-  forgottenOutput,
-  leaseOf,
-  tombstoneOutput,
-  type WrittenCluster,
-} from '../clusters/cluster-records.ts';
-import type { DedupObserver } from '../clusters/observer.ts';
-import type { ClaimState } from '../clusters/restore-elections.ts';
+  clusterIdOf,
+  clusterKey,
+  commandRecord,
+  electionRecord,
+  forgottenKey,
+  forgottenRecord,
+  isCommand,
+  isSettings,
+} from '@tandem/records';
+
+import { causeFields, clusterOutput, leaseOf, type WrittenCluster } from '../clusters/cluster-records.ts';
 import type { CommandResult, Decision, Election } from '../election/decide.ts';
 import type { JudgedRecord } from '../election/election-table.ts';
 import { setsClockBack } from '../log-time.ts';
-import type { PartitionContext } from '../output/partition-context.ts';
 import { writeReject } from '../output/rejects.ts';
 import type { Transaction } from '../output/transaction.ts';
 import type { ClusterName } from '../replica-record.ts';
 import { SenderWatch } from '../senders/sender-watch.ts';
-import { commandOutput, isSweep, readCommand } from './operator-commands.ts';
-import { SettingsKeeper } from './settings-sync.ts';
-
-/** The surroundings of a processor that runs elections. */
-export interface ClaimContext<State extends ClaimState = ClaimState> extends PartitionContext {
-  readonly state: State;
-  /** The owner of the leases. */
-  readonly instance: string;
-  readonly observer: DedupObserver;
-  readonly slots: Pick<ClusterSlots, 'reserve'>;
-  /** By cluster id. They are informational and do not survive a takeover. */
-  readonly watches: Map<string, SenderWatch>;
-}
+import type { ClaimContext, ClaimState } from './claim-state.ts';
+import { isSweep, readCommand } from './operator-commands.ts';
+import { applySettings, writeSettings } from './settings-sync.ts';
 
 /** The cluster that changes, the offset of the record that causes it, and the transaction that stores it. */
 export interface ClusterChange {
@@ -61,34 +49,42 @@ export interface ElectionFollower {
 
 /**
  * Runs the elections of one partition of `samples` or `heartbeats`, and writes their results into transactions. The
- * rules are in `election/`. Call `advance` first for every record.
+ * rules are in `election/`. Call `begin` and `advance` first for every record.
  */
 export class ElectionKeeper {
-  readonly settings: SettingsKeeper;
+  readonly state: ClaimState;
   readonly #context: ClaimContext;
   readonly #follower: ElectionFollower;
 
-  constructor(context: ClaimContext, follower: ElectionFollower) {
-    this.settings = new SettingsKeeper(context, context.state);
+  constructor(context: ClaimContext, state: ClaimState, follower: ElectionFollower) {
+    this.state = state;
     this.#context = context;
     this.#follower = follower;
   }
 
-  /** Follows a log whose clock has been set back, and stores all clusters, so that no takeover finds the later times. */
-  followBack(record: LogRecord, transaction: Transaction): void {
-    const { state, watches, observer } = this.#context;
+  /**
+   * Stores a new partition's initial settings with its first decisions. If the log's clock has been set back, it
+   * follows and stores all clusters, so that no takeover finds the later times.
+   */
+  begin(record: LogRecord, transaction: Transaction): void {
+    const { state } = this;
+    const { observer, partition } = this.#context;
+    const { activeSettings } = state;
+    if (!state.settingsAreWritten)
+      writeSettings(this.#context, activeSettings, activeSettings.newest, 'first', transaction);
+    state.settingsAreWritten = true;
     if (!setsClockBack(record, state.elections.nowMs)) return;
     const byMs = state.elections.nowMs - record.timestampMs;
     state.elections.setBack(record.timestampMs);
-    watches.clear();
+    state.watches.clear();
     this.#follower.setBack?.(record, transaction);
     for (const { clusterId } of state.elections.entries()) this.store(clusterId, record.offset - 1, transaction);
-    transaction.afterCommit(() => observer.clockSetBack(this.#context.partition, byMs));
+    transaction.afterCommit(() => observer.clockSetBack(partition, byMs));
   }
 
   /** Moves log time to a record's, which may make silent clusters vacant or forget them. */
   advance({ offset, timestampMs }: LogRecord, transaction: Transaction): void {
-    const { elections, names } = this.#context.state;
+    const { elections, names } = this.state;
     this.listen(Math.max(timestampMs, elections.nowMs), offset - 1, transaction);
     for (const { clusterId, epoch, replica } of elections.advance(timestampMs)) {
       const name = names.get(clusterId);
@@ -101,7 +97,7 @@ export class ElectionKeeper {
 
   /** Notes that nothing has come between an offset and a log time, and stores the clusters whose silence is news. */
   listen(nowMs: number, offset: number, transaction: Transaction): void {
-    const { elections, silences, activeSettings } = this.#context.state;
+    const { elections, silences, activeSettings } = this.state;
     if (!silences.advance(nowMs)) return;
     const { updateTimeoutMs, updateTimeoutJitterMs } = activeSettings.current.elections;
     for (const { clusterId, state } of elections.entries())
@@ -112,7 +108,8 @@ export class ElectionKeeper {
   /** Handles settings and operator commands. Returns false for any other record. */
   control(record: LogRecord, transaction: Transaction): boolean {
     if (isSettings(record.headers)) {
-      if (this.settings.handleRecord(record, transaction)) this.#configure(record, transaction);
+      if (applySettings(this.#context, this.state.activeSettings, record, transaction))
+        this.#configure(record, transaction);
     } else if (isCommand(record.headers)) this.#command(record, transaction);
     else return false;
     return true;
@@ -120,14 +117,13 @@ export class ElectionKeeper {
 
   /** Reserves a slot for a new cluster before it is judged. Returns a promise only if it has to write to the log. */
   reserve(judged: JudgedRecord): Promise<void> | undefined {
-    const { slots, state, signal } = this.#context;
-    return slots.reserve(state.elections, judged, signal);
+    return this.#context.slots.reserve(this.state.elections, judged, this.#context.signal);
   }
 
   /** Accepts or drops a replica's record, and watches its sender. Pass a decision that has an effect to `apply`. */
-  judge(judged: JudgedRecord, { timestampMs }: LogRecord, { receivedAtMs }: { receivedAtMs: number }): Decision {
-    const { state, watches } = this.#context;
-    const decision = state.elections.judge(judged);
+  judge(judged: JudgedRecord, { timestampMs }: LogRecord, receivedAtMs: number): Decision {
+    const { elections, watches } = this.state;
+    const decision = elections.judge(judged);
     // Replicas and clusters without a slot are not tracked, because their number is unbounded.
     const life = decision.state?.replicas.inSlot(judged.replica);
     if (life?.isLapsed === false) {
@@ -143,56 +139,70 @@ export class ElectionKeeper {
     if (effect === undefined || state?.kind !== 'elected') return;
     const { topics, partition, observer, instance } = this.#context;
     const { clusterId, name, offset, transaction } = change;
-    this.#context.state.names.set(clusterId, name);
+    this.state.names.set(clusterId, name);
     if (effect.kind === 'elect') {
       const { election } = effect;
-      transaction.write(electionOutput(topics.elections, name, election, { partition, offset }));
+      const { previous, detail = null } = election;
+      const record = electionRecord.encode({
+        ...name,
+        ...election,
+        detail,
+        ...causeFields(previous, { partition, offset }),
+      });
+      transaction.write({ topic: topics.elections, partition, key: clusterKey(name.tenant, name.cluster), ...record });
       transaction.afterCommit(() => observer.elected(name, election));
       this.#follower.elected(change, election);
     }
     this.store(clusterId, offset, transaction);
-    transaction.announce(leaseOf(name, state, instance));
+    transaction.leases.set(clusterId, leaseOf(name, state, instance));
     transaction.afterCommit(() => observer.updateElected(name, state));
   }
 
   /** Stores a cluster's current state as of an offset. It ignores ids that are not elected here. */
   store(clusterId: string, offset: number, transaction: Transaction): void {
-    const { topics, partition, watches } = this.#context;
-    const { elections, silences, names } = this.#context.state;
+    const { topics, partition } = this.#context;
+    const written = this.describe(clusterId);
+    if (written !== undefined) transaction.writeCluster(clusterOutput(topics.clusters, written, { partition, offset }));
+  }
+
+  /** Returns all that is known of a cluster, if it is elected here. */
+  describe(clusterId: string): WrittenCluster | undefined {
+    const { elections, silences, names, watches } = this.state;
     const name = names.get(clusterId);
     const state = elections.get(clusterId);
-    if (name === undefined || state === undefined) return;
+    if (name === undefined || state === undefined) return undefined;
     const failoverTimeoutMs = elections.failoverTimeoutMs({ tenant: name.tenant, clusterId, state });
     const verdicts = watches.get(clusterId)?.reports() ?? [];
     const unheardMs = silences.of(clusterId, state);
-    const written = { ...name, state, failoverTimeoutMs, verdicts, unheardMs, ...this.#follower.stateOf(clusterId) };
-    transaction.writeCluster(clusterOutput(topics.clusters, written, { partition, offset }));
+    return { ...name, state, failoverTimeoutMs, verdicts, unheardMs, ...this.#follower.stateOf(clusterId) };
   }
 
   #vacate(change: ClusterChange, epoch: number, replica: string): void {
-    const { observer, watches } = this.#context;
     const { clusterId, name, offset, transaction } = change;
     this.#follower.vacated(change, epoch);
     this.store(clusterId, offset, transaction);
-    transaction.withdraw(clusterId);
-    watches.delete(clusterId);
-    transaction.afterCommit(() => observer.vacated(name, replica));
+    transaction.leases.set(clusterId, undefined);
+    this.state.watches.delete(clusterId);
+    transaction.afterCommit(() => this.#context.observer.vacated(name, replica));
   }
 
   #forget(change: ClusterChange, epoch: number): void {
-    const { state, topics, partition, observer } = this.#context;
+    const { state } = this;
+    const { topics, scope, partition, observer } = this.#context;
     const { clusterId, name, transaction } = change;
     this.#follower.forgotten(change, epoch);
     state.names.delete(clusterId);
     state.silences.forget(clusterId);
-    transaction.writeCluster(tombstoneOutput(topics, name, partition));
-    transaction.writeCluster(forgottenOutput(topics, state.elections.forgottenEpoch, { of: state.scope, partition }));
+    const where = { topic: topics.clusters, partition };
+    const forgotten = forgottenRecord.encode({ epoch: state.elections.forgottenEpoch });
+    transaction.writeCluster({ ...where, key: clusterKey(name.tenant, name.cluster), value: null });
+    transaction.writeCluster({ ...where, key: forgottenKey(scope), ...forgotten });
     transaction.afterCommit(() => observer.forgotten(name, epoch));
   }
 
   /** Applies new settings and stores all clusters, so that a takeover never replays older records under them. */
   #configure(record: LogRecord, transaction: Transaction): void {
-    const { elections, activeSettings } = this.#context.state;
+    const { elections, activeSettings } = this.state;
     elections.configure(activeSettings.current.elections, activeSettings.current.overrides);
     for (const { clusterId } of elections.entries()) this.store(clusterId, record.offset, transaction);
     this.#follower.configured?.(record, transaction);
@@ -200,7 +210,8 @@ export class ElectionKeeper {
 
   /** Applies an operator's command and writes its outcome. An unreadable record goes to `rejects`. */
   #command(record: LogRecord, transaction: Transaction): void {
-    const { state, partition, topics, observer } = this.#context;
+    const { state } = this;
+    const { partition, topics, observer } = this.#context;
     const received = readCommand(record);
     if (typeof received === 'string') {
       writeReject(this.#context, record, transaction, 'bad-command', received);
@@ -222,7 +233,8 @@ export class ElectionKeeper {
       this.#forget(change, before.epoch);
     }
     const epoch = result.state?.epoch ?? null;
-    transaction.write(commandOutput(topics.commands, stored, outcome, epoch, { partition, offset }));
+    const note = commandRecord.encode({ ...stored, outcome, epoch, sourcePartition: partition, sourceOffset: offset });
+    transaction.write({ topic: topics.commands, partition, key: clusterKey(tenant, cluster), ...note });
     transaction.afterCommit(() => observer.commandApplied(stored, outcome));
   }
 }

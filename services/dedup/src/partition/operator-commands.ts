@@ -1,8 +1,7 @@
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
 import { clusterKey, type Command, COMMAND_KIND, commandRecord, HEADER } from '@tandem/records';
 
-import type { CommandOutcome, OperatorCommand } from '../election/decide.ts';
-import type { SourcePosition } from '../replica-record.ts';
+import type { OperatorCommand } from '../election/decide.ts';
 
 /** A command in its stored and its parsed form. */
 export interface ReceivedCommand {
@@ -37,26 +36,4 @@ export function sweepCommand(atMs: number): Pick<OutgoingRecord, 'key' | 'value'
 
 export function isSweep({ cluster }: Command): boolean {
   return cluster === '';
-}
-
-/** Encodes a command's outcome for the `commands` topic. */
-export function commandOutput(
-  topic: string,
-  stored: Command,
-  outcome: CommandOutcome,
-  epoch: number | null,
-  source: SourcePosition,
-): OutgoingRecord {
-  return {
-    topic,
-    partition: source.partition,
-    key: clusterKey(stored.tenant, stored.cluster),
-    ...commandRecord.encode({
-      ...stored,
-      outcome,
-      epoch,
-      sourcePartition: source.partition,
-      sourceOffset: source.offset,
-    }),
-  };
 }

@@ -1,77 +1,110 @@
 import type { LogRecord } from '@tandem/log';
-import { decodeSamplesHeaders, senderRecord } from '@tandem/records';
+import { barrierRecord, decodeSamplesHeaders, senderRecord } from '@tandem/records';
 
+import { fillStatus, type ShardStatus } from '../clusters/cluster-status.ts';
 import { isLimit } from '../clusters/observer.ts';
-import type { DropReason } from '../election/decide.ts';
 import type { JudgedRecord } from '../election/election-table.ts';
 import { PartitionMerges } from '../merge/partition-merges.ts';
 import type { StreamMerge } from '../merge/stream-merge.ts';
-import { clusterStream } from '../merge/stream.ts';
+import { clusterStream, type StreamState } from '../merge/stream.ts';
 import { UnpairedOrder } from '../order/unpaired-order.ts';
-import { writeWatermark } from '../output/deduped-output.ts';
-import { PartitionLedger } from '../output/partition-ledger.ts';
+import { type FilterState, type OutputOptions, writeWatermark } from '../output/deduped-output.ts';
+import { type OpenLedger, PartitionLedger } from '../output/ledger.ts';
 import { RecordFilter } from '../output/record-filter.ts';
 import { writeReject } from '../output/rejects.ts';
 import { tallyKeyOf } from '../output/tally.ts';
 import type { Transaction } from '../output/transaction.ts';
 import { type ClusterName, judgedRecord, keyText, type ReplicaRecord } from '../replica-record.ts';
 import { checkTargets } from '../senders/standby-targets.ts';
+import type { UnpairedSenders } from '../senders/unpaired-senders.ts';
 import { UnpairedWatch } from '../senders/unpaired-watch.ts';
+import { ShardFollowers, shardIdOf } from '../spread/shard-followers.ts';
+import type { StoredShard } from '../spread/shard-records.ts';
+import type { ClaimContext, ClaimState } from './claim-state.ts';
 import { ElectionKeeper } from './election-keeper.ts';
-import type { ExternalProcessor, ExternalStreams } from './external-streams.ts';
-import { isClockRecord } from './idle-clock.ts';
-import type { ProcessorOptions } from './partition-state.ts';
+import { isClockRecord } from './idle.ts';
+
+/** The state of a `samples` partition, derived from the log up to the committed position. */
+interface PartitionState extends ClaimState, FilterState {
+  readonly senders: UnpairedSenders;
+}
+
+/** What a takeover has found for the parts that keep their own state. */
+interface Restored {
+  readonly ledger: OpenLedger;
+  readonly shards: readonly StoredShard[];
+  readonly streams: Iterable<StreamState>;
+}
 
 /** Processes the records of one `samples` partition in order and writes the results into transactions. */
 export class PartitionProcessor {
-  readonly #options: ProcessorOptions;
-  readonly #filter: RecordFilter;
+  readonly state: PartitionState;
   readonly keeper: ElectionKeeper;
-  readonly #ledger: PartitionLedger;
-  readonly #unpaired: UnpairedWatch;
   readonly merges: PartitionMerges;
   readonly order: UnpairedOrder;
-  readonly #externalStreams: ExternalStreams;
-  readonly #external: ExternalProcessor;
+  readonly shards: ShardFollowers;
+  readonly #options: ClaimContext & OutputOptions & Pick<ClaimState, 'watches'>;
+  readonly #ledger: PartitionLedger;
+  readonly #unpaired: UnpairedWatch;
   /** The stored state of a stream includes the records up to this offset. */
   #processedOffset = 0;
 
-  constructor(options: ProcessorOptions, externalStreams: ExternalStreams) {
+  constructor(context: ClaimContext, state: PartitionState, { ledger, shards, streams }: Restored) {
+    const { loop } = context;
+    const options = { ...context, state, watches: state.watches, unwritten: () => loop.unwritten };
+    const filter = new RecordFilter(options);
+    this.state = state;
     this.#options = options;
-    this.#filter = new RecordFilter(options);
-    this.order = new UnpairedOrder(options, this.#filter);
-    this.#unpaired = new UnpairedWatch(options, options.state.senders);
-    this.#ledger = new PartitionLedger({ ...options, open: options.state.ledger });
-    const store = (streamId: string, transaction: Transaction): void => this.#store(streamId, transaction);
-    this.merges = new PartitionMerges({ ...options, filter: this.#filter, store }, options.state.streams);
-    this.#externalStreams = externalStreams;
-    this.#external = externalStreams.start(options, this.merges, this.#filter);
-    this.keeper = new ElectionKeeper(options, {
+    this.order = new UnpairedOrder(options, filter);
+    this.#unpaired = new UnpairedWatch(options, state.senders);
+    this.#ledger = new PartitionLedger(context, ledger);
+    const store = (streamId: string, transaction: Transaction): void => {
+      this.shards.store(streamId, this.#processedOffset, transaction);
+      this.keeper.store(streamId, this.#processedOffset, transaction);
+    };
+    this.merges = new PartitionMerges({ ...options, filter, store }, streams);
+    const commitEarly = (): Promise<Transaction> => loop.commitEarly();
+    this.shards = new ShardFollowers({ ...options, filter, merges: this.merges, commitEarly }, shards);
+    this.keeper = new ElectionKeeper(context, state, {
       elected: ({ clusterId, name }, { replica, epoch, previous }) =>
         this.merges.elect(this.#mergeOf(clusterId, name), { replica, epoch }, { isSeam: previous !== undefined }),
       vacated: ({ clusterId }) => this.merges.get(clusterId)?.follow(undefined),
       forgotten: ({ clusterId }) => this.merges.forget(clusterId),
       configured: (record, transaction) => {
-        this.#external.writeAll(record, transaction);
+        this.shards.storeAll(record.offset, transaction);
         for (const merge of this.merges.all) merge.reset();
       },
       setBack: (record, transaction) => {
-        options.state.index.setBack(record.timestampMs);
+        state.index.setBack(record.timestampMs);
         for (const merge of this.merges.all) merge.setBack(record.timestampMs);
-        this.#external.writeAll({ ...record, offset: record.offset - 1 }, transaction);
+        this.shards.storeAll(record.offset - 1, transaction);
       },
       stateOf: (clusterId) => {
-        const merge = options.state.streams.get(clusterId);
-        return { merge, behindMs: merge && options.state.watermark.behindMs(keyText(merge.stream.key)) };
+        const merge = this.merges.get(clusterId)?.state;
+        return { merge, behindMs: merge && state.watermark.behindMs(keyText(merge.stream.key)) };
       },
     });
   }
 
+  /** A tenant whose samples wait for log time to pass. */
+  get waitingTenant(): string | undefined {
+    return this.order.waitingTenant ?? this.merges.awaitingTime()?.name.tenant;
+  }
+
+  get shardStatuses(): readonly ShardStatus[] {
+    return Array.from(this.shards.all, ([streamId, { name, state }]) => ({
+      ...name,
+      partition: this.#options.partition,
+      epoch: state.epoch,
+      ...(state.kind === 'following' ? { elected: state.replica } : {}),
+      ...fillStatus(this.merges.get(streamId)?.state),
+    }));
+  }
+
   /** Processes the next record. Returns a promise only if it has to access the log. */
   process(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
-    this.keeper.settings.storeInitial(transaction);
     this.#processedOffset = record.offset - 1;
-    this.keeper.followBack(record, transaction);
+    this.keeper.begin(record, transaction);
     const before = this.merges.beforeRecord(record, transaction);
     return before === undefined
       ? this.#process(record, transaction)
@@ -79,7 +112,7 @@ export class PartitionProcessor {
   }
 
   #process(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
-    const beforeMs = this.#options.state.elections.nowMs;
+    const beforeMs = this.state.elections.nowMs;
     this.#processedOffset = record.offset;
     this.#advance(record, transaction);
     const handling = this.#handle(record, transaction);
@@ -101,7 +134,7 @@ export class PartitionProcessor {
       this.#unpaired.handleReport(record, transaction);
       return undefined;
     }
-    if (this.#external.isControl(record)) return this.#external.control(record, transaction);
+    if (barrierRecord.is(record.headers)) return this.shards.barrier(record, transaction);
     const decoded = decodeSamplesHeaders(record.headers);
     if (!decoded.ok) {
       writeReject(this.#options, record, transaction, 'bad-headers', decoded.problem);
@@ -115,8 +148,7 @@ export class PartitionProcessor {
     transaction.tally.received(tallyKey, headers.samples + overLimit);
     transaction.tally.dropped(tallyKey, 'series-limit', overLimit);
     if (judged === undefined) return this.order.accept({ record, headers }, transaction);
-    if (this.#externalStreams.idOf(headers) !== undefined)
-      return this.#external.process({ record, headers }, transaction);
+    if (shardIdOf(headers) !== undefined) return this.shards.process({ record, headers }, transaction);
     const reserving = this.keeper.reserve(judged);
     if (reserving === undefined) return this.#processPaired(judged, { record, headers }, transaction);
     return reserving.then(() => this.#processPaired(judged, { record, headers }, transaction));
@@ -124,7 +156,7 @@ export class PartitionProcessor {
 
   /** Adds a transaction's counts to it just before the commit. */
   settle(transaction: Transaction): void {
-    const { nowMs } = this.#options.state.elections;
+    const { nowMs } = this.state.elections;
     for (const output of this.#ledger.settle(transaction.tally, transaction.next, nowMs)) {
       transaction.write(output);
     }
@@ -132,7 +164,7 @@ export class PartitionProcessor {
 
   /** Advances log time and the watermark, and expires idle clusters and keys. */
   #advance(record: LogRecord, transaction: Transaction): void {
-    const { state } = this.#options;
+    const { state } = this;
     state.index.sweep(record.timestampMs, state.activeSettings.current.elections.idleTimeoutMs);
     this.keeper.advance(record, transaction);
     const { nowMs } = state.elections;
@@ -147,7 +179,7 @@ export class PartitionProcessor {
     const { record, headers } = entry;
     const name = { tenant: headers.tenant, cluster: headers.pair?.cluster ?? '' };
     const { clusterId } = judged;
-    const decision = this.keeper.judge(judged, record, headers);
+    const decision = this.keeper.judge(judged, record, headers.receivedAtMs);
     const merge = decision.state?.replicas.inSlot(judged.replica) && this.#mergeOf(clusterId, name);
     // The stored state has to include how far this record's replica has come.
     if (merge !== undefined) this.merges.observe(merge, headers, transaction);
@@ -156,28 +188,15 @@ export class PartitionProcessor {
     }
     const position = this.merges.positionOf(record, transaction);
     if (decision.verdict !== 'drop') return this.#mergeOf(clusterId, name).accept(entry, position);
-    this.#drop(name, decision.reason, entry, transaction);
-    if (decision.reason === 'standby' && decision.state?.kind === 'elected')
+    const { reason } = decision;
+    transaction.tally.dropped(tallyKeyOf(record, headers), reason, headers.samples);
+    if (isLimit(reason)) transaction.afterCommit(() => this.#options.observer.refusedByLimit(name, reason));
+    if (reason === 'standby' && decision.state?.kind === 'elected')
       checkTargets(this.#options, entry, decision.state.replica);
     return merge?.keep(entry, position);
   }
 
   #mergeOf(clusterId: string, name: ClusterName): StreamMerge {
-    return this.merges.open(
-      clusterId,
-      () => clusterStream(name),
-      this.#options.state.elections.get(clusterId)?.replicas,
-    );
-  }
-
-  #drop(name: ClusterName, reason: DropReason, { record, headers }: ReplicaRecord, transaction: Transaction): void {
-    transaction.tally.dropped(tallyKeyOf(record, headers), reason, headers.samples);
-    if (isLimit(reason)) transaction.afterCommit(() => this.#options.observer.refusedByLimit(name, reason));
-  }
-
-  /** Stores a stream outside an election's own schedule. */
-  #store(streamId: string, transaction: Transaction): void {
-    this.#external.write(streamId, { offset: this.#processedOffset }, transaction);
-    this.keeper.store(streamId, this.#processedOffset, transaction);
+    return this.merges.open(clusterId, () => clusterStream(name), this.state.elections.get(clusterId)?.replicas);
   }
 }

@@ -1,62 +1,58 @@
 import { clusterKey, decodeSamplesHeaders } from '@tandem/records';
 
-import {
-  HeaderReplay,
-  type RecordReplayer,
-  restoreElections,
-  type TakeOverOptions,
-} from '../clusters/restore-elections.ts';
+import { readClusters } from '../clusters/stored-clusters.ts';
+import { skipUnreadable, sourceOf } from '../context.ts';
 import { streamState } from '../merge/stored-merge.ts';
 import { clusterStream, observeRecord, type StreamState } from '../merge/stream.ts';
 import { DedupedHistory } from '../output/deduped-history.ts';
 import { EmittedSamples } from '../output/emitted-samples.ts';
-import { readOpenLedger } from '../output/ledger-records.ts';
+import { readOpenLedger } from '../output/ledger.ts';
 import { judgedRecord, keyText } from '../replica-record.ts';
-import type { ExternalStreams } from './external-streams.ts';
-import type { PartitionState } from './partition-state.ts';
+import { shardIdOf } from '../spread/shard-followers.ts';
+import { shardStream } from '../spread/shard-records.ts';
+import { checkpointsOf, type ClaimContext, replayHeaders, restoreElections } from './claim-state.ts';
+import { PartitionProcessor } from './partition-processor.ts';
 
 /**
  * Rebuilds a partition's state as of its committed position. Elections come from `clusters` and the later headers in
  * `samples`, and the series index comes from `deduped`. The claim has fenced the previous owner, so nothing is missed.
  */
-export async function takeOver(options: TakeOverOptions, external: ExternalStreams): Promise<PartitionState> {
-  const { reader, claim, topics, settings, clock, onUnreadable } = options;
-  const { partition, signal } = claim;
-  const { state: claimState, clusters, senders, checkpoints } = await restoreElections(options, 'samples', external);
+export async function takeOver(context: ClaimContext): Promise<PartitionProcessor> {
+  const { reader, settings, partition, position, clock, metrics, logger } = context;
+  const startMs = clock.now();
+  const stored = await readClusters(context);
+  const { clusters, shards, senders } = stored;
+  const claimState = restoreElections(context, stored);
   const { elections } = claimState;
   const streams = new Map<string, StreamState>();
   for (const [clusterId, { tenant, cluster, state, merge }] of clusters) {
     const elected = state.kind === 'elected' ? { replica: state.replica, epoch: state.epoch } : undefined;
-    streams.set(clusterId, streamState({ stream: clusterStream({ tenant, cluster }), elected }, merge));
+    streams.set(clusterId, streamState(clusterStream({ tenant, cluster }), elected, merge));
+  }
+  const checkpoints = [...checkpointsOf(stored)];
+  for (const shard of shards) {
+    const { state, merge, atMs, sourceOffset } = shard;
+    const stream = shardStream(shard);
+    streams.set(stream.id, streamState(stream, state.kind === 'following' ? state : undefined, merge));
+    if (Number.isFinite(atMs)) checkpoints.push({ streamId: stream.id, sourceOffset, atMs });
   }
 
-  const allCheckpoints = [...checkpoints, ...external.restore(streams)];
-  const recall: RecordReplayer = (record, clockMs, isOpen) => {
+  await replayHeaders(context, claimState, checkpoints, (record, clockMs, open) => {
     const decoded = decodeSamplesHeaders(record.headers);
     if (!decoded.ok) return;
     const { headers } = decoded;
     const judged = judgedRecord(record, headers, clockMs);
     if (judged === undefined) return;
-    const externalId = external.idOf(headers);
-    const streamId = externalId ?? judged.clusterId;
-    if (!isOpen(streamId)) return;
-    if (externalId === undefined) elections.recall(judged);
+    const shardId = shardIdOf(headers);
+    const streamId = shardId ?? judged.clusterId;
+    if (!open.has(streamId)) return;
+    if (shardId === undefined) elections.recall(judged);
     const stream = streams.get(streamId);
-    const isCounted = externalId !== undefined || stream?.replicas.inSlot(judged.replica) !== undefined;
+    const isCounted = shardId !== undefined || stream?.replicas.inSlot(judged.replica) !== undefined;
     if (stream !== undefined && isCounted) observeRecord(stream, headers, clockMs);
-  };
-  await new HeaderReplay({ reader, claim, clock, state: claimState, recall }, allCheckpoints).run();
-
-  const history = new DedupedHistory({
-    reader,
-    source: { topic: topics.deduped, partition, signal },
-    clock,
-    logTime: () => elections.nowMs,
-    replayWindowMs: settings.replayWindowMs,
-    watermark: settings.watermark,
-    maxDecodedBytes: settings.maxDecodedBytes,
-    onUnreadable: (offset, problem) => onUnreadable(topics.deduped, offset, problem),
   });
+
+  const history = new DedupedHistory(context, () => elections.nowMs);
   const sending = [...streams.values()].filter(({ elected }) => elected !== undefined);
   const replayed = await history.replay(
     sending.reduce((leastMs, { historyMs }) => Math.min(leastMs, historyMs), Infinity),
@@ -67,19 +63,16 @@ export async function takeOver(options: TakeOverOptions, external: ExternalStrea
     const isWaitedFor = state.kind === 'elected' && state.receivedAtMs > sinceMs;
     if (isWaitedFor) replayed.watermark.expect(keyText(clusterKey(tenant, cluster)));
   }
-  external.expectKeys(replayed.watermark);
 
-  const tallies = { topic: topics.tallies, partition, signal };
-  const ledger = await readOpenLedger(reader, tallies, claim.position, (offset, problem) =>
-    onUnreadable(topics.tallies, offset, problem),
+  const ledger = await readOpenLedger(reader, sourceOf(context, 'tallies'), position, (offset, problem) =>
+    skipUnreadable(context, 'tallies', offset, problem),
   );
-  return {
-    ...claimState,
-    senders,
-    ledger,
-    streams,
-    history,
-    emitted: new EmittedSamples(history),
-    ...replayed,
-  };
+  const tookMs = clock.now() - startMs;
+  metrics.takeOver.observe(tookMs / 1000);
+  const counts = { clusters: clusters.size, series: replayed.index.size, seconds: Math.round(tookMs) / 1000 };
+  logger.info({ partition, position, ...counts }, 'partition taken over');
+  const state = { ...claimState, senders, history, emitted: new EmittedSamples(history), ...replayed };
+  const processor = new PartitionProcessor(context, state, { ledger, shards, streams: streams.values() });
+  await processor.order.restore(position);
+  return processor;
 }

@@ -1,7 +1,7 @@
 import { clusterIdOf } from '@tandem/records';
 import { isUpKey, parseScrapes, type RunScrapes } from '@tandem/remote-write';
 
-import { runsOf } from '../output/body-targets.ts';
+import { runsOf } from '../output/bodies.ts';
 import type { OutputOptions } from '../output/deduped-output.ts';
 import { keyText, type ReplicaRecord } from '../replica-record.ts';
 import type { SenderWatch } from './sender-watch.ts';
@@ -25,7 +25,7 @@ export function checkTargets(
   if (suspects === undefined) return;
   const key = keyText(record.key);
   const emitted = state.index.targets(key).all;
-  const runs = runsOf({ headers, value: record.value, replicaLabel }, settings.maxDecodedBytes);
+  const runs = runsOf({ headers, value: record.value, replicaLabel }, settings);
   let scrapes: RunScrapes | undefined;
   for (const [run, up] of runs.keys.entries()) {
     if (!isUpKey(up)) continue;

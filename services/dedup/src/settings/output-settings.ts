@@ -22,12 +22,10 @@ export interface FillChoices {
   readonly fillOverrides?: readonly Override<FillSettings>[];
 }
 
-export type FillSettingsOf = SettingsOf<FillSettings>;
-
 export function fillSettingsResolver({
   fill = DEFAULT_FILL_SETTINGS,
   fillOverrides = [],
-}: FillChoices): FillSettingsOf {
+}: FillChoices): SettingsOf<FillSettings> {
   return settingsResolver(fill, fillOverrides);
 }
 

@@ -1,3 +1,5 @@
+import type { SettingsOf } from '../election/overrides.ts';
+import { type FillSettings, fillSettingsResolver, outOfOrderResolver, type OutOfOrderRule } from './output-settings.ts';
 import { settingsOutcome, type SettingsOutcome, type SettingsVersion } from './precedence.ts';
 import type { DecisionSettings } from './settings.ts';
 
@@ -28,24 +30,10 @@ export type StoredSettings = Omit<SettingsChange, 'settings' | 'problem'> & {
   readonly settings: DecisionSettings | string;
 };
 
-/**
- * Restores the stored changes. An unreadable document from a later version is kept as is, and the previous settings
- * apply instead.
- *
- * @param initial the fallback if there are no previous settings
- */
-function settingsFrom(
-  stored: readonly StoredSettings[],
-  initial: SettingsChange,
-): readonly [SettingsChange, ...SettingsChange[]] {
-  let { settings } = initial;
-  const changes = stored.map((change): SettingsChange => {
-    if (typeof change.settings === 'string') return { ...change, settings, problem: change.settings };
-    ({ settings } = change);
-    return { ...change, settings };
-  });
-  const [oldest, ...later] = changes;
-  return oldest === undefined ? [{ ...initial, problem: 'the active settings cannot be read' }] : [oldest, ...later];
+/** Looks up the settings of the output for a tenant or a cluster. */
+interface OutputRules {
+  readonly fill: SettingsOf<FillSettings>;
+  readonly outOfOrder: SettingsOf<OutOfOrderRule>;
 }
 
 /** This many changes are kept, because a record that is read again has the replica label of its offset. */
@@ -53,32 +41,27 @@ const REMEMBERED = 8;
 
 /** Holds a partition's settings by offset. Like all other state, they are derived from its records. */
 export class PartitionSettings {
-  /** The oldest first; never empty. */
-  #changes: readonly [SettingsChange, ...SettingsChange[]];
-
-  /** @param changes the stored changes, oldest first, or the initial settings */
-  constructor(changes: readonly [SettingsChange, ...SettingsChange[]]) {
-    this.#changes = changes;
-  }
+  /** The change that applies to the next record. */
+  newest: SettingsChange;
+  /** The retained changes before it, oldest first. */
+  earlier: readonly SettingsChange[];
+  readonly #rules = new WeakMap<DecisionSettings, OutputRules>();
 
   /**
-   * Restores the settings when a partition is taken over.
+   * An unreadable document from a later version is kept as is, and the previous settings apply instead.
    *
    * @param stored the stored changes, oldest first, if any
-   * @param initial the initial settings for a partition that has none
+   * @param initial the settings for a partition that has none
    */
-  static restore(stored: readonly StoredSettings[] | undefined, initial: SettingsChange): PartitionSettings {
-    return new PartitionSettings(stored === undefined ? [initial] : settingsFrom(stored, initial));
-  }
-
-  /** The retained changes, oldest first. */
-  get changes(): readonly SettingsChange[] {
-    return this.#changes;
-  }
-
-  /** The change that applies to the next record. */
-  get newest(): SettingsChange {
-    return this.#changes.at(-1) ?? this.#changes[0];
+  constructor(stored: readonly StoredSettings[] | undefined, initial: SettingsChange) {
+    let { settings } = initial;
+    const changes = stored?.map((change): SettingsChange => {
+      if (typeof change.settings === 'string') return { ...change, settings, problem: change.settings };
+      ({ settings } = change);
+      return { ...change, settings };
+    }) ?? [initial];
+    this.newest = changes.pop() ?? { ...initial, problem: 'the active settings cannot be read' };
+    this.earlier = changes;
   }
 
   get current(): DecisionSettings {
@@ -87,33 +70,29 @@ export class PartitionSettings {
 
   /** Returns the settings active at an offset, or the oldest known settings for an earlier offset. */
   at(offset: number): DecisionSettings {
-    const { newest } = this;
+    const { newest, earlier } = this;
     if (offset >= newest.fromOffset) return newest.settings;
-    return (this.#changes.findLast(({ fromOffset }) => fromOffset <= offset) ?? this.#changes[0]).settings;
+    return (earlier.findLast(({ fromOffset }) => fromOffset <= offset) ?? earlier[0] ?? newest).settings;
+  }
+
+  /** Returns the rules at an offset, by default the current ones. */
+  rules(offset = Infinity): OutputRules {
+    const settings = this.at(offset);
+    let rules = this.#rules.get(settings);
+    if (rules === undefined) {
+      rules = { fill: fillSettingsResolver(settings), outOfOrder: outOfOrderResolver(settings.outOfOrder) };
+      this.#rules.set(settings, rules);
+    }
+    return rules;
   }
 
   /** Handles settings from the log. If they are `applied`, they are active from the next record on. */
   offer(change: SettingsChange, nowMs: number): SettingsOutcome {
     const outcome = settingsOutcome(this.newest, change, nowMs);
-    if (outcome === 'renewed') this.#renew(change);
+    if (outcome === 'renewed') this.newest = { ...this.newest, readAtMs: change.readAtMs, instance: change.instance };
     if (outcome !== 'applied') return outcome;
-    const [oldest, ...others] = this.#changes;
-    this.#changes = this.#changes.length < REMEMBERED ? [oldest, ...others, change] : withoutOldest(others, change);
+    this.earlier = [...this.earlier, this.newest].slice(1 - REMEMBERED);
+    this.newest = change;
     return outcome;
   }
-
-  /** Updates the read time of the active settings and keeps their offset. */
-  #renew({ readAtMs, instance }: SettingsChange): void {
-    const [oldest, ...others] = this.#changes;
-    const newest = others.pop() ?? oldest;
-    const renewed = { ...newest, readAtMs, instance };
-    this.#changes = newest === oldest ? [renewed] : [oldest, ...others, renewed];
-  }
-}
-
-function withoutOldest(
-  [second, ...others]: readonly SettingsChange[],
-  change: SettingsChange,
-): [SettingsChange, ...SettingsChange[]] {
-  return second === undefined ? [change] : [second, ...others, change];
 }

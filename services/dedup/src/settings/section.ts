@@ -1,61 +1,63 @@
-import type { SpreadCluster } from '@tandem/records';
-import { type ConfigOf, duration, section, size, unlisted } from '@tandem/runtime/config';
+import { clusterIdOf, type SpreadCluster } from '@tandem/records';
+import type { ConfigOf } from '@tandem/runtime/config';
 import type { z } from 'zod';
 
-import { checkElectionSettings } from '../election/settings.ts';
-import { auditKeys } from './audit-keys.ts';
-import { electionKeys, electionOverrides, electionSettings, KEY_OF } from './election-keys.ts';
-import { labelKeys, labelNamesOf, labelProblems, refuseConflicts } from './label-keys.ts';
-import { dedupedChoices, dedupedKeys, fillChoices, fillKeys, watermarkTimingOf } from './output-keys.ts';
+import { EVALUATION_INTERVAL_MS } from '../election/observe-record.ts';
+import type { OverrideScope } from '../election/overrides.ts';
+import {
+  checkElectionSettings,
+  DEFAULT_ELECTION_SETTINGS,
+  type ElectionOverride,
+  type ElectionSettings,
+  MARGIN_MS,
+  MIN_UPDATE_TIMEOUT_MS,
+} from '../election/settings.ts';
+import { writtenSection } from './keys.ts';
+import { labelNamesOf, labelProblems, refuseConflicts } from './labels.ts';
 import type { DedupSettings } from './settings.ts';
-import { updateTimeoutsOf } from './update-timeouts.ts';
-
-const writtenSection = section({
-  ...labelKeys,
-  ...electionKeys,
-  ...fillKeys,
-  replay_window: unlisted(
-    duration({ min: '1s' })
-      .prefault('2m')
-      .describe(
-        'The least span of the deduped topic that is read when a partition is taken over. Older samples are looked up on demand.',
-      ),
-  ),
-  seam_window: duration({ max: '1h' })
-    .prefault('2m')
-    .describe(
-      'The time for which a target with a hole waits for the scrapes of another replica. It need not match any scrape interval. 0s turns fills and seams off, so that a failover leaves a hole.',
-    ),
-  ...dedupedKeys,
-  commit_interval: unlisted(
-    duration({ min: '1ms', max: '10s' })
-      .prefault('100ms')
-      .describe(
-        'The time for which input is collected into one transaction. Any but the default makes commit_spacing default to 0s.',
-      ),
-  ),
-  commit_spacing: duration({ max: '5s' })
-    .optional()
-    .describe(
-      'Under a steady load, partitions rest between transactions and commit together, at most this far apart. That saves CPU and delays samples by up to this time. The default is 500ms, and 0s means no rest.',
-    ),
-  commit_bytes: unlisted(
-    size({ min: '64KiB', max: '64MiB' }).prefault('4MiB').describe('The maximum input size of one transaction.'),
-  ),
-  ...auditKeys,
-});
 
 type Written = z.output<typeof writtenSection>;
 type Complete = Written &
   ReturnType<typeof labelNamesOf> &
-  ReturnType<typeof updateTimeoutsOf> &
-  ReturnType<typeof watermarkTimingOf>;
+  ReturnType<typeof updateTimeoutsOf> & { watermark_delay: number; watermark_early: boolean };
+
+const DEFAULT_WATERMARK_DELAY_MS = 70_000;
 
 function complete(written: Written): Complete {
   const filledIn = { ...labelNamesOf(written), ...updateTimeoutsOf(written) };
+  // A delay that is set holds for every rule, unless early evaluations are asked for as well.
+  const { watermark_delay: delayMs, watermark_early = delayMs === undefined } = written;
+  const watermark_delay = delayMs ?? DEFAULT_WATERMARK_DELAY_MS;
   // The first spread keeps these keys at the top of the printed section.
-  return { ...filledIn, ...written, ...filledIn, ...watermarkTimingOf(written) };
+  return { ...filledIn, ...written, ...filledIn, watermark_delay, watermark_early };
 }
+
+/** Fills in the update timeout and its jitter. They get their defaults, or less to fit the shortest failover timeout. */
+function updateTimeoutsOf(config: Written): Record<'update_timeout' | 'update_timeout_jitter', number> {
+  const { updateTimeoutMs, updateTimeoutJitterMs } = DEFAULT_ELECTION_SETTINGS;
+  const { update_timeout: ownMs, update_timeout_jitter: ownJitterMs } = config;
+  const fixed = [config, ...config.overrides].map((own) => own.failover_timeout).filter((ms) => typeof ms === 'number');
+  const roomMs = Math.min(...fixed) - MARGIN_MS;
+  // The defaults share their time in this ratio too.
+  const shareMs = ownJitterMs === undefined ? Math.floor((roomMs * 0.75) / 1000) * 1000 : roomMs - ownJitterMs;
+  const updateMs = ownMs ?? Math.min(updateTimeoutMs, Math.max(MIN_UPDATE_TIMEOUT_MS, ownJitterMs ?? 0, shareMs));
+  const jitterMs = ownJitterMs ?? Math.max(0, Math.min(updateTimeoutJitterMs, updateMs, roomMs - updateMs));
+  return { update_timeout: updateMs, update_timeout_jitter: jitterMs };
+}
+
+/** The key of each setting, for messages. */
+const KEY_OF: Readonly<Record<keyof ElectionSettings, string>> = {
+  updateTimeoutMs: 'update_timeout',
+  updateTimeoutJitterMs: 'update_timeout_jitter',
+  failoverTimeoutMs: 'failover_timeout',
+  learned: 'failover_timeout_min',
+  failoverSampleTimeoutMs: 'failover_sample_timeout',
+  maxClusters: 'max_clusters',
+  maxReplicas: 'max_replicas',
+  idleTimeoutMs: 'idle_timeout',
+  forgetAfterMs: 'forget_after',
+  handover: 'handover_margin',
+};
 
 function refuseContradictions(written: Written, context: z.RefinementCtx): void {
   refuseConflicts(written, context);
@@ -98,8 +100,16 @@ export function dedupSettings(config: Readonly<DedupConfig>, environment: DedupE
     group: `${environment.prefix}dedup`,
     elections,
     overrides: electionOverrides(config),
-    ...fillChoices(config),
-    ...dedupedChoices(config),
+    fill: { enabled: config.fill, up: config.fill_up },
+    fillOverrides: config.overrides.map(({ fill, fill_up: up, ...own }) => ({
+      ...scopeOf(own),
+      settings: { ...(fill === undefined ? {} : { enabled: fill }), ...(up === undefined ? {} : { up }) },
+    })),
+    outOfOrder: {
+      rule: config.out_of_order,
+      overrides: config.overrides.flatMap(({ out_of_order: rule, ...own }) => (rule ? { ...scopeOf(own), rule } : [])),
+    },
+    watermark: { delayMs: config.watermark_delay, timeoutMs: config.watermark_patience },
     spread: environment.spread,
     replicaLabel: config.replica_label,
     replayWindowMs: config.replay_window,
@@ -113,4 +123,51 @@ export function dedupSettings(config: Readonly<DedupConfig>, environment: DedupE
     // Two announcements may be missed before an owner is presumed gone.
     leaseTtlMs: 3 * (elections.updateTimeoutMs + elections.updateTimeoutJitterMs),
   };
+}
+
+function electionSettings(config: DedupConfig): ElectionSettings {
+  return {
+    updateTimeoutMs: config.update_timeout,
+    updateTimeoutJitterMs: config.update_timeout_jitter,
+    ...timeoutOf(config.failover_timeout, config),
+    failoverSampleTimeoutMs: config.failover_sample_timeout,
+    maxClusters: config.max_clusters,
+    maxReplicas: config.max_replicas,
+    idleTimeoutMs: config.idle_timeout,
+    forgetAfterMs: config.forget_after,
+    handover: handoverOf(config.handover, config),
+  };
+}
+
+function electionOverrides(config: DedupConfig): readonly ElectionOverride[] {
+  return config.overrides.map(({ failover_timeout, failover_sample_timeout, handover, ...own }) => ({
+    ...scopeOf(own),
+    settings: {
+      ...(own.max_clusters === undefined ? {} : { maxClusters: own.max_clusters }),
+      ...(failover_timeout === undefined ? {} : timeoutOf(failover_timeout, config)),
+      ...(failover_sample_timeout === undefined ? {} : { failoverSampleTimeoutMs: failover_sample_timeout }),
+      ...(handover === undefined ? {} : { handover: handoverOf(handover, config) }),
+    },
+  }));
+}
+
+function timeoutOf(
+  timeout: number | 'auto',
+  { failover_timeout_min: leastMs, failover_timeout_max: mostMs }: DedupConfig,
+): Pick<ElectionSettings, 'failoverTimeoutMs' | 'learned'> {
+  if (timeout !== 'auto') return { failoverTimeoutMs: timeout, learned: null };
+  return { failoverTimeoutMs: DEFAULT_ELECTION_SETTINGS.failoverTimeoutMs, learned: { leastMs, mostMs } };
+}
+
+function handoverOf(enabled: boolean, config: DedupConfig): ElectionSettings['handover'] {
+  return {
+    enabled,
+    margin: config.handover_margin,
+    evaluations: Math.ceil(config.handover_after / EVALUATION_INTERVAL_MS),
+    coolDownMs: config.handover_cool_down,
+  };
+}
+
+function scopeOf({ tenant, cluster }: { tenant: string; cluster?: string | undefined }): OverrideScope {
+  return cluster === undefined ? { tenant } : { tenant, cluster: clusterIdOf(tenant, cluster) };
 }

@@ -4,31 +4,23 @@ import type { SpreadCluster } from '@tandem/records';
 import type { ElectionOverride, ElectionSettings } from '../election/settings.ts';
 import type { FillChoices, OutOfOrderSettings, WatermarkSettings } from './output-settings.ts';
 
+const TOPICS = [
+  'samples',
+  'deduped',
+  'elections',
+  'clusters',
+  'heartbeats',
+  'commands',
+  'ledger',
+  'tallies',
+  'rejects',
+] as const;
+
 /** Full names of the topics dedup reads and writes. */
-export interface DedupTopics {
-  readonly samples: string;
-  readonly deduped: string;
-  readonly elections: string;
-  readonly clusters: string;
-  readonly heartbeats: string;
-  readonly commands: string;
-  readonly ledger: string;
-  readonly tallies: string;
-  readonly rejects: string;
-}
+export type DedupTopics = Readonly<Record<(typeof TOPICS)[number], string>>;
 
 export function dedupTopics(prefix: string): DedupTopics {
-  return {
-    samples: topicName(prefix, 'samples'),
-    deduped: topicName(prefix, 'deduped'),
-    elections: topicName(prefix, 'elections'),
-    clusters: topicName(prefix, 'clusters'),
-    heartbeats: topicName(prefix, 'heartbeats'),
-    commands: topicName(prefix, 'commands'),
-    ledger: topicName(prefix, 'ledger'),
-    tallies: topicName(prefix, 'tallies'),
-    rejects: topicName(prefix, 'rejects'),
-  };
+  return Object.fromEntries(TOPICS.map((topic) => [topic, topicName(prefix, topic)])) as DedupTopics;
 }
 
 /**
@@ -67,6 +59,11 @@ export interface WorkSettings {
 }
 
 export interface DedupSettings extends DecisionSettings, WorkSettings {}
+
+/** Checks whether any cluster is elected from `heartbeats`. */
+export function electsSpread({ spread = [] }: WorkSettings): boolean {
+  return spread.some(({ shards }) => shards > 1);
+}
 
 /** Returns the name of the consumer group on `heartbeats`. */
 export function electorGroup({ group }: Pick<WorkSettings, 'group'>): string {

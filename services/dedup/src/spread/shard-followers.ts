@@ -1,128 +1,118 @@
 import type { LogRecord } from '@tandem/log';
-import { barrierRecord, shardId, shardKey } from '@tandem/records';
+import { type SamplesHeaders, shardId } from '@tandem/records';
 
 import type { PartitionMerges } from '../merge/partition-merges.ts';
-import { offsetAt, type OffsetRange, readStream } from '../merge/stream.ts';
+import { offsetAt, type OffsetRange, readStream, type Stream } from '../merge/stream.ts';
+import type { OutputOptions } from '../output/deduped-output.ts';
 import type { RecordFilter } from '../output/record-filter.ts';
 import { writeReject } from '../output/rejects.ts';
 import type { Source } from '../output/sources.ts';
 import { tallyKeyOf } from '../output/tally.ts';
 import type { Transaction } from '../output/transaction.ts';
-import type { ExternalProcessor } from '../partition/external-streams.ts';
-import type { ProcessorOptions } from '../partition/partition-state.ts';
 import { keyText, type ReplicaRecord } from '../replica-record.ts';
-import { readBarrier, type ShardName, shardOutput, shardStream } from './shard-records.ts';
-import { decideShard, NEW_SHARD, type ShardDecision, type ShardState } from './shard-state.ts';
+import { encodeShard, readBarrier, type ShardName, shardStream, type StoredShard } from './shard-records.ts';
+import { decideShard, NEW_SHARD, type ShardState } from './shard-state.ts';
 
 /** A longer wait for an election is reported as degraded. Heartbeats are sent every second. */
 const LONG_WAIT_MS = 30_000;
 
-export interface FollowedShard {
+interface FollowedShard {
   readonly name: ShardName;
+  readonly stream: Stream;
   state: ShardState;
   /** The log time at which it was last stored, Unix ms, or `-Infinity`. */
   writtenAtMs: number;
+  /** The log time at which this owner first saw it waiting, Unix ms. */
+  waitingSinceMs?: number | undefined;
+}
+
+interface ShardFollowersOptions extends OutputOptions {
+  readonly merges: PartitionMerges;
+  readonly filter: RecordFilter;
+  /** Commits the output so far without the current record, and returns the transaction that follows. */
+  readonly commitEarly: () => Promise<Transaction>;
+}
+
+/** Returns the id of the shard that a record of `samples` belongs to, if any. */
+export function shardIdOf({ tenant, pair, shard }: SamplesHeaders): string | undefined {
+  return pair === undefined || shard === undefined ? undefined : shardId(tenant, pair.cluster, shard);
 }
 
 /**
  * Processes the shards of spread clusters in one partition. Shards hold no elections. They follow the elector's
  * barriers, and each merges its own targets (SPEC.md, "Spread clusters").
  */
-export class ShardFollowers implements ExternalProcessor {
-  readonly #shards: Map<string, FollowedShard>;
-  readonly #options: ProcessorOptions;
-  readonly #merges: PartitionMerges;
-  readonly #filter: RecordFilter;
-  /** The log time at which this owner first saw each shard waiting, Unix ms. */
-  readonly #waitingSinceMs = new Map<string, number>();
+export class ShardFollowers {
+  /** By stream id. */
+  readonly all = new Map<string, FollowedShard>();
+  readonly #options: ShardFollowersOptions;
   #nowMs = 0;
 
-  constructor(
-    options: ProcessorOptions,
-    shards: Map<string, FollowedShard>,
-    merges: PartitionMerges,
-    filter: RecordFilter,
-  ) {
-    this.#shards = shards;
+  constructor(options: ShardFollowersOptions, stored: readonly StoredShard[]) {
     this.#options = options;
-    this.#merges = merges;
-    this.#filter = filter;
+    for (const { tenant, cluster, shard, state, atMs } of stored) {
+      const followed = Object.assign(this.#open({ tenant, cluster, shard }), { state, writtenAtMs: atMs });
+      // Unlike clusters, shards are waited for however long ago they last sent.
+      options.state.watermark.expect(keyText(followed.stream.key));
+    }
   }
 
-  /** The number of shards that are waiting for an election. */
-  get waiting(): number {
-    return this.#waitingSinceMs.size;
+  /** Counts the shards that wait for an election, and those that have done so for longer than it should take. */
+  get waiting(): { readonly all: number; readonly long: number } {
+    const timesMs = [...this.all.values()].flatMap(({ waitingSinceMs }) => waitingSinceMs ?? []);
+    return { all: timesMs.length, long: timesMs.filter((sinceMs) => this.#nowMs - sinceMs >= LONG_WAIT_MS).length };
   }
 
-  /** The number of shards that have waited longer than an election should take. */
-  get waitingLong(): number {
-    let count = 0;
-    for (const sinceMs of this.#waitingSinceMs.values()) if (this.#nowMs - sinceMs >= LONG_WAIT_MS) count++;
-    return count;
-  }
-
+  /** Processes a record of a shard. Returns a promise only if it has to read the log. */
   process(entry: ReplicaRecord, transaction: Transaction): Promise<void> | undefined {
+    const { merges, state } = this.#options;
     const { record, headers } = entry;
     const { tenant, pair, shard = 0 } = headers;
     const { cluster = '', replica = '' } = pair ?? {};
-    const { streamId, followed } = this.#getOrCreate({ tenant, cluster, shard });
-    const merge = this.#merges.open(streamId, () => shardStream(followed.name));
-    this.#merges.observe(merge, headers, transaction);
-    const before = followed.state;
+    const followed = this.#open({ tenant, cluster, shard });
+    const { stream, state: before, writtenAtMs } = followed;
+    const merge = merges.open(stream.id, () => stream);
+    merges.observe(merge, headers, transaction);
     const decision = decideShard(before, { kind: 'record', replica, offset: record.offset });
     followed.state = decision.state;
     this.#nowMs = record.timestampMs;
     // Records wait from here on, and the partition's next owner has to know this offset.
-    if (decision.state !== before) this.#options.state.watermark.expect(keyText(record.key));
-    if (decision.state !== before || this.#isDue(followed)) this.write(streamId, record, transaction);
-    const position = this.#merges.positionOf(record, transaction);
+    if (decision.state !== before) state.watermark.expect(keyText(record.key));
+    // A shard is stored every update timeout, which bounds how much a takeover has to replay.
+    const isDue = state.elections.nowMs - writtenAtMs >= state.activeSettings.current.elections.updateTimeoutMs;
+    if (decision.state !== before || isDue) this.store(stream.id, record.offset, transaction);
+    const position = merges.positionOf(record, transaction);
     if (decision.verdict !== 'drop') return merge.accept(entry, position);
     transaction.tally.dropped(tallyKeyOf(record, headers), decision.reason, headers.samples);
     if (decision.reason === 'standby') return merge.keep(entry, position);
-    if (!this.#waitingSinceMs.has(streamId)) this.#waitingSinceMs.set(streamId, record.timestampMs);
+    followed.waitingSinceMs ??= record.timestampMs;
     return undefined;
   }
 
-  /** A shard is stored every update timeout, which bounds how much a takeover has to replay. */
-  #isDue({ writtenAtMs }: FollowedShard): boolean {
-    const { elections, activeSettings } = this.#options.state;
-    return elections.nowMs - writtenAtMs >= activeSettings.current.elections.updateTimeoutMs;
-  }
-
-  isControl({ headers }: LogRecord): boolean {
-    return barrierRecord.is(headers);
-  }
-
-  /** Applies a barrier, which starts or ends an epoch. */
-  control(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
+  /** Applies a barrier, which starts or ends an epoch. It may commit on the way. */
+  async barrier(record: LogRecord, first: Transaction): Promise<void> {
     const barrier = readBarrier(record);
     if (typeof barrier === 'string') {
-      writeReject(this.#options, record, transaction, 'bad-barrier', barrier);
-      return undefined;
+      writeReject(this.#options, record, first, 'bad-barrier', barrier);
+      return;
     }
-    const { input, tenant, cluster, shard } = barrier;
-    const name = { tenant, cluster, shard };
-    const decision = decideShard(this.#getOrCreate(name).followed.state, input);
-    if (decision.verdict !== 'follow' || decision.fromOffset === undefined) {
-      this.#apply(name, decision, record, transaction);
-      return undefined;
-    }
-    const waited = { from: decision.fromOffset, until: record.offset };
-    return this.#emitWaited(name, decision.state, waited, transaction).then((next) =>
-      this.#apply(name, decision, record, next),
-    );
-  }
-
-  #apply(name: ShardName, decision: ShardDecision, record: LogRecord, transaction: Transaction): void {
-    const { streamId, followed } = this.#getOrCreate(name);
-    followed.state = decision.state;
+    const { merges } = this.#options;
+    const followed = this.#open(barrier.name);
+    const { stream } = followed;
+    const decision = decideShard(followed.state, barrier.input);
     if (decision.verdict === 'void') return;
-    this.#waitingSinceMs.delete(streamId);
-    const merge = this.#merges.open(streamId, () => shardStream(name));
+    let transaction = first;
+    if (decision.verdict === 'follow' && decision.fromOffset !== undefined) {
+      const waited = { from: decision.fromOffset, until: record.offset };
+      transaction = await this.#emitWaited(stream, decision.state, waited, first);
+    }
+    followed.state = decision.state;
+    followed.waitingSinceMs = undefined;
+    const merge = merges.open(stream.id, () => stream);
     const isSeam = merge.state.elected !== undefined;
     if (decision.verdict !== 'follow') merge.follow(undefined);
-    else this.#merges.elect(merge, decision.state, { isSeam, hasBacklog: decision.fromOffset !== undefined });
-    this.write(streamId, record, transaction);
+    else merges.elect(merge, decision.state, { isSeam, hasBacklog: decision.fromOffset !== undefined });
+    this.store(stream.id, record.offset, transaction);
   }
 
   /**
@@ -132,65 +122,59 @@ export class ShardFollowers implements ExternalProcessor {
    * @returns the transaction that is filling by then
    */
   async #emitWaited(
-    name: ShardName,
+    stream: Stream,
     elected: Source,
     { from, until }: OffsetRange,
     first: Transaction,
   ): Promise<Transaction> {
-    const { state, settings, commitEarly } = this.#options;
+    const { state, settings, filter, commitEarly } = this.#options;
     const { seamWindowMs } = state.activeSettings.current;
     const merged = seamWindowMs === 0 ? until : await offsetAt(this.#options, state.elections.nowMs - seamWindowMs);
     let transaction = first;
-    for await (const entries of readStream(this.#options, shardStream(name), {
-      from,
-      until: Math.min(merged, until),
-    })) {
+    for await (const entries of readStream(this.#options, stream, { from, until: Math.min(merged, until) })) {
       for (const { record, headers } of entries) {
         if (headers.pair?.replica !== elected.replica) continue;
         const seenMs = Math.min(headers.span?.maxTimestampMs ?? Infinity, record.timestampMs);
-        await this.#filter.pass(record, transaction, { headers, epoch: elected.epoch, seenMs, readAgain: true });
+        await filter.pass({ record, headers, transaction, epoch: elected.epoch, seenMs, readAgain: true });
       }
       if (transaction.outputBytes >= settings.commitBytes) transaction = await commitEarly();
     }
     return transaction;
   }
 
-  write(streamId: string, { offset }: Pick<LogRecord, 'offset'>, transaction: Transaction): void {
-    const { state, topics, partition } = this.#options;
-    const followed = this.#shards.get(streamId);
+  /** Stores a shard's state as of an offset, or deletes a forgotten one. It ignores the ids of other streams. */
+  store(streamId: string, sourceOffset: number, transaction: Transaction): void {
+    const { topics, partition, merges } = this.#options;
+    const { elections, watermark } = this.#options.state;
+    const followed = this.all.get(streamId);
     if (followed === undefined) return;
-    if (isNew(followed.state)) {
-      this.#erase(streamId, followed, transaction);
+    const { name, state } = followed;
+    const { key } = followed.stream;
+    if (state.kind === 'waiting' && state.epoch === NEW_SHARD.epoch && state.fromOffset === undefined) {
+      this.all.delete(streamId);
+      merges.forget(streamId);
+      transaction.writeCluster({ topic: topics.clusters, partition, key, value: null });
       return;
     }
-    followed.writtenAtMs = state.elections.nowMs;
-    const behindMs = state.watermark.behindMs(keyText(shardStream(followed.name).key));
-    const stored = { ...followed.name, state: followed.state, atMs: followed.writtenAtMs, behindMs };
-    transaction.writeCluster(shardOutput(topics.clusters, stored, state.streams.get(streamId), { partition, offset }));
+    followed.writtenAtMs = elections.nowMs;
+    const stored = { ...name, state, atMs: elections.nowMs, sourceOffset };
+    const record = encodeShard(stored, merges.get(streamId)?.state, watermark.behindMs(keyText(key)));
+    transaction.writeCluster({ topic: topics.clusters, partition, key, ...record });
   }
 
-  writeAll(record: Pick<LogRecord, 'offset'>, transaction: Transaction): void {
-    for (const streamId of this.#shards.keys()) this.write(streamId, record, transaction);
+  storeAll(offset: number, transaction: Transaction): void {
+    for (const streamId of this.all.keys()) this.store(streamId, offset, transaction);
   }
 
-  /** Deletes a forgotten shard from `clusters`. */
-  #erase(streamId: string, { name }: FollowedShard, transaction: Transaction): void {
-    const { topics, partition } = this.#options;
-    this.#shards.delete(streamId);
-    this.#merges.forget(streamId);
-    const key = shardKey(name.tenant, name.cluster, name.shard);
-    transaction.writeCluster({ topic: topics.clusters, partition, key, value: null });
-  }
-
-  #getOrCreate(name: ShardName): { readonly streamId: string; readonly followed: FollowedShard } {
-    const shards = this.#shards;
+  #open(name: ShardName): FollowedShard {
     const streamId = shardId(name.tenant, name.cluster, name.shard);
-    let followed = shards.get(streamId);
-    if (followed === undefined) shards.set(streamId, (followed = { name, state: NEW_SHARD, writtenAtMs: -Infinity }));
-    return { streamId, followed };
+    const followed = this.all.get(streamId) ?? {
+      name,
+      stream: shardStream(name),
+      state: NEW_SHARD,
+      writtenAtMs: -Infinity,
+    };
+    this.all.set(streamId, followed);
+    return followed;
   }
-}
-
-function isNew(state: ShardState): boolean {
-  return state.kind === 'waiting' && state.epoch === NEW_SHARD.epoch && state.fromOffset === undefined;
 }

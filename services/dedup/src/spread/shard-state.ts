@@ -20,7 +20,7 @@ export type ShardState = WaitingShard | FollowingShard;
 export const NEW_SHARD: WaitingShard = { kind: 'waiting', epoch: 0 };
 
 /** An election, or its end, as it reaches a shard. */
-export interface BarrierInput {
+interface BarrierInput {
   readonly kind: 'barrier';
   readonly epoch: number;
   /** This is absent if the cluster is vacant. */
@@ -39,7 +39,7 @@ export type ShardInput =
   | { readonly kind: 'forget'; readonly epoch: number };
 
 /** Metrics use these reasons verbatim. */
-export type ShardDropReason = 'standby' | 'unelected';
+type ShardDropReason = 'standby' | 'unelected';
 
 export type ShardDecision =
   | { readonly verdict: 'accept'; readonly state: FollowingShard }

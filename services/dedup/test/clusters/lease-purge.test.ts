@@ -3,7 +3,7 @@ import { MemoryLeaseStore } from '@tandem/leases/memory';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { VirtualClock } from '@tandem/testing';
 
-import { LeasePurge } from '../../src/clusters/lease-purge.ts';
+import { purgeLeases } from '../../src/clusters/lease-purge.ts';
 import { waitFor } from '../support/pipeline.ts';
 
 const HOUR = 3_600_000;
@@ -19,7 +19,14 @@ const claim = (cluster: string) => ({
 function purged(afterMs: number) {
   const clock = new VirtualClock();
   const store = new MemoryLeaseStore({ now: () => clock.now() });
-  const purge = new LeasePurge({ store, afterMs: () => afterMs, clock, logger: NO_LOGGER });
+  const stopping = new AbortController();
+  const purging = purgeLeases({ clock, logger: NO_LOGGER }, store, () => afterMs, stopping.signal);
+  const purge = {
+    stop: (): Promise<void> => {
+      stopping.abort();
+      return purging;
+    },
+  };
   const clusters = (): readonly string[] => store.server.list().map(({ cluster }) => cluster);
   return { clock, store, purge, clusters };
 }

@@ -6,7 +6,7 @@ import { clusterStream } from '../../src/merge/stream.ts';
 /** Returns a state as a new owner reads it from `clusters`, with some headers replaced or removed. */
 export function restored(state: ClusterState, replaced: Record<string, string | undefined> = {}): ClusterState {
   const name = { tenant: 'user', cluster: 'c' };
-  const merge = streamState({ stream: clusterStream(name), elected: undefined }, state);
+  const merge = streamState(clusterStream(name), undefined, state);
   const cluster = { ...name, state, merge, failoverTimeoutMs: null, verdicts: [] };
   const written = clusterOutput('clusters', cluster, { partition: 0, offset: 0 });
   const entries = Object.entries({ ...written.headers, ...replaced });

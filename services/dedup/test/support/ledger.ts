@@ -1,6 +1,6 @@
 import { clusterIdOf, ledgerRowRecord } from '@tandem/records';
 
-import { readOpenLedger } from '../../src/output/ledger-records.ts';
+import { readOpenLedger } from '../../src/output/ledger.ts';
 import { Tally, type TallyRow } from '../../src/output/tally.ts';
 import { TOPICS } from './pipeline.ts';
 import { SimulatedLog, type SimulatedStorage } from './simulated-log.ts';

@@ -1,75 +1,29 @@
 import type { HaLabels, TenantLabels } from '@tandem/remote-write';
-import { derived } from '@tandem/runtime/config';
-import { z } from 'zod';
-
-import type { ScopeConfig } from './override-scope.ts';
-
-const label = (): z.ZodString => z.string().min(1);
-
-/** Without these, different series of one sender would become one. */
-const SERIES_LABELS: readonly string[] = ['__name__', 'job', 'instance', 'le', 'quantile'];
-
-const extraLabels = (): z.ZodArray<z.ZodString> =>
-  z.array(label()).superRefine((names, context) => {
-    for (const [index, name] of names.entries()) {
-      const refuse = (message: string): void => context.addIssue({ code: 'custom', path: [index], message });
-      if (names.indexOf(name) < index) refuse(`${name} is listed twice`);
-      else if (SERIES_LABELS.includes(name)) refuse(`${name} tells series apart, so it cannot be removed from them`);
-      else if (/[,=]/u.test(name)) refuse('must be the name of one label, without "," or "="');
-    }
-  });
+import type { z } from 'zod';
 
 type LabelNames = Readonly<Record<'cluster_label' | 'replica_label', string>>;
 
-const DEFAULT_LABELS: LabelNames = { cluster_label: 'cluster', replica_label: '__replica__' };
+export const DEFAULT_LABELS: LabelNames = { cluster_label: 'cluster', replica_label: '__replica__' };
 
 /** The external labels that a kind of sender sets by itself. */
 const PRESETS = {
   'prometheus-operator': { cluster_label: 'prometheus', replica_label: 'prometheus_replica' },
 } as const satisfies Record<string, LabelNames>;
 
-const preset = z.enum(['prometheus-operator']).optional();
-
-export const labelKeys = {
-  labels: preset.describe(
-    'Sets both label names for a kind of sender. prometheus-operator stands for cluster_label: prometheus and replica_label: prometheus_replica.',
-  ),
-  cluster_label: derived(label(), DEFAULT_LABELS.cluster_label).describe('Label that names the cluster of a series.'),
-  replica_label: derived(label(), DEFAULT_LABELS.replica_label).describe(
-    'Label that names the replica of a series. It is removed from the output.',
-  ),
-  extra_replica_labels: extraLabels()
-    .default([])
-    .describe(
-      'Further labels that name a replica. A sender may have any of them, with or without replica_label. Ingest folds them into replica_label, so they are removed too.',
-    ),
-};
-
-export const labelOverrideKeys = {
-  labels: preset.describe('Overrides dedup.labels, for a whole tenant only.'),
-  cluster_label: label().optional().describe('Overrides dedup.cluster_label, for a whole tenant only.'),
-  replica_label: label()
-    .optional()
-    .describe(
-      "Overrides dedup.replica_label, for a whole tenant only. Alerts have no tenant, so tandem up also removes this label from any alert that has this tenant's cluster label.",
-    ),
-  extra_replica_labels: extraLabels()
-    .optional()
-    .describe('Replaces dedup.extra_replica_labels, for a whole tenant only.'),
-};
-
-interface WrittenLabels {
+/** The keys for label names, in the section or in one of its overrides. */
+interface OwnLabels {
   readonly labels?: keyof typeof PRESETS | undefined;
   readonly cluster_label?: string | undefined;
   readonly replica_label?: string | undefined;
+  readonly extra_replica_labels?: readonly string[] | undefined;
 }
 
 /** Returns the label names that `labels` stands for, if it is set. */
-export function presetOf({ labels }: WrittenLabels): LabelNames | undefined {
+export function presetOf({ labels }: OwnLabels): LabelNames | undefined {
   return labels === undefined ? undefined : PRESETS[labels];
 }
 
-export function labelNamesOf(written: WrittenLabels): LabelNames {
+export function labelNamesOf(written: OwnLabels): LabelNames {
   const { cluster_label, replica_label } = presetOf(written) ?? DEFAULT_LABELS;
   return {
     cluster_label: written.cluster_label ?? cluster_label,
@@ -78,7 +32,7 @@ export function labelNamesOf(written: WrittenLabels): LabelNames {
 }
 
 /** Refuses a label name that contradicts `labels`, because neither can be assumed to be the intended one. */
-export function refuseConflicts(written: WrittenLabels, context: z.RefinementCtx): void {
+export function refuseConflicts(written: OwnLabels, context: z.RefinementCtx): void {
   for (const key of ['cluster_label', 'replica_label'] as const) {
     const implied = presetOf(written)?.[key];
     if (implied === undefined || (written[key] ?? implied) === implied) continue;
@@ -87,17 +41,9 @@ export function refuseConflicts(written: WrittenLabels, context: z.RefinementCtx
   }
 }
 
-interface LabelConfig {
-  readonly cluster_label: string;
-  readonly replica_label: string;
+interface LabelConfig extends LabelNames {
   readonly extra_replica_labels: readonly string[];
-  readonly overrides: readonly (ScopeConfig & OwnLabels)[];
-}
-
-interface OwnLabels {
-  readonly cluster_label?: string | undefined;
-  readonly replica_label?: string | undefined;
-  readonly extra_replica_labels?: readonly string[] | undefined;
+  readonly overrides: readonly (OwnLabels & { readonly tenant: string })[];
 }
 
 /** Returns a tenant's label names, or the general names if no tenant is given. */
