@@ -1,24 +1,16 @@
-import type { RecordReader } from '@tandem/log';
 import type { Component } from '@tandem/runtime/lifecycle';
 import type { Route } from '@tandem/runtime/server';
 import type { Metrics } from '@tandem/runtime/telemetry';
 
+import { Heartbeats } from './heartbeats.ts';
 import { Intake, type IntakeOptions } from './intake.ts';
-import { readLastTimes } from './last-times.ts';
 import { INGEST_METRICS } from './metrics.ts';
 import { SeriesLimit } from './series-limit/series-limit.ts';
 import type { TenantSettings } from './settings.ts';
-import { createSpread } from './spread/spread.ts';
 import { handleWrite } from './write-handler.ts';
 import { OTLP_PATH, OTLP_PATHS_OF_STORES, PATHS_OF_STORES, withTenantOfStore, WRITE_PATH } from './write-paths.ts';
 
-export interface IngestOptions extends Omit<
-  IntakeOptions,
-  'metrics' | 'lastTimes' | 'createPartitioner' | 'onAppended' | 'limitSeries'
-> {
-  readonly reader: RecordReader;
-  /** The topic whose last records show a clock that went back while ingest was stopped. The default is `samples`. */
-  readonly lastTimesTopic?: string;
+export interface IngestOptions extends Omit<IntakeOptions, 'metrics' | 'heartbeats' | 'limit'> {
   readonly metrics: Metrics;
 }
 
@@ -32,17 +24,11 @@ export interface Ingest {
 
 /** Creates the ingest routes for the process's HTTP server. Ingest has no durable state but the log. */
 export function createIngest(options: IngestOptions): Ingest {
-  const { log, settings, logger, clock } = options;
+  const { settings } = options;
   const metrics = options.metrics.instruments(INGEST_METRICS);
-  const { components, ...hooks } = createSpread(log, settings, metrics, logger, clock);
+  const heartbeats = new Heartbeats({ ...options, metrics });
   const limit = new SeriesLimit(options);
-  const intake = new Intake({
-    ...options,
-    ...hooks,
-    metrics,
-    lastTimes: () => readLastTimes(options.reader, options.lastTimesTopic ?? settings.topic),
-    limitSeries: (plan, tenant) => limit.apply(plan, tenant),
-  });
+  const intake = new Intake({ ...options, metrics, heartbeats, limit });
   options.metrics.beforeRead(() => limit.collect(metrics.seriesLimitUsed));
   options.metrics.beforeRender(() => intake.collect());
   options.metrics.beforeRead(() => intake.collectReported());
@@ -68,7 +54,7 @@ export function createIngest(options: IngestOptions): Ingest {
         handler: async (request) => (await (otlp ??= import('./otlp/otlp-handler.ts'))).handleOtlp(request, intake),
       },
     ],
-    components: [...components, limit],
+    components: [heartbeats, limit],
     reload: (changed) => {
       intake.reload(changed);
       limit.reload(changed);

@@ -7,11 +7,12 @@ import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
 import { type Clock, neverBack } from '@tandem/runtime/time';
 
 import { FairQueue } from './fair-queue.ts';
+import type { Heartbeats } from './heartbeats.ts';
 import { KnownCounters } from './known-counters.ts';
+import { readLastTimes } from './last-times.ts';
 import { ActiveTenants, limitsOf } from './limits.ts';
 import type { IngestMetrics } from './metrics.ts';
 import { NewestSamples } from './newest-samples.ts';
-import type { Partitioner } from './plan/partitioner.ts';
 import { planRequest, withDropped } from './plan/plan.ts';
 import type { PartialRefusal, Plan, PlanSettings } from './plan/records.ts';
 import { type IncomingRequest, parseNamedPair, scanRequest } from './plan/request.ts';
@@ -20,6 +21,7 @@ import { type Refusal, refuse } from './refusal.ts';
 import { type Destinations, OtherWriters } from './senders/other-writers.ts';
 import { missingLabel, removedLabels, SenderNotes } from './senders/sender-notes.ts';
 import { originOf, SenderSamples } from './senders/sender-samples.ts';
+import type { SeriesLimit } from './series-limit/series-limit.ts';
 import type { IngestSettings, TenantSettings } from './settings.ts';
 import { tenantOfStore } from './write-paths.ts';
 
@@ -28,16 +30,13 @@ export interface IntakeOptions {
   readonly settings: IngestSettings;
   readonly metrics: IngestMetrics;
   readonly logger: Logger;
-  /** Called once the log has acknowledged a request's records. */
-  readonly onAppended: (plan: Plan) => void;
-  /** Applies the limits on active series. It returns `undefined` if the tenant has none. */
-  readonly limitSeries: (plan: Plan, tenant: string) => Promise<Plan | Refusal> | undefined;
-  /** Called after the log first responds, when the layout is known. */
-  readonly createPartitioner: () => Partitioner;
+  readonly heartbeats: Heartbeats;
+  readonly limit: SeriesLimit;
   /** Returns the encoding to write now. The default is `snappy`. */
   readonly encoding?: () => Encoding;
-  /** Returns the times of the log's last records, Unix ms. Never rejects. */
-  readonly lastTimes: () => Promise<readonly number[]>;
+  readonly reader: RecordReader;
+  /** The topic whose last records show a clock that went back while ingest was stopped. The default is `samples`. */
+  readonly lastTimesTopic?: string;
   /** Without it, no other Tandem is looked for. */
   readonly destinations?: () => Destinations;
   readonly clock: Clock;
@@ -181,7 +180,7 @@ export class Intake {
     const whole = partial === undefined ? planned : withDropped(planned, partial, partial.dropped);
     const admission = this.#admit(tenant, whole.summary, receivedAtMs);
     if (!admission.ok) return admission;
-    const limiting = this.#options.limitSeries(whole, tenant);
+    const limiting = this.#options.limit.apply(whole, tenant);
     const plan = limiting === undefined ? whole : await limiting;
     if (!plan.ok) {
       admission.refund();
@@ -242,13 +241,15 @@ export class Intake {
   }
 
   async #loadPlanSettings(): Promise<PlanSettings | { readonly error: unknown }> {
-    const { log, settings, lastTimes } = this.#options;
+    const { log, reader, settings, lastTimesTopic = settings.topic } = this.#options;
     try {
       const partitions = await log.partitions(settings.topic);
       const unpairedPartitions = await log.partitions(settings.unpairedTopic ?? settings.topic);
-      await (this.#recalling ??= lastTimes().then((timesMs) => this.#arrivals.recall(timesMs, this.#readClocks())));
-      const partitioner = this.#options.createPartitioner();
-      this.#planSettings = { ...this.#settings, partitions, unpairedPartitions, partitioner };
+      this.#recalling ??= readLastTimes(reader, lastTimesTopic).then((timesMs) =>
+        this.#arrivals.recall(timesMs, this.#readClocks()),
+      );
+      await this.#recalling;
+      this.#planSettings = { ...this.#settings, spread: settings.spread, partitions, unpairedPartitions };
       return this.#planSettings;
     } catch (error) {
       return { error };
@@ -263,7 +264,7 @@ export class Intake {
   }
 
   async #append(plan: Plan, protocol: Decoder['name']): Promise<Refusal | undefined> {
-    const { log, metrics, onAppended } = this.#options;
+    const { log, metrics, heartbeats } = this.#options;
     const stopTimer = metrics.appendDuration.startTimer();
     try {
       if (plan.records.length > 0) await log.append(plan.records);
@@ -272,7 +273,7 @@ export class Intake {
     } finally {
       stopTimer();
     }
-    onAppended(plan);
+    if (plan.parts.length > 0) heartbeats.observe(plan.parts);
     this.#count(plan, protocol);
     return undefined;
   }

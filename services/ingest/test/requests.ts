@@ -2,7 +2,6 @@ import { decodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';
 import { compress, encode, type HaLabels, type Protocol, type SeriesInput } from '@tandem/remote-write';
 
 import { ingestSection } from '../src/config.ts';
-import { BY_CLUSTER } from '../src/plan/partitioner.ts';
 import type { Plan, PlanSettings } from '../src/plan/records.ts';
 
 export const LABELS: HaLabels = { clusterLabel: 'cluster', replicaLabel: '__replica__' };
@@ -14,7 +13,6 @@ export const SETTINGS: PlanSettings = {
   topic: 'tandem.samples',
   heartbeatsTopic: 'tandem.heartbeats',
   spread: [],
-  partitioner: BY_CLUSTER,
   partitions: 4,
   labelsOf: () => LABELS,
   firstSeriesDecides: false,

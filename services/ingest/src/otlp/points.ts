@@ -3,7 +3,6 @@ import { formatDecimal } from '@tandem/go/strconv';
 
 import {
   type Buckets,
-  type Distribution,
   type Exemplar,
   type ExponentialPoint,
   type HistogramPoint,
@@ -120,49 +119,39 @@ export const writeExponentialHistogram: WritePoint<ExponentialPoint> = (point, l
   const merged = 2 ** Math.min(Math.max(point.scale - schema, 0), 32);
   // OpenTelemetry numbers a bucket by its lower bound, and Prometheus by its upper one.
   const indexOf = (index: number): number => Math.floor(index / merged) + 1;
-  const native = {
-    ...totalsOf(point),
+  writeNative(point, labels, moment, family, {
     schema,
     zeroThreshold: ZERO_THRESHOLD,
     zeroCount: toNumber(point.zeroCount),
     positive: countsOf(point.positive, indexOf),
     negative: countsOf(point.negative, indexOf),
     bounds: [],
-  };
-  family.out.histogram(
-    family.named(labels),
-    emptyIfStale(native, moment),
-    moment,
-    exemplarsOf(point.exemplars, moment, family),
-  );
+  });
 };
 
 export const writeCustomHistogram: WritePoint<HistogramPoint> = (point, labels, moment, family) => {
-  const native = {
-    ...totalsOf(point),
+  writeNative(point, labels, moment, family, {
     schema: SCHEMA.customBuckets,
     zeroThreshold: 0,
     zeroCount: 0,
     positive: countsOf({ offset: 0, bucketCounts: point.bucketCounts }, (index) => index),
     negative: NO_COUNTS,
     bounds: point.explicitBounds,
-  };
-  family.out.histogram(
-    family.named(labels),
-    emptyIfStale(native, moment),
-    moment,
-    exemplarsOf(point.exemplars, moment, family),
-  );
+  });
 };
 
 const NO_COUNTS: ReadonlyMap<number, number> = new Map();
+const EMPTY = { count: 0, zeroCount: 0, positive: NO_COUNTS, negative: NO_COUNTS };
 
-function totalsOf({ count, sum }: Distribution): Pick<NativeHistogram, 'count' | 'sum'> {
-  return { count: toNumber(count), sum };
-}
-
-function emptyIfStale(native: NativeHistogram, { isStale }: Moment): NativeHistogram {
-  return isStale ? { ...native, count: 0, zeroCount: 0, positive: NO_COUNTS, negative: NO_COUNTS } : native;
+function writeNative(
+  point: HistogramPoint | ExponentialPoint,
+  labels: readonly Label[],
+  moment: Moment,
+  family: Family,
+  buckets: Omit<NativeHistogram, 'count' | 'sum'>,
+): void {
+  const native = { count: toNumber(point.count), sum: point.sum, ...buckets, ...(moment.isStale && EMPTY) };
+  family.out.histogram(family.named(labels), native, moment, exemplarsOf(point.exemplars, moment, family));
 }
 
 /** Returns the buckets that are not empty. */

@@ -1,5 +1,13 @@
 import { type OutgoingRecord, partitionOf } from '@tandem/log';
-import { encodeSamplesHeaders, type SamplesHeaders, tenantKey, unpairedKey } from '@tandem/records';
+import {
+  clusterKey,
+  encodeSamplesHeaders,
+  type SamplesHeaders,
+  shardKey,
+  spreadOf,
+  tenantKey,
+  unpairedKey,
+} from '@tandem/records';
 import {
   compress,
   compressAs,
@@ -8,6 +16,8 @@ import {
   type Group,
   type GroupKey,
   scan,
+  type Sharding,
+  split,
   splitBySize,
   type Summary,
   targetRuns,
@@ -15,7 +25,6 @@ import {
 
 import { type Refusal, type RefusalReason, refuse, toRefusal } from '../refusal.ts';
 import type { IngestSettings } from '../settings.ts';
-import type { Partitioner } from './partitioner.ts';
 import type { IncomingRequest } from './request.ts';
 
 /** Settings completed with the log's partition counts. */
@@ -24,7 +33,6 @@ export interface PlanSettings extends IngestSettings {
   readonly partitions: number;
   /** Number of leading partitions that receive unpaired series. Defaults to all. */
   readonly unpairedPartitions?: number;
-  readonly partitioner: Partitioner;
 }
 
 /** Describes one planned record. */
@@ -68,7 +76,7 @@ export function planRecords(
   if (key === 'nothing') return { ok: true, records: [], parts: [], summary, untouched: true };
   if (key !== undefined && isTooLong(key)) return refuseTooLong();
   const isWhole =
-    key !== undefined && (key.kind !== 'pair' || settings.partitioner.hasOneKey(request.tenant, key.cluster));
+    key !== undefined && (key.kind !== 'pair' || spreadOf(settings.spread, request.tenant, key.cluster).shards <= 1);
   if (isWhole && request.body.length <= settings.maxRecordBytes) {
     const whole = buildRecord(request, data, buildHeaders(request, data, key, summary), key, settings);
     return { ok: true, records: [whole], parts: [], summary, untouched: true };
@@ -99,16 +107,39 @@ function planSplit(
   settings: PlanSettings,
 ): Plan | Refusal {
   const { protocol, tenant, labels, named } = request;
-  const { partitioner, partitions, unpairedPartitions = partitions } = settings;
-  const result = partitioner.split(tenant, protocol, data, { ...labels, partitions: unpairedPartitions, named });
+  const { spread, partitions, unpairedPartitions = partitions } = settings;
+  const shardingOf = (cluster: string): Sharding => spreadOf(spread, tenant, cluster);
+  const result = split(protocol, data, { ...labels, partitions: unpairedPartitions, named, shardingOf });
   if (!result.ok) return toRefusal(result);
   const records: OutgoingRecord[] = [];
   const parts: Part[] = [];
-  for (const group of result.groups) {
+  for (const group of withAllDownTargets(result.groups)) {
     const refusal = addGroup(records, parts, request, group, settings);
     if (refusal !== undefined) return refusal;
   }
   return { ok: true, records, parts, summary, untouched: false };
+}
+
+/**
+ * Lists all of a replica's down targets in each of its shards, because a target's `up` series is in one shard while
+ * its other series may be in all of them.
+ */
+function withAllDownTargets(groups: readonly Group[]): readonly Group[] {
+  const reporting = groups.filter(({ key, summary }) => isShard(key) && summary.downTargets.length > 0);
+  if (reporting.length === 0) return groups;
+  const byReplica = new Map<string, readonly string[]>();
+  const nameOf = (key: GroupKey): string => (isShard(key) ? JSON.stringify([key.cluster, key.replica]) : '');
+  for (const { key, summary } of reporting) {
+    byReplica.set(nameOf(key), [...new Set([...(byReplica.get(nameOf(key)) ?? []), ...summary.downTargets])]);
+  }
+  return groups.map((group) => {
+    const downTargets = byReplica.get(nameOf(group.key));
+    return downTargets === undefined ? group : { ...group, summary: { ...group.summary, downTargets } };
+  });
+}
+
+function isShard(key: GroupKey): key is GroupKey & { readonly kind: 'pair'; readonly shard: number } {
+  return key.kind === 'pair' && key.shard !== undefined;
 }
 
 function addGroup(
@@ -134,7 +165,9 @@ function addGroup(
   for (const [index, part] of smaller.bodies.entries()) {
     const scanned = scan(request.protocol, part, request.labels);
     if (!scanned.ok) return toRefusal(scanned);
-    const summary = settings.partitioner.summaryOfPart(group, scanned.summary, index);
+    // Down targets are listed once per shard, because two reports from one request would look like two scrapes.
+    const downTargets = index === 0 ? group.summary.downTargets : [];
+    const summary = isShard(group.key) ? { ...scanned.summary, downTargets } : scanned.summary;
     const refusal = addGroup(records, parts, request, { key: group.key, body: part, summary }, settings);
     if (refusal !== undefined) return refusal;
   }
@@ -148,7 +181,7 @@ function buildRecord(
   key: GroupKey,
   settings: PlanSettings,
 ): OutgoingRecord {
-  const recordKey = buildRecordKey(request.tenant, key, settings.partitioner);
+  const recordKey = buildRecordKey(request.tenant, key);
   const { body, encoding } = request;
   const compact = encoding === 'compact' ? compressAs(encoding, data) : undefined;
   // A request of a few series is smaller as it came.
@@ -162,10 +195,10 @@ function buildRecord(
   };
 }
 
-function buildRecordKey(tenant: string, key: GroupKey, partitioner: Partitioner): Uint8Array {
+function buildRecordKey(tenant: string, key: GroupKey): Uint8Array {
   switch (key.kind) {
     case 'pair':
-      return partitioner.keyOf(tenant, key);
+      return isShard(key) ? shardKey(tenant, key.cluster, key.shard) : clusterKey(tenant, key.cluster);
     case 'metadata':
       return tenantKey(tenant);
     case 'series':
@@ -204,4 +237,4 @@ function buildHeaders(
   return headers;
 }
 
-type Writable<T> = { -readonly [Property in keyof T]: T[Property] };
+export type Writable<T> = { -readonly [Property in keyof T]: T[Property] };

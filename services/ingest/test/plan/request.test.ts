@@ -4,12 +4,11 @@ import { decode, decompress, type NamedPair, type Protocol } from '@tandem/remot
 import { planRequest } from '../../src/plan/plan.ts';
 import type { Plan, PlanSettings } from '../../src/plan/records.ts';
 import { parseNamedPair } from '../../src/plan/request.ts';
-import { shardPartitioner } from '../../src/spread/spread.ts';
 import { body, headersIn, SENDER, type SeriesSpec, SETTINGS, T0 } from '../requests.ts';
 
 const SPREAD: PlanSettings = {
   ...SETTINGS,
-  partitioner: shardPartitioner([{ tenant: 't', cluster: 'big', shards: 4 }]),
+  spread: [{ tenant: 't', cluster: 'big', shards: 4 }],
 };
 /** These series use the `cluster` label for another purpose. */
 const FOREIGN: readonly SeriesSpec[] = Array.from({ length: 40 }, (_, i) => ({

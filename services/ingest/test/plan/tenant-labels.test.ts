@@ -4,13 +4,12 @@ import type { Protocol, TenantLabels } from '@tandem/remote-write';
 
 import { planRequest } from '../../src/plan/plan.ts';
 import type { Plan, PlanSettings } from '../../src/plan/records.ts';
-import { shardPartitioner } from '../../src/spread/spread.ts';
 import { body, headersIn, LABELS, SENDER, type SeriesSpec, SETTINGS, T0 } from '../requests.ts';
 
 const OWN: TenantLabels = { clusterLabel: 'k8s_cluster', replicaLabel: 'prometheus_replica', defaults: LABELS };
 const SPREAD: PlanSettings = {
   ...SETTINGS,
-  partitioner: shardPartitioner([{ tenant: 't', cluster: 'big', shards: 4 }]),
+  spread: [{ tenant: 't', cluster: 'big', shards: 4 }],
 };
 
 interface Request {

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { LogError, type OutgoingRecord, partitionOf, type Position, type RecordAppender } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { fingerprintOf, shardOf } from '@tandem/prometheus/series';
-import { decodeSamplesHeaders, type Heartbeat, heartbeatRecord, shardCountLookup, shardKey } from '@tandem/records';
+import { decodeSamplesHeaders, type Heartbeat, heartbeatRecord, shardKey } from '@tandem/records';
 import { decode, decompress, type Protocol } from '@tandem/remote-write';
 import type { HttpRequest } from '@tandem/runtime/server';
 import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
@@ -12,13 +12,11 @@ import { createIngest } from '../../src/ingest.ts';
 import { INGEST_METRICS } from '../../src/metrics.ts';
 import { planRequest } from '../../src/plan/plan.ts';
 import type { Plan } from '../../src/plan/records.ts';
-import { HEARTBEAT_INTERVAL_MS, Heartbeats, MAX_TALLIES } from '../../src/spread/heartbeats.ts';
-import { shardPartitioner } from '../../src/spread/spread.ts';
+import { HEARTBEAT_INTERVAL_MS, Heartbeats, MAX_TALLIES } from '../../src/heartbeats.ts';
 import { body, SENDER, type SeriesSpec, SETTINGS, T0 } from '../requests.ts';
 
 const SPREAD = [{ tenant: 't', cluster: 'big', shards: 4 }];
-const shardsOf = shardCountLookup(SPREAD);
-const PLAN_SETTINGS = { ...SETTINGS, spread: SPREAD, partitioner: shardPartitioner(SPREAD) };
+const PLAN_SETTINGS = { ...SETTINGS, spread: SPREAD };
 
 function seriesOf(replica: string, count = 40): readonly SeriesSpec[] {
   return Array.from({ length: count }, (_, index) => ({
@@ -66,9 +64,9 @@ describe.each(['v1', 'v2'] as const)('a %s request of a spread cluster', (protoc
     const specs = Array.from({ length: 20 }, (_, at) => ({ job: 'node', instance: `host${at}` })).flatMap((labels) =>
       [...scraped, 'instance:load:max'].map((name) => ({ cluster: 'big', replica: 'a', name, labels })),
     );
-    const partitioner = shardPartitioner([{ tenant: 't', cluster: 'big', shards: 4, by: 'target' }]);
+    const spread = [{ tenant: 't', cluster: 'big', shards: 4, by: 'target' as const }];
     const request = { protocol, ...SENDER, body: body(specs, protocol), receivedAtMs: T0 };
-    const plan = planRequest(request, { ...SETTINGS, partitioner });
+    const plan = planRequest(request, { ...SETTINGS, spread });
     if (!plan.ok) throw new Error(plan.message);
     const shards = [...namesByShard(plan, protocol)].sort(([a], [b]) => a - b).map(([, names]) => names);
     const counts = (name: string): number[] => shards.map((names) => names.filter((each) => each === name).length);
@@ -171,8 +169,7 @@ function setup(): Setup {
   const metrics = createMetrics({ version: 'test', processMetrics: false });
   const heartbeats = new Heartbeats({
     log,
-    topic: 'tandem.heartbeats',
-    shardsOf,
+    settings: PLAN_SETTINGS,
     metrics: metrics.instruments(INGEST_METRICS),
     logger: NO_LOGGER,
     clock,
