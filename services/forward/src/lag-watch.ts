@@ -1,8 +1,7 @@
 import type { RecordReader } from '@tandem/log';
-import type { Instruments, Logger } from '@tandem/runtime/telemetry';
 import { sleep } from '@tandem/runtime/time';
 
-import type { FORWARD_METRICS } from './metrics.ts';
+import type { Reporting } from './metrics.ts';
 import type { RetentionLoss, Unread } from './retention-loss.ts';
 
 /** What a target still has to receive from one partition. */
@@ -19,15 +18,11 @@ export interface Retention {
   readonly bytes: number | undefined;
 }
 
-export interface LagWatchOptions {
-  readonly target: string;
+interface LagWatchOptions extends Reporting {
   readonly backlogs: () => readonly PartitionLag[];
   readonly retention: Retention;
   readonly loss: Pick<RetentionLoss, 'check'>;
   readonly log: Pick<RecordReader, 'read'>;
-  readonly metrics: Instruments<typeof FORWARD_METRICS>;
-  readonly logger: Logger;
-  readonly now: () => number;
 }
 
 const CHECK_EVERY_MS = 5000;

@@ -1,4 +1,4 @@
-import { counter, gauge, histogram, internalGauge } from '@tandem/runtime/telemetry';
+import { counter, gauge, histogram, type Instruments, internalGauge, type Logger } from '@tandem/runtime/telemetry';
 
 export const FORWARD_METRICS = {
   samples: counter({
@@ -103,3 +103,13 @@ export const FORWARD_METRICS = {
     labels: ['target'],
   }),
 };
+
+/** What every part of a target's forwarding reports to. */
+export interface Reporting {
+  /** The target's name. */
+  readonly target: string;
+  readonly metrics: Instruments<typeof FORWARD_METRICS>;
+  readonly logger: Logger;
+  /** Unix ms. */
+  readonly now: () => number;
+}

@@ -1,18 +1,17 @@
 import type { LogRecord } from '@tandem/log';
 import type { RemoteWriteClient } from '@tandem/remote-write/client';
-import { type Instruments, type Logger, Note } from '@tandem/runtime/telemetry';
+import { type Logger, Note } from '@tandem/runtime/telemetry';
 
-import type { Rejected } from './convert.ts';
 import type { PartitionLag } from './lag-watch.ts';
-import type { FORWARD_METRICS } from './metrics.ts';
+import type { Reporting } from './metrics.ts';
 import { OMISSION_REASONS } from './prepare/drop-reasons.ts';
 import type { Body, Prepared } from './prepare/preparer.ts';
 import type { TenantScope } from './retention-loss.ts';
-import type { FailedAttempt } from './verdict.ts';
+import type { FailedAttempt, Rejected } from './verdict.ts';
 
 export type Sender = Pick<RemoteWriteClient, 'send'>;
 
-type Metrics = Instruments<typeof FORWARD_METRICS>;
+type Metrics = Reporting['metrics'];
 
 /** The partition whose requests fail, and the tenant if it has a lane of its own. */
 interface Source {
@@ -20,13 +19,9 @@ interface Source {
   readonly tenant?: string | undefined;
 }
 
-interface ObserverOptions extends Source {
-  readonly target: string;
+interface ObserverOptions extends Source, Reporting {
   readonly topic: string;
   readonly outage: TargetOutage;
-  readonly metrics: Metrics;
-  readonly logger: Logger;
-  readonly now: () => number;
 }
 
 /** Records metrics and logs for one partition and target, or for one of its lanes. */
@@ -77,18 +72,16 @@ export class PartitionObserver {
 
   /** Wraps a sender so that the duration of each request is recorded. */
   timed(sender: Sender): Sender {
+    const { target, metrics, now } = this.#options;
     return {
       send: async (request) => {
-        const startMs = this.#options.now();
+        const startMs = now();
         this.#accrueWait();
         this.#inFlight++;
         const outcome = await sender.send(request);
         this.#accrueWait();
         this.#inFlight--;
-        this.#options.metrics.duration.observe(
-          { target: this.#options.target },
-          Math.max(0, this.#options.now() - startMs) / 1000,
-        );
+        metrics.duration.observe({ target }, Math.max(0, now() - startMs) / 1000);
         return outcome;
       },
     };
@@ -123,14 +116,14 @@ export class PartitionObserver {
     this.#options.metrics.requests.inc({ target: this.#options.target, outcome: 'probe' });
   }
 
-  rejected({ record, reason, samples, unconfirmed }: Rejected): void {
+  rejected({ record, reason, detail, samples, unconfirmed }: Rejected): void {
     const { target, metrics } = this.#options;
     metrics.unconfirmed.inc({ target }, unconfirmed);
-    metrics.dropped.inc({ target, reason: reason.code }, samples);
-    if (reason.code === 'refused') this.#options.outage.refused(reason.detail);
+    metrics.dropped.inc({ target, reason }, samples);
+    if (reason === 'refused') this.#options.outage.refused(detail);
     const where = { target, partition: this.#labels.partition, offset: record.offset };
     const counts = unconfirmed > 0 ? { samples, unconfirmed } : { samples };
-    this.#options.logger.warn({ ...where, reason: reason.code, detail: reason.detail, ...counts }, 'record rejected');
+    this.#options.logger.warn({ ...where, reason, detail, ...counts }, 'record rejected');
   }
 
   /** Notes that a request that has been retried has its final answer, or is halved. */

@@ -9,10 +9,9 @@ import {
   type RecordBatch,
   type RecordReader,
 } from '@tandem/log';
-import { isBody } from '@tandem/records';
+import { isBody, rejectRecord } from '@tandem/records';
 import { every } from '@tandem/runtime/time';
 
-import { buildReject, type RejectContext } from './convert.ts';
 import { Backlog } from './queue/backlog.ts';
 import { InterruptedError } from './queue/concurrently.ts';
 import type { Pace } from './queue/pace.ts';
@@ -20,6 +19,7 @@ import { LEFT_OUT, Progress } from './queue/progress.ts';
 import type { RoundGate } from './queue/round-gate.ts';
 import { RoundSender, type RoundSenderOptions } from './queue/round-sender.ts';
 import { Wakeup } from './queue/wakeup.ts';
+import type { Rejected } from './verdict.ts';
 
 /** Limits forwarding to a part of a partition. */
 export interface Selection {
@@ -40,8 +40,11 @@ export interface PartitionForwarderOptions extends RoundSenderOptions {
   readonly reader: Pick<RecordReader, 'read' | 'bounds'>;
   readonly claim: Claim;
   readonly gate: Pick<RoundGate, 'pass'>;
-  readonly rejects: RejectContext;
-  readonly commitIntervalMs: number;
+  readonly settings: {
+    readonly topics: { readonly rejects: string };
+    readonly commitIntervalMs: number;
+    readonly maxRecordBytes: number;
+  };
   readonly busyMs: () => number;
   /** Called when retention has removed unread records. */
   readonly onLost: (lost: LostRange) => void;
@@ -90,7 +93,7 @@ export class PartitionForwarder {
   async run(): Promise<void> {
     for (const { wake } of [this.#work, this.#room]) this.#stopping.addEventListener('abort', wake, { once: true });
     let committedBefore = this.#committed;
-    const stopTicks = every(this.#options.commitIntervalMs, () => {
+    const stopTicks = every(this.#options.settings.commitIntervalMs, () => {
       const isStuck = this.#committed === committedBefore;
       committedBefore = this.#committed;
       if (this.#committed === this.#readUpTo) return;
@@ -172,7 +175,7 @@ export class PartitionForwarder {
   }
 
   async #sendRound(): Promise<void> {
-    const { observer, rejects, claim, aside, now, busyMs } = this.#options;
+    const { observer, claim, now, busyMs } = this.#options;
     const startMs = now();
     const busyBeforeMs = busyMs();
     const start = this.#position;
@@ -184,15 +187,24 @@ export class PartitionForwarder {
     });
     if (claim.signal.aborted) return;
     const rejected = round.rejected();
-    const outputs = rejected.map(({ record, reason, isPartial }) => {
-      const isCopied = !isPartial || aside.mayCopy(record.value?.length ?? 0);
-      return buildReject(record, reason, isCopied ? rejects : { ...rejects, maxRecordBytes: 0 });
-    });
+    const outputs = rejected.map((each) => this.#rejectOutput(each));
     await this.#commit(this.#position, outputs);
     for (const each of rejected) observer.rejected(each);
     for (const dropped of round.dropped) observer.dropped(dropped);
     this.#rounds.adapt(round, now() - startMs, busyMs() - busyBeforeMs);
     this.#room.wake();
+  }
+
+  #rejectOutput({ record, reason, detail, isPartial }: Rejected): OutgoingRecord {
+    const { claim, target, aside, settings } = this.#options;
+    const { topic, partition } = claim;
+    const source = { sourceTopic: topic, sourcePartition: partition, sourceOffset: record.offset };
+    const maxBytes = !isPartial || aside.mayCopy(record.value?.length ?? 0) ? settings.maxRecordBytes : 0;
+    const reject = rejectRecord.encode(
+      { ...record, ...source, by: `forward/${target.name}`, reason, detail },
+      maxBytes,
+    );
+    return { topic: settings.topics.rejects, partition, key: new TextEncoder().encode(topic), ...reject };
   }
 
   /** Between rounds, all records before this offset are settled. */

@@ -1,8 +1,8 @@
 import type { LostRange, RecordReader } from '@tandem/log';
-import { type Instruments, type LogFields, type Logger, Note } from '@tandem/runtime/telemetry';
+import { type LogFields, Note } from '@tandem/runtime/telemetry';
 
 import { BacklogCensus, NO_SAMPLES, type SampleCount, sum } from './backlog-census.ts';
-import type { FORWARD_METRICS } from './metrics.ts';
+import type { Reporting } from './metrics.ts';
 
 /** The tenants of one lane of a partition. */
 export type TenantScope = { readonly only: string } | { readonly except: readonly string[] };
@@ -18,14 +18,10 @@ export interface Unread {
   readonly tenants?: TenantScope | undefined;
 }
 
-export interface RetentionLossOptions {
-  readonly target: string;
+interface RetentionLossOptions extends Reporting {
   /** Whether the target gets a tenant's samples. */
   readonly isWanted: (tenant: string) => boolean;
   readonly log: Pick<RecordReader, 'read' | 'bounds'>;
-  readonly metrics: Instruments<typeof FORWARD_METRICS>;
-  readonly logger: Logger;
-  readonly now: () => number;
 }
 
 /** One look at a partition reads no more than this, so that a long backlog is counted bit by bit. */

@@ -6,7 +6,7 @@ import { TargetForwarder, type TargetForwarderOptions } from './target-forwarder
 
 const JOIN_RETRY_MS = 1000;
 
-type Options = Omit<TargetForwarderOptions, 'name' | 'target' | 'sender'> & { readonly userAgent: string };
+type Options = Omit<TargetForwarderOptions, 'target' | 'sender'> & { readonly userAgent: string };
 
 /** The client and the forwarder of one version of a target's settings. */
 export class RunningTarget {
@@ -21,7 +21,7 @@ export class RunningTarget {
     this.#name = target.name;
     this.#options = options;
     this.#client = new RemoteWriteClient({ userAgent: options.userAgent, ...target.client });
-    this.forwarder = new TargetForwarder({ ...options, target, name: target.name, sender: this.#client });
+    this.forwarder = new TargetForwarder({ ...options, target, sender: this.#client });
   }
 
   async start(): Promise<void> {

@@ -3,14 +3,13 @@ import { performance } from 'node:perf_hooks';
 import { Readable } from 'node:stream';
 
 import type { Claim, ConsumerGroups, LogRecord, Membership, OutgoingRecord, RecordReader } from '@tandem/log';
-import type { Instruments, Logger } from '@tandem/runtime/telemetry';
 import { neverBack } from '@tandem/runtime/time';
 
 import type { Target } from './config/target.ts';
 import { isSent, mergedTenants } from './config/tenants.ts';
 import { type PartitionLag, LagWatch, type Retention } from './lag-watch.ts';
 import { type LaneOptions, Lanes } from './lanes.ts';
-import type { FORWARD_METRICS } from './metrics.ts';
+import type { Reporting } from './metrics.ts';
 import { PartitionObserver, type Sender, TargetOutage } from './observer.ts';
 import { PartitionForwarder, type Selection } from './partition-forwarder.ts';
 import { AgeClock } from './prepare/age-limit.ts';
@@ -47,18 +46,13 @@ export interface ForwardSettings {
   readonly maxDecodedBytes: number;
 }
 
-export interface TargetForwarderOptions {
-  readonly name: string;
+export interface TargetForwarderOptions extends Omit<Reporting, 'target'> {
   readonly target: Omit<Target, 'client'>;
   readonly sender: Sender;
   readonly log: ForwardLog;
   /** Prefix of the consumer group's name. */
   readonly groupPrefix: string;
   readonly settings: ForwardSettings;
-  readonly metrics: Instruments<typeof FORWARD_METRICS>;
-  readonly logger: Logger;
-  /** Wall clock, Unix ms. */
-  readonly now: () => number;
   /** Returns the total time in which the event loop has had work. By default it is measured. */
   readonly busyMs?: () => number;
 }
@@ -93,21 +87,23 @@ export class TargetForwarder {
     this.#options = { ...options, now };
     this.#wallNow = options.now;
     this.#ageClock = new AgeClock(options.now);
-    this.#outage = new TargetOutage(options.name, options.logger, options.metrics);
+    this.#outage = new TargetOutage(options.target.name, options.logger, options.metrics);
     this.#loss = new RetentionLoss({
       ...this.#options,
-      target: options.name,
+      target: options.target.name,
       isWanted: (tenant) => isSent(options.target.tenancy, tenant),
     });
     // The counters have to exist at 0 for increase() to see the first loss.
-    const { name: target, metrics } = options;
+    const { metrics } = options;
+    const target = options.target.name;
     metrics.unconfirmed.inc({ target }, 0);
     for (const reason of ['refused', 'unreadable', ...SAMPLE_DROP_REASONS]) metrics.dropped.inc({ target, reason }, 0);
   }
 
   /** Joins the target's group. */
   async start(): Promise<void> {
-    const { log, name, target, groupPrefix, settings, logger } = this.#options;
+    const { log, target, groupPrefix, settings, logger } = this.#options;
+    const { name } = target;
     const group = `${groupPrefix}forward.${name}`;
     const positions = new GroupPositions(log, group, settings.topics.sources, target.tenancy.isInRequest);
     const pace = new Pace({
@@ -200,27 +196,21 @@ export class TargetForwarder {
 
   #noteTenant(tenant: string): void {
     if (this.#tenants.has(tenant) || this.#tenants.size >= MAX_NOTED_TENANTS) return;
-    const { name, target, logger } = this.#options;
+    const { target, logger } = this.#options;
     const merged = mergedTenants(target, this.#tenants.add(tenant));
     if (merged?.tenants.includes(tenant) !== true) return;
     logger.warn(
-      { target: name, tenants: merged.tenants.join(), remedy: merged.remedy },
+      { target: target.name, tenants: merged.tenants.join(), remedy: merged.remedy },
       'several tenants end up in one place, where their equal series become one',
     );
   }
 
   async #run(claim: Claim, selection: Selection, reader: Reader): Promise<void> {
-    const { name, target, metrics, logger, now } = this.#options;
+    const { target, metrics, logger, now } = this.#options;
+    const { name } = target;
     const { topic, partition } = claim;
-    const observer = new PartitionObserver({
-      target: name,
-      topic,
-      partition,
-      outage: this.#outage,
-      metrics,
-      logger,
-      now: this.#wallNow,
-    });
+    const reporting = { target: name, metrics, logger, now: this.#wallNow };
+    const observer = new PartitionObserver({ ...reporting, topic, partition, outage: this.#outage });
     const aside = new SetAside(now);
     this.#observers.set(observer, aside);
     metrics.claims.inc({ target: name });
@@ -238,8 +228,7 @@ export class TargetForwarder {
   }
 
   async #forward(lane: LaneOptions, partition: PartitionObserver, aside: SetAside): Promise<void> {
-    const { name, target, sender, settings, now } = this.#options;
-    const { claim } = lane;
+    const { target, settings } = this.#options;
     const preparing = {
       target,
       families: this.#families,
@@ -247,20 +236,16 @@ export class TargetForwarder {
       now: this.#ageClock.now,
     };
     await new PartitionForwarder({
+      ...this.#options,
       ...lane,
       pace: lane.selection.pace,
-      sender,
-      rejects: { claim, target: name, topic: settings.topics.rejects, maxRecordBytes: settings.maxRecordBytes },
-      target,
       aside,
       limits: this.#limits,
       abandon: this.#abandon.signal,
       preparer: new Preparer({ ...preparing, onTenant: (tenant) => this.#noteTenant(tenant) }),
       sparePreparer: () => new Preparer(preparing),
-      now,
       wallNow: this.#wallNow,
       busyMs: this.#options.busyMs ?? (() => performance.eventLoopUtilization().active),
-      commitIntervalMs: settings.commitIntervalMs,
       onLost: (lost) =>
         void this.#loss.reached({ ...lost, tenants: partition.scopeOf(lane.observer) }, this.#stopping.signal),
     }).run();

@@ -1,3 +1,4 @@
+import type { LogRecord } from '@tandem/log';
 import type { WriteOutcome } from '@tandem/remote-write/client';
 
 import type { Body } from './prepare/preparer.ts';
@@ -23,6 +24,19 @@ export interface Refusal extends Shortfall {
   readonly kind: 'rolled-back' | 'unexplained' | 'too-large' | 'needs-1.0' | 'final';
   /** Whether the words of the answer are known. Otherwise the target may be one that refuses everything. */
   readonly isKnown: boolean;
+}
+
+/** A record for `rejects`. */
+export interface Rejected {
+  readonly record: LogRecord;
+  /** `unreadable` records could not be converted, and `refused` records were permanently rejected by the target. */
+  readonly reason: 'unreadable' | 'refused';
+  readonly detail: string;
+  /** The samples that the target certainly lacks, and those that it may lack too. */
+  readonly samples: number;
+  readonly unconfirmed: number;
+  /** Whether the target has kept a part of the record, without saying which. */
+  readonly isPartial: boolean;
 }
 
 /** The meaning of a target's response to a request. */

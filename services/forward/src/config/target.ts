@@ -3,9 +3,9 @@ import { createHash } from 'node:crypto';
 import type { Relabeling } from '@tandem/prometheus/relabel';
 import type { Protocol } from '@tandem/remote-write';
 import type { RemoteWriteClientOptions } from '@tandem/remote-write/client';
+import { httpConfigOf } from '@tandem/runtime/http-config';
 
 import { type AgeLimit, ageLimitOf } from './age-limits.ts';
-import { clientOptions } from './client-options.ts';
 import type { TargetConfig } from './index.ts';
 import { type QueueSettings, queueSettings } from './queue.ts';
 import { type Tenancy, tenancyOf, tenantRelabelings } from './tenants.ts';
@@ -33,11 +33,18 @@ export interface Target {
 export function targetSettings(config: TargetConfig): Target {
   const { send, send_interval: sendIntervalMs, max_samples_per_send: maxSamplesPerSend } = config.metadata_config;
   const { write_relabel_configs: rules, tenant_label: label } = config;
+  const tenancy = tenancyOf(config);
   return {
     name: config.name,
-    client: clientOptions(config),
+    client: {
+      url: config.url.reveal(),
+      timeoutMs: config.remote_timeout ?? config.timeout,
+      http: httpConfigOf(config),
+      tenantHeader: config.tenant_header,
+      tenantIds: tenancy.ids,
+    },
     protocol: config.protobuf_message === 'prometheus.WriteRequest' ? 'v1' : 'v2',
-    tenancy: tenancyOf(config),
+    tenancy,
     relabelingOf: tenantRelabelings(config, rules),
     relabelingDigest: createHash('sha256')
       .update(JSON.stringify(label === undefined ? rules : [rules, label, config.tenant_ids]))

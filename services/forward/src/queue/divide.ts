@@ -4,17 +4,15 @@ import {
   groupBySeries,
   halveBySeries,
   halveByTime,
-  inflate,
   readSamples,
   type Protocol,
   type SampleReader,
   seriesHashes,
   shardBySeries,
-  throwIfNoMemory,
 } from '@tandem/remote-write';
 
 import type { Body } from '../prepare/preparer.ts';
-import type { Piece } from './piece.ts';
+import { type Piece, readBody } from './piece.ts';
 import { type Extent, NO_SERIES, Share, WHOLE_RECORD } from './share.ts';
 
 export interface NumberedPiece extends Piece {
@@ -53,23 +51,19 @@ export function groupsOf(piece: Piece, indexOf: (key: string, hash: number) => n
 }
 
 /** Returns no hashes if the body is damaged. */
-export function hashesOf({ body, protocol }: Body): readonly number[] {
-  const inflated = inflate(body, Infinity, (data) => seriesHashes(protocol, data));
-  const result = inflated.ok ? inflated.value : inflated;
-  if (result.ok) return result.hashes;
-  throwIfNoMemory(result.problem);
-  return [];
+export function hashesOf(body: Body): readonly number[] {
+  return readBody(body, seriesHashes)?.hashes ?? [];
 }
 
 /** Returns the keys that {@link groupsOf} gives the series, and the name of the first. */
-export function seriesIn({ body, protocol }: Body): { readonly keys: string[]; readonly metric: string } {
+export function seriesIn(body: Body): { readonly keys: string[]; readonly metric: string } {
   const found = { keys: new Array<string>(), metric: '' };
   const series: SampleReader['series'] = (high, low, labels) => {
     if (found.keys.push(`${high} ${low}`) === 1)
       found.metric = labels().find(({ name }) => name === '__name__')?.value ?? '';
     return -1;
   };
-  inflate(body, Infinity, (data) => readSamples(protocol, data, { ...NO_SAMPLES, series }));
+  readBody(body, (protocol, data) => readSamples(protocol, data, { ...NO_SAMPLES, series }));
   return found;
 }
 
@@ -92,16 +86,13 @@ const NO_SAMPLES = { sample: () => undefined, stale: () => undefined, histogram:
 
 /** Returns no parts if the piece is indivisible or damaged. */
 function divide(
-  { body, protocol, source, share }: Piece,
+  piece: Piece,
   how: (protocol: Protocol, data: Uint8Array) => DivideResult,
   extentOf: (index: number, hashes: () => readonly number[]) => Extent,
 ): NumberedPiece[] {
-  const inflated = inflate(body, Infinity, (data) => how(protocol, data));
-  const result = inflated.ok ? inflated.value : inflated;
-  if (!result.ok) {
-    throwIfNoMemory(result.problem);
-    return [];
-  }
+  const { protocol, source, share } = piece;
+  const result = readBody(piece, how);
+  if (result === undefined) return [];
   const { shard, only } = share.extent;
   const parts = result.parts.map(({ index, data, samples }) => {
     const part = { body: compress(data), samples, protocol };

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 
-import { type LogRecord, partitionKey, type Position, type RecordBatch, type RecordReader } from '@tandem/log';
+import { type LogRecord, partitionKey, type Position, type RecordReader } from '@tandem/log';
 import { HEADER, isBody } from '@tandem/records';
 import { Deadline, neverBack } from '@tandem/runtime/time';
 
@@ -84,20 +84,30 @@ export class Heads {
     }
     if (position.mayBeOutdated === true && this.#steadyNow() - scan.startedAtMs >= TRUST_OUTDATED_MS) return undefined;
     const { until = Infinity } = position;
-    if (scan.timeMs === undefined)
-      await this.#extend(scan, position, Math.min(until, await this.#firstRecent(position)));
+    if (scan.timeMs === undefined) {
+      const recent = await this.#firstRecent(position);
+      Object.assign(scan, await this.#firstBody(position, scan.next, Math.min(until, recent), this.#signal));
+    }
     const timeMs = scan.timeMs ?? (await this.#startOfBurst({ ...position, offset: scan.next }));
     return timeMs === undefined ? undefined : { topic, partition, timeMs };
   }
 
-  async #extend(scan: Scan, position: Position, until: number): Promise<void> {
-    for await (const { records, nextOffset } of this.#read(position, scan.next, until, this.#signal)) {
+  /** Returns the offset and the time of the first body in a range, or else how far it has read. */
+  async #firstBody(
+    { topic, partition }: Position,
+    from: number,
+    until: number,
+    signal: AbortSignal,
+  ): Promise<Pick<Scan, 'next' | 'timeMs'>> {
+    let next = from;
+    if (from >= until) return { next };
+    const request = { topic, partition, from, until, withMoved: true, maxBatchBytes: BATCH_BYTES, signal };
+    for await (const { records, nextOffset } of this.#log.read(request)) {
       const body = records.find(({ headers }) => isBody(headers));
-      scan.next = body?.offset ?? nextOffset;
-      if (body === undefined) continue;
-      scan.timeMs = timeOf(body);
-      return;
+      if (body !== undefined) return { next: body.offset, timeMs: timeOf(body) };
+      next = nextOffset;
     }
+    return { next };
   }
 
   /** Returns the time of a recent head if more than `max_lead` waits behind it, as after a sender's own backlog. */
@@ -107,35 +117,18 @@ export class Heads {
     if (offset >= until) return undefined;
     const deadline = new Deadline(RECENT_READ_MS, this.#signal);
     const { signal } = deadline;
-    const firstTimeFrom = async (from: number): Promise<number | undefined> => {
-      for await (const { records } of this.#read(position, from, until, signal)) {
-        const body = records.find(({ headers }) => isBody(headers));
-        if (body !== undefined) return timeOf(body);
-      }
-      return undefined;
-    };
     try {
-      const headMs = await firstTimeFrom(offset);
+      const { timeMs: headMs } = await this.#firstBody(position, offset, until, signal);
       if (headMs === undefined) return undefined;
       // The last offsets may hold only watermarks and transaction markers.
       for (let back = 1; until - back > offset && !signal.aborted; back *= 2) {
-        const tailMs = await firstTimeFrom(until - back);
+        const { timeMs: tailMs } = await this.#firstBody(position, until - back, until, signal);
         if (tailMs !== undefined) return tailMs - headMs > this.#maxLeadMs ? headMs : undefined;
       }
       return undefined;
     } finally {
       deadline.clear();
     }
-  }
-
-  async *#read(
-    { topic, partition }: Position,
-    from: number,
-    until: number,
-    signal: AbortSignal,
-  ): AsyncGenerator<RecordBatch> {
-    if (from >= until) return;
-    yield* this.#log.read({ topic, partition, from, until, withMoved: true, maxBatchBytes: BATCH_BYTES, signal });
   }
 
   async #firstRecent(position: Position): Promise<number> {

@@ -1,6 +1,6 @@
 import type { LogRecord } from '@tandem/log';
 import { decodeDedupedHeaders, encodeDedupedHeaders, HEADER } from '@tandem/records';
-import { declaredLength, inflate, merge, scan, throwIfNoMemory } from '@tandem/remote-write';
+import { declaredLength, type Failure, inflate, merge, scan, throwIfNoMemory } from '@tandem/remote-write';
 
 import type { Body } from '../prepare/preparer.ts';
 import type { Share } from './share.ts';
@@ -46,16 +46,26 @@ export function join(pieces: readonly Body[]): Body | undefined {
   return undefined;
 }
 
+/** Runs an operation on an uncompressed body. Returns `undefined` if that is damaged. */
+export function readBody<Result extends { readonly ok: true }>(
+  { body, protocol }: Body,
+  read: (protocol: Body['protocol'], data: Uint8Array) => Result | Failure,
+): Result | undefined {
+  const inflated = inflate(body, Infinity, (data) => read(protocol, data));
+  const result = inflated.ok ? inflated.value : inflated;
+  if (result.ok) return result;
+  throwIfNoMemory(result.problem);
+  return undefined;
+}
+
 /** Only the time span of the scan is used. */
 const ANY_LABELS = { clusterLabel: 'cluster', replicaLabel: '__replica__' };
 
 /** Returns the piece's source record with the piece as its value, and headers that describe it. */
 export function asRecord({ source, body, protocol, samples }: Omit<Piece, 'share'>): LogRecord {
   const decoded = decodeDedupedHeaders(source.headers);
-  const scanned = inflate(body, Infinity, (data) => scan(protocol, data, ANY_LABELS));
-  const result = scanned.ok ? scanned.value : scanned;
-  if (!result.ok) throwIfNoMemory(result.problem);
-  if (!decoded.ok || !result.ok) return source;
+  const result = readBody({ body, protocol, samples }, (_, data) => scan(protocol, data, ANY_LABELS));
+  if (!decoded.ok || result === undefined) return source;
   const { span: _span, encoding: _encoding, ...kept } = decoded.headers;
   const { minTimestampMs = 0, maxTimestampMs = 0 } = result.summary;
   const headers = encodeDedupedHeaders({

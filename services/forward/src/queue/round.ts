@@ -1,9 +1,8 @@
 import type { LogRecord } from '@tandem/log';
 import type { Protocol } from '@tandem/remote-write';
 
-import type { Rejected } from '../convert.ts';
 import type { Body, Prepared, Preparer } from '../prepare/preparer.ts';
-import type { Shortfall } from '../verdict.ts';
+import type { Rejected, Shortfall } from '../verdict.ts';
 import { groupsOf, hashesOf } from './divide.ts';
 import { asRecord, join, type Piece, sizeOf } from './piece.ts';
 import { LEFT_OUT, orderOf, Progress, type SeriesOrder } from './progress.ts';
@@ -127,8 +126,8 @@ export class Round {
       this.dropped.push(prepared.dropped);
       return prepared.bodies;
     }
-    const reason = { code: 'unreadable', detail: prepared.detail } as const;
-    this.#unreadable.push({ record, reason, samples: prepared.samples, unconfirmed: 0, isPartial: false });
+    const { detail, samples } = prepared;
+    this.#unreadable.push({ record, reason: 'unreadable', detail, samples, unconfirmed: 0, isPartial: false });
     return undefined;
   }
 
@@ -152,7 +151,8 @@ function rejectedAs(record: LogRecord, pieces: readonly Refused[]): Rejected {
   const detail = [...new Set(pieces.map((piece) => piece.detail))].slice(0, MAX_DETAILS).join('; ');
   return {
     record,
-    reason: { code: 'refused', detail },
+    reason: 'refused',
+    detail,
     samples: pieces.reduce((sum, { missing }) => sum + missing, 0),
     unconfirmed: pieces.reduce((sum, { unconfirmed }) => sum + unconfirmed, 0),
     isPartial: false,

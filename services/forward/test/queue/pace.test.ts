@@ -112,7 +112,6 @@ class Scene {
       if ('waitsFor' in fields) this.logged.push(fields);
     };
     const forwarder = new TargetForwarder({
-      name: 'vm',
       target,
       sender: this.store,
       log: new RepartitionedLog({ log, prefix: '', past: INHERITED }),

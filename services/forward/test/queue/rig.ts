@@ -78,7 +78,6 @@ export class Rig {
     const log = (fields: object, message: string): void => void this.logged.push({ ...fields, message });
     const unused = (): Promise<never> => Promise.reject(new Error('the rig has no groups'));
     this.forwarder = new TargetForwarder({
-      name: 'vm',
       target,
       sender: this.store,
       log: {
