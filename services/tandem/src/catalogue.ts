@@ -1,17 +1,18 @@
-import { CHECK, type Host, type Operation, operation } from '@tandem/admin/operation/operation';
+import { CHECK, type Host, operation, type Operation } from '@tandem/admin/operation/operation';
 import { takes } from '@tandem/admin/operation/parameters';
 import { ALERTS_OPERATIONS } from '@tandem/alerts/operations';
 import { DEMO_OPERATIONS } from '@tandem/demo/operations';
 import type { DemoHost } from '@tandem/demo/tour/stage';
+import { FORWARD_OPERATIONS, type ForwardHost } from '@tandem/forward/operations';
 import { PAIRS_OPERATIONS } from '@tandem/pairs/operations';
-import { ROLLUP_OPERATIONS } from '@tandem/rollup/operations';
+import { ROLLUP_OPERATIONS, type RollupHost } from '@tandem/rollup/operations';
 import type { TopicsHost } from '@tandem/topics';
 import { TOPICS_OPERATIONS } from '@tandem/topics/operations';
 
 import type { TandemConfig } from './setup/config/schema.ts';
 
 /** All that the packages' local operations need from this one. */
-export type TandemHost = Host<TandemConfig> & TopicsHost & DemoHost;
+export type TandemHost = Host<TandemConfig> & TopicsHost & DemoHost & ForwardHost & RollupHost;
 
 const CHECK_CONFIG: Operation<TandemConfig, TandemHost> = operation({
   group: CHECK,
@@ -32,6 +33,7 @@ export const OPERATIONS: readonly Operation<TandemConfig, TandemHost>[] = [
   ...PAIRS_OPERATIONS,
   CHECK_CONFIG,
   ...ALERTS_OPERATIONS,
+  ...FORWARD_OPERATIONS,
   ...ROLLUP_OPERATIONS,
   ...TOPICS_OPERATIONS,
   ...DEMO_OPERATIONS,

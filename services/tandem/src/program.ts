@@ -10,10 +10,7 @@ import type { Command } from 'commander';
 
 import { OPERATIONS } from './catalogue.ts';
 import { addAlertsCommand } from './commands/alerts/cli.ts';
-import { addBackfillCommand } from './commands/backfill/cli.ts';
 import { addHelpCommand } from './commands/help/cli.ts';
-import { addRejectsCommands } from './commands/rejects/cli.ts';
-import { addReplayCommand } from './commands/replay/cli.ts';
 import { addServiceCommands } from './commands/run/cli.ts';
 import { describeVersion } from './version.ts';
 
@@ -45,9 +42,6 @@ export function createProgram(): Command {
   addTopCommand(program, installations);
   addDoctorCommand(program, installations);
   addOperations(program, OPERATIONS, async () => (await import('./commands/hosting.ts')).HOSTING);
-  addRejectsCommands(program);
-  addReplayCommand(program);
-  addBackfillCommand(program);
   program.commandsGroup('Advanced: run and set up');
   addWhyCommand(groupOf(program, RULES), installations);
   addCompletionCommand(program, async () => (await import('./commands/parsing/other-flags.ts')).OTHER_FLAGS);

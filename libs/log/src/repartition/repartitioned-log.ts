@@ -70,7 +70,7 @@ export class RepartitionedLog implements Log {
   readonly #prefix: string;
   readonly #firstSpread: readonly SpreadClusterLayout[];
   readonly #layoutTopic: string;
-  #layoutVersion = 0;
+  #layout: LogLayout | undefined;
   readonly #topics: ReadonlyMap<string, RepartitionedTopic>;
   readonly #onLayout: RepartitionedLogOptions['onLayout'];
   #map: Promise<LayoutMap | undefined> | undefined;
@@ -92,7 +92,12 @@ export class RepartitionedLog implements Log {
 
   /** The version of the layout in use. It is known once a topic that layouts affect has been used. */
   get layoutVersion(): number {
-    return this.#layoutVersion;
+    return this.#layout?.version ?? 0;
+  }
+
+  /** The spread clusters of that layout, if it names them. */
+  get spread(): LogLayout['spread'] {
+    return this.#layout?.spread;
   }
 
   /** Resolves to true when a newer layout becomes active, or to false if the signal aborts first. */
@@ -316,7 +321,7 @@ export class RepartitionedLog implements Log {
     this.#map ??= readLayout(this.#log, this.#layoutTopic).then(
       (layout) => {
         if (layout === undefined) return undefined;
-        this.#layoutVersion = layout.version;
+        this.#layout = layout;
         this.#onLayout?.(layout);
         return new LayoutMap(layout, this.#topics);
       },

@@ -3,3 +3,4 @@ export { forwardsRollups, hasRollups, type RollupConfig } from './rollup-config.
 export { clusterLabelsOf, perClusterAsIn, type RuleConfig, ruleConfigOf } from './rule-files.ts';
 export { rulePacker, unpackRules } from './packed-rules.ts';
 export { tenantLabelling } from './tenant-labelling.ts';
+export { type StoreSource, storeSourceOf } from './store-source.ts';

@@ -1,4 +1,5 @@
 import type { StreamConfig } from '@tandem/admin/context';
+import type { SpreadCluster } from '@tandem/records';
 import type { ConfigOf } from '@tandem/runtime/config';
 import type { LogFormat } from '@tandem/runtime/telemetry';
 
@@ -7,7 +8,10 @@ import type { rollupSection } from '../config.ts';
 /** The keys of `tandem.yaml` that rollup reads. */
 export interface RollupConfig extends StreamConfig {
   readonly rollup: ConfigOf<typeof rollupSection>;
-  readonly stream: StreamConfig['stream'] & { readonly samples_retention_time: number };
+  readonly stream: StreamConfig['stream'] & {
+    readonly samples_retention_time: number;
+    readonly spread: readonly SpreadCluster[];
+  };
   readonly ingest: {
     readonly default_tenant: string;
     readonly tenant_header: string;

@@ -1,13 +1,9 @@
 import { MemoryLog } from '@tandem/log/memory';
 
-import {
-  Backfill,
-  type BackfillOptions,
-  type BackfillResult,
-  longWindowsIn,
-  QueryClient,
-  selectionsOf,
-} from '../../src/backfill/index.ts';
+import { Backfill, type BackfillOptions, type BackfillResult } from '../../src/backfill/backfill.ts';
+import { QueryClient } from '../../src/backfill/query-client.ts';
+import { selectionsOf } from '../../src/backfill/selections.ts';
+import { longWindowsIn } from '../../src/past/beginnings.ts';
 import { type Pipeline, SETTINGS } from '../pipeline.ts';
 
 interface RunOptions extends Partial<BackfillOptions> {

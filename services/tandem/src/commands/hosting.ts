@@ -5,7 +5,7 @@ import { createLogger } from '@tandem/runtime/telemetry';
 
 import type { TandemHost } from '../catalogue.ts';
 import { configFromText, inspectConfig, loadConfig } from '../setup/config/load.ts';
-import { tandemSchema } from '../setup/config/schema.ts';
+import { type TandemConfig, tandemSchema } from '../setup/config/schema.ts';
 import { openDriver, openKafka } from '../setup/log/drivers.ts';
 import { openExistingLog } from '../setup/log/existing-log.ts';
 import { VERSION } from '../version.ts';
@@ -16,24 +16,33 @@ function isSwitch(flag: string): boolean {
 }
 
 function hostOf(argv: readonly string[]): TandemHost {
+  let loaded: TandemConfig | undefined;
+  const load = (): TandemConfig => (loaded ??= loadConfig(argv).config);
   return {
     version: VERSION,
     argv,
-    config: () => loadConfig(argv).config,
+    config: load,
     configOrDefaults(file, warn) {
       if (file !== undefined) return loadConfig([`--config.file=${file}`]).config;
-      const { loaded, problems } = inspectConfig([]);
-      if (loaded === undefined) warn(problems.join('; '));
-      return loaded?.config ?? configFromText('{}');
+      const found = inspectConfig([]);
+      if (found.loaded === undefined) warn(found.problems.join('; '));
+      return found.loaded?.config ?? configFromText('{}');
+    },
+    forwardSettings: async () => (await import('../setup/config/service-settings.ts')).forwardSettings(load()),
+    pairLabels: async (tenant) => (await import('@tandem/dedup')).labelsOfTenants(load().dedup)(tenant),
+    async tenantOf({ log, config }, cluster, tenant) {
+      const { findCluster, haTopics, readClusters } = await import('@tandem/pairs');
+      const { clusters } = await readClusters(log, haTopics(config.stream.kafka.topic_prefix).clusters);
+      return findCluster(clusters, { tenant, cluster }).tenant;
     },
     drivers() {
-      const { config } = loadConfig(argv);
+      const config = load();
       const logger = createLogger({ level: 'warn', format: config.log.format });
       return { config, logger, open: () => openDriver(config, logger), openKafka: () => openKafka(config, logger) };
     },
     startPipeline: async (config, logger) => (await import('./demo-pipeline.ts')).startPipeline(config, logger),
     async withLog(work, access = 'read') {
-      const { config } = loadConfig(argv);
+      const config = load();
       const log = await openExistingLog(config, createLogger({ level: 'warn', format: config.log.format }), { access });
       try {
         return await work({ log, config, by: operatorName() });

@@ -3,6 +3,7 @@ import { serveOperations } from '@tandem/admin/console/serve-operations';
 import { alertsClientOf, alertsHandlers } from '@tandem/alerts/admin';
 import type { Actions, Views } from '@tandem/api';
 import { doctorHandlers } from '@tandem/doctor';
+import { openRejectsOf, rejectsHandlers } from '@tandem/forward/admin';
 import { pairsHandlers } from '@tandem/pairs';
 import { rulesHandlers, runApart } from '@tandem/rollup/admin';
 import { printConfig } from '@tandem/runtime/config';
@@ -10,19 +11,19 @@ import { printConfig } from '@tandem/runtime/config';
 import { OPERATIONS } from '../catalogue.ts';
 import { adminContext } from '../operations/context.ts';
 import { tandemSchema } from '../setup/config/schema.ts';
+import { forwardSettings } from '../setup/config/service-settings.ts';
 import { installationOf } from '../setup/installation.ts';
 import { describeVersion } from '../version.ts';
 import type { ConsoleContext } from './context.ts';
-import { systemHandlers } from './system/handlers.ts';
-import { openRejectsOf } from './system/rejects.ts';
 
 export function allHandlers(context: ConsoleContext): Handlers<Omit<Views, 'session'>, Actions> {
   const admin = adminContext(context);
   const pairs = pairsHandlers(admin);
   const alerts = alertsHandlers(context, alertsClientOf(context));
   const rules = rulesHandlers({ ...context, ...admin, runApart });
-  const openRejects = openRejectsOf(context);
-  const system = systemHandlers(context, openRejects);
+  const forward = { ...context, forwardSettings: () => forwardSettings(context.config()) };
+  const openRejects = openRejectsOf(forward);
+  const rejects = rejectsHandlers(forward, openRejects);
   const doctor = doctorHandlers({
     ...context,
     ...admin,
@@ -36,7 +37,7 @@ export function allHandlers(context: ConsoleContext): Handlers<Omit<Views, 'sess
   });
   const operations = serveOperations(OPERATIONS, context);
   return {
-    views: { ...operations.views, ...doctor.views, ...pairs.views, ...alerts.views, ...rules.views, ...system.views },
-    actions: { ...operations.actions, ...pairs.actions, ...alerts.actions, ...system.actions },
+    views: { ...operations.views, ...doctor.views, ...pairs.views, ...alerts.views, ...rules.views, ...rejects.views },
+    actions: { ...operations.actions, ...pairs.actions, ...alerts.actions, ...rejects.actions },
   };
 }

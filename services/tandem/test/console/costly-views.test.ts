@@ -3,11 +3,12 @@ import { EventEmitter, once } from 'node:events';
 import { expect, test } from '@jest/globals';
 import type { Caller } from '@tandem/admin/console/handlers';
 import { alertsClientOf, alertsHandlers } from '@tandem/alerts/admin';
+import { rejectsHandlers } from '@tandem/forward/admin';
 import type { ReadRequest } from '@tandem/log';
 
 import type { ConsoleContext } from '../../src/console/context.ts';
-import { systemHandlers } from '../../src/console/system/handlers.ts';
 import { loadConfig } from '../../src/setup/config/load.ts';
+import { forwardSettings } from '../../src/setup/config/service-settings.ts';
 
 /** Its reads stall until they are aborted, as during an outage. */
 function stalledLog() {
@@ -27,7 +28,11 @@ function stalledLog() {
 }
 
 const VIEWS = {
-  reject: (context: ConsoleContext) => [systemHandlers(context).views.reject, 'id=0-0'] as const,
+  reject: (context: ConsoleContext) =>
+    [
+      rejectsHandlers({ ...context, forwardSettings: () => forwardSettings(context.config()) }).views.reject,
+      'id=0-0',
+    ] as const,
   whyTold: (context: ConsoleContext) =>
     [alertsHandlers(context, alertsClientOf(context)).views.whyTold, 'filter=a%3Db'] as const,
 };

@@ -1,7 +1,8 @@
 import { CHECK, type Group, type Operation, operation } from '@tandem/admin/operation/operation';
-import { takes } from '@tandem/admin/operation/parameters';
+import { required, takes } from '@tandem/admin/operation/parameters';
 
 import type { RollupConfig } from '../../setup/rollup-config.ts';
+import type { RollupHost } from './host.ts';
 
 export const RULES: Group = { name: 'rules', summary: 'test rules, try them on the past, or ask why one fired' };
 
@@ -56,7 +57,35 @@ export const CHECK_AGGREGATION = {
   lintFatal: takes.switch('--lint-fatal', 'exit with 3 if an entry cannot be computed'),
 };
 
-export const ROLLUP_OPERATIONS: readonly Operation<RollupConfig>[] = [
+export const BACKFILL = {
+  url: required(takes.text('--url <url>', 'base URL of the store, the part before /api/v1/query')),
+  httpFile: takes.text(
+    '--http.config.file <file>',
+    'authentication, TLS and headers, with the keys of forward.targets',
+  ),
+  fromMs: takes.time('--from <time>', 'time ago such as 7d, RFC 3339 or Unix seconds (default: whole windows)'),
+  tenant: takes.tenant('--tenant <tenant>', 'tenant to fill and to send (default: ingest.default_tenant)'),
+  dropLabels: takes.list('--drop-label <name>', 'label that the store adds to series (repeatable)'),
+  reevaluate: takes.switch('--reevaluate', 'compute recorded series from their rules, even where the store has them'),
+  force: takes.switch('--force', 'go on although the store’s series have other labels than Tandem’s'),
+  dryRun: takes.switch('--dry-run', 'check the store, print what would be read, and write nothing'),
+};
+
+export const ROLLUP_OPERATIONS: readonly Operation<RollupConfig, RollupHost>[] = [
+  operation({
+    name: 'backfill',
+    summary: 'fill the long windows of rules from a Prometheus-compatible store',
+    examples: ['tandem backfill --url=http://victoria:8428 --dry-run'],
+    note:
+      'A backfill works beside the running services, which use its samples without a restart. If it is interrupted, ' +
+      'run the same command again: it resumes. It leaves out the last hour, so for new recording rules run it once ' +
+      'more an hour after they have started.',
+    role: 'local',
+    isConfigured: true,
+    json: 'print JSON, with RFC 3339 times',
+    parameters: BACKFILL,
+    load: async () => (await import('./backfill.ts')).runBackfill,
+  }),
   operation({
     group: RULES,
     name: 'test',
@@ -112,3 +141,5 @@ export const ROLLUP_OPERATIONS: readonly Operation<RollupConfig>[] = [
     load: async () => (await import('./check-stream-aggregation.ts')).checkStreamAggregation,
   }),
 ];
+
+export type { RollupHost };

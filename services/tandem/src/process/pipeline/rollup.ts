@@ -8,12 +8,12 @@ import {
   rollupSettings,
   ruleConfigOf,
   rulePacker,
+  storeSourceOf,
 } from '@tandem/rollup/setup';
 import { TandemError } from '@tandem/runtime/errors';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import { storeSourceOf } from '../../setup/config/store-source.ts';
 import { WindowsRoom } from '../../setup/log/space.ts';
 import { logGate } from '../../setup/log/stream-gate.ts';
 import { hasStoredWindows, requireWindowTopics } from '../../setup/log/window-topics.ts';
@@ -107,7 +107,10 @@ interface PlannedRules {
 
 function planRules(whole: TandemConfig, logger: Logger, longWindowProblem?: string): PlannedRules {
   const config = ruleConfigOf(whole);
-  const source = { config, longWindowProblem, store: storeSourceOf(whole) };
+  const store = storeSourceOf(whole);
+  const { cluster_label, replica_label, extra_replica_labels, overrides } = whole.dedup;
+  const labels = { cluster_label, replica_label, extra_replica_labels, overrides };
+  const source = { config, longWindowProblem, store: store && { ...store, labels } };
   return { rules: readRules(config, logger, longWindowProblem), source };
 }
 

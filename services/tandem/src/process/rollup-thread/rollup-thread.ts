@@ -1,12 +1,11 @@
 import { Worker } from 'node:worker_threads';
 
 import { type GroupReport, ROLLUP_METRICS, type RollupOptions } from '@tandem/rollup';
-import type { RuleConfig } from '@tandem/rollup/setup';
+import type { RuleConfig, StoreSource } from '@tandem/rollup/setup';
 import type { Component } from '@tandem/runtime/lifecycle';
 import type { Metrics } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import type { StoreSource } from '../../setup/config/store-source.ts';
 import { Bridge } from './bridge.ts';
 import { lendLog, type LogBorrower, type LogOwner } from './shared-log.ts';
 import { lendTelemetry, type TelemetryOwner } from './shared-telemetry.ts';
@@ -24,11 +23,13 @@ const PATIENCE_MS = { wide: 50, narrow: 2000 };
 /** Functions cannot be sent to a thread, so the type checker refuses them here. */
 type Plain<T> = T extends (...args: never[]) => unknown ? never : { readonly [Key in keyof T]: Plain<T[Key]> };
 
+type LabelKey = 'cluster_label' | 'replica_label' | 'extra_replica_labels' | 'overrides';
+
 /** Planned rules are functions, so the thread plans them again from the text that the main thread has read. */
 export interface RuleSource {
   readonly config: Plain<Omit<RuleConfig, 'seen'>> & Required<Pick<RuleConfig, 'seen'>>;
   readonly longWindowProblem: string | undefined;
-  readonly store: Plain<StoreSource> | undefined;
+  readonly store: Plain<StoreSource & { readonly labels: Pick<TandemConfig['dedup'], LabelKey> }> | undefined;
 }
 
 interface Layout {

@@ -5,6 +5,7 @@ import { ActiveRules, createRollup, type RollupService, type SeriesLayout, type 
 import { readRules } from '@tandem/rollup/setup';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
+import { VERSION } from '../../version.ts';
 import { Bridge } from './bridge.ts';
 import type { RollupHost, RollupWorker, RuleSource } from './rollup-thread.ts';
 import { borrowLog } from './shared-log.ts';
@@ -34,7 +35,12 @@ bridge.offer<RollupWorker>({
     const common = { ...options, ...borrowed, rules, layout: () => layout };
     const storeFill = async (): Promise<StoreFill | undefined> => {
       const source = store;
-      return source && (await import('./store-fill.ts')).storeFillOf(source, common);
+      if (source === undefined) return undefined;
+      const [{ storeFillOf }, { labelsOfTenants }] = await Promise.all([
+        import('@tandem/rollup/store-fill'),
+        import('@tandem/dedup'),
+      ]);
+      return storeFillOf(source, { ...common, labelsOf: labelsOfTenants(source.labels), version: VERSION });
     };
     service = createRollup({ ...common, isReceiving, areWindowsOverfull, storeFill, now: Date.now });
   },

@@ -1,11 +1,8 @@
-import { X509Certificate } from 'node:crypto';
-import { existsSync, statSync } from 'node:fs';
-import { createSecureContext } from 'node:tls';
+import { existsSync } from 'node:fs';
 
 import { CommandExit } from '@tandem/admin/command-exit';
-import { type ConfigProblem, type ConfigSources, formatProblem, parseConfig } from '@tandem/runtime/config';
-import { readPemFile, readTextFile } from '@tandem/runtime/config/text-file';
-import { describeError } from '@tandem/runtime/errors';
+import { unreadableFiles } from '@tandem/admin/unreadable-files';
+import { type ConfigSources, formatProblem, parseConfig } from '@tandem/runtime/config';
 
 import { DEFAULT_CONFIG_FILE } from './default-file.ts';
 import { idleSettings } from './idle-settings.ts';
@@ -65,50 +62,4 @@ function inspect(sources: ConfigSources): InspectedConfig {
 function orExit({ loaded, problems }: InspectedConfig): LoadedConfig {
   if (loaded === undefined || problems.length > 0) throw CommandExit.usage(problems.join('\n'));
   return loaded;
-}
-
-/** The sibling keys of a `_file` key. */
-interface Section {
-  readonly enabled?: boolean;
-  readonly cert_file?: string;
-}
-
-const PEM_KEYS: ReadonlySet<string> = new Set(['ca_file', 'cert_file', 'key_file']);
-
-const PEM_PATH = /\.azuread\.certificate\.\w+_path$/u;
-const TEXT_PATH = /_file(?:_path)?$|\.http_headers\..+\.files\[\d+\]$/u;
-/** The user chooses the keys of these maps, so a label such as `log_file` names no file. */
-const USERS_KEYS = /(?:labels|\.(?:tenant_ids|tags|claims|extensions|endpoint_params|headers))$/u;
-
-/** Opens the file of every key that names one, and returns the problems. */
-export function unreadableFiles(config: unknown, path = ''): readonly ConfigProblem[] {
-  if (typeof config !== 'object' || config === null || USERS_KEYS.test(path)) return [];
-  return Object.entries(config).flatMap(([key, value]: [string, unknown]) => {
-    const where = Array.isArray(config) ? `${path}[${key}]` : path === '' ? key : `${path}.${key}`;
-    if (typeof value !== 'string') return unreadableFiles(value, where);
-    try {
-      if (PEM_PATH.test(where)) readPemFile(value);
-      else if (TEXT_PATH.test(where)) checkReadable(value, key, config);
-      return [];
-    } catch (error) {
-      return [{ where, message: `cannot read the file: ${describeError(error)}` }];
-    }
-  });
-}
-
-function checkReadable(file: string, key: string, section: Section): void {
-  // A pipe can be read only once.
-  if (statSync(file).isFIFO() || section.enabled === false) return;
-  if (PEM_KEYS.has(key)) checkPem(file, key === 'key_file', section);
-  else readTextFile(file);
-}
-
-function checkPem(file: string, isKey: boolean, { cert_file: certFile }: Section): void {
-  const pem = readPemFile(file);
-  try {
-    if (isKey) createSecureContext({ key: pem, cert: certFile && readPemFile(certFile) });
-    else new X509Certificate(pem);
-  } catch (cause) {
-    throw new Error(`${file} has no ${isKey ? 'key for cert_file' : 'certificate'} in PEM form`, { cause });
-  }
 }

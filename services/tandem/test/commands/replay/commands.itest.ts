@@ -19,10 +19,9 @@ import {
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
+import { createProgram } from '../../../src/program.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
 import { openLog } from '../../../src/setup/log/drivers.ts';
-import { rejectsRetry } from '../../../src/commands/rejects/retry.ts';
-import { runReplay } from '../../../src/commands/replay/command.ts';
 import { deduped, MINUTE, Store } from './fixture.ts';
 
 const TANDEM = fileURLToPath(new URL('../../../bin/tandem.js', import.meta.url));
@@ -122,9 +121,10 @@ function commands(driver: 'embedded' | 'kafka'): void {
   });
 }
 
-test('bad arguments are named before the log is opened', () => {
-  expect(() => runReplay([], { target: 'store', from: 'noon' })).toThrow('--from: expected a duration');
-  expect(() => runReplay([], { target: 'store', from: '1h', to: '2h' })).toThrow('expected a time before --to');
-  expect(() => rejectsRetry([], {})).toThrow('name the rejects to retry');
-  expect(() => rejectsRetry(['17'], {})).toThrow('such as 3-17, got "17"');
+test('bad arguments are named before the log is opened', async () => {
+  const run = (line: string): Promise<unknown> => createProgram().parseAsync(line.split(' '), { from: 'user' });
+  await expect(run('replay --target=store --from=noon')).rejects.toThrow('--from: expected a duration');
+  await expect(run('replay --target=store --from=1h --to=2h')).rejects.toThrow('expected a time before --to');
+  await expect(run('rejects retry')).rejects.toThrow('name the rejects to retry');
+  await expect(run('rejects retry 17')).rejects.toThrow('such as 3-17, got "17"');
 });

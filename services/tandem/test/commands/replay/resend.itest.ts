@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { targetFlag } from '@tandem/forward/admin';
 import {
   listRejects,
   planReplay,
@@ -17,7 +18,6 @@ import { growPartitions } from '@tandem/topics';
 import { withActiveLayout } from '@tandem/topics/setup';
 import { PREFIX, readAll, topic } from '@tandem/topics/test/layout/layout-fixture';
 
-import { targetFlag } from '../../../src/commands/replay/resend-context.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
 import { forwardSettings } from '../../../src/setup/config/service-settings.ts';
 import { deduped, MINUTE, Store } from './fixture.ts';

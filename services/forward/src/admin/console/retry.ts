@@ -2,12 +2,12 @@ import { atOnce } from '@tandem/admin/console/at-once';
 import { fromLog } from '@tandem/admin/console/shared-read';
 import { Refused } from '@tandem/admin/refused';
 import type { RetryResult } from '@tandem/api/system';
-import { type RejectFilter, retryRejects } from '@tandem/forward/replay';
 import { z } from 'zod';
 
-import { parseId } from '../../operations/rejects/reject-id.ts';
-import { resendContext } from '../../operations/rejects/resend-context.ts';
-import type { ConsoleContext } from '../context.ts';
+import type { RejectFilter } from '../../replay/rejects.ts';
+import { retryRejects } from '../../replay/retry.ts';
+import { type ForwardContext, resendContext } from '../context.ts';
+import { parseId } from '../reject-id.ts';
 
 const REQUEST = z.union([z.strictObject({ id: z.string() }), z.strictObject({ target: z.string() })], {
   error: 'expected either the id of a reject or the name of a target',
@@ -19,7 +19,7 @@ const GRACE_MS = 10_000;
 const MAX_NOTES = 5;
 
 /** Returns the action that retries rejects. Two at once would send the same samples twice, so it refuses that. */
-export function retryAction(context: ConsoleContext): (body: unknown) => Promise<RetryResult> {
+export function retryAction(context: ForwardContext): (body: unknown) => Promise<RetryResult> {
   const limited = atOnce(1, 'another retry is still running', 409);
   return async (body) => {
     const filter = filterOf(context, REQUEST.parse(body));
@@ -27,15 +27,17 @@ export function retryAction(context: ConsoleContext): (body: unknown) => Promise
   };
 }
 
-function filterOf({ config }: ConsoleContext, request: z.infer<typeof REQUEST>): RejectFilter {
+function filterOf({ forwardSettings }: ForwardContext, request: z.infer<typeof REQUEST>): RejectFilter {
   if ('id' in request) return { ids: [parseId(request.id)], includeRetried: true };
-  if (config().forward.targets.some(({ name }) => name === request.target)) return request;
+  if (forwardSettings().targets.some(({ name }) => name === request.target)) return request;
   throw new Refused(404, `there is no target ${JSON.stringify(request.target)} in forward.targets`);
 }
 
-async function retry({ log, config, logger, stopping }: ConsoleContext, filter: RejectFilter): Promise<RetryResult> {
+async function retry(site: ForwardContext, filter: RejectFilter): Promise<RetryResult> {
+  const { log, logger, stopping } = site;
   const deadline = AbortSignal.timeout(SEND_MS);
-  const context = resendContext(config(), { log, logger, signal: AbortSignal.any([stopping, deadline]) });
+  const signal = AbortSignal.any([stopping, deadline]);
+  const context = resendContext(site.config(), site.version, { log, logger, signal, settings: site.forwardSettings() });
   const counts = { delivered: 0, undelivered: 0, samples: 0 };
   const reasons = new Set<string>();
   const warnings = [] as string[];

@@ -3,12 +3,13 @@ import { limitedLog } from '@tandem/admin/console/limited-log';
 import { fromLog, sharedRead } from '@tandem/admin/console/shared-read';
 import { Refused } from '@tandem/admin/refused';
 import type { RejectDetails, Rejects } from '@tandem/api/system';
-import { findReject, OpenRejects, rejectedRecord } from '@tandem/forward/replay';
-import { type RecordReader, topicName } from '@tandem/log';
+import type { RecordReader } from '@tandem/log';
 
-import { parseId } from '../../operations/rejects/reject-id.ts';
-import { readSeries, seriesJson } from '../../operations/rejects/series.ts';
-import type { ConsoleContext } from '../context.ts';
+import { OpenRejects } from '../../replay/open-rejects.ts';
+import { findReject, rejectedRecord } from '../../replay/rejects.ts';
+import { type ForwardContext, rejectsTopic } from '../context.ts';
+import { parseId } from '../reject-id.ts';
+import { readSeries, seriesJson } from '../rejected-series.ts';
 
 const MAX_LISTED = 200;
 const MAX_SERIES = 100;
@@ -19,12 +20,8 @@ const FIND_MS = 30_000;
 /** Each search reads a partition of the topic twice, and decodes a whole request. */
 const MAX_SEARCHES = 2;
 
-function rejectsTopic({ config }: ConsoleContext): string {
-  return topicName(config().stream.kafka.topic_prefix, 'rejects');
-}
-
-export function openRejectsOf(context: ConsoleContext): () => Promise<Omit<Rejects, 'total'>> {
-  const open = new OpenRejects(context.log, rejectsTopic(context));
+export function openRejectsOf(context: ForwardContext): () => Promise<Omit<Rejects, 'total'>> {
+  const open = new OpenRejects(context.log, rejectsTopic(context.config()));
   const read = sharedRead(0, () => open.read(AbortSignal.timeout(STEP_MS)));
   return () => fromLog(read);
 }
@@ -44,7 +41,7 @@ export function filterRejects({ rejects, isComplete }: Omit<Rejects, 'total'>, q
 
 /** Returns a function that reads one reject with its series. */
 export function rejectReader(
-  context: ConsoleContext,
+  context: ForwardContext,
 ): (query: URLSearchParams, signal: AbortSignal) => Promise<RejectDetails> {
   const limited = atOnce(MAX_SEARCHES, 'other rejects are being read, so try again in a moment');
   return (query, signal) => {
@@ -54,8 +51,8 @@ export function rejectReader(
   };
 }
 
-async function rejectDetails(context: ConsoleContext, log: RecordReader, id: string): Promise<RejectDetails> {
-  const stored = await findReject(log, rejectsTopic(context), id);
+async function rejectDetails(context: ForwardContext, log: RecordReader, id: string): Promise<RejectDetails> {
+  const stored = await findReject(log, rejectsTopic(context.config()), id);
   if (stored === undefined) throw new Refused(404, `there is no reject ${id}; it may have expired`);
   const record = await rejectedRecord(log, stored.reject);
   const { series: all = [], problem = null } = readSeries(record, context.config().ingest.max_decoded_size);

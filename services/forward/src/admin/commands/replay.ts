@@ -1,64 +1,56 @@
 import { CommandExit } from '@tandem/admin/command-exit';
-import { tenantFlag, timeFlag } from '@tandem/admin/command/flags';
+import { readValue } from '@tandem/admin/operation/arguments';
+import type { Answer } from '@tandem/admin/operation/operation';
+import type { Arguments } from '@tandem/admin/operation/parameters';
 import { INTERRUPTED } from '@tandem/admin/terminal/interruption';
-import { formatJson, printReport } from '@tandem/admin/terminal/output';
+import { printReport } from '@tandem/admin/terminal/output';
 import { ProgressDisplay } from '@tandem/admin/terminal/progress';
 import { formatTime } from '@tandem/admin/text/times';
 import { counted } from '@tandem/admin/text/words';
-import { planReplay, replay, type ReplayPlan, type ReplayRequest, type ReplayResult } from '@tandem/forward/replay';
-import { topicName } from '@tandem/log';
-import { findCluster, readClusters } from '@tandem/pairs';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
-import { targetFlag, withResendContext } from './resend-context.ts';
+import { planReplay, type ReplayPlan, type ReplayRequest } from '../../replay/replay-plan.ts';
+import { replay, type ReplayResult } from '../../replay/replay.ts';
+import type { ForwardHost } from '../context.ts';
+import type { REPLAY } from './operations.ts';
+import { targetFlag, withResendContext } from './resending.ts';
 
-interface ReplayFlags {
-  readonly target: string;
-  readonly from: string;
-  readonly to?: string;
-  readonly cluster?: string;
-  readonly tenant?: string;
-  readonly restart?: boolean;
-  readonly dryRun?: boolean;
-  readonly json?: boolean;
-}
+type ReplayArguments = Arguments<typeof REPLAY>;
 
-/** Runs `tandem replay`. Returns 1 unless the target accepted everything that the log had. */
-export function runReplay(args: readonly string[], flags: ReplayFlags): Promise<number> {
-  const { cluster, restart, json = false, dryRun = false } = flags;
-  const range = parseRange(flags, Date.now());
-  const tenant = tenantFlag(flags.tenant);
-  return withResendContext(args, dryRun ? 'read' : 'write', async (context, { ingest, stream }) => {
-    const target = targetFlag(context.settings, flags.target);
-    const clustersTopic = topicName(stream.kafka.topic_prefix, 'clusters');
+/** Runs `tandem replay`, which fails unless the target accepted everything that the log had. */
+export function runReplay(args: ReplayArguments, host: ForwardHost): Promise<Answer> {
+  const { cluster, restart, dryRun } = args;
+  const range = parseRange(args);
+  return withResendContext(host, dryRun ? 'read' : 'write', async (context, site) => {
+    const target = targetFlag(context.settings, args.target);
     const scope =
       cluster === undefined
-        ? { tenant }
-        : findCluster((await readClusters(context.log, clustersTopic)).clusters, { tenant, cluster });
-    const plan = await planReplay(context, { ...range, ...scope, target, restart, maxFutureMs: ingest.max_future });
+        ? { tenant: args.tenant }
+        : { cluster, tenant: await host.tenantOf(site, cluster, args.tenant) };
+    const maxFutureMs = site.config.ingest.max_future;
+    const plan = await planReplay(context, { ...range, ...scope, target, restart, maxFutureMs });
     printReport({ text: '', notes: [headline(plan, dryRun), ...plan.warnings.map((text) => `warning: ${text}`)] });
-    if (dryRun) {
-      if (json) console.log(formatJson(planJson(plan)));
-      return 0;
-    }
+    if (dryRun) return { result: planJson(plan), text: '' };
     const display = new ProgressDisplay(process.stderr, () => performance.now());
     const result = await replay(context, plan, (progress) =>
       display.update(progress, `${counted(progress.samples, 'sample')} sent, ${counted(progress.rejects, 'reject')}`),
     ).finally(() => display.clear());
     const { finished, samples, rejects, lost } = result;
-    const text = json
-      ? formatJson({ ...planJson(plan), finished, samples, rejects, lost_records: lost })
-      : `sent ${counted(samples, 'sample')} to ${target.name}`;
     const notes = problemsOf(plan, result);
-    printReport({ text, notes });
-    return notes.length === 0 ? 0 : EXIT_CODES.failed;
+    return {
+      result: { ...planJson(plan), finished, samples, rejects, lost_records: lost },
+      text: `sent ${counted(samples, 'sample')} to ${target.name}`,
+      notes,
+      exitCode: notes.length === 0 ? EXIT_CODES.clean : EXIT_CODES.failed,
+    };
   });
 }
 
-function parseRange({ from, to }: ReplayFlags, nowMs: number): Pick<ReplayRequest, 'fromMs' | 'toMs' | 'rangeText'> {
-  const fromMs = Math.max(0, Math.floor(timeFlag('--from', from, nowMs) ?? 0));
-  const toMs = Math.min(nowMs, Math.floor(timeFlag('--to', to, nowMs) ?? nowMs));
-  if (fromMs < toMs) return { fromMs, toMs, rangeText: `${from}..${to ?? 'now'}` };
+/** The range as it was written names the replay, so that the same command resumes it. */
+function parseRange({ from, to, nowMs }: ReplayArguments): Pick<ReplayRequest, 'fromMs' | 'toMs' | 'rangeText'> {
+  const fromMs = Math.max(0, Math.floor(readValue('time', '--from', from, nowMs)));
+  const toMs = Math.min(nowMs, Math.floor(readValue('time', '--to', to, nowMs)));
+  if (fromMs < toMs) return { fromMs, toMs, rangeText: `${from}..${to}` };
   const limit = toMs === nowMs ? 'now' : `--to (${formatTime(toMs)})`;
   throw CommandExit.usage(`--from: expected a time before ${limit}, got "${from}"`);
 }

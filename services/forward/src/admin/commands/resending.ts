@@ -1,29 +1,27 @@
 import { CommandExit } from '@tandem/admin/command-exit';
-import type { CommandAccess } from '@tandem/admin/command/host';
+import type { CommandAccess, Site } from '@tandem/admin/operation/operation';
 import { withInterruption } from '@tandem/admin/terminal/interruption';
-import type { ForwardSettings, Target } from '@tandem/forward';
-import type { ResendContext } from '@tandem/forward/replay';
 import { createLogger } from '@tandem/runtime/telemetry';
 
-import { resendContext } from '../../operations/rejects/resend-context.ts';
-import type { TandemConfig } from '../../setup/config/schema.ts';
-import { HOST } from '../parsing/tandem-host.ts';
+import type { Target } from '../../config/target.ts';
+import type { ResendContext } from '../../replay/resender.ts';
+import type { ForwardSettings } from '../../target-forwarder.ts';
+import { type ForwardConfig, type ForwardHost, resendContext } from '../context.ts';
 
 /** Runs a command that sends to targets. A signal interrupts it. */
 export function withResendContext<T>(
-  argv: readonly string[],
+  host: ForwardHost,
   access: CommandAccess,
-  work: (context: ResendContext, config: TandemConfig) => Promise<T>,
+  work: (context: ResendContext, site: Site<ForwardConfig>) => Promise<T>,
 ): Promise<T> {
-  return HOST.withLog(
-    argv,
-    (log, config) =>
-      withInterruption((signal) => {
-        const logger = createLogger({ level: 'info', format: config.log.format });
-        return work(resendContext(config, { log, logger, signal }), config);
-      }),
-    access,
-  );
+  return host.withLog(async (site) => {
+    const { log, config } = site;
+    const settings = await host.forwardSettings();
+    const logger = createLogger({ level: 'info', format: config.log.format });
+    return withInterruption((signal) =>
+      work(resendContext(config, host.version, { log, logger, signal, settings }), site),
+    );
+  }, access);
 }
 
 /** Resolves `--target`. @throws {CommandExit} 2 if it is not configured */

@@ -1,12 +1,12 @@
 import type { Handlers } from '@tandem/admin/console/handlers';
 import type { SystemActions, SystemViews } from '@tandem/api/system';
 
-import type { ConsoleContext } from '../context.ts';
+import type { ForwardContext } from '../context.ts';
 import { filterRejects, openRejectsOf, rejectReader } from './rejects.ts';
 import { retryAction } from './retry.ts';
 
-export function systemHandlers(
-  context: ConsoleContext,
+export function rejectsHandlers(
+  context: ForwardContext,
   openRejects = openRejectsOf(context),
 ): Handlers<Pick<SystemViews, 'rejects' | 'reject'>, SystemActions> {
   const readReject = rejectReader(context);

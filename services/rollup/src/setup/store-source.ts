@@ -1,12 +1,12 @@
 // The store from which long windows are filled, by `tandem backfill` or by rollup itself.
 import { CommandExit } from '@tandem/admin/command-exit';
+import { unreadableFiles } from '@tandem/admin/unreadable-files';
 import { duration, formatProblem, parseConfig } from '@tandem/runtime/config';
 import type { HttpConfig } from '@tandem/runtime/http-client';
 import { httpConfigOf, httpKeys, httpRules } from '@tandem/runtime/http-config';
 import { z } from 'zod';
 
-import { unreadableFiles } from './load.ts';
-import type { TandemConfig } from './schema.ts';
+import type { RollupConfig } from './rollup-config.ts';
 
 /** Prometheus ends a query after two minutes, and its message is more useful than a timeout here. */
 const timeout = duration({ min: '100ms', max: '1h' }).default(150_000);
@@ -17,24 +17,16 @@ export interface StoreSource {
   readonly url: string;
   readonly httpFile: string | undefined;
   readonly dropLabels: readonly string[];
-  readonly ingest: Pick<TandemConfig['ingest'], 'tenant_header' | 'default_tenant'>;
-  readonly labels: Pick<
-    TandemConfig['dedup'],
-    'cluster_label' | 'replica_label' | 'extra_replica_labels' | 'overrides'
-  >;
+  readonly ingest: Pick<RollupConfig['ingest'], 'tenant_header' | 'default_tenant'>;
 }
 
 /** @throws {CommandExit} 2 if its HTTP file is invalid */
-export function storeSourceOf({ rollup, ingest, dedup }: TandemConfig): StoreSource | undefined {
+export function storeSourceOf({ rollup, ingest }: Pick<RollupConfig, 'rollup' | 'ingest'>): StoreSource | undefined {
   const { url, http_config_file: file, drop_labels: dropLabels } = rollup.backfill;
   if (url === undefined) return undefined;
   readHttpFile(file, 'rollup.backfill.http_config_file');
-  const { cluster_label, replica_label, extra_replica_labels, overrides } = dedup;
-  return {
-    ...{ url: url.href, httpFile: file, dropLabels },
-    ingest: { tenant_header: ingest.tenant_header, default_tenant: ingest.default_tenant },
-    labels: { cluster_label, replica_label, extra_replica_labels, overrides },
-  };
+  const { tenant_header, default_tenant } = ingest;
+  return { url: url.href, httpFile: file, dropLabels, ingest: { tenant_header, default_tenant } };
 }
 
 /**

@@ -1,0 +1,3 @@
+export { rejectsHandlers } from './console/handlers.ts';
+export { openRejectsOf } from './console/rejects.ts';
+export { targetFlag } from './commands/resending.ts';
