@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 
-import { publish } from '@tandem/system-tests/harness/report/publish';
+import { printReport } from '@tandem/system-tests/harness/report/report';
 
 import { benchAlerting } from './alerting/benchmark.ts';
 import { benchAlerts } from './alerts/benchmark.ts';
@@ -16,17 +16,18 @@ import { benchMemory } from './ingest/memory.ts';
 import { benchOtlp } from './ingest/otlp.ts';
 import { SUBJECTS } from './ingest/subject.ts';
 import { benchPaced } from './paced/benchmark.ts';
+import { benchPage, PAGE_PARTS } from './page/run.ts';
 import { benchPath } from './path/benchmark.ts';
 import { ENCODINGS, ROUTE_IDS } from './path/relays.ts';
+import { reportOf, type Result } from './reports.ts';
 import { benchRollup } from './rollup/benchmark.ts';
 import { benchSlos } from './rollup/slo/benchmark.ts';
 import { benchWide } from './rollup/wide/benchmark.ts';
 import { benchWaits } from './rollup/wide/waits.ts';
-import { reportOf, type Result } from './sections.ts';
 import { benchStart } from './start/benchmark.ts';
 import { WORKLOADS } from './workloads.ts';
 
-/** Each part of the ingest benchmark has its own section. */
+/** Each part of the ingest benchmark has its own report. */
 const INGEST_PARTS = {
   cost: benchIngest,
   latency: benchLatency,
@@ -48,6 +49,8 @@ const PACED = {
 
 const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
 
+  all      the main parts of paced, start, path and alerts; writes docs/contribute/benchmarks.md,
+           or with any flag results/benchmarks.md
   paced    CPU, memory, bytes and delay of tandem up at the pace of real senders, compared with vmagent
   path     CPU and memory of a saturated tandem up from HA pairs to a store, compared with vmagent
   ingest   CPU, memory and latency of ingest on both logs, compared with vmagent
@@ -60,17 +63,18 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
   start    time until up and alerts are ready on both logs, compared with Prometheus and Alertmanager
 
   --rounds   measured rounds, after a warm-up (default 3)
-  --samples  samples per run and program (default 5000000, or 6400000 for path)
+  --samples  samples per run and program (default 5000000, or 6400000 for path and all)
   --minutes  duration of an alerts run or an ingest memory run (default 3)
-  --warm-up  seconds before paced or alerting measures, over 30 (default 45 and 300)
-  --seconds  seconds for which it measures (default 30 and 180)
+  --warm-up  seconds before all, paced or alerting measures, over 30 (default 33, 45 and 300)
+  --seconds  seconds for which it measures (default 30, or 180 for alerting)
   --rules    a rule file, or a folder of them, for alerting (default bench/alerting/rules.yml)
   --parts    comma-separated parts of ingest: cost, latency, growth, memory, otlp
              (default all, or cost with --subjects or --workloads),
-             or of rollup: rates, wide, waits, slo (default all, or slo with --slos)
+             or of rollup: rates, wide, waits, slo (default all, or slo with --slos),
+             or of all: ${PAGE_PARTS.join(', ')}
 
-These flags change what is measured, so docs/contribute/benchmarks.md stays as it is. Lists are comma-separated:
-  --series     series counts for rates, wide and waits of rollup (default ${SERIES});
+These flags change what is measured. Lists are comma-separated:
+  --series     series counts for all, and for rates, wide and waits of rollup (default ${SERIES});
                a million needs two idle cores and a lot of memory;
                or per replica for paced (default ${PACED.series})
   --new-series the same for series that have just begun (default 1000000, or none with --series)
@@ -106,8 +110,8 @@ const { values, positionals } = parseArgs({
 });
 const [name] = positionals;
 const rounds = Number(values.rounds);
-const samplesPerRun = Number(values.samples ?? (name === 'path' ? 6_400_000 : 5_000_000));
-const warmUpSeconds = Number(values['warm-up'] ?? (name === 'alerting' ? 300 : 45));
+const samplesPerRun = Number(values.samples ?? (name === 'path' || name === 'all' ? 6_400_000 : 5_000_000));
+const warmUpSeconds = Number(values['warm-up'] ?? (name === 'alerting' ? 300 : name === 'all' ? 33 : 45));
 const seconds = Number(values.seconds ?? (name === 'alerting' ? 180 : 30));
 const clusters = numbers(values.clusters ?? CLUSTERS);
 const defaults = name === 'paced' ? PACED : undefined;
@@ -128,6 +132,7 @@ const isPart = [values.subjects, values.workloads, values.protocols, values.enco
 const parts = chosen(values.parts ?? (isPart ? 'cost' : undefined), PARTS);
 const slos = Number(values.slos ?? SLOS);
 const rollupParts = chosen(values.parts ?? (values.slos === undefined ? undefined : 'slo'), ROLLUP_PARTS);
+const pageParts = chosen(values.parts, PAGE_PARTS);
 
 if (
   positionals.length !== 1 ||
@@ -142,15 +147,18 @@ if (
   !encodings ||
   !routes ||
   !isPositive(slos) ||
-  !(name === 'rollup' ? rollupParts : parts) ||
+  !(name === 'all' ? pageParts : name === 'rollup' ? rollupParts : parts) ||
   !subjects ||
   !workloads
 ) {
   fail(USAGE);
+} else if (name === 'all') {
+  const isTrial = process.argv.length > 3;
+  await benchPage({ parts: pageParts ?? [], series, warmUpSeconds, seconds, rounds, samplesPerRun, isTrial, report });
 } else if (name === 'paced') {
   const against = values.against === undefined ? undefined : resolve(values.against);
   const options = { series, newSeries, subjects, routes, encodings, warmUpSeconds, seconds, against, report };
-  await show(await benchPaced(options), !isPart && isAllSeries && against === undefined);
+  await show(await benchPaced(options));
 } else if (name === 'path') {
   await show(await benchPath({ rounds, samplesPerRun, subjects, routes, report }));
 } else if (name === 'ingest') {
@@ -164,18 +172,18 @@ if (
   await show(await benchAlerts({ rounds, minutes, report }));
 } else if (name === 'alerting') {
   const options = { rules: values.rules, clusters, warmUpSeconds, seconds, report };
-  await show(await benchAlerting(options), values.clusters === undefined);
+  await show(await benchAlerting(options));
 } else if (name === 'email') {
   await show(await benchEmail(rounds, report));
 } else if (name === 'history') {
   await show(await benchHistory(report));
 } else if (name === 'rollup') {
-  if (rollupParts?.includes('rates')) await show(await benchRollup({ series, report }), values.series === undefined);
-  if (rollupParts?.includes('wide')) await show(await benchWide(series, report), values.series === undefined);
-  if (rollupParts?.includes('waits')) await show(await benchWaits(series, report), values.series === undefined);
-  if (rollupParts?.includes('slo')) await show(await benchSlos(slos, report), values.slos === undefined);
+  if (rollupParts?.includes('rates')) await show(await benchRollup({ series, report }));
+  if (rollupParts?.includes('wide')) await show(await benchWide(series, report));
+  if (rollupParts?.includes('waits')) await show(await benchWaits(series, report));
+  if (rollupParts?.includes('slo')) await show(await benchSlos(slos, report));
 } else if (name === 'start') {
-  await show(await benchStart(rounds, report));
+  await show(await benchStart({ rounds, hasLargeLog: true, report }));
 } else {
   fail(USAGE);
 }
@@ -184,8 +192,8 @@ function report(line: string): void {
   console.error(line);
 }
 
-function show(result: Result, isWhole = !isPart): Promise<void> {
-  return publish(reportOf(result), isWhole);
+function show(result: Result): Promise<void> {
+  return printReport(reportOf(result));
 }
 
 /** Parses a comma-separated list of ids. Returns all ids without a list, and undefined if one is unknown. */

@@ -29,11 +29,12 @@ export interface PathResult {
   readonly runs: readonly PathRun[];
 }
 
-function ownCost({ cpu, samples }: PathRun): number {
+/** In CPU seconds per million samples, as is the broker's cost. */
+export function ownCost({ cpu, samples }: PathRun): number {
   return (cpuSeconds(cpu) * 1e6) / samples;
 }
 
-function brokerCost({ brokerCpu, samples }: PathRun): number {
+export function brokerCost({ brokerCpu, samples }: PathRun): number {
   return brokerCpu === undefined ? 0 : (cpuSeconds(brokerCpu) * 1e6) / samples;
 }
 
@@ -90,7 +91,7 @@ export function renderPath({ rounds, shape, runs }: PathResult): readonly string
 everything, per million samples received from both replicas. Each pair has ${seriesPerPair(shape)} generated
 Kubernetes series without metadata. A replica sends ${shape.samplesPerRequest} samples per request over
 ${shape.shards} connections, as fast as they are accepted. In each of ${rounds} rounds after a warm-up, the programs
-take turns with the same ${(runs[0]?.samples ?? 0) / 1e6} million samples. No series begins or ends meanwhile, so dedup skips the standby's bodies. The rows "new" at a sender's pace show the
+take turns with the same ${(runs[0]?.samples ?? 0) / 1e6} million samples. No series begins or ends meanwhile, so dedup skips the standby's bodies. The rows "new" of \`paced\` show the
 other case.`,
     `The programs do different work. \`tandem up\`, with its defaults, stores both copies before it responds and delivers
 one. vmagent ${version} responds from memory and delivers both, with zstd by default or with snappy as other stores

@@ -22,6 +22,15 @@ export interface StartResult {
   readonly runs: readonly Run[];
 }
 
+interface StartOptions {
+  readonly rounds: number;
+  /** Whether Tandem also starts on a large log, which has to be written first. */
+  readonly hasLargeLog: boolean;
+  readonly report: (line: string) => void;
+}
+
+const LARGE_LOG = `log of ${LARGE_LOG_GB} GB`;
+
 /** Nothing listens here. */
 const TARGET = 'http://127.0.0.1:9/';
 const FORWARD = `forward: { targets: [{ name: store, url: "${TARGET}" }] }\n`;
@@ -45,14 +54,14 @@ const PEERS = [
 ];
 
 /** Measures how soon Tandem is ready on both logs, beside Node alone, Prometheus and Alertmanager. */
-export async function benchStart(rounds: number, report: (line: string) => void): Promise<StartResult> {
+export async function benchStart({ rounds, hasLargeLog, report }: StartOptions): Promise<StartResult> {
   const peers = await installedPeers(report);
   // The broker starts afterwards, because it keeps a core busy for a while.
   const embedded = await measureRounds('embedded log', rounds, report, async () => [
     { program: 'Node alone', first: await measureBareNode(), restart: await measureBareNode() },
     ...(await startEachTwice([...peers, ...tandemServers('embedded')])),
   ]);
-  const large = await measureLargeLog(rounds, report);
+  const large = hasLargeLog ? await measureLargeLog(rounds, report) : [];
   const servers = await KafkaAndRedis.shared();
   const kafka = await measureRounds('Kafka', rounds, report, async () => {
     const backend = await servers.open();
@@ -80,12 +89,11 @@ async function measureRounds(
 }
 
 async function measureLargeLog(rounds: number, report: (line: string) => void): Promise<Run[]> {
-  const title = `log of ${LARGE_LOG_GB} GB`;
-  const server = tandemServer('up', title, { 'tandem.yaml': FORWARD });
+  const server = tandemServer('up', LARGE_LOG, { 'tandem.yaml': FORWARD });
   const dir = tempDir('bench-start');
   try {
     await fillLargeLog(dir.path);
-    return await measureRounds(title, rounds, report, async () => {
+    return await measureRounds(LARGE_LOG, rounds, report, async () => {
       await forgetPages(dir.path);
       const first = await measureStart(server, dir.path);
       return [{ program: server.name, first, restart: await measureStart(server, dir.path) }];
@@ -132,13 +140,17 @@ function tandemServers(log: string, config = ''): Server[] {
 }
 
 export function renderStart({ rounds, runs }: StartResult): readonly string[] {
+  const largeLog = runs.some(({ program }) => program.endsWith(LARGE_LOG))
+    ? `The ${LARGE_LOG} is embedded and holds requests that dedup has yet to read; before a first start there, its files
+leave the page cache.`
+    : '';
   return [
     `\`npm run bench -- start\` measures the time from spawning a program until \`/-/ready\`, polled every ${POLL_MS} ms,
 answers 200. In each of ${rounds} rounds after a warm-up, it starts in an empty folder, is stopped, and starts there again.
 \`tandem up\` has one target and no rules or alerts, and \`tandem alerts\` has one webhook. On Kafka, new topics with
 ${PARTITIONS} partitions exist already and leases are in Redis. Partitions are claimed in the background, so the time
-does not include a rebalance. The log of ${LARGE_LOG_GB} GB is embedded and holds requests that dedup has yet to read; before
-a first start there, its files leave the page cache. "Node alone" runs \`node -e\` to its exit. \`NODE_EXTRA_CA_CERTS\` is unset, because it
+does not include a rebalance. ${largeLog}
+"Node alone" runs \`node -e\` to its exit. \`NODE_EXTRA_CA_CERTS\` is unset, because it
 slows down every start of Node.`,
     startTable(runs),
   ];

@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 
 import { ROOT } from '@tandem/testing';
 
-import { publish } from '../harness/report/publish.ts';
+import { printReport } from '../harness/report/report.ts';
 import { settleAll } from '../harness/stage/cleanup.ts';
 import { compareAlertingRules } from './alerting-rules/compare.ts';
 import { measureClicks } from './console/clicks.ts';
@@ -37,7 +37,7 @@ const USAGE = `usage: npm run long -- [mixed|alerts|console] [--faults=<list>] [
 
 Runs real Prometheus pairs through Tandem on Kafka and Redis, injects a fault into each elected replica, and compares
 the stored samples with other deduplication methods. A batch of --parallel runs takes up to about ten minutes. Unless
-faults or intervals are chosen, the mixed run goes beside them, and the results go into docs/contribute/benchmarks.md.
+faults or intervals are chosen, the mixed run goes beside them. Every run prints its report, and writes results/.
 
   mixed        only run a Prometheus pair and a vmagent pair with mixed jobs through many faults (twenty minutes)
   queries      compare queries on a store and on the replicas, through churn and faults, instead (eight minutes)
@@ -48,7 +48,7 @@ faults or intervals are chosen, the mixed run goes beside them, and the results 
   soak         run a week on a driven clock, and judge whether memory and the log level off, instead (12 minutes)
   --cut        the minutes for which one cluster is cut off (default 60)
   --journal    judge the results/fleet.jsonl of an earlier run again
-  --tandem     the bin/tandem.js of another build, whose results are only printed
+  --tandem     the bin/tandem.js of another build
   --match      only the rules whose file or name contains this text
   --faults     ${FAULTS.join(', ')} (default all)
   --intervals  ${INTERVALS.map(({ id }) => id).join(', ')} (default all)
@@ -89,11 +89,11 @@ if (command === 'rules' && folder !== undefined && more.length === 1) {
 } else if (command === 'alerts') {
   const outcomes = await runWebhookPlans(report);
   for (const { id, findings } of outcomes) for (const finding of findings) fail(`${id}: ${finding}\n`);
-  await publish(await webhooksReport(outcomes), true);
+  await printReport(await webhooksReport(outcomes));
 } else if (command === 'soak') {
   await soak();
 } else if (command === 'console') {
-  await publish(await measureClicks(), true);
+  await printReport(await measureClicks());
 } else if (command === 'queries') {
   await compareQueries(values.tandem === undefined ? undefined : resolve(values.tandem));
 } else if (command === 'mixed') {
@@ -114,9 +114,7 @@ async function compareFleet(cutMs: number, earlier: string | undefined): Promise
   const entries = readJournal(file);
   const outcome = fleetOutcomeOf(entries);
   for (const finding of outcome.findings) fail(`fleet: ${finding}\n`);
-  const { setup } = outcome;
-  const isWhole = setup.plan.endMs === planOf(WHOLE_CUT_MS).endMs && entries.some(({ kind }) => kind === 'ended');
-  await publish(fleetReport(entries, outcome), isWhole && setup.folder !== undefined);
+  await printReport(fleetReport(entries, outcome));
 }
 
 async function soak(): Promise<void> {
@@ -125,21 +123,21 @@ async function soak(): Promise<void> {
   const run = await runSoak(file, report);
   const outcome = soakOutcomeOf(run);
   for (const finding of outcome.findings) fail(`soak: ${finding}\n`);
-  await publish(soakReport(run, outcome), true);
+  await printReport(soakReport(run, outcome));
 }
 
 async function compareQueries(script: string | undefined): Promise<void> {
   const run = await runQueries(script, report);
   const verdicts = verdictsOf(run);
   for (const { findings } of verdicts) for (const finding of findings) fail(`queries: ${finding}\n`);
-  await publish(queriesReport(run, verdicts, script === undefined), script === undefined);
+  await printReport(queriesReport(run, verdicts, script === undefined));
 }
 
 async function runMixedPairs(): Promise<void> {
   const outcome = await runMixed(report);
   for (const finding of outcome.findings) fail(`mixed: ${finding}\n`);
   report(`mixed: finished, ${outcome.findings.length} findings`);
-  await publish(await mixedReport(outcome), true);
+  await printReport(await mixedReport(outcome));
 }
 
 async function runAll(plans: readonly Plan[]): Promise<void> {
@@ -158,7 +156,7 @@ async function runAll(plans: readonly Plan[]): Promise<void> {
   } finally {
     await stage.stop();
   }
-  await publish(pairsReport(environment, outcomes), outcomes.length === plansOf(FAULTS, INTERVALS).length);
+  await printReport(pairsReport(environment, outcomes));
 }
 
 /** Returns undefined if the run itself failed. */

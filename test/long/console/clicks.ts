@@ -3,7 +3,7 @@ import { describeMachine, delay, machineText, tempDir } from '@tandem/testing';
 import { openBrowser } from '../../e2e/console/browser.ts';
 import { summarize } from '../../harness/measure/statistics.ts';
 import { table } from '../../harness/report/markdown.ts';
-import type { Report } from '../../harness/report/publish.ts';
+import type { Report } from '../../harness/report/report.ts';
 import { runAllSteps } from '../../harness/stage/cleanup.ts';
 import { type Click, type Element, LARGE_PAGES, type LargePage } from './pages.ts';
 

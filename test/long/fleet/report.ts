@@ -2,7 +2,7 @@ import { machineText } from '@tandem/testing';
 
 import { percentilesOf, summarize } from '../../harness/measure/statistics.ts';
 import { table, violations } from '../../harness/report/markdown.ts';
-import type { Report } from '../../harness/report/publish.ts';
+import type { Report } from '../../harness/report/report.ts';
 import type { Entry } from './journal.ts';
 import { CATCH_UP_MS, LATER_MS, type Outcome, type Tally } from './outcome.ts';
 import { EVALUATION_MS, MINUTE_MS, SCRAPE_MS } from './plan.ts';

@@ -1,7 +1,7 @@
 import { acquireBinary, describeMachine, type Machine, machineText, programVersion } from '@tandem/testing';
 
 import { table, violations } from '../../harness/report/markdown.ts';
-import type { Report } from '../../harness/report/publish.ts';
+import type { Report } from '../../harness/report/report.ts';
 import type { Outcome } from './outcome.ts';
 import { CLOCK_OFFSET_MS, type Fault, FAULTS, INTERVALS, PAUSE_MS, plansOf, UPDATE_TIMEOUT_MS } from './plan.ts';
 

@@ -1,7 +1,7 @@
 import { describeMachine, machineText } from '@tandem/testing';
 
 import { table } from '../../harness/report/markdown.ts';
-import type { Report } from '../../harness/report/publish.ts';
+import type { Report } from '../../harness/report/report.ts';
 import { OUTAGE_MS, ROLL_PAUSE_MS, TANDEM_DOWN_MS } from './faults.ts';
 import { LATE_MS, TOLERANCE, type Verdict } from './outcome.ts';
 import { QUESTIONS } from './questions.ts';
@@ -33,8 +33,8 @@ must be a replica's from at most an interval away, or lie between theirs. It may
     `- A live answer may be ${LATE_MS / 60_000} minutes late, plus Tandem's downtime, and a live \`increase\` may fall short.
 - A query over a window may be off by one interval of it, which is ${Math.round(100 * TOLERANCE)}%. If both replicas have a gap
   in the window, it is also compared with their earlier answers.
-- Self-scrapes are not judged around an election, where [they jump](../samples/audit.md#targets-that-differ-by-replica). Nor is a
-  target while its only replica is down, nor [a window in which a target changes its spelling](../samples/elections.md#limits-of-the-promises).`,
+- Self-scrapes are not judged around an election, where they jump. Nor is a
+  target while its only replica is down, nor a window in which a target changes its spelling.`,
     table(['', 'wrong live', 'wrong afterwards', 'not judged'], rows),
     `Measured on ${new Date(run.beganMs).toISOString().slice(0, 10)}: ${machineText(environment)}, Prometheus
 ${run.versions.join(' and ')}.`,

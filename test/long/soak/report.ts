@@ -1,7 +1,7 @@
 import { describeMachine, machineText } from '@tandem/testing';
 
 import { table, violations } from '../../harness/report/markdown.ts';
-import type { Report } from '../../harness/report/publish.ts';
+import type { Report } from '../../harness/report/report.ts';
 import type { Curve, Outcome } from './outcome.ts';
 import { DAYS, END_MS, HOUR_MS, MINUTE_MS, SCRAPE_MS, STEP_MS } from './plan.ts';
 import type { Run } from './run.ts';

@@ -1,7 +1,7 @@
 import { acquireBinary, acquireKafka, describeMachine, machineText, programVersion } from '@tandem/testing';
 
 import { table, violations } from '../../harness/report/markdown.ts';
-import type { Report } from '../../harness/report/publish.ts';
+import type { Report } from '../../harness/report/report.ts';
 import { type AlertsPlan, GROUP_INTERVAL_MS, PLANS } from './plan.ts';
 import { type AlertsOutcome, runAlerts } from './run.ts';
 

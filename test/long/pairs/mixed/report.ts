@@ -1,7 +1,7 @@
 import { describeMachine, machineText } from '@tandem/testing';
 
 import { table, violations } from '../../../harness/report/markdown.ts';
-import type { Report } from '../../../harness/report/publish.ts';
+import type { Report } from '../../../harness/report/report.ts';
 import { versionOf } from '../report.ts';
 import { OUTAGE_MS, RESTART_MS, ROLL_PAUSE_MS, RUN_MS, TANDEM_DOWN_MS } from './faults.ts';
 import { SENDERS } from './jobs.ts';
@@ -36,7 +36,7 @@ deduplication. Each pair has these jobs:`,
 - **stamped** is scraped every 5 s. Its own timestamps advance every 10 s and are at least 15 s old.
 - **delayed** is scraped every 15 s, and its timestamps are ten minutes old. Prometheus sends no sample from before its
   start, so it delivers this job only between its tenth minute and its next restart.
-- **federated** is [pulled from another server](../samples/senders.md#federate-other-servers) every 15 s.
+- **federated** is pulled from another server every 15 s.
 - **tandem-by-…** scrapes Tandem every 15 s without a target label, so some series have the other pair's \`cluster\`.`,
     `Tandem is killed once for ${TANDEM_DOWN_MS / 1000} s, and each pair in turn has these faults:`,
     `- One scrape of each of the first six jobs fails for the elected replica only.
@@ -47,7 +47,7 @@ deduplication. Each pair has these jobs:`,
 above 1.5 where neither replica has a sample, as with Tandem's own metrics while it is down.`,
     table(['', 'series', 'samples stored', 'widest step in a replica', 'widest step in the store'], rows),
     `Proxies record what each replica delivered, and every stored series is held to
-[the promise](../start/guide.md#what-is-promised). The run fails on a gap that a replica could fill, a series that ends while a
+the promise. The run fails on a gap that a replica could fill, a series that ends while a
 replica has it, a double, a false counter reset or a sample that no replica sent. Series with NaN values are left out,
 because the store drops those. ${violations([{ id: outcome.id, findings }])}`,
     `Measured on ${outcome.measuredAt.slice(0, 10)}: ${machineText(environment)}, ${versions.join(', ')}.`,

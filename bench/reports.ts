@@ -1,4 +1,4 @@
-import type { Report } from '@tandem/system-tests/harness/report/publish';
+import type { Report } from '@tandem/system-tests/harness/report/report';
 import { machineText } from '@tandem/testing';
 
 import { type AlertingResult, renderAlerting } from './alerting/benchmark.ts';
@@ -39,7 +39,7 @@ interface Results {
   readonly start: StartResult;
 }
 
-const SECTIONS: { [Name in keyof Results]: [title: string, render: (result: Results[Name]) => readonly string[]] } = {
+const REPORTS: { [Name in keyof Results]: [title: string, render: (result: Results[Name]) => readonly string[]] } = {
   paced: ["At a sender's pace", renderPaced],
   path: ['From pair to store', renderPath],
   ingest: ['Ingest', renderIngest],
@@ -61,9 +61,8 @@ const SECTIONS: { [Name in keyof Results]: [title: string, render: (result: Resu
 
 export type Result = Results[keyof Results];
 
-/** Renders a benchmark's section of docs/contribute/benchmarks.md. */
 export function reportOf<Name extends keyof Results>(result: Results[Name] & { readonly benchmark: Name }): Report {
-  const [title, render] = SECTIONS[result.benchmark];
+  const [title, render] = REPORTS[result.benchmark];
   const { measuredAt, memoryBytes, pinned } = result.environment;
   const machine = `${machineText(result.environment)}, ${(memoryBytes / 2 ** 30).toFixed(0)} GiB`;
   const footer = `Measured on ${measuredAt.slice(0, 10)}: ${machine}, ${pinned ? '' : 'not '}pinned.`;

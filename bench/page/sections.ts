@@ -1,0 +1,81 @@
+import { machineText } from '@tandem/testing';
+
+import type { Environment } from '@tandem/system-tests/harness/measure/machine';
+import { MIB } from '@tandem/system-tests/harness/measure/process-usage';
+import { cell, mebibytes, table } from '@tandem/system-tests/harness/report/markdown';
+import type { AlertsResult } from '../alerts/benchmark.ts';
+import { type PacedResult, pacedTable } from '../paced/report.ts';
+import { PAIRS } from '../paced/senders.ts';
+import { brokerCost, ownCost, type PathResult } from '../path/report.ts';
+import type { StartResult } from '../start/benchmark.ts';
+
+export function introduction(environment: Environment, version: string): readonly string[] {
+  const { measuredAt, memoryBytes } = environment;
+  return [
+    '# Benchmarks',
+    `\`npm run bench -- all\` wrote this page in one run on ${measuredAt.slice(0, 10)}, with Tandem ${version} on
+${machineText(environment)}, ${(memoryBytes / 2 ** 30).toFixed(0)} GiB.
+[The method and the other benchmarks](../../bench/README.md) have their own page.`,
+    `Compare programs only within a table, because absolute figures on a shared machine vary by tens of percent. A range
+follows the median of several rounds.`,
+  ];
+}
+
+export function pacedSection({ runs, warmUpSeconds, seconds }: PacedResult): readonly string[] {
+  const version = runs.find(({ subject }) => subject === 'vmagent-zstd')?.version;
+  return [
+    "## At a sender's pace",
+    `${PAIRS} pairs send their series every 15 s. \`tandem up\` stores both copies before it responds, and delivers one.
+vmagent ${version} responds from memory, and delivers both. They run side by side, and are measured for ${seconds} s
+after ${warmUpSeconds} s.`,
+    pacedTable(runs),
+    `- **New** series have just begun, which costs dedup more.
+- **CPU %** is of one core, for Tandem + its broker. **Ratio** is vmagent's CPU divided by that sum.
+- **MiB** is the peak of Tandem / vmagent.
+- **Log B** is the growth of the log per delivered sample, and **Kafka MB/s** what Tandem writes / reads.
+- **Delay** is the median / 99th percentile from the sender to the store.`,
+  ];
+}
+
+export function startSection({ runs }: StartResult): readonly string[] {
+  const programs = [...new Set(runs.map(({ program }) => program))];
+  const row = (program: string): string[] => {
+    const own = runs.filter((run) => run.program === program);
+    return [program, cell(own, ({ first }) => first.wallSeconds, 2)];
+  };
+  return ['## Start time', table(['in an empty folder', 'ready after, s'], programs.map(row))];
+}
+
+export function pathSection({ runs, shape }: PathResult): readonly string[] {
+  const subjects = [...new Set(runs.map(({ subject }) => subject))].toSorted();
+  const row = (subject: string): string[] => {
+    const own = runs.filter((run) => run.subject === subject);
+    const cost = cell(own, (run) => ownCost(run) + brokerCost(run), 2);
+    return [subject, cost, cell(own, (run) => run.peakMemoryBytes / MIB, 0)];
+  };
+  return [
+    '## At full speed',
+    `${shape.pairs} pairs send remote write 1.0 as fast as it is accepted, until the store has everything. The CPU time is
+per million received samples, and includes the broker. vmagent sends zstd by default, and snappy to other stores.`,
+    table(['', 'CPU s', 'peak MiB'], subjects.map(row)),
+  ];
+}
+
+export function alertsSection({ runs, settings, subjects }: AlertsResult): readonly string[] {
+  const { shape, silences } = settings;
+  const version = subjects.find(({ id }) => id === 'alertmanager')?.version;
+  const rows = runs.map(({ subject, cpuSecondsPerMinute, peakMemoryBytes, post, delayMs }) => [
+    subject,
+    cpuSecondsPerMinute.toFixed(2),
+    mebibytes(peakMemoryBytes),
+    post.p99.toFixed(0),
+    delayMs.p99.toFixed(0),
+  ]);
+  return [
+    '## Alerts',
+    `A pair resends ${shape.alerts} alerts in ${shape.groups} groups once a minute, with ${silences} silences. Tandem stores
+them before it responds, and Alertmanager ${version} keeps them in memory. The times are 99th percentiles, and the delay
+to the webhook excludes \`group_wait\`.`,
+    table(['', 'CPU s/minute', 'peak MiB', 'POST ms', 'delay ms'], rows),
+  ];
+}
