@@ -19,7 +19,7 @@ type Acl = typeof ALLOW_PREFIXED &
 
 /** The ACLs that the manual lists for a service, and no others. */
 export function aclsOf(service: string, row = service): Acl[] {
-  const page = readFileSync(join(ROOT, 'docs/run/kafka.md'), 'utf8');
+  const page = readFileSync(join(ROOT, 'docs/reference/acls.md'), 'utf8');
   const cells =
     page
       .split('\n')

@@ -48,7 +48,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
     ],
     remarks:
       'Read committed transactions only. In a 2.0 body the replica label may be empty, which readers must treat as ' +
-      'absent, like Prometheus does. The header `reason` has one of [these values](../samples/tracing-samples.md#reasons).',
+      'absent, like Prometheus does. The header `reason` has one of [these values](json.md#reasons).',
   },
   elections: { records: [record('', CLUSTER, 'election', 'An election')] },
   clusters: {

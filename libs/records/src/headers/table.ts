@@ -189,7 +189,7 @@ export const HEADER_GROUPS = {
   }),
   rollup: group('`partials` and `rollups`', ['rollup'], {
     piece: header('piece', TEXT, '5a7df2f6', ['rollup']).means(
-      'Its number among the records of a share, from 0. A `+` says that other lanes came before.',
+      'Its number among the records of a share, from 0. A `+` says that other tenants or clusters came before.',
     ),
     dueAtMs: header('due-ts', TIME, '5a7df2f6', ['rollup']).means(
       'When the evaluation became due, unless it followed an outage or a backlog.',

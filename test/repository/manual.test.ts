@@ -1,0 +1,21 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { expect, test } from '@jest/globals';
+import { ROOT } from '@tandem/testing';
+
+const DOCS = join(ROOT, 'docs');
+
+const PAGES = readdirSync(DOCS, { recursive: true, encoding: 'utf8' })
+  .filter((path) => path.endsWith('.md'))
+  .map((path) => ({ path, text: readFileSync(join(DOCS, path), 'utf8') }));
+
+/** Counts as `wc -w` does. */
+function wordsIn(text: string): number {
+  return text.match(/\S+/gu)?.length ?? 0;
+}
+
+test('the pages that are not reference have at most 22,000 words', () => {
+  const manual = PAGES.filter(({ path }) => !path.startsWith('reference'));
+  expect(wordsIn(manual.map(({ text }) => text).join('\n'))).toBeLessThanOrEqual(22_000);
+});
