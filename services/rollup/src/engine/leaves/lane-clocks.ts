@@ -106,7 +106,8 @@ export class LaneClocks implements Clocks {
     const { isEarly, alertDelayMs } = this.#present.waiting;
     const exactMs = isEarly ? Math.min(sender.completeMs(this.#atMs), sender.nextMsOf(groups)) : -Infinity;
     const latestMs = isUrgent ? sender.deadlineMs(this.#atMs, alertDelayMs) : -Infinity;
-    return Math.max(sender.watermarkMs, exactMs - 1, latestMs - 1);
+    const awaitedMs = sender.isResuming(this.#present.senders.horizonMs) ? sender.nextMsOf(groups) : Infinity;
+    return Math.max(sender.watermarkMs, exactMs - 1, Math.min(latestMs, awaitedMs) - 1);
   }
 
   /** The clock of several senders, which goes on without one that is silent or far behind. */

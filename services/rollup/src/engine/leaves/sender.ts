@@ -1,3 +1,5 @@
+import { QUEUES_APART_MS } from '@tandem/prometheus/series';
+
 import type { PlannedGroup } from '../plan/planned-group.ts';
 import type { Leaf } from '../plan/program.ts';
 import type { Selection } from './series-pace.ts';
@@ -82,6 +84,8 @@ export class Sender {
   owesOutage = true;
   /** The time that all results had passed at a restart. */
   passedMs = -Infinity;
+  /** When one of its queues was last seen to resume with a backlog. */
+  #resumedAtMs = -Infinity;
   #gapEndMs = -Infinity;
   /** Its newest timestamp, even if its clock is ahead. */
   #stampedMs = -Infinity;
@@ -123,6 +127,9 @@ export class Sender {
 
   note(delivery: Delivery): void {
     const { oldestMs, newestMs, receivedAtMs, heldFromMs = Infinity, heldMarkerMs = Infinity } = delivery;
+    // The first queue begins the backlog. A later one shows by samples that the backlog seemed to have passed.
+    if (delivery.behindMs !== undefined && (this.behindMs === undefined || newestMs <= delivery.behindMs))
+      this.#resumedAtMs = Math.max(this.#resumedAtMs, receivedAtMs);
     this.heldFromMs = heldFromMs;
     this.heldMarkerMs = heldMarkerMs;
     this.behindMs = delivery.behindMs;
@@ -163,6 +170,11 @@ export class Sender {
     const isFirst = this.#gapEndMs + oldestMs - fromMs < fromMs;
     this.#gapEndMs = oldestMs;
     return isFirst;
+  }
+
+  /** Checks whether a queue may have yet to resume. Only the series that have not continued can tell that it has not. */
+  isResuming(horizonMs: number): boolean {
+    return horizonMs <= this.#resumedAtMs + QUEUES_APART_MS;
   }
 
   /** Follows the partition's watermark, as far as this sender has come. */

@@ -152,7 +152,7 @@ export class Senders {
     if (this.#surveyedMs === watermarkMs) return;
     this.#surveyedMs = watermarkMs;
     for (const sender of this.#byKey.values()) {
-      sender.follow(watermarkMs, delayMs);
+      if (!sender.isResuming(this.horizonMs)) sender.follow(watermarkMs, delayMs);
       for (const selection of sender.selections) selection.nextMs = Infinity;
     }
     for (const stage of stages) this.#paces.get(stage)?.survey();
