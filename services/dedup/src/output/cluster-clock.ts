@@ -22,7 +22,7 @@ interface Peaks {
   /** The age of a record that has the key's newest sample, and of any record. */
   delayMs: number;
   oldestMs: number;
-  /** The time between two records. */
+  /** The time between the arrivals of two records. */
   gapMs: number;
 }
 
@@ -61,6 +61,8 @@ interface Backlog {
   readonly patient: SlowestQueue;
   /** Log time of the last late record. */
   lateAtMs: number;
+  /** Whether some of it waits for another replica. Its last minute does not count, because live samples wait as long. */
+  isHeld: boolean;
   /** The least age of a late record since `sinceMs`, and in the half period before. */
   lag: { readonly sinceMs: number; leastMs: number; readonly beforeMs: number };
 }
@@ -73,6 +75,9 @@ export class ClusterClock {
   /** Its newest sample, capped at the log time of emission. */
   #newestMs = -Infinity;
   #nowMs = -Infinity;
+  #arrivedMs = -Infinity;
+  /** Whether an earlier owner wrote its last record. The new one needs a moment to find out what waits. */
+  #isRecalled = false;
   #isOnTime = true;
   #backlog: Backlog | undefined;
   #periodFromMs = -Infinity;
@@ -87,8 +92,13 @@ export class ClusterClock {
   /** While the key is behind, the time up to which its in-order samples have been emitted. It never goes back. */
   get behindMs(): number | undefined {
     const backlog = this.#backlog;
-    if (backlog === undefined || (this.#isOnTime && this.#nowMs - backlog.lateAtMs >= RETRY_MS)) return undefined;
-    return backlog.prompt.reachedMs - LATE_MS;
+    return backlog === undefined || this.#hasCaughtUp(backlog, RETRY_MS)
+      ? undefined
+      : backlog.prompt.reachedMs - LATE_MS;
+  }
+
+  #hasCaughtUp({ lateAtMs, isHeld }: Backlog, forMs: number): boolean {
+    return this.#isOnTime && !isHeld && this.#nowMs - lateAtMs >= forMs;
   }
 
   /** How far its slowest queue has come, or `-Infinity` before its first record. */
@@ -102,10 +112,17 @@ export class ClusterClock {
     const ageMs = receivedAtMs - timeMs;
     const beforeMs = this.#newestMs;
     const gapMs = beforeMs === -Infinity ? 0 : Math.max(0, nowMs - this.#nowMs);
-    const isAfterPause = gapMs > Math.max(this.#usual.gapMs, this.#peaks.gapMs) + LATE_MS;
+    // A pause lies between arrivals, so a standby's sample from before it does not end it.
+    const arrivedMs = Math.max(this.#arrivedMs, Math.min(receivedAtMs, nowMs));
+    const pauseMs = beforeMs === -Infinity ? 0 : arrivedMs - this.#arrivedMs;
+    this.#arrivedMs = arrivedMs;
+    const isAfterPause = pauseMs > Math.max(this.#usual.gapMs, this.#peaks.gapMs) + LATE_MS;
     const isLate = ageMs > this.#usual.delayMs + LATE_MS;
-    if (this.#backlog !== undefined && isAfterPause && this.behindMs !== undefined) this.#backlog.lateAtMs = nowMs;
-    this.#moveTo(nowMs, gapMs);
+    if (this.#backlog !== undefined && (isAfterPause || this.#isRecalled) && this.behindMs !== undefined)
+      this.#backlog.lateAtMs = nowMs;
+    this.#isRecalled = false;
+    if (this.#backlog !== undefined) this.#backlog.isHeld = heldMs < this.#backlog.lateAtMs - PERIOD_MS;
+    this.#moveTo(nowMs, pauseMs);
     const open = this.#backlog;
     if (timeMs > beforeMs) {
       this.#newestMs = timeMs;
@@ -131,7 +148,9 @@ export class ClusterClock {
   /** Notes a record that an earlier owner wrote, and takes over its verdict. */
   recall(delivery: Delivery, behindMs: number | undefined): void {
     const reachedMs = (behindMs ?? Infinity) + LATE_MS;
+    this.#isRecalled = false;
     this.note(delivery);
+    this.#isRecalled = true;
     if (behindMs === undefined) {
       if (this.behindMs !== undefined) this.#settle(delivery.receivedAtMs - delivery.span.maxTimestampMs);
       return;
@@ -142,7 +161,7 @@ export class ClusterClock {
 
   #moveTo(nowMs: number, gapMs: number): void {
     this.#nowMs = Math.max(this.#nowMs, nowMs);
-    if (this.#isOnTime && nowMs - (this.#backlog?.lateAtMs ?? Infinity) >= QUEUES_APART_MS) this.#backlog = undefined;
+    if (this.#backlog !== undefined && this.#hasCaughtUp(this.#backlog, QUEUES_APART_MS)) this.#backlog = undefined;
     if (nowMs >= this.#periodFromMs + PERIOD_MS) {
       this.#periodFromMs = nowMs;
       // A backlog says nothing about the usual ages.
@@ -182,6 +201,7 @@ function backlogFrom(fromMs: number, nowMs: number): Backlog {
     prompt: new SlowestQueue(fromMs, LATE_MS),
     patient: new SlowestQueue(fromMs, QUEUES_APART_MS),
     lateAtMs: nowMs,
+    isHeld: false,
     lag: { sinceMs: nowMs, leastMs: Infinity, beforeMs: -Infinity },
   };
 }

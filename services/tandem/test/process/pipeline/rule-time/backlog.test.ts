@@ -12,17 +12,26 @@ const cutUntil =
   (at) =>
     batched(at < 60 ? at : Math.max(at, backAt + (seconds * (at - 60)) / 240));
 
+/** Prometheus drops the request that hangs in a dead link when it changes its number of shards. */
+const losing =
+  (arrival: Queue['arrival']): Queue['arrival'] =>
+  (at) =>
+    at >= 60 && at < 80 ? Infinity : arrival(at);
+
 function queue(replica: string, metric: string, offset: number, arrival: Queue['arrival']): Queue {
   return { cluster: 'edge', partition: 0, replica, targets: targets(metric, 10, offset), until: 480, arrival };
 }
 
-async function expectOnTime(edge: readonly Queue[]): Promise<void> {
+async function expectOnTime(edge: readonly Queue[], restartAt?: number): Promise<void> {
   const queues = [...edge, ...pair('prod', 0, targets('y', 10, 0), batched)];
-  const requests = requestsOf(queues);
+  const requests = requestsOf(queues).filter(({ at }) => at < Infinity);
   const groups = [{ name: 'own', interval: '10s', rules: [{ alert: 'High', expr: 'x > 150', for: '3m' }] }];
   const pager = new Pager();
   const stage = new Stage({ rules: {}, groups, interval: '10s', requests, pager });
-  await stage.run(() => stage.passTo(450, 5));
+  await stage.run(async () => {
+    if (restartAt !== undefined) await stage.passTo(restartAt, 5).then(() => stage.restartAt(restartAt));
+    await stage.passTo(450, 5);
+  });
   const pages = pager.pages.filter(({ name }) => name === 'High');
   expect(pages.map(({ isFiring, since }) => [isFiring, since])).toEqual([[true, 340]]);
 }
@@ -35,3 +44,13 @@ test.each([
     ['a', 'b'].flatMap((one) => [queue(one, 'x', 5, cutUntil(320, seconds)), queue(one, 'y', 6, cutUntil(300))]),
   ),
 );
+
+test.each([
+  ['the elected replica', 'b', 'a', 345, undefined],
+  ['a standby that never returns', 'a', 'b', Infinity, undefined],
+  ['the standby, across a restart', 'a', 'b', 375, 350],
+])('an alert fires on time if a hole in the backlog makes dedup wait for %s', (_, first, second, backAt, restartAt) => {
+  const early = [queue(first, 'x', 0, losing(cutUntil(300))), queue(first, 'y', 3, cutUntil(300))];
+  const late = [queue(second, 'x', 0, cutUntil(backAt)), queue(second, 'y', 3, cutUntil(backAt))];
+  return expectOnTime([...early, ...late], restartAt);
+});
