@@ -16,6 +16,7 @@ import { benchMemory } from './ingest/memory.ts';
 import { benchOtlp } from './ingest/otlp.ts';
 import { SUBJECTS } from './ingest/subject.ts';
 import { benchPaced } from './paced/benchmark.ts';
+import { LOADS } from './paced/senders.ts';
 import { benchPage, PAGE_PARTS } from './page/run.ts';
 import { benchPath } from './path/benchmark.ts';
 import { ENCODINGS, ROUTE_IDS } from './path/relays.ts';
@@ -65,8 +66,8 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
   --rounds   measured rounds, after a warm-up (default 3)
   --samples  samples per run and program (default 5000000, or 6400000 for path and all)
   --minutes  duration of an alerts run or an ingest memory run (default 3)
-  --warm-up  seconds before all, paced or alerting measures, over 30 (default 33, 45 and 300)
-  --seconds  seconds for which it measures (default 30, or 180 for alerting)
+  --warm-up  seconds before all, paced or alerting measures, over 30 (default 300, or 45 for the steady load)
+  --seconds  seconds for which it measures (default 120, 30 for the steady load, or 180 for alerting)
   --rules    a rule file, or a folder of them, for alerting (default bench/alerting/rules.yml)
   --parts    comma-separated parts of ingest: cost, latency, growth, memory, otlp
              (default all, or cost with --subjects or --workloads),
@@ -77,7 +78,7 @@ These flags change what is measured. Lists are comma-separated:
   --series     series counts for all, and for rates, wide and waits of rollup (default ${SERIES});
                a million needs two idle cores and a lot of memory;
                or per replica for paced (default ${PACED.series})
-  --new-series the same for series that have just begun (default 1000000, or none with --series)
+  --loads      loads of paced: ${LOADS.join(', ')}
   --subjects   programs: ${SUBJECTS.join(', ')}
   --workloads  bodies: ${WORKLOADS.map(({ id }) => id).join(', ')}
   --protocols  protocols of paced and path: ${ROUTE_IDS.join(', ')}
@@ -99,7 +100,7 @@ const { values, positionals } = parseArgs({
     workloads: { type: 'string' },
     protocols: { type: 'string' },
     against: { type: 'string' },
-    'new-series': { type: 'string' },
+    loads: { type: 'string' },
     encodings: { type: 'string' },
     'warm-up': { type: 'string' },
     seconds: { type: 'string' },
@@ -111,14 +112,13 @@ const { values, positionals } = parseArgs({
 const [name] = positionals;
 const rounds = Number(values.rounds);
 const samplesPerRun = Number(values.samples ?? (name === 'path' || name === 'all' ? 6_400_000 : 5_000_000));
-const warmUpSeconds = Number(values['warm-up'] ?? (name === 'alerting' ? 300 : name === 'all' ? 33 : 45));
-const seconds = Number(values.seconds ?? (name === 'alerting' ? 180 : 30));
+const [warmUpSeconds] = numbers(values['warm-up']);
+const [seconds] = numbers(values.seconds);
 const clusters = numbers(values.clusters ?? CLUSTERS);
 const defaults = name === 'paced' ? PACED : undefined;
 const minutes = Number(values.minutes);
-const isAllSeries = values.series === undefined && values['new-series'] === undefined;
-const series = numbers(isAllSeries ? (defaults?.series ?? SERIES) : values.series);
-const newSeries = numbers(isAllSeries ? '1000000' : values['new-series']);
+const series = numbers(values.series ?? defaults?.series ?? SERIES);
+const loads = chosen(values.loads, LOADS);
 const subjects = chosen(values.subjects ?? defaults?.subjects, SUBJECTS);
 const workloads = chosen(
   values.workloads,
@@ -140,9 +140,9 @@ if (
   !isPositive(samplesPerRun) ||
   !isPositive(minutes) ||
   !series.every((count) => isPositive(count) || (name === 'paced' && count === 0)) ||
-  !newSeries.every(isPositive) ||
-  !(warmUpSeconds > 30) ||
-  !isPositive(seconds) ||
+  !loads ||
+  !((warmUpSeconds ?? Infinity) > 30) ||
+  !isPositive(seconds ?? 1) ||
   !clusters.every(isPositive) ||
   !encodings ||
   !routes ||
@@ -157,7 +157,7 @@ if (
   await benchPage({ parts: pageParts ?? [], series, warmUpSeconds, seconds, rounds, samplesPerRun, isTrial, report });
 } else if (name === 'paced') {
   const against = values.against === undefined ? undefined : resolve(values.against);
-  const options = { series, newSeries, subjects, routes, encodings, warmUpSeconds, seconds, against, report };
+  const options = { series, loads, subjects, routes, encodings, warmUpSeconds, seconds, against, report };
   await show(await benchPaced(options));
 } else if (name === 'path') {
   await show(await benchPath({ rounds, samplesPerRun, subjects, routes, report }));
@@ -171,7 +171,13 @@ if (
 } else if (name === 'alerts') {
   await show(await benchAlerts({ rounds, minutes, report }));
 } else if (name === 'alerting') {
-  const options = { rules: values.rules, clusters, warmUpSeconds, seconds, report };
+  const options = {
+    rules: values.rules,
+    clusters,
+    warmUpSeconds: warmUpSeconds ?? 300,
+    seconds: seconds ?? 180,
+    report,
+  };
   await show(await benchAlerting(options));
 } else if (name === 'email') {
   await show(await benchEmail(rounds, report));

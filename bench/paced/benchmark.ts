@@ -1,17 +1,20 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { delay, type KafkaProcess } from '@tandem/testing';
-
 import { AVAILABLE_CORES, describeEnvironment } from '@tandem/system-tests/harness/measure/machine';
 import { cpuOf, cpuSeconds, watchMemory } from '@tandem/system-tests/harness/measure/process-usage';
 import { percentilesOf } from '@tandem/system-tests/harness/measure/statistics';
+import { delay, type KafkaProcess } from '@tandem/testing';
+
 import type { SubjectId } from '../ingest/subject.ts';
 import { withBroker } from '../ingest/tandem-subject.ts';
 import { type Encoding, type Relay, type RouteId, ROUTES, tandemRelay, vmagentRelay } from '../path/relays.ts';
 import { Overloaded } from '../path/send.ts';
-import { type PacedResult, type PacedRun, pacedTable } from './report.ts';
+import { realRequests } from './real-load.ts';
+import { recordExporters, type Recording } from './recording.ts';
+import { type PacedResult, type PacedRun, pacedTable, type Times } from './report.ts';
 import { type Load, Senders } from './senders.ts';
+import { steadyRequests } from './steady-load.ts';
 
 interface PacedOptions {
   /** Series per replica, of all pairs together. */
@@ -19,10 +22,10 @@ interface PacedOptions {
   readonly subjects: readonly SubjectId[];
   readonly routes: readonly RouteId[];
   readonly encodings: readonly Encoding[];
-  /** The series that also get a stage in which they count as new. */
-  readonly newSeries: readonly number[];
-  readonly warmUpSeconds: number;
-  readonly seconds: number;
+  readonly loads: readonly Load['kind'][];
+  /** These replace the times of both loads. */
+  readonly warmUpSeconds: number | undefined;
+  readonly seconds: number | undefined;
   /** Another build's command, which runs on the embedded log beside this one. */
   readonly against: string | undefined;
   readonly report: (line: string) => void;
@@ -35,18 +38,30 @@ interface Stage extends Load {
   readonly subjects: readonly SubjectId[];
 }
 
+/** Everything periodic is in a run of the real load. The steady one settles much sooner. */
+const TIMES: Readonly<Record<Load['kind'], Times>> = {
+  real: { warmUpSeconds: 300, seconds: 120 },
+  steady: { warmUpSeconds: 45, seconds: 30 },
+};
+
+function timesOf(kind: Load['kind'], options: PacedOptions): Times {
+  const { warmUpSeconds = TIMES[kind].warmUpSeconds, seconds = TIMES[kind].seconds } = options;
+  return { warmUpSeconds, seconds };
+}
+
 /** All programs, their senders and their sinks need about one core for this many series. */
 const SERIES_PER_CORE = 1_500_000;
 
 /** Measures what Tandem and vmagent cost when the pairs send at their own pace. */
 export async function benchPaced(options: PacedOptions): Promise<PacedResult> {
   const environment = { ...(await describeEnvironment()), pinned: false };
-  const { warmUpSeconds, seconds, report } = options;
+  const { report } = options;
+  const recordings = options.loads.includes('real') ? await recordExporters() : [];
   const runs: PacedRun[] = [];
   let idleBrokerCores: number | undefined;
   const measureAll = async (broker?: KafkaProcess): Promise<void> => {
     for (const stage of stagesOf(options)) {
-      const measured = await measureStage(stage, options, broker).catch((error: unknown) => {
+      const measured = await measureStage(stage, { ...options, recordings }, broker).catch((error: unknown) => {
         if (!(error instanceof Overloaded)) throw error;
         report(`${stage.series} series are too many for this machine: ${error.message}`);
         return [];
@@ -57,31 +72,33 @@ export async function benchPaced(options: PacedOptions): Promise<PacedResult> {
     }
   };
   await (options.subjects.includes('tandem-kafka') ? withBroker(measureAll) : measureAll());
-  return { benchmark: 'paced', environment, warmUpSeconds, seconds, runs, idleBrokerCores };
+  const times = { real: timesOf('real', options), steady: timesOf('steady', options) };
+  return { benchmark: 'paced', environment, times, runs, idleBrokerCores };
 }
 
-/** The largest load that all programs share comes first and warms the broker up. */
+/** The largest load that all programs share comes first and warms the broker up. The real load speaks only 1.0. */
 export function stagesOf(
-  options: Pick<PacedOptions, 'series' | 'newSeries' | 'routes' | 'encodings' | 'subjects'>,
+  options: Pick<PacedOptions, 'series' | 'loads' | 'routes' | 'encodings' | 'subjects'>,
   cores = AVAILABLE_CORES,
 ): readonly Stage[] {
   const { routes, encodings, subjects } = options;
   const variants = routes.flatMap((route) => encodings.map((encoding) => ({ route, encoding })));
   const isShared = ({ series }: Load): boolean => series <= cores * SERIES_PER_CORE;
   const alone = subjects.includes('tandem-embedded') ? (['tandem-embedded'] as const) : subjects.slice(0, 1);
-  return [
-    ...options.newSeries.map((series) => ({ series, hasNewSeries: true })),
-    ...options.series.map((series) => ({ series, hasNewSeries: false })),
-  ]
+  return options.series
+    .flatMap((series) => options.loads.slice(series === 0 ? -1 : 0).map((kind) => ({ series, kind })))
     .toSorted((a, b) => Number(isShared(b)) - Number(isShared(a)) || b.series - a.series)
     .flatMap((load) =>
       variants
-        .slice(0, load.series > 0 && isShared(load) && !load.hasNewSeries ? undefined : 1)
+        .filter(({ route }) => load.kind === 'steady' || route === '1.0')
+        .slice(0, load.series > 0 && isShared(load) ? undefined : 1)
         .map((variant) => ({ ...load, ...variant, subjects: isShared(load) ? subjects : alone })),
     );
 }
 
-async function measureStage(stage: Stage, options: PacedOptions, broker?: KafkaProcess): Promise<readonly PacedRun[]> {
+type StageOptions = PacedOptions & { readonly recordings: readonly Recording[] };
+
+async function measureStage(stage: Stage, options: StageOptions, broker?: KafkaProcess): Promise<readonly PacedRun[]> {
   const { subjects, route, encoding } = stage;
   const relays: Relay[] = [];
   try {
@@ -96,27 +113,30 @@ async function measureStage(stage: Stage, options: PacedOptions, broker?: KafkaP
   }
 }
 
-async function measure(relays: readonly Relay[], stage: Stage, options: PacedOptions): Promise<readonly PacedRun[]> {
+async function measure(relays: readonly Relay[], stage: Stage, options: StageOptions): Promise<readonly PacedRun[]> {
+  const { warmUpSeconds, seconds } = timesOf(stage.kind, options);
   const senders = new Senders(relays.map(({ writeUrl: url, route }) => ({ url, protocol: ROUTES[route].from })));
   const deliveries = await Promise.all(relays.map((relay) => relay.begin()));
+  const span = { series: stage.series, startMs: Date.now(), durationMs: (warmUpSeconds + seconds) * 1000 };
+  const requests = stage.kind === 'real' ? realRequests(options.recordings, span) : steadyRequests(span);
   const [sending, watching] = await Promise.allSettled([
-    senders.run(stage, (options.warmUpSeconds + options.seconds) * 1000),
-    delay(options.warmUpSeconds * 1000).then(() =>
-      Promise.all(relays.map((relay) => watch(relay, senders, stage, options.seconds))),
-    ),
+    senders.run(requests, span.startMs),
+    delay(warmUpSeconds * 1000).then(() => Promise.all(relays.map((relay) => watch(relay, senders, stage, seconds)))),
   ]);
   if (sending.status === 'rejected') throw sending.reason;
   if (watching.status === 'rejected') throw watching.reason;
   const runs = watching.value;
   if (stage.series === 0) return runs;
   await Promise.all(deliveries.map((delivery) => delivery.idle(senders.sent)));
-  await Promise.all(deliveries.map((delivery) => delivery.verify(senders.sent)));
+  await Promise.all(
+    deliveries.map((delivery) => delivery.verify(senders.sent, stage.kind === 'real' ? stage.series : 0)),
+  );
   return runs;
 }
 
 async function watch(relay: Relay, senders: Senders, stage: Stage, seconds: number): Promise<PacedRun> {
   const { subject, route, version, pid, brokerPid, sink, logPath, isOtherBuild } = relay;
-  const { series, hasNewSeries, encoding } = stage;
+  const { series, kind, encoding } = stage;
   const read = async () => {
     const { samplesOfOne, bytes } = senders.sent;
     const io = await readFile(`/proc/${pid}/io`, 'utf8');
@@ -141,7 +161,7 @@ async function watch(relay: Relay, senders: Senders, stage: Stage, seconds: numb
   const grown = (name: keyof typeof after): number => after[name] - before[name];
   const perSecond = (name: keyof typeof after): number => grown(name) / grown('seconds');
   return {
-    ...{ subject, route, version, isOtherBuild, series, hasNewSeries, encoding },
+    ...{ subject, route, version, isOtherBuild, series, kind, encoding },
     cores: perSecond('cpu'),
     peakMemoryBytes: Math.max(...(await memory.end())),
     ...(brokerPid !== undefined && {

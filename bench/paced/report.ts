@@ -1,9 +1,10 @@
 import type { Environment } from '@tandem/system-tests/harness/measure/machine';
 import type { Percentiles } from '@tandem/system-tests/harness/measure/statistics';
 import { mebibytes, table } from '@tandem/system-tests/harness/report/markdown';
+
 import type { SubjectId } from '../ingest/subject.ts';
 import type { Encoding, RouteId } from '../path/relays.ts';
-import { type Load, PAIRS, SAMPLES_PER_REQUEST } from './senders.ts';
+import { type Load, PAIRS } from './senders.ts';
 
 export interface PacedRun extends Load {
   readonly subject: SubjectId;
@@ -21,12 +22,16 @@ export interface PacedRun extends Load {
   readonly delayMs?: Percentiles;
 }
 
+export interface Times {
+  readonly warmUpSeconds: number;
+  readonly seconds: number;
+}
+
 /** The contents of `results/at-a-sender-s-pace.json`. */
 export interface PacedResult {
   readonly benchmark: 'paced';
   readonly environment: Environment;
-  readonly warmUpSeconds: number;
-  readonly seconds: number;
+  readonly times: Readonly<Record<Load['kind'], Times>>;
   /** In the order of their stages. Each vmagent follows the Tandems that ran beside it. */
   readonly runs: readonly PacedRun[];
   /** The broker without any client. */
@@ -47,12 +52,12 @@ export function pacedTable(runs: readonly PacedRun[]): string {
   const isPeer = ({ subject }: PacedRun): boolean => subject === 'vmagent-zstd';
   const shown = runs.every(isPeer) ? runs : runs.filter((run) => !isPeer(run));
   const rows = shown
-    .toSorted((a, b) => a.series - b.series || +a.hasNewSeries - +b.hasNewSeries || a.subject.localeCompare(b.subject))
+    .toSorted((a, b) => a.kind.localeCompare(b.kind) || a.series - b.series || a.subject.localeCompare(b.subject))
     .map((run) => {
       const { series, cores, broker, logBytesPerSample, delayMs } = run;
       const peer = runs.slice(runs.indexOf(run)).find((other) => isPeer(other) && other.series === series);
       return [
-        `${series.toLocaleString('en')}${run.hasNewSeries ? ' new' : ''}: ${nameOf(run)}`,
+        `${series.toLocaleString('en')} ${run.kind}: ${nameOf(run)}`,
         percent(cores) + (broker ? ` + ${percent(broker.cores)}` : ''),
         peer ? percent(peer.cores) : '',
         peer && series > 0 ? (peer.cores / (cores + (broker?.cores ?? 0))).toFixed(2) : '',
@@ -65,24 +70,20 @@ export function pacedTable(runs: readonly PacedRun[]): string {
   return table(['series', 'CPU %', 'vmagent', 'ratio', 'MiB', 'log B', 'Kafka MB/s', 'delay ms'], rows);
 }
 
-export function renderPaced({ runs, warmUpSeconds, seconds, idleBrokerCores }: PacedResult): readonly string[] {
+/** The same text goes into the report and into the benchmarks page. */
+export function renderPaced({ runs, times, idleBrokerCores }: PacedResult): readonly string[] {
   const version = runs.find(({ subject }) => subject.startsWith('vmagent'))?.version;
+  const measured = ({ seconds, warmUpSeconds }: Times): string => `measured for ${seconds} s after ${warmUpSeconds} s`;
+  const idle = idleBrokerCores === undefined ? '' : ` Without a client the broker took ${percent(idleBrokerCores)} %.`;
   return [
-    `\`npm run bench -- paced\` shows what an installation costs. ${PAIRS} pairs share the series, which are generated
-Kubernetes series without metadata. Each replica sends them every 15 s, in evenly spaced requests of
-${SAMPLES_PER_REQUEST} samples. New processes run side by side with their defaults, and are measured for ${seconds} s
-after ${warmUpSeconds} s. \`tandem up\` stores both copies before it responds, and delivers one.
-vmagent${version === undefined ? '' : ` ${version}`} always gets 1.0, responds from memory and delivers both. A load that
-is too large for all of them goes to one Tandem alone.`,
+    `${PAIRS} pairs share the series. \`tandem up\` stores both copies before it responds, and delivers one.
+vmagent${version === undefined ? '' : ` ${version}`} responds from memory, and delivers both. They run side by side.`,
     pacedTable(runs),
-    `- **New** series have yet to show their interval, which costs dedup more.
-- **CPU %** is of one core, for Tandem + its single broker, without Java's compilers. **Ratio** is vmagent's CPU divided by that sum.${
-      idleBrokerCores === undefined ? '' : ` Without a client the broker took ${percent(idleBrokerCores)} %.`
-    }
-- **MiB** is the peak of Tandem / vmagent, without mapped files and the broker.
-- **Log B** is the growth of the log per delivered sample, before replication.
-- **Kafka MB/s** is what Tandem writes / reads.
-- **Delay** is the median / 99th percentile over the store's requests, from the time at which a sender was due to send
-  the oldest sample in them.`,
+    `- **Real** series come from exporters, every 15 or 30 s, with metadata and churn. They are ${measured(times.real)}.
+- **Steady** ones are generated, come every 15 s and never change. They are ${measured(times.steady)}.
+- **CPU %** is of one core, for Tandem + its broker. **Ratio** is vmagent's CPU divided by that sum.${idle}
+- **MiB** is the peak of Tandem / vmagent.
+- **Log B** is the growth of the log per delivered sample, and **Kafka MB/s** what Tandem writes / reads.
+- **Delay** is the median / 99th percentile from the scrape to the store. Real senders hold samples for up to 5 s.`,
   ];
 }

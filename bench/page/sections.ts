@@ -1,11 +1,9 @@
-import { machineText } from '@tandem/testing';
-
 import type { Environment } from '@tandem/system-tests/harness/measure/machine';
 import { MIB } from '@tandem/system-tests/harness/measure/process-usage';
 import { cell, mebibytes, table } from '@tandem/system-tests/harness/report/markdown';
+import { machineText } from '@tandem/testing';
+
 import type { AlertsResult } from '../alerts/benchmark.ts';
-import { type PacedResult, pacedTable } from '../paced/report.ts';
-import { PAIRS } from '../paced/senders.ts';
 import { brokerCost, ownCost, type PathResult } from '../path/report.ts';
 import type { StartResult } from '../start/benchmark.ts';
 
@@ -18,22 +16,6 @@ ${machineText(environment)}, ${(memoryBytes / 2 ** 30).toFixed(0)} GiB.
 [The method and the other benchmarks](../../bench/README.md) have their own page.`,
     `Compare programs only within a table, because absolute figures on a shared machine vary by tens of percent. A range
 follows the median of several rounds.`,
-  ];
-}
-
-export function pacedSection({ runs, warmUpSeconds, seconds }: PacedResult): readonly string[] {
-  const version = runs.find(({ subject }) => subject === 'vmagent-zstd')?.version;
-  return [
-    "## At a sender's pace",
-    `${PAIRS} pairs send their series every 15 s. \`tandem up\` stores both copies before it responds, and delivers one.
-vmagent ${version} responds from memory, and delivers both. They run side by side, and are measured for ${seconds} s
-after ${warmUpSeconds} s.`,
-    pacedTable(runs),
-    `- **New** series have just begun, which costs dedup more.
-- **CPU %** is of one core, for Tandem + its broker. **Ratio** is vmagent's CPU divided by that sum.
-- **MiB** is the peak of Tandem / vmagent.
-- **Log B** is the growth of the log per delivered sample, and **Kafka MB/s** what Tandem writes / reads.
-- **Delay** is the median / 99th percentile from the sender to the store.`,
   ];
 }
 

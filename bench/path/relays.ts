@@ -53,8 +53,8 @@ export interface Relay {
 interface Delivery {
   /** Resolves when the program has no work left, without causing it any. */
   idle(sent: Sent): Promise<void>;
-  /** Throws unless the sink has what it should. */
-  verify(sent: Sent): Promise<void>;
+  /** Throws unless the sink has what it should. It may have `later` more samples, which only a standby still scraped. */
+  verify(sent: Sent, later?: number): Promise<void>;
 }
 
 export async function vmagentRelay(variant: 'zstd' | 'snappy', isPinned = true): Promise<Relay> {
@@ -123,7 +123,7 @@ export async function tandemRelay(route: RouteId, choices: TandemChoices = {}): 
           });
           await delay(SETTLE_MS);
         },
-        verify: async ({ samplesOfOne }) => expectOneCopy(samplesOfOne, before, await sink.counts()),
+        verify: async ({ samplesOfOne }, later) => expectOneCopy(samplesOfOne, before, await sink.counts(), later),
       };
     },
     stop: async () => {
@@ -148,9 +148,10 @@ function configOf(url: string, protocol: Protocol, { broker, encoding }: TandemC
 }
 
 /** Throws unless the sink received the samples that one replica sent, all readable and without a replica label. */
-export function expectOneCopy(sent: number, before: SinkCounts, after: SinkCounts): void {
+export function expectOneCopy(sent: number, before: SinkCounts, after: SinkCounts, later = 0): void {
   const arrived = after.samples - before.samples;
   if (after.opaqueRequests > 0) throw new Error(`the sink could not read ${after.opaqueRequests} requests`);
-  if (arrived !== sent) throw new Error(`a replica sent ${sent} samples, but ${arrived} arrived`);
+  if (arrived < sent || arrived > sent + later)
+    throw new Error(`a replica sent ${sent} samples, but ${arrived} arrived`);
   if (after.replicaRequests > 0) throw new Error(`${after.replicaRequests} requests still had a replica label`);
 }

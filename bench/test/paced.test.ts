@@ -3,12 +3,12 @@ import { describe, expect, it } from '@jest/globals';
 import { decodeBody } from '@tandem/system-tests/harness/data/decode-body';
 import { stagesOf } from '../paced/benchmark.ts';
 import { type PacedRun, pacedTable } from '../paced/report.ts';
-import { Bodies, turnsOf } from '../paced/senders.ts';
+import { Bodies, turnsOf } from '../paced/steady-load.ts';
 
 describe('the paced benchmark', () => {
   it('sends each series every 15 s from both replicas, evenly spaced', () => {
     const turns = [];
-    for (const turn of turnsOf({ series: 10_000, hasNewSeries: true })) if (turns.push(turn) === 14) break;
+    for (const turn of turnsOf(10_000)) if (turns.push(turn) === 14) break;
     expect(turns.slice(1, 5).map(({ dueMs }) => dueMs)).toEqual([3000, 4500, 6000, 7500]);
     const ofFirstBlock = turns.filter(({ block }) => block === 0).map(({ dueMs, replica }) => `${replica}@${dueMs}`);
     expect(ofFirstBlock).toEqual(['0@0', '1@4500', '0@15000', '1@19500']);
@@ -27,7 +27,7 @@ describe('the paced benchmark', () => {
   it('measures idle once, and gives a load that is too large to share to one program', () => {
     const subjects = ['tandem-kafka', 'tandem-embedded'] as const;
     const stages = stagesOf(
-      { series: [0, 1e6, 1e7], newSeries: [], routes: ['1.0', '2.0'], encodings: ['snappy'], subjects },
+      { series: [0, 1e6, 1e7], loads: ['steady'], routes: ['1.0', '2.0'], encodings: ['snappy'], subjects },
       2,
     );
     expect(stages.map((stage) => `${stage.series} ${stage.route} ${stage.subjects.length}`)).toEqual([
@@ -41,7 +41,7 @@ describe('the paced benchmark', () => {
   it('compares Tandem and its broker with the vmagent that ran beside them', () => {
     const run = {
       series: 1,
-      hasNewSeries: false,
+      kind: 'steady',
       route: '1.0',
       encoding: 'snappy',
       version: '',
