@@ -1,5 +1,6 @@
 // What the `tandem` command hands in, because it alone knows all keys and drivers.
 import type { AdminContext } from '@tandem/admin/context';
+import type { Host } from '@tandem/admin/operation/operation';
 import type { InstancesTopic } from '@tandem/admin/status/instances-topic';
 import type { Log, RepartitionedLog, TopicSettings } from '@tandem/log';
 import type { Logger } from '@tandem/runtime/telemetry';
@@ -46,10 +47,10 @@ export interface Loaded {
   readonly warnings: readonly string[];
 }
 
-/** Loads the installation that flags, environment and file describe. */
-export interface Installations {
-  /** @throws {CommandExit} 2, listing every problem */
-  load(argv: readonly string[]): Installation;
-  /** Like `load`, but returns the problems. */
-  inspect(argv: readonly string[]): Inspected;
+/** It loads the installation that flags, environment and file describe. */
+export interface DoctorHost extends Host<DoctorConfig> {
+  /** @throws {CommandExit} 2, listing every problem of the configuration */
+  installation(): Installation;
+  /** Like `installation`, but returns the problems. */
+  inspect(): Inspected;
 }

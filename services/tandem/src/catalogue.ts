@@ -1,8 +1,10 @@
-import { CHECK, type Host, operation, type Operation } from '@tandem/admin/operation/operation';
+import { CHECK, type Host, type Operation, operation } from '@tandem/admin/operation/operation';
 import { takes } from '@tandem/admin/operation/parameters';
 import { ALERTS_OPERATIONS } from '@tandem/alerts/operations';
 import { DEMO_OPERATIONS } from '@tandem/demo/operations';
 import type { DemoHost } from '@tandem/demo/tour/stage';
+import type { DoctorHost } from '@tandem/doctor';
+import { DOCTOR_OPERATIONS, RULES_WHY } from '@tandem/doctor/operations';
 import { FORWARD_OPERATIONS, type ForwardHost } from '@tandem/forward/operations';
 import { PAIRS_OPERATIONS } from '@tandem/pairs/operations';
 import { ROLLUP_OPERATIONS, type RollupHost } from '@tandem/rollup/operations';
@@ -12,7 +14,7 @@ import { TOPICS_OPERATIONS } from '@tandem/topics/operations';
 import type { TandemConfig } from './setup/config/schema.ts';
 
 /** All that the packages' local operations need from this one. */
-export type TandemHost = Host<TandemConfig> & TopicsHost & DemoHost & ForwardHost & RollupHost;
+export type TandemHost = Host<TandemConfig> & TopicsHost & DemoHost & DoctorHost & ForwardHost & RollupHost;
 
 const CHECK_CONFIG: Operation<TandemConfig, TandemHost> = operation({
   group: CHECK,
@@ -30,11 +32,13 @@ const CHECK_CONFIG: Operation<TandemConfig, TandemHost> = operation({
 
 /** The operations of all packages, in the order of the help. */
 export const OPERATIONS: readonly Operation<TandemConfig, TandemHost>[] = [
+  ...DOCTOR_OPERATIONS,
   ...PAIRS_OPERATIONS,
   CHECK_CONFIG,
   ...ALERTS_OPERATIONS,
   ...FORWARD_OPERATIONS,
   ...ROLLUP_OPERATIONS,
+  RULES_WHY,
   ...TOPICS_OPERATIONS,
   ...DEMO_OPERATIONS,
 ];

@@ -1,10 +1,7 @@
-import { addOperations, groupOf } from '@tandem/admin/command/add-operations';
+import { addOperations } from '@tandem/admin/command/add-operations';
 import { addOutputOptions } from '@tandem/admin/command/output-option';
 import { TandemCommand } from '@tandem/admin/command/tandem-command';
 import { addCompletionCommand } from '@tandem/admin/completion/cli';
-import type { Installations } from '@tandem/doctor';
-import { addDoctorCommand, addTopCommand, addWhyCommand } from '@tandem/doctor/cli';
-import { RULES } from '@tandem/rollup/operations';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import type { Command } from 'commander';
 
@@ -18,10 +15,6 @@ import { describeVersion } from './version.ts';
 export const MOST_USED: ReadonlySet<string> = new Set('up alerts top doctor ha nflog check rules demo help'.split(' '));
 /** The other operations are about the log and its samples. */
 const SET_UP: ReadonlySet<string> = new Set(['template', 'prometheus-config', 'sink']);
-
-async function installations(): Promise<Installations> {
-  return (await import('./setup/installation.ts')).INSTALLATIONS;
-}
 
 /** Defines the command line. */
 export function createProgram(): Command {
@@ -39,11 +32,8 @@ export function createProgram(): Command {
   addServiceCommands(program, async () => (await import('./console/routes.ts')).consoleRoutes);
   addAlertsCommand(program, async () => (await import('./console/routes.ts')).alertsConsoleRoutes);
   program.commandsGroup('Advanced: the log and its samples');
-  addTopCommand(program, installations);
-  addDoctorCommand(program, installations);
   addOperations(program, OPERATIONS, async () => (await import('./commands/hosting.ts')).HOSTING);
   program.commandsGroup('Advanced: run and set up');
-  addWhyCommand(groupOf(program, RULES), installations);
   addCompletionCommand(program, async () => (await import('./commands/parsing/other-flags.ts')).OTHER_FLAGS);
   addHelpCommand(program);
   for (const command of program.commands) if (SET_UP.has(command.name())) command.helpGroup('Advanced: run and set up');

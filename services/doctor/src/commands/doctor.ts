@@ -1,17 +1,14 @@
 import { CommandExit } from '@tandem/admin/command-exit';
-import { durationFlag } from '@tandem/admin/command/flags';
-import { formatJson, printReport } from '@tandem/admin/terminal/output';
+import { readValue } from '@tandem/admin/operation/arguments';
+import type { LocalArguments } from '@tandem/admin/operation/operation';
+import { formatJson } from '@tandem/admin/terminal/output';
 import { counted, printable } from '@tandem/admin/text/words';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { type Check, type Verdict, verdictOf } from '../checks/check.ts';
 import { examine } from '../checks/examine.ts';
-import type { Installations } from '../installation.ts';
-
-interface DoctorFlags {
-  readonly timeout: string;
-  readonly json?: boolean;
-}
+import type { DoctorHost } from '../installation.ts';
+import type { DOCTOR } from './operations.ts';
 
 const MIN_TIMEOUT_MS = 1000;
 const MAX_TIMEOUT_MS = 3_600_000;
@@ -24,20 +21,16 @@ const EXIT_CODE_OF: Readonly<Record<Verdict, number>> = {
 };
 
 /** Runs `tandem doctor`. Returns 1 if a check fails, and otherwise 3 if one could not look. */
-export async function doctor(
-  installations: Installations,
-  argv: readonly string[],
-  flags: DoctorFlags,
-): Promise<number> {
-  const timeoutMs = durationFlag('--timeout', flags.timeout, '15s') ?? 0;
+export async function doctor({ timeout, json }: LocalArguments<typeof DOCTOR>, host: DoctorHost): Promise<number> {
+  const timeoutMs = readValue('duration', '--timeout', timeout);
   if (timeoutMs < MIN_TIMEOUT_MS || timeoutMs > MAX_TIMEOUT_MS) {
-    throw CommandExit.usage(`--timeout: expected 1s to 1h, got "${flags.timeout}"`);
+    throw CommandExit.usage(`--timeout: expected 1s to 1h, got "${timeout}"`);
   }
-  const isPathGiven = argv.some((flag) => flag.startsWith('--storage.path')) || 'TANDEM_STORAGE_PATH' in process.env;
-  const checks = await examine(installations.inspect(argv), { timeoutMs, isPathGiven });
+  const isPathGiven =
+    host.argv.some((flag) => flag.startsWith('--storage.path')) || 'TANDEM_STORAGE_PATH' in process.env;
+  const checks = await examine(host.inspect(), { timeoutMs, isPathGiven });
   const verdict = verdictOf(checks);
-  const ok = verdict === 'well';
-  printReport({ text: flags.json === true ? formatJson({ ok, verdict, checks }) : formatChecks(checks), notes: [] });
+  console.log(json ? formatJson({ ok: verdict === 'well', verdict, checks }) : formatChecks(checks));
   process.stdout.write('', () => setTimeout(() => process.exit(), LINGER_MS).unref());
   return EXIT_CODE_OF[verdict];
 }

@@ -1,3 +1,4 @@
+import type { LocalArguments } from '@tandem/admin/operation/operation';
 import { formatJson } from '@tandem/admin/terminal/output';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { sleep } from '@tandem/runtime/time';
@@ -6,24 +7,16 @@ import { withLog } from '../context.ts';
 import type { Facts } from '../findings/facts.ts';
 import { judgeOverview } from '../findings/overview.ts';
 import { factsReader } from '../findings/read-facts.ts';
-import type { DoctorContext, Installation, Installations } from '../installation.ts';
+import type { DoctorContext, DoctorHost, Installation } from '../installation.ts';
 import { formatFrame } from './frame.ts';
+import type { TOP } from './operations.ts';
 import { withFullScreen } from './terminal.ts';
-
-interface TopFlags {
-  readonly once?: boolean;
-  readonly json?: boolean;
-}
 
 const REFRESH_MS = 1000;
 
 /** Shows the console's overview. The exit code does not depend on the verdict. */
-export async function top(
-  installations: Installations,
-  argv: readonly string[],
-  { once = false, json = false }: TopFlags,
-): Promise<number> {
-  const installation = installations.load(argv);
+export async function top({ once, json }: LocalArguments<typeof TOP>, host: DoctorHost): Promise<number> {
+  const installation = host.installation();
   const { stdout, env } = process;
   const isTerminal = stdout.isTTY && env['TERM'] !== 'dumb';
   const hasColour = isTerminal && (env['NO_COLOR'] ?? '') === '';

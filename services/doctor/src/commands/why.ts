@@ -1,8 +1,9 @@
 import { CommandExit } from '@tandem/admin/command-exit';
-import { tenantFlag, timeFlag } from '@tandem/admin/command/flags';
-import type { Host } from '@tandem/admin/command/host';
+import { readValue } from '@tandem/admin/operation/arguments';
+import type { Answer } from '@tandem/admin/operation/operation';
+import type { Arguments } from '@tandem/admin/operation/parameters';
 import { Refused } from '@tandem/admin/refused';
-import { formatJson, formatTable, printReport } from '@tandem/admin/terminal/output';
+import { formatTable } from '@tandem/admin/terminal/output';
 import { formatSeries } from '@tandem/admin/text/series';
 import { formatSpan, formatTime, NOTHING } from '@tandem/admin/text/times';
 import { counted, printable } from '@tandem/admin/text/words';
@@ -11,50 +12,35 @@ import { runApart, RunningRules } from '@tandem/rollup/admin';
 import { createLogger } from '@tandem/runtime/telemetry';
 
 import { withLog } from '../context.ts';
-import type { Installations } from '../installation.ts';
+import type { DoctorHost } from '../installation.ts';
 import { explainAlert } from '../why-alert/explain-alert.ts';
 import { readAlert } from '../why-alert/question.ts';
-
-interface WhyFlags {
-  readonly at: string;
-  readonly tenant?: string;
-  readonly json?: boolean;
-}
+import type { WHY } from './operations.ts';
 
 /** Runs `tandem rules why`. The exit code does not depend on the answer. */
-export async function why(
-  installations: Installations,
-  args: readonly string[],
-  flags: WhyFlags,
-  host: Host<unknown>,
-): Promise<number> {
-  const nowMs = Date.now();
-  const atMs = Math.min(nowMs, timeFlag('--at', flags.at, nowMs) ?? nowMs);
-  const { operands, argv } = host.takeAllOperands(args);
-  const alert = alertOf(operands);
-  const installation = installations.load(argv);
+export async function why(args: Arguments<typeof WHY>, host: DoctorHost): Promise<Answer> {
+  const { nowMs } = args;
+  const alert = alertOf(args);
+  const installation = host.installation();
   const { config } = installation;
-  const answer = await withLog(
-    installation,
-    createLogger({ level: 'warn', format: config.log.format }),
-    async (context) => {
-      const { log, stopping } = context;
-      const tenant = tenantFlag(flags.tenant ?? alert.tenant) ?? config.ingest.default_tenant;
-      const running = await new RunningRules(context).current();
-      return explainAlert(
-        { log, config, running, nowMs, replay: (request) => runApart(log, { name: 'replay', request }, stopping) },
-        { ...alert, id: undefined, tenant, atMs },
-      );
-    },
-  );
-  printReport({ text: flags.json === true ? formatJson(answer) : whyText(answer), notes: answer.notes.map(printable) });
-  return 0;
+  const tenant =
+    args.tenant ??
+    (alert.tenant === undefined ? config.ingest.default_tenant : readValue('tenant', '--tenant', alert.tenant));
+  const logger = createLogger({ level: 'warn', format: config.log.format });
+  const result = await withLog(installation, logger, async (context) => {
+    const { log, stopping } = context;
+    const running = await new RunningRules(context).current();
+    return explainAlert(
+      { log, config, running, nowMs, replay: (request) => runApart(log, { name: 'replay', request }, stopping) },
+      { ...alert, id: undefined, tenant, atMs: Math.min(nowMs, args.atMs) },
+    );
+  });
+  return { result, text: whyText(result), notes: result.notes.map(printable) };
 }
 
-function alertOf(operands: readonly string[]): ReturnType<typeof readAlert> {
-  const [first = '', ...labels] = operands;
+function alertOf({ name, labels }: Arguments<typeof WHY>): ReturnType<typeof readAlert> {
   try {
-    return first.includes('=') ? readAlert('', operands) : readAlert(first, labels);
+    return name.includes('=') ? readAlert('', [name, ...labels]) : readAlert(name, labels);
   } catch (error) {
     throw error instanceof Refused ? CommandExit.usage(error.message) : error;
   }

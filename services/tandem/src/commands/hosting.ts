@@ -6,6 +6,7 @@ import { createLogger } from '@tandem/runtime/telemetry';
 import type { TandemHost } from '../catalogue.ts';
 import { configFromText, inspectConfig, loadConfig } from '../setup/config/load.ts';
 import { type TandemConfig, tandemSchema } from '../setup/config/schema.ts';
+import { inspectInstallation, installationOf } from '../setup/installation.ts';
 import { openDriver, openKafka } from '../setup/log/drivers.ts';
 import { openExistingLog } from '../setup/log/existing-log.ts';
 import { VERSION } from '../version.ts';
@@ -40,6 +41,8 @@ function hostOf(argv: readonly string[]): TandemHost {
       const logger = createLogger({ level: 'warn', format: config.log.format });
       return { config, logger, open: () => openDriver(config, logger), openKafka: () => openKafka(config, logger) };
     },
+    installation: () => installationOf(load()),
+    inspect: () => inspectInstallation(argv),
     startPipeline: async (config, logger) => (await import('./demo-pipeline.ts')).startPipeline(config, logger),
     async withLog(work, access = 'read') {
       const config = load();

@@ -1,24 +1,21 @@
 // Gives `@tandem/doctor` the configuration and the drivers.
 import { openKeys } from '@tandem/access';
-import type { Installation, Installations } from '@tandem/doctor';
+import type { Inspected, Installation } from '@tandem/doctor';
 import { createLogger, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { followSpread } from '@tandem/topics/setup';
 
 import { VERSION } from '../version.ts';
-import { inspectConfig, loadConfig } from './config/load.ts';
+import { inspectConfig } from './config/load.ts';
 import type { TandemConfig } from './config/schema.ts';
 import { instancesTopicOf, openLeases } from './log/drivers.ts';
 import { isLogMissing, openExistingLog } from './log/existing-log.ts';
 import { essentialTopics } from './log/window-topics.ts';
 import { securityOf } from './security.ts';
 
-export const INSTALLATIONS: Installations = {
-  load: (argv) => installationOf(loadConfig(argv).config),
-  inspect(argv) {
-    const { loaded, problems } = inspectConfig(argv);
-    return { loaded: loaded && { ...loaded, installation: installationOf(loaded.config) }, problems };
-  },
-};
+export function inspectInstallation(argv: readonly string[]): Inspected {
+  const { loaded, problems } = inspectConfig(argv);
+  return { loaded: loaded && { ...loaded, installation: installationOf(loaded.config) }, problems };
+}
 
 export function installationOf(config: TandemConfig): Installation {
   const { storage, stream, web, alerts } = config;
