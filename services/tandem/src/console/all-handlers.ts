@@ -5,7 +5,7 @@ import type { Actions, Views } from '@tandem/api';
 import { doctorHandlers } from '@tandem/doctor';
 import { openRejectsOf, rejectsHandlers } from '@tandem/forward/admin';
 import { pairsHandlers } from '@tandem/pairs';
-import { rulesHandlers, runApart } from '@tandem/rollup/admin';
+import { rulesHandlers } from '@tandem/rollup/admin';
 import { printConfig } from '@tandem/runtime/config';
 
 import { OPERATIONS } from '../catalogue.ts';
@@ -20,7 +20,7 @@ export function allHandlers(context: ConsoleContext): Handlers<Omit<Views, 'sess
   const admin = adminContext(context);
   const pairs = pairsHandlers(admin);
   const alerts = alertsHandlers(context, alertsClientOf(context));
-  const rules = rulesHandlers({ ...context, ...admin, runApart });
+  const rules = rulesHandlers({ ...context, ...admin });
   const forward = { ...context, forwardSettings: () => forwardSettings(context.config()) };
   const openRejects = openRejectsOf(forward);
   const rejects = rejectsHandlers(forward, openRejects);

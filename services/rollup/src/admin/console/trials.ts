@@ -8,6 +8,7 @@ import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import type { RollupConfig } from '../../setup/rollup-config.ts';
 import { clusterLabelsOf, readAggregations } from '../../setup/rule-files.ts';
 import { backtestSettings } from '../rules/backtest.ts';
+import { runApart } from '../rules/run-apart.ts';
 import type { Running } from '../rules/running-rules.ts';
 import type { RulesContext } from './context.ts';
 import { admitToTenant } from './tenant-access.ts';
@@ -38,11 +39,7 @@ export async function runTrial(
       past: { settings: backtestSettings(config), tenant: admitted.tenant, fromMs: nowMs - rangeMs, nowMs },
     }),
   };
-  const trial = await context.runApart(
-    context.log,
-    { name: 'try', request },
-    AbortSignal.any([signal, context.stopping]),
-  );
+  const trial = await runApart(context.log, { name: 'try', request }, AbortSignal.any([signal, context.stopping]));
   return { ...trial, warnings: [...(problem === null ? [] : [problem]), ...warnings, ...trial.warnings] };
 }
 
