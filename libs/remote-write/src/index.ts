@@ -30,11 +30,11 @@ export {
   toSnappy,
 } from './compact/encodings.ts';
 export { type Relabeled, Relabeler } from './operations/relabel.ts';
-export { type Selected, selectSeries, type SeriesSelector } from './operations/select.ts';
+export { type Selected, selectSeries } from './operations/select.ts';
 export { observe, rewrite, type Rewritten } from './operations/rewrite.ts';
 export { rewriteBlock, type RewrittenBlock } from './operations/rewrite-block.ts';
 export { type ItemView, SampleIndexFilter, type SeriesTracker } from './series-tracker.ts';
-export { failure, NoMemoryError, throwIfNoMemory, type Failure, type Problem, type ProblemCode } from './problem.ts';
+export { NoMemoryError, throwIfNoMemory, type Failure, type Problem, type ProblemCode } from './problem.ts';
 export { BUCKET_SPAN, HISTOGRAM, METRIC_TYPE, SAMPLE, V2 } from './protobuf/tags.ts';
 export { Writer } from './protobuf/writer.ts';
 export { checkEncoding, protocolOf, REQUEST_HEADERS, WRITTEN_HEADERS, type Protocol } from './protocol.ts';

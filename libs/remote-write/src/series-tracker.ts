@@ -33,11 +33,6 @@ export interface ItemView {
    * exception, and a sum as a counter otherwise.
    */
   readonly monotonic: boolean;
-  /** Signed halves of the hash of `job` and `instance`. `Summary.downTargets` lists the same hash in hex. */
-  readonly targetHigh: number;
-  readonly targetLow: number;
-  /** Set for Prometheus' scrape report series, such as `up` and `scrape_duration_seconds`. */
-  readonly report: 'up' | 'scrape' | undefined;
 }
 
 /** Keeps either the samples at the given indexes or all the others. */

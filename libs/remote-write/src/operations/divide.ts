@@ -2,7 +2,7 @@ import type { Failure } from '../problem.ts';
 import { V1, V2 } from '../protobuf/tags.ts';
 import { Writer } from '../protobuf/writer.ts';
 import type { Protocol } from '../protocol.ts';
-import { builderFor, copyMetadata, type RequestBuilder } from '../wire/request-builder.ts';
+import { builderFor, buildWithMetadata, copyMetadata, type RequestBuilder } from '../wire/request-builder.ts';
 import { type Walker, walkOver } from '../wire/walker.ts';
 
 /** A part of a request, which is itself a valid request. */
@@ -164,8 +164,7 @@ function distribute(walker: Walker, indexOfSeries: () => number, metadataIndex: 
   if (metadata.length > 0) open[metadataIndex] ??= { builder: builderFor(walker), samples: 0 };
   const parts = open.flatMap((part, index) => {
     if (part === undefined) return [];
-    const series = part.builder.build();
-    const data = index === metadataIndex && metadata.length > 0 ? Buffer.concat([series, metadata]) : series;
+    const data = index === metadataIndex ? buildWithMetadata(part.builder, metadata) : part.builder.build();
     return { index, data, samples: part.samples };
   });
   return { ok: true, parts };

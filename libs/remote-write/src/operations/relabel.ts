@@ -3,7 +3,13 @@ import { type Label, LabelReader } from '@tandem/prometheus/series';
 
 import type { Failure } from '../problem.ts';
 import type { Protocol } from '../protocol.ts';
-import { builderFor, copyMetadata, type LabelSource } from '../wire/request-builder.ts';
+import {
+  builderFor,
+  buildWithMetadata,
+  copyMetadata,
+  type LabelSource,
+  type RequestBuilder,
+} from '../wire/request-builder.ts';
 import { type Walker, walkOver } from '../wire/walker.ts';
 import { decodeLabels } from './decode.ts';
 import { type Edit, RelabelCache } from './relabel-cache.ts';
@@ -43,8 +49,8 @@ export class Relabeler {
       if (edits.every((edit) => edit === 'keep')) return { ok: true, body: undefined, droppedSamples };
       const metadata = copyMetadata(walker);
       if (edits.every((edit) => edit === 'drop')) return { ok: true, body: metadata, droppedSamples };
-      const series = applyEdits(walker.restart(data.length, WALK), edits);
-      return { ok: true, body: metadata.length === 0 ? series : Buffer.concat([series, metadata]), droppedSamples };
+      const builder = applyEdits(walker.restart(data.length, WALK), edits);
+      return { ok: true, body: buildWithMetadata(builder, metadata), droppedSamples };
     });
   }
 
@@ -75,14 +81,14 @@ function toByteString(text: string): string {
   return NON_ASCII.test(text) ? Buffer.from(text).toString('latin1') : text;
 }
 
-function applyEdits(walker: Walker, edits: readonly Edit[]): Uint8Array {
+function applyEdits(walker: Walker, edits: readonly Edit[]): RequestBuilder {
   const builder = builderFor(walker);
   for (const edit of edits) {
     walker.next();
     if (edit === 'keep') builder.add();
     else if (edit !== 'drop') builder.add(skipEmptyLabels(walker, edit));
   }
-  return builder.build();
+  return builder;
 }
 
 /** Shifts an edit's indexes past the current series' empty labels, such as a blanked replica label. */

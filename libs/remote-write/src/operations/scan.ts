@@ -1,9 +1,8 @@
-import { toHex } from '@tandem/prometheus/series';
+import { type Fingerprint, LabelHasher, toHex } from '@tandem/prometheus/series';
 
 import type { Failure } from '../problem.ts';
-import { textOf } from '../protobuf/cursor.ts';
+import { spanEquals, textOf } from '../protobuf/cursor.ts';
 import type { Protocol } from '../protocol.ts';
-import { TargetHasher } from '../wire/current-item.ts';
 import { FLOAT, type LabelSpan } from '../wire/series-state.ts';
 import { type SeriesLimits, type Walker, walkOver } from '../wire/walker.ts';
 import { type DecodedSeries, decodeLabels, decodeSamples } from './decode.ts';
@@ -70,6 +69,10 @@ export type ScanResult = { readonly ok: true; readonly summary: Summary } | Fail
 /** The list of down targets is capped because it is stored in a record header. */
 const MAX_DOWN_TARGETS = 64;
 const MAX_SAMPLED_TARGETS = 256;
+/** Only this many bytes of `job` and `instance` are hashed, because many 2.0 series can share one huge symbol. */
+const MAX_HASHED_BYTES = 4096;
+const JOB = Buffer.from('job');
+const INSTANCE = Buffer.from('instance');
 /** Series of 2.0 can share huge symbols, so the size of a request does not bound that of its labels. */
 const MAX_SAMPLED_BYTES = 2048;
 
@@ -98,7 +101,7 @@ export function scan(
 /** Collects the health of scrape targets from `up` series. */
 class Targets {
   readonly #walker: Walker;
-  readonly #target: TargetHasher;
+  #hasher: LabelHasher | undefined;
   readonly #sampler: TargetSampler | undefined;
   #highestHash: number | undefined;
   readonly sampled: SampledTarget[] = [];
@@ -109,7 +112,6 @@ class Targets {
   constructor(walker: Walker, sampler: TargetSampler | undefined) {
     this.#walker = walker;
     this.#sampler = sampler;
-    this.#target = new TargetHasher(walker);
   }
 
   /** Adds the walker's current series, which must be `up`. */
@@ -124,7 +126,7 @@ class Targets {
       if (at < 0 || view.getFloat64(at, true) === 0) zeros++;
     }
     this.downSamples += zeros;
-    if (zeros > 0 && this.down.size < MAX_DOWN_TARGETS) this.down.add(toHex(this.#target.hash()));
+    if (zeros > 0 && this.down.size < MAX_DOWN_TARGETS) this.down.add(toHex(this.#hashTarget()));
     if (this.#sampler !== undefined && this.sampled.length < MAX_SAMPLED_TARGETS) this.#sample(this.#sampler);
   }
 
@@ -135,9 +137,29 @@ class Targets {
       cluster: valueOf(cursor.data, series.clusterFrom, series.clusterTo),
       replica: valueOf(cursor.data, series.replicaFrom, series.replicaTo),
     });
-    const hash = this.#target.hash().low >>> 0;
+    const hash = this.#hashTarget().low >>> 0;
     if (hash > this.#highestHash || labelBytes(walker) > MAX_SAMPLED_BYTES) return;
     this.sampled.push({ hash, labels: decodeLabels(walker), samples: decodeSamples(walker) });
+  }
+
+  /** Hashes `job` and `instance` like a label's name and value, so targets that lack either remain distinct. */
+  #hashTarget(): Fingerprint {
+    const walker = this.#walker;
+    const { data, view } = walker.cursor;
+    const span: LabelSpan = { nameFrom: 0, nameTo: 0, valueFrom: 0, valueTo: 0 };
+    const job = { from: 0, to: 0 };
+    const instance = { from: 0, to: 0 };
+    for (let index = 0; index < walker.labelCount(); index++) {
+      walker.readLabel(index, span);
+      const isJob = spanEquals(data, span.nameFrom, span.nameTo, JOB);
+      if (!isJob && !spanEquals(data, span.nameFrom, span.nameTo, INSTANCE)) continue;
+      const value = isJob ? job : instance;
+      value.from = span.valueFrom;
+      value.to = Math.min(span.valueTo, span.valueFrom + MAX_HASHED_BYTES);
+    }
+    this.#hasher ??= new LabelHasher(view);
+    this.#hasher.hash(job.from, job.to, instance.from, instance.to);
+    return this.#hasher;
   }
 }
 

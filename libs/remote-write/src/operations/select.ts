@@ -3,7 +3,7 @@ import type { Fingerprint } from '@tandem/prometheus/series';
 import type { Failure } from '../problem.ts';
 import type { Protocol } from '../protocol.ts';
 import { countSeriesOf, dataPointsOf } from '../wire/histogram-parts.ts';
-import { builderFor, copyMetadata } from '../wire/request-builder.ts';
+import { builderFor, buildWithMetadata, copyMetadata } from '../wire/request-builder.ts';
 import { walkOver } from '../wire/walker.ts';
 import { describeSeries } from './canonical.ts';
 
@@ -68,6 +68,6 @@ export function selectSeries(
       if (dropped[next] === index) next++;
       else builder.add();
     }
-    return { ok: true, body: Buffer.concat([builder.build(), metadata]), leftOut };
+    return { ok: true, body: buildWithMetadata(builder, metadata), leftOut };
   });
 }

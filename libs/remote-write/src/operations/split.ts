@@ -3,7 +3,7 @@ import { shardOf } from '@tandem/prometheus/series';
 import type { Failure } from '../problem.ts';
 import { spanEquals, textOf } from '../protobuf/cursor.ts';
 import type { Protocol } from '../protocol.ts';
-import { builderFor, copyMetadata, type RequestBuilder } from '../wire/request-builder.ts';
+import { builderFor, buildWithMetadata, copyMetadata, type RequestBuilder } from '../wire/request-builder.ts';
 import { guard, WalkError } from '../wire/walk-error.ts';
 import { type Walker, walkOver } from '../wire/walker.ts';
 import { type HaLabels, scan, type Summary } from './scan.ts';
@@ -251,13 +251,12 @@ interface Halves {
 const NO_LABELS = { clusterLabel: null, replicaLabel: null };
 
 function halve(protocol: Protocol, body: Uint8Array, maxBytes: number): Halves | Failure {
-  const counted = walkOver(protocol, body, NO_LABELS, (walker) => {
+  return walkOver(protocol, body, NO_LABELS, (walker) => {
     let count = 0;
     while (walker.next()) count++;
-    return count > 0 ? ({ ok: true, count } as const) : halveMetadata(walker, maxBytes);
+    if (count === 0) return halveMetadata(walker, maxBytes);
+    return halveSeries(walker.restart(body.length, NO_LABELS), count, maxBytes);
   });
-  if (!counted.ok || 'first' in counted) return counted;
-  return walkOver(protocol, body, NO_LABELS, (walker) => halveSeries(walker, counted.count, maxBytes));
 }
 
 /** Metadata records go into the second half. */
@@ -267,11 +266,7 @@ function halveSeries(walker: Walker, count: number, maxBytes: number): Halves {
   const middle = Math.ceil(count / 2);
   for (let i = 0; walker.next(); i++) (i < middle ? first : second).add();
   if (count === 1 && walker.metadata.length === 0) throw tooLarge('a series', maxBytes);
-  return {
-    ok: true,
-    first: first.build(),
-    second: concat(second.build(), copyMetadata(walker)),
-  };
+  return { ok: true, first: first.build(), second: buildWithMetadata(second, copyMetadata(walker)) };
 }
 
 function halveMetadata(walker: Walker, maxBytes: number): Halves {
@@ -281,14 +276,6 @@ function halveMetadata(walker: Walker, maxBytes: number): Halves {
   if (length === 2) throw tooLarge('a metadata record', maxBytes);
   const middle = Math.ceil(length / 4) * 2;
   return { ok: true, first: copyMetadata(walker, 0, middle), second: copyMetadata(walker, middle) };
-}
-
-function concat(a: Uint8Array, b: Uint8Array): Uint8Array {
-  if (b.length === 0) return a;
-  const both = new Uint8Array(a.length + b.length);
-  both.set(a);
-  both.set(b, a.length);
-  return both;
 }
 
 function tooLarge(subject: string, maxBytes: number): WalkError {

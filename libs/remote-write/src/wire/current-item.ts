@@ -1,23 +1,21 @@
-import { isStaleMarker, LabelHasher } from '@tandem/prometheus/series';
+import { isStaleMarker } from '@tandem/prometheus/series';
 
 import { spanEquals } from '../protobuf/cursor.ts';
 import { HISTOGRAM, METRIC_TYPE, RESET_HINT_GAUGE } from '../protobuf/tags.ts';
 import { enumAt, uint64At } from '../protobuf/varint.ts';
 import type { ItemView } from '../series-tracker.ts';
-import { type LabelSpan, NATIVE } from './series-state.ts';
+import { NATIVE } from './series-state.ts';
 import type { Walker } from './walker.ts';
 
 /** A lazy view of one item in the walker's current series. */
 export class CurrentItem implements ItemView {
   readonly #walker: Walker;
   readonly #histogram: HistogramFields;
-  readonly #target: TargetHasher;
   #index = 0;
 
   constructor(walker: Walker) {
     this.#walker = walker;
     this.#histogram = new HistogramFields(walker);
-    this.#target = new TargetHasher(walker);
   }
 
   moveTo(index: number): void {
@@ -37,18 +35,6 @@ export class CurrentItem implements ItemView {
     const index = this.#index;
     if (series.items.kind(index) === NATIVE) return this.#histogram.read(index).stale;
     return isStaleAt(cursor.view, series.items.valueAt(index));
-  }
-
-  get targetHigh(): number {
-    return this.#target.hash().high;
-  }
-
-  get targetLow(): number {
-    return this.#target.hash().low;
-  }
-
-  get report(): 'up' | 'scrape' | undefined {
-    return reportOf(this.#walker);
   }
 
   get monotonic(): boolean {
@@ -148,85 +134,6 @@ function isStaleAt(view: DataView, at: number): boolean {
 }
 
 const encoder = new TextEncoder();
-const UP = encoder.encode('up');
-const JOB = encoder.encode('job');
-const INSTANCE = encoder.encode('instance');
-/** Prometheus writes these series for each scrape, in addition to `up`. */
-const SCRAPE_REPORTS = [
-  'scrape_duration_seconds',
-  'scrape_samples_scraped',
-  'scrape_samples_post_metric_relabeling',
-  'scrape_series_added',
-  'scrape_timeout_seconds',
-  'scrape_sample_limit',
-  'scrape_body_size_bytes',
-].map((name) => encoder.encode(name));
-const LONGEST_REPORT = Math.max(...SCRAPE_REPORTS.map(({ length }) => length));
-
-/** Only this many bytes of `job` and `instance` are hashed, because many 2.0 series can share one huge symbol. */
-const MAX_HASHED_BYTES = 4096;
-
-/** Lazily hashes the current series' scrape target. */
-export class TargetHasher {
-  readonly #walker: Walker;
-  readonly #span: LabelSpan = { nameFrom: 0, nameTo: 0, valueFrom: 0, valueTo: 0 };
-  #hasher: LabelHasher | undefined;
-  /** Offset of the series whose hash is cached. */
-  #from = -1;
-
-  constructor(walker: Walker) {
-    this.#walker = walker;
-  }
-
-  /**
-   * Hashes `job` and `instance` like a label's name and value, so targets that lack either remain distinct. The result
-   * is valid until the next series is hashed.
-   */
-  hash(): { readonly high: number; readonly low: number } {
-    const { texts, series } = this.#walker;
-    const view = (): DataView => new DataView(texts.buffer, texts.byteOffset, texts.byteLength);
-    this.#hasher ??= new LabelHasher(view());
-    if (series.from !== this.#from) this.#read(this.#hasher, texts);
-    return this.#hasher;
-  }
-
-  #read(hasher: LabelHasher, texts: Uint8Array): void {
-    const walker = this.#walker;
-    const span = this.#span;
-    let jobFrom = 0;
-    let jobTo = 0;
-    let instanceFrom = 0;
-    let instanceTo = 0;
-    for (let i = 0; i < walker.labelCount(); i++) {
-      walker.readLabel(i, span);
-      if (spanEquals(texts, span.nameFrom, span.nameTo, JOB)) {
-        jobFrom = span.valueFrom;
-        jobTo = span.valueTo;
-      } else if (spanEquals(texts, span.nameFrom, span.nameTo, INSTANCE)) {
-        instanceFrom = span.valueFrom;
-        instanceTo = span.valueTo;
-      }
-    }
-    const jobEnd = Math.min(jobTo, jobFrom + MAX_HASHED_BYTES);
-    const instanceEnd = Math.min(instanceTo, instanceFrom + MAX_HASHED_BYTES);
-    hasher.hash(jobFrom, jobEnd, instanceFrom, instanceEnd);
-    this.#from = walker.series.from;
-  }
-}
-
-function isUp({ texts, series }: Walker): boolean {
-  return spanEquals(texts, series.metricFrom, series.metricTo, UP);
-}
-
-/** Classifies the current series as `up`, another scrape report, or neither. */
-function reportOf(walker: Walker): 'up' | 'scrape' | undefined {
-  const { texts, series } = walker;
-  if (isUp(walker)) return 'up';
-  if (series.metricTo - series.metricFrom > LONGEST_REPORT) return undefined;
-  const isReport = SCRAPE_REPORTS.some((name) => spanEquals(texts, series.metricFrom, series.metricTo, name));
-  return isReport ? 'scrape' : undefined;
-}
-
 const COUNTER_SUFFIXES = ['_total', '_count', '_sum', '_bucket'].map((suffix) => encoder.encode(suffix));
 
 /** Checks for a counter suffix, including the counter parts of histograms and summaries. */

@@ -12,8 +12,9 @@ export interface RequestBuilder {
    * Adds the walker's current series.
    *
    * @param order the labels to write, by default all in their original order
+   * @param fields encoded fields to write after these labels, in place of all others that the series has
    */
-  add(order?: readonly LabelSource[]): void;
+  add(order?: readonly LabelSource[], fields?: Uint8Array): void;
   /** The bytes added so far. */
   readonly length: number;
   /** The caller owns the result. */
@@ -34,6 +35,11 @@ export function copyMetadata({ metadata, cursor }: Walker, from = 0, to = metada
   return out.toBytes();
 }
 
+/** Finishes a request, with 1.0 metadata records after its series. */
+export function buildWithMetadata(builder: RequestBuilder, metadata: Uint8Array): Uint8Array {
+  return metadata.length === 0 ? builder.build() : Buffer.concat([builder.build(), metadata]);
+}
+
 /** A 1.0 series is self-contained, so its bytes can be copied. */
 class BuilderV1 implements RequestBuilder {
   readonly #walker: Walker;
@@ -46,7 +52,7 @@ class BuilderV1 implements RequestBuilder {
     this.#walker = walker;
   }
 
-  add(order?: readonly LabelSource[]): void {
+  add(order?: readonly LabelSource[], fields?: Uint8Array): void {
     const { series, cursor } = this.#walker;
     if (order === undefined) {
       this.#out.span(cursor.data, series.from, series.to);
@@ -54,7 +60,8 @@ class BuilderV1 implements RequestBuilder {
     }
     this.#message.clear();
     this.#writeLabels(order);
-    this.#copyFields();
+    if (fields === undefined) this.#copyFields();
+    else this.#message.raw(fields);
     this.#out.field(V1.request.series, this.#message.view());
   }
 
@@ -177,7 +184,7 @@ class BuilderV2 implements RequestBuilder {
     this.#symbols = new SymbolSelection(walker);
   }
 
-  add(order?: readonly LabelSource[]): void {
+  add(order?: readonly LabelSource[], fields?: Uint8Array): void {
     this.#message.clear();
     this.#refs.clear();
     for (let i = 0; i < (order?.length ?? this.#walker.labelCount()); i++) {
@@ -191,7 +198,8 @@ class BuilderV2 implements RequestBuilder {
       }
     }
     if (this.#refs.length > 0) this.#message.field(V2.series.refs, this.#refs.view());
-    this.#copyFields();
+    if (fields === undefined) this.#copyFields();
+    else this.#message.raw(fields);
     this.#out.field(V2.request.series, this.#message.view());
   }
 
@@ -264,7 +272,7 @@ class BuilderV2 implements RequestBuilder {
 }
 
 /** Builds a 2.0 symbol table of only the used symbols, numbered by first use. */
-export class SymbolSelection {
+class SymbolSelection {
   readonly #walker: Walker;
   /** Old symbol numbers by their bytes. New texts get negative numbers. */
   #byText: Map<string, number> | undefined;
