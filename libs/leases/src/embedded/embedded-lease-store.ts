@@ -1,35 +1,15 @@
 import { importLmdbLeases, openSharedTable, type SharedTable } from '@tandem/log/embedded';
 import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import {
-  checkLeaseRequest,
-  checkPurgeRequest,
-  decideLease,
-  isExpiredFor,
-  type LeaseOperation,
-  parseLease,
-} from '../lease-decision.ts';
-import {
-  type Lease,
-  type LeaseClaim,
-  type LeaseListener,
-  type LeaseOutcome,
-  type LeaseStore,
-  LeaseStoreError,
-} from '../lease.ts';
+import { parseLease } from '../lease-decision.ts';
+import { type Lease, LeaseStoreError } from '../lease.ts';
+import { messageOf, type TableLeaseOptions, TableLeaseStore } from '../table/table-lease-store.ts';
 
-/** The maximum number of calls that wait for the disk. */
-const CAPACITY = 10_000;
-
-export interface EmbeddedLeaseOptions {
+export interface EmbeddedLeaseOptions extends TableLeaseOptions {
   /** The folder of the embedded log. It is created if missing and must be on a local file system. */
   readonly path: string;
   /** The folder in which earlier versions kept the leases. They are taken over, and the folder is removed. */
   readonly oldPath?: string;
-  /** The store's clock, in Unix ms. All processes must use the same clock. Default `Date.now`. */
-  readonly now?: () => number;
-  /** The longest time a call may wait for the disk. Default 5000. */
-  readonly timeoutMs?: number;
   readonly logger?: Logger;
 }
 
@@ -38,13 +18,13 @@ export interface EmbeddedLeaseOptions {
  *
  * @throws {LeaseStoreError} if the folder cannot be opened
  */
-export async function openEmbeddedLeaseStore(options: EmbeddedLeaseOptions): Promise<EmbeddedLeaseStore> {
+export async function openEmbeddedLeaseStore(options: EmbeddedLeaseOptions): Promise<TableLeaseStore> {
   const { path, oldPath, now = Date.now, logger = NO_LOGGER } = options;
   const table = await openSharedTable<Lease>({ path, now, logger }, 'leases').catch((cause: unknown) => {
     throw new LeaseStoreError(`cannot open the leases in "${path}": ${messageOf(cause)}`, { cause });
   });
   if (oldPath !== undefined) await takeOver(oldPath, table, logger);
-  return new EmbeddedLeaseStore(table, options);
+  return new TableLeaseStore(table, options);
 }
 
 /** A failure stops nothing, because each owner writes a missing lease again. */
@@ -61,110 +41,4 @@ async function takeOver(path: string, table: SharedTable<Lease>, logger: Logger)
   );
   if (error === undefined) return;
   logger.warn({ path, error }, 'cannot take over all leases of the previous version; dedup writes them again');
-}
-
-/** A lease store in a table of the embedded log. Create it with {@link openEmbeddedLeaseStore}. */
-export class EmbeddedLeaseStore implements LeaseStore {
-  readonly #table: SharedTable<Lease>;
-  readonly #now: () => number;
-  readonly #timeoutMs: number;
-  readonly #closing = new AbortController();
-  readonly #waiting = new Set<Promise<unknown>>();
-  #closed: Promise<void> | undefined;
-
-  constructor(table: SharedTable<Lease>, { now = Date.now, timeoutMs = 5000 }: Omit<EmbeddedLeaseOptions, 'path'>) {
-    this.#table = table;
-    this.#now = now;
-    this.#timeoutMs = timeoutMs;
-  }
-
-  async acquire(claim: LeaseClaim, ttlMs: number): Promise<LeaseOutcome> {
-    return this.#change('acquire', claim, ttlMs);
-  }
-
-  async renew(claim: LeaseClaim, ttlMs: number): Promise<LeaseOutcome> {
-    return this.#change('renew', claim, ttlMs);
-  }
-
-  async handOver(claim: LeaseClaim, ttlMs: number): Promise<LeaseOutcome> {
-    return this.#change('handOver', claim, ttlMs);
-  }
-
-  async purge(expiredForMs: number): Promise<number> {
-    checkPurgeRequest(expiredForMs);
-    return this.#call('remove leases', async () => {
-      const clusters = [...(await this.#table.read()).keys()];
-      return this.#table.update((rows) => {
-        const nowMs = this.#now();
-        const leases = clusters.flatMap((cluster) => rows.get(cluster) ?? []);
-        const expired = leases.filter((lease) => isExpiredFor(lease, expiredForMs, nowMs));
-        for (const { cluster } of expired) rows.delete(cluster);
-        return expired.length;
-      });
-    });
-  }
-
-  async list(): Promise<readonly Lease[]> {
-    const leases = await this.#call('list leases', () => this.#table.read());
-    return [...leases.values()].sort((a, b) => (a.cluster < b.cluster ? -1 : 1));
-  }
-
-  async watch(listener: LeaseListener, signal: AbortSignal): Promise<void> {
-    // The store catches up first, so that the listener gets no change from before this call.
-    await this.#call('watch leases', () => this.#table.read());
-    const stopSignal = AbortSignal.any([signal, this.#closing.signal]);
-    if (stopSignal.aborted) return;
-    const stop = this.#table.watch((_, lease) => {
-      if (lease !== undefined) listener(lease);
-    });
-    stopSignal.addEventListener('abort', stop, { once: true });
-  }
-
-  async ping(): Promise<void> {
-    await this.#call('reach the lease store', () => this.#table.read());
-  }
-
-  close(): Promise<void> {
-    this.#closing.abort();
-    this.#closed ??= Promise.allSettled(this.#waiting).then(() => this.#table.close());
-    return this.#closed;
-  }
-
-  async #change(operation: LeaseOperation, claim: LeaseClaim, ttlMs: number): Promise<LeaseOutcome> {
-    checkLeaseRequest(claim, ttlMs);
-    return this.#call('change a lease', (isLate) =>
-      this.#table.update((rows) => {
-        const outcome = decideLease({ operation, claim, ttlMs, stored: rows.get(claim.cluster), nowMs: this.#now() });
-        if (outcome.outcome === 'granted' && !isLate()) rows.set(claim.cluster, outcome.lease);
-        return outcome;
-      }),
-    );
-  }
-
-  /** Runs a call within the timeout. `isLate` tells the call that its caller has been given an error. */
-  async #call<T>(action: string, run: (isLate: () => boolean) => Promise<T>): Promise<T> {
-    if (this.#closing.signal.aborted) throw new LeaseStoreError(`cannot ${action}: the store is closed`);
-    if (this.#waiting.size >= CAPACITY) throw new LeaseStoreError(`cannot ${action}: ${CAPACITY} calls are waiting`);
-    let isLate = false;
-    let timer: NodeJS.Timeout | undefined;
-    const timeout = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => {
-        isLate = true;
-        reject(new Error(`the disk did not answer within ${this.#timeoutMs} ms`));
-      }, this.#timeoutMs);
-    });
-    try {
-      const running: Promise<T> = run(() => isLate).finally(() => this.#waiting.delete(running));
-      this.#waiting.add(running);
-      return await Promise.race([running, timeout]);
-    } catch (cause) {
-      throw new LeaseStoreError(`cannot ${action}: ${messageOf(cause)}`, { cause });
-    } finally {
-      clearTimeout(timer);
-    }
-  }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,1 +1,1 @@
-export { type EmbeddedLeaseOptions, EmbeddedLeaseStore, openEmbeddedLeaseStore } from './embedded-lease-store.ts';
+export { openEmbeddedLeaseStore } from './embedded-lease-store.ts';

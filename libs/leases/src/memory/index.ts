@@ -1,1 +1,1 @@
-export { MemoryLeaseServer, MemoryLeaseStore, type MemoryLeaseOptions } from './memory-lease-store.ts';
+export { MemoryLeaseServer, MemoryLeaseStore } from './memory-lease-store.ts';

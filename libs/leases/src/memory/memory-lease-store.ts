@@ -1,23 +1,14 @@
-import {
-  checkLeaseRequest,
-  checkPurgeRequest,
-  decideLease,
-  isExpiredFor,
-  type LeaseOperation,
-} from '../lease-decision.ts';
-import {
-  type Lease,
-  type LeaseClaim,
-  type LeaseListener,
-  type LeaseOutcome,
-  type LeaseStore,
-  LeaseStoreError,
-} from '../lease.ts';
+import type { RowChanges, SharedTable } from '@tandem/log/embedded';
 
-/** The state that {@link MemoryLeaseStore} clients share. Tests can empty it or make it unavailable. */
-export class MemoryLeaseServer {
+import type { Lease } from '../lease.ts';
+import { TableLeaseStore } from '../table/table-lease-store.ts';
+
+type Watcher = (cluster: string, lease: Lease) => void;
+
+/** The table that {@link MemoryLeaseStore} clients share. Tests can empty it or make it unavailable. */
+export class MemoryLeaseServer implements SharedTable<Lease> {
   readonly #leases = new Map<string, Lease>();
-  readonly #watchers = new Set<LeaseListener>();
+  readonly #watchers = new Set<Watcher>();
   readonly #changedDuringOutage = new Set<string>();
   #unavailable = false;
 
@@ -51,105 +42,50 @@ export class MemoryLeaseServer {
     else this.#notify(lease.cluster);
   }
 
-  /** Removes a lease without notifying watchers. */
-  remove(cluster: string): void {
-    this.#leases.delete(cluster);
-  }
-
   /** Returns all leases, sorted by cluster. */
   list(): readonly Lease[] {
     return [...this.#leases.values()].sort((a, b) => (a.cluster < b.cluster ? -1 : 1));
   }
 
   /** Returns a function that ends the watch. */
-  watch(listener: LeaseListener): () => void {
+  watch(listener: Watcher): () => void {
     this.#watchers.add(listener);
     return () => void this.#watchers.delete(listener);
+  }
+
+  read(): Promise<ReadonlyMap<string, Lease>> {
+    return this.update(() => this.#leases);
+  }
+
+  /** Responds asynchronously, like a real table. */
+  async update<R>(change: (rows: RowChanges<Lease>) => R): Promise<R> {
+    await Promise.resolve();
+    if (this.#unavailable) throw new Error('the store is unavailable');
+    return change({
+      get: (cluster) => this.get(cluster),
+      set: (_cluster, lease) => this.put(lease),
+      delete: (cluster) => this.#leases.delete(cluster),
+    });
+  }
+
+  /** Other clients go on using the table. */
+  close(): Promise<void> {
+    return Promise.resolve();
   }
 
   #notify(cluster: string): void {
     const lease = this.#leases.get(cluster);
     if (lease === undefined) return;
-    for (const watcher of [...this.#watchers]) watcher(lease);
+    for (const watcher of [...this.#watchers]) watcher(cluster, lease);
   }
-}
-
-export interface MemoryLeaseOptions {
-  /** Defaults to a new server. */
-  readonly server?: MemoryLeaseServer;
-  /** The store's clock, in Unix ms. Default `Date.now`. */
-  readonly now?: () => number;
 }
 
 /** An in-memory lease store for tests. It passes the same contract suite as the real stores. */
-export class MemoryLeaseStore implements LeaseStore {
+export class MemoryLeaseStore extends TableLeaseStore {
   readonly server: MemoryLeaseServer;
-  readonly #now: () => number;
-  readonly #closing = new AbortController();
 
-  constructor({ server = new MemoryLeaseServer(), now = Date.now }: MemoryLeaseOptions = {}) {
+  constructor({ server = new MemoryLeaseServer(), now = Date.now } = {}) {
+    super(server, { now });
     this.server = server;
-    this.#now = now;
-  }
-
-  acquire(claim: LeaseClaim, ttlMs: number): Promise<LeaseOutcome> {
-    return this.#change('acquire', claim, ttlMs);
-  }
-
-  renew(claim: LeaseClaim, ttlMs: number): Promise<LeaseOutcome> {
-    return this.#change('renew', claim, ttlMs);
-  }
-
-  handOver(claim: LeaseClaim, ttlMs: number): Promise<LeaseOutcome> {
-    return this.#change('handOver', claim, ttlMs);
-  }
-
-  purge(expiredForMs: number): Promise<number> {
-    return this.#call('remove leases', () => {
-      checkPurgeRequest(expiredForMs);
-      const nowMs = this.#now();
-      const expired = this.server.list().filter((lease) => isExpiredFor(lease, expiredForMs, nowMs));
-      for (const { cluster } of expired) this.server.remove(cluster);
-      return expired.length;
-    });
-  }
-
-  list(): Promise<readonly Lease[]> {
-    return this.#call('list leases', () => this.server.list());
-  }
-
-  watch(listener: LeaseListener, signal: AbortSignal): Promise<void> {
-    return this.#call('watch leases', () => {
-      const stopSignal = AbortSignal.any([signal, this.#closing.signal]);
-      if (stopSignal.aborted) return;
-      stopSignal.addEventListener('abort', this.server.watch(listener), { once: true });
-    });
-  }
-
-  ping(): Promise<void> {
-    return this.#call('reach the lease store', () => undefined);
-  }
-
-  close(): Promise<void> {
-    this.#closing.abort();
-    return Promise.resolve();
-  }
-
-  #change(operation: LeaseOperation, claim: LeaseClaim, ttlMs: number): Promise<LeaseOutcome> {
-    return this.#call(`${operation} the lease of "${claim.cluster}"`, () => {
-      checkLeaseRequest(claim, ttlMs);
-      const stored = this.server.get(claim.cluster);
-      const outcome = decideLease({ operation, claim, ttlMs, stored, nowMs: this.#now() });
-      if (outcome.outcome === 'granted') this.server.put(outcome.lease);
-      return outcome;
-    });
-  }
-
-  // Responds asynchronously, like a real store.
-  async #call<T>(action: string, run: () => T): Promise<T> {
-    await Promise.resolve();
-    if (this.#closing.signal.aborted) throw new LeaseStoreError(`cannot ${action}: the store is closed`);
-    if (this.server.unavailable) throw new LeaseStoreError(`cannot ${action}: the store is unavailable`);
-    return run();
   }
 }

@@ -7,7 +7,8 @@ import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tempDir } from '@tandem/testing';
 import { open } from 'lmdb';
 
-import { EmbeddedLeaseStore, openEmbeddedLeaseStore } from '../../src/embedded/index.ts';
+import { openEmbeddedLeaseStore } from '../../src/embedded/index.ts';
+import { TableLeaseStore } from '../../src/table/table-lease-store.ts';
 import { type Lease, LeaseStoreError } from '../../src/lease.ts';
 
 const dir = tempDir('leases');
@@ -90,7 +91,7 @@ test('a change that the disk holds up fails at its timeout, and is not applied l
     watch: () => () => undefined,
     close: () => Promise.resolve(),
   };
-  const store = new EmbeddedLeaseStore(table, { timeoutMs: 1 });
+  const store = new TableLeaseStore(table, { timeoutMs: 1 });
   await expect(store.acquire(claim, 1000)).rejects.toThrow(
     'cannot change a lease: the disk did not answer within 1 ms',
   );

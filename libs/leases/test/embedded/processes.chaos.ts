@@ -3,14 +3,15 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import { launch, type LaunchedProcess, settlesWithin, tempDir, until } from '@tandem/testing';
 
-import { type EmbeddedLeaseStore, openEmbeddedLeaseStore } from '../../src/embedded/index.ts';
+import { openEmbeddedLeaseStore } from '../../src/embedded/index.ts';
+import type { LeaseStore } from '../../src/index.ts';
 import type { Lease, LeaseClaim } from '../../src/lease.ts';
 
 const TIMEOUT_MS = 1000;
 const SCRIPT = fileURLToPath(new URL('claimant.mjs', import.meta.url));
 const dir = tempDir('leases');
 const children: LaunchedProcess[] = [];
-let store: EmbeddedLeaseStore;
+let store: LeaseStore;
 
 beforeAll(async () => {
   store = await openEmbeddedLeaseStore({ path: dir.path, timeoutMs: 60_000 });
