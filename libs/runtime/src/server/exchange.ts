@@ -27,45 +27,34 @@ interface ExchangeOptions {
 
 /** An in-flight request and the bytes it holds. */
 export class Exchange implements HttpRequest {
+  readonly method: string;
+  readonly path: string;
+  readonly params: Readonly<Record<string, string>>;
+  readonly headers: IncomingHttpHeaders;
+  readonly user: string | undefined;
+  readonly tenant: string | undefined;
   readonly #request: IncomingExchange;
   readonly #options: ExchangeOptions;
   #body: Promise<BodyOutcome> | undefined;
-  #reader: BodyReader | undefined;
+  /** The bytes taken from the budget. */
+  #heldBytes = 0;
   #query: URLSearchParams | undefined;
   #controller: AbortController | undefined;
 
   constructor(request: IncomingExchange, options: ExchangeOptions) {
     this.#request = request;
     this.#options = options;
-  }
-
-  get method(): string {
-    return this.#request.incoming.method ?? 'GET';
-  }
-
-  get path(): string {
-    return this.#request.path;
-  }
-
-  get params(): Readonly<Record<string, string>> {
-    return this.#options.params;
+    this.method = request.incoming.method ?? 'GET';
+    this.path = request.path;
+    this.params = options.params;
+    this.headers = options.headers;
+    this.user = options.user;
+    this.tenant = options.tenant;
   }
 
   get query(): URLSearchParams {
     this.#query ??= new URLSearchParams(this.#request.queryText);
     return this.#query;
-  }
-
-  get headers(): IncomingHttpHeaders {
-    return this.#options.headers;
-  }
-
-  get user(): string | undefined {
-    return this.#options.user;
-  }
-
-  get tenant(): string | undefined {
-    return this.#options.tenant;
   }
 
   get remoteAddress(): string {
@@ -84,74 +73,30 @@ export class Exchange implements HttpRequest {
 
   /** Releases all bytes held. It is called once, after the handler finishes. */
   release(): void {
-    const bytes = this.#reader?.heldBytes ?? 0;
-    if (bytes > 0) this.#options.budget.release(bytes);
+    this.#options.budget.release(this.#heldBytes);
   }
 
   async #read(): Promise<BodyOutcome> {
-    const { incoming, outgoing, expectsContinue } = this.#request;
-    const { budget, maxBodyBytes, onRefused } = this.#options;
-    const reader = new BodyReader(incoming, budget, maxBodyBytes);
-    this.#reader = reader;
-    const reason = reader.refusal();
-    if (reason === undefined && expectsContinue) outgoing.writeContinue();
-    const outcome = reason === undefined ? await reader.read() : refuseBody(reason);
-    if (outcome.outcome === 'refused') onRefused(outcome.reason);
+    const reason = this.#refusal();
+    if (reason === undefined && this.#request.expectsContinue) this.#request.outgoing.writeContinue();
+    const outcome = reason === undefined ? await this.#collect() : refuseBody(reason);
+    if (outcome.outcome === 'refused') this.#options.onRefused(outcome.reason);
     return outcome;
-  }
-}
-
-function abortedBy(outgoing: ServerResponse): AbortController {
-  const controller = new AbortController();
-  const abort = (): void => {
-    if (!outgoing.writableFinished) controller.abort();
-  };
-  if (outgoing.closed) abort();
-  else outgoing.once('close', abort);
-  return controller;
-}
-
-const RESPONSES: Readonly<Record<BodyRefusal, HttpResponse>> = {
-  'too-large': { status: 413, body: 'the request body is too large\n' },
-  overloaded: { status: 503, headers: { 'retry-after': '1' }, body: 'too many requests in flight, retry later\n' },
-  aborted: { status: 400, body: 'the request body did not arrive\n' },
-};
-
-function refuseBody(reason: BodyRefusal): Extract<BodyOutcome, { readonly outcome: 'refused' }> {
-  return { outcome: 'refused', reason, response: RESPONSES[reason] };
-}
-
-/** Reads one body into memory. */
-class BodyReader {
-  readonly #message: IncomingMessage;
-  readonly #budget: ByteBudget;
-  readonly #maxBytes: number;
-  #heldBytes = 0;
-
-  constructor(message: IncomingMessage, budget: ByteBudget, maxBytes: number) {
-    this.#message = message;
-    this.#budget = budget;
-    this.#maxBytes = maxBytes;
-  }
-
-  /** The bytes taken from the budget. The caller releases them when the request ends. */
-  get heldBytes(): number {
-    return this.#heldBytes;
   }
 
   /**
    * Checks `content-length`, and returns `undefined` if reading may start. Bytes count against the budget only as they
    * arrive, so a stalled client holds none.
    */
-  refusal(): BodyRefusal | undefined {
-    const announced = Number(this.#message.headers['content-length'] ?? 0);
-    if (announced > this.#maxBytes) return 'too-large';
-    return this.#budget.hasRoom(announced) ? undefined : 'overloaded';
+  #refusal(): BodyRefusal | undefined {
+    const announced = Number(this.#request.incoming.headers['content-length'] ?? 0);
+    if (announced > this.#options.maxBodyBytes) return 'too-large';
+    return this.#options.budget.hasRoom(announced) ? undefined : 'overloaded';
   }
 
   /** Reads the whole body. If it is rejected midway, the server discards the rest. */
-  read(): Promise<BodyOutcome> {
-    const message = this.#message;
+  #collect(): Promise<BodyOutcome> {
+    const message = this.#request.incoming;
     if (message.destroyed || message.readableEnded) return Promise.resolve(refuseBody('aborted'));
     return new Promise((resolve) => {
       const chunks: Buffer[] = [];
@@ -173,11 +118,31 @@ class BodyReader {
   }
 
   #admit(length: number): BodyRefusal | undefined {
-    if (length > this.#maxBytes) return 'too-large';
-    if (!this.#budget.tryReserve(length - this.#heldBytes)) return 'overloaded';
+    if (length > this.#options.maxBodyBytes) return 'too-large';
+    if (!this.#options.budget.tryReserve(length - this.#heldBytes)) return 'overloaded';
     this.#heldBytes = length;
     return undefined;
   }
+}
+
+function abortedBy(outgoing: ServerResponse): AbortController {
+  const controller = new AbortController();
+  const abort = (): void => {
+    if (!outgoing.writableFinished) controller.abort();
+  };
+  if (outgoing.closed) abort();
+  else outgoing.once('close', abort);
+  return controller;
+}
+
+const RESPONSES: Readonly<Record<BodyRefusal, HttpResponse>> = {
+  'too-large': { status: 413, body: 'the request body is too large\n' },
+  overloaded: { status: 503, headers: { 'retry-after': '1' }, body: 'too many requests in flight, retry later\n' },
+  aborted: { status: 400, body: 'the request body did not arrive\n' },
+};
+
+function refuseBody(reason: BodyRefusal): Extract<BodyOutcome, { readonly outcome: 'refused' }> {
+  return { outcome: 'refused', reason, response: RESPONSES[reason] };
 }
 
 function joined(chunks: readonly Buffer[]): Buffer {

@@ -8,8 +8,8 @@ export {
   type Route,
 } from './http.ts';
 export { SERVER_METRICS } from './metrics.ts';
-export { type HttpServer, type ListenAddress, type ServerOptions } from './options.ts';
+export { type ListenAddress, type ServerOptions } from './options.ts';
 export { otlpRefusal } from './otlp-refusal.ts';
-export { createServer } from './server.ts';
+export { createServer, type HttpServer } from './server.ts';
 export { reloadRoute, type ReloadAnswer, type ReloadRouteOptions } from './reload-route.ts';
 export { type Admission, type RequestHead, type ServerSecurity, type ServerTls } from './security.ts';

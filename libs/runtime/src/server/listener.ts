@@ -29,17 +29,25 @@ interface ListenerEvents {
 /** A listening socket and its connections. */
 export class Listener {
   readonly #server: Server | TlsServer;
-  readonly #connections: Connections;
+  /** The latest response on each open connection, or `undefined` until its first request. */
+  readonly #open = new Map<Duplex, ServerResponse | undefined>();
+  readonly #onClientError: (reason: string) => void;
   readonly #handshakes: Handshakes | undefined;
   readonly #address: ListenAddress;
 
   constructor(address: ListenAddress, options: ServerOptions, events: ListenerEvents) {
     this.#address = address;
     this.#server = createListener(options, events);
-    this.#connections = new Connections(this.#server, events.onClientError);
+    this.#onClientError = events.onClientError;
+    // With TLS, requests arrive on the encrypted socket, which exists only after the handshake.
+    this.#server.on('setSecureContext' in this.#server ? 'secureConnection' : 'connection', (socket: Duplex) => {
+      this.#open.set(socket, undefined);
+      socket.once('close', () => this.#open.delete(socket));
+    });
+    this.#server.on('clientError', (error: NodeJS.ErrnoException, socket) => this.#answerClientError(error, socket));
     this.#handshakes = 'setSecureContext' in this.#server ? new Handshakes(this.#server) : undefined;
     const serve = (expectsContinue: boolean) => (incoming: IncomingMessage, outgoing: ServerResponse) => {
-      this.#connections.track(incoming.socket, outgoing);
+      this.#open.set(incoming.socket, outgoing);
       events.onRequest(incoming, outgoing, expectsContinue);
     };
     this.#server.on('request', serve(false)).on('checkContinue', serve(true));
@@ -47,7 +55,7 @@ export class Listener {
   }
 
   get connections(): number {
-    return this.#connections.count;
+    return this.#open.size;
   }
 
   /** Starts listening and returns the bound address. @throws {TandemError} if the address cannot be bound */
@@ -59,7 +67,7 @@ export class Listener {
   async close(): Promise<void> {
     if (!this.#server.listening) return;
     const closed = new Promise<void>((resolve) => void this.#server.close(() => resolve()));
-    this.#connections.closeUnused();
+    this.#closeUnused();
     this.#handshakes?.closeAll();
     await closed;
   }
@@ -70,11 +78,33 @@ export class Listener {
 
   /** Closes connections with a partly received request. It was not acknowledged, so the sender will retry it. */
   closeIncomplete(): void {
-    this.#connections.closeIncomplete();
+    this.#closeUnused();
+    for (const [socket, outgoing] of this.#open) if (outgoing?.req.complete === false) socket.destroy();
   }
 
   closeAll(): void {
     this.#server.closeAllConnections();
+  }
+
+  /** Closes connections that are waiting for headers. Node considers them busy until the headers time out. */
+  #closeUnused(): void {
+    for (const [socket, outgoing] of this.#open) {
+      if (outgoing === undefined || outgoing.writableFinished) socket.destroy();
+    }
+  }
+
+  #answerClientError(error: NodeJS.ErrnoException, socket: Duplex): void {
+    if (error.code === 'ECONNRESET' || !socket.writable) {
+      socket.destroy();
+      return;
+    }
+    const [status, reason] = STATUS.get(error.code ?? '') ?? BAD_REQUEST;
+    this.#onClientError(wrongSchemeOf(error) ?? reason);
+    // A response that has started cannot be replaced.
+    const current = this.#open.get(socket);
+    const responseStarted = current?.headersSent === true && !current.writableFinished;
+    if (responseStarted) socket.destroy();
+    else hangUp(socket, `HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`);
   }
 }
 
@@ -192,58 +222,6 @@ const STATUS: ReadonlyMap<string, readonly [status: string, reason: string]> = n
 /** The time a client gets to read the response. Closing sooner could reset the connection and lose the response. */
 const LINGER_MS = 1000;
 const BAD_REQUEST = ['400 Bad Request', 'malformed'] as const;
-
-/** Tracks a server's open connections and the latest response on each. */
-class Connections {
-  /** The value is `undefined` until the connection's first request. */
-  readonly #open = new Map<Duplex, ServerResponse | undefined>();
-  readonly #onClientError: (reason: string) => void;
-
-  constructor(server: Server | TlsServer, onClientError: (reason: string) => void) {
-    this.#onClientError = onClientError;
-    // With TLS, requests arrive on the encrypted socket, which exists only after the handshake.
-    server.on('setSecureContext' in server ? 'secureConnection' : 'connection', (socket: Duplex) => {
-      this.#open.set(socket, undefined);
-      socket.once('close', () => this.#open.delete(socket));
-    });
-    server.on('clientError', (error: NodeJS.ErrnoException, socket) => this.#answerClientError(error, socket));
-  }
-
-  get count(): number {
-    return this.#open.size;
-  }
-
-  track(socket: Duplex, outgoing: ServerResponse): void {
-    this.#open.set(socket, outgoing);
-  }
-
-  /** Closes connections that are waiting for headers. Node considers them busy until the headers time out. */
-  closeUnused(): void {
-    for (const [socket, outgoing] of this.#open) {
-      if (outgoing === undefined || outgoing.writableFinished) socket.destroy();
-    }
-  }
-
-  /** Also closes connections that are waiting for a body. */
-  closeIncomplete(): void {
-    this.closeUnused();
-    for (const [socket, outgoing] of this.#open) if (outgoing?.req.complete === false) socket.destroy();
-  }
-
-  #answerClientError(error: NodeJS.ErrnoException, socket: Duplex): void {
-    if (error.code === 'ECONNRESET' || !socket.writable) {
-      socket.destroy();
-      return;
-    }
-    const [status, reason] = STATUS.get(error.code ?? '') ?? BAD_REQUEST;
-    this.#onClientError(wrongSchemeOf(error) ?? reason);
-    // A response that has started cannot be replaced.
-    const current = this.#open.get(socket);
-    const responseStarted = current?.headersSent === true && !current.writableFinished;
-    if (responseStarted) socket.destroy();
-    else hangUp(socket, `HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`);
-  }
-}
 
 /** Destroys the socket after a grace period, because a client that keeps sending would otherwise hold on to it. */
 function hangUp(socket: Duplex, response: string): void {

@@ -45,27 +45,3 @@ export interface ServerOptions {
   /** The timeout of each readiness check. Defaults to 2 s. */
   readonly readinessTimeoutMs?: number;
 }
-
-/** An HTTP server that can run as a component of an app. */
-export interface HttpServer {
-  readonly name: string;
-  /** The bound address with its actual port, or `undefined` before the start. */
-  readonly address: ListenAddress | undefined;
-  /** Every address it listens on, `address` first and that of senders last. */
-  readonly addresses: readonly ListenAddress[];
-  /** `http://127.0.0.1:9460`, reachable from this machine. @throws {TandemError} before the start */
-  readonly url: string;
-  /** Every route it serves, including the built-in ones. */
-  readonly routes: readonly Route[];
-  /** Adds a check to `/-/ready`. */
-  addReadiness(name: string, check: ReadinessCheck): void;
-  /** Returns a `name: reason` for each check of `/-/ready` that fails. */
-  notReady(): Promise<readonly string[]>;
-  /** @throws {TandemError} `TANDEM_SERVER_ADDRESS_IN_USE`, `TANDEM_SERVER_ADDRESS` */
-  start(): Promise<void>;
-  /**
-   * Stops accepting connections, fails `/-/ready` and closes idle connections. In-flight requests get until the
-   * deadline to finish, and are then aborted. Repeated calls are safe.
-   */
-  stop(): Promise<void>;
-}

@@ -11,7 +11,7 @@ import type { HttpResponse, ReadinessCheck, Route } from './http.ts';
 import { Listener } from './listener.ts';
 import { SERVER_METRICS } from './metrics.ts';
 import { misdirectedWrites } from './misdirected-writes.ts';
-import type { HttpServer, ListenAddress, ServerOptions } from './options.ts';
+import type { ListenAddress, ServerOptions } from './options.ts';
 import { Router } from './router.ts';
 import type { ResponseStreams } from './streams.ts';
 
@@ -23,11 +23,13 @@ const BODY_GRACE_MS = 1500;
 
 /** Creates an HTTP server with the given routes plus `/-/healthy`, `/-/ready` and `/metrics`. */
 export function createServer(options: ServerOptions): HttpServer {
-  return new NodeHttpServer(options);
+  return new HttpServer(options);
 }
 
-class NodeHttpServer implements HttpServer {
+/** An HTTP server that can run as a component of an app. */
+export class HttpServer {
   readonly name = 'http server';
+  /** Every route it serves, including the built-in ones. */
   readonly routes: readonly Route[];
   readonly #options: ServerOptions;
   readonly #readiness: Readiness;
@@ -74,14 +76,17 @@ class NodeHttpServer implements HttpServer {
     });
   }
 
+  /** The bound address with its actual port, or `undefined` before the start. */
   get address(): ListenAddress | undefined {
     return this.#addresses[0];
   }
 
+  /** Every address it listens on, `address` first and that of senders last. */
   get addresses(): readonly ListenAddress[] {
     return this.#addresses;
   }
 
+  /** `http://127.0.0.1:9460`, reachable from this machine. @throws {TandemError} before the start */
   get url(): string {
     if (this.address === undefined) {
       throw new TandemError('TANDEM_LIFECYCLE_STATE', 'cannot determine the URL: the server is not started');
@@ -89,14 +94,17 @@ class NodeHttpServer implements HttpServer {
     return localUrl(this.address, this.#options.security?.tls === undefined ? 'http' : 'https');
   }
 
+  /** Adds a check to `/-/ready`. */
   addReadiness(name: string, check: ReadinessCheck): void {
     this.#readiness.add(name, check);
   }
 
+  /** Returns a `name: reason` for each check of `/-/ready` that fails. */
   notReady(): Promise<readonly string[]> {
     return this.#readiness.reasons();
   }
 
+  /** @throws {TandemError} `TANDEM_SERVER_ADDRESS_IN_USE`, `TANDEM_SERVER_ADDRESS` */
   async start(): Promise<void> {
     for (const listener of this.#listeners) {
       const address = await listener.start();
@@ -105,6 +113,10 @@ class NodeHttpServer implements HttpServer {
     }
   }
 
+  /**
+   * Stops accepting connections, fails `/-/ready` and closes idle connections. In-flight requests get until the
+   * deadline to finish, and are then aborted. Repeated calls are safe.
+   */
   stop(): Promise<void> {
     this.#stopping ??= this.#close();
     return this.#stopping;

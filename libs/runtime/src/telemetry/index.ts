@@ -1,4 +1,4 @@
-export { createLogger, formatLogfmt, type LogDestination, type LoggerOptions, type LogStyle } from './create-logger.ts';
+export { createLogger, formatLogfmt } from './create-logger.ts';
 export {
   LOG_FORMATS,
   LOG_LEVELS,
@@ -19,16 +19,7 @@ export {
   type HistogramDefinition,
   type MetricDefinition,
   type MetricDefinitions,
-  type MetricText,
 } from './metric-definition.ts';
-export {
-  BUILD_METRICS,
-  createMetrics,
-  type Instrument,
-  type Instruments,
-  type SeriesValue,
-  type Metrics,
-  type MetricsOptions,
-} from './metrics.ts';
-export { throttleLogger, type ThrottleOptions } from './throttled-logger.ts';
+export { BUILD_METRICS, createMetrics, type Instruments, type SeriesValue, type Metrics } from './metrics.ts';
+export { throttleLogger } from './throttled-logger.ts';
 export { Note } from './note.ts';
