@@ -1,27 +1,19 @@
 // Programs outside Jest import this file too, so nothing here may import @jest/globals. See ./suites.ts for that.
 export { VirtualClock } from './clock.ts';
 export { DOCKER, DOCKER_COMPOSE, IMAGE_COMMIT, laneEngine } from './containers/lane.ts';
-export { acquireBinary, findBinary, installPackage, type Program, program, TOOLS_CACHE } from './launch/binary.ts';
+export { acquireBinary, findBinary, type Program, program, TOOLS_CACHE } from './launch/binary.ts';
 export { type Certificates, createCertificates, type KeyPair } from './launch/certificates.ts';
 export { withFileLock } from './launch/file-lock.ts';
 export { expectOwnNamespaces, ownNamespaces } from './launch/namespaces.ts';
 export { type Output } from './launch/output.ts';
 export { freePort, freePorts, httpOk, portOpen } from './launch/ports.ts';
-export {
-  type Exit,
-  launch,
-  LaunchedProcess,
-  type LaunchOptions,
-  runToEnd,
-  typeScriptArgs,
-  type WaitForLine,
-} from './launch/process.ts';
-export { type Availability, availability, isMandatory, type Requirement } from './launch/requirement.ts';
+export { type Exit, launch, LaunchedProcess, type LaunchOptions, runToEnd, typeScriptArgs } from './launch/process.ts';
+export { availability, type Requirement } from './launch/requirement.ts';
 export { seenBy, smallFileSystem, withSmallFileSystem } from './launch/small-file-system.ts';
-export { TcpBalancer, type TcpBalancerOptions } from './launch/tcp-balancer.ts';
+export { TcpBalancer } from './launch/tcp-balancer.ts';
 export { projectVolume } from './launch/projected-volume.ts';
 export { memoryDir, tempDir, type TempDir } from './launch/temp-dir.ts';
-export { delay, WAIT_TIMEOUT_MS, settlesWithin, until, UntilError, type UntilOptions, untilPasses } from './until.ts';
+export { delay, WAIT_TIMEOUT_MS, settlesWithin, until, type UntilOptions, untilPasses } from './until.ts';
 export { describeMachine, type Machine, machineText } from './machine.ts';
 export { ROOT } from './runner/command.ts';
 export { type DocumentedRoute, documentedRoutes } from './tandem/documented-routes.ts';
@@ -29,28 +21,21 @@ export { withExtraCertificates } from './runner/extra-certificates.ts';
 export { Random, testRuns, testSeed } from './random.ts';
 export { acquireKafka, kafka, type Kafka, kafkaProcess, uniquePrefix } from './kafka/acquire.ts';
 export { KafkaCluster, withKafkaAdmin } from './kafka/cluster.ts';
-export { type KafkaContainer, startKafkaContainer } from './kafka/container.ts';
-export { KAFKA_VERSIONS, type KafkaVersion } from './kafka/artifacts.ts';
-export { type KafkaOptions, KafkaProcess, startKafka } from './kafka/process.ts';
-export { type KafkaApi, KafkaProxy, type ProxiedRequest } from './kafka/proxy.ts';
-export { type KafkaSecurity, type SaslMechanism, type SecuredListener, unsignedToken } from './kafka/security.ts';
-export {
-  alertmanager34,
-  alertmanager35,
-  type AlertmanagerOptions,
-  amtool34,
-  launchAlertmanager,
-} from './peers/alertmanager.ts';
+export { startKafkaContainer } from './kafka/container.ts';
+export { KAFKA_VERSIONS } from './kafka/artifacts.ts';
+export { KafkaProcess, startKafka } from './kafka/process.ts';
+export { type KafkaApi, KafkaProxy } from './kafka/proxy.ts';
+export { type KafkaSecurity, type SecuredListener, unsignedToken } from './kafka/security.ts';
+export { alertmanager34, alertmanager35, amtool34, launchAlertmanager } from './peers/alertmanager.ts';
 export {
   launchNodeExporter,
   launchPrometheus,
   nodeExporter,
   prometheus,
   prometheus3,
-  type PrometheusOptions,
   type PrometheusPeer,
 } from './peers/prometheus.ts';
-export { type Peer, type PeerOptions, programVersion } from './peers/peer.ts';
+export { type Peer, programVersion } from './peers/peer.ts';
 export {
   askPromtool,
   promtool3,
@@ -67,7 +52,6 @@ export {
   type VictoriaMetricsPeer,
   vmagent,
   vmagent150,
-  type VmagentOptions,
 } from './peers/victoria-metrics.ts';
 export { digest } from './peers/answer-store.ts';
 export { HttpProxy } from './peers/http-proxy.ts';
@@ -75,16 +59,10 @@ export { type ReceivedRequest, type ScriptedAnswer, ScriptedServer } from './pee
 export { TokenServer } from './peers/token-server.ts';
 export { Webhook, type WebhookBehaviour, type WebhookDelivery } from './peers/webhook.ts';
 export { type RedisCluster, startRedisCluster } from './redis/cluster.ts';
-export { type RedisAddress, redisCommand, type RedisReply, RedisReplyError } from './redis/command.ts';
+export { type RedisAddress, redisCommand } from './redis/command.ts';
 export { type RedisContainer, startRedisContainer } from './redis/container.ts';
 export { type RedisSentinels, startRedisSentinels } from './redis/sentinel.ts';
-export {
-  type RedisControl,
-  type RedisServer,
-  redisServer,
-  type RedisServerOptions,
-  startRedisServer,
-} from './redis/server.ts';
+export { type RedisServer, redisServer, startRedisServer } from './redis/server.ts';
 export {
   acquireRedis,
   redis,
@@ -105,7 +83,6 @@ export {
   alertsConfiguration,
   AlertsFleet,
   type AlertsFleetOptions,
-  type AlertsInstance,
   attemptsOf,
   postAlert,
   type ShownDecision,

@@ -1,4 +1,6 @@
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
+
+import { Loopback } from './loopback.ts';
 
 export interface TcpBalancerOptions {
   /** The loopback ports of the backends. */
@@ -8,37 +10,24 @@ export interface TcpBalancerOptions {
 }
 
 /** A round-robin TCP balancer that skips backends which refuse the connection. */
-export class TcpBalancer {
+export class TcpBalancer extends Loopback {
   readonly #options: TcpBalancerOptions;
-  readonly #server: Server;
-  readonly #open = new Set<Socket>();
   readonly #taken = new Map<number, number>();
   #turn = 0;
 
   private constructor(options: TcpBalancerOptions) {
+    super(createServer());
     this.#options = options;
-    this.#server = createServer((client) => void this.#join(client));
+    this.server.on('connection', (client) => void this.#join(client));
   }
 
   /** Listens on a free port of the loopback. */
-  static async start(options: TcpBalancerOptions): Promise<TcpBalancer> {
-    const balancer = new TcpBalancer(options);
-    await new Promise<void>((resolve) => balancer.#server.listen(0, '127.0.0.1', resolve));
-    return balancer;
-  }
-
-  get port(): number {
-    return (this.#server.address() as AddressInfo).port;
+  static start(options: TcpBalancerOptions): Promise<TcpBalancer> {
+    return new TcpBalancer(options).start();
   }
 
   taken(port: number): number {
     return this.#taken.get(port) ?? 0;
-  }
-
-  /** Stops listening and closes all connections. */
-  async stop(): Promise<void> {
-    for (const socket of this.#open) socket.destroy();
-    await new Promise((resolve) => this.#server.close(resolve));
   }
 
   async #join(client: Socket): Promise<void> {
@@ -49,6 +38,7 @@ export class TcpBalancer {
       backend?.destroy();
       return;
     }
+    this.track(backend);
     this.#keep(backend);
     client.once('close', () => backend.destroy());
     backend.once('close', () => client.destroy());
@@ -69,10 +59,8 @@ export class TcpBalancer {
   }
 
   #keep(socket: Socket): void {
-    this.#open.add(socket);
     socket.setNoDelay();
     socket.on('error', () => socket.destroy());
-    socket.once('close', () => this.#open.delete(socket));
     const { idleTimeoutMs } = this.#options;
     if (idleTimeoutMs !== undefined) socket.setTimeout(idleTimeoutMs, () => socket.destroy());
   }

@@ -1,6 +1,7 @@
-import { acquireBinary, type Program } from '../launch/binary.ts';
+import { acquireBinary, findBinary, type Program } from '../launch/binary.ts';
 import { freePort, httpOk } from '../launch/ports.ts';
 import { launch, type LaunchedProcess, runToEnd } from '../launch/process.ts';
+import type { Requirement } from '../launch/requirement.ts';
 import { type TempDir, tempDir } from '../launch/temp-dir.ts';
 
 /** A running third-party program, such as Prometheus. */
@@ -61,6 +62,17 @@ export async function launchPeer(kind: PeerKind, options: PeerOptions): Promise<
     await own?.remove();
   };
   return { process, url, port, version, flags, dir, stop };
+}
+
+/** Requires a version that is newer than Debian's package, such as `1.150`. Its `acquire` returns the one it has found. */
+export function atLeast(name: string, { binary, debianPackage }: Program, least: string): Requirement {
+  const acquire = async (): Promise<string> => {
+    const found = await findBinary(binary);
+    const version = found === undefined ? 'none' : await programVersion(found, debianPackage);
+    if (found !== undefined && version.localeCompare(least, 'en', { numeric: true }) >= 0) return version;
+    throw new Error(`the ${binary} here is ${version}; put ${least} or newer into the folder named by TANDEM_PEERS`);
+  };
+  return { name, optional: true, acquire };
 }
 
 const versions = new Map<string, string>();

@@ -1,25 +1,15 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { findBinary, program } from '../launch/binary.ts';
-import type { Requirement } from '../launch/requirement.ts';
-import { launchPeer, type Peer, type PeerOptions, programVersion } from './peer.ts';
+import { program } from '../launch/binary.ts';
+import { atLeast, launchPeer, type Peer, type PeerOptions } from './peer.ts';
 
 const PROGRAM = { binary: 'prometheus', debianPackage: 'prometheus' };
 
 export const prometheus = program(PROGRAM);
 
 /** Remote write 2.0 requires Prometheus 3, which is newer than Debian's package. */
-export const prometheus3: Requirement = {
-  name: 'prometheus-3',
-  optional: true,
-  acquire: async () => {
-    const found = await findBinary(PROGRAM.binary);
-    const version = found === undefined ? 'none' : await programVersion(found);
-    if (Number.parseInt(version, 10) >= 3) return version;
-    throw new Error(`the Prometheus here is ${version}; put 3.0 or newer into the folder named by TANDEM_PEERS`);
-  },
-};
+export const prometheus3 = atLeast('prometheus-3', PROGRAM, '3.0');
 
 export interface PrometheusOptions extends PeerOptions {
   /** The text of `prometheus.yml`. Pass a function if Prometheus has to scrape its own port. */

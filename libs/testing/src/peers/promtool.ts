@@ -3,23 +3,13 @@ import { join } from 'node:path';
 
 import { findBinary } from '../launch/binary.ts';
 import { runToEnd } from '../launch/process.ts';
-import type { Requirement } from '../launch/requirement.ts';
 import { tempDir } from '../launch/temp-dir.ts';
-import { programVersion } from './peer.ts';
+import { atLeast } from './peer.ts';
 
 const BINARY = 'promtool';
 
 /** Expressions are compared with promtool 3, which is newer than Debian's package. */
-export const promtool3: Requirement = {
-  name: 'promtool-3',
-  optional: true,
-  acquire: async () => {
-    const found = await findBinary(BINARY);
-    const version = found === undefined ? 'none' : await programVersion(found);
-    if (Number.parseInt(version, 10) >= 3) return version;
-    throw new Error(`the promtool here is ${version}; put 3.0 or newer into the folder named by TANDEM_PEERS`);
-  },
-};
+export const promtool3 = atLeast('promtool-3', { binary: BINARY }, '3.0');
 
 export interface PromtoolResult {
   readonly exitCode: number | null;

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import {
   createServer,
   type IncomingHttpHeaders,
@@ -7,8 +6,9 @@ import {
   type ServerResponse,
 } from 'node:http';
 import { createSecureServer, type SecureServerOptions } from 'node:http2';
-import type { AddressInfo, Server, Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
+
+import { Loopback } from '../launch/loopback.ts';
 
 export interface ReceivedRequest {
   readonly method: string;
@@ -25,38 +25,21 @@ export interface ScriptedAnswer {
 }
 
 /** A server on loopback that records requests and answers as the test wishes. With TLS it also offers HTTP/2. */
-export class ScriptedServer {
+export class ScriptedServer extends Loopback {
   readonly received: ReceivedRequest[] = [];
   answer: (request: ReceivedRequest) => ScriptedAnswer | Promise<ScriptedAnswer> = () => ({ status: 204 });
-  readonly #server: Server;
   readonly #scheme: string;
-  readonly #sockets: Socket[] = [];
 
   constructor(tls?: SecureServerOptions) {
+    super(tls === undefined ? createServer() : createSecureServer({ ...tls, allowHTTP1: true }));
     this.#scheme = tls === undefined ? 'http' : 'https';
-    this.#server = tls === undefined ? createServer() : createSecureServer({ ...tls, allowHTTP1: true });
-    this.#server.on('connection', (socket) => this.#sockets.push(socket));
-    this.#server.on('request', (request: IncomingMessage, response: ServerResponse) => {
+    this.server.on('request', (request: IncomingMessage, response: ServerResponse) => {
       this.#handle(request, response).catch(() => response.destroy());
     });
   }
 
   get url(): string {
-    return `${this.#scheme}://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
-  }
-
-  async start(): Promise<this> {
-    await once(this.#server.listen(0, '127.0.0.1'), 'listening');
-    return this;
-  }
-
-  disconnect(): void {
-    for (const socket of this.#sockets.splice(0)) socket.destroy();
-  }
-
-  async stop(): Promise<void> {
-    this.disconnect();
-    await new Promise((resolve) => this.#server.close(resolve));
+    return `${this.#scheme}://127.0.0.1:${this.port}`;
   }
 
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {

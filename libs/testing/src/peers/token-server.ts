@@ -1,22 +1,22 @@
-import { once } from 'node:events';
 import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 
 import { unsignedToken } from '../kafka/security.ts';
 import type { KeyPair } from '../launch/certificates.ts';
+import { Loopback } from '../launch/loopback.ts';
 
 /** An OAuth 2 token endpoint over TLS. Its tokens are for the user `oauth`, and its errors echo the request. */
-export class TokenServer {
+export class TokenServer extends Loopback {
   readonly requests: { readonly authorization: string; readonly form: string }[] = [];
   readonly issued: string[] = [];
   status: number | 'hang' = 200;
   lifetimeMs = 3_600_000;
   sendsExpiresIn = true;
-  readonly #server;
 
   constructor({ cert, key }: KeyPair) {
-    this.#server = createServer({ cert, key }, (request, response) => {
+    const server = createServer({ cert, key });
+    super(server);
+    server.on('request', (request, response) => {
       const answer = (form: string): void => {
         const received = { authorization: request.headers.authorization ?? '', form };
         this.requests.push(received);
@@ -28,18 +28,7 @@ export class TokenServer {
   }
 
   get url(): string {
-    return `https://127.0.0.1:${(this.#server.address() as AddressInfo).port}/token`;
-  }
-
-  async start(): Promise<this> {
-    await once(this.#server.listen(0, '127.0.0.1'), 'listening');
-    return this;
-  }
-
-  async stop(): Promise<void> {
-    const closed = once(this.#server.close(), 'close');
-    this.#server.closeAllConnections();
-    await closed;
+    return `https://127.0.0.1:${this.port}/token`;
   }
 
   #issue(): object {

@@ -1,9 +1,8 @@
 import { join } from 'node:path';
 
-import { acquireBinary, findBinary, program } from '../launch/binary.ts';
+import { acquireBinary, program } from '../launch/binary.ts';
 import { type Exit, runToEnd } from '../launch/process.ts';
-import type { Requirement } from '../launch/requirement.ts';
-import { launchPeer, type Peer, type PeerOptions, programVersion } from './peer.ts';
+import { atLeast, launchPeer, type Peer, type PeerOptions } from './peer.ts';
 
 const DATABASE = { binary: 'victoria-metrics', debianPackage: 'victoria-metrics' };
 const AGENT = { binary: 'vmagent', debianPackage: 'victoria-metrics' };
@@ -12,17 +11,7 @@ export const victoriaMetrics = program(DATABASE);
 export const vmagent = program(AGENT);
 
 /** Stream aggregation is compared with vmagent 1.150, which is newer than Debian's package. */
-export const vmagent150: Requirement = {
-  name: 'vmagent-1.150',
-  optional: true,
-  acquire: async () => {
-    const found = await findBinary(AGENT.binary);
-    const version = found === undefined ? 'none' : await programVersion(found, AGENT.debianPackage);
-    const [major = 0, minor = 0] = version.split('.').map(Number);
-    if (major > 1 || (major === 1 && minor >= 150)) return version;
-    throw new Error(`the vmagent here is ${version}; put 1.150 or newer into the folder named by TANDEM_PEERS`);
-  },
-};
+export const vmagent150 = atLeast('vmagent-1.150', AGENT, '1.150');
 
 export interface VictoriaMetricsPeer extends Peer {
   readonly writeUrl: string;

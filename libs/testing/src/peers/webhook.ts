@@ -1,6 +1,7 @@
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { text } from 'node:stream/consumers';
 
+import { Loopback } from '../launch/loopback.ts';
 import { until } from '../until.ts';
 
 /** A notification, as it came to the webhook. */
@@ -22,27 +23,21 @@ export interface WebhookDelivery {
 export type WebhookBehaviour = (delivery: WebhookDelivery) => number | Promise<number>;
 
 /** A webhook that records deliveries and responds as the test wishes. */
-export class Webhook {
+export class Webhook extends Loopback {
   readonly deliveries: WebhookDelivery[] = [];
-  readonly #server: Server;
   #behaviour: WebhookBehaviour = () => 200;
   readonly #underWay = new Map<string, number>();
 
-  private constructor(server: Server) {
-    this.#server = server;
-  }
-
   /** Listens on a free port of the loopback. */
-  static async start(): Promise<Webhook> {
+  static start(): Promise<Webhook> {
     const server = createServer();
     const webhook = new Webhook(server);
     server.on('request', (request, response) => void webhook.#take(request, response));
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    return webhook;
+    return webhook.start();
   }
 
   get url(): string {
-    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}/`;
+    return `http://127.0.0.1:${this.port}/`;
   }
 
   /** Sets the response to later deliveries. */
@@ -65,15 +60,11 @@ export class Webhook {
     return this.about(alertname);
   }
 
-  async stop(): Promise<void> {
-    this.#server.closeAllConnections();
-    await new Promise((resolve) => this.#server.close(resolve));
-  }
-
   async #take(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const text = await textOf(request);
-    if (text === undefined) return;
-    const body = JSON.parse(text) as Pick<WebhookDelivery, 'groupKey' | 'status' | 'alerts'>;
+    // A sender may hang up in the middle of the body.
+    const received = await text(request).catch(() => undefined);
+    if (received === undefined) return;
+    const body = JSON.parse(received) as Pick<WebhookDelivery, 'groupKey' | 'status' | 'alerts'>;
     const answer: { status?: number } = {};
     const { groupKey, status, alerts } = body;
     const delivery = {
@@ -97,16 +88,4 @@ export class Webhook {
     response.once('close', () => this.#underWay.set(groupKey, (this.#underWay.get(groupKey) ?? 1) - 1));
     return before;
   }
-}
-
-/** Resolves to `undefined` if the sender hung up in the middle of the body. */
-async function textOf(request: IncomingMessage): Promise<string | undefined> {
-  const chunks: Buffer[] = [];
-  try {
-    for await (const chunk of request) chunks.push(chunk as Buffer);
-  } catch (error) {
-    if (!request.complete) return undefined;
-    throw error;
-  }
-  return Buffer.concat(chunks).toString('utf8');
 }

@@ -3,14 +3,13 @@ import { join } from 'node:path';
 
 import { acquireBinary } from '../launch/binary.ts';
 import { freePort } from '../launch/ports.ts';
-import { LaunchedProcess, type LaunchOptions } from '../launch/process.ts';
+import { launch, type LaunchOptions } from '../launch/process.ts';
 import type { Requirement } from '../launch/requirement.ts';
-import { type TempDir, tempDir } from '../launch/temp-dir.ts';
-import { until } from '../until.ts';
+import { tempDir } from '../launch/temp-dir.ts';
 import { type RedisAddress, redisCommand } from './command.ts';
 
-/** Controls a server's process. */
-export interface RedisControl {
+/** One Redis server (or Sentinel) of a test's own. */
+export interface RedisServer {
   start(): Promise<void>;
   /** SIGTERM. */
   stop(): Promise<void>;
@@ -19,10 +18,6 @@ export interface RedisControl {
   /** It keeps its connections and answers nothing. */
   pause(): Promise<void>;
   resume(): Promise<void>;
-}
-
-/** One Redis server (or Sentinel) of a test's own. */
-export interface RedisServer extends RedisControl {
   readonly port: number;
   /** For {@link redisCommand}, as an administrator. */
   readonly address: RedisAddress;
@@ -37,12 +32,10 @@ export interface RedisServerOptions {
   readonly port?: number;
   /** Lines of `redis.conf`, added to port, directory and no persistence. */
   readonly config?: readonly string[];
-  /** Writes files into the server's directory, and returns more configuration lines. */
-  readonly prepare?: (dir: string) => Promise<readonly string[]>;
   readonly sentinel?: boolean;
   readonly runWith?: LaunchOptions['runWith'];
   /** The administrator's credentials or TLS settings, if the server needs any. */
-  readonly admin?: Omit<RedisAddress, 'port'> | (() => Omit<RedisAddress, 'port'>);
+  readonly admin?: Omit<RedisAddress, 'port'>;
 }
 
 const PROGRAM = { binary: 'redis-server', debianPackage: 'redis-server' };
@@ -54,63 +47,33 @@ export const redisServer: Requirement = { name: 'redis', acquire: () => acquireB
 export async function startRedisServer(options: RedisServerOptions): Promise<RedisServer> {
   const port = options.port ?? (await freePort());
   const folder = tempDir(options.name);
-  const args = await configure(options, port, folder.path);
-  const admin = typeof options.admin === 'function' ? options.admin() : options.admin;
-  const control = await createProcessControl(options, args);
-  const server = assemble(control, { port, ...admin }, folder);
-  await server.start();
-  return server;
-}
-
-async function configure(options: RedisServerOptions, port: number, dir: string): Promise<readonly string[]> {
-  const { config = [], sentinel = false } = options;
-  const lines = [`port ${port}`, 'bind 127.0.0.1', `dir ${dir}`, ...(sentinel ? [] : ['save ""']), ...config];
-  lines.push(...((await options.prepare?.(dir)) ?? []));
-  const file = join(dir, sentinel ? 'sentinel.conf' : 'redis.conf');
+  const { name, runWith, config = [], sentinel = false } = options;
+  const lines = [`port ${port}`, 'bind 127.0.0.1', `dir ${folder.path}`, ...(sentinel ? [] : ['save ""']), ...config];
+  const file = join(folder.path, sentinel ? 'sentinel.conf' : 'redis.conf');
   await writeFile(file, `${lines.join('\n')}\n`);
-  return sentinel ? [file, '--sentinel'] : [file];
-}
-
-function assemble(control: RedisControl, address: RedisAddress, folder: TempDir): RedisServer {
+  const address = { port, ...options.admin };
+  const server = await launch({
+    name,
+    runWith,
+    command: await acquireBinary(PROGRAM),
+    args: sentinel ? [file, '--sentinel'] : [file],
+    ready: async () => (await redisCommand(address, 'PING')) === 'PONG',
+  });
   return {
-    ...control,
-    port: address.port,
+    port,
     address,
     dir: folder.path,
-    start: async () => {
-      await control.start();
-      const what = `Redis to answer on port ${address.port}`;
-      await until(async () => (await redisCommand(address, 'PING')) === 'PONG', { what });
-    },
-    close: async () => {
-      await control.kill();
-      await folder.remove();
-    },
+    start: action(() => server.start()),
+    stop: action(() => server.stop()),
+    kill: action(() => server.kill()),
+    pause: action(() => server.pause()),
+    resume: action(() => server.resume()),
+    close: () => server.kill().then(() => folder.remove()),
   };
 }
 
-async function createProcessControl(
-  { name, runWith }: RedisServerOptions,
-  args: readonly string[],
-): Promise<RedisControl> {
-  const server = new LaunchedProcess({ name, runWith, command: await acquireBinary(PROGRAM), args });
-  return {
-    start: async () => {
-      await server.start();
-    },
-    stop: async () => {
-      await server.stop();
-    },
-    kill: async () => {
-      await server.kill();
-    },
-    pause: () => {
-      server.pause();
-      return Promise.resolve();
-    },
-    resume: () => {
-      server.resume();
-      return Promise.resolve();
-    },
+function action(act: () => unknown): () => Promise<void> {
+  return async () => {
+    await act();
   };
 }

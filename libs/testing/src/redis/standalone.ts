@@ -2,6 +2,7 @@ import { type Certificates, createCertificates } from '../launch/certificates.ts
 import { processOrContainer } from '../launch/container-engine.ts';
 import { freePort } from '../launch/ports.ts';
 import type { Requirement } from '../launch/requirement.ts';
+import { tempDir } from '../launch/temp-dir.ts';
 import { startRedisContainer } from './container.ts';
 import { type RedisServer, redisServer, startRedisServer } from './server.ts';
 
@@ -63,26 +64,20 @@ export interface RedisWithTls extends RedisServer {
 /** Starts a server that accepts only TLS. With `mutual` it also requires a client certificate. */
 export async function startRedisWithTls({ mutual = false } = {}): Promise<RedisWithTls> {
   const port = await freePort();
-  let certificates: Certificates | undefined;
-  const made = () => {
-    if (certificates === undefined) throw new Error('the certificates are not made yet');
-    return certificates;
-  };
-  const server = await startRedisServer({
+  const certificates = await createCertificates(tempDir('redis-certificates').path);
+  const { ca, caFile, server, client } = certificates;
+  const started = await startRedisServer({
     name: 'redis-tls',
     port,
-    prepare: async (dir) => {
-      certificates = await createCertificates(dir);
-      return [
-        'port 0',
-        `tls-port ${port}`,
-        `tls-cert-file ${certificates.server.certFile}`,
-        `tls-key-file ${certificates.server.keyFile}`,
-        `tls-ca-cert-file ${certificates.caFile}`,
-        `tls-auth-clients ${mutual ? 'yes' : 'no'}`,
-      ];
-    },
-    admin: () => ({ tls: { ca: made().ca, cert: made().client.cert, key: made().client.key } }),
+    config: [
+      'port 0',
+      `tls-port ${port}`,
+      `tls-cert-file ${server.certFile}`,
+      `tls-key-file ${server.keyFile}`,
+      `tls-ca-cert-file ${caFile}`,
+      `tls-auth-clients ${mutual ? 'yes' : 'no'}`,
+    ],
+    admin: { tls: { ca, cert: client.cert, key: client.key } },
   });
-  return { ...server, certificates: made() };
+  return { ...started, certificates };
 }

@@ -2,9 +2,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { freePort } from '../launch/ports.ts';
-import { LaunchedProcess } from '../launch/process.ts';
-import { SERVER_FLAGS } from '../launch/v8-flags.ts';
-import { STOP_TIMEOUT_MS, TANDEM, withoutTestVariables } from './launch-tandem.ts';
+import type { LaunchedProcess } from '../launch/process.ts';
+import { serve } from './launch-tandem.ts';
 
 export interface AlertsPeerOptions {
   /** The text of `alertmanager.yml`. */
@@ -32,31 +31,17 @@ export interface AlertsPeer {
 
 /** Starts `tandem alerts` on a free port of the loopback, and waits until it says that it listens. */
 export async function launchAlerts(options: AlertsPeerOptions): Promise<AlertsPeer> {
-  const { name = 'alerts', dir, config, flags = [] } = options;
-  const port = await freePort();
-  const url = `http://127.0.0.1:${port}`;
+  const { name = 'alerts', dir, config } = options;
   const configFile = join(dir, `${name}.yml`);
   const clusterAddress = `127.0.0.1:${await freePort()}`;
   await writeFile(configFile, config);
-  const launched = new LaunchedProcess({
-    name: `tandem-alerts-${name}`,
-    command: process.execPath,
-    args: [
-      ...SERVER_FLAGS,
-      options.script ?? TANDEM,
-      'alerts',
-      `--config.file=${configFile}`,
-      `--storage.path=${join(dir, 'data')}`,
-      `--web.listen-address=127.0.0.1:${port}`,
-      `--cluster.listen-address=${clusterAddress}`,
-      `--cluster.peer-name=${name}`,
-      ...flags,
-    ],
-    cwd: dir,
-    env: { ...withoutTestVariables(), ...options.env },
-    stopTimeoutMs: STOP_TIMEOUT_MS,
-    ready: ({ output }) => output.sinceMark.includes('msg="Listening on"'),
-  });
-  await launched.start();
-  return { process: launched, url, configFile, clusterAddress };
+  const ready = ({ output }: LaunchedProcess): boolean => output.sinceMark.includes('msg="Listening on"');
+  const { process, url } = await serve({ ...options, command: 'alerts', name: `alerts-${name}`, ready }, (address) => [
+    `--config.file=${configFile}`,
+    `--storage.path=${join(dir, 'data')}`,
+    `--web.listen-address=${address}`,
+    `--cluster.listen-address=${clusterAddress}`,
+    `--cluster.peer-name=${name}`,
+  ]);
+  return { process, url, configFile, clusterAddress };
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import { freePort, httpOk } from '../launch/ports.ts';
-import { type Exit, LaunchedProcess, runToEnd } from '../launch/process.ts';
+import { type Exit, launch, type LaunchedProcess, type LaunchOptions, runToEnd } from '../launch/process.ts';
 import { tempDir, type TempDir } from '../launch/temp-dir.ts';
 import { SERVER_FLAGS } from '../launch/v8-flags.ts';
 
@@ -45,66 +45,46 @@ export interface TandemPeer {
 }
 
 /** Starts `tandem <command>` on a free port of the loopback. */
-export async function launchTandem(options: TandemOptions): Promise<TandemPeer> {
-  const { authorization } = options;
-  const own: TempDir | undefined = options.dir === undefined ? tempDir('tandem') : undefined;
-  const dir = options.dir ?? own?.path ?? '.';
-  const port = await freePort();
-  const url = `http://127.0.0.1:${port}`;
-  const name = options.name ?? options.command;
-  const file = join(dir, `${name}.yaml`);
-  await writeFile(file, options.config);
-  const path = (options.untilReady ?? true) ? '/-/ready' : '/-/healthy';
-  const launched = new LaunchedProcess({
-    name: `tandem-${name}`,
-    command: process.execPath,
-    runWith: options.runWith,
-    args: [
-      ...SERVER_FLAGS,
-      options.script ?? TANDEM,
-      options.command,
-      `--config.file=${file}`,
-      `--web.listen-address=127.0.0.1:${port}`,
-      ...(options.flags ?? []),
-    ],
-    cwd: dir,
-    env: { ...withoutTestVariables(), ...options.env },
-    stopTimeoutMs: STOP_TIMEOUT_MS,
-    ready: () => httpOk(`${url}${path}`, authorization === undefined ? {} : { authorization }),
+export function launchTandem(options: TandemOptions): Promise<TandemPeer> {
+  return serve(options, async (address, dir) => {
+    const file = join(dir, `${options.name ?? options.command}.yaml`);
+    await writeFile(file, options.config);
+    return [`--config.file=${file}`, `--web.listen-address=${address}`];
   });
-  await launched.start();
-  return {
-    process: launched,
-    url,
-    dir,
-    stop: async () => {
-      const exit = await launched.stop();
-      await own?.remove();
-      return exit;
-    },
-  };
 }
 
 /** Starts `tandem sink`, a target that checks what it is sent; its findings are at `url` + `/report`. */
-export async function launchSink(): Promise<TandemPeer> {
-  const own = tempDir('tandem-sink');
-  const port = await freePort();
-  const url = `http://127.0.0.1:${port}`;
-  const launched = new LaunchedProcess({
-    name: 'tandem-sink',
+export function launchSink(): Promise<TandemPeer> {
+  return serve({ command: 'sink' }, (address) => [`--listen-address=${address}`]);
+}
+
+/** @param prepare writes the command's files, and returns the flags for them and for its address */
+export async function serve(
+  options: Omit<TandemOptions, 'config'> & Pick<LaunchOptions, 'ready'>,
+  prepare: (address: string, dir: string) => Promise<readonly string[]> | readonly string[],
+): Promise<TandemPeer> {
+  const { command, name = command, script = TANDEM, flags = [], untilReady = true, authorization } = options;
+  const own: TempDir | undefined = options.dir === undefined ? tempDir('tandem') : undefined;
+  const dir = options.dir ?? own?.path ?? '.';
+  const address = `127.0.0.1:${await freePort()}`;
+  const url = `http://${address}`;
+  const probe = `${url}/-/${untilReady ? 'ready' : 'healthy'}`;
+  const launched = await launch({
+    name: `tandem-${name}`,
     command: process.execPath,
-    args: [...SERVER_FLAGS, TANDEM, 'sink', `--listen-address=127.0.0.1:${port}`],
-    cwd: own.path,
-    env: withoutTestVariables(),
-    ready: () => httpOk(`${url}/-/ready`),
+    runWith: options.runWith,
+    args: [...SERVER_FLAGS, script, command, ...(await prepare(address, dir)), ...flags],
+    cwd: dir,
+    env: { ...withoutTestVariables(), ...options.env },
+    stopTimeoutMs: STOP_TIMEOUT_MS,
+    ready: options.ready ?? (() => httpOk(probe, authorization === undefined ? {} : { authorization })),
   });
-  await launched.start();
   const stop = async (): Promise<Exit> => {
     const exit = await launched.stop();
-    await own.remove();
+    await own?.remove();
     return exit;
   };
-  return { process: launched, url, dir: own.path, stop };
+  return { process: launched, url, dir, stop };
 }
 
 /** Runs a command of Tandem to its end: `runTandem(['check', 'config', 'tandem.yaml'])`. */

@@ -26,7 +26,7 @@ beforeAll(async () => {
   mutual = await Receiver.listen({ tls: { ...tls, ca, requestCert: true, rejectUnauthorized: true } });
 });
 afterAll(async () => {
-  await Promise.all([proxy, plain, secure, mutual].map((server) => server.close()));
+  await Promise.all([proxy.stop(), ...[plain, secure, mutual].map((server) => server.close())]);
   await folder.remove();
 });
 afterEach(async () => {
@@ -145,7 +145,7 @@ describe('a proxy', () => {
     await expect(sendBy(to(plain, by))).resolves.toMatchObject({ outcome: 'sent' });
     expect(safe.asked.map(({ method }) => method)).toEqual(['CONNECT', 'CONNECT']);
     await closeAll();
-    await safe.close();
+    await safe.stop();
   });
 
   it("error is not mistaken for the receiver's response", async () => {

@@ -237,7 +237,7 @@ describe.each([
 describe('a proxy', () => {
   it('tunnels HTTP/2, and alone gets its credentials and headers', async () => {
     const [proxy, secure] = await Promise.all([HttpProxy.listen(), serve({})]);
-    cleanups.push(() => proxy.close());
+    cleanups.push(() => proxy.stop());
     const keys = `proxy_url: "http://u:p@${proxy.address}", proxy_connect_header: { Proxy-Key: [k] }`;
     expect(await target(`${keys}, enable_http2: true, ${TRUST}`, secure.url)()).toEqual(DELIVERED);
     expect(proxy.asked).toMatchObject([
