@@ -25,7 +25,7 @@ async function setUpDialing(): Promise<void> {
 
 async function runAlerts(): Promise<void> {
   const [{ runAlerts: run }] = await Promise.all([import('./commands/alerts/command.ts'), setUpDialing()]);
-  process.exitCode = await run(argv, async () => (await import('./console/routes.ts')).alertsConsoleRoutes);
+  process.exitCode = await run(argv);
 }
 
 async function runProgram(): Promise<void> {

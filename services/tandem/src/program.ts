@@ -29,8 +29,8 @@ export function createProgram(): Command {
       throw error;
     });
   program.commandsGroup('Advanced: run and set up');
-  addServiceCommands(program, async () => (await import('./console/routes.ts')).consoleRoutes);
-  addAlertsCommand(program, async () => (await import('./console/routes.ts')).alertsConsoleRoutes);
+  addServiceCommands(program);
+  addAlertsCommand(program);
   program.commandsGroup('Advanced: the log and its samples');
   addOperations(program, OPERATIONS, async () => (await import('./commands/hosting.ts')).HOSTING);
   program.commandsGroup('Advanced: run and set up');

@@ -8,14 +8,11 @@ import type { Context, Options } from './keep-looking.ts';
  * Writes findings to the process' log. The process that leads reads the state of the whole installation, and every
  * other one judges only its own report, so the reads do not grow with the number of instances.
  */
-export function findingsInLog(options: Options): Component & { follow(context: Context): void } {
+export function findingsInLog(context: Context, options: Options): Component {
   const stopped = new AbortController();
-  let context: Context | undefined;
   return {
     name: 'findings',
-    follow: (given) => void (context = given),
     start: () => {
-      if (context === undefined) return;
       run(context, options, AbortSignal.any([stopped.signal, context.stopping])).catch((error: unknown) =>
         options.logger.error({ error }, 'cannot look for problems'),
       );

@@ -4,3 +4,4 @@ export { clusterLabelsOf, perClusterAsIn, type RuleConfig, ruleConfigOf } from '
 export { rulePacker, unpackRules } from './packed-rules.ts';
 export { tenantLabelling } from './tenant-labelling.ts';
 export { type StoreSource, storeSourceOf } from './store-source.ts';
+export { RulesApi } from './rules-api.ts';

@@ -9,24 +9,21 @@ import { rulesHandlers } from '@tandem/rollup/admin';
 import { printConfig } from '@tandem/runtime/config';
 
 import { OPERATIONS } from '../catalogue.ts';
-import { adminContext } from '../operations/context.ts';
+import type { ProcessContext } from '../process/context.ts';
 import { tandemSchema } from '../setup/config/schema.ts';
 import { forwardSettings } from '../setup/config/service-settings.ts';
 import { installationOf } from '../setup/installation.ts';
 import { describeVersion } from '../version.ts';
-import type { ConsoleContext } from './context.ts';
 
-export function allHandlers(context: ConsoleContext): Handlers<Omit<Views, 'session'>, Actions> {
-  const admin = adminContext(context);
-  const pairs = pairsHandlers(admin);
+export function allHandlers(context: ProcessContext): Handlers<Omit<Views, 'session'>, Actions> {
+  const pairs = pairsHandlers(context);
   const alerts = alertsHandlers(context, alertsClientOf(context));
-  const rules = rulesHandlers({ ...context, ...admin });
+  const rules = rulesHandlers(context);
   const forward = { ...context, forwardSettings: () => forwardSettings(context.config()) };
   const openRejects = openRejectsOf(forward);
   const rejects = rejectsHandlers(forward, openRejects);
   const doctor = doctorHandlers({
     ...context,
-    ...admin,
     installation: () => installationOf(context.config()),
     configuration: () => ({
       yaml: printConfig(tandemSchema, context.config()),

@@ -1,6 +1,7 @@
 import { type ConsoleAccess, consoleLimits } from '@tandem/access';
 import { CommandExit } from '@tandem/admin/command-exit';
 import type { Caller } from '@tandem/admin/console/handlers';
+import { json } from '@tandem/admin/json-response';
 import { Refused } from '@tandem/admin/refused';
 import type { Refusal } from '@tandem/api/common';
 import type { Session } from '@tandem/api/session';
@@ -11,7 +12,6 @@ import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
 import { z } from 'zod';
 
 import type { AlertsContext } from '../process/context.ts';
-import { json } from '../process/json-response.ts';
 import { viewEvents } from './events.ts';
 
 /** Each open page has one stream, with a few views. */

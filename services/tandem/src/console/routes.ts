@@ -1,14 +1,13 @@
 import { readFile } from 'node:fs/promises';
 
 import { type ConsoleAccess, consoleLimits, isCrossSite } from '@tandem/access';
+import { json } from '@tandem/admin/json-response';
 import { localTransport } from '@tandem/alerts/transport';
 import type { Scope } from '@tandem/api/session';
 import type { Handler, HttpRequest, Route } from '@tandem/runtime/server';
 
-import type { AlertsContext, ConsoleSite } from '../process/context.ts';
-import { json } from '../process/json-response.ts';
+import type { AlertsContext, ConsoleSite, ProcessContext } from '../process/context.ts';
 import type { ConsoleApi, NamedHandlers } from './api.ts';
-import type { ConsoleContext } from './context.ts';
 
 /** The page may use only its own files, and no other page may frame it. These win over `web.config_file`. */
 const HEADERS = {
@@ -47,7 +46,7 @@ interface Offer {
  * Returns the console's routes. If the process runs alerts, those to whom the console is closed still get the pages
  * about alerts, because notifications link to them.
  */
-export function consoleRoutes(context: ConsoleContext): readonly Route[] {
+export function consoleRoutes(context: ProcessContext): readonly Route[] {
   const config = context.config();
   const load = async (): Promise<NamedHandlers> => (await import('./all-handlers.ts')).allHandlers(context);
   const whole = config.console.mode === 'disabled' ? [] : [offer('all', context, config, load)];

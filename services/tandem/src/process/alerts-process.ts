@@ -1,11 +1,9 @@
-import { setMaxListeners } from 'node:events';
-
 import { guardEntrance, openWebSecurity, refusingForgedPosts, reportExposure } from '@tandem/access';
 import { defined } from '@tandem/admin/defined';
 import type { AlertsCommandLine } from '@tandem/alerts/flags';
 import { ALERTS_TOPICS, alertsReloadRoute, createAlertsParts, optionsFromFlags } from '@tandem/alerts/start';
-import { topicName, topicSettings, type TopicSettings } from '@tandem/log';
-import { onStop } from '@tandem/runtime/lifecycle';
+import { topicName, type TopicSettings, topicSettings } from '@tandem/log';
+import type { Route } from '@tandem/runtime/server';
 import type { RootLogger } from '@tandem/runtime/telemetry';
 import { topicOptions } from '@tandem/topics/setup';
 
@@ -13,7 +11,7 @@ import type { AlertsTandemConfig } from '../setup/config/alerts-config.ts';
 import type { LogConfig } from '../setup/log/drivers.ts';
 import { PASSWORD_WORKER } from '../setup/security.ts';
 import { assembleProcess, processBasics, type TandemProcess } from './assemble.ts';
-import type { AlertsConsole } from './context.ts';
+import type { AlertsContext, ConsoleSite } from './context.ts';
 
 /** The deadlines for the whole shutdown and for in-flight requests. Alertmanager stops within 5 s. */
 const STOP_MS = 4800;
@@ -29,7 +27,7 @@ export async function composeAlertsProcess(
   commandLine: AlertsCommandLine,
   config: AlertsTandemConfig,
   logger: RootLogger,
-  consoleRoutes: AlertsConsole,
+  consoleRoutes: (context: AlertsContext, site: ConsoleSite) => readonly Route[],
 ): Promise<TandemProcess> {
   const { values: flags } = commandLine;
   const { web, ingest } = config;
@@ -44,17 +42,14 @@ export async function composeAlertsProcess(
   });
   const access = { web: web ?? {}, ingest: ingest ?? { credentials: [], tenant_header: '' } };
   const entrance = guardEntrance({ ...web, external_url: externalUrl, routePrefix }, security, logger);
-  const options = { ...processBasics(logger), config, services: ['alerts'] };
+  const options = { ...processBasics(logger), config, services: ['alerts'], routePrefix };
   const { version, metrics } = options;
-  return assembleProcess(options, async (log, { readiness }) => {
+  return assembleProcess(options, async ({ log, health: { readiness }, stopping }) => {
     const host = { ...options, log, readiness, isTls: security?.tls !== undefined };
     const { dependencies, service, routes, files, reload } = await createAlertsParts(alerts, host);
     const hasDefaultCors = (flags['web.cors.origin'] ?? config.alerts.cors_origin) === undefined;
     reportExposure({ web, security, hasDefaultCors }, metrics, logger);
-    const stopping = new AbortController();
-    // Each open page listens to it.
-    setMaxListeners(Infinity, stopping.signal);
-    const context = { log, config: () => config, localRoutes: routes, version, stopping: stopping.signal };
+    const context = { log, config: () => config, localRoutes: routes, version, stopping };
     const ofConsole = consoleRoutes(
       { ...context, logger: logger.child({ component: 'console' }), now: Date.now },
       { access, externalUrl, routePrefix },
@@ -65,15 +60,13 @@ export async function composeAlertsProcess(
         additionalAddresses,
         sendersAddress: web?.senders_listen_address,
         listeningMessage: 'Listening on',
-        routePrefix,
+        routes: [refusingForgedPosts(alertsReloadRoute(routePrefix, reload), externalUrl), ...ofConsole, ...routes],
         logger,
         stopDeadlineMs: REQUESTS_STOP_MS,
         ...defined({ security: entrance }),
       },
-      routes: () => [refusingForgedPosts(alertsReloadRoute(routePrefix, reload), externalUrl), ...ofConsole, ...routes],
       reported: { config: () => config },
       gate: { topics: alertsTopicSettings(config) },
-      afterServer: [onStop('console', () => stopping.abort())],
       failOpen: [...dependencies, service],
       drainDeadlineMs: STOP_MS,
       reloadables: [{ files, reload }],

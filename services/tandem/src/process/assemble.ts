@@ -1,20 +1,21 @@
 import { randomBytes } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
 import { hostname } from 'node:os';
 
 import { defined } from '@tandem/admin/defined';
 import type { OwnReports } from '@tandem/admin/status/instance-reader';
+import { Reporter, type ReporterOptions } from '@tandem/admin/status/reporter';
 import { REPORTED } from '@tandem/doctor/process';
 import type { Log, LogLayout, RepartitionedLog } from '@tandem/log';
 import type { Needs } from '@tandem/log/embedded';
 import { App, type Component, onStop } from '@tandem/runtime/lifecycle';
-import { createServer, type HttpServer, type Route, type ServerOptions } from '@tandem/runtime/server';
+import { createServer, type HttpServer, type ServerOptions } from '@tandem/runtime/server';
 import { createMetrics, type Metrics, type RootLogger } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../setup/config/schema.ts';
 import { instancesTopicOf, type LogConfig, openLog } from '../setup/log/drivers.ts';
 import { LogHealth } from '../setup/log/health.ts';
 import { behindGate, streamGate, type StreamGateOptions } from '../setup/log/stream-gate.ts';
-import { Reporter, type ReporterOptions } from '../setup/status/reporter.ts';
 import { VERSION } from '../version.ts';
 import { autoReload, type Reloadable } from './auto-reload.ts';
 
@@ -36,22 +37,31 @@ interface AssemblyOptions extends ProcessBasics {
   readonly config: LogConfig & Partial<Pick<TandemConfig, 'reload'>>;
   /** The names under which the process reports. */
   readonly services: readonly string[];
+  /** Either empty or a path such as `/alerts`. */
+  readonly routePrefix?: string;
   readonly onLayout?: (layout: LogLayout) => void;
   /** By default nothing is freed early, and a log that is full of samples still takes this process' records. */
   readonly needs?: Needs;
 }
 
+/** What every process has before its services are built. */
+export interface ProcessCore {
+  readonly log: RepartitionedLog;
+  readonly health: LogHealth;
+  /** It has no report before the process has started. */
+  readonly ownReports: OwnReports;
+  /** Aborts before the server waits for its requests. */
+  readonly stopping: AbortSignal;
+}
+
 /** What distinguishes one process from another. Each list of components is in start order. */
 export interface ProcessParts {
-  readonly server: Omit<ServerOptions, 'routes' | 'metrics'>;
-  readonly routes: (ownReports: OwnReports) => readonly Route[];
+  readonly server: Omit<ServerOptions, 'routePrefix' | 'metrics'>;
   readonly reported: Pick<ReporterOptions, 'config' | 'rules'>;
   /** The topics that must be in order before `components` start. */
   readonly gate: Pick<StreamGateOptions, 'topics' | 'clustersTopic'>;
   /** Components that request handlers use. They stop after the server's last response. */
   readonly beforeServer?: readonly Component[];
-  /** Components that stop before the server waits for its requests. */
-  readonly afterServer?: readonly Component[];
   /** Components that also work while the log is unavailable. */
   readonly failOpen: readonly Component[];
   /** Components that start once the log is available. */
@@ -76,13 +86,13 @@ export interface TandemProcess {
  */
 export async function assembleProcess(
   options: AssemblyOptions,
-  build: (log: RepartitionedLog, health: LogHealth) => Promise<ProcessParts>,
+  build: (core: ProcessCore) => Promise<ProcessParts>,
 ): Promise<TandemProcess> {
   const { config, logger, metrics, onLayout, needs = () => undefined } = options;
   const health = new LogHealth(metrics);
   const log = await openLog(config, logger.child({ component: 'log' }), defined({ onLayout, health, needs }));
   try {
-    return { ...assembleOn(log, await build(log, health), options), health };
+    return await assembleOn(log, health, options, build);
   } catch (error) {
     // An open log keeps the process alive.
     await log.close();
@@ -90,29 +100,34 @@ export async function assembleProcess(
   }
 }
 
-function assembleOn(log: Log, parts: ProcessParts, options: AssemblyOptions): Omit<TandemProcess, 'health'> {
-  const { config, services, instance, version, logger, metrics } = options;
-  const { beforeServer = [], afterServer = [], failOpen, components = [], drainDeadlineMs, reloadables } = parts;
-  const pollIntervalMs = config.reload?.poll_interval ?? 0;
-  const reporter = new Reporter({
-    ...parts.reported,
+async function assembleOn(
+  log: RepartitionedLog,
+  health: LogHealth,
+  options: AssemblyOptions,
+  build: (core: ProcessCore) => Promise<ProcessParts>,
+): Promise<TandemProcess> {
+  const { config, services, routePrefix = '', instance, version, logger, metrics } = options;
+  const stopping = new AbortController();
+  // Each open page and each reader of a topic listens to it.
+  setMaxListeners(Infinity, stopping.signal);
+  const reporter: Reporter = new Reporter({
+    config: () => parts.reported.config(),
+    rules: async () => parts.reported.rules?.(),
     id: instance,
     services,
     version,
     server: () => server,
-    routePrefix: parts.server.routePrefix ?? '',
+    routePrefix,
     topic: instancesTopicOf(config, log),
     metrics,
     reported: REPORTED,
     logger: logger.child({ component: 'status' }),
     now: Date.now,
   });
-  const server: HttpServer = createServer({
-    ...parts.server,
-    routes: parts.routes(reporter),
-    metrics,
-    reportsMisdirectedWrites: true,
-  });
+  const parts = await build({ log, health, ownReports: reporter, stopping: stopping.signal });
+  const { beforeServer = [], failOpen, components = [], drainDeadlineMs, reloadables } = parts;
+  const pollIntervalMs = config.reload?.poll_interval ?? 0;
+  const server: HttpServer = createServer({ ...parts.server, routePrefix, metrics, reportsMisdirectedWrites: true });
   const createTopics = config.stream.driver === 'embedded';
   const gate = streamGate({ ...parts.gate, log, createTopics, logger: logger.child({ component: 'log' }) });
   const app = new App({
@@ -120,7 +135,7 @@ function assembleOn(log: Log, parts: ProcessParts, options: AssemblyOptions): Om
       onStop('log', () => log.close()),
       ...beforeServer,
       server,
-      ...afterServer,
+      onStop('console', () => stopping.abort()),
       reporter,
       ...(pollIntervalMs > 0 ? [autoReload(reloadables, pollIntervalMs)] : []),
       // A gate that creates the topics has to go first. That only applies to the embedded log, which is always there.
@@ -134,5 +149,5 @@ function assembleOn(log: Log, parts: ProcessParts, options: AssemblyOptions): Om
   const reload = async (): Promise<void> => {
     await Promise.all(reloadables.map((each) => each.reload()));
   };
-  return { app, server, log, reload };
+  return { app, server, log, health, reload };
 }

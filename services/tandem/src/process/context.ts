@@ -1,12 +1,13 @@
 import type { AccessConfig } from '@tandem/access';
-import type { Route, ServerSecurity } from '@tandem/runtime/server';
+import type { AdminContext } from '@tandem/admin/context';
+import type { ServerSecurity } from '@tandem/runtime/server';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import type { OperationContext } from '../operations/context.ts';
+import type { TandemConfig } from '../setup/config/schema.ts';
 import type { LogConfig } from '../setup/log/drivers.ts';
 
 /** What a running process offers to the console. */
-export interface ProcessContext extends OperationContext {
+export interface ProcessContext extends AdminContext<TandemConfig> {
   /** Returns the keys whose new values need a restart. */
   readonly awaitingRestart: () => readonly string[];
   /** Decides who may use a route, if the server has users or tenant credentials. */
@@ -15,7 +16,7 @@ export interface ProcessContext extends OperationContext {
 }
 
 /** What the console's pages about alerts need. `tandem alerts` has no more, because it loads no full configuration. */
-export interface AlertsContext extends Omit<ProcessContext, 'config' | 'awaitingRestart'> {
+export interface AlertsContext extends Omit<ProcessContext, 'config' | 'instances' | 'awaitingRestart'> {
   readonly config: () => LogConfig;
 }
 
@@ -26,6 +27,3 @@ export interface ConsoleSite {
   /** Either empty or a path such as `/alerts`. */
   readonly routePrefix: string;
 }
-
-/** Makes the routes of the console that `tandem alerts` serves. */
-export type AlertsConsole = (context: AlertsContext, site: ConsoleSite) => readonly Route[];

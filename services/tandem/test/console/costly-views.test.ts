@@ -6,7 +6,7 @@ import { alertsClientOf, alertsHandlers } from '@tandem/alerts/admin';
 import { rejectsHandlers } from '@tandem/forward/admin';
 import type { ReadRequest } from '@tandem/log';
 
-import type { ConsoleContext } from '../../src/console/context.ts';
+import type { ProcessContext } from '../../src/process/context.ts';
 import { loadConfig } from '../../src/setup/config/load.ts';
 import { forwardSettings } from '../../src/setup/config/service-settings.ts';
 
@@ -28,12 +28,12 @@ function stalledLog() {
 }
 
 const VIEWS = {
-  reject: (context: ConsoleContext) =>
+  reject: (context: ProcessContext) =>
     [
       rejectsHandlers({ ...context, forwardSettings: () => forwardSettings(context.config()) }).views.reject,
       'id=0-0',
     ] as const,
-  whyTold: (context: ConsoleContext) =>
+  whyTold: (context: ProcessContext) =>
     [alertsHandlers(context, alertsClientOf(context)).views.whyTold, 'filter=a%3Db'] as const,
 };
 
@@ -41,7 +41,7 @@ test.each(['reject', 'whyTold'] as const)('%s reads for two callers at most, and
   const { config } = loadConfig([]);
   const { log, begun } = stalledLog();
   const context = { log, config: () => config, now: Date.now, localRoutes: [], stopping: new AbortController().signal };
-  const [view, query] = VIEWS[name](context as unknown as ConsoleContext);
+  const [view, query] = VIEWS[name](context as unknown as ProcessContext);
   const ask = async (signal: AbortSignal): Promise<unknown> => {
     const caller: Caller = { user: null, maySteer: false, request: { headers: {}, remoteAddress: '', signal } };
     return view(new URLSearchParams(query), caller);

@@ -1,10 +1,8 @@
 import type { TandemCommand } from '@tandem/admin/command/tandem-command';
 import { formatShortHelp } from '@tandem/alerts/help';
 
-import type { AlertsConsole } from '../../process/context.ts';
-
 /** Passes all flags, including --help, to the Alertmanager-compatible parser. */
-export function addAlertsCommand(program: TandemCommand, loadConsole: () => Promise<AlertsConsole>): void {
+export function addAlertsCommand(program: TandemCommand): void {
   const alerts = program
     .enablePositionalOptions()
     .command('alerts')
@@ -13,9 +11,6 @@ export function addAlertsCommand(program: TandemCommand, loadConsole: () => Prom
     .allowUnknownOption()
     .allowExcessArguments()
     .helpOption(false)
-    .runs(async () => {
-      const { runAlerts } = await import('./command.ts');
-      return (argv) => runAlerts(argv, loadConsole);
-    });
+    .runs(async () => (await import('./command.ts')).runAlerts);
   alerts.helpInformation = formatShortHelp;
 }

@@ -6,7 +6,6 @@ import { describeError } from '@tandem/runtime/errors';
 import { EXIT_CODES, type HostProcess, logProcessWarnings, runUntilSignal } from '@tandem/runtime/lifecycle';
 import { createLogger, type RootLogger } from '@tandem/runtime/telemetry';
 
-import type { AlertsConsole } from '../../process/context.ts';
 import { type AlertsTandemConfig, alertsTandemConfig } from '../../setup/config/alerts-config.ts';
 import { VERSION } from '../../version.ts';
 
@@ -23,10 +22,10 @@ const ANSWERS = {
  * Runs `tandem alerts` until SIGTERM or SIGINT. The exit codes are Alertmanager's: 0 after a requested shutdown and 1
  * for any failure, including invalid flags and configuration.
  */
-export async function runAlerts(argv: readonly string[], loadConsole: () => Promise<AlertsConsole>): Promise<number> {
+export async function runAlerts(argv: readonly string[]): Promise<number> {
   const isPrefixedSwitch = await tandemSwitches(argv);
   const outcome = parseFlags(argv, { flags: ALERT_FLAGS, prefix: TANDEM_PREFIX, isPrefixedSwitch });
-  if (outcome.kind === 'parsed') return run(outcome.flags, loadConsole);
+  if (outcome.kind === 'parsed') return run(outcome.flags);
   if (outcome.kind === 'refused') {
     process.stderr.write(`${NAME}: error: ${outcome.error}, try --help\n`);
     return EXIT_CODES.failed;
@@ -41,19 +40,19 @@ export async function runAlerts(argv: readonly string[], loadConsole: () => Prom
  */
 const HEAP_GROWTH = '--heap-growing-percent=50';
 
-async function run(commandLine: AlertsCommandLine, loadConsole: () => Promise<AlertsConsole>): Promise<number> {
+async function run(commandLine: AlertsCommandLine): Promise<number> {
   const { values } = commandLine;
   const logger = createLogger({ level: values['log.level'], format: values['log.format'], style: 'slog' });
   logProcessWarnings(logger);
   logger.info({ version: VERSION, node: process.version, pid: process.pid }, 'Starting Tandem alerts');
   logIgnoredFlags(commandLine, logger);
   try {
-    const [{ composeAlertsProcess }, console] = await Promise.all([
+    const [{ composeAlertsProcess }, { alertsConsoleRoutes }] = await Promise.all([
       import('../../process/alerts-process.ts'),
-      loadConsole(),
+      import('../../console/routes.ts'),
     ]);
     const config = await tandemConfig(commandLine, logger);
-    const { app, reload } = await composeAlertsProcess(commandLine, config, logger, console);
+    const { app, reload } = await composeAlertsProcess(commandLine, config, logger, alertsConsoleRoutes);
     // Changing a flag makes V8 reject Node's cached code, so this comes after the imports.
     setFlagsFromString(HEAP_GROWTH);
     return await runUntilSignal(app, { logger, reload, host: UPSTREAM_EXITS });

@@ -1,6 +1,6 @@
 import type { TandemCommand } from '@tandem/admin/command/tandem-command';
 
-import type { ProcessOptions, ServiceName } from '../../process/pipeline/service-parts.ts';
+import type { ServiceName } from '../../process/pipeline/service-parts.ts';
 
 interface ServiceCommand {
   readonly name: string;
@@ -52,10 +52,7 @@ const SERVICE_COMMANDS: readonly ServiceCommand[] = [
 ];
 
 /** Adds `up` and the commands that run one service. */
-export function addServiceCommands(
-  program: TandemCommand,
-  loadConsole: () => Promise<ProcessOptions['console']>,
-): void {
+export function addServiceCommands(program: TandemCommand): void {
   for (const { name, summary, services, port, hasConsole = false } of SERVICE_COMMANDS) {
     program
       .command(name)
@@ -65,7 +62,7 @@ export function addServiceCommands(
       .configured()
       .runs(async () => {
         const { runServices } = await import('./command.ts');
-        const routes = hasConsole ? await loadConsole() : undefined;
+        const routes = hasConsole ? (await import('../../console/routes.ts')).consoleRoutes : undefined;
         return (args) => runServices({ services, defaultPort: port, console: routes }, args);
       });
   }

@@ -4,10 +4,10 @@ import { replicaLabelsOfTenants } from '@tandem/dedup';
 import type { Log } from '@tandem/log';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import type { ProcessOptions } from './service-parts.ts';
+import type { ServiceOptions } from './service-parts.ts';
 
 /** Builds the alerts service for `tandem up`. @throws {TandemError} `TANDEM_ALERTS_CONFIG` if a setting is invalid */
-export function createSharedAlerts(options: ProcessOptions, log: Log, file: string): Promise<AlertsParts> {
+export function createSharedAlerts(options: ServiceOptions, log: Log, file: string): Promise<AlertsParts> {
   const { config, defaultAddress } = options;
   const address = config.web.listen_address ?? defaultAddress;
   return createAlertsParts(optionsFromConfig(config, file, address, labelDrops(config)), { ...options, log });

@@ -1,23 +1,23 @@
-import { setMaxListeners } from 'node:events';
-
 import { guardEntrance, refusingForgedPosts, reportExposure } from '@tandem/access';
 import { defined } from '@tandem/admin/defined';
+import { InstanceReader } from '@tandem/admin/status/instance-reader';
+import type { Instances } from '@tandem/admin/status/instances';
 import { findingsInLog } from '@tandem/doctor/process';
-import { type LogLayout, type RepartitionedLog, topicName } from '@tandem/log';
-import { onStop, type Reloaded, Reloader } from '@tandem/runtime/lifecycle';
+import { type LogLayout, topicName } from '@tandem/log';
+import { type Reloaded, Reloader } from '@tandem/runtime/lifecycle';
 import { type ReloadAnswer, reloadRoute } from '@tandem/runtime/server';
 import { followSpread, layoutWatch } from '@tandem/topics/setup';
 
-import { adminContext, loggedInstances } from '../../operations/context.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
+import { instancesTopicOf } from '../../setup/log/drivers.ts';
 import { needsOf, type Readers } from '../../setup/log/needs.ts';
 import { requiredTopics } from '../../setup/log/window-topics.ts';
 import { securityOf } from '../../setup/security.ts';
-import { OlderReaders } from '../../setup/status/older-readers.ts';
-import { assembleProcess, type ProcessParts, type TandemProcess } from '../assemble.ts';
+import { assembleProcess, type ProcessCore, type ProcessParts, type TandemProcess } from '../assemble.ts';
 import type { Reloadable } from '../auto-reload.ts';
 import type { ProcessContext } from '../context.ts';
 import { EncodingSwitch } from './encoding-switch.ts';
+import { OlderReaders } from './older-readers.ts';
 import { RunningConfig } from './reload.ts';
 import type { ProcessOptions } from './service-parts.ts';
 import { createServices } from './services.ts';
@@ -35,8 +35,8 @@ export async function composeProcess(options: ProcessOptions): Promise<TandemPro
     readers.layoutVersion = layout.version;
   };
   const readConfig = (): TandemConfig => spread.reloaded(options.readConfig());
-  const assembled = await assembleProcess({ ...options, services, onLayout, needs: needsOf(readers) }, (log) =>
-    pipelineParts(log, { ...options, config, readConfig }, readers),
+  const assembled = await assembleProcess({ ...options, services, onLayout, needs: needsOf(readers) }, (core) =>
+    pipelineParts(core, { ...options, config, readConfig }, readers),
   );
   const { app, server, health } = assembled;
   server.addReadiness('process', () => (app.state === 'running' ? undefined : `the process is ${app.state}`));
@@ -45,15 +45,32 @@ export async function composeProcess(options: ProcessOptions): Promise<TandemPro
   return assembled;
 }
 
-async function pipelineParts(log: RepartitionedLog, options: ProcessOptions, readers: Readers): Promise<ProcessParts> {
+async function pipelineParts(
+  { log, ownReports, stopping }: ProcessCore,
+  options: ProcessOptions,
+  readers: Readers,
+): Promise<ProcessParts> {
   const { config, logger, metrics, version, readConfig, onLayoutChange } = options;
   // This comes first because the services open handles that would keep the process alive if it failed.
   const security = await securityOf(config, logger);
-  const encoding = new EncodingSwitch(metrics, logger.child({ component: 'ingest' }));
+  const reader = new InstanceReader({
+    topic: instancesTopicOf(config, log),
+    own: ownReports,
+    signal: stopping,
+    now: Date.now,
+  });
+  const instances = (): Promise<Instances> => reader.logged();
+  const current = (): TandemConfig => running.current;
+  const sources = { configured: () => current().stream.encoding, instances, readers: new OlderReaders(current) };
+  const encoding = new EncodingSwitch(
+    metrics,
+    logger.child({ component: 'ingest' }),
+    options.services.includes('ingest') ? sources : undefined,
+  );
   const isTls = security?.tls !== undefined;
-  const built = await createServices({ ...options, isTls, encoding: encoding.current }, log);
-  const running = new RunningConfig(config, { ...built, logger, onEncoding: () => encoding.update() });
-  readers.current = () => running.current;
+  const built = await createServices({ ...options, isTls, instances, encoding: encoding.current }, log);
+  const running: RunningConfig = new RunningConfig(config, { ...built, logger, onEncoding: () => encoding.update() });
+  readers.current = current;
   readers.rulesLookbackMs = built.rulesLookbackMs;
   const read = (): Promise<Reloaded> => running.apply(readConfig());
   const reloader = new Reloader({ read, logger: logger.child({ component: 'process' }), metrics, now: Date.now });
@@ -63,18 +80,16 @@ async function pipelineParts(log: RepartitionedLog, options: ProcessOptions, rea
     ...(built.alertsConfig === undefined ? [] : [built.alertsConfig]),
   ];
   const reload = (): Promise<readonly ReloadAnswer[]> => Promise.all(reloadables.map((each) => each.reload()));
-  const stopping = new AbortController();
-  // Each open page and each reader of a topic listens to it.
-  setMaxListeners(Infinity, stopping.signal);
   const context: ProcessContext = {
     log,
-    config: () => running.current,
+    config: current,
+    instances: () => reader.current(),
     awaitingRestart: () => running.awaitingRestart,
     localRoutes: built.routes,
     security,
     logger: logger.child({ component: 'console' }),
     version,
-    stopping: stopping.signal,
+    stopping,
     now: Date.now,
   };
   const watch = onLayoutChange && layoutWatch(log, onLayoutChange, logger.child({ component: 'log' }));
@@ -88,13 +103,22 @@ async function pipelineParts(log: RepartitionedLog, options: ProcessOptions, rea
     const hasDefaultCors = hasAlerts && config.alerts.cors_origin === undefined;
     reportExposure({ web: config.web, security, hasDefaultCors }, metrics, webLogger);
   }
-  const findings = findingsInLog({
-    ...built,
-    services: options.services,
-    logger: logger.child({ component: 'findings' }),
-  });
+  const findings = findingsInLog(
+    { ...context, ownReports },
+    {
+      ...built,
+      services: options.services,
+      logger: logger.child({ component: 'findings' }),
+    },
+  );
+  const ofConsole = options.console?.(context) ?? [];
+  // The alerts API, whose routes take any method, accepts only JSON and has its own rules for other origins.
+  const routes = [...ofConsole, ...built.routes, reloadRoute({ enabled: config.web.enable_lifecycle, reload })].map(
+    (route) => (route.method === 'POST' ? refusingForgedPosts(route, config.web.external_url) : route),
+  );
   return {
     server: {
+      routes,
       listenAddress: config.web.listen_address ?? options.defaultAddress,
       sendersAddress,
       readiness: { log: () => log.ping().then(() => undefined, messageOf), ...built.readiness },
@@ -103,24 +127,9 @@ async function pipelineParts(log: RepartitionedLog, options: ProcessOptions, rea
       maxBytesInFlight: config.ingest.max_inflight_size,
       ...defined({ security: entrance }),
     },
-    routes: (ownReports) => {
-      findings.follow({ ...adminContext({ ...context, ownReports }), ownReports });
-      built.follow({ ...context, ownReports });
-      if (options.services.includes('ingest')) {
-        const instances = (): ReturnType<typeof loggedInstances> => loggedInstances({ ...context, ownReports });
-        const readers = new OlderReaders(context.config);
-        encoding.follow({ configured: () => running.current.stream.encoding, instances, readers });
-      }
-      const ofConsole = options.console?.({ ...context, ownReports }) ?? [];
-      // The alerts API, whose routes take any method, accepts only JSON and has its own rules for other origins.
-      return [...ofConsole, ...built.routes, reloadRoute({ enabled: config.web.enable_lifecycle, reload })].map(
-        (route) => (route.method === 'POST' ? refusingForgedPosts(route, config.web.external_url) : route),
-      );
-    },
     reported: { config: context.config, rules: built.packedRules },
     gate: { topics: requiredTopics(config), clustersTopic: topicName(config.stream.kafka.topic_prefix, 'clusters') },
     beforeServer: built.beforeServer,
-    afterServer: [onStop('console', () => stopping.abort())],
     failOpen: built.failOpen,
     components: [...(watch === undefined ? [] : [watch]), ...built.components, encoding, findings],
     reloadables,

@@ -4,7 +4,7 @@ import type { Component } from '@tandem/runtime/lifecycle';
 import { gauge, type Instruments, type Logger, type Metrics } from '@tandem/runtime/telemetry';
 import { runWithin, sleep } from '@tandem/runtime/time';
 
-import type { OlderReaders } from '../../setup/status/older-readers.ts';
+import type { OlderReaders } from './older-readers.ts';
 
 export const ENCODING_METRICS = {
   readsCompact: gauge({
@@ -53,22 +53,19 @@ export class EncodingSwitch implements Component {
   readonly #metrics: Instruments<typeof ENCODING_METRICS>;
   readonly #logger: Logger;
   readonly #stopped = new AbortController();
-  #sources: EncodingSources | undefined;
+  readonly #sources: EncodingSources | undefined;
   #current: Encoding = 'snappy';
   #isWatching = false;
 
-  constructor(metrics: Metrics, logger: Logger) {
+  /** @param sources undefined unless the process runs ingest */
+  constructor(metrics: Metrics, logger: Logger, sources: EncodingSources | undefined) {
+    this.#sources = sources;
     this.#metrics = metrics.instruments(ENCODING_METRICS);
     this.#logger = logger;
     this.#metrics.readsCompact.set(1);
   }
 
   readonly current = (): Encoding => this.#current;
-
-  /** Only a process that runs ingest needs sources. */
-  follow(sources: EncodingSources): void {
-    this.#sources = sources;
-  }
 
   start(): Promise<void> {
     return this.update();

@@ -7,7 +7,7 @@ import { tenantLabelling } from '@tandem/rollup/setup';
 import { WALL_CLOCK } from '@tandem/runtime/time';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import type { ProcessOptions } from './service-parts.ts';
+import type { ServiceOptions } from './service-parts.ts';
 
 interface NotifierParts {
   readonly notifier: Notifier;
@@ -18,7 +18,7 @@ interface NotifierParts {
 }
 
 /** Builds the sender of the alerts that rules produce. */
-export function createNotifier(options: ProcessOptions, log: RepartitionedLog, rules: ActiveRules): NotifierParts {
+export function createNotifier(options: ServiceOptions, log: RepartitionedLog, rules: ActiveRules): NotifierParts {
   const { logger, metrics, version, services } = options;
   let { config } = options;
   let current = notifierSettings(options);
@@ -52,7 +52,7 @@ export function notifierSettings({
   config,
   defaultAddress,
   isTls = false,
-}: Pick<ProcessOptions, 'config' | 'defaultAddress' | 'isTls'>): NotifierSettings {
+}: Pick<ServiceOptions, 'config' | 'defaultAddress'> & { readonly isTls?: boolean }): NotifierSettings {
   const { rollup, web, ingest, dedup } = config;
   const { alerting } = rollup;
   const own = `${isTls ? 'https' : 'http'}://${hostname()}:${(web.listen_address ?? defaultAddress).port}`;

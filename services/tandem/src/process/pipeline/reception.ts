@@ -6,6 +6,8 @@ interface ReceptionOptions {
   readonly log: Pick<Log, 'isSealed' | 'bounds' | 'partitions'>;
   /** The full name of the topic `samples`. */
   readonly topic: string;
+  /** A process without ingest has to learn from the reports of the others whether one is running. */
+  readonly instances: (() => Promise<Instances>) | undefined;
   /** Unix ms. */
   readonly now: () => number;
 }
@@ -19,7 +21,6 @@ const FLOWING_MS = 60_000;
 export class Reception {
   readonly #options: ReceptionOptions;
   #answer: { readonly atMs: number; readonly isOpen: Promise<boolean> } | undefined;
-  #instances: (() => Promise<Instances>) | undefined;
   /** Reports are optional, so their absence only counts once there have been some. */
   #hasSeenIngest = false;
   #ends: string | undefined;
@@ -27,11 +28,6 @@ export class Reception {
 
   constructor(options: ReceptionOptions) {
     this.#options = options;
-  }
-
-  /** A process without ingest has to learn from the reports of the others whether one is running. */
-  follow(instances: () => Promise<Instances>): void {
-    this.#instances = instances;
   }
 
   isOpen(): Promise<boolean> {
@@ -42,9 +38,9 @@ export class Reception {
   }
 
   async #ask(): Promise<boolean> {
-    const { log, topic, now } = this.#options;
+    const { log, topic, instances, now } = this.#options;
     if (await log.isSealed(topic)) return false;
-    const reports = await this.#instances?.();
+    const reports = await instances?.();
     if (reports === undefined || reports.problem?.kind === 'unusable') return true;
     const ingests = reports.instances.filter(({ report }) => report.services.includes('ingest'));
     this.#hasSeenIngest ||= ingests.length > 0;

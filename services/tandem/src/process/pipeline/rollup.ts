@@ -8,6 +8,7 @@ import {
   rollupSettings,
   ruleConfigOf,
   rulePacker,
+  RulesApi,
   storeSourceOf,
 } from '@tandem/rollup/setup';
 import { TandemError } from '@tandem/runtime/errors';
@@ -20,19 +21,18 @@ import { hasStoredWindows, requireWindowTopics } from '../../setup/log/window-to
 import { RollupThread, type RuleSource } from '../rollup-thread/rollup-thread.ts';
 import { createNotifier } from './notifier.ts';
 import type { Reception } from './reception.ts';
-import { RulesApi } from './rules-api.ts';
-import type { BuiltServices, ProcessOptions } from './service-parts.ts';
+import type { BuiltServices, ServiceOptions } from './service-parts.ts';
 
 /** Reads wait out an outage, but a reload has to be answered. */
 const CHECK_TIMEOUT_MS = 60_000;
 
 /** Builds the rollup service, its notifier and its routes. @throws {CommandExit} 2 if a rule file is invalid */
 export function createRollupParts(
-  options: ProcessOptions,
+  options: ServiceOptions,
   log: RepartitionedLog,
   reception: Reception,
 ): Partial<BuiltServices> {
-  const { config, logger, metrics, instance } = options;
+  const { config, logger, metrics, instance, instances } = options;
   const settings = rollupSettings(config);
   const initial = planRules(config, logger);
   const rules = new ActiveRules(initial.rules);
@@ -63,9 +63,10 @@ export function createRollupParts(
       common.logger.warn({ error }, 'the long windows of earlier rules do not expire');
     }
   });
-  const { reload, ...alerting } = createNotifier(options, log, rules);
+  const { reload, hasAlertsApi, ...alerting } = createNotifier(options, log, rules);
   const { notifier } = alerting;
-  const api = new RulesApi({ ...alerting, instance, report: () => rollup.report() });
+  const gone = hasAlertsApi ? async () => (await import('@tandem/alerts')).gone() : undefined;
+  const api = new RulesApi({ ...alerting, instance, instances, gone, report: () => rollup.report() });
   return {
     components: [windowsGate, notifier, rollup, federation],
     routes: [federation.route, ...api.routes],
@@ -74,7 +75,6 @@ export function createRollupParts(
         (await rollup.readiness()) ?? (notifier.isLoaded ? undefined : 'the alerts of rules are being read'),
       federation: federation.readiness,
     },
-    follow: (context) => api.follow(context),
     onReloaded: reload,
     packedRules: rulePacker(() => api.reported(), Date.now),
     rulesLookbackMs: () => longestLookbackOf(rules.groups),

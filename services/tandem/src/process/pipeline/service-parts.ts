@@ -1,3 +1,4 @@
+import type { Instances } from '@tandem/admin/status/instances';
 import type { Encoding } from '@tandem/remote-write';
 import type { Address } from '@tandem/runtime/config';
 import type { ReadinessCheck, Route } from '@tandem/runtime/server';
@@ -18,10 +19,6 @@ export interface ProcessOptions extends ProcessBasics {
   readonly services: readonly ServiceName[];
   /** Used if `web.listen_address` is not set. */
   readonly defaultAddress: Address;
-  /** Whether the server speaks TLS. It is known once `web.config_file` has been read. */
-  readonly isTls?: boolean;
-  /** Returns the encoding that ingest writes now. */
-  readonly encoding?: () => Encoding;
   /** The file that the configuration was read from, if any. */
   readonly configFile?: string | undefined;
   /** Reads the configuration again from its original sources. @throws {Error} listing every problem */
@@ -30,6 +27,15 @@ export interface ProcessOptions extends ProcessBasics {
   readonly onLayoutChange?: () => void;
   /** Builds the console's routes, if the process serves it. They take the place of a service's route with their path. */
   readonly console?: ((context: ProcessContext) => readonly Route[]) | undefined;
+}
+
+export interface ServiceOptions extends ProcessOptions {
+  /** Whether the server speaks TLS. */
+  readonly isTls: boolean;
+  /** Returns the encoding that ingest writes now. */
+  readonly encoding: () => Encoding;
+  /** Returns the reports in the log, without taking one of this process, which may still be starting. */
+  readonly instances: () => Promise<Instances>;
 }
 
 /** The components, routes and reload hooks that services contribute to a process. */
@@ -41,8 +47,6 @@ export interface BuiltServices extends Required<Pick<ProcessParts, 'beforeServer
   readonly onTenants: (config: TandemConfig) => void;
   /** This is called after every reload, with the configuration in force. */
   readonly onReloaded: (config: TandemConfig) => void;
-  /** Lets the services' routes see the other processes. */
-  readonly follow: (context: ProcessContext) => void;
   /** Whether dedup holds the first partition here, which is true of one process at a time. */
   readonly leads: () => boolean;
   /** Undefined unless the process runs forward. */

@@ -1,4 +1,5 @@
 import { defined } from '@tandem/admin/defined';
+import { json } from '@tandem/admin/json-response';
 import { createDedup, dedupTopics } from '@tandem/dedup';
 import { createForward, targetSettings } from '@tandem/forward';
 import { createIngest } from '@tandem/ingest';
@@ -9,13 +10,11 @@ import { changedKeys } from '@tandem/runtime/config';
 import { type Component, onStop } from '@tandem/runtime/lifecycle';
 import { SYSTEM_CLOCK } from '@tandem/runtime/time';
 
-import { loggedInstances } from '../../operations/context.ts';
+import { destinationsOf } from '../../setup/config/destinations.ts';
 import { dedupSettings, forwardSettings, ingestSettings, tenantSettings } from '../../setup/config/service-settings.ts';
 import { openLeases } from '../../setup/log/drivers.ts';
-import { destinationsOf } from '../../setup/status/destinations.ts';
-import { json } from '../json-response.ts';
 import { Reception } from './reception.ts';
-import type { BuiltServices, ProcessOptions, ServiceName } from './service-parts.ts';
+import type { BuiltServices, ServiceName, ServiceOptions } from './service-parts.ts';
 
 interface Part extends Partial<BuiltServices> {
   /** Starts after all other components. */
@@ -24,7 +23,7 @@ interface Part extends Partial<BuiltServices> {
 
 /** The services start in this order, from the end of the pipeline to its start. */
 const BUILDERS: Readonly<
-  Record<ServiceName, (options: ProcessOptions, log: RepartitionedLog, reception: Reception) => Part | Promise<Part>>
+  Record<ServiceName, (options: ServiceOptions, log: RepartitionedLog, reception: Reception) => Part | Promise<Part>>
 > = {
   alerts,
   forward,
@@ -33,10 +32,11 @@ const BUILDERS: Readonly<
   ingest,
 };
 
-export async function createServices(options: ProcessOptions, log: RepartitionedLog): Promise<BuiltServices> {
+export async function createServices(options: ServiceOptions, log: RepartitionedLog): Promise<BuiltServices> {
   const parts: Part[] = [];
   const { samples: topic } = dedupTopics(options.config.stream.kafka.topic_prefix);
-  const reception = new Reception({ log, topic, now: Date.now });
+  const instances = options.services.includes('ingest') ? undefined : options.instances;
+  const reception = new Reception({ log, topic, instances, now: Date.now });
   for (const name of Object.keys(BUILDERS) as ServiceName[]) {
     if (options.services.includes(name)) parts.push(await BUILDERS[name](options, log, reception));
   }
@@ -55,10 +55,6 @@ export async function createServices(options: ProcessOptions, log: Repartitioned
     onReloaded: (config) => {
       for (const { onReloaded } of parts) onReloaded?.(config);
     },
-    follow: (context) => {
-      if (!options.services.includes('ingest')) reception.follow(() => loggedInstances(context));
-      for (const { follow } of parts) follow?.(context);
-    },
     leads: () => parts.some(({ leads }) => leads?.() === true),
     onTargets: parts.find(({ onTargets }) => onTargets !== undefined)?.onTargets,
     readRules: parts.find(({ readRules }) => readRules !== undefined)?.readRules,
@@ -69,7 +65,7 @@ export async function createServices(options: ProcessOptions, log: Repartitioned
 }
 
 /** Alerts start first so that no other service can delay them. */
-async function alerts(options: ProcessOptions, log: RepartitionedLog): Promise<Part> {
+async function alerts(options: ServiceOptions, log: RepartitionedLog): Promise<Part> {
   const { config_file: file } = options.config.alerts;
   if (file === undefined) return {};
   const { createSharedAlerts, tenantLabelDrops } = await import('./alerts.ts');
@@ -89,7 +85,7 @@ async function alerts(options: ProcessOptions, log: RepartitionedLog): Promise<P
   };
 }
 
-function forward({ config, logger, metrics, version }: ProcessOptions, log: RepartitionedLog): Part {
+function forward({ config, logger, metrics, version }: ServiceOptions, log: RepartitionedLog): Part {
   const service = createForward({
     log,
     groupPrefix: config.stream.kafka.topic_prefix,
@@ -109,13 +105,13 @@ function forward({ config, logger, metrics, version }: ProcessOptions, log: Repa
 }
 
 /** Rollup is imported lazily to keep startup fast for processes without rules. */
-async function rollup(options: ProcessOptions, log: RepartitionedLog, reception: Reception): Promise<Part> {
+async function rollup(options: ServiceOptions, log: RepartitionedLog, reception: Reception): Promise<Part> {
   if (!hasRollups(options.config)) return {};
   const { createRollupParts } = await import('./rollup.ts');
   return createRollupParts(options, log, reception);
 }
 
-async function dedup(options: ProcessOptions, log: RepartitionedLog, reception: Reception): Promise<Part> {
+async function dedup(options: ServiceOptions, log: RepartitionedLog, reception: Reception): Promise<Part> {
   const { config, logger, metrics, instance } = options;
   const leases = await openLeases(config, logger.child({ component: 'lease' }));
   const service = createDedup({
@@ -151,7 +147,7 @@ async function dedup(options: ProcessOptions, log: RepartitionedLog, reception: 
   };
 }
 
-function ingest({ config, logger, metrics, encoding }: ProcessOptions, log: RepartitionedLog): Part {
+function ingest({ config, logger, metrics, encoding }: ServiceOptions, log: RepartitionedLog): Part {
   const { driver, kafka } = config.stream;
   let inForce = config;
   const service = createIngest({
@@ -160,7 +156,7 @@ function ingest({ config, logger, metrics, encoding }: ProcessOptions, log: Repa
     // Kafka's ACLs need not let ingest read `samples`.
     lastTimesTopic: topicName(kafka.topic_prefix, driver === 'kafka' ? 'clusters' : 'samples'),
     settings: ingestSettings(config),
-    ...defined({ encoding }),
+    encoding,
     destinations: () => destinationsOf(inForce),
     logger: logger.child({ component: 'ingest' }),
     metrics,

@@ -22,9 +22,12 @@ afterEach(() => encoding.stop());
 async function after(...states: readonly Partial<World>[]): Promise<string> {
   const metrics = createMetrics({ version: 'test', processMetrics: false });
   let world: World;
-  encoding = new EncodingSwitch(metrics, NO_LOGGER);
   const readers = { find: () => Promise.resolve(world.members), disconnect: () => undefined };
-  encoding.follow({ configured: () => world.configured, instances: () => Promise.resolve(world), readers });
+  encoding = new EncodingSwitch(metrics, NO_LOGGER, {
+    configured: () => world.configured,
+    instances: () => Promise.resolve(world),
+    readers,
+  });
   for (const state of states) {
     world = { configured: 'compact', instances: [NEW], members: [], problem: null, ...state };
     await encoding.update();

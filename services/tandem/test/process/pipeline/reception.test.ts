@@ -14,8 +14,7 @@ test('senders cannot deliver while samples is sealed, or while no ingest reports
   let nowMs = 0;
   let instances: readonly Instance[] = [];
   const reports = () => Promise.resolve({ instances, problem: null, recent: () => [] });
-  const reception = new Reception({ log, topic: 'samples', now: () => nowMs });
-  reception.follow(reports);
+  const reception = new Reception({ log, topic: 'samples', instances: reports, now: () => nowMs });
   const isOpenWith = (...running: Instance[]): Promise<boolean> => {
     instances = running;
     nowMs += 40_000;

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 
+import { destinationsOf } from '../../../src/setup/config/destinations.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
-import { destinationsOf } from '../../../src/setup/status/destinations.ts';
 
 const storeOf = (target: object): string | undefined =>
   destinationsOf(

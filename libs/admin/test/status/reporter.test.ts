@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { LogError } from '@tandem/log';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import { Reporter } from '../../../src/setup/status/reporter.ts';
+import { Reporter } from '../../src/status/reporter.ts';
 
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());

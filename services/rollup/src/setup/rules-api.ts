@@ -1,10 +1,14 @@
-import { type GroupReport, type Notifier, type NotifierSettings, queryRules, withAlerts } from '@tandem/rollup';
-import { unpackRules } from '@tandem/rollup/setup';
-import { combineGroups } from '@tandem/rollup/status';
+import { json } from '@tandem/admin/json-response';
+import type { Instances } from '@tandem/admin/status/instances';
 import type { HttpRequest, HttpResponse, Route } from '@tandem/runtime/server';
 
-import { loggedInstances, type OperationContext } from '../../operations/context.ts';
-import { json } from '../json-response.ts';
+import type { Notifier } from '../notifier/notifier.ts';
+import type { NotifierSettings } from '../notifier/settings.ts';
+import { withAlerts } from '../status/alert-status.ts';
+import { combineGroups } from '../status/combine-reports.ts';
+import { queryRules } from '../status/rules-query.ts';
+import type { GroupReport } from '../status/rules-report.ts';
+import { unpackRules } from './packed-rules.ts';
 
 /** An instance's report has to fit into one record, so it lists only the first alerts of each rule. */
 const REPORTED_ALERTS = 10;
@@ -15,14 +19,14 @@ interface RulesApiOptions {
   readonly notifier: Pick<Notifier, 'board' | 'isLoaded'>;
   readonly settings: () => NotifierSettings;
   readonly instance: string;
-  /** Whether this process also has the API of Alertmanager, in which `/api/v1/alerts` is a removed route. */
-  readonly hasAlertsApi: boolean;
+  readonly instances: () => Promise<Instances>;
+  /** Answers for the API of Alertmanager, if this process has that too. There `/api/v1/alerts` is a removed route. */
+  readonly gone: (() => Promise<HttpResponse>) | undefined;
 }
 
 /** Prometheus' `/api/v1/rules` and `/api/v1/alerts`, for the whole installation. */
 export class RulesApi {
   readonly #options: RulesApiOptions;
-  #context: OperationContext | undefined;
 
   constructor(options: RulesApiOptions) {
     this.#options = options;
@@ -33,11 +37,6 @@ export class RulesApi {
       { method: 'GET', path: '/api/v1/rules', handler: (request) => this.#rules(request) },
       { method: 'GET', path: '/api/v1/alerts', handler: (request) => this.#alerts(request) },
     ];
-  }
-
-  /** From now on the figures include those of other instances. */
-  follow(context: OperationContext): void {
-    this.#context = context;
   }
 
   /** Returns the state of the rules for this instance's report. */
@@ -57,8 +56,8 @@ export class RulesApi {
   }
 
   async #alerts(request: HttpRequest): Promise<HttpResponse> {
-    const { hasAlertsApi, settings, notifier, report } = this.#options;
-    if (hasAlertsApi && !settings().isEnabled) return (await import('@tandem/alerts')).gone();
+    const { gone, settings, notifier, report } = this.#options;
+    if (gone !== undefined && !settings().isEnabled) return gone();
     if (!notifier.isLoaded) return LOADING;
     const rules = this.#withAlerts(await report(), Infinity, request).flatMap((group) => group.rules);
     const alerts = rules.flatMap((rule) => (rule.type === 'alerting' ? rule.alerts : []));
@@ -75,8 +74,7 @@ export class RulesApi {
   }
 
   async #otherReports(): Promise<readonly GroupReport[]> {
-    if (this.#context === undefined) return [];
-    const { instances } = await loggedInstances(this.#context);
+    const { instances } = await this.#options.instances();
     return instances.flatMap(({ report, isSilent }) =>
       isSilent || report.rules === null || report.id === this.#options.instance
         ? []

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { TargetConfig } from '@tandem/forward';
 import type { Destinations } from '@tandem/ingest';
 
-import type { TandemConfig } from '../config/schema.ts';
+import type { TandemConfig } from './schema.ts';
 
 const LOOPBACK = /^\w+:\/\/(?:localhost|127\.[\d.]+|\[::1\])(?:[:/]|$)/u;
 /** The values of other headers may be secrets, which no hash should help to guess. */

@@ -1,10 +1,5 @@
 import { hostname } from 'node:os';
 
-import { configHash } from '@tandem/admin/status/config-hash';
-import type { OwnReports } from '@tandem/admin/status/instance-reader';
-import { type InstancesTopic, isUnusable } from '@tandem/admin/status/instances-topic';
-import { RateHistory, REPORT_INTERVAL_MS } from '@tandem/admin/status/rate-history';
-import { MetricSampler } from '@tandem/admin/status/reported-metrics';
 import { isFarAhead } from '@tandem/prometheus/series';
 import { type InstanceReport, instanceReportRecord } from '@tandem/records';
 import { describeError } from '@tandem/runtime/errors';
@@ -12,6 +7,12 @@ import type { App, Component } from '@tandem/runtime/lifecycle';
 import type { HttpServer } from '@tandem/runtime/server';
 import type { Logger, Metrics } from '@tandem/runtime/telemetry';
 import { runWithin, sleep, SYSTEM_CLOCK } from '@tandem/runtime/time';
+
+import { configHash } from './config-hash.ts';
+import type { OwnReports } from './instance-reader.ts';
+import { type InstancesTopic, isUnusable } from './instances-topic.ts';
+import { RateHistory, REPORT_INTERVAL_MS } from './rate-history.ts';
+import { MetricSampler } from './reported-metrics.ts';
 
 export interface ReporterOptions {
   readonly id: string;
@@ -22,7 +23,7 @@ export interface ReporterOptions {
   readonly server: () => Pick<HttpServer, 'url' | 'address' | 'notReady'>;
   readonly routePrefix?: string;
   /** Returns the state of its rules. The same buffer is written only once. */
-  readonly rules?: (() => Promise<Buffer>) | undefined;
+  readonly rules?: (() => Promise<Buffer | undefined>) | undefined;
   readonly topic: Pick<InstancesTopic, 'name' | 'isOptional' | 'write' | 'disconnect'>;
   readonly metrics: Pick<Metrics, 'read'>;
   /** The names of the metrics to report. */

@@ -3,8 +3,8 @@ import { isUnusable } from '@tandem/admin/status/instances-topic';
 import type { KafkaLog } from '@tandem/log/kafka';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import type { TandemConfig } from '../config/schema.ts';
-import { openKafka } from '../log/drivers.ts';
+import type { TandemConfig } from '../../setup/config/schema.ts';
+import { openKafka } from '../../setup/log/drivers.ts';
 
 /** Finds the members of the groups that read samples which cannot read compact ones. It connects at its first use. */
 export class OlderReaders {

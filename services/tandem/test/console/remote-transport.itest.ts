@@ -5,8 +5,8 @@ import type { AddressInfo } from 'node:net';
 import { expect, test } from '@jest/globals';
 import { remoteTransport } from '@tandem/alerts/admin';
 
-import type { ConsoleContext } from '../../../src/console/context.ts';
-import { configFromText } from '../../../src/setup/config/load.ts';
+import type { ProcessContext } from '../../src/process/context.ts';
+import { configFromText } from '../../src/setup/config/load.ts';
 
 const TOKEN = 'a1b2c3d4e5f6a1b2c3d4e5f6';
 
@@ -17,7 +17,7 @@ test.each([401, 404])('the answer %i shows no token of console.alerts_url', asyn
   const config = configFromText(`console: { alerts_url: "${url}" }`);
   const stopping = new AbortController();
   const context = { config: () => config, version: '1', now: Date.now, stopping: stopping.signal };
-  const shown = await remoteTransport(context as ConsoleContext)({ method: 'GET', path: '/silences' }).then(
+  const shown = await remoteTransport(context as ProcessContext)({ method: 'GET', path: '/silences' }).then(
     (answer) => answer?.text,
     String,
   );

@@ -1,3 +1,0 @@
-import type { ProcessContext } from '../process/context.ts';
-
-export type ConsoleContext = ProcessContext;
