@@ -67,10 +67,13 @@ function findProtoParameter(parameters: readonly string[]): string | undefined {
   return undefined;
 }
 
-/** Accepts a Content-Encoding of `snappy` or of vmagent's `zstd`, case-insensitively. It may also be missing. */
+/** One Tandem may send another the log's compact encoding under this name. */
+export const COMPACT_CONTENT_ENCODING = 'tandem-compact';
+
+/** Accepts a Content-Encoding of `snappy`, vmagent's `zstd` or Tandem's own, case-insensitively. It may be missing. */
 export function checkEncoding(contentEncoding: string | undefined): { readonly ok: true } | Failure {
   const encoding = contentEncoding?.trim().toLowerCase() ?? '';
-  if (encoding === '' || encoding === 'snappy' || encoding === 'zstd') return { ok: true };
+  if (['', 'snappy', 'zstd', COMPACT_CONTENT_ENCODING].includes(encoding)) return { ok: true };
   return failure('unsupported-encoding', `content encoding is "${clip(encoding)}", not snappy or zstd`);
 }
 

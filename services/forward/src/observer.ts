@@ -70,7 +70,7 @@ export class PartitionObserver {
     this.#options.outage.lasts(this.#options, attempt);
   }
 
-  /** Wraps a sender so that the duration of each request is recorded. */
+  /** Wraps a sender so that the duration and the size of each request are recorded. */
   timed(sender: Sender): Sender {
     const { target, metrics, now } = this.#options;
     return {
@@ -82,6 +82,7 @@ export class PartitionObserver {
         this.#accrueWait();
         this.#inFlight--;
         metrics.duration.observe({ target }, Math.max(0, now() - startMs) / 1000);
+        if (outcome.outcome === 'delivered') metrics.bytes.inc({ target }, outcome.sentBytes ?? request.body.length);
         return outcome;
       },
     };
@@ -92,7 +93,6 @@ export class PartitionObserver {
     metrics.requests.inc({ target, outcome: 'delivered' });
     if (this.#retrying === 0) this.#options.outage.delivered(this.#options);
     metrics.samples.inc({ target }, body.samples);
-    metrics.bytes.inc({ target }, body.body.length);
   }
 
   /** Counts what was left out of a record. Call it once, when the record is settled. */

@@ -20,7 +20,11 @@ export class RunningTarget {
   constructor(target: Target, options: Options) {
     this.#name = target.name;
     this.#options = options;
-    this.#client = new RemoteWriteClient({ userAgent: options.userAgent, ...target.client });
+    const onFallback = (answer: string): void => {
+      const fields = { target: target.name, compression: target.client.compression, answer };
+      options.logger.warn(fields, 'the target does not read this compression, so it gets snappy for ten minutes');
+    };
+    this.#client = new RemoteWriteClient({ userAgent: options.userAgent, ...target.client, onFallback });
     this.forwarder = new TargetForwarder({ ...options, target, sender: this.#client });
   }
 

@@ -25,7 +25,7 @@ const NOTHING_WRITTEN: Pick<Summary, 'samples' | 'histograms' | 'exemplars'> = {
 export async function handleWrite(request: HttpRequest, intake: Intake): Promise<HttpResponse> {
   const protocol = negotiateProtocol(request);
   if (typeof protocol !== 'string') return refused(intake, protocol, 'v1');
-  const plan = await intake.take(request, decoderOf(protocol, isVmagent(request)));
+  const plan = await intake.take(request, decoderOf(protocol, request));
   if (!plan.ok) return refused(intake, plan, protocol);
   if (plan.partial !== undefined) return refused(intake, plan.partial, protocol, plan.summary);
   // Prometheus reports samples as failed unless they count as written, even if a rule has dropped them.
@@ -39,11 +39,12 @@ function negotiateProtocol(request: HttpRequest): Protocol | Refusal {
   return encoding.ok ? result.protocol : toRefusal(encoding);
 }
 
-function decoderOf(protocol: Protocol, isUnordered: boolean): Decoder {
+function decoderOf(protocol: Protocol, request: HttpRequest): Decoder {
+  const isUnordered = isVmagent(request);
   return {
     name: protocol,
     decode: (bytes, _, { maxDecodedBytes }) => {
-      const block = receiveBody(bytes, maxDecodedBytes);
+      const block = receiveBody(bytes, maxDecodedBytes, request.headers['content-encoding']);
       return block.ok ? { ok: true, protocol, body: block.value, isUnordered } : toRefusal(block);
     },
   };

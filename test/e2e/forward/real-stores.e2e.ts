@@ -44,9 +44,10 @@ function target(
   name: string,
   { url }: { readonly url: string },
   protocol: Protocol,
-  { rules = [] as readonly string[], floatsOnly = false } = {},
+  { rules = [] as readonly string[], floatsOnly = false, compression = '' } = {},
 ): string {
   return `{ name: ${name}, url: "${url}/api/v1/write", protobuf_message: ${MESSAGES[protocol]},
+    ${compression && `compression: ${compression},`}
     send_exemplars: ${String(!floatsOnly)}, send_native_histograms: ${String(!floatsOnly)},
     metadata_config: { send_interval: 1h }, queue_config: { batch_send_deadline: 200ms, min_shards: 2 },
     write_relabel_configs: [${rules.join(', ')}] }`;
@@ -113,9 +114,9 @@ describeWith('real stores get the same through Tandem as directly from Prometheu
       'first',
       [
         ...shared,
-        target('tandem', second, 'v2'),
-        target('fallback', v1, 'v2', { rules: [setLabel('route', 'fallback')] }),
-        target('victoria-fallback', victoria, 'v2', { rules: [setLabel('route', 'fallback')] }),
+        target('tandem', second, 'v2', { compression: 'compact' }),
+        target('fallback', v1, 'v2', { rules: [setLabel('route', 'fallback')], compression: 'zstd' }),
+        target('victoria-fallback', victoria, 'v2', { rules: [setLabel('route', 'fallback')], compression: 'zstd' }),
       ],
       ROLLUPS,
     );
@@ -204,6 +205,13 @@ remote_write: [${[...shared, ...toTandem].join(', ')}]`;
         expect(await readVictoria(victoria.url, `{cluster="${from}",route="${route}"}`, endMs)).toEqual(direct);
       }
     });
+  });
+
+  test('VictoriaMetrics and Tandem read their compressions, and Prometheus gets snappy instead', async () => {
+    const warnings = tandem.process.output.text.split('\n').filter((line) => line.includes('this compression'));
+    expect(new Set(warnings.map((line) => /target=(\S+)/u.exec(line)?.[1]))).toEqual(new Set(['fallback']));
+    const bytes = (name: string): Promise<number> => metric(tandem.url, 'tandem_forward_bytes_total', { target: name });
+    expect(await bytes('victoria-fallback')).toBeLessThan(await bytes('fallback'));
   });
 
   // The next test's cluster falls silent, which holds back roll-ups.

@@ -18,7 +18,13 @@ export type WriteOutcome = {
   /** The start of the response's body on one line, without secrets. It is absent if there is none. */
   readonly text?: string;
 } & (
-  | { readonly outcome: 'delivered'; readonly status: number; readonly written?: WrittenCounts }
+  | {
+      readonly outcome: 'delivered';
+      readonly status: number;
+      readonly written?: WrittenCounts;
+      /** The size of the body, if it was not sent as it was given. */
+      readonly sentBytes?: number;
+    }
   /**
    * The request may succeed later. Either there was no response, the status is unrelated to the content (such as 5xx,
    * 429, 401, 404 or a redirect), or the credentials are unavailable.

@@ -12,6 +12,7 @@ import {
 } from '@tandem/runtime/http-client';
 
 import { type Protocol, REQUEST_HEADERS } from '../protocol.ts';
+import { type Compression, SmallerEncoding } from './compression.ts';
 import { outcomeOf, type WriteOutcome, writtenCounts } from './outcome.ts';
 
 const DEFAULT_TIMEOUT_MS = 30_000;
@@ -34,6 +35,10 @@ export interface RemoteWriteClientOptions {
   readonly tenantHeader?: string | undefined;
   /** The IDs of tenants that the target does not know by their names. */
   readonly tenantIds?: ReadonlyMap<string, string>;
+  /** Default `snappy`, to which the others fall back. */
+  readonly compression?: Compression;
+  /** Gets the target's answer when the client falls back. */
+  readonly onFallback?: (answer: string) => void;
   /** By default, each concurrent request gets a connection. */
   readonly maxConnections?: number;
   /** `User-Agent`; the protocol requires one. Default `tandem`. */
@@ -63,6 +68,7 @@ export class RemoteWriteClient {
   readonly #redactor = new Redactor(MIN_SECRET_LENGTH);
   readonly #timeoutMs: number;
   readonly #now: () => number;
+  readonly #smaller: SmallerEncoding | undefined;
 
   /** @throws TypeError if the URL is invalid, or Error if the TLS settings are unusable */
   constructor(options: RemoteWriteClientOptions) {
@@ -77,13 +83,23 @@ export class RemoteWriteClient {
     this.#http = new HttpClient(config, { userAgent, environment, now, maxConnections, redactor: this.#redactor });
     this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
     this.#now = now;
+    const { compression = 'snappy', onFallback = (): void => undefined } = options;
+    this.#smaller = compression === 'snappy' ? undefined : new SmallerEncoding(compression, now, onFallback);
   }
 
   /** Makes one attempt. Failures are returned as outcomes and never thrown. */
-  async send({ body, protocol, tenant, attempt = 0, signal }: WriteRequest): Promise<WriteOutcome> {
+  send(request: WriteRequest): Promise<WriteOutcome> {
+    const smaller = this.#smaller?.send(request.body, (body, headers) => this.#post({ ...request, body }, headers));
+    return smaller ?? this.#post(request);
+  }
+
+  async #post(
+    { body, protocol, tenant, attempt = 0, signal }: WriteRequest,
+    encodingHeaders: Readonly<Record<string, string>> = {},
+  ): Promise<WriteOutcome> {
     const { tenantHeader, tenantIds } = this.#tenants;
     const id = tenant === undefined ? undefined : (tenantIds?.get(tenant) ?? tenant);
-    const headers: Record<string, string> = { ...REQUEST_HEADERS[protocol] };
+    const headers: Record<string, string> = { ...REQUEST_HEADERS[protocol], ...encodingHeaders };
     if (attempt > 0) headers['retry-attempt'] = String(attempt);
     if (id !== undefined && tenantHeader !== undefined) headers[tenantHeader.toLowerCase()] = id;
     try {

@@ -2,10 +2,11 @@
 import { inflateZstd } from '@tandem/runtime/zstd';
 
 import { type Failure, failure } from '../problem.ts';
+import { COMPACT_CONTENT_ENCODING } from '../protocol.ts';
 import * as snappy from '../snappy/snappy.ts';
 import { inflateCompact, isCompact, toCompact } from './compact.ts';
 
-/** Remote write itself only knows `snappy`, so a `compact` value must never be taken from a sender or sent on. */
+/** Remote write itself only knows `snappy`, so a `compact` value travels only under a Content-Encoding that says so. */
 export type Encoding = 'snappy' | 'compact';
 
 export function encodingOf(value: Uint8Array): Encoding {
@@ -50,13 +51,15 @@ export function toSnappy(
 const ZSTD_MAGIC = [0x28, 0xb5, 0x2f, 0xfd];
 
 /**
- * Returns a sender's body as a snappy block. The bytes decide and not the header, because vmagent's queue on disk may
- * hold blocks of both kinds.
+ * Returns a sender's body as a snappy block. Between snappy and zstd the bytes decide and not the header, because
+ * vmagent's queue on disk may hold blocks of both kinds.
  */
 export function receiveBody(
   body: Uint8Array,
   maxBytes: number,
+  contentEncoding?: string,
 ): { readonly ok: true; readonly value: Uint8Array } | Failure {
+  if (contentEncoding?.trim().toLowerCase() === COMPACT_CONTENT_ENCODING) return toSnappy(body, maxBytes);
   if (!ZSTD_MAGIC.every((byte, at) => body[at] === byte)) return { ok: true, value: body };
   const block = inflateZstd(body, maxBytes, snappy.compress);
   return block.ok ? block : failure(block.reason === 'too-large' ? 'too-large' : 'corrupt-zstd', block.message);

@@ -25,7 +25,7 @@ export type Reply =
 /** A remote-write target on loopback with a configurable reply. */
 export class Target {
   readonly received: Received[] = [];
-  reply: Reply = { status: 204 };
+  reply: Reply | ((request: Received) => Reply) = { status: 204 };
   /** The responses that were not given because of `hang`. */
   readonly hanging: ServerResponse[] = [];
   connections = 0;
@@ -39,10 +39,12 @@ export class Target {
       request.on('data', (chunk: Buffer) => chunks.push(chunk));
       request.on('end', () => {
         const { method, url, headers } = request;
-        this.received.push({ method, url, headers, body: Buffer.concat(chunks) });
-        if (this.reply === 'reset') response.destroy();
-        else if (this.reply === 'hang') this.hanging.push(response);
-        else response.writeHead(this.reply.status, this.reply.headers).end(this.reply.body);
+        const received = { method, url, headers, body: Buffer.concat(chunks) };
+        this.received.push(received);
+        const reply = typeof this.reply === 'function' ? this.reply(received) : this.reply;
+        if (reply === 'reset') response.destroy();
+        else if (reply === 'hang') this.hanging.push(response);
+        else response.writeHead(reply.status, reply.headers).end(reply.body);
       });
     };
     this.#scheme = tls === undefined ? 'http' : 'https';

@@ -2,7 +2,7 @@ import { NoAnswer, within } from '@tandem/admin/deadline';
 import type { Finding } from '@tandem/api/common';
 import { ageLimitOf, likelyPaths, recognize, type TargetConfig, targetSettings, tenancyOf } from '@tandem/forward';
 import { compress, encode, type Protocol } from '@tandem/remote-write';
-import { RemoteWriteClient, type WriteOutcome } from '@tandem/remote-write/client';
+import { RemoteWriteClient, type RemoteWriteClientOptions, type WriteOutcome } from '@tandem/remote-write/client';
 import { describeError } from '@tandem/runtime/errors';
 
 import type { Installation } from '../installation.ts';
@@ -20,7 +20,13 @@ export async function checkTarget(
   timeoutMs: number,
 ): Promise<Outcome> {
   const tenant = tenantToName(config, ingest.default_tenant);
-  const outcome = await within(timeoutMs + CLOSE_MS, () => probe(config, tenant, version, timeoutMs)).catch(
+  const findings: Finding[] = [];
+  const onFallback = (answer: string): void => {
+    const problem = `The target does not read ${config.compression}, so it gets snappy: ${answer}`;
+    findings.push({ health: 'warning', problem, remedy: 'Remove the target’s compression, or upgrade the store.' });
+  };
+  const client = { userAgent: `tandem/${version}`, onFallback };
+  const outcome = await within(timeoutMs + CLOSE_MS, () => probe(config, tenant, client, timeoutMs)).catch(
     (error: unknown): Failure => ({
       outcome: 'retry',
       reason: error instanceof NoAnswer ? 'timeout' : 'credentials',
@@ -31,7 +37,7 @@ export async function checkTarget(
   // The limit is no finding, because nothing can be done about it.
   const limit = ageLimitOf(config);
   const note = limit === undefined ? '' : `; ${limit.text}, so a longer outage leaves a gap`;
-  if (outcome.outcome === 'delivered') return { summary: `${url} accepts an empty request${note}`, findings: [] };
+  if (outcome.outcome === 'delivered') return { summary: `${url} accepts an empty request${note}`, findings };
   const problem = `An empty request${tenant === undefined ? '' : ` of the tenant ${tenant}`} failed: ${outcome.message}`;
   return { summary: url + note, findings: [{ problem, ...adviceOn(outcome) }] };
 }
@@ -48,12 +54,12 @@ function tenantToName(config: TargetConfig, defaultTenant: string): string | und
 async function probe(
   config: TargetConfig,
   tenant: string | undefined,
-  version: string,
+  options: Pick<RemoteWriteClientOptions, 'userAgent' | 'onFallback'>,
   limitMs: number,
 ): Promise<WriteOutcome> {
   const target = targetSettings(config);
   const timeoutMs = Math.min(limitMs, target.client.timeoutMs ?? Infinity);
-  const client = new RemoteWriteClient({ userAgent: `tandem/${version}`, ...target.client, timeoutMs });
+  const client = new RemoteWriteClient({ ...options, ...target.client, timeoutMs });
   const send = (protocol: Protocol): Promise<WriteOutcome> =>
     client.send({ body: compress(encode(protocol, [])), protocol, tenant });
   try {

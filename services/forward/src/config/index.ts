@@ -20,6 +20,10 @@ const target = z
       .enum(['prometheus.WriteRequest', 'io.prometheus.write.v2.Request'])
       .default('prometheus.WriteRequest')
       .describe('Protobuf message to send: remote write 1.0 or 2.0.'),
+    compression: z
+      .enum(['snappy', 'zstd', 'compact'])
+      .default('snappy')
+      .describe('zstd saves traffic to VictoriaMetrics, and compact to another Tandem. Both fall back to snappy.'),
     ...tenantKeys,
     write_relabel_configs: relabelConfigs,
     queue_config: queueSection,

@@ -42,6 +42,7 @@ export function targetSettings(config: TargetConfig): Target {
       http: httpConfigOf(config),
       tenantHeader: config.tenant_header,
       tenantIds: tenancy.ids,
+      compression: config.compression,
     },
     protocol: config.protobuf_message === 'prometheus.WriteRequest' ? 'v1' : 'v2',
     tenancy,
