@@ -18,7 +18,7 @@ async function affectedBy(file: string): Promise<string[]> {
 }
 
 test.each([
-  ['services/dedup/src/index.ts', ['pairs', 'dedup', 'reference', ...RUN_TANDEM]],
+  ['services/dedup/src/index.ts', ['pairs', 'dedup', 'demo', 'doctor', 'topics', 'reference', ...RUN_TANDEM]],
   ['deploy/Dockerfile', ['bench', 'system-tests']],
 ])('after a change to %s, nx affected names only the packages that depend on it', async (file, packages) => {
   expect(await affectedBy(file)).toEqual(packages.toSorted());

@@ -21,3 +21,6 @@ export function argumentsOf<Declared extends Parameters>(
 ): Arguments<Declared> {
   return readArguments(parameters, { textsOf: (one) => [flags[nameOf(one)] ?? []].flat(), nowMs, example: 'tandem' });
 }
+
+/** A query, and whether its answer is printed as JSON. */
+export type WithJson<Query> = Query & { readonly json: boolean };

@@ -18,7 +18,7 @@ const SET_UP: ReadonlySet<string> = new Set(['template', 'prometheus-config', 's
 
 /** Defines the command line. */
 export function createProgram(): Command {
-  const program = new TandemCommand('tandem', async () => (await import('./commands/parsing/tandem-host.ts')).HOST)
+  const program = new TandemCommand('tandem')
     .description('two Prometheus replicas in, one gapless stream out')
     .example('tandem up --config.file=tandem.yaml')
     .version(describeVersion(), '--version', 'print the version and the commit')

@@ -115,7 +115,7 @@ function cliPage(): Page {
   return page('cli', 'Command line', [
     'Commands that read the configuration also accept its keys as flags, which `tandem help configuration` lists.\nLists of sections, such as `forward.targets`, can only be set in the file.\n\n' +
       '`-o table`, the default, prints for people. `-o json` is the same as `--json`, and `-o yaml` prints the same data as\nYAML. A stream such as `tandem nflog tail` prints a line of JSON or a YAML document for each item.\n\n' +
-      'The exit code is 0 on success, 1 on failure, 2 for an invalid configuration or command line, and 3 if shutdown did\nnot finish in time or `doctor` could not look.\n',
+      'The exit code is 0 on success, 1 on failure, 2 for an invalid configuration or command line, and 3 if shutdown did\nnot finish in time, `doctor` could not look or `--lint-fatal` found something.\n',
     'A command with a route is also [a view or an action](http.md#the-console) of the console. Its operands and flags are\n' +
       'the parameters, and the answer has the JSON in `result` and the notes in `notes`. A failure gets 400 or 409.\n\n' +
       "```sh\ncurl 'http://localhost:9460/api/v1/console/views/ha-history?cluster=prod&since=24h'\n```\n",

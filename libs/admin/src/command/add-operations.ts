@@ -38,16 +38,16 @@ export function addOperations<Config, OwnHost extends Host<Config>>(
   }
 }
 
-export function groupOf(program: TandemCommand, group: Group): TandemCommand {
+function groupOf(program: TandemCommand, group: Group): TandemCommand {
   const existing = program.commands.find((command) => command.name() === group.name) as TandemCommand | undefined;
   return existing ?? program.command(group.name).description(group.summary);
 }
 
 function addFlag(command: TandemCommand, parameter: Parameter): Option {
-  const { form, about, aboutOff, kind, fallback, choices, offers, isList = false, isRequired = false } = parameter;
+  const { form, about, aboutOff, kind, fallback, choices, offers, isRequired = false } = parameter;
   const option = new Option(form, about).makeOptionMandatory(isRequired);
-  if (kind !== 'switch') option.default(fallback);
-  if (isList) option.argParser((text, earlier: readonly string[] | undefined) => [...(earlier ?? []), text]);
+  const collect = (text: string, earlier: unknown): unknown[] => [...(Array.isArray(earlier) ? (earlier as unknown[]) : []), text];
+  if (kind !== 'switch') option.default(fallback).argParser(collect);
   // These only reach the help and the completion. A request gets the same check as a command line, elsewhere.
   const shown = choices ?? offers;
   if (shown !== undefined) option.argChoices = [...shown];

@@ -30,7 +30,12 @@ export async function runOperation<Config, OwnHost extends Host<Config>>(
     const at = expected.indexOf(parameter);
     return at === -1 ? flagTexts(parameter) : operands.slice(at, parameter.isList === true ? undefined : at + 1);
   };
-  const args = readArguments(operation.parameters, { textsOf, nowMs: Date.now(), example: operation.examples[0] });
+  const args = readArguments(operation.parameters, {
+    textsOf,
+    nowMs: Date.now(),
+    example: operation.examples[0],
+    onRepeated: (flag) => printReport({ text: '', notes: [`warning: ${flag} is given more than once, and only the last one counts`] }),
+  });
   const answer = await answerOf(operation, { ...args, json } as never, hostOf(argv));
   if (typeof answer === 'number') return answer;
   printReport(reportOf(answer, json));

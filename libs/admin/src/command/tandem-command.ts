@@ -1,44 +1,26 @@
 import { type Argument, Command, type Help, type Option } from 'commander';
 
 import { formatExamples, helpWidth } from '../terminal/help-text.ts';
-import type { Host } from './host.ts';
-
-/** Runs a command with its operands and remaining arguments, and returns the exit code. Commander checks no types. */
-type Run<Config> = (args: readonly string[], flags: never, host: Host<Config>) => number | Promise<number>;
 
 /** A command whose help begins with examples and is short enough for one screen. */
-export class TandemCommand<Config = unknown> extends Command {
-  readonly #loadHost: () => Promise<Host<Config>>;
+export class TandemCommand extends Command {
   readonly #examples: string[] = [];
   #note = '';
   #isConfigured = false;
-
-  constructor(name: string | undefined, loadHost: () => Promise<Host<Config>>) {
-    super(name);
-    this.#loadHost = loadHost;
-  }
 
   /** Whether it accepts the keys of the configuration as flags. */
   get isConfigured(): boolean {
     return this.#isConfigured;
   }
 
-  override createCommand(name?: string): TandemCommand<Config> {
-    return new TandemCommand(name, this.#loadHost);
+  override createCommand(name?: string): TandemCommand {
+    return new TandemCommand(name);
   }
 
   override createHelp(): Help {
     return Object.assign(super.createHelp(), {
       helpWidth: helpWidth(),
       formatHelp: (_command: Command, help: Help) => this.#formatHelp(help),
-    });
-  }
-
-  /** Sets the implementation. It is loaded only if the command runs, to keep startup fast. */
-  runs(load: () => Promise<Run<Config>>): this {
-    return this.action(async () => {
-      const [run, host] = await Promise.all([load(), this.#loadHost()]);
-      process.exitCode = await run(this.args, this.opts<never>(), host);
     });
   }
 
@@ -57,13 +39,6 @@ export class TandemCommand<Config = unknown> extends Command {
   /** Sets the paragraph that ends the help. It is wrapped when it is printed. */
   note(text: string): this {
     this.#note = text;
-    return this;
-  }
-
-  /** Lists the values of the flag added last in the help and in completions, but leaves the check to the command. */
-  offering(values: readonly string[]): this {
-    const option = this.options.at(-1);
-    if (option !== undefined) option.argChoices = [...values];
     return this;
   }
 
@@ -100,11 +75,6 @@ export class TandemCommand<Config = unknown> extends Command {
 
 export function isConfigured(command: Command): boolean {
   return command instanceof TandemCommand && command.isConfigured;
-}
-
-/** Collects the values of a flag that may be repeated. */
-export function collect(value: string, earlier: readonly string[] = []): readonly string[] {
-  return [...earlier, value];
 }
 
 /** Lists a command and all commands below it. */

@@ -62,6 +62,9 @@ function argumentsIn(
   }
   return readArguments(parameters, {
     textsOf: (parameter) => given.flatMap(([name, value]) => (name === nameOf(parameter) ? value : [])).map(String),
+    onRepeated: (name) => {
+      throw new Refused(400, `${name}: expected one value, got several`);
+    },
     nowMs,
   }) as never;
 }

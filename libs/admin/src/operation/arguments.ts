@@ -42,6 +42,8 @@ export interface Source {
   readonly textsOf: (parameter: Parameter) => readonly string[];
   /** Unix ms. */
   readonly nowMs: number;
+  /** Is told of a parameter that takes one value and has got several. The last one counts if it returns. */
+  readonly onRepeated?: (label: string) => void;
   /** A command line that works, if the texts come from one. Errors then write names as flags. */
   readonly example?: string | undefined;
 }
@@ -52,7 +54,7 @@ export function readArguments<Declared extends Parameters>(parameters: Declared,
   return { ...Object.fromEntries(values), nowMs: source.nowMs } as Arguments<Declared>;
 }
 
-function valueOf(parameter: Parameter, { textsOf, nowMs, example }: Source): unknown {
+function valueOf(parameter: Parameter, { textsOf, nowMs, example, onRepeated }: Source): unknown {
   const { kind, fallback, choices, isList = false, isRequired = false } = parameter;
   const name = nameOf(parameter);
   const texts = textsOf(parameter);
@@ -64,6 +66,7 @@ function valueOf(parameter: Parameter, { textsOf, nowMs, example }: Source): unk
   const text = texts.at(-1) ?? fallback;
   if (text === undefined) return undefined;
   const label = example === undefined ? name : isOperand(parameter) ? name.toUpperCase() : `--${name}`;
+  if (texts.length > 1) onRepeated?.(label);
   if (choices?.includes(text) === false) refuse(label, choices.toSorted().join(' or '), text);
   return readValue(kind, label, text, nowMs);
 }

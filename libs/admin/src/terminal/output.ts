@@ -61,6 +61,3 @@ function formatLine(cells: readonly string[], widths: readonly number[]): string
 function width(text: string): number {
   return Array.from(text).length;
 }
-
-/** A query, and whether its answer is printed as JSON. */
-export type WithJson<Query> = Query & { readonly json: boolean };

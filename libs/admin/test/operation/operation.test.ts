@@ -62,7 +62,7 @@ async function command(line: string): Promise<{ output: string; opened: readonly
       return work({ log, config: {}, by: 'ann' });
     },
   });
-  const program = new TandemCommand('tandem', () => Promise.reject(new Error('unused')));
+  const program = new TandemCommand('tandem');
   addOperations(program, OPERATIONS, () => Promise.resolve({ hostOf, isSwitch: () => false }));
   await program.parseAsync(line.split(' '), { from: 'user' });
   return { output: print.mock.calls.join('\n'), opened };
@@ -102,6 +102,13 @@ describe('an operation', () => {
   test('names a parameter that a request lacks or has misspelt', async () => {
     await expect(view('since=1h')).rejects.toThrow('the cluster is missing');
     await expect(view('cluster=prod&sinse=1h')).rejects.toThrow('unknown parameter "sinse": expected cluster, since,');
+  });
+
+  test('does not silently drop a value that is given twice', async () => {
+    const warn = jest.spyOn(console, 'error').mockReturnValue();
+    expect(JSON.parse((await command('try read prod --limit=1 --limit=2 --json')).output)).toMatchObject({ limit: 2 });
+    expect(warn.mock.calls).toEqual([['warning: --limit is given more than once, and only the last one counts']]);
+    await expect(view('cluster=a&cluster=b')).rejects.toThrow('cluster: expected one value, got several');
   });
 
   test('fails as a command and as a request alike', async () => {

@@ -19,3 +19,12 @@ test.each([
   );
   expect(await Promise.all(checks)).toMatchObject([{ state: 'ok', summary: expect.stringMatching(summary) }]);
 });
+
+test('a store that does not read the compression gets a warning', async () => {
+  store.answer = ({ headers }) => ({ status: headers['content-encoding'] === 'snappy' ? 204 : 415 });
+  const config = configFromText(`forward: { targets: [{ url: "${store.url}", compression: zstd }] }`);
+  const checks = config.forward.targets.map((target) => checkTarget(target, { config, version: '1' }, 60_000));
+  expect(await Promise.all(checks)).toMatchObject([
+    { findings: [{ health: 'warning', problem: expect.stringContaining('does not read zstd, so it gets snappy') }] },
+  ]);
+});

@@ -41,7 +41,9 @@ export function auditAnswer(name: ClusterName, audit: ClusterAudit): Answer {
   const total = Object.values(counts).reduce((sum, count) => sum + count, 0);
   const notes = [
     ...(audit.isStartGone ? ['the start of the range is left out: retention has removed it'] : []),
-    ...(audit.isEndOpen ? ['the end of the range is not fully checked: dedup may still fill it'] : []),
+    ...(audit.isEndOpen
+      ? ['the last few minutes are not fully checked yet, because dedup may still fill them: run it again later']
+      : []),
     ...(total > faults.length ? [`${faults.length} of ${total} faults are listed: see --limit`] : []),
     ...unreadableNote('the cluster', audit.unreadable),
   ];

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { Report, WithJson } from '@tandem/admin/terminal/output';
-import { printed } from '@tandem/admin/test/printed';
+import type { Report } from '@tandem/admin/terminal/output';
+import { printed, type WithJson } from '@tandem/admin/test/printed';
 import type { Matchers } from '@tandem/admin/text/series';
 import { parseSelector } from '@tandem/admin/text/series-selector';
 import { type OutgoingRecord, partitionKey } from '@tandem/log';

@@ -1,20 +1,15 @@
 import { operatorName } from '@tandem/admin/command/operator-name';
 import type { Hosting } from '@tandem/admin/command/run-operation';
-import { configKeys } from '@tandem/runtime/config';
 import { createLogger } from '@tandem/runtime/telemetry';
 
 import type { TandemHost } from '../catalogue.ts';
 import { configFromText, inspectConfig, loadConfig } from '../setup/config/load.ts';
-import { type TandemConfig, tandemSchema } from '../setup/config/schema.ts';
+import type { TandemConfig } from '../setup/config/schema.ts';
 import { inspectInstallation, installationOf } from '../setup/installation.ts';
 import { openDriver, openKafka } from '../setup/log/drivers.ts';
 import { openExistingLog } from '../setup/log/existing-log.ts';
 import { VERSION } from '../version.ts';
-
-function isSwitch(flag: string): boolean {
-  const name = flag.replace(/^--no-/u, '--');
-  return configKeys(tandemSchema).some((key) => key.flag === name && key.type === 'boolean');
-}
+import { tandemFlags } from './parsing/key-flags.ts';
 
 function hostOf(argv: readonly string[]): TandemHost {
   let loaded: TandemConfig | undefined;
@@ -56,4 +51,7 @@ function hostOf(argv: readonly string[]): TandemHost {
   };
 }
 
-export const HOSTING: Hosting<TandemHost> = { isSwitch, hostOf };
+export const HOSTING: Hosting<TandemHost> = {
+  isSwitch: (flag) => tandemFlags()(flag.replace(/^--(?:no-)?/u, '')) === true,
+  hostOf,
+};

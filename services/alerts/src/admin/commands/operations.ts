@@ -49,7 +49,10 @@ export const CHECK_ALERTS = {
   print: takes.switch('--print', 'print the configuration with defaults filled in and secrets masked'),
   render: takes.switch('--render', 'print notifications for a sample group; exit with 1 if a template fails'),
   receiver: takes.text('--receiver <name>', 'with --render, only this receiver'),
-  features: takes.list('--enable-feature <name>', 'matcher syntax', ['classic-mode', 'utf8-strict-mode']),
+  features: {
+    ...takes.text('--enable-feature <name>', 'matcher syntax'),
+    offers: ['classic-mode', 'utf8-strict-mode'],
+  },
 };
 
 export const RENDER = {
@@ -100,7 +103,7 @@ export const ALERTS_OPERATIONS: readonly Operation<StreamConfig>[] = [
       'group. With --route it prints the receivers an alert goes to, then each route it takes. With --render and ' +
       '--route it prints what those receivers would get. Nothing is sent.',
     role: 'local',
-    json: 'with --render, print JSON',
+    json: 'with --route or --render, print JSON',
     parameters: CHECK_ALERTS,
     load: async () => (await import('./check/alerts.ts')).checkAlerts,
   }),

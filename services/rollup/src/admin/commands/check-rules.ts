@@ -4,6 +4,7 @@ import type { Arguments } from '@tandem/admin/operation/parameters';
 import { counted } from '@tandem/admin/text/words';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
+import { MAY_COLLIDE } from '../../engine/plan/advice.ts';
 import type { RollupConfig } from '../../setup/rollup-config.ts';
 import { perClusterAsIn } from '../../setup/rule-files.ts';
 import { type CheckedRule, type CheckedRuleFile, checkRuleFiles } from '../check/rules.ts';
@@ -17,7 +18,7 @@ const ALERTING_NOTE = 'Alerting rules run only with rollup.alerting.enabled: tru
 /**
  * Runs `tandem check rules`. Returns 1 if Prometheus would reject a file. With `--lint-fatal`, it returns 3 if a rule
  * has a warning or cannot be computed on the stream. Alerting rules may stay on the replicas, so they count only with
- * `--alerting`.
+ * `--alerting`, or as duplicates.
  */
 export function checkRules(args: Arguments<typeof CHECK_RULES>, host: Host<RollupConfig>): Answer {
   const { files, intervalMs, scrapeIntervalMs, maxWindowMs } = args;
@@ -27,7 +28,12 @@ export function checkRules(args: Arguments<typeof CHECK_RULES>, host: Host<Rollu
   const warn = (problems: string): void => console.error(`warning: rollup.per_cluster is not applied: ${problems}`);
   const config = host.configOrDefaults(args.configFile, warn);
   const checked = checkRuleFiles(files, check, perClusterAsIn(config, args.perCluster));
-  const linted = checked.flatMap(({ rules }) => rules).filter(({ type }) => type === 'recording' || args.alerting);
+  const linted = checked
+    .flatMap(({ rules }) => rules)
+    .filter(
+      ({ type, warnings }) =>
+        type === 'recording' || args.alerting || warnings.some((text) => text.endsWith(MAY_COLLIDE)),
+    );
   const exitCode = exitCodeOf(checked, args.lintFatal && linted.some(hasLintProblems));
   return { result: checked, text: formatFiles(checked), exitCode };
 }

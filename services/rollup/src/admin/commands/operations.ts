@@ -44,7 +44,7 @@ export const CHECK_RULES = {
   ),
   perCluster: takes.switch('--per-cluster', 'check all rules as running for each cluster'),
   lintFatal: takes.switch('--lint-fatal', 'exit with 3 on warnings or unsupported rules'),
-  alerting: takes.switch('--alerting', 'let --lint-fatal cover alerting rules too'),
+  alerting: takes.switch('--alerting', 'let --lint-fatal cover all problems of alerting rules'),
 };
 
 export const CHECK_AGGREGATION = {

@@ -14,6 +14,9 @@ import {
 import { groupBy } from '../maps.ts';
 import { collectSelectors, mayRecord, type RecordingRule, type RuleGroup } from './rule.ts';
 
+/** Ends the warning about duplicate rules, which `promtool` gives too. */
+export const MAY_COLLIDE = 'may collide';
+
 /** A warning about a rule that is valid but likely to cause trouble. */
 interface Advice {
   readonly group: RuleGroup;
@@ -64,7 +67,7 @@ function checkDuplicate(
   if (firstLocation === undefined) seen.set(key, `${file}:${line}`);
   const [same, results] =
     alerting === undefined ? ['records the same metric', 'series'] : ['has the same name', 'alerts'];
-  return firstLocation && `${same} with the same labels as ${firstLocation}: their ${results} may collide`;
+  return firstLocation && `${same} with the same labels as ${firstLocation}: their ${results} ${MAY_COLLIDE}`;
 }
 
 function checkInstanceLabel(rule: RecordingRule, chains: RuleChains): string | undefined {

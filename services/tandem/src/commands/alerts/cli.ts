@@ -11,6 +11,8 @@ export function addAlertsCommand(program: TandemCommand): void {
     .allowUnknownOption()
     .allowExcessArguments()
     .helpOption(false)
-    .runs(async () => (await import('./command.ts')).runAlerts);
+    .action(async (_flags, { args }: TandemCommand) => {
+      process.exitCode = await (await import('./command.ts')).runAlerts(args);
+    });
   alerts.helpInformation = formatShortHelp;
 }

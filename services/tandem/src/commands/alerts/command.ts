@@ -6,7 +6,7 @@ import { describeError } from '@tandem/runtime/errors';
 import { EXIT_CODES, type HostProcess, logProcessWarnings, runUntilSignal } from '@tandem/runtime/lifecycle';
 import { createLogger, type RootLogger } from '@tandem/runtime/telemetry';
 
-import { type AlertsTandemConfig, alertsTandemConfig } from '../../setup/config/alerts-config.ts';
+import { alertsTandemConfig, type AlertsTandemConfig } from '../../setup/config/alerts-config.ts';
 import { VERSION } from '../../version.ts';
 
 const NAME = 'tandem alerts';
@@ -96,7 +96,7 @@ function logIgnoredFlags({ given }: AlertsCommandLine, logger: RootLogger): void
 /** The schema is slow to load, so it is imported only if a `--tandem.…` flag is present. */
 async function tandemSwitches(argv: readonly string[]): Promise<(name: string) => boolean | undefined> {
   if (!argv.some((argument) => /^--(?:no-)?tandem\./u.test(argument))) return () => undefined;
-  const { tandemFlags } = await import('../parsing/operands.ts');
+  const { tandemFlags } = await import('../parsing/key-flags.ts');
   return tandemFlags();
 }
 

@@ -60,10 +60,10 @@ export function addServiceCommands(program: TandemCommand): void {
       .example(`tandem ${name} --config.file=tandem.yaml`)
       .note(`It listens on port ${port} unless --web.listen-address is given.`)
       .configured()
-      .runs(async () => {
+      .action(async (_flags, { args }: TandemCommand) => {
         const { runServices } = await import('./command.ts');
         const routes = hasConsole ? (await import('../../console/routes.ts')).consoleRoutes : undefined;
-        return (args) => runServices({ services, defaultPort: port, console: routes }, args);
+        process.exitCode = await runServices({ services, defaultPort: port, console: routes }, args);
       });
   }
 }

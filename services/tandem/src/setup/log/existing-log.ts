@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 
-import type { CommandAccess } from '@tandem/admin/command/host';
+import type { CommandAccess } from '@tandem/admin/operation/operation';
 import type { LogLayout, RepartitionedLog } from '@tandem/log';
 import type { Logger } from '@tandem/runtime/telemetry';
 import { hasFiles, openExistingDriver, withActiveLayout } from '@tandem/topics/setup';

@@ -155,6 +155,10 @@ describe('tandem check alerts', () => {
     const wrong = await runTandem([...args, 'bc']);
     expect(wrong.exit.code).toBe(1);
     expect(wrong.output).toContain('expected the receivers bc, got bc,last');
+    expect(JSON.parse((await runTandem([...args, 'bc,last', '--json'])).output)).toMatchObject({
+      receivers: ['bc', 'last'],
+      routes: [{ receiver: 'bc', muted_by: [] }, { receiver: 'last' }],
+    });
   });
 
   it.each([

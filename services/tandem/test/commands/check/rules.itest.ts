@@ -79,6 +79,11 @@ describe('tandem check rules', () => {
     expect([await codeOf(), await codeOf('--alerting')]).toEqual([0, 3]);
   });
 
+  it('fails the lint for duplicate alerting rules, as promtool does', async () => {
+    const twice = write('cli-twice.yml', '{groups: [{name: a, rules: [{alert: v, expr: y}, {alert: v, expr: y}]}]}');
+    expect((await runTandem(['check', 'rules', '--lint-fatal', twice])).exit.code).toBe(3);
+  });
+
   it('estimates costs for a scrape interval, which must be positive', async () => {
     const { output } = await runTandem(['check', 'rules', '--json', '--scrape-interval=1m', good]);
     expect(JSON.parse(output)).toMatchObject([

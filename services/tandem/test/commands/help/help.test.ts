@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { takeOperands } from '@tandem/admin/command/run-operation';
 import { commandPath, commandTree, isConfigured } from '@tandem/admin/command/tandem-command';
 import { ALERT_FLAGS, type FlagTable, parseFlags } from '@tandem/alerts/flags';
 import { formatShortHelp } from '@tandem/alerts/help';
@@ -6,7 +7,8 @@ import { listedKeys } from '@tandem/runtime/config';
 import type { Command } from 'commander';
 
 import { configurationHelp, SECTIONS } from '../../../src/commands/help/configuration-help.ts';
-import { takeAllOperands, tandemFlags } from '../../../src/commands/parsing/operands.ts';
+import { HOSTING } from '../../../src/commands/hosting.ts';
+import { tandemFlags } from '../../../src/commands/parsing/key-flags.ts';
 import { createProgram } from '../../../src/program.ts';
 import { tandemSchema } from '../../../src/setup/config/schema.ts';
 
@@ -57,7 +59,7 @@ function parseAlertFlags(args: readonly string[]): void {
 
 /** Commander lets everything through to a command that reads the configuration. */
 function parseRemainder({ args, registeredArguments: expected }: Command): void {
-  const { operands, argv } = takeAllOperands(args);
+  const { operands, argv } = takeOperands(args, Infinity, HOSTING.isSwitch);
   const known = new Set(['--config.file', ...KEYS.map(({ flag }) => flag)]);
   const unknown = argv.find((word) => word.startsWith('--') && !known.has(word.split('=')[0]));
   if (unknown !== undefined) throw new Error(`unknown flag ${unknown}`);

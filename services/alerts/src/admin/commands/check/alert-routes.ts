@@ -31,6 +31,8 @@ export function parseAlertLabels(text: string, mode: MatcherMode): Outcome<Label
 interface RouteTest {
   /** The receivers in tree order. A receiver may appear more than once. */
   readonly receivers: readonly string[];
+  /** The matching routes for `--json`. */
+  readonly routes: readonly object[];
   /** A printable description of each matching route. */
   readonly details: string;
 }
@@ -39,7 +41,13 @@ interface RouteTest {
 export function testRoute(root: Route, labels: LabelSet, times: TimeIntervals, timeMs: number): RouteTest {
   const routes = matchRoutes(root, labels);
   const details = routes.map((route) => describeRoute(route, labels, times.mutedBy(route.options, timeMs), timeMs));
-  return { receivers: routes.map(({ options }) => options.receiver), details: details.join('\n\n') };
+  const json = routes.map((route) => ({
+    receiver: route.options.receiver,
+    route: route.id,
+    group_key: groupOf(route, labels).key,
+    muted_by: times.mutedBy(route.options, timeMs)?.names ?? [],
+  }));
+  return { receivers: json.map(({ receiver }) => receiver), routes: json, details: details.join('\n\n') };
 }
 
 function describeRoute(route: Route, labels: LabelSet, muted: MutedBy | undefined, timeMs: number): string {

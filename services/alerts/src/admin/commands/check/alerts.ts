@@ -29,9 +29,12 @@ type CheckAlertsFlags = LocalArguments<typeof CHECK_ALERTS>;
 /** Runs `tandem check alerts`. Returns 1 if a file is invalid, or `--verify` or `--render` fails. */
 export function checkAlerts(flags: CheckAlertsFlags): number {
   const { files } = flags;
-  const mode = parseMatcherMode(flags.features.at(-1) ?? '');
+  const mode = parseMatcherMode(flags.features ?? '');
   if (flags.render) return renderFile(files, flags, mode);
-  if (flags.receiver !== undefined || flags.json) throw usage('--receiver, --json and -o json|yaml require --render');
+  const hasJson = flags.route !== undefined && !flags.tree && !flags.print;
+  if (flags.receiver !== undefined || (flags.json && !hasJson)) {
+    throw usage('--receiver, --json and -o json|yaml require --render. JSON also works with --route alone');
+  }
   if (isInspection(flags)) return inspectFile(files, flags, mode);
   if (flags.verify !== undefined || flags.at !== undefined) throw usage('--verify and --at require --route');
   return checkFiles(files, mode);
@@ -144,8 +147,8 @@ function showRoute(root: Route, config: AlertmanagerConfig, flags: CheckAlertsFl
   if (timeMs === undefined) throw usage(`--at: expected RFC 3339 or Unix seconds, got "${flags.at ?? ''}"`);
   if (flags.tree) console.log(`${matchingTree(root, labels)}\n`);
   const test = testRoute(root, labels, new TimeIntervals(namedTimeIntervals(config)), timeMs);
-  console.log(test.receivers.join(','));
-  console.log(`\n${test.details}`);
+  const { receivers, routes, details } = test;
+  console.log(flags.json ? formatJson({ receivers, routes }) : `${receivers.join(',')}\n\n${details}`);
   if (flags.verify === undefined || isExpected(test.receivers, flags.verify)) return EXIT_CODES.clean;
   console.error(`tandem: expected the receivers ${flags.verify}, got ${test.receivers.join(',')}`);
   return EXIT_CODES.failed;
