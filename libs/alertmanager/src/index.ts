@@ -41,6 +41,7 @@ export { parseMatcher, parseMatchers } from './matchers/parse-matchers.ts';
 export { type Member, MemberTable, ownerOf } from './members/member-table.ts';
 export { decideNotification, type NotificationReason, type SkipReason } from './notifications/decide-notification.ts';
 export {
+  FAILURE_REASONS,
   type FailureReason,
   type Integration,
   type Notification,

@@ -1,5 +1,6 @@
 export { type CorsPolicy } from './api/cors.ts';
 export { matchersOf, matcherViews, readFilter } from './api/matcher-views.ts';
+export { COMPATIBLE_VERSION } from './api/status.ts';
 export type { AlertView, GroupView, SilenceView, StatusView } from './api/views.ts';
 export { matchesDecision, parseDecisionFilter, type DecisionFilter } from './decisions/decision-filter.ts';
 export { summarizeDecision, decisionJson } from './decisions/format-decision.ts';
@@ -15,4 +16,4 @@ export { NFLOG_METRICS } from './metrics/nflog.ts';
 export { createAlerts } from './service/alerts.ts';
 export { type AlertsInstance, type AlertsService, type AlertsSettings } from './service/options.ts';
 export { publishAlerts } from './state/alert-publisher.ts';
-export { apiRoutes, COMPATIBLE_VERSION, gone } from './web/routes.ts';
+export { apiRoutes, gone } from './web/routes.ts';

@@ -15,20 +15,23 @@ export interface Notification {
 }
 
 /** The values of `reason` in `alertmanager_notifications_failed_total`. */
-export type FailureReason =
-  | 'other'
-  | 'clientError'
-  | 'serverError'
-  | 'contextCanceled'
-  | 'contextDeadlineExceeded'
-  | 'authError'
-  | 'rateLimited'
-  | 'templateError'
-  | 'fileReadError'
-  | 'configError'
-  | 'encodingError'
-  | 'requestError'
-  | 'missingContext';
+export const FAILURE_REASONS = [
+  'other',
+  'clientError',
+  'serverError',
+  'contextCanceled',
+  'contextDeadlineExceeded',
+  'authError',
+  'rateLimited',
+  'templateError',
+  'fileReadError',
+  'configError',
+  'encodingError',
+  'requestError',
+  'missingContext',
+] as const;
+
+export type FailureReason = (typeof FAILURE_REASONS)[number];
 
 /** The result of one delivery attempt. Messages never contain secrets. */
 export type SendOutcome =

@@ -1,5 +1,6 @@
 import { isPrintable } from '../strconv/quote.ts';
 import { compareText } from '../strings/compare.ts';
+import { escapeHtml } from '../strings/escape-html.ts';
 import { show, sprint } from './format/print.ts';
 import { sprintf } from './format/printf.ts';
 import { GoTime } from './time/time.ts';
@@ -61,7 +62,7 @@ export const BUILT_INS = functionTable({
       return text;
     },
   },
-  html: escaper((text) => text.replaceAll(/["'&<>\0]/gu, (character) => ENTITIES.get(character) ?? '\ufffd')),
+  html: escaper(escapeHtml),
   js: escaper((text) => text.replaceAll(/[^ -\x7f]|[\\'"<>&=]/gu, escapeForScript)),
   urlquery: escaper(escapeQuery),
   call: {
@@ -160,14 +161,6 @@ function escaper(escape: (text: string) => string): GoFunction {
     call: (values: Value[]) => escape(sprint(values.map((value) => value ?? '<no value>'))),
   };
 }
-
-const ENTITIES: ReadonlyMap<string, string> = new Map([
-  ['"', '&#34;'],
-  ["'", '&#39;'],
-  ['&', '&amp;'],
-  ['<', '&lt;'],
-  ['>', '&gt;'],
-]);
 
 function escapeForScript(character: string): string {
   if (`\\'"`.includes(character)) return `\\${character}`;

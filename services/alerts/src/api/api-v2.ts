@@ -17,33 +17,15 @@ export const API_PATH = '/api/v2';
 const SILENCE = '/silence/';
 const SILENCE_TEMPLATE = '/silence/{silenceID}';
 
-/** Operations by path under `/api/v2`, then by method. */
-const OPERATIONS: ReadonlyMap<string, ReadonlyMap<string, Operation>> = new Map([
-  ['/status', new Map([['GET', getStatus]])],
-  ['/receivers', new Map([['GET', getReceivers]])],
-  [
-    '/alerts',
-    new Map([
-      ['GET', getAlerts],
-      ['POST', postAlerts],
-    ]),
-  ],
-  ['/alerts/groups', new Map([['GET', getGroups]])],
-  [
-    '/silences',
-    new Map([
-      ['GET', getSilences],
-      ['POST', postSilence],
-    ]),
-  ],
-  [
-    SILENCE_TEMPLATE,
-    new Map([
-      ['GET', getSilence],
-      ['DELETE', deleteSilence],
-    ]),
-  ],
-]);
+/** Operations by path under `/api/v2`, then by method. Paths start with a slash, and methods are in capitals. */
+const OPERATIONS: Partial<Record<string, Partial<Record<string, Operation>>>> = {
+  '/status': { GET: getStatus },
+  '/receivers': { GET: getReceivers },
+  '/alerts': { GET: getAlerts, POST: postAlerts },
+  '/alerts/groups': { GET: getGroups },
+  '/silences': { GET: getSilences, POST: postSilence },
+  [SILENCE_TEMPLATE]: { GET: getSilence, DELETE: deleteSilence },
+};
 
 /** Routes requests to the operations of API v2, and rejects invalid ones the way go-openapi does. */
 export class ApiV2 {
@@ -61,7 +43,7 @@ export class ApiV2 {
   /** Returns the path template of a request, for the `handler` label. */
   readonly handlerLabel = ({ path }: HttpRequest): string => {
     const { template } = matchPath(path.slice(this.#prefix.length));
-    return OPERATIONS.has(template) ? `${API_PATH}${template}` : 'other';
+    return template in OPERATIONS ? `${API_PATH}${template}` : 'other';
   };
 
   /** Handles a request under `/api/v2/`. */
@@ -71,10 +53,10 @@ export class ApiV2 {
   async #handle(http: HttpRequest): Promise<HttpResponse> {
     const path = http.path.slice(this.#prefix.length);
     const { template, id } = matchPath(path);
-    const methods = OPERATIONS.get(template);
+    const methods = OPERATIONS[template];
     if (methods === undefined) return openApiError(404, `path ${API_PATH}${path} was not found`);
-    const operation = methods.get(http.method);
-    if (operation === undefined) return notAllowed(http.method, [...methods.keys()].join(','));
+    const operation = methods[http.method];
+    if (operation === undefined) return notAllowed(http.method, Object.keys(methods).join(','));
     const refused = checkMediaTypes(http);
     if (refused !== undefined) return refused;
     const body = await readBody(http);

@@ -28,7 +28,7 @@ export interface ActiveConfig {
   /** The `config.original` field: the configuration as Alertmanager marshals it, with secrets masked. */
   readonly original: string;
   readonly root: Route;
-  /** Receivers in file order. */
+  /** Receivers in file order. Their labels include `name`. */
   readonly receivers: readonly { readonly name: string; readonly labels: ReadonlyMap<string, string> }[];
 }
 
@@ -77,8 +77,8 @@ interface OperationRequest {
 export interface OperationContext {
   readonly backend: ApiBackend;
   readonly matcherMode: MatcherMode;
-  /** `versionInfo`, as JSON. */
-  readonly versionInfo: string;
+  /** Tandem's version. */
+  readonly version: string;
 }
 
 /** Handles one method on one API path. */

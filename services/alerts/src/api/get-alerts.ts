@@ -7,155 +7,119 @@ import {
   type Matcher,
   matchesAll,
   matchRoutes,
+  type Outcome,
   sortAlerts,
+  success,
 } from '@tandem/alertmanager';
 import { jsonString } from '@tandem/go/json';
 
 import { inSlices } from '../time/slices.ts';
-import { type AlertSuppression, type ApiBackend, type Operation, whenLoaded } from './backend.ts';
+import {
+  type AlertSuppression,
+  type ApiBackend,
+  type Operation,
+  type OperationContext,
+  whenLoaded,
+} from './backend.ts';
+import { parseEachMatcher, parseFlag } from './parameters.ts';
+import { selectReceivers } from './receivers.ts';
 import { jsonLabels, JsonList, jsonStrings, jsonTime } from './render-json.ts';
-import { parseFlag, parseMatcherParameter } from './parameters.ts';
-import { parseReceiverFilter, selectReceivers } from './receivers.ts';
 import { listResponse, messageResponse } from './responses.ts';
 
 /** `GET /alerts` */
-export const getAlerts: Operation = whenLoaded(async ({ query, signal }, { backend, matcherMode }) => {
-  const matchers = parseMatcherParameter(query, 'filter', matcherMode);
-  if (!matchers.ok) return messageResponse(400, matchers.error);
-  const receivers = parseReceiverFilter(query, matcherMode);
-  if (!receivers.ok) return messageResponse(400, receivers.error);
-  const filter = parseAlertFilter(query, matchers.value);
+export const getAlerts: Operation = whenLoaded(async ({ query, signal }, context) => {
+  const filter = parseAlertFilter(query, context);
+  if (!filter.ok) return messageResponse(400, filter.error);
+  const { backend } = context;
   const config = backend.config();
-  const selected = selectReceivers(config, receivers.value);
   const shown: ShownAlert[] = [];
   // Iterate over a copy, because more alerts arrive while the response is built.
   await inSlices(
     [...backend.alerts()],
     (alert) => {
       const names = matchRoutes(config.root, alert.labels).map(({ options }) => options.receiver);
-      if (!names.some((name) => selected.has(name))) return;
-      const suppression = filterAlert(alert, filter, backend);
+      if (!names.some((name) => filter.value.receivers.has(name))) return;
+      const suppression = filterAlert(alert, filter.value, backend);
       if (suppression === undefined) return;
-      shown.push({ alert, fingerprint: fingerprintOf(alert.labels), receivers: names, suppression, mutedBy: [] });
+      shown.push({ alert, fingerprint: fingerprintOf(alert.labels), receivers: names, suppression });
     },
     signal,
   );
   shown.sort((a, b) => (a.fingerprint < b.fingerprint ? -1 : 1));
   const list = new JsonList();
-  await inSlices(shown, (alert) => list.add(renderAlert(alert)), signal);
+  await inSlices(shown, (alert) => list.add(renderAlert(alert, [])), signal);
   return listResponse(list);
 });
 
-/** A group with the alerts that match the filter. */
-interface ShownGroup {
-  readonly group: Group;
-  readonly receiver: string;
-  readonly alerts: readonly Alert[];
-}
-
 /** `GET /alerts/groups` */
-export const getGroups: Operation = whenLoaded(async ({ query, signal }, { backend, matcherMode }) => {
-  const matchers = parseMatcherParameter(query, 'filter', matcherMode);
-  if (!matchers.ok) return messageResponse(400, matchers.error);
-  const receivers = parseReceiverFilter(query, matcherMode);
-  if (!receivers.ok) return messageResponse(400, receivers.error);
-  const selected = selectReceivers(backend.config(), receivers.value);
-  const page = new GroupsPage(backend, parseAlertFilter(query, matchers.value), signal);
-  const groups = [...backend.groups()].filter(({ route }) => selected.has(route.options.receiver));
-  await page.collect(groups);
-  return listResponse(await page.render(parseFlag(query, 'muted')));
+export const getGroups: Operation = whenLoaded(async ({ query, signal }, context) => {
+  const filter = parseAlertFilter(query, context);
+  if (!filter.ok) return messageResponse(400, filter.error);
+  const list = new JsonList();
+  await inSlices(listGroups(context.backend, filter.value, list), () => undefined, signal);
+  return listResponse(list);
 });
 
-class GroupsPage {
-  readonly #backend: ApiBackend;
-  readonly #filter: AlertFilter;
-  readonly #signal: AbortSignal;
-  readonly #groups: ShownGroup[] = [];
-  readonly #suppressions = new Map<string, AlertSuppression>();
+/** Adds the groups to the list. It yields after each alert, because a single group may hold all of them. */
+function* listGroups(backend: ApiBackend, filter: AlertFilter, list: JsonList): Generator<void> {
+  const shown: { group: Group; receiver: string; alerts: (ShownAlert & Pick<Alert, 'labels'>)[] }[] = [];
   /** For each fingerprint, the receivers of all groups that list the alert. */
-  readonly #receivers = new Map<string, string[]>();
-
-  constructor(backend: ApiBackend, filter: AlertFilter, signal: AbortSignal) {
-    this.#signal = signal;
-    this.#backend = backend;
-    this.#filter = filter;
-  }
-
-  collect(groups: readonly Group[]): Promise<void> {
-    return this.#stepThrough(groups, (group) => this.#collectGroup(group));
-  }
-
-  /** Yields after each alert, because a single group may hold all of them. */
-  #stepThrough<Item>(items: readonly Item[], getSteps: (item: Item) => Iterable<void>): Promise<void> {
-    function* steps(): Generator<void> {
-      for (const item of items) yield* getSteps(item);
-    }
-    return inSlices(steps(), () => undefined, this.#signal);
-  }
-
-  *#collectGroup(group: Group): Generator<void> {
+  const receiversOf = new Map<string, string[]>();
+  for (const group of [...backend.groups()]) {
     const { receiver } = group.route.options;
-    const alerts: Alert[] = [];
-    for (const [fingerprint, alert] of [...group.alerts]) {
+    const alerts = [];
+    for (const [fingerprint, alert] of filter.receivers.has(receiver) ? [...group.alerts] : []) {
       yield;
-      const suppression = filterAlert(alert, this.#filter, this.#backend);
+      const suppression = filterAlert(alert, filter, backend);
       if (suppression === undefined) continue;
-      alerts.push(alert);
-      this.#suppressions.set(fingerprint, suppression);
-      const names = this.#receivers.get(fingerprint);
-      if (names === undefined) this.#receivers.set(fingerprint, [receiver]);
-      else names.push(receiver);
+      const receivers = receiversOf.get(fingerprint) ?? [];
+      receivers.push(receiver);
+      receiversOf.set(fingerprint, receivers);
+      alerts.push({ alert, labels: alert.labels, fingerprint, receivers, suppression });
     }
-    if (alerts.length > 0) this.#groups.push({ group, receiver, alerts });
+    if (alerts.length > 0) shown.push({ group, receiver, alerts });
   }
-
-  async render(withMuted: boolean): Promise<JsonList> {
-    for (const names of this.#receivers.values()) names.sort(compareText);
-    this.#groups.sort(
-      (a, b) => compareLabelSets(a.group.group.labels, b.group.group.labels) || compareText(a.receiver, b.receiver),
-    );
-    const list = new JsonList();
-    await this.#stepThrough(this.#groups, (shown) => {
-      const mutedBy = this.#backend.mutedBy(shown.group);
-      return withMuted || mutedBy.length === 0 ? this.#renderGroup(shown, mutedBy, list) : [];
-    });
-    return list;
-  }
-
-  *#renderGroup({ group, receiver, alerts }: ShownGroup, mutedBy: readonly string[], list: JsonList): Generator<void> {
+  for (const names of receiversOf.values()) names.sort(compareText);
+  shown.sort(
+    (a, b) => compareLabelSets(a.group.group.labels, b.group.group.labels) || compareText(a.receiver, b.receiver),
+  );
+  for (const { group, receiver, alerts } of shown) {
+    const mutedBy = backend.mutedBy(group);
+    if (!filter.muted && mutedBy.length > 0) continue;
     const rendered: string[] = [];
     for (const alert of sortAlerts(alerts)) {
-      rendered.push(this.#renderAlert(alert, mutedBy));
+      rendered.push(renderAlert(alert, mutedBy));
       yield;
     }
     list.add(
       `{"alerts":[${rendered.join(',')}],"labels":${jsonLabels(group.group.labels)},` +
-        `"receiver":{"name":${jsonString(receiver)}},"routeLabels":${jsonLabels(this.#backend.routeLabels(group))}}`,
+        `"receiver":{"name":${jsonString(receiver)}},"routeLabels":${jsonLabels(backend.routeLabels(group))}}`,
     );
-  }
-
-  #renderAlert(alert: Alert, mutedBy: readonly string[]): string {
-    const fingerprint = fingerprintOf(alert.labels);
-    const receivers = this.#receivers.get(fingerprint) ?? [];
-    const suppression = this.#suppressions.get(fingerprint) ?? { silencedBy: [], inhibitedBy: [] };
-    return renderAlert({ alert, fingerprint, receivers, suppression, mutedBy });
   }
 }
 
 interface AlertFilter {
   readonly matchers: readonly Matcher[];
+  readonly receivers: ReadonlySet<string>;
   readonly active: boolean;
   readonly silenced: boolean;
   readonly inhibited: boolean;
+  readonly muted: boolean;
 }
 
-function parseAlertFilter(query: URLSearchParams, matchers: readonly Matcher[]): AlertFilter {
-  return {
-    matchers,
+function parseAlertFilter(query: URLSearchParams, context: OperationContext): Outcome<AlertFilter> {
+  const matchers = parseEachMatcher(query.getAll('filter'), context.matcherMode);
+  if (!matchers.ok) return matchers;
+  const receivers = selectReceivers(query, context);
+  if (!receivers.ok) return receivers;
+  return success({
+    matchers: matchers.value,
+    receivers: receivers.value,
     active: parseFlag(query, 'active'),
     silenced: parseFlag(query, 'silenced'),
     inhibited: parseFlag(query, 'inhibited'),
-  };
+    muted: parseFlag(query, 'muted'),
+  });
 }
 
 /** Returns the alert's suppression status, or `undefined` if the alert is resolved or filtered out. */
@@ -177,12 +141,13 @@ interface ShownAlert {
   readonly fingerprint: string;
   readonly receivers: readonly string[];
   readonly suppression: AlertSuppression;
-  /** Names of the time intervals that mute the enclosing group. */
-  readonly mutedBy: readonly string[];
 }
 
-/** Renders a `gettableAlert`. */
-function renderAlert({ alert, fingerprint: id, receivers, suppression, mutedBy }: ShownAlert): string {
+/** Renders a `gettableAlert`. `mutedBy` names the time intervals that mute the enclosing group. */
+function renderAlert(
+  { alert, fingerprint: id, receivers, suppression }: ShownAlert,
+  mutedBy: readonly string[],
+): string {
   const { silencedBy, inhibitedBy } = suppression;
   const suppressed = silencedBy.length > 0 || inhibitedBy.length > 0 || mutedBy.length > 0;
   const names = receivers.map((name) => `{"name":${jsonString(name)}}`).join(',');

@@ -19,10 +19,15 @@ export function readFilter(filter: string, mode: MatcherMode): Outcome<readonly 
 
 /** Compiles the API's matcher objects. */
 export function matchersOf(matchers: readonly MatcherView[]): readonly Matcher[] {
-  return matchers.flatMap(({ name, value, isRegex, isEqual }) => {
-    if (isRegex) return toMatchers(isEqual ? '=~' : '!~', name, value);
-    return toMatchers(isEqual ? '=' : '!=', name, value);
+  return matchers.flatMap((view) => {
+    const matcher = createMatcher(matchTypeOf(view), view.name, view.value);
+    return matcher.ok ? [matcher.value] : [];
   });
+}
+
+export function matchTypeOf({ isEqual, isRegex }: Pick<MatcherView, 'isEqual' | 'isRegex'>): Matcher['type'] {
+  if (isRegex) return isEqual ? '=~' : '!~';
+  return isEqual ? '=' : '!=';
 }
 
 /** Converts matchers to the API's matcher objects. */
@@ -33,9 +38,4 @@ export function matcherViews(matchers: readonly Matcher[]): readonly MatcherView
     isRegex: type === '=~' || type === '!~',
     isEqual: type === '=' || type === '=~',
   }));
-}
-
-function toMatchers(type: Matcher['type'], name: string, value: string): readonly Matcher[] {
-  const matcher = createMatcher(type, name, value);
-  return matcher.ok ? [matcher.value] : [];
 }

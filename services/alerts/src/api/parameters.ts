@@ -1,4 +1,13 @@
-import { type Matcher, type MatcherMode, type Outcome, parseMatcher, success } from '@tandem/alertmanager';
+import {
+  compileAnchored,
+  failure,
+  type Matcher,
+  type MatcherMode,
+  type Outcome,
+  parseMatcher,
+  success,
+} from '@tandem/alertmanager';
+import { allOf } from '@tandem/go/outcome';
 
 /** go-openapi reads every other value as false and rejects none. */
 const YES: ReadonlySet<string> = new Set(['true', '1', 'yes', 'ok', 'y', 'on', 'selected', 'checked', 't', 'enabled']);
@@ -9,17 +18,16 @@ export function parseFlag(query: URLSearchParams, name: string): boolean {
   return value === '' || YES.has(value.toLowerCase());
 }
 
-/** Parses a repeatable parameter that holds one matcher each time. The error is Alertmanager's. */
-export function parseMatcherParameter(
-  query: URLSearchParams,
-  name: string,
-  mode: MatcherMode,
-): Outcome<readonly Matcher[]> {
-  const matchers: Matcher[] = [];
-  for (const text of query.getAll(name)) {
-    const parsed = parseMatcher(text, mode);
-    if (!parsed.ok) return parsed;
-    matchers.push(...parsed.value.matchers);
-  }
-  return success(matchers);
+/** Parses the values of a repeatable parameter, each of which is one matcher. The error is Alertmanager's. */
+export function parseEachMatcher(texts: readonly string[], mode: MatcherMode): Outcome<readonly Matcher[]> {
+  const parsed = allOf(texts, (text) => parseMatcher(text, mode));
+  return parsed.ok ? success(parsed.value.flatMap(({ matchers }) => matchers)) : parsed;
+}
+
+/** Parses `receiver`, an anchored regular expression. An empty one is no condition. */
+export function parseReceiverName(pattern: string): Outcome<((name: string) => boolean) | undefined> {
+  if (pattern === '') return success(undefined);
+  const compiled = compileAnchored(pattern);
+  if (!compiled.ok) return failure(`failed to parse receiver param: ${compiled.error}`);
+  return success((name) => compiled.value.testExact(name));
 }

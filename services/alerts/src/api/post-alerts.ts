@@ -1,6 +1,7 @@
-import { type Alert, type Outcome, ownedBy, type PostedAlert, success } from '@tandem/alertmanager';
+import { type Alert, type Outcome, ownedBy, type PostedAlert } from '@tandem/alertmanager';
 import { GoDecoder } from '@tandem/go/json';
 import { isRequestUri } from '@tandem/go/net';
+import { allOf } from '@tandem/go/outcome';
 import { quote } from '@tandem/go/strconv';
 import type { HttpResponse } from '@tandem/runtime/server';
 
@@ -58,14 +59,9 @@ async function decodeAlerts(value: unknown): Promise<Outcome<readonly (RawAlert 
   const decoding = new GoDecoder();
   const alerts = decoding.outcome(decoding.array(value, 'value of type models.PostableAlerts') ?? []);
   if (!alerts.ok) return alerts;
-  const raw: (RawAlert | undefined)[] = [];
   const decoded: Outcome<RawAlert | undefined>[] = [];
   await inSlices(alerts.value, (item) => decoded.at(-1)?.ok === false || decoded.push(decodeAlert(item)));
-  for (const alert of decoded) {
-    if (!alert.ok) return alert;
-    raw.push(alert.value);
-  }
-  return success(raw);
+  return allOf(decoded, (alert) => alert);
 }
 
 /** Decodes in two passes like Alertmanager, so that the same error is reported when there are several. */

@@ -1,10 +1,11 @@
-import type { MatchType, Outcome, RequestedMatcher, RequestedSilence } from '@tandem/alertmanager';
+import type { Outcome, RequestedMatcher } from '@tandem/alertmanager';
 import { GoDecoder, jsonString } from '@tandem/go/json';
 import type { HttpResponse } from '@tandem/runtime/server';
 
 import { MAX_RECORD_BYTES, type SetSilenceOutcome } from '../silences/silence-topic.ts';
 import { type FieldLength, lengthOfPairs, longestOf } from '../state/alert-size.ts';
 import type { Operation } from './backend.ts';
+import { matchTypeOf } from './matcher-views.ts';
 import { unlessZeroTime } from './post-alerts.ts';
 import { jsonResponse, messageResponse, openApiError } from './responses.ts';
 
@@ -16,21 +17,27 @@ const NOT_SET = Number.NEGATIVE_INFINITY;
 
 /** `POST /silences` creates or updates a silence. */
 export const postSilence: Operation = async ({ body }, { backend }) => {
-  if (body.kind === 'empty') return openApiError(602, 'silence in body is required');
+  if (body.kind === 'empty') return required('silence');
   if (body.kind === 'malformed') return openApiError(400, `${PARSING} ${body.error}`);
   const decoded = decodeSilence(body.value);
   if (!decoded.ok) return openApiError(400, `${PARSING} ${decoded.error}`);
   const tooLarge = sizeProblem(decoded.value);
   if (tooLarge !== undefined) return messageResponse(400, tooLarge);
-  const checked = checkRequired(decoded.value);
-  if (!checked.ok) return openApiError(checked.code, checked.error);
-  const { id, startsAtMs, endsAtMs, ...silence } = checked.value;
+  const { id = '', comment, createdBy, startsAtMs, endsAtMs, annotations = new Map<string, string>() } = decoded.value;
+  // go-openapi reports the first missing field in alphabetical order.
+  if (comment === undefined) return required('comment');
+  if (createdBy === undefined) return required('createdBy');
+  if (endsAtMs === undefined) return required('endsAt');
+  const matchers = checkMatchers(decoded.value.matchers);
+  if ('status' in matchers) return matchers;
+  if (startsAtMs === undefined) return required('startsAt');
   const start = unlessZeroTime(startsAtMs);
   const end = unlessZeroTime(endsAtMs) ?? NOT_SET;
   if ((start ?? NOT_SET) >= end)
     return messageResponse(400, 'Failed to create silence: start time must be before end time');
   if (end < backend.now()) return messageResponse(400, "Failed to create silence: end time can't be in the past");
-  return toResponse(await backend.setSilence(id, { ...silence, startsAtMs: start, endsAtMs: end }));
+  const requested = { comment, createdBy, annotations, matcherSets: [matchers], startsAtMs: start, endsAtMs: end };
+  return toResponse(await backend.setSilence(id === '' ? undefined : id, requested));
 };
 
 /** A matcher takes at least this much of a record besides its texts. */
@@ -129,36 +136,9 @@ function decodeMatcher(decoding: GoDecoder, value: unknown): RawMatcher | undefi
   return matcher;
 }
 
-interface CompleteSilence extends Omit<RequestedSilence, 'startsAtMs'> {
-  readonly id: string | undefined;
-  readonly startsAtMs: number;
-}
-
-type Checked =
-  | { readonly ok: true; readonly value: CompleteSilence }
-  | { readonly ok: false; readonly code: number; readonly error: string };
-
-/** Reports the first missing field in alphabetical order, as go-openapi does. */
-function checkRequired(raw: RawSilence): Checked {
-  const { id, comment, createdBy, endsAtMs, startsAtMs, matchers, annotations = new Map<string, string>() } = raw;
-  if (comment === undefined) return required('comment');
-  if (createdBy === undefined) return required('createdBy');
-  if (endsAtMs === undefined) return required('endsAt');
-  const requested = checkMatchers(matchers);
-  if (!requested.ok) return requested;
-  if (startsAtMs === undefined) return required('startsAt');
-  const existingId = id === '' ? undefined : id;
-  const matcherSets = [requested.value];
-  return { ok: true, value: { id: existingId, comment, createdBy, endsAtMs, startsAtMs, matcherSets, annotations } };
-}
-
-type CheckedMatchers =
-  | { readonly ok: true; readonly value: readonly RequestedMatcher[] }
-  | Extract<Checked, { ok: false }>;
-
-function checkMatchers(matchers: RawSilence['matchers']): CheckedMatchers {
+function checkMatchers(matchers: RawSilence['matchers']): readonly RequestedMatcher[] | HttpResponse {
   if (matchers === undefined) return required('matchers');
-  if (matchers.length === 0) return { ok: false, code: 612, error: 'matchers in body should have at least 1 items' };
+  if (matchers.length === 0) return openApiError(612, 'matchers in body should have at least 1 items');
   const requested: RequestedMatcher[] = [];
   for (const [index, matcher] of matchers.entries()) {
     if (matcher === undefined) return required(`matchers.${index}`);
@@ -166,16 +146,11 @@ function checkMatchers(matchers: RawSilence['matchers']): CheckedMatchers {
     if (isRegex === undefined) return required(`matchers.${index}.isRegex`);
     if (name === undefined) return required(`matchers.${index}.name`);
     if (value === undefined) return required(`matchers.${index}.value`);
-    requested.push({ type: matchType(isEqual, isRegex), name, value });
+    requested.push({ type: matchTypeOf({ isEqual, isRegex }), name, value });
   }
-  return { ok: true, value: requested };
+  return requested;
 }
 
-function required(name: string): Extract<Checked, { ok: false }> {
-  return { ok: false, code: 602, error: `${name} in body is required` };
-}
-
-function matchType(isEqual: boolean, isRegex: boolean): MatchType {
-  if (isRegex) return isEqual ? '=~' : '!~';
-  return isEqual ? '=' : '!=';
+function required(name: string): HttpResponse {
+  return openApiError(602, `${name} in body is required`);
 }

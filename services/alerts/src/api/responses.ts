@@ -1,4 +1,5 @@
 import { jsonString } from '@tandem/go/json';
+import { escapeHtml } from '@tandem/go/strings';
 import type { HttpResponse } from '@tandem/runtime/server';
 
 import type { JsonList } from './render-json.ts';
@@ -52,15 +53,4 @@ export function redirect(status: 301 | 302 | 307, location: string, method: stri
   const statusText = { 301: 'Moved Permanently', 302: 'Found', 307: 'Temporary Redirect' }[status];
   const headers = { location, 'content-type': 'text/html; charset=utf-8' };
   return { status, headers, body: `<a href="${escapeHtml(location)}">${statusText}</a>.\n\n` };
-}
-
-function escapeHtml(text: string): string {
-  const escapes: Readonly<Record<string, string>> = {
-    '&': '&amp;',
-    '<': '&lt;',
-    '>': '&gt;',
-    '"': '&#34;',
-    "'": '&#39;',
-  };
-  return text.replaceAll(/[&<>"']/gu, (character) => escapes[character] ?? character);
 }

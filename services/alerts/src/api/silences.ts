@@ -3,8 +3,8 @@ import {
   type Matcher,
   type Outcome,
   type Silence,
-  silenceState,
   type SilenceState,
+  silenceState,
   success,
 } from '@tandem/alertmanager';
 import { jsonString } from '@tandem/go/json';
@@ -13,13 +13,13 @@ import type { HttpResponse } from '@tandem/runtime/server';
 
 import { inSlices } from '../time/slices.ts';
 import { type Operation, whenLoaded } from './backend.ts';
+import { parseEachMatcher, parseFlag } from './parameters.ts';
 import { jsonLabels, JsonList, jsonTime } from './render-json.ts';
-import { parseFlag, parseMatcherParameter } from './parameters.ts';
 import { emptyResponse, jsonResponse, listResponse, messageResponse, openApiError } from './responses.ts';
 
 /** `GET /silences` */
 export const getSilences: Operation = whenLoaded(async ({ query, signal }, { backend, matcherMode }) => {
-  const matchers = parseMatcherParameter(query, 'filter', matcherMode);
+  const matchers = parseEachMatcher(query.getAll('filter'), matcherMode);
   if (!matchers.ok) return messageResponse(400, matchers.error);
   const states = (['active', 'pending', 'expired'] as const).filter((state) => parseFlag(query, state));
   const nowMs = backend.now();

@@ -1,36 +1,28 @@
-import { jsonString } from '@tandem/go/json';
+import { formatGoJson } from '@tandem/go/json';
 
-import type { ApiBackend, Operation } from './backend.ts';
-import { jsonTime } from './render-json.ts';
+import type { Operation } from './backend.ts';
 import { jsonResponse } from './responses.ts';
 
-/** Renders `versionInfo`. amtool requires every field, and clients check the compatible Alertmanager version. */
-export function renderVersionInfo(compatible: string, version: string): string {
-  const members = {
-    branch: 'tandem',
-    buildDate: '',
-    buildUser: '',
-    goVersion: `node ${process.version}`,
-    revision: `tandem ${version}`,
-    version: compatible,
-  };
-  return `{${Object.entries(members)
-    .map(([name, value]) => `"${name}":${jsonString(value)}`)
-    .join(',')}}`;
-}
+/** The Alertmanager version whose API is implemented. */
+export const COMPATIBLE_VERSION = '0.35.0';
 
 /** `GET /status` */
-export const getStatus: Operation = (_request, { backend, versionInfo }) =>
-  jsonResponse(
-    `{"cluster":${renderCluster(backend)},"config":{"original":${jsonString(backend.config().original)}},` +
-      `"uptime":${jsonTime(backend.self.startedAtMs)},"versionInfo":${versionInfo}}`,
-  );
-
-function renderCluster(backend: ApiBackend): string {
+export const getStatus: Operation = (_request, { backend, version }) => {
   const status = backend.clusterStatus();
-  if (status === 'disabled') return '{"peers":[],"status":"disabled"}';
-  const peers = backend
-    .members()
-    .map(({ name, address }) => `{"address":${jsonString(address)},"name":${jsonString(name)}}`);
-  return `{"name":${jsonString(backend.self.name)},"peers":[${peers.join(',')}],"status":"${status}"}`;
-}
+  const peers = backend.members().map(({ name, address }) => ({ address, name }));
+  const body = {
+    cluster: status === 'disabled' ? { peers: [], status } : { name: backend.self.name, peers, status },
+    config: { original: backend.config().original },
+    uptime: new Date(backend.self.startedAtMs).toISOString(),
+    // amtool requires every field, and clients check the compatible Alertmanager version.
+    versionInfo: {
+      branch: 'tandem',
+      buildDate: '',
+      buildUser: '',
+      goVersion: `node ${process.version}`,
+      revision: `tandem ${version}`,
+      version: COMPATIBLE_VERSION,
+    },
+  };
+  return jsonResponse(formatGoJson(body));
+};

@@ -1,16 +1,16 @@
 import {
-  compileAnchored,
   failure,
   type LabelSet,
   type Matcher,
   type MatcherMode,
   matchesAll,
   type Outcome,
-  parseMatcher,
   parseMatchers,
   success,
 } from '@tandem/alertmanager';
 import type { NotificationDecision } from '@tandem/records';
+
+import { parseEachMatcher, parseReceiverName } from '../api/parameters.ts';
 
 export const OUTCOMES = ['sent', 'skipped', 'suppressed', 'failed', 'held', 'stopped'] as const;
 
@@ -87,32 +87,24 @@ interface RawFilter {
 
 /** Parses a filter. The error names the invalid part. */
 export function parseDecisionFilter(raw: RawFilter, mode: MatcherMode): Outcome<DecisionFilter> {
-  const receiver = parseReceiver(raw.receiver);
+  const receiver = parseReceiverName(raw.receiver ?? '');
   if (!receiver.ok) return receiver;
   const group = parseGroup(raw.group, mode);
   if (!group.ok) return group;
-  const alert = readMatchers(raw.filter, mode);
-  if (!alert.ok) return alert;
-  const outcomes = parseOutcomes(raw.outcome);
-  if (!outcomes.ok) return outcomes;
-  const { instance, sinceMs, untilMs } = raw;
-  const instances = instance === undefined || instance.length === 0 ? undefined : new Set(instance);
+  const alert = parseEachMatcher(raw.filter ?? [], mode);
+  if (!alert.ok) return failure(`bad matcher format: ${alert.error}`);
+  const { outcome = [], instance = [], sinceMs, untilMs } = raw;
+  const unknown = outcome.find((name) => !OUTCOMES.some((known) => known === name));
+  if (unknown !== undefined) return failure(`bad outcome "${unknown}": expected one of ${OUTCOMES.join(', ')}`);
   return success({
     receiver: receiver.value,
     group: group.value,
-    alert: alert.value,
-    outcomes: outcomes.value,
-    instances,
+    alert: alert.value.length === 0 ? undefined : alert.value,
+    outcomes: outcome.length === 0 ? undefined : new Set(outcome),
+    instances: instance.length === 0 ? undefined : new Set(instance),
     sinceMs,
     untilMs,
   });
-}
-
-function parseReceiver(text: string | undefined): Outcome<DecisionFilter['receiver']> {
-  if (text === undefined || text === '') return success(undefined);
-  const compiled = compileAnchored(text);
-  if (!compiled.ok) return failure(`failed to parse receiver param: ${compiled.error}`);
-  return success((name) => compiled.value.testExact(name));
 }
 
 /** A group key contains `}:{` between its route and its labels. Matchers have at most one pair of braces. */
@@ -121,25 +113,4 @@ function parseGroup(text: string | undefined, mode: MatcherMode): Outcome<GroupF
   if (text.startsWith('{') && text.includes('}:{')) return success({ key: text });
   const parsed = parseMatchers(text, mode);
   return parsed.ok ? success(parsed.value) : failure(`bad group: ${parsed.error}`);
-}
-
-function readMatchers(
-  texts: readonly string[] | undefined,
-  mode: MatcherMode,
-): Outcome<readonly Matcher[] | undefined> {
-  if (texts === undefined || texts.length === 0) return success(undefined);
-  const matchers: Matcher[] = [];
-  for (const text of texts) {
-    const parsed = parseMatcher(text, mode);
-    if (!parsed.ok) return failure(`bad matcher format: ${parsed.error}`);
-    matchers.push(...parsed.value.matchers);
-  }
-  return success(matchers);
-}
-
-function parseOutcomes(names: readonly string[] | undefined): Outcome<ReadonlySet<string> | undefined> {
-  if (names === undefined || names.length === 0) return success(undefined);
-  const unknown = names.find((name) => !OUTCOMES.some((outcome) => outcome === name));
-  if (unknown === undefined) return success(new Set(names));
-  return failure(`bad outcome "${unknown}": expected one of ${OUTCOMES.join(', ')}`);
 }

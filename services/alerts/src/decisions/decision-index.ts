@@ -1,11 +1,12 @@
 import type { DecisionOutline } from '@tandem/records';
 
-import { type DecisionFilter, matchesAlerts, matchesSubject } from './decision-filter.ts';
-import { IndexColumns, ROW_BYTES } from './index-columns.ts';
+import type { DecisionFilter } from './decision-filter.ts';
+import { ID_COLUMNS, IndexColumns, ROW_BYTES } from './index-columns.ts';
 import {
   comparePositions,
   type DecisionLabels,
   type DecisionPosition,
+  type IdColumn,
   type IndexRow,
   type RecordPosition,
   RowTable,
@@ -129,56 +130,10 @@ export class DecisionIndex {
 
 type RowFilter = (at: number) => boolean;
 
-/** Compiles a filter. It tests only the conditions that are set, and each interned value only once. */
 function rowFilter(filter: DecisionFilter, rows: IndexColumns, table: RowTable): RowFilter {
-  const { instances, outcomes, receiver, group, alert } = filter;
-  const limits = table.idLimits;
-  const tests: RowFilter[] = [];
-  if (outcomes !== undefined) {
-    const matchesOutcome = memoize(limits.names, (id) => outcomes.has(table.name(id)));
-    tests.push((at) => matchesOutcome(rows.outcome(at)));
-  }
-  if (instances !== undefined) {
-    const matchesInstance = memoize(limits.names, (id) => instances.has(table.name(id)));
-    tests.push((at) => matchesInstance(rows.instance(at)));
-  }
-  if (receiver !== undefined || group !== undefined) {
-    const subjectMatches = memoize(limits.subjects, (id) => {
-      const subject = table.subject(id);
-      return subject !== undefined && matchesSubject(filter, subject);
-    });
-    tests.push((at) => subjectMatches(rows.subject(at)));
-  }
-  if (alert !== undefined && alert.length > 0) {
-    const alertsMatch = alertsFilter(filter, table);
-    tests.push((at) => alertsMatch(rows.alerts(at)));
-  }
-  return tests.reduce((all, test) => (all === EVERY ? test : (at) => all(at) && test(at)), EVERY);
-}
-
-const EVERY: RowFilter = () => true;
-
-/** Caches per alert as well, because most lists share most of their alerts. */
-function alertsFilter(filter: DecisionFilter, table: RowTable): (id: number) => boolean {
-  const { labels: labelsLimit, alerts: alertsLimit } = table.idLimits;
-  const labelsMatch = memoize(labelsLimit, (id) => {
-    const labels = table.labels(id);
-    return labels !== undefined && matchesAlerts(filter, [labels]);
+  const tests = Object.entries(table.testsOf(filter)).map(([name, test]): RowFilter => {
+    const column = ID_COLUMNS[name as IdColumn];
+    return (at) => test(rows.id(at, column));
   });
-  return memoize(alertsLimit, (id) => table.alerts(id).some(labelsMatch));
-}
-
-const YES = 1;
-const NO = 2;
-
-/** Memoizes a predicate over IDs. A byte array is several times faster than a map here. */
-function memoize(idLimit: number, test: (id: number) => boolean): (id: number) => boolean {
-  const answers = new Uint8Array(idLimit);
-  return (id) => {
-    const cached = answers[id];
-    if (cached === YES || cached === NO) return cached === YES;
-    const matches = test(id);
-    answers[id] = matches ? YES : NO;
-    return matches;
-  };
+  return tests.length === 0 ? () => true : tests.reduce((all, test) => (at) => all(at) && test(at));
 }

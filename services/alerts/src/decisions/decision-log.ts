@@ -1,7 +1,4 @@
-import type { RecordAppender, RecordReader } from '@tandem/log';
 import { notificationDecisionRecord } from '@tandem/records';
-import type { Metrics } from '@tandem/runtime/telemetry';
-import type { Clock } from '@tandem/runtime/time';
 
 import type { AlertsObserver, TargetFlush } from '../dispatch/observer.ts';
 import { NFLOG_METRICS } from '../metrics/nflog.ts';
@@ -12,30 +9,13 @@ import {
   decisionOfTarget,
   type DraftDecision,
 } from './build-decision.ts';
-import { DecisionQueue } from './decision-queue.ts';
+import { DecisionQueue, type DecisionQueueOptions } from './decision-queue.ts';
 import { decisionKey, RepeatDetector } from './repeats.ts';
 
-export interface DecisionLogOptions extends Decider {
-  readonly log: Pick<RecordAppender, 'append'> & Pick<RecordReader, 'partitions'>;
-  /** Full name of the topic `notifications`. */
-  readonly topic: string;
+export interface DecisionLogOptions extends Decider, DecisionQueueOptions {
   /** A unique ID for this run of the instance. */
   readonly writer: string;
-  readonly clock: Clock;
-  readonly metrics: Metrics;
-  /** Called when an append fails. The decisions stay queued and are retried. */
-  readonly onFailure: (error: unknown) => void;
-  /** Maximum number of queued decisions. Defaults to 10,000. */
-  readonly maxQueued?: number;
-  /** Defaults to 16 MiB. */
-  readonly maxQueuedBytes?: number;
-  /** Delay before a failed append is retried. Defaults to 1000. */
-  readonly retryMs?: number;
 }
-
-/** Time allowed for draining the queue. It fits within the shutdown deadline of the process. */
-const STOP_MS = 2000;
-const DEFAULTS = { maxQueued: 10_000, maxQueuedBytes: 16 * 1_048_576, retryMs: 1000 };
 
 const encoder = new TextEncoder();
 
@@ -56,7 +36,7 @@ export class DecisionLog {
   constructor(options: DecisionLogOptions) {
     this.#options = options;
     this.#counts = options.metrics.instruments(NFLOG_METRICS);
-    this.#queue = this.#openQueue();
+    this.#queue = new DecisionQueue(options);
     this.observer = {
       attempt: (flush, outcome, attempt, durationMs) => {
         this.#history(flush).add(outcome, attempt, options.clock.now(), durationMs);
@@ -79,7 +59,7 @@ export class DecisionLog {
 
   /** Drains the queue for up to two seconds. Remaining and later decisions are dropped and counted. */
   stop(): Promise<void> {
-    return this.#queue.stop(STOP_MS);
+    return this.#queue.stop();
   }
 
   #history(flush: TargetFlush): AttemptHistory {
@@ -98,28 +78,5 @@ export class DecisionLog {
     const { writer } = this.#options;
     const encoded = notificationDecisionRecord.encode({ ...decided, writer, sequence: ++this.#sequence, ...repeats });
     this.#queue.put({ key: encoder.encode(decisionKey(decided)), ...encoded });
-  }
-
-  #openQueue(): DecisionQueue {
-    const { log, topic, clock, metrics, onFailure, ...own } = this.#options;
-    const counts = this.#counts;
-    const maxRecords = own.maxQueued ?? DEFAULTS.maxQueued;
-    counts.queueCapacity.set(maxRecords);
-    metrics.beforeRender(() => counts.queued.set(this.#queue.size));
-    return new DecisionQueue({
-      appender: log,
-      reader: log,
-      topic,
-      clock,
-      maxRecords,
-      maxBytes: own.maxQueuedBytes ?? DEFAULTS.maxQueuedBytes,
-      retryMs: own.retryMs ?? DEFAULTS.retryMs,
-      onAppended: (records) => counts.written.inc(records),
-      onDropped: (reason, records) => counts.dropped.inc({ reason }, records),
-      onFailure: (error) => {
-        counts.retries.inc();
-        onFailure(error);
-      },
-    });
   }
 }

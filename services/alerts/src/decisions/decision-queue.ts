@@ -1,26 +1,27 @@
-import { LogError, type OutgoingRecord, partitionOf, type RecordAppender, type RecordReader } from '@tandem/log';
+import { LogError, type RecordAppender, type RecordReader } from '@tandem/log';
+import type { Metrics } from '@tandem/runtime/telemetry';
 import { type Clock, sleep, withTimeout } from '@tandem/runtime/time';
 
-type DropReason = 'queue-full' | 'too-large' | 'stopped';
+import { type EncodedRecord, partitionByKey } from '../log/keys.ts';
+import { NFLOG_METRICS } from '../metrics/nflog.ts';
 
-/** A record without its partition. */
-type QueuedRecord = Omit<OutgoingRecord, 'topic' | 'partition'> & { readonly key: Uint8Array };
-
-interface DecisionQueueOptions {
-  readonly appender: Pick<RecordAppender, 'append'>;
-  readonly reader: Pick<RecordReader, 'partitions'>;
+export interface DecisionQueueOptions {
+  readonly log: Pick<RecordAppender, 'append'> & Pick<RecordReader, 'partitions'>;
+  /** Full name of the topic `notifications`. */
   readonly topic: string;
   readonly clock: Clock;
-  /** Queue capacity. */
-  readonly maxRecords: number;
-  readonly maxBytes: number;
-  /** Delay before a failed append is retried. */
-  readonly retryMs: number;
-  readonly onAppended: (records: number) => void;
-  readonly onDropped: (reason: DropReason, records: number) => void;
-  /** Called when an append fails and will be retried. */
+  readonly metrics: Metrics;
+  /** Called when an append fails. The decisions stay queued and are retried. */
   readonly onFailure: (error: unknown) => void;
+  /** Maximum number of queued decisions. Defaults to 10,000. */
+  readonly maxQueued?: number;
 }
+
+const MAX_QUEUED_BYTES = 16 * 1_048_576;
+/** Delay before a failed append is retried. */
+const RETRY_MS = 1000;
+/** Time allowed for draining the queue. It fits within the shutdown deadline of the process. */
+const STOP_MS = 2000;
 
 /** Limits for a single append. */
 const BATCH_RECORDS = 500;
@@ -29,7 +30,9 @@ const BATCH_BYTES = 524_288;
 /** Appends records in order and in batches, and buffers them while the log is unavailable. */
 export class DecisionQueue {
   readonly #options: DecisionQueueOptions;
-  readonly #waiting: QueuedRecord[] = [];
+  readonly #counts;
+  readonly #maxQueued: number;
+  readonly #waiting: EncodedRecord[] = [];
   readonly #ended = new AbortController();
   #bytes = 0;
   #partitions: number | undefined;
@@ -40,6 +43,10 @@ export class DecisionQueue {
 
   constructor(options: DecisionQueueOptions) {
     this.#options = options;
+    this.#counts = options.metrics.instruments(NFLOG_METRICS);
+    this.#maxQueued = options.maxQueued ?? 10_000;
+    this.#counts.queueCapacity.set(this.#maxQueued);
+    options.metrics.beforeRender(() => this.#counts.queued.set(this.size));
   }
 
   get size(): number {
@@ -47,61 +54,53 @@ export class DecisionQueue {
   }
 
   /** Queues a record or reports it as dropped. Never blocks. */
-  put(record: QueuedRecord): void {
+  put(record: EncodedRecord): void {
     const bytes = sizeOf(record);
-    const refused = this.#dropReason(bytes);
-    if (refused !== undefined) {
-      this.#options.onDropped(refused, 1);
+    if (this.#stopping || this.size >= this.#maxQueued || this.#bytes + bytes > MAX_QUEUED_BYTES) {
+      this.#counts.dropped.inc({ reason: this.#stopping ? 'stopped' : 'queue-full' });
       return;
     }
+
     this.#waiting.push(record);
     this.#bytes += bytes;
     this.#writing ??= this.#write();
   }
 
-  #dropReason(bytes: number): DropReason | undefined {
-    const { maxRecords, maxBytes } = this.#options;
-    if (this.#stopping) return 'stopped';
-    return this.#waiting.length >= maxRecords || this.#bytes + bytes > maxBytes ? 'queue-full' : undefined;
-  }
-
   /** Drains the queue until the timeout, then drops the rest. */
-  async stop(timeoutMs: number): Promise<void> {
+  async stop(): Promise<void> {
     this.#stopping = true;
-    if (this.#writing !== undefined) await withTimeout(this.#writing, timeoutMs, () => undefined, this.#options.clock);
+    if (this.#writing !== undefined) await withTimeout(this.#writing, STOP_MS, () => undefined, this.#options.clock);
     this.#ended.abort();
     const unwritten = this.#waiting.splice(0).length;
     this.#bytes = 0;
-    if (unwritten > 0) this.#options.onDropped('stopped', unwritten);
+    if (unwritten > 0) this.#counts.dropped.inc({ reason: 'stopped' }, unwritten);
   }
 
   async #write(): Promise<void> {
-    const { clock, retryMs } = this.#options;
     // Let records queued in the same tick join this batch.
     await Promise.resolve();
     while (this.#waiting.length > 0 && !this.#ended.signal.aborted) {
-      if (!(await this.#appendBatch())) await sleep(retryMs, this.#ended.signal, clock);
+      if (!(await this.#appendBatch())) await sleep(RETRY_MS, this.#ended.signal, this.#options.clock);
     }
     this.#writing = undefined;
   }
 
   /** Appends one batch. Returns false if the caller should back off. */
   async #appendBatch(): Promise<boolean> {
-    const { appender, reader, topic, onAppended, onFailure } = this.#options;
+    const { log, topic, onFailure } = this.#options;
     const batch = this.#waiting.slice(0, this.#batchSize());
     try {
-      const partitions = (this.#partitions ??= await reader.partitions(topic));
-      await appender.append(
-        batch.map((record) => ({ topic, partition: partitionOf(record.key, partitions), ...record })),
-      );
+      const partitions = (this.#partitions ??= await log.partitions(topic));
+      await log.append(batch.map((record) => partitionByKey(record, topic, partitions)));
     } catch (error) {
       if (this.#isTooLarge(error, batch.length)) return true;
+      this.#counts.retries.inc();
       onFailure(error);
       return false;
     }
     if (this.#ended.signal.aborted) return true;
     this.#remove(batch.length);
-    onAppended(batch.length);
+    this.#counts.written.inc(batch.length);
     return true;
   }
 
@@ -118,7 +117,7 @@ export class DecisionQueue {
       this.#alone = records;
     } else {
       this.#remove(1);
-      this.#options.onDropped('too-large', 1);
+      this.#counts.dropped.inc({ reason: 'too-large' });
     }
     return true;
   }
@@ -129,6 +128,6 @@ export class DecisionQueue {
   }
 }
 
-function sizeOf({ key, value }: QueuedRecord): number {
-  return key.length + (value?.length ?? 0);
+function sizeOf({ key, value }: EncodedRecord): number {
+  return (key?.length ?? 0) + (value?.length ?? 0);
 }

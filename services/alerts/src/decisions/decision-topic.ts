@@ -3,11 +3,11 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { LogRecord, RecordReader } from '@tandem/log';
 import { decodeDecisionOutline, type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
 import type { Metrics } from '@tandem/runtime/telemetry';
-import { type Clock, sleep } from '@tandem/runtime/time';
+import type { Clock } from '@tandem/runtime/time';
 
 import { TopicTail } from '../log/topic-tail.ts';
 import { NFLOG_METRICS } from '../metrics/nflog.ts';
-import { withLogTimeout } from '../time/log-timeout.ts';
+import { retryUntilSuccess, withLogTimeout } from '../time/log-timeout.ts';
 import { sharedAbortController } from '../time/shared-abort.ts';
 import type { DecisionFilter } from './decision-filter.ts';
 import { DecisionIndex } from './decision-index.ts';
@@ -23,8 +23,7 @@ interface DecisionTopicOptions {
   readonly metrics: Metrics;
   /** Called when the topic cannot be read. Opening it is retried. */
   readonly onError: (error: unknown) => void;
-  /** Defaults to 30 days. */
-  readonly maxAgeMs?: number;
+
   /** Limit on the estimated memory of the index. Defaults to 128 MiB. */
   readonly maxBytes?: number;
 }
@@ -46,7 +45,8 @@ export interface DecisionQuery {
   readonly after?: DecisionPosition | undefined;
 }
 
-const DEFAULTS = { maxAgeMs: 30 * 86_400_000, maxBytes: 128 * 1_048_576 };
+const MAX_AGE_MS = 30 * 86_400_000;
+const DEFAULT_MAX_BYTES = 128 * 1_048_576;
 /** Delay between attempts to open the topic. */
 const RETRY_MS = 1000;
 /**
@@ -62,7 +62,7 @@ const BATCH_BYTES = 262_144;
 export class DecisionTopic {
   readonly #options: DecisionTopicOptions;
   readonly #index: DecisionIndex;
-  readonly #maxAgeMs: number;
+
   readonly #counts;
   readonly #ended = sharedAbortController();
   /** Serializes the batches of all partitions. */
@@ -71,15 +71,29 @@ export class DecisionTopic {
 
   constructor(options: DecisionTopicOptions) {
     this.#options = options;
-    this.#maxAgeMs = options.maxAgeMs ?? DEFAULTS.maxAgeMs;
-    this.#index = new DecisionIndex({ maxAgeMs: this.#maxAgeMs, maxBytes: options.maxBytes ?? DEFAULTS.maxBytes });
+
+    this.#index = new DecisionIndex({ maxAgeMs: MAX_AGE_MS, maxBytes: options.maxBytes ?? DEFAULT_MAX_BYTES });
     this.#counts = options.metrics.instruments(NFLOG_METRICS);
     options.metrics.beforeRender(() => this.#measure());
   }
 
   /** Starts following the topic in the background. Results are marked incomplete until it has been read. */
   start(): void {
-    void this.#follow();
+    const { clock, onError, reader, topic } = this.#options;
+    const { signal } = this.#ended;
+    const open = async (): Promise<void> => {
+      this.#tail = await TopicTail.open({
+        reader,
+        topic,
+        from: (partition) => reader.offsetAt(topic, partition, clock.now() - MAX_AGE_MS),
+        maxBatchBytes: BATCH_BYTES,
+        beforeBatch: () => (this.#turns = this.#turns.then(() => nextTurn())),
+        apply: (record, partition) => this.#apply(record, partition),
+        signal,
+        onError,
+      });
+    };
+    void retryUntilSuccess(open, { clock, retryMs: RETRY_MS, signal, onError });
   }
 
   stop(): void {
@@ -89,36 +103,14 @@ export class DecisionTopic {
   /** Finds decisions. Returns `log-away` if the records cannot be read in time. */
   async search({ filter, limit, after }: DecisionQuery): Promise<FoundDecisions | 'log-unavailable'> {
     const { clock, reader, topic } = this.#options;
-    const complete = (await this.#withTimeout(CATCH_UP_MS, (signal) => this.#catchUp(signal))) ?? false;
+    const complete =
+      (await this.#withTimeout(CATCH_UP_MS, async (signal) => this.#tail?.readAllToEnd(signal))) ?? false;
     this.#index.evictExpired(clock.now());
-    const fromMs = Math.max(clock.now() - this.#maxAgeMs, this.#index.completeFromMs);
+    const fromMs = Math.max(clock.now() - MAX_AGE_MS, this.#index.completeFromMs);
     const { positions, more } = this.#index.search(filter, limit, after);
     const decisions = await this.#withTimeout(READ_MS, (signal) => readDecisions(reader, topic, positions, signal));
     if (decisions === undefined) return 'log-unavailable';
     return { decisions, next: more ? positions.at(-1) : undefined, complete, fromMs };
-  }
-
-  async #follow(): Promise<void> {
-    const { clock, onError, reader, topic } = this.#options;
-    const { signal } = this.#ended;
-    while (!signal.aborted && this.#tail === undefined) {
-      const fromMs = clock.now() - this.#maxAgeMs;
-      try {
-        this.#tail = await TopicTail.open({
-          reader,
-          topic,
-          from: (partition) => reader.offsetAt(topic, partition, fromMs),
-          maxBatchBytes: BATCH_BYTES,
-          beforeBatch: () => (this.#turns = this.#turns.then(() => nextTurn())),
-          apply: (record, partition) => this.#apply(record, partition),
-          signal,
-          onError,
-        });
-      } catch (error) {
-        onError(error);
-        await sleep(RETRY_MS, signal, clock);
-      }
-    }
   }
 
   #apply(record: LogRecord, partition: number): void {
@@ -127,10 +119,6 @@ export class DecisionTopic {
     else if (decoded.value.cluster === this.#options.cluster) {
       this.#index.add(decoded.value, lazyDecode(record), { partition, offset: record.offset });
     }
-  }
-
-  async #catchUp(signal: AbortSignal): Promise<boolean> {
-    return (await this.#tail?.readAllToEnd(signal)) ?? false;
   }
 
   /** Returns `undefined` if the work fails or takes longer than `ms`. */

@@ -1,4 +1,4 @@
-import { comparePositions, type DecisionPosition, type IndexRow } from './index-row.ts';
+import { comparePositions, type DecisionPosition, type IdColumn, type IndexRow } from './index-row.ts';
 
 /** A row has two 8-byte and five 4-byte numbers, plus a quarter of spare capacity. */
 export const ROW_BYTES = 48;
@@ -7,8 +7,9 @@ const MIN_ROWS = 1024;
 const GROWTH = 1.25;
 /** Time and offset. */
 const WIDE = 2;
-/** Partition, outcome, instance, subject, alerts. */
+/** The partition, and then the IDs. */
 const NARROW = 5;
+export const ID_COLUMNS: Readonly<Record<IdColumn, number>> = { outcome: 1, instance: 2, subject: 3, alerts: 4 };
 
 /**
  * Rows sorted by position and stored in typed arrays, which are fast to scan and cost the garbage collector nothing.
@@ -28,20 +29,9 @@ export class IndexColumns {
     return this.#wide[WIDE * at] ?? 0;
   }
 
-  outcome(at: number): number {
-    return this.#narrow[NARROW * at + 1] ?? 0;
-  }
-
-  instance(at: number): number {
-    return this.#narrow[NARROW * at + 2] ?? 0;
-  }
-
-  subject(at: number): number {
-    return this.#narrow[NARROW * at + 3] ?? 0;
-  }
-
-  alerts(at: number): number {
-    return this.#narrow[NARROW * at + 4] ?? 0;
+  /** Returns the ID in one of the columns that `ID_COLUMNS` numbers. */
+  id(at: number, column: number): number {
+    return this.#narrow[NARROW * at + column] ?? 0;
   }
 
   position(at: number): DecisionPosition {
@@ -52,10 +42,10 @@ export class IndexColumns {
   row(at: number): IndexRow {
     return {
       ...this.position(at),
-      outcome: this.outcome(at),
-      instance: this.instance(at),
-      subject: this.subject(at),
-      alerts: this.alerts(at),
+      outcome: this.id(at, ID_COLUMNS.outcome),
+      instance: this.id(at, ID_COLUMNS.instance),
+      subject: this.id(at, ID_COLUMNS.subject),
+      alerts: this.id(at, ID_COLUMNS.alerts),
     };
   }
 

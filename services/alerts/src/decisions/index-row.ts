@@ -3,7 +3,13 @@ import { createHash } from 'node:crypto';
 import type { LabelSet } from '@tandem/alertmanager';
 import type { DecisionOutline, NotificationDecision } from '@tandem/records';
 
-import { type DecisionSubject, toLabelSet } from './decision-filter.ts';
+import {
+  type DecisionFilter,
+  type DecisionSubject,
+  matchesAlerts,
+  matchesSubject,
+  toLabelSet,
+} from './decision-filter.ts';
 
 /** The sort key of a decision, which also locates it in the log. */
 export interface DecisionPosition {
@@ -26,6 +32,9 @@ export interface IndexRow extends DecisionPosition {
   readonly alerts: number;
 }
 
+export type IdColumn = Exclude<keyof IndexRow, keyof DecisionPosition>;
+type IdTest = (id: number) => boolean;
+
 /** Estimated overhead of a table entry, a label and a reference. */
 const ENTRY_BYTES = 160;
 const LABEL_BYTES = 72;
@@ -45,32 +54,17 @@ export class RowTable {
     return this.#names.bytes + this.#subjects.bytes + this.#alerts.bytes + this.#labels.bytes;
   }
 
-  /** The exclusive upper bound of each kind of ID. */
-  get idLimits(): Readonly<Record<'names' | 'subjects' | 'alerts' | 'labels', number>> {
+  /** Compiles a filter. It tests only the conditions that are set, and each interned value only once. */
+  testsOf(filter: DecisionFilter): Partial<Record<IdColumn, IdTest>> {
+    const { instances, outcomes, receiver, group, alert = [] } = filter;
+    // Most lists share most of their alerts.
+    const matchesLabels = alert.length > 0 && this.#labels.test((labels) => matchesAlerts(filter, [labels]));
     return {
-      names: this.#names.idLimit,
-      subjects: this.#subjects.idLimit,
-      alerts: this.#alerts.idLimit,
-      labels: this.#labels.idLimit,
+      ...(outcomes && { outcome: this.#names.test((name) => outcomes.has(name)) }),
+      ...(instances && { instance: this.#names.test((name) => instances.has(name)) }),
+      ...((receiver ?? group) && { subject: this.#subjects.test((subject) => matchesSubject(filter, subject)) }),
+      ...(matchesLabels && { alerts: this.#alerts.test((ids) => ids.some(matchesLabels)) }),
     };
-  }
-
-  /** Returns an outcome or an instance name. */
-  name(id: number): string {
-    return this.#names.valueOf(id) ?? '';
-  }
-
-  subject(id: number): DecisionSubject | undefined {
-    return this.#subjects.valueOf(id);
-  }
-
-  /** Returns the label set IDs of an alert list. */
-  alerts(id: number): readonly number[] {
-    return this.#alerts.valueOf(id) ?? [];
-  }
-
-  labels(id: number): LabelSet | undefined {
-    return this.#labels.valueOf(id);
   }
 
   /** @param whole decodes the full record, and is called only for values that are not interned yet */
@@ -133,6 +127,10 @@ export function comparePositions(a: DecisionPosition, b: DecisionPosition): numb
   return a.timeMs - b.timeMs || a.partition - b.partition || a.offset - b.offset;
 }
 
+const UNTESTED = 0;
+const YES = 1;
+const NO = 2;
+
 interface Shared<T> {
   readonly key: string;
   readonly value: T;
@@ -149,11 +147,6 @@ class InternTable<T> {
   /** Estimated memory of all values. */
   bytes = 0;
 
-  /** The exclusive upper bound of all IDs. */
-  get idLimit(): number {
-    return this.#byId.length;
-  }
-
   /**
    * Returns the ID for a key and adds a reference.
    *
@@ -167,8 +160,16 @@ class InternTable<T> {
     return id;
   }
 
-  valueOf(id: number): T | undefined {
-    return this.#byId[id]?.value;
+  /** Memoizes a predicate over the present IDs. A byte array is several times faster than a map here. */
+  test(matches: (value: T) => boolean): IdTest {
+    const answers = new Uint8Array(this.#byId.length);
+    return (id) => {
+      if (answers[id] === UNTESTED) {
+        const shared = this.#byId[id];
+        answers[id] = shared !== undefined && matches(shared.value) ? YES : NO;
+      }
+      return answers[id] === YES;
+    };
   }
 
   /** Drops a reference. Returns the value if that was the last one. */

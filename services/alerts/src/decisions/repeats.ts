@@ -33,20 +33,14 @@ const NEVER: RepeatCount = { repeats: 0, lastRepeatMs: null };
 export class RepeatDetector {
   /** Ordered from least to most recently used. */
   readonly #groups = new Map<string, GroupDecisions>();
-  readonly #maxGroups: number;
-
-  constructor(maxGroups = MAX_GROUPS) {
-    this.#maxGroups = maxGroups;
-  }
 
   /** Returns the repeat count to write with a new decision, or `undefined` if the decision is itself a repeat. */
   take(decided: DraftDecision): RepeatCount | undefined {
-    const isWhole = decided.integration === null;
-    const { byTarget, hasSwitched } = this.#group(decided, isWhole);
+    const { byTarget } = this.#group(decided);
     const key = decisionKey(decided);
     const previous = byTarget.get(key);
     const digest = computeDigest(decided);
-    if (!hasSwitched && isRepeat(previous, digest, decided)) {
+    if (digest !== '' && previous?.digest === digest && decided.decidedAtMs - previous.writtenAtMs < REWRITE_AFTER_MS) {
       previous.repeats += 1;
       previous.lastRepeatMs = decided.decidedAtMs;
       return undefined;
@@ -55,23 +49,18 @@ export class RepeatDetector {
     return previous === undefined ? NEVER : { repeats: previous.repeats, lastRepeatMs: previous.lastRepeatMs };
   }
 
-  /** Also reports a switch between whole-receiver and per-integration decisions, after which nothing is a repeat. */
-  #group({ groupKey, receiver }: DraftDecision, isWhole: boolean): GroupDecisions & { readonly hasSwitched: boolean } {
+  #group({ groupKey, receiver, integration }: DraftDecision): GroupDecisions {
+    const isWhole = integration === null;
     const key = `${groupKey}:${receiver}`;
     const group = this.#groups.get(key) ?? { isWhole, byTarget: new Map<string, LastDecision>() };
     this.#groups.delete(key);
     this.#groups.set(key, group);
-    const hasSwitched = group.isWhole !== isWhole;
-    if (hasSwitched) for (const [target, last] of group.byTarget) group.byTarget.set(target, { ...last, digest: '' });
+    // After a switch between whole-receiver and per-integration decisions, nothing is a repeat.
+    if (group.isWhole !== isWhole)
+      for (const [target, last] of group.byTarget) group.byTarget.set(target, { ...last, digest: '' });
     group.isWhole = isWhole;
-    this.#forgetOldest();
-    return { ...group, hasSwitched };
-  }
-
-  #forgetOldest(): void {
-    if (this.#groups.size <= this.#maxGroups) return;
-    const [oldest] = this.#groups.keys();
-    if (oldest !== undefined) this.#groups.delete(oldest);
+    if (this.#groups.size > MAX_GROUPS) this.#groups.delete(this.#groups.keys().next().value ?? '');
+    return group;
   }
 }
 
@@ -79,19 +68,6 @@ export class RepeatDetector {
 export function decisionKey({ groupKey, receiver, integration, index }: DraftDecision): string {
   if (integration === null || index === null) return `${groupKey}:${receiver}`;
   return notificationKey({ groupKey, receiver, integration, index });
-}
-
-function isRepeat(
-  previous: LastDecision | undefined,
-  digest: string,
-  { decidedAtMs }: DraftDecision,
-): previous is LastDecision {
-  return (
-    previous !== undefined &&
-    digest !== '' &&
-    previous.digest === digest &&
-    decidedAtMs - previous.writtenAtMs < REWRITE_AFTER_MS
-  );
 }
 
 /** Hashes the fields that must be equal in a repeat. Returns "" for outcomes that are always written. */

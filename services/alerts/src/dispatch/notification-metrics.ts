@@ -1,4 +1,11 @@
-import type { FailureReason, Group, Integration, MutedBy, SendOutcome, Suppression } from '@tandem/alertmanager';
+import {
+  FAILURE_REASONS,
+  type Group,
+  type Integration,
+  type MutedBy,
+  type SendOutcome,
+  type Suppression,
+} from '@tandem/alertmanager';
 import { INTEGRATION_KEYS } from '@tandem/alertmanager/config';
 import { counter, histogram, type Instruments, type Metrics } from '@tandem/runtime/telemetry';
 
@@ -47,21 +54,6 @@ export const NOTIFICATION_METRICS = {
   }),
 };
 
-const REASONS: Readonly<Record<FailureReason, true>> = {
-  other: true,
-  clientError: true,
-  serverError: true,
-  contextCanceled: true,
-  contextDeadlineExceeded: true,
-  authError: true,
-  rateLimited: true,
-  templateError: true,
-  fileReadError: true,
-  configError: true,
-  encodingError: true,
-  requestError: true,
-  missingContext: true,
-};
 const MUTED: Readonly<Record<MutedBy['reason'], string>> = {
   'mute-time': 'mute_time_interval',
   'not-active-time': 'active_time_interval',
@@ -88,7 +80,7 @@ export class NotificationMetrics implements AlertsObserver {
     for (const labels of this.#initialLabels(integrations)) {
       const { notifications, requests, failedRequests, latency, failed, templateErrors } = this.#instruments;
       for (const count of [notifications, requests, failedRequests, templateErrors]) count.inc({ ...labels }, 0);
-      for (const reason of Object.keys(REASONS)) failed.inc({ ...labels, reason }, 0);
+      for (const reason of FAILURE_REASONS) failed.inc({ ...labels, reason }, 0);
       latency.zero({ ...labels });
     }
   }

@@ -18,6 +18,10 @@ export class ClusterKeys {
     return alertsKey(this.#cluster, name);
   }
 
+  tombstone(name: string): EncodedRecord {
+    return { key: this.encode(name), value: null };
+  }
+
   /** Returns the name in a key, or `undefined` if the key belongs to another cluster. */
   decode(key: Uint8Array | null): string | undefined {
     const text = key === null ? '' : this.#decoder.decode(key);

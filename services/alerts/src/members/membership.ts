@@ -1,37 +1,30 @@
 import { compareText, type Member, MemberTable, ownerOf } from '@tandem/alertmanager';
-import type { LogRecord, RecordAppender } from '@tandem/log';
+import type { LogRecord } from '@tandem/log';
 import { headersOf, memberRecord } from '@tandem/records';
 import type { Clock } from '@tandem/runtime/time';
 
-import { ClusterKeys, type EncodedRecord, partitionByKey } from '../log/keys.ts';
-import { withLogTimeout } from '../time/log-timeout.ts';
+import { FollowedTopic, type TopicOptions } from '../log/followed-topic.ts';
 import type { LogClock } from './log-clock.ts';
 
 /** Time after which an instance that vanished without leaving is deleted. */
 const RETENTION_MS = 24 * 3_600_000;
 
-interface MembershipOptions {
-  readonly cluster: string;
-  readonly topic: string;
-  readonly appender: Pick<RecordAppender, 'append'>;
+interface MembershipOptions extends TopicOptions {
   readonly own: Omit<Member, 'configHash'>;
   readonly apiUrl?: string | undefined;
   readonly startedAtMs: number;
   /** Time without a heartbeat after which an instance is considered dead. */
   readonly memberTimeoutMs: number;
-  /** The local clock. */
-  readonly clock: Clock;
-  readonly logClock: LogClock;
-  readonly timeoutMs: number;
-  readonly signal: AbortSignal;
-  /** Called for a failed heartbeat or an unreadable record. */
-  readonly onError: (error: unknown) => void;
+  readonly localClock: Clock;
+  readonly clock: LogClock;
+  /** Called when the set of live instances changes. */
+  readonly onChange: () => void;
 }
 
 /** Sends heartbeats and tracks the live instances of the cluster. */
 export class Membership {
+  readonly topic: FollowedTopic;
   readonly #options: MembershipOptions;
-  readonly #codec: MemberCodec;
   readonly #table: MemberTable;
   #configHash: string;
   #isSending = false;
@@ -42,7 +35,9 @@ export class Membership {
   constructor(options: MembershipOptions, configHash: string) {
     this.#options = options;
     this.#table = new MemberTable(options.memberTimeoutMs);
-    this.#codec = new MemberCodec(options.cluster);
+    this.topic = new FollowedTopic(options, (name, record): undefined => {
+      this.#apply(name, record);
+    });
     this.#configHash = configHash;
     this.#live = [{ ...options.own, configHash }];
   }
@@ -86,136 +81,61 @@ export class Membership {
     return this.#live.filter(({ configHash }) => configHash !== this.#configHash);
   }
 
-  /** Applies a record from the topic. Returns true if the set of live instances changed. */
-  apply(record: LogRecord): boolean {
-    const decoded = this.#codec.decode(record);
-    if (decoded === undefined) return false;
-    switch (decoded.kind) {
-      case 'heartbeat': {
-        const { member, sentAtMs } = decoded.heartbeat;
-        this.#table.recordHeartbeat(member, record.timestampMs);
-        if (member.life === this.#options.own.life) {
-          this.#options.logClock.observe(sentAtMs, record.timestampMs);
-          this.#table.followClock(record.timestampMs);
-        } else this.#sawOthersAt(record.timestampMs);
-        break;
-      }
-      case 'left':
-        this.#table.left(decoded.name, record.timestampMs);
-        this.#sawOthersAt(record.timestampMs);
-        break;
-      case 'unreadable':
-        this.#options.onError(new Error(decoded.problem));
-        break;
-    }
-    return this.#refresh();
-  }
-
-  /** Sends a heartbeat, unless the previous one is still in flight. */
-  async sendHeartbeat(partitions: number): Promise<void> {
-    if (this.#isSending) return;
+  /** Sends a heartbeat, unless the topic is not open yet or the previous one is still in flight. */
+  async sendHeartbeat(): Promise<void> {
+    if (this.#isSending || !this.topic.isOpen) return;
     this.#isSending = true;
-    const member = { ...this.#options.own, configHash: this.#configHash };
-    const { startedAtMs, apiUrl, clock, onError } = this.#options;
-    try {
-      await this.#append([this.#codec.heartbeat({ member, startedAtMs, sentAtMs: clock.now() }, apiUrl)], partitions);
-    } catch (error) {
-      onError(error);
-    } finally {
-      this.#isSending = false;
-    }
+    const { own, startedAtMs, apiUrl, localClock, onError } = this.#options;
+    const heartbeat = { ...own, configHash: this.#configHash, startedAtMs, sentAtMs: localClock.now() };
+    const { value, headers } = memberRecord.encode(heartbeat);
+    const key = this.topic.keys.encode(own.name);
+    await this.topic.append([{ key, value, headers: { ...headers, ...headersOf({ apiUrl }) } }]).catch(onError);
+    this.#isSending = false;
   }
 
   /** Announces that this instance is leaving. If that fails, the others notice the missing heartbeats. */
-  async leave(partitions: number): Promise<void> {
-    const { clock, timeoutMs } = this.#options;
-    const tombstone = [this.#codec.left(this.#options.own.name)];
-    await withLogTimeout(() => this.#append(tombstone, partitions), {
-      clock,
-      timeoutMs,
-      signal: new AbortController().signal,
-    });
+  leave(): Promise<unknown> {
+    return this.topic.append([this.topic.keys.tombstone(this.#options.own.name)]);
   }
 
   /** Deletes instances that vanished long ago without leaving. */
-  async collect(partitions: number): Promise<void> {
+  async collect(): Promise<void> {
     const seenMs = this.#table.lastSeenMs() ?? 0;
     const expired = this.#table.gone(seenMs - RETENTION_MS);
-    if (expired.length === 0) return;
-    await withLogTimeout(
-      () =>
-        this.#append(
-          expired.map((name) => this.#codec.left(name)),
-          partitions,
-        ),
-      this.#options,
-    );
+    const { topic } = this;
+    if (expired.length > 0)
+      await topic.withTimeout(() => topic.append(expired.map((name) => topic.keys.tombstone(name))));
   }
 
-  async #append(records: readonly EncodedRecord[], partitions: number): Promise<void> {
-    const { topic, appender } = this.#options;
-    await appender.append(records.map((record) => partitionByKey(record, topic, partitions)));
+  #apply(name: string, record: LogRecord): void {
+    const { own, clock, onError, onChange } = this.#options;
+    const decoded = record.value === null ? undefined : memberRecord.decode(record);
+    if (decoded === undefined) {
+      this.#table.left(name, record.timestampMs);
+      this.#sawOthersAt(record.timestampMs);
+    } else if (decoded.ok) {
+      const { startedAtMs: _startedAtMs, sentAtMs, ...member } = decoded.value;
+      this.#table.recordHeartbeat(member, record.timestampMs);
+      if (member.life === own.life) {
+        clock.observe(sentAtMs, record.timestampMs);
+        this.#table.followClock(record.timestampMs);
+      } else this.#sawOthersAt(record.timestampMs);
+    } else onError(new Error(decoded.problem));
+    if (this.#refresh()) onChange();
   }
 
   #sawOthersAt(timeMs: number): void {
     this.#othersSeenAtMs = Math.max(this.#othersSeenAtMs ?? timeMs, timeMs);
   }
 
+  /** Returns whether the set of live instances changed. */
   #refresh(): boolean {
-    this.#live = this.#liveMembers();
+    const self = { ...this.#options.own, configHash: this.#configHash };
+    const others = this.#table.live(this.#table.lastSeenMs() ?? 0).filter(({ name }) => name !== self.name);
+    this.#live = [self, ...others].toSorted((a, b) => compareText(a.name, b.name));
     const names = this.#live.map(({ name, life }) => `${name} ${life}`).join('\n');
     if (names === this.#names) return false;
     this.#names = names;
     return true;
-  }
-
-  #liveMembers(): readonly Member[] {
-    const seenMs = this.#table.lastSeenMs();
-    const others = seenMs === undefined ? [] : this.#table.live(seenMs);
-    const self = { ...this.#options.own, configHash: this.#configHash };
-    return [self, ...others.filter(({ name }) => name !== self.name)].toSorted((a, b) => compareText(a.name, b.name));
-  }
-}
-
-/** Times are Unix ms. */
-interface Heartbeat {
-  readonly member: Member;
-  readonly startedAtMs: number;
-  /** The sender's local time. */
-  readonly sentAtMs: number;
-}
-
-type DecodedMember =
-  | { readonly kind: 'heartbeat'; readonly heartbeat: Heartbeat }
-  | { readonly kind: 'left'; readonly name: string }
-  | { readonly kind: 'unreadable'; readonly problem: string };
-
-/** Encodes and decodes one cluster's records in the `members` topic. */
-class MemberCodec {
-  readonly #keys: ClusterKeys;
-
-  constructor(cluster: string) {
-    this.#keys = new ClusterKeys(cluster);
-  }
-
-  heartbeat({ member, startedAtMs, sentAtMs }: Heartbeat, apiUrl: string | undefined): EncodedRecord {
-    const { value, headers } = memberRecord.encode({ ...member, startedAtMs, sentAtMs });
-    const key = this.#keys.encode(member.name);
-    return { key, value, headers: { ...headers, ...headersOf({ apiUrl }) } };
-  }
-
-  left(name: string): EncodedRecord {
-    return { key: this.#keys.encode(name), value: null };
-  }
-
-  /** Returns `undefined` for a record of another cluster. */
-  decode(record: LogRecord): DecodedMember | undefined {
-    const key = this.#keys.decode(record.key);
-    if (key === undefined) return undefined;
-    if (record.value === null) return { kind: 'left', name: key };
-    const decoded = memberRecord.decode(record);
-    if (!decoded.ok) return { kind: 'unreadable', problem: decoded.problem };
-    const { startedAtMs, sentAtMs, ...member } = decoded.value;
-    return { kind: 'heartbeat', heartbeat: { member, startedAtMs, sentAtMs } };
   }
 }

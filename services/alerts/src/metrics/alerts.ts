@@ -1,4 +1,4 @@
-import { counter, gauge, histogram, type Instruments } from '@tandem/runtime/telemetry';
+import { counter, gauge, histogram } from '@tandem/runtime/telemetry';
 
 /** Metrics prefixed with `alertmanager_` have the same meaning as in Alertmanager. */
 export const INTAKE_METRICS = {
@@ -65,8 +65,6 @@ export const INTAKE_METRICS = {
   }),
 };
 
-export type IntakeMetrics = Instruments<typeof INTAKE_METRICS>;
-
 export const DISPATCHER_METRICS = {
   groups: gauge({ name: 'alertmanager_dispatcher_aggregation_groups', help: 'Number of active alert groups.' }),
   processing: histogram({
@@ -88,8 +86,6 @@ export const DISPATCHER_METRICS = {
     help: 'Number of configured inhibition rules.',
   }),
 };
-
-export type DispatcherMetrics = Instruments<typeof DISPATCHER_METRICS>;
 
 export const SILENCE_METRICS = {
   silences: gauge({

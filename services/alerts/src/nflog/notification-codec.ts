@@ -12,36 +12,30 @@ import {
   type NotificationEntry as EncodedEntry,
   notificationEntryRecord,
 } from '@tandem/records';
-import { describeError } from '@tandem/runtime/errors';
 
-import { ClusterKeys, type EncodedRecord } from '../log/keys.ts';
+import type { ClusterKeys, EncodedRecord } from '../log/keys.ts';
 import { splitEntry } from './entry-parts.ts';
 
 /** A claim as stored. Its duration counts from the append time of the record. */
 type StoredClaim = Omit<Claim, 'untilMs'> & { readonly forMs: number };
 
-/** A decoded `nflog` record with the key of its target. */
-export type DecodedNotification =
-  | { readonly ok: true; readonly key: string; readonly record: NotificationRecord }
-  | { readonly ok: true; readonly key: string; readonly record: 'forgotten' }
+/** What a record of the `nflog` topic changes for its target. */
+export type NotificationChange =
+  | NotificationRecord
+  | { readonly kind: 'forgotten' }
   /** An extra part of an entry, or its tombstone if `part` is absent. */
-  | {
-      readonly ok: true;
-      readonly key: string;
-      readonly record: { readonly kind: 'part'; readonly index: number; readonly part?: NotificationEntry };
-    }
-  | { readonly ok: false; readonly problem: string };
+  | { readonly kind: 'part'; readonly index: number; readonly part: NotificationEntry | undefined };
 
 /** Group keys start with a brace, so an entry's key never matches these patterns. */
 const CLAIM = /^claim\/([^/]*)\/(.*)$/su;
 const PART = /^part\/(\d+)\/(.*)$/su;
 
-/** Encodes and decodes one cluster's records in the `nflog` topic. */
+/** Encodes one cluster's records in the `nflog` topic. */
 export class NotificationCodec {
   readonly #keys: ClusterKeys;
 
-  constructor(cluster: string) {
-    this.#keys = new ClusterKeys(cluster);
+  constructor(keys: ClusterKeys) {
+    this.#keys = keys;
   }
 
   /** Returns the records of an entry in append order. The main record is last, so its reader has seen all parts. */
@@ -67,43 +61,18 @@ export class NotificationCodec {
 
   claim(target: NotificationTarget, claim: StoredClaim): EncodedRecord {
     return {
-      key: this.#claimKey(claim.owner, notificationKey(target)),
+      key: this.#keys.encode(claimKey(notificationKey(target), claim.owner)),
       ...notificationClaimRecord.encode({ ...target, ...claim }),
     };
   }
 
-  release(target: NotificationTarget, owner: string): EncodedRecord {
-    return this.releaseOf(notificationKey(target), owner);
-  }
-
-  releaseOf(key: string, owner: string): EncodedRecord {
-    return { key: this.#claimKey(owner, key), value: null };
-  }
-
-  /** Returns the tombstone for an expired entry. */
-  tombstone(key: string): EncodedRecord {
-    return { key: this.#keys.encode(key), value: null };
+  release(key: string, owner: string): EncodedRecord {
+    return this.#keys.tombstone(claimKey(key, owner));
   }
 
   /** Returns the tombstone for an expired part. */
   partTombstone(key: string, index: number): EncodedRecord {
-    return this.tombstone(partKey(key, index));
-  }
-
-  /** Returns `undefined` for a record of another cluster. */
-  decode(record: LogRecord): DecodedNotification | undefined {
-    const key = this.#keys.decode(record.key);
-    if (key === undefined) return undefined;
-    try {
-      return decodeKeyed(record, key);
-    } catch (error) {
-      // A badly encoded owner or invalid JSON must not stop the reader.
-      return { ok: false, problem: describeError(error) };
-    }
-  }
-
-  #claimKey(owner: string, key: string): Uint8Array {
-    return this.#keys.encode(`claim/${encodeURIComponent(owner)}/${key}`);
+    return this.#keys.tombstone(partKey(key, index));
   }
 }
 
@@ -111,37 +80,32 @@ function partKey(key: string, index: number): string {
   return `part/${index}/${key}`;
 }
 
-function decodeKeyed(record: LogRecord, key: string): DecodedNotification {
-  const [, owner, claimed] = CLAIM.exec(key) ?? [];
-  if (owner !== undefined && claimed !== undefined) return decodeClaim(record, claimed, decodeURIComponent(owner));
-  const [, index, target] = PART.exec(key) ?? [];
-  if (index !== undefined && target !== undefined) return decodePart(record, target, Number(index));
-  if (record.value === null) return { ok: true, key, record: 'forgotten' };
-  return decodeEntry(record, key);
+function claimKey(key: string, owner: string): string {
+  return `claim/${encodeURIComponent(owner)}/${key}`;
 }
 
-function decodePart(record: LogRecord, key: string, index: number): DecodedNotification {
-  if (record.value === null) return { ok: true, key, record: { kind: 'part', index } };
-  const decoded = decodeEntry(record, key);
-  return decoded.ok ? { ok: true, key, record: { kind: 'part', index, part: decoded.record.entry } } : decoded;
+/** Returns the key of a record's target, and its change. @throws {Error} if the record cannot be read */
+export function decodeNotification(name: string, record: LogRecord): readonly [key: string, NotificationChange] {
+  const [, owner, claimed = ''] = CLAIM.exec(name) ?? [];
+  if (owner !== undefined) return [claimed, decodeClaim(record, decodeURIComponent(owner))];
+  const written = record.value === null ? undefined : decodeEntry(record);
+  const [, index, key = ''] = PART.exec(name) ?? [];
+  if (index !== undefined) return [key, { kind: 'part', index: Number(index), part: written?.entry }];
+  return [name, written ?? { kind: 'forgotten' }];
 }
 
-function decodeClaim(record: LogRecord, key: string, owner: string): DecodedNotification {
-  if (record.value === null) return { ok: true, key, record: { kind: 'release', owner } };
+function decodeClaim(record: LogRecord, owner: string): NotificationRecord {
+  if (record.value === null) return { kind: 'release', owner };
   const decoded = notificationClaimRecord.decode(record);
-  if (!decoded.ok) return decoded;
+  if (!decoded.ok) throw new Error(decoded.problem);
   const { id, forMs } = decoded.value;
   const { timestampMs: sinceMs } = record;
-  return { ok: true, key, record: { kind: 'claim', claim: { owner, id, sinceMs, untilMs: sinceMs + forMs } } };
+  return { kind: 'claim', claim: { owner, id, sinceMs, untilMs: sinceMs + forMs } };
 }
 
-type DecodedEntry =
-  | { readonly ok: true; readonly key: string; readonly record: Extract<NotificationRecord, { kind: 'entry' }> }
-  | Extract<DecodedNotification, { ok: false }>;
-
-function decodeEntry(record: LogRecord, key: string): DecodedEntry {
+function decodeEntry(record: LogRecord): Extract<NotificationRecord, { kind: 'entry' }> {
   const decoded = notificationEntryRecord.decode(record);
-  if (!decoded.ok) return decoded;
+  if (!decoded.ok) throw new Error(decoded.problem);
   const { claimId, firing, resolved, receiverData, timestampMs, expiresAtMs, ...target } = decoded.value;
   const entry: NotificationEntry = {
     target,
@@ -151,7 +115,7 @@ function decodeEntry(record: LogRecord, key: string): DecodedEntry {
     receiverData: decodeData(receiverData),
     expiresAtMs,
   };
-  return { ok: true, key, record: { kind: 'entry', entry, claimId: claimId ?? undefined } };
+  return { kind: 'entry', entry, claimId: claimId ?? undefined };
 }
 
 function decodeData(data: EncodedEntry['receiverData']): ReceiverData {

@@ -3,30 +3,20 @@ import {
   type Claim,
   type NotificationEntry,
   notificationKey,
-  type NotificationRecord,
   type NotificationTarget,
   type TargetState,
 } from '@tandem/alertmanager';
-import { LogError, type LogRecord, type OutgoingRecord, partitionOf, type RecordAppender } from '@tandem/log';
-import { alertsKey } from '@tandem/records';
-import { type Clock, sleep } from '@tandem/runtime/time';
+import { LogError, type LogRecord } from '@tandem/log';
+import { describeError } from '@tandem/runtime/errors';
+import { sleep } from '@tandem/runtime/time';
 
+import { FollowedTopic, type TopicOptions } from '../log/followed-topic.ts';
 import type { EncodedRecord } from '../log/keys.ts';
-import { TopicTail, type TopicTailOptions } from '../log/topic-tail.ts';
-import { withLogTimeout } from '../time/log-timeout.ts';
 import { EntryParts } from './entry-parts.ts';
-import { type DecodedNotification, NotificationCodec } from './notification-codec.ts';
+import { decodeNotification, type NotificationChange, NotificationCodec } from './notification-codec.ts';
 import type { NotificationLog } from './notification-log.ts';
 
-export interface NotificationTopicOptions extends Omit<TopicTailOptions, 'apply'> {
-  readonly appender: Pick<RecordAppender, 'append'>;
-  readonly clock: Clock;
-  /** Name of the alerts cluster. Records of other clusters are ignored. */
-  readonly cluster: string;
-  readonly timeoutMs: number;
-  /** Interval between retries of a failed append. */
-  readonly retryMs: number;
-  readonly onUnreadable: (record: LogRecord, problem: string) => void;
+export interface NotificationTopicOptions extends TopicOptions {
   /** Called for an entry that is too large for the log. Other instances will not learn of that notification. */
   readonly onTooLarge: (target: NotificationTarget) => void;
 }
@@ -49,10 +39,10 @@ interface PendingEntry extends TargetRecords {
   readonly release: readonly EncodedRecord[];
 }
 
-type Readable = Extract<DecodedNotification, { ok: true }>;
-
 /** The notification log, stored in the `nflog` topic. */
 export class NotificationTopic implements NotificationLog {
+  /** The log counts as unavailable until this is open. */
+  readonly topic: FollowedTopic;
   readonly #options: NotificationTopicOptions;
   readonly #codec: NotificationCodec;
   readonly #states = new Map<string, TargetState>();
@@ -62,28 +52,11 @@ export class NotificationTopic implements NotificationLog {
   readonly #pending = new Map<string, PendingEntry>();
   #flushing: Promise<boolean> | undefined;
   #isRetrying = false;
-  #tail: TopicTail | undefined;
 
   constructor(options: NotificationTopicOptions) {
     this.#options = options;
-    this.#codec = new NotificationCodec(options.cluster);
-  }
-
-  /** Creates the log and follows its topic. @throws {LogError} if the log is unavailable */
-  static async open(options: NotificationTopicOptions): Promise<NotificationTopic> {
-    const log = new NotificationTopic(options);
-    await log.follow();
-    return log;
-  }
-
-  /** Starts following the topic, which counts as unavailable until then. @throws {LogError} if it cannot be opened */
-  async follow(): Promise<void> {
-    this.#tail ??= await TopicTail.open({ ...this.#options, apply: (record) => this.#apply(record) });
-  }
-
-  /** Waits until all records acknowledged before the call are read. @throws {LogError} if the log is unavailable */
-  async readAllToEnd(signal: AbortSignal): Promise<boolean> {
-    return (await this.#tail?.readAllToEnd(signal)) ?? false;
+    this.topic = new FollowedTopic(options, (name, record) => this.#read(name, record));
+    this.#codec = new NotificationCodec(this.topic.keys);
   }
 
   /** The number of known targets. */
@@ -101,11 +74,8 @@ export class NotificationTopic implements NotificationLog {
   }
 
   async readToEnd(key: string, signal: AbortSignal): Promise<TargetState | undefined> {
-    const tail = this.#tail;
-    if (tail === undefined || !(await this.#flush())) return undefined;
-    const partition = this.#partitionOf(key, tail);
-    const caughtUp = await this.#withTimeout((timeoutSignal) => tail.readToEnd(partition, timeoutSignal), signal);
-    return caughtUp === true ? this.known(key) : undefined;
+    const isRead = this.topic.isOpen && (await this.#flush()) && (await this.topic.readToEnd(key, signal));
+    return isRead ? this.known(key) : undefined;
   }
 
   async claim(target: NotificationTarget, claim: Omit<Claim, 'untilMs'>, forMs: number): Promise<boolean> {
@@ -116,15 +86,15 @@ export class NotificationTopic implements NotificationLog {
     const { target } = entry;
     const key = notificationKey(target);
     const record = { kind: 'entry', entry, claimId: claim?.id } as const;
-    this.#update(key, (state) => applyNotification(state, record, this.#options.clock.now()));
+    this.#update(key, applyNotification(this.known(key), record, this.#options.clock.now()));
     const release =
-      claim === undefined ? (this.#pending.get(key)?.release ?? []) : [this.#codec.release(target, claim.owner)];
+      claim === undefined ? (this.#pending.get(key)?.release ?? []) : [this.#codec.release(key, claim.owner)];
     this.#pending.set(key, { target, written: this.#codec.entry(entry, claim?.id), release });
     if (!(await this.#flush())) void this.#flushLater();
   }
 
   async release(target: NotificationTarget, claim: Omit<Claim, 'untilMs'>): Promise<void> {
-    await this.#append([{ target, written: [this.#codec.release(target, claim.owner)] }]);
+    await this.#append([{ target, written: [this.#codec.release(notificationKey(target), claim.owner)] }]);
   }
 
   /** Appends the imported entries that are newer than the known ones. Returns whether that succeeded. */
@@ -145,23 +115,22 @@ export class NotificationTopic implements NotificationLog {
    * the log is unavailable.
    */
   async collect(nowMs: number, kept: ReadonlySet<string> = new Set()): Promise<number | undefined> {
-    const tail = this.#tail;
-    if (tail === undefined) return undefined;
-    const records: OutgoingRecord[] = [];
+    const { topic } = this;
+    if (!topic.isOpen) return undefined;
+    const records: (EncodedRecord & { readonly partition: number })[] = [];
     const forget = (key: string, written: EncodedRecord): void =>
-      void records.push({ topic: this.#options.topic, partition: this.#partitionOf(key, tail), ...written });
+      void records.push({ ...written, partition: topic.partitionOf(key) });
     for (const [key, { entry, claim }] of this.#states) {
-      if (entry !== undefined && entry.expiresAtMs <= nowMs && !kept.has(key)) forget(key, this.#codec.tombstone(key));
+      if (entry !== undefined && entry.expiresAtMs <= nowMs && !kept.has(key)) forget(key, topic.keys.tombstone(key));
       if (claim !== undefined && claim.untilMs + ABANDONED_CLAIM_MS <= nowMs) {
-        forget(key, this.#codec.releaseOf(key, claim.owner));
+        forget(key, this.#codec.release(key, claim.owner));
       }
     }
     for (const [key, index] of this.#parts.expired(nowMs)) {
       if (!kept.has(key)) forget(key, this.#codec.partTombstone(key, index));
     }
     if (records.length === 0) return 0;
-    const { appender, signal } = this.#options;
-    const appended = await this.#withTimeout(() => appender.append(records), signal);
+    const appended = await topic.withTimeout(() => topic.append(records));
     return appended === undefined ? undefined : records.length;
   }
 
@@ -225,55 +194,47 @@ export class NotificationTopic implements NotificationLog {
     this.#isRetrying = false;
   }
 
-  async #append(batch: readonly TargetRecords[]): Promise<AppendResult> {
-    const tail = this.#tail;
-    if (tail === undefined) return 'unavailable';
-    const records = batch.flatMap((pending) => this.#outgoing(pending, tail));
-    const { appender, signal } = this.#options;
-    const appending = (): Promise<AppendResult> => appender.append(records).then(() => 'appended', classifyAppendError);
-    return (await this.#withTimeout(appending, signal)) ?? 'unavailable';
-  }
-
   /** A target's claims and entries share a partition, so all instances see them in the same order. */
-  #outgoing({ target, written }: TargetRecords, tail: TopicTail): readonly OutgoingRecord[] {
-    const partition = this.#partitionOf(notificationKey(target), tail);
-    return written.map((record) => ({ topic: this.#options.topic, partition, ...record }));
+  async #append(batch: readonly TargetRecords[]): Promise<AppendResult> {
+    const { topic } = this;
+    if (!topic.isOpen) return 'unavailable';
+    const records = batch.flatMap(({ target, written }) => {
+      const partition = topic.partitionOf(notificationKey(target));
+      return written.map((record) => ({ ...record, partition }));
+    });
+    const appending = (): Promise<AppendResult> => topic.append(records).then(() => 'appended', classifyAppendError);
+    return (await topic.withTimeout(appending)) ?? 'unavailable';
   }
 
-  #withTimeout<T>(work: (timeoutSignal: AbortSignal) => Promise<T>, signal: AbortSignal): Promise<T | undefined> {
-    const { clock, timeoutMs } = this.#options;
-    return withLogTimeout(work, { clock, timeoutMs, signal });
-  }
-
-  #apply(record: LogRecord): void {
-    const decoded = this.#codec.decode(record);
-    if (decoded === undefined) return;
-    if (decoded.ok) this.#applyReadable(decoded, record.timestampMs);
-    else this.#options.onUnreadable(record, decoded.problem);
-  }
-
-  #applyReadable({ key, record }: Readable, appendedAtMs: number): void {
-    if (record === 'forgotten' || record.kind === 'claim' || record.kind === 'release') {
-      this.#update(key, (state) => applyRecord(state, record, appendedAtMs));
-    } else if (record.kind === 'entry') {
-      const whole = { ...record, entry: this.#parts.join(key, record.entry) };
-      this.#update(key, (state) => applyRecord(state, whole, appendedAtMs));
-    } else if (record.part === undefined) {
-      this.#parts.delete(key, record.index);
-    } else {
-      this.#parts.put(key, record.index, record.part);
+  #read(name: string, record: LogRecord): string | undefined {
+    try {
+      this.#apply(...decodeNotification(name, record), record.timestampMs);
+      return undefined;
+    } catch (error) {
+      // A badly encoded owner or invalid JSON must not stop the reader either.
+      return describeError(error);
     }
   }
 
-  #update(key: string, change: (state: TargetState) => TargetState): void {
-    const state = change(this.known(key));
+  #apply(key: string, change: NotificationChange, appendedAtMs: number): void {
+    const state = this.known(key);
+    if (change.kind === 'part') {
+      if (change.part === undefined) this.#parts.delete(key, change.index);
+      else this.#parts.put(key, change.index, change.part);
+    } else if (change.kind === 'forgotten') {
+      // An unexpired entry is newer than the one this tombstone was meant for.
+      const isPast = state.entry === undefined || state.entry.expiresAtMs <= appendedAtMs;
+      this.#update(key, isPast ? { claim: state.claim } : state);
+    } else {
+      const whole = change.kind === 'entry' ? { ...change, entry: this.#parts.join(key, change.entry) } : change;
+      this.#update(key, applyNotification(state, whole, appendedAtMs));
+    }
+  }
+
+  #update(key: string, state: TargetState): void {
     if (state.entry === undefined && state.claim === undefined) this.#states.delete(key);
     else this.#states.set(key, state);
     for (const wake of this.#changes.get(key) ?? []) wake();
-  }
-
-  #partitionOf(key: string, { partitions }: TopicTail): number {
-    return partitionOf(alertsKey(this.#options.cluster, key), partitions);
   }
 }
 
@@ -283,11 +244,4 @@ function withRelease({ target, written, release }: PendingEntry): TargetRecords 
 
 function classifyAppendError(error: unknown): AppendResult {
   return error instanceof LogError && error.reason === 'too-large' ? 'too-large' : 'unavailable';
-}
-
-function applyRecord(state: TargetState, record: NotificationRecord | 'forgotten', appendedAtMs: number): TargetState {
-  if (record !== 'forgotten') return applyNotification(state, record, appendedAtMs);
-  // An unexpired entry is newer than the one this tombstone was meant for.
-  const isPast = state.entry === undefined || state.entry.expiresAtMs <= appendedAtMs;
-  return isPast ? { claim: state.claim } : state;
 }

@@ -4,7 +4,6 @@ import {
   type HttpConfig,
   type ReceiverConfig,
   receiversOf,
-  type TlsConfig,
 } from '@tandem/alertmanager/config';
 import { Templates } from '@tandem/alertmanager/templates';
 import { TandemError } from '@tandem/runtime/errors';
@@ -16,7 +15,7 @@ import { Driver } from './common/driver.ts';
 import type { OwnLog } from './common/receiver-type.ts';
 import { integrationsOf } from './registry.ts';
 import { routeLabelRenderer } from './route-labels.ts';
-import { unsupportedReceivers } from './unsupported.ts';
+import { refersToSecretManager, unsupportedReceivers } from './unsupported.ts';
 
 export interface IntegrationsOptions {
   /** `--web.external-url` without a trailing slash. */
@@ -86,7 +85,8 @@ function createDrivers(
     const warn = (message: string): void => logger?.warn(source, message);
     try {
       checkHttp(config.http_config);
-      refuseReferences(config.tls_config);
+      if (refersToSecretManager(config.tls_config))
+        throw new TypeError('tls_config refers to a secret manager (…_ref), which is not supported');
       return new Driver(definition, config, index, { ...shared, warn, redactor: new Redactor() });
     } catch (cause) {
       const message = `cannot use receiver "${receiver.name}", ${path}`;
@@ -102,9 +102,4 @@ function checkHttp(http: HttpConfig | undefined): void {
   if (http.oauth2 === undefined) return;
   checkTls(http.oauth2.tls_config);
   if (!URL.canParse(http.oauth2.token_url)) throw new TypeError('oauth2.token_url is not a valid URL');
-}
-
-function refuseReferences(tls: TlsConfig | undefined): void {
-  if (tls === undefined || tls.ca_ref + tls.cert_ref + tls.key_ref === '') return;
-  throw new TypeError('tls_config refers to a secret manager (…_ref), which is not supported');
 }

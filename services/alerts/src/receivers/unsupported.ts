@@ -3,7 +3,6 @@ import {
   type HttpConfig,
   type ReceiverConfig,
   receiversOf,
-  type TlsConfig,
 } from '@tandem/alertmanager/config';
 
 import { integrationsOf } from './registry.ts';
@@ -39,7 +38,7 @@ function receiverProblems(receiver: ReceiverConfig): readonly string[] {
 function httpProblems(http: HttpConfig): readonly string[] {
   const { oauth2, proxy_url: proxy } = http;
   const problems: string[] = [];
-  if (secretReferences(http).some((reference) => reference !== '')) {
+  if ([http.basic_auth, http.authorization, http.tls_config, oauth2, oauth2?.tls_config].some(refersToSecretManager)) {
     problems.push('http_config refers to a secret manager (…_ref), which is not supported');
   }
   for (const { scheme } of [proxy, oauth2?.proxy_url].filter((url) => url !== undefined)) {
@@ -49,23 +48,6 @@ function httpProblems(http: HttpConfig): readonly string[] {
   return problems;
 }
 
-function secretReferences({
-  basic_auth: basic,
-  authorization,
-  oauth2,
-  tls_config: tls,
-}: HttpConfig): readonly string[] {
-  return [
-    basic?.username_ref ?? '',
-    basic?.password_ref ?? '',
-    authorization?.credentials_ref ?? '',
-    ...tlsReferences(tls),
-    ...(oauth2 === undefined
-      ? []
-      : [oauth2.client_secret_ref, oauth2.client_certificate_key_ref, ...tlsReferences(oauth2.tls_config)]),
-  ];
-}
-
-function tlsReferences({ ca_ref: ca, cert_ref: cert, key_ref: key }: TlsConfig): readonly string[] {
-  return [ca, cert, key];
+export function refersToSecretManager(section: object | undefined): boolean {
+  return Object.entries(section ?? {}).some(([key, value]) => key.endsWith('_ref') && value !== '');
 }

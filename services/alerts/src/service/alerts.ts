@@ -9,23 +9,21 @@ import { type AlertsConfig, createRouting, type Routing } from '../dispatch/rout
 import { DISPATCHER_METRICS, INTAKE_METRICS, SILENCE_METRICS } from '../metrics/alerts.ts';
 import { NFLOG_METRICS } from '../metrics/nflog.ts';
 import { measuredNotificationLog } from '../nflog/notification-log.ts';
-import { retryUntilSuccess, withLogTimeout } from '../time/log-timeout.ts';
+import { withLogTimeout } from '../time/log-timeout.ts';
 import { sharedAbortController } from '../time/shared-abort.ts';
-import { ServiceBackend } from './api-backend.ts';
+import { serviceBackend } from './api-backend.ts';
 import { registerGauges } from './gauges.ts';
-import { Intake } from './intake.ts';
-import { type AlertsOptions, type AlertsService, resolveTiming } from './options.ts';
+import { type AlertsOptions, type AlertsService, DEFAULT_HEARTBEAT_MS } from './options.ts';
 import { createStores, type Stores } from './stores.ts';
 
 /** Interval at which the state looks for records that are missing from the log. */
 const REPAIR_INTERVAL_MS = 1000;
 /** Deadline for the whole shutdown. */
 const STOP_MS = 5000;
+/** The part of that deadline in which notifications in flight may finish. */
+const GRACE_MS = 3000;
 /** The part of that deadline that the final appends may use. */
 const LAST_APPEND_MS = 1000;
-
-/** Maximum time a list request waits for the log to load. */
-const LIST_TIMEOUT_MS = 5000;
 
 /** Creates the alerts service. It does nothing until `start` is called. */
 export function createAlerts(options: AlertsOptions): AlertsService {
@@ -68,13 +66,19 @@ class Alerts implements AlertsService {
     this.clock = this.#stores.clock;
     this.#context = dispatchContext(options, this.#stores);
     this.#routing = createRouting(options);
-    this.backend = this.#createBackend();
+    this.backend = serviceBackend(options, this.#stores, {
+      routing: () => this.#routing,
+      dispatcher: () => this.#dispatcher,
+      dropBeside: () => this.#dropBeside,
+      isLoaded: () => this.#isLoaded,
+      loaded: this.#loaded.signal,
+    });
     registerGauges({ options, stores: this.#stores, backend: this.backend, config: () => this.#routing });
   }
 
   start(): void {
     void this.#load().then(() => this.#loaded.abort(CANCELLED));
-    void this.#every(resolveTiming(this.#options).heartbeatMs, () => this.#sendHeartbeat());
+    void this.#every(this.#options.heartbeatMs ?? DEFAULT_HEARTBEAT_MS, () => this.#stores.membership.sendHeartbeat());
     void this.#every(REPAIR_INTERVAL_MS, () => this.#repairLog());
     const { alertsGcIntervalMs, maintenanceIntervalMs } = this.#options.settings;
     void this.#every(alertsGcIntervalMs, () => this.#collectAlerts());
@@ -92,15 +96,12 @@ class Alerts implements AlertsService {
   }
 
   async stop(): Promise<void> {
-    const { membership, membersTopic, writer } = this.#stores;
+    const { membership, writer } = this.#stores;
     this.#stopping.abort();
     this.#stopDispatcher();
     await Promise.all(this.#draining);
-    const partitions = membersTopic.tail?.partitions;
-    await Promise.all([
-      this.#within(LAST_APPEND_MS, () => writer.flush()),
-      partitions === undefined ? undefined : this.#within(LAST_APPEND_MS, () => membership.leave(partitions)),
-    ]);
+    const limit = { clock: this.clock, timeoutMs: LAST_APPEND_MS, signal: this.#closed.signal };
+    await Promise.all([withLogTimeout(() => writer.flush(), limit), withLogTimeout(() => membership.leave(), limit)]);
     this.#closed.abort();
   }
 
@@ -123,28 +124,18 @@ class Alerts implements AlertsService {
   }
 
   async #readLog(): Promise<void> {
-    const { alertsTopic, silencesTopic, membersTopic, membership, nflog } = this.#stores;
-    const topics = [alertsTopic, silencesTopic, membersTopic];
-    const reading = {
-      clock: this.clock,
-      retryMs: REPAIR_INTERVAL_MS,
-      signal: this.#closed.signal,
-      onError: () => undefined,
-    };
+    const { alertsTopic, silences, membership, nflog } = this.#stores;
+    const topics = [alertsTopic, silences.topic, membership.topic, nflog.topic];
     await Promise.all([
       ...topics.map((topic) => topic.follow()),
-      retryUntilSuccess(() => nflog.follow(), reading),
-      membersTopic.readToEnd().then(() => {
+      membership.topic.readAllToEnd().then(() => {
         // The last heartbeat before our first one shows since when the groups have been unattended.
         this.#handledUntilMs = membership.othersSeenAtMs;
         this.#collectedMs = this.#handledUntilMs ?? this.clock.now();
-        return this.#sendHeartbeat();
+        return membership.sendHeartbeat();
       }),
     ]);
-    await Promise.all([
-      ...topics.map((topic) => topic.readToEnd()),
-      retryUntilSuccess(() => nflog.readAllToEnd(this.#closed.signal), reading),
-    ]);
+    await Promise.all(topics.map((topic) => topic.readAllToEnd()));
     await this.#import();
     this.#isLoaded = !this.#closed.signal.aborted;
   }
@@ -175,11 +166,6 @@ class Alerts implements AlertsService {
     return handledUntilMs;
   }
 
-  async #sendHeartbeat(): Promise<void> {
-    const partitions = this.#stores.membersTopic.tail?.partitions;
-    if (partitions !== undefined) await this.#stores.membership.sendHeartbeat(partitions);
-  }
-
   async #repairLog(): Promise<void> {
     const { state, writer } = this.#stores;
     if (this.#isLoaded) {
@@ -197,7 +183,7 @@ class Alerts implements AlertsService {
   }
 
   async #maintain(): Promise<void> {
-    const { silences, membership, membersTopic } = this.#stores;
+    const { silences, membership } = this.#stores;
     const nowMs = this.#nextCollectedMs();
     if (!this.#isLoaded || !this.#isFirst()) return;
     const { topics } = this.#options;
@@ -209,7 +195,7 @@ class Alerts implements AlertsService {
     const removedEntries = await this.#collectEntries();
     if (removedEntries === undefined) this.#nflogCounts.maintenanceErrors.inc();
     this.#counts.collected.inc({ topic: topics.nflog }, removedEntries ?? 0);
-    if (membersTopic.tail !== undefined) await membership.collect(membersTopic.tail.partitions);
+    await membership.collect();
   }
 
   /** A deleted silence is gone for good, so this follows a clock that leaps ahead only at twice the usual speed. */
@@ -243,43 +229,6 @@ class Alerts implements AlertsService {
   async #every(ms: number, work: () => Promise<void>): Promise<void> {
     while (await sleep(ms, this.#stopping.signal, this.clock)) await work();
   }
-
-  async #within(timeoutMs: number, work: () => Promise<unknown>): Promise<void> {
-    await withLogTimeout(work, { clock: this.clock, timeoutMs, signal: this.#closed.signal });
-  }
-
-  #createBackend(): ServiceBackend {
-    const { settings, metrics, instance } = this.#options;
-    const { state, writer, silences, membership } = this.#stores;
-    const { matcherMode: mode, dropLabels } = settings;
-    const intake = new Intake({
-      state,
-      writer,
-      dispatcher: () => this.#dispatcher,
-      namesInMetrics: settings.alertNamesInMetrics,
-      clock: this.clock,
-      settings: () => {
-        const { resolve_timeout: resolveTimeoutMs } = this.#routing.config.global;
-        return { resolveTimeoutMs, mode, dropLabels, dropBeside: this.#dropBeside };
-      },
-      metrics: { ...metrics.instruments(INTAKE_METRICS), ...metrics.instruments(DISPATCHER_METRICS) },
-    });
-    return new ServiceBackend({
-      clock: this.clock,
-      state,
-      intake,
-      silences,
-      membership,
-      routing: () => this.#routing,
-      status: () => (settings.clusterDisabled ? 'disabled' : this.#isLoaded ? 'ready' : 'settling'),
-      isLoaded: () => this.#isLoaded,
-      waitUntilLoaded: async () => {
-        if (!this.#isLoaded) await sleep(LIST_TIMEOUT_MS, this.#loaded.signal, this.clock);
-        return this.#isLoaded;
-      },
-      self: { name: instance.name, startedAtMs: this.#options.clock.now() },
-    });
-  }
 }
 
 function dispatchContext(options: AlertsOptions, stores: Stores): DispatchContext {
@@ -302,7 +251,7 @@ function dispatchContext(options: AlertsOptions, stores: Stores): DispatchContex
     owns: hasOwners ? (group) => membership.owns(group.group.key) : undefined,
     peerTimeoutMs: settings.peerTimeoutMs,
     retentionMs: settings.retentionMs,
-    graceMs: resolveTiming(options).graceMs,
+    graceMs: GRACE_MS,
     notBeforeMs: settings.startDelayMs === 0 ? undefined : clock.now() + settings.startDelayMs,
     startDelayMs: settings.startDelayMs,
     observer: {

@@ -7,26 +7,12 @@ import {
   type Outcome,
   type PostedAlert,
 } from '@tandem/alertmanager';
-import type { Clock } from '@tandem/runtime/time';
 
-import type { Dispatcher } from '../dispatch/dispatcher.ts';
-import type { DispatcherMetrics, IntakeMetrics } from '../metrics/alerts.ts';
+import type { ApiBackend } from '../api/backend.ts';
+import { DISPATCHER_METRICS, INTAKE_METRICS } from '../metrics/alerts.ts';
 import { sizeProblem } from '../state/alert-size.ts';
-import type { AlertsState } from '../state/alerts-state.ts';
-import type { AlertsWriter } from '../state/alerts-writer.ts';
-
-interface IntakeOptions {
-  readonly state: AlertsState;
-  readonly writer: Pick<AlertsWriter, 'flush'>;
-  /** Returns the active dispatcher. There is none while the log is loading. */
-  readonly dispatcher: () => Dispatcher | undefined;
-  readonly clock: Clock;
-  /** Returns the settings of the active configuration. */
-  readonly settings: () => IntakeSettings;
-  /** Enables the `alertname` label on the counter of limited alerts. */
-  readonly namesInMetrics: boolean;
-  readonly metrics: IntakeMetrics & Pick<DispatcherMetrics, 'processing'>;
-}
+import type { AlertsOptions } from './options.ts';
+import type { Running, Stores } from './stores.ts';
 
 const MS = 1000;
 /** Outbox size at which new alerts are dropped. */
@@ -34,53 +20,52 @@ const MAX_WAITING = 1_000_000;
 
 /**
  * Validates and stores posted alerts. The alerts of a request are appended together before it is answered. If the log
- * is unavailable, they take effect locally and are appended when it is back.
+ * is unavailable, they take effect locally and are appended when it is back. Alerts over a limit are dropped and counted.
  */
-export class Intake {
-  readonly #options: IntakeOptions;
+export function createIntake(
+  { settings, metrics }: AlertsOptions,
+  { state, writer, clock }: Stores,
+  running: Running,
+): ApiBackend['putAlerts'] {
+  const counts = metrics.instruments(INTAKE_METRICS);
+  const { processing } = metrics.instruments(DISPATCHER_METRICS);
 
-  constructor(options: IntakeOptions) {
-    this.#options = options;
-  }
-
-  /** Returns one outcome per alert, in order. Alerts over a limit are dropped and counted. Never rejects. */
-  async put(posted: readonly PostedAlert[]): Promise<readonly Outcome<Alert>[]> {
-    const { clock, settings, writer, metrics } = this.#options;
-    const nowMs = clock.now();
-    const intake = settings();
-    const outcomes = posted.map((alert) => this.#validate(alert, nowMs, intake));
-    const accepted = outcomes.flatMap((outcome) => (outcome.ok ? [outcome.value] : []));
-    metrics.invalid.inc({ version: 'v2' }, outcomes.length - accepted.length);
-    const received = accepted.filter((alert) => this.#receive(alert, nowMs)).length;
-    metrics.processing.observe((clock.now() - nowMs) / MS);
-    const isAppended = received === 0 || (await writer.flush());
-    if (!isAppended) metrics.kept.inc(received);
-    return outcomes;
-  }
-
-  #validate(posted: PostedAlert, nowMs: number, intake: IntakeSettings): Outcome<Alert> {
-    const { metrics } = this.#options;
+  const validate = (posted: PostedAlert, nowMs: number, intake: IntakeSettings): Outcome<Alert> => {
     const error = sizeProblem(posted);
     const outcome: Outcome<Alert> = error === undefined ? acceptAlert(posted, nowMs, intake) : { ok: false, error };
     const endsAtMs = outcome.ok ? outcome.value.endsAtMs : (posted.endsAtMs ?? Infinity);
-    metrics.received.inc({ status: isResolved({ endsAtMs }, nowMs) ? 'resolved' : 'firing', version: 'v2' });
+    counts.received.inc({ status: isResolved({ endsAtMs }, nowMs) ? 'resolved' : 'firing', version: 'v2' });
     return outcome;
-  }
+  };
 
   /** Returns false if a limit drops the alert. */
-  #receive(alert: Alert, nowMs: number): boolean {
-    const { dispatcher, state, metrics } = this.#options;
+  const receive = (alert: Alert, nowMs: number): boolean => {
     const fingerprint = fingerprintOf(alert.labels);
     if (!state.limit.admits(fingerprint, alert, nowMs, (key) => state.alerts.get(key))) {
-      metrics.limited.inc(this.#options.namesInMetrics ? { alertname: alert.labels.get('alertname') ?? '' } : {});
+      counts.limited.inc(settings.alertNamesInMetrics ? { alertname: alert.labels.get('alertname') ?? '' } : {});
       return false;
     }
     if (state.outbox.size >= MAX_WAITING && state.alerts.get(fingerprint) === undefined) {
-      metrics.dropped.inc({ reason: 'outbox-full' });
+      counts.dropped.inc({ reason: 'outbox-full' });
       return false;
     }
     const changes = state.receive(fingerprint, alert, nowMs);
-    dispatcher()?.updateTimers(changes);
+    running.dispatcher()?.updateTimers(changes);
     return true;
-  }
+  };
+
+  return async (posted) => {
+    const nowMs = clock.now();
+    const { resolve_timeout: resolveTimeoutMs } = running.routing().config.global;
+    const { matcherMode: mode, dropLabels } = settings;
+    const intake = { resolveTimeoutMs, mode, dropLabels, dropBeside: running.dropBeside() };
+    const outcomes = posted.map((alert) => validate(alert, nowMs, intake));
+    const accepted = outcomes.flatMap((outcome) => (outcome.ok ? [outcome.value] : []));
+    counts.invalid.inc({ version: 'v2' }, outcomes.length - accepted.length);
+    const received = accepted.filter((alert) => receive(alert, nowMs)).length;
+    processing.observe((clock.now() - nowMs) / MS);
+    const isAppended = received === 0 || (await writer.flush());
+    if (!isAppended) counts.kept.inc(received);
+    return outcomes;
+  };
 }

@@ -68,27 +68,14 @@ export interface AlertsInstance {
 
 export type AlertsLog = Pick<Log, 'append' | 'read' | 'bounds' | 'partitions'>;
 
-/** Internal intervals and timeouts. */
-interface AlertsTiming {
-  /** Interval between heartbeats. Defaults to 500. */
-  readonly heartbeatMs: number;
-  /** Time without a heartbeat after which an instance is considered dead. Defaults to 3000. */
-  readonly memberTimeoutMs: number;
-  /** Time without a response after which the log is considered unavailable. Defaults to 3000. */
-  readonly logTimeoutMs: number;
-  /** Interval between retries while the log is unavailable. Defaults to 1000. */
-  readonly retryMs: number;
-  /** Time that an in-flight notification gets to finish at shutdown. Defaults to 3000. */
-  readonly graceMs: number;
-}
-
 export interface AlertsOptions extends AlertsConfig {
   /** The topics must exist. The caller closes the log after the service has stopped. */
   readonly log: AlertsLog;
   readonly topics: AlertsTopics;
   readonly settings: AlertsSettings;
   readonly instance: AlertsInstance;
-  readonly timing?: Partial<AlertsTiming>;
+  /** Interval between heartbeats. An instance is considered dead once it has missed six. */
+  readonly heartbeatMs?: number | undefined;
   readonly observers: readonly AlertsObserver[];
   /** Imports external state. It is called after the log has been loaded and before the first flush. */
   readonly importInto?: (topics: ImportTopics) => Promise<void>;
@@ -113,15 +100,4 @@ export interface AlertsService extends Component {
   dropBeside(labels: readonly ConditionalLabelDrop[]): void;
 }
 
-const DEFAULT_TIMING: AlertsTiming = {
-  heartbeatMs: 500,
-  memberTimeoutMs: 3000,
-  logTimeoutMs: 3000,
-  retryMs: 1000,
-  graceMs: 3000,
-};
-
-/** Returns the timing with its defaults filled in. */
-export function resolveTiming({ timing }: Pick<AlertsOptions, 'timing'>): AlertsTiming {
-  return { ...DEFAULT_TIMING, ...timing };
-}
+export const DEFAULT_HEARTBEAT_MS = 500;

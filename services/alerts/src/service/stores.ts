@@ -1,20 +1,24 @@
-import { formatMatchers, type Silence, SilenceTable } from '@tandem/alertmanager';
-import type { LogRecord } from '@tandem/log';
+import { type ConditionalLabelDrop, formatMatchers, type Silence } from '@tandem/alertmanager';
 import { describeError } from '@tandem/runtime/errors';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { Dispatcher } from '../dispatch/dispatcher.ts';
-import { FollowedTopic } from '../log/topic-tail.ts';
+import type { Routing } from '../dispatch/routing.ts';
+import { FollowedTopic, type TopicOptions } from '../log/followed-topic.ts';
 import { LogClock } from '../members/log-clock.ts';
 import { Membership } from '../members/membership.ts';
 import { INTAKE_METRICS } from '../metrics/alerts.ts';
-import { NotificationTopic, type NotificationTopicOptions } from '../nflog/notification-topic.ts';
+import { NotificationTopic } from '../nflog/notification-topic.ts';
 import { type SilenceAction, SilenceTopic } from '../silences/silence-topic.ts';
-import { AlertCodec } from '../state/alert-codec.ts';
+import { AlertCodec, decodeAlertRecord } from '../state/alert-codec.ts';
 import { AlertsState } from '../state/alerts-state.ts';
 import { AlertsWriter } from '../state/alerts-writer.ts';
-import { type AlertsOptions, resolveTiming } from './options.ts';
+import { type AlertsOptions, DEFAULT_HEARTBEAT_MS } from './options.ts';
 
+const MISSED_HEARTBEATS = 6;
+const LOG_TIMEOUT_MS = 3000;
+/** Interval between retries while the log is unavailable. */
+const RETRY_MS = 1000;
 /** Group keys are truncated to this length in log lines. */
 const MAX_LOGGED_KEY = 500;
 
@@ -25,10 +29,21 @@ export interface Stores {
   readonly alertsTopic: FollowedTopic;
   readonly writer: AlertsWriter;
   readonly membership: Membership;
-  readonly membersTopic: FollowedTopic;
+
   readonly silences: SilenceTopic;
-  readonly silencesTopic: FollowedTopic;
+
   readonly nflog: NotificationTopic;
+}
+
+/** What changes while the service runs. */
+export interface Running {
+  readonly routing: () => Routing;
+  /** There is none while the log is loading. */
+  readonly dispatcher: () => Dispatcher | undefined;
+  readonly dropBeside: () => readonly ConditionalLabelDrop[];
+  readonly isLoaded: () => boolean;
+  /** Aborts when loading has ended. */
+  readonly loaded: AbortSignal;
 }
 
 /**
@@ -45,13 +60,19 @@ export function createStores(
   const { log, topics, settings, logger, newId } = options;
   const { name, address, version } = options.instance;
   const { cluster } = settings;
-  const { logTimeoutMs, retryMs, memberTimeoutMs } = resolveTiming(options);
+
   const { logErrors, unreadable, dropped, droppedEntries } = options.metrics.instruments(INTAKE_METRICS);
   const clock = new LogClock(options.clock);
 
-  const common = { cluster, clock, reader: log, appender: log, timeoutMs: logTimeoutMs, retryMs, signal };
-  const reporting = (topic: string): Pick<NotificationTopicOptions, 'topic' | 'onError' | 'onUnreadable'> => ({
+  const on = (topic: string): TopicOptions => ({
     topic,
+    cluster,
+    clock,
+    signal,
+    reader: log,
+    appender: log,
+    timeoutMs: LOG_TIMEOUT_MS,
+    retryMs: RETRY_MS,
     onError: (error) => {
       logErrors.inc({ topic });
       logger.warn({ topic, error: describeError(error) }, 'cannot use the log, trying again');
@@ -61,65 +82,45 @@ export function createStores(
       logger.error({ topic, offset, problem }, 'skipped an unreadable record');
     },
   });
-  const follow = (topic: string, apply: (record: LogRecord) => void): FollowedTopic =>
-    new FollowedTopic({ ...common, ...reporting(topic), apply });
 
-  const silences: SilenceTopic = new SilenceTopic({
-    ...common,
+  const silences = new SilenceTopic({
+    ...on(topics.silences),
     ...settings,
-    ...reporting(topics.silences),
-    table: new SilenceTable(),
-    tail: () => silencesTopic.opened(),
     newId,
     onChanged: (change, silence) => {
       if (settings.logSilences) logSilence(logger, change, silence);
     },
   });
-  const silencesTopic = follow(topics.silences, (record) => silences.apply(record));
-
   const state = new AlertsState(name, silences.table, settings.perAlertnameLimit, () =>
     dropped.inc({ reason: 'late-copy' }),
   );
-  const codec = new AlertCodec(cluster, name);
-  const writer: AlertsWriter = new AlertsWriter({
-    ...common,
-    ...reporting(topics.alerts),
-    state,
-    codec,
-    tail: () => alertsTopic.opened(),
-  });
-  const alertsTopic = follow(topics.alerts, (record) => {
-    const decoded = codec.decode(record);
-    if (decoded === undefined) return;
-    if (decoded.kind === 'unreadable') {
-      reporting(topics.alerts).onUnreadable(record, decoded.problem);
-    } else {
-      const changes = state.apply(decoded, record.timestampMs);
-      dispatcher()?.updateTimers(changes);
-    }
+  const alertsTopic = new FollowedTopic(on(topics.alerts), (key, record) => {
+    const decoded = decodeAlertRecord(key, record);
+    if (decoded.kind === 'unreadable') return decoded.problem;
+    const changes = state.apply(decoded, record.timestampMs);
+    dispatcher()?.updateTimers(changes);
     if (state.outbox.size > 0) void writer.flush();
+    return undefined;
   });
+  const codec = new AlertCodec(cluster, name);
+  const writer: AlertsWriter = new AlertsWriter({ ...on(topics.alerts), topic: alertsTopic, state, codec });
 
   const membership = new Membership(
     {
-      ...common,
-      ...reporting(topics.members),
+      ...on(topics.members),
       own: { name, address, version, life: newId() },
       apiUrl: options.instance.apiUrl,
       startedAtMs: options.clock.now(),
-      memberTimeoutMs,
-      clock: options.clock,
-      logClock: clock,
+      memberTimeoutMs: MISSED_HEARTBEATS * (options.heartbeatMs ?? DEFAULT_HEARTBEAT_MS),
+      localClock: options.clock,
+      clock,
+      onChange: () => dispatcher()?.ownersChanged(),
     },
     options.hash,
   );
-  const membersTopic = follow(topics.members, (record) => {
-    if (membership.apply(record)) dispatcher()?.ownersChanged();
-  });
 
   const nflog = new NotificationTopic({
-    ...common,
-    ...reporting(topics.nflog),
+    ...on(topics.nflog),
     onTooLarge: ({ groupKey, receiver }) => {
       droppedEntries.inc({ reason: 'too-large' });
       const group = groupKey.slice(0, MAX_LOGGED_KEY);
@@ -127,7 +128,7 @@ export function createStores(
     },
   });
 
-  return { clock, state, alertsTopic, writer, membership, membersTopic, silences, silencesTopic, nflog };
+  return { clock, state, alertsTopic, writer, membership, silences, nflog };
 }
 
 /** Logs a silence change with Alertmanager's message and field names, so that existing log searches work. */

@@ -8,15 +8,12 @@ import {
   type Silence,
   type SilenceChange,
   silenceRetainedUntilMs,
-  type SilenceTable,
+  SilenceTable,
 } from '@tandem/alertmanager';
-import { type LogRecord, partitionOf, type RecordAppender } from '@tandem/log';
-import type { Clock } from '@tandem/runtime/time';
 
-import { type EncodedRecord, partitionByKey } from '../log/keys.ts';
-import type { TopicTail } from '../log/topic-tail.ts';
-import { withLogTimeout } from '../time/log-timeout.ts';
-import { SilenceCodec } from './silence-codec.ts';
+import { FollowedTopic, type TopicOptions } from '../log/followed-topic.ts';
+import type { EncodedRecord } from '../log/keys.ts';
+import { decodeSilence, encodeSilence } from './silence-codec.ts';
 import { silenceSizeBytes } from './silence-size.ts';
 
 export type SetSilenceOutcome =
@@ -33,16 +30,7 @@ export type ExpireSilenceOutcome = 'expired' | 'already-expired' | 'not-found' |
 
 export type SilenceAction = 'create' | 'update' | 'expire';
 
-interface SilenceTopicOptions {
-  readonly cluster: string;
-  readonly topic: string;
-  readonly table: SilenceTable;
-  readonly appender: Pick<RecordAppender, 'append'>;
-  /** Waits for the topic to open. Resolves to `undefined` at shutdown. */
-  readonly tail: () => Promise<TopicTail | undefined>;
-  readonly clock: Clock;
-  readonly timeoutMs: number;
-  readonly signal: AbortSignal;
+interface SilenceTopicOptions extends TopicOptions {
   readonly matcherMode: MatcherMode;
   readonly retentionMs: number;
   readonly maxSilences: number;
@@ -50,7 +38,6 @@ interface SilenceTopicOptions {
   readonly newId: () => string;
   /** Called once a requested change is in the log. */
   readonly onChanged: (change: SilenceAction, silence: Silence) => void;
-  readonly onUnreadable: (record: LogRecord, problem: string) => void;
 }
 
 /** The largest silence that fits in a record together with its key and headers. */
@@ -58,29 +45,26 @@ export const MAX_RECORD_BYTES = 900_000;
 
 /** The silences of a cluster, stored only in the log. An update first reads the silence's partition to the end. */
 export class SilenceTopic {
-  readonly table: SilenceTable;
+  readonly table = new SilenceTable();
+  readonly topic: FollowedTopic;
   readonly #options: SilenceTopicOptions;
-  readonly #codec: SilenceCodec;
 
   constructor(options: SilenceTopicOptions) {
-    this.table = options.table;
     this.#options = options;
-    this.#codec = new SilenceCodec(options.cluster);
-  }
-
-  apply(record: LogRecord): void {
-    const decoded = this.#codec.decode(record);
-    if (decoded === undefined) return;
-    if (decoded.kind === 'silence') this.table.put(decoded.silence);
-    else if (decoded.kind === 'forgotten') this.table.delete(decoded.id);
-    else this.#options.onUnreadable(record, decoded.problem);
+    this.topic = new FollowedTopic(options, (id, record) => {
+      const decoded = record.value === null ? undefined : decodeSilence(record);
+      if (decoded?.ok === false) return decoded.error;
+      if (decoded === undefined) this.table.delete(id);
+      else this.table.put(decoded.value);
+      return undefined;
+    });
   }
 
   /** Creates or updates a silence. Resolves once the change is in the log and applied locally. */
   async set(id: string | undefined, requested: RequestedSilence): Promise<SetSilenceOutcome> {
     const checked = this.#check(requested);
     if ('kind' in checked) return checked;
-    if (id !== undefined && !(await this.#readToEnd(id))) return LOG_UNAVAILABLE;
+    if (id !== undefined && !(await this.topic.readToEnd(id))) return LOG_UNAVAILABLE;
     const existing = id === undefined ? undefined : this.table.get(id);
     if (id !== undefined && existing === undefined) return { kind: 'not-found' };
     const { clock, newId } = this.#options;
@@ -124,7 +108,7 @@ export class SilenceTopic {
 
   /** Expires a silence. Resolves once the change is in the log and applied locally. */
   async expire(id: string): Promise<ExpireSilenceOutcome> {
-    if (!(await this.#readToEnd(id))) return 'log-unavailable';
+    if (!(await this.topic.readToEnd(id))) return 'log-unavailable';
     const existing = this.table.get(id);
     if (existing === undefined) return 'not-found';
     const expired = expireSilence(existing, nextVersionMs(existing, this.#options.clock.now()));
@@ -142,9 +126,9 @@ export class SilenceTopic {
   }
 
   /** Deletes silences past their retention. Returns their number, or `undefined` if the log is unavailable. */
-  async collect(nowMs = this.#options.clock.now()): Promise<number | undefined> {
+  async collect(nowMs: number): Promise<number | undefined> {
     const ids = this.table.pastRetention(nowMs, this.#options.retentionMs);
-    return (await this.#write(ids.map((id) => this.#codec.tombstone(id)))) ? ids.length : undefined;
+    return (await this.#write(ids.map((id) => this.topic.keys.tombstone(id)))) ? ids.length : undefined;
   }
 
   #checkLimits({ silence, expired }: SilenceChange): SetSilenceOutcome | undefined {
@@ -160,30 +144,22 @@ export class SilenceTopic {
     return size > this.#maxBytes ? this.#tooLarge(size) : undefined;
   }
 
-  async #readToEnd(id: string): Promise<boolean> {
-    const caughtUp = await withLogTimeout(async (signal) => {
-      const tail = await this.#options.tail();
-      return tail?.readToEnd(partitionOf(this.#codec.key(id), tail.partitions), signal);
-    }, this.#options);
-    return caughtUp === true;
-  }
-
   #append(silences: readonly Silence[]): Promise<boolean> {
-    return this.#write(silences.map((silence) => this.#codec.silence(silence)));
+    return this.#write(
+      silences.map((silence) => ({ key: this.topic.keys.encode(silence.id), ...encodeSilence(silence) })),
+    );
   }
 
   /** Appends records and waits until they are applied locally. */
   async #write(written: readonly EncodedRecord[]): Promise<boolean> {
     if (written.length === 0) return true;
-    const done = await withLogTimeout(async (signal) => {
-      const tail = await this.#options.tail();
+    const { topic } = this;
+    const done = await topic.withTimeout(async (signal) => {
       // After a timeout the client has already received an error, so nothing may be written.
-      if (tail === undefined || signal.aborted) return false;
-      const { appender, topic } = this.#options;
-      const positions = await appender.append(written.map((record) => partitionByKey(record, topic, tail.partitions)));
-      await Promise.all(positions.map(({ partition, offset }) => tail.readTo(partition, offset + 1, signal)));
+      if ((await topic.opened) === undefined || signal.aborted) return false;
+      await topic.readBack(await topic.append(written), signal);
       return true;
-    }, this.#options);
+    });
     return done === true;
   }
 }

@@ -8,6 +8,7 @@ import type { ReadinessCheck, ReloadAnswer, Route } from '@tandem/runtime/server
 import { type Metrics, type RootLogger, throttleLogger } from '@tandem/runtime/telemetry';
 import { WALL_CLOCK } from '@tandem/runtime/time';
 
+import { COMPATIBLE_VERSION } from '../api/status.ts';
 import { DecisionLog } from '../decisions/decision-log.ts';
 import { DecisionTopic } from '../decisions/decision-topic.ts';
 import { notificationRoutes } from '../decisions/notification-routes.ts';
@@ -17,7 +18,7 @@ import { prepareSnapshotImport, type SnapshotImport } from '../import/snapshot-i
 import { CONFIGURATION_METRICS } from '../metrics/instance.ts';
 import { createAlerts } from '../service/alerts.ts';
 import type { AlertsInstance, AlertsService } from '../service/options.ts';
-import { apiRoutes, COMPATIBLE_VERSION } from '../web/routes.ts';
+import { apiRoutes } from '../web/routes.ts';
 import { ActiveAlertsConfig } from './active-config.ts';
 import { thisInstance } from './instance.ts';
 import type { AlertsOptions } from './options.ts';

@@ -14,7 +14,7 @@ export type DecodedAlertRecord =
 /** Fingerprints are hexadecimal, so an alert's key never has this prefix. */
 const GROUP = 'group/';
 
-/** Encodes and decodes one cluster's records in the `alerts` topic. */
+/** Encodes one cluster's records in the `alerts` topic. */
 export class AlertCodec {
   readonly #keys: ClusterKeys;
   readonly #instance: string;
@@ -36,7 +36,7 @@ export class AlertCodec {
   }
 
   alertForgotten(fingerprint: string): EncodedRecord {
-    return { key: this.#keys.encode(fingerprint), value: null };
+    return this.#keys.tombstone(fingerprint);
   }
 
   groupOpened(id: string, { openedAtMs, firstStartsAtMs, followsMs }: GroupOpening): EncodedRecord {
@@ -46,15 +46,13 @@ export class AlertCodec {
   }
 
   groupEnded(id: string): EncodedRecord {
-    return { key: this.#keys.encode(GROUP + id), value: null };
+    return this.#keys.tombstone(GROUP + id);
   }
+}
 
-  /** Returns `undefined` for a record of another cluster. */
-  decode(record: LogRecord): DecodedAlertRecord | undefined {
-    const key = this.#keys.decode(record.key);
-    if (key === undefined) return undefined;
-    return key.startsWith(GROUP) ? decodeGroup(record, key.slice(GROUP.length)) : decodeAlert(record, key);
-  }
+/** `name` is the part of the record's key after the cluster. */
+export function decodeAlertRecord(name: string, record: LogRecord): DecodedAlertRecord {
+  return name.startsWith(GROUP) ? decodeGroup(record, name.slice(GROUP.length)) : decodeAlert(record, name);
 }
 
 function decodeAlert(record: LogRecord, fingerprint: string): DecodedAlertRecord {

@@ -1,27 +1,16 @@
-import type { Position, RecordAppender } from '@tandem/log';
-import { type Clock, sleep } from '@tandem/runtime/time';
+import type { Position } from '@tandem/log';
+import { sleep } from '@tandem/runtime/time';
 
-import { partitionByKey } from '../log/keys.ts';
-import type { TopicTail } from '../log/topic-tail.ts';
-import { withLogTimeout } from '../time/log-timeout.ts';
+import type { FollowedTopic } from '../log/followed-topic.ts';
+import type { RetryOptions } from '../time/log-timeout.ts';
 import type { AlertCodec } from './alert-codec.ts';
 import type { AlertsState } from './alerts-state.ts';
 import { encodeChanges } from './outbox.ts';
 
-interface AlertsWriterOptions {
+interface AlertsWriterOptions extends RetryOptions {
   readonly state: Pick<AlertsState, 'outbox' | 'alerts'>;
   readonly codec: AlertCodec;
-  readonly appender: Pick<RecordAppender, 'append'>;
-  readonly topic: string;
-  /** Waits for the topic to open. Resolves to `undefined` at shutdown. */
-  readonly tail: () => Promise<TopicTail | undefined>;
-  readonly clock: Clock;
-  readonly timeoutMs: number;
-  /** Interval between retries of a failed append. */
-  readonly retryMs: number;
-  readonly signal: AbortSignal;
-  /** Called when an append fails. */
-  readonly onError: (error: unknown) => void;
+  readonly topic: FollowedTopic;
 }
 
 /** Maximum number of records per append. */
@@ -59,14 +48,15 @@ export class AlertsWriter {
   }
 
   async #flushOnce(): Promise<boolean> {
+    const { topic } = this.#options;
     const appending = this.#append();
-    const positions = await withLogTimeout(() => appending, this.#options);
+    const positions = await topic.withTimeout(() => appending);
     if (positions === undefined) {
       this.#isUnavailable = true;
       void this.#retryWhileUnavailable(appending);
       return false;
     }
-    await withLogTimeout((signal) => this.#readBack(positions, signal), this.#options);
+    await topic.withTimeout((signal) => topic.readBack(positions, signal));
     return true;
   }
 
@@ -81,32 +71,20 @@ export class AlertsWriter {
 
   /** On failure, puts the records back in the outbox and returns `undefined`. Never rejects. */
   async #append(): Promise<readonly Position[] | undefined> {
-    const tail = await this.#options.tail();
-    if (tail === undefined) return undefined;
-    const { state, codec, clock } = this.#options;
+    const { state, codec, clock, topic } = this.#options;
+    if ((await topic.opened) === undefined) return undefined;
     const outgoing = state.outbox.take();
-    const records = [...encodeChanges(outgoing, codec, state.alerts, clock.now())].map((written) =>
-      partitionByKey(written, this.#options.topic, tail.partitions),
-    );
+    const records = [...encodeChanges(outgoing, codec, state.alerts, clock.now())];
     const positions: Position[] = [];
     try {
       for (let from = 0; from < records.length; from += MAX_RECORDS) {
-        positions.push(...(await this.#options.appender.append(records.slice(from, from + MAX_RECORDS))));
+        positions.push(...(await topic.append(records.slice(from, from + MAX_RECORDS))));
       }
       return positions;
     } catch (error) {
       state.outbox.putBack(outgoing);
       this.#options.onError(error);
       return undefined;
-    }
-  }
-
-  async #readBack(positions: readonly Position[], signal: AbortSignal): Promise<void> {
-    const tail = await this.#options.tail();
-    const ends = new Map<number, number>();
-    for (const { partition, offset } of positions) ends.set(partition, Math.max(ends.get(partition) ?? 0, offset + 1));
-    if (tail !== undefined) {
-      await Promise.all([...ends].map(([partition, end]) => tail.readTo(partition, end, signal)));
     }
   }
 }

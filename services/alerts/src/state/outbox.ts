@@ -11,12 +11,12 @@ interface GroupChange {
 
 interface PendingChanges {
   /** Fingerprints of alerts that were received here. */
-  readonly received: ReadonlySet<string>;
+  readonly received: Set<string>;
   /** Fingerprints of alerts whose last record lacks part of their merged state. */
-  readonly incomplete: ReadonlySet<string>;
+  readonly incomplete: Set<string>;
   /** Fingerprints of resolved alerts to delete. */
-  readonly forgotten: ReadonlySet<string>;
-  readonly groups: ReadonlyMap<string, GroupChange>;
+  readonly forgotten: Set<string>;
+  readonly groups: Map<string, GroupChange>;
 }
 
 /**
@@ -24,66 +24,60 @@ interface PendingChanges {
  * on the length of an outage.
  */
 export class Outbox {
-  #received = new Set<string>();
-  #incomplete = new Set<string>();
-  #forgotten = new Set<string>();
-  #groups = new Map<string, GroupChange>();
+  #changes = noChanges();
 
   get size(): number {
-    return this.#received.size + this.#incomplete.size + this.#forgotten.size + this.#groups.size;
+    const { received, incomplete, forgotten, groups } = this.#changes;
+    return received.size + incomplete.size + forgotten.size + groups.size;
   }
 
   received(fingerprint: string): void {
-    this.#received.add(fingerprint);
+    this.#changes.received.add(fingerprint);
   }
 
   incomplete(fingerprint: string): void {
-    this.#incomplete.add(fingerprint);
+    this.#changes.incomplete.add(fingerprint);
   }
 
   forgotten(fingerprint: string): void {
-    this.#forgotten.add(fingerprint);
+    this.#changes.forgotten.add(fingerprint);
   }
 
   groupOpened(id: string, opening: GroupOpening): void {
-    this.#groups.set(id, { ended: this.#groups.get(id)?.ended ?? false, opening });
+    this.#changes.groups.set(id, { ended: this.#changes.groups.get(id)?.ended ?? false, opening });
   }
 
   groupEnded(id: string): void {
-    this.#groups.set(id, { ended: true });
+    this.#changes.groups.set(id, { ended: true });
   }
 
   /** Cancels the pending opening of a group that has already ended. */
   cancelOpening(id: string): void {
-    if (this.#groups.get(id)?.ended === true) this.#groups.set(id, { ended: true });
-    else this.#groups.delete(id);
+    if (this.#changes.groups.get(id)?.ended === true) this.#changes.groups.set(id, { ended: true });
+    else this.#changes.groups.delete(id);
   }
 
   take(): PendingChanges {
-    const changes = {
-      received: this.#received,
-      incomplete: this.#incomplete,
-      forgotten: this.#forgotten,
-      groups: this.#groups,
-    };
-    this.#received = new Set();
-    this.#incomplete = new Set();
-    this.#forgotten = new Set();
-    this.#groups = new Map();
+    const changes = this.#changes;
+    this.#changes = noChanges();
     return changes;
   }
 
   /** Requeues changes after a failed append. Changes queued since then take precedence. */
   putBack({ received, incomplete, forgotten, groups }: PendingChanges): void {
-    for (const fingerprint of received) this.#received.add(fingerprint);
-    for (const fingerprint of incomplete) this.#incomplete.add(fingerprint);
-    for (const fingerprint of forgotten) this.#forgotten.add(fingerprint);
+    for (const fingerprint of received) this.#changes.received.add(fingerprint);
+    for (const fingerprint of incomplete) this.#changes.incomplete.add(fingerprint);
+    for (const fingerprint of forgotten) this.#changes.forgotten.add(fingerprint);
     for (const [id, older] of groups) {
-      const newer = this.#groups.get(id);
-      if (newer === undefined) this.#groups.set(id, older);
-      else if (!newer.ended) this.#groups.set(id, { ended: older.ended, opening: newer.opening });
+      const newer = this.#changes.groups.get(id);
+      if (newer === undefined) this.#changes.groups.set(id, older);
+      else if (!newer.ended) this.#changes.groups.set(id, { ended: older.ended, opening: newer.opening });
     }
   }
+}
+
+function noChanges(): PendingChanges {
+  return { received: new Set(), incomplete: new Set(), forgotten: new Set(), groups: new Map() };
 }
 
 /** Encodes queued changes. Alerts are written in their current state, which includes the queued one. */

@@ -1,28 +1,22 @@
-import type { MatcherMode } from '@tandem/alertmanager';
+import { posix } from 'node:path';
+
 import type { Handler, HttpRequest, HttpResponse, ReadinessCheck, Route } from '@tandem/runtime/server';
 import type { Metrics } from '@tandem/runtime/telemetry';
 
 import { API_PATH, ApiV2 } from '../api/api-v2.ts';
-import type { ApiBackend } from '../api/backend.ts';
+import type { OperationContext } from '../api/backend.ts';
 import type { CorsPolicy } from '../api/cors.ts';
 import { plainError, redirect } from '../api/responses.ts';
-import { renderVersionInfo } from '../api/status.ts';
 import { HTTP_METRICS } from '../metrics/instance.ts';
 import { type Limits, RequestLimiter } from './request-limiter.ts';
 
-/** The Alertmanager version whose API is implemented. */
-export const COMPATIBLE_VERSION = '0.35.0';
-
-export interface ApiOptions extends Limits {
-  readonly backend: ApiBackend;
+export interface ApiOptions extends Limits, OperationContext {
   /** `--web.route-prefix`, such as "" or `/alerts`. */
   readonly routePrefix: string;
   readonly cors?: CorsPolicy;
-  /** Syntax of matchers in parameters. */
-  readonly matcherMode: MatcherMode;
+
   readonly metrics: Metrics;
-  /** Tandem's version. */
-  readonly version: string;
+
   /** True if other services share the listener. Health checks and unknown paths are then left to them. */
   readonly isShared?: boolean;
   /** An additional condition for `/-/ready`. */
@@ -36,9 +30,7 @@ export interface ApiOptions extends Limits {
 export function apiRoutes(options: ApiOptions): readonly Route[] {
   const prefix = options.routePrefix;
   const limiter = new RequestLimiter(options, options.metrics.instruments(HTTP_METRICS));
-  const versionInfo = renderVersionInfo(COMPATIBLE_VERSION, options.version);
-  const context = { backend: options.backend, matcherMode: options.matcherMode, versionInfo };
-  const api = new ApiV2(prefix, context, options.cors);
+  const api = new ApiV2(prefix, options, options.cors);
   const at = (path: string, name: string, handler: Handler): Route => ({
     method: '*',
     path: `${prefix}${path}`,
@@ -100,21 +92,9 @@ function redirects(prefix: string): readonly Route[] {
 function withCleanPath(handler: Handler): Handler {
   return (request) => {
     if (/%(?![\dA-Fa-f]{2})/.test(request.path)) return { status: 400, body: '400 Bad Request' };
-    const path = cleanPath(request.path);
+    const path = posix.normalize(request.path);
     return path === request.path ? handler(request) : redirect(307, `${path}${formatQuery(request)}`, request.method);
   };
-}
-
-/** Removes `.`, `..` and empty segments. */
-function cleanPath(path: string): string {
-  if (!/\/(?:\.{0,2}\/|\.{1,2}$)/.test(path)) return path;
-  const segments: string[] = [];
-  for (const segment of path.split('/')) {
-    if (segment === '..') segments.pop();
-    else if (segment !== '' && segment !== '.') segments.push(segment);
-  }
-  const tail = path.endsWith('/') && segments.length > 0 ? '/' : '';
-  return `/${segments.join('/')}${tail}`;
 }
 
 function formatQuery({ query }: HttpRequest): string {

@@ -17,8 +17,9 @@ import { sleep } from '@tandem/runtime/time';
 
 import { type DispatchContext, Dispatcher } from '../../src/dispatch/dispatcher.ts';
 import type { TargetFlush, TargetOutcome } from '../../src/dispatch/observer.ts';
-import { NotificationTopic } from '../../src/nflog/notification-topic.ts';
+import type { NotificationTopic } from '../../src/nflog/notification-topic.ts';
 import { AlertsState } from '../../src/state/alerts-state.ts';
+import { openNotificationTopic } from '../nflog/open-topic.ts';
 import { type NetworkConditions, UnreliableLog } from '../unreliable-log.ts';
 import { VirtualTime } from '../virtual-time.ts';
 
@@ -170,7 +171,7 @@ export class Instance {
       reachable: () => !isOpen || (!life.dead && reachable()),
       latencyMs: () => (isOpen ? latencyMs() : 0),
     });
-    const log = await NotificationTopic.open({
+    const log = await openNotificationTopic({
       reader: unreliable,
       appender: unreliable,
       topic: 'nflog',

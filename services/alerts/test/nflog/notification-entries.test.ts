@@ -4,9 +4,10 @@ import { LogError, type OutgoingRecord, type Position } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { alertsKey } from '@tandem/records';
 
-import { NotificationTopic } from '../../src/nflog/notification-topic.ts';
+import type { NotificationTopic } from '../../src/nflog/notification-topic.ts';
 import { START_MS } from '../dispatch/harness.ts';
 import { VirtualTime } from '../virtual-time.ts';
+import { openNotificationTopic } from './open-topic.ts';
 
 const CLAIM = { owner: 'a', id: '1' };
 const SMALL = target('{}:{alertname="X"}');
@@ -169,7 +170,7 @@ class World {
 
   open(): Promise<NotificationTopic> {
     const log = new MemoryLog(this.#storage);
-    const opening = NotificationTopic.open({
+    const opening = openNotificationTopic({
       reader: log,
       appender: { append: (records) => this.#append(log, records) },
       topic: 'nflog',

@@ -2,10 +2,11 @@ import { describe, expect, it } from '@jest/globals';
 import { type NotificationEntry, notificationKey } from '@tandem/alertmanager';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
-import { NotificationTopic } from '../../src/nflog/notification-topic.ts';
+import type { NotificationTopic } from '../../src/nflog/notification-topic.ts';
 import { START_MS } from '../dispatch/harness.ts';
 import { UnreliableLog } from '../unreliable-log.ts';
 import { VirtualTime } from '../virtual-time.ts';
+import { openNotificationTopic } from './open-topic.ts';
 
 const LATENCY_MS = 10;
 
@@ -24,7 +25,7 @@ class Pair {
       reachable: () => this.isReachable,
       latencyMs: () => LATENCY_MS,
     });
-    const opening = NotificationTopic.open({
+    const opening = openNotificationTopic({
       reader: log,
       appender: log,
       topic: 'nflog',

@@ -139,7 +139,7 @@ export class Process {
       topics: TOPICS,
       settings: { ...SETTINGS, ...settings, ...options.settings },
       instance: { name: options.name, address: `${options.name}:9094`, version: 'test' },
-      ...(heartbeatMs === undefined ? {} : { timing: { heartbeatMs, memberTimeoutMs: heartbeatMs * 6 } }),
+      heartbeatMs,
       observers: [
         {
           attempt: () => undefined,

@@ -12,8 +12,8 @@ import type { LogRecord } from '@tandem/log';
 import { testRuns } from '@tandem/testing';
 import fc from 'fast-check';
 
-import type { EncodedRecord } from '../../src/log/keys.ts';
-import { AlertCodec } from '../../src/state/alert-codec.ts';
+import { ClusterKeys, type EncodedRecord } from '../../src/log/keys.ts';
+import { AlertCodec, decodeAlertRecord } from '../../src/state/alert-codec.ts';
 import { AlertsState } from '../../src/state/alerts-state.ts';
 import { encodeChanges } from '../../src/state/outbox.ts';
 
@@ -112,8 +112,8 @@ class Reader {
   }
 
   apply(record: LogRecord): void {
-    const decoded = this.codec.decode(record);
-    if (decoded === undefined || decoded.kind === 'unreadable') throw new Error('cannot read what was written');
+    const decoded = decodeAlertRecord(new ClusterKeys('main').decode(record.key) ?? '', record);
+    if (decoded.kind === 'unreadable') throw new Error('cannot read what was written');
     this.state.apply(decoded, record.timestampMs);
   }
 
