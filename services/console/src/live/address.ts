@@ -40,6 +40,11 @@ export function useAddress(): Address {
   return currentAddress();
 }
 
+/** Returns the first value of each parameter. */
+export function useParameters(): Readonly<Partial<Record<string, string>>> {
+  return Object.fromEntries([...useAddress().query].toReversed());
+}
+
 export function currentAddress(): Address {
   const [path = '', ...rest] = location.hash.slice(1).split('?');
   return { path: path.split('/').filter(Boolean).map(decode), query: new URLSearchParams(rest.join('?')) };

@@ -1,5 +1,5 @@
 import type { Views } from '@tandem/api';
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 import { queryText } from './address.ts';
 import { ask, type Loaded } from './hooks.ts';
@@ -30,4 +30,16 @@ export function useAnswer<Name extends keyof Views>(
     };
   }, [name + queryText(query)]);
   return answer;
+}
+
+/** Keeps the answer to the latest question. It is undefined before the first, and empty while one is on its way. */
+export function useLatest<Result>(): readonly [Loaded<Result> | undefined, (asked: Promise<Loaded<Result>>) => void] {
+  const [answer, setAnswer] = useState<Loaded<Result>>();
+  const latest = useRef<unknown>(null);
+  const expect = (asked: Promise<Loaded<Result>>): void => {
+    latest.current = asked;
+    setAnswer({});
+    void asked.then((outcome) => latest.current === asked && setAnswer(outcome));
+  };
+  return [answer, expect];
 }

@@ -1,4 +1,4 @@
-import type { ComponentChildren, JSX } from 'preact';
+import type { ComponentChildren, JSX, TargetedSubmitEvent } from 'preact';
 import { useId, useRef, useState } from 'preact/hooks';
 
 import { setQuery, useAddress } from '../live/address.ts';
@@ -18,6 +18,19 @@ export function Field({
       {children}
     </label>
   );
+}
+
+/** The values of a form's named fields. */
+export type Fields = Readonly<Partial<Record<string, string>>>;
+
+/** Makes a form's `onSubmit`, which hands over the fields instead of loading another page. */
+export function withFields(
+  submit: (fields: Fields, form: HTMLFormElement) => unknown,
+): (event: TargetedSubmitEvent<HTMLFormElement>) => void {
+  return (event) => {
+    event.preventDefault();
+    submit(Object.fromEntries(new FormData(event.currentTarget)) as Fields, event.currentTarget);
+  };
 }
 
 interface FilterProps {
@@ -49,7 +62,7 @@ interface ConfirmProps {
   readonly verb: string;
   readonly title: string;
   /** Runs the action with the dialog's fields. The dialog stays open if it fails. */
-  readonly run: (fields: FormData) => Promise<Loaded<unknown>>;
+  readonly run: (fields: Fields) => Promise<Loaded<unknown>>;
   /** Disables the button, and says why. */
   readonly whyNot?: string | undefined;
   /** What will happen, and any fields. */
@@ -64,14 +77,15 @@ export function Confirm({ verb, title, run, whyNot, children }: ConfirmProps): J
   const [{ isRunning, error }, setState] = useState<{ isRunning: boolean; error?: string | undefined }>({
     isRunning: false,
   });
-  const submit = async (form: HTMLFormElement): Promise<void> => {
+  const submit = withFields(async (fields, form) => {
+    if (isRunning) return;
     setState({ isRunning: true });
-    const outcome = await run(new FormData(form));
+    const outcome = await run(fields);
     setState({ isRunning: false, error: outcome.error });
     if (outcome.error !== undefined) return;
     form.reset();
     dialog.current?.close();
-  };
+  });
   const open = (): void => {
     setState({ isRunning: false });
     dialog.current?.showModal();
@@ -87,13 +101,7 @@ export function Confirm({ verb, title, run, whyNot, children }: ConfirmProps): J
         {verb}
       </button>
       <dialog ref={dialog} aria-labelledby={id}>
-        <form
-          class="stack"
-          onSubmit={(event) => {
-            event.preventDefault();
-            if (!isRunning) void submit(event.currentTarget);
-          }}
-        >
+        <form class="stack" onSubmit={submit}>
           <h2 id={id}>{title}</h2>
           {children}
           {error !== undefined && <Problem>{error}</Problem>}

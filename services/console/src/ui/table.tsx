@@ -15,7 +15,8 @@ interface TableProps<Row> {
   readonly label: string;
   readonly columns: readonly Column<Row>[];
   readonly rows: readonly Row[];
-  readonly keyOf: (row: Row) => string;
+  /** Keeps the focus and any dialog with their row when rows move. By default a row is known by its position. */
+  readonly keyOf?: (row: Row) => string;
 }
 
 /** Rendering more rows at once would make clicks slow. */
@@ -38,8 +39,8 @@ export function Table<Row>({ label, columns, rows, keyOf }: TableProps<Row>): JS
           </tr>
         </thead>
         <tbody>
-          {rows.slice(0, shown).map((row) => (
-            <tr key={keyOf(row)}>
+          {rows.slice(0, shown).map((row, index) => (
+            <tr key={keyOf?.(row) ?? index}>
               {columns.map((column) => (
                 <td key={column.name} data-name={column.name} class={classOf(column)}>
                   <div>{column.cell(row)}</div>

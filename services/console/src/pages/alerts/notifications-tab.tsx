@@ -1,18 +1,17 @@
 import { type Decision, OUTCOMES, type WhyTold } from '@tandem/api/alerts';
 import type { Health } from '@tandem/api/common';
-import type { JSX, TargetedSubmitEvent } from 'preact';
+import type { JSX } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-import { linkTo, setQuery, useAddress } from '../../live/address.ts';
+import { linkTo, setQuery, useParameters } from '../../live/address.ts';
 import { useView } from '../../live/hooks.ts';
 import { useAnswer } from '../../live/use-answer.ts';
 import { localInput } from '../../local-time.ts';
-import { Field } from '../../ui/controls.tsx';
+import { Field, withFields } from '../../ui/controls.tsx';
 import { Badge } from '../../ui/figures.tsx';
 import { Card, Empty, WhenLoaded } from '../../ui/page.tsx';
 import { ClockTime } from '../../ui/times.tsx';
 import { LabelButtons, Listed, More, Toggle, useFilters } from './filters.tsx';
-import { textOf } from './silence-parts.tsx';
 import { Reason } from './texts.tsx';
 
 interface Question {
@@ -25,16 +24,12 @@ const HEALTH: Readonly<Record<string, Health>> = { sent: 'ok', failed: 'failing'
 const TOLD = { then: ['ok', 'told'], earlier: ['idle', 'told earlier'], no: ['warning', 'not told'] } as const;
 
 export function NotificationsTab(): JSX.Element {
-  const { query } = useAddress();
-  const question = {
-    filter: useFilters(),
-    receiver: query.get('receiver') ?? undefined,
-    at: query.get('at') ?? undefined,
-  };
+  const { receiver, at, outcome } = useParameters();
+  const question = { filter: useFilters(), receiver, at };
   const [limit, setLimit] = useState<string>();
   // A question about now has a new answer each time it is asked.
   const [asked, setAsked] = useState(0);
-  const outcome = query.get('outcome') ?? undefined;
+
   const view = useView('notifications', { ...question, outcome, limit });
   const toggles = (
     <div class="toggles" role="group" aria-label="Outcomes">
@@ -89,12 +84,8 @@ function QuestionForm({ question: { filter, receiver = '', at = '' }, onRepeat }
   const form = useRef<HTMLFormElement>(null);
   // Fields that were typed in follow the address only after a reset.
   useLayoutEffect(() => form.current?.reset(), [JSON.stringify(inAddress)]);
-  const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
-    event.preventDefault();
-    const fields = new FormData(event.currentTarget);
-    const alert = textOf(fields, 'filter').trim();
-    const name = textOf(fields, 'receiver');
-    const time = textOf(fields, 'time');
+  const submit = withFields(({ filter: typed = '', receiver: name = '', time = '' }) => {
+    const alert = typed.trim();
     if (alert === inAddress.filter && name === receiver && time === inAddress.time) onRepeat();
     setQuery({
       // A bare word is the name of an alert.
@@ -102,7 +93,7 @@ function QuestionForm({ question: { filter, receiver = '', at = '' }, onRepeat }
       receiver: name || undefined,
       at: time === '' ? undefined : new Date(time).toISOString(),
     });
-  };
+  });
   return (
     <form ref={form} class="why-form" onSubmit={submit}>
       <Field label="Alert">

@@ -1,14 +1,14 @@
 import type { Silence } from '@tandem/api/alerts';
-import type { JSX, TargetedSubmitEvent } from 'preact';
+import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
 import { linkTo } from '../../live/address.ts';
 import { act, useView } from '../../live/hooks.ts';
 import { localInput } from '../../local-time.ts';
-import { Field } from '../../ui/controls.tsx';
+import { Field, type Fields, withFields } from '../../ui/controls.tsx';
 import { Card, Empty, Problem, WhenLoaded } from '../../ui/page.tsx';
 import { Toggle } from './filters.tsx';
-import { filterOf, Preview, textOf } from './silence-parts.tsx';
+import { filterOf, Preview } from './silence-parts.tsx';
 
 const DURATIONS = ['1h', '2h', '8h', '1d', '1w'];
 /** The author of the last silence made in this tab. */
@@ -35,16 +35,15 @@ export function SilenceForm({ old, comment, ...given }: FormProps): JSX.Element 
   });
   const { user, maySteer } = useView('session', {}).result ?? {};
   const isChange = old !== undefined && old.state !== 'expired';
-  const submit = async (event: TargetedSubmitEvent<HTMLFormElement>): Promise<void> => {
-    event.preventDefault();
+  const submit = withFields(async (fields) => {
     if (isRunning) return;
     setState({ isRunning: true });
-    setState({ isRunning: false, error: await save(new FormData(event.currentTarget), old?.id ?? null) });
-  };
+    setState({ isRunning: false, error: await save(fields, old?.id ?? null) });
+  });
   return (
     <div class="silence-page">
       <Card title={isChange ? 'Edit the silence' : 'New silence'}>
-        <form class="stack" onSubmit={(event) => void submit(event)}>
+        <form class="stack" onSubmit={submit}>
           <Field label="Matchers">
             <textarea
               name="filter"
@@ -87,17 +86,11 @@ export function SilenceForm({ old, comment, ...given }: FormProps): JSX.Element 
 }
 
 /** Saves the silence and opens its page, or returns why it cannot. */
-async function save(fields: FormData, id: string | null): Promise<string | undefined> {
-  const start = textOf(fields, 'start');
-  lastAuthor = textOf(fields, 'createdBy');
-  const { result, error } = await act('saveSilence', {
-    id,
-    filter: textOf(fields, 'filter'),
-    startsAtMs: start === '' ? null : new Date(start).getTime(),
-    duration: textOf(fields, 'duration'),
-    createdBy: lastAuthor,
-    comment: textOf(fields, 'comment'),
-  });
+async function save(fields: Fields, id: string | null): Promise<string | undefined> {
+  const { filter = '', start = '', duration = '', createdBy = '', comment = '' } = fields;
+  lastAuthor = createdBy;
+  const startsAtMs = start === '' ? null : new Date(start).getTime();
+  const { result, error } = await act('saveSilence', { id, filter, startsAtMs, duration, createdBy, comment });
   if (result !== undefined) location.hash = linkTo(['silences', result.id]);
   return error;
 }

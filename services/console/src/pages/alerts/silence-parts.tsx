@@ -20,11 +20,6 @@ export function filterOf({ matchers }: Silence): string {
   return `{${matchers.join(', ')}}`;
 }
 
-export function textOf(fields: FormData, name: string): string {
-  const value = fields.get(name);
-  return typeof value === 'string' ? value : '';
-}
-
 export function Matchers({ silence }: SilenceProps): JSX.Element {
   return (
     <span class="labels">
@@ -69,7 +64,7 @@ export function SilenceButtons({ silence }: SilenceProps): JSX.Element {
       <Confirm
         verb="Extend"
         title="Extend this silence"
-        run={(fields) => act('extendSilence', { id, duration: textOf(fields, 'duration') })}
+        run={({ duration = '' }) => act('extendSilence', { id, duration })}
       >
         <Matchers silence={silence} />
         <p>

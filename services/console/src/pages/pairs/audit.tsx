@@ -41,9 +41,7 @@ function Trace({ fault }: { readonly fault: AuditFault }): JSX.Element {
   );
 }
 
-type Row = AuditFault & { readonly key: string };
-
-const COLUMNS: readonly Column<Row>[] = [
+const COLUMNS: readonly Column<AuditFault>[] = [
   { name: 'Series', cell: (fault) => <Trace fault={fault} /> },
   { name: 'Fault', cell: ({ kind }) => KINDS.get(kind) ?? kind },
   { name: 'Sample', cell: ({ sampleMs }) => <RelativeTime timeMs={sampleMs} /> },
@@ -63,15 +61,15 @@ export function Audit({ audit }: { readonly audit: PairAudit | null }): JSX.Elem
     );
   }
   const { faults, examples, findings, untilMs } = audit;
-  const rows = examples.map((fault, index) => ({ ...fault, key: String(index) }));
+
   const verdict = faults === 0 ? 'No gap' : plural(faults, 'fault');
   return (
     <Card title="Audit" aside={<Badge health={faults === 0 ? 'ok' : 'failing'}>{verdict.toLowerCase()}</Badge>}>
       <p>
         <strong>{verdict}</strong> in what was checked: {auditScope(audit)}, up to <RelativeTime timeMs={untilMs} />.
       </p>
-      {rows.length > 0 && <Table label="Faults" columns={COLUMNS} rows={rows} keyOf={({ key }) => key} />}
-      {faults > rows.length && (
+      {examples.length > 0 && <Table label="Faults" columns={COLUMNS} rows={examples} />}
+      {faults > examples.length && (
         <small class="muted">
           These are examples. <code>tandem ha audit</code> checks every series.
         </small>

@@ -1,22 +1,18 @@
 import { formatCount, plural, UNKNOWN } from '@tandem/api/format';
 import type { Cardinality, PairName, Ranked } from '@tandem/api/pairs';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
 
-import { ask, type Loaded } from '../../live/hooks.ts';
+import { ask } from '../../live/hooks.ts';
+import { useLatest } from '../../live/use-answer.ts';
 import { Snippet } from '../../ui/controls.tsx';
 import { Card, Empty, WhenLoaded } from '../../ui/page.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 
 /** Counting decodes minutes of the log, so it waits for a click. */
 export function SeriesCount({ tenant, cluster }: PairName): JSX.Element {
-  const [answer, setAnswer] = useState<Loaded<Cardinality>>();
-  const count = (): void => {
-    setAnswer({});
-    void ask('cardinality', { tenant, cluster }).then(setAnswer);
-  };
+  const [answer, expect] = useLatest<Cardinality>();
   const button = (
-    <button type="button" onClick={count}>
+    <button type="button" onClick={() => expect(ask('cardinality', { tenant, cluster }))}>
       Count series
     </button>
   );
@@ -69,7 +65,7 @@ function Ranking({ label, unit, rows }: RankingProps): JSX.Element | null {
     { name: unit, isNumeric: true, cell: ({ count }) => formatCount(count) },
     { name: 'In an hour', isNumeric: true, cell: ({ growth }) => (growth === null ? UNKNOWN : signed(growth)) },
   ];
-  return rows.length === 0 ? null : <Table label={label} columns={columns} rows={rows} keyOf={({ name }) => name} />;
+  return rows.length === 0 ? null : <Table label={label} columns={columns} rows={rows} />;
 }
 
 function signed(growth: number): string {

@@ -1,12 +1,13 @@
 import type { PairName, SampleExplanation, SampleFate, SeriesChoice } from '@tandem/api/pairs';
 import type { JSX } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
 
-import { linkWith, setQuery, useAddress } from '../../live/address.ts';
+import { linkWith, setQuery, useParameters } from '../../live/address.ts';
 import { connection } from '../../live/connection.ts';
-import { ask, type Loaded } from '../../live/hooks.ts';
+import { ask } from '../../live/hooks.ts';
+import { useLatest } from '../../live/use-answer.ts';
 import { inLocalZone } from '../../local-time.ts';
-import { Field } from '../../ui/controls.tsx';
+import { Field, withFields } from '../../ui/controls.tsx';
 import { Badge } from '../../ui/figures.tsx';
 import { Card, WhenLoaded } from '../../ui/page.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
@@ -19,37 +20,23 @@ const WINDOWS = ['5', '30', '120', '600'];
 
 /** The question is kept in the address, so its answer has a link. */
 export function Explain({ tenant, cluster }: PairName): JSX.Element {
-  const { query } = useAddress();
-  const [series = '', time = '', window = '30'] = ['series', 'time', 'window'].map(
-    (name) => query.get(name) ?? undefined,
-  );
-  const offsets = query.get('offsets') ?? undefined;
-  const [answer, setAnswer] = useState<Loaded<SampleExplanation | SeriesChoice>>();
-  const [repeats, setRepeats] = useState(0);
-  useEffect(() => {
-    let isCurrent = true;
-    const isAsked = time !== '';
-    setAnswer(isAsked ? {} : undefined);
-    if (isAsked)
-      void ask('explainSample', { tenant, cluster, series, time, window, offsets }).then(
-        (loaded) => isCurrent && setAnswer(loaded),
-      );
-    return () => void (isCurrent = false);
-  }, [tenant, cluster, series, time, window, offsets, repeats]);
+  const { series = '', time = '', window = '30', offsets } = useParameters();
+  const [answer, expect] = useLatest<SampleExplanation | SeriesChoice>();
+  const explain = (): void => {
+    if (time !== '') expect(ask('explainSample', { tenant, cluster, series, time, window, offsets }));
+  };
+  useEffect(explain, [tenant, cluster, series, time, window, offsets]);
+
   const seriesField = useRef<HTMLInputElement>(null);
   // A field that was typed in no longer follows its default, but a click on a series must show there.
   useEffect(() => {
     if (seriesField.current !== null) seriesField.current.value = series;
   }, [series]);
-  const submit = (form: HTMLFormElement): void => {
-    const fields = Object.fromEntries(new FormData(form)) as Record<'series' | 'time' | 'window', string>;
-    if (fields.series === series && fields.time === inLocalZone(time) && time !== '') setRepeats(repeats + 1);
-    else
-      setQuery({
-        ...fields,
-        time: fields.time.trim() === '' ? new Date(connection.nowMs).toISOString() : inLocalZone(fields.time),
-      });
-  };
+  const submit = withFields(({ series: chosen, time: typed = '', window: within }) => {
+    const at = typed.trim() === '' ? new Date(connection.nowMs).toISOString() : inLocalZone(typed);
+    if (chosen === series && typed === inLocalZone(time) && time !== '') explain();
+    else setQuery({ series: chosen, time: at, window: within });
+  });
   const toggle = (
     <label class="row muted">
       <input
@@ -64,13 +51,7 @@ export function Explain({ tenant, cluster }: PairName): JSX.Element {
     'choices' in result ? <Choices {...result} /> : <Answer explanation={result} />;
   return (
     <Card title="What became of this sample?" aside={toggle}>
-      <form
-        class="explain"
-        onSubmit={(event) => {
-          event.preventDefault();
-          submit(event.currentTarget);
-        }}
-      >
+      <form class="explain" onSubmit={submit}>
         <Field label="Series">
           <input
             ref={seriesField}
@@ -97,7 +78,7 @@ export function Explain({ tenant, cluster }: PairName): JSX.Element {
           Explain
         </button>
       </form>
-      {answer && <WhenLoaded view={answer}>{show}</WhenLoaded>}
+      {time !== '' && answer && <WhenLoaded view={answer}>{show}</WhenLoaded>}
     </Card>
   );
 }
@@ -134,7 +115,7 @@ const COLUMNS: readonly Column<SampleFate>[] = [
 
 function Answer({ explanation }: { readonly explanation: SampleExplanation }): JSX.Element {
   const { series, conclusion, samples, notes } = explanation;
-  const rows = samples.map((sample, index) => ({ ...sample, key: String(index) }));
+
   return (
     <>
       <div class="notice idle" role="status">
@@ -143,14 +124,7 @@ function Answer({ explanation }: { readonly explanation: SampleExplanation }): J
           <Sentence text={conclusion} />
         </p>
       </div>
-      {rows.length > 0 && (
-        <Table<(typeof rows)[number]>
-          label="Copies of the samples"
-          columns={COLUMNS}
-          rows={rows}
-          keyOf={({ key }) => key}
-        />
-      )}
+      {samples.length > 0 && <Table label="Copies of the samples" columns={COLUMNS} rows={samples} />}
       {notes.map((note) => (
         <small key={note} class="muted">
           {note}

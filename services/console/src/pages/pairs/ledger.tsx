@@ -40,7 +40,7 @@ export function Ledger({ history: { ledger, range } }: { readonly history: PairH
   if (ledger.length === 0) return <Empty>No samples were counted in this range.</Empty>;
   return (
     <>
-      <Table label={`Samples in ${range}`} columns={COLUMNS} rows={ledger} keyOf={({ replica }) => replica} />
+      <Table label={`Samples in ${range}`} columns={COLUMNS} rows={ledger} />
       <small class="muted">A filled sample was dropped at first and emitted later, so it counts as both.</small>
     </>
   );

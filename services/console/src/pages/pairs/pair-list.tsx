@@ -2,7 +2,7 @@ import { formatCount, plural } from '@tandem/api/format';
 import { type Pair, type PairList, PAIRS_PER_PAGE } from '@tandem/api/pairs';
 import type { JSX } from 'preact';
 
-import { linkTo, useAddress } from '../../live/address.ts';
+import { linkTo, useParameters } from '../../live/address.ts';
 import { useView } from '../../live/hooks.ts';
 import { Filter } from '../../ui/controls.tsx';
 import { Findings } from '../../ui/figures.tsx';
@@ -14,8 +14,7 @@ import { Countdown, Freshness, Role, Verdicts } from './pair-status.tsx';
 type Choice = Readonly<Record<'q' | 'verdict' | 'page', string | undefined>>;
 
 export function PairListPage(): JSX.Element {
-  const { query } = useAddress();
-  const [q, verdict, page] = ['q', 'verdict', 'page'].map((name) => query.get(name) ?? undefined);
+  const { q, verdict, page } = useParameters();
   const choice = { q, verdict, page };
   const filter = <Filter name="q" label="Filter the clusters" placeholder="Tenant, cluster or replica" />;
   return (

@@ -94,7 +94,7 @@ function Replicas({ pair }: { readonly pair: Pair }): JSX.Element {
         <Empty>The first replica to send again is elected.</Empty>
       ) : (
         <>
-          <Table label="Replicas" columns={columns} rows={pair.replicas} keyOf={({ name }) => name} />
+          <Table label="Replicas" columns={columns} rows={pair.replicas} />
           <p>
             <small class="muted">
               The last election was <RelativeTime timeMs={electedAtMs} />, and the failover timeout is{' '}

@@ -2,7 +2,7 @@ import type { Pair, PairOrder, Replica } from '@tandem/api/pairs';
 import type { JSX } from 'preact';
 
 import { act, type Loaded } from '../../live/hooks.ts';
-import { Confirm, Field } from '../../ui/controls.tsx';
+import { Confirm, Field, type Fields } from '../../ui/controls.tsx';
 import { Role } from './pair-status.tsx';
 
 interface SteeringProps {
@@ -21,17 +21,9 @@ export function Steering({ pair, onDone }: SteeringProps): JSX.Element {
   const isAbsent = pair.findings.some(({ verdict }) => ABSENT.includes(verdict));
   const run =
     (command: PairOrder['command']) =>
-    async (fields: FormData): Promise<Loaded<unknown>> => {
-      const replica = fields.get('replica');
-      const why = fields.get('why');
-      const chosen = typeof replica === 'string' ? { replica: JSON.parse(replica) as string } : {};
-      const answer = await act('steerPair', {
-        tenant,
-        cluster,
-        command,
-        ...chosen,
-        why: typeof why === 'string' ? why : '',
-      });
+    async ({ replica, why = '' }: Fields): Promise<Loaded<unknown>> => {
+      const chosen = replica === undefined ? {} : { replica: JSON.parse(replica) as string };
+      const answer = await act('steerPair', { tenant, cluster, command, ...chosen, why });
       if (answer.result !== undefined) onDone(answer.result.outcome, command);
       return answer;
     };

@@ -44,12 +44,7 @@ export function Episodes<Episode extends AlertEpisode>({
     linkOf === undefined ? [] : [{ name: 'Details', isNumeric: true, cell: (each) => <a href={linkOf(each)}>Why?</a> }];
   return (
     <>
-      <Table
-        label="Alerts"
-        columns={[...COLUMNS, ...why]}
-        rows={episodes}
-        keyOf={(each) => String(episodes.indexOf(each))}
-      />
+      <Table label="Alerts" columns={[...COLUMNS, ...why]} rows={episodes} />
       {count > episodes.length && <p class="muted">And {formatCount(count - episodes.length)} more.</p>}
     </>
   );

@@ -5,13 +5,13 @@ import { useLayoutEffect, useState } from 'preact/hooks';
 
 import { queryText, setQuery, useAddress } from '../../live/address.ts';
 import { ask } from '../../live/hooks.ts';
+import { useLatest } from '../../live/use-answer.ts';
 import { Field, Snippet } from '../../ui/controls.tsx';
 import { Labels } from '../../ui/figures.tsx';
 import { Card, Empty, WhenLoaded } from '../../ui/page.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { RelativeTime } from '../../ui/times.tsx';
 import { scrapeConfig } from './scrape-config.ts';
-import { useLatest } from './use-latest.ts';
 
 const EVERYTHING = '{__name__=~".+"}';
 
@@ -99,7 +99,7 @@ function Served({
             <code>rollup.federate.match</code> selects.
           </Empty>
         ) : (
-          <Table label="Series" columns={COLUMNS} rows={first} keyOf={(row) => String(first.indexOf(row))} />
+          <Table label="Series" columns={COLUMNS} rows={first} />
         )}
         {series > first.length && <p class="muted">These are the first {first.length}.</p>}
       </Card>

@@ -57,12 +57,7 @@ export function Graph(run: RuleRun): JSX.Element | null {
         {episodes.length > 0 && 'Amber is pending, and red is firing. '}
         {seriesCount > series.length && `This shows ${series.length} of ${plural(seriesCount, 'series', 'series')}.`}
       </p>
-      <Table
-        label="Series"
-        columns={COLUMNS}
-        rows={series.map((each, index) => ({ ...each, index }))}
-        keyOf={({ name }) => name}
-      />
+      <Table label="Series" columns={COLUMNS} rows={series.map((each, index) => ({ ...each, index }))} />
     </>
   );
 }

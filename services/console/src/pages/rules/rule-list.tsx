@@ -2,7 +2,7 @@ import { formatCount, formatSeconds, plural } from '@tandem/api/format';
 import { RULE_HEALTH, type RuleList as List, type RuleRow, RULES_PER_PAGE, type RuleState } from '@tandem/api/rules';
 import type { JSX } from 'preact';
 
-import { linkTo, setQuery, useAddress } from '../../live/address.ts';
+import { linkTo, setQuery, useParameters } from '../../live/address.ts';
 import { useView } from '../../live/hooks.ts';
 import { Filter, Snippet } from '../../ui/controls.tsx';
 import { Badge, Labels } from '../../ui/figures.tsx';
@@ -36,8 +36,7 @@ const COLUMNS: readonly Column<RuleRow>[] = [
 ];
 
 export function RuleList(): JSX.Element {
-  const { query } = useAddress();
-  const [filter, state, page] = ['filter', 'state', 'page'].map((name) => query.get(name) ?? undefined);
+  const { filter, state, page } = useParameters();
   return (
     <WhenLoaded view={useView('rules', { filter, state, page })}>
       {(list) => {

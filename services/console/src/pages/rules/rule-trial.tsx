@@ -1,11 +1,12 @@
 import { formatBytes, formatCount, plural } from '@tandem/api/format';
 import type { RuleTrial as Trial, TriedRule } from '@tandem/api/rules';
-import type { JSX, TargetedSubmitEvent } from 'preact';
+import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
 import { useAddress } from '../../live/address.ts';
 import { ask } from '../../live/hooks.ts';
-import { Field } from '../../ui/controls.tsx';
+import { useLatest } from '../../live/use-answer.ts';
+import { Field, withFields } from '../../ui/controls.tsx';
 import { Badge } from '../../ui/figures.tsx';
 import { Card, Empty, Problem, WhenLoaded } from '../../ui/page.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
@@ -13,7 +14,6 @@ import { Sentence } from '../../ui/times.tsx';
 import { Episodes } from './episodes.tsx';
 import { Graph } from './graph.tsx';
 import { RuleField } from './rule-field.tsx';
-import { useLatest } from './use-latest.ts';
 
 const VERDICTS = {
   streamed: <Badge health="ok">runs</Badge>,
@@ -43,11 +43,7 @@ export function RuleTrial(): JSX.Element {
   const [tenant, setTenant] = useState(query.get('tenant') ?? '');
   const [range, setRange] = useState('1h');
   const [answer, expect] = useLatest<Trial>();
-  const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
-    event.preventDefault();
-    const fields = Object.fromEntries(new FormData(event.currentTarget)) as Record<string, string>;
-    expect(ask('ruleTrial', { ...fields, text, tenant, range }));
-  };
+  const submit = withFields((fields) => expect(ask('ruleTrial', { ...fields, text, tenant, range })));
   return (
     <>
       <form class="card" onSubmit={submit}>
@@ -120,7 +116,7 @@ function Verdicts({ problems, warnings, rules, plannedWith, evaluated }: Trial):
         <Empty>The text has no rules.</Empty>
       ) : (
         <div class="rules">
-          <Table label="Verdicts" columns={COLUMNS} rows={rules} keyOf={(rule) => String(rules.indexOf(rule))} />
+          <Table label="Verdicts" columns={COLUMNS} rows={rules} />
         </div>
       )}
       <p class="muted">

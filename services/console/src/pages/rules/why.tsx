@@ -1,13 +1,13 @@
 import type { Health } from '@tandem/api/common';
 import { formatCount, formatSeconds, UNKNOWN } from '@tandem/api/format';
 import { type AlertWhy, CAUSES, type KnownEpisode, type WhyEvaluation, type WhySupplier } from '@tandem/api/why';
-import type { JSX, TargetedSubmitEvent } from 'preact';
+import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
 import { linkTo, setQuery, useAddress } from '../../live/address.ts';
 import { useAnswer } from '../../live/use-answer.ts';
 import { localInput } from '../../local-time.ts';
-import { Field } from '../../ui/controls.tsx';
+import { Field, withFields } from '../../ui/controls.tsx';
 import { Badge, Labels } from '../../ui/figures.tsx';
 import { Card, WhenLoaded } from '../../ui/page.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
@@ -48,14 +48,12 @@ export function Why(): JSX.Element {
   const { alert = '', labels = '', tenant = '', at = '' } = question;
   // A question about now has a new answer each time it is asked.
   const [asked, setAsked] = useState(0);
-  const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
-    event.preventDefault();
-    const { time = '', ...fields } = Object.fromEntries(new FormData(event.currentTarget)) as Record<string, string>;
+  const submit = withFields(({ time = '', ...fields }) => {
     const before = location.hash;
-    const filled = Object.entries(fields).map(([name, value]) => [name, value.trim() || undefined] as const);
+    const filled = Object.entries(fields).map(([name, value = '']) => [name, value.trim() || undefined] as const);
     setQuery({ ...Object.fromEntries(filled), id: undefined, at: time === '' ? undefined : iso(Date.parse(time)) });
     if (location.hash === before) setAsked(asked + 1);
-  };
+  });
   const key = JSON.stringify(question);
   return (
     <>
@@ -129,12 +127,7 @@ function Steps(why: AlertWhy): JSX.Element {
       )}
       {alert && (
         <Card title="Evaluations">
-          <Table
-            label="Evaluations"
-            columns={EVALUATIONS}
-            rows={alert.evaluations}
-            keyOf={({ timeMs }) => String(timeMs)}
-          />
+          <Table label="Evaluations" columns={EVALUATIONS} rows={alert.evaluations} />
           {alert.count > alert.evaluations.length && (
             <p class="muted">These are the first and the last of each state.</p>
           )}
@@ -173,12 +166,7 @@ function Suppliers({ tenant, suppliers, elections }: AlertWhy): JSX.Element {
   ];
   return (
     <Card title="Who sent the samples">
-      <Table
-        label="Replicas"
-        columns={columns}
-        rows={suppliers}
-        keyOf={({ cluster, replica }) => JSON.stringify([cluster, replica])}
-      />
+      <Table label="Replicas" columns={columns} rows={suppliers} />
       <Lines lines={elections} />
     </Card>
   );

@@ -41,7 +41,7 @@ function Cluster({ name, clusterState, peers, startedAtMs, compatibleVersion }: 
         {peers.length === 0 ? (
           <Empty>This instance has no peers.</Empty>
         ) : (
-          <Table label="Peers" columns={PEER_COLUMNS} rows={peers} keyOf={(peer) => peer.name} />
+          <Table label="Peers" columns={PEER_COLUMNS} rows={peers} />
         )}
       </Card>
     </>

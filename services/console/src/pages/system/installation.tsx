@@ -68,9 +68,7 @@ export function Instances(): JSX.Element {
         {({ instances, findings, problem }) => (
           <>
             {problem !== null && <Problem>The reports of other processes cannot be read: {problem}</Problem>}
-            {instances.length > 0 && (
-              <Table label="Instances" columns={COLUMNS} rows={instances} keyOf={({ id }) => id} />
-            )}
+            {instances.length > 0 && <Table label="Instances" columns={COLUMNS} rows={instances} />}
             {instances.length === 0 && problem === null && <Empty>No instance reports to this log.</Empty>}
             {findings.length > 0 && <Findings findings={findings} />}
           </>

@@ -3,7 +3,7 @@ import type { RejectDetails, RejectedSeries, RejectRow, RetryResult } from '@tan
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 
-import { linkTo, useAddress } from '../../live/address.ts';
+import { linkTo, useParameters } from '../../live/address.ts';
 import { ask, type Loaded, useView } from '../../live/hooks.ts';
 import { Filter } from '../../ui/controls.tsx';
 import { Badge, Labels } from '../../ui/figures.tsx';
@@ -41,9 +41,7 @@ function Reason({ reason, detail }: RejectRow): JSX.Element {
 }
 
 export function RejectList(): JSX.Element {
-  const { query } = useAddress();
-  const target = query.get('target') ?? undefined;
-  const search = query.get('search') ?? undefined;
+  const { target, search } = useParameters();
   const [result, setResult] = useState<RetryResult>();
   const view = useView('rejects', { target, search });
   const canRetry = target !== undefined && search === undefined && (view.result?.total ?? 0) > 0;
@@ -136,7 +134,7 @@ function Details(reject: RejectDetails): JSX.Element {
         ]}
       />
       {problem === null ? (
-        <Table label="Series" columns={SERIES_COLUMNS} rows={series} keyOf={(row) => String(series.indexOf(row))} />
+        <Table label="Series" columns={SERIES_COLUMNS} rows={series} />
       ) : (
         <Problem>The series cannot be shown: {problem}.</Problem>
       )}
