@@ -46,7 +46,10 @@ function groupOf(program: TandemCommand, group: Group): TandemCommand {
 function addFlag(command: TandemCommand, parameter: Parameter): Option {
   const { form, about, aboutOff, kind, fallback, choices, offers, isRequired = false } = parameter;
   const option = new Option(form, about).makeOptionMandatory(isRequired);
-  const collect = (text: string, earlier: unknown): unknown[] => [...(Array.isArray(earlier) ? (earlier as unknown[]) : []), text];
+  const collect = (text: string, earlier: unknown): unknown[] => [
+    ...(Array.isArray(earlier) ? (earlier as unknown[]) : []),
+    text,
+  ];
   if (kind !== 'switch') option.default(fallback).argParser(collect);
   // These only reach the help and the completion. A request gets the same check as a command line, elsewhere.
   const shown = choices ?? offers;

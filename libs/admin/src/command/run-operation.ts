@@ -34,7 +34,8 @@ export async function runOperation<Config, OwnHost extends Host<Config>>(
     textsOf,
     nowMs: Date.now(),
     example: operation.examples[0],
-    onRepeated: (flag) => printReport({ text: '', notes: [`warning: ${flag} is given more than once, and only the last one counts`] }),
+    onRepeated: (flag) =>
+      printReport({ text: '', notes: [`warning: ${flag} is given more than once, and only the last one counts`] }),
   });
   const answer = await answerOf(operation, { ...args, json } as never, hostOf(argv));
   if (typeof answer === 'number') return answer;
