@@ -3,13 +3,25 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync }
 import { join } from 'node:path';
 
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { OPERATIONS } from '@tandem/tandem';
 import { freePort, ROOT, runTandem, tempDir, type TempDir } from '@tandem/testing';
 
 import { unpack } from './fixtures.ts';
 
 const WHEN = '2024-01-01T12:00:20Z';
+
+/** Returns the commands with a role, each with the arguments of its first example. */
+function commandsThat(wanted: 'read' | 'steer'): Readonly<Record<string, string>> {
+  const entries = OPERATIONS.filter(({ role }) => role === wanted).map(({ group, name, examples: [example] }) => {
+    const command = group === undefined ? name : `${group.name} ${name}`;
+    return [command, example.replace(`tandem ${command}`, '').trim()] as const;
+  });
+  return Object.fromEntries(entries);
+}
+
 /** The commands that open the log only to look at it, with their arguments. */
 const LOOKING: Readonly<Record<string, string>> = {
+  ...commandsThat('read'),
   top: '',
   doctor: '--timeout=2m',
   'ha list': '',
@@ -34,8 +46,7 @@ const LOOKING: Readonly<Record<string, string>> = {
 };
 /** It runs until it is interrupted, and opens the log as `nflog search` does. */
 const ENDLESS = /^nflog tail$/u;
-const WRITING =
-  /^(?:up|ingest|dedup|rollup|forward|console|alerts|demo|topics .*|log repair|rejects retry|ha (?:failover|pin|release|retire))$/u;
+const WRITING = /^(?:up|ingest|dedup|rollup|forward|console|alerts|demo|topics .*|log repair|rejects retry)$/u;
 const WITHOUT_LOG =
   /^(?:check .*|rules test|template render|partition-of|prometheus-config|sink|completion|help configuration)$/u;
 
@@ -88,10 +99,12 @@ async function expectToOnlyLook(commands: readonly string[]): Promise<void> {
   expect(readdirSync(join(folder.path, 'tmp'))).toEqual([]);
 }
 
-test('every command is known to look, to write or to have no log', () => {
+test('every command has a role, or is listed here as one that looks, writes or has no log', () => {
   const reference = readFileSync(join(ROOT, 'docs/reference/cli.md'), 'utf8');
   const commands = [...reference.matchAll(/^\| `tandem ([^`]+)`/gmu)].map(([, command = '']) => command);
-  const looking = commands.filter((command) => ![ENDLESS, WRITING, WITHOUT_LOG].some((kind) => kind.test(command)));
+  const looking = commands
+    .filter((command) => !(command in commandsThat('steer')))
+    .filter((command) => ![ENDLESS, WRITING, WITHOUT_LOG].some((kind) => kind.test(command)));
   expect(looking.sort()).toEqual(Object.keys(LOOKING).sort());
 });
 

@@ -45,7 +45,7 @@ function headersIn({ on, writers, headers }: HeaderGroup): readonly string[] {
     code(name),
     type.name,
     code(since),
-    readers.join(', '),
+    readers.join(', ') || 'none',
     meaning,
   ]);
   return [

@@ -15,7 +15,7 @@ import {
   TIME,
 } from './types.ts';
 
-/** The first build that wrote a header. */
+/** The first build that wrote a header. `next` is the coming release. */
 type Release = '3a42f4e' | 'b42d96ef' | '5a7df2f6' | 'next';
 
 /** `commands` includes the console. A build is named if no later one reads the header. */
