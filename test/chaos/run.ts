@@ -31,6 +31,8 @@ export interface RunOptions {
   readonly size: FleetSize;
   readonly clusters: readonly string[];
   readonly failoverTimeoutMs?: number;
+  /** Of each dedup and forward process. */
+  readonly threads?: number;
   /**
    * Senders, dedup and forward write once a second and nothing reloads, which leaves the CPU to the servers. The target
    * does not fail by itself, so every repeated sample is due to the scenario.
@@ -205,6 +207,7 @@ function pipelineConfig(options: RunOptions, { writeUrl }: FlakyReceiver, random
   const isLight = options.isLight === true;
   const target = isLight ? 'timeout: 5s, queue_config: { batch_send_deadline: 1s }' : '';
   return `
+${options.threads === undefined ? '' : `process: { threads: ${options.threads} }`}
 dedup:
   ${isLight ? 'commit_interval: 1s' : ''}
   update_timeout: 1s

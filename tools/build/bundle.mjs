@@ -45,6 +45,7 @@ const { output } = await build({
   // A child process or thread needs a file of its own to start from.
   input: [
     'services/tandem/src/main.ts',
+    'services/tandem/src/process/partitions/partition-worker.ts',
     'services/tandem/src/process/rollup-thread/rollup-worker.ts',
     'services/rollup/src/admin/rules/trial-process.ts',
     'libs/access/src/users/password-worker.ts',

@@ -14,8 +14,8 @@ export function partitionKey({ topic, partition }: TopicPartition): string {
 }
 
 /**
- * Assigns each partition to one subscriber of its topic. The result is deterministic, as even as the subscriptions
- * allow (members with the same topics differ by at most one partition), and moves as few partitions as possible.
+ * Assigns each partition to one subscriber of its topic. The result is deterministic, and a partition moves only to
+ * make it more even. One topic may carry all the work, so subscribers differ by at most one partition of each topic.
  *
  * @param previousOwners the previous owners by `partitionKey`. Owners that have left the group are ignored.
  * @returns the owners by `partitionKey`, omitting partitions without a subscriber
@@ -39,12 +39,12 @@ export function assignPartitions(
 /** An assignment under construction. */
 class Assignment {
   readonly owners = new Map<string, string>();
+  /** The number of partitions by member, in all and of each topic. */
   readonly #load = new Map<string, number>();
   readonly #subscribers = new Map<string, string[]>();
 
   constructor(members: readonly GroupMember[]) {
     for (const { id, topics } of [...members].sort(byId)) {
-      this.#load.set(id, 0);
       for (const topic of new Set(topics)) this.#subscribers.set(topic, [...this.subscribers(topic), id]);
     }
   }
@@ -58,22 +58,22 @@ class Assignment {
   assign(partition: TopicPartition, member: string | undefined): boolean {
     if (member === undefined || !this.subscribers(partition.topic).includes(member)) return false;
     const previousOwner = this.owners.get(partitionKey(partition));
-    if (previousOwner !== undefined) this.#load.set(previousOwner, this.#loadOf(previousOwner) - 1);
+    if (previousOwner !== undefined) this.#count(previousOwner, partition.topic, -1);
     this.owners.set(partitionKey(partition), member);
-    this.#load.set(member, this.#loadOf(member) + 1);
+    this.#count(member, partition.topic, 1);
     return true;
   }
 
   leastLoaded(topic: string): string | undefined {
     let best: string | undefined;
     for (const id of this.subscribers(topic)) {
-      if (best === undefined || this.#loadOf(id) < this.#loadOf(best)) best = id;
+      if (best === undefined || (this.#excess(best, id, topic) || this.#excess(best, id)) > 0) best = id;
     }
     return best;
   }
 
   /**
-   * Moves partitions away from members that have at least two more than another subscriber. Each move reduces the
+   * Moves partitions away from members that have two more of a topic than another subscriber. Each move reduces the
    * imbalance, so the loop terminates. High partitions move first, so a join never moves a topic's first partition.
    */
   balance(partitions: readonly TopicPartition[]): void {
@@ -84,13 +84,18 @@ class Assignment {
         const owner = this.owners.get(partitionKey(partition));
         const target = this.leastLoaded(partition.topic);
         if (owner === undefined || target === undefined) continue;
-        if (this.#loadOf(owner) > this.#loadOf(target) + 1) moved = this.assign(partition, target) || moved;
+        if (this.#excess(owner, target, partition.topic) > 1) moved = this.assign(partition, target) || moved;
       }
     }
   }
 
-  #loadOf(member: string): number {
-    return this.#load.get(member) ?? 0;
+  #count(member: string, topic: string, change: number): void {
+    for (const key of [`${member}/`, `${member}/${topic}`]) this.#load.set(key, (this.#load.get(key) ?? 0) + change);
+  }
+
+  /** Returns how many more partitions one member has than another, of a topic or in all. */
+  #excess(member: string, other: string, topic = ''): number {
+    return (this.#load.get(`${member}/${topic}`) ?? 0) - (this.#load.get(`${other}/${topic}`) ?? 0);
   }
 }
 

@@ -31,12 +31,15 @@ describe('assignPartitions', () => {
     );
   });
 
-  test('balances members with the same topics, regardless of the previous assignment', () => {
+  test('shares each topic, because one may carry all the work', () => {
     fc.assert(
       fc.property(ids, ids, counts, (before, after, count) => {
         const first = assignPartitions(alike(before), partitionsOf(count), new Map());
-        const shares = loads(after, assignPartitions(alike(after), partitionsOf(count), first));
-        expect(Math.max(...shares) - Math.min(...shares)).toBeLessThanOrEqual(1);
+        const owners = [...assignPartitions(alike(after), partitionsOf(count), first)];
+        for (const topic of Object.keys(count)) {
+          const shares = loads(after, new Map(owners.filter(([key]) => key.startsWith(topic))));
+          expect(Math.max(...shares) - Math.min(...shares)).toBeLessThanOrEqual(1);
+        }
       }),
     );
   });

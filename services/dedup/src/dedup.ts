@@ -1,5 +1,5 @@
 import type { LeaseStore } from '@tandem/leases';
-import type { Claim, Log, Membership } from '@tandem/log';
+import type { Claim, ConsumerGroups, Log, Membership } from '@tandem/log';
 import { type SettingsScope, unescapeSegment } from '@tandem/records';
 import { classify } from '@tandem/runtime/errors';
 import type { Component } from '@tandem/runtime/lifecycle';
@@ -25,10 +25,17 @@ import { timedReader } from './timed-reader.ts';
 
 export interface DedupOptions extends Omit<InstanceContext, 'reader' | 'appender' | 'metrics'> {
   readonly log: Log;
+  /** Takes the log's place for joining groups. */
+  readonly groups?: Pick<ConsumerGroups, 'join'> | undefined;
   readonly leases: LeaseStore;
   readonly settings: DedupSettings;
+  /** By default the settings count as read now, and thus as newer than those of other instances. */
+  readonly settingsRead?: SettingsRead | undefined;
   readonly metrics: Metrics;
 }
+
+/** When and how an instance has read its settings. */
+export type SettingsRead = Pick<ConfiguredSettings, 'readAtMs' | 'isReload'>;
 
 export interface PartitionStatus extends ClaimStatus {
   /** The number of streams whose records are being read again. */
@@ -47,6 +54,23 @@ export interface DedupStatus {
   readonly senders: readonly UnpairedStatus[];
   /** One message for each problem that does not stop processing. */
   readonly degraded: readonly string[];
+}
+
+/** Returns the status of an instance whose threads each run the service. */
+export function joinStatuses(own: DedupStatus, others: readonly DedupStatus[]): DedupStatus {
+  const all = [own, ...others];
+  const byPartition = <Item extends { readonly partition: number }>(
+    items: (status: DedupStatus) => readonly Item[],
+  ): Item[] => all.flatMap(items).sort((a, b) => a.partition - b.partition);
+  return {
+    instance: own.instance,
+    partitions: byPartition(({ partitions }) => partitions),
+    electors: byPartition(({ electors }) => electors),
+    clusters: all.flatMap(({ clusters }) => clusters),
+    shards: all.flatMap(({ shards }) => shards),
+    senders: all.flatMap(({ senders }) => senders),
+    degraded: [...new Set(all.flatMap(({ degraded }) => degraded))],
+  };
 }
 
 /** Creates the service that elects one replica per cluster and writes its samples to `deduped` exactly once. */
@@ -69,7 +93,7 @@ export class DedupService implements Component {
 
   constructor(options: DedupOptions) {
     this.#options = options;
-    this.#configured = this.#toConfigured(options.settings, false);
+    this.#configured = { ...this.#toConfigured(options.settings, false), ...options.settingsRead };
     const { settings, log, topics, clock } = options;
     const logger = throttleLogger(options.logger, { now: options.now });
     const metrics = options.metrics.instruments(DEDUP_METRICS);
@@ -118,9 +142,8 @@ export class DedupService implements Component {
       logger.warn({ error }, 'partition or membership interrupted');
     };
     const request = { group, topics: [topics[scope]], onClaim, onError };
-    this.#memberships.push(
-      await retryWhileUnavailable(() => this.#options.log.join(request), { clock, logger, signal }),
-    );
+    const { log, groups = log } = this.#options;
+    this.#memberships.push(await retryWhileUnavailable(() => groups.join(request), { clock, logger, signal }));
   }
 
   async stop(): Promise<void> {
@@ -137,6 +160,11 @@ export class DedupService implements Component {
   reload(settings: DecisionSettings): void {
     this.#configured = this.#toConfigured(settings, true);
     for (const worker of this.#workers) worker.offerSettings();
+  }
+
+  get settingsRead(): SettingsRead {
+    const { readAtMs, isReload } = this.#configured;
+    return { readAtMs, isReload };
   }
 
   #toConfigured(settings: DecisionSettings, isReload: boolean): ConfiguredSettings {

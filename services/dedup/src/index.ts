@@ -1,5 +1,13 @@
 export { type ClusterStatus } from './clusters/cluster-status.ts';
-export { createDedup, type DedupOptions, type DedupService, type DedupStatus, type PartitionStatus } from './dedup.ts';
+export {
+  createDedup,
+  type DedupOptions,
+  type DedupService,
+  type DedupStatus,
+  joinStatuses,
+  type PartitionStatus,
+  type SettingsRead,
+} from './dedup.ts';
 export { DEDUP_METRICS } from './metrics.ts';
 export { readOpenLedger, type OpenLedger } from './output/ledger.ts';
 export { Tally, type TallyRow } from './output/tally.ts';

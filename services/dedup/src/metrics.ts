@@ -214,6 +214,7 @@ export const DEDUP_METRICS = {
   series: gauge({ name: 'tandem_dedup_series', help: 'Series in the series index.' }),
   suddenGrowth: gauge({
     name: 'tandem_dedup_sudden_growth_series',
+    overThreads: 'sum',
     help: 'Active series gained by each cluster whose series have more than doubled within an hour. An empty cluster stands for series without one.',
     labels: CLUSTER,
   }),
@@ -233,7 +234,11 @@ export const DEDUP_METRICS = {
     name: 'tandem_dedup_lease_announcements_dropped_total',
     help: 'Lease updates dropped because the queue was full. The next renewal writes them.',
   }),
-  leaseStoreUp: gauge({ name: 'tandem_dedup_lease_store_up', help: '1 while the lease store answers.' }),
+  leaseStoreUp: gauge({
+    name: 'tandem_dedup_lease_store_up',
+    help: '1 while the lease store answers.',
+    overThreads: 'min',
+  }),
 };
 
 export type DedupMetrics = Instruments<typeof DEDUP_METRICS>;

@@ -3,9 +3,9 @@ import type { Logger, Metrics } from '@tandem/runtime/telemetry';
 import type { Target } from './config/target.ts';
 import { FORWARD_METRICS } from './metrics.ts';
 import { RunningTarget } from './running-target.ts';
-import type { ForwardLog, ForwardSettings } from './target-forwarder.ts';
+import type { ForwardLog, ForwardSettings, TargetForwarderOptions } from './target-forwarder.ts';
 
-export interface ForwardOptions {
+export interface ForwardOptions extends Pick<TargetForwarderOptions, 'groups'> {
   readonly log: ForwardLog;
   readonly groupPrefix: string;
   readonly settings: ForwardSettings;

@@ -43,6 +43,7 @@ export const FORWARD_METRICS = {
   }),
   retentionLoss: internalGauge({
     name: 'tandem_forward_retention_loss',
+    overThreads: 'sum',
     help: 'Samples of a loss to retention that goes on or has just ended, with their time range.',
     labels: ['target', 'accuracy', 'oldest', 'newest'],
   }),
@@ -58,6 +59,7 @@ export const FORWARD_METRICS = {
   }),
   setAside: internalGauge({
     name: 'tandem_forward_set_aside',
+    overThreads: 'sum',
     help: 'What is set aside because the target does not take it, with its answer. The kind is series, which go to rejects, or tenants, which wait in the log. Ten metrics and ten tenants are named, and the others are summed.',
     labels: ['target', 'kind', 'tenant', 'metric', 'detail'],
   }),
@@ -99,6 +101,7 @@ export const FORWARD_METRICS = {
   }),
   claims: gauge({
     name: 'tandem_forward_claimed_partitions',
+    overThreads: 'sum',
     help: 'Partitions this instance forwards.',
     labels: ['target'],
   }),

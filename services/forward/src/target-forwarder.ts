@@ -50,6 +50,8 @@ export interface TargetForwarderOptions extends Omit<Reporting, 'target'> {
   readonly target: Omit<Target, 'client'>;
   readonly sender: Sender;
   readonly log: ForwardLog;
+  /** Takes the log's place for joining the group. */
+  readonly groups?: Pick<ConsumerGroups, 'join'> | undefined;
   /** Prefix of the consumer group's name. */
   readonly groupPrefix: string;
   readonly settings: ForwardSettings;
@@ -102,7 +104,7 @@ export class TargetForwarder {
 
   /** Joins the target's group. */
   async start(): Promise<void> {
-    const { log, target, groupPrefix, settings, logger } = this.#options;
+    const { log, groups = log, target, groupPrefix, settings, logger } = this.#options;
     const { name } = target;
     const group = `${groupPrefix}forward.${name}`;
     const positions = new GroupPositions(log, group, settings.topics.sources, target.tenancy.isInRequest);
@@ -112,7 +114,7 @@ export class TargetForwarder {
       positions: (tenant) => positions.read(tenant),
       signal: this.#stopping.signal,
     });
-    this.#membership = await log.join({
+    this.#membership = await groups.join({
       group,
       topics: settings.topics.sources,
       onClaim: async (claim) => {

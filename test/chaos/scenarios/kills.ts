@@ -10,7 +10,7 @@ const MAX_PAUSE_MS = { embedded: 2500, kafka: 5000 };
 
 export async function expectToSurviveKills(source: BackendSource): Promise<void> {
   const size = { ingest: 2, dedup: 1, rollup: 1, forward: 1 };
-  const result = await withRun({ title: 'kills', source, size, clusters: ['c0', 'c1'] }, killAtRandom);
+  const result = await withRun({ title: 'kills', source, size, threads: 2, clusters: ['c0', 'c1'] }, killAtRandom);
   expect(result.findings).toEqual([]);
   expect(result.encodings).toEqual(new Set(['snappy', 'compact']));
   expect(result.evaluations).toBeGreaterThan(0);

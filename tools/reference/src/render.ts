@@ -27,6 +27,7 @@ import {
   EXPOSURE_METRICS,
   type Flag,
   LOG_METRICS,
+  THREAD_METRICS,
   MOST_USED,
   OPERATIONS,
   routeName,
@@ -49,6 +50,7 @@ function metricsPage(): Page {
     ['dedup', DEDUP_METRICS, AUDIT_METRICS],
     ['rollup', { ...ROLLUP_METRICS, ...NOTIFIER_METRICS }],
     ['forward', FORWARD_METRICS],
+    ['dedup and forward', THREAD_METRICS],
     [
       'alerts',
       INTAKE_METRICS,

@@ -5,7 +5,7 @@ const METHOD = '2';
 
 /** The keys that differ between instances for good reasons. */
 const LOCAL_KEYS = [
-  /^(?:web|log|reload|storage|console)$/u,
+  /^(?:web|log|process|reload|storage|console)$/u,
   /^rollup\.alerting\.external_url$/u,
   // Instances that see each other's reports use the same Kafka, however they reach it.
   /^stream\.kafka\.(?:brokers|client_id|client_rack|tls|sasl)$/u,

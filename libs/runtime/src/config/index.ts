@@ -1,4 +1,5 @@
 export { changedKeys, printConfig } from './effective-config.ts';
+export { type Cloneable, fromCloneable, toCloneable } from './cloneable.ts';
 export { formatAddress, parseAddress, type Address } from './address.ts';
 export { configKeys, type ConfigKey, listedKeys } from './config-key.ts';
 export {

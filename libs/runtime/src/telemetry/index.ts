@@ -20,6 +20,7 @@ export {
   type MetricDefinition,
   type MetricDefinitions,
 } from './metric-definition.ts';
+export { joinValues, type MetricValues } from './metric-values.ts';
 export { BUILD_METRICS, createMetrics, type Instruments, type SeriesValue, type Metrics } from './metrics.ts';
 export { throttleLogger } from './throttled-logger.ts';
 export { Note } from './note.ts';

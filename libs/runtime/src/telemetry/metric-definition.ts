@@ -10,6 +10,11 @@ export interface MetricDefinition<Label extends string = string> {
   /** Upper bounds of a histogram's buckets, in the metric's unit. */
   readonly buckets?: readonly number[];
   readonly isInternal?: true;
+  /**
+   * How a gauge combines the values that several threads have for one series. By default they are summed if it has no
+   * labels. Otherwise the labels are taken to name what one thread holds at a time, and the largest value counts.
+   */
+  readonly overThreads?: 'sum' | 'min' | undefined;
 }
 
 export type CounterDefinition<Label extends string> = MetricDefinition<Label> & { readonly type: 'counter' };
@@ -27,12 +32,14 @@ export function counter<const Label extends string = never>(text: MetricText<Lab
   return { type: 'counter', name: text.name, help: text.help, labels: text.labels ?? [] };
 }
 
-export function gauge<const Label extends string = never>(text: MetricText<Label>): GaugeDefinition<Label> {
-  return { type: 'gauge', name: text.name, help: text.help, labels: text.labels ?? [] };
+type GaugeText<Label extends string> = MetricText<Label> & Pick<MetricDefinition, 'overThreads'>;
+
+export function gauge<const Label extends string = never>(text: GaugeText<Label>): GaugeDefinition<Label> {
+  return { type: 'gauge', ...text, labels: text.labels ?? [] };
 }
 
 /** Declares a gauge that `Metrics.read` returns but a scrape does not, so its labels may hold text that changes. */
-export function internalGauge<const Label extends string = never>(text: MetricText<Label>): GaugeDefinition<Label> {
+export function internalGauge<const Label extends string = never>(text: GaugeText<Label>): GaugeDefinition<Label> {
   return { ...gauge(text), isInternal: true };
 }
 

@@ -8,6 +8,7 @@ import {
   type MetricDefinition,
   type MetricDefinitions,
 } from './metric-definition.ts';
+import { joinValues, type MetricValues } from './metric-values.ts';
 
 /**
  * `promtool check metrics` rejects gauges named `_total`. The gauges without the suffix have the same data by type.
@@ -45,6 +46,9 @@ export interface SeriesValue {
   readonly value: number;
 }
 
+/** Returns the named metrics, at the cost of `Metrics.read`. Without names it returns all, at the cost of a scrape. */
+export type ValuesOf = (names?: readonly string[]) => Promise<readonly MetricValues[]>;
+
 export interface Metrics {
   /**
    * Registers a component's metrics. The same definitions always return the same instruments, so two components of one
@@ -59,6 +63,10 @@ export interface Metrics {
   beforeRead(collect: () => void | Promise<void>): void;
   /** Returns the series of those counters and gauges among the names that are registered. */
   read(names: readonly string[]): Promise<ReadonlyMap<string, readonly SeriesValue[]>>;
+  /** Returns this thread's own values. */
+  readonly values: ValuesOf;
+  /** Makes `read` and `render` include the values of other threads. */
+  include(others: ValuesOf): void;
   /** Renders all metrics in Prometheus' text format. */
   render(): Promise<string>;
   /** The content type of `render`. */
@@ -92,6 +100,7 @@ class PromMetrics implements Metrics {
   readonly #definitions = new Map<string, MetricDefinition>();
   readonly #collectors: (() => void | Promise<void>)[] = [];
   readonly #cheapCollectors: (() => void | Promise<void>)[] = [];
+  #others: ValuesOf | undefined;
 
   get contentType(): string {
     return this.#registry.contentType;
@@ -113,23 +122,49 @@ class PromMetrics implements Metrics {
     this.#cheapCollectors.push(collect);
   }
 
-  async read(names: readonly string[]): Promise<ReadonlyMap<string, readonly SeriesValue[]>> {
-    await Promise.all(this.#cheapCollectors.map(async (collect) => collect()));
-    const read = new Map<string, readonly SeriesValue[]>();
-    for (const name of names) {
-      const metric = await this.#registryOf(this.#definitions.get(name)).getSingleMetric(name)?.get();
+  readonly values: ValuesOf = async (names) => {
+    await Promise.all(
+      (names === undefined ? this.#collectors : this.#cheapCollectors).map(async (collect) => collect()),
+    );
+    const found: MetricValues[] = [];
+    for (const name of names ?? this.#names()) {
+      const definition = this.#definitions.get(name);
+      const metric = await this.#registryOf(definition).getSingleMetric(name)?.get();
       if (metric === undefined) continue;
-      read.set(
-        name,
-        metric.values.map(({ labels, value }) => ({ labels: asText(labels), value })),
-      );
+      const { help, type, values } = metric;
+      found.push({ name, help, type: String(type) as MetricValues['type'], ...definition, values });
     }
-    return read;
+    return found;
+  };
+
+  include(others: ValuesOf): void {
+    this.#others = others;
+  }
+
+  async read(names: readonly string[]): Promise<ReadonlyMap<string, readonly SeriesValue[]>> {
+    const metrics = await this.#joined(names);
+    return new Map(
+      metrics.map(({ name, values }) => [name, values.map(({ labels, value }) => ({ labels: asText(labels), value }))]),
+    );
   }
 
   async render(): Promise<string> {
-    await Promise.all(this.#collectors.map(async (collect) => collect()));
-    return this.#registry.metrics();
+    const shown = new Registry();
+    for (const metric of await this.#joined()) {
+      // A registry asks a metric for no more than this.
+      if (metric.isInternal !== true)
+        shown.registerMetric({ name: metric.name, get: () => metric } as unknown as Gauge);
+    }
+    return shown.metrics();
+  }
+
+  async #joined(names?: readonly string[]): Promise<readonly MetricValues[]> {
+    const [own, others = []] = await Promise.all([this.values(names), this.#others?.(names)]);
+    return others.length === 0 ? own : joinValues([...own, ...others]);
+  }
+
+  #names(): string[] {
+    return [this.#registry, this.#internal].flatMap((registry) => registry.getMetricsAsArray().map(({ name }) => name));
   }
 
   collectProcess(): void {

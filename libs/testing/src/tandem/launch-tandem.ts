@@ -117,8 +117,13 @@ export async function createTopics(config: string): Promise<void> {
   if (exit.code !== 0) throw new Error(`cannot create the topics: ${output}`);
 }
 
-/** Unsets the tests' own variables, such as `TANDEM_PEERS`, because Tandem would read them as configuration. */
+/**
+ * Unsets the tests' own variables, such as `TANDEM_PEERS`, because Tandem would read them as configuration.
+ * `TANDEM_PROCESS_THREADS` stays, so that any test can be run with several threads.
+ */
 export function withoutTestVariables(): Record<string, undefined> {
-  const ours = Object.keys(process.env).filter((name) => name.startsWith('TANDEM_'));
+  const ours = Object.keys(process.env).filter(
+    (name) => name.startsWith('TANDEM_') && name !== 'TANDEM_PROCESS_THREADS',
+  );
   return Object.fromEntries(ours.map((name) => [name, undefined]));
 }

@@ -100,6 +100,10 @@ export class LeaseKeeper {
   /** Withdraws all leases of a holder. */
   release(holder: LeaseHolder): void {
     for (const clusterId of [...this.#entries.keys()]) this.withdraw(clusterId, holder);
+    if (this.#entries.size > 0) return;
+    // No further request would show that an outage has ended.
+    this.#failures = 0;
+    this.#options.metrics.leaseStoreUp.set(1);
   }
 
   /** Stops writing and waits for requests in flight. */

@@ -25,7 +25,7 @@ interface AuditorOptions extends Pick<WatchContext, 'log' | 'logger' | 'now' | '
   /** The number of series that dedup holds in this process. */
   readonly series: () => number;
   readonly metrics: Metrics;
-  /** Returns the CPU time of the process so far. */
+  /** Returns the CPU time of the process so far, or of the thread if others work beside it. */
   readonly cpuMs: () => number;
 }
 

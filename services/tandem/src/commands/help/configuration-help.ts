@@ -8,6 +8,7 @@ export const SECTIONS: Readonly<Record<keyof TandemConfig, string>> = {
   web: 'the address to listen on, TLS and users',
   log: 'level and format of log messages',
   reload: 'reloading files when they change',
+  process: 'the number of threads',
   storage: 'the folder of the embedded log',
   stream: 'the log: embedded or Kafka, partitions and retention',
   lease: 'the lease store: embedded or Redis',

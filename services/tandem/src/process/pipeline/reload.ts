@@ -120,6 +120,7 @@ export class RunningConfig {
     const running = this.#withInitialLabels(config);
     const isApplicable = (key: string): boolean =>
       key === 'log.level' ||
+      key === 'process.threads' ||
       key === 'stream.encoding' ||
       key === 'forward.targets' ||
       isOfIngest(key) ||

@@ -1,18 +1,16 @@
 import { defined } from '@tandem/admin/defined';
 import { json } from '@tandem/admin/json-response';
-import { createDedup, dedupTopics } from '@tandem/dedup';
-import { createForward, targetSettings } from '@tandem/forward';
+import { dedupTopics, joinStatuses } from '@tandem/dedup';
 import { createIngest } from '@tandem/ingest';
 import { type RepartitionedLog, topicName } from '@tandem/log';
-import { Auditor } from '@tandem/pairs';
 import { hasRollups } from '@tandem/rollup/setup';
-import { changedKeys } from '@tandem/runtime/config';
 import { type Component, onStop } from '@tandem/runtime/lifecycle';
 import { SYSTEM_CLOCK } from '@tandem/runtime/time';
 
 import { destinationsOf } from '../../setup/config/destinations.ts';
-import { dedupSettings, forwardSettings, ingestSettings, tenantSettings } from '../../setup/config/service-settings.ts';
-import { openLeases } from '../../setup/log/drivers.ts';
+import { ingestSettings, tenantSettings } from '../../setup/config/service-settings.ts';
+import { dedupParts, forwardParts, type PartitionOptions } from '../partitions/partition-services.ts';
+import { PartitionThreads } from '../partitions/partition-threads.ts';
 import { Reception } from './reception.ts';
 import type { BuiltServices, ServiceName, ServiceOptions } from './service-parts.ts';
 
@@ -21,25 +19,17 @@ interface Part extends Partial<BuiltServices> {
   readonly last?: Component;
 }
 
-/** The services start in this order, from the end of the pipeline to its start. */
-const BUILDERS: Readonly<
-  Record<ServiceName, (options: ServiceOptions, log: RepartitionedLog, reception: Reception) => Part | Promise<Part>>
-> = {
-  alerts,
-  forward,
-  rollup,
-  dedup,
-  ingest,
-};
-
 export async function createServices(options: ServiceOptions, log: RepartitionedLog): Promise<BuiltServices> {
-  const parts: Part[] = [];
   const { samples: topic } = dedupTopics(options.config.stream.kafka.topic_prefix);
   const instances = options.services.includes('ingest') ? undefined : options.instances;
   const reception = new Reception({ log, topic, instances, now: Date.now });
-  for (const name of Object.keys(BUILDERS) as ServiceName[]) {
-    if (options.services.includes(name)) parts.push(await BUILDERS[name](options, log, reception));
-  }
+  const runs = (name: ServiceName): boolean => options.services.includes(name);
+  const ofAlerts = runs('alerts') ? await alerts(options, log) : {};
+  const partitioned = await partitionServices(options, log, reception);
+  const ofRollup = runs('rollup') ? await rollup(options, log, reception) : {};
+  // The services start in this order, from the end of the pipeline to its start.
+  const { forward = {}, dedup = {}, threads = {} } = partitioned;
+  const parts: Part[] = [ofAlerts, forward, ofRollup, dedup, threads, runs('ingest') ? ingest(options, log) : {}];
   return {
     failOpen: parts.flatMap(({ failOpen = [] }) => failOpen),
     components: [...parts.flatMap(({ components = [] }) => components), ...parts.flatMap(({ last }) => last ?? [])],
@@ -85,25 +75,6 @@ async function alerts(options: ServiceOptions, log: RepartitionedLog): Promise<P
   };
 }
 
-function forward({ config, logger, metrics, version }: ServiceOptions, log: RepartitionedLog): Part {
-  const service = createForward({
-    log,
-    groupPrefix: config.stream.kafka.topic_prefix,
-    settings: forwardSettings(config),
-    logger: logger.child({ component: 'forward' }),
-    metrics,
-    userAgent: `tandem/${version}`,
-    now: Date.now,
-  });
-  return {
-    components: [service],
-    onTargets: (before, after) => {
-      const unchanged = after.filter((target) => before.some((old) => changedKeys(old, target).length === 0));
-      service.reload(after.map(targetSettings), new Set(unchanged.map(({ name }) => name)));
-    },
-  };
-}
-
 /** Rollup is imported lazily to keep startup fast for processes without rules. */
 async function rollup(options: ServiceOptions, log: RepartitionedLog, reception: Reception): Promise<Part> {
   if (!hasRollups(options.config)) return {};
@@ -111,38 +82,49 @@ async function rollup(options: ServiceOptions, log: RepartitionedLog, reception:
   return createRollupParts(options, log, reception);
 }
 
-async function dedup(options: ServiceOptions, log: RepartitionedLog, reception: Reception): Promise<Part> {
-  const { config, logger, metrics, instance } = options;
-  const leases = await openLeases(config, logger.child({ component: 'lease' }));
-  const service = createDedup({
-    log,
-    leases,
-    topics: dedupTopics(config.stream.kafka.topic_prefix),
-    settings: dedupSettings(config),
-    instance,
-    logger: logger.child({ component: 'dedup' }),
-    metrics,
-    clock: SYSTEM_CLOCK,
-    now: Date.now,
-    isReceiving: () => reception.isOpen(),
+async function partitionServices(
+  options: ServiceOptions,
+  log: RepartitionedLog,
+  reception: Reception,
+): Promise<Partial<Record<'forward' | 'dedup' | 'threads', Part>>> {
+  const { services, logger } = options;
+  if (!services.includes('dedup') && !services.includes('forward')) return {};
+  const isReceiving = (): Promise<boolean> => reception.isOpen();
+  const threads: PartitionThreads = new PartitionThreads({
+    ...{ ...options, log, isReceiving, logger: logger.child({ component: 'process' }) },
+    settingsRead: () => dedup?.service.settingsRead,
   });
-  const auditor = new Auditor({
-    ...{ log, config, metrics, logger: logger.child({ component: 'audit' }), now: Date.now, random: Math.random },
-    status: () => service.status(),
-    series: () => service.seriesCount(),
-    cpuMs: () => {
-      const { user, system } = process.cpuUsage();
-      return (user + system) / 1000;
-    },
-  });
+  const cpuMs = (): number => {
+    const { user, system } = process.cpuUsage();
+    return (user + system) / 1000;
+  };
+  const own: PartitionOptions = { ...options, log, groups: threads.groups, isReceiving, cpuMs };
+  const forward = services.includes('forward') ? forwardParts(own) : {};
+  const dedup = services.includes('dedup') ? await dedupParts(own) : undefined;
   return {
-    components: [onStop('leases', () => leases.close()), service, auditor],
-    routes: [{ method: 'GET', path: '/api/v1/ha/clusters', handler: () => json(200, service.status()) }],
-    readiness: { dedup: () => service.readiness() },
-    leads: () => service.holds(0),
-    onDedup: (changed) => {
-      service.reload(dedupSettings(changed));
-      auditor.reload(changed);
+    forward,
+    dedup:
+      dedup === undefined
+        ? {}
+        : {
+            ...dedup,
+            routes: [
+              {
+                method: 'GET',
+                path: '/api/v1/ha/clusters',
+                handler: async () => {
+                  const others = await threads.statuses();
+                  return json(200, joinStatuses(dedup.service.status(), others));
+                },
+              },
+            ],
+            readiness: { dedup: () => dedup.service.readiness() },
+            leads: () => dedup.service.holds(0) || threads.leads(),
+          },
+    threads: {
+      components: [threads],
+      readiness: { threads: () => threads.readiness() },
+      onReloaded: (config) => threads.reload(config),
     },
   };
 }

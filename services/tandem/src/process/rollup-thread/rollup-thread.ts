@@ -6,7 +6,7 @@ import type { Component } from '@tandem/runtime/lifecycle';
 import type { Metrics } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import { Bridge } from './bridge.ts';
+import { Bridge } from '../threads/bridge.ts';
 import { lendLog, type LogBorrower, type LogOwner } from './shared-log.ts';
 import { lendTelemetry, type TelemetryOwner } from './shared-telemetry.ts';
 

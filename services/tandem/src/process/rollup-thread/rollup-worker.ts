@@ -3,15 +3,18 @@ import { parentPort } from 'node:worker_threads';
 
 import { ActiveRules, createRollup, type RollupService, type SeriesLayout, type StoreFill } from '@tandem/rollup';
 import { readRules } from '@tandem/rollup/setup';
+import { setUpDialing } from '@tandem/runtime/dial';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { VERSION } from '../../version.ts';
-import { Bridge } from './bridge.ts';
+import { Bridge } from '../threads/bridge.ts';
 import type { RollupHost, RollupWorker, RuleSource } from './rollup-thread.ts';
 import { borrowLog } from './shared-log.ts';
 import { BorrowedMetrics, borrowLogger } from './shared-telemetry.ts';
 
 if (parentPort === null) throw new Error('cannot evaluate rules: this file must run as a thread');
+
+setUpDialing();
 
 const bridge = new Bridge<RollupHost>(parentPort);
 const metrics = new BorrowedMetrics(bridge);

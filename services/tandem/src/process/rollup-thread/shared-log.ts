@@ -12,7 +12,7 @@ import {
 import { type RollupOptions, SerialQueue } from '@tandem/rollup';
 import { freeBuffers } from '@tandem/runtime/buffers';
 
-import { type Bridge, type Moved, receivedError, type SentError, sentError } from './bridge.ts';
+import { type Bridge, type Moved, receivedError, type SentError, sentError } from '../threads/bridge.ts';
 
 type SharedLog = RollupOptions['log'];
 

@@ -9,7 +9,7 @@ import type {
   Metrics,
 } from '@tandem/runtime/telemetry';
 
-import { type Bridge, receivedError, type SentError, sentError } from './bridge.ts';
+import { type Bridge, receivedError, type SentError, sentError } from '../threads/bridge.ts';
 
 type Labels = Readonly<Record<string, string>>;
 

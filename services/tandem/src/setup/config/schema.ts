@@ -21,6 +21,17 @@ const reloadSection = section({
     ),
 });
 
+const processSection = section({
+  threads: z
+    .int()
+    .min(1)
+    .max(64)
+    .optional()
+    .describe(
+      "Threads that handle samples. The first one receives them, and the others share the partitions of dedup and forward. By default their number follows the load, up to the cores or the container's CPU limit.",
+    ),
+});
+
 const storageSection = section({
   path: z.string().min(1).default('data').describe('Directory of the embedded log and the embedded leases.'),
   max_size: size({ min: '16MiB' })
@@ -39,6 +50,7 @@ const sections = section({
   web: webSection,
   log: logSection,
   reload: reloadSection,
+  process: processSection,
   storage: storageSection,
   stream: streamSection,
   lease: leaseSection,

@@ -25,6 +25,8 @@ interface LogObservers {
   readonly onLayout?: (layout: LogLayout) => void;
   readonly health?: LogHealth;
   readonly needs?: Needs;
+  /** Another client of the process frees and measures the space of the embedded log. */
+  readonly isGuest?: boolean;
 }
 
 /** A follower learns of a commit a moment late, so only the topics that make the traffic are read from one. */
@@ -43,7 +45,7 @@ export async function openLog(
 export async function openDriver(
   config: LogConfig,
   logger: Logger,
-  { health, needs }: LogObservers = {},
+  { health, needs, isGuest = false }: LogObservers = {},
 ): Promise<Log> {
   if (config.stream.driver === 'embedded') {
     const { openEmbeddedLog } = await import('@tandem/log/embedded');
@@ -51,7 +53,9 @@ export async function openDriver(
     const access = health === undefined ? 'write' : 'convert';
     if (health !== undefined) requireWritable(path);
     const onDiskFull = (isFull: boolean): void => health?.reportDisk(resolve(config.storage.path), isFull);
-    const log = await openEmbeddedLog({ path, access, logger, onDiskFull, needs, maxBytes: config.storage.max_size });
+    const common = { path, access, logger, needs, maxBytes: config.storage.max_size } as const;
+    if (isGuest) return openEmbeddedLog({ ...common, housekeepingMs: Infinity });
+    const log = await openEmbeddedLog({ ...common, onDiskFull });
     health?.watch(log, config.stream.kafka.topic_prefix);
     warnAboutNetworkFileSystem(path, logger);
     return log;

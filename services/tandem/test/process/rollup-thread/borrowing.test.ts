@@ -9,7 +9,7 @@ import { counter, createMetrics, gauge, NO_LOGGER } from '@tandem/runtime/teleme
 import { until } from '@tandem/testing';
 import { topicOptions } from '@tandem/topics/setup';
 
-import { Bridge } from '../../../src/process/rollup-thread/bridge.ts';
+import { Bridge } from '../../../src/process/threads/bridge.ts';
 import { borrowLog, lendLog, type LogBorrower, type LogOwner } from '../../../src/process/rollup-thread/shared-log.ts';
 import {
   BorrowedMetrics,

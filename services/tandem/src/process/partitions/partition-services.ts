@@ -1,0 +1,89 @@
+// Dedup, its audit and forward keep all their state by partition, so each thread can run them for some partitions.
+import { createDedup, type DedupService, dedupTopics, type SettingsRead } from '@tandem/dedup';
+import { createForward, type TargetConfig, targetSettings } from '@tandem/forward';
+import type { ConsumerGroups, RepartitionedLog } from '@tandem/log';
+import { Auditor } from '@tandem/pairs';
+import { changedKeys } from '@tandem/runtime/config';
+import { type Component, onStop } from '@tandem/runtime/lifecycle';
+import { SYSTEM_CLOCK } from '@tandem/runtime/time';
+
+import type { TandemConfig } from '../../setup/config/schema.ts';
+import { dedupSettings, forwardSettings } from '../../setup/config/service-settings.ts';
+import { openLeases } from '../../setup/log/drivers.ts';
+import type { ProcessBasics } from '../assemble.ts';
+
+export interface PartitionOptions extends ProcessBasics {
+  readonly config: TandemConfig;
+  readonly log: RepartitionedLog;
+  readonly groups?: Pick<ConsumerGroups, 'join'>;
+  readonly settingsRead?: SettingsRead | undefined;
+  readonly isReceiving: () => Promise<boolean>;
+  /** Returns the CPU time so far, of which the audit may take a share. */
+  readonly cpuMs: () => number;
+}
+
+export interface ForwardParts {
+  readonly components: readonly Component[];
+  /** @throws {Error} without applying anything */
+  readonly onTargets: (before: readonly TargetConfig[], after: readonly TargetConfig[]) => void;
+}
+
+export interface DedupParts {
+  readonly service: DedupService;
+  readonly components: readonly Component[];
+  readonly onDedup: (config: TandemConfig) => void;
+}
+
+export function forwardParts({ config, log, groups, logger, metrics, version }: PartitionOptions): ForwardParts {
+  const service = createForward({
+    log,
+    groups,
+    groupPrefix: config.stream.kafka.topic_prefix,
+    settings: forwardSettings(config),
+    logger: logger.child({ component: 'forward' }),
+    metrics,
+    userAgent: `tandem/${version}`,
+    now: Date.now,
+  });
+  return {
+    components: [service],
+    onTargets: (before, after) => {
+      const unchanged = after.filter((target) => before.some((old) => changedKeys(old, target).length === 0));
+      service.reload(after.map(targetSettings), new Set(unchanged.map(({ name }) => name)));
+    },
+  };
+}
+
+export async function dedupParts(options: PartitionOptions): Promise<DedupParts> {
+  const { config, log, groups, settingsRead, logger, metrics, instance, isReceiving, cpuMs } = options;
+  const leases = await openLeases(config, logger.child({ component: 'lease' }));
+  const service = createDedup({
+    ...{ log, groups, leases, settingsRead, instance, metrics, isReceiving },
+    topics: dedupTopics(config.stream.kafka.topic_prefix),
+    settings: dedupSettings(config),
+    logger: logger.child({ component: 'dedup' }),
+    clock: SYSTEM_CLOCK,
+    now: Date.now,
+  });
+  const auditor = new Auditor({
+    ...{
+      log,
+      config,
+      metrics,
+      cpuMs,
+      logger: logger.child({ component: 'audit' }),
+      now: Date.now,
+      random: Math.random,
+    },
+    status: () => service.status(),
+    series: () => service.seriesCount(),
+  });
+  return {
+    service,
+    components: [onStop('leases', () => leases.close()), service, auditor],
+    onDedup: (changed) => {
+      service.reload(dedupSettings(changed));
+      auditor.reload(changed);
+    },
+  };
+}

@@ -1,0 +1,191 @@
+import type { DedupStatus, SettingsRead } from '@tandem/dedup';
+import { type ConsumerGroups, PausableGroups } from '@tandem/log';
+import { toCloneable } from '@tandem/runtime/config';
+import type { Component } from '@tandem/runtime/lifecycle';
+import { gauge, joinValues, type Logger, type MetricValues } from '@tandem/runtime/telemetry';
+import { sleep } from '@tandem/runtime/time';
+
+import type { TandemConfig } from '../../setup/config/schema.ts';
+import type { ProcessBasics } from '../assemble.ts';
+import { usableCores } from '../threads/cores.ts';
+import { type Load, LOOK_MS, ThreadCount } from '../threads/thread-count.ts';
+import { type PartitionHost, PartitionThread } from './partition-thread.ts';
+
+export const THREAD_METRICS = {
+  threads: gauge({ name: 'tandem_threads', help: 'Threads that handle samples, which does not count that of rules.' }),
+  busy: gauge({
+    name: 'tandem_thread_busy_ratio',
+    help: 'Share of the last seconds in which a thread had work. Thread 1 also serves HTTP.',
+    labels: ['thread'],
+  }),
+};
+
+/** A thread is stuck if it has not answered in a minute of the main thread's running. */
+const MAX_UNANSWERED_LOOKS = 60_000 / LOOK_MS;
+
+interface ThreadsOptions extends Pick<ProcessBasics, 'instance' | 'metrics'>, PartitionHost {
+  readonly config: TandemConfig;
+  readonly services: readonly string[];
+  readonly log: Pick<ConsumerGroups, 'join'>;
+  readonly logger: Logger;
+  readonly settingsRead: () => SettingsRead | undefined;
+}
+
+/**
+ * Spreads the partitions of dedup and forward over threads. Each thread has its own client of the log, and joins the
+ * groups as another instance would, so bodies do not pass through the main thread again. The process still shows
+ * itself as one instance.
+ */
+export class PartitionThreads implements Component {
+  readonly name = 'threads';
+  /** The main thread's services join through these. If it has to receive samples, it leaves all partitions to others. */
+  readonly groups: PausableGroups;
+  readonly #options: ThreadsOptions;
+  readonly #threads: PartitionThread[] = [];
+  readonly #stopping = new AbortController();
+  #config: TandemConfig;
+  /** The counters and histograms of the threads that have ended. */
+  #retired: readonly MetricValues[] = [];
+  #busy: readonly number[] = [];
+  #changing: Promise<void> | undefined;
+
+  constructor(options: ThreadsOptions) {
+    const { config, log, metrics } = options;
+    this.#options = options;
+    this.#config = config;
+    this.groups = new PausableGroups(log, this.#leavesPartitions(config.process.threads ?? 1));
+    const { threads, busy } = metrics.instruments(THREAD_METRICS);
+    metrics.include((names) => this.#metrics(names));
+    metrics.beforeRender(() => {
+      threads.set(this.#threads.length + 1);
+      busy.reset();
+      for (const [index, share] of this.#busy.entries()) busy.set({ thread: index + 1 }, share);
+    });
+  }
+
+  async start(signal: AbortSignal): Promise<void> {
+    signal.addEventListener('abort', () => void this.stop().catch(() => undefined), { once: true });
+    const threads = Array.from({ length: (this.#config.process.threads ?? 1) - 1 }, () => this.#create());
+    await Promise.all(threads.map((thread) => thread.start()));
+    void this.#follow();
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    const incomplete = (await Promise.all(this.#threads.map((thread) => thread.stop()))).flat();
+    if (incomplete.length > 0) throw new Error(`cannot stop ${[...new Set(incomplete)].join(', ')} in a thread`);
+  }
+
+  /** The main thread has applied the same configuration, so it is usable. */
+  reload(config: TandemConfig): void {
+    this.#config = config;
+    for (const thread of this.#threads) {
+      thread.reload(config).catch((error: unknown) => this.#options.logger.error({ error }, 'cannot reload a thread'));
+    }
+  }
+
+  leads(): boolean {
+    return this.#threads.some(({ state }) => state.leads);
+  }
+
+  readiness(): string | undefined {
+    return this.#threads.find(({ state }) => state.problem !== undefined)?.state.problem;
+  }
+
+  async statuses(): Promise<readonly DedupStatus[]> {
+    return (await Promise.all(this.#threads.map((thread) => thread.status()))).flatMap((status) => status ?? []);
+  }
+
+  async #metrics(names?: readonly string[]): Promise<readonly MetricValues[]> {
+    const retired = this.#retired.filter(({ name }) => names?.includes(name) ?? true);
+    return [retired, ...(await Promise.all(this.#threads.map((thread) => thread.metrics(names))))].flat();
+  }
+
+  #leavesPartitions(threads: number): boolean {
+    return threads > 1 && this.#options.services.includes('ingest');
+  }
+
+  #create(): PartitionThread {
+    const { services, instance, isReceiving } = this.#options;
+    const read = { config: toCloneable(this.#config), settingsRead: this.#options.settingsRead() };
+    const thread = new PartitionThread(
+      { number: this.#threads.length + 2, services, instance, ...read },
+      { isReceiving },
+    );
+    this.#threads.push(thread);
+    return thread;
+  }
+
+  async #follow(): Promise<void> {
+    const { signal } = this.#stopping;
+    const { stream } = this.#config;
+    const count = new ThreadCount(Math.min(usableCores(), stream.partitions + Number(this.#leavesPartitions(2))));
+    for (let before = this.#usage(); !signal.aborted;) {
+      await sleep(LOOK_MS, signal);
+      await Promise.all(this.#threads.map((thread) => thread.look(MAX_UNANSWERED_LOOKS)));
+      const usage = this.#usage();
+      const load = loadBetween(before, usage, this.groups.isPaused);
+      before = usage;
+      this.#busy = load.busy;
+      if (this.#changing !== undefined || this.#stopping.signal.aborted) continue;
+      const change = (this.#config.process.threads ?? count.wanted(load)) - load.busy.length;
+      if (change !== 0) this.#changing = this.#change(change).finally(() => (this.#changing = undefined));
+    }
+  }
+
+  #usage(): Usage {
+    const { user, system } = process.cpuUsage();
+    const busyMs = [performance.eventLoopUtilization().active, ...this.#threads.map(({ state }) => state.busyMs)];
+    return { atMs: performance.now(), cpuMs: (user + system) / 1000, busyMs };
+  }
+
+  /** Never rejects. A partition's next holder joins before its present one leaves, so a failure stops nothing. */
+  async #change(change: number): Promise<void> {
+    const { logger } = this.#options;
+    try {
+      await (change > 0 ? this.#add() : this.#remove());
+      logger.info({ threads: this.#threads.length + 1 }, change > 0 ? 'thread added' : 'thread ended');
+    } catch (error) {
+      if (!this.#stopping.signal.aborted) logger.warn({ error }, 'cannot change the number of threads');
+    }
+  }
+
+  async #add(): Promise<void> {
+    try {
+      await this.#create().start();
+    } catch (error) {
+      await this.#retireLast().catch(() => undefined);
+      throw error;
+    }
+    await this.groups.setPaused(this.#leavesPartitions(this.#threads.length + 1));
+  }
+
+  async #remove(): Promise<void> {
+    await this.groups.setPaused(this.#leavesPartitions(this.#threads.length));
+    await this.#retireLast();
+  }
+
+  async #retireLast(): Promise<void> {
+    const thread = this.#threads.at(-1);
+    try {
+      await thread?.stop();
+    } finally {
+      const counted = ((await thread?.metrics()) ?? []).filter(({ type }) => type !== 'gauge');
+      this.#retired = joinValues([...this.#retired, ...counted]);
+      this.#threads.pop();
+    }
+  }
+}
+
+interface Usage {
+  readonly atMs: number;
+  readonly cpuMs: number;
+  /** By thread. */
+  readonly busyMs: readonly number[];
+}
+
+function loadBetween(before: Usage, after: Usage, isMainPaused: boolean): Load {
+  const elapsedMs = after.atMs - before.atMs;
+  const busy = after.busyMs.map((ms, index) => Math.min(1, (ms - (before.busyMs[index] ?? 0)) / elapsedMs));
+  return { busy, holders: busy.length - Number(isMainPaused), cores: (after.cpuMs - before.cpuMs) / elapsedMs };
+}

@@ -1,0 +1,86 @@
+// The entry of a thread that runs dedup and forward. To the log it is one more member of their groups.
+import { parentPort } from 'node:worker_threads';
+
+import { changedKeys, fromCloneable } from '@tandem/runtime/config';
+import { setUpDialing } from '@tandem/runtime/dial';
+import { App, onStop } from '@tandem/runtime/lifecycle';
+import { createLogger, createMetrics, type Logger } from '@tandem/runtime/telemetry';
+import { followSpread } from '@tandem/topics/setup';
+
+import { openLog } from '../../setup/log/drivers.ts';
+import { echoesFullDisk, LogHealth } from '../../setup/log/health.ts';
+import { behindGate, logGate } from '../../setup/log/stream-gate.ts';
+import { VERSION } from '../../version.ts';
+import { Bridge } from '../threads/bridge.ts';
+import { dedupParts, forwardParts } from './partition-services.ts';
+import type { PartitionHost, PartitionWorker, ThreadSetup } from './partition-thread.ts';
+
+if (parentPort === null) throw new Error('cannot take partitions: this file must run as a thread');
+
+const bridge = new Bridge<PartitionHost>(parentPort);
+const busyMs = (): number => performance.eventLoopUtilization().active;
+
+setUpDialing();
+bridge.offer<Pick<PartitionWorker, 'create'>>({ create: async (setup) => bridge.offer(await create(setup)) });
+
+async function create(setup: ThreadSetup): Promise<Omit<PartitionWorker, 'create'>> {
+  const { number, services, instance, settingsRead } = setup;
+  const given = fromCloneable(setup.config);
+  const logger = createLogger({ ...given.log, isEcho: echoesFullDisk }).child({ thread: number });
+  const metrics = createMetrics({ version: VERSION, processMetrics: false });
+  const health = new LogHealth(metrics);
+  const ofLog = logger.child({ component: 'log' });
+  const { config, onLayout } = followSpread(given, ofLog);
+  const log = await openLog(config, ofLog, { onLayout, health, needs: () => undefined, isGuest: true });
+  const isReceiving = (): Promise<boolean> => bridge.call('isReceiving');
+  const options = {
+    config,
+    log,
+    logger,
+    metrics,
+    instance,
+    settingsRead,
+    isReceiving,
+    cpuMs: busyMs,
+    version: VERSION,
+  };
+  const forward = services.includes('forward') ? forwardParts(options) : undefined;
+  const dedup = services.includes('dedup') ? await dedupParts(options) : undefined;
+  // This loads the layout, which says how clusters are spread.
+  const gate = logGate(
+    'stream',
+    ofLog,
+    async () => void (await log.partitions(`${config.stream.kafka.topic_prefix}samples`)),
+  );
+  const components = [...(forward?.components ?? []), ...(dedup?.components ?? [])].map(behindGate);
+  const app = new App({
+    components: [onStop('log', () => log.close()), gate, ...components],
+    logger: quieter(logger.child({ component: 'process' })),
+  });
+  let inForce = given;
+  return {
+    start: () => app.start(),
+    stop: async () => (await app.stop()).incomplete,
+    reload: (cloneable) => {
+      const before = inForce;
+      inForce = fromCloneable(cloneable);
+      logger.level = inForce.log.level;
+      if (changedKeys(before.forward, inForce.forward).length > 0)
+        forward?.onTargets(before.forward.targets, inForce.forward.targets);
+      if (changedKeys(before.dedup, inForce.dedup).length > 0) dedup?.onDedup({ ...inForce, stream: config.stream });
+    },
+    state: async () => ({
+      busyMs: busyMs(),
+      leads: dedup?.service.holds(0) ?? false,
+      problem: await health.readiness(),
+    }),
+    status: () => dedup?.service.status(),
+    metrics: metrics.values,
+  };
+}
+
+/** The process says when it has started and stopped. */
+function quieter(logger: Logger): Logger {
+  const debug = logger.debug.bind(logger);
+  return { debug, info: debug, warn: logger.warn.bind(logger), error: logger.error.bind(logger) };
+}
