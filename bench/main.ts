@@ -15,7 +15,7 @@ import { benchLatency } from './ingest/latency.ts';
 import { benchMemory } from './ingest/memory.ts';
 import { benchOtlp } from './ingest/otlp.ts';
 import { SUBJECTS } from './ingest/subject.ts';
-import { benchPaced } from './paced/benchmark.ts';
+import { benchPaced, VARIANT_IDS } from './paced/benchmark.ts';
 import { LOADS } from './paced/senders.ts';
 import { benchPage, PAGE_PARTS } from './page/run.ts';
 import { benchPath } from './path/benchmark.ts';
@@ -51,7 +51,7 @@ const PACED = {
 const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
 
   all      the main parts of paced, start, path and alerts; writes docs/contribute/benchmarks.md,
-           or with any flag results/benchmarks.md
+           or with any flag but --against results/benchmarks.md
   paced    CPU, memory, bytes and delay of tandem up at the pace of real senders, compared with vmagent
   path     CPU and memory of a saturated tandem up from HA pairs to a store, compared with vmagent
   ingest   CPU, memory and latency of ingest on both logs, compared with vmagent
@@ -78,14 +78,16 @@ These flags change what is measured. Lists are comma-separated:
   --series     series counts for all, and for rates, wide and waits of rollup (default ${SERIES});
                a million needs two idle cores and a lot of memory;
                or per replica for paced (default ${PACED.series})
-  --loads      loads of paced: ${LOADS.join(', ')}
+  --loads      loads of paced and path: ${LOADS.join(', ')}
+  --variants   further programs of paced: ${VARIANT_IDS.join(', ')}
+  --threads    thread counts that path compares, in place of its programs
   --subjects   programs: ${SUBJECTS.join(', ')}
   --workloads  bodies: ${WORKLOADS.map(({ id }) => id).join(', ')}
   --protocols  protocols of paced and path: ${ROUTE_IDS.join(', ')}
   --encodings  encodings of paced: ${ENCODINGS.join(', ')}
   --slos       SLOs of rollup, with 1000 series each (default ${SLOS})
   --clusters   cluster counts of alerting (default ${CLUSTERS})
-  --against    the path of another build's tandem command, which dedup and paced compare with this one
+  --against    the path of another build's tandem command, which all, dedup and paced compare with this one
 `;
 
 const { values, positionals } = parseArgs({
@@ -101,6 +103,8 @@ const { values, positionals } = parseArgs({
     protocols: { type: 'string' },
     against: { type: 'string' },
     loads: { type: 'string' },
+    variants: { type: 'string' },
+    threads: { type: 'string' },
     encodings: { type: 'string' },
     'warm-up': { type: 'string' },
     seconds: { type: 'string' },
@@ -119,6 +123,9 @@ const defaults = name === 'paced' ? PACED : undefined;
 const minutes = Number(values.minutes);
 const series = numbers(values.series ?? defaults?.series ?? SERIES);
 const loads = chosen(values.loads, LOADS);
+const variants = values.variants === undefined ? [] : chosen(values.variants, VARIANT_IDS);
+const threads = values.threads === undefined ? undefined : numbers(values.threads);
+const against = values.against === undefined ? undefined : resolve(values.against);
 const subjects = chosen(values.subjects ?? defaults?.subjects, SUBJECTS);
 const workloads = chosen(
   values.workloads,
@@ -141,6 +148,8 @@ if (
   !isPositive(minutes) ||
   !series.every((count) => isPositive(count) || (name === 'paced' && count === 0)) ||
   !loads ||
+  !variants ||
+  threads?.every(isPositive) === false ||
   !((warmUpSeconds ?? Infinity) > 30) ||
   !isPositive(seconds ?? 1) ||
   !clusters.every(isPositive) ||
@@ -153,21 +162,31 @@ if (
 ) {
   fail(USAGE);
 } else if (name === 'all') {
-  const isTrial = process.argv.length > 3;
-  await benchPage({ parts: pageParts ?? [], series, warmUpSeconds, seconds, rounds, samplesPerRun, isTrial, report });
+  const isTrial = process.argv.slice(3).some((flag) => !flag.startsWith('--against='));
+  await benchPage({
+    parts: pageParts ?? [],
+    against,
+    series,
+    warmUpSeconds,
+    seconds,
+    rounds,
+    samplesPerRun,
+    isTrial,
+    report,
+  });
 } else if (name === 'paced') {
-  const against = values.against === undefined ? undefined : resolve(values.against);
-  const options = { series, loads, subjects, routes, encodings, warmUpSeconds, seconds, against, report };
+  const options = { series, loads, variants, subjects, routes, encodings, warmUpSeconds, seconds, against, report };
   await show(await benchPaced(options));
 } else if (name === 'path') {
-  await show(await benchPath({ rounds, samplesPerRun, subjects, routes, report }));
+  for (const load of loads)
+    await show(await benchPath({ rounds, samplesPerRun, subjects, routes, load, threads, report }));
 } else if (name === 'ingest') {
   const options = { rounds, samplesPerRun, minutes, select: { subjects, workloads }, report };
   for (const part of parts ?? []) await show(await INGEST_PARTS[part](options));
 } else if (name === 'dedup') {
   const options = { rounds, samplesPerRun, workloads, report };
-  if (values.against === undefined) await show(await benchDedup(options));
-  else console.log(await benchDedupAgainst(resolve(values.against), options));
+  if (against === undefined) await show(await benchDedup(options));
+  else console.log(await benchDedupAgainst(against, options));
 } else if (name === 'alerts') {
   await show(await benchAlerts({ rounds, minutes, report }));
 } else if (name === 'alerting') {

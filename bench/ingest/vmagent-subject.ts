@@ -20,7 +20,10 @@ const VARIANT_FLAGS: Readonly<Record<VmagentVariant, readonly string[]>> = {
 };
 
 /** Starts vmagent, by default on one core, writing to its own null sink. */
-export async function startVmagent(variant: VmagentVariant, isPinned = true): Promise<Subject> {
+export async function startVmagent(
+  variant: VmagentVariant,
+  isPinned = true,
+): Promise<Subject & { readonly sink: NullSink }> {
   const program = await acquireBinary({ binary: 'vmagent', debianPackage: 'victoria-metrics' });
   const version = await programVersion(program, 'victoria-metrics');
   const sink = await launchNullSink();
@@ -47,6 +50,7 @@ export async function startVmagent(variant: VmagentVariant, isPinned = true): Pr
       version,
       settings: [...VARIANT_FLAGS[variant], '-remoteWrite.url to a null sink', 'GOMAXPROCS=1'],
     },
+    sink,
     pids: [vmagent.pid],
     writeUrls: [`${url}/api/v1/write`],
     begin: () => arrivalAt(sink, url),

@@ -10,13 +10,24 @@ import type { SubjectId } from '../ingest/subject.ts';
 import { withBroker } from '../ingest/tandem-subject.ts';
 import { type Encoding, type Relay, type RouteId, ROUTES, tandemRelay, vmagentRelay } from '../path/relays.ts';
 import { Overloaded } from '../path/send.ts';
+import { floorRelay } from './floor.ts';
 import { realRequests } from './real-load.ts';
 import { recordExporters, type Recording } from './recording.ts';
-import { type PacedResult, type PacedRun, pacedTable, type Times } from './report.ts';
+import { OTHER_BUILD, type PacedResult, type PacedRun, pacedTable, type Times } from './report.ts';
 import { type Load, Senders } from './senders.ts';
 import { steadyRequests } from './steady-load.ts';
 
-interface PacedOptions {
+/** Further programs on the embedded log, which run beside the subjects. */
+const VARIANTS = {
+  floor: floorRelay,
+  compact: () => tandemRelay('1.0', { encoding: 'compact', variant: 'compact' }),
+  'sends-zstd': () => tandemRelay('1.0', { compression: 'zstd', variant: 'sends zstd' }),
+  'sends-compact': () => tandemRelay('1.0', { compression: 'compact', variant: 'sends compact' }),
+} as const satisfies Record<string, () => Promise<Relay>>;
+
+export const VARIANT_IDS = Object.keys(VARIANTS) as (keyof typeof VARIANTS)[];
+
+export interface PacedOptions {
   /** Series per replica, of all pairs together. */
   readonly series: readonly number[];
   readonly subjects: readonly SubjectId[];
@@ -28,6 +39,7 @@ interface PacedOptions {
   readonly seconds: number | undefined;
   /** Another build's command, which runs on the embedded log beside this one. */
   readonly against: string | undefined;
+  readonly variants: Readonly<typeof VARIANT_IDS>;
   readonly report: (line: string) => void;
 }
 
@@ -104,7 +116,9 @@ async function measureStage(stage: Stage, options: StageOptions, broker?: KafkaP
   try {
     if (subjects.includes('tandem-kafka')) relays.push(await tandemRelay(route, { encoding, broker }));
     if (subjects.includes('tandem-embedded')) relays.push(await tandemRelay(route, { encoding }));
-    if (options.against !== undefined) relays.push(await tandemRelay(route, { encoding, script: options.against }));
+    if (options.against !== undefined)
+      relays.push(await tandemRelay(route, { encoding, script: options.against, variant: OTHER_BUILD }));
+    for (const id of options.variants) relays.push(await VARIANTS[id]());
     if (subjects.includes('vmagent-zstd')) relays.push(await vmagentRelay('zstd', false));
     if (subjects.includes('vmagent-snappy')) relays.push(await vmagentRelay('snappy', false));
     return await measure(relays, stage, options);
@@ -135,21 +149,23 @@ async function measure(relays: readonly Relay[], stage: Stage, options: StageOpt
 }
 
 async function watch(relay: Relay, senders: Senders, stage: Stage, seconds: number): Promise<PacedRun> {
-  const { subject, route, version, pid, brokerPid, sink, logPath, isOtherBuild } = relay;
+  const { subject, route, version, pid, brokerPid, sink, logPath, variant } = relay;
   const { series, kind, encoding } = stage;
   const read = async () => {
-    const { samplesOfOne, bytes } = senders.sent;
+    const { samples, samplesOfOne, bytes } = senders.sent;
+    const sentBytes = (await sink?.counts())?.bytes ?? 0;
     const io = await readFile(`/proc/${pid}/io`, 'utf8');
     const counter = (name: string): number => Number(new RegExp(`^${name}: (\\d+)$`, 'm').exec(io)?.[1]);
     return {
       seconds: performance.now() / 1000,
       cpu: cpuSeconds(await cpuOf(pid)),
       brokerCpu: brokerPid === undefined ? 0 : await brokerSecondsOf(brokerPid),
-      samples: samplesOfOne,
+      samples: subject.startsWith('vmagent') ? samples : samplesOfOne,
+      sentBytes,
       logBytes: logPath === undefined ? 0 : await sizeOf(logPath),
       // All that the process reads and writes, apart from the senders' and the store's bodies, is Kafka's traffic.
       readBytes: counter('rchar') - bytes[ROUTES[route].from],
-      writtenBytes: counter('wchar') - ((await sink?.counts())?.bytes ?? 0),
+      writtenBytes: counter('wchar') - sentBytes,
     };
   };
   const before = await read();
@@ -161,13 +177,14 @@ async function watch(relay: Relay, senders: Senders, stage: Stage, seconds: numb
   const grown = (name: keyof typeof after): number => after[name] - before[name];
   const perSecond = (name: keyof typeof after): number => grown(name) / grown('seconds');
   return {
-    ...{ subject, route, version, isOtherBuild, series, kind, encoding },
+    ...{ subject, route, version, variant, series, kind, encoding },
     cores: perSecond('cpu'),
     peakMemoryBytes: Math.max(...(await memory.end())),
     ...(brokerPid !== undefined && {
       broker: { cores: perSecond('brokerCpu'), inBytes: perSecond('writtenBytes'), outBytes: perSecond('readBytes') },
     }),
     ...(logPath !== undefined && series > 0 && { logBytesPerSample: grown('logBytes') / grown('samples') }),
+    ...(sink !== undefined && series > 0 && { sentBytesPerSample: grown('sentBytes') / grown('samples') }),
     ...(ages.length > 0 && { delayMs: percentilesOf(ages) }),
   };
 }

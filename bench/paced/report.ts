@@ -6,9 +6,11 @@ import type { SubjectId } from '../ingest/subject.ts';
 import type { Encoding, RouteId } from '../path/relays.ts';
 import { type Load, PAIRS } from './senders.ts';
 
+export const OTHER_BUILD = 'other build';
+
 export interface PacedRun extends Load {
   readonly subject: SubjectId;
-  readonly isOtherBuild: boolean;
+  readonly variant?: string | undefined;
   readonly route: RouteId;
   readonly encoding: Encoding;
   readonly version: string;
@@ -19,6 +21,7 @@ export interface PacedRun extends Load {
   readonly broker?: { readonly cores: number; readonly inBytes: number; readonly outBytes: number };
   /** Per delivered sample. */
   readonly logBytesPerSample?: number;
+  readonly sentBytesPerSample?: number;
   readonly delayMs?: Percentiles;
 }
 
@@ -41,10 +44,11 @@ export interface PacedResult {
 const percent = (cores: number): string => (cores * 100).toFixed(1);
 const megabytes = (bytes: number): string => (bytes / 1e6).toFixed(2);
 
-function nameOf({ subject, route, encoding, series, isOtherBuild }: PacedRun): string {
+function nameOf({ subject, route, encoding, variant }: PacedRun): string {
   if (subject.startsWith('vmagent')) return subject;
-  const log = `${subject === 'tandem-kafka' ? 'Kafka' : 'embedded'}${isOtherBuild ? ', other build' : ''}`;
-  return series === 0 ? log : `${log}, ${route}${encoding === 'compact' ? ', compact' : ''}`;
+  if (variant === 'floor') return variant;
+  const log = subject === 'tandem-kafka' ? 'Kafka' : 'embedded';
+  return [log, route !== '1.0' && route, encoding === 'compact' && encoding, variant].filter(Boolean).join(', ');
 }
 
 /** Gives each run a row. vmagent with its defaults is shown in the rows of the programs that ran beside it. */
@@ -81,9 +85,18 @@ vmagent${version === undefined ? '' : ` ${version}`} responds from memory, and d
     pacedTable(runs),
     `- **Real** series come from exporters, every 15 or 30 s, with metadata and churn. They are ${measured(times.real)}.
 - **Steady** ones are generated, come every 15 s and never change. They are ${measured(times.steady)}.
+- The **floor** is a Node process that only appends each body, syncs, and posts half of them on.
 - **CPU %** is of one core, for Tandem + its broker. **Ratio** is vmagent's CPU divided by that sum.${idle}
 - **MiB** is the peak of Tandem / vmagent.
 - **Log B** is the growth of the log per delivered sample, and **Kafka MB/s** what Tandem writes / reads.
 - **Delay** is the median / 99th percentile from the scrape to the store. Real senders hold samples for up to 5 s.`,
   ];
+}
+
+/** Lists what a store gets from each program. */
+export function sentTable(runs: readonly PacedRun[]): string {
+  const rows = runs.flatMap((run) =>
+    run.sentBytesPerSample === undefined ? [] : [[nameOf(run), run.sentBytesPerSample.toFixed(1), percent(run.cores)]],
+  );
+  return table(['', 'bytes per delivered sample', 'CPU %'], rows);
 }

@@ -8,15 +8,15 @@ import { ROOT } from '@tandem/testing';
 import { benchAlerts } from '../alerts/benchmark.ts';
 import { SUBJECTS } from '../ingest/subject.ts';
 import { versionOfTandem } from '../ingest/tandem-subject.ts';
-import { benchPaced } from '../paced/benchmark.ts';
-import { type PacedResult, renderPaced } from '../paced/report.ts';
+import { benchPaced, type PacedOptions } from '../paced/benchmark.ts';
+import type { PacedResult } from '../paced/report.ts';
 import { benchPath } from '../path/benchmark.ts';
 import { reportOf, type Result } from '../reports.ts';
 import { benchStart } from '../start/benchmark.ts';
-import { alertsSection, introduction, pathSection, startSection } from './sections.ts';
+import { alertsSection, introduction, pacedSections, pathSection, startSection, threadsSection } from './sections.ts';
 
 /** The parts that pin this process come last, because all later children inherit its core. */
-export const PAGE_PARTS = ['paced', 'start', 'path', 'alerts'] as const;
+export const PAGE_PARTS = ['paced', 'start', 'threads', 'path', 'alerts'] as const;
 
 type Part = (typeof PAGE_PARTS)[number];
 
@@ -24,6 +24,8 @@ interface PageOptions {
   readonly parts: readonly Part[];
   /** Series per replica. */
   readonly series: readonly number[];
+  /** The command of the last release. */
+  readonly against: string | undefined;
   readonly warmUpSeconds: number | undefined;
   readonly seconds: number | undefined;
   readonly rounds: number;
@@ -36,11 +38,12 @@ interface PageOptions {
 /** Measures all figures of docs/contribute/benchmarks.md, and writes the whole page. */
 export async function benchPage(options: PageOptions): Promise<void> {
   const { rounds, samplesPerRun, report } = options;
+  const saturated = { rounds, samplesPerRun, subjects: SUBJECTS, routes: ['1.0'], load: 'real', report } as const;
   const sections: Readonly<Record<Part, () => Promise<readonly string[]>>> = {
-    paced: async () => ["## At a sender's pace", ...renderPaced(await printed(measurePaced(options)))],
+    paced: async () => pacedSections(await printed(measurePaced(options))),
     start: async () => startSection(await printed(benchStart({ rounds, hasLargeLog: false, report }))),
-    path: async () =>
-      pathSection(await printed(benchPath({ rounds, samplesPerRun, subjects: SUBJECTS, routes: ['1.0'], report }))),
+    threads: async () => threadsSection(await printed(benchPath({ ...saturated, threads: [1, 2] }))),
+    path: async () => pathSection(await printed(benchPath(saturated))),
     alerts: async () => alertsSection(await printed(benchAlerts({ rounds: 1, minutes: 1, report }))),
   };
   const blocks = [...introduction(await describeEnvironment(), await versionOfTandem())];
@@ -54,19 +57,33 @@ export async function benchPage(options: PageOptions): Promise<void> {
   report(`wrote ${file}`);
 }
 
-/** Every size runs on both logs with the real load. The largest also runs embedded and steady, in three variants. */
-async function measurePaced({ series, warmUpSeconds, seconds, report }: PageOptions): Promise<PacedResult> {
-  const usual = { warmUpSeconds, seconds, report, against: undefined, routes: ['1.0'], encodings: ['snappy'] } as const;
-  const subjects = ['tandem-embedded', 'vmagent-zstd'] as const;
-  const both = await benchPaced({ ...usual, series, loads: ['real'], subjects: ['tandem-kafka', ...subjects] });
-  const steady = { ...usual, series: [Math.max(...series)], loads: ['steady'], subjects } as const;
-  const compact = await benchPaced({ ...steady, encodings: ['snappy', 'compact'] });
-  const second = await benchPaced({ ...steady, routes: ['2.0'] });
-  const runs = [...both.runs, ...compact.runs, ...second.runs];
-  const missing = series.find((count) => !both.runs.some((run) => run.series === count));
-  if (missing !== undefined)
-    throw new Error(`cannot write the page: this machine did not keep up with ${missing} series`);
-  return { ...both, runs };
+/** Two cores cannot carry all programs at once at the largest size, which therefore has several stages. */
+async function measurePaced({ series, against, warmUpSeconds, seconds, report }: PageOptions): Promise<PacedResult> {
+  const largest = [Math.max(...series)];
+  const smaller = series.filter((count) => !largest.includes(count));
+  const embedded = ['tandem-embedded', 'vmagent-zstd'] as const;
+  const stages: readonly Partial<PacedOptions>[] = [
+    {
+      series: smaller,
+      subjects: ['tandem-kafka', ...embedded],
+      against,
+      variants: ['floor', 'sends-zstd', 'sends-compact'],
+    },
+    { against, variants: ['floor'] },
+    { subjects: ['tandem-kafka', 'vmagent-zstd'], variants: ['compact'] },
+    { loads: ['steady'], against, variants: ['compact'] },
+  ];
+  const usual: PacedOptions = {
+    ...{ series: largest, subjects: embedded, loads: ['real'], routes: ['1.0'], encodings: ['snappy'] },
+    ...{ variants: [], against: undefined, warmUpSeconds, seconds, report },
+  };
+  const results: PacedResult[] = [];
+  for (const stage of stages.filter((one) => one.series?.length !== 0))
+    results.push(await benchPaced({ ...usual, ...stage }));
+  const [first] = results;
+  if (first === undefined || results.some(({ runs }) => runs.length === 0))
+    throw new Error('cannot write the page: this machine did not keep up');
+  return { ...first, runs: results.flatMap(({ runs }) => runs) };
 }
 
 async function printed<Measured extends Result>(measuring: Promise<Measured>): Promise<Measured> {

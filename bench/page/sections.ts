@@ -4,7 +4,8 @@ import { cell, mebibytes, table } from '@tandem/system-tests/harness/report/mark
 import { machineText } from '@tandem/testing';
 
 import type { AlertsResult } from '../alerts/benchmark.ts';
-import { brokerCost, ownCost, type PathResult } from '../path/report.ts';
+import { type PacedResult, renderPaced, sentTable } from '../paced/report.ts';
+import { brokerCost, ownCost, type PathResult, threadsTable } from '../path/report.ts';
 import type { StartResult } from '../start/benchmark.ts';
 
 export function introduction(environment: Environment, version: string): readonly string[] {
@@ -19,6 +20,34 @@ follows the median of several rounds.`,
   ];
 }
 
+export function pacedSections(result: PacedResult): readonly string[] {
+  const { runs } = result;
+  const isCompression = (variant = ''): boolean => variant.startsWith('sends');
+  const series = runs.find(({ variant }) => isCompression(variant))?.series;
+  const compared = runs.filter(
+    (run) =>
+      run.series === series &&
+      run.subject !== 'tandem-kafka' &&
+      (run.variant === undefined || isCompression(run.variant)),
+  );
+  return [
+    "## At a sender's pace",
+    ...renderPaced({ ...result, runs: runs.filter(({ variant }) => !isCompression(variant)) }),
+    '## Bytes to the store',
+    `These are from the real load with ${series?.toLocaleString('en')} series. vmagent delivers twice as many samples.`,
+    sentTable(compared),
+  ];
+}
+
+export function threadsSection({ runs, environment }: PathResult): readonly string[] {
+  return [
+    '## Threads',
+    `The real load is sent as fast as it is accepted. Its senders share the cores, so the pace is computed from the CPU
+seconds per million samples: the busiest thread and the cores bound it.`,
+    threadsTable(runs, environment.cores),
+  ];
+}
+
 export function startSection({ runs }: StartResult): readonly string[] {
   const programs = [...new Set(runs.map(({ program }) => program))];
   const row = (program: string): string[] => {
@@ -28,7 +57,7 @@ export function startSection({ runs }: StartResult): readonly string[] {
   return ['## Start time', table(['in an empty folder', 'ready after, s'], programs.map(row))];
 }
 
-export function pathSection({ runs, shape }: PathResult): readonly string[] {
+export function pathSection({ runs }: PathResult): readonly string[] {
   const subjects = [...new Set(runs.map(({ subject }) => subject))].toSorted();
   const row = (subject: string): string[] => {
     const own = runs.filter((run) => run.subject === subject);
@@ -37,7 +66,7 @@ export function pathSection({ runs, shape }: PathResult): readonly string[] {
   };
   return [
     '## At full speed',
-    `${shape.pairs} pairs send remote write 1.0 as fast as it is accepted, until the store has everything. The CPU time is
+    `Each program gets the real load on one core, as fast as it accepts it. The CPU time is
 per million received samples, and includes the broker. vmagent sends zstd by default, and snappy to other stores.`,
     table(['', 'CPU s', 'peak MiB'], subjects.map(row)),
   ];

@@ -41,8 +41,9 @@ export interface Relay {
   readonly pid: number;
   readonly brokerPid?: number;
   readonly writeUrl: string;
-  readonly isOtherBuild: boolean;
-  /** The folder that holds Tandem's log, and the sink behind Tandem. */
+  /** What sets it apart from its subject with the defaults. */
+  readonly variant?: string | undefined;
+  /** The folder that holds Tandem's log, and the sink behind the program. */
   readonly logPath?: string;
   readonly sink?: NullSink;
   /** Starts counting what reaches the sink. */
@@ -65,7 +66,7 @@ export async function vmagentRelay(variant: 'zstd' | 'snappy', isPinned = true):
     version: vmagent.description.version,
     pid: vmagent.pids[0] ?? 0,
     writeUrl: vmagent.writeUrls[0] ?? '',
-    isOtherBuild: false,
+    sink: vmagent.sink,
     begin: async () => {
       const arrival = await vmagent.begin();
       return {
@@ -80,10 +81,12 @@ export async function vmagentRelay(variant: 'zstd' | 'snappy', isPinned = true):
 /** The last commits follow the last delivery, and count too. */
 const SETTLE_MS = 500;
 
-interface TandemChoices {
+export interface TandemChoices extends Pick<Relay, 'variant'> {
   /** Without a broker, the log is embedded. */
   readonly broker?: KafkaProcess | undefined;
   readonly encoding?: Encoding;
+  readonly compression?: 'zstd' | 'compact';
+  readonly threads?: number;
   /** The command of another build. */
   readonly script?: string;
 }
@@ -92,7 +95,7 @@ interface TandemChoices {
 export async function tandemRelay(route: RouteId, choices: TandemChoices = {}): Promise<Relay> {
   const { broker, script } = choices;
   const { to } = ROUTES[route];
-  const sink = await launchNullSink(to);
+  const sink = await launchNullSink(to, choices.compression !== undefined);
   const config = configOf(sink.writeUrl, to, choices);
   if (broker !== undefined) await createTopics(config);
   const tandem = await launchTandem({ command: 'up', config, script });
@@ -103,7 +106,7 @@ export async function tandemRelay(route: RouteId, choices: TandemChoices = {}): 
     pid: tandem.process.pid,
     ...(broker && { brokerPid: broker.pid }),
     writeUrl: `${tandem.url}/api/v1/write`,
-    isOtherBuild: script !== undefined,
+    variant: choices.variant,
     logPath: broker?.dataPath ?? join(tandem.dir, 'data'),
     sink,
     begin: async () => {
@@ -133,10 +136,11 @@ export async function tandemRelay(route: RouteId, choices: TandemChoices = {}): 
   };
 }
 
-function configOf(url: string, protocol: Protocol, { broker, encoding }: TandemChoices): string {
+function configOf(url: string, protocol: Protocol, { broker, encoding, compression, threads }: TandemChoices): string {
   const target = {
     name: 'store',
     url,
+    compression,
     ...(protocol === 'v2' && { protobuf_message: 'io.prometheus.write.v2.Request' }),
   };
   const driver = broker && {
@@ -144,7 +148,8 @@ function configOf(url: string, protocol: Protocol, { broker, encoding }: TandemC
     kafka: { brokers: broker.brokers, replication_factor: 1, topic_prefix: uniquePrefix('path') },
   };
   const stream = { ...driver, ...(encoding === 'compact' && { encoding }) };
-  return JSON.stringify({ storage: { path: 'data' }, stream, forward: { targets: [target] } });
+  const process = threads === undefined ? undefined : { threads };
+  return JSON.stringify({ storage: { path: 'data' }, process, stream, forward: { targets: [target] } });
 }
 
 /** Throws unless the sink received the samples that one replica sent, all readable and without a replica label. */

@@ -2,6 +2,7 @@ import type { Environment } from '@tandem/system-tests/harness/measure/machine';
 import { cpuSeconds, type CpuUsage, MIB } from '@tandem/system-tests/harness/measure/process-usage';
 import { cell, mebibytes, table } from '@tandem/system-tests/harness/report/markdown';
 import { type SubjectId, SUBJECTS } from '../ingest/subject.ts';
+import type { Load } from '../paced/senders.ts';
 import { type PairsShape, seriesPerPair } from './pairs.ts';
 import { ROUTE_IDS, type RouteId } from './relays.ts';
 
@@ -9,12 +10,15 @@ export interface PathRun {
   /** Rounds count from 1. */
   readonly round: number;
   readonly subject: SubjectId;
+  readonly variant?: string | undefined;
   readonly route: RouteId;
   readonly version: string;
   /** The samples and compressed bytes received from both replicas. */
   readonly samples: number;
   readonly bytes: number;
   readonly cpu: CpuUsage;
+  /** The CPU time of the thread that took most. */
+  readonly busiestSeconds?: number;
   readonly brokerCpu?: CpuUsage;
   /** Resident memory without mapped files. */
   readonly peakMemoryBytes: number;
@@ -25,6 +29,7 @@ export interface PathResult {
   readonly benchmark: 'path';
   readonly environment: Environment;
   readonly rounds: number;
+  readonly load: Load['kind'];
   readonly shape: PairsShape;
   readonly runs: readonly PathRun[];
 }
@@ -40,7 +45,7 @@ export function brokerCost({ brokerCpu, samples }: PathRun): number {
 
 export function describeRun(run: PathRun): string {
   return [
-    `${run.subject} ${run.route}`,
+    `${run.subject} ${run.variant ?? run.route}`,
     `${ownCost(run).toFixed(3)} cpu-s/M`,
     `${((run.cpu.systemSeconds * 1e6) / run.samples).toFixed(3)} of it in the kernel`,
     ...(run.brokerCpu === undefined ? [] : [`${brokerCost(run).toFixed(3)} in the broker`]),
@@ -84,15 +89,32 @@ function ratioOf(peerRuns: readonly PathRun[], run: PathRun): number {
   return peer === undefined ? NaN : ownCost(peer) / (ownCost(run) + brokerCost(run));
 }
 
-export function renderPath({ rounds, shape, runs }: PathResult): readonly string[] {
+/** Returns the table of runs with different numbers of threads. A pace is bound by the busiest thread and by the cores. */
+export function threadsTable(runs: readonly PathRun[], cores: number): string {
+  const busiest = (run: PathRun): number => ((run.busiestSeconds ?? NaN) * 1e6) / run.samples;
+  const [first] = runs.map(({ variant }) => variant).toSorted();
+  const gain = (run: PathRun): number => {
+    const alone = runs.find(({ round, variant }) => round === run.round && variant === first);
+    return run === alone ? 1 : (alone ? ownCost(alone) : NaN) / Math.max(busiest(run), ownCost(run) / cores);
+  };
+  const rows = [...new Set(runs.map(({ variant = '' }) => variant))].toSorted().map((variant) => {
+    const own = runs.filter((run) => run.variant === variant);
+    const memory = cell(own, (run) => run.peakMemoryBytes / MIB, 0);
+    return [variant, cell(own, ownCost, 2), cell(own, busiest, 2), cell(own, gain, 2), memory];
+  });
+  return table(['', 'CPU s/M', 'busiest thread', 'pace ÷ one core', 'peak MiB'], rows);
+}
+
+export function renderPath({ rounds, load, shape, runs, environment }: PathResult): readonly string[] {
   const version = runs.find(({ subject }) => subject.startsWith('vmagent'))?.version ?? '';
+  const steady = `Each of ${shape.pairs} pairs has ${seriesPerPair(shape)} generated Kubernetes series that never change, and a replica sends
+over ${shape.shards} connections.`;
+  const method = `\`npm run bench -- path\` measures the CPU from the first request of HA pairs until a sink has everything, per million
+samples received from both replicas. They send as fast as it is accepted. In each of ${rounds} rounds after a warm-up, the
+programs take turns with the same ${((runs[0]?.samples ?? 0) / 1e6).toFixed(1)} million samples. ${load === 'real' ? 'The load is the real one of `paced`.' : steady}`;
+  if (runs.some(({ variant }) => variant !== undefined)) return [method, threadsTable(runs, environment.cores)];
   return [
-    `\`npm run bench -- path\` measures the CPU from the first request of ${shape.pairs} HA pairs until a sink has
-everything, per million samples received from both replicas. Each pair has ${seriesPerPair(shape)} generated
-Kubernetes series without metadata. A replica sends ${shape.samplesPerRequest} samples per request over
-${shape.shards} connections, as fast as they are accepted. In each of ${rounds} rounds after a warm-up, the programs
-take turns with the same ${(runs[0]?.samples ?? 0) / 1e6} million samples. No series begins or ends meanwhile, so dedup skips the standby's bodies. The rows "new" of \`paced\` show the
-other case.`,
+    method,
     `The programs do different work. \`tandem up\`, with its defaults, stores both copies before it responds and delivers
 one. vmagent ${version} responds from memory and delivers both, with zstd by default or with snappy as other stores
 need. It does not accept 2.0, so all ratios use its cost for 1.0. In \`2.0-to-1.0\` the pairs send 2.0 and the sink

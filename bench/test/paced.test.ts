@@ -45,7 +45,6 @@ describe('the paced benchmark', () => {
       route: '1.0',
       encoding: 'snappy',
       version: '',
-      isOtherBuild: false,
     } as const;
     const runs: PacedRun[] = [0.4, 0.8].flatMap((cores) => [
       {

@@ -1,4 +1,4 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 
 import { delay } from '@tandem/testing';
 
@@ -17,6 +17,15 @@ const TICKS_PER_SECOND = 100;
 
 export async function cpuOf(pid: number): Promise<CpuUsage> {
   return parseStat(await readFile(`/proc/${pid}/stat`, 'utf8'));
+}
+
+/** Returns the CPU seconds of each thread, by its id. */
+export async function cpuOfThreads(pid: number): Promise<ReadonlyMap<string, number>> {
+  const entryOf = async (id: string): Promise<readonly [string, number]> => {
+    const nanoseconds = await readFile(`/proc/${pid}/task/${id}/schedstat`, 'utf8').catch(() => '0');
+    return [id, Number.parseInt(nanoseconds) / 1e9];
+  };
+  return new Map(await Promise.all((await readdir(`/proc/${pid}/task`)).map(entryOf)));
 }
 
 /** Parses `/proc/<pid>/stat`, in which the process name may contain spaces and parentheses. */

@@ -1,12 +1,12 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 
-import { inflate, protocolOf, scan, type Summary, WRITTEN_HEADERS } from '@tandem/remote-write';
+import { inflate, protocolOf, receiveBody, scan, type Summary, WRITTEN_HEADERS } from '@tandem/remote-write';
 
 import { readBody } from './loopback-server.ts';
 import type { SinkCounts } from './null-sink.ts';
 
 // launchNullSink() runs this file as a process.
-const [PORT, PROTOCOL] = process.argv.slice(2);
+const [PORT, PROTOCOL, READS_ALL] = process.argv.slice(2);
 
 const MAX_DECODED_BYTES = 256 * 1_048_576;
 const MAX_AGES = 1_000_000;
@@ -47,8 +47,12 @@ class NullSink {
 
 function summaryOf({ headers }: IncomingMessage, body: Uint8Array): Summary | undefined {
   const declared = protocolOf(headers['content-type']);
-  if (headers['content-encoding'] !== 'snappy' || !declared.ok || declared.protocol !== PROTOCOL) return undefined;
-  const scanned = inflate(body, MAX_DECODED_BYTES, (data) => scan(declared.protocol, data, LABELS));
+  const encoding = headers['content-encoding'];
+  if ((encoding !== 'snappy' && READS_ALL !== 'true') || !declared.ok || declared.protocol !== PROTOCOL)
+    return undefined;
+  const block = receiveBody(body, MAX_DECODED_BYTES, encoding);
+  if (!block.ok) return undefined;
+  const scanned = inflate(block.value, MAX_DECODED_BYTES, (data) => scan(declared.protocol, data, LABELS));
   return scanned.ok && scanned.value.ok ? scanned.value.summary : undefined;
 }
 

@@ -8,7 +8,7 @@ import { pinned } from '../measure/machine.ts';
 export interface SinkCounts {
   readonly requests: number;
   readonly bytes: number;
-  /** Samples are counted only in snappy bodies. */
+  /** Samples are counted only in the bodies that it reads. */
   readonly samples: number;
   /** Requests in which a series has a replica label. */
   readonly replicaRequests: number;
@@ -26,11 +26,18 @@ export interface NullSink {
   stop(): Promise<void>;
 }
 
-/** Starts a null sink in its own process on the load core. */
-export async function launchNullSink(protocol: Protocol = 'v1'): Promise<NullSink> {
+/**
+ * Starts a null sink in its own process on the load core.
+ *
+ * @param readsAll makes it decode zstd and the compact encoding too, which takes much CPU
+ */
+export async function launchNullSink(protocol: Protocol = 'v1', readsAll = false): Promise<NullSink> {
   const port = await freePort();
   const url = `http://127.0.0.1:${port}`;
-  const command = await pinned('load', { command: process.execPath, args: [PROGRAM, String(port), protocol] });
+  const command = await pinned('load', {
+    command: process.execPath,
+    args: [PROGRAM, String(port), protocol, String(readsAll)],
+  });
   const sink = await launch({ name: 'null-sink', ...command, ready: () => httpOk(url) });
   return {
     writeUrl: `${url}/api/v1/write`,
