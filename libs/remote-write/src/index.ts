@@ -65,6 +65,7 @@ export {
   formatRuns,
   isUpKey,
   nameRuns,
+  namesAmong,
   parseRuns,
   parseScrapes,
   type RunScrape,

@@ -1,4 +1,4 @@
-import { declaredTypes, decompress, formatCounters, nameRuns } from '@tandem/remote-write';
+import { declaredTypes, decompress, formatCounters, namesAmong } from '@tandem/remote-write';
 
 import type { IngestMetrics } from './metrics.ts';
 
@@ -56,8 +56,7 @@ export class KnownCounters {
   headerOf(tenant: string, data: Uint8Array): string | undefined {
     const names = this.#tenants.get(tenant);
     if (names === undefined) return undefined;
-    const runs = nameRuns('v1', data);
-    const found = runs.ok ? [...new Set(runs.keys.filter((name) => names.has(name)))] : [];
+    const found = namesAmong('v1', data, names);
     const { ofRecord } = this.#limits;
     if (found.length > ofRecord) this.#overLimit.inc({ limit: 'record' }, found.length - ofRecord);
     return found.length === 0 ? undefined : formatCounters(found.slice(0, ofRecord));

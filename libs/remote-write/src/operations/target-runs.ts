@@ -38,7 +38,7 @@ export type RunScrapes = readonly (RunScrape | undefined)[];
 type RunsResult = ({ readonly ok: true; readonly scrapes: RunScrapes } & TargetRuns) | Failure;
 
 /** What a run counts. The numbers must match `target-runs.as`. */
-const MODES = { samplesOfTarget: 0, seriesOfTarget: 1, samplesOfName: 2 } as const;
+const MODES = { samplesOfTarget: 0, seriesOfTarget: 1, samplesOfName: 2, seriesOfName: 3 } as const;
 
 /** Lists the runs of an uncompressed request. */
 export function targetRuns(protocol: Protocol, data: Uint8Array, replicaLabel: string | null): RunsResult {
@@ -53,6 +53,24 @@ export function targetRunsOfSeries(protocol: Protocol, data: Uint8Array, replica
 /** Lists the runs of samples with one metric name. The keys are hashes of the names. */
 export function nameRuns(protocol: Protocol, data: Uint8Array): RunsResult {
   return listRuns(protocol, data, null, MODES.samplesOfName);
+}
+
+/** Returns those of some hashed names that a request has, in its order. It reads no series beyond its name. */
+export function namesAmong(protocol: Protocol, data: Uint8Array, wanted: ReadonlySet<number>): readonly number[] {
+  const found = new Set<number>();
+  walkOver(protocol, data, { clusterLabel: null, replicaLabel: null }, (walker) => {
+    const from = walker.field('listAt') / 8;
+    const next = (): number => walker.walk.nextRuns(MODES.seriesOfName);
+    for (let listed = next(); listed > 0; listed = next()) {
+      const { doubles } = walker.instance;
+      for (let at = from; at < from + 4 * listed; at += 4) {
+        const key = doubles[at] ?? 0;
+        if (wanted.has(key)) found.add(key);
+      }
+    }
+    return { ok: true };
+  });
+  return [...found];
 }
 
 function listRuns(protocol: Protocol, data: Uint8Array, replicaLabel: string | null, mode: number): RunsResult {

@@ -29,6 +29,7 @@ const REPORT_KIND: u64 = 2;
 const SAMPLES_OF_TARGET: i32 = 0;
 const SERIES_OF_TARGET: i32 = 1;
 const SAMPLES_OF_NAME: i32 = 2;
+const SERIES_OF_NAME: i32 = 3;
 
 /** A run is listed as four doubles: its key, its count, the timestamp of all its samples or NaN, and their content. */
 const RUN: u32 = 32;
@@ -69,9 +70,9 @@ export function list(isV2: bool, stop: u32, most: u32, mode: i32): i32 {
       continue;
     }
     const samples = readSeries(isV2, cursor.end(stop), mode);
-    const count = mode == SERIES_OF_TARGET ? 1 : samples;
+    const count = mode == SERIES_OF_TARGET || mode == SERIES_OF_NAME ? 1 : samples;
     if (count == 0) continue;
-    const key = <f64>(mode == SAMPLES_OF_NAME ? keyOf(hash(0, name), SERIES_KIND) : keyOfSeries());
+    const key = <f64>(mode >= SAMPLES_OF_NAME ? keyOf(hash(0, name), SERIES_KIND) : keyOfSeries());
     if (listed == batch.listAt || load<f64>(listed - RUN) != key) {
       store<f64>(listed, key);
       store<f64>(listed, 0, 8);
@@ -93,10 +94,11 @@ function readSeries(isV2: bool, to: u32, mode: i32): u32 {
   content = MARKER;
   pendingName = 0;
   let samples: u32 = 0;
+  if (!isV2) cursor.moveTo(readShortLabels(cursor.at, to, mode));
   while (cursor.at < to) {
     const tag = cursor.tag();
     if (tag == SERIES_LABELS) {
-      if (mode == SAMPLES_OF_NAME && name != 0) cursor.moveTo(cursor.end(to));
+      if (mode >= SAMPLES_OF_NAME && name != 0) cursor.moveTo(cursor.end(to));
       else if (isV2) readReferences(cursor.end(to));
       else readLabel(cursor.end(to));
     } else if (tag == SERIES_SAMPLE && mode == SAMPLES_OF_TARGET) {
@@ -111,6 +113,26 @@ function readSeries(isV2: bool, to: u32, mode: i32): u32 {
   }
   cursor.finish(to);
   return samples;
+}
+
+/** Reads the leading 1.0 labels that are a short name and then a short value, and returns their end. */
+@inline
+function readShortLabels(from: u32, to: u32, mode: i32): u32 {
+  let at = from;
+  while (at < to) {
+    const head = load<u32>(at);
+    const end = at + 2 + ((head >> 8) & 0x7f);
+    if ((head & 0x80ff_80ff) != (SERIES_LABELS | (LABEL_NAME << 16)) || end > to) break;
+    if (mode == SERIES_OF_NAME && name != 0) return to;
+    if (mode != SAMPLES_OF_NAME || name == 0) {
+      const nameTo = at + 4 + (head >> 24);
+      if (nameTo + 2 > end || <u32>load<u16>(nameTo) != (LABEL_VALUE | ((end - nameTo - 2) << 8))) break;
+      const length = head >> 24;
+      if (length == 8 || length == 3 || length == 12) noteLabel(at + 4, nameTo, spanOf(nameTo + 2, end));
+    }
+    at = end;
+  }
+  return at;
 }
 
 /** Notes a sample's content, and returns its timestamp. */
@@ -132,22 +154,7 @@ function readSample(to: u32): f64 {
   return own;
 }
 
-@inline
 function readLabel(to: u32): void {
-  const at = cursor.at;
-  const nameTo = at + 2 + load<u8>(at, 1);
-  // Most labels are a short name and then a short value.
-  if ((load<u16>(at) & 0x80ff) == LABEL_NAME && nameTo + 2 <= to && to - nameTo < 0x82) {
-    if (<u32>load<u16>(nameTo) == (LABEL_VALUE | ((to - nameTo - 2) << 8))) {
-      noteLabel(at + 2, nameTo, spanOf(nameTo + 2, to));
-      cursor.moveTo(to);
-      return;
-    }
-  }
-  readLabelFields(to);
-}
-
-function readLabelFields(to: u32): void {
   let nameFrom: u32 = 0;
   let nameTo: u32 = 0;
   let value: u64 = 0;
