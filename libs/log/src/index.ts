@@ -38,7 +38,6 @@ export {
 } from './log.ts';
 export { CompactedReader } from './compacted-reader.ts';
 export { firstRecordFrom, lastRecordBefore, type PartitionSource, readToBarrier } from './read.ts';
-export { PausableGroups } from './group/pausable-groups.ts';
 export { partitionOf } from './partitioning.ts';
 export {
   lostBefore,

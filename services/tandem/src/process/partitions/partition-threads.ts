@@ -1,5 +1,6 @@
 import type { DedupStatus, SettingsRead } from '@tandem/dedup';
-import { type ConsumerGroups, PausableGroups } from '@tandem/log';
+import type { ConsumerGroups } from '@tandem/log';
+import { PausableGroups } from '@tandem/log/pausable-groups';
 import { toCloneable } from '@tandem/runtime/config';
 import type { Component } from '@tandem/runtime/lifecycle';
 import { gauge, joinValues, type Logger, type MetricValues } from '@tandem/runtime/telemetry';

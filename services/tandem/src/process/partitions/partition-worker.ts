@@ -1,6 +1,7 @@
 // The entry of a thread that runs dedup and forward. To the log it is one more member of their groups.
 import { parentPort } from 'node:worker_threads';
 
+import { topicName } from '@tandem/log';
 import { changedKeys, fromCloneable } from '@tandem/runtime/config';
 import { setUpDialing } from '@tandem/runtime/dial';
 import { App, onStop } from '@tandem/runtime/lifecycle';
@@ -47,11 +48,9 @@ async function create(setup: ThreadSetup): Promise<Omit<PartitionWorker, 'create
   const forward = services.includes('forward') ? forwardParts(options) : undefined;
   const dedup = services.includes('dedup') ? await dedupParts(options) : undefined;
   // This loads the layout, which says how clusters are spread.
-  const gate = logGate(
-    'stream',
-    ofLog,
-    async () => void (await log.partitions(`${config.stream.kafka.topic_prefix}samples`)),
-  );
+  const gate = logGate('stream', ofLog, async () => {
+    await log.partitions(topicName(config.stream.kafka.topic_prefix, 'samples'));
+  });
   const components = [...(forward?.components ?? []), ...(dedup?.components ?? [])].map(behindGate);
   const app = new App({
     components: [onStop('log', () => log.close()), gate, ...components],

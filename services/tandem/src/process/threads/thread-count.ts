@@ -1,11 +1,11 @@
 /** The load is looked at this often. */
 export const LOOK_MS = 2000;
 
-/** Above this share of their time, threads fall behind in bursts, and catch up slowly after an outage. */
-const BUSY = 0.6;
+/** A further thread costs memory and some CPU, so it waits until the others have work for this share of their time. */
+const BUSY = 0.8;
 const BUSY_LOOKS = 10_000 / LOOK_MS;
 /** A partition's state is rebuilt when it moves, so a thread ends only well after it has become needless. */
-const QUIET = 0.3;
+const QUIET = 0.5;
 const QUIET_LOOKS = 300_000 / LOOK_MS;
 
 /** What the threads have done since the last look, in shares of that time. */
@@ -36,7 +36,9 @@ export class ThreadCount {
     // A thread that waits for a core or for the disk looks busy too, and another one would not help it.
     const working = (shares: readonly number[]): number => Math.min(sum(shares), cores);
     this.#recent = [...this.#recent, working(busy.slice(-holders)) / holders].slice(-BUSY_LOOKS);
-    this.#quietLooks = working(busy) < QUIET * (threads - 1) ? this.#quietLooks + 1 : 0;
+    // The main thread takes over from the last holder.
+    const withOneLess = holders > 1 ? working(busy.slice(-holders)) / (holders - 1) : working(busy);
+    this.#quietLooks = threads > 1 && withOneLess < QUIET ? this.#quietLooks + 1 : 0;
     const isBusy = this.#recent.length === BUSY_LOOKS && sum(this.#recent) > BUSY * BUSY_LOOKS;
     const change = isBusy && threads < this.#most ? 1 : -Number(this.#quietLooks >= QUIET_LOOKS);
     // A change that fails is thus not tried again at once.

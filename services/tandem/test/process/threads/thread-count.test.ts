@@ -42,7 +42,7 @@ function threadsThrough(most: number, ...phases: readonly Work[]): number[] {
 
 const even = (total: number): number[] => Array.from({ length: 12 }, () => total / 12);
 const SMALL: Work = { seconds: 3600, ingest: 0.1, partitions: even(0.1) };
-const LARGE: Work = { seconds: 3600, ingest: 0.8, partitions: even(1.5) };
+const LARGE: Work = { seconds: 3600, ingest: 0.8, partitions: even(2) };
 
 test.each<[string, number, readonly Work[], readonly number[]]>([
   ['a small installation stays at one', 8, [SMALL], [1]],
@@ -50,7 +50,7 @@ test.each<[string, number, readonly Work[], readonly number[]]>([
   ['a large one takes as many as it needs', 8, [LARGE], [1, 2, 3, 4]],
   ['but no more than there are cores', 2, [LARGE], [1, 2]],
   ['they end after a backlog', 8, [{ ...LARGE, seconds: 60 }, SMALL], [1, 2, 3, 4, 3, 2, 1]],
-  ['a load at the threshold does not swing', 8, [{ ...SMALL, ingest: 0.3, partitions: even(0.32) }], [1, 2]],
+  ['a load at the threshold does not swing', 8, [{ ...SMALL, ingest: 0.01, partitions: even(0.81) }], [1, 2, 3]],
   ['nor does one large partition', 8, [{ ...SMALL, ingest: 0.5, partitions: [1] }], [1, 2, 3]],
   ['a machine that has no core to spare gets none', 8, [{ ...LARGE, cores: 0.4 }], [1]],
 ])('threads: %s', (_, most, phases, expected) => {
