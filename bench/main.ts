@@ -20,6 +20,7 @@ import { LOADS } from './paced/senders.ts';
 import { benchPage, PAGE_PARTS } from './page/run.ts';
 import { benchPath } from './path/benchmark.ts';
 import { ENCODINGS, ROUTE_IDS } from './path/relays.ts';
+import { benchScale } from './path/scale.ts';
 import { reportOf, type Result } from './reports.ts';
 import { benchRollup } from './rollup/benchmark.ts';
 import { benchSlos } from './rollup/slo/benchmark.ts';
@@ -54,6 +55,7 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
            or with any flag but --against results/benchmarks.md
   paced    CPU, memory, bytes and delay of tandem up at the pace of real senders, compared with vmagent
   path     CPU and memory of a saturated tandem up from HA pairs to a store, compared with vmagent
+  scale    CPU of a saturated tandem up with ten times the series, clusters, tenants or churn
   ingest   CPU, memory and latency of ingest on both logs, compared with vmagent
   dedup    CPU, memory and failover time of dedup, with requests from a real Prometheus
   alerts   CPU, memory, latency and notification delay, compared with Alertmanager
@@ -180,6 +182,8 @@ if (
 } else if (name === 'path') {
   for (const load of loads)
     await show(await benchPath({ rounds, samplesPerRun, subjects, routes, load, threads, report }));
+} else if (name === 'scale') {
+  await show(await benchScale({ rounds, samplesPerRun, report }));
 } else if (name === 'ingest') {
   const options = { rounds, samplesPerRun, minutes, select: { subjects, workloads }, report };
   for (const part of parts ?? []) await show(await INGEST_PARTS[part](options));

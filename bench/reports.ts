@@ -13,6 +13,7 @@ import { type IngestMemoryResult, renderIngestMemory } from './ingest/memory.ts'
 import { type IngestOtlpResult, renderIngestOtlp } from './ingest/otlp.ts';
 import { type PacedResult, renderPaced } from './paced/report.ts';
 import { type PathResult, renderPath } from './path/report.ts';
+import { renderScale, type ScaleResult } from './path/scale.ts';
 import { renderRollup, type RollupResult } from './rollup/benchmark.ts';
 import { renderSlos, type SloResult } from './rollup/slo/benchmark.ts';
 import { renderWide, type WideResult } from './rollup/wide/benchmark.ts';
@@ -22,6 +23,7 @@ import { renderStart, type StartResult } from './start/benchmark.ts';
 interface Results {
   readonly paced: PacedResult;
   readonly path: PathResult;
+  readonly scale: ScaleResult;
   readonly ingest: IngestResult;
   readonly 'ingest-latency': IngestLatencyResult;
   readonly 'ingest-growth': IngestGrowthResult;
@@ -42,6 +44,7 @@ interface Results {
 const REPORTS: { [Name in keyof Results]: [title: string, render: (result: Results[Name]) => readonly string[]] } = {
   paced: ["At a sender's pace", renderPaced],
   path: ['From pair to store', renderPath],
+  scale: ['Ten times the size', renderScale],
   ingest: ['Ingest', renderIngest],
   'ingest-latency': ['Ingest latency', renderIngestLatency],
   'ingest-growth': ['Ingest scaling', renderIngestGrowth],

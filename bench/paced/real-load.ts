@@ -24,6 +24,7 @@ interface Target {
   readonly intervalMs: number;
   /** How old its pod is at the start. */
   readonly ageMs: number;
+  readonly lifeMs: number;
 }
 
 /** A target as one replica scrapes it. */
@@ -66,8 +67,14 @@ class Queue {
   }
 
   request(dueMs: number, body: Uint8Array, samples: number): Request {
-    return { dueMs, samples, replica: this.replica, connection: this, bodyOf: () => body };
+    return { dueMs, samples, cluster: this.cluster, replica: this.replica, connection: this, bodyOf: () => body };
   }
+}
+
+/** What `scale` varies. */
+export interface RealShape {
+  readonly pairs?: number;
+  readonly podLifeMs?: number;
 }
 
 /**
@@ -76,11 +83,11 @@ class Queue {
  */
 export function* realRequests(
   recordings: readonly Recording[],
-  { series, startMs, durationMs }: Span,
+  { series, startMs, durationMs, ...shape }: Span & RealShape,
 ): Generator<Request> {
-  const pairs = Math.max(PAIRS, Math.ceil(series / MAX_SERIES_PER_PAIR));
+  const { pairs = Math.max(PAIRS, Math.ceil(series / MAX_SERIES_PER_PAIR)), podLifeMs = POD_LIFE_MS } = shape;
   const queues = Array.from({ length: 2 * pairs }, (_, index) => new Queue(index >> 1, index % 2));
-  const targets = targetsOf(recordings, series);
+  const targets = targetsOf(recordings, series, podLifeMs);
   const metadata = compress(metadataOf(recordings));
   const schedule = scheduleOf(targets, queues);
   for (let cycleMs = 0; cycleMs < durationMs; cycleMs += CYCLE_MS) {
@@ -100,18 +107,18 @@ function* scrape(loop: ScrapeLoop, targets: number, startMs: number, nowMs: numb
   const { template, queue, ended } = loop;
   const { cluster, replica } = queue;
   const ageMs = loop.ageMs + nowMs;
-  const pod = loop.number + targets * Math.floor(ageMs / POD_LIFE_MS);
+  const pod = loop.number + targets * Math.floor(ageMs / loop.lifeMs);
   if (ended !== undefined) {
     template.set({ cluster, replica, pod: ended.pod }, ended.atMs, 'stale');
     yield* queue.add(template, nowMs);
   }
   loop.ended = loop.pod === undefined || loop.pod === pod ? undefined : { pod: loop.pod, atMs: startMs + nowMs };
   loop.pod = pod;
-  template.set({ cluster, replica, pod }, startMs + nowMs, (ageMs % POD_LIFE_MS) / loop.intervalMs);
+  template.set({ cluster, replica, pod }, startMs + nowMs, (ageMs % loop.lifeMs) / loop.intervalMs);
   yield* queue.add(template, nowMs);
 }
 
-function targetsOf(recordings: readonly Recording[], series: number): readonly Target[] {
+function targetsOf(recordings: readonly Recording[], series: number, lifeMs: number): readonly Target[] {
   const random = new Random(1);
   const templates = recordings.map((recording) => new ScrapeTemplate(recording));
   const chosen: ScrapeTemplate[] = [];
@@ -119,8 +126,8 @@ function targetsOf(recordings: readonly Recording[], series: number): readonly T
     chosen.push(random.pick(templates));
   }
   return chosen.map((template, number) => ({
-    ...{ number, template, intervalMs: random.pick(INTERVALS_MS) },
-    ageMs: Math.floor(((number + 0.5) / chosen.length) * POD_LIFE_MS),
+    ...{ number, template, lifeMs, intervalMs: random.pick(INTERVALS_MS) },
+    ageMs: Math.floor(((number + 0.5) / chosen.length) * lifeMs),
   }));
 }
 

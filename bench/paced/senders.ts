@@ -29,6 +29,7 @@ export interface Span extends Pick<Load, 'series'> {
 export interface Request {
   /** From the start of the run. */
   readonly dueMs: number;
+  readonly cluster?: number;
   readonly replica: number;
   readonly samples: number;
   /** Requests with the same one are sent in order, each after the answer to the last. */

@@ -10,7 +10,7 @@ import { withBroker } from '../ingest/tandem-subject.ts';
 import { recordExporters } from '../paced/recording.ts';
 import type { Load } from '../paced/senders.ts';
 import { Pairs, type PairsLoad, seriesPerPair, SHAPE } from './pairs.ts';
-import { RealPairs } from './real-pairs.ts';
+import { RealPairs, type RealSize } from './real-pairs.ts';
 import { type Relay, type RouteId, ROUTES, tandemRelay, vmagentRelay } from './relays.ts';
 import { describeRun, type PathResult, type PathRun } from './report.ts';
 import { sendLoad } from './send.ts';
@@ -100,23 +100,21 @@ async function measureRounds(relays: readonly Relay[], options: PathOptions): Pr
   return runs;
 }
 
-/** Per replica. Half of them are scraped every 15 s and half every 30 s. */
-const REAL_SERIES = 320_000;
-const REAL_SAMPLES_PER_MS = (2 * REAL_SERIES) / 20_000;
+const REAL_SIZE: RealSize = { series: 320_000 };
 
 /** Round 0 is the warm-up. The samples are from the past hour, and a pause between rounds is shorter than a failover. */
-async function measureRealRounds(relays: readonly Relay[], options: PathOptions): Promise<readonly PathRun[]> {
-  const roundMs = options.samplesPerRun / REAL_SAMPLES_PER_MS;
-  const pairs = new RealPairs(
-    await recordExporters(),
-    REAL_SERIES,
-    Date.now() - (options.rounds + 1) * (roundMs + 5000),
-  );
+export async function measureRealRounds(
+  relays: readonly Relay[],
+  options: Pick<PathOptions, 'rounds' | 'samplesPerRun' | 'report'>,
+  size = REAL_SIZE,
+): Promise<readonly PathRun[]> {
+  const roundMs = (options.samplesPerRun / (2 * size.series)) * 20_000;
+  const pairs = new RealPairs(await recordExporters(), size, Date.now() - (options.rounds + 1) * (roundMs + 5000));
   const runs: PathRun[] = [];
   for (let round = 0; round <= options.rounds; round++) {
     const loads = pairs.next(roundMs);
     for (const relay of rotated(relays, round)) {
-      const run = { round, ...(await measure(relay, loads, REAL_SERIES)) };
+      const run = { round, ...(await measure(relay, loads, size.series)) };
       options.report(`round ${round}: ${describeRun(run)}`);
       if (round > 0) runs.push(run);
     }

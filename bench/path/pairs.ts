@@ -27,6 +27,7 @@ export const OFFSET_MS = 4000;
 
 /** The compressed bodies that one connection sends, in order. */
 export interface Shard {
+  readonly tenant?: string | undefined;
   readonly replica: number;
   readonly bodies: readonly Uint8Array[];
 }

@@ -11,9 +11,16 @@ const TIMEOUT_MS = 60_000;
 export class Overloaded extends Error {}
 
 /** Throws unless the request gets a 204. */
-export async function post(url: string, agent: Agent, protocol: Protocol, body: Uint8Array): Promise<void> {
+export async function post(
+  url: string,
+  agent: Agent,
+  protocol: Protocol,
+  body: Uint8Array,
+  tenant?: string,
+): Promise<void> {
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    const options = { method: 'POST', agent, headers: REQUEST_HEADERS[protocol] };
+    const headers = { ...REQUEST_HEADERS[protocol], ...(tenant !== undefined && { 'x-scope-orgid': tenant }) };
+    const options = { method: 'POST', agent, headers };
     request(url, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) }, resolve)
       .on('error', reject)
       .end(body);
@@ -28,7 +35,7 @@ export async function post(url: string, agent: Agent, protocol: Protocol, body: 
 export async function sendLoad(url: string, load: PairsLoad): Promise<void> {
   const agent = new Agent({ keepAlive: true });
   const send = async (shard: Shard, from: number, to: number): Promise<void> => {
-    for (const body of shard.bodies.slice(from, to)) await post(url, agent, load.protocol, body);
+    for (const body of shard.bodies.slice(from, to)) await post(url, agent, load.protocol, body, shard.tenant);
   };
   try {
     // The first replica goes first, so that the pause between rounds does not cause a failover.
