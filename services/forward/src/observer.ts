@@ -291,6 +291,11 @@ export class TargetOutage {
     this.#refusal.set({ target: this.#target, detail });
   }
 
+  /** Whoever holds the partitions next has the latest answer. */
+  released(): void {
+    this.#refusal.clear();
+  }
+
   delivered(source: Source): void {
     this.forget(source);
     if (!this.#hasWarned || this.#failing.size > 0) return;

@@ -226,6 +226,7 @@ export class TargetForwarder {
       metrics.claims.dec({ target: name });
       this.#observers.delete(observer);
       observer.released();
+      if (this.#observers.size === 0) this.#outage.released();
     }
   }
 

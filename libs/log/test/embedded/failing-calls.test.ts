@@ -177,3 +177,21 @@ test('going through many segments at once takes few descriptors, and a reader se
   expect(sizes.length).toBeGreaterThan(1);
   expect(sizes.reduce((sum, size) => sum + size)).toBe(80);
 });
+
+test('a member that could not write that it has left still gives up its partitions', async () => {
+  const log = await open();
+  const request = {
+    group: 'g',
+    topics: [SAMPLES.name],
+    onClaim: ({ signal }: Claim) => once(signal, 'abort').then(() => undefined),
+  };
+  const first = await log.join(request);
+  await until(() => first.assignment().length === SAMPLES.partitions, { what: 'all partitions' });
+  const failing = jest.spyOn(JournalFile.prototype, 'append').mockImplementation(() => {
+    throw new Error('input/output error');
+  });
+  await expect(first.leave()).rejects.toThrow('input/output error');
+  failing.mockRestore();
+  const second = await log.join(request);
+  await until(() => second.assignment().length === SAMPLES.partitions, { what: 'all partitions again' });
+});

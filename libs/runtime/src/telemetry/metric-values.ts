@@ -27,6 +27,37 @@ export function joinValues(metrics: readonly MetricValues[]): MetricValues[] {
   return Array.from(joined.values(), ({ metric, series }) => ({ ...metric, values: [...series.values()] }));
 }
 
+/**
+ * A thread removes the counters of what it has forgotten, such as a cluster, while an earlier holder may still have its
+ * share. The sum would fall, which Prometheus takes for a reset with an increase. This keeps what has vanished.
+ */
+export class VanishedCounts {
+  /** By metric and series. */
+  readonly #seen = new Map<string, ReadonlyMap<string, { shares: number; total: number; vanished: number }>>();
+
+  /** Takes all threads' values of some metrics, and returns what to add to them. */
+  of(metrics: readonly MetricValues[]): MetricValues[] {
+    const counters = metrics.filter(({ type }) => type === 'counter');
+    const shares = new Map<string, number>();
+    for (const { name, values } of counters)
+      for (const one of values) shares.set(name + keyOf(one), (shares.get(name + keyOf(one)) ?? 0) + 1);
+    return joinValues(counters).map((metric) => {
+      const before = this.#seen.get(metric.name);
+      const seen = new Map<string, { shares: number; total: number; vanished: number }>();
+      this.#seen.set(metric.name, seen);
+      const values = metric.values.map((one) => {
+        const key = keyOf(one);
+        const now = { shares: shares.get(metric.name + key) ?? 0, total: one.value, vanished: 0 };
+        const last = before?.get(key) ?? now;
+        now.vanished = last.vanished + (now.shares < last.shares ? Math.max(0, last.total - now.total) : 0);
+        seen.set(key, now);
+        return { ...one, value: now.vanished };
+      });
+      return { ...metric, values };
+    });
+  }
+}
+
 function keyOf({ metricName = '', labels }: Value): string {
   const names = Object.keys(labels).sort();
   return JSON.stringify([metricName, names, names.map((name) => String(labels[name]))]);

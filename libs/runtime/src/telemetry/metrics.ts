@@ -8,7 +8,7 @@ import {
   type MetricDefinition,
   type MetricDefinitions,
 } from './metric-definition.ts';
-import { joinValues, type MetricValues } from './metric-values.ts';
+import { joinValues, type MetricValues, VanishedCounts } from './metric-values.ts';
 
 /**
  * `promtool check metrics` rejects gauges named `_total`. The gauges without the suffix have the same data by type.
@@ -100,6 +100,7 @@ class PromMetrics implements Metrics {
   readonly #definitions = new Map<string, MetricDefinition>();
   readonly #collectors: (() => void | Promise<void>)[] = [];
   readonly #cheapCollectors: (() => void | Promise<void>)[] = [];
+  readonly #vanished = new VanishedCounts();
   #others: ValuesOf | undefined;
 
   get contentType(): string {
@@ -160,7 +161,9 @@ class PromMetrics implements Metrics {
 
   async #joined(names?: readonly string[]): Promise<readonly MetricValues[]> {
     const [own, others = []] = await Promise.all([this.values(names), this.#others?.(names)]);
-    return others.length === 0 ? own : joinValues([...own, ...others]);
+    if (others.length === 0) return own;
+    const all = [...own, ...others];
+    return joinValues([...all, ...this.#vanished.of(all)]);
   }
 
   #names(): string[] {

@@ -57,3 +57,16 @@ test('so does a report', async () => {
     x_series: [{ labels: {}, value: 3 }],
   });
 });
+
+test('a counter does not fall when one thread removes its share, and ends when all have', async () => {
+  const [main, other] = [threadWith(4), threadWith(1)];
+  main.include(other.values);
+  const late = async (): Promise<string | undefined> => /reason="late"\} (\d+)/u.exec(await main.render())?.[1];
+  expect(await late()).toBe('5');
+  other.instruments(DEFINITIONS).records.remove({ reason: 'late' });
+  expect([await late(), await late()]).toEqual(['5', '5']);
+  other.instruments(DEFINITIONS).records.inc({ reason: 'late' });
+  expect(await late()).toBe('6');
+  for (const thread of [main, other]) thread.instruments(DEFINITIONS).records.remove({ reason: 'late' });
+  expect(await late()).toBeUndefined();
+});

@@ -57,7 +57,18 @@ export class GroupMember implements Membership {
     await this.#running;
     this.#keepOnly(new Set());
     await Promise.all(this.#revoking);
-    await this.#updateMembers((members) => Reflect.deleteProperty(members, this.#id));
+    await this.#deregister();
+  }
+
+  /** The client's heartbeat keeps a member in its group, so a failure is tried again for as long as the log is open. */
+  async #deregister(): Promise<void> {
+    try {
+      await this.#updateMembers((members) => Reflect.deleteProperty(members, this.#id));
+    } catch (error) {
+      if (!this.#options.store.isClosed)
+        setTimeout(() => void this.#deregister().catch(() => undefined), RETRY_MS).unref();
+      throw error;
+    }
   }
 
   async #register(): Promise<void> {

@@ -119,6 +119,10 @@ export class Store {
     return this.journal.contents.rows;
   }
 
+  get isClosed(): boolean {
+    return this.#closing !== undefined;
+  }
+
   /** Opens or creates a directory. The options of the first client in the process apply. */
   static async open(options: StoreOptions): Promise<Store> {
     if (options.access === 'read') return Store.#create({ ...options, path: resolve(options.path) });

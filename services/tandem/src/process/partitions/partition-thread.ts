@@ -12,12 +12,15 @@ const WORKER = new URL('../../../dist/bundle/partition-worker.js', import.meta.u
 
 /** How long a question waits for the thread, before the previous answer takes its place. */
 const PATIENCE_MS = 1000;
+/** A thread is ended after this long, which leaves the process time for the rest of its stop. */
+const STOP_MS = 7000;
 
 export interface ThreadSetup {
   /** It appears in the thread's log lines. The main thread is the first. */
   readonly number: number;
   readonly services: readonly string[];
   readonly instance: string;
+  readonly version: string;
   readonly config: Cloneable<TandemConfig>;
   readonly settingsRead: SettingsRead | undefined;
 }
@@ -58,6 +61,7 @@ export class PartitionThread {
   readonly #created: Promise<void>;
   readonly #metrics = new Map<string, MetricValues>();
   #status: DedupStatus | undefined;
+  #isCreated = false;
   #unansweredLooks = 0;
   #stopped: Promise<readonly string[]> | undefined;
 
@@ -66,7 +70,9 @@ export class PartitionThread {
     this.#bridge.offer(host);
     this.#worker.on('error', (error) => this.#fail(error));
     this.#worker.on('exit', (code) => this.#fail(new Error(`it has exited with code ${code}`)));
-    this.#created = this.#bridge.call('create', setup);
+    this.#created = this.#bridge.call('create', setup).then(() => {
+      this.#isCreated = true;
+    });
   }
 
   /** Resolves once the thread has joined its groups. */
@@ -114,8 +120,8 @@ export class PartitionThread {
 
   async #stop(): Promise<readonly string[]> {
     try {
-      await this.#created;
-      const incomplete = await this.#bridge.call('stop');
+      const stopping = this.#created.then(() => this.#bridge.call('stop'));
+      const incomplete = await withTimeout(stopping, STOP_MS, () => ['its services']);
       await this.#ask(() => this.#readMetrics());
       return incomplete;
     } finally {
@@ -124,10 +130,13 @@ export class PartitionThread {
     }
   }
 
-  /** Ends the process, as an uncaught error in the main thread would. Its partitions then go to other instances. */
+  /**
+   * Ends the process, as an uncaught error in the main thread would. Its partitions then go to other instances. A thread
+   * that could not even be loaded only fails to start.
+   */
   #fail(cause: Error): void {
     const error = new Error(`cannot deduplicate or forward: thread ${this.#number} has failed`, { cause });
     this.#bridge.close(error);
-    if (this.#stopped === undefined) throw Object.assign(error, { stack: cause.stack });
+    if (this.#isCreated && this.#stopped === undefined) throw Object.assign(error, { stack: cause.stack });
   }
 }

@@ -24,7 +24,7 @@ export const THREAD_METRICS = {
 /** A thread is stuck if it has not answered in a minute of the main thread's running. */
 const MAX_UNANSWERED_LOOKS = 60_000 / LOOK_MS;
 
-interface ThreadsOptions extends Pick<ProcessBasics, 'instance' | 'metrics'>, PartitionHost {
+interface ThreadsOptions extends Pick<ProcessBasics, 'instance' | 'metrics' | 'version'>, PartitionHost {
   readonly config: TandemConfig;
   readonly services: readonly string[];
   readonly log: Pick<ConsumerGroups, 'join'>;
@@ -48,6 +48,7 @@ export class PartitionThreads implements Component {
   /** The counters and histograms of the threads that have ended. */
   #retired: readonly MetricValues[] = [];
   #busy: readonly number[] = [];
+  #own = { cpuMs: 0, busyMs: 0, isAlone: true, totalMs: 0 };
   #changing: Promise<void> | undefined;
 
   constructor(options: ThreadsOptions) {
@@ -68,6 +69,8 @@ export class PartitionThreads implements Component {
     signal.addEventListener('abort', () => void this.stop().catch(() => undefined), { once: true });
     const threads = Array.from({ length: (this.#config.process.threads ?? 1) - 1 }, () => this.#create());
     await Promise.all(threads.map((thread) => thread.start()));
+    // A reload may have changed the number since this was built.
+    await this.groups.setPaused(this.#leavesPartitions(threads.length + 1));
     void this.#follow();
   }
 
@@ -83,6 +86,18 @@ export class PartitionThreads implements Component {
     for (const thread of this.#threads) {
       thread.reload(config).catch((error: unknown) => this.#options.logger.error({ error }, 'cannot reload a thread'));
     }
+  }
+
+  /** Returns the main thread's work so far. Beside other threads, the process' CPU time does not show that. */
+  ownCpuMs(): number {
+    const {
+      cpuMs,
+      busyMs: [busyMs = 0],
+    } = this.#usage();
+    const before = this.#own;
+    const workedMs = this.#threads.length === 0 && before.isAlone ? cpuMs - before.cpuMs : busyMs - before.busyMs;
+    this.#own = { cpuMs, busyMs, isAlone: this.#threads.length === 0, totalMs: before.totalMs + workedMs };
+    return this.#own.totalMs;
   }
 
   leads(): boolean {
@@ -107,8 +122,10 @@ export class PartitionThreads implements Component {
   }
 
   #create(): PartitionThread {
-    const { services, instance, isReceiving } = this.#options;
-    const read = { config: toCloneable(this.#config), settingsRead: this.#options.settingsRead() };
+    const { services, instance, version, isReceiving } = this.#options;
+    // Forward chooses its topics by the rules that the process has started with.
+    const config = { ...this.#config, rollup: this.#options.config.rollup };
+    const read = { version, config: toCloneable(config), settingsRead: this.#options.settingsRead() };
     const thread = new PartitionThread(
       { number: this.#threads.length + 2, services, instance, ...read },
       { isReceiving },

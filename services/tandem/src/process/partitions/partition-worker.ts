@@ -26,6 +26,8 @@ bridge.offer<Pick<PartitionWorker, 'create'>>({ create: async (setup) => bridge.
 
 async function create(setup: ThreadSetup): Promise<Omit<PartitionWorker, 'create'>> {
   const { number, services, instance, settingsRead } = setup;
+  if (setup.version !== VERSION)
+    throw new Error(`cannot start a thread: version ${VERSION} has been installed, so restart`);
   const given = fromCloneable(setup.config);
   const logger = createLogger({ ...given.log, isEcho: echoesFullDisk }).child({ thread: number });
   const metrics = createMetrics({ version: VERSION, processMetrics: false });

@@ -29,7 +29,7 @@ export async function createServices(options: ServiceOptions, log: Repartitioned
   const ofRollup = runs('rollup') ? await rollup(options, log, reception) : {};
   // The services start in this order, from the end of the pipeline to its start.
   const { forward = {}, dedup = {}, threads = {} } = partitioned;
-  const parts: Part[] = [ofAlerts, forward, ofRollup, dedup, threads, runs('ingest') ? ingest(options, log) : {}];
+  const parts: Part[] = [ofAlerts, threads, forward, ofRollup, dedup, runs('ingest') ? ingest(options, log) : {}];
   return {
     failOpen: parts.flatMap(({ failOpen = [] }) => failOpen),
     components: [...parts.flatMap(({ components = [] }) => components), ...parts.flatMap(({ last }) => last ?? [])],
@@ -94,10 +94,8 @@ async function partitionServices(
     ...{ ...options, log, isReceiving, logger: logger.child({ component: 'process' }) },
     settingsRead: () => dedup?.service.settingsRead,
   });
-  const cpuMs = (): number => {
-    const { user, system } = process.cpuUsage();
-    return (user + system) / 1000;
-  };
+  const cpuMs = (): number => threads.ownCpuMs();
+  const { component, last } = stopConcurrently(threads);
   const own: PartitionOptions = { ...options, log, groups: threads.groups, isReceiving, cpuMs };
   const forward = services.includes('forward') ? forwardParts(own) : {};
   const dedup = services.includes('dedup') ? await dedupParts(own) : undefined;
@@ -122,7 +120,8 @@ async function partitionServices(
             leads: () => dedup.service.holds(0) || threads.leads(),
           },
     threads: {
-      components: [threads],
+      components: [component],
+      last,
       readiness: { threads: () => threads.readiness() },
       onReloaded: (config) => threads.reload(config),
     },

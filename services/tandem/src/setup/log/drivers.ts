@@ -50,7 +50,7 @@ export async function openDriver(
   if (config.stream.driver === 'embedded') {
     const { openEmbeddedLog } = await import('@tandem/log/embedded');
     const path = join(config.storage.path, 'log');
-    const access = health === undefined ? 'write' : 'convert';
+    const access = health === undefined || isGuest ? 'write' : 'convert';
     if (health !== undefined) requireWritable(path);
     const onDiskFull = (isFull: boolean): void => health?.reportDisk(resolve(config.storage.path), isFull);
     const common = { path, access, logger, needs, maxBytes: config.storage.max_size } as const;
