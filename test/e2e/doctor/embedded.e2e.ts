@@ -248,6 +248,8 @@ test('reports senders that lack a label or whose clock is ahead', async () => {
     });
   await send('a', -310_000);
   process.kill(tandem.process.pid, 'SIGUSR2');
+  // A busy process could otherwise take the next samples before the signal.
+  await fetch(`${tandem.url}/-/healthy`);
   const timer = setInterval(() => void Promise.allSettled([send('a', 0), send('b', 20_000), send('', 0)]), 300);
   try {
     await untilDiagnosed(async () => {

@@ -210,8 +210,8 @@ it('keeps two instances together', async () => {
   await scene.start();
   await scene.start();
   const { owners } = scene.storage.group('forward.vm');
-  expect(owners.get('rollups/0')).not.toBe(owners.get('deduped/0'));
-  await expectTogether(scene.write(180, LARGE, { topic: 'rollups', partition: 0, name: 'rollup' }));
+  expect(owners.get('rollups/2')).not.toBe(owners.get('deduped/0'));
+  await expectTogether(scene.write(180, LARGE, { topic: 'rollups', partition: 2, name: 'rollup' }));
 });
 
 it('holds a partition that begins hours later, even if watermarks precede the oldest samples', async () => {

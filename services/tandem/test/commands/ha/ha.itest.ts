@@ -128,8 +128,8 @@ describe('tandem ha on the data directory of tandem up', () => {
 
   test('the routes answer as the commands do', async () => {
     const api = `${tandem.url}/api/v1/console`;
-    const history = await fetch(`${api}/views/ha-history?cluster=team1&limit=2`);
-    expect(await history.json()).toMatchObject({ result: await json('history', 'team1', '--limit=2') });
+    const history = await fetch(`${api}/views/ha-history?cluster=team1&limit=50`);
+    expect(await history.json()).toMatchObject({ result: await json('history', 'team1', '--limit=50') });
     const headers = { 'content-type': 'application/json' };
     const release = await fetch(`${api}/actions/ha-release`, { method: 'POST', headers, body: '{"cluster":"team2"}' });
     expect(await release.json()).toMatchObject({
