@@ -17,8 +17,8 @@ const ENCODINGS = {
   compact: { headers: { 'content-encoding': COMPACT_CONTENT_ENCODING }, encode: toCompact },
 };
 
-/** Stores answer a body that they cannot decompress with one of these. */
-const UNREADABLE: ReadonlySet<number | undefined> = new Set([400, 415, 422, 500]);
+/** Stores answer a body that they cannot decompress with one of these, and a proxy's firewall with 403. */
+const UNREADABLE: ReadonlySet<number | undefined> = new Set([400, 403, 415, 422, 500]);
 /** The target may have been upgraded after this long. */
 export const FALLBACK_MS = 600_000;
 

@@ -51,15 +51,18 @@ describe.each(['zstd', 'compact'] as const)('a client with the compression %s', 
     expect(target.received[0]?.body.length).toBeLessThan(BODY.length / 2);
   });
 
-  it.each([400, 415, 500])('delivers to a target that answers it with %i, and tries again later', async (status) => {
-    target.reply = (request) => (isSnappy(request) ? { status: 204 } : { status, body: 'what?' });
-    expect([await send(), await send()]).toEqual(Array(2).fill({ outcome: 'delivered', status: 204 }));
-    expect([sent(), fallbacks]).toEqual([['small', 'snappy', 'snappy'], [`the target answered ${status}: what?`]]);
-    target.reply = { status: 204 };
-    nowMs += FALLBACK_MS;
-    await send();
-    expect(sent()).toEqual(['small']);
-  });
+  it.each([400, 403, 415, 500])(
+    'delivers to a target that answers it with %i, and tries again later',
+    async (status) => {
+      target.reply = (request) => (isSnappy(request) ? { status: 204 } : { status, body: 'what?' });
+      expect([await send(), await send()]).toEqual(Array(2).fill({ outcome: 'delivered', status: 204 }));
+      expect([sent(), fallbacks]).toEqual([['small', 'snappy', 'snappy'], [`the target answered ${status}: what?`]]);
+      target.reply = { status: 204 };
+      nowMs += FALLBACK_MS;
+      await send();
+      expect(sent()).toEqual(['small']);
+    },
+  );
 
   it('does not repeat samples that the target has refused, nor fall back for them', async () => {
     target.reply = (request) => (hasSamples(request) ? { status: 400, body: 'out of order' } : { status: 204 });
@@ -67,7 +70,7 @@ describe.each(['zstd', 'compact'] as const)('a client with the compression %s', 
     expect([sent(), fallbacks]).toEqual([['small', 'small'], []]);
   });
 
-  it.each([401, 415, 429, 500, 503])(
+  it.each([401, 403, 415, 429, 500, 503])(
     'does not fall back while the target answers everything with %i',
     async (status) => {
       target.reply = { status };

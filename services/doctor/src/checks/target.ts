@@ -23,7 +23,11 @@ export async function checkTarget(
   const findings: Finding[] = [];
   const onFallback = (answer: string): void => {
     const problem = `The target does not read ${config.compression}, so it gets snappy: ${answer}`;
-    findings.push({ health: 'warning', problem, remedy: 'Remove the target’s compression, or upgrade the store.' });
+    findings.push({
+      health: 'warning',
+      problem,
+      remedy: 'Remove the target’s compression, upgrade the store, or let its proxy pass Content-Encoding.',
+    });
   };
   const client = { userAgent: `tandem/${version}`, onFallback };
   const outcome = await within(timeoutMs + CLOSE_MS, () => probe(config, tenant, client, timeoutMs)).catch(
