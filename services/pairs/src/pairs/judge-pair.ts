@@ -59,7 +59,9 @@ export function judgePair(state: ClusterState, circumstances: Circumstances): Pa
 /** Dedup says whether a cluster is silent. If it has long said nothing at all, the fault is Tandem's. */
 function absenceOf(state: ClusterState, { recordedEveryMs, relabeled, nowMs }: Circumstances): Problem | undefined {
   if (state.unheardMs !== null) return silence('silent', relabeled);
-  const dueMs = aliveAtMs(state.receivedAtMs, state.replicas) + 2 * silentAfterMs(state.replicas, recordedEveryMs);
+  // Dedup may have heard more since it stored the cluster, with pauses as long as that between its records.
+  const lives = [...state.replicas, { expectedStepMs: recordedEveryMs }];
+  const dueMs = aliveAtMs(state.receivedAtMs, state.replicas) + 2 * silentAfterMs(lives, recordedEveryMs);
   return nowMs > dueMs ? { kind: 'unwatched' } : undefined;
 }
 

@@ -13,7 +13,7 @@ import { oneLine } from '@tandem/runtime/http-client';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { createLogger } from '@tandem/runtime/telemetry';
 
-import { Backfill, type BackfillResult } from '../../backfill/backfill.ts';
+import type { Backfill, BackfillResult } from '../../backfill/backfill.ts';
 import { type Selection, selectionsOf } from '../../backfill/selections.ts';
 import type { SeriesLayout } from '../../index.ts';
 import { longWindowsIn } from '../../past/beginnings.ts';

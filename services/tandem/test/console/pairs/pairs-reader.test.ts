@@ -87,6 +87,9 @@ describe('the reader of pairs', () => {
     expect([verdicts(silent), silent.pairs[0]?.replicas[1]?.role]).toEqual([['silent'], 'gone']);
     expect(verdicts(await read([pair()], NOW + 30_000))).toEqual([]);
     expect(verdicts(await read([pair()], NOW + 200_000))).toEqual(['unwatched']);
+    // Dedup may have heard further scrapes since, and then calls the cluster silent only after about 75 s.
+    const young = ['a', 'b'].map((name) => replica(name, NOW, []));
+    expect(verdicts(await read([pair({ replicas: young })], NOW + 70_000))).toEqual([]);
     const slow = ['a', 'b'].map((name) => replica(name, NOW, [60_000, 60_000, 60_000, 60_000]));
     expect(verdicts(await read([pair({ replicas: slow })], NOW + 200_000))).toEqual([]);
   });
