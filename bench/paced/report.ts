@@ -84,7 +84,7 @@ export function renderPaced({ runs, times, idleBrokerCores }: PacedResult): read
 vmagent${version === undefined ? '' : ` ${version}`} responds from memory, and delivers both. They run side by side.`,
     pacedTable(runs),
     `- **Real** series come from exporters, every 15 or 30 s, with metadata and churn. They are ${measured(times.real)}.
-- **Steady** ones are generated, come every 15 s and never change. They are ${measured(times.steady)}.
+- **Steady** ones are generated, come every 15 s and are still new. They are ${measured(times.steady)}.
 - The **floor** is a Node process that only appends each body, syncs, and posts half of them on.
 - **CPU %** is of one core, for Tandem + its broker. **Ratio** is vmagent's CPU divided by that sum.${idle}
 - **MiB** is the peak of Tandem / vmagent.

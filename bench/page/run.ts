@@ -67,11 +67,11 @@ async function measurePaced({ series, against, warmUpSeconds, seconds, report }:
       series: smaller,
       subjects: ['tandem-kafka', ...embedded],
       against,
-      variants: ['floor', 'sends-zstd', 'sends-compact'],
+      variants: ['floor', 'compact', 'sends-zstd', 'sends-compact'],
     },
     { against, variants: ['floor'] },
-    { subjects: ['tandem-kafka', 'vmagent-zstd'], variants: ['compact'] },
-    { loads: ['steady'], against, variants: ['compact'] },
+    { loads: ['steady'] },
+    { loads: ['steady'], subjects: ['tandem-kafka', 'vmagent-zstd'] },
   ];
   const usual: PacedOptions = {
     ...{ series: largest, subjects: embedded, loads: ['real'], routes: ['1.0'], encodings: ['snappy'] },
@@ -81,7 +81,8 @@ async function measurePaced({ series, against, warmUpSeconds, seconds, report }:
   for (const stage of stages.filter((one) => one.series?.length !== 0))
     results.push(await benchPaced({ ...usual, ...stage }));
   const [first] = results;
-  if (first === undefined || results.some(({ runs }) => runs.length === 0))
+  // A later stage that was too much for the machine has been reported, and only costs its rows.
+  if (first === undefined || first.runs.length === 0)
     throw new Error('cannot write the page: this machine did not keep up');
   return { ...first, runs: results.flatMap(({ runs }) => runs) };
 }

@@ -15,8 +15,8 @@ export function introduction(environment: Environment, version: string): readonl
     `\`npm run bench -- all\` wrote this page in one run on ${measuredAt.slice(0, 10)}, with Tandem ${version} on
 ${machineText(environment)}, ${(memoryBytes / 2 ** 30).toFixed(0)} GiB.
 [The method and the other benchmarks](../../bench/README.md) have their own page.`,
-    `Compare programs only within a table, because absolute figures on a shared machine vary by tens of percent. A range
-follows the median of several rounds.`,
+    `Compare only within a table, because absolute figures vary by tens of percent. A range follows the median of several
+rounds.`,
   ];
 }
 
