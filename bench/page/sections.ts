@@ -42,8 +42,8 @@ export function pacedSections(result: PacedResult): readonly string[] {
 export function threadsSection({ runs, environment }: PathResult): readonly string[] {
   return [
     '## Threads',
-    `The real load is sent as fast as it is accepted. Its senders share the cores, so the pace is computed from the CPU
-seconds per million samples: the busiest thread and the cores bound it.`,
+    `The real load comes at full speed. Its senders share the cores, so the pace is computed from the CPU seconds per
+million samples.`,
     threadsTable(runs, environment.cores),
   ];
 }
