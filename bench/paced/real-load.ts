@@ -13,7 +13,7 @@ const DEADLINE_MS = 5000;
 const METADATA_MS = 60_000;
 /** Every pod lives this long, so 2 % of them are replaced in ten minutes. */
 export const POD_LIFE_MS = 50 * 600_000;
-/** One connection of a replica carries no more, so a larger load has more pairs. */
+/** Each replica sends over one connection, which limits its series. The benchmark adds pairs for a larger load. */
 const MAX_SERIES_PER_PAIR = 125_000;
 /** The second replicas start later, so that the first ones are elected. */
 const STANDBY_FROM_MS = DEADLINE_MS + 1000;
@@ -31,7 +31,7 @@ interface Target {
 interface ScrapeLoop extends Target {
   readonly queue: Queue;
   pod?: number;
-  /** Prometheus stamps a pod's markers with the first scrape that it misses, and sends them an interval later. */
+  /** The pod that has just gone. Prometheus sends its stale markers an interval later, dated at the missed scrape. */
   ended?: { readonly pod: number; readonly atMs: number } | undefined;
 }
 

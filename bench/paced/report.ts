@@ -74,7 +74,7 @@ export function pacedTable(runs: readonly PacedRun[]): string {
   return table(['series', 'CPU %', 'vmagent', 'ratio', 'MiB', 'log B', 'Kafka MB/s', 'delay ms'], rows);
 }
 
-/** The same text goes into the report and into the benchmarks page. */
+/** Returns the text that `bench -- paced` prints, and that `bench -- all` writes into the benchmarks page. */
 export function renderPaced({ runs, times, idleBrokerCores }: PacedResult): readonly string[] {
   const version = runs.find(({ subject }) => subject.startsWith('vmagent'))?.version;
   const measured = ({ seconds, warmUpSeconds }: Times): string => `measured for ${seconds} s after ${warmUpSeconds} s`;

@@ -15,7 +15,7 @@ import { reportOf, type Result } from '../reports.ts';
 import { benchStart } from '../start/benchmark.ts';
 import { alertsSection, introduction, pacedSections, pathSection, startSection, threadsSection } from './sections.ts';
 
-/** The parts that pin this process come last, because all later children inherit its core. */
+/** `path` and `alerts` pin this process to one core. They come last, because programs started later inherit that. */
 export const PAGE_PARTS = ['paced', 'start', 'threads', 'path', 'alerts'] as const;
 
 type Part = (typeof PAGE_PARTS)[number];
@@ -81,7 +81,7 @@ async function measurePaced({ series, against, warmUpSeconds, seconds, report }:
   for (const stage of stages.filter((one) => one.series?.length !== 0))
     results.push(await benchPaced({ ...usual, ...stage }));
   const [first] = results;
-  // A later stage that was too much for the machine has been reported, and only costs its rows.
+  // If a later stage overloads the machine, `benchPaced` prints that, and the page leaves out the stage's rows.
   if (first === undefined || first.runs.length === 0)
     throw new Error('cannot write the page: this machine did not keep up');
   return { ...first, runs: results.flatMap(({ runs }) => runs) };

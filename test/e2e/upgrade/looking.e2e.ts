@@ -10,7 +10,7 @@ import { unpack } from './fixtures.ts';
 
 const WHEN = '2024-01-01T12:00:20Z';
 
-/** Returns the commands with a role, each with the arguments of its first example. */
+/** Maps each command that has the wanted role to the arguments of the first example in its help. */
 function commandsThat(wanted: 'read' | 'steer'): Readonly<Record<string, string>> {
   const entries = OPERATIONS.filter(({ role }) => role === wanted).map(({ group, name, examples: [example] }) => {
     const command = group === undefined ? name : `${group.name} ${name}`;

@@ -4,7 +4,7 @@ import { isOperand, type Parameter } from '../operation/parameters.ts';
 import { printReport, reportOf } from '../terminal/output.ts';
 
 export interface Hosting<OwnHost> {
-  /** Whether a flag of the configuration takes no value. */
+  /** Returns true for an on/off flag of the configuration, so that the parser does not take the next word as its value. */
   readonly isSwitch: (flag: string) => boolean;
   readonly hostOf: (argv: readonly string[]) => OwnHost;
 }

@@ -11,8 +11,8 @@ export interface MetricDefinition<Label extends string = string> {
   readonly buckets?: readonly number[];
   readonly isInternal?: true;
   /**
-   * How a gauge combines the values that several threads have for one series. By default they are summed if it has no
-   * labels. Otherwise the labels are taken to name what one thread holds at a time, and the largest value counts.
+   * Says what `/metrics` shows when several threads set the same series of a gauge. By default it shows the sum if the
+   * gauge has no labels. With labels it shows the largest value, because one thread at a time holds a partition.
    */
   readonly overThreads?: 'sum' | 'min' | undefined;
 }

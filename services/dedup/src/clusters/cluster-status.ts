@@ -52,7 +52,7 @@ interface ReplicaStatus extends ReplicaScore, Partial<SenderReport> {
 export interface ShardStatus extends ShardName {
   /** The partition of `samples`. */
   readonly partition: number;
-  /** The epoch of the latest election that has reached the shard, or 0. */
+  /** The epoch of the latest election that dedup has applied to this shard, or 0 before the first. */
   readonly epoch: number;
   /** The elected replica. Without one, records wait for an election. */
   readonly elected?: string;

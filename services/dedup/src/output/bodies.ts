@@ -24,7 +24,7 @@ import type { WorkSettings } from '../settings/settings.ts';
 export interface Body {
   readonly headers: Pick<SamplesHeaders, 'protocol' | 'samples' | 'targets'>;
   readonly value: Uint8Array | null;
-  /** The label to leave out of its series, or `null` for none. */
+  /** The label that dedup removes from every series in the body, or `null` if it removes none. */
   readonly replicaLabel: string | null;
 }
 

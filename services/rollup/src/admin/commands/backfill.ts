@@ -30,7 +30,7 @@ const UNFILLED =
 
 type BackfillArguments = Arguments<typeof BACKFILL>;
 
-/** Runs `tandem backfill`. It fails if it was interrupted, or if the store had nothing for some of the time. */
+/** Runs `tandem backfill`. The command fails if it is interrupted, or if the store lacks samples for part of the range. */
 export async function runBackfill(args: BackfillArguments, host: RollupHost): Promise<Answer> {
   const { url, dropLabels, fromMs = 0 } = args;
   check(args);
