@@ -100,7 +100,9 @@ export {
 } from './spread/shards.ts';
 export { encodeWatermark, isWatermark, watermarkOf, withPastWatermark } from './headers/watermark.ts';
 export {
+  AGGREGATES_KIND,
   CARRIED_KIND,
+  isAggregates,
   COMMAND_KIND,
   FEDERATED_KIND,
   isBody,
@@ -113,3 +115,4 @@ export {
   SUBQUERY_KIND,
 } from './headers/kinds.ts';
 export { MAX_BODY_BYTES, MAX_RECORD_BYTES } from './sizes.ts';
+export type { AggregatePeriod } from './headers/aggregate-periods.ts';

@@ -21,6 +21,11 @@ export const FORWARD_METRICS = {
     help: 'Samples that will never reach the target, by reason. Loss to retention is counted apart, by tandem_forward_lost_to_retention_samples_total.',
     labels: ['target', 'reason'],
   }),
+  aggregated: counter({
+    name: 'tandem_forward_aggregated_samples_total',
+    help: 'Samples that were not sent, because the target gets aggregates in their place.',
+    labels: ['target'],
+  }),
   unconfirmed: counter({
     name: 'tandem_forward_unconfirmed_samples_total',
     help: 'Samples of refused requests of which the target kept an unknown part. This is an upper bound on loss beyond tandem_forward_dropped_samples_total.',

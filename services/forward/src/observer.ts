@@ -97,7 +97,9 @@ export class PartitionObserver {
 
   /** Counts what was left out of a record. Call it once, when the record is settled. */
   dropped(counts: Prepared['dropped']): void {
-    for (const [reason, count] of Object.entries(counts)) {
+    const { aggregated = 0, ...lost } = counts;
+    if (aggregated > 0) this.#options.metrics.aggregated.inc({ target: this.#options.target }, aggregated);
+    for (const [reason, count] of Object.entries(lost)) {
       const counter = OMISSION_REASONS.some((each) => each === reason)
         ? this.#options.metrics.omitted
         : this.#options.metrics.dropped;

@@ -5,6 +5,8 @@ import { Readable } from 'node:stream';
 import type { Claim, ConsumerGroups, LogRecord, Membership, OutgoingRecord, RecordReader } from '@tandem/log';
 import { neverBack } from '@tandem/runtime/time';
 
+import { AggregatedTimes } from './aggregates/aggregated-times.ts';
+import { withOwnAggregates } from './aggregates/own-aggregates.ts';
 import type { Target } from './config/target.ts';
 import { isSent, mergedTenants } from './config/tenants.ts';
 import { type PartitionLag, LagWatch, type Retention } from './lag-watch.ts';
@@ -35,6 +37,8 @@ export interface ForwardSettings {
   readonly topics: {
     /** The topics to forward: `deduped`, plus `rollups` if rules are configured. */
     readonly sources: readonly string[];
+    /** `rollups`, if it is among them. */
+    readonly rollups?: string | undefined;
     readonly rejects: string;
   };
   /** Interval between commits while there is nothing to send. */
@@ -65,6 +69,19 @@ const SHUTDOWN_GRACE_MS = 4000;
 /** Forward remembers at most this many tenants when it checks whether a target merges them. */
 const MAX_NOTED_TENANTS = 32;
 
+function logOfTarget({ log, settings, target }: TargetForwarderOptions): ForwardLog {
+  return {
+    read: withOwnAggregates(log, settings.topics.rollups, target.name),
+    join: (options) => log.join(options),
+    bounds: (...at) => log.bounds(...at),
+    offsetAt: (...at) => log.offsetAt(...at),
+    partitions: (...at) => log.partitions(...at),
+    layoutStarts: (...at) => log.layoutStarts(...at),
+    committed: (...at) => log.committed(...at),
+    committedProgress: (...at) => log.committedProgress(...at),
+  };
+}
+
 /** Forwards to one target. Each target has its own consumer group, so a slow one does not delay the others. */
 export class TargetForwarder {
   /** Its `now` is for durations, and `#wallNow` for comparisons with append times. */
@@ -81,12 +98,16 @@ export class TargetForwarder {
   readonly #tenants = new Set<string>();
   readonly #outage: TargetOutage;
   readonly #loss: RetentionLoss;
+  readonly #aggregated: AggregatedTimes | undefined;
   #membership: Membership | undefined;
 
   constructor(options: TargetForwarderOptions) {
     const now = neverBack(options.now);
     this.#limits = new TargetLimits(options.target, options.logger, now);
-    this.#options = { ...options, now };
+    const { rollups: topic } = options.settings.topics;
+    this.#options = { ...options, now, log: topic === undefined ? options.log : logOfTarget(options) };
+    this.#aggregated =
+      topic === undefined ? undefined : new AggregatedTimes({ ...options, topic, signal: this.#stopping.signal });
     this.#wallNow = options.now;
     this.#ageClock = new AgeClock(options.now);
     this.#outage = new TargetOutage(options.target.name, options.logger, options.metrics);
@@ -186,6 +207,7 @@ export class TargetForwarder {
   }
 
   async #track(claim: Claim, selection: Selection, reader: Reader): Promise<void> {
+    if (this.#aggregated !== undefined) await this.#aggregated.load();
     if (this.#stopping.signal.aborted) return;
     const running = this.#run(claim, selection, reader);
     this.#running.add(running);
@@ -236,6 +258,7 @@ export class TargetForwarder {
       target,
       families: this.#families,
       maxDecodedBytes: settings.maxDecodedBytes,
+      aggregated: lane.claim.topic === settings.topics.rollups ? undefined : this.#aggregated,
       now: this.#ageClock.now,
     };
     await new PartitionForwarder({

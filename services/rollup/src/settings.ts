@@ -31,6 +31,8 @@ export interface RollupSettings {
   readonly tickMs: number;
   /** Limits on evaluations that are waiting for partials. */
   readonly pending: PendingLimits;
+  /** How long the log keeps samples. */
+  readonly retentionMs?: number;
   /** The maximum decompressed body size. */
   readonly maxDecodedBytes: number;
 }

@@ -183,11 +183,11 @@ export class Pipeline {
     await until(isRecorded, { what: `the evaluations up to ${watermarkMs}`, intervalMs: 2 });
   }
 
-  recorded(): RecordedValues {
+  recorded(isWanted = isBody): RecordedValues {
     const values = new Map<string, (number | 'stale')[]>();
     for (let partition = 0; partition < PARTITIONS; partition++) {
       for (const { value, headers } of this.storage.partition(TOPICS.rollups, partition).records) {
-        if (value === null || !isBody(headers)) continue;
+        if (value === null || !isWanted(headers)) continue;
         const inflated = decompress(value, 1 << 24);
         const body = inflated.ok ? decode('v1', inflated.data) : inflated;
         if (!body.ok) throw new Error(body.problem.message);

@@ -26,9 +26,7 @@ export interface LogKeys {
 }
 
 /** The keys that say who reads the topics. */
-export interface ConsumerKeys extends PairsConfig, Pick<RollupConfig, 'rollup'> {
-  readonly forward: { readonly targets: readonly { readonly name: string }[] };
-}
+export interface ConsumerKeys extends PairsConfig, Pick<RollupConfig, 'rollup' | 'forward'> {}
 
 /** The keys of `tandem.yaml` that a change of the topics depends on. */
 export type TopicsConfig = LogKeys & Omit<ConsumerKeys, 'stream'>;

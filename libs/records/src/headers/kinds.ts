@@ -39,6 +39,13 @@ export function isSubquerySteps(headers: RecordHeaders): boolean {
   return headers[HEADER.kind] === SUBQUERY_KIND;
 }
 
+/** Marks a body in `rollups` with the aggregates of the target that its header names. Nobody else reads it. */
+export const AGGREGATES_KIND = 'aggregates';
+
+export function isAggregates(headers: RecordHeaders): boolean {
+  return headers[HEADER.kind] === AGGREGATES_KIND;
+}
+
 /** Marks samples in `deduped` that another record already emitted. They provide history and are not forwarded. */
 export const CARRIED_KIND = 'carried';
 

@@ -1,5 +1,6 @@
 // Every header of every topic. The codecs and docs/reference/topics.md come from here.
 // Released versions refuse an Avro value with a field that they lack and ignore a header, so new facts go here.
+import { AGGREGATE_PERIODS } from './aggregate-periods.ts';
 import { MERGE_REASONS } from './merge-reasons.ts';
 import {
   BOUND,
@@ -200,6 +201,9 @@ export const HEADER_GROUPS = {
     withheld: header('withheld', FLAG, '5a7df2f6', ['rollup']).means(
       'The body has results that senders send too, so it is not forwarded.',
     ),
+    target: header('target', TEXT, 'next', ['forward', 'commands']).means(
+      'The only target that gets a body of the kind `aggregates`.',
+    ),
   }),
   progress: group('Progress in `rollups`', ['rollup'], {
     alerts: header('alerts', TEXT, '5a7df2f6', ['rollup']).means('The time of each group’s last snapshots, in JSON.'),
@@ -211,6 +215,9 @@ export const HEADER_GROUPS = {
     ),
     begun: header('begun', TEXT, 'next', ['rollup']).means(
       'The first tick of rules and long windows, as `time:keys,…`. The time 0 stands for always.',
+    ),
+    aggregated: header('aggregated', AGGREGATE_PERIODS, 'next', ['rollup', 'forward']).means(
+      'The series and times for which each target gets aggregates in place of samples.',
     ),
     wentBack: header('went-back', TEXT, 'next', ['rollup']).means(
       '`offset:time`. The records before that offset do not count for any later time.',

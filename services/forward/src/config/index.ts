@@ -2,6 +2,7 @@ import { type ConfigOf, duration, ignored, secretUrl, section, unlisted } from '
 import { z } from 'zod';
 
 import { httpKeys, httpRules } from '@tandem/runtime/http-config';
+import { aggregateKeys } from './aggregate.ts';
 import { queueSection } from './queue.ts';
 import { relabelConfigs } from '@tandem/remote-write/relabel-config';
 import { checkTenantKeys, tenantKeys } from './tenants.ts';
@@ -25,6 +26,7 @@ const target = z
       .default('snappy')
       .describe('zstd saves traffic to VictoriaMetrics, and compact to another Tandem. Both fall back to snappy.'),
     ...tenantKeys,
+    ...aggregateKeys,
     write_relabel_configs: relabelConfigs,
     queue_config: queueSection,
     metadata_config: section({

@@ -20,6 +20,8 @@ export interface Target {
   readonly relabelingOf: (tenant: string) => Relabeling | undefined;
   /** Changes with the relabeling rules. */
   readonly relabelingDigest: string;
+  /** Whether it has `aggregate` entries. What they take is read from the log. */
+  readonly hasAggregates?: boolean;
   readonly queue: QueueSettings;
   readonly metadata: { readonly send: boolean; readonly sendIntervalMs: number; readonly maxSamplesPerSend: number };
   readonly sendExemplars: boolean;
@@ -51,6 +53,7 @@ export function targetSettings(config: TargetConfig): Target {
       .update(JSON.stringify(label === undefined ? rules : [rules, label, config.tenant_ids]))
       .digest('hex')
       .slice(0, 16),
+    hasAggregates: config.aggregate.length > 0,
     queue: queueSettings(config.queue_config),
     metadata: { send, sendIntervalMs, maxSamplesPerSend },
     sendExemplars: config.send_exemplars,

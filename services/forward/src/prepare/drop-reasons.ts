@@ -12,4 +12,4 @@ export const OMISSION_REASONS = ['start-timestamp-on-1.0', 'exemplars-disabled',
 
 export type DropReason = (typeof SAMPLE_DROP_REASONS)[number] | (typeof OMISSION_REASONS)[number];
 
-export type DropCounts = Partial<Record<DropReason, number>>;
+export type DropCounts = Partial<Record<DropReason | 'aggregated', number>>;

@@ -17,6 +17,8 @@ import {
   toV2,
 } from '@tandem/remote-write';
 
+import type { AggregatedTimes } from '../aggregates/aggregated-times.ts';
+import { withoutAggregated } from '../aggregates/without-aggregated.ts';
 import type { Target } from '../config/target.ts';
 import { isSent } from '../config/tenants.ts';
 import { ageCutoffMs, withoutOldSamples } from './age-limit.ts';
@@ -59,6 +61,8 @@ export interface PreparerOptions {
   /** Shared by all partitions of the target. */
   readonly families: FamilyCache;
   readonly maxDecodedBytes: number;
+  /** It is set for the topic whose series can be aggregated. */
+  readonly aggregated?: Pick<AggregatedTimes, 'at'> | undefined;
   /** Called with the tenant of each record whose samples are sent. */
   readonly onTenant?: (tenant: string) => void;
   /** Wall clock, Unix ms. */
@@ -78,6 +82,8 @@ interface Draft {
   readonly relabeling: Relabeling | undefined;
   /** Samples before this time are left out. It is set only if the record has some. */
   readonly cutoffMs: number | undefined;
+  /** The time of its newest sample, if aggregates stand for some of its series. */
+  readonly aggregatedMs: number | undefined;
   readonly timestampMs: number;
   readonly protocol: Protocol;
   /** Uncompressed request. */
@@ -114,16 +120,29 @@ export class Preparer {
     if (!sendable.ok) return unreadable(sendable, samples);
     const block = sendable.value;
     const protocol = decoded.headers.protocol === '1.0' ? 'v1' : 'v2';
-    const relabeling = HEADER.relabeled in record.headers ? undefined : this.#options.target.relabelingOf(tenant);
+    const isRaw = !(HEADER.relabeled in record.headers);
+    const relabeling = isRaw ? this.#options.target.relabelingOf(tenant) : undefined;
+    const aggregatedMs =
+      isRaw && span && this.#options.aggregated?.at(span.maxTimestampMs) ? span.maxTimestampMs : undefined;
     const pending = this.#pendingOf(tenant);
     const cutoffMs = ageCutoffMs(
       span,
       this.#options.target.queue.sampleAgeLimitMs,
       this.#options.now(span?.maxTimestampMs),
     );
-    if (relabeling === undefined && cutoffMs === undefined && this.#passesUnread(pending, protocol, to, samples))
+    if ((relabeling ?? cutoffMs ?? aggregatedMs) === undefined && this.#passesUnread(pending, protocol, to, samples))
       return { ok: true, bodies: [{ body: block, protocol, samples }], dropped: {} };
-    const draft = { tenant, pending, relabeling, cutoffMs, timestampMs, protocol, block, samples } as const;
+    const draft = {
+      tenant,
+      pending,
+      relabeling,
+      cutoffMs,
+      aggregatedMs,
+      timestampMs,
+      protocol,
+      block,
+      samples,
+    } as const;
     const inflated = inflate(block, this.#options.maxDecodedBytes, (data) =>
       this.#convert({ data, families: [], dropped: {}, ...draft }, to),
     );
@@ -159,6 +178,7 @@ export class Preparer {
   #convert(draft: Draft, to: Protocol): Prepared | Failure {
     draft.pending.exemplars.advance(draft.timestampMs);
     const failure =
+      leaveOutAggregated(draft, this.#options.aggregated) ??
       relabel(draft) ??
       limitAge(draft) ??
       this.#strip(draft, to) ??
@@ -238,6 +258,18 @@ export class Preparer {
       });
     return bodies;
   }
+}
+
+function leaveOutAggregated(draft: Draft, times: PreparerOptions['aggregated']): Failure | undefined {
+  if (draft.aggregatedMs === undefined || times === undefined) return undefined;
+  const reduced = withoutAggregated(draft.protocol, draft.data, times, draft.aggregatedMs);
+  if (reduced?.ok !== true) return reduced;
+  if (reduced.body === undefined) return undefined;
+  draft.data = reduced.body;
+  draft.block = undefined;
+  draft.samples += reduced.markers - reduced.removedSamples;
+  draft.dropped.aggregated = reduced.removedSamples;
+  return undefined;
 }
 
 function relabel(draft: Draft): Failure | undefined {

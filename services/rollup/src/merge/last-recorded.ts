@@ -1,7 +1,7 @@
 import { readToBarrier } from '@tandem/log';
 import { fromMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
-import { HEADER, isFederated, isSubquerySteps } from '@tandem/records';
+import { HEADER, isAggregates, isFederated, isSubquerySteps } from '@tandem/records';
 import type { SampleReader } from '@tandem/remote-write';
 
 import { labelValue, seriesKey } from '../engine/grouping.ts';
@@ -39,7 +39,7 @@ export class RecordedOutput {
     const from = await log.offsetAt(topic, partition, fromMs - CLOCK_SKEW_MS);
     await readToBarrier(log, { topic, partition, signal }, from, (record) => {
       const { key, headers } = record;
-      if (key === null || !(isFederated(headers) || isSubquerySteps(headers))) return;
+      if (key === null || !(isFederated(headers) || isSubquerySteps(headers) || isAggregates(headers))) return;
       const group = decoder.decode(key);
       // Each record belongs to one tick, so most can be skipped without decompressing them.
       const timeMs = Number(headers[HEADER.maxTimestampMs]);

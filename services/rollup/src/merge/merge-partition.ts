@@ -21,10 +21,12 @@ import { LongWindows } from '../long-windows/long-windows.ts';
 import { HISTORY_PARTITION, historyWriterOf } from '../long-windows/part-index.ts';
 import { Past, type PastOptions } from '../past/past.ts';
 import { addedGroupsHeaders, readAddedGroups } from '../records/added-groups.ts';
+import { readLast } from '../records/last-records.ts';
 import { decodePartials } from '../records/partials.ts';
 import { encodeProgress, encodeRecorded, readProgress, type Recorded } from '../records/rollups.ts';
 import { readWentBack, WentAheadError, type WentBack, wentBackHeaders } from '../records/went-back.ts';
 import { MergeResults } from '../status/rule-status.ts';
+import { AggregatePeriods } from './aggregate-periods.ts';
 import type { GroupState } from './group-state.ts';
 import { groupStatesOf } from './group-states.ts';
 import { takeOver } from './handover.ts';
@@ -52,6 +54,7 @@ export class MergePartition {
   #groups = new Map<string, GroupState>();
   #history: PrimaryHistory | undefined;
   #past: Past | undefined;
+  #periods = new AggregatePeriods(undefined);
   readonly #alerts: StoredAlerts;
   readonly #tenants: KnownTenants;
   #committed: number;
@@ -113,6 +116,7 @@ export class MergePartition {
     await this.#alerts.restore(rules.external);
     this.#replaceGroups(await this.#restoreGroups(signal));
     this.#resolveAlertsOfGone();
+    this.#notePeriods();
     for (const group of previous) {
       const { recorded: { atMs } = levelAt(-Infinity), planned } = group;
       if (!this.#has(group)) this.#endSeries(group, lastEvaluation(planned.group, atMs) + planned.group.intervalMs);
@@ -158,7 +162,8 @@ export class MergePartition {
       this.#encode(group, withheld, FEDERATED_KIND, true);
       this.#options.observer.withheld(group.planned, withheld.elements);
     }
-    if (!group.isFederatedOnly) this.#history?.current?.of(recorded.tenant).add(recorded.timeMs, [], recorded.ended);
+    if (!group.isFederatedOnly && group.planned.aggregates === undefined)
+      this.#history?.current?.of(recorded.tenant).add(recorded.timeMs, [], recorded.ended);
   }
 
   #encode(group: GroupState, output: Recorded, kind: string | undefined, isWithheld = false): void {
@@ -166,7 +171,9 @@ export class MergePartition {
     if (recorded.elements.length + recorded.ended.length === 0) return;
     const { claim, settings } = this.#options;
     const address = { group: group.planned.id, topic: settings.topics.rollups, partition: claim.partition, kind };
-    this.#outputs.push(...encodeRecorded(recorded, { ...address, isWithheld }));
+    this.#outputs.push(
+      ...encodeRecorded(recorded, { ...address, isWithheld, target: group.planned.aggregates?.target }),
+    );
     this.#hasRecorded = true;
   }
 
@@ -192,6 +199,7 @@ export class MergePartition {
     const recorded = await readProgress(log, source);
     this.#restored = recorded;
     this.#wentBack = await readWentBack(log, source);
+    this.#periods = new AggregatePeriods((await readLast(log, source))?.headers, settings.retentionMs);
     this.#replayedUntil = (await log.bounds(partials, claim.partition)).end;
     this.#addedMs = await readAddedGroups(access, all, this.#options.loadedAtMs());
     await this.#tenants.restore(access);
@@ -339,10 +347,16 @@ export class MergePartition {
     if (isAhead && planned.hasClusterLanes === true && isEvaluation(planned, timeMs))
       observer.recorded(planned, timeMs, this.results.of(planned)?.series.reduce((a, b) => a + b, 0) ?? 0);
     const replaced = this.#replacedBy(group);
-    if (replaced.length === 0) return;
-    for (const old of replaced) this.#endSeries(old, timeMs, { group, output: evaluated });
-    this.#replaceGroups(new Map([...this.#groups].filter(([, each]) => !replaced.includes(each))));
-    this.#resolveAlertsOfGone();
+    if (replaced.length > 0) {
+      for (const old of replaced) this.#endSeries(old, timeMs, { group, output: evaluated });
+      this.#replaceGroups(new Map([...this.#groups].filter(([, each]) => !replaced.includes(each))));
+      this.#resolveAlertsOfGone();
+    }
+    if (isAhead && planned.aggregates !== undefined) this.#notePeriods();
+  }
+
+  #notePeriods(): void {
+    if (this.#periods.note([...this.#groups.values()], this.#options.now())) this.#hasRecorded = true;
   }
 
   /** Returns the older versions of a group, which follow it in the list. */
@@ -379,6 +393,12 @@ export class MergePartition {
     const begun = this.#past?.beginnings.note([...this.#groups.values()]);
     const back = wentBackHeaders(this.#wentBack);
     const all = { ...headers, ...this.#alerts.headers, ...this.#tenants.headers, ...added, ...begun, ...back };
-    return { topic: settings.topics.rollups, partition: claim.partition, key: null, value, headers: all };
+    return {
+      topic: settings.topics.rollups,
+      partition: claim.partition,
+      key: null,
+      value,
+      headers: { ...all, ...this.#periods.headers },
+    };
   }
 }

@@ -4,6 +4,7 @@ import type { ConfigOf } from '@tandem/runtime/config';
 import type { LogFormat } from '@tandem/runtime/telemetry';
 
 import type { rollupSection } from '../config.ts';
+import type { AggregatingTarget } from '../target-aggregates/plan-aggregates.ts';
 
 /** The keys of `tandem.yaml` that rollup reads. */
 export interface RollupConfig extends StreamConfig {
@@ -26,17 +27,18 @@ export interface RollupConfig extends StreamConfig {
     readonly watermark_early: boolean;
     readonly watermark_patience: number;
   };
-  readonly forward: { readonly targets: { readonly length: number } };
+  readonly forward: { readonly targets: readonly AggregatingTarget[] };
   readonly web: { readonly external_url?: URL | undefined };
   readonly log: { readonly format: LogFormat };
 }
 
 /** Returns whether rollup produces series that are forwarded to the targets. */
-export function forwardsRollups({ rollup }: Pick<RollupConfig, 'rollup'>): boolean {
-  return rollup.rule_files.length + rollup.stream_aggregation_files.length > 0;
+export function forwardsRollups({ rollup, forward }: Pick<RollupConfig, 'rollup' | 'forward'>): boolean {
+  const hasAggregates = forward.targets.some(({ aggregate }) => aggregate.length > 0);
+  return hasAggregates || rollup.rule_files.length + rollup.stream_aggregation_files.length > 0;
 }
 
-/** Returns whether any rules, stream aggregations or federation selectors are configured. */
-export function hasRollups(config: Pick<RollupConfig, 'rollup'>): boolean {
+/** Returns whether any rules, aggregations or federation selectors are configured. */
+export function hasRollups(config: Pick<RollupConfig, 'rollup' | 'forward'>): boolean {
   return forwardsRollups(config) || config.rollup.federate.match.length > 0;
 }

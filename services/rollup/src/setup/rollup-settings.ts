@@ -13,6 +13,7 @@ import { type RuleGroup, ruleNameOf } from '../engine/plan/rule.ts';
 import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
 import { withDuplicateLeaves } from '../engine/plan/duplicates.ts';
 import type { FederationSettings, RollupSettings } from '../settings.ts';
+import { readAggregates } from './aggregates.ts';
 import type { RollupConfig } from './rollup-config.ts';
 import { aggregatedAs, clusterLabelsOf, readAggregations, readRuleGroups, type RuleConfig } from './rule-files.ts';
 
@@ -56,6 +57,7 @@ export function rollupSettings(config: RollupConfig): RollupSettings {
     usedIdleAfterMs: dedup.watermark_patience,
     tickMs: TICK_MS,
     pending: PENDING,
+    retentionMs: stream.samples_retention_time,
     maxDecodedBytes: ingest.max_decoded_size,
   };
 }
@@ -99,7 +101,7 @@ export function readRules(config: RuleConfig, logger: Pick<Logger, 'warn'>, long
     defaultStepMs: rollup.evaluation_interval,
     isAggregated: aggregatedAs(aggregations.names),
   });
-  const groups = [...plan.groups.map(withDuplicateLeaves), ...aggregations.groups];
+  const groups = [...plan.groups.map(withDuplicateLeaves), ...aggregations.groups, ...readAggregates(config)];
   refuseShortRetention(groups, stream.samples_retention_time);
   handleUnsupported([...plan.refused.map(formatRefusal), ...aggregations.refused], rollup.unsupported, logger);
   warnOfAlerting(plan, logger);

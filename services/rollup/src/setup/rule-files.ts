@@ -28,7 +28,7 @@ export interface RuleConfig {
   readonly web: WithExternalUrl;
   readonly dedup: Pick<RollupConfig['dedup'], 'cluster_label' | 'overrides'>;
   readonly stream: Pick<RollupConfig['stream'], 'samples_retention_time'>;
-  readonly forward: { readonly targets: { readonly length: number } };
+  readonly forward: RollupConfig['forward'];
   /** Keeps the files of each pattern and the text of each file, so that planning again reads the same. */
   readonly seen?: { readonly files: Map<string, readonly string[]>; readonly texts: Map<string, string> };
 }
@@ -45,7 +45,13 @@ export function ruleConfigOf({ rollup, web, dedup, stream, forward }: RollupConf
     web: urlOf(web),
     dedup: { cluster_label: dedup.cluster_label, overrides: dedup.overrides },
     stream: { samples_retention_time: stream.samples_retention_time },
-    forward: { targets: { length: forward.targets.length } },
+    forward: {
+      targets: forward.targets.map(({ name, aggregate, aggregate_interval }) => ({
+        name,
+        aggregate,
+        aggregate_interval,
+      })),
+    },
     seen: { files: new Map(), texts: new Map() },
   };
 }

@@ -84,7 +84,9 @@ const IGNORED_OPTIONS: readonly (readonly [keyof AggregationNode, string])[] = [
 /** Returns informational notes about an entry's options. */
 export function notesOn(node: AggregationNode, decoding: Decoding): readonly Problem[] {
   const notes = IGNORED_OPTIONS.map(([key, why]) => [key, `${key} is not needed: ${why}`] as const);
-  const named = [['keep_metric_names', 'keep_metric_names applies only to /federate, not to targets']] as const;
+  const named = [
+    ['keep_metric_names', 'keep_metric_names applies only to /federate; a target has "aggregate" for that'],
+  ] as const;
   return [...notes, ...named]
     .filter(([key]) => Boolean(node[key]))
     .map(([key, message]) => ({ ...decoding.positionOf(node, key), message }));

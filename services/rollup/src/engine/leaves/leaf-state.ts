@@ -15,7 +15,7 @@ import { CLUSTER } from '../plan/per-cluster.ts';
 import type { Leaf } from '../plan/program.ts';
 import type { Value } from '../value.ts';
 import type { SampleStore } from '../window/sample-store.ts';
-import { clearWindow, type Samples } from '../window/samples.ts';
+import { clearWindow, copiedInto, type Samples } from '../window/samples.ts';
 import type { SeriesWindow } from '../window/summary.ts';
 
 /** Returns the time (Unix ms) at which a cluster's series are evaluated, or `undefined` to leave them out. */
@@ -65,6 +65,8 @@ export class LeafState {
   readonly #aggregator: PartialBuilder;
   readonly #byCluster = new Map<string, Members>();
   readonly #tenant: string;
+  /** The newest sample of each series at the last evaluation, or 0, if the program resumes. */
+  #countedMs = new Float64Array(0);
 
   constructor(leaf: Leaf, tenant = '') {
     this.#tenant = tenant;
@@ -88,6 +90,10 @@ export class LeafState {
     const members = this.#byCluster.get(cluster) ?? new Members(this.leaf);
     this.#byCluster.set(cluster, members);
     members.add(series, own);
+    if (this.leaf.program.resumesAfterMs === undefined) return;
+    if (series >= this.#countedMs.length)
+      this.#countedMs = copiedInto(new Float64Array(2 * series + 1), this.#countedMs);
+    this.#countedMs[series] = 0;
   }
 
   #groupLabels(labels: readonly Label[]): readonly Label[] {
@@ -128,6 +134,7 @@ export class LeafState {
         this.#addSamples(group, program.samplesOf(window, range));
         continue;
       }
+      if (program.resumesAfterMs !== undefined) this.#resume(series, window, toMs - program.resumesAfterMs);
       const value = program.evaluate(window, range, timeMs);
       if (value === undefined) continue;
       if (aggregation === undefined) into.push({ labels: members.labelsAt(index), partial: toPartial(value) });
@@ -136,6 +143,16 @@ export class LeafState {
     if (aggregation === undefined) return;
     for (const [group, labels] of members.groups.entries())
       for (const partial of this.#aggregator.partialsOf(group)) into.push({ labels, partial });
+  }
+
+  #resume(series: number, window: SeriesWindow, lastEvaluationMs: number): void {
+    const { floats, histograms } = window;
+    window.countedMs = this.#countedMs[series] || lastEvaluationMs;
+    const newestMs = Math.max(
+      floats.times[floats.length - 1] ?? 0,
+      histograms.points[histograms.length - 1]?.timeMs ?? 0,
+    );
+    this.#countedMs[series] = newestMs;
   }
 
   #addSamples(group: number, { length, times, values }: Samples): void {

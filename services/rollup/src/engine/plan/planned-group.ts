@@ -1,3 +1,4 @@
+import type { AggregateScope } from '@tandem/prometheus/aggregate';
 import type { Expression } from '@tandem/prometheus/promql';
 
 import type { Leaf, VectorProgram } from './program.ts';
@@ -53,6 +54,8 @@ export interface PlannedGroup {
   readonly stepsMs: readonly number[];
   /** Whether rules add to their previous output. */
   readonly isCumulative: boolean;
+  /** It is set if one target gets the results in place of the series that they come from. */
+  readonly aggregates?: { readonly target: string; readonly entries: readonly AggregateScope[] };
 }
 
 /** Returns the merge partition for a group's constants, results without labels and rules that need a primary. */

@@ -136,7 +136,7 @@ function evaluateInEachCluster(
 ): RuleOutcome {
   const all = Array.from(inputs, ([value, own]) => ({
     cluster: { name, value },
-    outcome: evaluateRule(planned, own, limit),
+    outcome: evaluateRule(planned, planned.rule.record === '' ? { ...own, last } : own, limit),
   }));
   const elements = joined(all.map(({ outcome }) => (outcome.ok ? outcome.elements : [])));
   const problem = describeFailures(all.map(({ cluster, outcome }) => ({ cluster, error: outcome.problem })));

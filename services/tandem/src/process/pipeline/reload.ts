@@ -130,11 +130,17 @@ export class RunningConfig {
     const restart = changedKeys(this.#initial, config).filter((key) => !isApplicable(key));
     // Forward chooses its topics at startup.
     const isNewToTargets = !forwardsRollups(this.#initial) && forwardsRollups(config);
-    if (isNewToTargets && readRules !== undefined) restart.push('rollup.rule_files');
+    const aggregates = config.forward.targets.some(({ aggregate }) => aggregate.length > 0);
+    if (isNewToTargets && aggregates) restart.push('forward.targets[].aggregate');
+    else if (isNewToTargets && readRules !== undefined) restart.push('rollup.rule_files');
     const applied = [...changedKeys(this.#running, config).filter(isApplicable)];
     if (applied.includes('forward.targets')) onTargets?.(this.#running.forward.targets, config.forward.targets);
     // The rule files may have changed even if the configuration has not.
-    if (activateRules?.() === true && !applied.some((key) => RULE_KEYS.has(key))) applied.push('rollup.rule_files');
+    if (
+      activateRules?.() === true &&
+      !applied.some((key) => RULE_KEYS.has(key) || (aggregates && key === 'forward.targets'))
+    )
+      applied.push('rollup.rule_files');
     this.#running = running;
     this.#inForce = changedKeys(this.#initial, config)
       .filter(isApplicable)

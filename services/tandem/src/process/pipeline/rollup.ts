@@ -79,10 +79,11 @@ export function createRollupParts(
     packedRules: rulePacker(() => api.reported(), Date.now),
     rulesLookbackMs: () => longestLookbackOf(rules.groups),
     readRules: async (changed) => {
-      // The log's settings cannot be reloaded, so only the rollup section and the tenants' labels are replaced.
+      // The log's settings cannot be reloaded, so only the rollup section, the targets and the tenants' labels are replaced.
       const next = {
         ...config,
         rollup: changed.rollup,
+        forward: changed.forward,
         dedup: { ...config.dedup, overrides: changed.dedup.overrides },
       };
       const reloaded = planRules(next, logger);

@@ -34,13 +34,12 @@ export function tenantSettings({ ingest, dedup }: TandemConfig): TenantSettings 
 
 export function forwardSettings(config: TandemConfig): ForwardSettings {
   const { forward, ingest, stream } = config;
+  const rollups = forwardsRollups(config) ? topicName(stream.kafka.topic_prefix, 'rollups') : undefined;
   return {
     targets: forward.targets.map(targetSettings),
     topics: {
-      sources: [
-        topicName(stream.kafka.topic_prefix, 'deduped'),
-        ...(forwardsRollups(config) ? [topicName(stream.kafka.topic_prefix, 'rollups')] : []),
-      ],
+      sources: [topicName(stream.kafka.topic_prefix, 'deduped'), ...(rollups === undefined ? [] : [rollups])],
+      rollups,
       rejects: topicName(stream.kafka.topic_prefix, 'rejects'),
     },
     retention: { timeMs: stream.samples_retention_time, bytes: stream.samples_retention_size },

@@ -1,0 +1,29 @@
+import type { HeaderType } from './types.ts';
+
+/** The samples of a target that one version of its entries has aggregated. Times are Unix ms. */
+export interface AggregatePeriod {
+  readonly target: string;
+  /** The id of rollup's group. */
+  readonly id: string;
+  readonly entries: readonly { readonly match: readonly string[]; readonly without: readonly string[] }[];
+  /** The samples are newer than this. */
+  readonly fromMs: number;
+  /** The last evaluation so far. */
+  readonly lastMs: number;
+  /** Whether further evaluations follow. */
+  readonly isOpen: boolean;
+}
+
+/** Oldest first. */
+export const AGGREGATE_PERIODS: HeaderType<readonly AggregatePeriod[]> = {
+  name: 'JSON',
+  parse(text) {
+    try {
+      const periods: unknown = JSON.parse(text);
+      return Array.isArray(periods) ? (periods as AggregatePeriod[]) : undefined;
+    } catch {
+      return undefined;
+    }
+  },
+  format: (periods) => (periods.length === 0 ? '' : JSON.stringify(periods)),
+};

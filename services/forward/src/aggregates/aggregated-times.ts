@@ -1,0 +1,95 @@
+import { lastRecordBefore, type RecordReader } from '@tandem/log';
+import { entryFinder, isQuantile } from '@tandem/prometheus/aggregate';
+import type { Label } from '@tandem/prometheus/series';
+import { type AggregatePeriod, readHeader } from '@tandem/records';
+import { Relabeler } from '@tandem/remote-write';
+import type { Logger } from '@tandem/runtime/telemetry';
+import { sleep } from '@tandem/runtime/time';
+
+import type { Target } from '../config/target.ts';
+
+/** The series that one period's aggregates stand for. */
+export interface Aggregated {
+  readonly has: (labels: readonly Label[]) => boolean;
+  /** Removes them from a request. */
+  readonly remover: Relabeler;
+}
+
+interface AggregatedTimesOptions {
+  readonly log: Pick<RecordReader, 'read' | 'bounds'>;
+  /** The topic `rollups`. */
+  readonly topic: string;
+  readonly target: Pick<Target, 'name' | 'hasAggregates'>;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+}
+
+const REFRESH_MS = 1000;
+/** Each period that is in use has a cache of series. */
+const MAX_CACHED = 3;
+
+/**
+ * Knows which samples a target gets as aggregates. It goes by what rollup has recorded and not by the configuration, so
+ * a sample is sent as it is unless an aggregate stands for it, however old it is and whenever each service has reloaded.
+ */
+export class AggregatedTimes {
+  readonly #options: AggregatedTimesOptions;
+  #periods: readonly AggregatePeriod[] = [];
+  readonly #byId = new Map<string, Aggregated>();
+  #end = 0;
+  #loaded: Promise<void> | undefined;
+
+  constructor(options: AggregatedTimesOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves once the log has been read, or the signal has aborted. It then keeps reading in the background. */
+  load(): Promise<void> {
+    return (this.#loaded ??= new Promise((resolve) => void this.#follow(resolve).finally(resolve)));
+  }
+
+  /** Returns the series whose samples of a time (Unix ms) are left out, if there are any. */
+  at(timeMs: number): Aggregated | undefined {
+    // Without entries, there may be no rollup left to close a period.
+    const goesOn = this.#options.target.hasAggregates === true;
+    const period = this.#periods.findLast(
+      ({ fromMs, lastMs, isOpen }) => timeMs > fromMs && (timeMs <= lastMs || (isOpen && goesOn)),
+    );
+    if (period === undefined) return undefined;
+    if (this.#byId.size >= MAX_CACHED && !this.#byId.has(period.id)) this.#byId.clear();
+    const aggregated = this.#byId.get(period.id) ?? aggregatedBy(period);
+    this.#byId.set(period.id, aggregated);
+    return aggregated;
+  }
+
+  async #follow(onRead: () => void): Promise<void> {
+    const { target, logger, signal } = this.#options;
+    for (let hasFailed = false; !signal.aborted; await sleep(REFRESH_MS, signal)) {
+      try {
+        await this.#read();
+        onRead();
+        if (target.hasAggregates !== true) return;
+        hasFailed = false;
+      } catch (error) {
+        if (!hasFailed && !signal.aborted)
+          logger.warn({ target: target.name, error }, 'cannot read which samples are aggregated; retrying');
+        hasFailed = true;
+      }
+    }
+  }
+
+  async #read(): Promise<void> {
+    const { log, topic, target, signal } = this.#options;
+    const { end } = await log.bounds(topic, 0);
+    if (end === this.#end) return;
+    const progress = await lastRecordBefore(log, { topic, partition: 0, signal }, end);
+    this.#periods = (readHeader(progress?.headers, 'aggregated') ?? []).filter((each) => each.target === target.name);
+    this.#end = end;
+  }
+}
+
+function aggregatedBy({ entries }: AggregatePeriod): Aggregated {
+  const entryOf = entryFinder(entries);
+  const has: Aggregated['has'] = (labels) => entryOf(labels) !== undefined && !isQuantile(labels);
+  return { has, remover: new Relabeler((labels) => (has(labels) ? undefined : labels)) };
+}

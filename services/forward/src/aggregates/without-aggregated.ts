@@ -1,0 +1,72 @@
+import type { Label } from '@tandem/prometheus/series';
+import {
+  compress,
+  decompress,
+  encode,
+  type Failure,
+  merge,
+  type Protocol,
+  readSamples,
+  type SampleInput,
+} from '@tandem/remote-write';
+
+import type { AggregatedTimes } from './aggregated-times.ts';
+
+/** Every series with a usual scrape interval has a sample within this time. */
+const MARKING_MS = 120_000;
+
+export interface Reduced {
+  readonly ok: true;
+  /** Uncompressed. It is `undefined` if nothing has changed. */
+  readonly body: Uint8Array | undefined;
+  readonly removedSamples: number;
+  readonly markers: number;
+}
+
+/**
+ * Removes the series that aggregates stand for. One that the target got until just now ends with a stale marker, or
+ * queries would count it beside its aggregate for five minutes.
+ *
+ * @param timeMs the newest sample of the request
+ */
+export function withoutAggregated(
+  protocol: Protocol,
+  data: Uint8Array,
+  times: Pick<AggregatedTimes, 'at'>,
+  timeMs: number,
+): Reduced | Failure | undefined {
+  const now = times.at(timeMs);
+  const rest = now?.remover.relabel(protocol, data);
+  if (now === undefined || rest === undefined) return undefined;
+  if (!rest.ok) return rest;
+  const reduced = { ok: true, body: rest.body, removedSamples: rest.droppedSamples, markers: 0 } as const;
+  const before = times.at(timeMs - MARKING_MS);
+  if (rest.body === undefined || before === now) return reduced;
+  const ended = endedSeries(protocol, data, (labels) => now.has(labels) && before?.has(labels) !== true);
+  if (ended.length === 0) return reduced;
+  const parts = [rest.body, encode(protocol, ended)].filter(({ length }) => length > 0);
+  const merged = merge(protocol, parts.map(compress));
+  const whole = merged.ok ? decompress(merged.block, Infinity) : merged;
+  return whole.ok ? { ...reduced, body: whole.data, markers: ended.length } : whole;
+}
+
+interface Ended {
+  readonly labels: readonly Label[];
+  readonly samples: SampleInput[];
+}
+
+/** Returns a marker in place of the first sample of each series that ends. */
+function endedSeries(protocol: Protocol, data: Uint8Array, ends: (labels: readonly Label[]) => boolean): Ended[] {
+  const all: Ended[] = [];
+  const mark = (series: number, timestampMs: number): void => {
+    if (all[series]?.samples.length === 0) all[series].samples.push({ value: 0, timestampMs, stale: true });
+  };
+  readSamples(protocol, data, {
+    series: (_high, _low, readLabels) => {
+      const labels = readLabels();
+      return ends(labels) ? all.push({ labels, samples: [] }) - 1 : -1;
+    },
+    ...{ sample: mark, stale: mark, histogram: mark },
+  });
+  return all.filter(({ samples }) => samples.length > 0);
+}

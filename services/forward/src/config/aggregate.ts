@@ -1,0 +1,35 @@
+import { GAUGE_OPERATORS, METRIC_KINDS, scopeProblems } from '@tandem/prometheus/aggregate';
+import { duration } from '@tandem/runtime/config';
+import { z } from 'zod';
+
+const entry = z
+  .strictObject({
+    match: z
+      .array(z.string().min(1))
+      .min(1)
+      .describe(
+        'Metric names or selectors. A series belongs to the first entry that matches it and drops a label of it.',
+      ),
+    without: z.array(z.string().min(1)).min(1).describe('Labels to drop.'),
+    gauges: z.enum(GAUGE_OPERATORS).default('sum').describe('How the values of gauges are combined.'),
+    type: z
+      .enum(METRIC_KINDS)
+      .optional()
+      .describe('Type of these metrics. By default, names that end in _total, _count, _sum or _bucket are counters.'),
+  })
+  .superRefine((value, context) => {
+    for (const [key, message] of scopeProblems(value)) context.addIssue({ code: 'custom', path: [key], message });
+  });
+
+/** The keys of a target that say which series it gets only as aggregates. */
+export const aggregateKeys = {
+  aggregate: z
+    .array(entry)
+    .default([])
+    .describe(
+      'Metrics that the target gets without some labels, under their own names and in place of the raw series.',
+    ),
+  aggregate_interval: duration({ min: '1s', max: '2m' })
+    .default(30_000)
+    .describe('Time between the samples of an aggregate. It should be a multiple of the scrape intervals.'),
+};

@@ -1,0 +1,98 @@
+import { afterEach, expect, test } from '@jest/globals';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { type AggregatePeriod, headersOf } from '@tandem/records';
+import { decode, encode, type Protocol } from '@tandem/remote-write';
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
+
+import { AggregatedTimes } from '../src/aggregates/aggregated-times.ts';
+import { withoutAggregated } from '../src/aggregates/without-aggregated.ts';
+import { forwardSection } from '../src/config/index.ts';
+
+const MINUTE = 60_000;
+const SERIES = {
+  hits: { __name__: 'hits_total', pod: 'a' },
+  queue: { __name__: 'queue', pod: 'a' },
+  podless: { __name__: 'hits_total' },
+  quantile: { __name__: 'queue', pod: 'a', quantile: '0.5' },
+};
+
+const stopping = new Set<AbortController>();
+afterEach(() => {
+  for (const controller of stopping) controller.abort();
+});
+
+function period(
+  match: readonly string[],
+  from: number,
+  last: number,
+  more: Partial<AggregatePeriod> = {},
+): AggregatePeriod {
+  const times = { fromMs: from * MINUTE, lastMs: last * MINUTE, isOpen: false };
+  return { target: 'store', id: match.join(), entries: [{ match, without: ['pod'] }], ...times, ...more };
+}
+
+const PERIODS = [
+  period(['{}'], 0, 100, { target: 'other' }),
+  period(['hits_total'], 10, 20),
+  period(['hits_total', 'queue'], 20, 30, { isOpen: true }),
+];
+
+async function timesOf(hasAggregates: boolean): Promise<AggregatedTimes> {
+  const storage = new MemoryLogStorage(() => 0);
+  storage.create({ name: 'rollups', partitions: 1, policy: 'delete', maxRecordBytes: 1 << 20 });
+  const log = new MemoryLog(storage);
+  await log.append([
+    { topic: 'rollups', partition: 0, key: null, value: null, headers: headersOf({ aggregated: PERIODS }) },
+  ]);
+  const controller = new AbortController();
+  stopping.add(controller);
+  const target = { name: 'store', hasAggregates };
+  const times = new AggregatedTimes({ log, topic: 'rollups', target, logger: NO_LOGGER, signal: controller.signal });
+  await times.load();
+  return times;
+}
+
+/** Returns the series that the target gets of a scrape. Those with a stale marker end in `!`. */
+function sent(times: AggregatedTimes, protocol: Protocol, minute: number): string {
+  const samples = [{ timestampMs: minute * MINUTE, value: 1 }];
+  const all = Object.values(SERIES).map((labels) => Object.entries(labels).map(([name, value]) => ({ name, value })));
+  const data = encode(
+    protocol,
+    all.map((labels) => ({ labels, samples })),
+  );
+  const reduced = withoutAggregated(protocol, data, times, minute * MINUTE);
+  const decoded = decode(protocol, (reduced?.ok === true && reduced.body) || data);
+  if (!decoded.ok) throw new Error(decoded.problem.message);
+  const nameOf = (labels: unknown): string | undefined =>
+    Object.keys(SERIES)[all.findIndex((each) => JSON.stringify(each) === JSON.stringify(labels))];
+  const plain = (labels: readonly { name: string; value: string }[]): unknown =>
+    labels.map(({ name, value }) => ({ name, value }));
+  return decoded.series
+    .map((one) => `${nameOf(plain(one.labels))}${one.samples[0]?.stale ? '!' : ''}`)
+    .sort()
+    .join(' ');
+}
+
+test.each([
+  ['before the first aggregate', true, 10, 'hits podless quantile queue'],
+  ['just after it', true, 11, 'hits! podless quantile queue'],
+  ['later', true, 15, 'podless quantile queue'],
+  ['just after a change', true, 21, 'podless quantile queue!'],
+  ['ahead of rollup', true, 40, 'podless quantile'],
+  ['in a backlog, after the entries have been removed', false, 25, 'podless quantile'],
+  ['ahead of rollup, after the entries have been removed', false, 40, 'hits podless quantile queue'],
+])('a target gets a series unless an aggregate stands for it: %s', async (_, hasAggregates, minute, expected) => {
+  const times = await timesOf(hasAggregates);
+  expect([sent(times, 'v1', minute), sent(times, 'v2', minute)]).toEqual([expected, expected]);
+});
+
+test.each([
+  [{ match: ['took'], without: ['quantile'] }, 'the quantiles of a summary cannot be merged'],
+  [{ match: ['took{quantile="0.9"}'], without: ['pod'] }, 'the quantiles of a summary cannot be merged'],
+  [{ match: ['took_bucket'], without: ['le'] }, 'the buckets of a histogram cannot be added'],
+  [{ match: ['took{pod="a"}'], without: ['pod'] }, 'cannot select by pod'],
+  [{ match: ['took{'], without: ['pod'] }, 'took{: 1:6'],
+])('the entry %j is refused', (entry, reason) => {
+  const parsed = forwardSection.safeParse({ targets: [{ url: 'http://127.0.0.1/', aggregate: [entry] }] });
+  expect(parsed.error?.issues.map(({ message }) => message)).toEqual([expect.stringContaining(reason)]);
+});

@@ -1,0 +1,130 @@
+// A target's `aggregate` becomes one group that runs for each cluster (see "Aggregates of targets" in SPEC.md).
+import {
+  type AggregateEntry,
+  entryFinder,
+  isQuantile,
+  kindOf,
+  NO_MERGED_QUANTILES,
+} from '@tandem/prometheus/aggregate';
+import { add } from '@tandem/prometheus/histogram';
+import { METRIC_NAME } from '@tandem/prometheus/promql';
+import { fingerprintOf, type Label, toHex } from '@tandem/prometheus/series';
+
+import { filterLabels, type LabelFilter, labelValue, NO_LABELS, seriesKey, withLabels } from '../engine/grouping.ts';
+import { forEachCluster } from '../engine/plan/per-cluster.ts';
+import type { PlannedGroup, PlannedRule } from '../engine/plan/planned-group.ts';
+import type { ClusterLabels, Inputs, Leaf } from '../engine/plan/program.ts';
+import type { SeriesProgram } from '../engine/plan/series-program.ts';
+import { hasRepeats } from '../engine/series-set.ts';
+import { type Element, EvaluationError, joined, type Value } from '../engine/value.ts';
+import { counterGrowth, GAUGE_VALUE, histogramGrowth, KEEPS_FALLING, PRESENT } from './series-programs.ts';
+
+/** The keys of a target that say what it gets as aggregates. */
+export interface AggregatingTarget {
+  readonly name: string;
+  readonly aggregate: readonly AggregateEntry[];
+  readonly aggregate_interval: number;
+}
+
+/** The groups of aggregates have this in place of a file name. */
+const FILE = 'forward.targets';
+const ALL_LABELS: LabelFilter = { mode: 'without', labels: [] };
+const BY_NAME: LabelFilter = { mode: 'by', labels: [METRIC_NAME] };
+/** A total starts again at this size, because a float would begin to lose increments. */
+const MAX_TOTAL = 2 ** 53;
+
+type Takes = (entry: AggregateEntry, labels: readonly Label[]) => boolean;
+
+const isCounter: Takes = (entry, labels) => kindOf(labelValue(labels, METRIC_NAME), entry) === 'counter';
+
+export function planAggregates(target: AggregatingTarget, clusters: ClusterLabels, queryOffsetMs = 0): PlannedGroup {
+  const { name, aggregate: entries, aggregate_interval: intervalMs } = target;
+  const version = toHex(fingerprintOf([{ name, value: JSON.stringify([entries, intervalMs, clusters]) }]));
+  const entryOf = lastResultOf(entryFinder(entries));
+  const leafOf = (key: string, program: SeriesProgram, takes: Takes, operator = 'sum', by = ALL_LABELS): Leaf => {
+    const relabel = (labels: readonly Label[]): readonly Label[] | undefined => {
+      const entry = entryOf(labels);
+      if (entry === undefined || isQuantile(labels) !== (program === PRESENT) || !takes(entry, labels))
+        return undefined;
+      return filterLabels(labels, { mode: 'without', labels: entry.without });
+    };
+    const leaf = { id: `${version} ${key}`, program, relabel, aggregation: { operator, by }, partitionBy: NO_LABELS };
+    return forEachCluster(leaf, clusters, false);
+  };
+  const totals = [
+    leafOf('counters', counterGrowth(intervalMs), isCounter),
+    leafOf('histograms', histogramGrowth(intervalMs), () => true),
+  ];
+  const gauges = [...new Set(entries.map((entry) => entry.gauges))].map((operator) =>
+    leafOf(operator, GAUGE_VALUE, (entry, labels) => entry.gauges === operator && !isCounter(entry, labels), operator),
+  );
+  const isGuessed: Takes = (entry, labels) => entry.type === undefined && isCounter(entry, labels);
+  const falling = leafOf('falling', KEEPS_FALLING, isGuessed, 'count', BY_NAME);
+  const quantiles = leafOf('quantiles', PRESENT, () => true, 'count', BY_NAME);
+  const outputs = [...totals, ...gauges];
+  const aggregates: PlannedRule = {
+    rule: { record: '', labels: [], text: entries.map(describeEntry).join('\n') },
+    leaves: outputs,
+    program: (inputs) => aggregatesOf(inputs, totals, gauges),
+  };
+  const check: PlannedRule = {
+    rule: { record: `${name}:unmergeable`, labels: [], text: 'series that the entries cannot merge' },
+    leaves: [...outputs, falling, quantiles],
+    program: ({ elementsOf }) => {
+      refuse(elementsOf(quantiles), `${NO_MERGED_QUANTILES}, so they are sent as they are; add quantile="" to match`);
+      refuse(elementsOf(falling), 'it has the name of a counter, but keeps falling; give its entry a type');
+      if (hasRepeats(joined(outputs.map(elementsOf))))
+        throw new EvaluationError('series of different kinds have the same aggregate, and only one kind is in it');
+      return [];
+    },
+  };
+  return {
+    id: `${FILE};${name};${version}`,
+    group: { name, file: FILE, intervalMs, evaluationOffsetMs: 0, queryOffsetMs, limit: 0, perCluster: clusters },
+    aggregates: { target: name, entries: entries.map(({ match, without }) => ({ match, without })) },
+    rules: [aggregates, check],
+    leaves: [...outputs, falling, quantiles],
+    ...{ historyLeaves: [], stepsMs: [], isCumulative: true, hasClusterLanes: true },
+  };
+}
+
+/** Every leaf asks about a new series in turn. */
+function lastResultOf<Result>(find: (labels: readonly Label[]) => Result): (labels: readonly Label[]) => Result {
+  let last: { readonly labels: readonly Label[]; readonly result: Result } | undefined;
+  return (labels) => (last = last?.labels === labels ? last : { labels, result: find(labels) }).result;
+}
+
+function describeEntry({ match, without }: AggregateEntry): string {
+  return `${match.join(', ')} without (${without.join(', ')})`;
+}
+
+function refuse(metrics: readonly Element[], reason: string): void {
+  const [first] = metrics.map(({ labels }) => labelValue(labels, METRIC_NAME)).sort();
+  const more = metrics.length > 1 ? ` and ${metrics.length - 1} more` : '';
+  if (first !== undefined) throw new EvaluationError(`${first}${more}: ${reason}`);
+}
+
+function aggregatesOf(inputs: Inputs, totals: readonly Leaf[], gauges: readonly Leaf[]): readonly Element[] {
+  const { elementsOf, last, cluster } = inputs;
+  const lastValues = new Map(last.series.map(({ labels, value }) => [seriesKey(labels), value]));
+  const results = new Map<string, Element>();
+  for (const leaf of [...totals, ...gauges]) {
+    const isTotal = totals.includes(leaf);
+    for (const { labels, value } of elementsOf(leaf)) {
+      const key = seriesKey(cluster === undefined ? labels : withLabels(labels, [cluster]));
+      if (results.has(key)) continue;
+      const before = lastValues.get(key);
+      // A replayed evaluation has been added already.
+      const replayed = last.isNow ? before : undefined;
+      results.set(key, { labels, value: isTotal ? (replayed ?? totalOf(before, value)) : value });
+    }
+  }
+  return [...results.values()];
+}
+
+function totalOf(before: Value | undefined, growth: Value): Value {
+  if (typeof growth === 'number')
+    return typeof before === 'number' && Math.abs(before) < MAX_TOTAL ? before + growth : growth;
+  const sum = typeof before === 'object' ? add(before, growth) : 'incompatible';
+  return { ...(sum === 'incompatible' ? growth : sum), resetHint: 'unknown' };
+}

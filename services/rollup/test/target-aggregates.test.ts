@@ -1,0 +1,166 @@
+import { afterEach, expect, test } from '@jest/globals';
+import type { AggregateEntry } from '@tandem/prometheus/aggregate';
+import { isAggregates, readHeader } from '@tandem/records';
+import type { SeriesInput } from '@tandem/remote-write';
+import { Random, testRuns, testSeed, until } from '@tandem/testing';
+
+import { planAggregates } from '../src/target-aggregates/plan-aggregates.ts';
+import { MINUTE, PARTITIONS, Pipeline, START_MS } from './pipeline.ts';
+import { toLabels } from './prometheus/recording.ts';
+
+const WITHOUT_POD: AggregateEntry = { match: ['{job="web"}'], without: ['pod'], gauges: 'sum' };
+
+let pipeline: Pipeline;
+afterEach(() => pipeline.endAll());
+
+function configure(entries: readonly AggregateEntry[]): void {
+  const target = { name: 'store', aggregate: entries, aggregate_interval: MINUTE };
+  pipeline.groups = entries.length === 0 ? [] : [planAggregates(target, { general: 'cluster', ofTenants: [] })];
+}
+
+async function start(entries: readonly AggregateEntry[]): Promise<void> {
+  pipeline = new Pipeline({ groups: [] });
+  configure(entries);
+  await pipeline.startInstance();
+  await complete(0);
+}
+
+async function complete(minute: number): Promise<void> {
+  pipeline.nowMs = START_MS + minute * MINUTE;
+  for (let partition = 0; partition < PARTITIONS; partition++) await pipeline.watermark(partition, pipeline.nowMs);
+  if (minute > 0) await pipeline.untilRecorded(pipeline.nowMs);
+}
+
+function sample(name: string, labels: Record<string, string>, minute: number, value: number | 'stale'): SeriesInput {
+  const point = { timestampMs: START_MS + minute * MINUTE, value: Number(value), stale: value === 'stale' };
+  return { labels: toLabels({ __name__: name, job: 'web', ...labels }), samples: [point] };
+}
+
+/** Returns the values of a metric's only aggregate, by minute. */
+function valuesOf(name: string): Record<string, unknown> {
+  const all = [...pipeline.recorded(isAggregates)].filter(([key]) => key.includes(` ${name} `));
+  return Object.fromEntries(all.map(([key, values]) => [key.split(' ')[0], values.length === 1 ? values[0] : values]));
+}
+
+const SEEDS = Array.from({ length: testRuns(4) }, (_, run) => testSeed() + run);
+
+test.each(SEEDS)(
+  'a total grows by what its counters grow, through restarts, churn and kills (seed %d)',
+  async (seed) => {
+    const random = new Random(seed);
+    await start([WITHOUT_POD]);
+    const pods = new Map<number, number | undefined>([0, 1, 2, 3].map((pod) => [pod, undefined]));
+    const expected: Record<string, number> = {};
+    let total = 0;
+    let nextPod = pods.size;
+    for (let minute = 1; minute <= 12; minute++) {
+      for (const at of [minute - 0.75, minute - 0.25]) {
+        for (const [pod, last] of [...pods]) {
+          const fate = random.next();
+          const growth = 1 + Math.floor(random.next() * 9);
+          const hasRestarted = last !== undefined && last > 10 && fate < 0.1;
+          const value = last === undefined ? 5000 : hasRestarted ? growth : last + growth;
+          const ends = last !== undefined && fate > 0.92;
+          await pipeline.write(pod % PARTITIONS, [
+            sample('hits_total', { pod: `p${pod}` }, at, ends ? 'stale' : value),
+          ]);
+          if (ends) pods.delete(pod);
+          pods.set(ends ? nextPod++ : pod, ends ? undefined : value);
+          if (last !== undefined && !ends) total += growth;
+        }
+      }
+      expected[minute] = total;
+      if (random.next() < 0.3) {
+        await pipeline.endInstance('killed');
+        await pipeline.startInstance();
+      }
+      await complete(minute);
+    }
+    expect(valuesOf('hits_total')).toEqual(expected);
+    expect(pipeline.recorded().size).toBe(0);
+  },
+);
+
+test('a sample that misses its evaluation counts in the next one', async () => {
+  await start([WITHOUT_POD]);
+  const write = (minute: number, value: number): Promise<void> =>
+    pipeline.write(0, [sample('hits_total', { pod: 'a' }, minute, value)]);
+  await write(0.2, 10);
+  await write(0.5, 11);
+  await complete(1);
+  await write(0.8, 15);
+  await write(1.5, 16);
+  await complete(2);
+  expect(valuesOf('hits_total')).toEqual({ 1: 1, 2: 6 });
+});
+
+test.each([
+  ['sum', 8],
+  ['avg', 4],
+  ['min', 3],
+  ['max', 5],
+] as const)('gauges are combined by %s, and their aggregate ends with them', async (gauges, expected) => {
+  await start([{ ...WITHOUT_POD, gauges }]);
+  await pipeline.write(0, [sample('queue', { pod: 'a' }, 0.5, 3), sample('queue', { pod: 'b' }, 0.5, 5)]);
+  await pipeline.write(1, [sample('queue', {}, 0.5, 100), sample('queue', { pod: 'c', job: 'other' }, 0.5, 100)]);
+  await complete(1);
+  await pipeline.write(0, [sample('queue', { pod: 'a' }, 1.5, 'stale'), sample('queue', { pod: 'b' }, 1.5, 'stale')]);
+  await complete(2);
+  expect(valuesOf('queue')).toEqual({ 1: expected, 2: 'stale' });
+});
+
+test('the type of an entry goes before the name of a metric', async () => {
+  await start([
+    { ...WITHOUT_POD, match: ['threads_count'], type: 'gauge' },
+    { ...WITHOUT_POD, type: 'counter' },
+  ]);
+  for (const [minute, value] of [
+    [0.2, 7],
+    [0.5, 9],
+  ] as const)
+    await pipeline.write(
+      0,
+      ['threads_count', 'faults'].map((name) => sample(name, { pod: 'a' }, minute, value)),
+    );
+  await complete(1);
+  expect([valuesOf('threads_count'), valuesOf('faults')]).toEqual([{ 1: 9 }, { 1: 2 }]);
+});
+
+test.each([
+  ['the quantiles of a summary', 'took', { quantile: '0.9' }, 'took: the quantiles of a summary cannot be merged'],
+  ['a gauge with the name of a counter', 'threads_count', {}, 'threads_count: it has the name of a counter'],
+])('%s are named, while the other series go on', async (_, name, labels, problem) => {
+  await start([WITHOUT_POD]);
+  for (let step = 1; step < 9; step++)
+    await pipeline.write(0, [
+      sample(name, { pod: 'a', ...labels }, step / 10, 20 - step),
+      sample('queue', { pod: 'a' }, step / 10, 1),
+    ]);
+  await complete(1);
+  expect(pipeline.reports[0]?.[0]?.rules.map(({ lastError }) => lastError)).toEqual([
+    undefined,
+    expect.stringContaining(problem),
+  ]);
+  expect([valuesOf('queue'), valuesOf('took')]).toEqual([{ 1: 1 }, {}]);
+});
+
+test('the log says without a gap which entries have aggregated which times', async () => {
+  await start([WITHOUT_POD]);
+  const periods = (): unknown =>
+    readHeader(pipeline.storage.partition('rollups', 0).records.at(-1)?.headers, 'aggregated')?.map((period) => [
+      period.entries[0]?.without,
+      (period.fromMs - START_MS) / MINUTE,
+      period.isOpen ? 'open' : (period.lastMs - START_MS) / MINUTE,
+    ]);
+  for (const minute of [1, 2]) await complete(minute);
+  await pipeline.endInstance('killed');
+  configure([{ ...WITHOUT_POD, without: ['pod', 'node'] }]);
+  await pipeline.startInstance();
+  for (const minute of [3, 4]) await complete(minute);
+  const first = [['pod'], 1, 2];
+  expect(periods()).toEqual([first, [['pod', 'node'], 2, 'open']]);
+  configure([]);
+  pipeline.reload();
+  await until(() => !JSON.stringify(periods()).includes('open'), { what: 'the end of the period' });
+  expect(periods()).toEqual([first, [['pod', 'node'], 2, 4]]);
+});
