@@ -36,7 +36,10 @@ export function configOf(shards: Readonly<Record<string, number>> = {}): TopicsC
 }
 
 /** A configuration with one target. */
-export const CONFIG: TopicsConfig = { ...configOf(), forward: { targets: [{ name: 'store' }] } };
+export const CONFIG: TopicsConfig = {
+  ...configOf(),
+  forward: { targets: [{ name: 'store', aggregate: [], aggregate_interval: 30_000 }] },
+};
 
 /** Creates a raw log whose topics have two partitions. */
 export async function newLog(): Promise<MemoryLog> {
