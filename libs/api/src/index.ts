@@ -3,9 +3,17 @@ import type { AlertsActions, AlertsViews } from './alerts.ts';
 import type { OverviewViews } from './overview.ts';
 import type { PairsActions, PairsViews } from './pairs.ts';
 import type { RulesViews } from './rules.ts';
+import type { SavingsViews } from './savings.ts';
 import type { SessionViews } from './session.ts';
 import type { SystemActions, SystemViews } from './system.ts';
 import type { WhyViews } from './why.ts';
 
-export type Views = SessionViews & OverviewViews & PairsViews & AlertsViews & RulesViews & WhyViews & SystemViews;
+export type Views = SessionViews &
+  OverviewViews &
+  PairsViews &
+  AlertsViews &
+  RulesViews &
+  SavingsViews &
+  WhyViews &
+  SystemViews;
 export type Actions = PairsActions & AlertsActions & SystemActions;

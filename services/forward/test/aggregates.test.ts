@@ -61,7 +61,7 @@ function sent(times: AggregatedTimes, protocol: Protocol, minute: number): strin
     all.map((labels) => ({ labels, samples })),
   );
   const reduced = withoutAggregated(protocol, data, times, minute * MINUTE);
-  const decoded = decode(protocol, (reduced?.ok === true && reduced.body) || data);
+  const decoded = decode(protocol, (reduced?.ok === true ? reduced.body : undefined) ?? data);
   if (!decoded.ok) throw new Error(decoded.problem.message);
   const nameOf = (labels: unknown): string | undefined =>
     Object.keys(SERIES)[all.findIndex((each) => JSON.stringify(each) === JSON.stringify(labels))];

@@ -39,7 +39,9 @@ function sample(name: string, labels: Record<string, string>, minute: number, va
 /** Returns the values of a metric's only aggregate, by minute. */
 function valuesOf(name: string): Record<string, unknown> {
   const all = [...pipeline.recorded(isAggregates)].filter(([key]) => key.includes(` ${name} `));
-  return Object.fromEntries(all.map(([key, values]) => [key.split(' ')[0], values.length === 1 ? values[0] : values]));
+  return Object.fromEntries(
+    all.map(([key, values]) => [key.split(' ')[0] ?? '', values.length === 1 ? values[0] : values]),
+  );
 }
 
 const SEEDS = Array.from({ length: testRuns(4) }, (_, run) => testSeed() + run);

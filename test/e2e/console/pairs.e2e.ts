@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { launchTandem, runTandem, type TandemPeer } from '@tandem/testing';
+import { launchTandem, runTandem, type TandemPeer, untilPasses } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 import type { Locator } from 'playwright-core';
 
@@ -133,6 +133,34 @@ describeWith('the page of HA pairs', () => {
     await shows('Largest metrics', /steady\s*1/u);
     const { output } = await runTandem(['cardinality', '--cluster=calm', '--config.file=up.yaml'], { cwd: tandem.dir });
     expect(output).toMatch(/^steady +1 /mu);
+  });
+
+  test('shows what an entry would save and break, as the command does', async () => {
+    const { page } = browser;
+    await Promise.all(
+      ['a', 'b', 'c'].map((pod) =>
+        write(tandem.url, {
+          metric: 'queue',
+          cluster: 'calm',
+          replica: 'a',
+          timestampsMs: [Date.now()],
+          labels: { pod },
+        }),
+      ),
+    );
+    const entry = ['savings', '--match=queue', '--without=pod', '--cluster=calm', '--config.file=up.yaml'];
+    await untilPasses('the series in the log', async () =>
+      expect((await runTandem(entry, { cwd: tandem.dir })).output).toContain('3 series become 1'),
+    );
+    await browser.open('#/pairs/anonymous/calm');
+    await page.getByLabel('Metric or selector').fill('queue');
+    await page.getByLabel('Labels to drop').fill('pod');
+    const dashboard = { title: 'Web', panels: [{ title: 'Queues', targets: [{ expr: 'sum by (pod) (queue)' }] }] };
+    const file = { name: 'web.json', mimeType: 'application/json', buffer: Buffer.from(JSON.stringify(dashboard)) };
+    await page.getByLabel('Rules and dashboards').setInputFiles(file);
+    await page.getByRole('button', { name: 'Count savings' }).click();
+    await shows('Affected queries', /web\.json › Web › Queues\s*breaks\s*queue: it uses the label pod/u);
+    await shows('Costliest labels', /pod\s*2\s*1/u);
   });
 
   test('offers the series of a trace to click on', async () => {

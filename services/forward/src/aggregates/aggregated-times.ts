@@ -71,7 +71,7 @@ export class AggregatedTimes {
         if (target.hasAggregates !== true) return;
         hasFailed = false;
       } catch (error) {
-        if (!hasFailed && !signal.aborted)
+        if (!hasFailed && !this.#options.signal.aborted)
           logger.warn({ target: target.name, error }, 'cannot read which samples are aggregated; retrying');
         hasFailed = true;
       }

@@ -1,4 +1,6 @@
 import type { PlannedGroup } from '../engine/plan/planned-group.ts';
+import { ruleNameOf } from '../engine/plan/rule.ts';
+import type { TickOutcome } from '../engine/results/merge-stage.ts';
 import type { Recorded } from '../records/rollups.ts';
 
 export interface MergeObserver {
@@ -15,4 +17,15 @@ export interface MergeObserver {
   beganEarly(group: PlannedGroup, behind: number): void;
   /** A group is no longer evaluated in this partition. */
   gone(group: PlannedGroup): void;
+}
+
+export function reportFailures(observer: MergeObserver, planned: PlannedGroup, { outcomes, steps }: TickOutcome): void {
+  for (const { of, outcome } of [
+    ...steps,
+    ...outcomes.map((outcome, index) => ({ of: planned.rules[index], outcome })),
+  ]) {
+    const { problem } = outcome;
+    if (problem !== undefined)
+      observer.failed(planned, of === undefined ? '' : ruleNameOf(of.rule) || of.rule.text, problem);
+  }
 }

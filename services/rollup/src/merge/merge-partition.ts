@@ -14,8 +14,6 @@ import {
   sharedNames,
 } from '../engine/plan/planned-group.ts';
 import { longReachOf } from '../engine/plan/program.ts';
-import type { TickOutcome } from '../engine/results/merge-stage.ts';
-import { ruleNameOf } from '../engine/plan/rule.ts';
 import { type CompleteEvaluation, isReturn } from '../engine/results/pending-evaluations.ts';
 import { LongWindows } from '../long-windows/long-windows.ts';
 import { HISTORY_PARTITION, historyWriterOf } from '../long-windows/part-index.ts';
@@ -33,7 +31,7 @@ import { takeOver } from './handover.ts';
 import { PrimaryHistory } from './primary-history.ts';
 import { KnownTenants } from './known-tenants.ts';
 import { readLastRecorded } from './last-recorded.ts';
-import type { MergeObserver } from './merge-observer.ts';
+import { type MergeObserver, reportFailures } from './merge-observer.ts';
 import { retireSeries, type Successor } from './retired-series.ts';
 
 interface MergePartitionOptions extends Pick<
@@ -332,7 +330,7 @@ export class MergePartition {
     const evaluated = group.evaluate(evaluation, group.isPrimary ? this.#history?.current : undefined);
     if (!isNew) return;
     for (const { lane, tenant, outcomes, steps, elements, ended, alerts } of evaluated) {
-      this.#reportFailures(planned, { outcomes, steps });
+      reportFailures(observer, planned, { outcomes, steps });
       for (const { rule, problem } of alerts?.templateFailures ?? []) observer.templateFailed(planned, rule, problem);
       if (alerts !== undefined) this.#outputs.push(...this.#alerts.encode(planned, { ...alerts.snapshot, dueAtMs }));
       if (isEvaluation(planned, timeMs) && lane === tenant) observer.recorded(planned, timeMs, elements.length);
@@ -365,17 +363,6 @@ export class MergePartition {
     const all = [...this.#groups.values()];
     const name = this.#nameOf(group.planned.id);
     return all.slice(all.indexOf(group) + 1).filter(({ planned }) => this.#nameOf(planned.id) === name);
-  }
-
-  #reportFailures(planned: PlannedGroup, { outcomes, steps }: TickOutcome): void {
-    for (const { of, outcome } of [
-      ...steps,
-      ...outcomes.map((outcome, index) => ({ of: planned.rules[index], outcome })),
-    ]) {
-      const { problem } = outcome;
-      if (problem === undefined) continue;
-      this.#options.observer.failed(planned, of === undefined ? '' : ruleNameOf(of.rule) || of.rule.text, problem);
-    }
   }
 
   /** Builds the last record of a transaction, which tells the next owner how far each group has got. */

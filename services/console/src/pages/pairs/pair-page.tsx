@@ -15,6 +15,7 @@ import { Events } from './events.tsx';
 import { Explain } from './explain.tsx';
 import { Ledger } from './ledger.tsx';
 import { Countdown, Freshness, Role, Verdicts } from './pair-status.tsx';
+import { SeriesSavings } from './savings.tsx';
 import { Steering } from './steering.tsx';
 import { Timeline } from './timeline.tsx';
 
@@ -51,6 +52,7 @@ export function PairPage({ tenant, cluster }: PairName): JSX.Element {
                 <Audit audit={detail.audit} />
                 <History detail={detail} />
                 <SeriesCount key={`${tenant}/${cluster}`} tenant={tenant} cluster={cluster} />
+                <SeriesSavings key={`savings of ${tenant}/${cluster}`} tenant={tenant} cluster={cluster} />
                 <Explain tenant={tenant} cluster={cluster} />
               </>
             )}

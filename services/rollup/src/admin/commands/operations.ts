@@ -71,7 +71,45 @@ export const BACKFILL = {
   dryRun: takes.switch('--dry-run', 'check the store, print what would be read, and write nothing'),
 };
 
+export const SAVINGS = {
+  files: takes.list(
+    '[files...]',
+    'rule files and Grafana dashboards that query the store, also as Kubernetes resources',
+  ),
+  match: takes.list(
+    '--match <selector>',
+    'metric or selector of an entry to try (repeatable; default: the targets’ entries)',
+  ),
+  without: takes.list(
+    '--without <label>',
+    'label that it drops, or without --match one that the proposal may drop (repeatable)',
+  ),
+  gauges: takes.choice('--gauges <operator>', 'how it combines gauges', ['sum', 'avg', 'min', 'max']),
+  type: takes.choice('--type <type>', 'the type of its metrics', ['by-name', 'counter', 'gauge']),
+  tenant: takes.tenant('--tenant <tenant>', 'count only this tenant'),
+  cluster: takes.text('--cluster <cluster>', 'count only this cluster'),
+  windowMs: takes.duration('--window <duration>', 'a series counts if it has a sample within this time', '5m'),
+  limit: takes.count('--limit <count>', 'labels to list', '10'),
+};
+
 export const ROLLUP_OPERATIONS: readonly Operation<RollupConfig, RollupHost>[] = [
+  operation({
+    name: 'savings',
+    summary: 'show what dropping labels would save in a store, and which queries it would change',
+    examples: [
+      'tandem savings rules/*.yml dashboards/*.json',
+      'tandem savings --match http_requests_total --without pod --without instance dashboards/*.json',
+    ],
+    note:
+      'Only reads the log. With files, it proposes "aggregate" entries that change none of their queries, and that keep ' +
+      'job and namespace. It knows nothing of other queries, nor of those in the templates of alerts. It exits with 1 ' +
+      'if an entry has a problem or changes a query.',
+    role: 'local',
+    isConfigured: true,
+    json: 'print JSON',
+    parameters: SAVINGS,
+    load: async () => (await import('./savings.ts')).runSavings,
+  }),
   operation({
     name: 'backfill',
     summary: 'fill the long windows of rules from a Prometheus-compatible store',

@@ -11,7 +11,9 @@ import { logServer, type Tasks, type ToParent } from './trial-messages.ts';
 const ENTRY = fileURLToPath(new URL('../../../../tandem/dist/bundle/trial-process.js', import.meta.url));
 const TIMEOUT_MS = 25_000;
 const MAX_HEAP_MB = 256;
-const TOO_COSTLY = `these rules take more than ${TIMEOUT_MS / 1000} s or ${MAX_HEAP_MB} MB: use "tandem check rules" and "tandem rules backtest"`;
+const LIMITS = `more than ${TIMEOUT_MS / 1000} s or ${MAX_HEAP_MB} MB`;
+const COSTLY_RULES = `these rules take ${LIMITS}: use "tandem check rules" and "tandem rules backtest"`;
+const COSTLY_SAVINGS = `counting takes ${LIMITS}: use "tandem savings"`;
 
 /**
  * Plans and evaluates rules in a child process, so that they cannot hold up the samples of this one. A
@@ -31,6 +33,7 @@ export async function runApart<Name extends keyof Tasks>(
     killSignal: 'SIGKILL',
     signal,
   });
+  const tooCostly = task.name === 'savings' ? COSTLY_SAVINGS : COSTLY_RULES;
   const done = new AbortController();
   setMaxListeners(Infinity, done.signal);
   const serve = logServer(log, done.signal);
@@ -40,12 +43,12 @@ export async function runApart<Name extends keyof Tasks>(
     return await new Promise((resolve, reject) => {
       child.on('error', reject).on('close', (code, killedBy) => {
         const failure = new Error(`cannot try the rules: their process exited with code ${code}`);
-        reject(killedBy === null ? failure : new Refused(400, TOO_COSTLY));
+        reject(killedBy === null ? failure : new Refused(400, tooCostly));
       });
       child.on('message', (message: ToParent) => {
         if (message.kind === 'call') serve(message.call).then((answer) => send({ id: message.id, answer }), reject);
         else if (message.kind === 'done') resolve(message.result as Tasks[Name]['result']);
-        else reject(message.kind === 'failed' ? message.error : new Refused(400, TOO_COSTLY));
+        else reject(message.kind === 'failed' ? message.error : new Refused(400, tooCostly));
       });
       send({ task });
     });

@@ -2,6 +2,7 @@
 import type { RuleTrial } from '@tandem/api/rules';
 import type { ReadRequest, RecordBatch, RecordReader } from '@tandem/log';
 
+import type { SavingsOutcome, SavingsRequest } from '../savings/find-savings.ts';
 import type { ReplayRequest } from './replay-rules.ts';
 import type { RuleRuns } from './rule-runs.ts';
 import type { TrialRequest } from './try-rules.ts';
@@ -10,6 +11,7 @@ import type { TrialRequest } from './try-rules.ts';
 export interface Tasks {
   readonly try: { readonly request: TrialRequest; readonly result: RuleTrial };
   readonly replay: { readonly request: ReplayRequest; readonly result: RuleRuns };
+  readonly savings: { readonly request: SavingsRequest; readonly result: SavingsOutcome };
 }
 
 export type Task = {

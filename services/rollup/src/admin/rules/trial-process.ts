@@ -1,6 +1,7 @@
 // The entry point of the process that plans and evaluates rules on request. Its argument is its time limit in ms.
 import { Worker } from 'node:worker_threads';
 
+import { findSavings } from '../savings/find-savings.ts';
 import { replayRules } from './replay-rules.ts';
 import { type LogCall, remoteLog, type Task, type ToChild, type ToParent } from './trial-messages.ts';
 import { tryRules } from './try-rules.ts';
@@ -45,6 +46,8 @@ async function outcomeOf(task: Task): Promise<ToParent> {
   };
   try {
     const log = remoteLog(ask);
+    if (task.name === 'savings')
+      return { kind: 'done', result: await findSavings(log, task.request, limits.hasReadEnough) };
     const result =
       task.name === 'try' ? await tryRules(log, task.request, limits) : await replayRules(log, task.request, limits);
     return { kind: 'done', result };

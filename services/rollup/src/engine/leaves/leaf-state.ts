@@ -147,7 +147,8 @@ export class LeafState {
 
   #resume(series: number, window: SeriesWindow, lastEvaluationMs: number): void {
     const { floats, histograms } = window;
-    window.countedMs = this.#countedMs[series] || lastEvaluationMs;
+    const countedMs = this.#countedMs[series] ?? 0;
+    window.countedMs = countedMs > 0 ? countedMs : lastEvaluationMs;
     const newestMs = Math.max(
       floats.times[floats.length - 1] ?? 0,
       histograms.points[histograms.length - 1]?.timeMs ?? 0,

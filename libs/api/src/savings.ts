@@ -1,0 +1,79 @@
+import type { View } from './common.ts';
+import { formatCount } from './format.ts';
+
+/** Labels that change together, and the series that dropping them would save. */
+export interface LabelCost {
+  readonly labels: readonly string[];
+  readonly series: number;
+  readonly metrics: number;
+}
+
+export interface QueryEffect {
+  /** The file, and the rule or the dashboard and panel in it. */
+  readonly place: string;
+  readonly query: string;
+  readonly metric: string;
+  readonly effect: 'breaks' | 'changes';
+  readonly reason: string;
+}
+
+/** The raw series that entries take, and the aggregates that stand for them. */
+export interface Reduction {
+  readonly series: number;
+  readonly aggregates: number;
+  readonly samplesPerMinute: number;
+  readonly aggregateSamplesPerMinute: number;
+}
+
+/** @param all the number of series that the share is of */
+export function describeReduction(
+  reduction: Partial<Reduction> & Pick<Reduction, 'series' | 'aggregates'>,
+  all: number,
+): string {
+  const { series, aggregates, samplesPerMinute = 0, aggregateSamplesPerMinute } = reduction;
+  if (series === 0) return 'No series is taken.';
+  if (aggregates === 0)
+    return `No aggregate has been computed yet, so ${formatCount(series)} series are sent as they are.`;
+  const share = `${formatCount((100 * (series - aggregates)) / all)} %`;
+  const samples =
+    aggregateSamplesPerMinute === undefined
+      ? ''
+      : `, and ${formatCount(samplesPerMinute)} samples a minute become ${formatCount(aggregateSamplesPerMinute)}`;
+  return `${formatCount(series)} series become ${formatCount(aggregates)}, which saves ${share} of all${samples}.`;
+}
+
+export interface EntrySavings extends Reduction {
+  /** Null for the entry that was asked about. */
+  readonly target: string | null;
+  readonly match: readonly string[];
+  readonly without: readonly string[];
+  /** Why aggregates would be wrong. */
+  readonly problems: readonly string[];
+  readonly queries: readonly QueryEffect[];
+}
+
+export interface Savings {
+  readonly series: number;
+  readonly samplesPerMinute: number;
+  readonly labels: readonly LabelCost[];
+  /** The entry that was asked about, or else those of the targets. */
+  readonly entries: readonly EntrySavings[];
+  /** What the log has for each target with entries: the raw series that they take, and the aggregates in their place. */
+  readonly targets: readonly ({ readonly name: string } & Pick<Reduction, 'series' | 'aggregates'>)[];
+  /** The number of queries in the files. */
+  readonly queries: number;
+  /** Keys of a target that change none of them. Null without files, or if nothing can be saved. */
+  readonly proposal: ({ readonly yaml: string } & Reduction) | null;
+  readonly notes: readonly string[];
+}
+
+export interface SavingsViews {
+  /**
+   * What dropping labels saves in a `tenant`’s `cluster`, as in `tandem savings`. Optional: `match`, `without`, and in
+   * `text` the files as JSON.
+   */
+  readonly savings: View<
+    Savings,
+    { tenant: string; cluster: string; match: readonly string[]; without: readonly string[]; text: string }
+  >;
+}
