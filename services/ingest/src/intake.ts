@@ -169,7 +169,7 @@ export class Intake {
       isUnordered: decoded.isUnordered,
       sampler: this.#senders.samplerOf(origin),
       onInflated: (data: Uint8Array): void => {
-        seen.hasRoutes = this.#others.isMarked(data, receivedAtMs);
+        seen.hasRoutes = this.#others.isMarked(decoded.protocol, data, receivedAtMs);
       },
       counters: this.#counters,
       encoding: this.#options.encoding?.(),

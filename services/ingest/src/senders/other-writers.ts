@@ -2,7 +2,7 @@
 // that scrape both bring each the other's metrics, so each exports what it writes where, and looks for the same.
 import { createHash } from 'node:crypto';
 
-import type { Summary } from '@tandem/remote-write';
+import { encode, nameRuns, namesAmong, type Protocol, type Summary } from '@tandem/remote-write';
 
 import { INGEST_METRICS, type IngestMetrics } from '../metrics.ts';
 import type { IncomingRequest } from '../plan/request.ts';
@@ -29,7 +29,7 @@ const MAX_EXPORTED = 8;
 const MAX_KEPT = 512;
 /** A cluster, and another Tandem's metrics, count for as long as Prometheus keeps a series without samples. */
 const LOOKBACK_MS = 5 * 60_000;
-/** Requests are searched at this rate, whatever the load. It takes a few thousandths of a core. */
+/** Requests are searched at this rate, whatever the load. It takes about a thousandth of a core. */
 const BYTES_PER_MS = 4000;
 const MAX_SAVED_BYTES = 64 * 1024 ** 2;
 /** Decoding a request costs this many searches of it. */
@@ -45,6 +45,7 @@ export class OtherWriters {
   readonly #seen = new Map<string, { route: string; log: string; instance: string; atMs: number }>();
   #savedBytes = MAX_SAVED_BYTES;
   #savedAtMs: number;
+  #mark: ReadonlySet<number> | undefined;
 
   constructor(destinations: () => Destinations, nowMs: number) {
     this.#destinations = destinations;
@@ -52,14 +53,14 @@ export class OtherWriters {
   }
 
   /** Whether an uncompressed request is worth passing to {@link read}. */
-  isMarked(data: Uint8Array, nowMs: number): boolean {
+  isMarked(protocol: Protocol, data: Uint8Array, nowMs: number): boolean {
     this.#savedBytes = Math.min(
       MAX_SAVED_BYTES,
       this.#savedBytes + Math.max(0, nowMs - this.#savedAtMs) * BYTES_PER_MS,
     );
     this.#savedAtMs = nowMs;
     if (this.#savedBytes <= 0) return false;
-    const isMarked = Buffer.from(data.buffer, data.byteOffset, data.length).includes(MARK);
+    const isMarked = namesAmong(protocol, data, (this.#mark ??= hashedMark())).length > 0;
     this.#savedBytes -= data.length * (isMarked ? DECODING_COST : 1);
     return isMarked;
   }
@@ -100,6 +101,12 @@ export class OtherWriters {
       if (shared !== undefined) otherWriter.set({ ...shared, other: instance }, 1);
     }
   }
+}
+
+function hashedMark(): ReadonlySet<number> {
+  const series = { labels: [{ name: '__name__', value: MARK }], samples: [{ timestampMs: 0, value: 0 }] };
+  const runs = nameRuns('v1', encode('v1', [series]));
+  return new Set(runs.ok ? runs.keys : []);
 }
 
 function hasRoom(map: ReadonlyMap<string, unknown>, key: string): boolean {

@@ -22,7 +22,7 @@ function tandem({ log, store, cluster }: Site) {
     const data = encode(protocol, specs.map(series));
     const scanned = scan(protocol, data, LABELS);
     if (scanned.ok) others.observe('t', scanned.summary, nowMs);
-    if (others.isMarked(data, nowMs))
+    if (others.isMarked(protocol, data, nowMs))
       others.read({ ...SENDER, protocol, body: body(specs, protocol), receivedAtMs: nowMs });
   };
   const read = async (name: string, nowMs: number) => {
