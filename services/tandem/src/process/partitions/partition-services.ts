@@ -34,12 +34,13 @@ export interface DedupParts {
   readonly onDedup: (config: TandemConfig) => void;
 }
 
-export function forwardParts({ config, log, groups, logger, metrics, version }: PartitionOptions): ForwardParts {
+export function forwardParts(options: PartitionOptions, withRollups?: boolean): ForwardParts {
+  const { config, log, groups, logger, metrics, version } = options;
   const service = createForward({
     log,
     groups,
     groupPrefix: config.stream.kafka.topic_prefix,
-    settings: forwardSettings(config),
+    settings: forwardSettings(config, withRollups),
     logger: logger.child({ component: 'forward' }),
     metrics,
     userAgent: `tandem/${version}`,

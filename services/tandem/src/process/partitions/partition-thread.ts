@@ -22,6 +22,8 @@ export interface ThreadSetup {
   readonly instance: string;
   readonly version: string;
   readonly config: Cloneable<TandemConfig>;
+  /** Forward keeps to the topics that the process has started with. */
+  readonly withRollups: boolean;
   readonly settingsRead: SettingsRead | undefined;
 }
 

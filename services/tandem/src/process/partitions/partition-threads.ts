@@ -1,6 +1,7 @@
 import type { DedupStatus, SettingsRead } from '@tandem/dedup';
 import type { ConsumerGroups } from '@tandem/log';
 import { PausableGroups } from '@tandem/log/pausable-groups';
+import { forwardsRollups } from '@tandem/rollup/setup';
 import { toCloneable } from '@tandem/runtime/config';
 import type { Component } from '@tandem/runtime/lifecycle';
 import { gauge, joinValues, type Logger, type MetricValues } from '@tandem/runtime/telemetry';
@@ -67,6 +68,7 @@ export class PartitionThreads implements Component {
 
   async start(signal: AbortSignal): Promise<void> {
     signal.addEventListener('abort', () => void this.stop().catch(() => undefined), { once: true });
+    this.#warnOfFewCores();
     const threads = Array.from({ length: (this.#config.process.threads ?? 1) - 1 }, () => this.#create());
     await Promise.all(threads.map((thread) => thread.start()));
     // A reload may have changed the number since this was built.
@@ -83,6 +85,7 @@ export class PartitionThreads implements Component {
   /** The main thread has applied the same configuration, so it is usable. */
   reload(config: TandemConfig): void {
     this.#config = config;
+    this.#warnOfFewCores();
     for (const thread of this.#threads) {
       thread.reload(config).catch((error: unknown) => this.#options.logger.error({ error }, 'cannot reload a thread'));
     }
@@ -117,15 +120,21 @@ export class PartitionThreads implements Component {
     return [retired, ...(await Promise.all(this.#threads.map((thread) => thread.metrics(names))))].flat();
   }
 
+  #warnOfFewCores(): void {
+    const { threads = 1 } = this.#config.process;
+    const cores = usableCores();
+    const remedy = 'Remove process.threads, so that their number follows the load and the cores.';
+    if (threads > cores) this.#options.logger.warn({ threads, cores, remedy }, 'there are more threads than cores');
+  }
+
   #leavesPartitions(threads: number): boolean {
     return threads > 1 && this.#options.services.includes('ingest');
   }
 
   #create(): PartitionThread {
-    const { services, instance, version, isReceiving } = this.#options;
-    // Forward chooses its topics by the rules that the process has started with.
-    const config = { ...this.#config, rollup: this.#options.config.rollup };
-    const read = { version, config: toCloneable(config), settingsRead: this.#options.settingsRead() };
+    const { services, instance, version, isReceiving, config: initial } = this.#options;
+    const config = toCloneable(this.#config);
+    const read = { version, config, withRollups: forwardsRollups(initial), settingsRead: this.#options.settingsRead() };
     const thread = new PartitionThread(
       { number: this.#threads.length + 2, services, instance, ...read },
       { isReceiving },

@@ -47,7 +47,7 @@ async function create(setup: ThreadSetup): Promise<Omit<PartitionWorker, 'create
     cpuMs: busyMs,
     version: VERSION,
   };
-  const forward = services.includes('forward') ? forwardParts(options) : undefined;
+  const forward = services.includes('forward') ? forwardParts(options, setup.withRollups) : undefined;
   const dedup = services.includes('dedup') ? await dedupParts(options) : undefined;
   // This loads the layout, which says how clusters are spread.
   const gate = logGate('stream', ofLog, async () => {

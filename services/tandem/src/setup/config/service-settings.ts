@@ -32,9 +32,9 @@ export function tenantSettings({ ingest, dedup }: TandemConfig): TenantSettings 
   return { labelsOf: labelsOfTenants(dedup), limits: limitSettings(ingest), otlp: ingest.otlp };
 }
 
-export function forwardSettings(config: TandemConfig): ForwardSettings {
+export function forwardSettings(config: TandemConfig, withRollups = forwardsRollups(config)): ForwardSettings {
   const { forward, ingest, stream } = config;
-  const rollups = forwardsRollups(config) ? topicName(stream.kafka.topic_prefix, 'rollups') : undefined;
+  const rollups = withRollups ? topicName(stream.kafka.topic_prefix, 'rollups') : undefined;
   return {
     targets: forward.targets.map(targetSettings),
     topics: {
