@@ -2,6 +2,7 @@ export { type Canonical, type DroppedSeries, type SeriesProblem, toCanonical } f
 export { decode, type DecodedSample, type DecodedSeries, readSamples, type SampleReader } from './operations/decode.ts';
 export {
   type DivideResult,
+  groupByLabel,
   groupBySeries,
   halveBySeries,
   halveByTime,

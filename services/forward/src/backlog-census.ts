@@ -1,4 +1,4 @@
-import type { RecordBatch } from '@tandem/log';
+import type { LogRecord, RecordBatch } from '@tandem/log';
 import { decodeDedupedHeaders, isBody } from '@tandem/records';
 
 /** A number of samples, and the timestamps of the oldest and the newest. */
@@ -39,10 +39,13 @@ const MAX_STRETCHES = 4096;
  */
 export class BacklogCensus {
   readonly #isWanted: (tenant: string) => boolean;
+  readonly #shareOf: ((record: LogRecord) => number) | undefined;
   #stretches: Stretch[] = [];
   #maxWidth = 1;
 
-  constructor(isWanted: (tenant: string) => boolean) {
+  /** @param shareOf returns how many of a record's samples count, if not all do */
+  constructor(isWanted: (tenant: string) => boolean, shareOf?: (record: LogRecord) => number) {
+    this.#shareOf = shareOf;
     this.#isWanted = isWanted;
   }
 
@@ -54,11 +57,14 @@ export class BacklogCensus {
   /** Adds a batch that was read from an offset at or after {@link end}. */
   add(readFrom: number, { records, nextOffset, lostFrom }: RecordBatch): void {
     let from = lostFrom === undefined ? readFrom : (records[0]?.offset ?? nextOffset);
-    for (const { offset, headers } of records) {
+    for (const record of records) {
+      const { offset, headers } = record;
       const decoded = isBody(headers) ? decodeDedupedHeaders(headers) : undefined;
       if (decoded?.ok !== true) continue;
-      const { samples, span, tenant } = decoded.headers;
+      const { span, tenant } = decoded.headers;
       if (span === undefined || !this.#isWanted(tenant)) continue;
+      const samples = this.#shareOf?.(record) ?? decoded.headers.samples;
+      if (samples === 0) continue;
       const count = { samples, oldestMs: span.minTimestampMs, newestMs: span.maxTimestampMs, isExact: true };
       this.#append({ from, to: offset + 1, samplesFrom: offset, seen: offset + 1 - from, count });
       from = offset + 1;

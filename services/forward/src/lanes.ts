@@ -1,5 +1,4 @@
 import type { Claim, LogRecord, OutgoingRecord, ReadRequest, RecordBatch } from '@tandem/log';
-import { HEADER } from '@tandem/records';
 import type { Logger } from '@tandem/runtime/telemetry';
 import { every, sleep } from '@tandem/runtime/time';
 
@@ -10,6 +9,7 @@ import type { Blame } from './queue/delivery.ts';
 import { decodeLanes, encodeLanes, type LaneNote, type Place } from './queue/lane-note.ts';
 import { reachOf } from './queue/progress.ts';
 import { Wakeup } from './queue/wakeup.ts';
+import { type PartsOf, tenantOf } from './routing/parts.ts';
 import type { FailedAttempt } from './verdict.ts';
 
 /** The options of a partition's forwarder that differ between its lanes. */
@@ -22,6 +22,9 @@ export interface LanesOptions {
   /** What the partition's forwarder would get without lanes. */
   readonly whole: LaneOptions;
   readonly forward: (lane: LaneOptions) => Promise<void>;
+  /** These are set if labels name the tenants. `routing` is the digest of the settings for that. */
+  readonly partsOf?: PartsOf | undefined;
+  readonly routing?: string | undefined;
   readonly target: string;
   readonly logger: Logger;
   /** Wall clock, Unix ms. */
@@ -81,7 +84,7 @@ export class Lanes {
   constructor(options: LanesOptions) {
     const { claim, stopping } = options.whole;
     this.#options = options;
-    this.#note = decodeLanes(claim);
+    this.#note = decodeLanes(claim, options.routing);
     this.#stopping = AbortSignal.any([claim.signal, stopping, this.#failed.signal]);
     this.#commit = coalesced(async () => {
       const { position, progress } = encodeLanes(this.#note);
@@ -91,6 +94,8 @@ export class Lanes {
 
   /** Runs until forwarding stops or the claim ends. Rejects if a lane's read or commit fails. */
   async run(): Promise<void> {
+    if (this.#note.isOutdated === true)
+      this.#options.logger.warn(this.#fields(), 'tenant_from has changed; resuming all tenants where the slowest was');
     await this.#findUnnamed();
     this.#track(this.#runMain());
     for (const tenant of this.#note.parked.keys()) this.#track(this.#runParked(tenant, 0));
@@ -114,8 +119,13 @@ export class Lanes {
     const { topic, partition, position: from } = claim;
     const range = { from, until: reachOf(main.progress, main.position), withMoved: true, signal: this.#stopping };
     const tenants = new Set<string | undefined>();
+    const note = ({ headers }: LogRecord): boolean => {
+      tenants.add(tenantOf(headers));
+      return false;
+    };
+    const { partsOf = note } = this.#options;
     for await (const { records } of reader.read({ topic, partition, ...range }))
-      for (const { headers } of records) tenants.add(headers[HEADER.tenant]);
+      for (const record of records) partsOf(record, note);
     for (const tenant of tenants)
       if (tenant !== undefined && !parked.has(tenant) && isUnnamed(tenant)) parked.set(tenant, { position: from });
   }
@@ -255,7 +265,7 @@ export class Lanes {
 
   #takes(lane: Lane, { headers, offset }: LogRecord): boolean {
     const { parked, ahead } = this.#note;
-    const tenant = headers[HEADER.tenant];
+    const tenant = tenantOf(headers);
     if (tenant === undefined) return lane.tenant === undefined;
     if (offset < (ahead.get(tenant) ?? 0)) return false;
     if (lane.tenant !== undefined) return lane.tenant === tenant;
@@ -304,8 +314,8 @@ export class Lanes {
     this.#meeting = this.#met.sleep(MAX_MEETING_MS).finally(() => (this.#meeting = undefined));
   }
 
-  #fields(tenant: string): Readonly<Record<string, string | number>> {
+  #fields(tenant?: string): Readonly<Record<string, string | number>> {
     const { topic, partition } = this.#options.whole.claim;
-    return { target: this.#options.target, tenant, topic, partition };
+    return { target: this.#options.target, ...(tenant === undefined ? {} : { tenant }), topic, partition };
   }
 }

@@ -68,6 +68,11 @@ export const FORWARD_METRICS = {
     help: 'What is set aside because the target does not take it, with its answer. The kind is series, which go to rejects, or tenants, which wait in the log. Ten metrics and ten tenants are named, and the others are summed.',
     labels: ['target', 'kind', 'tenant', 'metric', 'detail'],
   }),
+  labelTenants: gauge({
+    name: 'tandem_forward_label_tenants',
+    help: 'Tenants that count towards the tenant_from.max_tenants of the target, on the thread that has most.',
+    labels: ['target'],
+  }),
   bytes: counter({
     name: 'tandem_forward_bytes_total',
     help: 'Compressed bytes accepted by the target.',

@@ -9,8 +9,8 @@ import {
   type RecordBatch,
   type RecordReader,
 } from '@tandem/log';
-import { isBody, rejectRecord } from '@tandem/records';
-import { every } from '@tandem/runtime/time';
+import { HEADER, isBody, rejectRecord } from '@tandem/records';
+import { every, inTurn } from '@tandem/runtime/time';
 
 import { Backlog } from './queue/backlog.ts';
 import { InterruptedError } from './queue/concurrently.ts';
@@ -19,6 +19,7 @@ import { LEFT_OUT, Progress } from './queue/progress.ts';
 import type { RoundGate } from './queue/round-gate.ts';
 import { RoundSender, type RoundSenderOptions } from './queue/round-sender.ts';
 import { Wakeup } from './queue/wakeup.ts';
+import { headersToKeep, type PartsOf } from './routing/parts.ts';
 import type { Rejected } from './verdict.ts';
 
 /** Limits forwarding to a part of a partition. */
@@ -27,7 +28,7 @@ export interface Selection {
   readonly from?: number;
   /** The exclusive end offset. Without it, forwarding follows the partition. */
   readonly until?: number;
-  /** Records for which this returns false are skipped. */
+  /** Records and parts for which this returns false are skipped. */
   readonly filter?: (record: LogRecord) => boolean;
   /** See `ReadRequest.withMoved`. Default true. */
   readonly withMoved?: boolean;
@@ -38,6 +39,8 @@ export interface Selection {
 export interface PartitionForwarderOptions extends RoundSenderOptions {
   readonly selection: Selection;
   readonly reader: Pick<RecordReader, 'read' | 'bounds'>;
+  /** It is set if labels name the tenants. */
+  readonly partsOf?: PartsOf | undefined;
   readonly claim: Claim;
   readonly gate: Pick<RoundGate, 'pass'>;
   readonly settings: {
@@ -116,27 +119,26 @@ export class PartitionForwarder {
   }
 
   async #read(): Promise<void> {
-    const { claim, selection, reader } = this.#options;
+    const { claim, selection, reader, partsOf } = this.#options;
+    const takes = (record: LogRecord): boolean => selection.filter?.(record) !== false && isBody(record.headers);
     const { topic, partition, position } = claim;
     const { from = 0, until, withMoved = true } = selection;
     const range = { from: Math.max(from, position), ...(until === undefined ? {} : { until }) };
     const signal = this.#stopping;
     for await (const batch of reader.read({ topic, partition, ...range, withMoved, signal })) {
-      this.#enqueue(batch);
+      this.#enqueue(batch, partsOf === undefined ? batch.records.filter(takes) : await partsIn(batch, partsOf, takes));
       this.#work.wake();
       while (!signal.aborted && this.#backlog.fills(this.#rounds.readAhead)) await this.#room.sleep();
       if (signal.aborted) return;
     }
   }
 
-  #enqueue(batch: RecordBatch): void {
-    const { selection, observer, onLost, now } = this.#options;
+  #enqueue(batch: RecordBatch, taken: readonly LogRecord[]): void {
+    const { observer, onLost, now } = this.#options;
     const lost = lostBefore(batch);
     if (lost !== undefined) onLost(lost);
     const nowMs = now();
-    for (const record of batch.records) {
-      if (selection.filter?.(record) !== false && isBody(record.headers)) this.#backlog.push(record, nowMs);
-    }
+    for (const record of taken) this.#backlog.push(record, nowMs);
     this.#readUpTo = batch.nextOffset;
     observer.setReadOffset(batch.nextOffset);
     this.#end = Math.max(this.#end, batch.end);
@@ -200,8 +202,11 @@ export class PartitionForwarder {
     const { topic, partition } = claim;
     const source = { sourceTopic: topic, sourcePartition: partition, sourceOffset: record.offset };
     const maxBytes = !isPartial || aside.mayCopy(record.value?.length ?? 0) ? settings.maxRecordBytes : 0;
+    const headers = headersToKeep(record.headers, target.tenancy.routing, reason === 'refused');
+    const tenant = reason === 'refused' ? record.headers[HEADER.targetTenant] : undefined;
+    const whose = tenant === undefined ? '' : ` (tenant ${tenant})`;
     const reject = rejectRecord.encode(
-      { ...record, ...source, by: `forward/${target.name}`, reason, detail },
+      { ...record, ...source, headers, by: `forward/${target.name}`, reason, detail: detail + whose },
       maxBytes,
     );
     return { topic: settings.topics.rejects, partition, key: new TextEncoder().encode(topic), ...reject };
@@ -246,4 +251,15 @@ export class PartitionForwarder {
       // The log is unavailable, so the last known end offset stays.
     }
   }
+}
+
+/** Dividing a large batch must not hold up the process. */
+async function partsIn(
+  { records }: RecordBatch,
+  partsOf: PartsOf,
+  takes: Parameters<PartsOf>[1],
+): Promise<LogRecord[]> {
+  const parts: LogRecord[][] = [];
+  for (const record of records) parts.push(await inTurn(() => partsOf(record, takes)));
+  return parts.flat();
 }

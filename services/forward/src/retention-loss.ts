@@ -1,8 +1,10 @@
 import type { LostRange, RecordReader } from '@tandem/log';
+import { readHeader } from '@tandem/records';
 import { type LogFields, Note } from '@tandem/runtime/telemetry';
 
 import { BacklogCensus, NO_SAMPLES, type SampleCount, sum } from './backlog-census.ts';
 import type { Reporting } from './metrics.ts';
+import { type PartsOf, tenantOf } from './routing/parts.ts';
 
 /** The tenants of one lane of a partition. */
 export type TenantScope = { readonly only: string } | { readonly except: readonly string[] };
@@ -21,6 +23,8 @@ export interface Unread {
 interface RetentionLossOptions extends Reporting {
   /** Whether the target gets a tenant's samples. */
   readonly isWanted: (tenant: string) => boolean;
+  /** It is set if labels name the tenants that lanes go by. */
+  readonly partsOf?: PartsOf | undefined;
   readonly log: Pick<RecordReader, 'read' | 'bounds'>;
 }
 
@@ -107,10 +111,16 @@ export class RetentionLoss {
     return this.#censuses.get(keyOf(where)) ?? this.#newCensus(where.tenants);
   }
 
-  #newCensus(scope: TenantScope = { except: [] }): BacklogCensus {
+  #newCensus(scope: TenantScope | undefined): BacklogCensus {
+    const { isWanted, partsOf } = this.#options;
+    if (scope === undefined) return new BacklogCensus(isWanted);
     const isInScope = (tenant: string): boolean =>
       'only' in scope ? tenant === scope.only : !scope.except.includes(tenant);
-    return new BacklogCensus((tenant) => isInScope(tenant) && this.#options.isWanted(tenant));
+    if (partsOf === undefined) return new BacklogCensus((tenant) => isInScope(tenant) && isWanted(tenant));
+    return new BacklogCensus(isWanted, (record) => {
+      const parts = partsOf(record, ({ headers }) => isInScope(tenantOf(headers) ?? ''));
+      return parts.reduce((total, { headers }) => total + (readHeader(headers, 'samples') ?? 0), 0);
+    });
   }
 
   async #look(

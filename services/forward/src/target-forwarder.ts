@@ -24,6 +24,8 @@ import { RoundGate } from './queue/round-gate.ts';
 import { SetAside } from './queue/set-aside.ts';
 import { TargetLimits } from './queue/target-limits.ts';
 import { RetentionLoss } from './retention-loss.ts';
+import { Admission, ROUTING_REASONS } from './routing/admission.ts';
+import { partsBy, type PartsOf } from './routing/parts.ts';
 
 type Reader = Pick<RecordReader, 'read' | 'bounds'>;
 
@@ -99,13 +101,27 @@ export class TargetForwarder {
   readonly #outage: TargetOutage;
   readonly #loss: RetentionLoss;
   readonly #aggregated: AggregatedTimes | undefined;
+  readonly #partsOf: PartsOf | undefined;
+  readonly #admission: Admission | undefined;
   #membership: Membership | undefined;
 
   constructor(options: TargetForwarderOptions) {
     const now = neverBack(options.now);
     this.#limits = new TargetLimits(options.target, options.logger, now);
     const { rollups: topic } = options.settings.topics;
-    this.#options = { ...options, now, log: topic === undefined ? options.log : logOfTarget(options) };
+    const { routing } = options.target.tenancy;
+    this.#partsOf = partsBy(options.target.tenancy, options.settings.maxDecodedBytes);
+    this.#admission = routing && new Admission(routing, now);
+    const send: Sender['send'] = (request) => {
+      this.#admission?.used(request.tenant);
+      return options.sender.send(request);
+    };
+    this.#options = {
+      ...options,
+      now,
+      sender: { send },
+      log: topic === undefined ? options.log : logOfTarget(options),
+    };
     this.#aggregated =
       topic === undefined ? undefined : new AggregatedTimes({ ...options, topic, signal: this.#stopping.signal });
     this.#wallNow = options.now;
@@ -115,12 +131,14 @@ export class TargetForwarder {
       ...this.#options,
       target: options.target.name,
       isWanted: (tenant) => isSent(options.target.tenancy, tenant),
+      partsOf: this.#partsOf,
     });
     // The counters have to exist at 0 for increase() to see the first loss.
     const { metrics } = options;
     const target = options.target.name;
     metrics.unconfirmed.inc({ target }, 0);
-    for (const reason of ['refused', 'unreadable', ...SAMPLE_DROP_REASONS]) metrics.dropped.inc({ target, reason }, 0);
+    for (const reason of ['refused', 'unreadable', ...SAMPLE_DROP_REASONS, ...(routing ? ROUTING_REASONS : [])])
+      metrics.dropped.inc({ target, reason }, 0);
   }
 
   /** Joins the target's group. */
@@ -128,7 +146,7 @@ export class TargetForwarder {
     const { log, groups = log, target, groupPrefix, settings, logger } = this.#options;
     const { name } = target;
     const group = `${groupPrefix}forward.${name}`;
-    const positions = new GroupPositions(log, group, settings.topics.sources, target.tenancy.isInRequest);
+    const positions = new GroupPositions(log, group, settings.topics.sources, target.tenancy);
     const pace = new Pace({
       ...this.#options,
       now: this.#wallNow,
@@ -165,6 +183,7 @@ export class TargetForwarder {
     await Promise.allSettled(this.#running);
     clearTimeout(abandoning);
     this.#outage.nameAside([]);
+    this.#options.metrics.labelTenants.remove({ target: this.#options.target.name });
     await this.#membership?.leave();
   }
 
@@ -172,6 +191,8 @@ export class TargetForwarder {
   collect(): void {
     for (const observer of this.#observers.keys()) observer.collect();
     this.#outage.nameAside([...this.#observers.values()].flatMap(({ causes }) => causes));
+    const { metrics, target } = this.#options;
+    if (this.#admission !== undefined) metrics.labelTenants.set({ target: target.name }, this.#admission.size);
   }
 
   /**
@@ -241,9 +262,10 @@ export class TargetForwarder {
     try {
       const whole = { claim, selection, reader, observer, gate: this.#gate, stopping: this.#stopping.signal };
       const forward = (lane: LaneOptions): Promise<void> => this.#forward(lane, observer, aside);
+      const routed = { partsOf: this.#partsOf, routing: target.tenancy.routing?.digest };
       // A range is done only when all its tenants are, so lanes would gain nothing.
       if (!target.tenancy.isInRequest || selection.until !== undefined) await forward(whole);
-      else await new Lanes({ whole, forward, target: name, logger, now }).run();
+      else await new Lanes({ whole, forward, target: name, logger, now, ...routed }).run();
     } finally {
       metrics.claims.dec({ target: name });
       this.#observers.delete(observer);
@@ -257,6 +279,7 @@ export class TargetForwarder {
     const preparing = {
       target,
       families: this.#families,
+      admission: this.#admission,
       maxDecodedBytes: settings.maxDecodedBytes,
       aggregated: lane.claim.topic === settings.topics.rollups ? undefined : this.#aggregated,
       now: this.#ageClock.now,
@@ -265,6 +288,7 @@ export class TargetForwarder {
       ...this.#options,
       ...lane,
       pace: lane.selection.pace,
+      partsOf: this.#partsOf,
       aside,
       limits: this.#limits,
       abandon: this.#abandon.signal,

@@ -2,6 +2,7 @@ import type { LogRecord } from '@tandem/log';
 import type { WriteOutcome } from '@tandem/remote-write/client';
 
 import type { Body } from './prepare/preparer.ts';
+import type { Obstacle } from './routing/admission.ts';
 import { type KnownAnswer, likelyPaths, recognize } from './stores/answers.ts';
 
 export type FailedAttempt = Extract<WriteOutcome, { readonly outcome: 'retry' }>;
@@ -29,8 +30,8 @@ export interface Refusal extends Shortfall {
 /** A record for `rejects`. */
 export interface Rejected {
   readonly record: LogRecord;
-  /** `unreadable` records could not be converted, and `refused` records were permanently rejected by the target. */
-  readonly reason: 'unreadable' | 'refused';
+  /** `refused` records were permanently rejected by the target, and the others were never sent. */
+  readonly reason: Obstacle['reason'] | 'refused';
   readonly detail: string;
   /** The samples that the target certainly lacks, and those that it may lack too. */
   readonly samples: number;

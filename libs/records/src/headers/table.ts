@@ -227,6 +227,12 @@ export const HEADER_GROUPS = {
     relabeled: header('relabeled', FLAG, 'b42d96ef', ['forward']).means(
       'It has been through the target’s relabeling already.',
     ),
+    targetTenant: header('target-tenant', TEXT, 'next', ['forward']).means(
+      'The tenant at the target that its series named before the relabeling.',
+    ),
+    refusedPart: header('refused-part', TEXT, 'next', ['forward']).means(
+      'A digest of the target’s `tenant_from`, a space, and the tenant whose part of the record was refused.',
+    ),
   }),
   alerts: group('`alerts` and `members`', ['alerts'], {
     resolvedAtMs: header('resolved-ts', TIME, 'next', ['alerts']).means(

@@ -1,4 +1,5 @@
 import type { Failure } from '../problem.ts';
+import { spanEquals, textOf } from '../protobuf/cursor.ts';
 import { V1, V2 } from '../protobuf/tags.ts';
 import { Writer } from '../protobuf/writer.ts';
 import type { Protocol } from '../protocol.ts';
@@ -26,7 +27,11 @@ const BY_SERIES = { clusterLabel: null, replicaLabel: null, fingerprints: true }
  */
 export function shardBySeries(protocol: Protocol, data: Uint8Array, shards: number): DivideResult {
   return walkOver(protocol, data, BY_SERIES, (walker) =>
-    distribute(walker, () => Math.floor((hashOf(walker) * shards) / 2 ** 32), 0),
+    distribute(
+      walker,
+      () => Math.floor((hashOf(walker) * shards) / 2 ** 32),
+      () => 0,
+    ),
   );
 }
 
@@ -52,8 +57,38 @@ export function groupBySeries(
   indexOf: (key: string, hash: number) => number,
 ): DivideResult {
   return walkOver(protocol, data, BY_SERIES, (walker) =>
-    distribute(walker, () => indexOf(keyOf(walker), hashOf(walker)), 0),
+    distribute(
+      walker,
+      () => indexOf(keyOf(walker), hashOf(walker)),
+      () => 0,
+    ),
   );
+}
+
+/**
+ * Divides a request as `indexOf` assigns the values of a label, and leaves out what gets a negative index. A series
+ * without the label has the empty value, and so has 1.0 metadata.
+ */
+export function groupByLabel(
+  protocol: Protocol,
+  data: Uint8Array,
+  label: string,
+  indexOf: (value: string) => number,
+): DivideResult {
+  // The walker finds the cluster label as it goes, whichever name that has.
+  return walkOver(protocol, data, { clusterLabel: label, replicaLabel: null }, (walker) => {
+    const { series, cursor } = walker;
+    let last: { readonly value: Uint8Array; readonly index: number } | undefined;
+    const indexOfSeries = (): number => {
+      const from = Math.max(0, series.clusterFrom);
+      const to = Math.max(0, series.clusterTo);
+      // Neighbouring series usually have the same value.
+      if (last === undefined || !spanEquals(cursor.data, from, to, last.value))
+        last = { value: cursor.data.subarray(from, to), index: indexOf(textOf(cursor.data, from, to)) };
+      return last.index;
+    };
+    return distribute(walker, indexOfSeries, () => indexOf(''));
+  });
 }
 
 /**
@@ -74,7 +109,11 @@ export function halveBySeries(protocol: Protocol, data: Uint8Array): DivideResul
     const hasMetadata = first.metadata.length > 0;
     if (ranks.size === 1 && !hasMetadata) return { ok: true, parts: [] };
     const walker = first.restart(data.length, BY_SERIES);
-    return distribute(walker, () => (hasMetadata || rankOf(walker) < ranks.size / 2 ? 0 : 1), 1);
+    return distribute(
+      walker,
+      () => (hasMetadata || rankOf(walker) < ranks.size / 2 ? 0 : 1),
+      () => 1,
+    );
   });
 }
 
@@ -153,15 +192,18 @@ function halveMetadata(walker: Walker): DivideResult {
   return { ok: true, parts: halves.map((data, index) => ({ index, data, samples: 0 })) };
 }
 
-function distribute(walker: Walker, indexOfSeries: () => number, metadataIndex: number): DivideResult {
+function distribute(walker: Walker, indexOfSeries: () => number, indexOfMetadata: () => number): DivideResult {
   const open: ({ readonly builder: RequestBuilder; samples: number } | undefined)[] = [];
   while (walker.next()) {
-    const part = (open[indexOfSeries()] ??= { builder: builderFor(walker), samples: 0 });
+    const index = indexOfSeries();
+    if (index < 0) continue;
+    const part = (open[index] ??= { builder: builderFor(walker), samples: 0 });
     part.builder.add();
     part.samples += walker.series.items.length;
   }
   const metadata = copyMetadata(walker);
-  if (metadata.length > 0) open[metadataIndex] ??= { builder: builderFor(walker), samples: 0 };
+  const metadataIndex = metadata.length > 0 ? indexOfMetadata() : -1;
+  if (metadataIndex >= 0) open[metadataIndex] ??= { builder: builderFor(walker), samples: 0 };
   const parts = open.flatMap((part, index) => {
     if (part === undefined) return [];
     const data = index === metadataIndex ? buildWithMetadata(part.builder, metadata) : part.builder.build();

@@ -48,8 +48,10 @@ export async function checkTarget(
 
 /** A target that is told of tenants refuses a request without one. */
 function tenantToName(config: TargetConfig, defaultTenant: string): string | undefined {
-  const { isInRequest, only, ids } = tenancyOf(config);
+  const { isInRequest, only, ids, routing } = tenancyOf(config);
   if (!isInRequest) return undefined;
+  const routed = routing && (routing.defaultTenant ?? [...routing.map.values()][0]);
+  if (routed !== undefined) return routed;
   // A URL with a tenant is usually that of VictoriaMetrics, which takes only numbers.
   const [tenant = config.tenant_header === undefined ? '0' : defaultTenant] = only ?? ids.keys();
   return tenant;

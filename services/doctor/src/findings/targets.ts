@@ -81,6 +81,20 @@ function ageLimitFindings(facts: Facts, target: string): readonly Finding[] {
 const DROPS: ReadonlyMap<string, readonly [string, string]> = new Map([
   ['refused', ['it has refused them', 'Remove the cause, and send them again with "tandem rejects retry".']],
   ['unreadable', ['their records cannot be read', 'Run "tandem rejects list" to see them.']],
+  [
+    'invalid-tenant',
+    [
+      'their label names no valid tenant',
+      '"tandem rejects list" shows the values. Add them to the target’s tenant_from.map, and run "tandem rejects retry".',
+    ],
+  ],
+  [
+    'tenant-limit',
+    [
+      'their label names more tenants than tenant_from.max_tenants allows',
+      '"tandem rejects list" shows the values. Raise the limit or add them to tenant_from.map, and run "tandem rejects retry".',
+    ],
+  ],
   ['too-old', ['they were too old', 'Raise or remove the target’s queue_config.sample_age_limit.']],
   [
     'custom-buckets-on-1.0',

@@ -137,6 +137,8 @@ const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: s
   ['a target that loses samples', running(LOSING), 'failing: Retention has removed samples that had not reached store.'],
   ['a loss that could not be counted', running({ tandem_forward_lost_to_retention_records_total: lately({}) }), 'failing: Retention has removed samples before they were read.'],
   ['rejects', running({ tandem_forward_dropped_samples_total: lately({ reason: 'refused' }) }), 'failing: Samples for store were dropped: it has refused them.'],
+  ['a label that names no tenant', running({ tandem_forward_dropped_samples_total: lately({ reason: 'invalid-tenant' }) }), 'failing: Samples for store were dropped: their label names no valid tenant.'],
+  ['too many tenants', running({ tandem_forward_dropped_samples_total: lately({ reason: 'tenant-limit' }) }), 'failing: Samples for store were dropped: their label names more tenants than tenant_from.max_tenants allows.'],
   ['partial refusals', running({ tandem_forward_unconfirmed_samples_total: lately({}) }), 'warning: Samples for store may be missing, because requests were refused in part.'],
   ['old rejects', running({ tandem_forward_dropped_samples_total: lately({ reason: 'refused' }, 300) }), WELL],
   ['relabeling', running({ tandem_forward_dropped_samples_total: lately({ reason: 'relabeled' }) }), WELL],

@@ -18,7 +18,7 @@ export interface Target {
   readonly protocol: Protocol;
   readonly tenancy: Tenancy;
   readonly relabelingOf: (tenant: string) => Relabeling | undefined;
-  /** Changes with the relabeling rules. */
+  /** Changes with the relabeling rules, and with the routing. */
   readonly relabelingDigest: string;
   /** Whether it has `aggregate` entries. What they take is read from the log. */
   readonly hasAggregates?: boolean;
@@ -51,6 +51,7 @@ export function targetSettings(config: TargetConfig): Target {
     relabelingOf: tenantRelabelings(config, rules),
     relabelingDigest: createHash('sha256')
       .update(JSON.stringify(label === undefined ? rules : [rules, label, config.tenant_ids]))
+      .update(tenancy.routing?.digest ?? '')
       .digest('hex')
       .slice(0, 16),
     hasAggregates: config.aggregate.length > 0,

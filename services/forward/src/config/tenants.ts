@@ -1,12 +1,10 @@
 import type { Relabeling } from '@tandem/prometheus/relabel';
-import { isValidTenant, TENANT_RULE } from '@tandem/records';
 import { TENANT_PLACEHOLDER } from '@tandem/remote-write/client';
 import { type ConfigOf, quotesOptional } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import { relabelConfigs, relabelingOf } from '@tandem/remote-write/relabel-config';
-
-const tenantName = z.string().refine(isValidTenant, `expected ${TENANT_RULE}`);
+import { type Routing, routingOf, tenantFrom, tenantName } from './tenant-from.ts';
 
 /** The keys of a target that say what becomes of tenants. */
 export const tenantKeys = {
@@ -15,6 +13,9 @@ export const tenantKeys = {
     .regex(/^[A-Za-z0-9-]+$/u, 'expected the name of a header')
     .optional()
     .describe('Header that names the tenant of each request, such as X-Scope-OrgID or THANOS-TENANT.'),
+  tenant_from: tenantFrom
+    .optional()
+    .describe('Sends each series to the tenant that one of its labels names, in tenant_header or the URL.'),
   tenant_label: z
     .string()
     .regex(/^(?!__)[A-Za-z_]\w*$/u, 'expected a label name that does not begin with __')
@@ -34,7 +35,10 @@ type TenantConfig = ConfigOf<z.ZodObject<typeof tenantKeys>> & {
   readonly http_headers?: object | undefined;
 };
 
-export function checkTenantKeys(config: TenantConfig, context: z.RefinementCtx): void {
+export function checkTenantKeys(
+  config: TenantConfig & { readonly aggregate: readonly { readonly without: readonly string[] }[] },
+  context: z.RefinementCtx,
+): void {
   const refuse = (key: string, message: string): void => context.addIssue({ code: 'custom', path: [key], message });
   const fixed = Object.keys({ ...config.headers, ...config.http_headers }).map((name) => name.toLowerCase());
   if (fixed.includes(config.tenant_header?.toLowerCase() ?? ''))
@@ -43,6 +47,13 @@ export function checkTenantKeys(config: TenantConfig, context: z.RefinementCtx):
     refuse('url', `expected ${TENANT_PLACEHOLDER} in the path or the query, not in the host`);
   if (config.tenant_ids !== undefined && !isInRequest(config) && config.tenant_label === undefined)
     refuse('tenant_ids', `expected tenant_header, tenant_label or ${TENANT_PLACEHOLDER} in the url together with it`);
+  if (config.tenant_from === undefined) return;
+  if (!isInRequest(config))
+    refuse('tenant_from', `expected tenant_header or ${TENANT_PLACEHOLDER} in the url together with it`);
+  const { label } = config.tenant_from;
+  const message = `expected labels other than "${label}", from which tenant_from takes the tenant`;
+  for (const [index, { without }] of config.aggregate.entries())
+    if (without.includes(label)) context.addIssue({ code: 'custom', path: ['aggregate', index, 'without'], message });
 }
 
 /** What becomes of tenants at one target. */
@@ -54,6 +65,7 @@ export interface Tenancy {
   /** This is absent if all tenants are sent. */
   readonly only: ReadonlySet<string> | undefined;
   readonly isMergeMeant: boolean;
+  readonly routing?: Routing | undefined;
 }
 
 export function tenancyOf(config: TenantConfig): Tenancy {
@@ -63,6 +75,7 @@ export function tenancyOf(config: TenantConfig): Tenancy {
     ids: new Map(Object.entries(config.tenant_ids ?? {})),
     only: config.tenants && new Set(config.tenants),
     isMergeMeant: config.merge_tenants,
+    routing: config.tenant_from && routingOf(config.tenant_from),
   };
 }
 
@@ -86,7 +99,7 @@ export function mergedTenants(
   tenants: Iterable<string>,
 ): MergedTenants | undefined {
   if (tenancy.isMergeMeant) return undefined;
-  const isPassedOn = tenancy.isInRequest || tenancy.label !== undefined;
+  const isPassedOn = (tenancy.isInRequest && tenancy.routing === undefined) || tenancy.label !== undefined;
   const places = new Map<string, string[]>();
   for (const tenant of new Set(tenants)) {
     const place = isPassedOn ? (tenancy.ids.get(tenant) ?? tenant) : '';
@@ -94,9 +107,10 @@ export function mergedTenants(
   }
   const merged = [...places.values()].filter(({ length }) => length > 1).flat();
   if (merged.length === 0) return undefined;
+  const header = tenancy.isInRequest ? '' : '"tenant_header: X-Scope-OrgID" or ';
   const fix = isPassedOn
     ? 'Give each its own ID in the target\'s "tenant_ids"'
-    : 'Add "tenant_header: X-Scope-OrgID" or "tenant_label: tenant" to the target';
+    : `Add ${header}"tenant_label: tenant" to the target`;
   return { tenants: merged.sort(), remedy: `${fix}, or "merge_tenants: true" if this is meant.` };
 }
 

@@ -21,6 +21,7 @@ import type { AggregatedTimes } from '../aggregates/aggregated-times.ts';
 import { withoutAggregated } from '../aggregates/without-aggregated.ts';
 import type { Target } from '../config/target.ts';
 import { isSent } from '../config/tenants.ts';
+import type { Admission, Obstacle } from '../routing/admission.ts';
 import { ageCutoffMs, withoutOldSamples } from './age-limit.ts';
 import type { DropCounts } from './drop-reasons.ts';
 import type { FamilyCache } from './family-cache.ts';
@@ -47,10 +48,9 @@ export interface Prepared {
   readonly dropped: Readonly<DropCounts>;
 }
 
-/** A record that cannot be converted. The detail is stored in `rejects`. */
-export interface Unreadable {
+/** A record that cannot be converted, or has no tenant to go to. The detail is stored in `rejects`. */
+export interface Unsendable extends Obstacle {
   readonly ok: false;
-  readonly detail: string;
   readonly samples: number;
 }
 
@@ -63,6 +63,8 @@ export interface PreparerOptions {
   readonly maxDecodedBytes: number;
   /** It is set for the topic whose series can be aggregated. */
   readonly aggregated?: Pick<AggregatedTimes, 'at'> | undefined;
+  /** It is set if labels name the tenants. */
+  readonly admission?: Admission | undefined;
   /** Called with the tenant of each record whose samples are sent. */
   readonly onTenant?: (tenant: string) => void;
   /** Wall clock, Unix ms. */
@@ -74,6 +76,9 @@ interface Pending {
   readonly schedule: MetadataSchedule;
   readonly exemplars: WaitingExemplars;
 }
+
+/** Tenants come and go with the values of a label, so those that came first are forgotten beyond this many. */
+const MAX_PENDING = 20_000;
 
 /** A record on its way through the steps. */
 interface Draft {
@@ -100,22 +105,23 @@ interface Draft {
 export class Preparer {
   readonly #options: PreparerOptions;
   readonly #pending = new Map<string, Pending>();
+  #forgottenExemplars = 0;
 
   constructor(options: PreparerOptions) {
     this.#options = options;
   }
 
   /** @throws {NoMemoryError} so that the record is reread instead of rejected */
-  prepare(record: Pick<LogRecord, 'headers' | 'value' | 'timestampMs'>, to: Protocol): Prepared | Unreadable {
+  prepare(record: Pick<LogRecord, 'headers' | 'value' | 'timestampMs'>, to: Protocol): Prepared | Unsendable {
     if (!isBody(record.headers)) return { ok: true, bodies: [], dropped: {} };
     const decoded = decodeDedupedHeaders(record.headers);
-    if (!decoded.ok) return { ok: false, detail: decoded.problem, samples: 0 };
+    if (!decoded.ok) return { ok: false, reason: 'unreadable', detail: decoded.problem, samples: 0 };
     const { samples, tenant, span } = decoded.headers;
     const { value, timestampMs } = record;
     if (!isSent(this.#options.target.tenancy, tenant))
       return { ok: true, bodies: [], dropped: { 'other-tenant': samples } };
     if (samples > 0) this.#options.onTenant?.(tenant);
-    if (value === null) return { ok: false, detail: 'the record has no value', samples };
+    if (value === null) return { ok: false, reason: 'unreadable', detail: 'the record has no value', samples };
     const sendable = toSnappy(value, this.#options.maxDecodedBytes);
     if (!sendable.ok) return unreadable(sendable, samples);
     const block = sendable.value;
@@ -124,7 +130,11 @@ export class Preparer {
     const relabeling = isRaw ? this.#options.target.relabelingOf(tenant) : undefined;
     const aggregatedMs =
       isRaw && span && this.#options.aggregated?.at(span.maxTimestampMs) ? span.maxTimestampMs : undefined;
-    const pending = this.#pendingOf(tenant);
+    const receiver = record.headers[HEADER.targetTenant] ?? tenant;
+    const isNew = isRaw && receiver !== tenant && this.#options.admission?.has(receiver) === false;
+    const keptOut = isNew ? this.#admit(receiver, { body: block, protocol, samples }, relabeling) : undefined;
+    if (keptOut !== undefined) return keptOut;
+    const pending = this.#pendingOf(receiver);
     const cutoffMs = ageCutoffMs(
       span,
       this.#options.target.queue.sampleAgeLimitMs,
@@ -152,18 +162,42 @@ export class Preparer {
 
   /** Gives up the exemplars that still wait for a sample. */
   close(): Prepared['dropped'] {
-    let count = 0;
-    for (const { exemplars } of this.#pending.values()) {
-      exemplars.advance(Infinity);
-      count += exemplars.trim();
-    }
-    return { 'exemplar-without-sample': count };
+    for (const key of this.#pending.keys()) this.#forget(key);
+    return { 'exemplar-without-sample': this.#takeForgotten() };
+  }
+
+  /** Returns what becomes of a part if it is not sent. One that the relabeling drops needs no valid tenant or place. */
+  #admit(tenant: string, part: Body, relabeling: Relabeling | undefined): Prepared | Unsendable | undefined {
+    const { admission, maxDecodedBytes } = this.#options;
+    const { body, protocol, samples } = part;
+    const left =
+      relabeling && inflate(body, maxDecodedBytes, (data) => relabelerFor(relabeling).relabel(protocol, data));
+    if (left?.ok === true && left.value.ok && left.value.body?.length === 0)
+      return { ok: true, bodies: [], dropped: { relabeled: samples } };
+    const obstacle = admission?.admit(tenant);
+    return obstacle && { ok: false, samples, ...obstacle };
+  }
+
+  #forget(key: string): void {
+    const exemplars = this.#pending.get(key)?.exemplars;
+    exemplars?.advance(Infinity);
+    this.#forgottenExemplars += exemplars?.trim() ?? 0;
+    this.#pending.delete(key);
+  }
+
+  #takeForgotten(): number {
+    const count = this.#forgottenExemplars;
+    this.#forgottenExemplars = 0;
+    return count;
   }
 
   #pendingOf(tenant: string): Pending {
     const { tenancy, metadata } = this.#options.target;
     const key = tenancy.isInRequest ? tenant : '';
     let pending = this.#pending.get(key);
+    // A tenant that is still active gets its metadata once more than it is due.
+    const [oldest] = pending === undefined && this.#pending.size >= MAX_PENDING ? this.#pending.keys() : [];
+    if (oldest !== undefined) this.#forget(oldest);
     pending ??= { schedule: new MetadataSchedule(metadata.sendIntervalMs), exemplars: new WaitingExemplars() };
     this.#pending.set(key, pending);
     return pending;
@@ -185,7 +219,7 @@ export class Preparer {
       (to === 'v1' ? this.#toV1(draft) : this.#toV2(draft));
     if (failure !== undefined) return failure;
     const { block, samples, dropped, families } = draft;
-    dropped['exemplar-without-sample'] = draft.pending.exemplars.trim();
+    dropped['exemplar-without-sample'] = draft.pending.exemplars.trim() + this.#takeForgotten();
     const series = block === undefined ? [] : [{ body: block, protocol: to, samples }];
     return { ok: true, bodies: [...series, ...this.#metadataBodies(families)], dropped };
   }
@@ -294,7 +328,7 @@ function limitAge(draft: Draft): Failure | undefined {
   return undefined;
 }
 
-function unreadable({ problem }: Failure, samples: number): Unreadable {
+function unreadable({ problem }: Failure, samples: number): Unsendable {
   throwIfNoMemory(problem);
-  return { ok: false, detail: problem.message, samples };
+  return { ok: false, reason: 'unreadable', detail: problem.message, samples };
 }

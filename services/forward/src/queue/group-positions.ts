@@ -1,5 +1,6 @@
 import { type Claim, partitionKey, type RepartitionedLog } from '@tandem/log';
 
+import type { Tenancy } from '../config/tenants.ts';
 import type { PacedPosition } from './heads.ts';
 import { decodeLanes, type Place } from './lane-note.ts';
 
@@ -11,10 +12,12 @@ export class GroupPositions {
   readonly #group: string;
   readonly #topics: readonly string[];
   readonly #hasLanes: boolean;
+  readonly #routing: string | undefined;
   readonly #own = new Map<string, { readonly signal: AbortSignal; place: Place }>();
 
-  constructor(log: PositionReader, group: string, topics: readonly string[], hasLanes: boolean) {
-    this.#hasLanes = hasLanes;
+  constructor(log: PositionReader, group: string, topics: readonly string[], tenancy: Tenancy) {
+    this.#hasLanes = tenancy.isInRequest;
+    this.#routing = tenancy.routing?.digest;
     this.#log = log;
     this.#group = group;
     this.#topics = topics;
@@ -57,7 +60,7 @@ export class GroupPositions {
 
   #offsetIn(place: Place, tenant: string | undefined): number {
     if (!this.#hasLanes) return place.position;
-    const { main, parked, ahead, isUnnamed } = decodeLanes(place);
+    const { main, parked, ahead, isUnnamed } = decodeLanes(place, this.#routing);
     if (tenant === undefined) return main.position;
     return Math.max(
       (parked.get(tenant) ?? (isUnnamed?.(tenant) === true ? place : main)).position,

@@ -17,34 +17,43 @@ export interface LaneNote {
   readonly ahead: Map<string, number>;
   /** Matches the parked tenants whose names did not fit, and a few others. They resume at the committed position. */
   readonly isUnnamed?: (tenant: string) => boolean;
+  /** The digest of the routing that gave the tenants their series, if labels name them. */
+  readonly routing?: string | undefined;
+  /** The stored lanes were those of another routing, so all tenants resume at the committed position. */
+  readonly isOutdated?: true;
 }
 
 /** Version 1 is the progress of a single lane. Readers take a version that they do not know for no progress. */
 const NAMED = 2;
 const WITH_UNNAMED = 3;
+const WITH_ROUTING = 4;
 /** Each unnamed tenant sets one bit of this many bytes. */
 const FILTER_BYTES = 1500;
 const natural = z.int().min(0);
 const progressOrNull = z.string().nullable();
 /** Offsets are relative to the committed position. */
 const stored = z.tuple([
-  z.literal([NAMED, WITH_UNNAMED]),
+  z.literal([NAMED, WITH_UNNAMED, WITH_ROUTING]),
   z.tuple([natural, progressOrNull]),
   z.array(z.tuple([z.string(), natural, progressOrNull])),
   z.array(z.tuple([z.string(), natural])),
   z.string().optional(),
+  z.string().optional(),
 ]);
 
 /** Any other progress is that of the main lane. */
-export function decodeLanes({ position, progress }: Place): LaneNote {
+export function decodeLanes({ position, progress }: Place, routing?: string): LaneNote {
   const parsed = progress === undefined ? undefined : stored.safeParse(parseJson(progress)).data;
-  if (parsed === undefined) return { main: { position, progress }, parked: new Map(), ahead: new Map() };
-  const [, main, parked, ahead, unnamed] = parsed;
+  const oneLane = { parked: new Map<string, Place>(), ahead: new Map<string, number>(), routing };
+  if (parsed === undefined) return { main: { position, progress }, ...oneLane };
+  const [, main, parked, ahead, unnamed = '', storedRouting] = parsed;
+  // A series that waited with a parked tenant may now belong to one whose lane has passed it.
+  if (storedRouting !== routing) return { main: { position }, isOutdated: true, ...oneLane };
   const placeOf = (offset: number, text: string | null): Place => ({
     position: position + offset,
     progress: text ?? undefined,
   });
-  const filter = Buffer.from(unnamed ?? '', 'base64');
+  const filter = Buffer.from(unnamed, 'base64');
   const isUnnamed = (tenant: string): boolean => {
     const { byte, mask } = bitOf(tenant);
     return ((filter[byte] ?? 0) & mask) !== 0;
@@ -53,7 +62,8 @@ export function decodeLanes({ position, progress }: Place): LaneNote {
     main: placeOf(...main),
     parked: new Map(parked.map(([tenant, ...place]) => [tenant, placeOf(...place)])),
     ahead: new Map(ahead.map(([tenant, offset]) => [tenant, position + offset])),
-    ...(unnamed === undefined ? {} : { isUnnamed }),
+    routing,
+    ...(unnamed === '' ? {} : { isUnnamed }),
   };
 }
 
@@ -61,14 +71,14 @@ export function decodeLanes({ position, progress }: Place): LaneNote {
  * Returns what to commit: the lowest lane's position, and a note if one lane does not say it all. It holds first the
  * parked tenants, then those that are ahead, and then progress. What does not fit is only repeated after a crash.
  */
-export function encodeLanes({ main, parked, ahead }: LaneNote): Place {
+export function encodeLanes({ main, parked, ahead, routing }: LaneNote): Place {
   const marks = [...ahead].filter(([tenant, offset]) => offset > (parked.get(tenant) ?? main).position);
   if (parked.size === 0 && marks.length === 0) return main;
   const lanes = [...parked].sort(([, a], [, b]) => b.position - a.position);
   const position = Math.min(main.position, lanes.at(-1)?.[1].position ?? Infinity);
   const rowOf = ([tenant, place]: readonly [string, Place]): unknown[] => [tenant, place.position - position, null];
   // This leaves room for the version, the main lane's offset and the brackets.
-  let room = MAX_PROGRESS_LENGTH - 64;
+  let room = MAX_PROGRESS_LENGTH - 64 - (routing?.length ?? 0);
   const fits = (value: unknown): boolean => {
     const length = JSON.stringify(value).length + 1;
     if (length > room) return false;
@@ -88,7 +98,9 @@ export function encodeLanes({ main, parked, ahead }: LaneNote): Place {
     [...named].map(([tenant, place]) => [tenant, place.position - position, progressOf(place)]),
     markRows,
   ];
-  const whole = filter.length === 0 ? [NAMED, ...note] : [WITH_UNNAMED, ...note, filter.toString('base64')];
+  const unnamed = filter.toString('base64');
+  const plain = unnamed === '' ? [NAMED, ...note] : [WITH_UNNAMED, ...note, unnamed];
+  const whole = routing === undefined ? plain : [WITH_ROUTING, ...note, unnamed, routing];
   return { position, progress: JSON.stringify(whole) };
 }
 

@@ -74,5 +74,7 @@ export function asRecord({ source, body, protocol, samples }: Omit<Piece, 'share
     samples,
     ...(samples === 0 ? {} : { span: { minTimestampMs, maxTimestampMs } }),
   });
-  return { ...source, value: body, headers: { ...headers, [HEADER.relabeled]: 'true' } };
+  const tenant = source.headers[HEADER.targetTenant];
+  const routed = tenant === undefined ? {} : { [HEADER.targetTenant]: tenant };
+  return { ...source, value: body, headers: { ...headers, ...routed, [HEADER.relabeled]: 'true' } };
 }

@@ -1,4 +1,5 @@
-import { MAX_PROGRESS_LENGTH } from '@tandem/log';
+import { type LogRecord, MAX_PROGRESS_LENGTH } from '@tandem/log';
+import { HEADER } from '@tandem/records';
 import { z } from 'zod';
 
 /** The series whose hash begins with the `bits` bits of `index`. A shard is such a class. */
@@ -22,6 +23,8 @@ export interface Gap extends HashClass {
   readonly from: number;
   readonly until: number;
   readonly ranks?: Ranks | undefined;
+  /** Limits the gap to one tenant's parts of the records. See {@link partKeyOf}. */
+  readonly part?: number | undefined;
 }
 
 /** The order in which series first appear in a record. */
@@ -46,6 +49,9 @@ const stored = z.tuple([
     z.union([
       z.tuple([natural, natural, hashBits, natural]),
       z.tuple([natural, natural, hashBits, natural, natural, natural, natural]),
+      // The same with a part at the end.
+      z.tuple([natural, natural, hashBits, natural, natural]),
+      z.tuple([natural, natural, hashBits, natural, natural, natural, natural, natural]),
     ]),
   ),
 ]);
@@ -74,8 +80,9 @@ export class Progress {
     if (rules !== rulesDigest || leftOut > leftOutNow) return Progress.NONE;
     const gaps = rows.map((row): Gap => {
       const [from, until, bits, index] = row;
-      const ranks = row.length === 4 ? undefined : { order: row[4], first: row[5], last: row[6] };
-      return { from: position + from, until: position + until, bits, index, ranks };
+      const ranks = row.length === 4 || row.length === 5 ? undefined : { order: row[4], first: row[5], last: row[6] };
+      const part = row.length === 5 || row.length === 8 ? row.at(-1) : undefined;
+      return { from: position + from, until: position + until, bits, index, ranks, part };
     });
     return new Progress(position + end, gaps, leftOut);
   }
@@ -85,12 +92,13 @@ export class Progress {
     if (position >= this.#end) return undefined;
     const rows = this.#gaps
       .filter(({ until }) => until > position)
-      .map(({ from, until, bits, index, ranks }) => [
+      .map(({ from, until, bits, index, ranks, part }) => [
         Math.max(0, from - position),
         until - position,
         bits,
         index,
         ...(ranks === undefined ? [] : [ranks.order, ranks.first, ranks.last]),
+        ...(part === undefined ? [] : [part]),
       ]);
     const text = JSON.stringify([VERSION, rulesDigest, this.#leftOut, this.#end - position, rows]);
     return text.length <= MAX_PROGRESS_LENGTH ? text : undefined;
@@ -112,11 +120,11 @@ export class Progress {
   }
 
   /**
-   * Returns a filter for the record at `offset`. Given a series' hash, the filter returns true if the target has
+   * Returns a filter for the record at `offset`, or one part of it. Given a series' hash, the filter returns true if the target has
    * already accepted that series' samples from this record.
    */
-  acceptedIn(offset: number, order: SeriesOrder): (hash: number) => boolean {
-    const gaps = this.#withRest().filter(({ from, until }) => from <= offset && offset < until);
+  acceptedIn(offset: number, order: SeriesOrder, part: number | undefined): (hash: number) => boolean {
+    const gaps = this.#withRest().filter((gap) => gap.from <= offset && offset < gap.until && mayShare(gap.part, part));
     return (hash) => !gaps.some((gap) => contains(gap, classOf(hash)) && mayInclude(gap.ranks, order, hash));
   }
 
@@ -128,6 +136,18 @@ export class Progress {
 /** Returns the offset from which on a progress that was committed at `position` says nothing. */
 export function reachOf(text: string | undefined, position: number): number {
   return position + (text === undefined ? 0 : (stored.safeParse(parseJson(text)).data?.[3] ?? 0));
+}
+
+/**
+ * Returns the number that stands for a part's tenant in a gap, or `undefined` for a whole record. It is stored, so it must
+ * never change. Tenants with the same number share their gaps, which only repeats more.
+ */
+export function partKeyOf({ headers }: LogRecord): number | undefined {
+  const tenant = headers[HEADER.targetTenant];
+  if (tenant === undefined) return undefined;
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < tenant.length; at++) hash = Math.imul(hash ^ tenant.charCodeAt(at), 0x01000193);
+  return (hash >>> 0) % 10_000_000;
 }
 
 /** Returns the narrowest class of a series. */
@@ -160,13 +180,17 @@ function intersection(a: Gap, b: Gap): Gap | undefined {
   const [wide, narrow] = a.bits <= b.bits ? [a, b] : [b, a];
   const from = Math.max(a.from, b.from);
   const until = Math.min(a.until, b.until);
-  if (from >= until || !contains(wide, narrow)) return undefined;
+  if (from >= until || !contains(wide, narrow) || !mayShare(a.part, b.part)) return undefined;
   let ranks = a.ranks ?? b.ranks;
   if (ranks !== undefined && ranks.order === b.ranks?.order) {
     ranks = { ...ranks, first: Math.max(ranks.first, b.ranks.first), last: Math.min(ranks.last, b.ranks.last) };
     if (ranks.first > ranks.last) return undefined;
   }
-  return { from, until, bits: narrow.bits, index: narrow.index, ranks };
+  return { from, until, bits: narrow.bits, index: narrow.index, ranks, part: a.part ?? b.part };
+}
+
+function mayShare(a: number | undefined, b: number | undefined): boolean {
+  return a === undefined || b === undefined || a === b;
 }
 
 export function parseJson(text: string): unknown {

@@ -1,8 +1,8 @@
 import type { LogRecord } from '@tandem/log';
-import { HEADER } from '@tandem/records';
 import { inTurn } from '@tandem/runtime/time';
 
 import type { Body, Preparer } from '../prepare/preparer.ts';
+import { tenantOf } from '../routing/parts.ts';
 import { type Backlog, MAX_RECORDS } from './backlog.ts';
 import { coalesced } from './coalesced.ts';
 import { concurrently } from './concurrently.ts';
@@ -136,11 +136,15 @@ export class RoundSender {
     const pieces: Piece[] = [];
     const metadata: Piece[] = [];
     let size = sizeOf([]);
-    for (let count = 0; count < available; count++) {
+    let lastOffset: number | undefined;
+    for (let count = 0; ; count++) {
       const { first } = this.#backlog;
       if (first === undefined) break;
-      if (count > 0 && !fits(add(size, first), capacity)) break;
-      if (count > 0 && this.#options.pace?.holds(first.record) === true) break;
+      // The position cannot lie between the parts of a record, so a round takes them all.
+      const mayEnd = count > 0 && first.record.offset !== lastOffset;
+      if (mayEnd && (count >= available || !fits(add(size, first), capacity))) break;
+      if (mayEnd && this.#options.pace?.holds(first.record) === true) break;
+      lastOffset = first.record.offset;
       this.#backlog.shift();
       // A backlog or a wide rule gives every partition a large round at once, which must not hold up the process.
       const prepared = await inTurn(() => round.add(first.record, protocol));
@@ -152,7 +156,7 @@ export class RoundSender {
 
   /** Returns the tenant that a record's request names, if the target is told of tenants that way. */
   #tenantOf(record: LogRecord | undefined): string | undefined {
-    return this.#options.target.tenancy.isInRequest ? record?.headers[HEADER.tenant] : undefined;
+    return this.#options.target.tenancy.isInRequest ? record && tenantOf(record.headers) : undefined;
   }
 
   #byTenant(pieces: readonly Piece[]): ReadonlyMap<string | undefined, readonly Piece[]> {

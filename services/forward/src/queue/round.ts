@@ -2,10 +2,11 @@ import type { LogRecord } from '@tandem/log';
 import type { Protocol } from '@tandem/remote-write';
 
 import type { Body, Prepared, Preparer } from '../prepare/preparer.ts';
+import { joinParts } from '../routing/parts.ts';
 import type { Rejected, Shortfall } from '../verdict.ts';
 import { groupsOf, hashesOf } from './divide.ts';
 import { asRecord, join, type Piece, sizeOf } from './piece.ts';
-import { LEFT_OUT, orderOf, Progress, type SeriesOrder } from './progress.ts';
+import { LEFT_OUT, orderOf, partKeyOf, Progress, type SeriesOrder } from './progress.ts';
 import { gapsOf, NO_SERIES, Share, type SharedRecord, WHOLE_RECORD } from './share.ts';
 
 interface Refused extends Piece, Omit<Shortfall, 'stored'> {
@@ -20,7 +21,7 @@ export class Round {
   readonly #inherited: Progress;
   readonly #records: SharedRecord[] = [];
   readonly #metadata: Share[] = [];
-  readonly #unreadable: Rejected[] = [];
+  readonly #unsendable: Rejected[] = [];
   readonly #refused = new Map<LogRecord, Refused[]>();
   readonly #partlyAccepted = new Set<LogRecord>();
   #end = 0;
@@ -39,12 +40,13 @@ export class Round {
   /** Adds the next record, and returns what has to be sent of it. */
   add(source: LogRecord, protocol: Protocol): Piece[] {
     const { offset } = source;
+    const part = partKeyOf(source);
     this.#end = offset + 1;
     const bodies = this.#prepare(source, protocol);
     if (bodies === undefined) {
       const share = new Share(WHOLE_RECORD);
       share.outcome = 'refused';
-      this.#records.push({ offset, share, order: () => orderOf([]) });
+      this.#records.push({ offset, part, share, order: () => orderOf([]) });
     }
     return (bodies ?? []).flatMap((body) => {
       // V8 makes a new hidden class each time that a property is added after a leading spread.
@@ -56,7 +58,7 @@ export class Round {
       let known: SeriesOrder | undefined;
       const order = (): SeriesOrder => (known ??= orderOf(hashesOf(body)));
       const piece = this.#inherited.covers(offset) ? this.#withoutAccepted(whole, order()) : whole;
-      if (piece !== undefined) this.#records.push({ offset, share: piece.share, order });
+      if (piece !== undefined) this.#records.push({ offset, part, share: piece.share, order });
       return piece ?? [];
     });
   }
@@ -116,23 +118,23 @@ export class Round {
       if (body !== undefined) return rejectedAs(asRecord({ ...body, source }), pieces);
       return pieces.map((piece) => rejectedAs(asRecord({ ...piece, ...join([piece]) }), [piece]));
     });
-    return [...this.#unreadable, ...refused].sort((a, b) => a.record.offset - b.record.offset);
+    return [...withJoinedParts(this.#unsendable), ...refused].sort((a, b) => a.record.offset - b.record.offset);
   }
 
-  /** Returns `undefined` if the record is unreadable. */
+  /** Returns `undefined` if the record cannot be sent. */
   #prepare(record: LogRecord, protocol: Protocol): readonly Body[] | undefined {
     const prepared = this.#preparer.prepare(record, protocol);
     if (prepared.ok) {
       this.dropped.push(prepared.dropped);
       return prepared.bodies;
     }
-    const { detail, samples } = prepared;
-    this.#unreadable.push({ record, reason: 'unreadable', detail, samples, unconfirmed: 0, isPartial: false });
+    const { reason, detail, samples } = prepared;
+    this.#unsendable.push({ record, reason, detail, samples, unconfirmed: 0, isPartial: false });
     return undefined;
   }
 
   #withoutAccepted(whole: Piece, order: SeriesOrder): Piece | undefined {
-    const wasAccepted = this.#inherited.acceptedIn(whole.source.offset, order);
+    const wasAccepted = this.#inherited.acceptedIn(whole.source.offset, order, partKeyOf(whole.source));
     const parts = groupsOf(whole, (_key, hash) => (wasAccepted(hash) ? 1 : 0));
     if (!parts.some(({ index }) => index === 1)) return whole;
     this.#partlyAccepted.add(whole.source);
@@ -143,6 +145,21 @@ export class Round {
 function leftOutBy(counts: Prepared['dropped']): number {
   if ((counts['native-histograms-disabled'] ?? 0) > 0) return LEFT_OUT.all;
   return (counts['custom-buckets-on-1.0'] ?? 0) > 0 ? LEFT_OUT.customBuckets : LEFT_OUT.none;
+}
+
+/** A label with ever new values would otherwise cost a reject for each series. */
+function withJoinedParts(all: readonly Rejected[]): Rejected[] {
+  const groups = new Map<string, Rejected[]>();
+  for (const each of all) {
+    const key = `${each.record.offset} ${each.reason}`;
+    if (groups.get(key)?.push(each) === undefined) groups.set(key, [each]);
+  }
+  return [...groups.values()].flatMap((group) => {
+    const [first] = group;
+    const record = first?.reason === 'tenant-limit' ? joinParts(group.map((each) => each.record)) : undefined;
+    if (first === undefined || record === undefined) return group;
+    return { ...first, record, samples: group.reduce((sum, { samples }) => sum + samples, 0) };
+  });
 }
 
 const MAX_DETAILS = 3;

@@ -66,6 +66,7 @@ export class Share {
 
 export interface SharedRecord {
   readonly offset: number;
+  readonly part: number | undefined;
   readonly share: Share;
   readonly order: () => SeriesOrder;
 }
@@ -75,6 +76,18 @@ const MAX_GAPS = 400;
 
 /** Returns gaps that cover all that was not accepted of the records, or `undefined` if there are too many. */
 export function gapsOf(records: readonly SharedRecord[]): Gap[] | undefined {
+  const byPart = new Map<number | undefined, SharedRecord[]>();
+  for (const record of records)
+    if (byPart.get(record.part)?.push(record) === undefined) byPart.set(record.part, [record]);
+  const gaps: Gap[] = [];
+  for (const [part, own] of byPart) {
+    const found = gapsOfPart(own);
+    if (found === undefined || gaps.push(...found.map((gap) => ({ part, ...gap }))) > MAX_GAPS) return undefined;
+  }
+  return gaps;
+}
+
+function gapsOfPart(records: readonly SharedRecord[]): Gap[] | undefined {
   const gaps: Gap[] = [];
   /** A class's gap grows from record to record, until something in it is accepted. */
   const growing = new Map<number, Gap & { until: number }>();

@@ -106,6 +106,7 @@ export async function rejectedRecord(log: RecordReader, reject: Reject): Promise
   const { sourceTopic: topic, sourcePartition: partition, sourceOffset: offset } = reject;
   const { timestampMs, key, headers, value } = reject;
   if (!reject.valueOmitted) return { offset, timestampMs, key, headers, value };
+  const part = headers[HEADER.refusedPart];
   // After a split, the record may belong to any child of its partition.
   const partitions = await log.partitions(topic);
   for (let child = partition; child < partitions; child++) {
@@ -114,7 +115,7 @@ export async function rejectedRecord(log: RecordReader, reject: Reject): Promise
     const source = { topic, partition: child, withMoved: true, signal: new AbortController().signal };
     const record = await firstRecordFrom(log, source, { from: offset, until: offset + 1 });
     if (record?.offset === offset && record.timestampMs === timestampMs && record.key?.join() === key?.join())
-      return record;
+      return part === undefined ? record : { ...record, headers: { ...record.headers, [HEADER.refusedPart]: part } };
   }
   return undefined;
 }

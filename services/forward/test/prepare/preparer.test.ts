@@ -139,6 +139,7 @@ describe.each(['v1', 'v2'] as const)('a record of %s', (from) => {
     const damaged = { ...plain, value: compress(Uint8Array.of(0x2a, 9)) };
     expect(createPreparer().prepare(damaged, 'v2')).toEqual({
       ok: false,
+      reason: 'unreadable',
       detail: 'length 9 at byte 2 exceeds its message',
       samples: 1,
     });

@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 
-import type { TargetConfig } from '@tandem/forward';
+import { type TargetConfig, tenancyOf } from '@tandem/forward';
 import type { Destinations } from '@tandem/ingest';
 
 import type { TandemConfig } from './schema.ts';
@@ -34,5 +34,6 @@ function storeOf(target: TargetConfig): string {
     [url.username, target.basic_auth?.username, target.http_headers],
     headers.map(([name, value]) => [name.toLowerCase(), value.reveal()]),
     [target.tenant_header, target.tenant_label, target.tenant_ids, target.tenants, target.write_relabel_configs],
+    ...(target.tenant_from === undefined ? [] : [tenancyOf(target).routing?.digest]),
   ]);
 }
