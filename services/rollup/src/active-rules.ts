@@ -112,14 +112,16 @@ export class ActiveRules {
   }
 }
 
-/** Pairs the names of groups that go with those that come, if they have a rule with the same name and labels. */
+/** Pairs the names of groups that go with those that come, if one tenant has an equally named and labelled rule in both. */
 function findRenames(before: readonly PlannedGroup[], after: readonly PlannedGroup[]): ReadonlyMap<string, string> {
   const onlyIn = (groups: readonly PlannedGroup[], others: readonly PlannedGroup[]): readonly PlannedGroup[] => {
     const names = new Set(others.map(sharedNameOf));
     return groups.filter((group) => !names.has(sharedNameOf(group)));
   };
-  const outputsOf = ({ rules }: PlannedGroup): readonly string[] =>
-    rules.flatMap(({ rule }) => (ruleNameOf(rule) === '' ? [] : [`${ruleNameOf(rule)} ${labelsKey(rule.labels)}`]));
+  const outputsOf = ({ rules, group: { tenant = '' } }: PlannedGroup): readonly string[] =>
+    rules.flatMap(({ rule }) =>
+      ruleNameOf(rule) === '' ? [] : [`${tenant} ${ruleNameOf(rule)} ${labelsKey(rule.labels)}`],
+    );
   const added = new Map(onlyIn(after, before).map((group) => [sharedNameOf(group), new Set(outputsOf(group))]));
   const renames = new Map<string, string>();
   for (const gone of onlyIn(before, after)) {

@@ -35,16 +35,21 @@ export class KnownTenants {
     }
   }
 
-  /** Notes the tenants of an evaluation, and returns it with the silent ones added. */
+  /**
+   * Notes the tenants of an evaluation, and returns it with the silent ones added.
+   *
+   * @param only the tenant whose group it is, if it is not for all
+   */
   complete<Evaluation extends Pick<CompleteEvaluation, 'timeMs' | 'lanes' | 'includes'>>(
     evaluation: Evaluation,
+    only?: string,
   ): Evaluation {
     const { timeMs, includes } = evaluation;
     for (const tenant of evaluation.lanes.keys()) this.#note(tenant, timeMs, timeMs);
-    if (this.#known.size === evaluation.lanes.size) return evaluation;
+    if (evaluation.lanes.size === (only === undefined ? this.#known.size : 1)) return evaluation;
     const lanes = new Map(evaluation.lanes);
     for (const [tenant, known] of this.#known) {
-      if (lanes.has(tenant) || !includes(tenant) || timeMs < known.firstMs) continue;
+      if ((only ?? tenant) !== tenant || lanes.has(tenant) || !includes(tenant) || timeMs < known.firstMs) continue;
       if (timeMs > this.#untilMs(tenant, known)) this.#known.delete(tenant);
       else if (this.#silentMs(tenant) > 0) lanes.set(tenant, new Map());
       known.isSilent ||= timeMs > known.lastMs;

@@ -290,7 +290,7 @@ export class MergePartition {
         await this.#history?.prepare(planned, evaluation, isFirst);
       }
       const hasConstants = group.isPrimary && planned.hasClusterLanes !== true;
-      this.#record(group, hasConstants ? this.#tenants.complete(evaluation) : evaluation);
+      this.#record(group, hasConstants ? this.#tenants.complete(evaluation, planned.group.tenant) : evaluation);
     }
   }
 

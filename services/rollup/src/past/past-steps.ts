@@ -7,6 +7,7 @@ import { SUBQUERY_KIND } from '@tandem/records';
 import { TenantWindows } from '../engine/leaves/tenant-windows.ts';
 import { nextTick, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { reachOf } from '../engine/plan/program.ts';
+import { isFor } from '../engine/plan/rule.ts';
 import type { RuleReads } from '../engine/plan/rule-reads.ts';
 import { evaluateRules } from '../engine/results/merge-stage.ts';
 import { RecordedHistory } from '../engine/results/recorded-history.ts';
@@ -112,7 +113,7 @@ function* evaluate(
   history: RecordedHistory,
 ): Generator<readonly [tenant: string, elements: readonly Element[]], void, void> {
   for (const [tenant, stage] of stream.stages) {
-    if (!stage.hasBegun(timeMs)) continue;
+    if (!stage.hasBegun(timeMs) || !isFor(planned.group, tenant)) continue;
     const partials = new Map(planned.leaves.map((leaf, index) => [index, stage.evaluate(timeMs, leaf)]));
     const context = { tenant, timeMs, isPrimary: true, history: history.of(tenant) };
     const [outcome] = evaluateRules(planned, partials, context).outcomes;

@@ -6,6 +6,7 @@ import { notAfter, type Position, timeOf } from '../engine/lanes.ts';
 import type { Waiting } from '../engine/leaves/lane-clocks.ts';
 import { SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { isFor } from '../engine/plan/rule.ts';
 import type { LongWindows } from '../long-windows/long-windows.ts';
 import { readAddedGroups } from '../records/added-groups.ts';
 import { isStillToCome } from '../sample-times.ts';
@@ -64,10 +65,11 @@ export async function resume(options: ResumeOptions): Promise<Resumed> {
   const { end } = await log.bounds(topic, partition);
   const source = { ...options, counting: withoutTakenBack(log, { topic, partition, signal }, end, present.latest()) };
   if (last !== undefined) await replayWindows(evaluator, last, source, fromMs, kept);
-  const ofTenants = groups.flatMap(({ id, hasClusterLanes }) =>
-    hasClusterLanes === true ? [] : (recorded.get(id) ?? replaced.get(id) ?? []),
-  );
-  evaluator.senders.recall((tenant) => ofTenants.map((each) => timeOf(each, tenant)));
+  const positionsOf = (tenant: string): readonly Position[] =>
+    groups.flatMap(({ id, hasClusterLanes, group }) =>
+      hasClusterLanes === true || !isFor(group, tenant) ? [] : (recorded.get(id) ?? replaced.get(id) ?? []),
+    );
+  evaluator.senders.recall((tenant) => positionsOf(tenant).map((each) => timeOf(each, tenant)));
   const isInUse = watermarkMs !== undefined || evaluator.senders.size > 0;
   return { evaluator, source, kept, isInUse, reachedMs: Math.min(reachedMs, untilMs) };
 }

@@ -50,6 +50,9 @@ interface SourcePartitionOptions extends Omit<ReplaySource, 'counting'> {
   readonly onRebuilt: () => void;
 }
 
+/** A leaf that was over its limit tries again after this long, or after twice the time that must be read for it. */
+const OVER_LIMIT_RETRY_MS = 600_000;
+
 /** Runs the source stage on one claimed partition of `deduped` (see "Two stages" in SPEC.md). */
 export class SourcePartition {
   readonly #options: SourcePartitionOptions;
@@ -74,6 +77,8 @@ export class SourcePartition {
   #evaluator: SourceEvaluator;
   #groups: readonly PlannedGroup[];
   #isReloading = false;
+  /** When a leaf was first seen over its limit, Unix ms. */
+  #overLimitSinceMs: number | undefined;
   readonly #longWindows: LongWindows;
   readonly #outbox = new PartialsOutbox();
   /** What the evaluations after the committed ones need. */
@@ -184,15 +189,29 @@ export class SourcePartition {
   /** Switches to reloaded rules. The old rules keep running while missing windows are read. */
   async #reloadRules(): Promise<void> {
     const { groups } = this.#options.rules;
-    if (groups === this.#groups || this.#isReloading) return;
+    if (this.#isReloading) return;
+    const isRetry = this.#isRetryDue();
+    if (groups === this.#groups && !isRetry) return;
     this.#isReloading = true;
-    const isDone = await this.#queue.run(() => {
-      const hasWindows = this.#evaluator.change(groups);
-      if (hasWindows) this.#groups = groups;
-      return Promise.resolve(hasWindows);
-    });
+    const isDone =
+      !isRetry &&
+      (await this.#queue.run(() => {
+        const hasWindows = this.#evaluator.change(groups);
+        if (hasWindows) this.#groups = groups;
+        return Promise.resolve(hasWindows);
+      }));
     if (!isDone) await this.#replaceEvaluator(groups);
     this.#isReloading = false;
+  }
+
+  /** Only a replay brings back the series for which a leaf had no room. */
+  #isRetryDue(): boolean {
+    if (this.#checks % this.#checksPerTick !== 0) return false;
+    const { windows } = this.#evaluator;
+    const nowMs = this.#options.present.now();
+    const isOverLimit = [...windows.stages.values()].some((stage) => stage.isOverLimit);
+    const sinceMs = (this.#overLimitSinceMs = isOverLimit ? (this.#overLimitSinceMs ?? nowMs) : undefined);
+    return sinceMs !== undefined && nowMs - sinceMs >= Math.max(OVER_LIMIT_RETRY_MS, 2 * windows.reachMs);
   }
 
   async #replaceEvaluator(groups: readonly PlannedGroup[]): Promise<void> {
@@ -206,6 +225,7 @@ export class SourcePartition {
       signal.throwIfAborted();
       next.takeOver(this.#evaluator);
       this.#evaluator = next;
+      this.#overLimitSinceMs = undefined;
       this.#groups = groups;
     });
   }

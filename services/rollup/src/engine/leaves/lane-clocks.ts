@@ -50,10 +50,13 @@ export class LaneClocks implements Clocks {
     this.#watermarkMs = Math.max(present.watermarkMs, present.senders.watermarkMs);
   }
 
-  lanesOf({ hasClusterLanes }: PlannedGroup): Iterable<Lane> {
+  lanesOf({ hasClusterLanes, group }: PlannedGroup): Iterable<Lane> {
     const { senders, windows } = this.#present;
-    if (hasClusterLanes !== true) return senders.byTenant.keys();
-    return [...senders.byTenant].flatMap(([tenant, own]) => {
+    const all = senders.byTenant;
+    const tenants = group.tenant === undefined ? all.keys() : [group.tenant].filter((tenant) => all.has(tenant));
+    if (hasClusterLanes !== true) return tenants;
+    return [...tenants].flatMap((tenant) => {
+      const own = all.get(tenant) ?? [];
       const clusters = [...own.map(({ name }) => name.cluster), ...(windows.stages.get(tenant)?.shares.keys() ?? [])];
       return clusters.map((cluster) => laneOf(tenant, cluster));
     });

@@ -13,6 +13,7 @@ import type { PastWindow } from '../part-format/past-window.ts';
 import { keyOfWindow } from '../part-format/spans.ts';
 import { CLUSTER } from '../plan/per-cluster.ts';
 import type { Leaf } from '../plan/program.ts';
+import { overLimitPartial } from '../plan/tenant-leaves.ts';
 import type { Value } from '../value.ts';
 import type { SampleStore } from '../window/sample-store.ts';
 import { clearWindow, copiedInto, type Samples } from '../window/samples.ts';
@@ -67,6 +68,10 @@ export class LeafState {
   readonly #tenant: string;
   /** The newest sample of each series at the last evaluation, or 0, if the program resumes. */
   #countedMs = new Float64Array(0);
+  /** The number of its open series. */
+  #size = 0;
+  /** The clusters with a series for which it had no room. Their results are incomplete from then on. */
+  readonly #overLimit = new Set<string>();
 
   constructor(leaf: Leaf, tenant = '') {
     this.#tenant = tenant;
@@ -83,6 +88,22 @@ export class LeafState {
     );
   }
 
+  get isOverLimit(): boolean {
+    return this.#overLimit.size > 0;
+  }
+
+  /** Returns whether a series that it selects may {@link join}. If not, the series' cluster fails. */
+  admits(labels: readonly Label[], pair: string): boolean {
+    if (this.#size < (this.leaf.maxSeries ?? Infinity)) return true;
+    this.#overLimit.add(this.leaf.perCluster === undefined ? pair : labelValue(this.#groupLabels(labels), CLUSTER));
+    return false;
+  }
+
+  /** Makes room, because one of its series has been closed. */
+  leave(): void {
+    this.#size--;
+  }
+
   /** @param pair the HA cluster that sent the series. A leaf for each cluster goes by its label instead. */
   join(series: number, labels: readonly Label[], pair: string): void {
     const own = this.#groupLabels(labels);
@@ -90,6 +111,7 @@ export class LeafState {
     const members = this.#byCluster.get(cluster) ?? new Members(this.leaf);
     this.#byCluster.set(cluster, members);
     members.add(series, own);
+    this.#size++;
     if (this.leaf.program.resumesAfterMs === undefined) return;
     if (series >= this.#countedMs.length)
       this.#countedMs = copiedInto(new Float64Array(2 * series + 1), this.#countedMs);
@@ -107,8 +129,10 @@ export class LeafState {
     const partials: GroupPartial[] = [];
     for (const [cluster, members] of this.#byCluster) {
       const timeMs = timeOf(cluster);
-      if (timeMs !== undefined) this.#evaluate(members, timeMs, storage, partials);
+      if (timeMs !== undefined && !this.#overLimit.has(cluster)) this.#evaluate(members, timeMs, storage, partials);
     }
+    for (const cluster of this.#overLimit)
+      if (timeOf(cluster) !== undefined) partials.push(overLimitPartial(this.leaf, cluster));
     return partials;
   }
 

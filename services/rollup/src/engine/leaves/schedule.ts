@@ -262,7 +262,7 @@ function startOf(group: PlannedGroup, all: readonly PlannedGroup[], from: Source
   // No watermark moves a cluster's lane, so only the results show where those are.
   const known = emitted?.get(id) ?? replaced?.get(id) ?? (hasClusterLanes === true ? own : undefined);
   if (known !== undefined) return known;
-  const startMs = emitted === undefined ? 0 : HEAD_START_MS;
+  const startMs = emitted === undefined ? 0 : (group.headStartMs ?? HEAD_START_MS);
   const dueMs = watermarkMs === undefined ? undefined : lastDue(group, watermarkMs + startMs);
   if (addedAtMs(from, id) > 0) return levelAt(Math.max(dueMs ?? -Infinity, lastDue(group, addedAtMs(from, id))));
   if (dueMs === undefined) {

@@ -3,6 +3,7 @@ import { type Lane, laneOf, type MissingClusters, type Position, slowestOf, time
 import { hasAlertingRules, type PlannedGroup } from '../plan/planned-group.ts';
 import { type Leaf, longReachOf } from '../plan/program.ts';
 import { sourceLeavesOf } from '../plan/duplicates.ts';
+import { isFor } from '../plan/rule.ts';
 import { isAwaited } from './linked-groups.ts';
 import { type Horizon, LaneClocks, type Waiting } from './lane-clocks.ts';
 import { LateTotals } from './late-totals.ts';
@@ -187,7 +188,7 @@ export class SourceEvaluator {
     }
     const tenants = new Map<string, Map<number, readonly GroupPartial[]>>();
     for (const [tenant, stage] of this.windows.stages) {
-      if (group.hasClusterLanes !== true && !includes(tenant)) continue;
+      if (!isFor(group.group, tenant) || (group.hasClusterLanes !== true && !includes(tenant))) continue;
       const partials = partialsOf(step, leaves, { tenant, stage }, lastSeen.get(tenant) ?? new Map());
       const isActive = group.hasClusterLanes !== true && stage.hasBegun(timeMs) && stage.isActive(timeMs);
       if (partials.size > 0 || isActive) tenants.set(tenant, partials);

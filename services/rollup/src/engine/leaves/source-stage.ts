@@ -10,6 +10,7 @@ import type { PastWindow } from '../part-format/past-window.ts';
 import { coverOf, sealedUntil } from '../part-format/spans.ts';
 import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { type ClusterLabels, type Leaf, windowInMemoryOf } from '../plan/program.ts';
+import { isFor } from '../plan/rule.ts';
 import { LOOKBACK_MS } from '../plan/series-program.ts';
 import { FingerprintMap } from '../fingerprint-map.ts';
 import { entryOf } from '../maps.ts';
@@ -89,7 +90,7 @@ export class SourceStage {
     const names = labels ?? leaves.find(({ perCluster }) => perCluster !== undefined)?.perCluster;
     this.#clusterLabel = names === undefined ? '' : clusterLabelOf(names, tenant);
     this.#partsUntilMs = partsUntilMs;
-    this.#indexLeaves(leaves.map((leaf) => new LeafState(leaf, tenant)));
+    this.#indexLeaves(leaves.filter((leaf) => isFor(leaf, tenant)).map((leaf) => new LeafState(leaf, tenant)));
   }
 
   #indexLeaves(leaves: readonly LeafState[]): void {
@@ -127,6 +128,11 @@ export class SourceStage {
     return this.#selectedBy.length - this.#free.length - this.#closed.size;
   }
 
+  /** Whether any leaf lacks series because of its limit. */
+  get isOverLimit(): boolean {
+    return [...this.#leaves.values()].some(({ isOverLimit }) => isOverLimit);
+  }
+
   /** The time of the oldest sample that a long window selects (Unix ms), or ∞. */
   get oldestSampleMs(): number {
     let oldestMs = Infinity;
@@ -162,7 +168,7 @@ export class SourceStage {
    * @param cluster the HA cluster that sent it, if any
    */
   open(high: number, low: number, labels: readonly Label[], cluster = ''): number {
-    const list = this.#leafListIndex(labels);
+    const list = this.#leafListIndex(labels, cluster);
     const selecting = this.#lists[list] ?? [];
     if (selecting.length === 0) {
       this.#ids.set(high, low, UNSELECTED);
@@ -302,6 +308,7 @@ export class SourceStage {
   #close(series: number): void {
     const list = this.#selectedBy.at(series);
     this.#listSizes[list] = (this.#listSizes[list] ?? 0) - 1;
+    for (const leaf of this.#leavesIn(series)) leaf.leave();
     const share = this.#shareOf[series];
     if (share !== undefined && --share.series === 0) {
       const byPair = this.#shares.get(share.cluster);
@@ -320,9 +327,9 @@ export class SourceStage {
     this.#closed.clear();
   }
 
-  /** Returns the index of the list of leaves that select a series. */
-  #leafListIndex(labels: readonly Label[]): number {
-    const selecting = this.#index.selecting(labels);
+  /** Returns the index of the list of leaves that select a series and have room for it. */
+  #leafListIndex(labels: readonly Label[], pair: string): number {
+    const selecting = this.#index.selecting(labels).filter((leaf) => leaf.admits(labels, pair));
     const key = selecting.map((leaf) => this.#leafNumbers.get(leaf)).join();
     return entryOf(this.#listByKey, key, () => this.#lists.push(selecting) - 1);
   }

@@ -13,6 +13,7 @@ import { collectSelectors, metricsOf } from './rule.ts';
 import { refuse, type Scope } from './scope.ts';
 import { compileSeriesProgram, type SeriesProgram } from './series-program.ts';
 import { isSubqueryMetric, restoreName } from './subqueries.ts';
+import { forTenant } from './tenant-leaves.ts';
 
 /** Compiles an expression that is a leaf. Returns `undefined` if it must be taken apart first. */
 export function compileLeaf(expression: Expression, scope: Scope): VectorProgram | undefined {
@@ -56,7 +57,10 @@ function fromHistory(
   // If no series can be on both sides, the sources aggregate theirs instead of sending every one.
   const isDisjoint = fromStream && ![...metrics].some((metric) => scope.graph.isAlsoStreamed(metric));
   if (isMergeable(expression) && !isDisjoint) return undefined;
-  const leaf = leafOf(withNames(program, '=~', metrics), expression, scope, shortestInterval(reading));
+  const alerts = new Set(sources.flatMap(({ rule }) => rule.alerting?.name ?? []));
+  const isOfOwnAlerts = scope.hasOtherAlerts === true && program.metric !== undefined && alerts.size > 0;
+  const own = isOfOwnAlerts ? withValues(program, ALERT_NAME, '=~', alerts) : withNames(program, '=~', metrics);
+  const leaf = leafOf(own, expression, scope, shortestInterval(reading));
   const relabel = isSubqueryMetric(program.metric ?? '') && { relabel: restoreName };
   const recordedLeaf = add(scope.dependencies.historyLeaves, { ...leaf, ...relabel }, scope);
   if (!fromStream) return ({ historyOf }) => historyOf(recordedLeaf);
@@ -122,8 +126,10 @@ export function addPresence(scope: Scope): void {
   if (scope.node.group.perCluster !== undefined) add(scope.dependencies.leaves, PRESENCE, scope);
 }
 
-function add(leaves: Map<string, Leaf>, plain: Leaf, { node, isOnPrimary }: Scope): Leaf {
-  const { perCluster } = node.group;
-  const leaf = perCluster === undefined ? plain : forEachCluster(plain, perCluster, isOnPrimary);
+function add(leaves: Map<string, Leaf>, plain: Leaf, { node, isOnPrimary, dependencies }: Scope): Leaf {
+  const { perCluster, tenant, maxSeries } = node.group;
+  const ofAll = perCluster === undefined ? plain : forEachCluster(plain, perCluster, isOnPrimary);
+  // The limits on results and on selected series already bound the history.
+  const leaf = forTenant(ofAll, tenant, leaves === dependencies.leaves ? maxSeries : undefined);
   return entryOf(leaves, leaf.id, () => leaf);
 }

@@ -31,7 +31,8 @@ interface CompiledRules {
 
 /** Compiles all rules. A rule is refused together with its subqueries, and with every rule that reads it. */
 export function compileRules(
-  common: Pick<Scope, 'graph' | 'isAggregated' | 'maxWindowMs' | 'longWindowProblem'>,
+  common: Pick<Scope, 'graph' | 'isAggregated' | 'maxWindowMs' | 'longWindowProblem' | 'hasOtherAlerts'>,
+  problemOf: (node: RuleNode) => string | undefined = () => undefined,
 ): CompiledRules {
   const refusals = new Map<RecordingRule, Refusal>();
   const reads = readsOfRules(common.graph, common.maxWindowMs);
@@ -47,6 +48,9 @@ export function compileRules(
     try {
       refuseSyntax(node.written.expression);
       refuseClusterLabel(node);
+      const problem = problemOf(node);
+      if (problem !== undefined) refuse(problem, node.written.expression);
+      refuseBorrowedHistory(node, common.graph);
       addPresence(scope);
       const program = 'stepMs' in node.rule ? compileSubquery(scope) : compileRule(scope);
       return [{ node, program, reads: reads.get(node), branches: compileBranches(scope), ...dependencies }];
@@ -59,7 +63,9 @@ export function compileRules(
   while (refuseReaders(common.graph, refusals));
   const unused = new Set<RecordingRule>([...refusals.keys()].flatMap(({ alerting }) => alerting?.queries ?? []));
   return {
-    compiled: compiled.filter(({ node: { written } }) => !refusals.has(written) && !unused.has(written)),
+    compiled: compiled.filter(
+      ({ node: { written, group } }) => !refusals.has(written) && !unused.has(written) && group.isBorrowed !== true,
+    ),
     refusals,
   };
 }
@@ -72,6 +78,21 @@ function refuseClusterLabel({ group: { perCluster }, written }: RuleNode): void 
     `the label "${label.name}" tells the results of the clusters apart: remove it from the rule`,
     written.expression,
   );
+}
+
+/** A borrowed rule records nothing, so it can only be inlined. */
+function refuseBorrowedHistory({ rule, group }: RuleNode, graph: RuleGraph): void {
+  for (const selector of collectSelectors(rule.expression)) {
+    const { fromHistory, sources } = graph.readingOf(selector);
+    const source = sources.find((each) => each.group.isBorrowed === true && !('stepMs' in each.rule));
+    if (!fromHistory || source === undefined) continue;
+    const why =
+      (source.group.perCluster === undefined) === (group.perCluster === undefined)
+        ? 'it reads earlier results or has a subquery'
+        : 'only one of the two runs for each cluster';
+    const name = `"${source.rule.record}"`;
+    refuse(`a tenant cannot read the shared rule ${name}, because ${why}: copy it under another name`, selector);
+  }
 }
 
 function widestPartitioning(node: RuleNode, graph: RuleGraph): LabelFilter {

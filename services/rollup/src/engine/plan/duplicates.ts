@@ -9,6 +9,7 @@ import type { PlannedGroup, PlannedRule } from './planned-group.ts';
 import type { Leaf } from './program.ts';
 import { metricsOf } from './rule.ts';
 import { LOOKBACK_MS } from './series-program.ts';
+import { forTenant } from './tenant-leaves.ts';
 
 /** Adds the leaves that look for duplicates. The group keeps its id, as other versions pass over their partials. */
 export function withDuplicateLeaves(planned: PlannedGroup): PlannedGroup {
@@ -51,7 +52,8 @@ function duplicateLeaf({ rule, leaves = [] }: PlannedRule, metric: string, { gro
     relabel,
     partitionBy,
   };
-  return perCluster === undefined ? leaf : { ...forEachCluster(leaf, perCluster, false), partitionBy };
+  const ofAll = perCluster === undefined ? leaf : { ...forEachCluster(leaf, perCluster, false), partitionBy };
+  return forTenant(ofAll, group.tenant);
 }
 
 /**

@@ -15,14 +15,14 @@ export interface RefusedRule {
   readonly refusal: Refusal;
 }
 
-interface Plan {
+export interface Plan {
   readonly groups: readonly PlannedGroup[];
   readonly refused: readonly RefusedRule[];
   /** Why queries of templates cannot be computed, by rule. Such a rule runs, and its template yields an error. */
   readonly queryProblems: ReadonlyMap<RecordingRule, readonly string[]>;
 }
 
-interface PlanOptions {
+export interface PlanOptions {
   /** The longest range plus offset whose samples stay in memory. Longer windows are read from parts. */
   readonly maxWindowMs: number;
   /** Why longer windows are refused, if they are. */
@@ -33,13 +33,22 @@ interface PlanOptions {
   readonly isAggregated?: (metric: string) => boolean;
   /** Metrics that rules read from the stream as well, even if a rule records them. Unit tests supply such series. */
   readonly alsoStreamed?: ReadonlySet<string>;
+  /** Whether other rules, which are planned apart, may write alerts into the same history. */
+  readonly hasOtherAlerts?: boolean;
+  /** Gives a further reason to refuse a rule. */
+  readonly problemOf?: (node: RuleNode) => string | undefined;
 }
 
 /** Plans rule groups. Groups that are due at the same time run in the order given. */
-export function planGroups(groups: readonly RuleGroup[], options: PlanOptions): Plan {
+export function planGroups(all: readonly RuleGroup[], options: PlanOptions): Plan {
   const { maxWindowMs, longWindowProblem, defaultStepMs = 60_000, isAggregated = () => false } = options;
-  const graph = new RuleGraph(groups, defaultStepMs, options.alsoStreamed);
-  const { compiled, refusals } = compileRules({ graph, isAggregated, maxWindowMs, longWindowProblem });
+  const { hasOtherAlerts, problemOf } = options;
+  const groups = all.filter(({ isBorrowed }) => isBorrowed !== true);
+  const graph = new RuleGraph(all, defaultStepMs, options.alsoStreamed);
+  const { compiled, refusals } = compileRules(
+    { graph, isAggregated, maxWindowMs, longWindowProblem, hasOtherAlerts },
+    problemOf,
+  );
   const primaries = primariesOf(
     compiled.map(({ node }) => node),
     graph,

@@ -54,6 +54,8 @@ export interface PlannedGroup {
   readonly stepsMs: readonly number[];
   /** Whether rules add to their previous output. */
   readonly isCumulative: boolean;
+  /** The time until it begins if it is added while rules run. The default is a minute. */
+  readonly headStartMs?: number;
   /** It is set if one target gets the results in place of the series that they come from. */
   readonly aggregates?: { readonly target: string; readonly entries: readonly AggregateScope[] };
 }

@@ -66,6 +66,10 @@ export interface Leaf {
   readonly perCluster?: ClusterLabels;
   /** Whether it also has a partial for each HA cluster that has sent any samples lately. */
   readonly listsClusters?: boolean;
+  /** It is set if the leaf selects only the series of this tenant. */
+  readonly tenant?: string;
+  /** With more series than this in a source, the rules that read it fail. */
+  readonly maxSeries?: number | undefined;
 }
 
 /** Returns how far before an evaluation a leaf reads samples from memory, in ms. */

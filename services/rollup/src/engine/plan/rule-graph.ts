@@ -1,6 +1,7 @@
 import { metricOf, type Selector } from '@tandem/prometheus/promql';
 
 import { entryOf } from '../maps.ts';
+import { withStepsOfBorrowed } from './borrowed-rules.ts';
 import { collectSelectors, isAlerting, mayRecord, metricsOf, type RecordingRule, type RuleGroup } from './rule.ts';
 import { expandSubqueries, isSubqueryMetric, type SubqueryRule } from './subqueries.ts';
 
@@ -47,8 +48,11 @@ export class RuleGraph {
   /** @param defaultStepMs the step of subqueries that have none */
   constructor(groups: readonly RuleGroup[], defaultStepMs: number, alsoStreamed: Iterable<string> = []) {
     this.#alsoStreamed = new Set(alsoStreamed);
+    const borrowed = groups.filter(({ isBorrowed }) => isBorrowed);
     this.nodes = groups
-      .flatMap((group) => group.rules.flatMap(withQueries).flatMap((written) => nodesOf(written, group, defaultStepMs)))
+      .flatMap((group) =>
+        group.rules.flatMap(withQueries).flatMap((written) => nodesOf(written, group, defaultStepMs, borrowed)),
+      )
       .map((node, order) => ({ ...node, order }));
     for (const node of this.nodes) {
       for (const metric of metricsOf(node.rule)) entryOf(this.#byMetric, metric, () => []).push(node);
@@ -73,9 +77,12 @@ export class RuleGraph {
     return this.#inHistory.has(node) || this.#readsHistory.has(node);
   }
 
-  /** Whether the primary of a rule's group evaluates all of the rule. The primary keeps the history and the alerts. */
+  /**
+   * Whether the primary of a rule's group evaluates all of the rule. The primary keeps the history and the alerts, and
+   * applies a tenant's limits.
+   */
   isOnPrimary(node: RuleNode): boolean {
-    return isAlerting(node.written) || this.usesHistory(node);
+    return isAlerting(node.written) || this.usesHistory(node) || node.group.tenant !== undefined;
   }
 
   /** Returns the rules whose output a rule reads from the history. */
@@ -113,7 +120,9 @@ export class RuleGraph {
       return (this.#byMetric.get(metric) ?? []).filter(({ written }) => written === reader.written);
     }
     const named =
-      metric === undefined ? [...new Set([...this.#byMetric.values()].flat())] : (this.#byMetric.get(metric) ?? []);
+      metric === undefined
+        ? [...new Set([...this.#byMetric.values()].flat())].filter(({ group }) => group.isBorrowed !== true)
+        : (this.#byMetric.get(metric) ?? []);
     return named.filter(({ rule }) => !isSubqueryMetric(rule.record) && mayRecord(rule, selector.matchers));
   }
 
@@ -145,7 +154,8 @@ export class RuleGraph {
     const isSmall = this.#inlinedInto(source) <= MAX_INLINED;
     // A cluster's rule sees only its share of the partials, and a rule for all clusters has another partitioning.
     const isSameReach = (source.group.perCluster === undefined) === (reader.group.perCluster === undefined);
-    return isSameTime && isSameReach && isSmall && source.order < reader.order && !this.#readsHistory.has(source);
+    const isInTime = isSameTime || source.group.isBorrowed === true;
+    return isInTime && isSameReach && isSmall && source.order < reader.order && !this.#readsHistory.has(source);
   }
 
   #inlinedInto(node: RuleNode): number {
@@ -157,8 +167,13 @@ function withQueries(rule: RecordingRule): readonly RecordingRule[] {
   return [...(rule.alerting?.queries ?? []), rule];
 }
 
-function nodesOf(written: RecordingRule, group: RuleGroup, defaultStepMs: number): readonly Omit<RuleNode, 'order'>[] {
-  const { rule, subqueries } = expandSubqueries(written, defaultStepMs, group.perCluster !== undefined);
+function nodesOf(
+  written: RecordingRule,
+  group: RuleGroup,
+  defaultStepMs: number,
+  borrowed: readonly RuleGroup[],
+): readonly Omit<RuleNode, 'order'>[] {
+  const { rule, subqueries } = expandSubqueries(withStepsOfBorrowed(written, borrowed), defaultStepMs, group);
   return [
     ...subqueries.map((subquery) => ({ rule: subquery, written, group, intervalMs: subquery.stepMs, offsetMs: 0 })),
     { rule, written, group, intervalMs: group.intervalMs, offsetMs: group.evaluationOffsetMs },

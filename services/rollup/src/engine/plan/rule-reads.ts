@@ -71,7 +71,12 @@ export function readsOfRules(graph: RuleGraph, maxWindowMs: number): ReadonlyMap
   const all = new Map(
     graph.nodes.map((node) => {
       const { rule, group, intervalMs } = node;
-      const key = shortKeyOf([rule.record, rule.labels, group.perCluster !== undefined]);
+      const key = shortKeyOf([
+        rule.record,
+        rule.labels,
+        group.perCluster !== undefined,
+        ...(group.tenant === undefined ? [] : [group.tenant]),
+      ]);
       const selectors = new Map<Selector, SelectorReads>();
       return [node, { key, isSubquery: 'stepMs' in rule, intervalMs, expression: rule.expression, selectors }];
     }),

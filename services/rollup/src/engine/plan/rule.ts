@@ -52,6 +52,17 @@ export interface GroupSettings {
   readonly perCluster?: ClusterLabels;
   /** The number of its alerting rules that are left out, because `rollup.alerting.enabled` is off. */
   readonly passedOver?: number;
+  /** It is set if the rules run only for this tenant. */
+  readonly tenant?: string;
+  /** The most series of that tenant which one selector may have in a source. */
+  readonly maxSeries?: number;
+  /** Whether it is a copy of shared rules, which records nothing and is only inlined into a tenant's. */
+  readonly isBorrowed?: boolean;
+}
+
+/** Whether a group or a leaf is for a tenant, alone or among all. */
+export function isFor({ tenant: own }: { readonly tenant?: string | undefined }, tenant: string): boolean {
+  return own === undefined || own === tenant;
 }
 
 /** Rules that are evaluated together, in their order. */

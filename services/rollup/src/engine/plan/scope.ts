@@ -19,6 +19,8 @@ export interface Scope {
   readonly maxWindowMs: number;
   /** Why longer windows are refused, if they are. */
   readonly longWindowProblem?: string | undefined;
+  /** Whether other rules, which are planned apart, may write alerts into the same history. */
+  readonly hasOtherAlerts?: boolean | undefined;
   readonly dependencies: Dependencies;
 }
 

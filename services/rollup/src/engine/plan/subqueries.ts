@@ -1,9 +1,9 @@
 // A subquery becomes a hidden rule that records its body at every step, and a range selector that reads that rule.
-import { type Expression, METRIC_NAME, type Subquery } from '@tandem/prometheus/promql';
+import { type Expression, METRIC_NAME, type Selector, type Subquery } from '@tandem/prometheus/promql';
 import { fingerprintOf, type Label, toHex } from '@tandem/prometheus/series';
 
 import { renameLabel } from '../grouping.ts';
-import type { RecordingRule } from './rule.ts';
+import type { GroupSettings, RecordingRule } from './rule.ts';
 
 const PREFIX = '__subquery_';
 /** This label keeps the metric name that a result of the body had. */
@@ -21,19 +21,30 @@ export interface ExpandedRule {
   readonly subqueries: readonly SubqueryRule[];
 }
 
+/** A subquery that stands for a selector. It keeps the matchers, from which `absent_over_time` takes its labels. */
+export interface SelectorAsSubquery extends Subquery, Partial<Pick<Selector, 'matchers'>> {}
+
 /** @param defaultStepMs the step of `[1h:]`, which in Prometheus is the global evaluation interval */
-export function expandSubqueries(rule: RecordingRule, defaultStepMs: number, isPerCluster = false): ExpandedRule {
+export function expandSubqueries(
+  rule: RecordingRule,
+  defaultStepMs: number,
+  { perCluster, tenant }: Pick<GroupSettings, 'perCluster' | 'tenant'> = {},
+): ExpandedRule {
+  const reach = `${perCluster === undefined ? '' : ' per cluster'}${tenant === undefined ? '' : ` of ${tenant}`}`;
   const subqueries = new Map<string, SubqueryRule>();
-  const toSelector = ({ body, stepMs = defaultStepMs, ...window }: Subquery): Expression => {
+  const toSelector = ({ body, stepMs = defaultStepMs, matchers = [], ...window }: SelectorAsSubquery): Expression => {
     const text = rule.text.slice(body.span.from, body.span.to);
     // The name depends only on what is computed, so the steps outlast any other change to the rule.
-    const record =
-      PREFIX + toHex(fingerprintOf([{ name: `${stepMs}${isPerCluster ? ' per cluster' : ''}`, value: text }]));
+    const record = PREFIX + toHex(fingerprintOf([{ name: `${stepMs}${reach}`, value: text }]));
     const expression = expand(body);
     if (!subqueries.has(record))
       subqueries.set(record, { text: rule.text, line: rule.line, record, labels: [], expression, stepMs });
     const matches = (name: string): boolean => name === record;
-    return { ...window, kind: 'selector', matchers: [{ type: '=', name: METRIC_NAME, value: record, matches }] };
+    return {
+      ...window,
+      kind: 'selector',
+      matchers: [{ type: '=', name: METRIC_NAME, value: record, matches }, ...matchers],
+    };
   };
   const expand = (node: Expression): Expression =>
     node.kind === 'subquery' ? toSelector(node) : mapChildren(node, expand);

@@ -8,6 +8,7 @@ import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { dueSubqueries, isEvaluation, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
 import type { Clusters, Inputs, Leaf } from '../plan/program.ts';
 import { isRecordedAs, recordElements, storable } from '../plan/rule.ts';
+import { overLimitProblem } from '../plan/tenant-leaves.ts';
 import { SeriesSet } from '../series-set.ts';
 import { type Element, EvaluationError, joined, type LastRecorded } from '../value.ts';
 import { ClusterShares, describeFailures, type Partials } from './cluster-shares.ts';
@@ -178,11 +179,23 @@ function inputsOfRules(
     ofHistory: (leaf) => history?.evaluate(leaf, timeMs) ?? [],
   };
   const inputs = { ...inputsOf(all, timeMs, isPrimary), ofPresent: () => inputsOf(present, timeMs, isPrimary) };
-  if (group.perCluster === undefined) return () => inputs;
+  const overLimit = ({ leaves: own = [] }: PlannedRule): Inputs | undefined => {
+    if (group.maxSeries === undefined) return undefined;
+    const [problem] = own.flatMap((leaf) => overLimitProblem(leaf, all.ofStream(leaf)) ?? []);
+    return problem === undefined ? undefined : inputsOf(failingWith(problem), timeMs, isPrimary);
+  };
+  if (group.perCluster === undefined) return (rule) => overLimit(rule) ?? inputs;
   const name = clusterLabelOf(group.perCluster, tenant);
   // All of a cluster is in one partition, which is therefore the primary of its constants.
   const shares = new ClusterShares(all, (share, value) => inputsOf(share, timeMs, true, sharedLabel({ name, value })));
-  return (rule) => ({ ...inputs, clusters: { name, inputs: shares.inputsFor(rule) } });
+  return (rule) => overLimit(rule) ?? { ...inputs, clusters: { name, inputs: shares.inputsFor(rule) } };
+}
+
+function failingWith(problem: string): Partials {
+  const fail = (): never => {
+    throw new EvaluationError(problem);
+  };
+  return { ofStream: fail, ofHistory: fail };
 }
 
 function inputsOf({ ofStream, ofHistory }: Partials, timeMs: number, isPrimary: boolean, cluster?: Label): Inputs {

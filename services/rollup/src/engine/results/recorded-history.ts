@@ -6,6 +6,7 @@ import { UNSELECTED } from '../leaves/source-stage.ts';
 import { TenantWindows } from '../leaves/tenant-windows.ts';
 import type { PlannedGroup } from '../plan/planned-group.ts';
 import type { ClusterLabels, Leaf } from '../plan/program.ts';
+import { isFor } from '../plan/rule.ts';
 import type { Element } from '../value.ts';
 
 /** One tenant's share of the history. */
@@ -31,10 +32,12 @@ export class RecordedHistory {
   }
 
   /** Returns the lanes of a group that have series in the history. */
-  lanesOf({ hasClusterLanes }: PlannedGroup): readonly Lane[] {
-    return [...this.windows.stages].flatMap(([tenant, { shares }]) =>
-      hasClusterLanes === true ? Array.from(shares.keys(), (cluster) => laneOf(tenant, cluster)) : tenant,
-    );
+  lanesOf({ hasClusterLanes, group }: PlannedGroup): readonly Lane[] {
+    return [...this.windows.stages]
+      .filter(([tenant]) => isFor(group, tenant))
+      .flatMap(([tenant, { shares }]) =>
+        hasClusterLanes === true ? Array.from(shares.keys(), (cluster) => laneOf(tenant, cluster)) : tenant,
+      );
   }
 
   /** @param timeOf returns the time at which a cluster's series are read in an evaluation, if they are */
