@@ -39,6 +39,8 @@ const requireNative = {
   },
 };
 
+const OPTIONAL = Object.keys(readJson('services/rollup/package.json').optionalDependencies);
+
 const { output } = await build({
   write: false,
   cwd: ROOT,
@@ -62,6 +64,8 @@ const { output } = await build({
   platform: 'node',
   tsconfig: false,
   onLog(level, log, handle) {
+    // An optional library stays outside if it is not installed, and only its feature fails.
+    if (log.code === 'UNRESOLVED_IMPORT' && OPTIONAL.includes(log.exporter)) return;
     if (log.code === 'UNRESOLVED_IMPORT') throw new Error(`${log.message}\nIf a library is missing, run "npm ci".`);
     handle(level, log);
   },

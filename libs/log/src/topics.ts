@@ -50,6 +50,7 @@ export const TOPICS = {
   instances: compacted,
   rejects: retained(7 * DAY),
   layout: compacted,
+  'rule-sets': compacted,
 } as const satisfies Record<string, TopicShape>;
 
 /** A topic name without its prefix. */
@@ -64,6 +65,8 @@ export interface TopicOptions {
   /** Overrides the retention of `samples`, `deduped`, `partials` and `rollups`. */
   readonly samplesRetentionMs?: number;
   readonly samplesRetentionBytes?: number;
+  /** Whether the installation uses `rule-sets`. Others need neither that topic nor rights on it. */
+  readonly hasRuleSets?: boolean;
 }
 
 export function topicName(prefix: string, id: TopicId): string {
@@ -77,7 +80,8 @@ const SAMPLE_TOPICS: ReadonlySet<TopicId> = new Set(['samples', 'deduped', 'part
  */
 export function topicSettings(options: TopicOptions): readonly TopicSettings[] {
   const samplesMs = options.samplesRetentionMs ?? TOPICS.samples.retentionMs ?? 0;
-  return (Object.keys(TOPICS) as TopicId[]).map((id) => {
+  const ids = (Object.keys(TOPICS) as TopicId[]).filter((id) => id !== 'rule-sets' || options.hasRuleSets === true);
+  return ids.map((id) => {
     const shape: TopicShape = TOPICS[id];
     const retentionMs = SAMPLE_TOPICS.has(id)
       ? samplesMs

@@ -9,7 +9,9 @@ const all = (more = {}): Map<string, ReturnType<typeof topicSettings>[number]> =
 
 describe('the topics', () => {
   test('all get the prefix, the partition count and a 1 MiB record limit', () => {
-    const names = Object.keys(TOPICS).map((id) => `tandem.${id}`);
+    const names = Object.keys(TOPICS)
+      .filter((id) => id !== 'rule-sets')
+      .map((id) => `tandem.${id}`);
     expect([...all().keys()]).toEqual(names);
     for (const one of all().values()) expect(one).toMatchObject({ partitions: 12, maxRecordBytes: 1_048_576 });
     expect(topicName('other-', 'samples')).toBe('other-samples');

@@ -24,6 +24,7 @@ export {
   settingsRecord,
   silenceRecord,
   tallyRecord,
+  ruleSetRecord,
   windowCoverageRecord,
   windowPartRecord,
 } from './avro/records.ts';
@@ -46,6 +47,7 @@ export type {
   Settings,
   SettingsInForce,
   Shard,
+  RuleSet,
   WindowCoverage,
   WindowPart,
 } from './generated/schemas.ts';

@@ -41,6 +41,7 @@ export const REPORTED = [
   'tandem_rollup_late_samples_total',
   'tandem_rollup_incomplete_evaluations_total',
   'tandem_rollup_withheld_samples_total',
+  'tandem_rollup_rule_set_broken',
   'tandem_rollup_selected_series',
   'tandem_rollup_selected_samples_total',
   'tandem_rollup_lost_to_retention_records_total',

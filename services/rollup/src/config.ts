@@ -2,6 +2,7 @@ import { duration, filePath, section, url } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import { notifierKeys } from './notifier/config.ts';
+import { ruleSetKeys } from './rule-sets/config.ts';
 
 export { UNSUPPORTED_DISCOVERIES } from './notifier/config.ts';
 
@@ -115,6 +116,7 @@ export const rollupSection = section({
     .describe(
       'Handling of rules and aggregations that cannot be computed on the stream. With refuse, the process does not start. With skip, they are logged and ignored.',
     ),
+  ...ruleSetKeys,
   backfill: backfillSection,
   per_cluster: perClusterSection,
   alerting: alertingSection,

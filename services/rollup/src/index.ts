@@ -14,3 +14,4 @@ export { Notifier } from './notifier/notifier.ts';
 export { type NotifierSettings } from './notifier/settings.ts';
 export { withAlerts } from './status/alert-status.ts';
 export { queryRules } from './status/rules-query.ts';
+export { RuleSets } from './rule-sets/rule-sets.ts';

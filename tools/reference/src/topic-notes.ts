@@ -118,6 +118,14 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
     ],
     remarks: 'Only partition 0 is used. A tombstone follows when a part has expired.',
   },
+  'rule-sets': {
+    records: [
+      record('', 'name of a rule set', 'rule-set', 'The last good version of a tenant’s rule file or a resource'),
+    ],
+    remarks:
+      'It exists only with rollup.tenants or rollup.kubernetes, and only partition 0 is used. The consumer group rollup-rule-sets ' +
+      'chooses its writer. A tombstone follows when the file or resource is gone.',
+  },
   alerts: {
     records: [
       record('', 'alerts cluster/fingerprint', 'alert', 'An alert’s current state'),

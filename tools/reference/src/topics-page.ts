@@ -6,7 +6,7 @@ import { code, type Page, page, table } from './markdown.ts';
 import { type RecordNote, TOPIC_NOTES } from './topic-notes.ts';
 
 export function topicsPage(): Page {
-  const settings = topicSettings({ prefix: '', partitions: 1 });
+  const settings = topicSettings({ prefix: '', partitions: 1, hasRuleSets: true });
   const rows = settings.map(({ name, policy, retentionMs, maxRecordBytes }) => {
     const [usual] = TOPIC_NOTES[name as TopicId].records;
     const retention = retentionMs === undefined ? '' : formatDuration(retentionMs);

@@ -114,3 +114,6 @@ export const windowPartRecord = new AvroRecord<schemas.WindowPart>(schemas.WINDO
 
 /** The records of `window-index` whose keys begin with `coverage/`. */
 export const windowCoverageRecord = new AvroRecord<schemas.WindowCoverage>(schemas.WINDOW_COVERAGE);
+
+/** Records of the topic `rule-sets`. */
+export const ruleSetRecord = new AvroRecord<schemas.RuleSet>(schemas.RULE_SET);

@@ -761,6 +761,23 @@ export const ROLLUP_PROGRESS = stored('RollupProgress', '8659a862930d355a', {
   groups: map(long),
 });
 
+/** The last good version of a tenant's rule file or of a PrometheusRule resource. It is a record of rule-sets. */
+export interface RuleSet extends TypeOf<typeof RULE_SET> {}
+export const RULE_SET = stored('RuleSet', '819e5845e6699b49', {
+  /** The path or PrometheusRule/namespace/name, after tenant: if it has one. */
+  name: string,
+  /** The pattern that matched the file, or PrometheusRule. */
+  origin: string,
+  /** It is null for all tenants. */
+  tenant: nullable(string),
+  /** Whether its rules run separately for each cluster. */
+  isPerCluster: boolean,
+  /** A rule file, or null if there has been no good version. */
+  text: nullable(string),
+  /** Why the present version is not applied, if it is not. */
+  problem: nullable(string),
+});
+
 /**
  * A sender whose series are unpaired because it lacks an HA label. Ingest reports it in samples (header kind:
  * sender, key tenant), and it stays in clusters (same header, key tenant//sender/…) while it keeps sending.

@@ -289,6 +289,14 @@ const ROWS: readonly Row[] = [
     link: '#/rules',
   },
   {
+    metrics: ['tandem_rollup_rule_set_broken'],
+    when: ({ value }) => value > 0,
+    health: 'warning',
+    problem: (list) => `The rules of ${list('rule_set')} are invalid or cannot be read, so they stay as they were.`,
+    remedy: 'The list of rules and /api/v1/rules say why. Once that is mended, they apply by themselves.',
+    link: '#/rules',
+  },
+  {
     metrics: ['tandem_rollup_withheld_samples_total'],
     when: grew,
     health: 'warning',

@@ -112,10 +112,12 @@ export async function explainAlert(sources: WhySources, question: WhyQuestion): 
 }
 
 /** Rules often share a name, and differ in a label such as `severity`. Those that agree with the question come first. */
-function rulesNamed({ name, labels }: WhyQuestion, { groups }: Running): readonly FoundRule[] {
-  const all = groups.flatMap((group) =>
-    group.rules.flatMap((rule) => (rule.type === 'alerting' && rule.name === name ? [{ group, rule }] : [])),
-  );
+function rulesNamed({ name, labels, tenant }: WhyQuestion, { groups }: Running): readonly FoundRule[] {
+  const all = groups
+    .filter((group) => (group.tenant ?? tenant) === tenant)
+    .flatMap((group) =>
+      group.rules.flatMap((rule) => (rule.type === 'alerting' && rule.name === name ? [{ group, rule }] : [])),
+    );
   const agreeing = all.filter(({ rule }) =>
     labels.every(({ name: label, value }) => {
       const own = Object.hasOwn(rule.labels, label) ? rule.labels[label] : undefined;

@@ -32,10 +32,15 @@ export interface RollupConfig extends StreamConfig {
   readonly log: { readonly format: LogFormat };
 }
 
+/** Returns whether rules come from tenants' files or from Kubernetes, and therefore need the topic `rule-sets`. */
+export function hasRuleSets({ tenants, kubernetes }: Pick<RollupConfig['rollup'], 'tenants' | 'kubernetes'>): boolean {
+  return tenants.some(({ rule_files: files }) => files.length > 0) || kubernetes.rule_selector !== undefined;
+}
+
 /** Returns whether rollup produces series that are forwarded to the targets. */
 export function forwardsRollups({ rollup, forward }: Pick<RollupConfig, 'rollup' | 'forward'>): boolean {
   const hasAggregates = forward.targets.some(({ aggregate }) => aggregate.length > 0);
-  return hasAggregates || rollup.rule_files.length + rollup.stream_aggregation_files.length > 0;
+  return hasAggregates || hasRuleSets(rollup) || rollup.rule_files.length + rollup.stream_aggregation_files.length > 0;
 }
 
 /** Returns whether any rules, aggregations or federation selectors are configured. */

@@ -6,7 +6,7 @@ import { formatDuration } from '@tandem/runtime/config';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { RollupRules } from '../active-rules.ts';
-import { planGroups, type RefusedRule } from '../engine/plan/plan-groups.ts';
+import { planGroups, type PlanOptions, type RefusedRule } from '../engine/plan/plan-groups.ts';
 import type { PlannedGroup } from '../engine/plan/planned-group.ts';
 import { reachOf } from '../engine/plan/program.ts';
 import { type RuleGroup, ruleNameOf } from '../engine/plan/rule.ts';
@@ -95,23 +95,36 @@ export function federationSettings({ stream, rollup: { federate }, ingest }: Rol
 export function readRules(config: RuleConfig, logger: Pick<Logger, 'warn'>, longWindowProblem?: string): RollupRules {
   const { rollup, stream } = config;
   const aggregations = readAggregations(config, logger);
-  const plan = planGroups([...readRuleGroups(config, logger), ...federationGroups(config)], {
-    maxWindowMs: rollup.max_window,
-    longWindowProblem,
-    defaultStepMs: rollup.evaluation_interval,
-    isAggregated: aggregatedAs(aggregations.names),
-  });
+  const options = planOptionsOf(config, aggregations.names, longWindowProblem);
+  const plan = planGroups([...readRuleGroups(config, logger), ...federationGroups(config)], options);
   const groups = [...plan.groups.map(withDuplicateLeaves), ...aggregations.groups, ...readAggregates(config)];
   refuseShortRetention(groups, stream.samples_retention_time);
   handleUnsupported([...plan.refused.map(formatRefusal), ...aggregations.refused], rollup.unsupported, logger);
   warnOfAlerting(plan, logger);
-  const isFederated = ({ group }: PlannedGroup): boolean => group.file === FEDERATED_FILE;
+  return rulesOf(groups, plan.refused, config);
+}
+
+export function planOptionsOf(
+  { rollup }: RuleConfig,
+  aggregated: readonly string[],
+  longWindowProblem?: string,
+): PlanOptions {
   return {
-    groups,
-    federatedOnly: new Set(groups.filter(isFederated).map(({ id }) => id)),
-    skipped: plan.refused,
-    external: externalOf(config),
+    maxWindowMs: rollup.max_window,
+    longWindowProblem,
+    defaultStepMs: rollup.evaluation_interval,
+    isAggregated: aggregatedAs(aggregated),
   };
+}
+
+export function rulesOf(
+  groups: readonly PlannedGroup[],
+  skipped: readonly RefusedRule[],
+  config: RuleConfig,
+): RollupRules {
+  const isFederated = ({ group }: PlannedGroup): boolean => group.file === FEDERATED_FILE;
+  const federatedOnly = new Set(groups.filter(isFederated).map(({ id }) => id));
+  return { groups, federatedOnly, skipped, external: externalOf(config) };
 }
 
 /** Says which alerting rules, or which parts of them, do not run. */
@@ -145,7 +158,7 @@ function handleUnsupported(
 /**
  * Each `rollup.federate.match` selector gets its own group, so that exceeding the limit does not affect the others.
  */
-function federationGroups({ rollup }: RuleConfig): readonly RuleGroup[] {
+export function federationGroups({ rollup }: RuleConfig): readonly RuleGroup[] {
   return rollup.federate.match.map((text) => {
     const parsed = parseExpression(text);
     if (!parsed.ok) throw CommandExit.usage(`rollup.federate.match: ${formatProblem(text, parsed.problem)}`);
@@ -177,7 +190,7 @@ export function longestLookbackOf(groups: readonly PlannedGroup[]): number {
 }
 
 /** Windows are rebuilt from the log after a restart, so the retention must cover them. */
-function refuseShortRetention(groups: readonly PlannedGroup[], retentionMs: number): void {
+export function refuseShortRetention(groups: readonly PlannedGroup[], retentionMs: number): void {
   for (const planned of groups) {
     const { group } = planned;
     const neededMs = lookbackOf(planned);
@@ -187,7 +200,7 @@ function refuseShortRetention(groups: readonly PlannedGroup[], retentionMs: numb
   }
 }
 
-function formatRefusal({ group, rule, refusal }: RefusedRule): string {
+export function formatRefusal({ group, rule, refusal }: RefusedRule): string {
   const { reason, span } = refusal;
   const where = formatProblem(rule.text, { message: reason, span }).replace(' parse error:', '');
   return `${group.file}: group "${group.name}", rule "${ruleNameOf(rule)}", ${where}`;

@@ -2,6 +2,7 @@ import { json } from '@tandem/admin/json-response';
 import type { Instances } from '@tandem/admin/status/instances';
 import type { HttpRequest, HttpResponse, Route } from '@tandem/runtime/server';
 
+import { isFor } from '../engine/plan/rule.ts';
 import type { Notifier } from '../notifier/notifier.ts';
 import type { NotifierSettings } from '../notifier/settings.ts';
 import { withAlerts } from '../status/alert-status.ts';
@@ -70,7 +71,8 @@ export class RulesApi {
     const snapshots = this.#options.notifier.board.groups
       .map(({ newest }) => newest)
       .map((snapshot) => ((wanted ?? snapshot.tenant) === snapshot.tenant ? snapshot : { ...snapshot, rules: [] }));
-    return withAlerts(groups, { snapshots, settings, maxAlerts });
+    const visible = groups.filter((group) => wanted === undefined || isFor(group, String(wanted)));
+    return withAlerts(visible, { snapshots, settings, maxAlerts });
   }
 
   async #otherReports(): Promise<readonly GroupReport[]> {

@@ -124,6 +124,7 @@ export class RuleStatus {
       );
     return {
       ...{ name, file, source: this.#sourceOf(planned), limit },
+      ...(planned.group.tenant !== undefined && { tenant: planned.group.tenant }),
       ...(passedOver !== undefined && { passedOver }),
       ...(evaluationOffsetMs !== 0 && { evaluationOffset: evaluationOffsetMs / 1000 }),
       ...(perCluster && { perCluster: true }),

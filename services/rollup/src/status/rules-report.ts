@@ -50,8 +50,13 @@ export interface AlertReport {
 export interface GroupReport {
   readonly name: string;
   readonly file: string;
-  /** Whether it is from a rule file, a stream aggregation file or `rollup.federate.match`. */
-  readonly source: 'rules' | 'aggregation' | 'federation';
+  /**
+   * Whether it is from a rule file, a stream aggregation file or `rollup.federate.match`. A `broken` one stands for a
+   * rule set that could not be applied, and has one failing rule that says why.
+   */
+  readonly source: 'rules' | 'aggregation' | 'federation' | 'broken';
+  /** It is set if the rules run only for this tenant. */
+  readonly tenant?: string;
   readonly interval: number;
   readonly queryOffset: number;
   readonly limit: number;

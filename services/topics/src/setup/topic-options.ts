@@ -1,14 +1,19 @@
 import { defined } from '@tandem/admin/defined';
 import type { TopicOptions } from '@tandem/log';
+import { hasRuleSets } from '@tandem/rollup/setup';
 
-import type { LogKeys } from '../config.ts';
+import type { ConsumerKeys, LogKeys } from '../config.ts';
 
-export function topicOptions({ stream }: Pick<LogKeys, 'stream'>): TopicOptions {
+export function topicOptions({
+  stream,
+  rollup,
+}: Pick<LogKeys, 'stream'> & Partial<Pick<ConsumerKeys, 'rollup'>>): TopicOptions {
   return defined({
     prefix: stream.kafka.topic_prefix,
     partitions: stream.partitions,
     replicationFactor: stream.kafka.replication_factor,
     samplesRetentionMs: stream.samples_retention_time,
     samplesRetentionBytes: stream.samples_retention_size,
+    hasRuleSets: rollup !== undefined && hasRuleSets(rollup) ? true : undefined,
   });
 }

@@ -17,12 +17,14 @@ import type { Backfill, BackfillResult } from '../../backfill/backfill.ts';
 import { type Selection, selectionsOf } from '../../backfill/selections.ts';
 import type { SeriesLayout } from '../../index.ts';
 import { longWindowsIn } from '../../past/beginnings.ts';
-import type { RollupConfig } from '../../setup/rollup-config.ts';
+import { hasRuleSets, type RollupConfig } from '../../setup/rollup-config.ts';
 import { readRules, rollupSettings } from '../../setup/rollup-settings.ts';
+import { SetPlanner } from '../../setup/set-planner.ts';
 import { backfillFrom } from '../../setup/store-fill.ts';
 import { readHttpFile } from '../../setup/store-source.ts';
 import type { RollupHost } from './host.ts';
 import type { BACKFILL } from './operations.ts';
+import { setsFor } from './stored-sets.ts';
 
 const UNFILLED =
   'could not be filled, so windows over that time are incomplete: check how long the store keeps raw samples and how ' +
@@ -38,7 +40,13 @@ export async function runBackfill(args: BackfillArguments, host: RollupHost): Pr
   const config = host.config();
   const tenant = args.tenant ?? config.ingest.default_tenant;
   const logger = createLogger({ level: 'warn', format: config.log.format });
-  const { groups } = readRules(config, logger);
+  const ofFiles = readRules(config, logger);
+  // Resources may have long windows too, and only the log has those.
+  const sets =
+    config.rollup.kubernetes.rule_selector === undefined
+      ? []
+      : await withInterruption((signal) => host.withLog((access) => setsFor(tenant, access, signal), 'read'));
+  const { groups } = sets.length === 0 ? ofFiles : new SetPlanner(config).plan(sets);
   const selections = selectionsOf(groups, !args.reevaluate);
   if (selections.length === 0) return noWindows(config, tenant);
   const labels = await host.pairLabels(tenant);
@@ -112,14 +120,14 @@ function gapWarning({ query, ranges }: BackfillResult['gaps'][number]): string {
 
 function noWindows({ rollup }: RollupConfig, tenant: string): Answer {
   const reason =
-    rollup.rule_files.length === 0
+    rollup.rule_files.length === 0 && !hasRuleSets(rollup)
       ? 'rollup.rule_files is empty; pass the configuration of the services with --config.file'
       : `no rule looks back further than rollup.max_window (${formatDuration(rollup.max_window)})`;
   return {
     result: { tenant, reads: [], finished: true, samples: 0 },
     text: '',
     notes: [`there are no long windows to fill: ${reason}`],
-    exitCode: rollup.rule_files.length === 0 ? EXIT_CODES.usage : EXIT_CODES.clean,
+    exitCode: rollup.rule_files.length === 0 && !hasRuleSets(rollup) ? EXIT_CODES.usage : EXIT_CODES.clean,
   };
 }
 

@@ -14,9 +14,11 @@ import { createLogger, NO_LOGGER } from '@tandem/runtime/telemetry';
 import type { RuleGroup } from '../../engine/plan/rule.ts';
 import type { RollupConfig } from '../../setup/rollup-config.ts';
 import { aggregatedAs, readAggregations, readRuleGroups } from '../../setup/rule-files.ts';
+import { SetPlanner } from '../../setup/set-planner.ts';
 import { backtestRules, backtestSettings } from '../rules/backtest.ts';
 import { backtestJson, backtestText } from './backtest-report.ts';
 import type { BACKTEST } from './operations.ts';
+import { setsFor } from './stored-sets.ts';
 
 /** A short run shows no progress. */
 const QUIET_MS = 1000;
@@ -31,7 +33,8 @@ export function backtest(args: Arguments<typeof BACKTEST>, host: Host<RollupConf
   return withInterruption((interrupted) =>
     host.withLog(async ({ log, config }) => {
       const tenant = args.tenant ?? config.ingest.default_tenant;
-      const running = readRuleGroups(config, NO_LOGGER);
+      const sets = await setsFor(tenant, { log, config }, interrupted);
+      const running = [...readRuleGroups(config, NO_LOGGER), ...new SetPlanner(config).groupsOf(sets)];
       const tried = groupsIn(files, config, args.perCluster).map((group) => likeRunning(group, running));
       const tooLarge = new AbortController();
       const display = new ProgressDisplay(process.stderr, () => performance.now());

@@ -5,6 +5,7 @@ import type { RuleTrial } from '@tandem/api/rules';
 import { parseDuration } from '@tandem/runtime/config/duration';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
+import { isFor } from '../../engine/plan/rule.ts';
 import type { RollupConfig } from '../../setup/rollup-config.ts';
 import { clusterLabelsOf, readAggregations } from '../../setup/rule-files.ts';
 import { backtestSettings } from '../rules/backtest.ts';
@@ -32,8 +33,9 @@ export async function runTrial(
     warnings.push(`Nothing was evaluated: ${error.message}`);
   });
   const nowMs = context.now();
+  const running = groups.filter((group) => isFor(group, admitted?.tenant ?? ''));
   const request = {
-    ...{ defaults: { intervalMs, queryOffsetMs }, maxWindowMs, scrapeIntervalMs, text, running: groups, aggregated },
+    ...{ defaults: { intervalMs, queryOffsetMs }, maxWindowMs, scrapeIntervalMs, text, running, aggregated },
     ...{ clusterLabels: clusterLabelsOf(config.dedup), isPerCluster: query.get('perCluster') === 'true' },
     ...(admitted && {
       past: { settings: backtestSettings(config), tenant: admitted.tenant, fromMs: nowMs - rangeMs, nowMs },

@@ -1,6 +1,6 @@
 import type { RecordReader } from '@tandem/log';
 
-import type { ClusterLabels, RuleGroup } from '../../engine/plan/rule.ts';
+import { type ClusterLabels, isFor, type RuleGroup } from '../../engine/plan/rule.ts';
 import type { GroupReport } from '../../status/rules-report.ts';
 import { ruleGroupsOf } from '../check/reported-groups.ts';
 import type { BacktestLimits, BacktestRequest, BacktestSettings } from './backtest.ts';
@@ -18,7 +18,10 @@ export interface ReplayRequest extends Required<
 
 /** Evaluates the conditions of running alerting rules again. They go without `for`, which would need earlier samples. */
 export function replayRules(log: RecordReader, request: ReplayRequest, limits: BacktestLimits): Promise<RuleRuns> {
-  const running = ruleGroupsOf(request.running, request.clusterLabels);
+  const running = ruleGroupsOf(
+    request.running.filter((group) => isFor(group, request.tenant)),
+    request.clusterLabels,
+  );
   const tried = request.rules.flatMap(({ file, group: name, key }, index): RuleGroup | [] => {
     const group = running.find((each) => each.file === file && each.name === name);
     const rule = group?.rules.find(({ alerting }) => alerting?.key === key);

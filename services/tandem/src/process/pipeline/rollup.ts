@@ -1,8 +1,9 @@
 import { embeddedDriverOf } from '@tandem/admin/log/embedded';
-import type { RepartitionedLog } from '@tandem/log';
-import { ActiveRules, createFederation, hasLongWindows, type RollupRules } from '@tandem/rollup';
+import { type RepartitionedLog, topicName } from '@tandem/log';
+import { createFederation, type GroupReport, hasLongWindows, RuleSets } from '@tandem/rollup';
 import {
   federationSettings,
+  hasRuleSets,
   longestLookbackOf,
   readRules,
   rollupSettings,
@@ -16,11 +17,12 @@ import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { WindowsRoom } from '../../setup/log/space.ts';
-import { logGate } from '../../setup/log/stream-gate.ts';
+import { behindGate, logGate } from '../../setup/log/stream-gate.ts';
 import { hasStoredWindows, requireWindowTopics } from '../../setup/log/window-topics.ts';
-import { RollupThread, type RuleSource } from '../rollup-thread/rollup-thread.ts';
+import { RollupThread } from '../rollup-thread/rollup-thread.ts';
 import { createNotifier } from './notifier.ts';
 import type { Reception } from './reception.ts';
+import { type PlannedRules, RunningRules } from './running-rules.ts';
 import type { BuiltServices, ServiceOptions } from './service-parts.ts';
 
 /** Reads wait out an outage, but a reload has to be answered. */
@@ -35,11 +37,11 @@ export function createRollupParts(
   const { config, logger, metrics, instance, instances } = options;
   const settings = rollupSettings(config);
   const initial = planRules(config, logger);
-  const rules = new ActiveRules(initial.rules);
-  const common = { log, rules, logger: logger.child({ component: 'rollup' }), metrics, now: Date.now };
-  const room = new WindowsRoom(config.stream.kafka.topic_prefix);
+  const prefix = config.stream.kafka.topic_prefix;
+  const common = { log, logger: logger.child({ component: 'rollup' }), metrics, now: Date.now };
+  const room = new WindowsRoom(prefix);
   const rollup = new RollupThread({
-    ...{ ...common, groupPrefix: config.stream.kafka.topic_prefix, settings },
+    ...{ ...common, groupPrefix: prefix, settings },
     layout: () => ({ version: log.layoutVersion, spread: config.stream.spread }),
     isReceiving: () => reception.isOpen(),
     areWindowsOverfull: () => {
@@ -47,15 +49,24 @@ export function createRollupParts(
       return Promise.resolve(usage !== undefined && room.isExceeded(usage));
     },
   });
-  rollup.resetRules(initial.source);
-  const federation = createFederation({ ...common, settings: federationSettings(config) });
-  const windowsGate = logGate('long windows', common.logger, async (signal) => {
-    const others = hasLongWindows(rules.groups) ? await fallbackRules(config, logger, signal) : undefined;
-    if (others !== undefined) {
-      rules.reset(others.rules);
-      rollup.resetRules(others.source);
-      return;
-    }
+  const running = new RunningRules(initial, rollup, common.logger);
+  const rules = running.active;
+  const { kubernetes } = config.rollup;
+  const sets = hasRuleSets(config.rollup)
+    ? new RuleSets({
+        ...{ ...common, kubernetes, topic: topicName(prefix, 'rule-sets'), group: `${prefix}rollup-rule-sets` },
+        admission: () => running.planner,
+        onChange: (all) => running.changeSets(all),
+      })
+    : undefined;
+  // A resource may bring a long window at any time.
+  const readsResources = kubernetes.rule_selector !== undefined;
+  const federation = createFederation({ ...common, rules, settings: federationSettings(config) });
+  const rulesGate = logGate('long windows', common.logger, async (signal) => {
+    const needsWindows = readsResources || hasLongWindows(initial.rules.groups);
+    const others = needsWindows ? await fallbackRules(config, logger, signal) : undefined;
+    if (others !== undefined || sets !== undefined) running.reset(others ?? initial, await sets?.load(signal));
+    if (others !== undefined) return;
     try {
       if (hasLongWindows(rules.groups) || (await hasStoredWindows(config, log, signal))) await rollup.loadParts(signal);
     } catch (error) {
@@ -66,9 +77,10 @@ export function createRollupParts(
   const { reload, hasAlertsApi, ...alerting } = createNotifier(options, log, rules);
   const { notifier } = alerting;
   const gone = hasAlertsApi ? async () => (await import('@tandem/alerts')).gone() : undefined;
-  const api = new RulesApi({ ...alerting, instance, instances, gone, report: () => rollup.report() });
+  const report = async (): Promise<readonly GroupReport[]> => [...(await rollup.report()), ...(sets?.report() ?? [])];
+  const api = new RulesApi({ ...alerting, instance, instances, gone, report });
   return {
-    components: [windowsGate, notifier, rollup, federation],
+    components: [rulesGate, notifier, rollup, federation, ...(sets === undefined ? [] : [behindGate(sets)])],
     routes: [federation.route, ...api.routes],
     readiness: {
       rollup: async () =>
@@ -88,22 +100,11 @@ export function createRollupParts(
       };
       const reloaded = planRules(next, logger);
       const isFirstLong = hasLongWindows(reloaded.rules.groups) && !hasLongWindows(rules.groups);
-      const others = isFirstLong ? await fallbackRules(next, logger, AbortSignal.timeout(CHECK_TIMEOUT_MS)) : undefined;
-      const { rules: planned, source } = others ?? reloaded;
-      return () => {
-        rollup.replaceRules(source);
-        const isChanged = rules.replace(planned);
-        // Only the thread runs the old versions for a while.
-        rules.reset(planned);
-        return isChanged;
-      };
+      const signal = AbortSignal.timeout(CHECK_TIMEOUT_MS);
+      const others = isFirstLong || readsResources ? await fallbackRules(next, logger, signal) : undefined;
+      return () => running.reload(others ?? reloaded);
     },
   };
-}
-
-interface PlannedRules {
-  readonly rules: RollupRules;
-  readonly source: RuleSource;
 }
 
 function planRules(whole: TandemConfig, logger: Logger, longWindowProblem?: string): PlannedRules {

@@ -1,5 +1,6 @@
 import { Worker } from 'node:worker_threads';
 
+import type { RuleSet } from '@tandem/records';
 import { type GroupReport, ROLLUP_METRICS, type RollupOptions } from '@tandem/rollup';
 import type { RuleConfig, StoreSource } from '@tandem/rollup/setup';
 import type { Component } from '@tandem/runtime/lifecycle';
@@ -29,6 +30,10 @@ type LabelKey = 'cluster_label' | 'replica_label' | 'extra_replica_labels' | 'ov
 export interface RuleSource {
   readonly config: Plain<Omit<RuleConfig, 'seen'>> & Required<Pick<RuleConfig, 'seen'>>;
   readonly longWindowProblem: string | undefined;
+  /** The rule sets of the log, if the installation has any. */
+  readonly sets?: readonly RuleSet[] | undefined;
+  /** The time until added groups begin, if it is not the usual one. */
+  readonly headStartMs?: number;
   readonly store: Plain<StoreSource & { readonly labels: Pick<TandemConfig['dedup'], LabelKey> }> | undefined;
 }
 

@@ -2,7 +2,7 @@
 import { parentPort } from 'node:worker_threads';
 
 import { ActiveRules, createRollup, type RollupService, type SeriesLayout, type StoreFill } from '@tandem/rollup';
-import { readRules } from '@tandem/rollup/setup';
+import { readRules, SetPlanner } from '@tandem/rollup/setup';
 import { setUpDialing } from '@tandem/runtime/dial';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
@@ -27,7 +27,11 @@ let service: RollupService | undefined;
 /** The main thread has planned the same text, and has reported its problems. */
 function plan(source: RuleSource): ReturnType<typeof readRules> {
   ({ store } = source);
-  return readRules(source.config, NO_LOGGER, source.longWindowProblem);
+  const { config, longWindowProblem, sets, headStartMs } = source;
+  if (sets === undefined) return readRules(config, NO_LOGGER, longWindowProblem);
+  const planned = new SetPlanner(config, longWindowProblem).plan(sets);
+  if (headStartMs === undefined) return planned;
+  return { ...planned, groups: planned.groups.map((group) => ({ ...group, headStartMs })) };
 }
 
 bridge.offer<RollupWorker>({

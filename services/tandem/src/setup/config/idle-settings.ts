@@ -4,18 +4,28 @@ import { usesTls } from './redis-tls.ts';
 import type { TandemConfig } from './schema.ts';
 
 /** Warns of settings that do nothing until another one switches them on. */
-export function idleSettings({ storage, stream, lease }: TandemConfig): readonly ConfigProblem[] {
+export function idleSettings({ storage, stream, lease, rollup }: TandemConfig): readonly ConfigProblem[] {
   const { kafka } = stream;
   const { redis } = lease;
   const hasRedis = redis.url !== undefined || redis.sentinels.length + redis.cluster_nodes.length > 0;
   const hasIdleTls = ({ enabled, ca_file: ca, cert_file: cert }: typeof kafka.tls): boolean =>
     !enabled && (ca ?? cert) !== undefined;
+  const {
+    rule_selector: selector,
+    rule_namespace_selector: namespaces,
+    kubeconfig_file: kubeconfig,
+  } = rollup.kubernetes;
   const cases: readonly (readonly [isIdle: boolean, where: string, needs: string])[] = [
     [stream.driver === 'embedded' && kafka.brokers.length > 0, 'stream.kafka.brokers', 'stream.driver: kafka'],
     [stream.driver === 'kafka' && storage.max_size !== undefined, 'storage.max_size', 'stream.driver: embedded'],
     [lease.driver === 'embedded' && hasRedis, 'lease.redis', 'lease.driver: redis'],
     [hasIdleTls(kafka.tls), 'stream.kafka.tls', 'stream.kafka.tls.enabled: true'],
     [!usesTls(redis) && hasIdleTls(redis.tls), 'lease.redis.tls', 'lease.redis.tls.enabled: true'],
+    [
+      selector === undefined && (namespaces ?? kubeconfig) !== undefined,
+      'rollup.kubernetes',
+      'rollup.kubernetes.rule_selector',
+    ],
   ];
   return cases
     .filter(([isIdle]) => isIdle)

@@ -1,0 +1,100 @@
+import { once } from 'node:events';
+
+import type { Claim, ConsumerGroups, Membership } from '@tandem/log';
+import type { RuleSet } from '@tandem/records';
+import type { Metrics } from '@tandem/runtime/telemetry';
+import { sleep } from '@tandem/runtime/time';
+
+import { ROLLUP_METRICS } from '../metrics.ts';
+import type { GroupReport } from '../status/rules-report.ts';
+import { Keeper, type KeeperOptions } from './keeper.ts';
+import { StoredSets } from './stored-sets.ts';
+
+interface RuleSetsOptions extends KeeperOptions {
+  readonly log: KeeperOptions['log'] & Pick<ConsumerGroups, 'join'>;
+  /** The consumer group that chooses the keeper. */
+  readonly group: string;
+  readonly metrics: Pick<Metrics, 'instruments'>;
+  /** Called with all sets whenever any has changed. */
+  readonly onChange: (sets: readonly RuleSet[]) => void;
+}
+
+const RETRY_MS = 5000;
+
+/** Follows the rule sets in the log, and offers this instance as their keeper. */
+export class RuleSets {
+  readonly name = 'rule sets';
+  readonly #options: RuleSetsOptions;
+  readonly #stored: StoredSets;
+  readonly #stopping = new AbortController();
+  #membership: Membership | undefined;
+  #following: Promise<void> | undefined;
+  #broken: readonly RuleSet[] = [];
+
+  constructor(options: RuleSetsOptions) {
+    this.#options = options;
+    this.#stored = new StoredSets(options);
+  }
+
+  /** Returns the sets that the log has. Rules must begin with them, or their groups would count as removed. */
+  async load(signal: AbortSignal): Promise<readonly RuleSet[]> {
+    return this.#noteBroken(await this.#stored.load(signal));
+  }
+
+  async start(): Promise<void> {
+    const { log, group, topic, logger } = this.#options;
+    this.#following = this.#follow();
+    this.#membership = await log.join({
+      ...{ group, topics: [topic] },
+      onClaim: (claim) => (claim.partition === 0 ? new Keeper(this.#options, claim).run() : ended(claim)),
+      onError: (error) => logger.warn({ topic, error }, 'cannot store changed rule sets, trying again'),
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await Promise.all([this.#membership?.leave(), this.#following]);
+  }
+
+  /** Returns a group with a failing rule for each broken set, so that whatever shows rules shows the problem. */
+  report(): readonly GroupReport[] {
+    return this.#broken.map(({ name, tenant, problem }) => ({
+      ...{ name: 'not applied', file: name, source: 'broken', interval: 0, queryOffset: 0, limit: 0 },
+      ...(tenant !== null && { tenant }),
+      rules: [
+        {
+          ...{ type: 'recording', name, query: '', labels: {}, seriesIn: 0, seriesOut: 0 },
+          ...{ health: 'err', lastError: `${problem} (what was applied before keeps running)` },
+        },
+      ],
+    }));
+  }
+
+  async #follow(): Promise<void> {
+    const { onChange, logger, topic } = this.#options;
+    const { signal } = this.#stopping;
+    const apply = (): void => onChange(this.#noteBroken(this.#stored.all));
+    while (!signal.aborted) {
+      try {
+        apply();
+        await this.#stored.follow(signal, apply);
+      } catch (error) {
+        logger.warn({ topic, error }, 'cannot follow the rule sets, so the rules stay as they are');
+        await sleep(RETRY_MS, signal);
+      }
+    }
+  }
+
+  #noteBroken(sets: readonly RuleSet[]): readonly RuleSet[] {
+    const { brokenSets } = this.#options.metrics.instruments(ROLLUP_METRICS);
+    for (const { name } of this.#broken) brokenSets.remove({ rule_set: name });
+    this.#broken = sets.filter(({ problem }) => problem !== null);
+    for (const { name } of this.#broken) brokenSets.set({ rule_set: name }, 1);
+    return sets;
+  }
+}
+
+/** Holds a partition that is not used, because a claim that is released comes back. */
+async function ended({ signal }: Claim): Promise<void> {
+  if (!signal.aborted) await once(signal, 'abort');
+}

@@ -1,0 +1,34 @@
+import { resolve } from 'node:path';
+
+import { globFiles, yamlFilesAt } from '@tandem/admin/glob';
+import { readTextFile } from '@tandem/runtime/config/text-file';
+import { describeError } from '@tandem/runtime/errors';
+
+import type { TenantEntry } from './config.ts';
+import { type Listing, type Offer, setNameOf } from './rule-set.ts';
+
+/** Reads the files of `rollup.tenants`, with a listing for each pattern. It never throws. */
+export function listTenantFiles(entries: readonly TenantEntry[]): readonly Listing[] {
+  return entries.flatMap((entry) => entry.rule_files.map((pattern) => listPattern(entry, pattern)));
+}
+
+function listPattern(entry: TenantEntry, pattern: string): Listing {
+  const common = { origin: setNameOf(entry.tenant, resolve(pattern)), tenant: entry.tenant };
+  try {
+    const files = globFiles(pattern).flatMap(yamlFilesAt);
+    // A volume that is not mounted must not end the rules.
+    if (files.length === 0) return { ...common, state: 'failed', problem: `there is no file ${pattern}` };
+    return { ...common, state: 'listed', offers: files.map((file) => offerOf(entry, resolve(file))) };
+  } catch (error) {
+    return { ...common, state: 'failed', problem: describeError(error) };
+  }
+}
+
+function offerOf({ tenant, per_cluster: isPerCluster }: TenantEntry, file: string): Offer {
+  const common = { name: setNameOf(tenant, file), tenant, isPerCluster };
+  try {
+    return { ...common, text: readTextFile(file), problem: null };
+  } catch (error) {
+    return { ...common, text: null, problem: describeError(error) };
+  }
+}
