@@ -29,6 +29,11 @@ labels: {{- mergeOverwrite (include "tandem.labels" $root | fromYaml) (last . | 
 {{- $account.name | default ($account.create | ternary (include "tandem.fullname" .) "default") -}}
 {{- end }}
 
+{{/* It is not empty if rules come from PrometheusRule resources. An empty selector selects all of them. */}}
+{{- define "tandem.readsRules" -}}
+{{- if kindIs "map" ((.Values.config.rollup).kubernetes).rule_selector }}true{{ end -}}
+{{- end }}
+
 {{- define "tandem.partitions" -}}
 {{- (.Values.config.stream).partitions | default 8 | int -}}
 {{- end }}
@@ -47,7 +52,7 @@ labels: {{- mergeOverwrite (include "tandem.labels" $root | fromYaml) (last . | 
 {{- if eq .Values.mode "split" -}}
   {{- $commands = list "ingest" "dedup" -}}
   {{- with $config.rollup -}}
-    {{- if or .rule_files .stream_aggregation_files (.federate).match -}}
+    {{- if or .rule_files .stream_aggregation_files (.federate).match .tenants (include "tandem.readsRules" $) -}}
       {{- $commands = append $commands "rollup" -}}
     {{- end -}}
   {{- end -}}

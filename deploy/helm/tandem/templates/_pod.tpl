@@ -21,7 +21,7 @@ metadata:
   annotations: {{- merge $annotations (dict "checksum/config" (include "tandem.checksum" .)) | toYaml | nindent 4 }}
 spec:
   serviceAccountName: {{ include "tandem.serviceAccount" $root | quote }}
-  automountServiceAccountToken: false
+  automountServiceAccountToken: {{ and (has $component.command (list "up" "rollup")) (not (empty (include "tandem.readsRules" $root))) }}
   # Service links such as TANDEM_INGEST_PORT would share their prefix with Tandem's settings.
   enableServiceLinks: false
   {{- range $key := list "terminationGracePeriodSeconds" "securityContext" "priorityClassName" "nodeSelector"

@@ -36,7 +36,7 @@ export interface ApiServer {
   /** The path of an administrator's kubeconfig. */
   readonly kubeconfig: string;
   /** Calls the API as the administrator. A PATCH is a server-side apply. */
-  call(method: 'GET' | 'POST' | 'PATCH', path: string, body?: object): Promise<Answer>;
+  call(method: 'GET' | 'POST' | 'PATCH' | 'DELETE', path: string, body?: object): Promise<Answer>;
   stop(): Promise<void>;
 }
 
