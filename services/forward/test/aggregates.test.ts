@@ -1,12 +1,14 @@
 import { afterEach, expect, test } from '@jest/globals';
+import type { LogRecord } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { type AggregatePeriod, headersOf } from '@tandem/records';
 import { decode, encode, type Protocol } from '@tandem/remote-write';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { AggregatedTimes } from '../src/aggregates/aggregated-times.ts';
-import { withoutAggregated } from '../src/aggregates/without-aggregated.ts';
+import { replacedIn, withoutAggregated } from '../src/aggregates/without-aggregated.ts';
 import { forwardSection } from '../src/config/index.ts';
+import { isSelected, type ReplayPlan } from '../src/replay/replay-plan.ts';
 
 const MINUTE = 60_000;
 const SERIES = {
@@ -27,13 +29,13 @@ function period(
   last: number,
   more: Partial<AggregatePeriod> = {},
 ): AggregatePeriod {
-  const times = { fromMs: from * MINUTE, lastMs: last * MINUTE, isOpen: false };
+  const times = { fromMs: from * MINUTE, lastMs: last * MINUTE, behind: {}, isOpen: false };
   return { target: 'store', id: match.join(), entries: [{ match, without: ['pod'] }], ...times, ...more };
 }
 
 const PERIODS = [
   period(['{}'], 0, 100, { target: 'other' }),
-  period(['hits_total'], 10, 20),
+  period(['hits_total'], 10, 20, { behind: { 't\nslow': 14 * MINUTE } }),
   period(['hits_total', 'queue'], 20, 30, { isOpen: true }),
 ];
 
@@ -53,14 +55,16 @@ async function timesOf(hasAggregates: boolean): Promise<AggregatedTimes> {
 }
 
 /** Returns the series that the target gets of a scrape. Those with a stale marker end in `!`. */
-function sent(times: AggregatedTimes, protocol: Protocol, minute: number): string {
+function sent(times: AggregatedTimes, protocol: Protocol, minute: number, cluster = 'c'): string {
   const samples = [{ timestampMs: minute * MINUTE, value: 1 }];
   const all = Object.values(SERIES).map((labels) => Object.entries(labels).map(([name, value]) => ({ name, value })));
   const data = encode(
     protocol,
     all.map((labels) => ({ labels, samples })),
   );
-  const reduced = withoutAggregated(protocol, data, times, minute * MINUTE);
+  const span = { minTimestampMs: minute * MINUTE, maxTimestampMs: minute * MINUTE };
+  const replaced = replacedIn({ span, tenant: 't', pair: { cluster, replica: 'a' } }, times);
+  const reduced = replaced && withoutAggregated(protocol, data, replaced);
   const decoded = decode(protocol, (reduced?.ok === true ? reduced.body : undefined) ?? data);
   if (!decoded.ok) throw new Error(decoded.problem.message);
   const nameOf = (labels: unknown): string | undefined =>
@@ -84,6 +88,30 @@ test.each([
 ])('a target gets a series unless an aggregate stands for it: %s', async (_, hasAggregates, minute, expected) => {
   const times = await timesOf(hasAggregates);
   expect([sent(times, 'v1', minute), sent(times, 'v2', minute)]).toEqual([expected, expected]);
+});
+
+test('a cluster that was behind at a change goes by the entries that have aggregated it', async () => {
+  const times = await timesOf(true);
+  expect([13, 17].map((minute) => sent(times, 'v1', minute, 'slow'))).toEqual([
+    'podless quantile queue',
+    'podless quantile',
+  ]);
+});
+
+test('a replay of one cluster has its aggregates', () => {
+  const plan = { request: { cluster: 'c' }, state: { fromMs: 0, toMs: 9 } } as ReplayPlan;
+  const isReplayed = (ofCluster: string): boolean =>
+    isSelected(plan, { headers: headersOf({ ofCluster }), timestampMs: 1 } as LogRecord);
+  expect(['c', 'other'].map(isReplayed)).toEqual([true, false]);
+});
+
+test('relabeling cannot read a label that an entry drops', () => {
+  const aggregate = [{ match: ['queue'], without: ['pod'] }];
+  const write_relabel_configs = [{ action: 'keep', source_labels: ['pod'], regex: 'web.*' }];
+  const parsed = forwardSection.safeParse({
+    targets: [{ url: 'http://127.0.0.1/', aggregate, write_relabel_configs }],
+  });
+  expect(parsed.error?.issues.map(({ message }) => message)).toEqual([expect.stringContaining('cannot read pod')]);
 });
 
 test.each([

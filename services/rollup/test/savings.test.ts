@@ -62,6 +62,10 @@ test.each([
   ['sum(max_over_time(queue[5m]))', 'changes'],
   ['sum by ($group) (queue)', 'changes'],
   ['sum(rate(hits_${unit}[5m]))', 'changes'],
+  ['sum(rate($metric[5m])) + sum by ("$label") (queue)', 'changes'],
+  ['label_values(queue, $label)', 'changes'],
+  ['absent(rate(hits_total[1m]))', 'changes'],
+  ['sum(rate(hits_total[$__interval]))', 'breaks'],
   ['count({__name__=~".+"})', 'changes'],
   ['sum by (pod) (rate(hits_total[5m]))', 'breaks'],
   ['avg by (instance) (queue)', 'breaks'],
@@ -75,6 +79,10 @@ test.each([
 ])('without pod and instance, %s: %s', (query, effect) => {
   const [judged] = judgeEntries({ entries: [ENTRY], intervalMs: INTERVAL_MS }, INVENTORY, [read(query)]);
   expect(judged?.queries[0]?.effect).toBe(effect);
+});
+
+test.each(['$metric', 'label_values($metric, pod)', 'sum($metric)'])('%s is named as unreadable', (query) => {
+  expect(read(query).isUnreadable).toBe(true);
 });
 
 test('an entry is announced with the series and samples that it saves', () => {
@@ -155,6 +163,8 @@ test.each([
     ['f › g › A: a', 'f › g › r: a', 'f › h › s: b'],
   ],
   ['a file without queries', 'a: 1', 'f: expected rules or a dashboard, but found no query'],
+  ['a deep file', `${'['.repeat(50_000)}${']'.repeat(50_000)}`, 'f: it is nested too deeply'],
+  ['an odd source', '{"expr":"a","datasource":{"type":{"toString":1}}}', ['f: a']],
   ['a broken file', 'expr: a\n---\nb: [', expect.stringMatching(/^f:3:\d+: /u)],
 ])('the queries of %s', (_, text, expected) => {
   const found = findQueries({ name: 'f', text });

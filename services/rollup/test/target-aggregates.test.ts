@@ -1,9 +1,11 @@
 import { afterEach, expect, test } from '@jest/globals';
 import type { AggregateEntry } from '@tandem/prometheus/aggregate';
+import { emptyLike, fromMessage, toMessage } from '@tandem/prometheus/histogram';
 import { isAggregates, readHeader } from '@tandem/records';
-import type { SeriesInput } from '@tandem/remote-write';
+import type { SampleReader, SeriesInput } from '@tandem/remote-write';
 import { Random, testRuns, testSeed, until } from '@tandem/testing';
 
+import { readBody } from '../src/records/read-body.ts';
 import { planAggregates } from '../src/target-aggregates/plan-aggregates.ts';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from './pipeline.ts';
 import { toLabels } from './prometheus/recording.ts';
@@ -165,4 +167,51 @@ test('the log says without a gap which entries have aggregated which times', asy
   pipeline.reload();
   await until(() => !JSON.stringify(periods()).includes('open'), { what: 'the end of the period' });
   expect(periods()).toEqual([first, [['pod', 'node'], 2, 4]]);
+});
+
+test('a raw series with the labels of an aggregate is named', async () => {
+  await start([WITHOUT_POD]);
+  await pipeline.write(0, [sample('queue', { pod: 'a' }, 0.5, 1), sample('queue', {}, 0.5, 1)]);
+  await complete(1);
+  expect(pipeline.reports[0]?.[0]?.rules[1]?.lastError).toContain('queue: an aggregate has the labels of a raw series');
+});
+
+test('a restart with other entries ends the aggregates of the old ones', async () => {
+  await start([WITHOUT_POD]);
+  await pipeline.write(0, [sample('queue', { pod: 'a' }, 0.5, 3)]);
+  await complete(1);
+  await pipeline.endInstance('killed');
+  configure([{ ...WITHOUT_POD, match: ['other'] }]);
+  await pipeline.startInstance();
+  await complete(2);
+  expect(valuesOf('queue')).toEqual({ 1: 3, [(2 * MINUTE - 1) / MINUTE]: 'stale' });
+});
+
+test.each([
+  ['unknown', [2 + 10, 2 + 10 + 1 + 10]],
+  ['gauge', [7 + 30, 1 + 40]],
+] as const)('native histograms with the hint %s are added up as their kind asks', async (resetHint, expected) => {
+  await start([{ ...WITHOUT_POD, gauges: 'max' }]);
+  const write = (pod: string, minute: number, count: number): Promise<void> => {
+    const buckets = { positive: { indexes: [1], counts: [count] }, count, sum: count, resetHint };
+    const message = toMessage({ ...emptyLike({ schema: 0, zeroThreshold: 0, customBounds: [] }), ...buckets });
+    const histograms = [{ message, timestampMs: START_MS + minute * MINUTE }];
+    return pipeline.write(pod === 'a' ? 0 : 1, [{ ...sample('took', { pod }, minute, 0), samples: [], histograms }]);
+  };
+  await Promise.all([write('a', 0.2, 5), write('b', 0.2, 20)]);
+  await Promise.all([write('a', 0.7, 7), write('b', 0.7, 30)]);
+  await complete(1);
+  await pipeline.endInstance('killed');
+  await pipeline.startInstance();
+  await Promise.all([write('a', 1.5, 1), write('b', 1.5, 40)]);
+  await complete(2);
+  const counts: unknown[] = [];
+  const skip = (): void => undefined;
+  const histogram: SampleReader['histogram'] = (_series, _timeMs, message) => {
+    const read = fromMessage(message);
+    counts.push(read.ok ? read.value.positive.counts[0] : read.error);
+  };
+  for (const record of pipeline.storage.partition('rollups', 0).records.filter(({ headers }) => isAggregates(headers)))
+    readBody(record, Infinity, () => ({ series: () => 0, sample: skip, stale: skip, histogram }));
+  expect(counts).toEqual(expected);
 });

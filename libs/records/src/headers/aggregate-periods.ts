@@ -6,10 +6,12 @@ export interface AggregatePeriod {
   /** The id of rollup's group. */
   readonly id: string;
   readonly entries: readonly { readonly match: readonly string[]; readonly without: readonly string[] }[];
-  /** The samples are newer than this. */
+  /** The samples are newer than this. If the period before ends then, each cluster goes on where it ended there. */
   readonly fromMs: number;
   /** The last evaluation so far. */
   readonly lastMs: number;
+  /** The last evaluations of the clusters that are behind, by tenant, a line break and cluster. */
+  readonly behind: Readonly<Record<string, number>>;
   /** Whether further evaluations follow. */
   readonly isOpen: boolean;
 }

@@ -204,6 +204,7 @@ export const HEADER_GROUPS = {
     target: header('target', TEXT, 'next', ['forward', 'commands']).means(
       'The only target that gets a body of the kind `aggregates`.',
     ),
+    ofCluster: header('of-cluster', TEXT, 'next', ['forward']).means('The cluster whose aggregates they are.'),
   }),
   progress: group('Progress in `rollups`', ['rollup'], {
     alerts: header('alerts', TEXT, '5a7df2f6', ['rollup']).means('The time of each group’s last snapshots, in JSON.'),

@@ -25,6 +25,8 @@ interface AggregatedTimesOptions {
 }
 
 const REFRESH_MS = 1000;
+/** For a target without entries, there may be no rollup left to close a period. It then ends this long after its last tick. */
+const UNCONFIGURED_MS = 180_000;
 /** Each period that is in use has a cache of series. */
 const MAX_CACHED = 3;
 
@@ -48,18 +50,25 @@ export class AggregatedTimes {
     return (this.#loaded ??= new Promise((resolve) => void this.#follow(resolve).finally(resolve)));
   }
 
-  /** Returns the series whose samples of a time (Unix ms) are left out, if there are any. */
-  at(timeMs: number): Aggregated | undefined {
-    // Without entries, there may be no rollup left to close a period.
-    const goesOn = this.#options.target.hasAggregates === true;
-    const period = this.#periods.findLast(
-      ({ fromMs, lastMs, isOpen }) => timeMs > fromMs && (timeMs <= lastMs || (isOpen && goesOn)),
-    );
+  /** Returns the series whose samples of a time (Unix ms) are left out for a sender, if there are any. */
+  at(timeMs: number, tenant: string, cluster = ''): Aggregated | undefined {
+    const period = this.#periodAt(timeMs, `${tenant}\n${cluster}`);
     if (period === undefined) return undefined;
     if (this.#byId.size >= MAX_CACHED && !this.#byId.has(period.id)) this.#byId.clear();
     const aggregated = this.#byId.get(period.id) ?? aggregatedBy(period);
     this.#byId.set(period.id, aggregated);
     return aggregated;
+  }
+
+  #periodAt(timeMs: number, lane: string): AggregatePeriod | undefined {
+    const aheadMs = this.#options.target.hasAggregates === true ? Infinity : UNCONFIGURED_MS;
+    let fromMs = Infinity;
+    return this.#periods.find((period, index) => {
+      if (period.fromMs !== this.#periods[index - 1]?.lastMs) ({ fromMs } = period);
+      return (
+        timeMs > fromMs && timeMs <= (period.isOpen ? period.lastMs + aheadMs : (period.behind[lane] ?? period.lastMs))
+      );
+    });
   }
 
   async #follow(onRead: () => void): Promise<void> {
@@ -68,7 +77,6 @@ export class AggregatedTimes {
       try {
         await this.#read();
         onRead();
-        if (target.hasAggregates !== true) return;
         hasFailed = false;
       } catch (error) {
         if (!hasFailed && !this.#options.signal.aborted)

@@ -1,4 +1,5 @@
 import type { Label } from '@tandem/prometheus/series';
+import type { DedupedHeaders } from '@tandem/records';
 import {
   compress,
   decompress,
@@ -10,10 +11,26 @@ import {
   type SampleInput,
 } from '@tandem/remote-write';
 
-import type { AggregatedTimes } from './aggregated-times.ts';
+import type { Aggregated, AggregatedTimes } from './aggregated-times.ts';
 
 /** Every series with a usual scrape interval has a sample within this time. */
 const MARKING_MS = 120_000;
+
+/** The series that aggregates stand for in a request, and those that they stood for a while before. */
+export interface Replaced {
+  readonly now: Aggregated;
+  readonly before: Aggregated | undefined;
+}
+
+/** A record counts by its newest sample. */
+export function replacedIn(
+  { span, tenant, pair }: Pick<DedupedHeaders, 'span' | 'tenant' | 'pair'>,
+  times: Pick<AggregatedTimes, 'at'> | undefined,
+): Replaced | undefined {
+  if (span === undefined || times === undefined) return undefined;
+  const now = times.at(span.maxTimestampMs, tenant, pair?.cluster);
+  return now && { now, before: times.at(span.maxTimestampMs - MARKING_MS, tenant, pair?.cluster) };
+}
 
 export interface Reduced {
   readonly ok: true;
@@ -26,21 +43,11 @@ export interface Reduced {
 /**
  * Removes the series that aggregates stand for. One that the target got until just now ends with a stale marker, or
  * queries would count it beside its aggregate for five minutes.
- *
- * @param timeMs the newest sample of the request
  */
-export function withoutAggregated(
-  protocol: Protocol,
-  data: Uint8Array,
-  times: Pick<AggregatedTimes, 'at'>,
-  timeMs: number,
-): Reduced | Failure | undefined {
-  const now = times.at(timeMs);
-  const rest = now?.remover.relabel(protocol, data);
-  if (now === undefined || rest === undefined) return undefined;
+export function withoutAggregated(protocol: Protocol, data: Uint8Array, { now, before }: Replaced): Reduced | Failure {
+  const rest = now.remover.relabel(protocol, data);
   if (!rest.ok) return rest;
   const reduced = { ok: true, body: rest.body, removedSamples: rest.droppedSamples, markers: 0 } as const;
-  const before = times.at(timeMs - MARKING_MS);
   if (rest.body === undefined || before === now) return reduced;
   const ended = endedSeries(protocol, data, (labels) => now.has(labels) && before?.has(labels) !== true);
   if (ended.length === 0) return reduced;

@@ -33,3 +33,19 @@ export const aggregateKeys = {
     .default(30_000)
     .describe('Time between the samples of an aggregate. It should be a multiple of the scrape intervals.'),
 };
+
+interface RelabelingTarget {
+  readonly aggregate: readonly { readonly without: readonly string[] }[];
+  readonly write_relabel_configs: readonly { readonly source_labels?: readonly string[] | undefined }[];
+}
+
+/** Relabeling gets the aggregates, so a rule that reads a dropped label would keep or drop all of them. */
+export function checkAggregateKeys(config: RelabelingTarget, context: z.RefinementCtx): void {
+  const dropped = new Set(config.aggregate.flatMap(({ without }) => without));
+  for (const [index, { source_labels: read = [] }] of config.write_relabel_configs.entries()) {
+    const label = read.find((name) => dropped.has(name));
+    if (label === undefined) continue;
+    const message = `cannot read ${label}, because "aggregate" drops it first; keep that label, or use ingest.relabel_configs`;
+    context.addIssue({ code: 'custom', path: ['write_relabel_configs', index, 'source_labels'], message });
+  }
+}

@@ -2,7 +2,7 @@ import { type ConfigOf, duration, ignored, secretUrl, section, unlisted } from '
 import { z } from 'zod';
 
 import { httpKeys, httpRules } from '@tandem/runtime/http-config';
-import { aggregateKeys } from './aggregate.ts';
+import { aggregateKeys, checkAggregateKeys } from './aggregate.ts';
 import { queueSection } from './queue.ts';
 import { relabelConfigs } from '@tandem/remote-write/relabel-config';
 import { checkTenantKeys, tenantKeys } from './tenants.ts';
@@ -49,7 +49,8 @@ const target = z
     failed_request_logging: ignored('refused requests are kept, and "tandem rejects show" prints them'),
   })
   .check(...httpRules)
-  .superRefine(checkTenantKeys);
+  .superRefine(checkTenantKeys)
+  .superRefine(checkAggregateKeys);
 
 /** Keys of `forward` in the configuration. */
 export const forwardSection = section({

@@ -18,7 +18,7 @@ import {
 } from '@tandem/remote-write';
 
 import type { AggregatedTimes } from '../aggregates/aggregated-times.ts';
-import { withoutAggregated } from '../aggregates/without-aggregated.ts';
+import { type Replaced, replacedIn, withoutAggregated } from '../aggregates/without-aggregated.ts';
 import type { Target } from '../config/target.ts';
 import { isSent } from '../config/tenants.ts';
 import type { Admission, Obstacle } from '../routing/admission.ts';
@@ -87,8 +87,7 @@ interface Draft {
   readonly relabeling: Relabeling | undefined;
   /** Samples before this time are left out. It is set only if the record has some. */
   readonly cutoffMs: number | undefined;
-  /** The time of its newest sample, if aggregates stand for some of its series. */
-  readonly aggregatedMs: number | undefined;
+  readonly replaced: Replaced | undefined;
   readonly timestampMs: number;
   readonly protocol: Protocol;
   /** Uncompressed request. */
@@ -128,8 +127,7 @@ export class Preparer {
     const protocol = decoded.headers.protocol === '1.0' ? 'v1' : 'v2';
     const isRaw = !(HEADER.relabeled in record.headers);
     const relabeling = isRaw ? this.#options.target.relabelingOf(tenant) : undefined;
-    const aggregatedMs =
-      isRaw && span && this.#options.aggregated?.at(span.maxTimestampMs) ? span.maxTimestampMs : undefined;
+    const replaced = isRaw ? replacedIn(decoded.headers, this.#options.aggregated) : undefined;
     const receiver = record.headers[HEADER.targetTenant] ?? tenant;
     const isNew = isRaw && receiver !== tenant && this.#options.admission?.has(receiver) === false;
     const keptOut = isNew ? this.#admit(receiver, { body: block, protocol, samples }, relabeling) : undefined;
@@ -140,19 +138,9 @@ export class Preparer {
       this.#options.target.queue.sampleAgeLimitMs,
       this.#options.now(span?.maxTimestampMs),
     );
-    if ((relabeling ?? cutoffMs ?? aggregatedMs) === undefined && this.#passesUnread(pending, protocol, to, samples))
+    if ((relabeling ?? cutoffMs ?? replaced) === undefined && this.#passesUnread(pending, protocol, to, samples))
       return { ok: true, bodies: [{ body: block, protocol, samples }], dropped: {} };
-    const draft = {
-      tenant,
-      pending,
-      relabeling,
-      cutoffMs,
-      aggregatedMs,
-      timestampMs,
-      protocol,
-      block,
-      samples,
-    } as const;
+    const draft = { tenant, pending, relabeling, cutoffMs, replaced, timestampMs, protocol, block, samples } as const;
     const inflated = inflate(block, this.#options.maxDecodedBytes, (data) =>
       this.#convert({ data, families: [], dropped: {}, ...draft }, to),
     );
@@ -212,7 +200,7 @@ export class Preparer {
   #convert(draft: Draft, to: Protocol): Prepared | Failure {
     draft.pending.exemplars.advance(draft.timestampMs);
     const failure =
-      leaveOutAggregated(draft, this.#options.aggregated) ??
+      leaveOutAggregated(draft) ??
       relabel(draft) ??
       limitAge(draft) ??
       this.#strip(draft, to) ??
@@ -294,9 +282,8 @@ export class Preparer {
   }
 }
 
-function leaveOutAggregated(draft: Draft, times: PreparerOptions['aggregated']): Failure | undefined {
-  if (draft.aggregatedMs === undefined || times === undefined) return undefined;
-  const reduced = withoutAggregated(draft.protocol, draft.data, times, draft.aggregatedMs);
+function leaveOutAggregated(draft: Draft): Failure | undefined {
+  const reduced = draft.replaced && withoutAggregated(draft.protocol, draft.data, draft.replaced);
   if (reduced?.ok !== true) return reduced;
   if (reduced.body === undefined) return undefined;
   draft.data = reduced.body;

@@ -78,7 +78,7 @@ export async function planReplay(context: ResendContext, request: ReplayRequest)
 export function isSelected({ request, state }: ReplayPlan, { headers, timestampMs }: LogRecord): boolean {
   return (
     (request.tenant === undefined || headers[HEADER.tenant] === request.tenant) &&
-    (request.cluster === undefined || headers[HEADER.cluster] === request.cluster) &&
+    (request.cluster === undefined || (headers[HEADER.cluster] ?? headers[HEADER.ofCluster]) === request.cluster) &&
     (readHeader(headers, 'maxTimestampMs') ?? timestampMs) >= state.fromMs &&
     (readHeader(headers, 'minTimestampMs') ?? timestampMs) <= state.toMs
   );

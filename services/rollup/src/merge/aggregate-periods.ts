@@ -1,7 +1,10 @@
 import type { RecordHeaders } from '@tandem/log';
 import { type AggregatePeriod, headersOf, readHeader } from '@tandem/records';
 
-import type { Running } from '../past/beginnings.ts';
+import type { Position } from '../engine/lanes.ts';
+import type { GroupState } from './group-state.ts';
+
+type Running = Pick<GroupState, 'planned' | 'recorded'>;
 
 /** A progress record must fit into the log. The periods that ended first are left out. */
 const MAX_HEADER_LENGTH = 262_144;
@@ -21,6 +24,11 @@ export class AggregatePeriods {
     return headersOf({ aggregated: this.#periods });
   }
 
+  /** The periods that have not ended yet. */
+  get open(): readonly AggregatePeriod[] {
+    return this.#periods.filter(({ isOpen }) => isOpen);
+  }
+
   /** Follows the groups of the partition, and returns whether a period has ended. */
   note(running: readonly Running[], nowMs: number): boolean {
     const before = this.#periods;
@@ -33,7 +41,7 @@ export class AggregatePeriods {
       const lastMs = recorded.atMs;
       // A store takes the first value of a total for its start, unless it continues another.
       const fromMs = last !== undefined && last.lastMs >= lastMs - group.intervalMs ? last.lastMs : lastMs;
-      periods.push({ ...aggregates, id, fromMs, lastMs, isOpen: true });
+      periods.push({ ...aggregates, id, fromMs, ...endOf(recorded), isOpen: true });
     }
     const hasEnded = before.some(({ isOpen }, index) => isOpen && periods[index]?.isOpen === false);
     let length = 0;
@@ -52,5 +60,9 @@ function continued(period: AggregatePeriod, running: readonly Running[]): Aggreg
   const versions = running.filter(({ planned }) => planned.aggregates?.target === period.target);
   const own = versions.find(({ planned }) => planned.id === period.id);
   const isOpen = own !== undefined || (versions.length > 0 && versions.every(({ recorded }) => recorded === undefined));
-  return { ...period, lastMs: own?.recorded?.atMs ?? period.lastMs, isOpen };
+  return { ...period, ...(own?.recorded && endOf(own.recorded)), isOpen };
+}
+
+function endOf({ atMs, behind }: Position): Pick<AggregatePeriod, 'lastMs' | 'behind'> {
+  return { lastMs: atMs, behind: Object.fromEntries(behind) };
 }

@@ -3,7 +3,7 @@ import { FEDERATED_KIND, SUBQUERY_KIND } from '@tandem/records';
 
 import type { ActiveRules } from '../active-rules.ts';
 import { StoredAlerts } from '../alerting/stored-alerts.ts';
-import { type Lane, levelAt, notAfter, type Position } from '../engine/lanes.ts';
+import { clusterOf, type Lane, levelAt, notAfter, type Position } from '../engine/lanes.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
 import {
   groupNameOf,
@@ -21,12 +21,13 @@ import { Past, type PastOptions } from '../past/past.ts';
 import { addedGroupsHeaders, readAddedGroups } from '../records/added-groups.ts';
 import { readLast } from '../records/last-records.ts';
 import { decodePartials } from '../records/partials.ts';
-import { encodeProgress, encodeRecorded, readProgress, type Recorded } from '../records/rollups.ts';
+import { encodeProgress, encodeRecorded, readProgress, type RecordAddress, type Recorded } from '../records/rollups.ts';
 import { readWentBack, WentAheadError, type WentBack, wentBackHeaders } from '../records/went-back.ts';
 import { MergeResults } from '../status/rule-status.ts';
+import { endAbandoned } from './abandoned-aggregates.ts';
 import { AggregatePeriods } from './aggregate-periods.ts';
 import type { GroupState } from './group-state.ts';
-import { groupStatesOf } from './group-states.ts';
+import { groupStatesOf, hasVersionOf } from './group-states.ts';
 import { takeOver } from './handover.ts';
 import { PrimaryHistory } from './primary-history.ts';
 import { KnownTenants } from './known-tenants.ts';
@@ -114,10 +115,13 @@ export class MergePartition {
     await this.#alerts.restore(rules.external);
     this.#replaceGroups(await this.#restoreGroups(signal));
     this.#resolveAlertsOfGone();
+    const groups = [...this.#groups.values(), ...previous].map(({ planned }) => planned);
+    this.#add(await endAbandoned({ ...this.#options, signal: claim.signal }, partition, this.#periods.open, groups));
     this.#notePeriods();
     for (const group of previous) {
       const { recorded: { atMs } = levelAt(-Infinity), planned } = group;
-      if (!this.#has(group)) this.#endSeries(group, lastEvaluation(planned.group, atMs) + planned.group.intervalMs);
+      if (!hasVersionOf(group, this.#groups))
+        this.#endSeries(group, lastEvaluation(planned.group, atMs) + planned.group.intervalMs);
     }
     await this.#commit(this.#committed);
     for await (const batch of log.read({ topic, partition, from: this.#committed, isTransient: true, signal })) {
@@ -131,7 +135,7 @@ export class MergePartition {
     const previous = [...this.#groups.values()];
     this.#groups = groups;
     this.#hasVersions = new Set(Array.from(groups.keys(), this.#nameOf)).size < groups.size;
-    for (const { planned } of previous.filter((group) => !this.#has(group))) {
+    for (const { planned } of previous.filter((group) => !hasVersionOf(group, this.#groups))) {
       this.results.forget(planned);
       this.#options.observer.gone(planned);
     }
@@ -143,11 +147,6 @@ export class MergePartition {
     this.#hasRecorded ||= resolved !== undefined;
   }
 
-  /** Whether any version of a group is being evaluated. */
-  #has({ planned }: GroupState): boolean {
-    return [...this.#groups.keys()].some((id) => groupNameOf(id) === groupNameOf(planned.id));
-  }
-
   #endSeries(group: GroupState, timeMs: number, successor?: Successor): void {
     for (const [lane, markers] of retireSeries(group, timeMs, this.#options.rules.configured, successor))
       this.#write(group, lane, markers);
@@ -155,24 +154,29 @@ export class MergePartition {
 
   #write(group: GroupState, lane: Lane, recorded: Recorded): void {
     const { forwarded, withheld } = group.duplicates.split(lane, recorded);
-    this.#encode(group, forwarded, group.isFederatedOnly ? FEDERATED_KIND : undefined);
+    this.#encode(group, forwarded, {
+      kind: group.isFederatedOnly ? FEDERATED_KIND : undefined,
+      cluster: clusterOf(lane),
+    });
     if (withheld !== undefined) {
-      this.#encode(group, withheld, FEDERATED_KIND, true);
+      this.#encode(group, withheld, { kind: FEDERATED_KIND, isWithheld: true });
       this.#options.observer.withheld(group.planned, withheld.elements);
     }
     if (!group.isFederatedOnly && group.planned.aggregates === undefined)
       this.#history?.current?.of(recorded.tenant).add(recorded.timeMs, [], recorded.ended);
   }
 
-  #encode(group: GroupState, output: Recorded, kind: string | undefined, isWithheld = false): void {
+  #encode(group: GroupState, output: Recorded, about: Pick<RecordAddress, 'kind' | 'isWithheld' | 'cluster'>): void {
     const recorded = group.withoutRepeats(output);
     if (recorded.elements.length + recorded.ended.length === 0) return;
     const { claim, settings } = this.#options;
-    const address = { group: group.planned.id, topic: settings.topics.rollups, partition: claim.partition, kind };
-    this.#outputs.push(
-      ...encodeRecorded(recorded, { ...address, isWithheld, target: group.planned.aggregates?.target }),
-    );
-    this.#hasRecorded = true;
+    const address = { group: group.planned.id, topic: settings.topics.rollups, partition: claim.partition, ...about };
+    this.#add(encodeRecorded(recorded, { ...address, target: group.planned.aggregates?.target }));
+  }
+
+  #add(records: readonly OutgoingRecord[]): void {
+    this.#outputs.push(...records);
+    this.#hasRecorded ||= records.length > 0;
   }
 
   async #commit(position: number): Promise<void> {
@@ -335,7 +339,7 @@ export class MergePartition {
       if (alerts !== undefined) this.#outputs.push(...this.#alerts.encode(planned, { ...alerts.snapshot, dueAtMs }));
       if (isEvaluation(planned, timeMs) && lane === tenant) observer.recorded(planned, timeMs, elements.length);
       const stepElements = steps.flatMap(({ outcome }) => (outcome.ok ? outcome.elements : []));
-      this.#encode(group, { tenant, timeMs, elements: stepElements, ended: [] }, SUBQUERY_KIND);
+      this.#encode(group, { tenant, timeMs, elements: stepElements, ended: [] }, { kind: SUBQUERY_KIND });
       this.#write(group, lane, { tenant, timeMs, elements, ended });
     }
     for (const summary of isAhead ? group.summarise(timeMs) : [])
@@ -350,7 +354,7 @@ export class MergePartition {
       this.#replaceGroups(new Map([...this.#groups].filter(([, each]) => !replaced.includes(each))));
       this.#resolveAlertsOfGone();
     }
-    if (isAhead && planned.aggregates !== undefined) this.#notePeriods();
+    if (planned.aggregates !== undefined) this.#notePeriods();
   }
 
   #notePeriods(): void {

@@ -1,7 +1,7 @@
 import type { LogRecord, OutgoingRecord, PartitionSource, RecordHeaders } from '@tandem/log';
 import { toMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
-import { AGGREGATES_KIND, encodeDedupedHeaders, HEADER, rollupProgressRecord } from '@tandem/records';
+import { AGGREGATES_KIND, encodeDedupedHeaders, HEADER, headersOf, rollupProgressRecord } from '@tandem/records';
 import { encodeCompressed, type SeriesInput } from '@tandem/remote-write';
 
 import { joinPositions, levelAt, slowestOf } from '../engine/lanes.ts';
@@ -27,7 +27,7 @@ export interface Recorded {
 }
 
 /** The destination of a group's records. */
-interface RecordAddress {
+export interface RecordAddress {
   readonly group: string;
   readonly topic: string;
   readonly partition: number;
@@ -35,14 +35,15 @@ interface RecordAddress {
   readonly kind: string | undefined;
   /** Whether the body holds results that have duplicates in the stream. Rules still read those. */
   readonly isWithheld?: boolean;
-  /** The target whose aggregates they are. */
+  /** The target and the cluster whose aggregates they are. */
   readonly target?: string | undefined;
+  readonly cluster?: string | undefined;
 }
 
 /** Encodes output as remote-write bodies with the headers of `deduped`, so that forward handles both topics alike. */
 export function encodeRecorded(
   { tenant, timeMs, elements, ended }: Recorded,
-  { group, topic, partition, kind, isWithheld = false, target }: RecordAddress,
+  { group, topic, partition, kind, isWithheld = false, target, cluster }: RecordAddress,
 ): readonly OutgoingRecord[] {
   const marker = [{ value: 0, timestampMs: timeMs, stale: true }];
   const seriesBetween = (from: number, to: number): readonly SeriesInput[] => [
@@ -54,7 +55,7 @@ export function encodeRecorded(
   const headers = (samples: number): RecordHeaders => ({
     ...(kind === undefined ? {} : { [HEADER.kind]: kind }),
     ...(isWithheld && { [HEADER.withheld]: 'true' }),
-    ...(target !== undefined && { [HEADER.kind]: AGGREGATES_KIND, [HEADER.target]: target }),
+    ...(target !== undefined && headersOf({ kind: AGGREGATES_KIND, target, ofCluster: cluster })),
     ...encodeDedupedHeaders({
       tenant,
       protocol: '1.0',

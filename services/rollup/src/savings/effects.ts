@@ -37,5 +37,6 @@ export function effectOn(use: Use, { dropped, kind, gauges, intervalMs }: Treatm
       : changes(`it takes the ${combine} of a gauge, and the entry the ${gauges}`);
   }
   if (!isGrowth) return changes('it reads a counter without rate or increase, and a total starts at 0');
-  return combine === 'sum' || combine === 'presence' ? undefined : changes(`it takes the ${combine} of rates`);
+  if (combine === 'presence') return changes('it asks whether a counter exists, and a total ends five minutes later');
+  return combine === 'sum' ? undefined : changes(`it takes the ${combine} of rates`);
 }

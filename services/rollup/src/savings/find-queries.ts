@@ -19,18 +19,27 @@ const VARIABLE_QUERY = /^\s*(?:label_values|query_result)\(/u;
 /** The sources of Grafana's that have an `expr` in another language. */
 const NO_PROMQL = new Set(['loki', 'tempo', '__expr__', 'victoriametrics-logs-datasource']);
 
-export function findQueries({ name, text }: QueryFile): Outcome<readonly FoundQuery[]> {
+export function findQueries(file: QueryFile): Outcome<readonly FoundQuery[]> {
+  try {
+    return queriesIn(file);
+  } catch (error) {
+    if (error instanceof RangeError) return failure(`${file.name}: it is nested too deeply`);
+    throw error;
+  }
+}
+
+function queriesIn({ name, text }: QueryFile): Outcome<readonly FoundQuery[]> {
   const found: FoundQuery[] = [];
   const json = parseJson(text);
-  // A separator stays with its document, and so do the lines before it, so that positions are the file's.
-  const starts = [0, ...Array.from(text.matchAll(/^---(?=\s|$)/gmu), ({ index }) => index)];
-  for (const [index, start] of json === undefined ? starts.entries() : []) {
-    const document = readDocument(
-      text.slice(0, start).replaceAll(/[^\n]/gu, '') + text.slice(start, starts[index + 1]),
-    );
-    if (!document.ok)
-      return failure(`${name}:${document.problem.line}:${document.problem.column}: ${document.problem.message}`);
+  let linesBefore = 0;
+  for (const part of json === undefined ? text.split(/^(?=---(?:\s|$))/mu) : []) {
+    const document = readDocument(part);
+    if (!document.ok) {
+      const { line, column, message } = document.problem;
+      return failure(`${name}:${linesBefore + line}:${column}: ${message}`);
+    }
     if (document.root !== undefined) collect(plainOf(document.root), [name], found);
+    linesBefore += part.split('\n').length - 1;
   }
   collect(json, [name], found);
   return found.length > 0 ? success(found) : failure(`${name}: expected rules or a dashboard, but found no query`);
@@ -49,7 +58,9 @@ function plainOf(node: YamlNode): unknown {
   if (node.kind === 'alias') return node.target.kind === 'scalar' ? node.target.text : undefined;
   if (node.kind === 'scalar') return node.text;
   if (node.kind === 'list') return node.items.map(plainOf);
-  return Object.fromEntries(node.entries.map(({ key, value }) => [String(plainOf(key)), plainOf(value)]));
+  return Object.fromEntries(
+    node.entries.map(({ key, value }) => [key.kind === 'scalar' ? key.text : '', plainOf(value)]),
+  );
 }
 
 function collect(value: unknown, path: readonly string[], into: FoundQuery[]): void {
@@ -58,7 +69,7 @@ function collect(value: unknown, path: readonly string[], into: FoundQuery[]): v
   if (typeof fields !== 'object' || fields === null) return;
   const entries = new Map<string, unknown>(Object.entries(fields));
   const { type } = (entries.get('datasource') ?? {}) as { readonly type?: unknown };
-  if (NO_PROMQL.has(String(type))) return;
+  if (typeof type === 'string' && NO_PROMQL.has(type)) return;
   const name = NAMES.map((key) => entries.get(key)).find((each) => typeof each === 'string' && each !== '');
   const own = typeof name === 'string' ? [...path, name] : path;
   for (const [key, child] of entries) {

@@ -24,11 +24,17 @@ const ANY_SELECTOR: Selector = { kind: 'selector', span: { from: 0, to: 0 }, mat
 
 /** @param rateIntervalMs the shortest value of `$__rate_interval` */
 export function readQuery(found: FoundQuery, rateIntervalMs: number): ReadQuery {
-  const text = found.text.replaceAll(STRINGS_OR_VARIABLES, (whole, variable?: string) => {
+  const text = found.text.replaceAll(STRINGS_OR_VARIABLES, (whole, variable: string | undefined, at: number) => {
     if (variable === undefined) return whole.replaceAll(VARIABLES, ANY_TEXT);
-    return variable.includes('__rate_interval') ? `${rateIntervalMs}ms` : DURATION_OR_NUMBER;
+    if (variable.includes('__rate_interval')) return `${rateIntervalMs}ms`;
+    // A user can choose any other range, so it counts as the shortest that has two scrapes.
+    const isRange = /\[\s*$/u.test(found.text.slice(0, at)) && !variable.includes('__range');
+    return isRange ? `${rateIntervalMs / 2}ms` : DURATION_OR_NUMBER;
   });
-  const uses = IN_NAME.test(text) ? undefined : usesIn(text);
+  const read = IN_NAME.test(text) ? undefined : usesIn(text);
+  const isKnown =
+    read !== undefined && !read.some(({ labels }) => labels.labels.some((name) => /__any__|^\d/u.test(name)));
+  const uses = isKnown && (read.length > 0 || text === found.text) ? read : undefined;
   return { ...found, uses: (uses ?? wordsOf(found.text)).map(withAnyText), isUnreadable: uses === undefined };
 }
 

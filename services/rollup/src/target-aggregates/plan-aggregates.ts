@@ -15,7 +15,6 @@ import { forEachCluster } from '../engine/plan/per-cluster.ts';
 import type { PlannedGroup, PlannedRule } from '../engine/plan/planned-group.ts';
 import type { ClusterLabels, Inputs, Leaf } from '../engine/plan/program.ts';
 import type { SeriesProgram } from '../engine/plan/series-program.ts';
-import { hasRepeats } from '../engine/series-set.ts';
 import { type Element, EvaluationError, joined, type Value } from '../engine/value.ts';
 import { counterGrowth, GAUGE_VALUE, histogramGrowth, KEEPS_FALLING, PRESENT } from './series-programs.ts';
 
@@ -62,6 +61,16 @@ export function planAggregates(target: AggregatingTarget, clusters: ClusterLabel
   const falling = leafOf('falling', KEEPS_FALLING, isGuessed, 'count', BY_NAME);
   const quantiles = leafOf('quantiles', PRESENT, () => true, 'count', BY_NAME);
   const outputs = [...totals, ...gauges];
+  const matchOf = entryFinder(entries.map(({ match }) => ({ match, without: [METRIC_NAME] })));
+  const isLeftRaw = (labels: readonly Label[]): boolean =>
+    entryOf(labels) === undefined && matchOf(labels) !== undefined;
+  const relabel: Leaf['relabel'] = (labels) => (isLeftRaw(labels) ? labels : undefined);
+  const raw = forEachCluster(
+    { id: `${version} raw`, program: PRESENT, relabel, partitionBy: NO_LABELS },
+    clusters,
+    false,
+  );
+  const all = [...outputs, falling, quantiles, raw];
   const aggregates: PlannedRule = {
     rule: { record: '', labels: [], text: entries.map(describeEntry).join('\n') },
     leaves: outputs,
@@ -69,12 +78,12 @@ export function planAggregates(target: AggregatingTarget, clusters: ClusterLabel
   };
   const check: PlannedRule = {
     rule: { record: `${name}:unmergeable`, labels: [], text: 'series that the entries cannot merge' },
-    leaves: [...outputs, falling, quantiles],
+    leaves: all,
     program: ({ elementsOf }) => {
       refuse(elementsOf(quantiles), `${NO_MERGED_QUANTILES}, so they are sent as they are; add quantile="" to match`);
       refuse(elementsOf(falling), 'it has the name of a counter, but keeps falling; give its entry a type');
-      if (hasRepeats(joined(outputs.map(elementsOf))))
-        throw new EvaluationError('series of different kinds have the same aggregate, and only one kind is in it');
+      const twins = repeatsIn(joined([...outputs, raw].map(elementsOf)));
+      refuse(twins, 'an aggregate has the labels of a raw series or of another kind; drop other labels');
       return [];
     },
   };
@@ -83,7 +92,7 @@ export function planAggregates(target: AggregatingTarget, clusters: ClusterLabel
     group: { name, file: FILE, intervalMs, evaluationOffsetMs: 0, queryOffsetMs, limit: 0, perCluster: clusters },
     aggregates: { target: name, entries: entries.map(({ match, without }) => ({ match, without })) },
     rules: [aggregates, check],
-    leaves: [...outputs, falling, quantiles],
+    leaves: all,
     ...{ historyLeaves: [], stepsMs: [], isCumulative: true, hasClusterLanes: true },
   };
 }
@@ -98,6 +107,11 @@ function describeEntry({ match, without }: AggregateEntry): string {
   return `${match.join(', ')} without (${without.join(', ')})`;
 }
 
+function repeatsIn(elements: readonly Element[]): readonly Element[] {
+  const keys = new Set<string>();
+  return elements.filter(({ labels }) => keys.size === keys.add(seriesKey(labels)).size);
+}
+
 function refuse(metrics: readonly Element[], reason: string): void {
   const [first] = metrics.map(({ labels }) => labelValue(labels, METRIC_NAME)).sort();
   const more = metrics.length > 1 ? ` and ${metrics.length - 1} more` : '';
@@ -109,11 +123,11 @@ function aggregatesOf(inputs: Inputs, totals: readonly Leaf[], gauges: readonly 
   const lastValues = new Map(last.series.map(({ labels, value }) => [seriesKey(labels), value]));
   const results = new Map<string, Element>();
   for (const leaf of [...totals, ...gauges]) {
-    const isTotal = totals.includes(leaf);
     for (const { labels, value } of elementsOf(leaf)) {
       const key = seriesKey(cluster === undefined ? labels : withLabels(labels, [cluster]));
       if (results.has(key)) continue;
       const before = lastValues.get(key);
+      const isTotal = typeof value === 'number' ? totals.includes(leaf) : value.resetHint !== 'gauge';
       // A replayed evaluation has been added already.
       const replayed = last.isNow ? before : undefined;
       results.set(key, { labels, value: isTotal ? (replayed ?? totalOf(before, value)) : value });

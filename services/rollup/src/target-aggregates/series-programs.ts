@@ -26,29 +26,28 @@ export function counterGrowth(intervalMs: number): SeriesProgram {
   });
 }
 
-/** The same for a native histogram that is no gauge. */
+/** The same for a native histogram. One that says it is a gauge yields its present value, with that hint. */
 export function histogramGrowth(intervalMs: number): SeriesProgram {
-  return resuming(intervalMs, ({ histograms: { length, points }, countedMs = 0 }) => {
+  return resuming(intervalMs, ({ histograms: { length, points }, countedMs = 0, ended }) => {
     const last = points[length - 1]?.histogram;
-    if (last === undefined || last.resetHint === 'gauge') return undefined;
+    if (last === undefined || last.resetHint === 'gauge') return ended ? undefined : last;
     const all = points.slice(0, length);
     const first = all.findLastIndex(({ timeMs }) => timeMs <= countedMs);
     const histograms = all.slice(Math.max(0, first)).map(({ histogram }) => histogram);
     const growth = histogramIncrease(histograms, true);
-    return typeof growth === 'object' ? growth : emptyLike(last);
+    return typeof growth === 'object' ? { ...growth, resetHint: 'unknown' } : emptyLike(last);
   });
 }
 
-/** Yields the present value of a gauge, which may be a native histogram that says it is one. */
 export const GAUGE_VALUE: SeriesProgram = {
   ...ANY_SERIES,
   evaluate: (...input) => {
     const value = ANY_SERIES.evaluate(...input);
-    return typeof value === 'object' && value.resetHint !== 'gauge' ? undefined : value;
+    return typeof value === 'object' ? undefined : value;
   },
 };
 
-export const PRESENT: SeriesProgram = ANY_SERIES;
+export const PRESENT: SeriesProgram = { ...ANY_SERIES, evaluate: ({ ended }) => (ended ? undefined : 1) };
 
 /** A process that crashes in a loop restarts less often than this within a lookback. */
 const FALLS = 5;

@@ -98,7 +98,7 @@ export async function findSavings(
       ...(unread.length === 0
         ? []
         : [
-            `${counted(unread.length, 'expression')} cannot be read, and ${unread.length === 1 ? 'needs' : 'need'} all series of the metrics in the text: ${firstFew(unread, 5, '; ')}`,
+            `cannot read ${counted(unread.length, 'expression')}. The metrics in the text are kept whole, but not one that a variable names: ${firstFew(unread, 5, '; ')}`,
           ]),
       ...unreadableNote(request.topics.deduped, reader.unreadable),
     ],

@@ -3,6 +3,7 @@ import { type RepartitionedLog, topicName } from '@tandem/log';
 import { createFederation, type GroupReport, hasLongWindows, RuleSets } from '@tandem/rollup';
 import {
   federationSettings,
+  forwardsRollups,
   hasRuleSets,
   longestLookbackOf,
   readRules,
@@ -95,7 +96,8 @@ export function createRollupParts(
       const next = {
         ...config,
         rollup: changed.rollup,
-        forward: changed.forward,
+        // Aggregates begin only if forward reads them.
+        forward: forwardsRollups(config) ? changed.forward : config.forward,
         dedup: { ...config.dedup, overrides: changed.dedup.overrides },
       };
       const reloaded = planRules(next, logger);
