@@ -631,6 +631,21 @@ tests:
               summary: 'Group http has failing rules.'
               runbook: docs/runbook.md#tandemrulefailures
 
+  - name: TandemRuleSetBroken
+    interval: 1m
+    input_series:
+      - series: tandem_rollup_rule_set_broken{rule_set="PrometheusRule/shop/web"}
+        values: 1x20
+    alert_rule_test:
+      - { alertname: TandemRuleSetBroken, eval_time: 14m, exp_alerts: [] }
+      - alertname: TandemRuleSetBroken
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: { severity: warning, rule_set: PrometheusRule/shop/web }
+            exp_annotations:
+              summary: 'Changes to the rules of PrometheusRule/shop/web do not apply.'
+              runbook: docs/runbook.md#tandemrulesetbroken
+
   - name: TandemEvaluationsMissed
     interval: 1m
     input_series:

@@ -339,6 +339,14 @@ groups:
           summary: 'Group {{ $labels.rule_group }} has failing rules.'
           runbook: docs/runbook.md#tandemrulefailures
 
+      - alert: TandemRuleSetBroken
+        expr: max by (cluster, namespace, job, rule_set) (tandem_rollup_rule_set_broken) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Changes to the rules of {{ $labels.rule_set }} do not apply.'
+          runbook: docs/runbook.md#tandemrulesetbroken
+
       - alert: TandemEvaluationsMissed
         expr: |
           sum by (cluster, namespace, job, rule_group) (rate(tandem_rollup_rule_group_iterations_missed_total[10m])) > 0

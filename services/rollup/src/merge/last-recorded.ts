@@ -5,10 +5,9 @@ import { HEADER, isAggregates, isFederated, isSubquerySteps } from '@tandem/reco
 import type { SampleReader } from '@tandem/remote-write';
 
 import { labelValue, seriesKey } from '../engine/grouping.ts';
-import { clusterOf, type Lane, laneOf, levelAt, type Position, timeOf } from '../engine/lanes.ts';
-import { CLUSTER, clusterLabelOf } from '../engine/plan/per-cluster.ts';
+import { type Lane, laneOf, levelAt, type Position, timeOf } from '../engine/lanes.ts';
+import { clusterLabelOf } from '../engine/plan/per-cluster.ts';
 import { dependsOnOutput, lastEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
-import { partitionerOf } from '../engine/results/merge-stage.ts';
 import type { Element, Value } from '../engine/value.ts';
 import { CLOCK_SKEW_MS, readBody, sortedLabels } from '../records/read-body.ts';
 import type { LogAccess } from '../settings.ts';
@@ -112,18 +111,13 @@ export async function readLastRecorded(
   const fromMs = [...evaluations.values()].flat().reduce((a, b) => Math.min(a, b), Infinity);
   if (fromMs < Infinity)
     await output.read(partition, fromMs, (id, timeMs) => evaluations.get(id)?.includes(timeMs) === true);
-  const partitions = await access.log.partitions(access.settings.topics.partials);
-  // After `topics grow`, the first partition has the output of all. Its markers would end the totals of the others.
-  const isElsewhere = ({ aggregates, leaves: [leaf] }: PlannedGroup, value = ''): boolean =>
-    aggregates !== undefined &&
-    leaf !== undefined &&
-    partitionerOf(leaf, partitions)([{ name: CLUSTER, value }]) !== partition;
   return (planned) =>
     output.before(Infinity, ({ group, tenant, labels }, timeMs) => {
       const position = group === planned.id ? recorded.get(group) : undefined;
-      if (position === undefined) return false;
-      const lane = laneOfResult(planned, tenant, labels);
-      return timeMs === lastEvaluation(planned.group, timeOf(position, lane)) && !isElsewhere(planned, clusterOf(lane));
+      return (
+        position !== undefined &&
+        timeMs === lastEvaluation(planned.group, timeOf(position, laneOfResult(planned, tenant, labels)))
+      );
     });
 }
 
