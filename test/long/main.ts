@@ -7,6 +7,8 @@ import { ROOT } from '@tandem/testing';
 
 import { printReport } from '../harness/report/report.ts';
 import { settleAll } from '../harness/stage/cleanup.ts';
+import { aggregatesReport } from './aggregates/report.ts';
+import { runAggregates } from './aggregates/run.ts';
 import { compareAlertingRules } from './alerting-rules/compare.ts';
 import { measureClicks } from './console/clicks.ts';
 import { readJournal } from './fleet/journal.ts';
@@ -33,7 +35,7 @@ const USAGE = `usage: npm run long -- [mixed|alerts|console] [--faults=<list>] [
        npm run long -- queries [--tandem=<file>]
        npm run long -- rules <folder> [--match=<text>]
        npm run long -- fleet [<folder>] [--cut=<minutes>] [--journal=<file>]
-       npm run long -- soak
+       npm run long -- soak|aggregates
 
 Runs real Prometheus pairs through Tandem on Kafka and Redis, injects a fault into each elected replica, and compares
 the stored samples with other deduplication methods. A batch of --parallel runs takes up to about ten minutes. Unless
@@ -46,6 +48,7 @@ faults or intervals are chosen, the mixed run goes beside them. Every run prints
   rules        compare the alerting rules in a folder with promtool, over random series (TANDEM_SEED) instead
   fleet        compare the pages of five clusters with Prometheus', through cuts and a kill, instead (70 minutes)
   soak         run a week on a driven clock, and judge whether memory and the log level off, instead (12 minutes)
+  aggregates   compare queries on a raw and a reduced store, through churn and faults, instead (12 minutes)
   --cut        the minutes for which one cluster is cut off (default 60)
   --journal    judge the results/fleet.jsonl of an earlier run again
   --tandem     the bin/tandem.js of another build
@@ -92,6 +95,10 @@ if (command === 'rules' && folder !== undefined && more.length === 1) {
   await printReport(await webhooksReport(outcomes));
 } else if (command === 'soak') {
   await soak();
+} else if (command === 'aggregates') {
+  const outcome = await runAggregates(report);
+  for (const finding of outcome.findings) fail(`aggregates: ${finding}\n`);
+  await printReport(aggregatesReport(outcome));
 } else if (command === 'console') {
   await printReport(await measureClicks());
 } else if (command === 'queries') {

@@ -1,0 +1,42 @@
+import { afterAll, expect, test } from '@jest/globals';
+import { prometheus3 } from '@tandem/testing';
+import { requires } from '@tandem/testing/suites';
+
+import { cleanUpOpenRuns } from '../../../harness/stage/cleanup.ts';
+import { FAST_QUEUE } from '../../../harness/stage/prometheus.ts';
+import { findingsOf } from './outcome.ts';
+import type { Plan } from './plan.ts';
+import { runScenario } from './run.ts';
+import { withStage } from './stage.ts';
+
+const PLAN: Plan = {
+  pods: 6,
+  routes: 2,
+  scrapeMs: 1000,
+  aggregateMs: 2000,
+  churnMs: 4000,
+  windowsMs: [10_000],
+  phases: [
+    { name: 'entry added', faultMs: 0, lastsMs: 16_000 },
+    { name: 'failover', faultMs: 0, lastsMs: 14_000 },
+    { name: 'store outage', faultMs: 8000, lastsMs: 14_000 },
+    { name: "senders' backlog", faultMs: 8000, lastsMs: 14_000 },
+    { name: 'entry removed', faultMs: 0, lastsMs: 0 },
+    { name: 'kill -9', faultMs: 2000, lastsMs: 12_000 },
+  ],
+  // An early evaluation may miss a pod that starts during a failover, and count its growth one interval later.
+  dedup: { failover_timeout: '4s', watermark_delay: '10s', watermark_early: false },
+  queue: { ...FAST_QUEUE, max_backoff: '500ms' },
+};
+
+const describeWith = await requires(prometheus3);
+
+afterAll(cleanUpOpenRuns);
+
+describeWith('a store that gets aggregates from a Prometheus pair', () => {
+  test('answers as the raw store does, through churn, faults and reloads, and so does its replay', async () => {
+    const run = await withStage(PLAN, [], (stage) => runScenario(stage, () => undefined));
+    // Over so few pods and seconds, one late scrape moves what Prometheus extrapolates by several percent.
+    expect(findingsOf(run, { exact: 0.01 })).toEqual([]);
+  }, 400_000);
+});

@@ -1,0 +1,66 @@
+import { describe, expect, test } from '@jest/globals';
+
+import type { Answers } from './ask.ts';
+import { findingsOf } from './outcome.ts';
+import type { View } from './questions.ts';
+import type { Run } from './run.ts';
+import { SUMMARY } from './traffic.ts';
+
+const RAW: Answers = { 1000: { a: 100 }, 3000: { a: 100 } };
+
+function runWith(live: Answers, more: { replayed?: Answers; raw?: Answers; view?: View } = {}): Run {
+  const { replayed = live, raw = RAW, view = 'exact' } = more;
+  const question = { topic: 'rate', view, windowMs: 0, stepMs: 1000, text: 'query' };
+  return {
+    phases: [
+      { name: 'steady', fromMs: 0, toMs: 2000 },
+      { name: 'failover', fromMs: 2000, toMs: 4000 },
+    ],
+    asked: [{ question, raw, replayed, reduced: { Tandem: live, vmagent: {} } }],
+    series: { raw: 10, aggregates: 1, rawInReduced: 0, rawInReplayed: 0 },
+    rejects: [],
+    ruleErrors: [`${SUMMARY}: cannot be merged`],
+    usage: {},
+  };
+}
+
+function judged(run: Run): readonly string[] {
+  return findingsOf(run, { exact: 0.01 });
+}
+
+describe('the judge of aggregates', () => {
+  test('accepts answers within the tolerance, whatever other programs answer', () => {
+    expect(judged(runWith({ ...RAW, 3000: { a: 100.9 } }))).toEqual([]);
+  });
+
+  test.each([
+    ['too large', { a: 102 }, 'a is 102 for 100'],
+    ['too small', { a: 98 }, 'a is 98 for 100'],
+    ['not a number', { a: NaN }, 'a is NaN for 100'],
+    ['missing', {}, 'a is missing for 100'],
+    ['one too many', { a: 100, b: 1 }, 'b is 1 for nothing'],
+  ])('names the phase of an answer that is %s', (_, answer, where) => {
+    expect(judged(runWith({ ...RAW, 3000: answer }))).toEqual([`failover: query: ${where} after 1 s`]);
+  });
+
+  test('allows a replay no difference, even in a view without a tolerance', () => {
+    const run = runWith({ ...RAW, 1000: { a: 150 } }, { view: 'any time', replayed: { ...RAW, 1000: { a: 150.01 } } });
+    expect(judged(run)).toEqual(['replay of steady: query: a is 150.01 for 150 after 1 s']);
+  });
+
+  test('does not take two empty answers for agreement', () => {
+    expect(judged(runWith({}, { raw: {} }))).toEqual(['the raw store has no answer to query']);
+  });
+
+  test('reports raw series, rejects, a summary that is not named and other errors of rules', () => {
+    const good = runWith(RAW);
+    const series = { ...good.series, rawInReduced: 2, rawInReplayed: 3 };
+    expect(judged({ ...good, series, rejects: ['0-1'], ruleErrors: ['it keeps falling'] })).toEqual([
+      'the reduced store got 2 raw series',
+      'the replay sent 3 raw series',
+      'rejects has ["0-1"]',
+      `no rule's status names ${SUMMARY}`,
+      'it keeps falling',
+    ]);
+  });
+});

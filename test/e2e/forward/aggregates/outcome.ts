@@ -1,0 +1,57 @@
+import type { Span } from '../../../harness/data/samples.ts';
+import type { Answers } from './ask.ts';
+import type { View } from './questions.ts';
+import type { Run } from './run.ts';
+import { SUMMARY } from './traffic.ts';
+
+/** Sums of floats differ by this share with the order of their terms. */
+const ROUNDING = 1e-9;
+
+/** The largest difference between two stores, as a share of the true value. */
+export interface Worst {
+  /** It is infinite if only one store has the series. */
+  readonly error: number;
+  readonly where: string;
+}
+
+/** Returns `undefined` if neither store has an answer in the span. */
+export function worstOf(truth: Answers, other: Answers, { fromMs, toMs }: Span): Worst | undefined {
+  let worst: Worst | undefined;
+  const times = Object.keys({ ...truth, ...other }).map(Number);
+  for (const timeMs of times.filter((each) => each > fromMs && each <= toMs)) {
+    for (const series of Object.keys({ ...truth[timeMs], ...other[timeMs] })) {
+      const expected = truth[timeMs]?.[series];
+      const actual = other[timeMs]?.[series];
+      const share = Object.is(actual, expected) ? 0 : Math.abs((actual ?? NaN) / (expected ?? NaN) - 1);
+      const error = Number.isNaN(share) ? Infinity : share;
+      if (worst !== undefined && error <= worst.error) continue;
+      const seconds = Math.round((timeMs - fromMs) / 1000);
+      worst = { error, where: `${series} is ${actual ?? 'missing'} for ${expected ?? 'nothing'} after ${seconds} s` };
+    }
+  }
+  return worst;
+}
+
+/** Returns what breaks the promise. A view without a tolerance is only compared with the replay. */
+export function findingsOf(run: Run, tolerances: Partial<Record<View, number>>): readonly string[] {
+  const findings: string[] = [];
+  for (const { question, raw, reduced, replayed } of run.asked) {
+    const { text, view } = question;
+    const live = reduced['Tandem'] ?? {};
+    if (Object.keys(raw).length === 0) findings.push(`the raw store has no answer to ${text}`);
+    for (const phase of run.phases) {
+      const worst = worstOf(raw, live, phase);
+      if (worst !== undefined && worst.error > (tolerances[view] ?? Infinity))
+        findings.push(`${phase.name}: ${text}: ${worst.where}`);
+      const again = worstOf(live, replayed, phase);
+      if (again !== undefined && again.error > ROUNDING)
+        findings.push(`replay of ${phase.name}: ${text}: ${again.where}`);
+    }
+  }
+  const { rawInReduced, rawInReplayed } = run.series;
+  if (rawInReduced > 0) findings.push(`the reduced store got ${rawInReduced} raw series`);
+  if (rawInReplayed > 0) findings.push(`the replay sent ${rawInReplayed} raw series`);
+  if (run.rejects.length > 0) findings.push(`rejects has ${JSON.stringify(run.rejects)}`);
+  if (!run.ruleErrors.some((error) => error.includes(SUMMARY))) findings.push(`no rule's status names ${SUMMARY}`);
+  return [...findings, ...run.ruleErrors.filter((error) => !error.includes(SUMMARY))];
+}

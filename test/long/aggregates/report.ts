@@ -1,0 +1,59 @@
+import { describeMachine, machineText } from '@tandem/testing';
+
+import { type Worst, worstOf } from '../../e2e/forward/aggregates/outcome.ts';
+import { NATIVE, type View, VIEWS } from '../../e2e/forward/aggregates/questions.ts';
+import type { Run } from '../../e2e/forward/aggregates/run.ts';
+import { PERIOD_MS, SWING } from '../../e2e/forward/aggregates/traffic.ts';
+import { mebibytes, table, violations } from '../../harness/report/markdown.ts';
+import type { Report } from '../../harness/report/report.ts';
+import { PLAN, TOLERANCE } from './plan.ts';
+import type { Outcome } from './run.ts';
+
+const HOW_ASKED: Readonly<Record<View, string>> = {
+  exact: 'At the times of the aggregates, with `anchored` ranges, in which Prometheus does not extrapolate:',
+  aligned: 'At the times of the aggregates, with usual ranges that have an aggregate at both ends:',
+  'any time': 'At every scrape interval, as a dashboard asks. An aggregate is then up to one interval old:',
+};
+
+export function aggregatesReport(outcome: Outcome): Report {
+  const { run, findings, restarts, replacements } = outcome;
+  const environment = describeMachine();
+  const faults = PLAN.phases.flatMap(({ name, faultMs }) => (faultMs > 0 ? [`${name} ${faultMs / 1000} s`] : []));
+  const usage = Object.entries(run.usage).map(([name, { cores, memoryBytes }]) => [
+    name,
+    cores.toFixed(3),
+    mebibytes(memoryBytes),
+  ]);
+  const blocks = [
+    `A Prometheus pair scrapes ${PLAN.pods} pods every ${PLAN.scrapeMs / 1000} s, with ${restarts} restarts and ${replacements}
+replacements. The traffic swings by ${100 * SWING}% in a cycle of ${PERIOD_MS / 60_000} minutes. ${run.series.raw} raw series
+became ${run.series.aggregates} aggregates, with a sample every ${PLAN.aggregateMs / 1000} s. The faults: ${faults.join(', ')}.`,
+    `Each cell is the worst difference from the raw store's answer, over all series and times of a phase. A range reaches
+back into earlier phases. In the first two tables, Tandem may be off by ${100 * TOLERANCE}%. Only Tandem's store has the
+outage. vmagent gets no native histograms, and sends no raw series.`,
+    ...VIEWS.flatMap((view) => [HOW_ASKED[view], errorTable(run, view)]),
+    `In the steady phase. Tandem's figures include its log, its audit, native histograms and the target for the raw store.`,
+    table(['', 'CPU cores', 'memory, MiB'], usage),
+    violations([{ id: 'aggregates', findings }]),
+    `Measured on ${new Date().toISOString().slice(0, 10)}: ${machineText(environment)}, Prometheus ${outcome.prometheus}.`,
+  ];
+  return { title: 'Aggregates', blocks, result: { environment, ...outcome } };
+}
+
+function errorTable({ asked, phases, usage }: Run, view: View): string {
+  const rows = Object.keys(usage).flatMap((name) =>
+    asked
+      .filter(({ question }) => question.view === view)
+      .filter(({ question: { topic } }) => name === 'Tandem' || (topic !== NATIVE && !topic.startsWith('summary')))
+      .map(({ question: { topic, windowMs }, raw, reduced }) => [
+        `${name}: ${topic}${windowMs > 0 ? `, ${windowMs / 60_000}m` : ''}`,
+        ...phases.map((phase) => percent(worstOf(raw, reduced[name] ?? {}, phase))),
+      ]),
+  );
+  return table(['', ...phases.map(({ name }) => name)], rows);
+}
+
+function percent(worst: Worst | undefined): string {
+  if (worst === undefined) return '';
+  return worst.error === Infinity ? 'missing' : `${(100 * worst.error).toFixed(2)}%`;
+}

@@ -1,0 +1,24 @@
+import { findingsOf } from '../../e2e/forward/aggregates/outcome.ts';
+import { type Run, runScenario } from '../../e2e/forward/aggregates/run.ts';
+import { withStage } from '../../e2e/forward/aggregates/stage.ts';
+import { PLAN, TOLERANCE } from './plan.ts';
+import { vmagents } from './vmagent.ts';
+
+export interface Outcome {
+  readonly run: Run;
+  readonly findings: readonly string[];
+  readonly restarts: number;
+  readonly replacements: number;
+  readonly prometheus: string;
+}
+
+export function runAggregates(report: (message: string) => void): Promise<Outcome> {
+  return withStage(PLAN, vmagents(PLAN), async (stage) => {
+    const stores = [stage.raw, ...stage.aggregators.map(({ store }) => store)].map(({ url }) => url);
+    report(`aggregates: started, Tandem is at ${stage.tandem.url} and the stores are at ${stores.join(', ')}`);
+    const run = await runScenario(stage, (message) => report(`aggregates: ${message}`));
+    const { restarts, replacements } = stage.pods;
+    const findings = findingsOf(run, { exact: TOLERANCE, aligned: TOLERANCE });
+    return { run, findings, restarts, replacements, prometheus: stage.raw.version };
+  });
+}
