@@ -4,6 +4,7 @@ import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { type AggregatePeriod, headersOf } from '@tandem/records';
 import { decode, encode, type Protocol } from '@tandem/remote-write';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
+import { until } from '@tandem/testing';
 
 import { AggregatedTimes } from '../src/aggregates/aggregated-times.ts';
 import { replacedIn, withoutAggregated } from '../src/aggregates/without-aggregated.ts';
@@ -39,13 +40,18 @@ const PERIODS = [
   period(['hits_total', 'queue'], 20, 30, { isOpen: true }),
 ];
 
-async function timesOf(hasAggregates: boolean): Promise<AggregatedTimes> {
+function emptyLog(): MemoryLog {
   const storage = new MemoryLogStorage(() => 0);
   storage.create({ name: 'rollups', partitions: 1, policy: 'delete', maxRecordBytes: 1 << 20 });
-  const log = new MemoryLog(storage);
-  await log.append([
-    { topic: 'rollups', partition: 0, key: null, value: null, headers: headersOf({ aggregated: PERIODS }) },
-  ]);
+  return new MemoryLog(storage);
+}
+
+async function note(log: MemoryLog, aggregated: readonly AggregatePeriod[]): Promise<void> {
+  await log.append([{ topic: 'rollups', partition: 0, key: null, value: null, headers: headersOf({ aggregated }) }]);
+}
+
+async function timesOf(hasAggregates: boolean, periods = PERIODS, log = emptyLog()): Promise<AggregatedTimes> {
+  await note(log, periods);
   const controller = new AbortController();
   stopping.add(controller);
   const target = { name: 'store', hasAggregates };
@@ -112,6 +118,18 @@ test('relabeling cannot read a label that an entry drops', () => {
     targets: [{ url: 'http://127.0.0.1/', aggregate, write_relabel_configs }],
   });
   expect(parsed.error?.issues.map(({ message }) => message)).toEqual([expect.stringContaining('cannot read pod')]);
+});
+
+test('a raw series ends with a stale marker, however long after its time the first aggregate is recorded', async () => {
+  const log = emptyLog();
+  const times = await timesOf(true, [], log);
+  expect(sent(times, 'v1', 15)).toBe('hits podless quantile queue');
+  await note(log, [period(['hits_total'], 10, 10, { isOpen: true })]);
+  await until(() => times.at(11 * MINUTE, 't'), { what: 'the period' });
+  expect([sent(times, 'v1', 16), sent(times, 'v1', 18)]).toEqual([
+    'hits! podless quantile queue',
+    'podless quantile queue',
+  ]);
 });
 
 test.each([

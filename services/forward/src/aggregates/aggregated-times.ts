@@ -38,6 +38,10 @@ export class AggregatedTimes {
   readonly #options: AggregatedTimesOptions;
   #periods: readonly AggregatePeriod[] = [];
   readonly #byId = new Map<string, Aggregated>();
+  /** The newest time that has been asked about. */
+  #newestMs = -Infinity;
+  /** What was known before the last period began, and how far the target had got by then. */
+  #earlier: { readonly periods: readonly AggregatePeriod[]; readonly untilMs: number } | undefined;
   #end = 0;
   #loaded: Promise<void> | undefined;
 
@@ -52,7 +56,18 @@ export class AggregatedTimes {
 
   /** Returns the series whose samples of a time (Unix ms) are left out for a sender, if there are any. */
   at(timeMs: number, tenant: string, cluster = ''): Aggregated | undefined {
-    const period = this.#periodAt(timeMs, `${tenant}\n${cluster}`);
+    this.#newestMs = Math.max(this.#newestMs, timeMs);
+    return this.#aggregatedIn(this.#periodAt(this.#periods, timeMs, `${tenant}\n${cluster}`));
+  }
+
+  /** Returns the series that were left out at a time. Rollup may have recorded that time's aggregates minutes later. */
+  leftOutAt(timeMs: number, tenant: string, cluster = ''): Aggregated | undefined {
+    const earlier = this.#earlier;
+    const periods = earlier !== undefined && timeMs <= earlier.untilMs ? earlier.periods : this.#periods;
+    return this.#aggregatedIn(this.#periodAt(periods, timeMs, `${tenant}\n${cluster}`));
+  }
+
+  #aggregatedIn(period: AggregatePeriod | undefined): Aggregated | undefined {
     if (period === undefined) return undefined;
     if (this.#byId.size >= MAX_CACHED && !this.#byId.has(period.id)) this.#byId.clear();
     const aggregated = this.#byId.get(period.id) ?? aggregatedBy(period);
@@ -60,11 +75,11 @@ export class AggregatedTimes {
     return aggregated;
   }
 
-  #periodAt(timeMs: number, lane: string): AggregatePeriod | undefined {
+  #periodAt(periods: readonly AggregatePeriod[], timeMs: number, lane: string): AggregatePeriod | undefined {
     const aheadMs = this.#options.target.hasAggregates === true ? Infinity : UNCONFIGURED_MS;
     let fromMs = Infinity;
-    return this.#periods.find((period, index) => {
-      if (period.fromMs !== this.#periods[index - 1]?.lastMs) ({ fromMs } = period);
+    return periods.find((period, index) => {
+      if (period.fromMs !== periods[index - 1]?.lastMs) ({ fromMs } = period);
       return (
         timeMs > fromMs && timeMs <= (period.isOpen ? period.lastMs + aheadMs : (period.behind[lane] ?? period.lastMs))
       );
@@ -91,7 +106,10 @@ export class AggregatedTimes {
     const { end } = await log.bounds(topic, 0);
     if (end === this.#end) return;
     const progress = await lastRecordBefore(log, { topic, partition: 0, signal }, end);
-    this.#periods = (readHeader(progress?.headers, 'aggregated') ?? []).filter((each) => each.target === target.name);
+    const periods = (readHeader(progress?.headers, 'aggregated') ?? []).filter((each) => each.target === target.name);
+    if (periods.at(-1)?.fromMs !== this.#periods.at(-1)?.fromMs)
+      this.#earlier = { periods: this.#periods, untilMs: this.#newestMs };
+    this.#periods = periods;
     this.#end = end;
   }
 }

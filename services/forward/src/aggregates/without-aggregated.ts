@@ -25,11 +25,11 @@ export interface Replaced {
 /** A record counts by its newest sample. */
 export function replacedIn(
   { span, tenant, pair }: Pick<DedupedHeaders, 'span' | 'tenant' | 'pair'>,
-  times: Pick<AggregatedTimes, 'at'> | undefined,
+  times: Pick<AggregatedTimes, 'at' | 'leftOutAt'> | undefined,
 ): Replaced | undefined {
   if (span === undefined || times === undefined) return undefined;
   const now = times.at(span.maxTimestampMs, tenant, pair?.cluster);
-  return now && { now, before: times.at(span.maxTimestampMs - MARKING_MS, tenant, pair?.cluster) };
+  return now && { now, before: times.leftOutAt(span.maxTimestampMs - MARKING_MS, tenant, pair?.cluster) };
 }
 
 export interface Reduced {
