@@ -11,6 +11,7 @@ import type { Outcome } from './run.ts';
 
 const HOW_ASKED: Readonly<Record<View, string>> = {
   exact: 'At the times of the aggregates, with `anchored` ranges, in which Prometheus does not extrapolate:',
+  'whole run': 'The same, once at the end, with a range over the whole run:',
   aligned: 'At the times of the aggregates, with usual ranges that have an aggregate at both ends:',
   'any time': 'At every scrape interval, as a dashboard asks. An aggregate is then up to one interval old:',
 };
@@ -28,8 +29,9 @@ export function aggregatesReport(outcome: Outcome): Report {
     `A Prometheus pair scrapes ${PLAN.pods} pods every ${PLAN.scrapeMs / 1000} s, with ${restarts} restarts and ${replacements}
 replacements. The traffic swings by ${100 * SWING}% in a cycle of ${PERIOD_MS / 60_000} minutes. ${run.series.raw} raw series
 became ${run.series.aggregates} aggregates, with a sample every ${PLAN.aggregateMs / 1000} s. The faults: ${faults.join(', ')}.`,
+    `In the last five minutes ${run.saved.actual} series were saved, and \`tandem savings\` announced ${run.saved.announced}.`,
     `Each cell is the worst difference from the raw store's answer, over all series and times of a phase. A range reaches
-back into earlier phases. In the first two tables, Tandem may be off by ${100 * TOLERANCE}%. Only Tandem's store has the
+back into earlier phases. In the first three tables, Tandem may be off by ${100 * TOLERANCE}%. Only Tandem's store has the
 outage. vmagent gets no native histograms, and sends no raw series.`,
     ...VIEWS.flatMap((view) => [HOW_ASKED[view], errorTable(run, view)]),
     `In the steady phase. Tandem's figures include its log, its audit, native histograms and the target for the raw store.`,

@@ -10,7 +10,7 @@ import { runScenario } from './run.ts';
 import { withStage } from './stage.ts';
 
 const PLAN: Plan = {
-  pods: 6,
+  pods: 10,
   routes: 2,
   scrapeMs: 1000,
   aggregateMs: 2000,
@@ -22,10 +22,10 @@ const PLAN: Plan = {
     { name: 'store outage', faultMs: 8000, lastsMs: 14_000 },
     { name: "senders' backlog", faultMs: 8000, lastsMs: 14_000 },
     { name: 'entry removed', faultMs: 0, lastsMs: 0 },
-    { name: 'kill -9', faultMs: 2000, lastsMs: 12_000 },
+    { name: 'kill -9', faultMs: 2000, lastsMs: 0 },
+    { name: 'calm', faultMs: 0, lastsMs: 16_000 },
   ],
-  // An early evaluation may miss a pod that starts during a failover, and count its growth one interval later.
-  dedup: { failover_timeout: '4s', watermark_delay: '10s', watermark_early: false },
+  dedup: { failover_timeout: '4s', watermark_delay: '10s', seam_window: '8s' },
   queue: { ...FAST_QUEUE, max_backoff: '500ms' },
 };
 
@@ -36,7 +36,8 @@ afterAll(cleanUpOpenRuns);
 describeWith('a store that gets aggregates from a Prometheus pair', () => {
   test('answers as the raw store does, through churn, faults and reloads, and so does its replay', async () => {
     const run = await withStage(PLAN, [], (stage) => runScenario(stage, () => undefined));
-    // Over so few pods and seconds, one late scrape moves what Prometheus extrapolates by several percent.
-    expect(findingsOf(run, { exact: 0.01 })).toEqual([]);
+    // A pod that starts or ends during a fault can miss an evaluation, and its growth then counts in a later one. So
+    // the totals must be right in the end, and on the way no answer may be missing or doubled.
+    expect(findingsOf(run, { 'whole run': 0.001, exact: 0.5 })).toEqual([]);
   }, 400_000);
 });

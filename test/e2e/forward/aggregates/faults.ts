@@ -9,6 +9,8 @@ import type { Stage } from './stage.ts';
 /** What happens at the start of each phase. Each fault is over when its function returns. */
 export const FAULTS: Readonly<Record<PhaseName, (stage: Stage, faultMs: number) => Promise<unknown>>> = {
   steady: () => Promise.resolve(),
+  // The pods stay as they are from here on.
+  calm: () => Promise.resolve(),
   failover: async ({ elected, tandem }, faultMs) => {
     await elected.process.kill();
     await settleAll([untilElected(tandem.url, CLUSTER, 'b'), delay(faultMs)]);

@@ -10,7 +10,7 @@ const RAW: Answers = { 1000: { a: 100 }, 3000: { a: 100 } };
 
 function runWith(live: Answers, more: { replayed?: Answers; raw?: Answers; view?: View } = {}): Run {
   const { replayed = live, raw = RAW, view = 'exact' } = more;
-  const question = { topic: 'rate', view, windowMs: 0, stepMs: 1000, text: 'query' };
+  const question = { topic: 'rate', view, windowMs: 0, span: { fromMs: 0, toMs: 4000 }, stepMs: 1000, text: 'query' };
   return {
     phases: [
       { name: 'steady', fromMs: 0, toMs: 2000 },
@@ -18,6 +18,7 @@ function runWith(live: Answers, more: { replayed?: Answers; raw?: Answers; view?
     ],
     asked: [{ question, raw, replayed, reduced: { Tandem: live, vmagent: {} } }],
     series: { raw: 10, aggregates: 1, rawInReduced: 0, rawInReplayed: 0 },
+    saved: { announced: 104, actual: 100 },
     rejects: [],
     ruleErrors: [`${SUMMARY}: cannot be merged`],
     usage: {},
@@ -50,6 +51,12 @@ describe('the judge of aggregates', () => {
 
   test('does not take two empty answers for agreement', () => {
     expect(judged(runWith({}, { raw: {} }))).toEqual(['the raw store has no answer to query']);
+  });
+
+  test('reports savings that are not the announced ones', () => {
+    expect(judged({ ...runWith(RAW), saved: { announced: 94, actual: 100 } })).toEqual([
+      'tandem savings announced 94 fewer series, but the store has 100 fewer',
+    ]);
   });
 
   test('reports raw series, rejects, a summary that is not named and other errors of rules', () => {

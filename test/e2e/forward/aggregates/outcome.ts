@@ -6,6 +6,7 @@ import { SUMMARY } from './traffic.ts';
 
 /** Sums of floats differ by this share with the order of their terms. */
 const ROUNDING = 1e-9;
+const SAVINGS_TOLERANCE = 0.05;
 
 /** The largest difference between two stores, as a share of the true value. */
 export interface Worst {
@@ -51,6 +52,9 @@ export function findingsOf(run: Run, tolerances: Partial<Record<View, number>>):
   const { rawInReduced, rawInReplayed } = run.series;
   if (rawInReduced > 0) findings.push(`the reduced store got ${rawInReduced} raw series`);
   if (rawInReplayed > 0) findings.push(`the replay sent ${rawInReplayed} raw series`);
+  const { announced, actual } = run.saved;
+  if (Math.abs(announced - actual) > SAVINGS_TOLERANCE * actual)
+    findings.push(`tandem savings announced ${announced} fewer series, but the store has ${actual} fewer`);
   if (run.rejects.length > 0) findings.push(`rejects has ${JSON.stringify(run.rejects)}`);
   if (!run.ruleErrors.some((error) => error.includes(SUMMARY))) findings.push(`no rule's status names ${SUMMARY}`);
   return [...findings, ...run.ruleErrors.filter((error) => !error.includes(SUMMARY))];

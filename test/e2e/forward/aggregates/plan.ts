@@ -10,7 +10,8 @@ export type PhaseName =
   | 'store outage'
   | "senders' backlog"
   | 'entry added'
-  | 'entry removed';
+  | 'entry removed'
+  | 'calm';
 
 /** The size and pace of a run. */
 export interface Plan {

@@ -1,3 +1,4 @@
+import type { Span } from '../../../harness/data/samples.ts';
 import type { Plan } from './plan.ts';
 import { SUMMARY } from './traffic.ts';
 
@@ -5,10 +6,11 @@ import { SUMMARY } from './traffic.ts';
  * How the stores are asked.
  *
  * - `exact`: at the times of the aggregates, with `anchored` ranges, in which Prometheus does not extrapolate.
+ * - `whole run`: the same, but once, with a range from the first aggregate to the last.
  * - `aligned`: at the same times, with usual ranges that have an aggregate at both ends.
  * - `any time`: at every scrape interval, as a dashboard does. An aggregate is then up to one interval old.
  */
-export const VIEWS = ['exact', 'aligned', 'any time'] as const;
+export const VIEWS = ['exact', 'whole run', 'aligned', 'any time'] as const;
 
 export type View = (typeof VIEWS)[number];
 
@@ -17,6 +19,8 @@ export interface Question {
   readonly view: View;
   /** It is 0 for a query without a range. */
   readonly windowMs: number;
+  /** It is asked at every multiple of the step within this span. */
+  readonly span: Span;
   readonly stepMs: number;
   readonly text: string;
 }
@@ -36,19 +40,30 @@ const INSTANT: Readonly<Record<string, string>> = {
   "summary's quantiles": `${SUMMARY}{job="web"}`,
 };
 
-export function questionsOf({ windowsMs, aggregateMs, scrapeMs }: Plan): readonly Question[] {
+/** No range reaches back before the run, when the reduced store still got raw series. */
+export function questionsOf({ windowsMs, aggregateMs, scrapeMs }: Plan, { fromMs, toMs }: Span): readonly Question[] {
+  const firstMs = Math.ceil(fromMs / aggregateMs) * aggregateMs;
+  const lastMs = Math.floor(toMs / aggregateMs) * aggregateMs;
   return VIEWS.flatMap((view) => {
-    const stepMs = view === 'any time' ? scrapeMs : aggregateMs;
-    const ranged = windowsMs.flatMap((windowMs) => {
-      // A range leaves out the sample at its very start.
-      const range = {
-        exact: `[${windowMs}ms] anchored`,
-        aligned: `[${windowMs + 1}ms]`,
-        'any time': `[${windowMs}ms]`,
-      };
-      return Object.entries(OVER_RANGES).map(([topic, textOf]) => ({ topic, windowMs, text: textOf(range[view]) }));
-    });
+    const isWhole = view === 'whole run';
+    const ranged = (isWhole ? [lastMs - firstMs] : windowsMs).flatMap((windowMs) =>
+      Object.entries(OVER_RANGES).map(([topic, textOf]) => ({
+        topic,
+        windowMs,
+        text: textOf(rangeOf(view, windowMs)),
+      })),
+    );
     const instant = Object.entries(INSTANT).map(([topic, text]) => ({ topic, windowMs: 0, text }));
-    return [...ranged, ...instant].map((question) => ({ ...question, view, stepMs }));
+    const stepMs = view === 'any time' ? scrapeMs : aggregateMs;
+    return [...ranged, ...instant].map((question) => {
+      const span = { fromMs: isWhole ? lastMs : fromMs + question.windowMs, toMs };
+      return { ...question, view, span, stepMs };
+    });
   });
+}
+
+function rangeOf(view: View, windowMs: number): string {
+  if (view === 'any time') return `[${windowMs}ms]`;
+  // A usual range leaves out the sample at its very start.
+  return view === 'aligned' ? `[${windowMs + 1}ms]` : `[${windowMs}ms] anchored`;
 }

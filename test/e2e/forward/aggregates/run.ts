@@ -5,7 +5,7 @@ import { anonymousMemoryOf, cpuOf, cpuSeconds } from '../../../harness/measure/p
 import { getJson } from '../../../harness/stage/query.ts';
 import { type Answers, ask, countOf, seriesWithin } from './ask.ts';
 import { FAULTS, untilOnly } from './faults.ts';
-import type { PhaseName } from './plan.ts';
+import { type PhaseName, WITHOUT } from './plan.ts';
 import { type Question, questionsOf } from './questions.ts';
 import type { Aggregator, Stage } from './stage.ts';
 
@@ -33,6 +33,8 @@ export interface Run {
   readonly asked: readonly Asked[];
   /** The series of the job that have a sample in the run, apart from a summary's quantiles. */
   readonly series: Readonly<Record<'raw' | 'aggregates' | 'rawInReduced' | 'rawInReplayed', number>>;
+  /** The series saved in the last five minutes, as `tandem savings` says and as the stores show. */
+  readonly saved: { readonly announced: number; readonly actual: number };
   readonly rejects: readonly unknown[];
   /** The errors in the status of the rules. */
   readonly ruleErrors: readonly string[];
@@ -40,6 +42,7 @@ export interface Run {
   readonly usage: Readonly<Record<string, Usage>>;
 }
 
+const SAVINGS_WINDOW_MS = 300_000;
 const RAW_SERIES = '{job="web",pod!="",quantile=""}';
 const AGGREGATES = '{job="web",pod=""}';
 
@@ -54,6 +57,7 @@ export async function runScenario(stage: Stage, say: (message: string) => void):
   try {
     for (const { name, faultMs, lastsMs } of plan.phases) {
       say(name);
+      if (name === 'calm') clearInterval(churn);
       const beganMs = phases.at(-1)?.toMs ?? fromMs;
       const passing = FAULTS[name](stage, faultMs).then(() => delay(beganMs + lastsMs - Date.now()));
       usage ??= await usageDuring(aggregators, passing);
@@ -65,15 +69,15 @@ export async function runScenario(stage: Stage, say: (message: string) => void):
   }
   const span = { fromMs, toMs: Date.now() };
   say('waiting for the last aggregates');
-  for (const store of [raw, ...aggregators.map((each) => each.store)]) await untilPast(store, span.toMs);
+  const announced = await announcedSavings(stage);
+  for (const { store } of aggregators) await untilPast(store, 'min', AGGREGATES, span.toMs);
+  // Whatever rollup has read is ahead of this moment's samples in the log.
+  await untilPast(raw, 'max', RAW_SERIES, Date.now());
   say('replay');
   const replayed = await stage.replay();
   const asked: Asked[] = [];
-  for (const question of questionsOf(plan)) {
-    const { text, windowMs, stepMs } = question;
-    // The first aggregate of a range must be from a time without raw series beside it.
-    const judged = { ...span, fromMs: fromMs + windowMs };
-    const at = ({ url }: Peer): Promise<Answers> => ask(url, text, judged, stepMs);
+  for (const question of questionsOf(plan, span)) {
+    const at = ({ url }: Peer): Promise<Answers> => ask(url, question.text, question.span, question.stepMs);
     const stores: Record<string, Answers> = {};
     for (const { name, store } of aggregators) stores[name] = await at(store);
     asked.push({ question, raw: await at(raw), replayed: await at(replayed), reduced: stores });
@@ -84,7 +88,9 @@ export async function runScenario(stage: Stage, say: (message: string) => void):
     rawInReduced: await seriesWithin(reduced.url, RAW_SERIES, span),
     rawInReplayed: await seriesWithin(replayed.url, RAW_SERIES, span),
   };
-  return { phases, asked, series, usage: usage ?? {}, ...(await problemsOf(stage)) };
+  const last = { fromMs: span.toMs - SAVINGS_WINDOW_MS, toMs: span.toMs };
+  const actual = (await seriesWithin(raw.url, RAW_SERIES, last)) - (await seriesWithin(reduced.url, AGGREGATES, last));
+  return { phases, asked, series, saved: { announced, actual }, usage: usage ?? {}, ...(await problemsOf(stage)) };
 }
 
 async function usageDuring(aggregators: readonly Aggregator[], work: Promise<unknown>): Promise<Run['usage']> {
@@ -98,11 +104,21 @@ async function usageDuring(aggregators: readonly Aggregator[], work: Promise<unk
   return Object.fromEntries(await Promise.all(entries));
 }
 
-/** Waits until every series that the store still gets has a sample after that time. */
-async function untilPast({ url, process }: Peer, timeMs: number): Promise<void> {
-  const query = `min(timestamp(requests_total{job="web"})) > ${timeMs / 1000}`;
+/** Waits until the oldest or the newest of the series' last samples is after a time. */
+async function untilPast({ url, process }: Peer, of: 'min' | 'max', selector: string, timeMs: number): Promise<void> {
+  const query = `${of}(timestamp(requests_total${selector})) > ${timeMs / 1000}`;
   const what = `the end of the run in ${process.name}`;
   await until(() => countOf(url, query), { what, timeoutMs: 180_000, intervalMs: 500 });
+}
+
+async function announcedSavings(stage: Stage): Promise<number> {
+  const without = WITHOUT.map((label) => `--without=${label}`);
+  const output = await stage.command('savings', '--json', '--match={job="web",quantile=""}', ...without);
+  // Notes may stand around the JSON.
+  const { entries } = JSON.parse(/^\{.*\}$/msu.exec(output)?.[0] ?? output) as {
+    entries: { series: number; aggregates: number }[];
+  };
+  return entries.reduce((sum, { series, aggregates }) => sum + series - aggregates, 0);
 }
 
 async function problemsOf(stage: Stage): Promise<Pick<Run, 'rejects' | 'ruleErrors'>> {
