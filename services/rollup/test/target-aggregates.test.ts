@@ -27,9 +27,13 @@ async function start(entries: readonly AggregateEntry[]): Promise<void> {
   await complete(0);
 }
 
-async function complete(minute: number): Promise<void> {
+async function pass(minute: number): Promise<void> {
   pipeline.nowMs = START_MS + minute * MINUTE;
   for (let partition = 0; partition < PARTITIONS; partition++) await pipeline.watermark(partition, pipeline.nowMs);
+}
+
+async function complete(minute: number): Promise<void> {
+  await pass(minute);
   if (minute > 0) await pipeline.untilRecorded(pipeline.nowMs);
 }
 
@@ -96,6 +100,37 @@ test('a sample that misses its evaluation counts in the next one', async () => {
   await write(1.5, 16);
   await complete(2);
   expect(valuesOf('hits_total')).toEqual({ 1: 1, 2: 6 });
+});
+
+test('the first samples of a series count, however many evaluations they have missed', async () => {
+  await start([WITHOUT_POD]);
+  const write = (pod: string, minute: number, value: number): Promise<void> =>
+    pipeline.write(0, [sample('hits_total', { pod }, minute, value)]);
+  await write('a', 0.5, 10);
+  for (const minute of [1, 2]) await complete(minute);
+  await write('b', 0.5, 20);
+  await write('b', 1.5, 23);
+  await write('b', 2.5, 24);
+  await complete(3);
+  expect(valuesOf('hits_total')).toEqual({ 1: 0, 2: 0, 3: 4 });
+});
+
+test.each(['reload', 'restart'])('a total goes on when a %s changes the entries', async (change) => {
+  await start([WITHOUT_POD]);
+  const isChanged = (): boolean =>
+    readHeader(pipeline.storage.partition('rollups', 0).records.at(-1)?.headers, 'aggregated')?.length === 2;
+  const expected: Record<string, number> = {};
+  for (let minute = 1; minute <= 5 || !isChanged(); minute++) {
+    await pipeline.write(0, [sample('hits_total', { pod: 'a' }, minute - 0.5, 10 * minute)]);
+    expected[minute] = 10 * (minute - 1);
+    await pass(minute);
+    await until(() => minute in valuesOf('hits_total'), { what: `minute ${minute}` });
+    if (minute !== 3) continue;
+    configure([WITHOUT_POD, { ...WITHOUT_POD, match: ['other'] }]);
+    if (change === 'reload') pipeline.reload();
+    else await pipeline.endInstance('killed').then(() => pipeline.startInstance());
+  }
+  expect(valuesOf('hits_total')).toMatchObject(expected);
 });
 
 test.each([
@@ -184,7 +219,7 @@ test('a restart with other entries ends the aggregates of the old ones', async (
   configure([{ ...WITHOUT_POD, match: ['other'] }]);
   await pipeline.startInstance();
   await complete(2);
-  expect(valuesOf('queue')).toEqual({ 1: 3, [(2 * MINUTE - 1) / MINUTE]: 'stale' });
+  expect(valuesOf('queue')).toEqual({ 1: 3, [(2 * MINUTE - 1) / MINUTE]: 'stale', 2: 'stale' });
 });
 
 test.each([

@@ -31,7 +31,7 @@ import { groupStatesOf, hasVersionOf } from './group-states.ts';
 import { takeOver } from './handover.ts';
 import { PrimaryHistory } from './primary-history.ts';
 import { KnownTenants } from './known-tenants.ts';
-import { readLastRecorded } from './last-recorded.ts';
+import { readEarlierAggregates, readLastRecorded } from './last-recorded.ts';
 import { type MergeObserver, reportFailures } from './merge-observer.ts';
 import { retireSeries, type Successor } from './retired-series.ts';
 
@@ -290,6 +290,10 @@ export class MergePartition {
       if (group.isNew(evaluation)) {
         const isFirst = group.recorded === undefined;
         if (isFirst && group.isPrimary && planned.primary !== undefined) await this.#takeOver(group, timeMs);
+        if (isFirst && planned.aggregates !== undefined) {
+          await this.#commit(this.#committed);
+          group.restore(await readEarlierAggregates(this.#options, planned, timeMs));
+        }
         if (isFirst) await this.#alerts.follow(planned, group.isPrimary);
         await this.#history?.prepare(planned, evaluation, isFirst);
       }

@@ -38,6 +38,8 @@ class Members {
   readonly series = new Int32List();
   readonly groupOf = new Int32List();
   readonly groups: (readonly Label[])[] = [];
+  /** From then on, a series that no evaluation has seen has had none of its samples counted. */
+  isEvaluated = false;
   readonly #groupByKey: Map<string, number> | undefined;
 
   constructor({ aggregation }: Leaf) {
@@ -158,21 +160,23 @@ export class LeafState {
         this.#addSamples(group, program.samplesOf(window, range));
         continue;
       }
-      if (program.resumesAfterMs !== undefined) this.#resume(series, window, toMs - program.resumesAfterMs);
+      if (program.resumesAfterMs !== undefined)
+        this.#resume(series, window, members.isEvaluated ? 0 : toMs - program.resumesAfterMs);
       const value = program.evaluate(window, range, timeMs);
       if (value === undefined) continue;
       if (aggregation === undefined) into.push({ labels: members.labelsAt(index), partial: toPartial(value) });
       else this.#aggregator.add(group, value, timeMs);
     }
+    members.isEvaluated = true;
     if (aggregation === undefined) return;
     for (const [group, labels] of members.groups.entries())
       for (const partial of this.#aggregator.partialsOf(group)) into.push({ labels, partial });
   }
 
-  #resume(series: number, window: SeriesWindow, lastEvaluationMs: number): void {
+  #resume(series: number, window: SeriesWindow, unseenFromMs: number): void {
     const { floats, histograms } = window;
     const countedMs = this.#countedMs[series] ?? 0;
-    window.countedMs = countedMs > 0 ? countedMs : lastEvaluationMs;
+    window.countedMs = countedMs > 0 ? countedMs : unseenFromMs;
     const newestMs = Math.max(
       floats.times[floats.length - 1] ?? 0,
       histograms.points[histograms.length - 1]?.timeMs ?? 0,
@@ -194,6 +198,7 @@ export class LeafState {
         if (!isClosed(members.series.at(index))) open.push(index);
       if (open.length === members.series.length) continue;
       const remaining = new Members(this.leaf);
+      remaining.isEvaluated = members.isEvaluated;
       for (const index of open) remaining.add(members.series.at(index), members.labelsAt(index));
       if (open.length === 0) this.#byCluster.delete(cluster);
       else this.#byCluster.set(cluster, remaining);
