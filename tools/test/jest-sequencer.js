@@ -9,6 +9,7 @@ const LONGEST = [
   'mixed/mixed',
   'chaos/outages',
   'outages/broker',
+  'aggregates/aggregates',
   'chaos/members',
   'chaos/alerts-kafka',
   'prometheus/slo',

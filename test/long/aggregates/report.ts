@@ -31,7 +31,7 @@ replacements. The traffic swings by ${100 * SWING}% in a cycle of ${PERIOD_MS / 
 became ${run.series.aggregates} aggregates, with a sample every ${PLAN.aggregateMs / 1000} s. The faults: ${faults.join(', ')}.`,
     `In the last five minutes ${run.saved.actual} series were saved, and \`tandem savings\` announced ${run.saved.announced}.`,
     `Each cell is the worst difference from the raw store's answer, over all series and times of a phase. A range reaches
-back into earlier phases. In the first three tables, Tandem may be off by ${100 * TOLERANCE}%. Only Tandem's store has the
+back into earlier phases. In the first two tables, Tandem may be off by ${100 * TOLERANCE}%. The others are not judged. Only Tandem's store has the
 outage. vmagent gets no native histograms, and sends no raw series.`,
     ...VIEWS.flatMap((view) => [HOW_ASKED[view], errorTable(run, view)]),
     `In the steady phase. Tandem's figures include its log, its audit, native histograms and the target for the raw store.`,
