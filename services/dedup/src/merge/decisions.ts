@@ -1,4 +1,5 @@
 import { HOLE_INTERVALS } from '@tandem/prometheus/series';
+import { inTurn } from '@tandem/runtime/time';
 
 import { NOTHING_HELD } from '../output/watermark.ts';
 import { keyText } from '../replica-record.ts';
@@ -73,16 +74,22 @@ export class Decisions {
       return { open, writer, copies: open.copies(view.situation), refused: new Map(), leftOut: 0 };
     });
     // One pass over the log serves the first step of every target.
-    const steps = new Map(cases.map((one) => [one, this.#nextStep(one)]));
+    const steps = new Map<Case, Step>();
+    for (const one of cases) steps.set(one, await this.#inTurn(() => this.#nextStep(one)));
     await this.#targets.read([...steps.values()].flatMap(({ pieces }) => pieces));
     for (const [one, first] of steps) {
       this.#emission.nextTarget();
       const isWaiting = await this.#decide(one, first);
-      this.#flush(one, isWaiting);
+      await this.#inTurn(() => this.#flush(one, isWaiting));
       if (!this.#remainsOpen(one, isWaiting)) this.#targets.all.delete(one.open.key);
     }
     options.state.watermark.noteHeld(keyText(stream.key), this.held.sampleMs, this.held.markerMs);
     await this.#emission.write();
+  }
+
+  /** A backlog of a large cluster takes many seconds, and a process that is busy for so long loses its partitions. */
+  #inTurn<Result>(step: () => Result | Promise<Result>): Promise<Result> {
+    return inTurn(step, this.#moment.options.clock);
   }
 
   /** Takes scrape after scrape. Returns whether the target then waits for time to pass. */
@@ -94,7 +101,10 @@ export class Decisions {
       if (typeof next !== 'object') return next === 'wait';
       const { refused } = one;
       if (!refused.has(next.replica) && (await this.#differs(one, next, target))) refused.set(next.replica, Infinity);
-      else if ((isMove ? await this.#move(one, next, target) : this.#take(one, next, target)) === 'wait') return true;
+      else if (
+        (await this.#inTurn(() => (isMove ? this.#move(one, next, target) : this.#take(one, next, target)))) === 'wait'
+      )
+        return true;
       // A scrape of which nothing could be emitted is not offered again.
       refused.set(next.replica, Math.max(next.scrape.timeMs, refused.get(next.replica) ?? -Infinity));
     }
@@ -154,7 +164,9 @@ export class Decisions {
     await this.#targets.read(open.pieces);
     const choice = { ...first, scrape: copies.get(first.replica)?.at(-1) ?? first.scrape };
     const asElected = { ...target, source: elected.replica, lastMs: Infinity };
-    const comparison = new Comparison({ view, target: asElected, choice, rows: [], pieces: open.pieces });
+    const comparison = await this.#inTurn(
+      () => new Comparison({ view, target: asElected, choice, rows: [], pieces: open.pieces }),
+    );
     return (await this.#verdictOf(comparison)) === 'differs';
   }
 
@@ -248,7 +260,8 @@ export class Decisions {
     const { reader, stream } = this.#moment;
     const unknown = comparison.offsets.filter((offset) => !this.#counters.has(offset));
     for await (const entry of reader.fetch(stream, unknown)) {
-      if (entry !== undefined) this.#counters.set(entry.record.offset, reader.countersOf(entry));
+      if (entry !== undefined)
+        this.#counters.set(entry.record.offset, await this.#inTurn(() => reader.countersOf(entry)));
     }
     return comparison.verdict((offset) => this.#counters.get(offset));
   }

@@ -1,5 +1,6 @@
 import type { MergeReason } from '@tandem/records';
 import { compressAs, encodingOf, staleMarkers } from '@tandem/remote-write';
+import { inTurn } from '@tandem/runtime/time';
 
 import { readBody } from '../output/bodies.ts';
 import { bodyOf, writeDeduped, writeWaited } from '../output/deduped-output.ts';
@@ -58,7 +59,7 @@ export class Emission {
   }
 
   async write(): Promise<void> {
-    const { reader, stream } = this.#moment;
+    const { reader, stream, options } = this.#moment;
     const all = [...this.#selections.values()].filter(({ positions, markers }) => positions.length + markers.size > 0);
     all.sort((a, b) => a.round - b.round || compare(a, b));
     for (let from = 0, to = 0; from < all.length; from = to) {
@@ -67,7 +68,8 @@ export class Emission {
       const offsets = round.map(({ offset }) => offset);
       for await (const entry of reader.fetch(stream, offsets)) {
         const selection = round.shift();
-        if (selection === undefined || entry === undefined || !this.#write(entry, selection)) this.#countLost();
+        const isWritten = selection && entry && (await inTurn(() => this.#write(entry, selection), options.clock));
+        if (isWritten !== true) this.#countLost();
       }
     }
   }

@@ -1,4 +1,4 @@
-import { addScrape, type Piece } from './piece.ts';
+import { addScrape, type Listed, type Piece } from './piece.ts';
 import type { Copies, Scrape, Situation } from './situation.ts';
 
 /** A target on which a decision may be due, with what all replicas have sent of it. */
@@ -17,6 +17,17 @@ export class OpenTarget {
   /** In the order of the log. */
   get pieces(): readonly Piece[] {
     return this.#pieces;
+  }
+
+  /** Every request of a backlog can have a piece of every target, so this must not look at them all. */
+  pieceOf(sent: Listed): Piece | undefined {
+    let from = 0;
+    for (let to = this.#pieces.length; to - from > 1;) {
+      const middle = (from + to) >>> 1;
+      if ((this.#pieces[middle]?.sent.offset ?? 0) <= sent.offset) from = middle;
+      else to = middle;
+    }
+    return this.#pieces[from]?.sent === sent ? this.#pieces[from] : undefined;
   }
 
   add(piece: Piece): Piece {

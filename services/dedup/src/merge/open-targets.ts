@@ -1,5 +1,6 @@
 import { isFarAhead } from '@tandem/prometheus/series';
 import { isUpKey, parseScrapes, type RunScrapes, type TargetRuns } from '@tandem/remote-write';
+import { inTurn } from '@tandem/runtime/time';
 
 import { arrivalMs, isTakenBack, setsClockBack } from '../log-time.ts';
 import type { BodySamples } from '../output/body-samples.ts';
@@ -80,14 +81,14 @@ export class OpenTargets {
     let at = 0;
     for await (const entry of this.#reader.fetch(this.#stream, offsets)) {
       const sent = wanted[at++];
-      if (sent !== undefined) this.#decode(sent, entry);
+      if (sent !== undefined) await inTurn(() => this.#decode(sent, entry), this.#options.clock);
     }
   }
 
   /** Gives the open targets the samples of a record, by default the newest. */
   share(samples: BodySamples | undefined, sent = this.#listed.at(-1)): void {
     if (samples === undefined) this.#options.metrics.fillForgotten.inc();
-    const pieceOf = (key: number): Piece | undefined => this.all.get(key)?.pieces.findLast((one) => one.sent === sent);
+    const pieceOf = (key: number): Piece | undefined => sent && this.all.get(key)?.pieceOf(sent);
     this.#samples += Piece.read(Array.from(new Set(sent?.runs.keys), pieceOf).filter(isUnread), samples);
   }
 

@@ -180,3 +180,23 @@ describe('a seam', () => {
     ]);
   });
 });
+
+// A process that is busy for longer than its session loses the partition, and its next owner would fare no better.
+test('other work goes on while the targets of a large cluster move', async () => {
+  const turnsWith = async (targets: number): Promise<number> => {
+    const samplesAt = (at: number): Sample[] => Array.from({ length: targets }, (_, target) => [`s${target}`, at]);
+    const sent = pair('c', 30, 90).map((request) => ({ ...request, samples: samplesAt(request.at - 1) }));
+    const storage = new SimulatedStorage();
+    storage.append(TOPICS.samples, 0, sent.map(recordOf));
+    let turns = 0;
+    let counting = setImmediate(function count() {
+      turns++;
+      counting = setImmediate(count);
+    });
+    const log = new SimulatedLog(storage, {});
+    await runToEnd(storage, createInstance({ log, leases: new ScriptedLeases() }), log);
+    clearImmediate(counting);
+    return turns;
+  };
+  expect((await turnsWith(2000)) - (await turnsWith(2))).toBeGreaterThan(100);
+});
