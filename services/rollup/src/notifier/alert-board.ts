@@ -44,7 +44,10 @@ export class AlertBoard {
   }
 
   get groups(): readonly AnnouncedAlerts[] {
-    return [...this.#groups.values()].flatMap((lanes) => [...lanes.values()]);
+    // Every round visits thousands of lanes, for which flatMap is too slow.
+    const groups: AnnouncedAlerts[] = [];
+    for (const lanes of this.#groups.values()) for (const group of lanes.values()) groups.push(group);
+    return groups;
   }
 
   /** Takes any record of `rollups`, and returns whether it completed a snapshot with alerts. */
@@ -58,7 +61,8 @@ export class AlertBoard {
     const snapshot = isSummary(record) ? undefined : state.decoder.add(record);
     const offset = Math.min(state.settled, record.offset);
     if (snapshot !== undefined || !isSnapshot(record) || isSummary(record)) state.settled = record.offset + 1;
-    if (snapshot !== undefined) this.#addSnapshot({ ...snapshot, appendedAtMs: record.timestampMs, partition, offset });
+    // The spread comes last, or Node 20 gives each snapshot a hidden class of its own, which slows every round.
+    if (snapshot !== undefined) this.#addSnapshot({ appendedAtMs: record.timestampMs, partition, offset, ...snapshot });
     return snapshot !== undefined && (snapshot.rules.length > 0 || snapshot.isFinal);
   }
 
@@ -66,9 +70,11 @@ export class AlertBoard {
   neededFrom(partition: number): number | undefined {
     const settled = this.#partitions.get(partition)?.settled;
     if (settled === undefined) return undefined;
-    return this.groups
-      .flatMap(({ present, newest }) => [present, newest])
-      .reduce((from, stored) => (stored.partition === partition ? Math.min(from, stored.offset) : from), settled);
+    const offsetOf = (stored: Stored): number => (stored.partition === partition ? stored.offset : Infinity);
+    return this.groups.reduce(
+      (from, { present, newest }) => Math.min(from, offsetOf(present), offsetOf(newest)),
+      settled,
+    );
   }
 
   /** Whether a cluster's evaluations are late only because its clock is, while the group's go on. */
