@@ -32,6 +32,7 @@ const LOOKING: Readonly<Record<string, string>> = {
   'ha whatif': 'prod --failover-timeout=20s',
   'ha explain': `up{cluster="prod"} ${WHEN}`,
   cardinality: '',
+  savings: 'rules.yml',
   'nflog search': '',
   'nflog why': `alertname="Notified" ${WHEN}`,
   'rejects list': '',
