@@ -109,13 +109,15 @@ dedup:
   overrides: [{ cluster: eu, failover_timeout: 4s }]
 rollup:
   rule_files: [rules.yml]
+  tenants: [{ tenant: team, rule_files: [team.yml] }]
   evaluation_interval: 2s
   federate: { max_series: 2 }
   alerting: { enabled: true, silent_cluster: { after: 0s } }
 forward: { targets: [{ name: store, url: '${receiverUrl}/store' }] }
 alerts: { config_file: alerts-0.yml }
 `;
-  const files = { 'tandem.yaml': config, 'rules.yml': ROLLUP_RULES, 'alerts-0.yml': routes, token: TOKEN };
+  const rules = { 'rules.yml': ROLLUP_RULES, 'team.yml': 'groups: []\n' };
+  const files = { 'tandem.yaml': config, ...rules, 'alerts-0.yml': routes, token: TOKEN };
   for (const [name, text] of Object.entries(files)) await writeFile(join(dir, name), text);
   const processes: Process[] = [];
   for (const command of commands) {
@@ -171,6 +173,6 @@ export async function sendBadly({ urlOf }: Installation): Promise<void> {
 }
 
 export async function reloadBrokenFiles({ dir, processes }: Installation): Promise<void> {
-  for (const name of ['rules.yml', 'alerts-0.yml']) await appendFile(join(dir, name), 'broken: [');
+  for (const name of ['rules.yml', 'team.yml', 'alerts-0.yml']) await appendFile(join(dir, name), 'broken: [');
   for (const { url } of processes) await (await fetch(`${url}/-/reload`, { method: 'POST' })).text();
 }

@@ -129,6 +129,7 @@ function testFaults(): void {
         'TandemNoStandby',
         'TandemSenderMisconfigured',
         'TandemRuleFailures',
+        'TandemRuleSetBroken',
         'TandemFederationFull',
         'TandemReloadFailed',
         'TandemAlertsReloadFailed',
