@@ -22,7 +22,6 @@ export function createProgram(): Command {
     .description('two Prometheus replicas in, one gapless stream out')
     .example('tandem up --config.file=tandem.yaml')
     .version(describeVersion(), '--version', 'print the version and the commit')
-    .note('"tandem help <command>" and "tandem <command> --help" explain a command.')
     .showHelpAfterError('(tandem --help lists the commands)')
     .exitOverride((error) => {
       process.exitCode = error.exitCode === 0 ? 0 : EXIT_CODES.usage;

@@ -72,14 +72,8 @@ export const BACKFILL = {
 };
 
 export const SAVINGS = {
-  files: takes.list(
-    '[files...]',
-    'rule files and Grafana dashboards that query the store, also as Kubernetes resources',
-  ),
-  match: takes.list(
-    '--match <selector>',
-    'metric or selector of an entry to try (repeatable; default: the targets’ entries)',
-  ),
+  files: takes.list('[files...]', 'rule files and Grafana dashboards, also as Kubernetes resources'),
+  match: takes.list('--match <selector>', 'metric or selector to try (repeatable; default: the targets’ entries)'),
   without: takes.list(
     '--without <label>',
     'label that it drops, or without --match one that the proposal may drop (repeatable)',
@@ -95,10 +89,10 @@ export const SAVINGS = {
 export const ROLLUP_OPERATIONS: readonly Operation<RollupConfig, RollupHost>[] = [
   operation({
     name: 'savings',
-    summary: 'show what dropping labels would save in a store, and which queries it would change',
+    summary: 'show what dropping labels would save, and which queries it would change',
     examples: [
       'tandem savings rules/*.yml dashboards/*.json',
-      'tandem savings --match http_requests_total --without pod --without instance dashboards/*.json',
+      'tandem savings --match http_requests_total --without pod dashboards/*.json',
     ],
     note:
       'Only reads the log. With files, it proposes "aggregate" entries that change none of their queries, and that keep ' +
