@@ -8,6 +8,7 @@ import {
   launchPrometheus,
   launchTandem,
   type RedisServer,
+  runTandem,
   startRedisServer,
   type TandemPeer,
 } from '@tandem/testing';
@@ -119,6 +120,9 @@ alerts: { config_file: alerts-0.yml }
   const rules = { 'rules.yml': ROLLUP_RULES, 'team.yml': 'groups: []\n' };
   const files = { 'tandem.yaml': config, ...rules, 'alerts-0.yml': routes, token: TOKEN };
   for (const [name, text] of Object.entries(files)) await writeFile(join(dir, name), text);
+  // A tenant's rules need a topic of their own.
+  const { exit, output } = await runTandem(['topics', 'create', '--config.file=tandem.yaml'], { cwd: dir });
+  if (exit.code !== 0) throw new Error(output);
   const processes: Process[] = [];
   for (const command of commands) {
     const name = `${command}-${processes.filter((each) => each.command === command).length}`;
