@@ -62,7 +62,7 @@ export interface Savings {
   readonly targets: readonly ({ readonly name: string } & Pick<Reduction, 'series' | 'aggregates'>)[];
   /** The number of queries in the files. */
   readonly queries: number;
-  /** Keys of a target that change none of them. Null without files, or if nothing can be saved. */
+  /** Proposed settings for a target, which change no query's answer. Null without files, or if nothing is saved. */
   readonly proposal: ({ readonly yaml: string } & Reduction) | null;
   readonly notes: readonly string[];
 }

@@ -30,7 +30,7 @@ export interface Refusal extends Shortfall {
 /** A record for `rejects`. */
 export interface Rejected {
   readonly record: LogRecord;
-  /** `refused` records were permanently rejected by the target, and the others were never sent. */
+  /** With `refused`, the target rejected the record for good. With any other reason, forward never sent it. */
   readonly reason: Obstacle['reason'] | 'refused';
   readonly detail: string;
   /** The samples that the target certainly lacks, and those that it may lack too. */

@@ -138,7 +138,7 @@ describe('the rules of a tenant', () => {
 
   test('raise alerts for it alone, and neither they nor the shared rules count the other side’s', async () => {
     const shared = setOf(null, { Shared: 'sum(load)', shared_alerts: 'count(ALERTS)' });
-    // So many groups have primaries in every partition.
+    // Eight tenants are enough for every partition to evaluate one of their groups.
     const tenants = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
     const own = tenants.map((tenant) => setOf(tenant, { Own: 'load', own_alerts: 'count(ALERTS)' }));
     const running = await start([shared, ...own]);

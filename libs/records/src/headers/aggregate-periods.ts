@@ -1,6 +1,6 @@
 import type { HeaderType } from './types.ts';
 
-/** The samples of a target that one version of its entries has aggregated. Times are Unix ms. */
+/** The time in which rollup applied one version of a target's `aggregate` setting. Times are Unix ms. */
 export interface AggregatePeriod {
   readonly target: string;
   /** The id of rollup's group. */

@@ -87,7 +87,7 @@ export class Decisions {
     await this.#emission.write();
   }
 
-  /** A backlog of a large cluster takes many seconds, and a process that is busy for so long loses its partitions. */
+  /** Yields between steps. A large backlog would otherwise block heartbeats, and cost this process its partitions. */
   #inTurn<Result>(step: () => Result | Promise<Result>): Promise<Result> {
     return inTurn(step, this.#moment.options.clock);
   }

@@ -17,7 +17,7 @@ export interface LaneNote {
   readonly ahead: Map<string, number>;
   /** Matches the parked tenants whose names did not fit, and a few others. They resume at the committed position. */
   readonly isUnnamed?: (tenant: string) => boolean;
-  /** The digest of the routing that gave the tenants their series, if labels name them. */
+  /** A hash of the `tenant_from` settings that were in force, if the target has any. */
   readonly routing?: string | undefined;
   /** The stored lanes were those of another routing, so all tenants resume at the committed position. */
   readonly isOutdated?: true;

@@ -23,8 +23,8 @@ export function tenantOf(headers: RecordHeaders): string | undefined {
 }
 
 /**
- * Returns a function that divides a record into one part for each tenant that its series name. A part is a record like
- * any other, except that it shares its offset. The result depends only on the record and the settings, so all lanes and
+ * Returns a function that splits a record by the tenant label of its series, into one part per tenant. A part is like
+ * a record, but all parts share one offset. The result depends only on the record and the settings, so all lanes and
  * all owners of a partition agree on it.
  *
  * The function throws `NoMemoryError`, so that the record is reread instead of rejected.

@@ -15,7 +15,7 @@ import { Field, type Fields, Snippet, withFields } from '../../ui/controls.tsx';
 import { Card, Problem, WhenLoaded } from '../../ui/page.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 
-/** Asks what dropping labels would save. It decodes minutes of the log, so it waits for a click. */
+/** Shows what dropping labels would save. The server must decode minutes of the log, so this asks only on a click. */
 export function SeriesSavings(pair: PairName): JSX.Element {
   const [answer, expect] = useLatest<Savings>();
   return (

@@ -10,7 +10,7 @@ import type { RollupThread, RuleSource } from '../rollup-thread/rollup-thread.ts
 /** Every instance learns of a rule set from the log at once, so its groups need not wait a minute as after a reload. */
 const SET_HEAD_START_MS = 10_000;
 
-/** The rules of a configuration, and what the thread plans them from. */
+/** A configuration's rules, with the input from which rollup's thread builds its own copy of them. */
 export interface PlannedRules {
   readonly rules: RollupRules;
   readonly source: RuleSource;
