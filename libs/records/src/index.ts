@@ -117,4 +117,4 @@ export {
   SUBQUERY_KIND,
 } from './headers/kinds.ts';
 export { MAX_BODY_BYTES, MAX_RECORD_BYTES } from './sizes.ts';
-export type { AggregatePeriod } from './headers/aggregate-periods.ts';
+export type { AggregatePeriod, AggregateVersion } from './headers/aggregate-periods.ts';

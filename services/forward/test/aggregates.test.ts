@@ -4,7 +4,6 @@ import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { type AggregatePeriod, headersOf } from '@tandem/records';
 import { decode, encode, type Protocol } from '@tandem/remote-write';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
-import { until } from '@tandem/testing';
 
 import { AggregatedTimes } from '../src/aggregates/aggregated-times.ts';
 import { replacedIn, withoutAggregated } from '../src/aggregates/without-aggregated.ts';
@@ -30,14 +29,22 @@ function period(
   last: number,
   more: Partial<AggregatePeriod> = {},
 ): AggregatePeriod {
-  const times = { fromMs: from * MINUTE, lastMs: last * MINUTE, behind: {}, isOpen: false };
-  return { target: 'store', id: match.join(), entries: [{ match, without: ['pod'] }], ...times, ...more };
+  const times = { fromMs: from * MINUTE, lastMs: last * MINUTE, starts: {}, isOpen: false };
+  const settings = { intervalMs: MINUTE, clusters: { general: 'cluster', ofTenants: [] } };
+  return {
+    target: 'store',
+    id: match.join(),
+    entries: [{ match, without: ['pod'], gauges: 'sum' }],
+    ...settings,
+    ...times,
+    ...more,
+  };
 }
 
 const PERIODS = [
   period(['{}'], 0, 100, { target: 'other' }),
-  period(['hits_total'], 10, 20, { behind: { 't\nslow': 14 * MINUTE } }),
-  period(['hits_total', 'queue'], 20, 30, { isOpen: true }),
+  period(['hits_total'], 10, 20),
+  period(['hits_total', 'queue'], 20, 30, { isOpen: true, starts: { 't\nslow': 14 * MINUTE } }),
 ];
 
 function emptyLog(): MemoryLog {
@@ -50,7 +57,8 @@ async function note(log: MemoryLog, aggregated: readonly AggregatePeriod[]): Pro
   await log.append([{ topic: 'rollups', partition: 0, key: null, value: null, headers: headersOf({ aggregated }) }]);
 }
 
-async function timesOf(hasAggregates: boolean, periods = PERIODS, log = emptyLog()): Promise<AggregatedTimes> {
+async function timesOf(hasAggregates: boolean, periods = PERIODS): Promise<AggregatedTimes> {
+  const log = emptyLog();
   await note(log, periods);
   const controller = new AbortController();
   stopping.add(controller);
@@ -84,7 +92,8 @@ function sent(times: AggregatedTimes, protocol: Protocol, minute: number, cluste
 }
 
 test.each([
-  ['before the first aggregate', true, 10, 'hits podless quantile queue'],
+  ['before the first period', true, 10, 'hits podless quantile queue'],
+  ['while the first aggregate is due', true, 10.5, 'podless quantile queue'],
   ['just after it', true, 11, 'hits! podless quantile queue'],
   ['later', true, 15, 'podless quantile queue'],
   ['just after a change', true, 21, 'podless quantile queue!'],
@@ -98,7 +107,7 @@ test.each([
 
 test('a cluster that was behind at a change goes by the entries that have aggregated it', async () => {
   const times = await timesOf(true);
-  expect([13, 17].map((minute) => sent(times, 'v1', minute, 'slow'))).toEqual([
+  expect([13.5, 17.5].map((minute) => sent(times, 'v1', minute, 'slow'))).toEqual([
     'podless quantile queue',
     'podless quantile',
   ]);
@@ -120,15 +129,12 @@ test('relabeling cannot read a label that an entry drops', () => {
   expect(parsed.error?.issues.map(({ message }) => message)).toEqual([expect.stringContaining('cannot read pod')]);
 });
 
-test('a raw series ends with a stale marker, however long after its time the first aggregate is recorded', async () => {
-  const log = emptyLog();
-  const times = await timesOf(true, [], log);
-  expect(sent(times, 'v1', 15)).toBe('hits podless quantile queue');
-  await note(log, [period(['hits_total'], 10, 10, { isOpen: true })]);
-  await until(() => times.at(11 * MINUTE, 't'), { what: 'the period' });
-  expect([sent(times, 'v1', 16), sent(times, 'v1', 18)]).toEqual([
-    'hits! podless quantile queue',
+test('an announced change applies at its time, although rollup has not got there', async () => {
+  const running = period(['hits_total'], 10, 15, { isOpen: true });
+  const times = await timesOf(false, [running, period([], 16, 16, { isOpen: true, entries: [] })]);
+  expect([16, 16.1].map((minute) => sent(times, 'v1', minute))).toEqual([
     'podless quantile queue',
+    'hits podless quantile queue',
   ]);
 });
 

@@ -4,6 +4,7 @@ import { labelsKey } from './engine/grouping.ts';
 import type { RefusedRule } from './engine/plan/plan-groups.ts';
 import { groupNameOf, type PlannedGroup, sharedNameOf } from './engine/plan/planned-group.ts';
 import { ruleNameOf } from './engine/plan/rule.ts';
+import { planEnds } from './target-aggregates/plan-aggregates.ts';
 
 /** The rules of a configuration. */
 export interface RollupRules {
@@ -70,8 +71,16 @@ export class ActiveRules {
     this.#groups = rules.groups;
   }
 
+  /** Goes on with the versions that ran before the start, newest first, as if a reload had just replaced them. */
+  resume(running: readonly PlannedGroup[]): void {
+    this.#rules = { ...this.#rules, groups: [...this.configured, ...planEnds(running, this.configured)] };
+    this.#replaced = running.filter(({ id }) => this.configured.every((group) => group.id !== id));
+    this.#regroup();
+  }
+
   /** Activates new rules, and returns whether they differ from the current ones. */
-  replace(rules: RollupRules): boolean {
+  replace(given: RollupRules): boolean {
+    const rules = { ...given, groups: [...given.groups, ...planEnds(this.configured, given.groups)] };
     this.#rules = { ...this.#rules, skipped: rules.skipped ?? [] };
     if (rulesKey(rules) === rulesKey(this.#rules)) return false;
     const ids = new Set(rules.groups.map(({ id }) => id));

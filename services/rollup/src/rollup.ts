@@ -11,6 +11,7 @@ import type { SharedParts } from './long-windows/long-windows.ts';
 import { PartIndex } from './long-windows/part-index.ts';
 import { trimParts } from './long-windows/part-trimmer.ts';
 import type { SeriesLayout } from './long-windows/series-owner.ts';
+import { readPeriods } from './merge/aggregate-periods.ts';
 import type { MergeObserver } from './merge/merge-observer.ts';
 import { MergePartition } from './merge/merge-partition.ts';
 import { ROLLUP_METRICS } from './metrics.ts';
@@ -23,6 +24,7 @@ import type { SourceObserver } from './source/source-observer.ts';
 import { SourcePartition } from './source/source-partition.ts';
 import { RuleStatus } from './status/rule-status.ts';
 import type { GroupReport } from './status/rules-report.ts';
+import { planAggregates } from './target-aggregates/plan-aggregates.ts';
 
 export interface RollupOptions {
   readonly log: ConsumerGroups & RecordAppender & Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
@@ -50,6 +52,8 @@ export interface RollupService {
   readonly name: 'rollup';
   /** Reads the index of parts. From then on parts expire, even if no rule has a long window any more. */
   loadParts(signal: AbortSignal): Promise<void>;
+  /** Reads which aggregates targets expect, so that a start with other entries changes them as a reload does. */
+  resumeAggregates(signal: AbortSignal): Promise<void>;
   start(): Promise<void>;
   stop(): Promise<void>;
   /** Returns the reason the service is not ready, if any. */
@@ -98,6 +102,11 @@ export function createRollup(options: RollupOptions): RollupService {
     name: 'rollup',
     loadParts: (signal) => parts.index.refresh(signal),
     report: () => status.report(),
+    async resumeAggregates(signal) {
+      const periods = await readPeriods({ log, settings, signal });
+      const running = periods.filter(({ isOpen, entries }) => isOpen && entries.length > 0).reverse();
+      if (running.length > 0) options.rules.resume(running.map((period) => planAggregates(period)));
+    },
     async start() {
       const stopRetiring = every(settings.tickMs, () => void retireReplaced(options, stopping.signal));
       stopping.signal.addEventListener('abort', stopRetiring, { once: true });

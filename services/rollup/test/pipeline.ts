@@ -129,6 +129,7 @@ export class Pipeline {
       isReceiving: async () => !(await log.isSealed(TOPICS.samples)),
       areWindowsOverfull: () => Promise.resolve(this.areWindowsOverfull()),
     });
+    await service.resumeAggregates(new AbortController().signal);
     await service.start();
     this.#instances.push({ service, log, rules });
   }

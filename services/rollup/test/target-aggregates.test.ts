@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import type { AggregateEntry } from '@tandem/prometheus/aggregate';
 import { emptyLike, fromMessage, toMessage } from '@tandem/prometheus/histogram';
-import { isAggregates, readHeader } from '@tandem/records';
+import { type AggregatePeriod, isAggregates, readHeader } from '@tandem/records';
 import type { SampleReader, SeriesInput } from '@tandem/remote-write';
 import { Random, testRuns, testSeed, until } from '@tandem/testing';
 
@@ -16,15 +16,24 @@ let pipeline: Pipeline;
 afterEach(() => pipeline.endAll());
 
 function configure(entries: readonly AggregateEntry[]): void {
-  const target = { name: 'store', aggregate: entries, aggregate_interval: MINUTE };
-  pipeline.groups = entries.length === 0 ? [] : [planAggregates(target, { general: 'cluster', ofTenants: [] })];
+  const clusters = { general: 'cluster', ofTenants: [] };
+  const planned = planAggregates({ target: 'store', entries, intervalMs: MINUTE, clusters });
+  pipeline.groups = entries.length === 0 ? [] : [planned];
 }
 
+function periods(): readonly AggregatePeriod[] {
+  return readHeader(pipeline.storage.partition('rollups', 0).records.at(-1)?.headers, 'aggregated') ?? [];
+}
+
+/** The first period begins at minute 0. */
 async function start(entries: readonly AggregateEntry[]): Promise<void> {
   pipeline = new Pipeline({ groups: [] });
+  pipeline.nowMs = START_MS - 2 * MINUTE;
   configure(entries);
   await pipeline.startInstance();
-  await complete(0);
+  for (const minute of [-2, -1]) await pass(minute);
+  await until(() => periods().length > 0, { what: 'the announcement' });
+  await pass(0);
 }
 
 async function pass(minute: number): Promise<void> {
@@ -34,7 +43,7 @@ async function pass(minute: number): Promise<void> {
 
 async function complete(minute: number): Promise<void> {
   await pass(minute);
-  if (minute > 0) await pipeline.untilRecorded(pipeline.nowMs);
+  await pipeline.untilRecorded(pipeline.nowMs);
 }
 
 function sample(name: string, labels: Record<string, string>, minute: number, value: number | 'stale'): SeriesInput {
@@ -50,6 +59,11 @@ function valuesOf(name: string): Record<string, unknown> {
   );
 }
 
+/** The time just after a minute, as {@link valuesOf} gives it. */
+function after(minute: number): number {
+  return (minute * MINUTE + 1) / MINUTE;
+}
+
 const SEEDS = Array.from({ length: testRuns(4) }, (_, run) => testSeed() + run);
 
 test.each(SEEDS)(
@@ -58,7 +72,7 @@ test.each(SEEDS)(
     const random = new Random(seed);
     await start([WITHOUT_POD]);
     const pods = new Map<number, number | undefined>([0, 1, 2, 3].map((pod) => [pod, undefined]));
-    const expected: Record<string, number> = {};
+    const expected: Record<string, number> = { [after(0)]: 0 };
     let total = 0;
     let nextPod = pods.size;
     for (let minute = 1; minute <= 12; minute++) {
@@ -99,7 +113,7 @@ test('a sample that misses its evaluation counts in the next one', async () => {
   await write(0.8, 15);
   await write(1.5, 16);
   await complete(2);
-  expect(valuesOf('hits_total')).toEqual({ 1: 1, 2: 6 });
+  expect(valuesOf('hits_total')).toEqual({ [after(0)]: 0, 1: 1, 2: 6 });
 });
 
 test('the first samples of a series count, however many evaluations they have missed', async () => {
@@ -112,25 +126,80 @@ test('the first samples of a series count, however many evaluations they have mi
   await write('b', 1.5, 23);
   await write('b', 2.5, 24);
   await complete(3);
-  expect(valuesOf('hits_total')).toEqual({ 1: 0, 2: 0, 3: 4 });
+  expect(valuesOf('hits_total')).toEqual({ [after(0)]: 0, 1: 0, 2: 0, 3: 4 });
 });
 
-test.each(['reload', 'restart'])('a total goes on when a %s changes the entries', async (change) => {
+const WITH_OTHER = [WITHOUT_POD, { ...WITHOUT_POD, match: ['other'] }];
+const ONLY_OTHER = [{ ...WITHOUT_POD, match: ['other'] }];
+const CHANGES = [
+  ['keeps an entry', [WITHOUT_POD], WITH_OTHER],
+  ['adds an entry', ONLY_OTHER, WITH_OTHER],
+  ['removes an entry', WITH_OTHER, ONLY_OTHER],
+  ['removes all entries', [WITHOUT_POD], []],
+] as const;
+
+/** Waits for whichever version records a minute. */
+async function completeAny(minute: number): Promise<void> {
+  await pass(minute);
+  const hasPassed = async (): Promise<boolean> =>
+    (await pipeline.progress()).every((groups) => [...groups.values()].includes(pipeline.nowMs));
+  await until(hasPassed, { what: `minute ${minute}` });
+}
+
+async function change(how: string, entries: readonly AggregateEntry[]): Promise<void> {
+  configure(entries);
+  if (how === 'reload') pipeline.reload();
+  else await pipeline.endInstance('killed').then(() => pipeline.startInstance());
+  // Sources look for other rules at each tick of their own.
+  const checks = pipeline.idleChecks;
+  await until(() => pipeline.idleChecks > checks + 10 * PARTITIONS, { what: 'the sources' });
+}
+
+/** The increase that a store finds in an aggregate. */
+function increaseOf(name: string): number {
+  const values = Object.entries(valuesOf(name))
+    .sort(([a], [b]) => Number(a) - Number(b))
+    .flatMap(([, value]) => (value === 'stale' ? [] : Number(value)));
+  return values.reduce((sum, value, at) => {
+    const before = values[at - 1] ?? value;
+    return sum + (value < before ? value : value - before);
+  }, 0);
+}
+
+test.each(['reload', 'restart'].flatMap((how) => CHANGES.map((each) => [how, ...each] as const)))(
+  'when a %s %s, the aggregates have the growth of just those samples that the log says to leave out',
+  async (how, _, before, entries) => {
+    await start(before);
+    const write = (minute: number): Promise<void> =>
+      pipeline.write(0, [sample('hits_total', { pod: 'a' }, minute, 1000 + 100 * minute)]);
+    await write(-0.5);
+    let leftOut = 0;
+    for (let minute = 1; minute <= 9; minute++) {
+      // Forward has only what is in the log when a sample comes.
+      const period = periods().findLast(({ fromMs }) => fromMs < START_MS + (minute - 0.5) * MINUTE);
+      if (period?.entries.some(({ match }) => match[0] !== 'other')) leftOut += 100;
+      await write(minute - 0.5);
+      await completeAny(minute);
+      if (minute === 2) await change(how, entries);
+    }
+    expect(periods().map(({ isOpen }) => isOpen)).toEqual([false, true]);
+    expect(leftOut).toBeGreaterThan(0);
+    expect(increaseOf('hits_total')).toBe(leftOut);
+  },
+);
+
+test('a sample that misses the last evaluation of a version counts in the next version', async () => {
   await start([WITHOUT_POD]);
-  const isChanged = (): boolean =>
-    readHeader(pipeline.storage.partition('rollups', 0).records.at(-1)?.headers, 'aggregated')?.length === 2;
-  const expected: Record<string, number> = {};
-  for (let minute = 1; minute <= 5 || !isChanged(); minute++) {
-    await pipeline.write(0, [sample('hits_total', { pod: 'a' }, minute - 0.5, 10 * minute)]);
-    expected[minute] = 10 * (minute - 1);
-    await pass(minute);
-    await until(() => minute in valuesOf('hits_total'), { what: `minute ${minute}` });
-    if (minute !== 3) continue;
-    configure([WITHOUT_POD, { ...WITHOUT_POD, match: ['other'] }]);
-    if (change === 'reload') pipeline.reload();
-    else await pipeline.endInstance('killed').then(() => pipeline.startInstance());
+  const write = (minute: number): Promise<void> =>
+    pipeline.write(0, [sample('hits_total', { pod: 'a' }, minute, 100 * minute)]);
+  await change('reload', WITH_OTHER);
+  for (let minute = 1; minute <= 7; minute++) {
+    if (minute > 1) await write(minute - 1.25);
+    await write(minute - 0.75);
+    await completeAny(minute);
   }
-  expect(valuesOf('hits_total')).toMatchObject(expected);
+  expect(periods()).toHaveLength(2);
+  expect(increaseOf('hits_total')).toBe(600);
 });
 
 test.each([
@@ -162,7 +231,7 @@ test('the type of an entry goes before the name of a metric', async () => {
       ['threads_count', 'faults'].map((name) => sample(name, { pod: 'a' }, minute, value)),
     );
   await complete(1);
-  expect([valuesOf('threads_count'), valuesOf('faults')]).toEqual([{ 1: 9 }, { 1: 2 }]);
+  expect([valuesOf('threads_count'), valuesOf('faults')]).toEqual([{ 1: 9 }, { [after(0)]: 0, 1: 2 }]);
 });
 
 test.each([
@@ -183,27 +252,6 @@ test.each([
   expect([valuesOf('queue'), valuesOf('took')]).toEqual([{ 1: 1 }, {}]);
 });
 
-test('the log says without a gap which entries have aggregated which times', async () => {
-  await start([WITHOUT_POD]);
-  const periods = (): unknown =>
-    readHeader(pipeline.storage.partition('rollups', 0).records.at(-1)?.headers, 'aggregated')?.map((period) => [
-      period.entries[0]?.without,
-      (period.fromMs - START_MS) / MINUTE,
-      period.isOpen ? 'open' : (period.lastMs - START_MS) / MINUTE,
-    ]);
-  for (const minute of [1, 2]) await complete(minute);
-  await pipeline.endInstance('killed');
-  configure([{ ...WITHOUT_POD, without: ['pod', 'node'] }]);
-  await pipeline.startInstance();
-  for (const minute of [3, 4]) await complete(minute);
-  const first = [['pod'], 1, 2];
-  expect(periods()).toEqual([first, [['pod', 'node'], 2, 'open']]);
-  configure([]);
-  pipeline.reload();
-  await until(() => !JSON.stringify(periods()).includes('open'), { what: 'the end of the period' });
-  expect(periods()).toEqual([first, [['pod', 'node'], 2, 4]]);
-});
-
 test('a raw series with the labels of an aggregate is named', async () => {
   await start([WITHOUT_POD]);
   await pipeline.write(0, [sample('queue', { pod: 'a' }, 0.5, 1), sample('queue', {}, 0.5, 1)]);
@@ -211,19 +259,22 @@ test('a raw series with the labels of an aggregate is named', async () => {
   expect(pipeline.reports[0]?.[0]?.rules[1]?.lastError).toContain('queue: an aggregate has the labels of a raw series');
 });
 
-test('a restart with other entries ends the aggregates of the old ones', async () => {
-  await start([WITHOUT_POD]);
-  await pipeline.write(0, [sample('queue', { pod: 'a' }, 0.5, 3)]);
-  await complete(1);
-  await pipeline.endInstance('killed');
-  configure([{ ...WITHOUT_POD, match: ['other'] }]);
-  await pipeline.startInstance();
-  await complete(2);
-  expect(valuesOf('queue')).toEqual({ 1: 3, [(2 * MINUTE - 1) / MINUTE]: 'stale', 2: 'stale' });
-});
+test.each(['reload', 'restart'])(
+  'after a %s without entries, the aggregates end where the raw series resume',
+  async (how) => {
+    await start([WITHOUT_POD]);
+    await pipeline.write(0, [sample('queue', { pod: 'a' }, 0.5, 3)]);
+    await complete(1);
+    await change(how, []);
+    for (const minute of [2, 3, 4, 5]) await completeAny(minute);
+    const last = ((periods()[1]?.fromMs ?? NaN) - START_MS) / MINUTE;
+    const kept = Array.from({ length: last }, (_, index) => [index + 1, 3]);
+    expect(valuesOf('queue')).toEqual({ ...Object.fromEntries(kept), [after(last)]: 'stale' });
+  },
+);
 
 test.each([
-  ['unknown', [2 + 10, 2 + 10 + 1 + 10]],
+  ['unknown', [undefined, 2 + 10, 2 + 10 + 1 + 10]],
   ['gauge', [7 + 30, 1 + 40]],
 ] as const)('native histograms with the hint %s are added up as their kind asks', async (resetHint, expected) => {
   await start([{ ...WITHOUT_POD, gauges: 'max' }]);

@@ -9,7 +9,7 @@ import type { Report } from '../../harness/report/report.ts';
 import { PLAN, TOLERANCE } from './plan.ts';
 import type { Outcome } from './run.ts';
 
-const HOW_ASKED: Readonly<Record<View, string>> = {
+const HOW_ASKED: Readonly<Record<(typeof VIEWS)[number], string>> = {
   exact: 'At the times of the aggregates, with `anchored` ranges, in which Prometheus does not extrapolate:',
   'whole run': 'The same, once at the end, with a range over the whole run:',
   aligned: 'At the times of the aggregates, with usual ranges that have an aggregate at both ends:',

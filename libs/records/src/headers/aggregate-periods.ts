@@ -1,17 +1,34 @@
 import type { HeaderType } from './types.ts';
 
-/** The time in which rollup applied one version of a target's `aggregate` setting. Times are Unix ms. */
-export interface AggregatePeriod {
+interface Entry {
+  readonly match: readonly string[];
+  readonly without: readonly string[];
+  readonly type?: 'counter' | 'gauge' | undefined;
+  readonly gauges: 'sum' | 'avg' | 'min' | 'max';
+}
+
+/** One version of a target's `aggregate` setting, with all that rollup needs to compute it. */
+export interface AggregateVersion {
   readonly target: string;
+  readonly entries: readonly Entry[];
+  readonly intervalMs: number;
+  /** The names of the cluster label. */
+  readonly clusters: {
+    readonly general: string;
+    readonly ofTenants: readonly { readonly tenant: string; readonly label: string }[];
+  };
+}
+
+/** The time in which a version applies. It is announced before it begins. Times are Unix ms. */
+export interface AggregatePeriod extends AggregateVersion {
   /** The id of rollup's group. */
   readonly id: string;
-  readonly entries: readonly { readonly match: readonly string[]; readonly without: readonly string[] }[];
-  /** The samples are newer than this. If the period before ends then, each cluster goes on where it ended there. */
+  /** The samples are newer than this. */
   readonly fromMs: number;
-  /** The last evaluation so far. */
+  /** Earlier beginnings for the clusters that were behind then, by tenant, a line break and cluster. */
+  readonly starts: Readonly<Record<string, number>>;
+  /** The last evaluation so far, or `fromMs`. */
   readonly lastMs: number;
-  /** The last evaluations of the clusters that are behind, by tenant, a line break and cluster. */
-  readonly behind: Readonly<Record<string, number>>;
   /** Whether further evaluations follow. */
   readonly isOpen: boolean;
 }
@@ -22,7 +39,7 @@ export const AGGREGATE_PERIODS: HeaderType<readonly AggregatePeriod[]> = {
   parse(text) {
     try {
       const periods: unknown = JSON.parse(text);
-      return Array.isArray(periods) ? (periods as AggregatePeriod[]) : undefined;
+      return Array.isArray(periods) ? (periods as AggregatePeriod[]).filter((each) => 'starts' in each) : undefined;
     } catch {
       return undefined;
     }

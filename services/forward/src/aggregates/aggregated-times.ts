@@ -13,6 +13,9 @@ export interface Aggregated {
   readonly has: (labels: readonly Label[]) => boolean;
   /** Removes them from a request. */
   readonly remover: Relabeler;
+  /** The time of the first aggregates, Unix ms. */
+  readonly firstMs: number;
+  readonly intervalMs: number;
 }
 
 interface AggregatedTimesOptions {
@@ -31,17 +34,13 @@ const UNCONFIGURED_MS = 180_000;
 const MAX_CACHED = 3;
 
 /**
- * Knows which samples a target gets as aggregates. It goes by what rollup has recorded and not by the configuration, so
+ * Knows which samples a target gets as aggregates. It goes by what rollup has announced and not by the configuration, so
  * a sample is sent as it is unless an aggregate stands for it, however old it is and whenever each service has reloaded.
  */
 export class AggregatedTimes {
   readonly #options: AggregatedTimesOptions;
   #periods: readonly AggregatePeriod[] = [];
-  readonly #byId = new Map<string, Aggregated>();
-  /** The newest time that has been asked about. */
-  #newestMs = -Infinity;
-  /** What was known before the last period began, and how far the target had got by then. */
-  #earlier: { readonly periods: readonly AggregatePeriod[]; readonly untilMs: number } | undefined;
+  readonly #cached = new Map<string, Aggregated>();
   #end = 0;
   #loaded: Promise<void> | undefined;
 
@@ -56,34 +55,19 @@ export class AggregatedTimes {
 
   /** Returns the series whose samples of a time (Unix ms) are left out for a sender, if there are any. */
   at(timeMs: number, tenant: string, cluster = ''): Aggregated | undefined {
-    this.#newestMs = Math.max(this.#newestMs, timeMs);
-    return this.#aggregatedIn(this.#periodAt(this.#periods, timeMs, `${tenant}\n${cluster}`));
-  }
-
-  /** Returns the series that were left out at a time. Rollup may have recorded that time's aggregates minutes later. */
-  leftOutAt(timeMs: number, tenant: string, cluster = ''): Aggregated | undefined {
-    const earlier = this.#earlier;
-    const periods = earlier !== undefined && timeMs <= earlier.untilMs ? earlier.periods : this.#periods;
-    return this.#aggregatedIn(this.#periodAt(periods, timeMs, `${tenant}\n${cluster}`));
-  }
-
-  #aggregatedIn(period: AggregatePeriod | undefined): Aggregated | undefined {
-    if (period === undefined) return undefined;
-    if (this.#byId.size >= MAX_CACHED && !this.#byId.has(period.id)) this.#byId.clear();
-    const aggregated = this.#byId.get(period.id) ?? aggregatedBy(period);
-    this.#byId.set(period.id, aggregated);
-    return aggregated;
-  }
-
-  #periodAt(periods: readonly AggregatePeriod[], timeMs: number, lane: string): AggregatePeriod | undefined {
+    if (this.#periods.length === 0) return undefined;
+    const lane = `${tenant}\n${cluster}`;
     const aheadMs = this.#options.target.hasAggregates === true ? Infinity : UNCONFIGURED_MS;
-    let fromMs = Infinity;
-    return periods.find((period, index) => {
-      if (period.fromMs !== periods[index - 1]?.lastMs) ({ fromMs } = period);
-      return (
-        timeMs > fromMs && timeMs <= (period.isOpen ? period.lastMs + aheadMs : (period.behind[lane] ?? period.lastMs))
-      );
-    });
+    const period = this.#periods.findLast(
+      ({ fromMs, starts, lastMs, isOpen }) =>
+        timeMs > (starts[lane] ?? fromMs) && timeMs <= lastMs + (isOpen ? aheadMs : 0),
+    );
+    if (period === undefined || period.entries.length === 0) return undefined;
+    const key = `${period.id} ${period.fromMs}`;
+    if (this.#cached.size >= MAX_CACHED && !this.#cached.has(key)) this.#cached.clear();
+    const aggregated = this.#cached.get(key) ?? aggregatedBy(period);
+    this.#cached.set(key, aggregated);
+    return aggregated;
   }
 
   async #follow(onRead: () => void): Promise<void> {
@@ -106,16 +90,18 @@ export class AggregatedTimes {
     const { end } = await log.bounds(topic, 0);
     if (end === this.#end) return;
     const progress = await lastRecordBefore(log, { topic, partition: 0, signal }, end);
-    const periods = (readHeader(progress?.headers, 'aggregated') ?? []).filter((each) => each.target === target.name);
-    if (periods.at(-1)?.fromMs !== this.#periods.at(-1)?.fromMs)
-      this.#earlier = { periods: this.#periods, untilMs: this.#newestMs };
-    this.#periods = periods;
+    this.#periods = (readHeader(progress?.headers, 'aggregated') ?? []).filter((each) => each.target === target.name);
     this.#end = end;
   }
 }
 
-function aggregatedBy({ entries }: AggregatePeriod): Aggregated {
+function aggregatedBy({ entries, fromMs, intervalMs }: AggregatePeriod): Aggregated {
   const entryOf = entryFinder(entries);
   const has: Aggregated['has'] = (labels) => entryOf(labels) !== undefined && !isQuantile(labels);
-  return { has, remover: new Relabeler((labels) => (has(labels) ? undefined : labels)) };
+  return {
+    has,
+    remover: new Relabeler((labels) => (has(labels) ? undefined : labels)),
+    firstMs: fromMs + intervalMs,
+    intervalMs,
+  };
 }

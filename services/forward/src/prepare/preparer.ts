@@ -62,7 +62,7 @@ export interface PreparerOptions {
   readonly families: FamilyCache;
   readonly maxDecodedBytes: number;
   /** It is set for the topic whose series can be aggregated. */
-  readonly aggregated?: Pick<AggregatedTimes, 'at' | 'leftOutAt'> | undefined;
+  readonly aggregated?: Pick<AggregatedTimes, 'at'> | undefined;
   /** It is set if labels name the tenants. */
   readonly admission?: Admission | undefined;
   /** Called with the tenant of each record whose samples are sent. */

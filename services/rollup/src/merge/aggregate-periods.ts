@@ -1,68 +1,112 @@
 import type { RecordHeaders } from '@tandem/log';
 import { type AggregatePeriod, headersOf, readHeader } from '@tandem/records';
 
-import type { Position } from '../engine/lanes.ts';
+import type { PlannedGroup } from '../engine/plan/planned-group.ts';
+import { readLast } from '../records/last-records.ts';
+import type { LogAccess } from '../settings.ts';
 import type { GroupState } from './group-state.ts';
 
 type Running = Pick<GroupState, 'planned' | 'recorded'>;
 
+/** This partition of `rollups` has the periods. */
+const KEEPER = 0;
+/** The time in which forward and the other partitions learn of a period before it begins. */
+const NOTICE_MS = 10_000;
 /** A progress record must fit into the log. The periods that ended first are left out. */
 const MAX_HEADER_LENGTH = 262_144;
 
+export async function readPeriods({ log, settings, signal }: LogAccess): Promise<readonly AggregatePeriod[]> {
+  const progress = await readLast(log, { topic: settings.topics.rollups, partition: KEEPER, signal });
+  return readHeader(progress?.headers, 'aggregated') ?? [];
+}
+
 /** Keeps the times for which targets have aggregates. Forward leaves samples out by this alone. */
 export class AggregatePeriods {
-  #periods: readonly AggregatePeriod[];
-  readonly #retentionMs: number;
+  readonly #access: LogAccess;
+  readonly #isKeeper: boolean;
+  #periods: readonly AggregatePeriod[] = [];
+  #isChanged = false;
 
-  /** @param progress the headers of the partition's last record */
-  constructor(progress: RecordHeaders | undefined, retentionMs = Infinity) {
-    this.#periods = readHeader(progress, 'aggregated') ?? [];
-    this.#retentionMs = retentionMs;
+  constructor(access: LogAccess, partition: number) {
+    this.#access = access;
+    this.#isKeeper = partition === KEEPER;
   }
 
-  get headers(): RecordHeaders {
+  /** Whether a period has been announced or has ended since the last progress. */
+  get isChanged(): boolean {
+    return this.#isChanged;
+  }
+
+  async restore(): Promise<void> {
+    if (this.#isKeeper) this.#periods = await readPeriods(this.#access);
+  }
+
+  takeHeaders(): RecordHeaders {
+    this.#isChanged = false;
     return headersOf({ aggregated: this.#periods });
   }
 
-  /** The periods that have not ended yet. */
-  get open(): readonly AggregatePeriod[] {
-    return this.#periods.filter(({ isOpen }) => isOpen);
+  /** Returns whether a group that has no result yet may record a tick. The first call announces when that will be. */
+  async mayBegin(planned: PlannedGroup, timeMs: number, nowMs: number): Promise<boolean> {
+    if (planned.aggregates === undefined) return true;
+    const periods = this.#isKeeper ? this.#periods : await readPeriods(this.#access);
+    const own = periods.find(({ id, isOpen }) => isOpen && id === planned.id);
+    const announced = periodOf(planned, periods, Math.max(timeMs, nowMs + NOTICE_MS));
+    // A clock that was ahead may have announced a later time.
+    if (this.#isKeeper && announced !== undefined && announced.fromMs < (own?.fromMs ?? Infinity)) {
+      this.#periods = [...periods.filter((period) => period !== own), announced];
+      this.#isChanged = true;
+    }
+    return own !== undefined && timeMs > own.fromMs;
   }
 
-  /** Follows the groups of the partition, and returns whether a period has ended. */
-  note(running: readonly Running[], nowMs: number): boolean {
-    const before = this.#periods;
-    const periods = before.map((period) => continued(period, running));
+  /** Follows the groups of the partition. */
+  note(running: readonly Running[], nowMs: number): void {
+    if (!this.#isKeeper) return;
+    const periods = this.#periods.map((period) => continued(period, running));
     for (const { planned, recorded } of running) {
-      const { id, aggregates, group } = planned;
-      if (aggregates === undefined || recorded === undefined) continue;
-      const last = periods.findLast(({ target }) => target === aggregates.target);
-      if (last?.isOpen === true) continue;
-      const lastMs = recorded.atMs;
-      // A store takes the first value of a total for its start, unless it continues another.
-      const fromMs = last !== undefined && last.lastMs >= lastMs - group.intervalMs ? last.lastMs : lastMs;
-      periods.push({ ...aggregates, id, fromMs, ...endOf(recorded), isOpen: true });
+      if (recorded === undefined || periods.some(({ id, isOpen }) => isOpen && id === planned.id)) continue;
+      // Retention or damage has removed its announcement.
+      const period = periodOf(planned, periods, recorded.atMs);
+      if (period !== undefined) periods.push(period);
     }
-    const hasEnded = before.some(({ isOpen }, index) => isOpen && periods[index]?.isOpen === false);
+    this.#isChanged ||= periods.some(({ isOpen }, index) => isOpen !== this.#periods[index]?.isOpen);
+    const { retentionMs = Infinity } = this.#access.settings;
     let length = 0;
     this.#periods = periods
       .reverse()
-      .filter(({ isOpen, lastMs }) => isOpen || lastMs + this.#retentionMs > nowMs)
+      .filter(({ isOpen, lastMs }) => isOpen || lastMs + retentionMs > nowMs)
       .filter((period) => period.isOpen || (length += JSON.stringify(period).length) <= MAX_HEADER_LENGTH)
       .reverse();
-    return hasEnded;
   }
 }
 
-/** A period stays open while the next version has yet to begin, because that resumes where this one has stopped. */
-function continued(period: AggregatePeriod, running: readonly Running[]): AggregatePeriod {
-  if (!period.isOpen) return period;
-  const versions = running.filter(({ planned }) => planned.aggregates?.target === period.target);
-  const own = versions.find(({ planned }) => planned.id === period.id);
-  const isOpen = own !== undefined || (versions.length > 0 && versions.every(({ recorded }) => recorded === undefined));
-  return { ...period, ...(own?.recorded && endOf(own.recorded)), isOpen };
+/** A period begins at an evaluation of its own group, which is also one of the versions that run before it. */
+function periodOf(
+  { id, aggregates }: PlannedGroup,
+  periods: readonly AggregatePeriod[],
+  earliestMs: number,
+): AggregatePeriod | undefined {
+  if (aggregates === undefined) return undefined;
+  const others = periods.filter((other) => other.isOpen && other.target === aggregates.target && other.id !== id);
+  let fromMs = Math.max(earliestMs, ...others.map((other) => other.fromMs + 1));
+  const stepMs = others.reduce((step, { intervalMs }) => leastMultiple(step, intervalMs), aggregates.intervalMs);
+  fromMs = Math.ceil(fromMs / stepMs) * stepMs;
+  return { ...aggregates, id, fromMs, starts: {}, lastMs: fromMs, isOpen: true };
 }
 
-function endOf({ atMs, behind }: Position): Pick<AggregatePeriod, 'lastMs' | 'behind'> {
-  return { lastMs: atMs, behind: Object.fromEntries(behind) };
+function leastMultiple(a: number, b: number): number {
+  let multiple = a;
+  while (multiple % b !== 0) multiple += a;
+  return multiple;
+}
+
+function continued(period: AggregatePeriod, running: readonly Running[]): AggregatePeriod {
+  if (!period.isOpen) return period;
+  const own = running.find(({ planned }) => planned.id === period.id);
+  if (own?.recorded === undefined) return { ...period, isOpen: own !== undefined };
+  const { atMs, behind } = own.recorded;
+  const { fromMs, lastMs } = period;
+  const starts = lastMs > fromMs ? period.starts : Object.fromEntries([...behind].filter(([, ms]) => ms < fromMs));
+  return { ...period, starts, lastMs: atMs };
 }

@@ -58,6 +58,8 @@ export interface LaneOutcome extends TickOutcome {
   readonly lane: Lane;
   readonly tenant: string;
   readonly elements: readonly Element[];
+  /** The zeros that come before the first values of totals. */
+  readonly starts: readonly Element[];
   /** Series that the previous evaluation recorded but this one did not. */
   readonly ended: readonly (readonly Label[])[];
   /** It is set where the group's alerting rules were evaluated. */
@@ -223,7 +225,8 @@ export class GroupState {
       missing &&
       ((labels: readonly Label[]): boolean =>
         (missing.get(laneOf(tenant, labelValue(labels, label))) ?? timeMs) + LOOKBACK_MS < timeMs);
-    const lastOf = (rule: number): LastRecorded => ({ series: this.#series.of(lane, rule), isNow });
+    const starts: Element[] = [];
+    const lastOf = (rule: number): LastRecorded => ({ series: this.#series.of(lane, rule), isNow, starts });
     const isInactive = partials === undefined;
     const context = {
       tenant,
@@ -240,7 +243,7 @@ export class GroupState {
     const elements = joined(outcomes.map((outcome) => (outcome.ok ? outcome.elements : [])));
     const ended = isEvaluation(planned, timeMs) ? this.#series.replace(lane, planned.rules.length, outcomes) : [];
     const alerts = evaluation?.finish(isInactive && lane !== tenant);
-    return { lane, tenant, outcomes, steps, elements, ended: [...ended, ...(alerts?.ended ?? [])], alerts };
+    return { lane, tenant, outcomes, steps, starts, elements, ended: [...ended, ...(alerts?.ended ?? [])], alerts };
   }
 }
 

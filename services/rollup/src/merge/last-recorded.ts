@@ -1,4 +1,4 @@
-import { type Claim, readToBarrier } from '@tandem/log';
+import { readToBarrier } from '@tandem/log';
 import { fromMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
 import { HEADER, isAggregates, isFederated, isSubquerySteps } from '@tandem/records';
@@ -7,7 +7,7 @@ import type { SampleReader } from '@tandem/remote-write';
 import { labelValue, seriesKey } from '../engine/grouping.ts';
 import { type Lane, laneOf, levelAt, type Position, timeOf } from '../engine/lanes.ts';
 import { clusterLabelOf } from '../engine/plan/per-cluster.ts';
-import { dependsOnOutput, groupNameOf, lastEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { dependsOnOutput, lastEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import type { Element, Value } from '../engine/value.ts';
 import { CLOCK_SKEW_MS, readBody, sortedLabels } from '../records/read-body.ts';
 import type { LogAccess } from '../settings.ts';
@@ -119,23 +119,6 @@ export async function readLastRecorded(
         timeMs === lastEvaluation(planned.group, timeOf(position, laneOfResult(planned, tenant, labels)))
       );
     });
-}
-
-/**
- * Reads by tenant the aggregates that earlier versions of a group have recorded just before a time. The next version
- * continues them, because a store cannot tell that a total has restarted if it was no larger before.
- */
-export async function readEarlierAggregates(
-  { log, settings, claim }: Omit<LogAccess, 'signal'> & { readonly claim: Claim },
-  { id, group }: PlannedGroup,
-  timeMs: number,
-): Promise<ReadonlyMap<string, readonly Element[]>> {
-  const fromMs = timeMs - 2 * group.intervalMs;
-  const output = new RecordedOutput({ log, settings, signal: claim.signal });
-  const isEarlier = (other: string, atMs: number): boolean => atMs >= fromMs && groupNameOf(other) === groupNameOf(id);
-  await output.read(claim.partition, fromMs, isEarlier);
-  // A start with other entries has just ended them all.
-  return output.before(timeMs, ({ value }) => value !== undefined);
 }
 
 function readerOf(onSample: (labels: readonly Label[], value: Value | undefined) => void): SampleReader {

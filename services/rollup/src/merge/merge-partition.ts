@@ -12,6 +12,7 @@ import {
   type PlannedGroup,
   primaryPartitionOf,
   sharedNames,
+  startOfInterval,
 } from '../engine/plan/planned-group.ts';
 import { longReachOf } from '../engine/plan/program.ts';
 import { type CompleteEvaluation, isReturn } from '../engine/results/pending-evaluations.ts';
@@ -19,19 +20,17 @@ import { LongWindows } from '../long-windows/long-windows.ts';
 import { HISTORY_PARTITION, historyWriterOf } from '../long-windows/part-index.ts';
 import { Past, type PastOptions } from '../past/past.ts';
 import { addedGroupsHeaders, readAddedGroups } from '../records/added-groups.ts';
-import { readLast } from '../records/last-records.ts';
 import { decodePartials } from '../records/partials.ts';
 import { encodeProgress, encodeRecorded, readProgress, type RecordAddress, type Recorded } from '../records/rollups.ts';
 import { readWentBack, WentAheadError, type WentBack, wentBackHeaders } from '../records/went-back.ts';
 import { MergeResults } from '../status/rule-status.ts';
-import { endAbandoned } from './abandoned-aggregates.ts';
 import { AggregatePeriods } from './aggregate-periods.ts';
 import type { GroupState } from './group-state.ts';
 import { groupStatesOf, hasVersionOf } from './group-states.ts';
 import { takeOver } from './handover.ts';
 import { PrimaryHistory } from './primary-history.ts';
 import { KnownTenants } from './known-tenants.ts';
-import { readEarlierAggregates, readLastRecorded } from './last-recorded.ts';
+import { readLastRecorded } from './last-recorded.ts';
 import { type MergeObserver, reportFailures } from './merge-observer.ts';
 import { retireSeries, type Successor } from './retired-series.ts';
 
@@ -53,7 +52,7 @@ export class MergePartition {
   #groups = new Map<string, GroupState>();
   #history: PrimaryHistory | undefined;
   #past: Past | undefined;
-  #periods = new AggregatePeriods(undefined);
+  readonly #periods: AggregatePeriods;
   readonly #alerts: StoredAlerts;
   readonly #tenants: KnownTenants;
   #committed: number;
@@ -74,6 +73,7 @@ export class MergePartition {
     this.#committed = options.claim.position;
     const { log, claim, settings, observer } = options;
     this.#tenants = new KnownTenants(settings.silentTenants);
+    this.#periods = new AggregatePeriods({ log, settings, signal: claim.signal }, claim.partition);
     this.#alerts = new StoredAlerts({
       ...{ log, topic: settings.topics.rollups, partition: claim.partition, signal: claim.signal },
       unreadable: (problem) => observer.unreadable('rollups', problem),
@@ -115,8 +115,6 @@ export class MergePartition {
     await this.#alerts.restore(rules.external);
     this.#replaceGroups(await this.#restoreGroups(signal));
     this.#resolveAlertsOfGone();
-    const groups = [...this.#groups.values(), ...previous].map(({ planned }) => planned);
-    this.#add(await endAbandoned({ ...this.#options, signal: claim.signal }, partition, this.#periods.open, groups));
     this.#notePeriods();
     for (const group of previous) {
       const { recorded: { atMs } = levelAt(-Infinity), planned } = group;
@@ -171,19 +169,15 @@ export class MergePartition {
     if (recorded.elements.length + recorded.ended.length === 0) return;
     const { claim, settings } = this.#options;
     const address = { group: group.planned.id, topic: settings.topics.rollups, partition: claim.partition, ...about };
-    this.#add(encodeRecorded(recorded, { ...address, target: group.planned.aggregates?.target }));
-  }
-
-  #add(records: readonly OutgoingRecord[]): void {
-    this.#outputs.push(...records);
-    this.#hasRecorded ||= records.length > 0;
+    this.#outputs.push(...encodeRecorded(recorded, { ...address, target: group.planned.aggregates?.target }));
+    this.#hasRecorded = true;
   }
 
   async #commit(position: number): Promise<void> {
     const needed = [...this.#groups.values()].map(({ pending }) => pending.from ?? Infinity);
     const next = Math.min(position, ...needed);
     // Progress is written even for empty evaluations, because the next owner and every source resume from it.
-    const outputs = this.#hasRecorded ? [...this.#outputs, this.#progress()] : this.#outputs;
+    const outputs = this.#hasRecorded || this.#periods.isChanged ? [...this.#outputs, this.#progress()] : this.#outputs;
     if (outputs.length === 0 && next === this.#committed) return;
     this.#outputs = [];
     this.#hasRecorded = false;
@@ -201,7 +195,7 @@ export class MergePartition {
     const recorded = await readProgress(log, source);
     this.#restored = recorded;
     this.#wentBack = await readWentBack(log, source);
-    this.#periods = new AggregatePeriods((await readLast(log, source))?.headers, settings.retentionMs);
+    await this.#periods.restore();
     this.#replayedUntil = (await log.bounds(partials, claim.partition)).end;
     this.#addedMs = await readAddedGroups(access, all, this.#options.loadedAtMs());
     await this.#tenants.restore(access);
@@ -287,13 +281,10 @@ export class MergePartition {
       // A new version takes over for all lanes at an evaluation of its rules, so that their series continue.
       const mayBegin = isEvaluation(planned, timeMs) && group.isAhead(timeMs);
       if (!mayBegin && this.#replacedBy(group).length > 0) continue;
+      if (group.recorded === undefined && !(await this.#periods.mayBegin(planned, timeMs, now()))) continue;
       if (group.isNew(evaluation)) {
         const isFirst = group.recorded === undefined;
         if (isFirst && group.isPrimary && planned.primary !== undefined) await this.#takeOver(group, timeMs);
-        if (isFirst && planned.aggregates !== undefined) {
-          await this.#commit(this.#committed);
-          group.restore(await readEarlierAggregates(this.#options, planned, timeMs));
-        }
         if (isFirst) await this.#alerts.follow(planned, group.isPrimary);
         await this.#history?.prepare(planned, evaluation, isFirst);
       }
@@ -337,13 +328,15 @@ export class MergePartition {
     group.duplicates.note(planned, evaluation);
     const evaluated = group.evaluate(evaluation, group.isPrimary ? this.#history?.current : undefined);
     if (!isNew) return;
-    for (const { lane, tenant, outcomes, steps, elements, ended, alerts } of evaluated) {
+    const startMs = startOfInterval(planned, timeMs);
+    for (const { lane, tenant, outcomes, steps, starts, elements, ended, alerts } of evaluated) {
       reportFailures(observer, planned, { outcomes, steps });
       for (const { rule, problem } of alerts?.templateFailures ?? []) observer.templateFailed(planned, rule, problem);
       if (alerts !== undefined) this.#outputs.push(...this.#alerts.encode(planned, { ...alerts.snapshot, dueAtMs }));
       if (isEvaluation(planned, timeMs) && lane === tenant) observer.recorded(planned, timeMs, elements.length);
       const stepElements = steps.flatMap(({ outcome }) => (outcome.ok ? outcome.elements : []));
       this.#encode(group, { tenant, timeMs, elements: stepElements, ended: [] }, { kind: SUBQUERY_KIND });
+      if (starts.length > 0) this.#write(group, lane, { tenant, timeMs: startMs, elements: starts, ended: [] });
       this.#write(group, lane, { tenant, timeMs, elements, ended });
     }
     for (const summary of isAhead ? group.summarise(timeMs) : [])
@@ -362,7 +355,7 @@ export class MergePartition {
   }
 
   #notePeriods(): void {
-    if (this.#periods.note([...this.#groups.values()], this.#options.now())) this.#hasRecorded = true;
+    this.#periods.note([...this.#groups.values()], this.#options.now());
   }
 
   /** Returns the older versions of a group, which follow it in the list. */
@@ -393,7 +386,7 @@ export class MergePartition {
       partition: claim.partition,
       key: null,
       value,
-      headers: { ...all, ...this.#periods.headers },
+      headers: { ...all, ...this.#periods.takeHeaders() },
     };
   }
 }

@@ -3,7 +3,7 @@ import type { Label } from '@tandem/prometheus/series';
 
 import { seriesKey } from '../engine/grouping.ts';
 import { type Lane, tenantOf } from '../engine/lanes.ts';
-import type { PlannedGroup } from '../engine/plan/planned-group.ts';
+import { type PlannedGroup, startOfInterval } from '../engine/plan/planned-group.ts';
 import type { Recorded } from '../records/rollups.ts';
 import type { GroupState, LaneOutcome } from './group-state.ts';
 
@@ -25,6 +25,8 @@ export function* retireSeries(
   successor?: Successor,
 ): Generator<readonly [Lane, Recorded], void, void> {
   if (group.isFederatedOnly) return;
+  // The raw series follow an aggregate at once.
+  const earlierMs = successor?.group.planned.aggregates ? startOfInterval(successor.group.planned, timeMs) : timeMs - 1;
   const recorded = new Set(configured.flatMap((other) => other.rules.map(({ rule }) => rule.record)));
   const isNamed = group.planned.rules.every(({ rule }) => rule.record !== '');
   const mayContinue = (labels: readonly Label[]): boolean =>
@@ -37,7 +39,7 @@ export function* retireSeries(
     const stale = (successor?.group.continueLane(lane, last) ?? last).filter(
       (labels) => !continuedKeys.has(seriesKey(labels)) && successor?.group.inherits(labels) !== true,
     );
-    yield [lane, { tenant, timeMs: timeMs - 1, elements: [], ended: stale.filter(mayContinue) }];
+    yield [lane, { tenant, timeMs: earlierMs, elements: [], ended: stale.filter(mayContinue) }];
     yield [lane, { tenant, timeMs, elements: [], ended: stale.filter((labels) => !mayContinue(labels)) }];
   }
 }

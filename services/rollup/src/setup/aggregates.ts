@@ -18,7 +18,9 @@ export function readAggregates({ forward, dedup, rollup }: RuleConfig): readonly
   if (problems.length > 0) throw CommandExit.usage(problems.join('\n'));
   return forward.targets
     .filter(({ aggregate }) => aggregate.length > 0)
-    .map((target) => planAggregates(target, clusters, rollup.query_offset));
+    .map(({ name: target, aggregate: entries, aggregate_interval: intervalMs }) =>
+      planAggregates({ target, entries, intervalMs, clusters }, rollup.query_offset),
+    );
 }
 
 export function clusterProblem({ without }: AggregateScope, { general, ofTenants }: ClusterLabels): string | undefined {

@@ -6,14 +6,15 @@ import {
   kindOf,
   NO_MERGED_QUANTILES,
 } from '@tandem/prometheus/aggregate';
-import { add } from '@tandem/prometheus/histogram';
+import { add, emptyLike } from '@tandem/prometheus/histogram';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import { fingerprintOf, type Label, toHex } from '@tandem/prometheus/series';
+import type { AggregateVersion } from '@tandem/records';
 
 import { filterLabels, type LabelFilter, labelValue, NO_LABELS, seriesKey, withLabels } from '../engine/grouping.ts';
 import { forEachCluster } from '../engine/plan/per-cluster.ts';
 import type { PlannedGroup, PlannedRule } from '../engine/plan/planned-group.ts';
-import type { ClusterLabels, Inputs, Leaf } from '../engine/plan/program.ts';
+import type { Inputs, Leaf } from '../engine/plan/program.ts';
 import type { SeriesProgram } from '../engine/plan/series-program.ts';
 import { type Element, EvaluationError, joined, type Value } from '../engine/value.ts';
 import { counterGrowth, GAUGE_VALUE, histogramGrowth, KEEPS_FALLING, PRESENT } from './series-programs.ts';
@@ -36,8 +37,8 @@ type Takes = (entry: AggregateEntry, labels: readonly Label[]) => boolean;
 
 const isCounter: Takes = (entry, labels) => kindOf(labelValue(labels, METRIC_NAME), entry) === 'counter';
 
-export function planAggregates(target: AggregatingTarget, clusters: ClusterLabels, queryOffsetMs = 0): PlannedGroup {
-  const { name, aggregate: entries, aggregate_interval: intervalMs } = target;
+export function planAggregates(settings: AggregateVersion, queryOffsetMs = 0): PlannedGroup {
+  const { target: name, entries, intervalMs, clusters } = settings;
   const version = toHex(fingerprintOf([{ name, value: JSON.stringify([entries, intervalMs, clusters]) }]));
   const entryOf = lastResultOf(entryFinder(entries));
   const leafOf = (key: string, program: SeriesProgram, takes: Takes, operator = 'sum', by = ALL_LABELS): Leaf => {
@@ -90,11 +91,23 @@ export function planAggregates(target: AggregatingTarget, clusters: ClusterLabel
   return {
     id: `${FILE};${name};${version}`,
     group: { name, file: FILE, intervalMs, evaluationOffsetMs: 0, queryOffsetMs, limit: 0, perCluster: clusters },
-    aggregates: { target: name, entries: entries.map(({ match, without }) => ({ match, without })) },
-    rules: [aggregates, check],
-    leaves: all,
+    aggregates: { target: name, entries, intervalMs, clusters },
+    ...(entries.length > 0 ? { rules: [aggregates, check], leaves: all } : { rules: [], leaves: [] }),
     ...{ historyLeaves: [], stepsMs: [], isCumulative: true, hasClusterLanes: true },
   };
+}
+
+/**
+ * Returns a version without entries for each target that has lost all of them. It takes over like any other, so the
+ * aggregates go on until the raw series follow.
+ */
+export function planEnds(running: readonly PlannedGroup[], configured: readonly PlannedGroup[]): PlannedGroup[] {
+  const targets = new Set(configured.map(({ aggregates }) => aggregates?.target));
+  return running.flatMap(({ aggregates, group }) => {
+    if (aggregates === undefined || targets.has(aggregates.target)) return [];
+    targets.add(aggregates.target);
+    return planAggregates({ ...aggregates, entries: [] }, group.queryOffsetMs);
+  });
 }
 
 /** Every leaf asks about a new series in turn. */
@@ -124,21 +137,26 @@ function aggregatesOf(inputs: Inputs, totals: readonly Leaf[], gauges: readonly 
   const results = new Map<string, Element>();
   for (const leaf of [...totals, ...gauges]) {
     for (const { labels, value } of elementsOf(leaf)) {
-      const key = seriesKey(cluster === undefined ? labels : withLabels(labels, [cluster]));
+      const whole = cluster === undefined ? labels : withLabels(labels, [cluster]);
+      const key = seriesKey(whole);
       if (results.has(key)) continue;
       const before = lastValues.get(key);
       const isTotal = typeof value === 'number' ? totals.includes(leaf) : value.resetHint !== 'gauge';
       // A replayed evaluation has been added already.
-      const replayed = last.isNow ? before : undefined;
-      results.set(key, { labels, value: isTotal ? (replayed ?? totalOf(before, value)) : value });
+      const total = isTotal ? (last.isNow ? before : totalOf(before, value)) : value;
+      // A store counts no growth in a first value, and cannot tell that a total has restarted unless it falls.
+      if (total === undefined)
+        last.starts?.push({ labels: whole, value: typeof value === 'number' ? 0 : emptyLike(value) });
+      results.set(key, { labels, value: total ?? value });
     }
   }
   return [...results.values()];
 }
 
-function totalOf(before: Value | undefined, growth: Value): Value {
+/** Returns `undefined` if the total starts anew. */
+function totalOf(before: Value | undefined, growth: Value): Value | undefined {
   if (typeof growth === 'number')
-    return typeof before === 'number' && Math.abs(before) < MAX_TOTAL ? before + growth : growth;
+    return typeof before === 'number' && Math.abs(before) < MAX_TOTAL ? before + growth : undefined;
   const sum = typeof before === 'object' ? add(before, growth) : 'incompatible';
-  return { ...(sum === 'incompatible' ? growth : sum), resetHint: 'unknown' };
+  return sum === 'incompatible' ? undefined : { ...sum, resetHint: 'unknown' };
 }

@@ -37,7 +37,8 @@ describeWith('a store that gets aggregates from a Prometheus pair', () => {
   test('answers as the raw store does, through churn, faults and reloads, and so does its replay', async () => {
     const run = await withStage(PLAN, [], (stage) => runScenario(stage, () => undefined));
     // A pod that starts or ends during a fault can miss an evaluation, and its growth then counts in a later one. So
-    // the totals must be within 1% in the end, and on the way no answer may be missing or doubled.
-    expect(findingsOf(run, { 'whole run': 0.01, exact: 0.5 })).toEqual([]);
+    // the totals must agree in the end, and on the way no answer may be missing or doubled. Each of the two changes
+    // may cost one scrape of the run's 150 or more.
+    expect(findingsOf(run, { 'whole run': 0.001, changes: 2 / 150, exact: 0.5 })).toEqual([]);
   }, 400_000);
 });

@@ -1,5 +1,5 @@
 import type { Span } from '../../../harness/data/samples.ts';
-import type { Plan } from './plan.ts';
+import { BATCH, type Plan } from './plan.ts';
 import { SUMMARY } from './traffic.ts';
 
 /**
@@ -12,7 +12,8 @@ import { SUMMARY } from './traffic.ts';
  */
 export const VIEWS = ['exact', 'whole run', 'aligned', 'any time'] as const;
 
-export type View = (typeof VIEWS)[number];
+/** `changes` is like `whole run`, for the job whose entry comes and goes. */
+export type View = (typeof VIEWS)[number] | 'changes';
 
 export interface Question {
   readonly topic: string;
@@ -44,7 +45,12 @@ const INSTANT: Readonly<Record<string, string>> = {
 export function questionsOf({ windowsMs, aggregateMs, scrapeMs }: Plan, { fromMs, toMs }: Span): readonly Question[] {
   const firstMs = Math.ceil(fromMs / aggregateMs) * aggregateMs;
   const lastMs = Math.floor(toMs / aggregateMs) * aggregateMs;
-  return VIEWS.flatMap((view) => {
+  const changes: Question = {
+    ...{ topic: 'increase', view: 'changes', windowMs: lastMs - firstMs, stepMs: aggregateMs },
+    span: { fromMs: lastMs, toMs },
+    text: `sum by (code) (increase(requests_total${BATCH}${rangeOf('changes', lastMs - firstMs)}))`,
+  };
+  const usual = VIEWS.flatMap((view) => {
     const isWhole = view === 'whole run';
     const ranged = (isWhole ? [lastMs - firstMs] : windowsMs).flatMap((windowMs) =>
       Object.entries(OVER_RANGES).map(([topic, textOf]) => ({
@@ -60,6 +66,7 @@ export function questionsOf({ windowsMs, aggregateMs, scrapeMs }: Plan, { fromMs
       return { ...question, view, span, stepMs };
     });
   });
+  return [...usual, changes];
 }
 
 function rangeOf(view: View, windowMs: number): string {

@@ -276,7 +276,10 @@ function startOf(group: PlannedGroup, all: readonly PlannedGroup[], from: Source
   const old = all.find(
     (other) => hasClusterLanes === true && other !== group && sharedNameOf(other) === sharedNameOf(group),
   );
-  return { atMs, behind: new Map([...(emitted?.get(old?.id ?? '')?.behind ?? [])].filter(([, ms]) => ms < atMs)) };
+  return {
+    atMs,
+    behind: new Map([...((emitted ?? recorded).get(old?.id ?? '')?.behind ?? [])].filter(([, ms]) => ms < atMs)),
+  };
 }
 
 function addedAtMs({ addedMs }: SourceProgress, id: string): number {

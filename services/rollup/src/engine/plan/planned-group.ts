@@ -1,5 +1,5 @@
-import type { AggregateScope } from '@tandem/prometheus/aggregate';
 import type { Expression } from '@tandem/prometheus/promql';
+import type { AggregateVersion } from '@tandem/records';
 
 import type { Leaf, VectorProgram } from './program.ts';
 import type { Branch, RuleReads } from './rule-reads.ts';
@@ -57,7 +57,7 @@ export interface PlannedGroup {
   /** The time until it begins if it is added while rules run. The default is a minute. */
   readonly headStartMs?: number;
   /** It is set if one target gets the results in place of the series that they come from. */
-  readonly aggregates?: { readonly target: string; readonly entries: readonly AggregateScope[] };
+  readonly aggregates?: AggregateVersion;
 }
 
 /** Returns the merge partition for a group's constants, results without labels and rules that need a primary. */
@@ -106,6 +106,11 @@ export function lastTick({ group, stepsMs }: PlannedGroup, timeMs: number): numb
 export function nextTick({ group, stepsMs }: PlannedGroup, timeMs: number): number {
   const steps = stepsMs.map((stepMs) => (Math.floor(timeMs / stepMs) + 1) * stepMs);
   return Math.min(lastEvaluation(group, timeMs) + group.intervalMs, ...steps);
+}
+
+/** Returns the first moment after the evaluation that comes before this one. */
+export function startOfInterval({ group }: PlannedGroup, timeMs: number): number {
+  return timeMs - group.intervalMs + 1;
 }
 
 export function isEvaluation({ group }: PlannedGroup, tickMs: number): boolean {

@@ -67,9 +67,11 @@ export function createRollupParts(
     const needsWindows = readsResources || hasLongWindows(initial.rules.groups);
     const others = needsWindows ? await fallbackRules(config, logger, signal) : undefined;
     if (others !== undefined || sets !== undefined) running.reset(others ?? initial, await sets?.load(signal));
+    await rollup.load('resumeAggregates', signal);
     if (others !== undefined) return;
     try {
-      if (hasLongWindows(rules.groups) || (await hasStoredWindows(config, log, signal))) await rollup.loadParts(signal);
+      if (hasLongWindows(rules.groups) || (await hasStoredWindows(config, log, signal)))
+        await rollup.load('loadParts', signal);
     } catch (error) {
       if (!(error instanceof TandemError)) throw error;
       common.logger.warn({ error }, 'the long windows of earlier rules do not expire');

@@ -49,12 +49,15 @@ type Questions = Required<Pick<RollupOptions, 'isReceiving' | 'areWindowsOverful
 /** What the main thread offers. */
 export interface RollupHost extends LogOwner, TelemetryOwner, Questions {}
 
+/** What the service reads from the log before it starts. */
+type Loading = 'loadParts' | 'resumeAggregates';
+
 /** What the thread offers. */
 export interface RollupWorker {
   readonly create: (options: FixedOptions) => void;
   readonly resetRules: (source: RuleSource) => void;
   readonly replaceRules: (source: RuleSource) => void;
-  readonly loadParts: () => Promise<void>;
+  readonly load: (what: Loading) => Promise<void>;
   readonly stopLoading: () => void;
   readonly start: (layout: Layout) => Promise<void>;
   readonly stop: () => Promise<void>;
@@ -107,12 +110,12 @@ export class RollupThread implements Component {
     this.#bridge.tell('replaceRules', source);
   }
 
-  async loadParts(signal: AbortSignal): Promise<void> {
+  async load(what: Loading, signal: AbortSignal): Promise<void> {
     const stop = (): void => this.#bridge.tell('stopLoading');
     signal.throwIfAborted();
     signal.addEventListener('abort', stop, { once: true });
     this.#worker.ref();
-    await this.#bridge.call('loadParts').finally(() => {
+    await this.#bridge.call('load', what).finally(() => {
       signal.removeEventListener('abort', stop);
       this.#worker.unref();
     });

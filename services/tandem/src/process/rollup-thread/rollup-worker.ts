@@ -53,7 +53,7 @@ bridge.offer<RollupWorker>({
   },
   resetRules: (source) => rules.reset(plan(source)),
   replaceRules: (source) => void rules.replace(plan(source)),
-  loadParts: async () => service?.loadParts(loading.signal),
+  load: async (what) => service?.[what](loading.signal),
   stopLoading: () => loading.abort(),
   start: async ({ version, spread }) => {
     layout = { version, spread };
