@@ -46,7 +46,9 @@ function errorTable({ asked, phases, usage }: Run, view: View): string {
   const rows = Object.keys(usage).flatMap((name) =>
     asked
       .filter(({ question }) => question.view === view)
-      .filter(({ question: { topic } }) => name === 'Tandem' || (topic !== NATIVE && !topic.startsWith('summary')))
+      .filter(
+        ({ question: { topic } }) => name.startsWith('Tandem') || (topic !== NATIVE && !topic.startsWith('summary')),
+      )
       .map(({ question: { topic, windowMs }, raw, reduced }) => [
         `${name}: ${topic}${windowMs > 0 ? `, ${windowMs / 60_000}m` : ''}`,
         ...phases.map((phase) => percent(worstOf(raw, reduced[name] ?? {}, phase))),

@@ -5,6 +5,7 @@ import { findingsOf } from '../../e2e/forward/aggregates/outcome.ts';
 import { type Run, runScenario } from '../../e2e/forward/aggregates/run.ts';
 import { withStage } from '../../e2e/forward/aggregates/stage.ts';
 import { RESULTS } from '../../harness/report/report.ts';
+import { everyScrape } from './every-scrape.ts';
 import { PLAN, TOLERANCE } from './plan.ts';
 import { vmagents } from './vmagent.ts';
 
@@ -19,7 +20,7 @@ export interface Outcome {
 }
 
 export function runAggregates(report: (message: string) => void): Promise<Outcome> {
-  return withStage(PLAN, vmagents(PLAN), async (stage) => {
+  return withStage(PLAN, [everyScrape(PLAN), ...vmagents(PLAN)], async (stage) => {
     const { output } = stage.tandem.process;
     mkdirSync(RESULTS, { recursive: true });
     writeFileSync(LOG_FILE, output.text);

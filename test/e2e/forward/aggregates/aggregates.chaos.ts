@@ -6,6 +6,7 @@ import { cleanUpOpenRuns } from '../../../harness/stage/cleanup.ts';
 import { FAST_QUEUE } from '../../../harness/stage/prometheus.ts';
 import { findingsOf } from './outcome.ts';
 import type { Plan } from './plan.ts';
+import { CHANGES_MS } from './questions.ts';
 import { runScenario } from './run.ts';
 import { withStage } from './stage.ts';
 
@@ -37,8 +38,8 @@ describeWith('a store that gets aggregates from a Prometheus pair', () => {
   test('answers as the raw store does, through churn, faults and reloads, and so does its replay', async () => {
     const run = await withStage(PLAN, [], (stage) => runScenario(stage, () => undefined));
     // A pod that starts or ends during a fault can miss an evaluation, and its growth then counts in a later one. So
-    // the totals must agree in the end, and on the way no answer may be missing or doubled. Each of the two changes
-    // may cost one scrape of the run's 150 or more.
-    expect(findingsOf(run, { 'whole run': 0.001, changes: 2 / 150, exact: 0.5 })).toEqual([]);
+    // the totals must agree in the end, and on the way no answer may be missing or doubled. A change of entries may
+    // cost one scrape, and Prometheus extrapolates by another.
+    expect(findingsOf(run, { 'whole run': 0.001, changes: (2 * PLAN.scrapeMs) / CHANGES_MS, exact: 0.5 })).toEqual([]);
   }, 400_000);
 });

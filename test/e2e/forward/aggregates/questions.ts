@@ -12,7 +12,7 @@ import { SUMMARY } from './traffic.ts';
  */
 export const VIEWS = ['exact', 'whole run', 'aligned', 'any time'] as const;
 
-/** `changes` is like `whole run`, for the job whose entry comes and goes. */
+/** `changes` is like `aligned`, for the job whose entry comes and goes. */
 export type View = (typeof VIEWS)[number] | 'changes';
 
 export interface Question {
@@ -25,6 +25,9 @@ export interface Question {
   readonly stepMs: number;
   readonly text: string;
 }
+
+/** It is shorter than the life of an entry. A range across all of it also finds the growth of the raw series' gap. */
+export const CHANGES_MS = 16_000;
 
 export const NATIVE = 'native p90';
 
@@ -46,9 +49,9 @@ export function questionsOf({ windowsMs, aggregateMs, scrapeMs }: Plan, { fromMs
   const firstMs = Math.ceil(fromMs / aggregateMs) * aggregateMs;
   const lastMs = Math.floor(toMs / aggregateMs) * aggregateMs;
   const changes: Question = {
-    ...{ topic: 'increase', view: 'changes', windowMs: lastMs - firstMs, stepMs: aggregateMs },
-    span: { fromMs: lastMs, toMs },
-    text: `sum by (code) (increase(requests_total${BATCH}${rangeOf('changes', lastMs - firstMs)}))`,
+    ...{ topic: 'increase', view: 'changes', windowMs: CHANGES_MS, stepMs: aggregateMs },
+    span: { fromMs: fromMs + CHANGES_MS, toMs },
+    text: `sum(increase(requests_total${BATCH}${rangeOf('aligned', CHANGES_MS)}))`,
   };
   const usual = VIEWS.flatMap((view) => {
     const isWhole = view === 'whole run';

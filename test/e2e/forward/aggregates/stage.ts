@@ -15,7 +15,7 @@ import { Pods } from './pods.ts';
 export interface Rival {
   readonly name: string;
   /** Starts it, with a store of its own to write to. */
-  launch(writeUrl: string): Promise<Peer>;
+  launch(writeUrl: string): Promise<Pick<Peer, 'url' | 'process'> & { stop(): Promise<unknown> }>;
 }
 
 /** Tandem or a rival. */
@@ -126,11 +126,11 @@ function replicaConfig(plan: Plan, replica: string, pods: Pods, aggregators: rea
       external_labels: { cluster: CLUSTER, [REPLICA_LABEL]: replica },
     },
     scrape_configs: [{ job_name: 'pods', http_sd_configs: [{ url: pods.discoveryUrl, refresh_interval: '1s' }] }],
-    remote_write: aggregators.map(({ network }, at) => ({
+    remote_write: aggregators.map(({ name, network }) => ({
       url: writeUrlOf(network),
       queue_config: plan.queue,
       // Only Tandem is asked about native histograms.
-      send_native_histograms: at === 0,
+      send_native_histograms: name.startsWith('Tandem'),
     })),
   });
 }
