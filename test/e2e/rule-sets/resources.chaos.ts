@@ -1,8 +1,8 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { launchTandem, type TandemPeer, tempDir, untilPasses } from '@tandem/testing';
+import { launchTandem, type TandemOptions, type TandemPeer, tempDir, untilPasses } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { runAllSteps } from '../../harness/stage/cleanup.ts';
@@ -65,8 +65,8 @@ function resourceOf(where: string, expr: string, labels: Record<string, string> 
   return resource;
 }
 
-/** Installs the account and the role of a release, and returns a kubeconfig with no other rights. */
-async function kubeconfigOf(release: string, selectors: object): Promise<string> {
+/** Installs the account and the role of a release, and returns what a pod gets to use them. */
+async function accountOf(release: string, selectors: object): Promise<Record<'server' | 'token' | 'ca', string>> {
   const manifests = await render({ name: release, values: { config: { rollup: { kubernetes: selectors } } } });
   for (const manifest of manifests.filter(({ kind }) => /Role|ServiceAccount/u.test(kind))) await apply(manifest);
   const { body } = await api.call('POST', `/api/v1/namespaces/${NAMESPACE}/serviceaccounts/${release}/token`, {
@@ -76,10 +76,16 @@ async function kubeconfigOf(release: string, selectors: object): Promise<string>
     clusters: [{ cluster: { server: string; 'certificate-authority': string } }];
   };
   const { server, 'certificate-authority': caFile } = clusters[0].cluster;
+  return { server, token: (body as { status: { token: string } }).status.token, ca: await readFile(caFile, 'utf8') };
+}
+
+/** Returns a kubeconfig with no other rights than those of a release. */
+async function kubeconfigOf(release: string, selectors: object): Promise<string> {
+  const { server, token, ca } = await accountOf(release, selectors);
   const file = join(folder.path, `${release}.kubeconfig`);
   const kubeconfig = {
-    clusters: [{ name: 'test', cluster: { server, 'certificate-authority-data': await readFile(caFile, 'base64') } }],
-    users: [{ name: 'pod', user: { token: (body as { status: { token: string } }).status.token } }],
+    clusters: [{ name: 'test', cluster: { server, 'certificate-authority-data': btoa(ca) } }],
+    users: [{ name: 'pod', user: { token } }],
     contexts: [{ name: 'test', context: { cluster: 'test', user: 'pod', namespace: NAMESPACE } }],
     'current-context': 'test',
   };
@@ -87,13 +93,33 @@ async function kubeconfigOf(release: string, selectors: object): Promise<string>
   return file;
 }
 
-async function launch(file: string, selectors: object): Promise<TandemPeer> {
+/** Gives a process the variables and the mount of a pod. */
+async function podOf(release: string, selectors: object): Promise<Pick<TandemOptions, 'env' | 'runWith'>> {
+  const { server, token, ca } = await accountOf(release, selectors);
+  const run = join(folder.path, release);
+  const account = join(run, 'secrets/kubernetes.io/serviceaccount');
+  await mkdir(account, { recursive: true });
+  for (const [name, text] of Object.entries({ token, 'ca.crt': ca, namespace: NAMESPACE }))
+    await writeFile(join(account, name), text);
+  const { hostname, port } = new URL(server);
+  return {
+    env: { KUBERNETES_SERVICE_HOST: hostname, KUBERNETES_SERVICE_PORT: port },
+    runWith: ['unshare', '--map-root-user', '--mount', 'sh', '-c', 'mount --bind "$0" /var/run && exec "$@"', run],
+  };
+}
+
+async function launch(
+  file: string | undefined,
+  selectors: object,
+  pod?: Pick<TandemOptions, 'env' | 'runWith'>,
+): Promise<TandemPeer> {
   const rollup = {
     evaluation_interval: '2s',
     tenant_limits: { min_interval: '1s' },
     kubernetes: { ...selectors, kubeconfig_file: file },
   };
   const peer = await launchTandem({
+    ...pod,
     command: 'up',
     config: JSON.stringify({ stream: { partitions: 2 }, dedup: { watermark_delay: '10s' }, rollup }),
   });
@@ -154,6 +180,14 @@ describeWith('a Tandem whose only rules are PrometheusRule resources, with the r
     const wide = await launch(file, { rule_selector: {}, rule_namespace_selector: {} });
     await untilRules({ '!PrometheusRule': expect.stringMatching(/403 .*forbidden.* at the cluster scope/u) }, wide);
     expect((await wide.stop()).code).toBe(0);
+  });
+
+  test("uses the account of its pod, and takes a resource's tenant from a label", async () => {
+    const selectors = { rule_selector: { matchLabels: { ruler: 'pod' } }, tenant_label: 'team' };
+    await apply(resourceOf('monitoring/labelled', 'vector(3)', { ruler: 'pod', team: 'shop' }));
+    const peer = await launch(undefined, selectors, await podOf('tandem-pod', selectors));
+    await untilRules({ 'shop:PrometheusRule/monitoring/labelled': 'vector(3)' }, peer);
+    await peer.stop();
   });
 
   test('names a kubeconfig that is invalid, and prints no part of it', async () => {

@@ -1,4 +1,5 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -16,9 +17,21 @@ import {
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
+import { LoopbackServer, readBody } from '../../harness/servers/loopback-server.ts';
 import { redisConfig } from '../../harness/stage/backend.ts';
 import { runAllSteps } from '../../harness/stage/cleanup.ts';
 import { groupsAt, keepSending, metricsAt, resultsAt, rulesAt, specOf } from './rules-view.ts';
+
+/** Takes alerts as Alertmanager's API does, and keeps each as `tenant name`. */
+class AlertsByTenant extends LoopbackServer {
+  readonly seen = new Set<string>();
+
+  protected async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const alerts = JSON.parse(String(await readBody(request))) as { labels: { alertname: string } }[];
+    for (const { labels } of alerts) this.seen.add(`${String(request.headers['x-scope-orgid'])} ${labels.alertname}`);
+    response.writeHead(200).end();
+  }
+}
 
 const describeWith = await requires(kafka, redis);
 
@@ -31,6 +44,7 @@ describeWith('two instances on Kafka, with rule files for the tenants a and b', 
     (tenant, at) => tenant + pathOf(['shared.yml', 'a/1.yml', 'b/1.yml'][at] ?? ''),
   ) as [string, string, string];
   const instances: TandemPeer[] = [];
+  const alerts = new AlertsByTenant();
   let config = '';
   let up: TandemPeer;
   let stopSending = (): void => undefined;
@@ -57,6 +71,8 @@ describeWith('two instances on Kafka, with rule files for the tenants a and b', 
       partitions: 2,
       kafka: { brokers: (await acquireKafka()).brokers, topic_prefix: uniquePrefix('sets') },
     };
+    const { port } = await alerts.start();
+    const alertmanager = { static_configs: [{ targets: [`127.0.0.1:${port}`] }], tenant_header: 'X-Scope-OrgID' };
     config = `
 stream: ${JSON.stringify(stream)}
 ${redisConfig(await acquireRedis())}
@@ -64,6 +80,7 @@ dedup: { watermark_delay: 10s }
 rollup:
   evaluation_interval: 2s
   rule_files: [shared.yml]
+  alerting: ${JSON.stringify({ enabled: true, alertmanagers: [alertmanager] })}
   tenant_limits: { min_interval: 1s }
   tenants: [{ tenant: a, rule_files: ['a/*.yml'] }, { tenant: b, rule_files: ['b/*.yml'] }]`;
     await writeFile(pathOf('tandem.yaml'), config);
@@ -74,6 +91,7 @@ rollup:
     instances.push(await launchTandem({ command: 'rollup', config, dir: folder.path }));
   });
   afterAll(() => stopSending());
+  afterAll(() => alerts.stop());
   afterAll(() => runAllSteps([...instances.map((instance) => () => instance.stop()), () => folder.remove()]));
 
   test('start although one file is broken, name it, and run the other for its tenant alone', async () => {
@@ -128,5 +146,11 @@ rollup:
       [B.replace('1.yml', '2.yml')]: 'shared + 1',
     });
     await untilResults({ own: 30 }, { next: 6 });
+  });
+
+  test("send the alerts of a tenant's file for that tenant alone", async () => {
+    const groups = [{ name: 'g', rules: [{ alert: 'Loaded', expr: 'load > 0' }] }];
+    await writeFile(pathOf('b/3.yml'), JSON.stringify({ groups }));
+    await untilPasses('the alert', async () => expect([...alerts.seen]).toEqual(['b Loaded']));
   });
 });

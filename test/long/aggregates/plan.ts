@@ -2,12 +2,13 @@ import type { Plan } from '../../e2e/forward/aggregates/plan.ts';
 
 export const TOLERANCE = 0.01;
 
-/** Tandem and the senders have their default settings. */
+/** Tandem aggregates at every scrape, and has its default settings otherwise. So have the senders. */
 export const PLAN: Plan = {
   pods: 40,
   routes: 27,
   scrapeMs: 5000,
-  aggregateMs: 30_000,
+  aggregateMs: 5000,
+  commonMs: 30_000,
   churnMs: 20_000,
   windowsMs: [120_000, 300_000],
   phases: [

@@ -12,7 +12,6 @@ import type { Outcome } from './run.ts';
 const HOW_ASKED: Readonly<Record<(typeof VIEWS)[number], string>> = {
   exact: 'At the times of the aggregates, with `anchored` ranges, in which Prometheus does not extrapolate:',
   'whole run': 'The same, once at the end, with a range over the whole run:',
-  aligned: 'At the times of the aggregates, with usual ranges that have an aggregate at both ends:',
   'any time': 'At every scrape interval, as a dashboard asks. An aggregate is then up to one interval old:',
 };
 
@@ -31,10 +30,10 @@ replacements. The traffic swings by ${100 * SWING}% in a cycle of ${PERIOD_MS / 
 became ${run.series.aggregates} aggregates, with a sample every ${PLAN.aggregateMs / 1000} s. The faults: ${faults.join(', ')}.`,
     `In the last five minutes ${run.saved.actual} series were saved, and \`tandem savings\` announced ${run.saved.announced}.`,
     `Each cell is the worst difference from the raw store's answer, over all series and times of a phase. A range reaches
-back into earlier phases. In the first two tables, Tandem may be off by ${100 * TOLERANCE}%. The others are not judged. Only Tandem's store has the
-outage. vmagent gets no native histograms, and sends no raw series.`,
+back into earlier phases. The first Tandem may be off by ${100 * TOLERANCE}%, and only its store has the outage. The others
+aggregate every ${PLAN.commonMs / 1000} s, and are not judged. vmagent gets no native histograms, and sends no raw series.`,
     ...VIEWS.flatMap((view) => [HOW_ASKED[view], errorTable(run, view)]),
-    `In the steady phase. Tandem's figures include its log, its audit, native histograms and the target for the raw store.`,
+    `In the steady phase. Tandem's figures include its log, its audit and native histograms, and the first also writes the raw store.`,
     table(['', 'CPU cores', 'memory, MiB'], usage),
     violations([{ id: 'aggregates', findings }]),
     `Measured on ${new Date().toISOString().slice(0, 10)}: ${machineText(environment)}, Prometheus ${outcome.prometheus}.`,

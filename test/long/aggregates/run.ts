@@ -5,8 +5,8 @@ import { findingsOf } from '../../e2e/forward/aggregates/outcome.ts';
 import { type Run, runScenario } from '../../e2e/forward/aggregates/run.ts';
 import { withStage } from '../../e2e/forward/aggregates/stage.ts';
 import { RESULTS } from '../../harness/report/report.ts';
-import { everyScrape } from './every-scrape.ts';
 import { PLAN, TOLERANCE } from './plan.ts';
+import { secondTandem } from './second-tandem.ts';
 import { vmagents } from './vmagent.ts';
 
 const LOG_FILE = join(RESULTS, 'aggregates.log');
@@ -20,7 +20,7 @@ export interface Outcome {
 }
 
 export function runAggregates(report: (message: string) => void): Promise<Outcome> {
-  return withStage(PLAN, [everyScrape(PLAN), ...vmagents(PLAN)], async (stage) => {
+  return withStage(PLAN, [secondTandem(PLAN), ...vmagents(PLAN)], async (stage) => {
     const { output } = stage.tandem.process;
     mkdirSync(RESULTS, { recursive: true });
     writeFileSync(LOG_FILE, output.text);
@@ -29,8 +29,7 @@ export function runAggregates(report: (message: string) => void): Promise<Outcom
     report(`aggregates: started, Tandem is at ${stage.tandem.url} and the stores are at ${stores.join(', ')}`);
     const run = await runScenario(stage, (message) => report(`aggregates: ${message}`));
     const { restarts, replacements } = stage.pods;
-    // The other views are only reported, because they also show how Prometheus extrapolates each store's samples.
-    const findings = findingsOf(run, { exact: TOLERANCE, 'whole run': TOLERANCE });
+    const findings = findingsOf(run, { exact: TOLERANCE, 'whole run': TOLERANCE, 'any time': TOLERANCE });
     return { run, findings, restarts, replacements, prometheus: stage.raw.version };
   });
 }

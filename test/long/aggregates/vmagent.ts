@@ -13,8 +13,8 @@ const COUNTERS = '.+_(total|sum|count|bucket)';
  * Returns vmagent's stream aggregation in two set-ups. Without windows it takes samples by their arrival, so it counts a
  * backlog late. With them, as its manual advises for histograms, it goes by their timestamps.
  */
-export function vmagents({ scrapeMs, aggregateMs }: Plan): readonly Rival[] {
-  const interval = `${aggregateMs}ms`;
+export function vmagents({ scrapeMs, commonMs }: Plan): readonly Rival[] {
+  const interval = `${commonMs}ms`;
   const shared = { interval, without: WITHOUT, drop_input_labels: [REPLICA_LABEL], keep_metric_names: true };
   // The state of a series must outlast the senders' backlog.
   const counters = {

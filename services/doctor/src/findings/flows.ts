@@ -129,7 +129,9 @@ export function targetFlow(facts: Facts, target: string): JudgedFlow & { readonl
     const flow: Flow = takesNothing ? { ...judged.flow, health: 'failing' } : judged.flow;
     return { flow, findings: [...judged.findings, ...others], isBroken: false };
   }
-  const problem = `Target ${target} is broken: ${reason ?? ''}.`;
+  // Other tenants go on beside one that is refused.
+  const tenant = / \((tenant [^ ]+)\)$/u.exec(detail ?? '')?.[1];
+  const problem = `Target ${target} is broken${tenant === undefined ? '' : ` for ${tenant}`}: ${reason ?? ''}.`;
   const finding: Finding = failing(problem, ifStopped);
   return { flow: { ...judged.flow, health: 'failing' }, findings: [finding, ...others], isBroken: true };
 }

@@ -47,8 +47,8 @@ const lately = (more: Record<string, string>, quiet = 10) => [{ labels: { ...lab
 const lost = (value: number, accuracy: string, oldest: string, newest: string): MetricFields => ({
   tandem_forward_retention_loss: [{ labels: { ...labels, accuracy, oldest, newest }, value }],
 });
-const failure = (reason: string): MetricFields => ({
-  tandem_forward_failure: [{ labels: { ...labels, reason, detail: 'the answer' } }],
+const failure = (reason: string, detail = 'the answer'): MetricFields => ({
+  tandem_forward_failure: [{ labels: { ...labels, reason, detail } }],
 });
 const NOTHING_TAKEN: MetricFields = { tandem_forward_samples_total: [{ labels, value: 0 }] };
 const dropped = (reason: string): MetricFields => ({
@@ -120,6 +120,7 @@ const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: s
   ['a target that stops without a retry', running({ ...STOPPED, tandem_forward_retries_total: lately({ reason: 'network' }, 3000) }), 'failing: Target store has stopped.'],
   ['a target that throttles', running({ tandem_forward_lag_seconds: [{ labels, value: 61 }], tandem_forward_retries_total: lately({ reason: 'throttled' }) }), 'warning: Target store is behind: it asks Tandem to slow down.'],
   ['a broken target, before it lags', running(failure('misconfigured')), 'failing: Target store is broken: it takes no samples at this URL.'],
+  ['a target that denies one tenant', running(failure('not-accepted', '403 (tenant shop)')), 'failing: Target store is broken for tenant shop: it does not accept the requests.'],
   ['a target that denies access', running({ ...STOPPED, ...failure('not-accepted') }), 'failing: Target store is broken: it does not accept the requests.'],
   ['Azure Monitor without a lag', behind(0, AZURE), WELL],
   ['Azure Monitor beyond its limit', behind(1201, AZURE), AZURE_GAP],

@@ -15,6 +15,7 @@ const PLAN: Plan = {
   routes: 2,
   scrapeMs: 1000,
   aggregateMs: 2000,
+  commonMs: 2000,
   churnMs: 4000,
   windowsMs: [10_000],
   phases: [
@@ -39,7 +40,7 @@ describeWith('a store that gets aggregates from a Prometheus pair', () => {
     const run = await withStage(PLAN, [], (stage) => runScenario(stage, () => undefined));
     // A pod that starts or ends during a fault can miss an evaluation, and its growth then counts in a later one. So
     // the totals must agree in the end, and on the way no answer may be missing or doubled. A change of entries may
-    // cost one scrape, and Prometheus extrapolates by another.
+    // cost one scrape, and so may the ends of a range.
     expect(findingsOf(run, { 'whole run': 0.001, changes: (2 * PLAN.scrapeMs) / CHANGES_MS, exact: 0.5 })).toEqual([]);
   }, 400_000);
 });

@@ -20,6 +20,8 @@ export interface Plan {
   readonly routes: number;
   readonly scrapeMs: number;
   readonly aggregateMs: number;
+  /** Rivals aggregate at this multiple of it, so all stores have aggregates at these times. */
+  readonly commonMs: number;
   /** The time between two restarts or replacements of pods. */
   readonly churnMs: number;
   /** The ranges of the queries. */

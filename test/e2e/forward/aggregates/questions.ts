@@ -7,12 +7,11 @@ import { SUMMARY } from './traffic.ts';
  *
  * - `exact`: at the times of the aggregates, with `anchored` ranges, in which Prometheus does not extrapolate.
  * - `whole run`: the same, but once, with a range from the first aggregate to the last.
- * - `aligned`: at the same times, with usual ranges that have an aggregate at both ends.
  * - `any time`: at every scrape interval, as a dashboard does. An aggregate is then up to one interval old.
  */
-export const VIEWS = ['exact', 'whole run', 'aligned', 'any time'] as const;
+export const VIEWS = ['exact', 'whole run', 'any time'] as const;
 
-/** `changes` is like `aligned`, for the job whose entry comes and goes. */
+/** `changes` asks about the job whose entry comes and goes, with an aggregate at both ends of each range. */
 export type View = (typeof VIEWS)[number] | 'changes';
 
 export interface Question {
@@ -45,13 +44,15 @@ const INSTANT: Readonly<Record<string, string>> = {
 };
 
 /** No range reaches back before the run, when the reduced store still got raw series. */
-export function questionsOf({ windowsMs, aggregateMs, scrapeMs }: Plan, { fromMs, toMs }: Span): readonly Question[] {
-  const firstMs = Math.ceil(fromMs / aggregateMs) * aggregateMs;
-  const lastMs = Math.floor(toMs / aggregateMs) * aggregateMs;
+export function questionsOf({ windowsMs, commonMs, scrapeMs }: Plan, { fromMs, toMs }: Span): readonly Question[] {
+  const firstMs = Math.ceil(fromMs / commonMs) * commonMs;
+  const lastMs = Math.floor(toMs / commonMs) * commonMs;
+  // Nothing is extrapolated, and that job never restarts.
+  const batch = `requests_total${BATCH}[${CHANGES_MS + 1}ms]`;
   const changes: Question = {
-    ...{ topic: 'increase', view: 'changes', windowMs: CHANGES_MS, stepMs: aggregateMs },
+    ...{ topic: 'increase', view: 'changes', windowMs: CHANGES_MS, stepMs: commonMs },
     span: { fromMs: fromMs + CHANGES_MS, toMs },
-    text: `sum(increase(requests_total${BATCH}${rangeOf('aligned', CHANGES_MS)}))`,
+    text: `sum(max_over_time(${batch}) - min_over_time(${batch}))`,
   };
   const usual = VIEWS.flatMap((view) => {
     const isWhole = view === 'whole run';
@@ -63,7 +64,7 @@ export function questionsOf({ windowsMs, aggregateMs, scrapeMs }: Plan, { fromMs
       })),
     );
     const instant = Object.entries(INSTANT).map(([topic, text]) => ({ topic, windowMs: 0, text }));
-    const stepMs = view === 'any time' ? scrapeMs : aggregateMs;
+    const stepMs = view === 'any time' ? scrapeMs : commonMs;
     return [...ranged, ...instant].map((question) => {
       const span = { fromMs: isWhole ? lastMs : fromMs + question.windowMs, toMs };
       return { ...question, view, span, stepMs };
@@ -73,7 +74,5 @@ export function questionsOf({ windowsMs, aggregateMs, scrapeMs }: Plan, { fromMs
 }
 
 function rangeOf(view: View, windowMs: number): string {
-  if (view === 'any time') return `[${windowMs}ms]`;
-  // A usual range leaves out the sample at its very start.
-  return view === 'aligned' ? `[${windowMs + 1}ms]` : `[${windowMs}ms] anchored`;
+  return view === 'any time' ? `[${windowMs}ms]` : `[${windowMs}ms] anchored`;
 }

@@ -3,13 +3,11 @@ import { launchTandem } from '@tandem/testing';
 import { type Plan, WEB, WITHOUT } from '../../e2e/forward/aggregates/plan.ts';
 import type { Rival } from '../../e2e/forward/aggregates/stage.ts';
 
-export const EVERY_SCRAPE = 'Tandem at every scrape';
-
-/** A second Tandem, whose only target gets aggregates at the scrape interval. */
-export function everyScrape({ scrapeMs }: Plan): Rival {
-  const aggregates = { aggregate_interval: `${scrapeMs}ms`, aggregate: [{ match: [WEB], without: WITHOUT }] };
+/** It does what vmagent does: its only target gets aggregates, at vmagent's interval. It may elect the other replica. */
+export function secondTandem({ commonMs }: Plan): Rival {
+  const aggregates = { aggregate_interval: `${commonMs}ms`, aggregate: [{ match: [WEB], without: WITHOUT }] };
   return {
-    name: EVERY_SCRAPE,
+    name: `Tandem every ${commonMs / 1000} s`,
     launch: (url) =>
       launchTandem({ command: 'up', config: JSON.stringify({ forward: { targets: [{ url, ...aggregates }] } }) }),
   };
