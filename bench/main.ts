@@ -89,7 +89,7 @@ These flags change what is measured. Lists are comma-separated:
   --encodings  encodings of paced: ${ENCODINGS.join(', ')}
   --slos       SLOs of rollup, with 1000 series each (default ${SLOS})
   --clusters   cluster counts of alerting (default ${CLUSTERS})
-  --against    the path of another build's tandem command, which all, dedup and paced compare with this one
+  --against    the path of another build's tandem command, to compare in all, alerting, dedup and paced
 `;
 
 const { values, positionals } = parseArgs({
@@ -201,7 +201,7 @@ if (
     seconds: seconds ?? 180,
     report,
   };
-  await show(await benchAlerting(options));
+  await show(await benchAlerting({ ...options, against }));
 } else if (name === 'email') {
   await show(await benchEmail(rounds, report));
 } else if (name === 'history') {

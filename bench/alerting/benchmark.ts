@@ -15,6 +15,8 @@ interface AlertingOptions {
   /** A rule file or a folder of them. */
   readonly rules: string | undefined;
   readonly clusters: readonly number[];
+  /** The command of another build, which runs beside this one. */
+  readonly against: string | undefined;
   readonly warmUpSeconds: number;
   readonly seconds: number;
   readonly report: (line: string) => void;
@@ -35,7 +37,7 @@ const OWN_RULES = 'bench/alerting/rules.yml';
 
 /** Gives `tandem up` and Prometheus the same samples and rules in real time. All sizes run side by side. */
 export async function benchAlerting(options: AlertingOptions): Promise<AlertingResult> {
-  const { warmUpSeconds, seconds, report } = options;
+  const { warmUpSeconds, seconds, against, report } = options;
   const groups = readGroups(options.rules ?? join(ROOT, OWN_RULES));
   const all = groups.flatMap((group) => group.rules);
   const alerting = all.filter((rule) => rule.alerting !== undefined).length;
@@ -46,6 +48,7 @@ export async function benchAlerting(options: AlertingOptions): Promise<AlertingR
   try {
     for (const clusters of options.clusters) {
       for (const program of PROGRAMS) rulers.push(await launchRuler(program, clusters, ruleFileOf(groups)));
+      if (against !== undefined) rulers.push(await launchRuler('other build', clusters, ruleFileOf(groups), against));
     }
     const [runs] = await Promise.all([
       delay(warmUpSeconds * 1000).then(() => Promise.all(rulers.map((ruler) => ruler.measure(seconds)))),
@@ -64,7 +67,7 @@ export function renderAlerting(result: AlertingResult): readonly string[] {
   const { rules, seriesPerCluster, warmUpSeconds, seconds, load, runs } = result;
   const peers = runs.filter(({ program }) => program === 'Prometheus');
   const rows = runs.map(({ program, clusters, cores, peakBytes, delayMs, alerts, failingRules }) => {
-    const peer = program === 'Tandem' ? peers.find((run) => run.clusters === clusters) : undefined;
+    const peer = program !== 'Prometheus' ? peers.find((run) => run.clusters === clusters) : undefined;
     const [median, min, max] = [delayMs.median, delayMs.min, delayMs.max].map((ms) => (ms / 1000).toFixed(1));
     return [
       ...[`${program}, ${clusters}`, cores.toFixed(3), peer === undefined ? '' : (cores / peer.cores).toFixed(2)],

@@ -12,7 +12,7 @@ import { PROBE } from './rule-files.ts';
 
 export const PROGRAMS = ['Tandem', 'Prometheus'] as const;
 
-export type Program = (typeof PROGRAMS)[number];
+export type Program = (typeof PROGRAMS)[number] | 'other build';
 
 export interface RulerRun {
   readonly program: Program;
@@ -63,20 +63,21 @@ class ProbeSink extends LoopbackServer {
   }
 }
 
-export async function launchRuler(program: Program, clusters: number, rules: string): Promise<Ruler> {
+/** @param script the command of the other build */
+export async function launchRuler(program: Program, clusters: number, rules: string, script?: string): Promise<Ruler> {
   const dir = tempDir('bench-alerting');
   const files = [join(dir.path, 'rules.json')] as const;
   await writeFile(files[0], rules);
   const sink = await new ProbeSink().start();
   const alertmanagers = [{ static_configs: [{ targets: [`127.0.0.1:${sink.port}`] }] }];
   const rollup = { rule_files: files, per_cluster: { files }, alerting: { enabled: true, alertmanagers } };
-  const peer = await (program === 'Tandem'
-    ? launchTandem({ command: 'up', config: JSON.stringify({ rollup }) })
+  const peer = await (program !== 'Prometheus'
+    ? launchTandem({ command: 'up', script, config: JSON.stringify({ rollup }) })
     : launchPrometheus({
         config: JSON.stringify({ rule_files: files, alerting: { alertmanagers } }),
         flags: ['--web.enable-remote-write-receiver'],
       }));
-  const version = 'version' in peer ? peer.version : await versionOfTandem();
+  const version = 'version' in peer ? peer.version : (script ?? (await versionOfTandem()));
   const { url, process } = peer;
   const measure = async (seconds: number): Promise<RulerRun> => {
     const fromMs = Date.now();

@@ -50,7 +50,8 @@ export class AggregatePeriods {
   async mayBegin(planned: PlannedGroup, timeMs: number, nowMs: number): Promise<boolean> {
     if (planned.aggregates === undefined) return true;
     const periods = this.#isKeeper ? this.#periods : await readPeriods(this.#access);
-    const own = periods.find(({ id, isOpen }) => isOpen && id === planned.id);
+    // Another partition may get to a period after it has ended.
+    const own = periods.find(({ id, isOpen, lastMs }) => id === planned.id && (isOpen || timeMs <= lastMs));
     const announced = periodOf(planned, periods, Math.max(timeMs, nowMs + NOTICE_MS));
     // A clock that was ahead may have announced a later time.
     if (this.#isKeeper && announced !== undefined && announced.fromMs < (own?.fromMs ?? Infinity)) {
