@@ -1,6 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import type { LogRecord } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import type { Label } from '@tandem/prometheus/series';
 import { type AggregatePeriod, headersOf } from '@tandem/records';
 import { decode, encode, type Protocol } from '@tandem/remote-write';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
@@ -68,7 +69,7 @@ async function timesOf(hasAggregates: boolean, periods = PERIODS): Promise<Aggre
   return times;
 }
 
-/** Returns the series that the target gets of a scrape. Those with a stale marker end in `!`. */
+/** Returns the series that the target gets of a scrape. A stale marker is `!` and the second that it is in. */
 function sent(times: AggregatedTimes, protocol: Protocol, minute: number, cluster = 'c'): string {
   const samples = [{ timestampMs: minute * MINUTE, value: 1 }];
   const all = Object.values(SERIES).map((labels) => Object.entries(labels).map(([name, value]) => ({ name, value })));
@@ -86,17 +87,19 @@ function sent(times: AggregatedTimes, protocol: Protocol, minute: number, cluste
   const plain = (labels: readonly { name: string; value: string }[]): unknown =>
     labels.map(({ name, value }) => ({ name, value }));
   return decoded.series
-    .map((one) => `${nameOf(plain(one.labels))}${one.samples[0]?.stale ? '!' : ''}`)
+    .map(
+      (one) =>
+        `${nameOf(plain(one.labels))}${one.samples[0]?.stale ? `!${Math.floor(one.samples[0].timestampMs / 1000)}` : ''}`,
+    )
     .sort()
     .join(' ');
 }
 
 test.each([
   ['before the first period', true, 10, 'hits podless quantile queue'],
-  ['while the first aggregate is due', true, 10.5, 'podless quantile queue'],
-  ['just after it', true, 11, 'hits! podless quantile queue'],
+  ['just after it, up to its first aggregate', true, 10.1, 'hits!659 podless quantile queue'],
   ['later', true, 15, 'podless quantile queue'],
-  ['just after a change', true, 21, 'podless quantile queue!'],
+  ['just after a change', true, 21, 'podless quantile queue!1259'],
   ['ahead of rollup', true, 40, 'podless quantile'],
   ['in a backlog, after the entries have been removed', false, 25, 'podless quantile'],
   ['ahead of rollup, after the entries have been removed', false, 40, 'hits podless quantile queue'],
@@ -105,10 +108,34 @@ test.each([
   expect([sent(times, 'v1', minute), sent(times, 'v2', minute)]).toEqual([expected, expected]);
 });
 
+test.each(['v1', 'v2'] as const)(
+  'a request of %s across a change is divided by the time of each sample',
+  async (protocol) => {
+    const times = await timesOf(true, [period(['hits_total'], 10, 20), period(['queue'], 20, 20, { isOpen: true })]);
+    const samples = [19.9, 20, 20.1].map((minute) => ({ timestampMs: minute * MINUTE, value: minute }));
+    const labelsOf = (labels: object): Label[] =>
+      Object.entries(labels).map(([name, value]) => ({ name, value: String(value) }));
+    const data = encode(
+      protocol,
+      [SERIES.hits, SERIES.queue].map((labels) => ({ labels: labelsOf(labels), samples })),
+    );
+    const span = { minTimestampMs: 19.9 * MINUTE, maxTimestampMs: 20.1 * MINUTE };
+    const replaced = replacedIn({ span, tenant: 't' }, times);
+    const reduced = replaced && withoutAggregated(protocol, data, replaced);
+    const decoded = decode(protocol, (reduced?.ok === true ? reduced.body : undefined) ?? data);
+    const points = (decoded.ok ? decoded.series : []).flatMap(({ labels, samples: own }) =>
+      own.map(({ value, stale }) => `${labels[0]?.value} ${stale ? 'stale' : value}`),
+    );
+    expect(points).toEqual(['hits_total 20.1', 'queue 19.9', 'queue 20', 'queue stale']);
+    expect(reduced).toMatchObject({ removedSamples: 3, markers: 1 });
+  },
+);
+
 test('a cluster that was behind at a change goes by the entries that have aggregated it', async () => {
   const times = await timesOf(true);
-  expect([13.5, 17.5].map((minute) => sent(times, 'v1', minute, 'slow'))).toEqual([
+  expect([13, 15, 17].map((minute) => sent(times, 'v1', minute, 'slow'))).toEqual([
     'podless quantile queue',
+    'podless quantile queue!899',
     'podless quantile',
   ]);
 });

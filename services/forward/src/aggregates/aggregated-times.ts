@@ -13,9 +13,7 @@ export interface Aggregated {
   readonly has: (labels: readonly Label[]) => boolean;
   /** Removes them from a request. */
   readonly remover: Relabeler;
-  /** The time of the first aggregates, Unix ms. */
-  readonly firstMs: number;
-  readonly intervalMs: number;
+  readonly period: AggregatePeriod;
 }
 
 interface AggregatedTimesOptions {
@@ -56,13 +54,11 @@ export class AggregatedTimes {
   /** Returns the series whose samples of a time (Unix ms) are left out for a sender, if there are any. */
   at(timeMs: number, tenant: string, cluster = ''): Aggregated | undefined {
     if (this.#periods.length === 0) return undefined;
-    const lane = `${tenant}\n${cluster}`;
     const aheadMs = this.#options.target.hasAggregates === true ? Infinity : UNCONFIGURED_MS;
     const period = this.#periods.findLast(
-      ({ fromMs, starts, lastMs, isOpen }) =>
-        timeMs > (starts[lane] ?? fromMs) && timeMs <= lastMs + (isOpen ? aheadMs : 0),
+      (each) => timeMs > startOf(each, tenant, cluster) && timeMs <= each.lastMs + (each.isOpen ? aheadMs : 0),
     );
-    if (period === undefined || period.entries.length === 0) return undefined;
+    if (period === undefined) return undefined;
     const key = `${period.id} ${period.fromMs}`;
     if (this.#cached.size >= MAX_CACHED && !this.#cached.has(key)) this.#cached.clear();
     const aggregated = this.#cached.get(key) ?? aggregatedBy(period);
@@ -95,13 +91,17 @@ export class AggregatedTimes {
   }
 }
 
-function aggregatedBy({ entries, fromMs, intervalMs }: AggregatePeriod): Aggregated {
-  const entryOf = entryFinder(entries);
+/** Returns the time (Unix ms) after which a period applies to a sender. */
+export function startOf({ fromMs, starts }: AggregatePeriod, tenant: string, cluster = ''): number {
+  return starts[`${tenant}\n${cluster}`] ?? fromMs;
+}
+
+function aggregatedBy(period: AggregatePeriod): Aggregated {
+  const entryOf = entryFinder(period.entries);
   const has: Aggregated['has'] = (labels) => entryOf(labels) !== undefined && !isQuantile(labels);
   return {
     has,
     remover: new Relabeler((labels) => (has(labels) ? undefined : labels)),
-    firstMs: fromMs + intervalMs,
-    intervalMs,
+    period,
   };
 }

@@ -1,3 +1,4 @@
+import { fromMessage, toMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
 import type { DedupedHeaders } from '@tandem/records';
 import {
@@ -8,28 +9,43 @@ import {
   merge,
   type Protocol,
   readSamples,
-  type SampleInput,
+  Relabeler,
+  type SeriesInput,
 } from '@tandem/remote-write';
 
-import type { Aggregated, AggregatedTimes } from './aggregated-times.ts';
+import { type Aggregated, type AggregatedTimes, startOf } from './aggregated-times.ts';
 
 /** Every series with a usual scrape interval has a sample within this time. */
 const MARKING_MS = 120_000;
 
-/** The series that aggregates stand for in a request, and those that they stood for a while before. */
-export interface Replaced {
-  readonly now: Aggregated;
+/** The beginning of a period, for a request that is close to it. */
+interface Change {
+  /** Unix ms. */
+  readonly atMs: number;
   readonly before: Aggregated | undefined;
+  /** Whether the request also has samples from before. */
+  readonly isWithin: boolean;
 }
 
-/** A record counts by its newest sample. */
+/** The series that aggregates stand for in a request. */
+export interface Replaced {
+  readonly now: Aggregated;
+  readonly change: Change | undefined;
+}
+
 export function replacedIn(
   { span, tenant, pair }: Pick<DedupedHeaders, 'span' | 'tenant' | 'pair'>,
   times: Pick<AggregatedTimes, 'at'> | undefined,
 ): Replaced | undefined {
-  if (span === undefined || times === undefined) return undefined;
-  const now = times.at(span.maxTimestampMs, tenant, pair?.cluster);
-  return now && { now, before: times.at(span.maxTimestampMs - now.intervalMs - MARKING_MS, tenant, pair?.cluster) };
+  const now = span && times?.at(span.maxTimestampMs, tenant, pair?.cluster);
+  if (span === undefined || now === undefined) return undefined;
+  const atMs = startOf(now.period, tenant, pair?.cluster);
+  if (span.minTimestampMs > atMs + MARKING_MS)
+    return now.period.entries.length > 0 ? { now, change: undefined } : undefined;
+  return {
+    now,
+    change: { atMs, before: times?.at(atMs, tenant, pair?.cluster), isWithin: span.minTimestampMs <= atMs },
+  };
 }
 
 export interface Reduced {
@@ -40,48 +56,65 @@ export interface Reduced {
   readonly markers: number;
 }
 
-/**
- * Removes the series that aggregates stand for. One that the target got until just now ends with a stale marker
- * once its aggregate has a value, or queries would count both for five minutes.
- */
-export function withoutAggregated(protocol: Protocol, data: Uint8Array, { now, before }: Replaced): Reduced | Failure {
-  const rest = now.remover.relabel(protocol, data);
+/** Removes the samples that aggregates stand for. */
+export function withoutAggregated(protocol: Protocol, data: Uint8Array, { now, change }: Replaced): Reduced | Failure {
+  const earlier = change?.isWithin === true ? change.before : undefined;
+  const remover = earlier && new Relabeler((labels) => (now.has(labels) || earlier.has(labels) ? undefined : labels));
+  const rest = (remover ?? now.remover).relabel(protocol, data);
   if (!rest.ok) return rest;
   const reduced = { ok: true, body: rest.body, removedSamples: rest.droppedSamples, markers: 0 } as const;
-  if (rest.body === undefined || before === now) return reduced;
-  const ended = endedSeries(protocol, data, now.firstMs, (labels) => now.has(labels) && before?.has(labels) !== true);
-  if (ended.length === 0) return reduced;
-  const parts = [rest.body, encode(protocol, ended)].filter(({ length }) => length > 0);
+  if (rest.body === undefined || change === undefined) return reduced;
+  const { kept, markers } = handOver(protocol, data, now, change);
+  if (kept.length + markers.length === 0) return reduced;
+  const parts = [rest.body, encode(protocol, [...kept, ...markers])].filter(({ length }) => length > 0);
   const merged = merge(protocol, parts.map(compress));
   const whole = merged.ok ? decompress(merged.block, Infinity) : merged;
-  return whole.ok ? { ...reduced, body: whole.data, markers: ended.length } : whole;
+  if (!whole.ok) return whole;
+  return { ok: true, body: whole.data, removedSamples: rest.droppedSamples - kept.length, markers: markers.length };
 }
 
-interface Ended {
-  readonly labels: readonly Label[];
-  readonly samples: SampleInput[];
-}
-
-/** Returns for each series that ends its own marker, or one in place of its first sample from a time on. */
-function endedSeries(
+/**
+ * Returns what the target still gets of the series that a change takes or releases, with one sample in each item. One
+ * that is taken gets stale markers, or queries would count it beside its aggregate for five minutes.
+ */
+function handOver(
   protocol: Protocol,
   data: Uint8Array,
-  fromMs: number,
-  ends: (labels: readonly Label[]) => boolean,
-): Ended[] {
-  const all: Ended[] = [];
-  const mark = (series: number, timestampMs: number): void => {
-    if (all[series]?.samples.length === 0) all[series].samples.push({ value: 0, timestampMs, stale: true });
-  };
-  const replace: typeof mark = (series, timestampMs) => {
-    if (timestampMs >= fromMs) mark(series, timestampMs);
+  now: Aggregated,
+  { atMs, before, isWithin }: Change,
+): Record<'kept' | 'markers', readonly SeriesInput[]> {
+  const [kept, markers]: [SeriesInput[], SeriesInput[]] = [[], []];
+  const firstMs = atMs + now.period.intervalMs;
+  let labels: readonly Label[] = [];
+  let isTaken = false;
+  const isKept = (timeMs: number): boolean => isTaken === timeMs <= atMs;
+  const mark = (timestampMs: number): void => {
+    if (isTaken && markers.at(-1)?.labels !== labels)
+      markers.push({ labels, samples: [{ value: 0, timestampMs, stale: true }] });
   };
   readSamples(protocol, data, {
     series: (_high, _low, readLabels) => {
-      const labels = readLabels();
-      return ends(labels) ? all.push({ labels, samples: [] }) - 1 : -1;
+      labels = readLabels();
+      isTaken = now.has(labels);
+      return isTaken !== (before?.has(labels) === true) && (isTaken || isWithin) ? 0 : -1;
     },
-    ...{ sample: replace, stale: mark, histogram: replace },
+    // A gauge keeps its last value until its aggregate has one.
+    sample: (_series, timestampMs, value) => {
+      if (isKept(timestampMs)) kept.push({ labels, samples: [{ value, timestampMs }] });
+      else mark(firstMs - 1);
+    },
+    // Prometheus refuses a second marker for the same time if the series has histograms.
+    histogram: (_series, timestampMs, message) => {
+      // The encoder writes only float counts.
+      const read = isKept(timestampMs) ? fromMessage(message) : undefined;
+      if (read?.ok === true)
+        kept.push({ labels, samples: [], histograms: [{ message: toMessage(read.value), timestampMs }] });
+      else mark(timestampMs);
+    },
+    stale: (_series, timestampMs) => {
+      if (isKept(timestampMs)) kept.push({ labels, samples: [{ value: 0, timestampMs, stale: true }] });
+      else if (timestampMs < firstMs) mark(firstMs - 1);
+    },
   });
-  return all.filter(({ samples }) => samples.length > 0);
+  return { kept, markers };
 }

@@ -70,7 +70,7 @@ export function questionsOf({ windowsMs, commonMs, scrapeMs }: Plan, { fromMs, t
       return { ...question, view, span, stepMs };
     });
   });
-  return [...usual, changes];
+  return [...usual, changes, { ...changes, topic: 'gauge', text: `sum(requests_in_flight${BATCH})` }];
 }
 
 function rangeOf(view: View, windowMs: number): string {
