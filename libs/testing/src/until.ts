@@ -51,8 +51,12 @@ export async function until<T>(condition: () => T | Promise<T>, options: UntilOp
 }
 
 /** Repeats assertions until they hold. Use it on a store that shows what it was sent bit by bit, and in any order. */
-export async function untilPasses(what: string, assertions: () => Promise<void>, intervalMs = 500): Promise<void> {
-  await until(() => assertions().then(() => true), { what, intervalMs });
+export async function untilPasses(
+  what: string,
+  assertions: () => Promise<void> | void,
+  intervalMs = 500,
+): Promise<void> {
+  await until(() => Promise.resolve(assertions()).then(() => true), { what, intervalMs });
 }
 
 /**

@@ -67,7 +67,7 @@ describeWith('a target that takes the tenant from a label', () => {
     };
     const untilStored = (teams: readonly string[]): Promise<void> => {
       const all = teams.map((team) => [team, Array.from({ length: sent }, (_, value) => `${team} ${value}`)]);
-      return untilPasses(`${sent} scrapes`, async () => expect(store.stored).toEqual(Object.fromEntries(all)));
+      return untilPasses(`${sent} scrapes`, () => expect(store.stored).toEqual(Object.fromEntries(all)));
     };
     try {
       store.throttled = THROTTLED;

@@ -187,7 +187,7 @@ describeWith('a Tandem whose only rules are PrometheusRule resources, with the r
     await apply(resourceOf('monitoring/labelled', 'vector(3)', { ruler: 'pod', team: 'shop' }));
     const peer = await launch(undefined, selectors, await podOf('tandem-pod', selectors));
     await untilRules({ 'shop:PrometheusRule/monitoring/labelled': 'vector(3)' }, peer);
-    await peer.stop();
+    expect((await peer.stop()).code).toBe(0);
   });
 
   test('names a kubeconfig that is invalid, and prints no part of it', async () => {

@@ -151,6 +151,6 @@ rollup:
   test("send the alerts of a tenant's file for that tenant alone", async () => {
     const groups = [{ name: 'g', rules: [{ alert: 'Loaded', expr: 'load > 0' }] }];
     await writeFile(pathOf('b/3.yml'), JSON.stringify({ groups }));
-    await untilPasses('the alert', async () => expect([...alerts.seen]).toEqual(['b Loaded']));
+    await untilPasses('the alert', () => expect([...alerts.seen]).toEqual(['b Loaded']));
   });
 });
