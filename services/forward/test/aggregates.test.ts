@@ -5,6 +5,7 @@ import type { Label } from '@tandem/prometheus/series';
 import { type AggregatePeriod, headersOf } from '@tandem/records';
 import { decode, encode, type Protocol } from '@tandem/remote-write';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
+import { until } from '@tandem/testing';
 
 import { AggregatedTimes } from '../src/aggregates/aggregated-times.ts';
 import { replacedIn, withoutAggregated } from '../src/aggregates/without-aggregated.ts';
@@ -58,12 +59,11 @@ async function note(log: MemoryLog, aggregated: readonly AggregatePeriod[]): Pro
   await log.append([{ topic: 'rollups', partition: 0, key: null, value: null, headers: headersOf({ aggregated }) }]);
 }
 
-async function timesOf(hasAggregates: boolean, periods = PERIODS): Promise<AggregatedTimes> {
-  const log = emptyLog();
+async function timesOf(expectsRollup: boolean, periods = PERIODS, log = emptyLog()): Promise<AggregatedTimes> {
   await note(log, periods);
   const controller = new AbortController();
   stopping.add(controller);
-  const target = { name: 'store', hasAggregates };
+  const target = { name: 'store', expectsRollup };
   const times = new AggregatedTimes({ log, topic: 'rollups', target, logger: NO_LOGGER, signal: controller.signal });
   await times.load();
   return times;
@@ -99,12 +99,12 @@ test.each([
   ['before the first period', true, 10, 'hits podless quantile queue'],
   ['just after it, up to its first aggregate', true, 10.1, 'hits!659 podless quantile queue'],
   ['later', true, 15, 'podless quantile queue'],
-  ['just after a change', true, 21, 'podless quantile queue!1259'],
+  ['just after a change', true, 21, 'podless quantile queue!1260'],
   ['ahead of rollup', true, 40, 'podless quantile'],
   ['in a backlog, after the entries have been removed', false, 25, 'podless quantile'],
   ['ahead of rollup, after the entries have been removed', false, 40, 'hits podless quantile queue'],
-])('a target gets a series unless an aggregate stands for it: %s', async (_, hasAggregates, minute, expected) => {
-  const times = await timesOf(hasAggregates);
+])('a target gets a series unless an aggregate stands for it: %s', async (_, expectsRollup, minute, expected) => {
+  const times = await timesOf(expectsRollup);
   expect([sent(times, 'v1', minute), sent(times, 'v2', minute)]).toEqual([expected, expected]);
 });
 
@@ -132,10 +132,18 @@ test.each(['v1', 'v2'] as const)(
 );
 
 test('a cluster that was behind at a change goes by the entries that have aggregated it', async () => {
-  const times = await timesOf(true);
+  const log = emptyLog();
+  const times = await timesOf(
+    true,
+    PERIODS.map((each) => ({ ...each, starts: {} })),
+    log,
+  );
+  expect(sent(times, 'v1', 25)).toBe('podless quantile');
+  await note(log, PERIODS);
+  await until(() => times.at(15 * MINUTE, 't', 'slow')?.period.fromMs === 20 * MINUTE, { what: 'its start' });
   expect([13, 15, 17].map((minute) => sent(times, 'v1', minute, 'slow'))).toEqual([
     'podless quantile queue',
-    'podless quantile queue!899',
+    'podless quantile queue!900',
     'podless quantile',
   ]);
 });

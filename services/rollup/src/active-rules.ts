@@ -4,7 +4,7 @@ import { labelsKey } from './engine/grouping.ts';
 import type { RefusedRule } from './engine/plan/plan-groups.ts';
 import { groupNameOf, type PlannedGroup, sharedNameOf } from './engine/plan/planned-group.ts';
 import { ruleNameOf } from './engine/plan/rule.ts';
-import { planEnds } from './target-aggregates/plan-aggregates.ts';
+import { isEnd, planEnds } from './target-aggregates/plan-aggregates.ts';
 
 /** The rules of a configuration. */
 export interface RollupRules {
@@ -55,9 +55,9 @@ export class ActiveRules {
     return this.#change.signal;
   }
 
-  /** Whether old versions of groups are still running. */
+  /** Whether old versions of groups are still running, or one that only ends a target's aggregates. */
   get isChanging(): boolean {
-    return this.#replaced.length > 0;
+    return this.#replaced.length > 0 || this.configured.some(isEnd);
   }
 
   isFederatedOnly({ id }: PlannedGroup): boolean {
@@ -94,9 +94,7 @@ export class ActiveRules {
     });
     const federatedOnly = this.#replaced.filter((group) => this.isFederatedOnly(group)).map(({ id }) => id);
     this.#rules = { ...rules, federatedOnly: new Set([...rules.federatedOnly, ...federatedOnly]) };
-    this.#regroup();
-    this.#change.abort();
-    this.#change = new AbortController();
+    this.#announceChange();
     return true;
   }
 
@@ -109,6 +107,21 @@ export class ActiveRules {
     if (remaining.length === this.#replaced.length) return;
     this.#replaced = remaining;
     this.#regroup();
+  }
+
+  /** Drops the versions without entries that have nothing left to end. */
+  dropEnds(isNeeded: (end: PlannedGroup) => boolean): void {
+    const done = new Set(this.configured.filter((group) => isEnd(group) && !isNeeded(group)).map(sharedNameOf));
+    if (done.size === 0) return;
+    this.#rules = { ...this.#rules, groups: this.configured.filter((group) => !done.has(sharedNameOf(group))) };
+    this.#replaced = this.#replaced.filter((old) => !done.has(sharedNameOf(old)));
+    this.#announceChange();
+  }
+
+  #announceChange(): void {
+    this.#regroup();
+    this.#change.abort();
+    this.#change = new AbortController();
   }
 
   #regroup(): void {

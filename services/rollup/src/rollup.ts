@@ -11,9 +11,9 @@ import type { SharedParts } from './long-windows/long-windows.ts';
 import { PartIndex } from './long-windows/part-index.ts';
 import { trimParts } from './long-windows/part-trimmer.ts';
 import type { SeriesLayout } from './long-windows/series-owner.ts';
-import { readPeriods } from './merge/aggregate-periods.ts';
 import type { MergeObserver } from './merge/merge-observer.ts';
 import { MergePartition } from './merge/merge-partition.ts';
+import { dropEndedAggregates, resumeAggregates } from './merge/running-aggregates.ts';
 import { ROLLUP_METRICS } from './metrics.ts';
 import { longWindowsIn } from './past/beginnings.ts';
 import type { PastOptions } from './past/past.ts';
@@ -24,7 +24,6 @@ import type { SourceObserver } from './source/source-observer.ts';
 import { SourcePartition } from './source/source-partition.ts';
 import { RuleStatus } from './status/rule-status.ts';
 import type { GroupReport } from './status/rules-report.ts';
-import { planAggregates } from './target-aggregates/plan-aggregates.ts';
 
 export interface RollupOptions {
   readonly log: ConsumerGroups & RecordAppender & Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
@@ -102,11 +101,7 @@ export function createRollup(options: RollupOptions): RollupService {
     name: 'rollup',
     loadParts: (signal) => parts.index.refresh(signal),
     report: () => status.report(),
-    async resumeAggregates(signal) {
-      const periods = await readPeriods({ log, settings, signal });
-      const running = periods.filter(({ isOpen, entries }) => isOpen && entries.length > 0).reverse();
-      if (running.length > 0) options.rules.resume(running.map((period) => planAggregates(period)));
-    },
+    resumeAggregates: (signal) => resumeAggregates(options.rules, { log, settings, signal }),
     async start() {
       const stopRetiring = every(settings.tickMs, () => void retireReplaced(options, stopping.signal));
       stopping.signal.addEventListener('abort', stopRetiring, { once: true });
@@ -156,6 +151,7 @@ async function retireReplaced({ log, settings, rules, logger }: RollupOptions, s
   if (!rules.isChanging) return;
   try {
     rules.retire(await readCommonProgress(log, { topic: settings.topics.rollups, signal }));
+    await dropEndedAggregates(rules, { log, settings, signal });
   } catch (error) {
     if (!signal.aborted)
       logger.warn({ error }, 'cannot read the progress of the new rules, so the old ones keep running');

@@ -3,7 +3,7 @@ import type { AggregateEntry } from '@tandem/prometheus/aggregate';
 import { emptyLike, fromMessage, toMessage } from '@tandem/prometheus/histogram';
 import { type AggregatePeriod, isAggregates, readHeader } from '@tandem/records';
 import type { SampleReader, SeriesInput } from '@tandem/remote-write';
-import { Random, testRuns, testSeed, until } from '@tandem/testing';
+import { Random, testRuns, testSeed, until, untilPasses } from '@tandem/testing';
 
 import { readBody } from '../src/records/read-body.ts';
 import { planAggregates } from '../src/target-aggregates/plan-aggregates.ts';
@@ -15,9 +15,9 @@ const WITHOUT_POD: AggregateEntry = { match: ['{job="web"}'], without: ['pod'], 
 let pipeline: Pipeline;
 afterEach(() => pipeline.endAll());
 
-function configure(entries: readonly AggregateEntry[]): void {
+function configure(entries: readonly AggregateEntry[], intervalMs = MINUTE): void {
   const clusters = { general: 'cluster', ofTenants: [] };
-  const planned = planAggregates({ target: 'store', entries, intervalMs: MINUTE, clusters });
+  const planned = planAggregates({ target: 'store', entries, intervalMs, clusters });
   pipeline.groups = entries.length === 0 ? [] : [planned];
 }
 
@@ -142,12 +142,13 @@ const CHANGES = [
 async function completeAny(minute: number): Promise<void> {
   await pass(minute);
   const hasPassed = async (): Promise<boolean> =>
+    pipeline.reports[0]?.length === 0 ||
     (await pipeline.progress()).every((groups) => [...groups.values()].includes(pipeline.nowMs));
   await until(hasPassed, { what: `minute ${minute}` });
 }
 
-async function change(how: string, entries: readonly AggregateEntry[]): Promise<void> {
-  configure(entries);
+async function change(how: string, entries: readonly AggregateEntry[], intervalMs?: number): Promise<void> {
+  configure(entries, intervalMs);
   if (how === 'reload') pipeline.reload();
   else await pipeline.endInstance('killed').then(() => pipeline.startInstance());
   // Sources look for other rules at each tick of their own.
@@ -182,11 +183,31 @@ test.each(['reload', 'restart'].flatMap((how) => CHANGES.map((each) => [how, ...
       await completeAny(minute);
       if (minute === 2) await change(how, entries);
     }
-    expect(periods().map(({ isOpen }) => isOpen)).toEqual([false, true]);
+    await untilPasses(
+      'the old version to end',
+      () => expect(periods().map(({ isOpen }) => isOpen)).toEqual([false, entries.length > 0]),
+      5,
+    );
+    expect(pipeline.reports[0]).toHaveLength(Math.min(1, entries.length));
     expect(leftOut).toBeGreaterThan(0);
     expect(increaseOf('hits_total')).toBe(leftOut);
   },
 );
+
+test('a longer interval counts each sample once, and writes no time of a total after a later one', async () => {
+  await start([WITHOUT_POD]);
+  await change('reload', [WITHOUT_POD], 3 * MINUTE);
+  const endMs = Math.ceil(START_MS / (3 * MINUTE) + 5) * 3 * MINUTE;
+  let minute = 0;
+  while (pipeline.nowMs < endMs) {
+    await pipeline.write(0, [sample('hits_total', { pod: 'a' }, ++minute - 0.5, 100 * minute)]);
+    await (pipeline.nowMs < (periods()[1]?.fromMs ?? Infinity) ? completeAny(minute) : pass(minute));
+  }
+  await pipeline.untilRecorded(endMs);
+  const times = [...pipeline.recorded(isAggregates).keys()].map((key) => Number.parseFloat(key));
+  expect(times).toEqual(times.toSorted((a, b) => a - b));
+  expect(increaseOf('hits_total')).toBe(100 * (minute - 1));
+});
 
 test('a sample that misses the last evaluation of a version counts in the next version', async () => {
   await start([WITHOUT_POD]);

@@ -20,13 +20,13 @@ interface AggregatedTimesOptions {
   readonly log: Pick<RecordReader, 'read' | 'bounds'>;
   /** The topic `rollups`. */
   readonly topic: string;
-  readonly target: Pick<Target, 'name' | 'hasAggregates'>;
+  readonly target: Pick<Target, 'name' | 'expectsRollup'>;
   readonly logger: Logger;
   readonly signal: AbortSignal;
 }
 
 const REFRESH_MS = 1000;
-/** For a target without entries, there may be no rollup left to close a period. It then ends this long after its last tick. */
+/** Without rules and entries, there may be no rollup left to close a period. It then ends this long after its last tick. */
 const UNCONFIGURED_MS = 180_000;
 /** Each period that is in use has a cache of series. */
 const MAX_CACHED = 3;
@@ -38,7 +38,7 @@ const MAX_CACHED = 3;
 export class AggregatedTimes {
   readonly #options: AggregatedTimesOptions;
   #periods: readonly AggregatePeriod[] = [];
-  readonly #cached = new Map<string, Aggregated>();
+  readonly #cached = new Map<string, Omit<Aggregated, 'period'>>();
   #end = 0;
   #loaded: Promise<void> | undefined;
 
@@ -54,16 +54,15 @@ export class AggregatedTimes {
   /** Returns the series whose samples of a time (Unix ms) are left out for a sender, if there are any. */
   at(timeMs: number, tenant: string, cluster = ''): Aggregated | undefined {
     if (this.#periods.length === 0) return undefined;
-    const aheadMs = this.#options.target.hasAggregates === true ? Infinity : UNCONFIGURED_MS;
+    const aheadMs = this.#options.target.expectsRollup === true ? Infinity : UNCONFIGURED_MS;
     const period = this.#periods.findLast(
       (each) => timeMs > startOf(each, tenant, cluster) && timeMs <= each.lastMs + (each.isOpen ? aheadMs : 0),
     );
     if (period === undefined) return undefined;
-    const key = `${period.id} ${period.fromMs}`;
-    if (this.#cached.size >= MAX_CACHED && !this.#cached.has(key)) this.#cached.clear();
-    const aggregated = this.#cached.get(key) ?? aggregatedBy(period);
-    this.#cached.set(key, aggregated);
-    return aggregated;
+    if (this.#cached.size >= MAX_CACHED && !this.#cached.has(period.id)) this.#cached.clear();
+    const scope = this.#cached.get(period.id) ?? scopeOf(period);
+    this.#cached.set(period.id, scope);
+    return { period, ...scope };
   }
 
   async #follow(onRead: () => void): Promise<void> {
@@ -96,12 +95,11 @@ export function startOf({ fromMs, starts }: AggregatePeriod, tenant: string, clu
   return starts[`${tenant}\n${cluster}`] ?? fromMs;
 }
 
-function aggregatedBy(period: AggregatePeriod): Aggregated {
+function scopeOf(period: AggregatePeriod): Omit<Aggregated, 'period'> {
   const entryOf = entryFinder(period.entries);
   const has: Aggregated['has'] = (labels) => entryOf(labels) !== undefined && !isQuantile(labels);
   return {
     has,
     remover: new Relabeler((labels) => (has(labels) ? undefined : labels)),
-    period,
   };
 }

@@ -84,7 +84,10 @@ function handOver(
   { atMs, before, isWithin }: Change,
 ): Record<'kept' | 'markers', readonly SeriesInput[]> {
   const [kept, markers]: [SeriesInput[], SeriesInput[]] = [[], []];
-  const firstMs = atMs + now.period.intervalMs;
+  const { fromMs, intervalMs } = now.period;
+  // A gauge keeps its last value until its aggregate has one.
+  const floatMarkerMs = (timeMs: number): number =>
+    timeMs > fromMs ? Math.max(timeMs, fromMs + intervalMs - 1) : timeMs;
   let labels: readonly Label[] = [];
   let isTaken = false;
   const isKept = (timeMs: number): boolean => isTaken === timeMs <= atMs;
@@ -98,10 +101,9 @@ function handOver(
       isTaken = now.has(labels);
       return isTaken !== (before?.has(labels) === true) && (isTaken || isWithin) ? 0 : -1;
     },
-    // A gauge keeps its last value until its aggregate has one.
     sample: (_series, timestampMs, value) => {
       if (isKept(timestampMs)) kept.push({ labels, samples: [{ value, timestampMs }] });
-      else mark(firstMs - 1);
+      else mark(floatMarkerMs(timestampMs));
     },
     // Prometheus refuses a second marker for the same time if the series has histograms.
     histogram: (_series, timestampMs, message) => {
@@ -113,7 +115,7 @@ function handOver(
     },
     stale: (_series, timestampMs) => {
       if (isKept(timestampMs)) kept.push({ labels, samples: [{ value: 0, timestampMs, stale: true }] });
-      else if (timestampMs < firstMs) mark(firstMs - 1);
+      else mark(floatMarkerMs(timestampMs));
     },
   });
   return { kept, markers };

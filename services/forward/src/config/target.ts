@@ -20,8 +20,8 @@ export interface Target {
   readonly relabelingOf: (tenant: string) => Relabeling | undefined;
   /** Changes with the relabeling rules, and with the routing. */
   readonly relabelingDigest: string;
-  /** Whether it has `aggregate` entries. What they take is read from the log. */
-  readonly hasAggregates?: boolean;
+  /** Whether the configuration runs rollup, which then ends what it has aggregated for this target. */
+  readonly expectsRollup?: boolean;
   readonly queue: QueueSettings;
   readonly metadata: { readonly send: boolean; readonly sendIntervalMs: number; readonly maxSamplesPerSend: number };
   readonly sendExemplars: boolean;
@@ -54,7 +54,6 @@ export function targetSettings(config: TargetConfig): Target {
       .update(tenancy.routing?.digest ?? '')
       .digest('hex')
       .slice(0, 16),
-    hasAggregates: config.aggregate.length > 0,
     queue: queueSettings(config.queue_config),
     metadata: { send, sendIntervalMs, maxSamplesPerSend },
     sendExemplars: config.send_exemplars,

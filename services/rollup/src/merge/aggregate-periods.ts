@@ -49,7 +49,7 @@ export class AggregatePeriods {
   /** Returns whether a group that has no result yet may record a tick. The first call announces when that will be. */
   async mayBegin(planned: PlannedGroup, timeMs: number, nowMs: number): Promise<boolean> {
     if (planned.aggregates === undefined) return true;
-    const periods = this.#isKeeper ? this.#periods : await readPeriods(this.#access);
+    const periods = await this.#read();
     // Another partition may get to a period after it has ended.
     const own = periods.find(({ id, isOpen, lastMs }) => id === planned.id && (isOpen || timeMs <= lastMs));
     const announced = periodOf(planned, periods, Math.max(timeMs, nowMs + NOTICE_MS));
@@ -59,6 +59,13 @@ export class AggregatePeriods {
       this.#isChanged = true;
     }
     return own !== undefined && timeMs > own.fromMs;
+  }
+
+  /** Returns whether a tick belongs to a later version, which may have yet to come to its first. */
+  async isPast({ id, aggregates }: PlannedGroup, timeMs: number): Promise<boolean> {
+    if (aggregates === undefined) return false;
+    const periods = (await this.#read()).filter(({ target, isOpen }) => isOpen && target === aggregates.target);
+    return periods.slice(periods.findIndex((period) => period.id === id) + 1).some(({ fromMs }) => timeMs > fromMs);
   }
 
   /** Follows the groups of the partition. */
@@ -79,6 +86,10 @@ export class AggregatePeriods {
       .filter(({ isOpen, lastMs }) => isOpen || lastMs + retentionMs > nowMs)
       .filter((period) => period.isOpen || (length += JSON.stringify(period).length) <= MAX_HEADER_LENGTH)
       .reverse();
+  }
+
+  #read(): Promise<readonly AggregatePeriod[]> {
+    return this.#isKeeper ? Promise.resolve(this.#periods) : readPeriods(this.#access);
   }
 }
 

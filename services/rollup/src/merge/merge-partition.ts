@@ -282,6 +282,7 @@ export class MergePartition {
       const mayBegin = isEvaluation(planned, timeMs) && group.isAhead(timeMs);
       if (!mayBegin && this.#replacedBy(group).length > 0) continue;
       if (group.recorded === undefined && !(await this.#periods.mayBegin(planned, timeMs, now()))) continue;
+      if (this.#hasVersions && (await this.#periods.isPast(planned, timeMs))) continue;
       if (group.isNew(evaluation)) {
         const isFirst = group.recorded === undefined;
         if (isFirst && group.isPrimary && planned.primary !== undefined) await this.#takeOver(group, timeMs);

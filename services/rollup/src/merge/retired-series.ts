@@ -2,7 +2,7 @@ import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
 
 import { seriesKey } from '../engine/grouping.ts';
-import { type Lane, tenantOf } from '../engine/lanes.ts';
+import { type Lane, tenantOf, timeOf } from '../engine/lanes.ts';
 import { type PlannedGroup, startOfInterval } from '../engine/plan/planned-group.ts';
 import type { Recorded } from '../records/rollups.ts';
 import type { GroupState, LaneOutcome } from './group-state.ts';
@@ -25,8 +25,6 @@ export function* retireSeries(
   successor?: Successor,
 ): Generator<readonly [Lane, Recorded], void, void> {
   if (group.isFederatedOnly) return;
-  // The raw series follow an aggregate at once.
-  const earlierMs = successor?.group.planned.aggregates ? startOfInterval(successor.group.planned, timeMs) : timeMs - 1;
   const recorded = new Set(configured.flatMap((other) => other.rules.map(({ rule }) => rule.record)));
   const isNamed = group.planned.rules.every(({ rule }) => rule.record !== '');
   const mayContinue = (labels: readonly Label[]): boolean =>
@@ -39,7 +37,16 @@ export function* retireSeries(
     const stale = (successor?.group.continueLane(lane, last) ?? last).filter(
       (labels) => !continuedKeys.has(seriesKey(labels)) && successor?.group.inherits(labels) !== true,
     );
-    yield [lane, { tenant, timeMs: earlierMs, elements: [], ended: stale.filter(mayContinue) }];
+    yield [
+      lane,
+      { tenant, timeMs: earlierMsOf(lane, timeMs, successor?.group), elements: [], ended: stale.filter(mayContinue) },
+    ];
     yield [lane, { tenant, timeMs, elements: [], ended: stale.filter((labels) => !mayContinue(labels)) }];
   }
+}
+
+/** The raw series follow a lane's last aggregates at once. */
+function earlierMsOf(lane: Lane, timeMs: number, successor: GroupState | undefined): number {
+  if (successor?.planned.aggregates === undefined || successor.recorded === undefined) return timeMs - 1;
+  return Math.min(startOfInterval(successor.planned, timeMs), timeOf(successor.recorded, lane) + 1);
 }

@@ -110,6 +110,10 @@ export function planEnds(running: readonly PlannedGroup[], configured: readonly 
   });
 }
 
+export function isEnd({ aggregates }: PlannedGroup): boolean {
+  return aggregates?.entries.length === 0;
+}
+
 /** Every leaf asks about a new series in turn. */
 function lastResultOf<Result>(find: (labels: readonly Label[]) => Result): (labels: readonly Label[]) => Result {
   let last: { readonly labels: readonly Label[]; readonly result: Result } | undefined;

@@ -36,7 +36,7 @@ export function forwardSettings(config: TandemConfig, withRollups = forwardsRoll
   const { forward, ingest, stream } = config;
   const rollups = withRollups ? topicName(stream.kafka.topic_prefix, 'rollups') : undefined;
   return {
-    targets: forward.targets.map(targetSettings),
+    targets: forward.targets.map((target) => ({ ...targetSettings(target), expectsRollup: forwardsRollups(config) })),
     topics: {
       sources: [topicName(stream.kafka.topic_prefix, 'deduped'), ...(rollups === undefined ? [] : [rollups])],
       rollups,
