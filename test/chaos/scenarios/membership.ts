@@ -117,7 +117,9 @@ export async function untilShared(instances: readonly Instance[]): Promise<numbe
   let held: readonly number[] = [];
   const isShared = async (): Promise<boolean> => {
     held = await Promise.all(instances.map(heldBy));
-    return held.every((count) => count > 0) && held.reduce((sum, count) => sum + count, 0) === PARTITIONS;
+    // Each thread is a member, so with several there are more members than partitions.
+    const isSpread = process.env['TANDEM_PROCESS_THREADS'] !== undefined || held.every((count) => count > 0);
+    return isSpread && held.reduce((sum, count) => sum + count, 0) === PARTITIONS;
   };
   await until(isShared, {
     what: `${PARTITIONS} partitions held by ${instances.map(({ name }) => name).join(' and ')}`,

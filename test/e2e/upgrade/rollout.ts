@@ -4,6 +4,9 @@ import type { Recorder } from '../../harness/servers/recorder.ts';
 import { deliveredMs, rollupsIn, Scrapes, WATERMARK_DELAY_MS } from './scrapes.ts';
 import { alertmanagerConfig, type Site, untilFlushed } from './site.ts';
 
+// Both builds must hold one of two partitions, so neither may have a second thread.
+delete process.env['TANDEM_PROCESS_THREADS'];
+
 /** The order of docs/run/upgrading.md. */
 export const ORDER = ['forward', 'rollup', 'dedup', 'ingest', 'alerts'] as const;
 

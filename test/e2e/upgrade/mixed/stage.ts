@@ -132,7 +132,9 @@ export async function setStage(site: Site, commit: OldCommit, brokers: readonly 
   const launch = async (name: string, script?: string): Promise<TandemPeer> => {
     // Rules run ahead of the watermark by default, where the build can. The short delay would switch that off.
     const flags = script === undefined || has(commit, 'heldWork') ? ['--dedup.watermark-early=true'] : [];
-    const peer = site.own(await launchTandem({ command: 'up', name, script, flags, config, dir: site.dir }));
+    // With more threads, one build could hold both partitions.
+    const env = { TANDEM_PROCESS_THREADS: process.env['TANDEM_PROCESS_THREADS'] && '2' };
+    const peer = site.own(await launchTandem({ command: 'up', name, script, flags, env, config, dir: site.dir }));
     ports.push(Number(new URL(peer.url).port));
     return peer;
   };
