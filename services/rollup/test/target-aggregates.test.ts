@@ -156,7 +156,7 @@ async function change(how: string, entries: readonly AggregateEntry[], intervalM
   await until(() => pipeline.idleChecks > checks + 10 * PARTITIONS, { what: 'the sources' });
 }
 
-/** The increase that a store finds in an aggregate. */
+/** Adds up an aggregate's growth as `increase` does, which takes a lower value for a counter reset. */
 function increaseOf(name: string): number {
   const values = Object.entries(valuesOf(name))
     .sort(([a], [b]) => Number(a) - Number(b))

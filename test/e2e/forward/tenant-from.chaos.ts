@@ -15,7 +15,7 @@ const TEAMS = Array.from({ length: 80 }, (_, at) => `a-team-with-a-long-namespac
 const THROTTLED = TEAMS.slice(0, 3);
 const SCRAPES = 20;
 
-/** Keeps each tenant's samples as `namespace value`. Like a store, it ignores one that is not newer than the last. */
+/** A target that lists each tenant's samples as `namespace value`. It skips repeated and out-of-order samples. */
 class TenantStore extends LoopbackServer {
   readonly stored: Record<string, string[]> = {};
   readonly #newestMs = new Map<string, number>();

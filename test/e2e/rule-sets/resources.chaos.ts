@@ -93,7 +93,7 @@ async function kubeconfigOf(release: string, selectors: object): Promise<string>
   return file;
 }
 
-/** Gives a process the variables and the mount of a pod. */
+/** Returns options that start Tandem as in a pod: with the API server's address, and its token mounted. */
 async function podOf(release: string, selectors: object): Promise<Pick<TandemOptions, 'env' | 'runWith'>> {
   const { server, token, ca } = await accountOf(release, selectors);
   const run = join(folder.path, release);

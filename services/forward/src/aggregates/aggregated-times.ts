@@ -26,7 +26,7 @@ interface AggregatedTimesOptions {
 }
 
 const REFRESH_MS = 1000;
-/** Without rules and entries, there may be no rollup left to close a period. It then ends this long after its last tick. */
+/** If the configuration runs no rollup, forward sends raw samples again this long after rollup's last evaluation. */
 const UNCONFIGURED_MS = 180_000;
 /** Each period that is in use has a cache of series. */
 const MAX_CACHED = 3;

@@ -74,8 +74,9 @@ export function withoutAggregated(protocol: Protocol, data: Uint8Array, { now, c
 }
 
 /**
- * Returns what the target still gets of the series that a change takes or releases, with one sample in each item. One
- * that is taken gets stale markers, or queries would count it beside its aggregate for five minutes.
+ * Handles the series that are aggregated on only one side of a change. `kept` has their samples from the other side,
+ * which forward sends raw. `markers` has stale markers for the series that are aggregated from now on. Without those,
+ * queries would count a raw series beside its aggregate for five minutes.
  */
 function handOver(
   protocol: Protocol,
@@ -85,7 +86,7 @@ function handOver(
 ): Record<'kept' | 'markers', readonly SeriesInput[]> {
   const [kept, markers]: [SeriesInput[], SeriesInput[]] = [[], []];
   const { fromMs, intervalMs } = now.period;
-  // A gauge keeps its last value until its aggregate has one.
+  // Forward dates a marker just before the first aggregate, so that queries see a raw gauge until then.
   const floatMarkerMs = (timeMs: number): number =>
     timeMs > fromMs ? Math.max(timeMs, fromMs + intervalMs - 1) : timeMs;
   let labels: readonly Label[] = [];

@@ -8,7 +8,7 @@ import type { GroupState } from './group-state.ts';
 
 type Running = Pick<GroupState, 'planned' | 'recorded'>;
 
-/** This partition of `rollups` has the periods. */
+/** Only this partition's owner decides the periods. It writes them into its progress records in `rollups`. */
 const KEEPER = 0;
 /** The time in which forward and the other partitions learn of a period before it begins. */
 const NOTICE_MS = 10_000;
@@ -32,7 +32,7 @@ export class AggregatePeriods {
     this.#isKeeper = partition === KEEPER;
   }
 
-  /** Whether a period has been announced or has ended since the last progress. */
+  /** Whether the merge stage must write a progress record, because it has announced or closed a period. */
   get isChanged(): boolean {
     return this.#isChanged;
   }

@@ -148,7 +148,7 @@ function aggregatesOf(inputs: Inputs, totals: readonly Leaf[], gauges: readonly 
       const isTotal = typeof value === 'number' ? totals.includes(leaf) : value.resetHint !== 'gauge';
       // A replayed evaluation has been added already.
       const total = isTotal ? (last.isNow ? before : totalOf(before, value)) : value;
-      // A store counts no growth in a first value, and cannot tell that a total has restarted unless it falls.
+      // Rollup writes a 0 first, because `rate` needs two samples to see growth, and a lower value to see a reset.
       if (total === undefined)
         last.starts?.push({ labels: whole, value: typeof value === 'number' ? 0 : emptyLike(value) });
       results.set(key, { labels, value: total ?? value });
