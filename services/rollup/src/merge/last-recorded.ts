@@ -121,7 +121,8 @@ export async function readLastRecorded(
     });
 }
 
-function readerOf(onSample: (labels: readonly Label[], value: Value | undefined) => void): SampleReader {
+/** Returns a reader of results, which have no value if they are stale markers. */
+export function readerOf(onSample: (labels: readonly Label[], value: Value | undefined) => void): SampleReader {
   let labels: readonly Label[] = [];
   return {
     series: (_high, _low, readLabels) => {

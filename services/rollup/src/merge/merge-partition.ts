@@ -3,12 +3,11 @@ import { FEDERATED_KIND, SUBQUERY_KIND } from '@tandem/records';
 
 import type { ActiveRules } from '../active-rules.ts';
 import { StoredAlerts } from '../alerting/stored-alerts.ts';
-import { clusterOf, type Lane, levelAt, notAfter, type Position } from '../engine/lanes.ts';
+import { clusterOf, type Lane, notAfter, type Position } from '../engine/lanes.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
 import {
   groupNameOf,
   isEvaluation,
-  lastEvaluation,
   type PlannedGroup,
   primaryPartitionOf,
   sharedNames,
@@ -32,7 +31,8 @@ import { PrimaryHistory } from './primary-history.ts';
 import { KnownTenants } from './known-tenants.ts';
 import { readLastRecorded } from './last-recorded.ts';
 import { type MergeObserver, reportFailures } from './merge-observer.ts';
-import { retireSeries, type Successor } from './retired-series.ts';
+import { endRemovedGroups } from './removed-groups.ts';
+import { retireSeries } from './retired-series.ts';
 
 interface MergePartitionOptions extends Pick<
   PastOptions,
@@ -111,16 +111,11 @@ export class MergePartition {
     const { topic, partition } = claim;
     const { changed } = rules;
     const signal = AbortSignal.any([claim.signal, changed]);
-    const previous = [...this.#groups.values()];
     await this.#alerts.restore(rules.external);
     this.#replaceGroups(await this.#restoreGroups(signal));
     this.#resolveAlertsOfGone();
     this.#notePeriods();
-    for (const group of previous) {
-      const { recorded: { atMs } = levelAt(-Infinity), planned } = group;
-      if (!hasVersionOf(group, this.#groups))
-        this.#endSeries(group, lastEvaluation(planned.group, atMs) + planned.group.intervalMs);
-    }
+    await this.#endRemovedGroups();
     await this.#commit(this.#committed);
     for await (const batch of log.read({ topic, partition, from: this.#committed, isTransient: true, signal })) {
       for (const record of batch.records) await this.#consume(record);
@@ -145,9 +140,12 @@ export class MergePartition {
     this.#hasRecorded ||= resolved !== undefined;
   }
 
-  #endSeries(group: GroupState, timeMs: number, successor?: Successor): void {
-    for (const [lane, markers] of retireSeries(group, timeMs, this.#options.rules.configured, successor))
-      this.#write(group, lane, markers);
+  async #endRemovedGroups(): Promise<void> {
+    const { log, claim, settings, rules, now } = this.#options;
+    const removal = { partition: claim.partition, recorded: this.#restored, groups: rules.groups, nowMs: now() };
+    const markers = await endRemovedGroups({ log, settings, signal: claim.signal }, removal);
+    this.#outputs.push(...markers);
+    this.#hasRecorded ||= markers.length > 0;
   }
 
   #write(group: GroupState, lane: Lane, recorded: Recorded): void {
@@ -322,7 +320,7 @@ export class MergePartition {
   }
 
   #record(group: GroupState, evaluation: CompleteEvaluation): void {
-    const { observer, now } = this.#options;
+    const { observer, rules, now } = this.#options;
     const { planned } = group;
     const { timeMs, dueAtMs } = evaluation;
     const [isNew, isAhead] = [group.isNew(evaluation), group.isAhead(timeMs)];
@@ -348,7 +346,9 @@ export class MergePartition {
       observer.recorded(planned, timeMs, this.results.of(planned)?.series.reduce((a, b) => a + b, 0) ?? 0);
     const replaced = this.#replacedBy(group);
     if (replaced.length > 0) {
-      for (const old of replaced) this.#endSeries(old, timeMs, { group, output: evaluated });
+      for (const old of replaced)
+        for (const [lane, markers] of retireSeries(old, timeMs, rules.configured, { group, output: evaluated }))
+          this.#write(old, lane, markers);
       this.#replaceGroups(new Map([...this.#groups].filter(([, each]) => !replaced.includes(each))));
       this.#resolveAlertsOfGone();
     }

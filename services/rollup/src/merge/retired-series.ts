@@ -8,21 +8,21 @@ import type { Recorded } from '../records/rollups.ts';
 import type { GroupState, LaneOutcome } from './group-state.ts';
 
 /** The version that replaces a group. Its primary ends the series that it inherits. */
-export interface Successor {
+interface Successor {
   readonly group: GroupState;
   /** Its output at the switch, which gets no markers. */
   readonly output: readonly LaneOutcome[];
 }
 
 /**
- * Retires a group, and yields the stale markers of each lane. If another rule might continue a series, in any
+ * Retires the old version of a group, and yields the stale markers of each lane. If another rule might continue a series, in any
  * partition, its marker is dated 1 ms earlier so that the new sample supersedes it.
  */
 export function* retireSeries(
   group: GroupState,
   timeMs: number,
   configured: readonly PlannedGroup[],
-  successor?: Successor,
+  successor: Successor,
 ): Generator<readonly [Lane, Recorded], void, void> {
   if (group.isFederatedOnly) return;
   const recorded = new Set(configured.flatMap((other) => other.rules.map(({ rule }) => rule.record)));
@@ -31,22 +31,22 @@ export function* retireSeries(
     !isNamed || labels.some(({ name, value }) => name === METRIC_NAME && recorded.has(value));
   for (const { lane, ended: last } of group.retire()) {
     const tenant = tenantOf(lane);
-    const own = successor?.output.filter((each) => each.lane === lane || [lane, each.lane].includes(tenant)) ?? [];
+    const own = successor.output.filter((each) => each.lane === lane || [lane, each.lane].includes(tenant));
     const continued = own.flatMap((outcome) => (outcome.tenant === tenant ? outcome.elements : []));
     const continuedKeys = new Set(continued.map(({ labels }) => seriesKey(labels)));
-    const stale = (successor?.group.continueLane(lane, last) ?? last).filter(
-      (labels) => !continuedKeys.has(seriesKey(labels)) && successor?.group.inherits(labels) !== true,
-    );
+    const stale = successor.group
+      .continueLane(lane, last)
+      .filter((labels) => !continuedKeys.has(seriesKey(labels)) && !successor.group.inherits(labels));
     yield [
       lane,
-      { tenant, timeMs: earlierMsOf(lane, timeMs, successor?.group), elements: [], ended: stale.filter(mayContinue) },
+      { tenant, timeMs: earlierMsOf(lane, timeMs, successor.group), elements: [], ended: stale.filter(mayContinue) },
     ];
     yield [lane, { tenant, timeMs, elements: [], ended: stale.filter((labels) => !mayContinue(labels)) }];
   }
 }
 
 /** The raw series follow a lane's last aggregates at once. */
-function earlierMsOf(lane: Lane, timeMs: number, successor: GroupState | undefined): number {
-  if (successor?.planned.aggregates === undefined || successor.recorded === undefined) return timeMs - 1;
+function earlierMsOf(lane: Lane, timeMs: number, successor: GroupState): number {
+  if (successor.planned.aggregates === undefined || successor.recorded === undefined) return timeMs - 1;
   return Math.min(startOfInterval(successor.planned, timeMs), timeOf(successor.recorded, lane) + 1);
 }

@@ -4,7 +4,7 @@ import { HEADER, isFederated, rollupProgressRecord } from '@tandem/records';
 import type { SampleReader } from '@tandem/remote-write';
 
 import { labelValue } from '../engine/grouping.ts';
-import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { groupNameOf, type PlannedGroup, rulesIdOf } from '../engine/plan/planned-group.ts';
 import { isRecordedAs, type RecordedAs } from '../engine/plan/rule.ts';
 import type { LogAccess } from '../settings.ts';
 import { readAllLast } from './last-records.ts';
@@ -67,9 +67,8 @@ async function findContinued(
   if (gone.size === 0 || added.length === 0) return continuedMs;
   const note = (planned: PlannedGroup, timeMs: number): unknown =>
     continuedMs.set(planned, Math.max(timeMs, continuedMs.get(planned) ?? -Infinity));
-  const rulesOf = (id: string): string => id.slice(groupNameOf(id).length);
   for (const [id, timeMs] of gone)
-    for (const planned of added) if (rulesOf(planned.id) === rulesOf(id)) note(planned, timeMs);
+    for (const planned of added) if (rulesIdOf(planned.id) === rulesIdOf(id)) note(planned, timeMs);
   const byMetric = new Map<string, { readonly planned: PlannedGroup; readonly rule: RecordedAs }[]>();
   for (const planned of added.filter((each) => !continuedMs.has(each))) {
     for (const { rule } of planned.rules)

@@ -90,6 +90,11 @@ export function dependsOnOutput({ isCumulative, historyLeaves }: PlannedGroup): 
   return isCumulative || historyLeaves.length > 0;
 }
 
+/** Returns the part of a group's id that stays when the group is renamed. */
+export function rulesIdOf(id: string): string {
+  return id.slice(groupNameOf(id).length);
+}
+
 /** Returns the last evaluation of a group's rules at or before a time, Unix ms. */
 export function lastEvaluation({ intervalMs, evaluationOffsetMs }: GroupSettings, timeMs: number): number {
   return Math.floor((timeMs - evaluationOffsetMs) / intervalMs) * intervalMs + evaluationOffsetMs;

@@ -1,0 +1,109 @@
+// Ends the series of the groups that a partition's progress lists and the rules no longer have. All that it needs is in
+// the log, so it does not matter when or how a group went (see "Reloading rules" in SPEC.md).
+import { type OutgoingRecord, readToBarrier } from '@tandem/log';
+import { METRIC_NAME } from '@tandem/prometheus/promql';
+import type { Label } from '@tandem/prometheus/series';
+import { FEDERATED_KIND, HEADER, isBody } from '@tandem/records';
+
+import { labelValue, seriesKey } from '../engine/grouping.ts';
+import { type Position, slowestOf } from '../engine/lanes.ts';
+import { entryOf } from '../engine/maps.ts';
+import { ALERTS, ALERTS_FOR_STATE } from '../engine/plan/alerting.ts';
+import { groupNameOf, lastEvaluation, type PlannedGroup, rulesIdOf } from '../engine/plan/planned-group.ts';
+import { isRecordedAs } from '../engine/plan/rule.ts';
+import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
+import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
+import { encodeRecorded } from '../records/rollups.ts';
+import type { LogAccess } from '../settings.ts';
+import { readerOf } from './last-recorded.ts';
+
+const decoder = new TextDecoder();
+
+/** The last result of a series. */
+interface Last {
+  readonly group: string;
+  readonly tenant: string;
+  readonly labels: readonly Label[];
+  readonly timeMs: number;
+  readonly isWithheld: boolean;
+}
+
+interface Removal {
+  readonly partition: number;
+  /** The partition's progress, by group id. */
+  readonly recorded: ReadonlyMap<string, Position>;
+  /** All versions of the groups that run. */
+  readonly groups: readonly PlannedGroup[];
+  readonly nowMs: number;
+}
+
+/** Returns the stale markers for the series of a partition's removed groups. */
+export async function endRemovedGroups(access: LogAccess, removal: Removal): Promise<readonly OutgoingRecord[]> {
+  const { partition, recorded, groups } = removal;
+  const names = new Set(groups.map(({ id }) => groupNameOf(id)));
+  const removed = new Map([...recorded].filter(([id]) => !names.has(groupNameOf(id))));
+  if (removed.size === 0) return [];
+  const begun = new Set(Array.from(recorded.keys(), groupNameOf));
+  const added = groups.filter(({ id }) => !begun.has(groupNameOf(id)));
+  const bodies = new Map<string, { readonly last: Last; readonly timeMs: number; ended: (readonly Label[])[] }>();
+  const endsMs = new Map<string, number>();
+  for (const last of await readVisible(access, partition, removed)) {
+    const metric = labelValue(last.labels, METRIC_NAME);
+    // The snapshots of alerts end these.
+    if (metric === ALERTS || metric === ALERTS_FOR_STATE) continue;
+    if (added.some((planned) => continues(planned, metric, last))) continue;
+    const timeMs = entryOf(endsMs, `${last.timeMs} ${metric}`, () => endOf(metric, last.timeMs, removal));
+    const key = JSON.stringify([last.group, last.tenant, last.isWithheld, timeMs]);
+    entryOf(bodies, key, () => ({ last, timeMs, ended: [] })).ended.push(last.labels);
+  }
+  const topic = access.settings.topics.rollups;
+  return [...bodies.values()].flatMap(({ last: { group, tenant, isWithheld }, timeMs, ended }) => {
+    const address = { group, topic, partition, isWithheld, kind: isWithheld ? FEDERATED_KIND : undefined };
+    return encodeRecorded({ tenant, timeMs, elements: [], ended }, address);
+  });
+}
+
+/** Whether an added group goes on with a series without a pause, because it is the removed one under another name. */
+function continues({ id, group, rules }: PlannedGroup, metric: string, last: Last): boolean {
+  if ((group.tenant ?? last.tenant) !== last.tenant) return false;
+  return (
+    rulesIdOf(id) === rulesIdOf(last.group) ||
+    rules.some(({ rule }) => rule.record === metric && isRecordedAs(rule, last.labels))
+  );
+}
+
+/** A series ends now, as in Prometheus, but before the next result of any rule that might continue it. */
+function endOf(metric: string, lastMs: number, { groups, nowMs }: Removal): number {
+  const beforeNext = groups
+    .filter(({ rules }) => rules.some(({ rule }) => rule.record === metric || rule.record === ''))
+    .map(({ group }) => lastEvaluation(group, lastMs) + group.intervalMs - 1);
+  return Math.max(lastMs + 1, Math.min(nowMs, ...beforeNext));
+}
+
+/** Reads the series of some groups that a query saw when each group stopped. */
+async function readVisible(
+  { log, settings, signal }: LogAccess,
+  partition: number,
+  positions: ReadonlyMap<string, Position>,
+): Promise<Iterable<Last>> {
+  const topic = settings.topics.rollups;
+  const fromMs = Array.from(positions.values(), slowestOf).reduce((a, b) => Math.min(a, b)) - LOOKBACK_MS;
+  const visible = new Map<string, Last>();
+  const from = await log.offsetAt(topic, partition, fromMs - CLOCK_SKEW_MS);
+  await readToBarrier(log, { topic, partition, signal }, from, (record) => {
+    const { key, headers } = record;
+    const group = decoder.decode(key ?? undefined);
+    const isWithheld = HEADER.withheld in headers;
+    const timeMs = Number(headers[HEADER.maxTimestampMs]);
+    const position = positions.get(group);
+    if (position === undefined || !(isBody(headers) || isWithheld) || timeMs < fromMs || timeMs > position.atMs) return;
+    readBody(record, settings.maxDecodedBytes, ({ tenant }) =>
+      readerOf((labels, value) => {
+        const series = `${tenant}\xff${seriesKey(labels)}`;
+        if (value === undefined) visible.delete(series);
+        else visible.set(series, { group, tenant, labels, timeMs, isWithheld });
+      }),
+    );
+  });
+  return visible.values();
+}
