@@ -59,12 +59,17 @@ async function note(log: MemoryLog, aggregated: readonly AggregatePeriod[]): Pro
   await log.append([{ topic: 'rollups', partition: 0, key: null, value: null, headers: headersOf({ aggregated }) }]);
 }
 
-async function timesOf(expectsRollup: boolean, periods = PERIODS, log = emptyLog()): Promise<AggregatedTimes> {
+async function timesOf(
+  expectsRollup: boolean,
+  periods = PERIODS,
+  log = emptyLog(),
+  logger = NO_LOGGER,
+): Promise<AggregatedTimes> {
   await note(log, periods);
   const controller = new AbortController();
   stopping.add(controller);
   const target = { name: 'store', expectsRollup };
-  const times = new AggregatedTimes({ log, topic: 'rollups', target, logger: NO_LOGGER, signal: controller.signal });
+  const times = new AggregatedTimes({ log, topic: 'rollups', target, logger, signal: controller.signal });
   await times.load();
   return times;
 }
@@ -106,6 +111,17 @@ test.each([
 ])('a target gets a series unless an aggregate stands for it: %s', async (_, expectsRollup, minute, expected) => {
   const times = await timesOf(expectsRollup);
   expect([sent(times, 'v1', minute), sent(times, 'v2', minute)]).toEqual([expected, expected]);
+});
+
+test.each([
+  [true, []],
+  [false, [{ target: 'store', from: '1970-01-01T00:20:00.000Z', to: '1970-01-01T00:23:00.000Z' }]],
+])('aggregates that nothing will end are named once, with their hole (rollup: %s)', async (expectsRollup, expected) => {
+  const warnings: unknown[] = [];
+  const logger = { ...NO_LOGGER, warn: (fields: unknown) => void warnings.push(fields) };
+  const times = await timesOf(expectsRollup, [period(['queue'], 10, 20, { isOpen: true })], emptyLog(), logger);
+  for (const minute of [5, 22, 24, 25]) sent(times, 'v1', minute);
+  expect(warnings).toEqual(expected);
 });
 
 test.each(['v1', 'v2'] as const)(

@@ -26,6 +26,8 @@ export class ActiveRules {
   #replaced: readonly PlannedGroup[] = [];
   #groups: readonly PlannedGroup[];
   #change = new AbortController();
+  /** The latest rules, while some of their aggregates have to wait. */
+  #wanted: RollupRules | undefined;
 
   constructor(rules: RollupRules) {
     this.#rules = rules;
@@ -57,7 +59,7 @@ export class ActiveRules {
 
   /** Whether old versions of groups are still running, or one that only ends a target's aggregates. */
   get isChanging(): boolean {
-    return this.#replaced.length > 0 || this.configured.some(isEnd);
+    return this.#replaced.length > 0 || this.#wanted !== undefined || this.configured.some(isEnd);
   }
 
   isFederatedOnly({ id }: PlannedGroup): boolean {
@@ -68,19 +70,35 @@ export class ActiveRules {
   reset(rules: RollupRules): void {
     this.#rules = rules;
     this.#replaced = [];
+    this.#wanted = undefined;
     this.#groups = rules.groups;
   }
 
   /** Goes on with the versions that ran before the start, newest first, as if a reload had just replaced them. */
   resume(running: readonly PlannedGroup[]): void {
-    this.#rules = { ...this.#rules, groups: [...this.configured, ...planEnds(running, this.configured)] };
-    this.#replaced = running.filter(({ id }) => this.configured.every((group) => group.id !== id));
+    const given = this.#rules;
+    const newest = running.filter((group) => group === running.find((other) => isVersionOf(other, group)));
+    const others = given.groups.filter((group) => newest.every((other) => !isVersionOf(other, group)));
+    this.#rules = { ...given, groups: [...others, ...newest] };
+    this.#replaced = running.filter((group) => !newest.includes(group));
     this.#regroup();
+    this.replace(given);
   }
 
-  /** Activates new rules, and returns whether they differ from the current ones. */
-  replace(given: RollupRules): boolean {
-    const rules = { ...given, groups: [...given.groups, ...planEnds(this.configured, given.groups)] };
+  /**
+   * Activates new rules, and returns whether they differ from the current ones. Aggregates cannot go back to a version
+   * that is still on its way out, because forward may have left out samples for the next one already.
+   *
+   * @param isLeaving whether that holds for an old version. Unless the log says otherwise, it does.
+   */
+  replace(given: RollupRules, isLeaving: (old: PlannedGroup) => boolean = () => true): boolean {
+    const wanted = [...given.groups, ...planEnds(this.configured, given.groups)];
+    const mustWait = (group: PlannedGroup): boolean =>
+      group.aggregates !== undefined && this.#replaced.some(({ id }) => id === group.id) && isLeaving(group);
+    const currentOf = (group: PlannedGroup): PlannedGroup =>
+      this.configured.find((other) => isVersionOf(other, group)) ?? group;
+    const rules = { ...given, groups: wanted.map((group) => (mustWait(group) ? currentOf(group) : group)) };
+    this.#wanted = wanted.some(mustWait) ? given : undefined;
     this.#rules = { ...this.#rules, skipped: rules.skipped ?? [] };
     if (rulesKey(rules) === rulesKey(this.#rules)) return false;
     const ids = new Set(rules.groups.map(({ id }) => id));
@@ -96,6 +114,11 @@ export class ActiveRules {
     this.#rules = { ...rules, federatedOnly: new Set([...rules.federatedOnly, ...federatedOnly]) };
     this.#announceChange();
     return true;
+  }
+
+  /** Activates the aggregates that need not wait any longer. */
+  goOn(isLeaving: (old: PlannedGroup) => boolean): void {
+    if (this.#wanted !== undefined) this.replace(this.#wanted, isLeaving);
   }
 
   /**
@@ -132,6 +155,10 @@ export class ActiveRules {
     ]);
     this.#groups = groups.map((group) => alignQueryOffset(group, groups));
   }
+}
+
+function isVersionOf(a: PlannedGroup, b: PlannedGroup): boolean {
+  return groupNameOf(a.id) === groupNameOf(b.id);
 }
 
 /** Pairs the names of groups that go with those that come, if one tenant has an equally named and labelled rule in both. */

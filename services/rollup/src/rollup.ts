@@ -13,7 +13,7 @@ import { trimParts } from './long-windows/part-trimmer.ts';
 import type { SeriesLayout } from './long-windows/series-owner.ts';
 import type { MergeObserver } from './merge/merge-observer.ts';
 import { MergePartition } from './merge/merge-partition.ts';
-import { dropEndedAggregates, resumeAggregates } from './merge/running-aggregates.ts';
+import { advanceAggregates, resumeAggregates } from './merge/running-aggregates.ts';
 import { ROLLUP_METRICS } from './metrics.ts';
 import { longWindowsIn } from './past/beginnings.ts';
 import type { PastOptions } from './past/past.ts';
@@ -151,7 +151,7 @@ async function retireReplaced({ log, settings, rules, logger }: RollupOptions, s
   if (!rules.isChanging) return;
   try {
     rules.retire(await readCommonProgress(log, { topic: settings.topics.rollups, signal }));
-    await dropEndedAggregates(rules, { log, settings, signal });
+    await advanceAggregates(rules, { log, settings, signal });
   } catch (error) {
     if (!signal.aborted)
       logger.warn({ error }, 'cannot read the progress of the new rules, so the old ones keep running');

@@ -151,7 +151,11 @@ async function change(how: string, entries: readonly AggregateEntry[], intervalM
   configure(entries, intervalMs);
   if (how === 'reload') pipeline.reload();
   else await pipeline.endInstance('killed').then(() => pipeline.startInstance());
-  // Sources look for other rules at each tick of their own.
+  await untilSourcesHaveLooked();
+}
+
+/** Sources look for other rules at each tick of their own. */
+async function untilSourcesHaveLooked(): Promise<void> {
   const checks = pipeline.idleChecks;
   await until(() => pipeline.idleChecks > checks + 10 * PARTITIONS, { what: 'the sources' });
 }
@@ -167,19 +171,25 @@ function increaseOf(name: string): number {
   }, 0);
 }
 
-test.each(['reload', 'restart'].flatMap((how) => CHANGES.map((each) => [how, ...each] as const)))(
+/** Sends a counter's sample half a minute before a minute, and returns the growth that forward leaves out. */
+async function sendBefore(minute: number): Promise<number> {
+  // Forward has only what is in the log when a sample comes.
+  const timeMs = START_MS + (minute - 0.5) * MINUTE;
+  const period = periods().findLast(({ fromMs, isOpen, lastMs }) => fromMs < timeMs && (isOpen || timeMs <= lastMs));
+  await pipeline.write(0, [sample('hits_total', { pod: 'a' }, minute - 0.5, 1000 + 100 * minute)]);
+  return period?.entries.some(({ match }) => match[0] !== 'other') ? 100 : 0;
+}
+
+const WAYS_OF_CHANGES = ['reload', 'restart'].flatMap((how) => CHANGES.map((each) => [how, ...each] as const));
+
+test.each(WAYS_OF_CHANGES)(
   'when a %s %s, the aggregates have the growth of just those samples that the log says to leave out',
   async (how, _, before, entries) => {
     await start(before);
-    const write = (minute: number): Promise<void> =>
-      pipeline.write(0, [sample('hits_total', { pod: 'a' }, minute, 1000 + 100 * minute)]);
-    await write(-0.5);
+    await sendBefore(0);
     let leftOut = 0;
     for (let minute = 1; minute <= 9; minute++) {
-      // Forward has only what is in the log when a sample comes.
-      const period = periods().findLast(({ fromMs }) => fromMs < START_MS + (minute - 0.5) * MINUTE);
-      if (period?.entries.some(({ match }) => match[0] !== 'other')) leftOut += 100;
-      await write(minute - 0.5);
+      leftOut += await sendBefore(minute);
       await completeAny(minute);
       if (minute === 2) await change(how, entries);
     }
@@ -193,6 +203,41 @@ test.each(['reload', 'restart'].flatMap((how) => CHANGES.map((each) => [how, ...
     expect(increaseOf('hits_total')).toBe(leftOut);
   },
 );
+
+test.each(WAYS_OF_CHANGES)(
+  'when a %s %s and another takes that back in the first interval, each sample still counts once',
+  async (how, _, before, entries) => {
+    await start(before);
+    await sendBefore(0);
+    await change(how, entries);
+    let leftOut = 0;
+    let isBack = false;
+    for (let minute = 1; minute <= 12; minute++) {
+      leftOut += await sendBefore(minute);
+      if (!isBack && periods()[1]?.fromMs === pipeline.nowMs) {
+        await change(how, before);
+        isBack = true;
+      }
+      await completeAny(minute);
+      await untilSourcesHaveLooked();
+    }
+    expect([isBack, increaseOf('hits_total')]).toEqual([true, leftOut]);
+    expect(periods().flatMap((period) => (period.isOpen ? period.entries : []))).toEqual(before);
+  },
+);
+
+test('a change that only one instance has seen does not keep it from going back', async () => {
+  await start([WITHOUT_POD]);
+  await pipeline.startInstance();
+  for (const entries of [WITH_OTHER, [WITHOUT_POD]]) {
+    configure(entries);
+    let instance = 0;
+    pipeline.reload(() => instance++ === 0);
+  }
+  await complete(1);
+  await until(() => !pipeline.isChanging, { what: 'the old entries' });
+  expect(periods().map(({ entries }) => entries)).toEqual([[WITHOUT_POD]]);
+});
 
 test('a longer interval counts each sample once, and writes no time of a total after a later one', async () => {
   await start([WITHOUT_POD]);

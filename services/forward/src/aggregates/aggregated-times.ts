@@ -40,6 +40,7 @@ export class AggregatedTimes {
   #periods: readonly AggregatePeriod[] = [];
   readonly #cached = new Map<string, Omit<Aggregated, 'period'>>();
   #end = 0;
+  #hasWarned = false;
   #loaded: Promise<void> | undefined;
 
   constructor(options: AggregatedTimesOptions) {
@@ -58,11 +59,24 @@ export class AggregatedTimes {
     const period = this.#periods.findLast(
       (each) => timeMs > startOf(each, tenant, cluster) && timeMs <= each.lastMs + (each.isOpen ? aheadMs : 0),
     );
-    if (period === undefined) return undefined;
+    if (period === undefined) {
+      this.#warnIfAbandoned(timeMs - aheadMs);
+      return undefined;
+    }
     if (this.#cached.size >= MAX_CACHED && !this.#cached.has(period.id)) this.#cached.clear();
     const scope = this.#cached.get(period.id) ?? scopeOf(period);
     this.#cached.set(period.id, scope);
     return { period, ...scope };
+  }
+
+  /** Names the hole that an open period leaves if rollup has not evaluated it since before a time. */
+  #warnIfAbandoned(timeMs: number): void {
+    const last = this.#periods.at(-1);
+    if (this.#hasWarned || last?.isOpen !== true || last.entries.length === 0 || timeMs <= last.lastMs) return;
+    this.#hasWarned = true;
+    const [from, to] = [last.lastMs, last.lastMs + UNCONFIGURED_MS].map((atMs) => new Date(atMs).toISOString());
+    const message = 'rollup stopped before it ended the aggregates, so the target lacks their series for this time';
+    this.#options.logger.warn({ target: this.#options.target.name, from, to }, message);
   }
 
   async #follow(onRead: () => void): Promise<void> {

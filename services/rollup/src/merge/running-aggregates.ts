@@ -5,12 +5,12 @@ import type { ActiveRules } from '../active-rules.ts';
 import { groupNameOf } from '../engine/plan/planned-group.ts';
 import { readAllProgress } from '../records/rollups.ts';
 import type { LogAccess } from '../settings.ts';
-import { isEnd, planAggregates } from '../target-aggregates/plan-aggregates.ts';
+import { planAggregates } from '../target-aggregates/plan-aggregates.ts';
 import { readPeriods } from './aggregate-periods.ts';
 
-/** Returns the periods that take series and have not ended, newest first. */
+/** Returns the periods that have not ended, newest first. */
 async function readRunning(access: LogAccess): Promise<readonly AggregatePeriod[]> {
-  return (await readPeriods(access)).filter(({ isOpen, entries }) => isOpen && entries.length > 0).reverse();
+  return (await readPeriods(access)).filter(({ isOpen }) => isOpen).reverse();
 }
 
 /** Makes a start with other entries change them as a reload does. */
@@ -19,14 +19,21 @@ export async function resumeAggregates(rules: ActiveRules, access: LogAccess): P
   if (running.length > 0) rules.resume(running.map((period) => planAggregates(period)));
 }
 
-/** A version without entries has done its work once no partition has an earlier one. */
-export async function dropEndedAggregates(rules: ActiveRules, access: LogAccess): Promise<void> {
-  const ends = rules.configured.filter(isEnd);
-  if (ends.length === 0) return;
+/** Takes the next step of a change: to aggregates that have waited, or away from a version without entries. */
+export async function advanceAggregates(rules: ActiveRules, access: LogAccess): Promise<void> {
+  const { configured } = rules;
+  if (configured.every(({ aggregates }) => aggregates === undefined)) return;
   const { log, settings, signal } = access;
   const progress = await readAllProgress(log, { topic: settings.topics.rollups, signal });
-  const ids = [...progress.flatMap((groups) => [...groups.keys()]), ...(await readRunning(access)).map(({ id }) => id)];
+  const running = await readRunning(access);
+  const ids = [...progress.flatMap((groups) => [...groups.keys()]), ...running.map(({ id }) => id)];
+  // A reload during the reads needs new ones.
+  if (configured !== rules.configured) return;
+  rules.goOn(
+    ({ id, aggregates }) => ids.includes(id) && running.find(({ target }) => target === aggregates?.target)?.id !== id,
+  );
+  // A version without entries has done its work once no partition has an earlier one.
   rules.dropEnds(
-    (end) => !ends.includes(end) || ids.some((id) => id !== end.id && groupNameOf(id) === groupNameOf(end.id)),
+    (end) => !configured.includes(end) || ids.some((id) => id !== end.id && groupNameOf(id) === groupNameOf(end.id)),
   );
 }
