@@ -74,15 +74,14 @@ export class ActiveRules {
     this.#groups = rules.groups;
   }
 
-  /** Goes on with the versions that ran before the start, newest first, as if a reload had just replaced them. */
+  /** Goes on with the versions that the log has, newest first, as if a reload had just replaced them. */
   resume(running: readonly PlannedGroup[]): void {
-    const given = this.#rules;
+    const given = this.#wanted ?? this.#rules;
+    const isOther = (group: PlannedGroup): boolean => running.every((other) => !isVersionOf(other, group));
     const newest = running.filter((group) => group === running.find((other) => isVersionOf(other, group)));
-    const others = given.groups.filter((group) => newest.every((other) => !isVersionOf(other, group)));
-    this.#rules = { ...given, groups: [...others, ...newest] };
-    this.#replaced = running.filter((group) => !newest.includes(group));
-    this.#regroup();
-    this.replace(given);
+    this.#rules = { ...this.#rules, groups: [...this.configured.filter(isOther), ...newest] };
+    this.#replaced = [...this.#replaced.filter(isOther), ...running.filter((group) => !newest.includes(group))];
+    if (!this.replace(given)) this.#announceChange();
   }
 
   /**

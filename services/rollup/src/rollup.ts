@@ -2,7 +2,7 @@ import type { Claim, ConsumerGroups, Membership, RecordAppender, RecordReader } 
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import { LagTracker } from '@tandem/log/lag';
 import type { Instruments, Logger, Metrics } from '@tandem/runtime/telemetry';
-import { every } from '@tandem/runtime/time';
+import { every, sleep } from '@tandem/runtime/time';
 
 import type { ActiveRules } from './active-rules.ts';
 import { labelValue } from './engine/grouping.ts';
@@ -106,6 +106,7 @@ export function createRollup(options: RollupOptions): RollupService {
       const stopRetiring = every(settings.tickMs, () => void retireReplaced(options, stopping.signal));
       stopping.signal.addEventListener('abort', stopRetiring, { once: true });
       stopping.signal.addEventListener('abort', tendParts(options, parts.index, stopping.signal), { once: true });
+      void followAggregates(options, stopping.signal);
       for (const stage of createStages(options, parts, rebuilding, status)) memberships.push(await join(stage));
     },
     async stop() {
@@ -155,6 +156,16 @@ async function retireReplaced({ log, settings, rules, logger }: RollupOptions, s
   } catch (error) {
     if (!signal.aborted)
       logger.warn({ error }, 'cannot read the progress of the new rules, so the old ones keep running');
+  }
+}
+
+/** Another instance may announce a period just after this one has given its version up. */
+async function followAggregates({ log, settings, rules, logger }: RollupOptions, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    await resumeAggregates(rules, { log, settings, signal }).catch((error: unknown) =>
+      logger.debug({ error }, 'cannot read the periods of aggregates'),
+    );
+    await sleep(settings.tickMs, signal);
   }
 }
 

@@ -180,7 +180,7 @@ describe('a group without results at a restart', () => {
       await pipeline.endAll();
     }
     return [...pipeline.recorded()].flatMap(([key, values]) =>
-      key.includes('load:max') ? values.map(() => Number.parseFloat(key)) : [],
+      key.includes('load:max') ? values.filter((value) => value !== 'stale').map(() => Number.parseFloat(key)) : [],
     );
   }
 

@@ -44,11 +44,12 @@ async function restart(...groups: readonly object[]): Promise<void> {
   await pipeline.startInstance();
 }
 
-/** Returns what a store gets of each job's series of a metric, as `minute: value`. */
+/** Returns what a store gets of each job's series of a metric, as `minute: value`. A marker is 1 ms early. */
 function stored(metric: string): readonly (readonly string[])[] {
   return JOBS.map((job) =>
     [...pipeline.recorded()]
       .filter(([key]) => key.includes(` ${metric} `) && key.includes(`job ${job} `))
+      .sort(([a], [b]) => Number.parseFloat(a) - Number.parseFloat(b))
       .map(([key, values]) => `${Number.parseFloat(key).toFixed(1)}: ${values.join()}`),
   );
 }
@@ -88,13 +89,13 @@ test.each<[string, () => Promise<void> | void]>([
       reload(STEADY);
     },
   ],
-])('the series of a group that is removed %s end once, at that time', async (_, remove) => {
+])('the series of a group that is removed %s end once, at its next evaluation', async (_, remove) => {
   await runWith(SUM);
   await remove();
   await until(() => stored(SUM.record).every(({ length }) => length === 3), { what: 'the markers' });
   await restart(STEADY);
   await runMinutes(3, 4);
-  expect(stored(SUM.record)).toEqual(JOBS.map(() => ['1.0: 1', '2.0: 1', '2.5: stale']));
+  expect(stored(SUM.record)).toEqual(JOBS.map(() => ['1.0: 1', '2.0: 1', '3.0: stale']));
 });
 
 test('the alerts of a removed group end once', async () => {
@@ -104,19 +105,30 @@ test('the alerts of a removed group end once', async () => {
   expect(stored('ALERTS')).toEqual(JOBS.map(() => ['1.0: 1', '2.0: 1', '3.0: stale']));
 });
 
-test('a group that is renamed during a long stop continues its series, and ends the others', async () => {
-  await runWith(SUM, { ...SUM, record: 'dropped' });
-  pipeline.nowMs += 3 * MINUTE;
-  await restart(STEADY, { name: 'renamed', rules: [SUM] });
-  await runMinutes(3, 4);
-  expect(stored(SUM.record)).toEqual(JOBS.map(() => ['1.0: 1', '2.0: 1', '3.0: 1', '4.0: 1']));
-  expect(stored('dropped')).toEqual(JOBS.map(() => ['1.0: 1', '2.0: 1', '5.5: stale']));
+test.each([
+  ['the same rules', [SUM]],
+  ['a rule that reads their history', [SUM, { record: 'before', expr: 'job:load:sum offset 1m' }]],
+])('the series of a group that is renamed with %s go on', async (_, rules) => {
+  await runWith(SUM);
+  await restart(STEADY, { name: 'renamed', rules });
+  await runMinutes(3);
+  expect(stored(SUM.record)).toEqual(JOBS.map(() => ['1.0: 1', '2.0: 1', '3.0: 1']));
 });
 
-test('a rule that moves to another group during a long stop has its marker before its next result', async () => {
-  await runWith(SUM);
-  pipeline.nowMs += 3 * MINUTE;
-  await restart({ ...STEADY, rules: [...STEADY.rules, SUM] });
+test.each([
+  ['moves to another group', [{ ...STEADY, rules: [...STEADY.rules, SUM] }]],
+  ['loses a label in another group', [STEADY, { name: 'added', rules: [SUM] }]],
+])('the series of a rule that %s end just before its next result', async (_, groups) => {
+  await runWith({ ...SUM, labels: { team: 'infra' } });
+  await restart(...groups);
   await runMinutes(3);
   expect(stored(SUM.record)).toEqual(JOBS.map(() => ['1.0: 1', '2.0: 1', '3.0: stale', '3.0: 1']));
+});
+
+test('the markers of a group that is far behind come before its results if it is put back', async () => {
+  await runWith(SUM);
+  pipeline.nowMs += 4 * MINUTE;
+  reload(STEADY);
+  await until(() => stored(SUM.record).every(({ length }) => length === 3), { what: 'the markers' });
+  expect(stored(SUM.record)).toEqual(JOBS.map(() => ['1.0: 1', '2.0: 1', '3.0: stale']));
 });

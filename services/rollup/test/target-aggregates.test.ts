@@ -239,6 +239,33 @@ test('a change that only one instance has seen does not keep it from going back'
   expect(periods().map(({ entries }) => entries)).toEqual([[WITHOUT_POD]]);
 });
 
+test('a period that is announced just after one instance has gone back stops no aggregates', async () => {
+  await start([WITHOUT_POD]);
+  await pipeline.startInstance();
+  await change('reload', WITH_OTHER);
+  const hasSent = (): boolean =>
+    pipeline.storage.partition('partials', 0).records.some(({ key }) => String(Buffer.from(key ?? [])).includes(id));
+  const id = pipeline.groups[0]?.id ?? '';
+  // The last source completes the new version's first evaluation only once the second instance has dropped it.
+  let minute = 0;
+  for (;;) {
+    pipeline.nowMs = START_MS + ++minute * MINUTE;
+    for (const partition of [1, 2]) await pipeline.watermark(partition, pipeline.nowMs);
+    await untilSourcesHaveLooked();
+    if (hasSent()) break;
+    await completeAny(minute);
+  }
+  configure([WITHOUT_POD]);
+  let instance = 0;
+  pipeline.reload(() => instance++ === 1);
+  await untilSourcesHaveLooked();
+  await completeAny(minute);
+  expect(periods()).toHaveLength(2);
+  await change('reload', [WITHOUT_POD]);
+  for (let later = 1; later <= 10; later++) await pass(minute + later).then(untilSourcesHaveLooked);
+  await pipeline.untilRecorded(pipeline.nowMs);
+});
+
 test('a longer interval counts each sample once, and writes no time of a total after a later one', async () => {
   await start([WITHOUT_POD]);
   await change('reload', [WITHOUT_POD], 3 * MINUTE);

@@ -141,8 +141,9 @@ export class MergePartition {
   }
 
   async #endRemovedGroups(): Promise<void> {
-    const { log, claim, settings, rules, now } = this.#options;
-    const removal = { partition: claim.partition, recorded: this.#restored, groups: rules.groups, nowMs: now() };
+    const { log, claim, settings, now } = this.#options;
+    const groups = Array.from(this.#groups.values(), ({ planned }) => planned);
+    const removal = { partition: claim.partition, recorded: this.#restored, groups, nowMs: now() };
     const markers = await endRemovedGroups({ log, settings, signal: claim.signal }, removal);
     this.#outputs.push(...markers);
     this.#hasRecorded ||= markers.length > 0;

@@ -46,13 +46,18 @@ export async function endRemovedGroups(access: LogAccess, removal: Removal): Pro
   const begun = new Set(Array.from(recorded.keys(), groupNameOf));
   const added = groups.filter(({ id }) => !begun.has(groupNameOf(id)));
   const bodies = new Map<string, { readonly last: Last; readonly timeMs: number; ended: (readonly Label[])[] }>();
-  const endsMs = new Map<string, number>();
-  for (const last of await readVisible(access, partition, removed)) {
+  const nextOfRules = new Map<string, number>();
+  const { series, intervalsMs } = await readVisible(access, partition, removed);
+  for (const last of series) {
     const metric = labelValue(last.labels, METRIC_NAME);
     // The snapshots of alerts end these.
     if (metric === ALERTS || metric === ALERTS_FOR_STATE) continue;
     if (added.some((planned) => continues(planned, metric, last))) continue;
-    const timeMs = entryOf(endsMs, `${last.timeMs} ${metric}`, () => endOf(metric, last.timeMs, removal));
+    const intervalMs = intervalsMs.get(last.group);
+    const nextMs = intervalMs === undefined ? removal.nowMs : last.timeMs + intervalMs;
+    const othersMs = entryOf(nextOfRules, `${last.timeMs} ${metric}`, () => nextResultOf(groups, metric, last.timeMs));
+    // Whatever continues the series supersedes the marker.
+    const timeMs = Math.max(last.timeMs + 1, Math.min(nextMs, othersMs) - 1);
     const key = JSON.stringify([last.group, last.tenant, last.isWithheld, timeMs]);
     entryOf(bodies, key, () => ({ last, timeMs, ended: [] })).ended.push(last.labels);
   }
@@ -63,21 +68,27 @@ export async function endRemovedGroups(access: LogAccess, removal: Removal): Pro
   });
 }
 
-/** Whether an added group goes on with a series without a pause, because it is the removed one under another name. */
-function continues({ id, group, rules }: PlannedGroup, metric: string, last: Last): boolean {
+/** Whether an added group is the removed one under another name, or would take a marker for its own last result. */
+function continues({ id, group, rules, historyLeaves }: PlannedGroup, metric: string, last: Last): boolean {
   if ((group.tenant ?? last.tenant) !== last.tenant) return false;
+  if (rulesIdOf(id) === rulesIdOf(last.group)) return true;
   return (
-    rulesIdOf(id) === rulesIdOf(last.group) ||
-    rules.some(({ rule }) => rule.record === metric && isRecordedAs(rule, last.labels))
+    historyLeaves.length > 0 && rules.some(({ rule }) => rule.record === metric && isRecordedAs(rule, last.labels))
   );
 }
 
-/** A series ends now, as in Prometheus, but before the next result of any rule that might continue it. */
-function endOf(metric: string, lastMs: number, { groups, nowMs }: Removal): number {
-  const beforeNext = groups
-    .filter(({ rules }) => rules.some(({ rule }) => rule.record === metric || rule.record === ''))
-    .map(({ group }) => lastEvaluation(group, lastMs) + group.intervalMs - 1);
-  return Math.max(lastMs + 1, Math.min(nowMs, ...beforeNext));
+/** Returns the first evaluation after a time at which any rule might record a metric (Unix ms), or ∞. */
+function nextResultOf(groups: readonly PlannedGroup[], metric: string, timeMs: number): number {
+  const recording = groups.filter(({ rules }) =>
+    rules.some(({ rule }) => rule.record === metric || rule.record === ''),
+  );
+  return Math.min(...recording.map(({ group }) => lastEvaluation(group, timeMs) + group.intervalMs));
+}
+
+interface Visible {
+  readonly series: Iterable<Last>;
+  /** The shortest time between two results of a series, by group id. A group with a single evaluation has none. */
+  readonly intervalsMs: ReadonlyMap<string, number>;
 }
 
 /** Reads the series of some groups that a query saw when each group stopped. */
@@ -85,10 +96,11 @@ async function readVisible(
   { log, settings, signal }: LogAccess,
   partition: number,
   positions: ReadonlyMap<string, Position>,
-): Promise<Iterable<Last>> {
+): Promise<Visible> {
   const topic = settings.topics.rollups;
   const fromMs = Array.from(positions.values(), slowestOf).reduce((a, b) => Math.min(a, b)) - LOOKBACK_MS;
   const visible = new Map<string, Last>();
+  const intervalsMs = new Map<string, number>();
   const from = await log.offsetAt(topic, partition, fromMs - CLOCK_SKEW_MS);
   await readToBarrier(log, { topic, partition, signal }, from, (record) => {
     const { key, headers } = record;
@@ -100,10 +112,15 @@ async function readVisible(
     readBody(record, settings.maxDecodedBytes, ({ tenant }) =>
       readerOf((labels, value) => {
         const series = `${tenant}\xff${seriesKey(labels)}`;
-        if (value === undefined) visible.delete(series);
-        else visible.set(series, { group, tenant, labels, timeMs, isWithheld });
+        const before = visible.get(series);
+        if (value === undefined) return void visible.delete(series);
+        visible.set(series, { group, tenant, labels, timeMs, isWithheld });
+        if (before?.group === group && before.timeMs < timeMs)
+          intervalsMs.set(group, Math.min(timeMs - before.timeMs, intervalsMs.get(group) ?? Infinity));
       }),
     );
   });
-  return visible.values();
+  // An aborted read would leave series out for good.
+  signal.throwIfAborted();
+  return { series: visible.values(), intervalsMs };
 }

@@ -13,10 +13,21 @@ async function readRunning(access: LogAccess): Promise<readonly AggregatePeriod[
   return (await readPeriods(access)).filter(({ isOpen }) => isOpen).reverse();
 }
 
-/** Makes a start with other entries change them as a reload does. */
+/**
+ * Runs each version that has an open period, whatever the configuration says, because forward goes by the periods. A
+ * start with other entries therefore changes them as a reload does.
+ */
 export async function resumeAggregates(rules: ActiveRules, access: LogAccess): Promise<void> {
+  const { groups } = rules;
   const running = await readRunning(access);
-  if (running.length > 0) rules.resume(running.map((period) => planAggregates(period)));
+  if (groups !== rules.groups) return resumeAggregates(rules, access);
+  // A version without entries is only needed to end another.
+  const needed = running.filter(({ target }) =>
+    running.some((each) => each.target === target && each.entries.length > 0),
+  );
+  const known = new Map(groups.map((planned) => [planned.id, planned]));
+  if (needed.some(({ id }) => !known.has(id)))
+    rules.resume(needed.map((period) => known.get(period.id) ?? planAggregates(period)));
 }
 
 /** Takes the next step of a change: to aggregates that have waited, or away from a version without entries. */
