@@ -8,8 +8,16 @@ import { bodyOf, post } from '../harness/load/write-request.ts';
 
 const RULES = { groups: [{ name: 'g', interval: '1s', rules: [{ record: 'seen:count', expr: 'count(seen)' }] }] };
 const CONFIG = 'stream: { partitions: 1 }\ndedup: { watermark_delay: 10s }\nrollup: { rule_files: [rules.yml] }';
-/** Loaded before Tandem, this ends every thread at a signal. */
-const SABOTEUR = `process.on('worker', (worker) => process.on('SIGUSR2', () => worker.terminate()));`;
+/** Loaded before Tandem, this ends the thread of the rules at a signal, and no other. */
+const SABOTEUR = `
+const threads = require('node:worker_threads');
+threads.Worker = class extends threads.Worker {
+  constructor(file, options) {
+    super(file, options);
+    if (String(file).includes('rollup-worker')) process.on('SIGUSR2', () => this.terminate());
+  }
+};
+require('node:module').syncBuiltinESMExports();`;
 
 test('when the thread of the rules dies, the process says so and exits, and a restart goes on', async () => {
   const dir = tempDir('rule-thread');
