@@ -26,7 +26,7 @@ export class ActiveRules {
   #replaced: readonly PlannedGroup[] = [];
   #groups: readonly PlannedGroup[];
   #change = new AbortController();
-  /** The latest rules, while some of their aggregates have to wait. */
+  /** The rules of the last reload, if `replace` has held back some of their aggregates. */
   #wanted: RollupRules | undefined;
 
   constructor(rules: RollupRules) {
@@ -74,7 +74,12 @@ export class ActiveRules {
     this.#groups = rules.groups;
   }
 
-  /** Goes on with the versions that the log has, newest first, as if a reload had just replaced them. */
+  /**
+   * Adds the versions of aggregates that the log says are running. The configured ones then replace them as after a
+   * reload.
+   *
+   * @param running newest first
+   */
   resume(running: readonly PlannedGroup[]): void {
     const given = this.#wanted ?? this.#rules;
     const isOther = (group: PlannedGroup): boolean => running.every((other) => !isVersionOf(other, group));
@@ -85,10 +90,11 @@ export class ActiveRules {
   }
 
   /**
-   * Activates new rules, and returns whether they differ from the current ones. Aggregates cannot go back to a version
-   * that is still on its way out, because forward may have left out samples for the next one already.
+   * Activates new rules, and returns whether they differ from the current ones. If a reload brings back the aggregates
+   * that rollup is still replacing, this holds them back. Forward may already have dropped samples for their successor,
+   * so rollup must run that first.
    *
-   * @param isLeaving whether that holds for an old version. Unless the log says otherwise, it does.
+   * @param isLeaving whether rollup is still replacing an old version. By default it is.
    */
   replace(given: RollupRules, isLeaving: (old: PlannedGroup) => boolean = () => true): boolean {
     const wanted = [...given.groups, ...planEnds(this.configured, given.groups)];
@@ -115,7 +121,7 @@ export class ActiveRules {
     return true;
   }
 
-  /** Activates the aggregates that need not wait any longer. */
+  /** Tries again to activate the aggregates that `replace` has held back. */
   goOn(isLeaving: (old: PlannedGroup) => boolean): void {
     if (this.#wanted !== undefined) this.replace(this.#wanted, isLeaving);
   }

@@ -44,7 +44,10 @@ async function restart(...groups: readonly object[]): Promise<void> {
   await pipeline.startInstance();
 }
 
-/** Returns what a store gets of each job's series of a metric, as `minute: value`. A marker is 1 ms early. */
+/**
+ * Lists for each job the samples that rollup has written of a metric, as `minute: value`. Minutes are rounded, so a
+ * stale marker 1 ms before minute 3 reads `3.0: stale`.
+ */
 function stored(metric: string): readonly (readonly string[])[] {
   return JOBS.map((job) =>
     [...pipeline.recorded()]

@@ -15,7 +15,10 @@ const TEAMS = Array.from({ length: 80 }, (_, at) => `a-team-with-a-long-namespac
 const THROTTLED = TEAMS.slice(0, 3);
 const SCRAPES = 20;
 
-/** A target that lists each tenant's samples as `namespace value`. It skips repeated and out-of-order samples. */
+/**
+ * A remote-write server that keeps the samples which forward sends it, by tenant, as the text `namespace value`. It
+ * ignores a sample that is not newer than the last one of its tenant.
+ */
 class TenantStore extends LoopbackServer {
   readonly stored: Record<string, string[]> = {};
   readonly #newestMs = new Map<string, number>();

@@ -32,8 +32,9 @@ const UNCONFIGURED_MS = 180_000;
 const MAX_CACHED = 3;
 
 /**
- * Knows which samples a target gets as aggregates. It goes by what rollup has announced and not by the configuration, so
- * a sample is sent as it is unless an aggregate stands for it, however old it is and whenever each service has reloaded.
+ * Knows which samples a target gets as aggregates. It goes by what rollup has announced and not by the configuration,
+ * so a sample is sent as it is unless an aggregate stands for it, however old it is and whenever each service has
+ * reloaded.
  */
 export class AggregatedTimes {
   readonly #options: AggregatedTimesOptions;
@@ -69,7 +70,10 @@ export class AggregatedTimes {
     return { period, ...scope };
   }
 
-  /** Names the hole that an open period leaves if rollup has not evaluated it since before a time. */
+  /**
+   * Logs one warning if rollup's last evaluation of an open period is older than `timeMs`. Forward has then dropped raw
+   * samples for which rollup never wrote aggregates.
+   */
   #warnIfAbandoned(timeMs: number): void {
     const last = this.#periods.at(-1);
     if (this.#hasWarned || last?.isOpen !== true || last.entries.length === 0 || timeMs <= last.lastMs) return;

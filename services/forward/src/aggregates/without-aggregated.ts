@@ -74,9 +74,9 @@ export function withoutAggregated(protocol: Protocol, data: Uint8Array, { now, c
 }
 
 /**
- * Handles the series that are aggregated on only one side of a change. `kept` has their samples from the other side,
- * which forward sends raw. `markers` has stale markers for the series that are aggregated from now on. Without those,
- * queries would count a raw series beside its aggregate for five minutes.
+ * Looks at the series that a change of entries adds to the aggregates or takes out of them. Forward sends `kept`, their
+ * samples from the time without an aggregate. It also sends `markers`, which end the newly aggregated series in the
+ * store. Otherwise the store would return such a series beside its aggregate for five minutes, and a sum would double.
  */
 function handOver(
   protocol: Protocol,

@@ -32,7 +32,7 @@ export class AggregatePeriods {
     this.#isKeeper = partition === KEEPER;
   }
 
-  /** Whether the merge stage must write a progress record, because it has announced or closed a period. */
+  /** Whether this partition has announced or closed a period since its last progress record, and so owes another. */
   get isChanged(): boolean {
     return this.#isChanged;
   }

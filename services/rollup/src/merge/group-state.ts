@@ -58,7 +58,7 @@ export interface LaneOutcome extends TickOutcome {
   readonly lane: Lane;
   readonly tenant: string;
   readonly elements: readonly Element[];
-  /** A sample of 0 for each new counter. The merge stage writes it before that counter's first value. */
+  /** The merge stage writes these samples of 0 before each new counter's first value, so that `rate` sees it grow. */
   readonly starts: readonly Element[];
   /** Series that the previous evaluation recorded but this one did not. */
   readonly ended: readonly (readonly Label[])[];

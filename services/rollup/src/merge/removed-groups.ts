@@ -1,5 +1,5 @@
-// Ends the series of the groups that a partition's progress lists and the rules no longer have. All that it needs is in
-// the log, so it does not matter when or how a group went (see "Reloading rules" in SPEC.md).
+// When a user removes a rule group, the merge stage writes stale markers for its series. It finds the group and its
+// series in `rollups`, so this also works after a restart (see "Reloading rules" in SPEC.md).
 import { type OutgoingRecord, readToBarrier } from '@tandem/log';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
@@ -56,7 +56,7 @@ export async function endRemovedGroups(access: LogAccess, removal: Removal): Pro
     const intervalMs = intervalsMs.get(last.group);
     const nextMs = intervalMs === undefined ? removal.nowMs : last.timeMs + intervalMs;
     const othersMs = entryOf(nextOfRules, `${last.timeMs} ${metric}`, () => nextResultOf(groups, metric, last.timeMs));
-    // Whatever continues the series supersedes the marker.
+    // If a rule goes on with the series, its next result follows the marker by at least 1 ms.
     const timeMs = Math.max(last.timeMs + 1, Math.min(nextMs, othersMs) - 1);
     const key = JSON.stringify([last.group, last.tenant, last.isWithheld, timeMs]);
     entryOf(bodies, key, () => ({ last, timeMs, ended: [] })).ended.push(last.labels);
@@ -68,7 +68,10 @@ export async function endRemovedGroups(access: LogAccess, removal: Removal): Pro
   });
 }
 
-/** Whether an added group is the removed one under another name, or would take a marker for its own last result. */
+/**
+ * Whether an added group goes on recording a series, so that the merge stage must not mark it stale. Either the user
+ * has only renamed the group, or its rules read earlier results, which a marker would hide from them.
+ */
 function continues({ id, group, rules, historyLeaves }: PlannedGroup, metric: string, last: Last): boolean {
   if ((group.tenant ?? last.tenant) !== last.tenant) return false;
   if (rulesIdOf(id) === rulesIdOf(last.group)) return true;

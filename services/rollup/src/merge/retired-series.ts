@@ -15,8 +15,8 @@ interface Successor {
 }
 
 /**
- * Retires the old version of a group, and yields the stale markers of each lane. If another rule might continue a series, in any
- * partition, its marker is dated 1 ms earlier so that the new sample supersedes it.
+ * Retires the old version of a group, and yields the stale markers of each lane. If another rule might continue a
+ * series, in any partition, its marker is dated 1 ms earlier so that the new sample supersedes it.
  */
 export function* retireSeries(
   group: GroupState,

@@ -8,20 +8,21 @@ import type { LogAccess } from '../settings.ts';
 import { planAggregates } from '../target-aggregates/plan-aggregates.ts';
 import { readPeriods } from './aggregate-periods.ts';
 
-/** Returns the periods that have not ended, newest first. */
+/** Reads from `rollups` the periods that rollup has announced and not yet closed, newest first. */
 async function readRunning(access: LogAccess): Promise<readonly AggregatePeriod[]> {
   return (await readPeriods(access)).filter(({ isOpen }) => isOpen).reverse();
 }
 
 /**
- * Runs each version that has an open period, whatever the configuration says, because forward goes by the periods. A
- * start with other entries therefore changes them as a reload does.
+ * Makes this instance compute the aggregates of every open period, even if its configuration lacks those entries.
+ * Forward drops raw samples for each open period, so the target would otherwise get neither. Rollup calls this at its
+ * start and then at every tick.
  */
 export async function resumeAggregates(rules: ActiveRules, access: LogAccess): Promise<void> {
   const { groups } = rules;
   const running = await readRunning(access);
   if (groups !== rules.groups) return resumeAggregates(rules, access);
-  // A version without entries is only needed to end another.
+  // Rollup runs a target's empty version only while it still has aggregates of that target to end.
   const needed = running.filter(({ target }) =>
     running.some((each) => each.target === target && each.entries.length > 0),
   );
@@ -30,7 +31,10 @@ export async function resumeAggregates(rules: ActiveRules, access: LogAccess): P
     rules.resume(needed.map((period) => known.get(period.id) ?? planAggregates(period)));
 }
 
-/** Takes the next step of a change: to aggregates that have waited, or away from a version without entries. */
+/**
+ * Rollup calls this at every tick while its rules change. It activates entries that `ActiveRules.replace` held back,
+ * once the log allows that. It also drops a target's empty version once no partition runs an earlier one.
+ */
 export async function advanceAggregates(rules: ActiveRules, access: LogAccess): Promise<void> {
   const { configured } = rules;
   if (configured.every(({ aggregates }) => aggregates === undefined)) return;
@@ -38,12 +42,11 @@ export async function advanceAggregates(rules: ActiveRules, access: LogAccess): 
   const progress = await readAllProgress(log, { topic: settings.topics.rollups, signal });
   const running = await readRunning(access);
   const ids = [...progress.flatMap((groups) => [...groups.keys()]), ...running.map(({ id }) => id)];
-  // A reload during the reads needs new ones.
+  // If a reload came during the reads, the next tick reads again.
   if (configured !== rules.configured) return;
   rules.goOn(
     ({ id, aggregates }) => ids.includes(id) && running.find(({ target }) => target === aggregates?.target)?.id !== id,
   );
-  // A version without entries has done its work once no partition has an earlier one.
   rules.dropEnds(
     (end) => !configured.includes(end) || ids.some((id) => id !== end.id && groupNameOf(id) === groupNameOf(end.id)),
   );

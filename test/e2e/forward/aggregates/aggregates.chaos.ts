@@ -38,9 +38,10 @@ afterAll(cleanUpOpenRuns);
 describeWith('a store that gets aggregates from a Prometheus pair', () => {
   test('answers as the raw store does, through churn, faults and reloads, and so does its replay', async () => {
     const run = await withStage(PLAN, [], (stage) => runScenario(stage, () => undefined));
-    // A pod that starts or ends during a fault can miss an evaluation, and its growth then counts in a later one. So
-    // the totals must agree in the end, and on the way no answer may be missing or doubled.
-    // The stores may differ by two scrapes' growth: one that a change of entries drops, and one at a range's edge.
+    // If a pod starts or ends during a fault, rollup may count its growth one evaluation late. The test therefore
+    // compares the two stores closely only over the whole run. Before that, it only looks for missing or doubled
+    // answers. The stores may differ by two scrapes' growth: one that a change of entries drops, and one at a range's
+    // edge.
     expect(findingsOf(run, { 'whole run': 0.001, changes: (2 * PLAN.scrapeMs) / CHANGES_MS, exact: 0.5 })).toEqual([]);
   }, 400_000);
 });
