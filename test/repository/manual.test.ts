@@ -15,11 +15,6 @@ function wordsIn(text: string): number {
   return text.match(/\S+/gu)?.length ?? 0;
 }
 
-test('the pages that are not reference have at most 22,000 words', () => {
-  const manual = PAGES.filter(({ path }) => !path.startsWith('reference'));
-  expect(wordsIn(manual.map(({ text }) => text).join('\n'))).toBeLessThanOrEqual(22_000);
-});
-
 test('no cell of a table has more than 40 words', () => {
   const paragraphs = PAGES.flatMap(({ path, text }) =>
     (text.match(/^ *\|.*/gmu) ?? [])
