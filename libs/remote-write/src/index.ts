@@ -33,6 +33,7 @@ export {
 export { type Relabeled, Relabeler } from './operations/relabel.ts';
 export { type Selected, selectSeries } from './operations/select.ts';
 export { observe, rewrite, type Rewritten } from './operations/rewrite.ts';
+export { type SampleVisitor, type SeriesView, visitSamples } from './operations/visit.ts';
 export { rewriteBlock, type RewrittenBlock } from './operations/rewrite-block.ts';
 export { type ItemView, SampleIndexFilter, type SeriesTracker } from './series-tracker.ts';
 export { NoMemoryError, throwIfNoMemory, type Failure, type Problem, type ProblemCode } from './problem.ts';

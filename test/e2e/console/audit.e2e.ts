@@ -38,7 +38,7 @@ describeWith('a gap that dedup was told not to fill, beside a target that differ
         ['b', startMs + second * 1000 + 5000],
       ] as const) {
         setClock(timeMs);
-        const metrics = replica === 'a' && second === 180 ? ['up'] : ['up', 'load'];
+        const metrics = replica === 'a' && (second === 180 || second === 195) ? ['memory'] : ['memory', 'load'];
         for (const metric of metrics)
           await write(tandem.url, { metric, cluster: 'prod', replica, timestampsMs: [timeMs] });
         const own = {

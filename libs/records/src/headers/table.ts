@@ -83,7 +83,7 @@ export const HEADER_GROUPS = {
     receivedAtMs: header('received-at', TIME, '3a42f4e', ['all']).means('When the request arrived, by ingest’s clock.'),
   }),
   samples: group('A body in `samples`', ['ingest'], {
-    downTargets: header('down-targets', TARGET_HASHES, '3a42f4e', ['dedup', 'audit']).means(
+    downTargets: header('down-targets', TARGET_HASHES, '3a42f4e', ['dedup']).means(
       'Up to 64 targets whose `up` is 0, as hashes of 16 hexadecimal digits.',
     ),
     upSamples: header('up-samples', COUNT, '3a42f4e', ['dedup']).means(
@@ -132,10 +132,10 @@ export const HEADER_GROUPS = {
     highTimestampMs: header('high-ts', TIME, '3a42f4e', ['dedup', 'forward']).means(
       'The newest sample of the partition’s earlier records. Nothing newer can repeat one of them.',
     ),
-    fill: header('fill', NUMBER, '3a42f4e', ['dedup', 'commands']).means(
+    fill: header('fill', NUMBER, '3a42f4e', ['dedup', 'audit', 'commands']).means(
       'The offset in `samples` at which it was emitted, if it closes a hole or has waited for that.',
     ),
-    reason: header('reason', keyIn(MERGE_REASONS), 'next', ['commands']).means(
+    reason: header('reason', keyIn(MERGE_REASONS), 'next', ['audit', 'commands']).means(
       'Why its samples were emitted, if they did not pass on arrival.',
     ),
     seenTimestampMs: header('seen-ts', TIME, '5a7df2f6', ['dedup']).means(

@@ -117,7 +117,7 @@ describe('the audit beside dedup', () => {
   });
 
   test('keeps the time of the fault fresh while a series is lost', async () => {
-    const site = await (await new Site(without(LOAD, 'a', 300)).start()).runUntil(30);
+    const site = await (await new Site(without(LOAD, 'a', 300)).start()).runUntil(35);
     expect(await site.metric('last_fault')).toBeGreaterThan(T0 / 1000 + 1200);
   });
 

@@ -3,7 +3,7 @@ import { SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
 import { clusterIdOf, shardId } from '@tandem/records';
 
 import type { ClusterName } from '../clusters/cluster-name.ts';
-import type { FaultKind } from './judge.ts';
+import type { FaultKind } from './evidence.ts';
 import { type AuditSource, type NamedFault, PartitionAudit } from './partition-audit.ts';
 import { type Slice, WHOLE } from './slice.ts';
 import type { AuditSettings, FaultCounts } from './stream-audit.ts';

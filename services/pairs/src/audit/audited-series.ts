@@ -1,41 +1,42 @@
 import { FAR_AHEAD_MS, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
 
 import { compareCopies, type Copies } from './copies.ts';
-import { judgeEnd, judgeSplice, sourceAround } from './judge-source.ts';
 import {
   BREAK_MS,
   type Evidence,
   type Fault,
+  type GroupFacts,
   isInRange,
-  judgeAbsence,
-  judgeOrigin,
-  judgeStretch,
   patienceMs,
-  type Point,
   STEPS,
   type Stretch,
-  type TargetFacts,
-} from './judge.ts';
-import { PointList } from './point-list.ts';
+  type Terms,
+} from './evidence.ts';
+import { judgeEnd } from './judge-end.ts';
+import { judgeSource, judgeSplice } from './judge-source.ts';
+import { judgeAbsence, judgeOrigin, judgeStretch } from './judge.ts';
+import { type Point, PointList } from './point-list.ts';
+import type { Up } from './scrapes.ts';
 
-/** What a sweep knows besides the series. */
-export type Terms = Omit<Evidence, 'sent' | 'isCounter' | 'target'>;
-
-/** After so much time, a target that only one replica has must have come out. */
+/** An `up` is kept for this much longer than other series, because their holes are judged by it. */
+const UP_KEPT_MS = 180_000;
+/** After so much time, a series that only the elected replica has must have come out. */
 const FIRST_MINUTES_MS = 300_000;
 const IDLE_MS = 3 * SLOWEST_SCRAPE_MS;
 
 /** The recent input and output of one series. It keeps only what has not been judged, and a few steps before that. */
-export class AuditedSeries implements Copies {
+export class AuditedSeries implements Copies, Up {
   /** The low half of its fingerprint. */
   readonly low: number;
+  readonly job: string;
+  readonly isUp: boolean;
   isCounter = false;
+  firstAtMs = Infinity;
   /** The offset of a record in `samples` that has the series' labels. */
   offset = -1;
   /** By the number of the replica. */
   readonly sent: PointList[] = [];
   readonly #output = new PointList();
-  #firstAtMs = Infinity;
   #lastAtMs = -Infinity;
   #highMs = -Infinity;
   #isNew = true;
@@ -44,13 +45,15 @@ export class AuditedSeries implements Copies {
   /** The timestamps of the newest sample whose source has been judged, and of the last one before a late end. */
   #sourcedMs = -Infinity;
   #lingeredMs = -Infinity;
-  /** A mix is reported once for as long as it lasts. */
-  #isMixed = false;
+  /** The replica of that sample, since when it has supplied the series, and whether that was reported as a fault. */
+  #source = { replica: -1, sinceMs: -Infinity, isReported: false };
   /** The fault that lasts from the last output until now, if it has been reported. */
   #open: { -readonly [Key in keyof Fault]: Fault[Key] } | undefined;
 
-  constructor(low: number) {
+  constructor(low: number, job: string, isUp: boolean) {
     this.low = low;
+    this.job = job;
+    this.isUp = isUp;
   }
 
   get points(): number {
@@ -73,7 +76,7 @@ export class AuditedSeries implements Copies {
   addSent(point: Point): void {
     while (this.sent.length <= point.replica) this.sent.push(new PointList());
     this.sent[point.replica]?.add(point);
-    this.#firstAtMs = Math.min(this.#firstAtMs, point.atMs);
+    this.firstAtMs = Math.min(this.firstAtMs, point.atMs);
     this.#lastAtMs = point.atMs;
   }
 
@@ -95,13 +98,12 @@ export class AuditedSeries implements Copies {
    * Judges the output that no sample can still be in time for. The last sweep also judges the rest by
    * the samples that have arrived. A fault of the kind `stopped` turns into a `gap` when the series goes on.
    */
-  judge(terms: Terms, target: TargetFacts, isLast: boolean, report: (fault: Fault) => void): void {
+  judge(terms: Terms, group: GroupFacts, isLast: boolean, report: (fault: Fault) => void): void {
     const output = this.#output;
     const settledMs = isLast ? Infinity : terms.decidedMs - terms.seamWindowMs - FAR_AHEAD_MS;
     const shortestMs = this.sent.reduce((least, own) => Math.min(least, own.shortestStepMs()), Infinity);
     let known: Evidence | undefined;
-    const evidence = (): Evidence =>
-      (known ??= { ...terms, target, sent: this.sent.map((own) => own.all()), isCounter: this.isCounter });
+    const evidence = (): Evidence => (known ??= this.#evidence(terms, group));
     let last = -1;
     let next = 0;
     for (; next < output.length; next++) {
@@ -121,11 +123,11 @@ export class AuditedSeries implements Copies {
       this.#open = this.#judge(last, next, shortestMs, evidence());
       if (this.#open !== undefined) report(this.#open);
     }
-    if (next === output.length && this.#open === undefined && this.#mayHaveEnded(last, target)) {
+    if (next === output.length && this.#open === undefined && this.#mayHaveEnded(last, shortestMs, terms)) {
       const fault = this.#judgeEnd(last, next, shortestMs, evidence());
       if (fault !== undefined) report(fault);
     }
-    this.#judgeSources(settledMs, shortestMs, terms, target, report);
+    this.#judgeSources(settledMs, terms, evidence, report);
     this.#judged = last;
   }
 
@@ -140,42 +142,48 @@ export class AuditedSeries implements Copies {
       let last = own.indexUpTo(this.isLost ? Infinity : fromMs);
       // A series that only a standby has may never come out.
       if (!isResumed) while (own.atMs(last + 1) < dueMs) last++;
+      while (this.isUp && own.atMs(last - STEPS) > dueMs - UP_KEPT_MS) last--;
       // A replica that is gone says nothing about today's interval.
       const isGone = this.#lastAtMs - own.atMs(own.length - 1) > IDLE_MS;
       own.dropFirst(isGone ? own.length : last - STEPS);
     }
   }
 
-  #judgeSources(
-    settledMs: number,
-    shortestMs: number,
-    terms: Terms,
-    target: TargetFacts,
-    report: (fault: Fault) => void,
-  ): void {
+  #evidence(terms: Terms, group: GroupFacts): Evidence {
+    return {
+      ...terms,
+      group,
+      sent: this.sent.map((own) => own.all()),
+      isCounter: this.isCounter,
+      upsOf: (sample) => (this.isUp ? [this] : terms.scrapes.upsOf(this.sent, sample)),
+    };
+  }
+
+  /** A standby's part in the series is reported once for as long as it lasts. */
+  #judgeSources(settledMs: number, terms: Terms, evidence: () => Evidence, report: (fault: Fault) => void): void {
     const output = this.#output;
     for (let index = output.indexUpTo(this.#sourcedMs) + 1; output.atMs(index) <= settledMs; index++) {
       this.#sourcedMs = output.timeMs(index);
-      if (output.isStale(index)) continue;
-      const proof = target.scrapes.hasOneSource ? undefined : output.point(index);
-      const source = proof && isInRange(proof, terms) ? sourceAround(proof, shortestMs, target.scrapes) : undefined;
-      if (proof !== undefined && source !== undefined && !this.#isMixed) {
-        const isSpelling = !this.has(source) && target.hasMore(source, proof.replica);
-        report({ kind: isSpelling ? 'two-spellings' : 'mixed', fromMs: proof.timeMs, toMs: null, proof });
-      }
-      this.#isMixed = source !== undefined;
+      const replica = output.isStale(index) ? -1 : output.replica(index);
+      if (replica !== this.#source.replica) this.#source = { replica, sinceMs: this.#sourcedMs, isReported: false };
+      if (replica < 0 || this.#source.isReported || replica === terms.replicas.termAt(output.atMs(index))?.replica)
+        continue;
+      const sample = output.point(index);
+      const fault = sample && judgeSource(sample, this.#source.sinceMs, evidence());
+      if (fault === undefined) continue;
+      this.#source.isReported = true;
+      report(fault);
     }
   }
 
-  /** Whether the target or a replica has anything after the series' last sample. */
-  #mayHaveEnded(last: number, { scrapes }: TargetFacts): boolean {
+  /** Whether the series' next sample is overdue, or a replica has ended it. */
+  #mayHaveEnded(last: number, shortestMs: number, { decidedMs }: Terms): boolean {
     const lastMs = this.#output.timeMs(last);
-    return (
-      (scrapes.lastBefore(Infinity) ?? NaN) > lastMs || this.sent.some((own) => own.isStale(own.indexUpTo(lastMs) + 1))
-    );
+    const isOverdue = decidedMs - this.#output.atMs(last) > 2 * shortestMs;
+    return isOverdue || this.sent.some((own) => own.isStale(own.indexUpTo(lastMs) + 1));
   }
 
-  /** The usual case needs no judge: two samples of one replica, an interval apart. */
+  /** The usual case needs no judge: two neighbouring samples of one replica, an interval apart. */
   #isPlain(last: number, next: number, shortestMs: number): boolean {
     const output = this.#output;
     const fromMs = output.timeMs(last);
@@ -184,7 +192,8 @@ export class AuditedSeries implements Copies {
     if (next > last + 1 || replica < 0 || replica !== output.replica(last) || toMs - fromMs > 1.5 * shortestMs)
       return false;
     const own = this.sent[replica];
-    return own?.timeMs(own.indexUpTo(toMs)) === toMs;
+    const index = own?.indexUpTo(toMs) ?? -1;
+    return own?.timeMs(index) === toMs && !(own.timeMs(index - 1) > fromMs);
   }
 
   /** Whether no replica has a sample after the last output that is due yet. */
@@ -197,7 +206,7 @@ export class AuditedSeries implements Copies {
   #judge(last: number, next: number, shortestMs: number, evidence: Evidence): Fault | undefined {
     const stretch = this.#stretch(last, next);
     if (stretch === undefined)
-      return judgeAbsence(this.#lastAtMs - this.#firstAtMs >= FIRST_MINUTES_MS, shortestMs, evidence);
+      return judgeAbsence(this.#lastAtMs - this.firstAtMs >= FIRST_MINUTES_MS, shortestMs, evidence);
     return (
       (stretch.after && judgeOrigin(stretch.after, evidence)) ??
       judgeSplice(stretch, () => compareCopies(this) === 'apart', evidence) ??

@@ -8,7 +8,7 @@ import { sleep } from '@tandem/runtime/time';
 import type { PairsConfig } from '../config.ts';
 import { haTopics } from '../topics.ts';
 import { Budget } from './budget.ts';
-import { FAULT_KINDS } from './judge.ts';
+import { FAULT_KINDS } from './evidence.ts';
 import { AUDIT_METRICS } from './metrics.ts';
 import { PartitionWatch, REACH_MS, type Span, type WatchContext } from './partition-watch.ts';
 import { REMEMBERED_MS } from './results.ts';

@@ -1,8 +1,14 @@
-// Compares what the replicas have of one target's counters. A counter that all of them read never reads lower later.
+// Compares what the replicas have of the same counters. A counter that all of them read never reads lower later.
 import { CLOCKS_APART_MS } from '@tandem/prometheus/series';
 
-import type { Falls, Point } from './judge.ts';
-import type { PointList } from './point-list.ts';
+import type { Point, PointList } from './point-list.ts';
+
+/** Shares of the counters that would change if the output went from one replica's scrape to another's. */
+export interface Falls {
+  readonly lower: number;
+  /** Those that are out of order by more than a scrape, in either direction. */
+  readonly farOff: number;
+}
 
 export interface Copies {
   /** By the number of the replica. */
@@ -41,7 +47,7 @@ function lastReadMs(own: PointList): number {
   return own.timeMs(own.length - (own.isStale(own.length - 1) ? 2 : 1));
 }
 
-/** Says what the counters of a target would do if one replica's scrape were followed by another's. */
+/** Says what would happen if one replica's scrape were followed by another's, to the counters that are in both. */
 export function fallsBetween(all: Iterable<Copies>, from: Point, to: Point): Falls {
   const count = { changed: 0, lower: 0, farOff: 0 };
   for (const { sent, isCounter } of all) {
@@ -50,6 +56,7 @@ export function fallsBetween(all: Iterable<Copies>, from: Point, to: Point): Fal
     if (old === undefined || fresh === undefined) continue;
     const last = old.indexUpTo(from.timeMs);
     const next = fresh.indexUpTo(to.timeMs);
+    if (old.timeMs(last) !== from.timeMs || fresh.timeMs(next) !== to.timeMs) continue;
     const step = fresh.value(next) - old.value(last);
     if (step === 0 || Number.isNaN(step) || !(isCounter || (hasRisen(old, last) && hasRisen(fresh, next)))) continue;
     const alongside = fresh.indexUpTo(from.timeMs);

@@ -1,100 +1,66 @@
-// The promise that the output of a target is one replica's at any time. Like the judge of gaps, it is silent in doubt.
-import { QUEUES_APART_MS } from '@tandem/prometheus/series';
+// Finds a standby's samples in the output where the plain way would have been right. It is silent in doubt.
+import { CLOCKS_APART_MS, QUEUES_APART_MS } from '@tandem/prometheus/series';
 
-import { BREAK_MS, type Evidence, type Fault, isInRange, type Point, type Stretch, WIDEST_STEP } from './judge.ts';
-import type { Scrapes } from './scrapes.ts';
+import { allUps, BREAK_MS, type Evidence, type Fault, isInRange, originOf, type Stretch } from './evidence.ts';
+import type { Point } from './point-list.ts';
+import { absentSinceMs, overlapMs, steadyRun, type Up } from './scrapes.ts';
 
-/** A stale marker may come out this much after it was due. */
-const PROMPT_MS = 5000;
-/** A scraper's steps are at most this many times its shortest. Timestamps of a target's own vary more. */
-const STEADY_STEP = 1.15;
-/** A query sees a series for this long after its last sample. */
-const LOOKBACK_MS = 300_000;
+/** The elected replica's scrapes are on time if they take at most this much longer to arrive than the standby's. */
+const ON_TIME_MS = 5000;
 
-/**
- * Returns the replica amid whose scrapes a sample came out, although that one missed none. Of two such replicas, the
- * one with fewer samples is the intruder. The queues of a dying replica end at different times, so around a change of
- * the source two replicas may overlap by a scrape, or by as much as queues are apart.
- */
-export function sourceAround(sample: Point, shortestMs: number, scrapes: Scrapes): number | undefined {
-  const own = scrapes.of(sample);
-  if (own === undefined || own.replica < 0 || shortestMs === Infinity || scrapes.areStamped(shortestMs))
-    return undefined;
-  const widestMs = WIDEST_STEP * shortestMs;
-  const reachMs = Math.max(QUEUES_APART_MS, 1.05 * shortestMs);
-  const near = scrapes.between(own.timeMs - reachMs - widestMs, own.timeMs + reachMs + widestMs);
-  const others = new Set(
-    near.map(({ replica }) => replica).filter((replica) => replica >= 0 && replica !== own.replica),
-  );
-  return [...others].find((other) => {
-    const run = near.filter(({ replica }) => replica === other);
-    const times = run.map(({ timeMs }) => timeMs);
-    const isAround = (times[0] ?? NaN) < own.timeMs - reachMs && (times.at(-1) ?? NaN) > own.timeMs + reachMs;
-    const isUnbroken = times.every(
-      (timeMs, index) => timeMs - (times[index - 1] ?? timeMs) <= STEADY_STEP * shortestMs,
-    );
-    return isAround && isUnbroken && run.some(({ samples }) => samples >= own.samples);
-  });
+/** Judges an output sample. `sinceMs` is the timestamp from which its replica has supplied the series. */
+export function judgeSource(output: Point, sinceMs: number, evidence: Evidence): Fault | undefined {
+  const sample = originOf(output, evidence.sent);
+  const term = evidence.replicas.termAt(output.atMs);
+  if (sample === undefined || term === undefined || term.replica === sample.replica) return undefined;
+  if (!isInRange(sample, evidence) || term.fromMs > sample.atMs - CLOCKS_APART_MS) return undefined;
+  const elected = term.replica;
+  const ups = evidence.upsOf(sample);
+  const place = { fromMs: sample.timeMs, toMs: null, proof: sample };
+  if (allUps(ups, (up) => isSecondVersion(up, sample, sinceMs, elected, evidence))) {
+    return { kind: 'two-spellings', ...place };
+  }
+  if (allUps(ups, (up) => wasRemoved(up, sample, elected))) return { kind: 'late-end', ...place };
+  const own = evidence.sent[elected] ?? [];
+  const last = own.findLast(({ timeMs }) => timeMs <= sample.timeMs);
+  const isLacking = last === undefined ? own.length === 0 : last.isStale;
+  if (!isLacking || !allUps(ups, (up) => wasScrapedWell(up, sample, elected))) return undefined;
+  const isSpelling = own.length === 0 && evidence.group.hasMore(elected, sample.replica);
+  return { kind: isSpelling ? 'two-spellings' : 'mixed', ...place };
+}
+
+/** The elected replica lacks the target, and the standby has lacked one of the elected replica's from the start. */
+function isSecondVersion(up: Up, sample: Point, sinceMs: number, elected: number, { scrapes }: Evidence): boolean {
+  const intervalMs = up.sent[sample.replica]?.usualStepMs() ?? Infinity;
+  const fromMs = sample.timeMs - overlapMs(intervalMs);
+  if (sinceMs > fromMs || absentSinceMs(up, elected, fromMs, sample.timeMs) === undefined) return false;
+  return scrapes.lacksSinceMs(sample.replica, elected, sample.timeMs) <= sinceMs + 1.5 * intervalMs;
+}
+
+/** The elected replica's marker for `up` had arrived long before the sample, and the target has not come back. */
+function wasRemoved(up: Up, sample: Point, elected: number): boolean {
+  const own = up.sent[elected];
+  const last = own?.point(own.indexUpTo(sample.timeMs + CLOCKS_APART_MS));
+  if (own === undefined || last?.isStale !== true) return false;
+  return last.atMs + QUEUES_APART_MS < sample.atMs && last.timeMs + overlapMs(own.usualStepMs()) < sample.timeMs;
+}
+
+/** A target may stay with a standby for as long as clocks differ, so the scrapes must have succeeded for that long. */
+function wasScrapedWell(up: Up, sample: Point, elected: number): boolean {
+  const own = up.sent[elected];
+  const reachMs = CLOCKS_APART_MS + (own?.usualStepMs() ?? Infinity);
+  const lagMs = sample.atMs - sample.timeMs + ON_TIME_MS;
+  const run = steadyRun(own, sample.timeMs - reachMs, sample.timeMs);
+  return run?.every(({ value, atMs, timeMs }) => value > 0 && atMs - timeMs <= lagMs) === true;
 }
 
 /** Finds a counter that goes on with a standby's, in a target that differs by replica. `isApart` says that it does too. */
 export function judgeSplice({ before, after }: Stretch, isApart: () => boolean, evidence: Evidence): Fault | undefined {
-  const { differs, scrapes } = evidence.target;
-  if (after === undefined || !differs || before.replica < 0 || before.replica === after.replica) return undefined;
-  const isSpliced = after.timeMs - before.timeMs <= BREAK_MS && scrapes.of(after)?.isStandby === true && isApart();
-  if (!isSpliced || !isInRange(after, evidence)) return undefined;
+  if (after === undefined || !evidence.group.differs || before.replica === after.replica) return undefined;
+  // Until the election, the standby of a replica that has stopped goes out as a fill.
+  const { replicas } = evidence;
+  const isElected = (atMs: number): boolean => replicas.termAt(atMs)?.replica === before.replica;
+  const isFill = isElected(after.atMs) && isElected(after.atMs + CLOCKS_APART_MS);
+  if (!isFill || after.timeMs - before.timeMs > BREAK_MS || !isInRange(after, evidence) || !isApart()) return undefined;
   return { kind: 'spliced', fromMs: before.timeMs, toMs: after.timeMs, proof: after };
-}
-
-/** Finds a series that the output kept alive when no replica that it could follow did. */
-export function judgeEnd(stretch: Stretch, shortestMs: number, evidence: Evidence): Fault | undefined {
-  const { before, marker, after } = stretch;
-  if (before.replica < 0 || shortestMs === Infinity || evidence.target.scrapes.areStamped(shortestMs)) return undefined;
-  const endedMs = (marker ?? after)?.atMs ?? evidence.decidedMs - QUEUES_APART_MS;
-  const proof =
-    outlivesItsSource(stretch, endedMs, shortestMs, evidence) ?? outlivesAll(before, endedMs, shortestMs, evidence);
-  if (proof === undefined || !isInRange(proof, evidence)) return undefined;
-  return { kind: 'late-end', fromMs: before.timeMs, toMs: (marker ?? after)?.timeMs ?? null, proof };
-}
-
-/** The target went on with a scrape of a replica that had ended the series, or that never had it. */
-function outlivesItsSource(
-  { before, marker, after }: Stretch,
-  endedMs: number,
-  shortestMs: number,
-  { sent, target }: Evidence,
-): Point | undefined {
-  const later = target.scrapes.between(before.timeMs + 1, before.timeMs + LOOKBACK_MS);
-  const next = later.find(({ isPrompt }) => isPrompt);
-  if (next === undefined || next.replica < 0 || target.scrapes.of(before) === undefined) return undefined;
-  if (after !== undefined && (after.timeMs <= next.timeMs || marker === undefined)) return undefined;
-  const own = sent[next.replica] ?? [];
-  const last = own.findLast(({ timeMs }) => timeMs <= next.timeMs);
-  const isLacking = next.replica !== before.replica && own.every(({ isStale }) => isStale);
-  const proof = last?.isStale === true ? last : isLacking ? before : undefined;
-  const dueMs = Math.max(next.atMs, proof?.atMs ?? Infinity) + PROMPT_MS;
-  // Another move before the marker was due may have led to a replica that has the series.
-  const hasStayed = later.every(({ replica, atMs }) => replica === next.replica || atMs > dueMs);
-  const isOfLastScrape = next.replica === before.replica || later[0]?.replica !== before.replica;
-  const isNear = next.timeMs - before.timeMs <= LOOKBACK_MS - shortestMs;
-  return hasStayed && isOfLastScrape && isNear && endedMs > dueMs ? proof : undefined;
-}
-
-/** Every replica that was sending has ended the series. A whole target may wait for a scrape of the slowest. */
-function outlivesAll(before: Point, endedMs: number, shortestMs: number, evidence: Evidence): Point | undefined {
-  const { sent, heardMs, seamWindowMs } = evidence;
-  const markers = sent.map((own) => {
-    const last = own.findLast(({ timeMs }) => timeMs <= before.timeMs + WIDEST_STEP * shortestMs);
-    return last?.isStale === true ? last : undefined;
-  });
-  const lastMs = Math.max(before.atMs, ...markers.map((marker) => marker?.atMs ?? -Infinity));
-  const dueMs = lastMs + 1.5 * (shortestMs + QUEUES_APART_MS);
-  const wasHeard = (times: readonly number[], fromMs: number, toMs: number): boolean =>
-    times.some((atMs) => atMs > fromMs && atMs < toMs);
-  const areAll = heardMs.every(
-    (times, replica) => markers[replica] !== undefined || !wasHeard(times, before.atMs - seamWindowMs, endedMs),
-  );
-  // Log time passes for dedup only while requests come.
-  const hadTime = heardMs.some((times) => wasHeard(times, dueMs, endedMs));
-  return areAll && hadTime ? markers[before.replica] : undefined;
 }

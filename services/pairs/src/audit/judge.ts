@@ -1,98 +1,34 @@
-// The promise of no gap, stated without any of dedup's rules. It holds for targets, and is checked in each of their
-// series. Where the samples leave room for doubt, the judge finds nothing, because a false alarm would teach people to
-// ignore the true ones.
-import { CLOCKS_APART_MS, FAR_AHEAD_MS, QUEUES_APART_MS, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
+// Finds gaps, false ends, doubles and false resets in one series. What the elected replica sent is owed, and what a
+// standby sent only where the elected one provably missed it. Where the samples leave room for doubt, the judge finds
+// nothing, because a false alarm would teach people to ignore the true ones.
+import { CLOCKS_APART_MS, FAR_AHEAD_MS, QUEUES_APART_MS } from '@tandem/prometheus/series';
 
-import type { Scrapes } from './scrapes.ts';
+import {
+  arrivalOf,
+  BREAK_MS,
+  type Evidence,
+  type Fault,
+  type GroupFacts,
+  isInRange,
+  JITTER,
+  originOf,
+  patienceMs,
+  STEPS,
+  type Stretch,
+  WIDEST_STEP,
+} from './evidence.ts';
+import { hasMissed } from './missed.ts';
+import type { Point } from './point-list.ts';
 
-/** A sample or stale marker that a replica sent, or that came out. Times are Unix ms. */
-export interface Point {
-  readonly timeMs: number;
-  /** A float's value or a native histogram's count. */
-  readonly value: number;
-  readonly isStale: boolean;
-  /** A number for the replica, or -1 if it is unknown. */
-  readonly replica: number;
-  /** The log time at which it arrived, or that dedup had reached when it emitted it. */
-  readonly atMs: number;
-}
-
-export const FAULT_KINDS = [
-  ...(['gap', 'stopped', 'false-end', 'missing', 'double', 'false-reset', 'invented'] as const),
-  ...(['mixed', 'two-spellings', 'spliced', 'late-end'] as const),
-] as const;
-export type FaultKind = (typeof FAULT_KINDS)[number];
-
-export interface Fault {
-  readonly kind: FaultKind;
-  /** The timestamps of the output before and after the fault. */
-  readonly fromMs: number | null;
-  readonly toMs: number | null;
-  /** The sample that should have come out, or the one that should not have. */
-  readonly proof: Point;
-}
-
-/** Shares of the counters that would change if a target moved from one replica's scrape to another's. */
-export interface Falls {
-  readonly lower: number;
-  /** Those that are out of order by more than a scrape, in either direction. */
-  readonly farOff: number;
-}
-
-/** What the series of one target show together. */
-export interface TargetFacts {
-  readonly scrapes: Scrapes;
-  /** Whether the replicas scrape different things under its labels, and whether any counter suggests so. */
-  readonly differs: boolean;
-  readonly mayDiffer: boolean;
-  falls(from: Point, to: Point): Falls;
-  /** Whether a replica sends a series that another one does not. */
-  hasMore(replica: number, than: number): boolean;
-}
-
-export interface Evidence {
-  readonly target: TargetFacts;
-  /** What each replica sent, in ascending order and without repeats. */
-  readonly sent: readonly (readonly Point[])[];
-  readonly isCounter: boolean;
-  /** By the number of the replica, the log times of some of its requests, whichever series they had. */
-  readonly heardMs: readonly (readonly number[])[];
-  /** The log time up to which dedup has processed the input. */
-  readonly decidedMs: number;
-  readonly seamWindowMs: number;
-  /** Only samples that arrived in this range of log time can prove a fault. */
-  readonly fromMs: number;
-  readonly toMs: number;
-}
-
-/** The output from one real sample to the next. */
-export interface Stretch {
-  readonly before: Point;
-  readonly marker: Point | undefined;
-  /** Undefined after the last sample. */
-  readonly after: Point | undefined;
-  /** Whether the output has not shown an interval since the series began, or began anew. */
-  readonly isNew: boolean;
-}
-
-const JITTER = 0.05;
-export const WIDEST_STEP = 1.5 * (1 + JITTER);
 /** A replica that had been silent is waited for this long. */
 const GRACE_MS = 10_000;
-/** A series that pauses for longer than two of the longest intervals begins anew. */
-export const BREAK_MS = 2 * SLOWEST_SCRAPE_MS;
-/** So many steps on each side of a gap show the interval. */
-export const STEPS = 8;
-
-/** Returns how long dedup may hold a sample back, including the time that it allows a sender's queues to differ. */
-export function patienceMs(seamWindowMs: number, intervalMs: number): number {
-  return seamWindowMs + 1.5 * intervalMs + 2 * QUEUES_APART_MS;
-}
 
 /** Judges the output between two samples, or after the last one. `shortestMs` is the series' shortest step. */
 export function judgeStretch(stretch: Stretch, shortestMs: number, evidence: Evidence): Fault | undefined {
   const { before, marker, after, isNew } = stretch;
-  if (after === undefined || marker !== undefined) return judgeHole(stretch, shortestMs, evidence);
+  if (after === undefined || marker !== undefined) {
+    return judgeMadeMarker(stretch, evidence) ?? judgeHole(stretch, shortestMs, evidence);
+  }
   const stepMs = after.timeMs - before.timeMs;
   const isHandover = before.replica !== after.replica && Math.min(before.replica, after.replica) >= 0;
   if (isHandover && !isNew && isUsable(after, evidence)) {
@@ -100,15 +36,61 @@ export function judgeStretch(stretch: Stretch, shortestMs: number, evidence: Evi
     if (shortestMs < Infinity && stepMs < ((1 - JITTER) * shortestMs) / 2) return { kind: 'double', ...place };
     if (isFalseReset(before, after, evidence)) return { kind: 'false-reset', ...place };
   }
-  return stepMs > WIDEST_STEP * shortestMs ? judgeHole(stretch, shortestMs, evidence) : undefined;
+  const hole = stepMs > WIDEST_STEP * shortestMs ? judgeHole(stretch, shortestMs, evidence) : undefined;
+  return hole ?? judgeSkipped(before, after, evidence);
+}
+
+/** Finds a sample that the elected replica sent in order between two of its own that came out, however near they are. */
+function judgeSkipped(before: Point, after: Point, evidence: Evidence): Fault | undefined {
+  const fromMs = arrivalOf(before, evidence);
+  const toMs = arrivalOf(after, evidence);
+  const term = evidence.replicas.termAt(after.atMs);
+  if (term?.replica !== before.replica || term.replica !== after.replica || term.fromMs > fromMs) return undefined;
+  const proof = evidence.sent[term.replica]?.find(
+    (point) =>
+      point.timeMs > before.timeMs &&
+      point.timeMs < after.timeMs &&
+      point.atMs > fromMs &&
+      point.atMs < toMs &&
+      isUsable(point, evidence),
+  );
+  return proof && { kind: 'gap', fromMs: before.timeMs, toMs: after.timeMs, proof };
+}
+
+/** Finds a stale marker that no replica sent, in a series that every replica which was sending had before and after it. */
+function judgeMadeMarker(stretch: Stretch, evidence: Evidence): Fault | undefined {
+  const { before, marker, after } = stretch;
+  const { sent, replicas, seamWindowMs } = evidence;
+  if (marker === undefined || marker.replica < 0) return undefined;
+  const widestMs = WIDEST_STEP * intervalAround(stretch, sent).intervalMs;
+  const goesOn = sent.map((own) => {
+    const index = own.findIndex(({ timeMs }) => timeMs > marker.timeMs);
+    const last = own[index - 1];
+    const next = own[index];
+    if (
+      next?.isStale !== false ||
+      own.some(({ isStale, timeMs }) => isStale && timeMs >= before.timeMs && timeMs < next.timeMs)
+    )
+      return undefined;
+    // A replica that had not scraped a new series yet has it from its first sample on.
+    const isInStep = last?.isStale !== true && next.timeMs - (last ?? before).timeMs <= widestMs;
+    return isInStep && next.atMs < marker.atMs + widestMs + QUEUES_APART_MS ? next : undefined;
+  });
+  const areAll = replicas.heardMs.every(
+    (_, replica) =>
+      goesOn[replica] !== undefined || !replicas.wasHeard(replica, before.atMs - seamWindowMs, marker.atMs + widestMs),
+  );
+  const proof = goesOn[before.replica];
+  if (!areAll || proof === undefined || !isUsable(proof, evidence)) return undefined;
+  return { kind: 'false-end', fromMs: before.timeMs, toMs: after?.timeMs ?? null, proof };
 }
 
 /**
  * A fall is false if no replica saw a reset, and the new source was only behind by what clocks can differ. Then nearly
  * all counters of the target fall with it.
  */
-function isFalseReset(before: Point, after: Point, { isCounter, sent, target }: Evidence): boolean {
-  if (!isCounter || after.value >= before.value || target.mayDiffer || target.falls(before, after).lower <= 0.75)
+function isFalseReset(before: Point, after: Point, { isCounter, sent, group }: Evidence): boolean {
+  if (!isCounter || after.value >= before.value || group.mayDiffer || group.falls(before, after).lower <= 0.75)
     return false;
   const own = sent[after.replica] ?? [];
   const hasReset = sent.some((points) =>
@@ -121,37 +103,29 @@ function isFalseReset(before: Point, after: Point, { isCounter, sent, target }: 
 
 function judgeHole(stretch: Stretch, shortestMs: number, evidence: Evidence): Fault | undefined {
   const { before, marker, after, isNew } = stretch;
-  const { scrapes } = evidence.target;
   const { intervalMs, isIrregular } = intervalAround(stretch, evidence.sent);
   if (intervalMs === 0) return undefined;
   const marginMs = ((1 + JITTER) * intervalMs) / 2;
-  const isStamped = scrapes.areStamped(shortestMs);
-  // A series with timestamps of its own may miss one scrape, and the others of its target are a little off.
-  const widestMs = (WIDEST_STEP + Number(isStamped || isIrregular)) * intervalMs;
-  const offMs = isStamped ? marginMs : 0;
-  const isOfTarget = (scrapes.lastBefore((after?.timeMs ?? Infinity) - offMs) ?? Infinity) <= before.timeMs + offMs;
-  const isOwed = (point: Point): boolean =>
-    isOfTarget
-      ? couldMoveTo(point, before, evidence.target)
-      : !isStamped &&
-        isOfSource(point, shortestMs, scrapes) &&
-        point.atMs < (after ? arrivalOf(after, evidence) : Infinity);
+  const electedFor = ({ atMs }: Point): number => evidence.replicas.termAt(atMs)?.replica ?? -1;
+  const isOwed = (point: Point): boolean => {
+    const elected = electedFor(point);
+    if (point.replica !== elected && !hasMissed(elected, point, intervalMs, evidence)) return false;
+    return couldFollow(point, stretch, evidence) && couldMoveTo(point, before, evidence.group);
+  };
+  // A series without an `up` may have timestamps of its own, and then it may miss one sample.
+  const widestFor = (point: Point): number => {
+    const isExact =
+      !isIrregular && (evidence.upsOf(point).length > 0 || evidence.scrapes.wasDown(electedFor(point), point.timeMs));
+    return (isExact ? WIDEST_STEP : WIDEST_STEP + 1) * intervalMs;
+  };
   const dueMs = evidence.decidedMs - patienceMs(evidence.seamWindowMs, intervalMs);
   const offers = evidence.sent
     .flat()
     .filter(({ timeMs }) => timeMs >= before.timeMs + marginMs && timeMs <= (after?.timeMs ?? Infinity))
-    .filter((point) => isOwed(point) && couldFollow(point, stretch, evidence));
+    .filter(isOwed);
   const toMs = after?.timeMs ?? null;
   if (marker !== undefined && !isNew) {
-    // Before dedup makes up a marker, it has to wait until the series is overdue.
-    const endedMs = originOf(marker, evidence.sent)?.atMs ?? arrivalOf(before, evidence) + 1.5 * shortestMs;
-    const latestMs = before.timeMs + 1.5 * (1 - JITTER) * shortestMs;
-    const proof = offers.find(
-      (candidate) =>
-        candidate.timeMs <= latestMs &&
-        candidate.atMs < endedMs + QUEUES_APART_MS &&
-        isInTime(candidate, before, endedMs, intervalMs, evidence),
-    );
+    const proof = offers.find((offer) => disprovesEnd(offer, before, marker, shortestMs, intervalMs, evidence));
     if (proof !== undefined) return { kind: 'false-end', fromMs: before.timeMs, toMs, proof };
   }
   const from = marker ?? before;
@@ -159,8 +133,9 @@ function judgeHole(stretch: Stretch, shortestMs: number, evidence: Evidence): Fa
   const end = after !== undefined && after.timeMs - from.timeMs <= BREAK_MS ? after : undefined;
   const proof = offers.find((candidate) => {
     if (candidate.timeMs < from.timeMs + marginMs || candidate.timeMs > (toMs ?? Infinity) - marginMs) return false;
-    if ((end ?? candidate).timeMs - from.timeMs <= widestMs) return false;
-    // A target that has ended resumes without waiting for anyone.
+    if ((end ?? candidate).timeMs - from.timeMs <= widestFor(candidate)) return false;
+    if (marker !== undefined && isPassedOver(candidate, before, marker, evidence)) return false;
+    // A series that has ended resumes without waiting for anyone.
     if (marker !== undefined && after !== undefined && candidate.atMs >= arrivalOf(after, evidence)) return false;
     const isDue =
       after === undefined
@@ -172,21 +147,51 @@ function judgeHole(stretch: Stretch, shortestMs: number, evidence: Evidence): Fa
   return proof && { kind: after === undefined ? 'stopped' : 'gap', fromMs: from.timeMs, toMs, proof };
 }
 
-/** A target need not move to a replica whose counters do not continue its own. */
-function couldMoveTo(candidate: Point, before: Point, target: TargetFacts): boolean {
-  if (candidate.replica === before.replica) return true;
-  if (target.mayDiffer) return false;
-  const { lower, farOff } = target.falls(before, candidate);
-  return lower <= 0.25 && farOff <= 0.05;
+/**
+ * Whether an owed sample continues a series of the elected replica that the output has ended. A standby's sample must
+ * be no older than the failure. Dedup may end even what the elected replica sends, if it fills from one that lacks it.
+ */
+function disprovesEnd(
+  offer: Point,
+  before: Point,
+  marker: Point,
+  shortestMs: number,
+  intervalMs: number,
+  evidence: Evidence,
+): boolean {
+  const origin = originOf(marker, evidence.sent);
+  const elected = evidence.replicas.termAt(marker.atMs)?.replica;
+  const last = evidence.sent[offer.replica]?.findLast(({ timeMs }) => timeMs < offer.timeMs);
+  if (last?.isStale !== false || before.replica !== elected) return false;
+  if (origin === undefined && offer.replica === elected) return false;
+  if (origin !== undefined && offer.replica !== elected && offer.timeMs < marker.timeMs) return false;
+  // Before dedup makes up a marker, it has to wait until the series is overdue.
+  const endedMs = origin?.atMs ?? arrivalOf(before, evidence) + 1.5 * shortestMs;
+  return (
+    offer.timeMs <= before.timeMs + 1.5 * (1 - JITTER) * shortestMs &&
+    offer.atMs < endedMs + QUEUES_APART_MS &&
+    isInTime(offer, before, endedMs, intervalMs, evidence)
+  );
 }
 
-/** Returns whether the rest of a sample's scrape came out, and the target was still with its replica when it arrived. */
-function isOfSource(point: Point, shortestMs: number, scrapes: Scrapes): boolean {
-  const isOwn = ({ replica, atMs }: Pick<Point, 'replica' | 'atMs'>): boolean =>
-    replica === point.replica || atMs > point.atMs + QUEUES_APART_MS;
-  return (
-    scrapes.of(point) !== undefined && scrapes.between(point.timeMs - WIDEST_STEP * shortestMs, Infinity).every(isOwn)
-  );
+/**
+ * Dedup ends a series if it fills its scrapes from a replica that lacks it. The backlog of the replica that has it then
+ * comes too late, and so may its next minute.
+ */
+function isPassedOver(offer: Point, before: Point, marker: Point, evidence: Evidence): boolean {
+  if (originOf(marker, evidence.sent) !== undefined) return false;
+  const usualLagMs = arrivalOf(before, evidence) - before.timeMs;
+  const wasLate = ({ atMs, timeMs }: Point): boolean =>
+    timeMs <= offer.timeMs && atMs > offer.atMs - CLOCKS_APART_MS && atMs - timeMs > usualLagMs + GRACE_MS;
+  return evidence.sent[offer.replica]?.some(wasLate) === true;
+}
+
+/** The output need not go to a replica whose counters do not continue its own. */
+function couldMoveTo(candidate: Point, before: Point, group: GroupFacts): boolean {
+  if (candidate.replica === before.replica) return true;
+  if (group.mayDiffer) return false;
+  const { lower, farOff } = group.falls(before, candidate);
+  return lower <= 0.25 && farOff <= 0.05;
 }
 
 function isThirdAfter(start: Point, { replica, timeMs }: Point, { sent }: Evidence): boolean {
@@ -215,10 +220,6 @@ function isUsable(point: Point, evidence: Evidence): boolean {
   return !point.isStale && point.timeMs <= point.atMs + FAR_AHEAD_MS && isInRange(point, evidence);
 }
 
-export function isInRange({ atMs }: Point, { fromMs, toMs }: Pick<Evidence, 'fromMs' | 'toMs'>): boolean {
-  return atMs >= fromMs && atMs <= toMs;
-}
-
 /** `endedMs` is the arrival of what ended the gap. */
 function isInTime(candidate: Point, before: Point, endedMs: number, intervalMs: number, evidence: Evidence): boolean {
   const lateMs = candidate.atMs - endedMs;
@@ -230,17 +231,9 @@ function isInTime(candidate: Point, before: Point, endedMs: number, intervalMs: 
     ({ atMs, isStale }) => !isStale && isWithin(intervalMs + QUEUES_APART_MS, atMs),
   );
   return (
-    hadSeries === true && evidence.heardMs[candidate.replica]?.some((atMs) => isWithin(QUEUES_APART_MS, atMs)) === true
+    hadSeries === true &&
+    evidence.replicas.heardMs[candidate.replica]?.some((atMs) => isWithin(QUEUES_APART_MS, atMs)) === true
   );
-}
-
-/** A sample from a wrong clock cannot end a gap before its time has come. */
-function arrivalOf(output: Point, { sent }: Evidence): number {
-  return Math.max((originOf(output, sent) ?? output).atMs, output.timeMs - FAR_AHEAD_MS);
-}
-
-function originOf({ replica, timeMs }: Point, sent: Evidence['sent']): Point | undefined {
-  return sent[replica]?.find((point) => point.timeMs === timeMs);
 }
 
 /** Finds an output sample that no replica sent. One from before the earliest known input may have come earlier. */
@@ -252,20 +245,19 @@ export function judgeOrigin(output: Point, evidence: Evidence): Fault | undefine
 }
 
 /**
- * Judges a series without any output. It is owed if its target's source has it, or if the target has no output either.
+ * Judges a series without any output. It is owed if the elected replica sends it, or if nothing at all has come out.
  * One replica alone may only be repeating old samples, unless it has gone on for long, which `hasLasted` says.
  */
 export function judgeAbsence(hasLasted: boolean, shortestMs: number, evidence: Evidence): Fault | undefined {
-  const { scrapes, mayDiffer } = evidence.target;
+  const { replicas } = evidence;
   const dueMs = evidence.decidedMs - patienceMs(evidence.seamWindowMs, shortestMs);
   const due = evidence.sent.map((own) =>
     own.slice(2).filter((point) => point.atMs <= dueMs && isUsable(point, evidence)),
   );
-  const silentFromMs = (scrapes.lastBefore(Infinity) ?? -Infinity) + CLOCKS_APART_MS + 3 * shortestMs;
-  const unanswered = mayDiffer ? [] : due.flatMap((own) => own.find(({ timeMs }) => timeMs > silentFromMs) ?? []);
-  const proof =
-    (unanswered.length > 1 || hasLasted ? unanswered[0] : undefined) ??
-    (scrapes.areStamped(shortestMs) ? undefined : due.flat().find((point) => isOfSource(point, shortestMs, scrapes)));
+  if (!hasLasted && due.filter((own) => own.length > 0).length < 2) return undefined;
+  const proof = due
+    .flat()
+    .find(({ replica, atMs }) => !replicas.hasOutput || replicas.termAt(atMs)?.replica === replica);
   return proof && { kind: 'missing', fromMs: null, toMs: null, proof };
 }
 

@@ -9,7 +9,6 @@ import {
   CARRIED_KIND,
   decodeDedupedHeaders,
   decodeSamplesHeaders,
-  type DifferingTarget,
   HEADER,
   isBody,
   readHeader,
@@ -18,9 +17,9 @@ import {
 import { decode, inflate } from '@tandem/remote-write';
 
 import type { HaTopics } from '../topics.ts';
-import { type FaultKind, patienceMs } from './judge.ts';
+import { type FaultKind, patienceMs } from './evidence.ts';
 import { MAX_SLICE_BITS } from './slice.ts';
-import { type FoundFault, type FoundSeries, seriesId, StreamAudit, type StreamOptions } from './stream-audit.ts';
+import { type FoundFault, seriesId, StreamAudit, type StreamOptions } from './stream-audit.ts';
 
 export interface AuditSource {
   readonly log: ReadOnlyLog;
@@ -148,22 +147,8 @@ export class PartitionAudit {
     });
   }
 
-  /** Names the targets of some series. The results of rules are left out, because no label of a target helps them. */
-  async nameTargets(series: readonly FoundSeries[]): Promise<DifferingTarget[]> {
-    const targets = new Map<string, DifferingTarget>();
-    for (const [, labels = []] of await this.#withLabels(series)) {
-      const valueOf = (wanted: string): string => labels.find(({ name }) => name === wanted)?.value ?? '';
-      const target = { job: valueOf('job'), instance: valueOf('instance') };
-      const isScraped = target.job !== '' && target.instance !== '' && !valueOf('__name__').includes(':');
-      if (isScraped) targets.set(JSON.stringify(target), target);
-    }
-    return [...targets.values()];
-  }
-
-  async #withLabels<Found extends FoundSeries>(
-    all: readonly Found[],
-  ): Promise<[Found, readonly Label[] | undefined][]> {
-    const labelled: [Found, readonly Label[] | undefined][] = [];
+  async #withLabels(all: readonly FoundFault[]): Promise<[FoundFault, readonly Label[] | undefined][]> {
+    const labelled: [FoundFault, readonly Label[] | undefined][] = [];
     let known = { offset: -1, labels: new Map<number, readonly Label[]>() };
     for (const found of all.toSorted((a, b) => a.offset - b.offset)) {
       const { offset } = found;

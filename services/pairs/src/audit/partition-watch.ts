@@ -181,7 +181,7 @@ export class PartitionWatch {
         (fault.series?.length ?? 0) > MAX_SELECTOR_LENGTH ? { ...fault, series: null } : fault,
       );
       if (faults > 0) logger.warn({ tenant, cluster, faults, series: examples[0]?.series }, 'the audit found faults');
-      const differing = await audit.nameTargets(stream.differing.slice(0, MAX_EXAMPLES));
+      const differing = stream.differing.slice(0, MAX_EXAMPLES);
       const oneIn = 2 ** stream.slice.bits;
       results.push({ tenant, cluster, shard, fromMs, toMs, oneIn, faults, lost, examples, differing });
     }

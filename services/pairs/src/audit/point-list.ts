@@ -1,4 +1,14 @@
-import type { Point } from './judge.ts';
+/** A sample or stale marker that a replica sent, or that came out. Times are Unix ms. */
+export interface Point {
+  readonly timeMs: number;
+  /** A float's value or a native histogram's count. */
+  readonly value: number;
+  readonly isStale: boolean;
+  /** A number for the replica, or -1 if it is unknown. */
+  readonly replica: number;
+  /** The log time at which it arrived, or that dedup had reached when it emitted it. */
+  readonly atMs: number;
+}
 
 const FIELDS = 4;
 
@@ -47,6 +57,19 @@ export class PointList {
     let index = this.length - 1;
     while (this.timeMs(index) > timeMs) index--;
     return index;
+  }
+
+  has(timeMs: number): boolean {
+    return this.timeMs(this.indexUpTo(timeMs)) === timeMs;
+  }
+
+  /** Returns the median distance between neighbouring samples, or Infinity. */
+  usualStepMs(): number {
+    const steps: number[] = [];
+    for (let index = 1; index < this.length; index++) {
+      if (!this.isStale(index) && !this.isStale(index - 1)) steps.push(this.timeMs(index) - this.timeMs(index - 1));
+    }
+    return steps.sort((a, b) => a - b)[(steps.length - 1) >> 1] ?? Infinity;
   }
 
   /** Returns the shortest distance between neighbouring samples, or Infinity. */

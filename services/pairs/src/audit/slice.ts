@@ -1,14 +1,14 @@
-/** A target is divided only if at least this many of its series are followed, so each half still tells what it does. */
+/** A group is divided only if at least this many of its series are followed, so each half still has counters to compare. */
 export const DIVISIBLE_SERIES = 64;
 
 /**
- * One part in 2 to the power of `bits` of a stream. Each bit of `ending` halves the targets by their keys, because a
- * target is judged as a whole. A large target is halved by the fingerprints of its series instead.
+ * One part in 2 to the power of `bits` of a stream. Each bit of `ending` halves the groups of series by their keys. A
+ * large group is halved by the fingerprints of its series instead.
  */
 export interface Slice {
   readonly ending: number;
   readonly bits: number;
-  /** For the keys of large targets, the bits that select among their series. */
+  /** For the keys of large groups, the bits that select among their series. */
   readonly divided: ReadonlyMap<number, number>;
 }
 
@@ -19,9 +19,13 @@ export const WHOLE: Slice = { ending: 0, bits: 0, divided: new Map() };
 export function isInSlice({ ending, bits, divided }: Slice, key: number, low: number): boolean {
   if (bits === 0) return true;
   const bySeries = divided.get(key) ?? 0;
-  // The lowest two bits of a key are no hash.
-  const word = (Math.floor(key / 4) & ~bySeries) | (low & bySeries);
+  const word = (key & ~bySeries) | (low & bySeries);
   return ((word ^ ending) & ((1 << bits) - 1)) === 0;
+}
+
+/** Whether any series of a group can be in the slice. */
+export function touchesSlice(slice: Slice, key: number): boolean {
+  return isInSlice(slice, key, slice.ending);
 }
 
 export function halved({ ending, bits, divided }: Slice, largeKeys: readonly number[]): Slice {

@@ -1,12 +1,15 @@
 import type { LogRecord } from '@tandem/log';
-import { FAR_AHEAD_MS } from '@tandem/prometheus/series';
-import type { DedupedHeaders, SamplesHeaders } from '@tandem/records';
-import { inflate, type ItemView, observe, targetRuns } from '@tandem/remote-write';
+import type { DedupedHeaders, DifferingTarget, SamplesHeaders } from '@tandem/records';
+import { inflate, type ItemView, type SampleVisitor, type SeriesView, visitSamples } from '@tandem/remote-write';
 
-import { AuditedSeries, type Terms } from './audited-series.ts';
-import { AuditedTarget, WEIGHTS } from './audited-target.ts';
-import type { Fault, FaultKind, Point } from './judge.ts';
-import { DIVISIBLE_SERIES, halved, isInSlice, type Slice } from './slice.ts';
+import { AuditedSeries } from './audited-series.ts';
+import { Beginnings } from './beginnings.ts';
+import type { Fault, FaultKind, Terms } from './evidence.ts';
+import type { Point } from './point-list.ts';
+import { Replicas } from './replicas.ts';
+import { Scrapes } from './scrapes.ts';
+import { SeriesGroup, WEIGHTS } from './series-group.ts';
+import { DIVISIBLE_SERIES, halved, isInSlice, type Slice, touchesSlice } from './slice.ts';
 
 export interface AuditSettings {
   /** The label of the tenants that have none of their own. */
@@ -21,15 +24,12 @@ export interface StreamOptions extends AuditSettings, Pick<Terms, 'fromMs' | 'to
   readonly maxListed: number;
 }
 
-/** The way to the labels of a series. */
-export interface FoundSeries {
-  readonly seriesId: number;
-  readonly offset: number;
-}
-
-export interface FoundFault extends FoundSeries {
+export interface FoundFault {
   readonly fault: Fault;
   readonly replica: string;
+  /** The way to the labels of the series. */
+  readonly seriesId: number;
+  readonly offset: number;
 }
 
 export type FaultCounts = Partial<Record<FaultKind, number>>;
@@ -39,13 +39,14 @@ export function seriesId(high: number, low: number): number {
   return high * 2 ** 21 + (low >>> 11);
 }
 
-/** Dedup keeps far fewer replicas at a time. */
-const MAX_REPLICAS = 256;
-/** No series has a sample of a replica that has been silent for this long beyond the seam window. */
-const GONE_MS = 3_600_000;
-/** One request of a replica in so much time shows that it was sending. Half an hour of these is kept. */
-const HEARD_EVERY_MS = 5000;
-const MAX_HEARD = 360;
+const NAME = Buffer.from('__name__');
+const JOB = Buffer.from('job');
+const INSTANCE = Buffer.from('instance');
+const UP = Buffer.from('up');
+/** Each part of a divided group follows the group's `up` series as evidence, up to so many. */
+const MAX_WITNESSES = 16;
+/** The arrival of at most so many requests is kept until output has passed them. */
+const MAX_WAITING = 10_000;
 
 /** Audits a slice of one stream, which is a cluster or a shard. */
 export class StreamAudit {
@@ -65,12 +66,14 @@ export class StreamAudit {
   lost = 0;
   unreadable = 0;
   readonly #options: StreamOptions;
-  readonly #targets = new Map<number, AuditedTarget>();
-  readonly #replicas: { readonly name: string; readonly usedMs: number }[] = [];
-  readonly #heardMs: number[][] = [];
+  readonly #groups = new Map<number, SeriesGroup>();
+  readonly #replicas: Replicas;
+  readonly #beginnings = new Beginnings();
   #slice: Slice;
-  /** The replica whose samples last passed without a fill, and their epoch. */
-  #elected: { readonly replica: number; readonly epoch: number | undefined } | undefined;
+  /** The requests after the last one that had output. */
+  readonly #waiting: { readonly offset: number; readonly atMs: number }[] = [];
+  /** The arrival of that last one. A shard that waits for its election is behind the rest of its partition. */
+  #reachedMs: number | undefined;
   #listed: FoundFault[] = [];
   #counts: FaultCounts = {};
 
@@ -78,6 +81,7 @@ export class StreamAudit {
     ({ tenant: this.tenant, cluster: this.cluster, shard: this.shard } = name);
     this.#options = options;
     this.#slice = options.slice;
+    this.#replicas = new Replicas(options.seamWindowMs);
   }
 
   get slice(): Slice {
@@ -86,64 +90,73 @@ export class StreamAudit {
 
   /** The number of series. */
   get size(): number {
-    return [...this.#targets.values()].reduce((sum, { series }) => sum + series.size, 0);
+    return [...this.#groups.values()].reduce((sum, { series }) => sum + series.size, 0);
   }
 
-  /** The newest series of each target that differs by replica. */
-  get differing(): readonly FoundSeries[] {
-    return [...this.#targets.values()].flatMap(({ differs, series }) => {
-      const sent = differs ? Array.from(series, ([id, { offset }]) => ({ seriesId: id, offset })) : [];
-      return sent.sort((a, b) => b.offset - a.offset).slice(0, 1);
-    });
+  get differing(): readonly DifferingTarget[] {
+    return [...this.#groups.values()]
+      .filter(({ differs, isScraped, job, instance }) => differs && isScraped && job !== '' && instance !== '')
+      .map(({ job, instance }) => ({ job, instance }));
   }
 
   addSent(record: LogRecord, headers: SamplesHeaders, atMs: number): void {
-    const replica = this.#numberOf(headers.pair?.replica ?? '', atMs);
+    const replica = this.#replicas.numberOf(headers.pair?.replica ?? '', atMs);
     if (replica < 0) return;
     this.firstHeardMs = Math.min(this.firstHeardMs, atMs);
     this.heardMs = atMs;
-    const heardMs = (this.#heardMs[replica] ??= []);
-    if (atMs >= (heardMs.at(-1) ?? 0) + HEARD_EVERY_MS && heardMs.push(atMs) > MAX_HEARD) heardMs.shift();
-    this.#walk(record, headers, headers.replicaLabel ?? this.#options.replicaLabel, (series, timeMs, item) => {
+    this.#replicas.noteRequest(replica, atMs);
+    if (this.#waiting.length < MAX_WAITING) this.#waiting.push({ offset: record.offset, atMs });
+    const replicaLabel = headers.replicaLabel ?? this.#options.replicaLabel;
+    this.#walk(record, headers, replicaLabel, (view, series, timeMs, item) => {
+      const point: Point = { timeMs, value: item.value, isStale: item.stale, replica, atMs };
+      if (view.isNamed(UP)) this.#beginnings.noteUp(seriesId(view.high, view.low), point, () => view.label(JOB));
+      if (series === undefined) return;
       if (series.offset < 0) series.isCounter = item.monotonic;
       series.offset = record.offset;
-      series.addSent({ timeMs, value: item.value, isStale: item.stale, replica, atMs });
+      series.addSent(point);
     });
   }
 
   /** Carried records repeat the output from before a change of the shards, whose input is not here. */
-  addOutput(record: LogRecord, headers: DedupedHeaders, atMs: number, isCarried: boolean): void {
-    const replica = isCarried ? -1 : this.#numberOf(headers.pair?.replica ?? '', atMs);
-    const { epoch, fill, reason } = headers;
-    const isPrompt = !isCarried && fill === undefined && reason === undefined;
-    const isStandby = fill !== undefined && this.#elected?.epoch === epoch && this.#elected?.replica !== replica;
-    const elected = { replica, epoch };
-    const origin = { replica, atMs, isPrompt, isStandby };
-    this.#walk(record, headers, null, (series, timeMs, item, id, { scrapes }) => {
+  addOutput(record: LogRecord, headers: DedupedHeaders, nowMs: number, isCarried: boolean): void {
+    const replica = isCarried ? -1 : this.#replicas.numberOf(headers.pair?.replica ?? '', nowMs);
+    const atMs = isCarried ? nowMs : (this.#reach(Math.max(headers.sourceOffset, headers.fill ?? -1)) ?? nowMs);
+    if (!isCarried) this.#replicas.noteOutput(replica, headers, atMs);
+    this.#walk(record, headers, null, (view, series, timeMs, item) => {
+      if (series === undefined) return;
       const point: Point = { timeMs, value: item.value, isStale: item.stale, replica, atMs };
-      if (!point.isStale && timeMs <= atMs + FAR_AHEAD_MS) scrapes.addSample(timeMs, origin);
-      if (!point.isStale && isPrompt) this.#elected = elected;
       const fault = series.addOutput(point, isCarried || headers.outOfOrder === true, this.#options);
-      if (fault !== undefined) this.#report(fault, id, series);
+      if (fault !== undefined && this.#isOwn(view.hashOf(JOB, INSTANCE), series)) {
+        this.#report(fault, seriesId(view.high, view.low), series);
+      }
     });
   }
 
+  /** No series forgets anything before all have been judged, because each is evidence for others. */
   sweep(decidedMs: number, isLast: boolean): void {
     const { seamWindowMs, fromMs, toMs } = this.#options;
-    const terms = { decidedMs, seamWindowMs, fromMs, toMs, heardMs: this.#heardMs };
+    const ups = [...this.#groups.values()].flatMap((group) => [...group.ups.values()]);
+    const witnesses = { replicas: this.#replicas, beginnings: this.#beginnings, scrapes: new Scrapes(ups) };
+    const terms: Terms = { decidedMs, seamWindowMs, fromMs, toMs, ...witnesses };
+    for (const [key, group] of this.#groups) {
+      group.judge(terms, isLast, (fault, id, series) => {
+        if (this.#isOwn(key, series)) this.#report(fault, id, series);
+      });
+    }
+    this.#beginnings.forget(decidedMs);
     this.points = 0;
     this.lost = 0;
-    for (const [key, target] of this.#targets) {
-      target.sweep(terms, isLast, (fault, id, series) => this.#report(fault, id, series));
-      if (target.series.size === 0) this.#targets.delete(key);
-      else this.points += target.points;
-      for (const series of target.series.values()) this.lost += Number(series.isLost);
+    for (const [key, group] of this.#groups) {
+      group.forget(terms);
+      if (group.series.size === 0) this.#groups.delete(key);
+      else this.points += group.points;
+      for (const series of group.series.values()) this.lost += Number(series.isLost && this.#isOwn(key, series));
     }
   }
 
   /** Gives up about half of the series. */
   halve(): void {
-    const large = [...this.#targets].filter(
+    const large = [...this.#groups].filter(
       ([, { series, points }]) => series.size >= DIVISIBLE_SERIES && points > this.points / 8,
     );
     this.#slice = halved(
@@ -151,10 +164,13 @@ export class StreamAudit {
       large.map(([key]) => key),
     );
     this.points = 0;
-    for (const [key, target] of this.#targets) {
-      for (const [id, { low }] of target.series) if (!isInSlice(this.#slice, key, low)) target.series.delete(id);
-      if (target.series.size === 0) this.#targets.delete(key);
-      else this.points += target.points;
+    for (const [key, group] of this.#groups) {
+      for (const [id, series] of group.series) {
+        const isWitness = series.isUp && touchesSlice(this.#slice, key) && group.ups.size <= MAX_WITNESSES;
+        if (!isWitness && !this.#isOwn(key, series)) group.delete(id);
+      }
+      if (group.series.size === 0) this.#groups.delete(key);
+      else this.points += group.points;
     }
   }
 
@@ -169,58 +185,73 @@ export class StreamAudit {
   #report(fault: Fault, id: number, { offset }: AuditedSeries): void {
     this.#counts[fault.kind] = (this.#counts[fault.kind] ?? 0) + 1;
     if (this.#listed.length >= this.#options.maxListed) return;
-    this.#listed.push({ fault, seriesId: id, offset, replica: this.#replicas[fault.proof.replica]?.name ?? '' });
+    this.#listed.push({ fault, seriesId: id, offset, replica: this.#replicas.nameOf(fault.proof.replica) });
   }
 
-  /** Each series has a list for each number, so a new replica takes the number of one that is gone. */
-  #numberOf(name: string, atMs: number): number {
-    const replicas = this.#replicas;
-    const goneMs = atMs - this.#options.seamWindowMs - GONE_MS;
-    let number = replicas.findIndex((replica) => replica.name === name);
-    if (number < 0) number = replicas.findIndex(({ usedMs }) => usedMs < goneMs);
-    if (number < 0 && replicas.length < MAX_REPLICAS) number = replicas.length;
-    if (number >= 0) replicas[number] = { name, usedMs: atMs };
-    return number;
+  /** Returns the arrival of the newest request that dedup is known to have read, given the offset of one. */
+  #reach(offset: number): number | undefined {
+    const ahead = this.#waiting.findIndex((request) => request.offset > offset);
+    const passed = this.#waiting.splice(0, ahead < 0 ? this.#waiting.length : ahead);
+    this.#reachedMs = passed.at(-1)?.atMs ?? this.#reachedMs;
+    return this.#reachedMs;
   }
 
+  #follows(view: SeriesView, key: number, isUp: boolean): boolean {
+    if (isInSlice(this.#slice, key, view.low)) return true;
+    if (!isUp || !touchesSlice(this.#slice, key)) return false;
+    const ups = this.#groups.get(key)?.ups;
+    return ups === undefined || ups.size < MAX_WITNESSES || ups.has(seriesId(view.high, view.low));
+  }
+
+  /** Whether a series is judged in this slice, and not only followed as evidence. */
+  #isOwn(key: number, { low }: AuditedSeries): boolean {
+    return isInSlice(this.#slice, key, low);
+  }
+
+  /** Passes on the samples of the followed series, and those of any other `up` without a series. */
   #walk(
     { value }: LogRecord,
     { protocol }: Pick<SamplesHeaders, 'protocol'>,
     replicaLabel: string | null,
-    add: (series: AuditedSeries, timeMs: number, item: ItemView, id: number, target: AuditedTarget) => void,
+    add: (view: SeriesView, series: AuditedSeries | undefined, timeMs: number, item: ItemView) => void,
   ): void {
-    const version = protocol === '1.0' ? 'v1' : 'v2';
-    const walked = inflate(value ?? new Uint8Array(), this.#options.maxDecodedBytes, (data) => {
-      const runs = targetRuns(version, data, replicaLabel);
-      if (!runs.ok) return runs;
-      let run = -1;
-      let left = 0;
-      const advance = (high: number, low: number, timeMs: number, item: ItemView): boolean => {
-        if (left === 0) left = runs.counts[++run] ?? 0;
-        left--;
-        const key = runs.keys[run] ?? 0;
-        if (!isInSlice(this.#slice, key, low)) return true;
-        const id = seriesId(high, low);
-        const target = this.#targets.get(key) ?? this.#follow(key);
-        let series = target.series.get(id);
-        if (series === undefined) {
-          target.series.set(id, (series = new AuditedSeries(low)));
-          this.seen++;
-          this.points += WEIGHTS.series;
-        }
-        this.points++;
-        add(series, timeMs, item, id, target);
-        return true;
-      };
-      return observe(version, data, { replicaLabel, series: { advance } });
-    });
+    let view: SeriesView;
+    let series: AuditedSeries | undefined;
+    const visitor: SampleVisitor = {
+      series: (next) => {
+        view = next;
+        const key = view.hashOf(JOB, INSTANCE);
+        const isUp = view.isNamed(UP);
+        series = this.#follows(view, key, isUp) ? this.#seriesOf(view, key, isUp) : undefined;
+        return series !== undefined || isUp;
+      },
+      sample: (timeMs, item) => {
+        if (series !== undefined) this.points++;
+        add(view, series, timeMs, item);
+      },
+    };
+    const walked = inflate(value ?? new Uint8Array(), this.#options.maxDecodedBytes, (data) =>
+      visitSamples(protocol === '1.0' ? 'v1' : 'v2', data, replicaLabel, visitor),
+    );
     if (!walked.ok || !walked.value.ok) this.unreadable++;
   }
 
-  #follow(key: number): AuditedTarget {
-    const target = new AuditedTarget();
-    this.#targets.set(key, target);
-    this.points += WEIGHTS.target;
-    return target;
+  #seriesOf(view: SeriesView, key: number, isUp: boolean): AuditedSeries {
+    let group = this.#groups.get(key);
+    if (group === undefined) {
+      group = new SeriesGroup(view.label(JOB), view.label(INSTANCE));
+      this.#groups.set(key, group);
+      this.points += WEIGHTS.group;
+    }
+    const id = seriesId(view.high, view.low);
+    let series = group.series.get(id);
+    if (series === undefined) {
+      series = new AuditedSeries(view.low, group.job, isUp);
+      group.add(id, series);
+      group.isScraped ||= !view.label(NAME).includes(':');
+      this.seen += Number(this.#isOwn(key, series));
+      this.points += WEIGHTS.series;
+    }
+    return series;
   }
 }

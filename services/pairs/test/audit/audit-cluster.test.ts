@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 
 import { auditAnswer } from '../../src/commands/audit.ts';
 import { T0, TOPICS } from '../ha-log.ts';
-import { faultsOf, onlyA, PairLog, scrapes, type Sent, type Shape, without } from './pair-log.ts';
+import { failing, faultsOf, onlyA, PairLog, scrapes, type Sent, type Shape, target, without } from './pair-log.ts';
 
 async function logOf(sent: readonly Sent[], emit = onlyA, shape: Shape = {}): Promise<PairLog> {
   return (await new PairLog(shape).create(shape.shards)).write(sent, emit);
@@ -13,6 +13,8 @@ async function audited(sent: readonly Sent[], emit = onlyA, shape: Shape = {}): 
 }
 
 const LOAD = scrapes('load', 15);
+/** A single scrape that is missing shows in `up`. */
+const UP = scrapes('up', 15);
 const HOLE = without(LOAD, 'a', 600, 630);
 
 /** Both replicas scrape every 15 s an exporter whose own timestamps are 10 to 20 s apart. */
@@ -46,11 +48,11 @@ describe('a gap', () => {
   );
 
   test('is measured by the interval and the clock of its own series', async () => {
-    const slow = without(scrapes('slow', 300, { end: 3000 }), 'a', 1200, 1201);
-    const late = without(scrapes('late', 60, { end: 3000, delay: 3000 }), 'a', 600, 601);
-    const fast = without(scrapes('fast', 3, { end: 300 }), 'a', 150, 151);
+    const slow = without(scrapes('up', 300, { end: 3000 }), 'a', 1200, 1201);
+    const late = without(scrapes('late', 60, { end: 3000, delay: 3000 }), 'a', 600, 661);
+    const fast = without(scrapes('fast', 3, { end: 300 }), 'a', 150, 154);
     const found = await audited([...slow, ...late, ...fast]);
-    expect(found).toEqual(['gap fast 147-153', 'gap late -2460--2340', 'gap slow 900-1500']);
+    expect(found).toEqual(['gap fast 147-156', 'gap late -2460--2280', 'gap up 900-1500']);
   });
 
   test('is found after hundreds of replicas have come and gone', async () => {
@@ -88,7 +90,12 @@ describe('a gap', () => {
   test('is not filled by samples that would make a counter fall', async () => {
     const behind = (name: string): Sent[] =>
       HOLE.map((one) => ({ ...one, name, value: one.replica === 'b' ? one.at - 100 : one.at }));
-    const gauge = HOLE.map((one) => ({ ...one, name: 'gauge', value: one.replica === 'b' ? 1 : 2 }));
+    const gauge = HOLE.map((one) => ({
+      ...one,
+      name: 'gauge',
+      instance: 'other:80',
+      value: one.replica === 'b' ? 1 : 2,
+    }));
     expect(await audited([...behind('requests_total'), ...behind('requests'), ...gauge])).toEqual([
       'gap gauge 585-630',
     ]);
@@ -97,25 +104,28 @@ describe('a gap', () => {
   test('is not filled by a lower count of another replica, even if the counter had a reset before', async () => {
     // Replica b reads the counter 25 s before its timestamp says, so only its sample at 605 s is below that at 585 s.
     const count = ({ at, replica }: Sent): number => (at - (replica === 'b' ? 25 : 0) + 500) % 1000;
-    const sent = without(LOAD, 'a', 600, 601).map((one) => ({ ...one, name: 'requests_total', value: count(one) }));
+    const sent = without(target(['requests_total']), 'a', 600, 601).map((one) => ({
+      ...one,
+      value: one.name === 'up' ? 1 : count(one),
+    }));
     expect(await audited(sent)).toEqual([]);
   });
 
   test('is not filled by a sample from a clock that has just jumped ahead, unlike one that is always ahead', async () => {
     const ahead = (from: number): Sent[] =>
-      without(LOAD, 'a', 600, 601).flatMap((one) => {
+      without(UP, 'a', 600, 601).flatMap((one) => {
         if (one.replica === 'a' || one.at < from) return [one];
         return one.at < 600 ? [{ ...one, time: one.time + 14 }] : [];
       });
-    expect([await audited(ahead(590)), await audited(ahead(0))]).toEqual([[], ['gap load 585-615']]);
+    expect([await audited(ahead(590)), await audited(ahead(0))]).toEqual([[], ['gap up 585-615']]);
   });
 
   test('is filled by a late sample of a slow series only if its replica was sending others', async () => {
-    const slow = without(scrapes('slow', 120), 'a', 600, 601).map((one) => ({
+    const slow = without(scrapes('up', 120), 'a', 600, 601).map((one) => ({
       ...one,
       at: one.replica === 'b' && one.at > 600 && one.at < 780 ? 780 : one.at,
     }));
-    expect([await audited([...slow, ...LOAD]), await audited(slow)]).toEqual([['gap slow 480-720'], []]);
+    expect([await audited([...slow, ...LOAD]), await audited(slow)]).toEqual([['gap up 480-720'], []]);
     // Requests under its name may be the stray series of another pair.
     expect(await audited([...without(slow, 'b', 300, 600), ...LOAD])).toEqual([]);
   });
@@ -135,9 +145,9 @@ describe('a gap', () => {
 
 describe('the end of a series', () => {
   const marker = (replica: string, at: number): Sent => ({ name: 'load', replica, time: at, at, value: 'stale' });
-  const ended = [...without(LOAD, 'a', 600), marker('a', 600)];
+  const ended = failing(target(['load']), 'a', 600).map(({ instance: _instance, ...one }) => one);
 
-  test('is a fault while a replica goes on, with or without a stale marker', async () => {
+  test('is a fault while a standby goes on, after a failed scrape or when the elected replica stops', async () => {
     expect(await audited(ended)).toEqual(['false-end load 585-']);
     expect(await audited(without(LOAD, 'a', 600))).toEqual(['stopped load 585-']);
   });
@@ -145,7 +155,7 @@ describe('the end of a series', () => {
   test('is a fault if dedup ends a slow series before its next sample is due', async () => {
     const slow = without(scrapes('load', 120), 'a', 500);
     const emit = (one: Sent): readonly Sent[] => {
-      if (one.at === 520) return [marker('b', 495)];
+      if (one.at === 520) return [{ ...marker('b', 495), isFill: true }];
       return one.at < 600 ? onlyA(one) : [one];
     };
     expect(await audited(slow, emit)).toEqual(['false-end load 480-640']);
@@ -167,11 +177,7 @@ describe('the end of a series', () => {
   });
 
   test('may last for two scrapes after a standby has it again, and no longer', async () => {
-    const sent = (backAt: number): Sent[] => [
-      ...without(without(LOAD, 'a', 600, backAt), 'b', 600, 650),
-      marker('a', 600),
-      marker('b', 605),
-    ];
+    const sent = (backAt: number): Sent[] => failing(failing(target(['load']), 'a', 600, backAt), 'b', 600, 650);
     expect(await audited(sent(675))).toEqual([]);
     expect(await audited(sent(690))).toEqual(['gap load 600-690']);
     expect(await audited(sent(Infinity))).toEqual(['stopped load 600-']);
@@ -233,9 +239,9 @@ test.each<[string, (one: Sent) => readonly Sent[]]>([
 
 describe('the range', () => {
   test('selects faults by the arrival of the sample that proves them', async () => {
-    const log = await logOf(without(HOLE, 'a', 300, 301));
+    const log = await logOf(without(HOLE, 'a', 300, 330));
     expect(faultsOf(await log.audit({ fromMs: T0 + 500e3 }))).toEqual(['gap load 585-630']);
-    expect(faultsOf(await log.audit({ toMs: T0 + 500e3 }))).toEqual(['gap load 285-315']);
+    expect(faultsOf(await log.audit({ toMs: T0 + 500e3 }))).toEqual(['gap load 285-330']);
   });
 
   test('ends where dedup may still hold samples back', async () => {
@@ -247,7 +253,7 @@ describe('the range', () => {
   });
 
   test.each(['samples', 'deduped'] as const)('leaves out what retention has removed from %s', async (id) => {
-    const log = await logOf(without(HOLE, 'a', 150, 151));
+    const log = await logOf(without(HOLE, 'a', 150, 180));
     log.storage.trim(TOPICS[id], 0, await log.log.offsetAt(TOPICS[id], 0, T0 + 450e3));
     const audit = await log.audit();
     expect(faultsOf(audit)).toEqual(['gap load 585-630']);
@@ -256,7 +262,9 @@ describe('the range', () => {
 });
 
 test('series that do not fit into memory are audited in passes, each of them once', async () => {
-  const sent = Array.from({ length: 20 }, (_, index) => without(scrapes(`s${index}`, 60), 'a', 600, 601)).flat();
+  const sent = Array.from({ length: 20 }, (_, index) => without(scrapes(`s${index}`, 60), 'a', 600, 661))
+    .flat()
+    .map((one) => ({ ...one, instance: one.name }));
   const shares: number[] = [];
   const audit = await (await logOf(sent)).audit({ maxPoints: 150, maxListed: 15, onProgress: (n) => shares.push(n) });
   expect(audit).toMatchObject({ series: 20, counts: { gap: 20 } });
@@ -273,7 +281,7 @@ test('the report says what was checked, and does not call an unchecked range gap
 });
 
 describe('the real dedup', () => {
-  const skipped = without(scrapes('skipped', 15), 'a', 300, 301);
+  const skipped = without(UP, 'a', 300, 301);
   const sent = without(
     [...LOAD, ...skipped, ...scrapes('late', 30, { delay: 600 }), ...scrapes('slow', 120)],
     'a',
@@ -290,8 +298,8 @@ describe('the real dedup', () => {
     expect(await faultsWith({ fill: false, seam_window: '0s' })).toEqual([
       'double slow 600-640',
       'gap load 600-635',
-      'gap skipped 285-315',
-      'gap skipped 600-635',
+      'gap up 285-315',
+      'gap up 600-635',
     ]);
   });
 });

@@ -23,8 +23,9 @@ export interface Sent {
   readonly time: number;
   readonly at: number;
   readonly value: number | 'stale';
-  /** Without an instance, each name is a target of its own, like the result of a rule. */
+  /** A series without an instance has no job either, like the result of a rule. */
   readonly instance?: string;
+  readonly job?: string;
   /** For output that did not pass on arrival. */
   readonly isFill?: boolean;
   readonly epoch?: number;
@@ -39,16 +40,39 @@ export function scrapes(name: string, every: number, { end = 1200, delay = 0 } =
   );
 }
 
-/** Both replicas scrape these series of one target every 15 s. */
+/** Both replicas scrape these series of one target every 15 s, and report its `up`. */
 export function target(names: readonly string[], instance = 'api:80', end = 1200): Sent[] {
-  return names.flatMap((name) => scrapes(name, 15, { end })).map((one) => ({ ...one, instance }));
+  const all = ['up', ...names].flatMap((name) => scrapes(name, 15, { end }));
+  return all.map((one) => ({ ...one, instance, value: one.name === 'up' ? 1 : one.value }));
+}
+
+/** Gives a target another phase. */
+export function later(sent: readonly Sent[], seconds: number): Sent[] {
+  return sent.map((one) => ({ ...one, time: one.time + seconds, at: one.at + seconds }));
+}
+
+/** A replica's scrapes of a target fail in a span of time. The first of them ends all series but `up`. */
+export function failing(sent: readonly Sent[], replica: string, from: number, to = Infinity): Sent[] {
+  return sent.flatMap((one): Sent[] => {
+    if (one.replica !== replica || one.time < from || one.time >= to) return [one];
+    if (one.name === 'up') return [{ ...one, value: 0 }];
+    return one.time < from + 15 ? [{ ...one, value: 'stale' }] : [];
+  });
+}
+
+/** A replica removes a target. Like Prometheus, it dates the markers at the next scrape and sends them after another. */
+export function removed(sent: readonly Sent[], replica: string, from: number): Sent[] {
+  return sent.flatMap((one): Sent[] => {
+    if (one.replica !== replica || one.time < from) return [one];
+    return one.time < from + 15 ? [{ ...one, value: 'stale', at: one.at + 16 }] : [];
+  });
 }
 
 /** Each replica scrapes itself, and b has run for longer. */
 export function selfScrape(end = 1200): Sent[] {
   return target(['appended_total', 'goroutines'], 'localhost:9090', end).map((one) => ({
     ...one,
-    value: one.name === 'goroutines' ? 30 : one.at + (one.replica === 'b' ? 1e6 : 0),
+    value: one.name === 'appended_total' ? one.at + (one.replica === 'b' ? 1e6 : 0) : 1,
   }));
 }
 
@@ -91,7 +115,7 @@ export class PairLog extends SamplesLog {
       const atMs = Math.round((request[0]?.at ?? 0) * 1000);
       const offset = await this.at(atMs, this.#record(request));
       const output = request.flatMap((one) => emit?.(one) ?? []);
-      for (const part of groupBy(output, ({ replica }) => replica).values())
+      for (const part of groupBy(output, ({ replica, isFill }) => `${replica} ${isFill}`).values())
         await this.at(atMs, this.#record(part, offset));
     }
     if (emit !== undefined) await this.commit();
@@ -147,9 +171,9 @@ export class PairLog extends SamplesLog {
     const { protocol = '1.0', replicaLabel, shards = 1, isHistogram = false } = this.#shape;
     const [first] = sent;
     if (first === undefined) throw new Error('a request needs a sample');
-    const series = sent.map(({ name, replica, time, value, instance }) => {
+    const series = sent.map(({ name, replica, time, value, instance, job = 'api' }) => {
       const own = sourceOffset === undefined ? { [replicaLabel ?? '__replica__']: replica } : {};
-      const target = instance === undefined ? {} : { instance, job: 'api' };
+      const target = instance === undefined ? {} : { instance, job };
       const labels = Object.entries({ __name__: name, ...own, ...target }).map(([label, text]) => ({
         name: label,
         value: text,

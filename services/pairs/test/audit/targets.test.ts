@@ -1,6 +1,17 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { faultsOf, onlyA, PairLog, selfScrape, type Sent, target, without } from './pair-log.ts';
+import {
+  failing,
+  faultsOf,
+  later,
+  onlyA,
+  PairLog,
+  removed,
+  selfScrape,
+  type Sent,
+  target,
+  without,
+} from './pair-log.ts';
 
 type Emit = (one: Sent) => readonly Sent[];
 
@@ -42,7 +53,7 @@ const RENAMED = [
   ...[marker('info', 'a', 600), marker('info', 'b', 605)],
 ];
 
-describe('a series that the source of its target lacks', () => {
+describe('a series that the elected replica lacks in scrapes that succeed', () => {
   test.each<[string, readonly Sent[]]>([
     ['in one scrape', lacking(API, 'info', 'a', 600, 601)],
     ['from some time on', lacking(API, 'info', 'a', 600)],
@@ -52,15 +63,15 @@ describe('a series that the source of its target lacks', () => {
     expect(await audited(sent)).toEqual([]);
   });
 
-  test('is not blamed for a gap of the target, unlike those that the source has', async () => {
-    expect(await audited(without(SPELLED, 'a', 600, 601))).toEqual(['gap load 585-615']);
+  test('is not blamed for a gap of the target, unlike those that both have', async () => {
+    expect(await audited(without(SPELLED, 'a', 600, 601))).toEqual(['gap load 585-615', 'gap up 585-615']);
   });
 
   test('is not kept in memory', async () => {
     const long = lacking(target(['load', 'info'], 'api:80', 3600), 'info', 'a', 0);
     const shares: number[] = [];
-    const audit = await (await logOf(long, onlyA)).audit({ maxPoints: 300, onProgress: (one) => shares.push(one) });
-    expect([audit.series, shares]).toEqual([2, shares.toSorted((a, b) => a - b)]);
+    const audit = await (await logOf(long, onlyA)).audit({ maxPoints: 500, onProgress: (one) => shares.push(one) });
+    expect([audit.series, shares]).toEqual([3, shares.toSorted((a, b) => a - b)]);
   });
 });
 
@@ -68,7 +79,7 @@ test.each<[string, (one: Sent) => boolean]>([
   ['gap info 585-615', ({ at }) => at === 600],
   ['stopped info 585-', ({ at }) => at >= 600],
   ['missing info -', () => true],
-])('a series that the source has is owed while the rest of its target comes out: %s', async (fault, isLost) => {
+])('what the elected replica sends is owed: %s', async (fault, isLost) => {
   expect(await audited(API, (one) => (one.name === 'info' && isLost(one) ? [] : onlyA(one)))).toEqual([fault]);
 });
 
@@ -76,21 +87,23 @@ test('a gauge need not be filled by a scrape in which the counters of its target
   const behind = (seconds: number): Sent[] =>
     without(target(['requests_total', 'limit']), 'a', 600, 601).map((one) => ({
       ...one,
-      value: one.name === 'limit' ? 1 : one.at - (one.replica === 'b' ? seconds : 0),
+      value: one.name === 'requests_total' ? one.at - (one.replica === 'b' ? seconds : 0) : 1,
     }));
   expect(await audited(behind(25))).toEqual([]);
-  expect(await audited(behind(0))).toEqual(['gap limit 585-615', 'gap requests_total 585-615']);
+  expect(await audited(behind(0))).toEqual(['gap limit 585-615', 'gap requests_total 585-615', 'gap up 585-615']);
 });
 
 describe('a target from two replicas', () => {
-  test('is mixed if a series is filled amid the scrapes of the source, which is reported once', async () => {
+  test('is mixed if a series that the elected replica has ended is filled, which is reported once', async () => {
     const emit: Emit = (one) =>
       one.name === 'info' && one.replica === 'b' && one.at > 600 && one.at < 700 ? fill(one) : onlyA(one);
-    expect(await audited(lacking(API, 'info', 'a', 600, 700), emit)).toEqual(['mixed info 605-']);
+    expect(await audited([...lacking(API, 'info', 'a', 600, 700), marker('info', 'a', 600)], emit)).toEqual([
+      'mixed info 605-',
+    ]);
   });
 
-  test('is mixed even if both have the same timestamps, as rules do', async () => {
-    const sent = lacking(API, 'info', 'a', 600).map((one) =>
+  test('is mixed even if both have the same timestamps', async () => {
+    const sent = [...lacking(API, 'info', 'a', 600), marker('info', 'a', 600)].map((one) =>
       one.replica === 'b' ? { ...one, time: one.time - 5 } : one,
     );
     const emit: Emit = (one) => (one.name === 'info' && one.at > 900 ? fill(one) : onlyA(one));
@@ -111,7 +124,8 @@ describe('a target from two replicas', () => {
 
   test('is not mixed if one queue of a dying replica ended two scrapes before the others', async () => {
     const dying = without(lacking(lacking(API, 'info', 'a', 585), 'memory', 'a', 585), 'a', 601);
-    const emit: Emit = (one) => (one.name !== 'load' && one.at >= 585 ? [one] : failingOver(610)(one));
+    const emit: Emit = (one) =>
+      ['info', 'memory'].includes(one.name) && one.at >= 585 ? [one] : failingOver(610)(one);
     expect(await audited(dying, emit)).toEqual([]);
   });
 
@@ -147,7 +161,7 @@ describe('a target that differs by replica', () => {
   test('has no false reset if only some of its counters fall at a failover', async () => {
     const sent = without(target(['cpu_total', 'appended_total']), 'a', 600).map((one) => ({
       ...one,
-      value: one.at + (one.name === 'cpu_total' && one.replica === 'a' ? 25 : 0),
+      value: 1 + one.at + (one.name === 'cpu_total' && one.replica === 'a' ? 25 : 0),
     }));
     expect(await audited(sent, failingOver(600))).toEqual([]);
   });
@@ -161,7 +175,7 @@ describe('the end of a series', () => {
       ...(one.at === untilAt && one.name === 'load' ? [held] : []),
     ];
 
-  test('is late if its successor came out before the marker that the source sent with it', async () => {
+  test('is late if its successor came out before the marker that was sent with it', async () => {
     expect(await audited(RENAMED)).toEqual([]);
     expect(await audited(RENAMED, holding(marker('info', 'a', 600), 615))).toEqual(['late-end info 585-600']);
     expect(await audited(RENAMED, holding(marker('info', 'a', 600), Infinity))).toEqual(['late-end info 585-']);
@@ -181,11 +195,41 @@ describe('the end of a series', () => {
     expect(await audited(sent, holding(marker('info', 'a', 600), 720))).toEqual([]);
   });
 
+  test('is not late if the samples before the marker had to wait', async () => {
+    const held = RENAMED.filter(({ name, replica, at }) => name === 'info' && replica === 'a' && at >= 585);
+    const emit: Emit = (one) => {
+      if (one.name === 'load' && one.at === 630) return [one, ...held.flatMap(fill)];
+      return held.includes(one) ? [] : onlyA(one);
+    };
+    expect(await audited(RENAMED, emit)).toEqual([]);
+  });
+
+  test('is no gap if it covers a backlog that was filled from a replica without the series', async () => {
+    const isCut = ({ at }: Sent): boolean => at >= 600 && at < 660;
+    const sent = SPELLED.map((one) => (one.replica === 'a' && isCut(one) ? { ...one, at: 659 } : one));
+    const emit: Emit = (one) => {
+      if (!isCut(one)) return onlyA(one);
+      if (one.replica === 'a' || one.name === 'le_1_0') return [];
+      return [one, ...(one.at === 605 && one.name === 'load' ? [marker('le_1', 'b', 605)] : [])].flatMap(fill);
+    };
+    expect(await audited(sent, emit)).toEqual([]);
+  });
+
+  test('is late if the elected replica never sends its marker after a restart, but the standby does', async () => {
+    const restarted = RENAMED.filter(({ replica, value }) => replica === 'b' || value !== 'stale');
+    expect(await audited(restarted)).toEqual(['late-end info 585-']);
+  });
+
   test('is late long after every replica has ended its whole target', async () => {
-    const gone = target(['info']).filter(({ at }) => at < 600);
-    const sent = [...gone, marker('info', 'a', 600), marker('info', 'b', 605), ...target(['load'], 'other:80')];
-    expect(await audited(sent, holding(marker('info', 'a', 600), 645))).toEqual([]);
-    expect(await audited(sent, holding(marker('info', 'a', 600), 705))).toEqual(['late-end info 585-600']);
+    const gone = target(['info']).filter(({ name, at }) => name === 'info' && at < 600);
+    const sent = [
+      ...gone,
+      marker('info', 'a', 600),
+      marker('info', 'b', 605),
+      ...later(target(['load'], 'other:80'), 1),
+    ];
+    expect(await audited(sent, holding(marker('info', 'a', 600), 646))).toEqual([]);
+    expect(await audited(sent, holding(marker('info', 'a', 600), 706))).toEqual(['late-end info 585-600']);
   });
 
   test('is late if its target moves to a replica that lacks it, and it gets no marker', async () => {
@@ -202,15 +246,32 @@ describe('the end of a series', () => {
 test('passes keep small targets whole and divide a large one, and audit each series once', async () => {
   const names = Array.from({ length: 80 }, (_, index) => `s${index}`);
   // Only its counter shows that the gauges of this target are not owed.
-  const gauges = target(names.slice(0, 10), 'localhost:9090', 600).map((one) => ({ ...one, value: 1 }));
-  const small = [...selfScrape(600), ...gauges];
+  const gauges = target(names.slice(0, 10), 'localhost:9090', 600)
+    .filter(({ name }) => name !== 'up')
+    .map((one) => ({ ...one, value: 1 }));
+  const small = later([...selfScrape(600), ...gauges], 0.5);
   const sent = without([...target(names, 'api:80', 600), ...small], 'a', 300, 301);
   const audit = await (await logOf(sent, onlyA)).audit({ maxPoints: 6000 });
-  expect([audit.series, audit.counts]).toEqual([92, { gap: 80 }]);
+  expect([audit.series, audit.counts]).toEqual([94, { gap: 81 }]);
+});
+
+test('a pass knows of a new target that it does not follow', async () => {
+  const pods = Array.from({ length: 8 }, (_, pod) =>
+    later(failing(target(['load'], `pod-${pod}:80`, 750), 'a', 300, 390), pod / 2),
+  ).flat();
+  const counts = async (sent: readonly Sent[]): Promise<object> =>
+    (await (await logOf(sent, onlyA)).audit({ maxPoints: 600 })).counts;
+  expect(await counts(pods)).toEqual({ 'false-end': 8 });
+  expect(await counts([...pods, ...later(target([], 'new:80', 450), 292)])).toEqual({});
 });
 
 test.each<[string, readonly Sent[]]>([
   ['two spellings, a missed scrape and a failover', without(without(SPELLED, 'a', 300, 301), 'a', 700)],
+  ['failed scrapes', failing(API, 'a', 600, 700)],
+  [
+    'a target that the standby removes later',
+    [...removed(removed(API, 'a', 600), 'b', 620), ...later(target(['load'], 'other:80'), 2)],
+  ],
   ['a renamed series', without(RENAMED, 'b', 590, 700)],
   ['a target that differs by replica', without(without(selfScrape(), 'a', 300, 301), 'a', 700)],
   ['a target that only a standby has', [...API, ...without(target(['far', 'away'], 'far:80'), 'a', 0)]],

@@ -1,23 +1,36 @@
-import type { AuditedSeries, Terms } from './audited-series.ts';
-import { compareCopies, fallsBetween } from './copies.ts';
-import { type Falls, type Fault, patienceMs, type Point, type TargetFacts } from './judge.ts';
-import { Scrapes } from './scrapes.ts';
+import type { AuditedSeries } from './audited-series.ts';
+import { compareCopies, type Falls, fallsBetween } from './copies.ts';
+import { type Fault, type GroupFacts, patienceMs, type Terms } from './evidence.ts';
+import type { Point } from './point-list.ts';
 
-/** A target is reported as differing if the replicas disagree on more than this share of its rising counters. */
+/** A group is reported as differing if the replicas disagree on more than this share of its rising counters. */
 const APART_SHARE = 0.2;
-/** A target, a series and a scrape take as much memory as so many points. */
-export const WEIGHTS = { target: 10, series: 20, scrape: 2 } as const;
+/** A group and a series take as much memory as so many points. */
+export const WEIGHTS = { group: 10, series: 20 } as const;
 
-/** The followed series of one target, and what only they together can tell. */
-export class AuditedTarget implements TargetFacts {
+/**
+ * The followed series with one `job` and `instance`, or with neither. They are sampled together, so that their counters
+ * can show that the replicas read different things at one address. Nothing says that they are scraped together.
+ */
+export class SeriesGroup implements GroupFacts {
+  readonly job: string;
+  readonly instance: string;
   /** By `seriesId`. */
   readonly series = new Map<number, AuditedSeries>();
-  readonly scrapes = new Scrapes();
+  /** Those of them that are named `up`. */
+  readonly ups = new Map<number, AuditedSeries>();
+  /** Whether it has a series whose name is not that of a rule's result. No label of a target helps those. */
+  isScraped = false;
   /** The share of its counters that were apart when the copies could last be compared. */
   #apart = 0;
   /** Answers that all series ask for during a sweep. */
   readonly #falls = new Map<string, Falls>();
   readonly #lacks = new Map<string, boolean>();
+
+  constructor(job: string, instance: string) {
+    this.job = job;
+    this.instance = instance;
+  }
 
   get differs(): boolean {
     return this.#apart > APART_SHARE;
@@ -29,9 +42,19 @@ export class AuditedTarget implements TargetFacts {
 
   /** The memory in use, counted in points. */
   get points(): number {
-    let points = WEIGHTS.target + WEIGHTS.scrape * this.scrapes.length;
+    let points = WEIGHTS.group;
     for (const series of this.series.values()) points += WEIGHTS.series + series.points;
     return points;
+  }
+
+  add(id: number, series: AuditedSeries): void {
+    this.series.set(id, series);
+    if (series.isUp) this.ups.set(id, series);
+  }
+
+  delete(id: number): void {
+    this.series.delete(id);
+    this.ups.delete(id);
   }
 
   falls(from: Point, to: Point): Falls {
@@ -48,21 +71,22 @@ export class AuditedTarget implements TargetFacts {
     return hasMore;
   }
 
-  /** No series forgets anything before all have been judged, because each is evidence for the others. */
-  sweep(terms: Terms, isLast: boolean, report: (fault: Fault, id: number, series: AuditedSeries) => void): void {
+  judge(terms: Terms, isLast: boolean, report: (fault: Fault, id: number, series: AuditedSeries) => void): void {
     const idleMs = terms.decidedMs - terms.seamWindowMs;
     this.#compare();
     for (const [id, series] of this.series) {
       series.judge(terms, this, isLast || series.isIdle(idleMs), (fault) => report(fault, id, series));
     }
-    const dueMs = terms.decidedMs - patienceMs(terms.seamWindowMs, 0);
-    for (const [id, series] of this.series) {
-      if (series.isIdle(idleMs)) this.series.delete(id);
-      else series.forget(dueMs);
-    }
-    this.scrapes.forgetBefore(dueMs - 60_000);
     this.#falls.clear();
     this.#lacks.clear();
+  }
+
+  forget({ decidedMs, seamWindowMs }: Terms): void {
+    const dueMs = decidedMs - patienceMs(seamWindowMs, 0);
+    for (const [id, series] of this.series) {
+      if (series.isIdle(decidedMs - seamWindowMs)) this.delete(id);
+      else series.forget(dueMs);
+    }
   }
 
   #compare(): void {
