@@ -74,6 +74,9 @@ export {
   type RunScrapes,
   type TargetRuns,
   targetRuns,
+  upKeyOf,
+  describesScrapes,
+  keysOfScrape,
 } from './operations/target-runs.ts';
 export { type Exemplar } from './operations/exemplars.ts';
 export { encodeFamilies, type Family } from './operations/families.ts';

@@ -241,6 +241,7 @@ export class DedupService implements Component {
     metrics.seamsOpen.set(merges.filter(({ isReading }) => isReading).length);
     metrics.fillsOpen.set(merges.filter(({ state }) => state.fill !== undefined).length);
     metrics.standbysRead.set(merges.filter(({ readsStandbys }) => readsStandbys).length);
+    metrics.leftOutTargets.set(sum(merges.map(({ leftOut }) => leftOut)));
     this.#collectClusters();
     metrics.waitingShards.set(sum(processors.map(({ shards }) => shards.waiting.all)));
     metrics.leasesHeld.set(leases.counts.held);

@@ -120,6 +120,10 @@ export const DEDUP_METRICS = {
     name: 'tandem_dedup_seams_catching_up',
     help: 'Clusters and shards whose records are being read again.',
   }),
+  leftOutTargets: gauge({
+    name: 'tandem_dedup_left_out_targets',
+    help: 'Scrape targets that only a standby sends and that are not forwarded, because the elected replica has removed them or may have them under other labels.',
+  }),
   standbysRead: gauge({
     name: 'tandem_dedup_standbys_read',
     help: "Clusters and shards whose standbys' samples are decoded, because a target began, ended or has a hole.",

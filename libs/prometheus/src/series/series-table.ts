@@ -23,6 +23,8 @@ export const HOLE_INTERVALS = 1.5;
 
 /** A distance that is shorter than the others by this factor is an outlier, not the interval. */
 const MOST_MISSED = 8.5;
+/** The distances between a scraper's timestamps differ by less than this share. */
+const STEADY_SHARE = 0.04;
 
 /** Samples are looked up in blocks that fit the L1 cache. */
 const BLOCK = 64;
@@ -47,7 +49,7 @@ const ENDED = MAX_SOURCES;
 const MAX_DELAY_S = 0x7fff;
 
 /** This buffer spares an allocation for each sample. */
-const DISTANCES = new Int32Array(2);
+const DISTANCES = new Int32Array(3);
 
 /**
  * Remembers the timestamps of each series' four newest accepted samples, which tell repeats from out-of-order samples
@@ -125,6 +127,37 @@ export class SeriesTable extends SeriesRows {
     const ratio = medianMs / shortestMs;
     const isMultiple = ratio > HOLE_INTERVALS && ratio < MOST_MISSED && Math.abs(ratio - Math.round(ratio)) < 0.1;
     return isMultiple ? shortestMs : medianMs;
+  }
+
+  /** Returns how many regular distances since the last break a series has, or 0 unless they are all the same. */
+  steadySteps(row: number): number {
+    const count = this.#readDistances(row, Infinity);
+    const shortestMs = DISTANCES[0] ?? NaN;
+    return (DISTANCES[2] ?? NaN) - shortestMs <= SHORTEST_INTERVAL_MS + STEADY_SHARE * shortestMs ? count : 0;
+  }
+
+  /** Returns a series' four newest timestamps, newest first, but none from before a break. */
+  timestampsOf(row: number): number[] {
+    let timestampMs = this.lastMs(row);
+    const timestamps = [timestampMs];
+    for (let at = row * WORDS + FIRST_DISTANCE; at <= row * WORDS + LAST_DISTANCE; at++) {
+      const distanceMs = (this.words[at] ?? 0) & MAX_DISTANCE_MS;
+      if (distanceMs === 0 || distanceMs > LONGEST_INTERVAL_MS) break;
+      timestamps.push((timestampMs -= distanceMs));
+    }
+    return timestamps;
+  }
+
+  /** Returns the newest of a series' last three timestamps at which its source changed, or `-Infinity`. */
+  sourceChangedMs(row: number): number {
+    let timestampMs = this.lastMs(row);
+    for (let at = row * WORDS + FIRST_DISTANCE; at <= row * WORDS + LAST_DISTANCE; at++) {
+      const word = this.words[at] ?? 0;
+      if (word === 0 || (word & MAX_DISTANCE_MS) > LONGEST_INTERVAL_MS) break;
+      if ((word & BOUNDARY) !== 0) return timestampMs;
+      timestampMs -= word & MAX_DISTANCE_MS;
+    }
+    return -Infinity;
   }
 
   /** Classifies a sample without recording it. The first sample of a series is `newer`. */
@@ -237,12 +270,16 @@ export class SeriesTable extends SeriesRows {
     return result;
   }
 
-  /** Puts the two shortest regular distances since the last break into `DISTANCES`, and returns how many there are. */
+  /**
+   * Puts the two shortest regular distances since the last break into `DISTANCES`, and then the longest. Returns how
+   * many there are.
+   */
   #readDistances(row: number, withinMs: number): number {
     let count = 0;
     let spanMs = 0;
     let shortestMs = MAX_DISTANCE_MS;
     let secondMs = MAX_DISTANCE_MS;
+    let longestMs = 0;
     for (let at = row * WORDS + FIRST_DISTANCE; at <= row * WORDS + LAST_DISTANCE; at++) {
       const word = this.words[at] ?? 0;
       spanMs += word & MAX_DISTANCE_MS;
@@ -251,9 +288,11 @@ export class SeriesTable extends SeriesRows {
       count++;
       secondMs = Math.min(secondMs, Math.max(shortestMs, word));
       shortestMs = Math.min(shortestMs, word);
+      longestMs = Math.max(longestMs, word);
     }
     DISTANCES[0] = shortestMs;
     DISTANCES[1] = secondMs;
+    DISTANCES[2] = longestMs;
     return count;
   }
 

@@ -176,6 +176,9 @@ export const HEADER_GROUPS = {
     unorderedReplicas: header('unordered', TEXT, '5a7df2f6', ['dedup']).means(
       'Whether each replica’s requests overtake each other, if those of any do.',
     ),
+    electedFromMs: header('elected-from-ts', BOUND, 'next', ['dedup']).means(
+      'The arrival of the last record of the replica that was elected before. No series starts with an earlier record.',
+    ),
     filledSeries: header('filled-series', NUMBER, '5a7df2f6', ['dedup']).means(
       'The number of series that a standby is supplying.',
     ),

@@ -5,7 +5,7 @@ import { walkOver } from '../wire/walker.ts';
 /**
  * Says which target each sample of a body belongs to: the first `counts[0]` samples to `keys[0]`, and so on.
  *
- * A target is what a sender writes in one go:
+ * A target is a group of series that their labels define. A sender usually writes it in one go, but need not:
  *
  * - the series with one `job`, `instance` and `metrics_path`. Their `up` forms a separate target, and their `scrape_*`
  *   series form a third. Prometheus writes these even when a scrape fails, so they must not count as its data.
@@ -21,6 +21,21 @@ export interface TargetRuns {
 /** Checks whether a key is that of an `up` series. It must match `target-runs.as`. */
 export function isUpKey(key: number): boolean {
   return key % 4 === 1;
+}
+
+/** Checks whether a key is that of `up` or `scrape_*`, which Prometheus writes for as long as it has the target. */
+export function describesScrapes(key: number): boolean {
+  return key % 4 !== 0;
+}
+
+/** Returns the keys of the scraped series, of `up` and of `scrape_*` that go with any one of them. */
+export function keysOfScrape(key: number): readonly number[] {
+  return [0, 1, 2].map((kind) => key - (key % 4) + kind);
+}
+
+/** Returns the key of the `up` series that have the same `job`, `instance` and `metrics_path` as those of a key. */
+export function upKeyOf(key: number): number {
+  return key - (key % 4) + 1;
 }
 
 /** What some samples hold: only stale markers, zeros too, or other values too. It must match `target-runs.as`. */

@@ -1,10 +1,11 @@
-// Compares two replicas' copies of a target before it moves from one to the other (SPEC.md, "Moves").
+// Compares two replicas' copies of a cohort before it moves from one to the other (SPEC.md, "Moves").
 import { HOLE_INTERVALS } from '@tandem/prometheus/series';
 
+import type { Part } from './cohorts.ts';
 import type { Choice } from './next-scrape.ts';
-import type { OutputView } from './output-view.ts';
+import type { Emitted, OutputView } from './output-view.ts';
 import type { Piece } from './piece.ts';
-import type { Target } from './situation.ts';
+import { GRACE_MS } from './situation.ts';
 
 /** The clocks of two replicas may differ by this much. */
 const CLOCKS_APART_MS = 60_000;
@@ -19,11 +20,11 @@ export type Verdict = 'same' | 'behind' | 'differs';
 
 export interface Move {
   readonly view: OutputView;
-  readonly target: Target;
+  readonly emitted: Emitted;
   readonly choice: Choice;
-  /** The rows of the target's series that have not ended, or that ended with it. */
+  /** The rows of the cohort's series that have not ended, or that ended with it. */
   readonly rows: readonly number[];
-  readonly pieces: readonly Piece[];
+  readonly parts: readonly Part[];
 }
 
 /** One replica's recent values of one series. */
@@ -86,6 +87,8 @@ class Trace {
   /** Whether the new replica has the series at the chosen scrape, and whether it has sent it from there on. */
   isHad = false;
   isContinued = false;
+  /** Whether it has sent any sample of it. */
+  isSent = false;
   /** The new replica's newest sample up to the chosen scrape. */
   piece: Piece | undefined;
   position = 0;
@@ -93,10 +96,10 @@ class Trace {
   labels: Piece | undefined;
 }
 
-/** Reads both copies of a target, series by series. */
+/** Reads both copies of a cohort, series by series. */
 export class Comparison {
   readonly #move: Move;
-  /** By row. A series that the output does not have gets a negative number from its fingerprint. */
+  /** By row. */
   readonly #traces = new Map<number, Trace>();
   /** The clocks are no further apart than their timestamps are from the arrivals. */
   readonly #skewMs: number;
@@ -105,30 +108,46 @@ export class Comparison {
 
   constructor(move: Move) {
     this.#move = move;
-    const { pieces, target, choice } = move;
+    const { parts, emitted, choice } = move;
     const lagsMs = { old: 0, fresh: 0 };
-    for (const { sent, fromMs, scrapes } of pieces) {
-      const copy = sent.replica === target.source ? 'old' : sent.replica === choice.replica ? 'fresh' : undefined;
-      if (copy !== undefined) lagsMs[copy] = Math.max(lagsMs[copy], Math.abs(sent.receivedAtMs - fromMs));
-      for (const { timeMs, kind } of copy === 'old' ? scrapes : []) {
-        if (kind === 'data' && timeMs <= target.lastMs) this.#dataMs = Math.max(this.#dataMs, timeMs);
+    for (const { piece, indexes } of parts) {
+      const { sent, samples } = piece;
+      const copy = sent.replica === emitted.source ? 'old' : sent.replica === choice.replica ? 'fresh' : undefined;
+      for (const at of copy === undefined ? [] : indexes) {
+        const timeMs = piece.timeMs(at);
+        if (copy !== undefined) lagsMs[copy] = Math.max(lagsMs[copy], Math.abs(sent.receivedAtMs - timeMs));
+        if (copy === 'old' && timeMs <= emitted.lastMs && !samples.isStale(at))
+          this.#dataMs = Math.max(this.#dataMs, timeMs);
       }
     }
     this.#skewMs = lagsMs.old + lagsMs.fresh + LATENCY_MS;
-    for (const piece of move.pieces) this.#read(piece);
+    for (const part of parts) this.#read(part);
   }
 
-  /** Whether the source's last scrape has every series that runs in the output or on the new replica. */
+  /** Whether the source's last scrape has every series, apart from those that only the new replica has long had. */
   get isLastWhole(): boolean {
-    const { view, target, rows } = this.#move;
-    const sinceMs = target.lastMs - (target.intervalMs || 0) / 2;
-    const theirs = [...this.#traces].flatMap(([row, { isHad }]) => (isHad && target.isRunning ? [row] : []));
-    return [...rows, ...theirs].every((row) => row >= 0 && view.table.lastMs(row) >= sinceMs);
+    const { view, emitted, rows } = this.#move;
+    const sinceMs = emitted.lastMs - (emitted.intervalMs || 0) / 2;
+    const isOnlyTheirs = ({ old, fresh }: Trace): boolean =>
+      old.untilMs === -Infinity && fresh.fromMs < emitted.lastMs - emitted.intervalMs;
+    const theirs = [...this.#traces].flatMap(([row, trace]) =>
+      emitted.isRunning && trace.isHad && !isOnlyTheirs(trace) ? [row] : [],
+    );
+    return [...rows, ...theirs].every((row) => view.table.lastMs(row) >= sinceMs);
   }
 
-  /** Whether the new replica continues or ends every series. */
+  /** Whether the new replica continues or ends every series, apart from those that it has long been without. */
   get isChosenWhole(): boolean {
-    return this.#move.rows.every((row) => this.#traces.get(row)?.isContinued === true);
+    const { view, emitted, rows, parts, choice } = this.#move;
+    const settledMs = view.situation.nowMs - GRACE_MS;
+    const hasEarlier = parts.some(
+      ({ piece: { sent } }) => sent.replica === choice.replica && sent.arrivedMs <= settledMs,
+    );
+    return rows.every((row) => {
+      const trace = this.#traces.get(row);
+      const isOld = (trace?.old.fromMs ?? Infinity) < emitted.lastMs - emitted.intervalMs / 2;
+      return trace?.isContinued === true || (hasEarlier && isOld && trace?.isSent === false);
+    });
   }
 
   /** The records that have to tell which series are counters. */
@@ -138,16 +157,18 @@ export class Comparison {
   }
 
   /**
-   * Judges the move by the target's counters. The chosen scrape is `behind` if it was taken before the last one,
-   * whatever its timestamp says. The target `differs` if each replica scrapes another thing under the same labels.
+   * Judges the move by the cohort's counters. The chosen scrape is `behind` if it was taken before the last one,
+   * whatever its timestamp says. The cohort `differs` if each replica scrapes another thing under the same labels.
    *
    * @param countersAt tells for each sample of the record at an offset whether it is declared a counter
    */
   verdict(countersAt: (offset: number) => readonly boolean[] | undefined): Verdict {
-    const { view, target, choice } = this.#move;
-    // The elected replica gets the target in any case, so a near counter of its own is better waited for.
+    const { view, emitted, choice } = this.#move;
+    // The elected replica gets the cohort in any case, so a near counter of its own is better waited for.
     const isFill = choice.replica !== view.situation.elected;
-    const count = { compared: 0, apart: 0, moved: 0, behind: 0 };
+    const count = { compared: 0, apart: 0 };
+    const declared = { moved: 0, behind: 0 };
+    const guessed = { moved: 0, behind: 0 };
     for (const { old, fresh, piece, position } of this.#traces.values()) {
       if (piece === undefined || old.untilMs === -Infinity) continue;
       const onlyRises = !old.hasFallen && !fresh.hasFallen;
@@ -160,22 +181,25 @@ export class Comparison {
         count.apart += Number(crosses || isFarBelow(old, fresh) || isFarBelow(fresh, old));
       }
       if (fresh.untilMs <= old.untilMs) continue;
-      count.moved += Number(fresh.last !== old.last);
-      count.behind += Number(isBehind(old, fresh));
+      const votes = isDeclared ? declared : guessed;
+      votes.moved += Number(fresh.last !== old.last);
+      votes.behind += Number(isBehind(old, fresh));
     }
     if (count.apart > APART_SHARE * count.compared) return 'differs';
-    const isNear = choice.scrape.kind !== 'end' && choice.scrape.timeMs - target.lastMs <= CLOCKS_APART_MS;
-    return isNear && count.behind > count.moved / 2 ? 'behind' : 'same';
+    const isNear = choice.scrape.kind !== 'end' && choice.scrape.timeMs - emitted.lastMs <= CLOCKS_APART_MS;
+    // A gauge can rise twice by chance, so guessed counters count only where no declared one has changed.
+    const { moved, behind } = declared.moved > 0 ? declared : guessed;
+    return isNear && behind > moved / 2 ? 'behind' : 'same';
   }
 
   /** Returns the series of the last scrape that the new replica lacks, each with a piece that has its labels. */
   lacking(): readonly (readonly [row: number, labels: Piece])[] {
-    const { view, target, rows } = this.#move;
+    const { view, emitted, rows } = this.#move;
     const { table } = view;
-    const holeMs = HOLE_INTERVALS * target.intervalMs;
+    const holeMs = HOLE_INTERVALS * emitted.intervalMs;
     return rows.flatMap((row) => {
       const trace = this.#traces.get(row);
-      const behindMs = target.lastMs - table.lastMs(row);
+      const behindMs = emitted.lastMs - table.lastMs(row);
       // A series may be behind because a dying source has lost a queue, so only the new replica can show that it pauses.
       const pauses = behindMs > holeMs && trace?.fresh.untilMs !== -Infinity;
       const isOfScrape = behindMs === 0 || !(pauses || table.intervalMs(row) > holeMs);
@@ -189,37 +213,37 @@ export class Comparison {
     return overlaps && high.earlierMs + this.#skewMs <= low.untilMs && high.earlier > low.last;
   }
 
-  #read(piece: Piece): void {
-    const { view, target, choice } = this.#move;
+  #read({ piece, indexes, rows }: Part): void {
+    const { emitted, choice } = this.#move;
     const isFresh = piece.sent.replica === choice.replica;
-    const isOld = piece.sent.replica === target.source;
+    const isOld = piece.sent.replica === emitted.source;
     const chosenMs = choice.scrape.timeMs;
-    const holeMs = HOLE_INTERVALS * target.intervalMs;
+    const holeMs = HOLE_INTERVALS * emitted.intervalMs;
     const { samples } = piece;
-    for (let at = piece.from; at < piece.to; at++) {
-      const found = piece.rowIn(view.table, at);
-      const row = found >= 0 ? found : -1 - (samples.low(at) >>> 2);
+    for (const [n, at] of indexes.entries()) {
+      const row = rows[n] ?? -1;
       let trace = this.#traces.get(row);
       if (trace === undefined) this.#traces.set(row, (trace = new Trace()));
       trace.labels = piece;
+      trace.isSent ||= isFresh;
       const { fresh } = trace;
       const timeMs = piece.timeMs(at);
       const isReal = !samples.isStale(at);
       const isFarAhead = timeMs !== samples.timestampMs(at);
       if (isFarAhead) trace.isHad ||= isFresh;
-      else if (isOld && isReal) trace.old.add(timeMs, samples.value(at), target.lastMs, chosenMs - this.#skewMs);
+      else if (isOld && isReal) trace.old.add(timeMs, samples.value(at), emitted.lastMs, chosenMs - this.#skewMs);
       if (!isFresh || isFarAhead) continue;
       trace.isContinued ||=
-        timeMs >= chosenMs && !(piece.sent.isUnordered && timeMs > chosenMs + target.intervalMs / 2);
-      // The series of a target that stamps its own samples are a little apart.
-      if (timeMs > chosenMs) trace.isHad ||= isReal && timeMs < chosenMs + target.intervalMs / 2;
+        timeMs >= chosenMs && !(piece.sent.isUnordered && timeMs > chosenMs + emitted.intervalMs / 2);
+      // A series that is about to begin on the new replica is not lacking.
+      if (timeMs > chosenMs) trace.isHad ||= isReal && timeMs < chosenMs + emitted.intervalMs / 2;
       else if (timeMs > fresh.untilMs || timeMs === chosenMs) trace.isHad = isReal && !(chosenMs - timeMs > holeMs);
       // A series that the chosen scrape lacks is judged by its next sample, which would follow unchecked.
-      const limitMs = chosenMs + (fresh.untilMs > target.lastMs ? 0 : holeMs || 0);
+      const limitMs = chosenMs + (fresh.untilMs > emitted.lastMs ? 0 : holeMs || 0);
       if (isReal) fresh.add(timeMs, samples.value(at), limitMs, this.#dataMs - this.#skewMs);
       if (timeMs !== fresh.untilMs) continue;
       trace.piece = piece;
-      trace.position = piece.positions?.[at] ?? 0;
+      trace.position = piece.positions[at] ?? 0;
     }
   }
 }

@@ -1,159 +1,183 @@
-import { HOLE_INTERVALS } from '@tandem/prometheus/series';
-import type { TargetRuns } from '@tandem/remote-write';
+import { HOLE_INTERVALS, isFarAhead } from '@tandem/prometheus/series';
+import { describesScrapes, isUpKey, type TargetRuns, upKeyOf } from '@tandem/remote-write';
 
 import type { BodySamples } from '../output/body-samples.ts';
-import { type EmittedTarget, scrapeTimeMs } from '../output/emitted-targets.ts';
 import type { HoldReason, SampleGate } from '../output/repeat-tracker.ts';
 import { NOTHING_HELD } from '../output/watermark.ts';
+import type { Listed } from './listed.ts';
 import type { OpenTargets } from './open-targets.ts';
 import type { Candidate, OutputView } from './output-view.ts';
-import { isBacklog, reachMs } from './situation.ts';
+import { Reports } from './reports.ts';
+import { GRACE_MS, isBacklog, progressOf } from './situation.ts';
 
-/** How far the samples of one target in a body may pass. */
-interface Pass {
+/** A sample that is `looked-at` goes to the table right after its record, and one that `waits` at the next tick. */
+type Verdict = 'passes' | 'waits' | 'looked-at';
+
+/** What the gate has found out about one target. Each part is worked out when a sample first needs it. */
+interface Finding {
   readonly key: number;
-  readonly target: EmittedTarget | undefined;
-  /** The time of the newest scrape that passes. */
-  untilMs: number;
-  isRunning: boolean;
-  /** Whether earlier samples wait, so that no newer scrape may pass. */
-  isBlocked: boolean;
-  /** Whether any samples wait. */
-  isHeld: boolean;
+  /** The rows of which earlier samples wait, and those that this record adds. */
+  earlier?: ReadonlySet<number>;
+  readonly held: Set<number>;
+  isSupplied?: boolean;
+  replacedMs?: number;
+  /** The timestamps at which this record has data of the target. */
+  dataMs?: ReadonlySet<number>;
 }
 
-/** Lets the elected replica's scrapes pass on arrival where they plainly continue their target, and holds the others. */
+/**
+ * Lets the elected replica's samples pass on arrival, unless there is a sign that it lacks something (SPEC.md, "On
+ * arrival"). Most samples plainly continue their series, and never come here.
+ */
 export class ElectedGate implements SampleGate {
-  /** The targets of which samples were held. */
-  readonly heldKeys = new Set<number>();
+  /** The targets of which samples were held, and whether each is to be looked at right away. */
+  readonly heldKeys = new Map<number, boolean>();
   /** The oldest sample and marker among them that the pace of their series does not announce. */
   readonly held = { ...NOTHING_HELD };
   heldMarkers = 0;
-  /** Whether every sample passed that is newer than the last of its series. */
-  passedAll = true;
   /** These are valid until the filter gets its next record. */
   samples: BodySamples | undefined;
   readonly #view: OutputView;
   readonly #open: OpenTargets;
-  readonly #sent: Candidate['sent'];
+  readonly #reports: Reports;
+  readonly #sent: Listed;
   readonly #epoch: number;
-  #passes: readonly Pass[] = [];
+  readonly #findings = new Map<number, Finding>();
+  #runs: TargetRuns = { keys: [], counts: [] };
 
-  constructor(view: OutputView, open: OpenTargets, sent: Candidate['sent'], epoch: number) {
+  constructor(view: OutputView, open: OpenTargets, sent: Listed, epoch: number) {
     this.#view = view;
     this.#open = open;
+    this.#reports = new Reports(view, open);
     this.#sent = sent;
     this.#epoch = epoch;
   }
 
-  plan(samples: BodySamples, { keys, counts }: TargetRuns): void {
+  plan(samples: BodySamples, runs: TargetRuns): void {
     this.samples = samples;
-    const byKey = new Map<number, Pass>();
-    let from = 0;
-    this.#passes = keys.map((key, run) => {
-      const pass = byKey.get(key) ?? this.#begin(key);
-      byKey.set(key, pass);
-      const to = Math.min(samples.length, from + (counts[run] ?? 0));
-      if (!pass.isBlocked) this.#advance(pass, samples, from, to);
-      from = to;
-      return pass;
-    });
+    this.#runs = runs;
   }
 
-  passesWhole(run: number, samples: BodySamples, from: number, to: number): boolean {
-    const pass = this.#passes[run];
-    if (pass === undefined) return true;
-    for (let position = from; position < to; position++) {
-      const timestampMs = samples.timestampMs(position);
-      if (timestampMs <= pass.untilMs) continue;
-      pass.isHeld ||= scrapeTimeMs(timestampMs, this.#sent.receivedAtMs) > pass.untilMs;
-      return false;
-    }
-    return !pass.isHeld;
+  passesWhole(run: number): boolean {
+    return !this.#view.isZeroPoor(this.#runs.keys[run] ?? 0);
   }
 
   hold(run: number, row: number, samples: BodySamples, position: number): HoldReason | undefined {
-    const view = this.#view;
-    const pass = this.#passes[run];
-    if (pass === undefined) return undefined;
-    const { key, target, untilMs, isHeld } = pass;
-    const reason = target === undefined || target.epoch === this.#epoch ? 'fill' : 'seam';
+    const { table, sources } = this.#view;
+    const key = this.#runs.keys[run];
+    if (key === undefined) return undefined;
+    const source = sources.get(table.source(row));
+    const reason = source === undefined || source.epoch === this.#epoch ? 'fill' : 'seam';
     const sent = this.#sent;
     const timestampMs = samples.timestampMs(position);
-    if (timestampMs <= view.table.lastMs(row)) return view.sourceOf(row) === sent.replica ? undefined : reason;
+    if (timestampMs <= table.lastMs(row)) return source?.replica === sent.replica ? undefined : reason;
     const isStale = samples.isStale(position);
-    const isDue = scrapeTimeMs(timestampMs, sent.receivedAtMs) <= untilMs;
-    const verdict = isDue
-      ? view.admit(target, { sent, row, timestampMs, isStale, isSettled: false }, isHeld, NaN)
-      : 'wait';
-    if (verdict === 'emit') return undefined;
-    this.passedAll = false;
+    let finding = this.#findings.get(key);
+    if (finding === undefined) this.#findings.set(key, (finding = { key, held: new Set() }));
+    const verdict = this.#judge(finding, { sent, row, timestampMs, isStale }, samples.value(position));
+    if (verdict === 'passes') return undefined;
     if (isStale) this.heldMarkers++;
-    if (verdict === 'drop') return reason;
-    this.heldKeys.add(key);
+    finding.held.add(row);
+    this.heldKeys.set(key, this.heldKeys.get(key) === true || verdict === 'looked-at');
     if (isStale) this.held.markerMs = Math.min(this.held.markerMs, timestampMs);
-    else if (!view.isSeriesRunning(target, row)) this.held.sampleMs = Math.min(this.held.sampleMs, timestampMs);
+    else if (!this.#view.isRunning(row)) this.held.sampleMs = Math.min(this.held.sampleMs, timestampMs);
     return reason;
   }
 
-  #begin(key: number): Pass {
+  #judge(finding: Finding, sample: Candidate, value: number): Verdict {
     const view = this.#view;
-    const target = view.live(key);
-    const isRunning = target !== undefined && view.isRunning(key, target);
-    const lastMs = target?.lastMs ?? -Infinity;
-    const isOwn = target === undefined || target.source === this.#sent.replica;
-    if (this.#open.isFull || (isOwn && !view.situation.fills && !this.#sent.isUnordered)) {
-      return { key, target, isRunning, untilMs: Infinity, isBlocked: true, isHeld: false };
+    const { key } = finding;
+    const { row, timestampMs, isStale } = sample;
+    if (this.#open.isFull) return 'passes';
+    const isOthers = view.isLive(row) && view.sourceOf(row) !== this.#sent.replica;
+    if (isOthers && view.isRunning(row)) return 'waits';
+    if (isFarAhead(timestampMs, this.#sent.receivedAtMs)) {
+      return view.admitAhead(sample) === 'emit' ? 'passes' : 'waits';
     }
-    const continues = isOwn && (target === undefined || (isRunning && target.epoch === this.#epoch));
-    const isBlocked = !continues || this.#hasOffers(key, isRunning);
-    return { key, target, isRunning, untilMs: isOwn ? lastMs : -Infinity, isBlocked, isHeld: isBlocked };
+    finding.earlier ??= this.#open.all.get(key)?.heldRows(view) ?? new Set();
+    if (finding.earlier.has(row) || finding.held.has(row)) return 'waits';
+    if (view.isRunning(row))
+      return isStale ? this.#judgeMarker(finding, sample) : this.#judgeStep(finding, sample, value);
+    if (isStale) return isOthers ? 'waits' : 'passes';
+    if ((finding.isSupplied ??= view.isSupplied(key))) return 'waits';
+    // Before a move, a series that only the new source has would stand beside those of the old one.
+    if (timestampMs < (finding.replacedMs ??= view.replacedMs(key))) return 'waits';
+    if (this.#mayHaveOvertaken(timestampMs)) return 'waits';
+    return isOthers || this.#isTroubled(finding, view.recent(key)?.seenMs) ? 'looked-at' : 'passes';
   }
 
-  /** Checks whether the elected replica has scrapes that wait, or a standby has some that would start the target. */
-  #hasOffers(key: number, isRunning: boolean): boolean {
-    const open = this.#open.all.get(key);
-    if (open === undefined) return false;
-    const { situation, targets } = this.#view;
-    // This also holds for a target that starts anew: what is no newer than its output does not wait.
-    const lastMs = targets.all.get(key)?.lastMs ?? -Infinity;
-    open.trim(reachMs(this.#view.describe(key), situation));
-    return [...open.copies(situation)].some(([replica, scrapes]) =>
-      scrapes.some(
-        ({ timeMs, kind }) => timeMs > lastMs && (isRunning ? replica === situation.elected : kind !== 'end'),
-      ),
-    );
+  /** Judges a sample that continues a series of its own replica. */
+  #judgeStep(finding: Finding, { row, timestampMs }: Candidate, value: number): Verdict {
+    const view = this.#view;
+    const { table } = view;
+    if (view.isZeroPoor(finding.key) && (value === 0) !== (table.value(row) === 0)) return 'looked-at';
+    const intervalMs = table.intervalMs(row);
+    if (timestampMs - table.lastMs(row) <= HOLE_INTERVALS * intervalMs) return 'passes';
+    if (Number.isNaN(intervalMs) && this.#mayHaveOvertaken(timestampMs)) return 'waits';
+    // A series that has just come back from a standby shows its interval only in the replicas' own samples.
+    const hasBeat = Number.isNaN(intervalMs) ? table.sourceChangedMs(row) !== -Infinity : table.steadySteps(row) > 0;
+    return (hasBeat && this.#canFill) || this.#isTroubled(finding, table.seenMs(row)) ? 'looked-at' : 'passes';
   }
 
-  /** Follows the scrapes for as long as each has data and leaves no hole. Their stale markers then pass too. */
-  #advance(pass: Pass, samples: BodySamples, from: number, to: number): void {
-    const { key, target } = pass;
-    for (let position = from; position < to; position++) {
-      const timestampMs = samples.timestampMs(position);
-      if (timestampMs <= pass.untilMs || samples.isStale(position)) continue;
-      const timeMs = scrapeTimeMs(timestampMs, this.#sent.receivedAtMs);
-      const isData = timeMs === timestampMs && (samples.value(position) !== 0 || !this.#view.isZeroPoor(key));
-      if (timeMs <= pass.untilMs || (pass.isRunning && !isData)) continue;
-      // Only all the requests together show whether a part of this scrape has been overtaken.
-      if (this.#sent.isUnordered && isBacklog(timeMs, this.#sent.arrivedMs)) {
-        pass.isBlocked = true;
-        return;
-      }
-      if (pass.isRunning && target !== undefined) {
-        const row = this.#view.table.find(samples.high(position), samples.low(position));
-        if (!(timeMs - pass.untilMs <= this.#widestStepMs(target, row))) continue;
-      }
-      pass.untilMs = timeMs;
-      pass.isRunning = isData;
+  /** A stale marker passes if the rest of its scrape shows that this has not failed. */
+  #judgeMarker(finding: Finding, { row, timestampMs }: Candidate): Verdict {
+    const { table, situation } = this.#view;
+    const { key } = finding;
+    if (!this.#canFill) return 'passes';
+    const isWaiting = (finding.earlier?.size ?? 0) > 0;
+    if (timestampMs - table.lastMs(row) > HOLE_INTERVALS * table.intervalMs(row))
+      return isWaiting ? 'waits' : 'looked-at';
+    if (!situation.fills || describesScrapes(key) || this.#hasScrapedAt(finding, timestampMs)) {
+      return finding.isSupplied === true ? 'waits' : 'passes';
     }
+    return isWaiting ? 'waits' : 'looked-at';
   }
 
-  /** Returns the distance after which a series has a hole. Only the first two scrapes pass without a known interval. */
-  #widestStepMs(target: EmittedTarget, row: number): number {
-    const { table, targets } = this.#view;
-    const isKnown = targets.isMember(target, row);
-    const intervalMs = (isKnown && table.intervalMs(row)) || targets.shapeOf(target).intervalMs;
-    const isYoung = !isKnown || table.oldestMs(row) === table.lastMs(row);
-    return HOLE_INTERVALS * intervalMs || (isYoung ? Infinity : 0);
+  /** Checks whether the output or this record has data of a target at a time, or an `up` that is not 0. */
+  #hasScrapedAt(finding: Finding, timestampMs: number): boolean {
+    const { key } = finding;
+    const target = this.#view.recent(key);
+    if (target?.lastMs === timestampMs && target.hasData) return true;
+    if ((finding.dataMs ??= this.#dataTimesOf(key)).has(timestampMs)) return true;
+    const { runs, scrapes } = this.#sent;
+    const own = runs.keys.flatMap((other, run) => (other === upKeyOf(key) ? [scrapes[run]] : []));
+    const up = own.find((scrape) => scrape?.timestampMs === timestampMs);
+    if (up !== undefined) return up.content !== 'zeros';
+    return ['well', 'removed'].includes(this.#reports.at(upKeyOf(key), NaN, timestampMs));
+  }
+
+  #dataTimesOf(key: number): ReadonlySet<number> {
+    const { keys, counts } = this.#runs;
+    const times = new Set<number>();
+    for (let run = 0, from = 0; run < keys.length; from += counts[run++] ?? 0) {
+      for (let at = from; keys[run] === key && at < from + (counts[run] ?? 0); at++) {
+        if (this.samples?.isStale(at) === false) times.add(this.samples.timestampMs(at));
+      }
+    }
+    return times;
+  }
+
+  /**
+   * Checks whether the elected replica may have missed a scrape of a target since a time. No series of it may then run
+   * ahead of the others, because that would hide the hole.
+   */
+  #isTroubled(finding: Finding, sinceMs: number | undefined): boolean {
+    const { key, earlier, held } = finding;
+    if (sinceMs === undefined || sinceMs === -Infinity || !this.#canFill) return false;
+    if ((earlier?.size ?? 0) + held.size > 0) return true;
+    const report = isUpKey(key) ? 'none' : this.#reports.since(upKeyOf(key), sinceMs);
+    return report === 'none' ? this.#reports.hasFalteredSince(sinceMs) : report !== 'well' && report !== 'removed';
+  }
+
+  /** Whether a hole can be filled at all: by a standby, or by a request that was overtaken. */
+  get #canFill(): boolean {
+    return this.#view.situation.replicas.length > 1 || this.#sent.isUnordered;
+  }
+
+  /** Only all the requests of a backlog together show whether a series had earlier samples. */
+  #mayHaveOvertaken(timestampMs: number): boolean {
+    const { isUnordered, arrivedMs, replica } = this.#sent;
+    const reachedMs = progressOf(this.#view.situation, replica)?.reachedMs ?? -Infinity;
+    return isUnordered && isBacklog(timestampMs, arrivedMs) && arrivedMs - reachedMs > GRACE_MS;
   }
 }

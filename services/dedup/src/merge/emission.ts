@@ -13,7 +13,7 @@ import type { Moment } from './moment.ts';
 export interface Cause {
   readonly reason: MergeReason;
   readonly origin: Origin;
-  /** Whether they continue a target from before the election. Otherwise they have waited, or fill a hole. */
+  /** Whether they continue a cohort from before the election. Otherwise they have waited, or fill a hole. */
   readonly isCaughtUp: boolean;
 }
 
@@ -33,7 +33,7 @@ export class Emission {
   readonly #moment: Moment;
   /** A series' samples may have to leave in another order than their records came, so each round is in log order. */
   readonly #selections = new Map<string, Selection>();
-  /** Where the newest sample of each row of the current target is. */
+  /** Where the newest sample of each row of the current cohort is. */
   readonly #newest = new Map<number, { readonly selection: Selection; readonly position: number }>();
   /** The last selection and its cause, which is either for samples or for markers. */
   #current: Selection | undefined;
@@ -43,8 +43,8 @@ export class Emission {
     this.#moment = moment;
   }
 
-  /** Says that the earlier targets have no more to add. */
-  nextTarget(): void {
+  /** Says that the earlier cohorts have no more to add. */
+  nextCohort(): void {
     this.#newest.clear();
   }
 

@@ -1,6 +1,7 @@
 import type { OutputOptions } from '../output/deduped-output.ts';
 import type { Source } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
+import type { OpenTargets } from './open-targets.ts';
 import type { OutputView } from './output-view.ts';
 import type { SampleReader } from './sample-reader.ts';
 import type { Stream } from './stream.ts';
@@ -11,8 +12,13 @@ export interface Moment {
   readonly stream: Stream;
   readonly elected: Source;
   readonly view: OutputView;
+  readonly open: OpenTargets;
   readonly reader: SampleReader;
+  /** Whether the current record has elected a replica. */
+  readonly isElection: boolean;
   readonly transaction: Transaction;
   /** The offset of the record of `samples` that is being processed. */
   readonly offset: number;
+  /** The merge has been given the records before this offset. */
+  readonly until: number;
 }

@@ -1,47 +1,78 @@
-// The rule that picks a target's next scrape from the copies of all replicas (SPEC.md, "Merge"). It is pure.
+// The rule that picks a cohort's next scrape from the copies of all replicas (SPEC.md, "The table"). It is pure.
 import { HOLE_INTERVALS, SHORTEST_INTERVAL_MS } from '@tandem/prometheus/series';
 import type { MergeReason } from '@tandem/records';
 
-import type { ReplicaLife } from '../election/replica-life.ts';
-import { medianOf } from '../output/emitted-targets.ts';
+import type { Copies, Scrape } from './cohorts.ts';
+import { type Emitted, medianOf } from './output-view.ts';
 import {
-  type Copies,
+  BATCHES_MS,
   dueMs,
   GRACE_MS,
   isBacklog,
   overtakenMs,
-  type Scrape,
+  type Progress,
+  progressOf,
+  REMOVAL_INTERVALS,
   type Situation,
-  type Target,
 } from './situation.ts';
 
-/** The scrape with which one replica could continue a target. */
-interface Offer {
-  readonly replica: string;
-  readonly scrape: Scrape;
-  /** Whether it has data, and leaves no hole. */
-  readonly fits: boolean;
-}
+/** What the elected replica's `up` says of a cohort's scrapes. */
+export type Report =
+  /** The cohort has no `up`, as the result of a rule. */
+  | 'none'
+  | 'well'
+  /** The `up` that would tell has yet to arrive. */
+  | 'awaited'
+  /** The elected replica has left out a scrape. */
+  | 'missed'
+  | 'failing'
+  /** The `up` comes from a standby. */
+  | 'supplied'
+  | 'removed';
 
-export interface Choice extends Omit<Offer, 'fits'> {
-  readonly reason: MergeReason;
-}
+/** Whether the elected replica has a target that a standby lacks, which may be this one under other labels. */
+export type Rival = 'none' | 'possible' | 'lasting';
 
-/** `wait` means that time alone will settle the target, and `undefined` that it will not. */
-export type Next = Choice | 'wait' | undefined;
+/** What is known of a cohort from outside its own samples. */
+export interface Signs {
+  readonly report: Report;
+  /** Whether the elected replica as a whole has stopped, or is far behind. */
+  readonly isAway: boolean;
+  /** Whether the elected replica has just begun another target of the same job. */
+  readonly hasSuccessor: boolean;
+  /** The standbys that may start the cohort although the elected replica shows nothing of its target. */
+  readonly adding: readonly string[];
+  /** Before this time the output has other series of its target, which ended when they moved to another replica. */
+  readonly replacedMs: number;
+  rivalOf(standby: string): Rival;
+}
 
 export interface Question {
-  readonly target: Target;
+  readonly emitted: Emitted;
   readonly copies: Copies;
   readonly situation: Situation;
+  readonly signs: Signs;
   /** By replica: dedup has already taken or rejected its scrapes up to this time in this tick. */
   readonly refused: ReadonlyMap<string, number>;
 }
 
-/** Two batch deadlines: the time for the rest of a scrape, or for a replica that was silent before a hole began. */
-const BATCHES_MS = 10_000;
-/** Another replica's scrape fits even if jitter puts it this share of an interval too late. */
-const JITTER = 0.03;
+export interface Choice {
+  readonly replica: string;
+  readonly scrape: Scrape;
+  readonly reason: MergeReason;
+}
+
+/**
+ * `wait` means that time alone will settle the cohort, and `undefined` that it will not. An `orphan` gets stale markers,
+ * because nobody will continue or end it.
+ */
+export type Next = Choice | 'wait' | 'orphan' | undefined;
+
+/** The scrape with which one replica could continue a cohort. */
+interface Offer extends Omit<Choice, 'reason'> {
+  /** Whether it has data, and leaves no hole. */
+  readonly fits: boolean;
+}
 
 /** What the rows of the table look at. An offer is absent if its replica has nothing after the last scrape. */
 interface Facts extends Question {
@@ -49,41 +80,52 @@ interface Facts extends Question {
   readonly source: Offer | undefined;
   /** All offers, the earliest first. */
   readonly offers: readonly Offer[];
-  readonly hasData: boolean;
 }
 
-/** A row gives an offer to take, `wait`, or `undefined` to leave the decision to the next row. */
-type Row = readonly [MergeReason, (facts: Facts) => Offer | 'wait' | undefined];
+/** A row gives an offer to take or an outcome. With `undefined` it leaves the decision to the next row. */
+type Row = readonly [MergeReason, (facts: Facts) => Offer | 'wait' | 'orphan' | undefined];
 
-/** Decides on a target that the output has. The first row that applies wins. */
-const KNOWN: readonly Row[] = [
-  ['elected', (facts) => prefer(facts, facts.elected, facts.situation.elected)],
-  ['stays', (facts) => prefer(facts, facts.source, facts.target.source)],
-  ['missed', firstFitting],
-  ['elected', ({ target, hasData, elected }) => (target.isRunning || hasData ? undefined : elected)],
-  ['ended', (facts) => acrossHole(facts, true)],
-  ['hole', (facts) => acrossHole(facts, false)],
+/** Another replica's scrape fits even if jitter puts it this share of an interval too late. */
+const JITTER = 0.03;
+
+/** The elected replica has the cohort. It loses it only to a standby that proves a miss. */
+const WITH_ELECTED: readonly Row[] = [
+  ['elected', ({ elected }) => (elected?.fits === true ? elected : undefined)],
+  ['missed', (facts) => firstFitting(withProven(facts))],
+  ['ended', (facts) => acrossHole(withProven(facts), true)],
+  ['hole', (facts) => acrossHole(withProven(facts), false)],
+  ['missed', (facts) => (facts.offers.some((offer) => showsSilence(facts, offer)) ? 'wait' : undefined)],
 ];
 
-/** Decides on a target that is new to the output. */
-const NEW: readonly Row[] = [
-  ['earlier', earlierOnStandby],
+/** Another replica has it, and gives it back as soon as it can. */
+const WITH_STANDBY: readonly Row[] = [
+  ['elected', (facts) => prefer(facts, facts.elected, facts.situation.elected)],
+  ['orphan', withdraw],
+  ['stays', (facts) => prefer(facts, facts.source, facts.emitted.source)],
+  ['missed', firstFitting],
+  ['ended', (facts) => acrossHole(facts, true)],
+  ['hole', (facts) => acrossHole(facts, false)],
+  ['orphan', (facts) => (isOrphan(facts) ? 'orphan' : undefined)],
+];
+
+/** It is new, or has ended. */
+const NOT_RUNNING: readonly Row[] = [
+  ['earlier', resumesEarlier],
   ['elected', ({ elected }) => elected],
-  ['standby-only', onlyOnStandby],
+  ['standby-only', startsOnStandby],
 ];
 
 export function nextScrape(question: Question): Next {
-  const { target, copies, situation, refused } = question;
+  const { emitted, copies, situation, signs, refused } = question;
   const offers = situation.replicas.map(({ replica }) => offerOf(question, replica)).filter((one) => one !== undefined);
-  if (offers.length === 0) return undefined;
   offers.sort((a, b) => a.scrape.timeMs - b.scrape.timeMs);
   const elected = offers.find(({ replica }) => replica === situation.elected);
-  const source = offers.find(({ replica }) => replica === target.source);
-  const hasData = offers.some(({ scrape }) => scrape.kind === 'data');
-  const facts = { target, copies, situation, refused, offers, hasData, elected, source };
-  for (const [reason, decide] of target.lastMs === -Infinity ? NEW : KNOWN) {
+  const source = offers.find(({ replica }) => replica === emitted.source);
+  const facts = { emitted, copies, situation, signs, refused, offers, elected, source };
+  const running = emitted.source === situation.elected ? WITH_ELECTED : WITH_STANDBY;
+  for (const [reason, decide] of emitted.isRunning ? running : NOT_RUNNING) {
     const decision = decide(facts);
-    if (decision === 'wait') return decision;
+    if (typeof decision === 'string') return decision;
     if (decision !== undefined) return { replica: decision.replica, scrape: decision.scrape, reason };
   }
   return undefined;
@@ -91,17 +133,16 @@ export function nextScrape(question: Question): Next {
 
 /**
  * Checks whether a scrape of a backlog has to wait for requests that it may have overtaken. Only one that is whole and
- * continues its target shows that none is missing. The target waits as a whole, or it would leave some series behind.
+ * continues its cohort shows that none is missing. The cohort waits as a whole, or it would leave some series behind.
  *
- * @param known the target with the interval that the output shows
+ * @param known the cohort with the interval that the output shows
  */
 export function mayHaveOvertaken(
   { copies, situation }: Pick<Question, 'copies' | 'situation'>,
-  known: Target,
-  { replica, scrape }: Pick<Choice, 'replica' | 'scrape'>,
+  known: Emitted,
+  { replica, scrape }: Omit<Choice, 'reason'>,
 ): boolean {
-  if (!isBacklog(scrape.timeMs, scrape.arrivedMs)) return false;
-  if (situation.replicas.find((one) => one.replica === replica)?.isUnordered !== true) return false;
+  if (!scrape.isOvertaking) return false;
   const scrapes = copies.get(replica) ?? [];
   const next = scrapes.find(({ timeMs }) => timeMs > scrape.timeMs);
   const isWhole = scrape.samples >= Math.max(known.series, next?.samples ?? 0);
@@ -117,61 +158,116 @@ export function settledMs(scrapes: readonly Scrape[], situation: Situation): num
 /** Returns the interval that the replicas' own scrapes show, or NaN. */
 export function shownIntervalMs(copies: Copies): number {
   const distances = [...copies.values()].flatMap((scrapes) =>
-    scrapes.map(({ timeMs }, at) => timeMs - (scrapes[at - 1]?.timeMs ?? NaN)),
+    scrapes.map(({ timeMs, kind }, at) => (kind === 'end' ? NaN : timeMs - (scrapes[at - 1]?.timeMs ?? NaN))),
   );
-  return medianOf(distances.filter((distanceMs) => distanceMs >= SHORTEST_INTERVAL_MS));
+  const steps = distances.filter((distanceMs) => distanceMs >= SHORTEST_INTERVAL_MS);
+  // Where both replicas keep missing scrapes, most distances are multiples of the interval.
+  const shortestMs = steps.reduce((least, stepMs) => Math.min(least, stepMs), Infinity);
+  const isMultiple = (stepMs: number): boolean =>
+    Math.abs(stepMs / shortestMs - Math.round(stepMs / shortestMs)) < 2 * JITTER;
+  return steps.length > 0 && steps.every(isMultiple) ? shortestMs : medianOf(steps);
 }
 
-/** Checks whether a target's source may never end it, because it is a standby, or was elected and has died. */
-export function mayBeOrphan(target: Target, { elected }: Situation): boolean {
-  const { isRunning, source, intervalMs, seenMs, lastMs } = target;
+/** Checks whether a cohort's source may never end it, because it is a standby, or was elected and has died. */
+export function mayBeOrphan(emitted: Emitted, { elected }: Situation): boolean {
+  const { isRunning, isSteady, source, intervalMs, seenMs, lastMs } = emitted;
   // Prometheus never ends a series with timestamps of its own.
-  return isRunning && source !== elected && intervalMs > 0 && Math.abs(seenMs - lastMs) <= GRACE_MS;
-}
-
-/** Checks whether a target for which nobody has a scrape needs stale markers. A backlog may still come for a window. */
-export function isOrphan(target: Target, situation: Situation): boolean {
-  const pastMs = dueMs(target.seenMs, 2 * target.intervalMs);
-  const { elected, windowMs } = situation;
-  const hasPassed = ({ replica, reachedMs, silentMs }: ReplicaLife): boolean =>
-    reachedMs >= pastMs + (replica === target.source ? windowMs : 0) ||
-    (replica !== elected && silentMs >= HOLE_INTERVALS * target.intervalMs + windowMs);
-  return mayBeOrphan(target, situation) && situation.replicas.every(hasPassed);
+  return isRunning && source !== elected && intervalMs > 0 && isSteady && Math.abs(seenMs - lastMs) <= GRACE_MS;
 }
 
 /** Returns a replica's next scrape. One that fits goes before any other, except the source's end of all series. */
 function offerOf(question: Question, replica: string): Offer | undefined {
-  const { target, copies, refused } = question;
-  const { lastMs, intervalMs, source, series } = target;
+  const { emitted, copies, refused } = question;
+  const { lastMs, intervalMs, source, series, isRunning } = emitted;
   const afterMs = Math.max(lastMs, refused.get(replica) ?? -Infinity);
   const holeMs = lastMs + (HOLE_INTERVALS + (replica === source ? 0 : JITTER)) * intervalMs;
   const usable = copies.get(replica)?.filter((one) => one.timeMs > afterMs && isUsable(question, replica, one));
-  const fits = ({ kind, timeMs }: Scrape): boolean => kind === 'data' && (lastMs === -Infinity || !(timeMs > holeMs));
+  const fits = ({ kind, timeMs }: Scrape): boolean => kind === 'data' && !(isRunning && timeMs > holeMs);
   const ends = ({ kind, samples }: Scrape): boolean => kind === 'end' && replica === source && samples >= series;
-  const first = usable?.find((one) => fits(one) || ends(one));
+  const first = isRunning ? usable?.find((one) => fits(one) || ends(one)) : undefined;
   const scrape = first?.kind === 'data' ? first : usable?.[0];
   return scrape && { replica, scrape, fits: fits(scrape) };
 }
 
-function isUsable({ target, copies, situation }: Question, replica: string, scrape: Scrape): boolean {
-  const { kind, timeMs, samples } = scrape;
-  const { lastMs, seenMs, intervalMs, isRunning, source } = target;
+function isUsable({ emitted, copies, situation, signs }: Question, replica: string, scrape: Scrape): boolean {
+  const { kind, timeMs, samples, arrivedMs } = scrape;
+  const { lastMs, seenMs, intervalMs, isRunning, source } = emitted;
   const delayMs = Math.max(0, seenMs - lastMs);
-  const { reachedMs = -Infinity, silentMs = Infinity } = situation.replicas.find((one) => one.replica === source) ?? {};
+  const { reachedMs = -Infinity, silentMs = Infinity } = progressOf(situation, source) ?? {};
   if (kind === 'end') {
     // A few markers of another replica may be just one queue's part of a scrape with data.
-    if (replica !== source && samples < target.series && silentMs < GRACE_MS) return false;
+    if (!isRunning || (replica !== source && samples < emitted.series && silentMs < GRACE_MS)) return false;
     // vmagent stamps the end of a delayed target with the time of the scrape, which would block its next samples.
-    return isRunning && timeMs <= situation.clockMs - delayMs + GRACE_MS;
+    const isOutlived = (other: Scrape): boolean => other.timeMs < timeMs && other.arrivedMs > arrivedMs;
+    if (delayMs <= GRACE_MS || timeMs - lastMs <= delayMs / 2) return true;
+    return timeMs <= situation.clockMs - delayMs + GRACE_MS && copies.get(replica)?.some(isOutlived) !== true;
+  }
+  if (!isRunning) {
+    // What a replica sent as a standby may be another version of what the output has of that time.
+    if (replica === situation.elected && arrivedMs < situation.electedFromMs) return false;
+    if (lastMs === -Infinity && timeMs < signs.replacedMs) return false;
+    const before = copies.get(source)?.findLast((one) => one.kind === 'data' && one.timeMs <= lastMs);
+    return replica === source || !(timeMs < (before?.timeMs ?? -Infinity) + intervalMs / 2);
   }
   if (replica === source) return true;
-  if (!isRunning) {
-    const before = copies.get(source)?.findLast((one) => one.kind === 'data' && one.timeMs <= lastMs);
-    return !(timeMs < (before?.timeMs ?? -Infinity) + intervalMs / 2);
-  }
   if (intervalMs > 0) return timeMs >= lastMs + intervalMs / 2;
   // While the source was still sending, another replica's scrape is just the twin of the last one.
   return replica === situation.elected && timeMs + delayMs > reachedMs;
+}
+
+/** Leaves out the offers of the standbys that do not show that the elected replica lacks anything. */
+function withProven(facts: Facts): Facts {
+  return { ...facts, offers: facts.offers.filter((offer) => offer === facts.elected || isProven(facts, offer)) };
+}
+
+function isProven(facts: Facts, offer: Offer): boolean {
+  const { emitted, copies, situation, signs, elected } = facts;
+  const { seenMs, intervalMs } = emitted;
+  if (elected === undefined) {
+    if (signs.isAway && signs.report !== 'removed') return situation.clockMs > seenMs + intervalMs;
+    if (signs.report === 'failing') return hasTwoInside(facts, offer);
+    const isOverdue = situation.clockMs > dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
+    return isOverdue && showsSilence(facts, offer) && signs.rivalOf(offer.replica) === 'none';
+  }
+  if (hasTwoInside(facts, offer)) return true;
+  const { kind, timeMs } = elected.scrape;
+  const theirs = copies.get(offer.replica) ?? [];
+  if (!isInDoubt(facts) || signs.report === 'awaited') return false;
+  // A scrape from before the failure may be the last one of a target that has gone.
+  if (kind !== 'data') return theirs.find((scrape) => scrape.timeMs >= timeMs)?.kind === 'data';
+  // Both replicas may have got a longer interval.
+  const isNeighbour = ({ timeMs: otherMs }: Scrape): boolean =>
+    otherMs !== offer.scrape.timeMs && Math.abs(otherMs - offer.scrape.timeMs) <= HOLE_INTERVALS * intervalMs;
+  return !emitted.isSteady || theirs.some(isNeighbour);
+}
+
+/**
+ * Replicas with one interval take turns, whatever the timestamps of a series are. So a standby that has two scrapes
+ * between two of the elected replica's shows that this one has left out at least one.
+ */
+function hasTwoInside({ emitted, copies, elected }: Facts, { replica }: Offer): boolean {
+  const untilMs = elected?.scrape.timeMs ?? Infinity;
+  const inside = copies.get(replica)?.filter(({ kind, timeMs }) => {
+    return kind === 'data' && timeMs > emitted.lastMs && timeMs < untilMs;
+  });
+  const isHole = !emitted.isRunning || untilMs - emitted.lastMs > HOLE_INTERVALS * emitted.intervalMs;
+  return isHole && (inside?.length ?? 0) >= 2;
+}
+
+/** Checks whether a standby has continued or ended a cohort that the elected replica has dropped without a word. */
+function showsSilence(facts: Facts, offer: Offer): boolean {
+  if (facts.elected !== undefined || facts.signs.report === 'removed') return false;
+  return hasTwoInside(facts, offer) || facts.copies.get(offer.replica)?.at(-1)?.kind === 'end';
+}
+
+/** Checks whether the elected replica's offer, which does not fit, may be due to a fault of that replica. */
+function isInDoubt({ signs, elected, situation }: Facts): boolean {
+  const { report, hasSuccessor } = signs;
+  if (elected === undefined || elected.scrape.kind === 'poor') return true;
+  if (report === 'awaited') return situation.nowMs < elected.scrape.arrivedMs + GRACE_MS;
+  // A target that lingers is counted twice beside its successor.
+  if (elected.scrape.kind === 'end') return report === 'failing' && !hasSuccessor;
+  return report === 'missed' || report === 'failing' || report === 'supplied';
 }
 
 /** Returns the first offer that fits, unless the source has data that is no later. Moving would gain nothing then. */
@@ -183,77 +279,128 @@ function firstFitting({ offers, source }: Facts): Offer | undefined {
 /** Takes a replica's offer if it fits, or waits for one. */
 function prefer(facts: Facts, offer: Offer | undefined, replica: string): Offer | 'wait' | undefined {
   if (offer?.fits === true) return offer;
-  return facts.target.isRunning && isExpected(facts, replica) ? 'wait' : undefined;
+  return isExpected(facts, replica) ? 'wait' : undefined;
 }
 
-/** Checks whether a replica had the target a moment ago, and its next scrape may still come. */
-function isExpected({ target, copies, offers, situation }: Facts, replica: string): boolean {
+/** Checks whether a replica had the cohort a moment ago, and its next scrape may still come. */
+function isExpected({ emitted, copies, offers, situation, signs }: Facts, replica: string): boolean {
   const offer = offers.find((other) => other.replica === replica);
   if (offer !== undefined) {
     // Stale markers may be the first piece of a scrape that has data too.
     const { kind, samples, arrivedMs } = offer.scrape;
-    const isPartial = replica === target.source && kind !== 'data' && samples < target.series;
+    const isPartial = replica === emitted.source && kind !== 'data' && samples < emitted.series;
     return isPartial && situation.nowMs < arrivedMs + BATCHES_MS;
   }
+  if (replica === situation.elected && signs.isAway) return false;
   const newest = copies.get(replica)?.at(-1);
-  const hasIt = newest?.kind === 'data' && newest.timeMs > target.lastMs - target.intervalMs / 2;
-  return (hasIt || replica === target.source) && situation.clockMs <= dueMs(target.seenMs, target.intervalMs);
+  const hasIt = newest?.kind === 'data' && newest.timeMs > emitted.lastMs - emitted.intervalMs / 2;
+  return (hasIt || replica === emitted.source) && situation.clockMs <= dueMs(emitted.seenMs, emitted.intervalMs);
 }
 
 /** Takes the earliest offer once every replica has had its chance to fill the hole before it. */
 function acrossHole(facts: Facts, isEnd: boolean): Offer | 'wait' | undefined {
-  const { offers, source, elected, target, situation } = facts;
+  const { offers, source, elected, emitted, situation } = facts;
   const [earliest] = offers;
   if (earliest === undefined || (earliest.scrape.kind === 'end') !== isEnd) return undefined;
   const { kind, timeMs } = earliest.scrape;
   const isAsGood = (offer: Offer | undefined): boolean =>
-    offer?.scrape.kind === kind && offer.scrape.timeMs < timeMs + target.intervalMs / (kind === 'data' ? 2 : 1);
+    offer?.scrape.kind === kind && offer.scrape.timeMs < timeMs + emitted.intervalMs / (kind === 'data' ? 2 : 1);
   const choice = (isEnd ? [source, elected] : [elected, source]).find(isAsGood) ?? earliest;
+  const isOwn = emitted.source === situation.elected;
+  if (isOwn && choice === elected && !isInDoubt(facts)) return choice;
+  if (isOwn && choice === elected && facts.signs.report === 'awaited') return 'wait';
   return situation.replicas.every((other) => hasHadItsChance(facts, other, choice)) ? choice : 'wait';
 }
 
-function hasHadItsChance({ target, copies, situation }: Facts, other: ReplicaLife, choice: Offer): boolean {
-  const { lastMs, seenMs, intervalMs } = target;
+function hasHadItsChance({ emitted, copies, situation, signs }: Facts, other: Progress, choice: Offer): boolean {
+  const { lastMs, seenMs, intervalMs } = emitted;
   const { timeMs, kind, arrivedMs } = choice.scrape;
   const waitedMs = situation.nowMs - arrivedMs;
   if (Number.isNaN(intervalMs)) return true;
   const holeMs = lastMs + HOLE_INTERVALS * intervalMs;
-  if (other.isUnordered && target.isRunning && timeMs > holeMs && waitedMs < overtakenMs(situation)) return false;
+  if (other.isUnordered && timeMs > holeMs && waitedMs < overtakenMs(situation)) return false;
+  if (other.replica === situation.elected && signs.isAway && kind === 'end') return true;
   // A replica sends a series in order, so only its next scrape is still to come once most queues are past the hole.
   const untilMs = Math.max(timeMs - intervalMs / 2, kind === 'data' ? -Infinity : holeMs);
+  const isPast = (scrape: Scrape): boolean =>
+    scrape.timeMs + (1 - JITTER) * intervalMs > untilMs && (kind === 'data' || scrape.timeMs >= timeMs);
   const newest = copies.get(other.replica)?.at(-1);
-  const past = copies.get(other.replica)?.find((scrape) => scrape.timeMs + (1 - JITTER) * intervalMs > untilMs);
-  if (past && (2 * past.samples > target.series || situation.nowMs >= past.arrivedMs + BATCHES_MS)) return true;
-  // A target that lingers is counted twice beside its successor, so a last end waits for little.
+  const past = copies.get(other.replica)?.find(isPast);
+  if (past && (2 * past.samples > emitted.series || situation.nowMs >= past.arrivedMs + BATCHES_MS)) return true;
   if (kind === 'end' && newest?.kind === 'end' && newest.timeMs > lastMs - intervalMs / 2) return true;
+  const delayMs = Math.max(0, seenMs - lastMs);
+  if (newest === undefined && emitted.source === situation.elected && other.reachedMs >= untilMs + delayMs) return true;
   const isFinal = kind === 'end' && copies.get(choice.replica)?.at(-1)?.kind === 'end';
-  const hasGoneOn = other.reachedMs >= untilMs + Math.max(0, seenMs - lastMs) + GRACE_MS;
+  const hasGoneOn =
+    other.reachedMs >= Math.max(untilMs, kind === 'data' ? 0 : timeMs + intervalMs) + delayMs + GRACE_MS;
   const hasEnded = newest === undefined || (newest.kind !== 'data' && situation.nowMs >= newest.arrivedMs + GRACE_MS);
   const lacksIt = isFinal ? hasGoneOn || other.silentMs >= GRACE_MS : hasGoneOn && hasEnded;
-  const isGone = !target.isRunning && other.silentMs >= situation.windowMs;
-  const wasSilent = isGone || other.heardAtMs < seenMs - intervalMs - GRACE_MS;
-  return waitedMs >= Math.min(situation.windowMs, wasSilent ? BATCHES_MS : lacksIt ? GRACE_MS : Infinity);
+  const wasSilent = other.heardAtMs < seenMs - intervalMs - GRACE_MS;
+  // The proof that a failure was the elected replica's alone can be a whole interval away.
+  const longestMs = kind === 'data' ? situation.windowMs : Math.max(situation.windowMs, intervalMs + BATCHES_MS);
+  return waitedMs >= Math.min(longestMs, wasSilent ? BATCHES_MS : lacksIt ? GRACE_MS : Infinity);
 }
 
-/** One scrape alone may be the twin of the elected replica's, so it takes two to show that this one is missing any. */
-function earlierOnStandby(facts: Facts): Offer | 'wait' | undefined {
-  const { offers, elected, situation } = facts;
+/** Takes a cohort from a standby if the elected replica has removed it, or may have it under other labels. */
+function withdraw({ emitted, copies, offers, situation, signs }: Facts): 'wait' | 'orphan' | undefined {
+  const { lastMs, seenMs, intervalMs, source } = emitted;
+  const newest = copies.get(situation.elected)?.at(-1);
+  const hasIt =
+    newest !== undefined && newest.kind !== 'end' && !(newest.timeMs < lastMs - HOLE_INTERVALS * intervalMs);
+  const hasEarlier = offers.some(({ scrape }) => scrape.arrivedMs <= situation.electedFromMs);
+  if (hasIt || hasEarlier || signs.report === 'failing') return undefined;
+  const end = mayBeOrphan(emitted, situation) ? 'orphan' : 'wait';
+  if (signs.report === 'removed') return end;
+  const rival = signs.isAway ? 'none' : signs.rivalOf(source);
+  if (rival === 'none') return undefined;
+  // After a restart, the elected replica has its first scrapes one by one.
+  const reachedMs = progressOf(situation, situation.elected)?.reachedMs ?? -Infinity;
+  if (rival === 'lasting') return reachedMs > dueMs(seenMs, intervalMs) ? end : 'wait';
+  return reachedMs > dueMs(seenMs, 2 * intervalMs) ? undefined : 'wait';
+}
+
+/** Checks whether a cohort for which nobody has a scrape needs stale markers. A backlog may still come for a window. */
+function isOrphan({ emitted, situation }: Facts): boolean {
+  const pastMs = dueMs(emitted.seenMs, 2 * emitted.intervalMs);
+  const { elected, windowMs } = situation;
+  const hasPassed = ({ replica, reachedMs, silentMs }: Progress): boolean =>
+    reachedMs >= pastMs + (replica === emitted.source ? windowMs : 0) ||
+    (replica !== elected && silentMs >= HOLE_INTERVALS * emitted.intervalMs + windowMs);
+  return mayBeOrphan(emitted, situation) && situation.replicas.every(hasPassed);
+}
+
+/** Returns the offer of a standby that had a scraped cohort again at least one scrape before the elected replica. */
+function resumesEarlier(facts: Facts): Offer | undefined {
+  const { emitted, offers, elected, signs } = facts;
   if (elected === undefined) return undefined;
-  const { timeMs, arrivedMs } = elected.scrape;
-  const earlier = offers.find((offer) => offer.fits && (scrapeAfter(facts, offer)?.timeMs ?? Infinity) < timeMs);
-  // The copies are compared first, which takes the rest of the elected replica's scrape.
-  return earlier !== undefined && situation.nowMs < arrivedMs + BATCHES_MS ? 'wait' : earlier;
+  // A new cohort starts with the elected replica. But after a long outage, an old one looks new once the backlogs have come.
+  const isBehind = ({ scrape }: Offer): boolean =>
+    scrape.arrivedMs >= elected.scrape.arrivedMs && isBacklog(scrape.timeMs, scrape.arrivedMs);
+  if (emitted.lastMs === -Infinity)
+    return offers.find((offer) => offer.fits && isBehind(offer) && hasTwoInside(facts, offer));
+  if (signs.report === 'none') return undefined;
+  if (elected.scrape.kind === 'data' && signs.report === 'removed') return undefined;
+  const isEarlier = (offer: Offer): boolean =>
+    elected.scrape.kind === 'data' ? hasTwoInside(facts, offer) : offer.scrape.timeMs <= elected.scrape.timeMs;
+  return offers.find((offer) => offer !== elected && offer.fits && isEarlier(offer));
 }
 
-/** The elected replica has had its chance once a standby's second scrape has been in the log for the grace period. */
-function onlyOnStandby(facts: Facts): Offer | 'wait' | undefined {
-  const { offers, situation } = facts;
-  const usable = offers.filter(({ fits }) => fits);
-  const dueAtMs = (offer: Offer): number => (scrapeAfter(facts, offer)?.arrivedMs ?? Infinity) + GRACE_MS;
+/**
+ * One scrape alone may be the twin of the elected replica's next one. That replica has had its chance once the second
+ * has been in the log for a while.
+ */
+function startsOnStandby(facts: Facts): Offer | 'wait' | undefined {
+  const { offers, copies, situation, signs, emitted } = facts;
+  const dueAtMs = ({ replica, scrape }: Offer): number => {
+    const theirs = copies.get(replica) ?? [];
+    const heardAtMs = progressOf(situation, situation.elected)?.heardAtMs ?? -Infinity;
+    const isUnknown = emitted.source === replica || (theirs[0]?.arrivedMs ?? 0) > heardAtMs;
+    if (signs.report === 'supplied' || (signs.isAway && isUnknown)) return -Infinity;
+    const second = theirs.find(({ timeMs, kind }) => timeMs > scrape.timeMs && kind !== 'end');
+    if (signs.report === 'failing') return (second?.arrivedMs ?? Infinity) + BATCHES_MS;
+    return signs.adding.includes(replica) ? (second?.arrivedMs ?? Infinity) + GRACE_MS : Infinity;
+  };
+  const usable = offers.filter(({ fits, scrape }) => fits || (scrape.kind === 'poor' && signs.report === 'none'));
   const settled = usable.find((offer) => situation.nowMs > dueAtMs(offer));
   return settled ?? (usable.some((offer) => dueAtMs(offer) !== Infinity) ? 'wait' : undefined);
-}
-
-function scrapeAfter({ copies }: Facts, { replica, scrape }: Offer): Scrape | undefined {
-  return copies.get(replica)?.find(({ timeMs, kind }) => timeMs > scrape.timeMs && kind !== 'end');
 }

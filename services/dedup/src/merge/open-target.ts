@@ -1,13 +1,18 @@
-import { addScrape, type Listed, type Piece } from './piece.ts';
-import type { Copies, Scrape, Situation } from './situation.ts';
+import { type Cohort, cohortsOf } from './cohorts.ts';
+import type { OutputView } from './output-view.ts';
+import type { Piece } from './piece.ts';
+import { heldFromMs, isBacklog, progressOf } from './situation.ts';
 
 /** A target on which a decision may be due, with what all replicas have sent of it. */
 export class OpenTarget {
   readonly key: number;
   /** The pieces are complete from this log time on, Unix ms. */
   fromMs: number;
+  /** Whether it has to be decided at the next tick, whatever the standbys send. */
+  isUnsettled = false;
   #pieces: Piece[] = [];
-  #copies: Copies | undefined;
+  /** The cohorts of the pieces, for one numbering of the rows and one set of replicas. */
+  #grouped: { readonly numbering: symbol; readonly replicas: string; readonly cohorts: readonly Cohort[] } | undefined;
 
   constructor(key: number, fromMs: number) {
     this.key = key;
@@ -19,20 +24,9 @@ export class OpenTarget {
     return this.#pieces;
   }
 
-  /** Every request of a backlog can have a piece of every target, so this must not look at them all. */
-  pieceOf(sent: Listed): Piece | undefined {
-    let from = 0;
-    for (let to = this.#pieces.length; to - from > 1;) {
-      const middle = (from + to) >>> 1;
-      if ((this.#pieces[middle]?.sent.offset ?? 0) <= sent.offset) from = middle;
-      else to = middle;
-    }
-    return this.#pieces[from]?.sent === sent ? this.#pieces[from] : undefined;
-  }
-
   add(piece: Piece): Piece {
     this.#pieces.push(piece);
-    this.#copies = undefined;
+    this.#grouped = undefined;
     return piece;
   }
 
@@ -42,24 +36,49 @@ export class OpenTarget {
     this.fromMs = fromMs;
     if (this.#pieces.every(({ sent }) => sent.arrivedMs >= fromMs)) return;
     this.#pieces = this.#pieces.filter(({ sent }) => sent.arrivedMs >= fromMs);
-    this.#copies = undefined;
+    this.#grouped = undefined;
   }
 
-  /** Returns the scrapes of the replicas that may be used. */
-  copies({ replicas }: Situation): Copies {
-    this.#copies ??= gather(this.#pieces);
-    const isUsable = (name: string): boolean => replicas.some(({ replica }) => replica === name);
-    if (this.#pieces.every(({ sent }) => isUsable(sent.replica))) return this.#copies;
-    return new Map([...this.#copies].filter(([name]) => isUsable(name)));
+  /** Groups the samples of the replicas that may be used. */
+  cohorts(view: OutputView): readonly Cohort[] {
+    const { situation, targets } = view;
+    const { numbering } = targets;
+    const replicas = JSON.stringify(situation.replicas.map(({ replica }) => replica));
+    if (this.#grouped?.numbering === numbering && this.#grouped.replicas === replicas) return this.#grouped.cohorts;
+    const usable = this.#pieces.filter(({ sent }) => progressOf(situation, sent.replica) !== undefined);
+    const cohorts = cohortsOf(usable, {
+      isZeroPoor: view.isZeroPoor(this.key),
+      isOvertaking: ({ sent }) => sent.isUnordered && isBacklog(sent.newestMs, sent.arrivedMs),
+      rowOf: this.#rowFinder(view),
+    });
+    this.#grouped = { numbering, replicas, cohorts };
+    return cohorts;
   }
-}
 
-function gather(pieces: readonly Piece[]): Copies {
-  const copies = new Map<string, Scrape[]>();
-  for (const piece of pieces) {
-    const scrapes = copies.get(piece.sent.replica) ?? [];
-    copies.set(piece.sent.replica, scrapes);
-    for (const part of piece.scrapes) addScrape(scrapes, part);
+  /** Returns the rows for which the elected replica has recently sent a sample that is newer than their output. */
+  heldRows(view: OutputView): ReadonlySet<number> {
+    const { table, situation } = view;
+    const rowOf = this.#rowFinder(view);
+    const rows = new Set<number>();
+    const fromMs = Math.max(heldFromMs(situation), situation.electedFromMs);
+    for (const piece of this.#pieces) {
+      const { sent, samples, from, to } = piece;
+      if (sent.replica !== situation.elected || sent.arrivedMs < fromMs) continue;
+      for (let at = from; at < to; at++) {
+        const row = rowOf(piece, at);
+        if (samples.timestampMs(at) > table.lastMs(row)) rows.add(row);
+      }
+    }
+    return rows;
   }
-  return copies;
+
+  /** A series that the output lacks gets an empty row. */
+  #rowFinder({ targets, table }: OutputView): (piece: Piece, at: number) => number {
+    const target = targets.open(this.key);
+    return ({ samples }, at) => {
+      const row = table.rowOf(samples.high(at), samples.low(at));
+      targets.link(target, row);
+      return row;
+    };
+  }
 }

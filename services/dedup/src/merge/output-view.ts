@@ -1,22 +1,38 @@
-import { isFarAhead, HOLE_INTERVALS, type SeriesTable } from '@tandem/prometheus/series';
+import { HOLE_INTERVALS, isFarAhead, LONGEST_INTERVAL_MS, type SeriesTable } from '@tandem/prometheus/series';
 import { isUpKey } from '@tandem/remote-write';
 
-import type { EmittedTarget, EmittedTargets } from '../output/emitted-targets.ts';
+import { type EmittedTarget, type EmittedTargets, scrapeTimeMs } from '../output/emitted-targets.ts';
 import type { Sources } from '../output/sources.ts';
-import type { Sent } from './piece.ts';
-import { dueMs, GRACE_MS, NEW_TARGET, type Situation, type Target } from './situation.ts';
+import type { Listed } from './listed.ts';
+import { GRACE_MS, newReachMs, patienceMs, reachMs, type Situation } from './situation.ts';
 
-/** A sample of a target's source, or of the replica that is becoming its source. */
+/** A cohort as the output has left it. Times are Unix ms. */
+export interface Emitted {
+  /** The time of its newest sample. It is `-Infinity` for a cohort that is new, or starts anew. */
+  readonly lastMs: number;
+  /** The replica that sent that sample, the epoch in which it was emitted, and the time that the replica had reached. */
+  readonly source: string;
+  readonly epoch: number;
+  readonly seenMs: number;
+  /** Whether its last scrape had data. */
+  readonly isRunning: boolean;
+  /** This is NaN while the output does not show it. */
+  readonly intervalMs: number;
+  /** Whether its timestamps are as regular as a scraper's, as far as they show. */
+  readonly isSteady: boolean;
+  /** The number of its series that have not ended. */
+  readonly series: number;
+}
+
+/** A sample of a cohort's source, or of the replica that is becoming its source. */
 export interface Candidate {
-  readonly sent: Sent;
+  readonly sent: Pick<Listed, 'replica' | 'arrivedMs' | 'receivedAtMs' | 'isUnordered'>;
   readonly row: number;
   readonly timestampMs: number;
   readonly isStale: boolean;
-  /** Whether it or a later scrape has waited long enough for the requests that it may have overtaken. */
-  readonly isSettled: boolean;
 }
 
-type Admission = 'emit' | 'wait' | 'drop';
+export type Admission = 'emit' | 'wait' | 'drop';
 
 /** Presents the output of a stream to the rules of the merge, at one moment. */
 export class OutputView {
@@ -24,22 +40,41 @@ export class OutputView {
   readonly table: SeriesTable;
   readonly sources: Sources;
   readonly situation: Situation;
+  /** Every series that was seen since the first time is live, and none that was last seen before the second. */
+  readonly #liveSinceMs: number;
+  readonly #slowLiveSinceMs: number;
 
   constructor(targets: EmittedTargets, sources: Sources, situation: Situation) {
     this.targets = targets;
     this.table = targets.table;
     this.sources = sources;
     this.situation = situation;
+    this.#liveSinceMs = situation.slowestMs - LONGEST_INTERVAL_MS - GRACE_MS;
+    this.#slowLiveSinceMs = situation.slowestMs - patienceMs(LONGEST_INTERVAL_MS, situation);
   }
 
-  /** Returns a target unless it starts anew. A takeover does not restore such a one, so it must not matter. */
-  live(key: number, target = this.targets.all.get(key)): EmittedTarget | undefined {
-    return target !== undefined && target.seenMs > this.situation.liveSinceMs ? target : undefined;
+  /** Checks whether a series is recent enough for every takeover to know it. Any other starts anew. */
+  readonly isLive = (row: number): boolean => {
+    const seenMs = this.table.seenMs(row);
+    if (seenMs > this.#liveSinceMs) return true;
+    return seenMs > this.#slowLiveSinceMs && this.table.intervalMs(row) > 0 && this.#isAwaited(row);
+  };
+
+  /** Checks whether a series has begun, and has not ended. */
+  readonly isRunning = (row: number): boolean => !this.table.hasEnded(row) && this.isLive(row);
+
+  /** Returns a target unless all its series start anew. */
+  recent(key: number): EmittedTarget | undefined {
+    const target = this.targets.all.get(key);
+    return target !== undefined && target.seenMs > this.#slowLiveSinceMs ? target : undefined;
   }
 
-  isRunning(key: number, target: EmittedTarget): boolean {
-    if (!target.hasData || !this.isZeroPoor(key)) return target.hasData;
-    return this.targets.rowsOf(target).some((row) => !this.table.hasEnded(row) && this.table.value(row) !== 0);
+  liveRows(key: number): readonly number[] {
+    return this.targets.rowsOf(this.recent(key), this.isLive);
+  }
+
+  sourceOf(row: number): string | undefined {
+    return this.sources.get(this.table.source(row))?.replica;
   }
 
   /** Checks whether a target is an `up` whose 0 a standby's 1 may replace. */
@@ -47,58 +82,134 @@ export class OutputView {
     return this.situation.fillsUp && isUpKey(key);
   }
 
-  isOverdue(target: EmittedTarget, clockMs = this.situation.clockMs): boolean {
-    const { seenMs } = target;
-    return clockMs > dueMs(seenMs, 0) && clockMs > dueMs(seenMs, this.targets.shapeOf(target).intervalMs);
+  /** Checks whether a target has running series that the elected replica has yet to take over. */
+  isSupplied(key: number): boolean {
+    const isOthers = (row: number): boolean =>
+      this.sourceOf(row) !== this.situation.elected && this.isRunning(row) && this.#isAwaited(row);
+    return this.targets.someRow(this.#mixed(key), isOthers);
   }
 
-  describe(key: number): Target {
-    const target = this.live(key);
-    if (target === undefined) return NEW_TARGET;
-    const { lastMs, source, seenMs } = target;
-    const { intervalMs, running: series } = this.targets.shapeOf(target);
-    return { lastMs, source, seenMs, intervalMs, series, isRunning: this.isRunning(key, target) };
+  /** Returns the newest time at which a series of a target was ended in the name of another replica than its own. */
+  replacedMs(key: number): number {
+    const { table } = this;
+    const isReplaced = (row: number): boolean =>
+      table.hasEnded(row) && table.sourceChangedMs(row) === table.lastMs(row) && this.isLive(row);
+    const rows = this.targets.rowsOf(this.#mixed(key), isReplaced);
+    return rows.reduce((newestMs, row) => Math.max(newestMs, table.lastMs(row)), -Infinity);
   }
 
-  /** Checks whether a series of a target has begun, and has not ended. */
-  isSeriesRunning(target: EmittedTarget | undefined, row: number): boolean {
-    return target !== undefined && this.targets.isMember(target, row) && !this.table.hasEnded(row);
+  /** Returns the log time from which the records of all replicas count for a target. */
+  reachMs(key: number): number {
+    const { table, situation } = this;
+    const rows = this.liveRows(key);
+    const newestMs = rows.reduce((most, row) => Math.max(most, table.seenMs(row)), -Infinity);
+    const sharedMs = medianOf(rows.map((row) => table.intervalMs(row)));
+    let fromMs = Infinity;
+    for (const row of rows) {
+      const intervalMs = table.intervalMs(row) || sharedMs;
+      const seenMs = table.seenMs(row);
+      const keptMs = table.hasEnded(row) ? (intervalMs || 0) + GRACE_MS : patienceMs(intervalMs, situation);
+      if (seenMs >= newestMs - keptMs)
+        fromMs = Math.min(fromMs, reachMs(table.lastMs(row), seenMs, intervalMs, situation));
+    }
+    return rows.length === 0 ? newReachMs(situation) : fromMs;
   }
 
-  sourceOf(row: number): string | undefined {
-    return this.sources.get(this.table.source(row))?.replica;
+  /** Returns the oldest timestamp that shows the interval of some live series. */
+  historyMs(): number {
+    let oldestMs = Infinity;
+    for (const key of this.targets.all.keys()) {
+      for (const row of this.liveRows(key)) oldestMs = Math.min(oldestMs, this.table.oldestMs(row));
+    }
+    return oldestMs;
+  }
+
+  /** Sums up the series of a cohort. Among those with its newest time, the first in the list names the source. */
+  describe(key: number, all: readonly number[]): Emitted {
+    const { table } = this;
+    const isZeroPoor = this.isZeroPoor(key);
+    const intervals: number[] = [];
+    let newest = -1;
+    let lastMs = -Infinity;
+    let seenMs = -Infinity;
+    let isRunning = false;
+    let unsteady = 0;
+    let series = 0;
+    for (const row of all) {
+      if (!this.isLive(row)) continue;
+      const intervalMs = table.intervalMs(row);
+      if (intervalMs > 0) intervals.push(intervalMs);
+      if (intervalMs > 0 && table.steadySteps(row) === 0) unsteady++;
+      if (!table.hasEnded(row)) series++;
+      const timeMs = scrapeTimeMs(table.lastMs(row), table.seenMs(row));
+      if (timeMs < lastMs) continue;
+      const hasData = !table.hasEnded(row) && timeMs === table.lastMs(row) && !(isZeroPoor && table.value(row) === 0);
+      if (timeMs > lastMs || (hasData && !isRunning)) newest = row;
+      seenMs = timeMs > lastMs ? table.seenMs(row) : Math.max(seenMs, table.seenMs(row));
+      isRunning = hasData || (timeMs === lastMs && isRunning);
+      lastMs = timeMs;
+    }
+    const { replica: source = '', epoch = 0 } = (newest < 0 ? undefined : this.sources.get(table.source(newest))) ?? {};
+    const isSteady = 2 * unsteady <= intervals.length;
+    return { lastMs, source, epoch, seenMs, isRunning, intervalMs: medianOf(intervals), isSteady, series };
+  }
+
+  /** Decides on a sample whose timestamp is far ahead of its arrival. */
+  admitAhead({ sent, row, timestampMs }: Candidate): Admission {
+    const { table, situation } = this;
+    if (sent.replica !== situation.elected) return 'drop';
+    const aheadMs = timestampMs - sent.receivedAtMs;
+    const isLeap = table.lastMs(row) - table.seenMs(row) <= Math.min(GRACE_MS, aheadMs - GRACE_MS / 2);
+    if (!isLeap || !this.isRunning(row)) return 'emit';
+    // A store that took a timestamp from far ahead would refuse the correct ones, so a leap there has to last.
+    if (table.seenMs(row) > sent.arrivedMs) return 'drop';
+    return situation.fills && situation.nowMs - sent.arrivedMs < situation.windowMs ? 'wait' : 'emit';
   }
 
   /**
    * Decides on a sample that is newer than the last of its series. It may have to `wait`, and then so do the later ones.
    *
-   * @param isHeld whether its target waits for a decision, which may fill a hole before the sample
-   * @param shownMs the target's interval, for a series that does not show its own
+   * @param mayBeFilled whether a sample before it may still come
+   * @param shownMs the cohort's interval, for a series that does not show its own
    */
-  admit(target: EmittedTarget | undefined, sample: Candidate, isHeld: boolean, shownMs: number): Admission {
-    const { table, situation } = this;
+  admit(sample: Candidate, mayBeFilled: boolean, shownMs: number): Admission {
+    const { table } = this;
     const { sent, row, timestampMs, isStale } = sample;
-    const isAhead = isFarAhead(timestampMs, sent.receivedAtMs);
-    if (isAhead && sent.replica !== situation.elected) return 'drop';
-    if (target === undefined) return 'emit';
-    // Before the move, a series that only the new source has would stand beside those of the old one.
-    const starts = timestampMs < target.movedMs ? 'drop' : 'emit';
-    if (!this.targets.isMember(target, row)) return starts;
-    if (table.hasEnded(row)) return isStale ? 'drop' : starts;
+    const ahead = isFarAhead(timestampMs, sent.receivedAtMs) ? this.admitAhead(sample) : 'emit';
+    if (ahead !== 'emit') return ahead;
+    if (!this.isRunning(row)) return isStale ? 'drop' : 'emit';
     const distanceMs = timestampMs - table.lastMs(row);
     const intervalMs = table.intervalMs(row);
-    const waitedMs = situation.nowMs - sent.arrivedMs;
-    const aheadMs = timestampMs - sent.receivedAtMs;
-    // A store that took a timestamp from far ahead would refuse the correct ones, so a leap there has to last.
-    if (isAhead && table.lastMs(row) - table.seenMs(row) <= Math.min(GRACE_MS, aheadMs - GRACE_MS / 2)) {
-      if (table.seenMs(row) > sent.arrivedMs) return 'drop';
-      if (situation.fills && waitedMs < situation.windowMs) return 'wait';
-    }
-    if (this.sourceOf(row) !== sent.replica) {
-      const isCrowded = distanceMs < (intervalMs || shownMs || this.targets.shapeOf(target).intervalMs) / 2;
-      return !isStale && isCrowded ? 'drop' : 'emit';
-    }
-    const mayBeFilled = isHeld || (sent.isUnordered && !sample.isSettled);
+    if (this.sourceOf(row) !== sent.replica)
+      return !isStale && distanceMs < (intervalMs || shownMs) / 2 ? 'drop' : 'emit';
     return mayBeFilled && distanceMs > HOLE_INTERVALS * intervalMs ? 'wait' : 'emit';
   }
+
+  /** Checks whether a series may still be filled or ended. */
+  #isAwaited(row: number): boolean {
+    const { table, situation } = this;
+    return table.seenMs(row) > situation.slowestMs - patienceMs(table.intervalMs(row), situation);
+  }
+
+  /** Returns a target unless all its live series are the elected replica's. */
+  #mixed(key: number): EmittedTarget | undefined {
+    const target = this.recent(key);
+    return target?.source === this.situation.elected && target.changedMs <= this.#slowLiveSinceMs ? undefined : target;
+  }
+}
+
+/** Intervals within this factor of each other are the same, apart from jitter. */
+const SAME_INTERVAL = 1.1;
+
+/** Returns the lower median of the intervals that are known, or NaN. */
+export function medianOf(intervals: readonly number[]): number {
+  let shortest = Infinity;
+  let longest = 0;
+  for (const intervalMs of intervals) {
+    if (intervalMs < shortest) shortest = intervalMs;
+    if (intervalMs > longest) longest = intervalMs;
+  }
+  if (longest > 0 && longest <= SAME_INTERVAL * shortest) return shortest;
+  const known = Float64Array.from(intervals.filter((intervalMs) => intervalMs > 0)).sort();
+  return known[(known.length - 1) >> 1] ?? NaN;
 }

@@ -1,15 +1,19 @@
-// What the merge knows about a stream and one of its targets at a moment. Times are Unix ms.
-import { HOLE_INTERVALS, LONGEST_INTERVAL_MS } from '@tandem/prometheus/series';
+// What the merge knows about a stream at a moment, and the waits that it allows. Times are Unix ms.
+import { HOLE_INTERVALS } from '@tandem/prometheus/series';
 
 import type { ReplicaLife } from '../election/replica-life.ts';
 import type { Replicas } from '../election/replicas.ts';
 
 /** The queues of one sender may be this far apart, and so may a correct clock and the log's. */
 export const GRACE_MS = 30_000;
+/** Two batch deadlines. They are enough for the rest of a scrape, and for the next request of a busy sender. */
+export const BATCHES_MS = 10_000;
 /** A queue of vmagent waits up to a minute and a tenth before it tries again, while the others send newer samples. */
 export const OVERTAKEN_MS = 70_000;
-/** A target whose interval is unknown is followed back this far, which holds two scrapes of the slowest. */
-const START_MS = 360_000;
+/** The merge always knows the records of this time. It holds two scrapes of a target whose interval is five minutes. */
+export const RECENT_MS = 360_000;
+/** Prometheus sends the stale markers of a removed target this many intervals after its last scrape. */
+export const REMOVAL_INTERVALS = 2.1;
 
 export interface MergeSettings {
   readonly windowMs: number;
@@ -18,57 +22,31 @@ export interface MergeSettings {
   readonly fillsUp: boolean;
 }
 
+/** How far a replica has come. */
+export type Progress = Pick<ReplicaLife, 'replica' | 'reachedMs' | 'heardAtMs' | 'silentMs' | 'isUnordered'>;
+
 /** The state of a stream at a log time. */
 export interface Situation extends MergeSettings {
   readonly nowMs: number;
   readonly elected: string;
+  /** The log time from which the elected replica's records may start a series. */
+  readonly electedFromMs: number;
   /** The replicas whose samples may be used, sorted by name. */
-  readonly replicas: readonly ReplicaLife[];
+  readonly replicas: readonly Progress[];
   /** The time that the fastest replica has reached. It runs on for the grace period while none is sending. */
   readonly clockMs: number;
-  /** The targets that were last seen before this time start anew. */
-  readonly liveSinceMs: number;
+  /** The time that the slowest replica has reached, apart from those that have been silent for the window. */
+  readonly slowestMs: number;
 }
 
-/** A target as the output has left it. */
-export interface Target {
-  /** The time of its newest sample. It is `-Infinity` for a target that is new, or starts anew. */
-  readonly lastMs: number;
-  /** The replica that sent that sample, and the time that it had reached by then. */
-  readonly source: string;
-  readonly seenMs: number;
-  /** Whether its last scrape had data. */
-  readonly isRunning: boolean;
-  /** This is NaN while the output does not show it. */
-  readonly intervalMs: number;
-  /** The number of its series that have not ended. */
-  readonly series: number;
-}
-
-export const NEW_TARGET: Target = {
-  lastMs: -Infinity,
-  source: '',
-  seenMs: -Infinity,
-  isRunning: false,
-  intervalMs: NaN,
-  series: 0,
-};
-
-/** A replica's samples of one target with one time. */
-export interface Scrape {
-  readonly timeMs: number;
-  /** An `end` has only stale markers. A `poor` scrape has timestamps far ahead, or an `up` of 0 that may be replaced. */
-  readonly kind: 'data' | 'poor' | 'end';
-  /** When the first of its samples arrived, and how many have. */
-  readonly arrivedMs: number;
-  readonly samples: number;
-}
-
-/** Each replica's recent scrapes of one target, oldest first. */
-export type Copies = ReadonlyMap<string, readonly Scrape[]>;
-
-export function situationOf(known: Replicas, elected: string, settings: MergeSettings, nowMs: number): Situation {
+export function situationOf(
+  state: { readonly replicas: Replicas; readonly electedFromMs: number },
+  elected: string,
+  settings: MergeSettings,
+  nowMs: number,
+): Situation {
   const { windowMs, fills, fillsUp } = settings;
+  const { replicas: known, electedFromMs } = state;
   const replicas = known.present.filter(({ replica }) => fills || replica === elected);
   let fastestMs = -Infinity;
   let slowestMs = Infinity;
@@ -77,13 +55,22 @@ export function situationOf(known: Replicas, elected: string, settings: MergeSet
     if (silentMs <= windowMs) slowestMs = Math.min(slowestMs, reachedMs);
   }
   const clockMs = fastestMs + Math.min(GRACE_MS, Math.max(0, nowMs - known.heardAtMs));
-  const liveSinceMs = Math.min(slowestMs, fastestMs) - LONGEST_INTERVAL_MS - GRACE_MS;
-  return { nowMs, elected, replicas, clockMs, liveSinceMs, windowMs, fills, fillsUp };
+  slowestMs = Math.min(slowestMs, fastestMs);
+  return { nowMs, elected, electedFromMs, replicas, clockMs, slowestMs, windowMs, fills, fillsUp };
 }
 
-/** Returns the time after which a target that has not continued is overdue. */
+export function progressOf({ replicas }: Situation, name: string): Progress | undefined {
+  return replicas.find(({ replica }) => replica === name);
+}
+
+/** Returns the time after which a series that has not continued is overdue. */
 export function dueMs(seenMs: number, intervalMs: number): number {
   return seenMs + (intervalMs || 0) + GRACE_MS;
+}
+
+/** Returns for how long after its last sample a series may still be filled or ended. */
+export function patienceMs(intervalMs: number, { windowMs }: Situation): number {
+  return (3 * intervalMs || RECENT_MS) + windowMs + 2 * GRACE_MS;
 }
 
 /** Returns how long a sample after a hole waits for a request that it may have overtaken. */
@@ -101,12 +88,21 @@ export function ticksBetween(beforeMs: number, nowMs: number): boolean {
   return Math.floor(nowMs / 1000) > Math.floor(beforeMs / 1000);
 }
 
-/** Returns the log time from which the records of all replicas count for a target. */
-export function reachMs({ lastMs, seenMs, intervalMs }: Target, situation: Situation): number {
-  const { nowMs, windowMs, replicas } = situation;
-  if (lastMs === -Infinity) return nowMs - Math.max(START_MS, windowMs + GRACE_MS);
+/** Returns the log time from which the records of all replicas count for a series. */
+export function reachMs(lastMs: number, seenMs: number, intervalMs: number, situation: Situation): number {
+  const { windowMs, replicas } = situation;
   // No sample arrives before its own time. The second bound spares an hour of reading for timestamps an hour old.
   const sentMs = Math.max(Math.min(lastMs, seenMs), seenMs - windowMs);
   const heldMs = replicas.some(({ isUnordered }) => isUnordered) ? overtakenMs(situation) : 0;
-  return sentMs - (HOLE_INTERVALS * intervalMs + GRACE_MS || START_MS) - heldMs;
+  return sentMs - (HOLE_INTERVALS * intervalMs + GRACE_MS || RECENT_MS) - heldMs;
+}
+
+/** Returns the log time from which the records count for a target that is new to the output. */
+export function newReachMs({ nowMs, windowMs }: Situation): number {
+  return nowMs - Math.max(RECENT_MS, windowMs + GRACE_MS);
+}
+
+/** Returns the log time before which no sample arrived that still waits for a decision. */
+export function heldFromMs({ nowMs, windowMs }: Situation): number {
+  return nowMs - windowMs - 2 * GRACE_MS;
 }

@@ -9,7 +9,7 @@ import type { Stream, StreamState } from './stream.ts';
 type MergeFields = Pick<Cluster, 'seams' | 'fills' | 'watch'>;
 
 /** A stream's state as read from `clusters`. */
-export type StoredMerge = Pick<StreamState, 'replicas' | 'historyMs' | 'fill'>;
+export type StoredMerge = Pick<StreamState, 'replicas' | 'electedFromMs' | 'historyMs' | 'fill'>;
 
 type Watched = NonNullable<Cluster['watch']>['replicas'][number];
 
@@ -19,7 +19,7 @@ const ASSUMED_HISTORY_MS = 1_200_000;
 /** Encodes a stream's state. The Avro schemas stay as released, so what they lack goes into headers. */
 export function encodeMerge(state: StreamState | undefined): { fields: MergeFields; headers: RecordHeaders } {
   if (state === undefined) return { fields: { seams: [], fills: [], watch: null }, headers: {} };
-  const { historyMs, fill, elected } = state;
+  const { historyMs, fill, elected, electedFromMs } = state;
   const { present, heardAtMs: newestMs } = state.replicas;
   const replicas = present.map(({ replica, heardAtMs, highMs, down }) => ({
     replica,
@@ -38,6 +38,7 @@ export function encodeMerge(state: StreamState | undefined): { fields: MergeFiel
     silences: present.map(({ silentMs }) => silentMs).join(','),
     unorderedReplicas: unordered.includes(true) ? unordered.join(',') : undefined,
     filledSeries: fill?.series,
+    electedFromMs: electedFromMs === -Infinity ? undefined : electedFromMs,
   });
   return { fields: { seams: [], fills, watch: { replicas, spentUntilMs: null } }, headers };
 }
@@ -73,6 +74,7 @@ export function decodeMerge(
   const isOpen = step !== undefined && series > 0;
   return {
     replicas: new Replicas([...new Set([...slotted, ...present])]),
+    electedFromMs: readHeader(headers, 'electedFromMs') ?? -Infinity,
     historyMs: readHeader(headers, 'historyMs') ?? assumedMs,
     fill: isOpen
       ? { standby: step.standby, offset: step.offset, sinceMs: step.atMs, series, targets: step.targets }
@@ -84,7 +86,7 @@ export function decodeMerge(
 export function streamState(
   stream: Stream,
   elected: StreamState['elected'],
-  { replicas = new Replicas(), historyMs = Infinity, fill }: Partial<StoredMerge> = {},
+  { replicas = new Replicas(), electedFromMs = -Infinity, historyMs = Infinity, fill }: Partial<StoredMerge> = {},
 ): StreamState {
-  return { stream, elected, replicas, historyMs, fill };
+  return { stream, elected, replicas, electedFromMs, historyMs, fill };
 }

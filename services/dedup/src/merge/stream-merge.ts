@@ -1,26 +1,29 @@
 import { clusterIdOf } from '@tandem/records';
-import type { TargetRuns } from '@tandem/remote-write';
 
-import { arrivalMs } from '../log-time.ts';
 import type { OutputOptions } from '../output/deduped-output.ts';
 import type { RecordFilter } from '../output/record-filter.ts';
 import type { Source } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
 import { NOTHING_HELD } from '../output/watermark.ts';
 import { keyText, type ReplicaRecord } from '../replica-record.ts';
+import { isElectedAway } from './absence.ts';
 import { Decisions } from './decisions.ts';
+import { dueTargets } from './due-targets.ts';
 import { ElectedGate } from './elected-gate.ts';
+import { Evidence } from './evidence.ts';
+import { type FillOptions, reportFill } from './fill-report.ts';
+import { Listed } from './listed.ts';
+import type { Moment } from './moment.ts';
 import { OpenTargets } from './open-targets.ts';
 import { OutputView } from './output-view.ts';
 import type { SampleReader } from './sample-reader.ts';
-import { GRACE_MS, NEW_TARGET, reachMs, situationOf } from './situation.ts';
+import { GRACE_MS, situationOf } from './situation.ts';
 import type { StreamState } from './stream.ts';
+import { unsettledTargets } from './unsettled-targets.ts';
 
-export interface MergeOptions extends OutputOptions {
+export interface MergeOptions extends OutputOptions, FillOptions {
   readonly filter: RecordFilter;
   readonly sampleReader: SampleReader;
-  /** Stores a stream whose fill has changed. */
-  readonly store: (streamId: string, transaction: Transaction) => void;
 }
 
 /** A position in the partition: the merge has been given the records before `until`. */
@@ -33,24 +36,24 @@ export interface Position {
   readonly until: number;
 }
 
-const FILLED = 'series that the elected replica does not send are filled from a standby';
+const LEFT_OUT =
+  'targets that only a standby has are left out, because the elected replica has removed them or may have them under other labels';
 
-/**
- * Merges the replicas of one stream, target by target (SPEC.md, "Merge"). The output is defined as if every target were
- * decided at every tick. A target is open only while that could change anything.
- */
+/** Merges the replicas of one stream (SPEC.md, "Merge"). A target is open only while a decision on it may be due. */
 export class StreamMerge {
   readonly state: StreamState;
-  /** The oldest last sample among the targets that wait for a standby, Unix ms, or `Infinity`. */
+  /** The oldest last sample among the series that wait for a standby, Unix ms, or `Infinity`. */
   waitingFromMs = Infinity;
   /** Whether the log is being read again. */
   isReading = false;
+  /** The number of scrape targets that only a standby has, and that it may not add. */
+  leftOut = 0;
   readonly #options: MergeOptions;
   readonly #key: string;
   /** This is absent until the recent records have been read, as after a takeover, and while there is nothing to merge. */
   #open: OpenTargets | undefined;
-  /** Whether the elected replica's records may wait in the log although it is alone, as after an election. */
-  #hasBacklog = false;
+  /** Whether a replica has been elected since the last tick, and whether its records have waited for that. */
+  #election: 'none' | 'plain' | 'with-backlog' = 'none';
   #isWaiting = false;
   #surveyedAtMs = -Infinity;
   #arrivals: number;
@@ -73,9 +76,14 @@ export class StreamMerge {
 
   /** Applies an election, or with `undefined` a vacancy. */
   follow(elected: Source | undefined, hasBacklog = false): void {
-    this.state.elected = elected;
-    if (elected !== undefined) this.state.replicas.expect(elected.replica);
-    this.#hasBacklog = hasBacklog;
+    const { state } = this;
+    const previous = state.elected && state.replicas.get(state.elected.replica);
+    // Strays can arrive under the name of a dead replica, but they are no sign of life.
+    const aliveMs = previous?.isLapsed === true ? previous.lastRecordMs : previous?.heardAtMs;
+    state.electedFromMs = elected === undefined ? -Infinity : (aliveMs ?? -Infinity);
+    state.elected = elected;
+    if (elected !== undefined) state.replicas.expect(elected.replica);
+    this.#election = elected === undefined ? 'none' : hasBacklog ? 'with-backlog' : 'plain';
     this.reset();
   }
 
@@ -90,6 +98,7 @@ export class StreamMerge {
   setBack(nowMs: number): void {
     for (const life of this.state.replicas.all) life.setBack(nowMs);
     this.state.historyMs = Math.min(this.state.historyMs, nowMs);
+    this.state.electedFromMs = Math.min(this.state.electedFromMs, nowMs);
     this.#surveyedAtMs = -Infinity;
     this.reset();
   }
@@ -110,85 +119,60 @@ export class StreamMerge {
     const preparing = filter.prepare(entry) ?? this.#prepare(elected, position);
     if (preparing !== undefined) return preparing.then(() => this.accept(entry, position));
     const runs = sampleReader.runsOf(entry);
-    const open = this.#open;
-    const sent = {
-      offset: record.offset,
-      replica: elected.replica,
-      arrivedMs: arrivalMs(record, position.nowMs),
-      receivedAtMs: headers.receivedAtMs,
-      isUnordered: headers.unordered === true,
-    };
-    const gate = open && new ElectedGate(this.#viewAt(elected, position), open, sent, elected.epoch);
     const reachedMs = replicas.get(elected.replica)?.reachedMs;
     const seenMs = reachedMs === -Infinity ? undefined : reachedMs;
-    const { transaction } = position;
-    const passing = filter.pass({ record, headers, transaction, runs, epoch: elected.epoch, gate, seenMs });
-    if (gate === undefined) return passing;
-    const after = (): Promise<void> | undefined => this.#accepted(entry, runs, gate, position);
+    const passage = { record, headers, transaction: position.transaction, runs, epoch: elected.epoch, seenMs };
+    const open = this.#open;
+    if (open === undefined || runs.keys.length === 0) return filter.pass(passage);
+    const sent = new Listed(entry, runs, position.nowMs);
+    open.recent.add(sent);
+    const gate = new ElectedGate(this.#viewAt(elected, position), open, sent, elected.epoch);
+    const passing = filter.pass({ ...passage, gate });
+    const after = (): Promise<void> | undefined => {
+      if (open.add(sent, entry, passing === undefined ? gate.samples : undefined)) this.#isWaiting = true;
+      if (gate.heldKeys.size === 0) return undefined;
+      sampleReader.keep(entry);
+      return this.#hold(gate, this.#momentAt(elected, open, { ...position, until: position.offset + 1 }));
+    };
     return passing === undefined ? after() : passing.then(after);
   }
 
-  #accepted(entry: ReplicaRecord, runs: TargetRuns, gate: ElectedGate, position: Position): Promise<void> | undefined {
+  /** Opens the targets of which samples were held, and decides at once on those that may have no need to wait. */
+  async #hold({ heldKeys, heldMarkers, held }: ElectedGate, arrival: Moment): Promise<void> {
     const { state, metrics } = this.#options;
-    const { heldKeys, heldMarkers, held, samples } = gate;
-    if (heldMarkers > 0)
-      position.transaction.afterCommit(() => metrics.fillMarkers.inc({ verdict: 'held' }, heldMarkers));
-    if (heldKeys.size > 0) state.watermark.noteHeld(this.#key, held.sampleMs, held.markerMs);
-    const adding = this.#add(entry, runs, [...heldKeys], position, gate.passedAll);
-    if (heldKeys.size === 0 || samples === undefined || this.#open?.isFull !== false) return adding;
-    return Promise.resolve(adding).then(() => this.#open?.share(samples));
-  }
-
-  /** Processes a record of a standby. Returns a promise only if it has to read the log. */
-  keep(entry: ReplicaRecord, position: Position): Promise<void> | undefined {
-    const { elected } = this.state;
-    this.#options.state.index.touch(this.#key, entry.record.timestampMs);
-    // A merge that has yet to read the recent records will find this one too.
-    if (elected === undefined || this.#open === undefined) return undefined;
-    const view = this.#viewAt(elected, position);
-    if (!view.situation.fills) return undefined;
-    const runs = this.#options.sampleReader.runsOf(entry);
-    const isNeeded = (key: number): boolean => {
-      const target = view.live(key);
-      return target?.source !== elected.replica || target.isGivenUp || !view.isRunning(key, target);
-    };
-    return this.#add(entry, runs, runs.keys.filter(isNeeded), position, false);
-  }
-
-  /** Remembers a record, and opens some of its targets. */
-  #add(
-    entry: ReplicaRecord,
-    runs: TargetRuns,
-    keys: readonly number[],
-    position: Position,
-    isSpent: boolean,
-  ): Promise<void> | undefined {
-    const { elected } = this.state;
-    const open = this.#open;
-    if (elected === undefined || open === undefined || runs.keys.length === 0) return undefined;
-    const closed = keys.filter((key) => !open.all.has(key));
-    if (closed.length === 0) {
-      open.add(entry, runs, isSpent);
-      this.#isWaiting ||= keys.length > 0;
-      return undefined;
-    }
-    const view = this.#viewAt(elected, position);
-    const known = closed.filter((key) => view.live(key) !== undefined);
-    for (const key of closed) if (view.live(key) === undefined) open.openEmpty(key);
-    open.add(entry, runs, isSpent);
+    const { open, transaction } = arrival;
+    if (heldMarkers > 0) transaction.afterCommit(() => metrics.fillMarkers.inc({ verdict: 'held' }, heldMarkers));
+    const moment = await this.#read(arrival, heldKeys.keys());
+    const targets = [...heldKeys.keys()].flatMap((key) => open.all.get(key) ?? []);
+    for (const target of targets) target.isUnsettled = true;
+    const decisions = new Decisions(moment, new Evidence(moment));
+    await decisions.run(targets.filter(({ key }) => heldKeys.get(key) === true));
+    this.waitingFromMs = Math.min(this.waitingFromMs, decisions.waitingFromMs);
+    if (!targets.some(({ isUnsettled }) => isUnsettled)) return;
+    state.watermark.noteHeld(this.#key, held.sampleMs, held.markerMs);
     this.#isWaiting = true;
-    this.#options.sampleReader.keep(entry);
-    return known.length === 0 ? undefined : this.#read(open, view, known, position.offset + 1);
+  }
+
+  /** Processes a record of a standby. */
+  keep(entry: ReplicaRecord, position: Position): void {
+    const { state, sampleReader } = this.#options;
+    state.index.touch(this.#key, entry.record.timestampMs);
+    const open = this.#open;
+    // A merge that has yet to read the recent records will find this one too.
+    if (this.state.elected === undefined || open === undefined || entry.headers.samples === 0) return;
+    const sent = new Listed(entry, sampleReader.runsOf(entry), position.nowMs);
+    open.recent.add(sent);
+    if (open.add(sent, entry)) this.#isWaiting = true;
   }
 
   /** Takes the decisions that are due. Returns a promise only if there may be any. */
   tick(position: Position): Promise<void> | undefined {
     const { elected } = this.state;
     if (elected !== undefined) {
-      const preparing = this.#prepare(elected, position) ?? this.#openDue(elected, position);
+      const preparing = this.#prepare(elected, position);
       if (preparing !== undefined) return preparing.then(() => this.tick(position));
       this.#survey(elected, position);
-      if (this.#open !== undefined && this.#open.all.size > 0) return this.#decide(elected, this.#open, position);
+      if (this.#open !== undefined) return this.#decide(elected, this.#open, position);
     }
     this.#finish(undefined, position);
     return undefined;
@@ -199,18 +183,26 @@ export class StreamMerge {
     const { elected, replicas } = this.state;
     if (elected === undefined || !(this.#merges || this.#isWaiting)) return false;
     if (this.#isWaiting || this.#open === undefined) return true;
-    if (nowMs >= replicas.heardAtMs + GRACE_MS) return false;
-    const view = this.#viewAt(elected, { nowMs });
-    const latestMs = view.situation.clockMs + replicas.heardAtMs + GRACE_MS - nowMs;
     // A needless record would wake every reader of the log.
-    return this.#overdue(view, latestMs).length > 0;
+    const latestMs = replicas.heardAtMs + GRACE_MS;
+    return nowMs < latestMs && isElectedAway(this.#viewAt(elected, { nowMs: latestMs }), this.#open.recent);
   }
 
   async #decide(elected: Source, open: OpenTargets, position: Position): Promise<void> {
-    const [options, { stream }, { transaction, offset }] = [this.#options, this.state, position];
-    const moment = { options, stream, elected, view: this.#viewAt(elected, position), transaction, offset };
-    const decisions = new Decisions({ ...moment, reader: options.sampleReader }, open);
-    await decisions.run();
+    let moment = this.#momentAt(elected, open, position);
+    const { keys, leftOut } = await dueTargets(moment, new Evidence(moment));
+    this.#reportLeftOut(leftOut, position);
+    for (const [key, { isUnsettled }] of open.all) {
+      if (isUnsettled) keys.add(key);
+      else if (!keys.has(key)) open.all.delete(key);
+    }
+    if (keys.size === 0) {
+      this.#finish(undefined, position);
+      return;
+    }
+    moment = await this.#read(moment, keys);
+    const decisions = new Decisions(moment, new Evidence(moment));
+    await decisions.run([...open.all.values()]);
     this.#finish(decisions, position);
   }
 
@@ -218,10 +210,11 @@ export class StreamMerge {
     this.#isWaiting = decisions?.isWaiting ?? false;
     this.waitingFromMs = decisions?.waitingFromMs ?? Infinity;
     this.#options.state.watermark.setHeld(this.#key, decisions?.held ?? NOTHING_HELD);
-    this.#reportFill(decisions?.filled ?? [], position);
+    reportFill(this.#options, this.state, decisions?.filled ?? [], position);
     this.#open?.sweep(position.nowMs);
-    this.#hasBacklog = false;
+    this.#election = 'none';
     if (!this.#merges && !this.#isWaiting) this.#open = undefined;
+    if (this.#open === undefined) this.leftOut = 0;
   }
 
   /** A window of 0 turns the merge off. */
@@ -231,95 +224,90 @@ export class StreamMerge {
     return mayFillHoles && this.#options.state.activeSettings.current.seamWindowMs > 0;
   }
 
-  /** Makes the series table cover the live targets and what is open. Returns a promise only if it has to read the log. */
+  /** Makes the series table cover the live series and what is open. Returns a promise only if it has to read the log. */
   #prepare(elected: Source, position: Position): Promise<void> | undefined {
+    const covering = this.#cover(position.nowMs);
+    if (covering !== undefined) return covering;
+    const isNeeded = this.#merges || this.#election === 'with-backlog';
+    return this.#open === undefined && isNeeded ? this.#rebuild(elected, position) : undefined;
+  }
+
+  #cover(nowMs: number): Promise<void> | undefined {
     const { state, filter } = this.#options;
-    state.index.touch(this.#key, position.nowMs);
+    state.index.touch(this.#key, nowMs);
     const sinceMs = Math.min(this.state.historyMs, this.#open?.oldestMs ?? Infinity);
     if (this.#open !== undefined) this.#open.oldestMs = Infinity;
-    if (state.index.floorMs(this.#key) >= sinceMs) return filter.lookBack(this.#key, sinceMs);
-    return this.#open === undefined && (this.#merges || this.#hasBacklog)
-      ? this.#rebuild(elected, position)
-      : undefined;
+    return state.index.floorMs(this.#key) >= sinceMs ? filter.lookBack(this.#key, sinceMs) : undefined;
   }
 
-  /** Opens every recent target, because any of them may have samples that wait. */
   async #rebuild(elected: Source, position: Position): Promise<void> {
     const { sampleReader, state } = this.#options;
-    const view = this.#viewAt(elected, position);
-    const open = new OpenTargets(this.#options, this.state.stream, sampleReader, view.situation.fillsUp);
-    const keys = new Set([...view.targets.all.keys()].filter((key) => view.live(key) !== undefined));
+    const open = new OpenTargets(this.#options, this.state.stream, sampleReader);
+    const moment = this.#momentAt(elected, open, position);
+    for (const target of moment.view.targets.all.values()) target.watchFromMs = -Infinity;
     this.isReading = true;
-    for (const sent of await open.listedFrom(reachMs(NEW_TARGET, view.situation), position.until)) {
-      for (const key of sent.runs.keys) keys.add(key);
-    }
-    await this.#read(open, view, keys, position.until);
+    const keys = await unsettledTargets(moment);
     this.#open = open;
-    // Until the next decisions, any of these records may have samples that wait.
-    if (open.oldestMs !== Infinity) state.watermark.noteHeld(this.#key, open.oldestMs);
+    await this.#read(moment, keys);
+    this.isReading = false;
+    for (const target of open.all.values()) target.isUnsettled = true;
+    // Until the next decisions, any of their records may have samples that wait.
+    const oldestMs = [...open.all.values()].reduce(
+      (least, { pieces }) => Math.min(least, pieces[0]?.sent.oldestMs ?? Infinity),
+      Infinity,
+    );
+    state.watermark.noteHeld(this.#key, oldestMs);
   }
 
-  /** Opens the targets that have become overdue, and gives each open one the records within its reach. */
-  #openDue(elected: Source, position: Position): Promise<void> | undefined {
-    const open = this.#open;
-    if (open === undefined) return undefined;
-    const view = this.#viewAt(elected, position);
-    const { situation } = view;
-    const keys = this.#overdue(view, situation.clockMs).filter((key) => !open.all.has(key));
-    for (const target of open.all.values()) {
-      const fromMs = reachMs(view.describe(target.key), situation);
-      if (fromMs < target.fromMs) keys.push(target.key);
+  /** Gives some targets the records within their reach. Returns the moment anew, because the table may be another. */
+  async #read(moment: Moment, keys: Iterable<number>): Promise<Moment> {
+    const { open, view, elected, until } = moment;
+    const reaches = new Map<number, number>();
+    for (const key of keys) {
+      const fromMs = view.reachMs(key);
+      const target = open.all.get(key);
+      if (target === undefined || fromMs < target.fromMs) reaches.set(key, fromMs);
       else target.trim(fromMs);
     }
-    return keys.length === 0 ? undefined : this.#read(open, view, keys, position.until);
-  }
-
-  #overdue(view: OutputView, clockMs: number): number[] {
-    const keys: number[] = [];
-    if (!view.situation.fills) return keys;
-    for (const [key, target] of view.targets.all) {
-      const isWatched = target.hasData && !target.isGivenUp && target.seenMs > view.situation.liveSinceMs;
-      if (isWatched && view.isOverdue(target, clockMs)) keys.push(key);
-    }
-    return keys;
-  }
-
-  async #read(open: OpenTargets, view: OutputView, keys: Iterable<number>, until: number): Promise<void> {
+    if (reaches.size === 0) return moment;
     this.isReading = true;
-    await open.open(new Map(Array.from(keys, (key) => [key, reachMs(view.describe(key), view.situation)])), until);
+    await open.open(reaches, until);
+    await this.#cover(view.situation.nowMs);
     this.isReading = false;
+    return { ...moment, view: this.#viewAt(elected, view.situation) };
   }
 
   /** Notes how much of `deduped` a takeover has to read. A time that is out of date only makes it read more. */
   #survey(elected: Source, position: Position): void {
     if (position.nowMs < this.#surveyedAtMs + GRACE_MS && this.state.historyMs !== Infinity) return;
     this.#surveyedAtMs = position.nowMs;
-    const { targets, situation } = this.#viewAt(elected, position);
-    this.state.historyMs = targets.historyMs(situation.liveSinceMs);
+    this.state.historyMs = this.#viewAt(elected, position).historyMs();
   }
 
-  #reportFill(filled: Iterable<readonly [string, number]>, { transaction, offset, nowMs }: Position): void {
-    const { state } = this;
-    const before = state.fill;
-    const [most] = [...filled].sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1));
-    if (most === undefined) state.fill = undefined;
-    else {
-      const [standby, series] = most;
-      const targets = state.replicas.downOnlyFor(state.elected?.replica ?? '', standby);
-      state.fill = { standby, series, targets, offset: before?.offset ?? offset, sinceMs: before?.sinceMs ?? nowMs };
-    }
-    const { fill, stream, elected } = state;
-    const isExtended = (fill?.targets.length ?? 0) > (before?.targets.length ?? 0);
-    if ((before === undefined) === (fill === undefined) && !isExtended) return;
-    const { store, metrics, logger } = this.#options;
-    const step = before === undefined ? 'open' : fill === undefined ? 'close' : 'extend';
-    const fields = { ...stream.name, elected: elected?.replica ?? '', standby: fill?.standby ?? '' };
-    store(stream.id, transaction);
-    transaction.afterCommit(() => {
-      metrics.fills.inc({ step });
-      if (fill === undefined) logger.info(fields, 'fill closed');
-      else logger.info({ ...fields, series: fill.series, targets: fill.targets.length }, FILLED);
-    });
+  #reportLeftOut(targets: number, { transaction }: Position): void {
+    const { stream, elected } = this.state;
+    const fields = { ...stream.name, elected: elected?.replica ?? '', targets };
+    if (targets > 0 && this.leftOut === 0) transaction.afterCommit(() => this.#options.logger.info(fields, LEFT_OUT));
+    this.leftOut = targets;
+  }
+
+  #momentAt(elected: Source, open: OpenTargets, position: Position): Moment {
+    const options = this.#options;
+    const { transaction, offset, until } = position;
+    const view = this.#viewAt(elected, position);
+    const isElection = this.#election !== 'none';
+    return {
+      options,
+      stream: this.state.stream,
+      elected,
+      view,
+      open,
+      reader: options.sampleReader,
+      isElection,
+      transaction,
+      offset,
+      until,
+    };
   }
 
   #viewAt({ replica }: Source, { nowMs }: Pick<Position, 'nowMs'>): OutputView {
@@ -327,7 +315,7 @@ export class StreamMerge {
     const { tenant, cluster } = this.state.stream.name;
     const { enabled: fills, up } = activeSettings.rules().fill(tenant, clusterIdOf(tenant, cluster));
     const settings = { windowMs: activeSettings.current.seamWindowMs, fills, fillsUp: fills && up === 'any' };
-    const situation = situationOf(this.state.replicas, replica, settings, nowMs);
+    const situation = situationOf(this.state, replica, settings, nowMs);
     return new OutputView(index.targets(this.#key), index.sources(this.#key), situation);
   }
 }

@@ -42,6 +42,11 @@ export interface StreamState {
   readonly replicas: Replicas;
   /** This is absent while the cluster is vacant, or the shard waits for an election. */
   elected: Source | undefined;
+  /**
+   * The log time from which the elected replica's records may start a series. That is the arrival of the last record
+   * of the replica that was elected before, or `-Infinity`.
+   */
+  electedFromMs: number;
   /** The emitted samples from this time on show the interval of every live series, Unix ms. */
   historyMs: number;
   fill: Fill | undefined;

@@ -26,7 +26,7 @@ export interface SampleGate {
   /** Looks at a body before any of it is recorded. */
   plan(samples: BodySamples, runs: TargetRuns): void;
   /** Checks whether those samples of a run pass that plainly continue their series. `hold` decides on the others. */
-  passesWhole(run: number, samples: BodySamples, from: number, to: number): boolean;
+  passesWhole(run: number): boolean;
   /** Returns the reason for holding a sample back, or `undefined` to leave it to the filter. */
   hold(run: number, row: number, samples: BodySamples, index: number): HoldReason | undefined;
 }
@@ -71,7 +71,7 @@ export class RepeatTracker {
       gate.plan(samples, runs);
       for (const [run, count] of runs.counts.entries()) {
         const to = Math.min(samples.length, from + count);
-        this.#judgeRun(run, from, to, gate.passesWhole(run, samples, from, to));
+        this.#judgeRun(run, from, to, gate.passesWhole(run));
         from = to;
       }
     }

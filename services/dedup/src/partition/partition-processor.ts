@@ -193,7 +193,8 @@ export class PartitionProcessor {
     if (isLimit(reason)) transaction.afterCommit(() => this.#options.observer.refusedByLimit(name, reason));
     if (reason === 'standby' && decision.state?.kind === 'elected')
       checkTargets(this.#options, entry, decision.state.replica);
-    return merge?.keep(entry, position);
+    merge?.keep(entry, position);
+    return undefined;
   }
 
   #mergeOf(clusterId: string, name: ClusterName): StreamMerge {

@@ -84,8 +84,8 @@ export class ShardFollowers {
     const position = merges.positionOf(record, transaction);
     if (decision.verdict !== 'drop') return merge.accept(entry, position);
     transaction.tally.dropped(tallyKeyOf(record, headers), decision.reason, headers.samples);
-    if (decision.reason === 'standby') return merge.keep(entry, position);
-    followed.waitingSinceMs ??= record.timestampMs;
+    if (decision.reason === 'standby') merge.keep(entry, position);
+    else followed.waitingSinceMs ??= record.timestampMs;
     return undefined;
   }
 

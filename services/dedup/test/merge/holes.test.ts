@@ -16,6 +16,13 @@ const alive = (replica: string): Request[] => scrapes(replica, 'up', { every: 10
 const one = (replica: string, at: number, ...points: readonly Point[]): Request => ({ at, replica, points });
 const marker = (replica: string, at: number, series = 'x'): Request => one(replica, at + 0.2, [series, at, 'stale']);
 
+/** Adds the `up` of the series `x`, which is 0 where that has a stale marker. */
+const withUp = (requests: readonly Request[]): Request[] =>
+  requests.map((request) => ({
+    ...request,
+    points: request.points.flatMap((point): Point[] => [point, ['up@x', point[1], Number(point[2] !== 'stale')]]),
+  }));
+
 /** Returns the timestamps of a series in a span of time, with `!` for a stale marker. */
 async function between(from: number, until: number, requests: readonly Request[], series = 'x'): Promise<string> {
   const samples = ((await merge(requests)).get(series) ?? []).filter(({ at }) => at >= from && at <= until);
@@ -40,7 +47,7 @@ describe('a hole', () => {
   test('after a stale marker is filled from the replica that has the series again first', async () => {
     const a = [...without(ofA(), 100, 160), marker('a', 100)];
     const b = [...heldUp(without(ofB(), 100, 130), 130, 170), marker('b', 104)];
-    expect(await between(90, 155, [...a, ...b])).toBe('90 100! 134 144 154');
+    expect(await between(90, 155, withUp([...a, ...b]))).toBe('90 100! 134 144 154');
   });
 });
 
@@ -48,7 +55,7 @@ describe('a stale marker', () => {
   test('does not wait for a standby that has ended the target too, which resumes it', async () => {
     const a = [...without(ofA(), 100, 120), marker('a', 100)];
     const b = [...without(ofB(), 90, 100), marker('b', 94)];
-    expect(await between(90, 115, [...a, ...b])).toBe('90 100! 104 114');
+    expect(await between(90, 115, withUp([...a, ...b]))).toBe('90 100! 104 114');
   });
 
   test('waits only half a minute for a silent standby, whose backlog then resumes the target', async () => {

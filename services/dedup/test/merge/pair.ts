@@ -5,7 +5,7 @@ import { bodiesOf, clockRecord, createInstance, runToEnd, SETTINGS, T0, TOPICS }
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type TestRecord } from '../support/simulated-log.ts';
 
-/** Times are in seconds from T0. A series is a name, or `name@instance` in the job `j`. */
+/** Times are in seconds from T0. A series is `name@instance` in the job `j`, or a name that has a target to itself. */
 export type Point = readonly [series: string, at: number, value: number | 'stale'];
 
 export interface Request {
@@ -45,8 +45,8 @@ export function heldUp(requests: readonly Request[], from: number, until: number
 }
 
 function labelsOf(series: string, replica: string): { readonly name: string; readonly value: string }[] {
-  const [name = '', instance] = series.split('@');
-  const labels = { __name__: name, __replica__: replica, cluster: 'c', ...(instance && { instance, job: 'j' }) };
+  const [name = '', instance = name] = series.split('@');
+  const labels = { __name__: name, __replica__: replica, cluster: 'c', instance, job: 'j' };
   return Object.entries(labels).map(([label, value]) => ({ name: label, value }));
 }
 
@@ -113,10 +113,8 @@ function outputOf(storage: SimulatedStorage): ReadonlyMap<string, readonly Emitt
     const decoded = body.ok ? decode('v1', body.data) : body;
     if (!decoded.ok || !headers.ok) throw new Error('dedup wrote an unreadable record');
     for (const { labels, samples } of decoded.series) {
-      const name = labels
-        .filter((label) => ['__name__', 'instance'].includes(label.name))
-        .map(({ value }) => value)
-        .join('@');
+      const parts = labels.filter((label) => ['__name__', 'instance'].includes(label.name)).map(({ value }) => value);
+      const name = [...new Set(parts)].join('@');
       const replica = headers.headers.pair?.replica ?? '';
       const emitted = samples.map(({ timestampMs, value, stale }): Emitted => {
         return { at: (timestampMs - T0) / 1000, value: stale ? 'stale' : value, replica };

@@ -241,7 +241,7 @@ describe('a counter', () => {
   });
 });
 
-test('a series that flaps resumes with the standby if that has it a scrape earlier', async () => {
+test('a series that flaps resumes with the elected replica, also if the standby has it one scrape earlier', async () => {
   const flapping = (replica: string, phase: number): Request[] => [
     ...scrapes(replica, 'x', { every: 15, from: phase, until: 300 }),
     ...[300, 375].map((at) => one(replica, at + 0.2, ['x', at + phase, 'stale'])),
@@ -250,7 +250,7 @@ test('a series that flaps resumes with the standby if that has it a scrape earli
   ];
   const x = (await merge([...flapping('a', 0), ...flapping('b', 0.003), ...fastJob()])).get('x') ?? [];
   const times = x.map(({ at }) => Math.round(at)).filter((at) => at >= 300 && at <= 435);
-  expect(times).toEqual([300, 360, 375, 390, 405, 420, 435]);
+  expect(times).toEqual([300, 360, 375, 405, 420, 435]);
 });
 
 test('a series that both replicas end gets one stale marker', async () => {

@@ -67,7 +67,7 @@ describe('a seam', () => {
     expect(emitted(storage)).toEqual(times.flatMap((at) => SERIES.map((series) => `${series}@${at}`)));
     expect(text).toContain('tandem_dedup_seams_total 1');
     expect(text).toContain('tandem_dedup_seams_catching_up 0');
-    expect(text).toMatch(/tandem_dedup_caught_up_samples_total [1-9]/);
+    expect(text).toMatch(/tandem_dedup_filled_samples_total [1-9]/);
   });
 
   test('a series that only the previous replica had ends with one stale marker', async () => {
@@ -115,13 +115,13 @@ describe('a seam', () => {
     expect(only).toEqual(['only@0', 'only@60', 'only@120', 'only@180', 'only@240']);
   });
 
-  test('a series that only the successor has is emitted from the window before the election on', async () => {
+  test('a series that only the successor has starts where the previous replica stopped', async () => {
     const sent = pair('c', 50, 120).map((each) =>
       each.replica === 'b' ? { ...each, samples: [...each.samples, ['new', each.at - 1] as const] } : each,
     );
     const { storage } = await runDedup(sent);
     const news = emitted(storage).filter((sample) => sample.startsWith('new'));
-    expect(news[0]).toBe('new@3');
+    expect(news[0]).toBe('new@43');
     expect(news.at(-1)).toBe('new@113');
   });
 

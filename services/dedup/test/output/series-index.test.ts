@@ -59,8 +59,9 @@ describe('SeriesIndex', () => {
     for (let row = 0; row < table.size; row++) targets.link(targets.open(row < 5 ? 0 : 1 + (row % 2)), row);
     index.prune('k');
     expect([...targets.all.keys()].sort()).toEqual([1, 2]);
-    expect(new Set(targets.rowsOf(targets.open(2)).map((row) => table.high(row) % 2))).toEqual(new Set([1]));
-    expect(targets.rowsOf(targets.open(2))).toHaveLength(5000);
+    const rows = targets.rowsOf(targets.open(2), () => true);
+    expect(new Set(rows.map((row) => table.high(row) % 2))).toEqual(new Set([1]));
+    expect(rows).toHaveLength(5000);
     expect(index.size).toBe(10_000);
     expect(index.floorMs('k')).toBe(2 * HOUR - 1);
     expect(index.table('k').get(5, 2)).toBe(3 * HOUR);

@@ -9,7 +9,7 @@ import { type Delivery, type Emitted, judgeSeries, judgeTarget } from './judge.t
 function parse(samples: string): (Delivery & Emitted)[] {
   return samples.split(' ').map((each) => {
     const [, replica = '', at = '', value = at, marker, delay = '1'] =
-      /^(\w)([\d.]+)(?:=(\d+))?(!)?(?:\+(-?\d+))?$/.exec(each) ?? [];
+      /^(\w)(-?[\d.]+)(?:=(\d+))?(!)?(?:\+(-?\d+))?$/.exec(each) ?? [];
     const timestampMs = Number(at) * 1000;
     const stale = marker !== undefined;
     const arrivedMs = timestampMs + Number(delay) * 1000;
@@ -17,9 +17,9 @@ function parse(samples: string): (Delivery & Emitted)[] {
   });
 }
 
-/** Judges a counter that is scraped every 10 s. Replica `a` has delivered its first two samples. */
+/** Judges a counter that is scraped every 10 s. Replica `a` has delivered its first three samples. */
 function rulesBroken(sent: string, emitted: string, resetsFromMs = Infinity): readonly string[] {
-  const deliveries = parse(`a0 a10 ${sent}`)
+  const deliveries = parse(`a-10 a0 a10 ${sent}`)
     .map((each) => ({ ...each, resets: Number(each.timestampMs >= resetsFromMs) }))
     .sort((x, y) => x.arrivedMs - y.arrivedMs);
   const heardMs = new Map(
@@ -29,7 +29,7 @@ function rulesBroken(sent: string, emitted: string, resetsFromMs = Infinity): re
     ]),
   );
   const truth = { interval: { shortestMs: 10_000, longestMs: 10_000 }, isCounter: true, endMs: 1_000_000 };
-  const output = parse(`a0 a10 ${emitted}`);
+  const output = parse(`a-10 a0 a10 ${emitted}`);
   return [judgeSeries, judgeTarget]
     .flatMap((judge) => judge({ ...truth, deliveries, heardMs }, output))
     .map(({ rule }) => rule);
@@ -37,13 +37,14 @@ function rulesBroken(sent: string, emitted: string, resetsFromMs = Infinity): re
 
 describe('the judge', () => {
   test.each([
-    ['gap', 'a gap that the standby could fill', 'b23 a40', 'a40'],
+    ['gap', 'a gap that the standby could fill', 'b23 b33 a40', 'a40'],
+    ['gap', 'one missed scrape', 'b10 b20 a30', 'a30'],
     ['gap', 'a gap that the elected replica could fill', 'a20 a30', 'a30'],
-    ['gap', 'a gap that a backlog could fill within two minutes', 'b3 b23+130 a40', 'a40'],
-    ['gap', 'a gap that a silent replica could fill within ten seconds', 'b23+27 a40', 'a40'],
+    ['gap', 'a gap that a backlog could fill within two minutes', 'b3 b23+130 b33+120 a40', 'a40'],
+    ['gap', 'a gap that a silent replica could fill within ten seconds', 'b23+27 b33+17 a40', 'a40'],
     ['gap', 'a series that resumes late', 'a20! b33 b43 a50', 'a20! a50'],
-    ['gap', 'a series that a timestamp from far ahead blocks', 'a620+-600 b203 b213', 'a620+-600'],
-    ['stop', 'a series that just stops', 'a20 b33 b43', 'a20'],
+    ['gap', 'a series that a timestamp from far ahead blocks', 'a620+-600 b203 b213 b223 b233 b243', 'a620+-600'],
+    ['stop', 'a series that just stops', 'a20 b33 b43 b53 b63 b73 b83 b93', 'a20'],
     ['false-end', 'a marker although the standby has the series', 'a20! b23', 'a20! b23'],
     ['false-end', 'an added marker although the standby has the series', 'b16', 'a20!'],
     ['no-end', 'a series that goes on although all replicas ended it', 'a20 a30! b13 b23!', 'a20'],
@@ -62,10 +63,12 @@ describe('the judge', () => {
   test.each([
     ['a filled gap', 'b13 b23 b33 a40', 'b23 b33 a40'],
     ['a gap that no replica could fill', 'b13 b37 a40', 'a40'],
-    ['a gap whose backlog came after two minutes', 'b3 b23+140 a40', 'a40'],
-    ['a gap that a silent replica could fill only after ten seconds', 'b23+30 a40', 'a40'],
-    ['a gap that only a clock that is far ahead could fill', 'b23+-40 a40', 'a40'],
-    ['a gap that only a falling counter could fill', 'b23=5 a40', 'a40'],
+    ['a gap whose backlog came after two minutes', 'b3 b23+140 b33+130 a40', 'a40'],
+    ['a gap that a silent replica could fill only after ten seconds', 'b23+30 b33+20 a40', 'a40'],
+    ['a gap that only a clock that is far ahead could fill', 'b23+-40 b33+-40 a40', 'a40'],
+    ['a gap that only a falling counter could fill', 'b23=5 b33=6 a40', 'a40'],
+    ['a long gap with a lone sample of the standby', 'b23 a50', 'a50'],
+    ['a series that resumes one scrape after the standby’s', 'a20! b13 b23! b43 a50', 'a20! a50'],
     ['a series that all replicas ended', 'a20! b13 b23!', 'a20!'],
     ['an added marker for a series that only a gone replica had', 'a20', 'a20 a30!'],
     ['a sample that both replicas sent', 'b10 b12', 'b12'],

@@ -13,6 +13,8 @@ export interface Delivery extends Sample {
   readonly arrivedMs: number;
   /** Whether a clock that had jumped ahead stamped it. */
   readonly hasJumped?: boolean;
+  /** Whether it is a stale marker of a scrape that succeeded, so that its series had really gone. */
+  readonly isGone?: boolean;
   /** When the first part of its scrape arrived. */
   readonly beganMs?: number;
   /** Whether a part of its scrape came too late, or never. */
@@ -24,6 +26,7 @@ export interface Delivery extends Sample {
 export interface SeriesTruth {
   readonly interval: Interval;
   readonly isCounter: boolean;
+  readonly hasOwnStamps?: boolean;
   /** All deliveries in the order of their arrival, including repeats. */
   readonly deliveries: readonly Delivery[];
   /** The arrival times of all requests of each replica, ascending. */
@@ -78,7 +81,9 @@ interface Stretch {
   readonly to: Traced | undefined;
   /** The newest real sample up to `from`. */
   readonly real: Traced | undefined;
-  /** Whether two earlier samples have shown the interval. */
+  /** The newest of them with a value of the target's counter. */
+  readonly counted: Traced | undefined;
+  /** Whether three earlier samples have shown the interval. */
   readonly isPromised: boolean;
 }
 
@@ -107,13 +112,14 @@ function trace(truth: SeriesTruth, output: readonly Emitted[]): readonly Traced[
 
 function stretchesOf(truth: SeriesTruth, traced: readonly Traced[]): readonly Stretch[] {
   const stretches: Stretch[] = [];
-  let [from, real]: (Traced | undefined)[] = [];
-  let isPromised = false;
+  let [from, real, counted]: (Traced | undefined)[] = [];
+  let steps = 0;
   for (const to of [...traced.toSorted((x, y) => x.timestampMs - y.timestampMs), undefined]) {
-    stretches.push({ from, to, real, isPromised });
-    if (to !== undefined && isBreak(from, to)) isPromised = false;
-    else if (to?.stale === false) isPromised ||= from?.stale === false && showsInterval(truth.interval, from, to);
+    stretches.push({ from, to, real, counted, isPromised: steps >= 2 });
+    if (to !== undefined && isBreak(from, to)) steps = 0;
+    else if (to?.stale === false && from?.stale === false && showsInterval(truth.interval, from, to)) steps++;
     if (to?.stale === false) real = to;
+    if (to?.stale === false && !Number.isNaN(to.value)) counted = to;
     from = to;
   }
   return stretches;
@@ -199,6 +205,7 @@ function judgeEnd(truth: SeriesTruth, stretch: Stretch): Breach | undefined {
   const { longestMs } = truth.interval;
   const { timestampMs } = from;
   if (to?.stale === true) {
+    if (to.sources.some(({ isGone }) => isGone === true)) return undefined;
     const earliestMs = (longestMs / 2) * (1 + TOLERANCE);
     const latestMs = 1.5 * shownMs(truth, timestampMs) * (1 - TOLERANCE);
     const hadEnded = ({ replica }: Delivery): boolean =>
@@ -239,7 +246,10 @@ function judgeGap(truth: SeriesTruth, stretch: Stretch): Breach | undefined {
   const inTime = usable(truth, stretch, fromMs + marginMs, untilMs - marginMs);
   // Where the series stops for all replicas, only a sample that is itself a gap away shows that it went on.
   const stops = to === undefined || isBreak(from, to);
-  const missed = inTime.filter(({ timestampMs }) => !stops || timestampMs >= fromMs + widestGapMs(truth));
+  const goesOn = ({ replica, timestampMs, arrivedMs }: Delivery): boolean =>
+    timestampMs >= fromMs + widestGapMs(truth) &&
+    truth.heardMs.get(replica)?.some((atMs) => atMs > arrivedMs + SENDING_MS && atMs < arrivedMs + BREAK_MS) === true;
+  const missed = inTime.filter((each) => (!stops || goesOn(each)) && showsMiss(truth, stretch, each, inTime));
   const [first] = missed;
   if (first === undefined) return undefined;
   const ofOne = new Set(missed.filter(({ replica }) => replica === first.replica).map((each) => each.timestampMs));
@@ -251,12 +261,39 @@ function judgeGap(truth: SeriesTruth, stretch: Stretch): Breach | undefined {
   return { rule: to === undefined ? 'stop' : 'gap', timestampMs, detail: `${detail}, despite ${delivered(first)}` };
 }
 
+/**
+ * One sample of a standby proves nothing where a series has timestamps of its own or has ended, because replicas that
+ * miss nothing differ by that much. Elsewhere it has to stand for one missed scrape, and be on its replica's beat.
+ */
+function showsMiss(truth: SeriesTruth, { from, to }: Stretch, sample: Delivery, inTime: readonly Delivery[]): boolean {
+  const { replica, timestampMs } = sample;
+  if (replica === from?.replica) return true;
+  const hasEnded = from?.stale !== false;
+  // A series that has ended resumes without waiting for anyone.
+  const untilMs = hasEnded ? (to?.sources[0]?.arrivedMs ?? Infinity) : Infinity;
+  const own = inTime.filter((each) => each.replica === replica && each.arrivedMs < untilMs);
+  if (new Set(own.map((each) => each.timestampMs)).size >= 2) return true;
+  if (hasEnded || truth.hasOwnStamps === true) return false;
+  const isNeighbour = (each: Delivery): boolean =>
+    each.replica === replica &&
+    !each.stale &&
+    each.timestampMs < timestampMs &&
+    timestampMs - each.timestampMs <= widestGapMs(truth);
+  const widthMs = (to?.timestampMs ?? Infinity) - from.timestampMs;
+  return widthMs <= widestGapMs(truth) + truth.interval.longestMs && truth.deliveries.some(isNeighbour);
+}
+
 function widestGapMs({ interval }: SeriesTruth): number {
   return 1.5 * interval.longestMs * (1 + TOLERANCE);
 }
 
 /** Returns the real samples in a range of timestamps that came in time for a stretch, and fit its counter. */
-function usable(truth: SeriesTruth, { from, to, real }: Stretch, fromMs: number, untilMs: number): readonly Delivery[] {
+function usable(
+  truth: SeriesTruth,
+  { from, to, real, counted }: Stretch,
+  fromMs: number,
+  untilMs: number,
+): readonly Delivery[] {
   const beganMs = (from?.sources[0] ?? real?.sources[0])?.arrivedMs ?? 0;
   // A marker that dedup added stands for the scrape that did not come.
   const nextMs = to?.sources[0]?.beganMs ?? to?.sources[0]?.arrivedMs;
@@ -279,7 +316,7 @@ function usable(truth: SeriesTruth, { from, to, real }: Stretch, fromMs: number,
       (each) => each.replica === replica && each.timestampMs > timestampMs && each.arrivedMs < arrivedMs,
     );
   const fits = (each: Delivery): boolean =>
-    !truth.isCounter || !(seemsToFall(real?.sources[0], each) || seemsToFall(each, to?.sources[0]));
+    !truth.isCounter || !(seemsToFall(counted?.sources[0], each) || seemsToFall(each, to?.sources[0]));
   return truth.deliveries.filter(
     (each) =>
       each.timestampMs >= fromMs &&

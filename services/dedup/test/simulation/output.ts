@@ -11,12 +11,15 @@ export interface OutputSample extends Emitted {
   readonly epoch: number | undefined;
   /** Whether its record has the header `fill`. */
   readonly isFill: boolean;
-  /** The log time at which it came out, and why if it had waited. */
+  /** The latest and the earliest log time at which it can have come out, and why if it had waited. */
   readonly decidedMs: number;
+  readonly earliestMs: number;
   readonly reason: string | undefined;
   /** The newest watermark before it in its partition. */
   readonly watermarkMs: number;
 }
+
+type Decided = Pick<OutputSample, 'decidedMs' | 'earliestMs'>;
 
 /** What dedup wrote in one run. Timestamps and watermarks are in world time. */
 export interface Output {
@@ -34,7 +37,7 @@ export function outputOf(storage: SimulatedStorage): Output {
     const decidedMs = decisionTimes(storage, partition);
     for (const record of storage.records(TOPICS.deduped, partition)) {
       if (isWatermark(record.headers)) found.push((watermarkOf(record.headers) ?? NaN) - T0);
-      else series.read(record, found.at(-1) ?? -Infinity, decidedMs.get(record) ?? NaN);
+      else series.read(record, found.at(-1) ?? -Infinity, decidedMs.get(record) ?? { decidedMs: NaN, earliestMs: NaN });
     }
     return found;
   });
@@ -48,19 +51,25 @@ export function outputOf(storage: SimulatedStorage): Output {
 
 /**
  * Returns the time of the record of `samples` that caused each record of `deduped`. One that continues a target after an
- * election does not name it, and counts as late as its successor.
+ * election does not name it, and lies between its neighbours.
  */
-function decisionTimes(storage: SimulatedStorage, partition: number): ReadonlyMap<LogRecord, number> {
+function decisionTimes(storage: SimulatedStorage, partition: number): ReadonlyMap<LogRecord, Decided> {
   const arrivals = new Map(storage.records(TOPICS.samples, partition).map((each) => [each.offset, trueMsOf(each)]));
-  const times = new Map<LogRecord, number>();
-  let laterMs = Math.max(...arrivals.values()) - T0;
-  for (const record of storage.records(TOPICS.deduped, partition).toReversed()) {
-    const { fill, reason = 'lacking', 'source-offset': source } = record.headers;
+  const records = storage.records(TOPICS.deduped, partition);
+  const named = records.map(({ headers: { fill, reason = 'lacking', 'source-offset': source } }) => {
     const offset = fill ?? (['lacking', 'orphan'].includes(reason) ? source : undefined);
-    if (offset !== undefined) laterMs = (arrivals.get(Number(offset)) ?? NaN) - T0;
-    times.set(record, laterMs);
-  }
-  return times;
+    return offset === undefined ? undefined : (arrivals.get(Number(offset)) ?? NaN) - T0;
+  });
+  let earlierMs = 0;
+  const earliest = named.map((atMs) => (earlierMs = atMs ?? earlierMs));
+  let laterMs = Math.max(...arrivals.values()) - T0;
+  const latest = named
+    .toReversed()
+    .map((atMs) => (laterMs = atMs ?? laterMs))
+    .reverse();
+  return new Map(
+    records.map((record, at) => [record, { decidedMs: latest[at] ?? NaN, earliestMs: earliest[at] ?? NaN }]),
+  );
 }
 
 function trueMsOf({ trueMs, timestampMs }: TestRecord): number {
@@ -76,7 +85,7 @@ class SeriesReader {
   readonly all: (readonly [id: string, samples: OutputSample[]])[] = [];
   readonly #places = new Map<number, number>();
 
-  read(record: LogRecord, watermarkMs: number, decidedMs: number): void {
+  read(record: LogRecord, watermarkMs: number, decided: Decided): void {
     const decoded = decodeDedupedHeaders(record.headers);
     if (!decoded.ok) throw new Error(`cannot read a record of deduped: ${decoded.problem}`);
     const { protocol, epoch, fill, reason, outOfOrder = false } = decoded.headers;
@@ -93,7 +102,7 @@ class SeriesReader {
         epoch,
         isFill,
         watermarkMs,
-        decidedMs,
+        ...decided,
         reason,
       });
     };

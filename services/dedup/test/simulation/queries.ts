@@ -2,7 +2,7 @@
 import type { Delivery, Emitted } from './judge.ts';
 import type { Interval } from './world/scrapes.ts';
 
-type Point = Pick<Delivery, 'timestampMs' | 'value' | 'stale'>;
+type Point = Pick<Delivery, 'timestampMs' | 'value' | 'stale'> & { readonly earliestMs?: number };
 /** The samples of each series of one target, by name and variant, oldest first. */
 type Store = ReadonlyMap<string, readonly Point[]>;
 type Vector = ReadonlyMap<string, number>;
@@ -84,10 +84,17 @@ export function askIncrease({ sent, output }: TargetData, elected: readonly stri
     .sort((x, y) => x.timestampMs - y.timestampMs);
   const { replica = '', decidedMs = 0 } = points[0] ?? {};
   const isOther = (each: Delivery): boolean => each.replica !== replica && !each.stale && each.arrivedMs <= decidedMs;
-  const wasAlone = replica !== elected[0] && sent.get('requests_total')?.some(isOther) !== true;
+  const wasAlone =
+    replica !== elected[0] &&
+    new Set(
+      sent
+        .get('requests_total')
+        ?.filter(isOther)
+        .map((each) => each.timestampMs),
+    ).size < 2;
   const leaps = points.filter(({ value }, at) => Math.abs(value - (points[at - 1]?.value ?? value)) > LEAP);
   // A target that differs by replica has to leap at each election after the first, and where it leaves a standby that
-  // filled it before there was another copy to compare.
+  // filled it before another copy had two samples to compare.
   const leap = leaps[elected.length - 1 + Number(wasAlone)];
   return leap && { rule: 'query', timestampMs: leap.timestampMs, detail: `increase(…) leaps at ${leap.value}` };
 }
@@ -127,9 +134,9 @@ function wrongTimes<Sample extends Point>(
     if (events[at + 1]?.atMs === atMs) continue;
     const open = stretches.at(-1)?.untilMs === Infinity ? stretches.at(-1) : undefined;
     if (open === undefined && isWrong(newest)) stretches.push({ fromMs: atMs, untilMs: Infinity });
-    if (open !== undefined && !isWrong(newest)) open.untilMs = atMs;
+    if (open !== undefined && !isWrong(newest)) open.untilMs = sample.earliestMs ?? atMs;
   }
-  return stretches;
+  return stretches.filter(({ fromMs, untilMs }) => untilMs > fromMs);
 }
 
 function named(vector: Vector, name: string): number[] {

@@ -1,3 +1,4 @@
+import { FAR_AHEAD_MS } from '@tandem/prometheus/series';
 import { clusterIdOf } from '@tandem/records';
 
 import type { DedupSettings } from '../../src/index.ts';
@@ -12,7 +13,7 @@ import { inputOf } from './world/ingest.ts';
 import { makeWorld } from './world/make-world.ts';
 import { Random } from './world/random.ts';
 import { IDLE_MS } from './world/stories.ts';
-import { TENANT, type World } from './world/world.ts';
+import { type Fault, TENANT, type World } from './world/world.ts';
 
 /** The longest that a hole waits for another replica. */
 const WAIT_MS = 150_000;
@@ -40,7 +41,9 @@ export async function simulate(seed: number, changes: Partial<DedupSettings> = {
     const smooth = await replay(rough, settings);
     const output = outputOf(rough);
     const violations = [
-      ...[...checkPromises(world, history, output)].filter((violation) => !isDueToLeap(world, violation)),
+      ...[...checkPromises(world, history, output)].filter(
+        (violation) => !isDueToLeap(world, violation) && !followsClockJump(world, violation),
+      ),
       ...checkReplay(rough, smooth),
       ...(await checkLedger(rough, smooth, history, output)),
       ...checkWatermarks(world, output),
@@ -61,6 +64,19 @@ function isDueToLeap({ jump, stories }: World, { rule, detail, timestampMs = NaN
   return rule === 'double'
     ? jump.byMs >= IDLE_MS && detail.includes('too close')
     : stories.length > 0 && ['gap', 'query', 'false-end'].includes(rule);
+}
+
+/** A sender's clock that jumps breaks the beat of its series, which then show a hole again only after four intervals. */
+function followsClockJump({ clusters }: World, { rule, timestampMs = NaN }: Violation): boolean {
+  const slowestMs = Math.max(...clusters.flatMap(({ jobs }) => jobs.map(({ intervalMs }) => intervalMs)));
+  const faults = clusters.flatMap(({ replicas }) => replicas.flatMap((replica) => replica.faults));
+  const isNear = ({ kind, fromMs, untilMs, byMs = 0 }: Fault): boolean =>
+    kind === 'clock' &&
+    untilMs !== Infinity &&
+    Math.abs(byMs) <= FAR_AHEAD_MS &&
+    timestampMs > fromMs - Math.abs(byMs) &&
+    timestampMs < untilMs + Math.abs(byMs) + 4 * slowestMs;
+  return rule === 'gap' && faults.some(isNear);
 }
 
 function settingsOf({ clusters }: World): DedupSettings {

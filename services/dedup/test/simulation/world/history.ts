@@ -49,6 +49,7 @@ export function historyOf(world: World): History {
       truths.set(idOf(series), {
         interval,
         isCounter: /_(?:total|bucket)$/u.test(series.name),
+        hasOwnStamps: cluster.jobs.some((job) => job.stamps !== undefined && job.series.includes(series)),
         deliveries: deliveries.get(series) ?? [],
         heardMs,
         endMs: world.durationMs,

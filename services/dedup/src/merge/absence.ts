@@ -1,0 +1,119 @@
+// Tells whether the elected replica as a whole has stopped while a standby went on, long before an election does.
+import { LONGEST_INTERVAL_MS } from '@tandem/prometheus/series';
+
+import type { OutputView } from './output-view.ts';
+import type { RecentRecords } from './recent-records.ts';
+import { BATCHES_MS, GRACE_MS, progressOf, RECENT_MS } from './situation.ts';
+
+interface Arrival {
+  readonly replica: string;
+  /** Log time, Unix ms. */
+  readonly arrivedMs: number;
+}
+
+/** A pause is unusual if it is this many times as long as a replica's usual one. */
+const UNUSUAL = 1.5;
+/** A request that is due may take this much longer: Prometheus' batch deadline, and a second. */
+const LATE_MS = 6000;
+/** Among this many pauses, the longest is taken for an outlier. */
+const ENOUGH_PAUSES = 8;
+
+/** The longest usual time between two records of the elected replica, and of the standbys. */
+interface Cadence {
+  readonly electedMs: number;
+  readonly standbyMs: number;
+}
+
+/** Checks whether the elected replica has stopped, or is more than the grace period behind a standby. */
+export function isElectedAway(view: OutputView, recent: Pick<RecentRecords, 'since'>): boolean {
+  const { elected, replicas, nowMs } = view.situation;
+  const own = progressOf(view.situation, elected);
+  if (own === undefined || replicas.length < 2) return false;
+  const leadMs = Math.max(...replicas.map(({ reachedMs }) => reachedMs)) - own.reachedMs;
+  const mayLag = own.heardAtMs - own.reachedMs > GRACE_MS && leadMs > GRACE_MS;
+  const isPassed = replicas.some(({ heardAtMs }) => heardAtMs > own.heardAtMs);
+  if (!mayLag && (nowMs - own.heardAtMs < BATCHES_MS || !isPassed)) return false;
+  const arrivals = recent.since(nowMs - RECENT_MS);
+  const cadence = cadenceOf(arrivals, elected);
+  if (mayLag && leadMs > GRACE_MS + cadence.electedMs) return true;
+  const standbysMs = arrivals.map(({ arrivedMs }) => arrivedMs).filter((arrivedMs) => arrivedMs > own.heardAtMs);
+  if (!hasStopped(own.heardAtMs, standbysMs, nowMs, cadence)) return false;
+  return nowMs - own.heardAtMs > LONGEST_INTERVAL_MS || owesScrape(view, own.heardAtMs);
+}
+
+/**
+ * Checks whether a scrape has fallen due since the elected replica's last record, and has had a batch deadline to come.
+ * A sender with only slow targets pauses without a fault.
+ */
+function owesScrape(view: OutputView, heardAtMs: number): boolean {
+  const { table, targets, situation } = view;
+  const isOwed = (row: number): boolean => {
+    if (!view.isRunning(row)) return false;
+    if (view.sourceOf(row) !== situation.elected) return table.seenMs(row) > heardAtMs;
+    const dueMs = table.seenMs(row) + table.intervalMs(row);
+    return dueMs > heardAtMs - BATCHES_MS && dueMs + LATE_MS < situation.nowMs && table.steadySteps(row) > 0;
+  };
+  for (const key of targets.all.keys()) if (targets.someRow(view.recent(key), isOwed)) return true;
+  return false;
+}
+
+function cadenceOf(arrivals: readonly Arrival[], elected: string): Cadence {
+  const standbyMs = usualPauseMs(arrivals.filter(({ replica }) => replica !== elected));
+  const electedMs = usualPauseMs(arrivals.filter(({ replica }) => replica === elected));
+  return { electedMs: Number.isNaN(electedMs) ? standbyMs : electedMs, standbyMs };
+}
+
+/**
+ * Checks whether the elected replica has sent nothing for an unusual time, in which a standby had its turn and sent.
+ * A pause of all replicas may be an outage of Tandem, so the time counts from its end.
+ *
+ * @param standbysMs the arrivals of the standbys' records since the elected replica's last one, which came at `fromMs`
+ */
+function hasStopped(fromMs: number, standbysMs: readonly number[], untilMs: number, cadence: Cadence): boolean {
+  const limitMs = Math.max(BATCHES_MS, UNUSUAL * cadence.electedMs);
+  const outageMs = Math.max(limitMs, UNUSUAL * cadence.standbyMs || 0);
+  let sinceMs = fromMs;
+  let heardMs = fromMs;
+  const isLongEnough = (atMs: number): boolean => atMs - sinceMs >= limitMs && heardMs - sinceMs >= cadence.electedMs;
+  for (const arrivedMs of standbysMs) {
+    if (isLongEnough(heardMs)) return true;
+    if (arrivedMs - heardMs > outageMs) sinceMs = arrivedMs;
+    heardMs = arrivedMs;
+  }
+  return isLongEnough(untilMs);
+}
+
+/** Returns the log time at which the elected replica last came back after it had stopped, or `-Infinity`. */
+export function resumedMs(arrivals: readonly Arrival[], elected: string): number {
+  let cadence: Cadence | undefined;
+  let newestMs = -Infinity;
+  let heardMs = NaN;
+  let standbysMs: number[] = [];
+  for (const { replica, arrivedMs } of arrivals) {
+    if (replica !== elected) {
+      standbysMs.push(arrivedMs);
+      continue;
+    }
+    const isLong = arrivedMs - heardMs >= BATCHES_MS;
+    if (isLong && hasStopped(heardMs, standbysMs, arrivedMs, (cadence ??= cadenceOf(arrivals, elected))))
+      newestMs = arrivedMs;
+    heardMs = arrivedMs;
+    if (standbysMs.length > 0) standbysMs = [];
+  }
+  return newestMs;
+}
+
+/** Returns NaN for fewer than two records. */
+function usualPauseMs(arrivals: readonly Arrival[]): number {
+  let longestMs = 0;
+  let secondMs = 0;
+  for (let at = 1; at < arrivals.length; at++) {
+    const pauseMs = (arrivals[at]?.arrivedMs ?? 0) - (arrivals[at - 1]?.arrivedMs ?? 0);
+    secondMs = Math.max(secondMs, Math.min(longestMs, pauseMs));
+    longestMs = Math.max(longestMs, pauseMs);
+  }
+  if (arrivals.length < 2) return NaN;
+  // A slow sender's burst has many short pauses, and the time that the list covers may hold only one long one.
+  const spanMs = (arrivals.at(-1)?.arrivedMs ?? 0) - (arrivals[0]?.arrivedMs ?? 0);
+  return spanMs - longestMs >= ENOUGH_PAUSES * secondMs && spanMs > 2 * longestMs ? secondMs : longestMs;
+}

@@ -1,0 +1,252 @@
+import { HOLE_INTERVALS } from '@tandem/prometheus/series';
+import { inTurn } from '@tandem/runtime/time';
+
+import { CohortWriter } from './cohort-writer.ts';
+import type { Cohort, Copies } from './cohorts.ts';
+import { Comparison, type Verdict } from './comparison.ts';
+import type { Emission } from './emission.ts';
+import type { Evidence } from './evidence.ts';
+import { leftBehind } from './left-behind.ts';
+import type { Moment } from './moment.ts';
+import { type Choice, mayHaveOvertaken, type Next, nextScrape, shownIntervalMs } from './next-scrape.ts';
+import type { Emitted } from './output-view.ts';
+import type { Piece } from './piece.ts';
+import { GRACE_MS } from './situation.ts';
+
+/** What the decisions of one moment share. */
+export interface Session {
+  readonly moment: Moment;
+  readonly evidence: Evidence;
+  readonly emission: Emission;
+  /** For each sample of the record at an offset, whether it is declared a counter. */
+  readonly counters: Map<number, readonly boolean[]>;
+}
+
+/** How a cohort is left. */
+export interface Outcome {
+  readonly emitted: Emitted;
+  /** Whether it waits for time to pass. */
+  readonly isWaiting: boolean;
+  /** The oldest last sample among its series that wait although their scrape has passed, Unix ms. */
+  readonly waitingFromMs: number;
+}
+
+/** Applies the table to one cohort, scrape after scrape. */
+export class CohortDecision {
+  readonly #session: Session;
+  readonly #key: number;
+  readonly #cohort: Cohort;
+  readonly #hasRival: (standby: string) => boolean;
+  readonly #writer: CohortWriter;
+  readonly #refused = new Map<string, number>();
+  /** The cohort as the output shows it, and with the replicas' interval where the output shows none. */
+  #known: Emitted;
+  #emitted: Emitted;
+  /** The samples of the scrapes that were behind. They are counted once, when the cohort moves. */
+  #leftOut = 0;
+
+  constructor(session: Session, key: number, cohort: Cohort, hasRival: (standby: string) => boolean) {
+    const { moment, emission } = session;
+    this.#session = session;
+    this.#key = key;
+    this.#cohort = cohort;
+    this.#hasRival = hasRival;
+    this.#known = moment.view.describe(key, cohort.rows);
+    this.#emitted = withInterval(this.#known, cohort.copies);
+    this.#writer = new CohortWriter(moment, emission, key, cohort, this.#known);
+  }
+
+  async run(): Promise<Outcome> {
+    this.#session.emission.nextCohort();
+    if (this.#session.evidence.isAway) await this.#mendTornScrape();
+    const isWaiting = await this.#takeScrapes();
+    this.#flush(isWaiting);
+    const { waitingFromMs } = this.#writer;
+    return { emitted: this.#emitted, isWaiting: isWaiting || waitingFromMs !== Infinity, waitingFromMs };
+  }
+
+  /** A replica that dies loses its queues one by one. The series that its last scrape lacks go on first. */
+  async #mendTornScrape(): Promise<void> {
+    const { view, elected } = this.#session.moment;
+    const { lastMs, intervalMs, source, isRunning, series } = this.#emitted;
+    const isOneBehind = (row: number): boolean =>
+      Math.abs(lastMs - intervalMs - view.table.lastMs(row)) < intervalMs / 2 && view.sourceOf(row) === source;
+    const torn = this.#cohort.rows.filter((row) => isOneBehind(row) && view.isRunning(row));
+    if (!isRunning || source !== elected.replica || torn.length === 0) return;
+    this.#emitted = { ...view.describe(this.#key, torn), intervalMs, series };
+    this.#refused.set(source, Infinity);
+    const next = await this.#next();
+    if (typeof next === 'object' && next.reason === 'missed' && !(await this.#differs(next))) await this.#move(next);
+    this.#refused.clear();
+    this.#describe();
+  }
+
+  /** Returns whether the cohort then waits for time to pass. */
+  async #takeScrapes(): Promise<boolean> {
+    const refused = this.#refused;
+    for (;;) {
+      const next = await this.#next();
+      if (next === 'orphan') this.#endOrphan();
+      if (typeof next !== 'object') return next === 'wait';
+      const { lastMs, source } = this.#emitted;
+      const isMove = next.replica !== source && lastMs !== -Infinity;
+      if (!refused.has(next.replica) && (await this.#differs(next))) refused.set(next.replica, Infinity);
+      else if ((await this.#inTurn(() => (isMove ? this.#move(next) : this.#take(next)))) === 'wait') return true;
+      // A scrape of which nothing could be emitted is not offered again.
+      refused.set(next.replica, Math.max(next.scrape.timeMs, refused.get(next.replica) ?? -Infinity));
+    }
+  }
+
+  async #next(): Promise<Next> {
+    const { moment, evidence } = this.#session;
+    const { situation } = moment.view;
+    const cohort = this.#cohort;
+    const emitted = this.#emitted;
+    const signs = await evidence.signsOf({ key: this.#key, cohort, emitted, hasRival: this.#hasRival });
+    const question = { emitted, copies: cohort.copies, situation, signs, refused: this.#refused };
+    const next = nextScrape(question);
+    if (next === 'orphan') return moment.open.recent.awaitsOvertaken(situation) ? 'wait' : next;
+    return typeof next === 'object' && mayHaveOvertaken(question, this.#known, next) ? 'wait' : next;
+  }
+
+  /** Yields between steps. A large backlog would otherwise block heartbeats, and cost this process its partitions. */
+  #inTurn<Result>(step: () => Result | Promise<Result>): Promise<Result> {
+    return inTurn(step, this.#session.moment.options.clock);
+  }
+
+  #describe(): void {
+    this.#known = this.#session.moment.view.describe(this.#key, this.#cohort.rows);
+    this.#emitted = withInterval(this.#known, this.#cohort.copies);
+  }
+
+  #take({ replica, scrape, reason }: Choice): 'wait' | undefined {
+    const { elected, view } = this.#session.moment;
+    const { copies } = this.#cohort;
+    const before = this.#emitted;
+    const isSource = replica === before.source;
+    let untilMs = scrape.timeMs;
+    // Nothing is preferred to the elected replica's scrapes, so all that fit are taken at once.
+    for (const later of replica === elected.replica && scrape.kind === 'data' ? (copies.get(replica) ?? []) : []) {
+      const { timeMs, kind } = later;
+      if (kind !== 'data' || timeMs <= untilMs || !(timeMs <= untilMs + HOLE_INTERVALS * before.intervalMs)) continue;
+      if (mayHaveOvertaken({ copies, situation: view.situation }, this.#known, { replica, scrape: later })) break;
+      untilMs = timeMs;
+    }
+    const afterMs = isSource ? -Infinity : (this.#refused.get(replica) ?? -Infinity);
+    const fromMs = isSource && before.isRunning ? before.lastMs + 1 : scrape.timeMs;
+    const arrivedFromMs = isSource ? this.#restFromMs() : Infinity;
+    const waits = this.#writer.take(
+      { replica, reason, fromMs, untilMs, afterMs, arrivedFromMs, isHeld: false },
+      before,
+    );
+    this.#describe();
+    return waits && this.#emitted.lastMs === before.lastMs ? 'wait' : undefined;
+  }
+
+  /** Compares all that a standby and the elected replica have of the cohort, also after the chosen scrape. */
+  async #differs(first: Choice): Promise<boolean> {
+    const { view, elected } = this.#session.moment;
+    const { copies, parts } = this.#cohort;
+    const theirs = first.replica === elected.replica ? undefined : copies.get(elected.replica);
+    if (theirs?.some(({ kind }) => kind === 'data') !== true) return false;
+    const choice = { ...first, scrape: copies.get(first.replica)?.at(-1) ?? first.scrape };
+    const emitted = { ...this.#emitted, source: elected.replica, lastMs: Infinity };
+    const comparison = await this.#inTurn(() => new Comparison({ view, emitted, choice, rows: [], parts }));
+    return (await this.#verdictOf(comparison)) === 'differs';
+  }
+
+  /** Moves the cohort to another replica, unless the two copies speak against that. */
+  async #move(choice: Choice): Promise<'wait' | undefined> {
+    const { moment, evidence } = this.#session;
+    const { view, elected } = moment;
+    const { copies, parts } = this.#cohort;
+    const { replica, scrape, reason } = choice;
+    const emitted = this.#emitted;
+    const isJustEnded = (row: number): boolean => !emitted.isRunning && view.table.lastMs(row) === emitted.lastMs;
+    const rows = this.#cohort.rows.filter((row) => view.isRunning(row) || isJustEnded(row));
+    const comparison = new Comparison({ view, emitted, choice, rows, parts });
+    const last = copies.get(emitted.source)?.find(({ timeMs }) => timeMs === emitted.lastMs);
+    const recentMs = view.situation.nowMs - GRACE_MS;
+    const isSourceAway = emitted.source === elected.replica && evidence.isAway;
+    if (!isSourceAway && (last?.arrivedMs ?? 0) > recentMs && !comparison.isLastWhole) return 'wait';
+    if (scrape.arrivedMs > recentMs && !comparison.isChosenWhole) return 'wait';
+    const verdict = await this.#verdictOf(comparison);
+    if (verdict === 'differs' && replica !== elected.replica) this.#refused.set(replica, Infinity);
+    if (verdict === 'behind') this.#leftOut += scrape.samples;
+    if (verdict === 'behind' || this.#refused.get(replica) === Infinity) return undefined;
+    const lacking = comparison.lacking();
+    const { timeMs } = scrape;
+    const afterMs = this.#refused.get(replica) ?? -Infinity;
+    const only = { fromMs: timeMs, untilMs: timeMs, afterMs };
+    this.#writer.take({ ...only, replica, reason, arrivedFromMs: Infinity, isHeld: false }, emitted);
+    this.#describe();
+    if (this.#emitted.source !== replica && scrape.kind !== 'end') return undefined;
+    this.#writer.end(lacking, timeMs, this.#writer.originOf({ replica, arrivedMs: scrape.arrivedMs }), 'lacking');
+    this.#describe();
+    this.#countMove(choice, emitted);
+    return undefined;
+  }
+
+  /** Emits the rest of scrapes that are partly in the output, such as what a slower remote-write queue sent later. */
+  #flush(isHeld: boolean): void {
+    const { view } = this.#session.moment;
+    const emitted = this.#emitted;
+    const { lastMs, source: replica } = emitted;
+    if (!this.#cohort.copies.has(replica)) return;
+    const rest = { fromMs: lastMs, untilMs: lastMs, afterMs: -Infinity, arrivedFromMs: this.#restFromMs() };
+    this.#writer.take({ ...rest, replica, reason: 'stays', isHeld }, emitted);
+    for (const [timeMs, series] of leftBehind(this.#cohort, emitted, view))
+      this.#writer.end(series, timeMs, this.#writer.originOf({ replica, arrivedMs: emitted.seenMs }), 'lacking');
+  }
+
+  /** Returns the log time from which the source's samples may be the rest of scrapes that are in the output. */
+  #restFromMs(): number {
+    const { situation } = this.#session.moment.view;
+    const { source, lastMs, intervalMs } = this.#emitted;
+    const arrivedMs = this.#cohort.copies.get(source)?.find(({ timeMs }) => timeMs === lastMs)?.arrivedMs ?? Infinity;
+    const fromMs = arrivedMs - (intervalMs || 0) / 2;
+    return source === situation.elected ? Math.max(fromMs, situation.electedFromMs) : fromMs;
+  }
+
+  #endOrphan(): void {
+    const { view, elected } = this.#session.moment;
+    const { lastMs, seenMs, intervalMs } = this.#emitted;
+    const series = new Map<number, Piece>();
+    for (const { piece, rows } of this.#cohort.parts) {
+      for (const row of rows)
+        if (view.isRunning(row) && view.table.lastMs(row) >= lastMs - GRACE_MS) series.set(row, piece);
+    }
+    this.#writer.end(series, Math.round(lastMs + intervalMs), { ...elected, seenMs: seenMs + intervalMs }, 'orphan');
+    this.#describe();
+  }
+
+  async #verdictOf(comparison: Comparison): Promise<Verdict> {
+    const { moment, counters } = this.#session;
+    const { reader, stream } = moment;
+    const unknown = comparison.offsets.filter((offset) => !counters.has(offset));
+    for await (const entry of reader.fetch(stream, unknown)) {
+      if (entry !== undefined) counters.set(entry.record.offset, await this.#inTurn(() => reader.countersOf(entry)));
+    }
+    return comparison.verdict((offset) => counters.get(offset));
+  }
+
+  #countMove({ replica, reason, scrape }: Choice, from: Emitted): void {
+    const { transaction, options, stream, elected } = this.#session.moment;
+    const { tenant, cluster } = stream.name;
+    const seam = from.epoch === elected.epoch ? undefined : elected.epoch;
+    const key = { tenant, pair: { cluster, replica }, timestampMs: scrape.arrivedMs, epoch: seam };
+    const widestSeamMs = from.isRunning && scrape.kind === 'data' ? scrape.timeMs - from.lastMs : 0;
+    transaction.tally.count(key, { widestSeamMs, held: this.#leftOut });
+    this.#leftOut = 0;
+    const passed = this.#cohort.copies.get(from.source)?.find(({ timeMs }) => timeMs > from.lastMs);
+    const suppressed = passed?.kind === 'end' && scrape.kind !== 'end' ? passed.samples : 0;
+    transaction.afterCommit(() => {
+      options.metrics.moves.inc({ reason });
+      if (suppressed > 0) options.metrics.fillMarkers.inc({ verdict: 'suppressed' }, suppressed);
+    });
+  }
+}
+
+function withInterval(emitted: Emitted, copies: Copies): Emitted {
+  return emitted.intervalMs > 0 ? emitted : { ...emitted, intervalMs: shownIntervalMs(copies) };
+}

@@ -1,0 +1,174 @@
+// Gathers the signs on which the merge may depart from the elected replica (SPEC.md, "Evidence").
+import { HOLE_INTERVALS } from '@tandem/prometheus/series';
+import { describesScrapes, isUpKey, upKeyOf } from '@tandem/remote-write';
+
+import { isElectedAway } from './absence.ts';
+import { Additions } from './additions.ts';
+import type { Cohort, Scrape } from './cohorts.ts';
+import type { Moment } from './moment.ts';
+import type { Report, Rival, Signs } from './next-scrape.ts';
+import type { Emitted } from './output-view.ts';
+import { Reports } from './reports.ts';
+import type { TargetOrigin } from './sample-reader.ts';
+import { BATCHES_MS, isBacklog, progressOf, REMOVAL_INTERVALS } from './situation.ts';
+
+/** A cohort among the others of its target. */
+export interface Subject {
+  readonly key: number;
+  readonly cohort: Cohort;
+  readonly emitted: Emitted;
+  /** Checks whether the elected replica runs another cohort of the target, which a standby lacks. */
+  hasRival(standby: string): boolean;
+}
+
+/** The answers hold for one moment. */
+export class Evidence {
+  readonly reports: Reports;
+  readonly additions: Additions;
+  readonly isAway: boolean;
+  readonly #moment: Moment;
+  /** The jobs of the targets that the elected replica has just begun, with their first timestamps. */
+  #begun: Promise<readonly (readonly [job: string, firstMs: number])[]> | undefined;
+
+  constructor(moment: Moment) {
+    this.#moment = moment;
+    this.reports = new Reports(moment.view, moment.open);
+    this.additions = new Additions(moment, this.reports);
+    this.isAway = isElectedAway(moment.view, moment.open.recent);
+  }
+
+  async signsOf(subject: Subject): Promise<Signs> {
+    const { key, cohort, emitted } = subject;
+    const { elected } = this.#moment.view.situation;
+    const next = cohort.copies.get(elected)?.find(({ timeMs }) => timeMs > emitted.lastMs);
+    const isOwn = emitted.isRunning && emitted.source === elected;
+    let links: readonly number[] | undefined;
+    const linked = (): readonly number[] => (links ??= this.#linksOf(cohort));
+    const isEnd = isOwn && next?.kind === 'end';
+    const report = isEnd ? await this.#reportOnEnd(subject, next, linked) : this.#reportOn(subject, next, linked);
+    const upKey = this.additions.hasUp(key) ? upKeyOf(key) : linked()[0];
+    const isAdded = !emitted.isRunning && next === undefined && (isUpKey(key) || upKey === undefined);
+    const isScraped = upKey !== undefined || (next === undefined && (await this.#isScraped(key)));
+    const rivalOf = (standby: string): Rival => {
+      if (subject.hasRival(standby)) return 'lasting';
+      return isScraped && report !== 'well' ? this.additions.rivalOf(standby, upKey !== undefined) : 'none';
+    };
+    return {
+      report,
+      isAway: this.isAway,
+      hasSuccessor: isEnd && report === 'failing' && (await this.#hasSuccessor(upKey ?? key, emitted)),
+      adding: isAdded ? await this.#adding(subject) : [],
+      replacedMs: emitted.lastMs === -Infinity ? this.#moment.view.replacedMs(key) : -Infinity,
+      rivalOf,
+    };
+  }
+
+  /** Reports on stale markers that end all series of a cohort, as far as they have arrived. */
+  async #reportOnEnd({ key, emitted }: Subject, end: Scrape, linked: () => readonly number[]): Promise<Report> {
+    if (describesScrapes(key)) return 'removed';
+    const { lastMs, intervalMs, series } = emitted;
+    const own = this.reports.at(upKeyOf(key), lastMs, end.timeMs);
+    if (own !== 'none') return own;
+    const other = linked().map((upKey) => this.reports.at(upKey, lastMs, end.timeMs));
+    if (other.length > 0 || this.additions.hasUp(key)) return other.find((report) => report !== 'none') ?? 'none';
+    // Without an `up`, only their delay tells the markers of a removed target from those of a failed scrape.
+    const isPrompt = end.arrivedMs - end.timeMs < (REMOVAL_INTERVALS - 1) * intervalMs;
+    if (!isPrompt || !(await this.#isScraped(key))) return 'none';
+    return end.samples < series ? 'awaited' : 'failing';
+  }
+
+  #reportOn(subject: Subject, next: Scrape | undefined, linked: () => readonly number[]): Report {
+    const { key, cohort, emitted } = subject;
+    const timestamps = [
+      emitted.lastMs,
+      ...[...cohort.copies.values()].flatMap((all) => all.map(({ timeMs }) => timeMs)),
+    ];
+    const reportOf = (upKey: number): Report => this.reports.since(upKey, emitted.seenMs, timestamps);
+    let report: Report = 'none';
+    if (!isUpKey(key))
+      report = this.additions.hasUp(key) ? reportOf(upKeyOf(key)) : (linked().map(reportOf)[0] ?? 'none');
+    else if (!emitted.isRunning && emitted.series > 0 && emitted.source === this.#moment.elected.replica)
+      return 'failing';
+    else if (!emitted.isRunning && emitted.lastMs !== -Infinity)
+      return reportOf(key) === 'removed' ? 'removed' : 'none';
+    if (next === undefined || !emitted.isRunning || (report !== 'none' && report !== 'well')) return report;
+    if (report === 'none' && this.#showsOwnMiss(subject, next)) return 'missed';
+    // A restart loses the queues one by one, so the `up` of a scrape may have come without the rest.
+    const mayBeLost = report === 'none' || emitted.isSteady;
+    const isHole = next.timeMs - emitted.lastMs > HOLE_INTERVALS * emitted.intervalMs;
+    return isHole && mayBeLost && this.reports.hasFalteredSince(emitted.seenMs) ? 'missed' : report;
+  }
+
+  /**
+   * A cohort without an `up` of its own shows a miss if it has kept a beat and skips one. A series with timestamps of its
+   * own can skip one too, when it is read a little less often than it changes. But then its samples arrive on time.
+   */
+  #showsOwnMiss({ cohort, emitted }: Subject, next: Scrape): boolean {
+    const { table, situation, isRunning } = this.#moment.view;
+    const { lastMs, seenMs, intervalMs } = emitted;
+    const distanceMs = next.timeMs - lastMs;
+    const hasBeat = (row: number): boolean =>
+      isRunning(row) && (table.steadySteps(row) >= 2 || table.sourceChangedMs(row) !== -Infinity);
+    if (!(distanceMs > HOLE_INTERVALS * intervalMs) || !emitted.isSteady || !cohort.rows.some(hasBeat)) return false;
+    const reachedMs = progressOf(situation, situation.elected)?.reachedMs ?? Infinity;
+    const pausedMs = Math.min(reachedMs, next.arrivedMs) - seenMs;
+    const hasLeapt = distanceMs - pausedMs > HOLE_INTERVALS * intervalMs + BATCHES_MS / 2;
+    return hasLeapt || isBacklog(next.timeMs, next.arrivedMs) || pausedMs >= distanceMs - BATCHES_MS / 2 - 1000;
+  }
+
+  /**
+   * Returns the keys of the `up` series that have a cohort's timestamps on every replica. That finds the scrape of a
+   * series whose labels do not name it, as with `honor_labels` or a colon in its name.
+   */
+  #linksOf({ copies }: Cohort): readonly number[] {
+    const { recent } = this.#moment.open;
+    let links: readonly number[] | undefined;
+    for (const [replica, scrapes] of copies) {
+      const newest = scrapes.filter(({ kind }) => kind === 'data').slice(-2);
+      const own = newest.flatMap(({ timeMs, arrivedMs }) => recent.keysAt(replica, timeMs, arrivedMs)).filter(isUpKey);
+      if (newest.length > 0) links = (links ?? own).filter((upKey) => own.includes(upKey));
+    }
+    return [...new Set(links)];
+  }
+
+  async #adding(subject: Subject): Promise<readonly string[]> {
+    const adding: string[] = [];
+    for (const replica of subject.cohort.copies.keys()) {
+      if (replica === this.#moment.elected.replica || subject.hasRival(replica)) continue;
+      if ((await this.additions.judge(subject.key, replica)) === 'allowed') adding.push(replica);
+    }
+    return adding;
+  }
+
+  async #isScraped(key: number): Promise<boolean> {
+    return (await this.#originOf(key))?.isScraped === true;
+  }
+
+  async #hasSuccessor(key: number, { lastMs, intervalMs }: Emitted): Promise<boolean> {
+    const begun = (await (this.#begun ??= this.#findBegun())).filter(([, firstMs]) => firstMs > lastMs - intervalMs);
+    const own = begun.length === 0 ? undefined : await this.#originOf(key);
+    return begun.some(([job]) => job === own?.job);
+  }
+
+  async #findBegun(): Promise<readonly (readonly [string, number])[]> {
+    const { view } = this.#moment;
+    const { table, situation } = view;
+    const begun: (readonly [string, number])[] = [];
+    for (const [key, target] of view.targets.all) {
+      if (describesScrapes(key) || !target.hasData || target.source !== situation.elected) continue;
+      const isOld = (row: number): boolean => view.isLive(row) && table.timestampsOf(row).length > 3;
+      if (view.targets.someRow(view.recent(key), isOld)) continue;
+      const firstMs = view.liveRows(key).reduce((least, row) => Math.min(least, table.oldestMs(row)), Infinity);
+      const origin = firstMs === Infinity ? undefined : await this.#originOf(key);
+      if (origin?.isScraped === true) begun.push([origin.job, firstMs]);
+    }
+    return begun;
+  }
+
+  async #originOf(key: number): Promise<TargetOrigin | undefined> {
+    const { view, open, reader, stream } = this.#moment;
+    const { replicas, nowMs } = view.situation;
+    const stock = replicas.map(({ replica }) => open.recent.inventory.get(replica, key, nowMs)).find(Boolean);
+    return stock && reader.originOf(stream, key, stock);
+  }
+}

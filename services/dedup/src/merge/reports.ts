@@ -1,0 +1,111 @@
+// Reads from the `up` series whether the elected replica has scraped a target.
+import { HOLE_INTERVALS } from '@tandem/prometheus/series';
+import { isUpKey } from '@tandem/remote-write';
+
+import { resumedMs } from './absence.ts';
+import type { Report } from './next-scrape.ts';
+import type { OpenTargets } from './open-targets.ts';
+import type { OutputView } from './output-view.ts';
+import { BATCHES_MS, progressOf, RECENT_MS } from './situation.ts';
+
+/** Of several `up` series under one key, the first of these that any of them gives counts. */
+const GRAVEST_FIRST: readonly Report[] = ['failing', 'supplied', 'missed', 'awaited', 'well', 'removed'];
+/** A timestamp is on a scraper's beat if it is off by less than this. */
+const BEAT_MS = 200;
+
+/** The answers hold for one moment. */
+export class Reports {
+  readonly #view: OutputView;
+  readonly #open: OpenTargets;
+  #falteredMs: number | undefined;
+
+  constructor(view: OutputView, open: OpenTargets) {
+    this.#view = view;
+    this.#open = open;
+  }
+
+  /**
+   * Reports on the scrapes after a time, Unix ms.
+   *
+   * @param timestamps those of the series in question, which tell its own `up` from those of other scrapes
+   */
+  since(upKey: number, sinceMs: number, timestamps: readonly number[] = []): Report {
+    const { table } = this.#view;
+    const live = this.#view.liveRows(upKey);
+    if (live.length <= 1) return live[0] === undefined ? 'none' : this.#reportOf(upKey, live[0], sinceMs, true);
+    const own = live.filter((row) => table.timestampsOf(row).some((timestampMs) => timestamps.includes(timestampMs)));
+    const running = live.filter((row) => !table.hasEnded(row));
+    const rows = [own, running].find(({ length }) => length > 0) ?? live;
+    const reports = rows.map((row) => this.#reportOf(upKey, row, sinceMs, running.length <= 1));
+    return GRAVEST_FIRST.find((report) => reports.includes(report)) ?? 'none';
+  }
+
+  /** Reports on the scrape that wrote some stale markers at `endMs`, after data at `lastMs`. */
+  at(upKey: number, lastMs: number, endMs: number): Report {
+    const { table, situation } = this.#view;
+    const live = this.#view.liveRows(upKey);
+    const own = live.filter((row) => table.timestampsOf(row).includes(lastMs));
+    const reports = (own.length > 0 ? own : live).map((row): Report => {
+      const newestMs = table.lastMs(row);
+      const intervalMs = table.intervalMs(row);
+      const offMs = Math.abs(endMs - newestMs - Math.round((endMs - newestMs) / intervalMs) * intervalMs);
+      const isOwn = this.#view.sourceOf(row) === situation.elected;
+      if (isOwn && newestMs === endMs)
+        return table.hasEnded(row) ? 'removed' : table.value(row) === 0 ? 'failing' : 'well';
+      if (!isOwn || this.#isHeld(upKey, row)) return this.#isDown(upKey) ? 'failing' : 'awaited';
+      if (!(offMs < BEAT_MS) && !table.timestampsOf(row).some((timeMs) => timeMs === lastMs || timeMs === endMs))
+        return 'none';
+      // The value of an earlier `up` is not kept, so the standby has to show whether that scrape failed.
+      return newestMs > endMs ? 'failing' : table.hasEnded(row) ? 'none' : 'awaited';
+    });
+    return (['removed', 'well', 'awaited', 'failing'] as const).find((report) => reports.includes(report)) ?? 'none';
+  }
+
+  /** Checks whether the elected replica has paused, or missed a scrape of any target, after a time. */
+  hasFalteredSince(sinceMs: number): boolean {
+    return (this.#falteredMs ??= this.#findFaltered()) > sinceMs;
+  }
+
+  /** Checks whether the elected replica itself has ended an `up`, and not a standby or dedup. */
+  isRemoved(upKey: number, row: number): boolean {
+    const { table, situation } = this.#view;
+    if (!table.hasEnded(row)) return false;
+    if (this.#open.recent.inventory.get(situation.elected, upKey, situation.nowMs)?.content === 'markers') return true;
+    return this.#view.sourceOf(row) === situation.elected && table.sourceChangedMs(row) !== table.lastMs(row);
+  }
+
+  #reportOf(upKey: number, row: number, sinceMs: number, isAlone: boolean): Report {
+    const { table, situation } = this.#view;
+    if (table.hasEnded(row)) return this.isRemoved(upKey, row) ? 'removed' : 'missed';
+    const isOwn = this.#view.sourceOf(row) === situation.elected;
+    if (isOwn && table.value(row) === 0) return 'failing';
+    if (!isOwn || this.#isHeld(upKey, row))
+      return isAlone && this.#isDown(upKey) ? 'failing' : isOwn ? 'missed' : 'supplied';
+    if (table.sourceChangedMs(row) > sinceMs) return 'missed';
+    const intervalMs = table.intervalMs(row);
+    const lateMs = (progressOf(situation, situation.elected)?.reachedMs ?? -Infinity) - table.seenMs(row);
+    const isLate = lateMs > Math.max(HOLE_INTERVALS * intervalMs, intervalMs + BATCHES_MS);
+    return isLate && table.steadySteps(row) > 0 ? 'awaited' : 'well';
+  }
+
+  #isHeld(upKey: number, row: number): boolean {
+    return this.#open.all.get(upKey)?.heldRows(this.#view).has(row) === true;
+  }
+
+  #isDown(upKey: number): boolean {
+    const { elected, nowMs } = this.#view.situation;
+    return this.#open.recent.inventory.get(elected, upKey, nowMs)?.content === 'zeros';
+  }
+
+  #findFaltered(): number {
+    const view = this.#view;
+    const { elected, nowMs } = view.situation;
+    for (const [key, open] of this.#open.all) if (isUpKey(key) && open.heldRows(view).size > 0) return Infinity;
+    let newestMs = resumedMs(this.#open.recent.since(nowMs - RECENT_MS), elected);
+    for (const [key, { changedMs }] of view.targets.ups) {
+      if (changedMs === -Infinity) continue;
+      for (const row of view.liveRows(key)) newestMs = Math.max(newestMs, view.table.sourceChangedMs(row));
+    }
+    return newestMs;
+  }
+}

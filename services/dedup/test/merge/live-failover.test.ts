@@ -1,0 +1,40 @@
+import { setMaxListeners } from 'node:events';
+
+import { expect, test } from '@jest/globals';
+import { Random, testRuns, testSeed } from '@tandem/testing';
+
+import { play } from '../play/play.ts';
+import { secondsBetween } from '../play/queries.ts';
+import type { Loop } from '../play/senders.ts';
+import { background, phasesOf } from '../play/shapes.ts';
+
+// The simulated log adds an abort listener for each wait.
+setMaxListeners(0);
+
+const SEEDS = Array.from({ length: testRuns(8) }, (_, n) => 1000 * testSeed() + n);
+
+test.each(SEEDS)('a live query does not notice that the elected replica dies (seed %i)', async (seed) => {
+  const random = new Random(seed);
+  const loops = Array.from({ length: 12 }, (_, n): Loop => ({
+    labels: { job: 'web', instance: `pod-${n}` },
+    every: 15,
+    phases: phasesOf(random, 15),
+    shows: (_replica, at) => ['requests_total', 'errors_total', 'app:load'].map((name) => [name, {}, Math.round(at)]),
+  }));
+  const diesAt = random.between(100_000, 115_000) / 1000;
+  const pair = { seconds: 200, loops: [...background(), ...loops], shards: random.pick([1, 2, 5]) };
+  const { stored } = await play({ ...pair, stops: { a: [diesAt, Infinity] } }, random.between(1, 4));
+  for (const series of new Set(stored.map((sample) => sample.series))) {
+    const own = stored.filter((sample) => sample.series === series);
+    for (const now of secondsBetween(80, 200)) {
+      const known = own.filter(({ arrivedAt, at }) => arrivedAt <= now && at > now - 60);
+      // `rate(…[1m])` needs two samples.
+      expect({ series, now, isFresh: now - (known.at(-1)?.at ?? 0) <= 35, hasRate: known.length >= 2 }).toEqual({
+        series,
+        now,
+        isFresh: true,
+        hasRate: true,
+      });
+    }
+  }
+});

@@ -1,0 +1,85 @@
+// Faults of the elected replica, on every shape that senders send. The standby misses nothing.
+import { setMaxListeners } from 'node:events';
+
+import { describe, expect, test } from '@jest/globals';
+import { Random, testSeed } from '@tandem/testing';
+
+import { NO_HANDOVERS, play, type Played, type Stored } from '../play/play.ts';
+import { widestGap } from '../play/queries.ts';
+import type { Loop, Pair } from '../play/senders.ts';
+import { background, LASTING } from '../play/shapes.ts';
+
+// The simulated log adds an abort listener for each wait.
+setMaxListeners(0);
+
+type Fault = (loops: readonly Loop[], from: number, every: number) => Omit<Pair, 'seconds'>;
+
+function missing(how: 'down' | 'skipped', scrapes: number): Fault {
+  return (loops, from, every) => ({
+    loops: loops.map((loop) => {
+      // A rule is evaluated or not, but does not fail for one replica alone.
+      const shown = loop.labels === undefined ? 'skipped' : how;
+      const isMissed = (replica: string, at: number): boolean =>
+        replica === 'a' && at >= from && at < from + scrapes * every;
+      return { ...loop, shows: (replica, at) => (isMissed(replica, at) ? shown : loop.shows(replica, at)) };
+    }),
+  });
+}
+
+const FAULTS: Readonly<Record<string, Fault>> = {
+  'restarts for 12 s': (loops, from) => ({ loops, stops: { a: [from, from + 12] } }),
+  dies: (loops, from) => ({ loops, stops: { a: [from, Infinity] } }),
+  'fails one scrape': missing('down', 1),
+  'fails six scrapes': missing('down', 6),
+  'skips three scrapes': missing('skipped', 3),
+};
+
+/** Returns the series whose widest gap is wider than the promise, which allows one missing sample with an own timestamp. */
+function gapsIn({ sent, stored }: Played, every: number, until: number): readonly string[] {
+  const own = (samples: readonly Stored[], series: string): readonly Stored[] =>
+    samples.filter((sample) => sample.series === series && sample.arrivedAt <= until + 200);
+  const scrapedAt = new Set(sent.b.filter(({ at, writtenAt }) => at === writtenAt).map(({ series }) => series));
+  return [...new Set(sent.b.map(({ series }) => series))].flatMap((series) => {
+    const theirs = own(sent.b, series);
+    const due = theirs.findLast(({ arrivedAt }) => arrivedAt <= until);
+    const found = own(stored, series);
+    const isScraped = scrapedAt.has(series) && !series.includes('source');
+    const allowed = isScraped ? 1.53 * Math.min(Math.max(every, 15), widestGap(theirs)) : 2 * widestGap(theirs) + 20;
+    const gap = Math.max(widestGap(found), (due?.at ?? 0) - (found.at(-1)?.at ?? -Infinity));
+    const isEnded = found.some(({ value }) => value === 'stale');
+    return gap > allowed || isEnded
+      ? [`${series}: ${found.map(({ at, value }) => `${at}${value === 'stale' ? '!' : ''}`).join(' ')}`]
+      : [];
+  });
+}
+
+describe.each(Object.entries(FAULTS))('an elected replica that %s', (name, fault) => {
+  test.each(Object.entries(LASTING))('leaves no gap and no stale marker in %s', async (shape, loopsOf) => {
+    const random = new Random(testSeed() * 1000 + 31 * name.length + shape.length);
+    const every = random.pick([5, 15, 15, 30]);
+    const from = 200 + random.between(0, 30);
+    const pair = fault(loopsOf(random, 0, every), from, every);
+    const until = from + 6 * every + 30;
+    const whole = {
+      ...pair,
+      loops: [...background(), ...pair.loops],
+      seconds: until + 120,
+      shards: random.pick([1, 3]),
+    };
+    expect(gapsIn(await play(whole, random.between(1, 3), NO_HANDOVERS), every, until)).toEqual([]);
+  });
+});
+
+test('a target that is scraped every ten minutes is filled beside fast ones', async () => {
+  const slow: Loop = {
+    labels: { job: 'slow', instance: 'host' },
+    every: 600,
+    phases: { a: 7, b: 333 },
+    shows: (replica, at) => (replica === 'a' && at === 1807 ? 'skipped' : [['size', {}, at]]),
+  };
+  const fast = { ...slow, labels: { job: 'fast', instance: 'host' }, every: 20, phases: { a: 1, b: 9 } };
+  const { stored } = await play({ seconds: 3100, loops: [slow, fast] }, 3);
+  const times = stored.filter(({ labels }) => labels['job'] === 'slow' && labels['__name__'] === 'size');
+  expect(times.at(-1)?.at).toBe(3007);
+  expect(widestGap(times)).toBeLessThanOrEqual(900);
+});

@@ -1,0 +1,133 @@
+// A standby may add to the elected replica's targets, but never a second version of one.
+import { setMaxListeners } from 'node:events';
+
+import { describe, expect, test } from '@jest/globals';
+import { Random, testSeed } from '@tandem/testing';
+
+import { NO_HANDOVERS, play, type Stored } from '../play/play.ts';
+import { instant, named, secondsBetween, widestGap } from '../play/queries.ts';
+import type { Labels, Line, Loop, Replica } from '../play/senders.ts';
+import { background, phasesOf } from '../play/shapes.ts';
+
+// The simulated log adds an abort listener for each wait.
+setMaxListeners(0);
+
+const LINES: readonly Line[] = [
+  ['memory', {}, 16],
+  ['node:memory', {}, 16],
+];
+
+/** Returns the seconds at which a query afterwards finds more than a number of series of a name. */
+function excess(stored: readonly Stored[], name: string, series: number, until: number): readonly number[] {
+  const own = named(stored, name);
+  return secondsBetween(0, until).filter((at) => instant(own, at, 'afterwards').length > series);
+}
+
+const RENAMES: Readonly<Record<string, (node: number) => Labels>> = {
+  instance: (node) => ({ job: 'node', instance: `node-${node}` }),
+  job: (node) => ({ job: 'machines', instance: `10.0.0.${node}` }),
+  'job and instance': (node) => ({ job: 'machines', instance: `node-${node}` }),
+  'another label': (node) => ({ job: 'node', instance: `10.0.0.${node}`, team: 'data' }),
+};
+
+describe.each(Object.entries(RENAMES))('a change of %s', (name, renamed) => {
+  const rollouts = [
+    ['a', 'reload', 15],
+    ['a', 'reload', 60],
+    ['b', 'reload', 15],
+    ['b', 'reload', 60],
+    ['a', 'restart', 15],
+    ['b', 'restart', 30],
+  ] as const;
+
+  test.each(rollouts)('that reaches %s first by a %s counts nothing twice at %i s', async (first, how, every) => {
+    const random = new Random(testSeed() * 1000 + name.length + every);
+    const isNew = (replica: Replica, at: number): boolean => at >= (replica === first ? 300 : 540);
+    const loops = [0, 1, 2].flatMap((node) => {
+      const phases = phasesOf(random, every);
+      const version = (labels: Labels, after: boolean): Loop => {
+        return { labels, every, phases, shows: (replica, at) => (isNew(replica, at) === after ? LINES : undefined) };
+      };
+      return [version({ job: 'node', instance: `10.0.0.${node}` }, false), version(renamed(node), true)];
+    });
+    const stops = how === 'restart' ? { [first]: [294, 306] } : {};
+    const { stored } = await play(
+      { seconds: 800, loops: [...background(), ...loops], stops, shards: random.pick([1, 2]) },
+      2,
+    );
+    for (const metric of ['memory', 'node:memory']) {
+      // A restarted replica does not end its old series, so the plain way has both for five minutes.
+      expect(excess(stored, metric, 3, 700).length).toBeLessThanOrEqual(
+        how === 'restart' && first === 'a' ? 2 * every : 0,
+      );
+      expect(instant(named(stored, metric), 700, 'afterwards')).toHaveLength(3);
+    }
+  });
+});
+
+describe('a target that only the standby has', () => {
+  const only = (has: (replica: Replica, at: number) => boolean, hasUp = true): Loop => ({
+    labels: { job: 'worker', instance: 'pod' },
+    every: 15,
+    phases: { a: 3.3, b: 9.9 },
+    hasUp,
+    shows: (replica, at) => (has(replica, at) ? LINES : undefined),
+  });
+
+  test('is added from its first scrape on, with the series whose labels do not name it', async () => {
+    const loop = only((replica, at) => replica === 'b' && at > 100);
+    const { stored, sent } = await play({ seconds: 300, loops: [...background(), loop] }, 3);
+    const times = (all: readonly Stored[], name: string): unknown =>
+      named(all, name)
+        .map(({ at }) => at)
+        .filter((at) => at < 280);
+    for (const name of ['memory', 'node:memory']) expect(times(stored, name)).toEqual(times(sent.b, name));
+  });
+
+  test.each([true, false])('stays removed if the elected replica has removed it (with up: %s)', async (hasUp) => {
+    const loop = only((replica, at) => replica === 'b' || at < 100, hasUp);
+    const { stored, metrics } = await play({ seconds: 1000, loops: [...background(), loop] }, 3, NO_HANDOVERS);
+    expect(named(stored, 'memory').at(-1)).toMatchObject({ at: 108.3, value: 'stale' });
+    expect(metrics).toContain('tandem_dedup_left_out_targets 1');
+  });
+});
+
+test('an exporter whose pod has moved is never there twice, also while the standby has yet to fail', async () => {
+  const info: readonly Line[] = [['pod_info', { pod: 'web' }, 1]];
+  const job = 'state';
+  const loops: readonly Loop[] = [
+    {
+      labels: { job, instance: 'old' },
+      every: 30,
+      phases: { a: 21, b: 19 },
+      shows: (_, at) => (at < 110 ? info : at < 150 ? 'down' : undefined),
+    },
+    {
+      labels: { job, instance: 'new' },
+      every: 30,
+      phases: { a: 1, b: 24 },
+      shows: (_, at) => (at > 115 ? info : undefined),
+    },
+  ];
+  const stored = named((await play({ seconds: 250, loops: [...background(), ...loops] })).stored, 'pod_info');
+  expect(excess(stored, 'pod_info', 1, 200)).toEqual([]);
+  expect(secondsBetween(60, 200).filter((at) => instant(stored, at, 'live').length > 1).length).toBeLessThanOrEqual(1);
+});
+
+test.each([1, 3])(
+  'a series that went while the elected replica restarted ends with its next scrape (%i queues)',
+  async (shards) => {
+    const shows: Loop['shows'] = (_, at) => [
+      ['pod_info', { ip: at < 130 ? 'old' : 'new' }, 1],
+      ['nodes', {}, 3],
+    ];
+    const loop = { labels: { job: 'state', instance: 'host' }, every: 30, phases: { a: 4, b: 17 }, shows };
+    const { stored } = await play(
+      { seconds: 300, loops: [...background(), loop], stops: { a: [131, 135] }, shards },
+      2,
+    );
+    const info = named(stored, 'pod_info');
+    expect(secondsBetween(5, 290).filter((at) => instant(info, at, 'afterwards').length !== 1)).toEqual([]);
+    expect(widestGap(named(stored, 'nodes'))).toBe(30);
+  },
+);

@@ -1,0 +1,131 @@
+// A pair of Prometheus servers, as far as their requests show. Times are seconds since the play began.
+
+export type Labels = Readonly<Record<string, string>>;
+export type Replica = 'a' | 'b';
+
+/** One line of an exposition, or one result of a rule. `stampedAt` is a timestamp of its own. */
+export type Line = readonly [name: string, labels: Labels, value: number, stampedAt?: number];
+
+/** A scrape target, or a rule group. */
+export interface Loop {
+  readonly labels?: Labels;
+  readonly every: number;
+  readonly phases: Readonly<Record<Replica, number>>;
+  /** A rule group has no `up`, and neither has a target with a keep-list. */
+  readonly hasUp?: boolean;
+  /** Returns `down` for a failed scrape, `skipped` for one that does not happen, and nothing without the target. */
+  shows(replica: Replica, at: number): readonly Line[] | 'down' | 'skipped' | undefined;
+}
+
+export interface Pair {
+  readonly seconds: number;
+  readonly loops: readonly Loop[];
+  /** The number of queues of each replica. Each sends what it has every five seconds. */
+  readonly shards?: number;
+  /** The time for which a replica's process does not run. It loses its queues, and forgets the series that it had. */
+  readonly stops?: Partial<Record<Replica, readonly [from: number, until: number]>>;
+}
+
+export interface Sample {
+  /** The name and the labels as one text, which identifies the series. */
+  readonly series: string;
+  readonly labels: Labels;
+  readonly at: number;
+  readonly value: number | 'stale';
+}
+
+export interface Sent extends Sample {
+  /** When the replica queued it. */
+  readonly writtenAt: number;
+  /** When its request arrived. */
+  readonly arrivedAt: number;
+}
+
+export interface Request {
+  readonly at: number;
+  readonly replica: Replica;
+  readonly samples: readonly Sent[];
+}
+
+const DEADLINE = 5;
+/** Prometheus ends a removed target this many intervals after the scrape that it would have had next. */
+const REMOVAL_INTERVALS = 1.1;
+
+export function seriesOf(labels: Labels): string {
+  return JSON.stringify(Object.entries(labels).toSorted(([x], [y]) => (x < y ? -1 : 1)));
+}
+
+/** Returns the requests of both replicas in the order of their arrival. Replica a sends first, and so is elected. */
+export function requestsOf(pair: Pair): readonly Request[] {
+  const ofA = requestsOfReplica(pair, 'a');
+  const ofB = requestsOfReplica(pair, 'b').filter(({ at }) => at > (ofA[0]?.at ?? 0));
+  return [...ofA, ...ofB].toSorted((x, y) => x.at - y.at);
+}
+
+function requestsOfReplica(pair: Pair, replica: Replica): readonly Request[] {
+  const { seconds, shards = 1 } = pair;
+  const [stopsAt = Infinity, startsAt = Infinity] = pair.stops?.[replica] ?? [];
+  const batches = new Map<number, Sent[]>();
+  for (const sample of pair.loops.flatMap((loop) => samplesOf(loop, replica, seconds, stopsAt, startsAt))) {
+    const phase = ((hashOf(sample.series + replica) % shards) * DEADLINE) / shards + (replica === 'a' ? 0.1 : 0.45);
+    const arrivedAt = rounded(Math.floor((sample.writtenAt - phase) / DEADLINE + 1) * DEADLINE + phase);
+    if (sample.writtenAt < startsAt && arrivedAt >= stopsAt) continue;
+    const batch = batches.get(arrivedAt) ?? [];
+    batches.set(arrivedAt, batch);
+    batch.push({ ...sample, arrivedAt });
+  }
+  return [...batches]
+    .toSorted(([x], [y]) => x - y)
+    .map(([at, samples]) => ({ at, replica, samples: samples.toSorted((x, y) => x.writtenAt - y.writtenAt) }));
+}
+
+function samplesOf(
+  loop: Loop,
+  replica: Replica,
+  seconds: number,
+  stopsAt: number,
+  startsAt: number,
+): readonly Omit<Sent, 'arrivedAt'>[] {
+  const samples: Omit<Sent, 'arrivedAt'>[] = [];
+  const newest = new Map<string, number>();
+  let tracked = new Map<string, Labels>();
+  for (let at = loop.phases[replica]; at < seconds; at = rounded(at + loop.every)) {
+    if (at >= stopsAt && at - loop.every < startsAt) tracked = new Map();
+    const shown = at >= stopsAt && at < startsAt ? 'skipped' : loop.shows(replica, at);
+    if (shown === 'skipped') continue;
+    const writtenAt = shown === undefined ? at + REMOVAL_INTERVALS * loop.every : at;
+    const before = tracked;
+    const write = (labels: Labels, timestamp: number, value: Sample['value']): void => {
+      const series = seriesOf(labels);
+      if (timestamp <= (newest.get(series) ?? -Infinity)) return;
+      newest.set(series, timestamp);
+      samples.push({ series, labels, at: timestamp, value, writtenAt });
+    };
+    tracked = new Map();
+    for (const [name, own, value, stampedAt] of linesOf(loop, shown)) {
+      const labels = { ...loop.labels, ...own, __name__: name };
+      const present = Object.fromEntries(Object.entries(labels).filter(([, text]) => text !== ''));
+      write(present, rounded(stampedAt ?? at), value);
+      if (stampedAt === undefined) tracked.set(seriesOf(present), present);
+    }
+    for (const [series, labels] of before) if (!tracked.has(series)) write(labels, at, 'stale');
+  }
+  return samples;
+}
+
+function linesOf({ hasUp = true }: Loop, shown: readonly Line[] | 'down' | undefined): readonly Line[] {
+  if (shown === undefined) return [];
+  const lines = shown === 'down' ? [] : shown;
+  if (!hasUp) return lines;
+  return [...lines, ['up', {}, Number(shown !== 'down')], ['scrape_samples_scraped', {}, lines.length]];
+}
+
+function rounded(seconds: number): number {
+  return Math.round(seconds * 1000) / 1000;
+}
+
+function hashOf(text: string): number {
+  let hash = 0;
+  for (let at = 0; at < text.length; at++) hash = (hash * 31 + text.charCodeAt(at)) % 65_521;
+  return hash;
+}
