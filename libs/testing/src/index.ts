@@ -28,13 +28,14 @@ export { type KafkaApi, KafkaProxy } from './kafka/proxy.ts';
 export { type KafkaSecurity, type SecuredListener, unsignedToken } from './kafka/security.ts';
 export { alertmanager34, alertmanager35, amtool34, launchAlertmanager } from './peers/alertmanager.ts';
 export {
+  blackboxExporter,
+  launchBlackboxExporter,
   launchNodeExporter,
-  launchPrometheus,
+  launchPushgateway,
   nodeExporter,
-  prometheus,
-  prometheus3,
-  type PrometheusPeer,
-} from './peers/prometheus.ts';
+  pushgateway,
+} from './peers/exporters.ts';
+export { launchPrometheus, prometheus, prometheus3, type PrometheusPeer } from './peers/prometheus.ts';
 export { type Peer, programVersion } from './peers/peer.ts';
 export {
   askPromtool,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { acquireBinary, program } from '../launch/binary.ts';
 import { availability } from '../launch/requirement.ts';
 import { tempDir } from '../launch/temp-dir.ts';
-import { nodeExporter } from '../peers/prometheus.ts';
+import { nodeExporter } from '../peers/exporters.ts';
 import { ROOT, say } from '../runner/command.ts';
 import { withExtraCertificates } from '../runner/extra-certificates.ts';
 import { runInForeground } from './foreground.ts';

@@ -58,25 +58,3 @@ async function reload(peer: Peer, config: string): Promise<void> {
   const body = await response.text();
   if (!response.ok) throw new Error(`cannot reload ${peer.process.name}: ${body.trim()}`);
 }
-
-const NODE_EXPORTER = { binary: 'prometheus-node-exporter', debianPackage: 'prometheus-node-exporter' };
-/** These collectors are cheap, work everywhere, and give both counters and gauges. */
-const COLLECTORS = ['cpu', 'loadavg', 'meminfo', 'stat', 'uname'];
-
-export const nodeExporter = program(NODE_EXPORTER);
-
-/** Starts the node exporter with a few collectors; its metrics are at `url` + `/metrics`. */
-export function launchNodeExporter(options: PeerOptions = {}): Promise<Peer> {
-  return launchPeer(
-    {
-      program: NODE_EXPORTER,
-      readyPath: '/metrics',
-      flags: ({ port }) => [
-        `--web.listen-address=127.0.0.1:${port}`,
-        '--collector.disable-defaults',
-        ...COLLECTORS.map((name) => `--collector.${name}`),
-      ],
-    },
-    options,
-  );
-}
