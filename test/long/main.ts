@@ -5,6 +5,8 @@ import { parseArgs } from 'node:util';
 
 import { ROOT } from '@tandem/testing';
 
+import { judge } from '../chaos/installation/judge.ts';
+import { runInstallation } from '../chaos/installation/run.ts';
 import { printReport } from '../harness/report/report.ts';
 import { settleAll } from '../harness/stage/cleanup.ts';
 import { aggregatesReport } from './aggregates/report.ts';
@@ -16,6 +18,9 @@ import { fleetOutcomeOf } from './fleet/outcome.ts';
 import { MINUTE_MS, planOf, WHOLE_CUT_MS } from './fleet/plan.ts';
 import { fleetReport } from './fleet/report.ts';
 import { runFleet } from './fleet/run.ts';
+import { LONG_PLAN } from './installation/plan.ts';
+import { installationReport, writeSamples } from './installation/report.ts';
+import { judgeFailover } from './installation/failover.ts';
 import { runMixed } from './pairs/mixed/outcome.ts';
 import { mixedReport } from './pairs/mixed/report.ts';
 import { type Outcome, outcomeOf } from './pairs/outcome.ts';
@@ -23,16 +28,13 @@ import { FAULTS, INTERVALS, type Plan, plansOf } from './pairs/plan.ts';
 import { describePrograms, pairsReport } from './pairs/report.ts';
 import { runPair } from './pairs/run.ts';
 import { launchStage, type Stage } from './pairs/setup.ts';
-import { verdictsOf } from './queries/outcome.ts';
-import { queriesReport } from './queries/report.ts';
-import { runQueries } from './queries/run.ts';
 import { soakOutcomeOf } from './soak/outcome.ts';
 import { soakReport } from './soak/report.ts';
 import { runSoak } from './soak/run.ts';
 import { runWebhookPlans, webhooksReport } from './webhooks/report.ts';
 
 const USAGE = `usage: npm run long -- [mixed|alerts|console] [--faults=<list>] [--intervals=<list>] [--parallel=<n>]
-       npm run long -- queries [--tandem=<file>]
+       npm run long -- installation [--tandem=<file>]
        npm run long -- rules <folder> [--match=<text>]
        npm run long -- fleet [<folder>] [--cut=<minutes>] [--journal=<file>]
        npm run long -- soak|aggregates
@@ -42,7 +44,7 @@ the stored samples with other deduplication methods. A batch of --parallel runs 
 faults or intervals are chosen, the mixed run goes beside them. Every run prints its report, and writes results/.
 
   mixed        only run a Prometheus pair and a vmagent pair with mixed jobs through many faults (twenty minutes)
-  queries      compare queries on a store and on the replicas, through churn and faults, instead (eight minutes)
+  installation compare an ordinary installation's store with an HA tracker's, through faults, instead (12 minutes)
   alerts       run tandem alerts and Alertmanager against a slow and a failing webhook instead (12 minutes)
   console      measure how soon the console answers clicks in a large installation instead (two minutes)
   rules        compare the alerting rules in a folder with promtool, over random series (TANDEM_SEED) instead
@@ -82,7 +84,7 @@ if (command === 'rules' && folder !== undefined && more.length === 1) {
   await compareFleet(Number(values.cut) * MINUTE_MS, values.journal);
 } else if (
   more.length > 0 ||
-  (values.tandem !== undefined && command !== 'queries') ||
+  (values.tandem !== undefined && command !== 'installation') ||
   faults === undefined ||
   intervals === undefined ||
   !Number.isSafeInteger(parallel) ||
@@ -101,8 +103,8 @@ if (command === 'rules' && folder !== undefined && more.length === 1) {
   await printReport(aggregatesReport(outcome));
 } else if (command === 'console') {
   await printReport(await measureClicks());
-} else if (command === 'queries') {
-  await compareQueries(values.tandem === undefined ? undefined : resolve(values.tandem));
+} else if (command === 'installation') {
+  await compareInstallation(values.tandem === undefined ? undefined : resolve(values.tandem));
 } else if (command === 'mixed') {
   await runMixedPairs();
 } else if (command === undefined) {
@@ -133,11 +135,14 @@ async function soak(): Promise<void> {
   await printReport(soakReport(run, outcome));
 }
 
-async function compareQueries(script: string | undefined): Promise<void> {
-  const run = await runQueries(script, report);
-  const verdicts = verdictsOf(run);
-  for (const { findings } of verdicts) for (const finding of findings) fail(`queries: ${finding}\n`);
-  await printReport(queriesReport(run, verdicts, script === undefined));
+async function compareInstallation(script: string | undefined): Promise<void> {
+  const run = await runInstallation(LONG_PLAN, { script, report });
+  const outcome = judge(run);
+  const failover = judgeFailover(run);
+  for (const { text } of [...outcome.findings, ...failover.findings]) fail(`installation: ${text}\n`);
+  const isThisBuild = script === undefined;
+  writeSamples(run, isThisBuild);
+  await printReport(installationReport(run, outcome, failover, isThisBuild));
 }
 
 async function runMixedPairs(): Promise<void> {

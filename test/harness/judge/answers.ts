@@ -1,73 +1,130 @@
-// The first promise, as a user meets it: a query answers on the store as it does on a replica.
+// Tandem may do better than the plain way, but no answer of its store may be wrong where the plain way's is right.
+import type { Span } from '../data/samples.ts';
 
 /** The result of an instant query, by the labels of each series. */
 export type Vector = Readonly<Record<string, number>>;
 
-export type Answer =
-  | { readonly atMs: number; readonly vector: Vector }
-  | { readonly atMs: number; readonly error: string };
+/** A vector, or the error with which a store refused to evaluate the query. */
+export type Answer = Vector | string;
 
-export interface Leeway {
-  /** The store's answer is compared with those of the replicas that are at most this far away. */
+/** What both stores answered about one moment. */
+export interface Answers {
+  readonly atMs: number;
+  readonly tandem: Answer;
+  readonly plain: Answer;
+}
+
+export interface Standard {
+  /**
+   * What the exporters show at a moment. It is read once an interval, so a series that comes and goes must last that
+   * long and keep its value, and the others must not turn.
+   */
+  readonly truth: (atMs: number) => Vector;
+  /** Two replicas see the same change up to this far apart. */
   readonly intervalMs: number;
-  /** How much older the store's answer may be, because samples are on their way. */
-  readonly lateMs?: number;
-  /** The share by which a value may lie outside the replicas', for a query that extrapolates. */
-  readonly tolerance?: number;
-  /** The query reads a window whose samples may all be on their way. */
-  readonly mayBeEmpty?: boolean;
-  /** The query adds up a window whose newest samples are on their way, so it can only be wrong by being too high. */
-  readonly mayFallShort?: boolean;
+  /** An answer is right if it was true at most this long ago. */
+  readonly lagMs: number;
+  /** The query extrapolates over this window, so it may be off by the share that the lag has of it. */
+  readonly windowMs?: number | undefined;
+  /** How much longer Tandem's path may take than the plain one, at a moment. */
+  readonly slackMs: (atMs: number) => number;
+  /**
+   * A live answer can catch either store between two parts of a scrape. It therefore counts only if the series stays
+   * wrong for the slack.
+   */
+  readonly isLive: boolean;
 }
 
 export interface WrongAnswer {
-  readonly kind: 'fails only on the store' | 'has other series' | 'has another value' | 'has nothing to compare with';
   readonly atMs: number;
+  readonly series: string;
+  readonly kind: 'fails' | 'lacks a series' | 'has a series too many' | 'has another value';
   readonly detail: string;
 }
 
+export interface Comparison {
+  readonly asked: number;
+  /** The answers in which the plain way had a series right for long enough to hold Tandem to it. */
+  readonly binding: number;
+  readonly wrongInPlain: number;
+  readonly wrongInTandem: number;
+  /** The series that only Tandem had wrong. */
+  readonly worse: readonly WrongAnswer[];
+}
+
+type Fault = Omit<WrongAnswer, 'atMs'>;
+
 /** Sums differ by this share with the order of their terms. */
 const ROUNDING = 1e-9;
+/** An exporter reads its values a little after the scrape's timestamp. */
+const SCRAPE_MS = 1000;
 
 /**
- * Returns what is wrong with an answer of the store, given the replicas' answers to the same query. It is right if it
- * has the series of one of them, and each value is a replica's or lies between theirs. It may fail only if one of
- * them does.
+ * Compares the answers to one query, which must be in the order of time. Each series is judged by itself, so one that
+ * is wrong in both stores hides no other. Tandem may follow another replica than the plain way, and is therefore held
+ * to a series only once the plain way has had it right for an interval.
  */
-export function judgeAnswer(answer: Answer, replicas: readonly Answer[], leeway: Leeway): WrongAnswer | undefined {
-  const { atMs } = answer;
-  const { intervalMs, lateMs = 0 } = leeway;
-  const near = replicas.filter((each) => each.atMs >= atMs - intervalMs - lateMs && each.atMs <= atMs + intervalMs);
-  const fault = faultOf(answer, near, leeway);
-  return fault && { atMs, ...fault };
+export function compareAnswers(all: readonly Answers[], standard: Standard): Comparison {
+  const { intervalMs, slackMs, isLive } = standard;
+  const plainFaults = all.map(({ atMs, plain }) => faultsOf(plain, atMs, 0, standard));
+  const tandemFaults = all.map(({ atMs, tandem }) => faultsOf(tandem, atMs, slackMs(atMs), standard));
+  const worse: WrongAnswer[] = [];
+  let binding = 0;
+  for (const [at, { atMs, plain }] of all.entries()) {
+    const slack = slackMs(atMs);
+    const near = indexesAround(all, at, { fromMs: atMs - intervalMs - slack, toMs: atMs + slack });
+    const excuses = near.flatMap((index) => plainFaults[index] ?? []);
+    const binds = (series: string): boolean => !excuses.some((each) => each.kind === 'fails' || each.series === series);
+    if (typeof plain !== 'string' && Object.keys(plain).some(binds)) binding++;
+    // The series must be wrong up to the first answer that is later than the slack.
+    const lastAt = isLive ? (near.at(-1) ?? at) + 1 : at;
+    const stays = ({ series }: Fault): boolean =>
+      tandemFaults.slice(at, lastAt + 1).every((faults) => faults.some((each) => each.series === series));
+    for (const fault of tandemFaults[at]?.filter(stays) ?? []) {
+      const isWorse = fault.kind === 'fails' ? excuses.length === 0 : binds(fault.series);
+      if (isWorse) worse.push({ ...fault, atMs });
+    }
+  }
+  const wrongInPlain = plainFaults.filter((faults) => faults.length > 0).length;
+  const wrongInTandem = tandemFaults.filter((faults) => faults.length > 0).length;
+  return { asked: all.length, binding, wrongInPlain, wrongInTandem, worse };
 }
 
-function faultOf(answer: Answer, near: readonly Answer[], leeway: Leeway): Omit<WrongAnswer, 'atMs'> | undefined {
-  const { tolerance = ROUNDING, mayBeEmpty = false, mayFallShort = false } = leeway;
-  if (near.length === 0) return { kind: 'has nothing to compare with', detail: 'no replica answered' };
-  const theirs = near.flatMap((each) => ('vector' in each ? [each.vector] : []));
-  if ('error' in answer) {
-    return theirs.length < near.length ? undefined : { kind: 'fails only on the store', detail: answer.error };
-  }
-  if (theirs.length === 0) return undefined;
-  const own = seriesOf(answer.vector);
-  if (mayBeEmpty && Object.keys(answer.vector).length === 0) return undefined;
-  if (!theirs.some((vector) => seriesOf(vector) === own)) {
-    return { kind: 'has other series', detail: `${own}, not ${[...new Set(theirs.map(seriesOf))].join(' or ')}` };
-  }
-  for (const [series, value] of Object.entries(answer.vector)) {
-    const values = theirs.flatMap((vector) => vector[series] ?? []);
-    if (values.some((each) => Object.is(each, value))) continue;
-    const numbers = values.filter((each) => !Number.isNaN(each));
-    const low = Math.min(...numbers);
-    const high = Math.max(...numbers);
-    const isHighEnough = mayFallShort || value >= low - tolerance * Math.abs(low);
-    if (isHighEnough && value <= high + tolerance * Math.abs(high)) continue;
-    return { kind: 'has another value', detail: `${series} is ${value}, not ${low} to ${high}` };
-  }
-  return undefined;
+function indexesAround(all: readonly Answers[], at: number, { fromMs, toMs }: Span): number[] {
+  let first = at;
+  while ((all[first - 1]?.atMs ?? -Infinity) >= fromMs) first--;
+  let last = at;
+  while ((all[last + 1]?.atMs ?? Infinity) <= toMs) last++;
+  return Array.from({ length: last - first + 1 }, (_, offset) => first + offset);
 }
 
-function seriesOf(vector: Vector): string {
-  return `[${Object.keys(vector).toSorted().join(' ')}]`;
+function faultsOf(answer: Answer, atMs: number, slackMs: number, standard: Standard): Fault[] {
+  if (typeof answer === 'string') return [{ series: '', kind: 'fails', detail: answer }];
+  const { truth, intervalMs, windowMs } = standard;
+  const lagMs = standard.lagMs + slackMs;
+  const spanMs = lagMs + SCRAPE_MS + slackMs;
+  const steps = Math.ceil(spanMs / intervalMs);
+  const truths = Array.from({ length: steps + 1 }, (_, step) => truth(atMs - lagMs + (spanMs * step) / steps));
+  const tolerance = windowMs === undefined ? 0 : lagMs / windowMs;
+  const faults: Fault[] = [];
+  // With such a lag, the window need not have two samples.
+  const mayBeEmpty = windowMs !== undefined && lagMs + intervalMs >= windowMs;
+  for (const series of mayBeEmpty ? [] : Object.keys(truths[0] ?? {})) {
+    if (series in answer || !truths.every((each) => series in each)) continue;
+    faults.push({ series, kind: 'lacks a series', detail: 'it is missing' });
+  }
+  for (const [series, value] of Object.entries(answer)) {
+    const values = truths.flatMap((each) => each[series] ?? []);
+    if (values.length === 0) {
+      faults.push({ series, kind: 'has a series too many', detail: `it is ${value}` });
+      continue;
+    }
+    const low = Math.min(...values);
+    const high = Math.max(...values);
+    const margin = Math.max(tolerance * Math.abs(high), ROUNDING);
+    if (value >= low - margin && value <= high + margin) continue;
+    const right = low === high ? String(low) : `${low} to ${high}`;
+    faults.push({ series, kind: 'has another value', detail: `it is ${value}, not ${right}` });
+  }
+  return faults;
 }

@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import { protocolOf, WRITTEN_HEADERS } from '@tandem/remote-write';
+import { request as send } from 'undici';
 
 import type { Recording } from '../data/recording.ts';
 import { shiftTimestamps } from '../data/timed-body.ts';
@@ -17,7 +18,7 @@ interface RecordingProxyOptions {
   readonly ingestUrl: string;
   /** The simulated clock error, which is added to all timestamps. */
   readonly offsetMs: number;
-  readonly recording: Recording;
+  readonly recording: Pick<Recording, 'take'>;
 }
 
 /**
@@ -62,14 +63,14 @@ export class RecordingProxy extends LoopbackServer {
     const body = offsetMs === 0 ? received : shiftTimestamps(protocol.protocol, received, offsetMs);
     const headers = chosen(REQUEST_HEADERS, (name) => request.headers[name]?.toString());
     const signal = AbortSignal.timeout(TIMEOUT_MS);
-    const answer = await fetch(ingestUrl, { method: 'POST', headers, body: new Uint8Array(body), signal });
-    const text = await answer.text();
-    if (answer.ok) recording.take({ replica, arrivedAtMs, protocol: protocol.protocol }, body);
+    const answer = await send(ingestUrl, { method: 'POST', headers, body, signal });
+    const text = await answer.body.text();
+    if (answer.statusCode < 300) recording.take({ replica, arrivedAtMs, protocol: protocol.protocol }, body);
     response.writeHead(
-      answer.status,
-      chosen(ANSWER_HEADERS, (name) => answer.headers.get(name) ?? undefined),
+      answer.statusCode,
+      chosen(ANSWER_HEADERS, (name) => answer.headers[name]?.toString()),
     );
-    response.end(answer.status === 204 ? undefined : text);
+    response.end(answer.statusCode === 204 ? undefined : text);
   }
 }
 

@@ -34,7 +34,7 @@ function chaosStep(seed: number): Step {
 /** These steps mostly wait: the first for twenty minutes, the second for ten. */
 const WAITING_STEPS: readonly Step[] = [
   { title: 'Real pairs', command: 'npm run long -- --parallel=14' },
-  { title: 'Queries', command: 'npm run long -- queries' },
+  { title: 'One ordinary installation', command: 'npm run long -- installation' },
   { title: 'Slow and failing webhooks', command: 'npm run long -- alerts' },
 ];
 

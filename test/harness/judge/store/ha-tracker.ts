@@ -1,6 +1,6 @@
 import type { RecordedRequest } from '../../data/recording.ts';
 
-interface TrackerTimeouts {
+export interface TrackerTimeouts {
   /** The interval of the background pass, and the maximum age of the stored timestamp. */
   readonly updateMs: number;
   readonly failoverMs: number;
@@ -18,32 +18,50 @@ interface Entry {
 }
 
 /**
- * Simulates the HA tracker on the recorded arrival times, with one distributor, an instant KV store and no jitter.
- * Standby requests are always dropped, and only the background pass elects.
+ * Simulates the HA tracker for one cluster, with one distributor, an instant KV store and no jitter. Standby requests
+ * are always dropped, and only the background pass elects.
  */
-export function passedByTracker(
-  requests: readonly RecordedRequest[],
-  timeouts: TrackerTimeouts,
-): readonly RecordedRequest[] {
-  const arrived = requests.toSorted((a, b) => a.arrivedAtMs - b.arrivedAtMs);
-  const [first] = arrived;
-  if (first === undefined) return [];
-  const entry: Entry = {
-    elected: first.replica,
-    receivedAtMs: first.arrivedAtMs,
-    electedSeenMs: first.arrivedAtMs,
-    standby: undefined,
-  };
-  let tickMs = first.arrivedAtMs + timeouts.updateMs;
-  return arrived.filter(({ replica, arrivedAtMs }) => {
-    for (; tickMs <= arrivedAtMs; tickMs += timeouts.updateMs) tick(entry, tickMs, timeouts);
+export class HaTracker {
+  readonly #timeouts: TrackerTimeouts;
+  #entry: Entry | undefined;
+  #tickMs = 0;
+
+  constructor(timeouts: TrackerTimeouts) {
+    this.#timeouts = timeouts;
+  }
+
+  /** The elected replica as of the last request. */
+  get elected(): string | undefined {
+    return this.#entry?.elected;
+  }
+
+  /** Reports whether a request is forwarded. Call it in the order of arrival. */
+  passes(replica: string, arrivedAtMs: number): boolean {
+    const { updateMs } = this.#timeouts;
+    if (this.#entry === undefined) {
+      this.#entry = { elected: replica, receivedAtMs: arrivedAtMs, electedSeenMs: arrivedAtMs, standby: undefined };
+      this.#tickMs = arrivedAtMs + updateMs;
+    }
+    const entry = this.#entry;
+    for (; this.#tickMs <= arrivedAtMs; this.#tickMs += updateMs) tick(entry, this.#tickMs, this.#timeouts);
     if (replica === entry.elected) {
       entry.electedSeenMs = arrivedAtMs;
       return true;
     }
     entry.standby = { replica, seenMs: arrivedAtMs };
     return false;
-  });
+  }
+}
+
+/** Runs an {@link HaTracker} on the recorded arrival times. */
+export function passedByTracker(
+  requests: readonly RecordedRequest[],
+  timeouts: TrackerTimeouts,
+): readonly RecordedRequest[] {
+  const tracker = new HaTracker(timeouts);
+  return requests
+    .toSorted((a, b) => a.arrivedAtMs - b.arrivedAtMs)
+    .filter(({ replica, arrivedAtMs }) => tracker.passes(replica, arrivedAtMs));
 }
 
 /** The background pass refreshes the stored timestamp or elects the standby. */

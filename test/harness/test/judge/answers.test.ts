@@ -1,59 +1,93 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { type Answer, judgeAnswer, type Leeway, type Vector } from '../../judge/answers.ts';
+import { type Answer, type Answers, compareAnswers, type Standard } from '../../judge/answers.ts';
 
-const NOW = 100_000;
+const STANDARD: Standard = {
+  truth: () => ({ a: 48, b: 48 }),
+  intervalMs: 5000,
+  lagMs: 5000,
+  slackMs: () => 1000,
+  isLive: false,
+};
+const RIGHT = { a: 48, b: 48 };
 
-function at(seconds: number, result: Vector | string): Answer {
-  const atMs = NOW + seconds * 1000;
-  return typeof result === 'string' ? { atMs, error: result } : { atMs, vector: result };
+type Store = (second: number) => Answer;
+
+function answersOf(tandem: Store, plain: Store): Answers[] {
+  return Array.from({ length: 40 }, (_, second) => ({
+    atMs: second * 1000,
+    tandem: tandem(second),
+    plain: plain(second),
+  }));
 }
 
-function kinds(store: Vector | string, replicas: readonly Answer[], leeway: Partial<Leeway> = {}): string[] {
-  const wrong = judgeAnswer(at(0, store), replicas, { intervalMs: 5000, ...leeway });
-  return wrong === undefined ? [] : [wrong.kind];
+function worse(tandem: Store, plain: Store, standard: Partial<Standard> = {}): string[] {
+  const comparison = compareAnswers(answersOf(tandem, plain), { ...STANDARD, ...standard });
+  return comparison.worse.map(({ atMs, series, kind }) => `${atMs / 1000} ${series} ${kind}`);
 }
 
-describe('the judge of queries', () => {
-  const sums = [at(-6, { sum: 4 }), at(-5, { sum: 10 }), at(5, { sum: 12 }), at(6, { sum: 22 })];
+/** A store that gives one answer from a second to another, and is otherwise right. */
+function during(from: number, to: number, answer: Answer, otherwise: Answer = RIGHT): Store {
+  return (second) => (second >= from && second <= to ? answer : otherwise);
+}
 
-  test.each([10, 11, 12])('accepts %d between the answers of the replicas', (sum) => {
-    expect(kinds({ sum }, sums)).toEqual([]);
+describe('the judge of answers', () => {
+  test.each<[Answer, string]>([
+    [{ a: 96, b: 48 }, '20 a has another value'],
+    [{ a: NaN, b: 48 }, '20 a has another value'],
+    [{ a: 48 }, '20 b lacks a series'],
+    [{ ...RIGHT, c: 1 }, '20 c has a series too many'],
+    ['many-to-many', '20  fails'],
+  ])('finds %j in a single second', (answer, finding) => {
+    expect(worse(during(20, 20, answer), () => RIGHT)).toEqual([finding]);
   });
 
-  test.each([4, 9.9, 22, NaN])('rejects %d, which no replica has within an interval', (sum) => {
-    expect(kinds({ sum }, sums)).toEqual(['has another value']);
+  test('lets Tandem be right where the plain way is wrong', () => {
+    expect(worse(() => RIGHT, during(10, 20, {}))).toEqual([]);
   });
 
-  test('accepts a failure only if a replica fails too', () => {
-    expect(kinds('many-to-many', sums)).toEqual(['fails only on the store']);
-    expect(kinds('many-to-many', [...sums, at(-6, 'many-to-many')])).toEqual(['fails only on the store']);
-    expect(kinds('many-to-many', [...sums, at(1, 'many-to-many')])).toEqual([]);
+  test('lets Tandem recover an interval and its slack after the plain way, and no later', () => {
+    const doubled = { a: 96, b: 48 };
+    expect(worse(during(10, 26, doubled), during(10, 20, doubled))).toEqual([]);
+    expect(worse(during(10, 27, doubled), during(10, 20, doubled))).toEqual(['27 a has another value']);
   });
 
-  test.each<Vector>([{ a: 1, b: 1, c: 1, d: 1 }, { a: 1, c: 1 }, { a: 1 }, {}])(
-    'rejects %j, which has the series of neither replica',
-    (vector) => {
-      expect(kinds(vector, [at(0, { a: 1, b: 1 }), at(0, { c: 1, d: 1 })])).toEqual(['has other series']);
-    },
-  );
-
-  test('rejects a part of a target that only one replica has', () => {
-    expect(kinds({ count: 3 }, [at(0, {}), at(0, { count: 40 })])).toEqual(['has another value']);
+  test('lets a live answer be wrong for the slack, and no longer', () => {
+    expect(worse(during(20, 21, { a: 48 }), () => RIGHT, { isLive: true })).toEqual([]);
+    expect(worse(during(20, 22, { a: 48 }), () => RIGHT, { isLive: true })).toEqual(['20 b lacks a series']);
   });
 
-  test('lets a live answer be late, but not early', () => {
-    expect(kinds({ sum: 4 }, sums, { lateMs: 1000 })).toEqual([]);
-    expect(kinds({ sum: 22 }, sums, { lateMs: 1000 })).toEqual(['has another value']);
+  test('does not excuse one series with another', () => {
+    expect(worse(during(20, 20, { a: 96, b: 96 }), () => ({ a: 96, b: 48 }))).toEqual(['20 b has another value']);
   });
 
-  test('lets a live increase fall short, but not leap', () => {
-    const leeway = { tolerance: 0.1, mayBeEmpty: true, mayFallShort: true };
-    for (const vector of [{}, { sum: 1 }, { sum: 13 }]) expect(kinds(vector, sums, leeway)).toEqual([]);
-    expect(kinds({ sum: 14 }, sums, leeway)).toEqual(['has another value']);
+  test('holds Tandem to nothing while the query fails in the plain way, and says so', () => {
+    const failing = answersOf(
+      () => ({}),
+      () => 'many-to-many',
+    );
+    expect(compareAnswers(failing, STANDARD)).toMatchObject({ binding: 0, wrongInPlain: 40, worse: [] });
   });
 
-  test('does not pass an answer that it could not compare', () => {
-    expect(kinds({ sum: 1 }, [])).toEqual(['has nothing to compare with']);
+  test('lets an answer be as old as the lag and the slack, and no older', () => {
+    const truth = (atMs: number) => ({ clock: atMs / 1000 });
+    const plain: Store = (second) => ({ clock: second - 5 });
+    expect(worse((second) => ({ clock: second - 6 }), plain, { truth })).toEqual([]);
+    expect(worse((second) => ({ clock: second - 7 }), plain, { truth })).toHaveLength(40);
+  });
+
+  test('lets a series begin and end within the lag', () => {
+    const truth = (atMs: number) => (atMs >= 10_000 && atMs < 20_000 ? { pod: 1 } : {});
+    const plain = during(10, 19, { pod: 1 }, {});
+    expect(worse(during(16, 25, { pod: 1 }, {}), plain, { truth })).toEqual([]);
+    expect(worse(during(17, 26, { pod: 1 }, {}), plain, { truth })).toEqual([
+      '16 pod lacks a series',
+      '26 pod has a series too many',
+    ]);
+  });
+
+  test("lets a rate be off by the lag's share of its window, but not halve", () => {
+    const standard = { windowMs: 60_000 };
+    expect(worse(during(20, 20, { a: 44, b: 24 }), () => RIGHT, standard)).toEqual(['20 b has another value']);
   });
 });

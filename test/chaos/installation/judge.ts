@@ -1,0 +1,202 @@
+// The judge knows the truth and the plain way, and nothing about how Tandem decides.
+import type { Span } from '../../harness/data/samples.ts';
+import { compareAnswers, type Comparison, type Vector, type WrongAnswer } from '../../harness/judge/answers.ts';
+import type { Arrival, ArrivedSeries } from './arrivals.ts';
+import { queryFor, STEP_MS } from './ask.ts';
+import { ELECTED_KILLED, TANDEM_KILLED } from './events.ts';
+import { compareHealthyPhase, type HealthyPhase } from './healthy.ts';
+import { isPair } from './plan.ts';
+import { type Question, questionsOf } from './questions.ts';
+import { type Asked, type Run, secondsOf, type When } from './run.ts';
+import { World } from './world.ts';
+
+export interface Finding {
+  readonly text: string;
+  /** The raw samples around it, of the senders and both stores, as `<time>=<value>@<arrival>`. */
+  readonly samples: readonly string[];
+}
+
+export interface Verdict extends Comparison {
+  readonly topic: string;
+  readonly when: When;
+}
+
+export interface Outcome {
+  readonly healthy: HealthyPhase;
+  readonly verdicts: readonly Verdict[];
+  /** The times that samples without a replica label took from the sender to Tandem's store. */
+  readonly transits: readonly Span[];
+  readonly findings: readonly Finding[];
+}
+
+const SERIES_PER_FINDING = 4;
+
+export function judge(run: Run): Outcome {
+  const healthy = compareHealthyPhase(run);
+  const findings = healthyFindings(run, healthy);
+  const transits = transitsOf(run);
+  const slackLiveMs = liveSlack(run, transits);
+  const verdicts: Verdict[] = [];
+  for (const question of questionsOf(new World(run.plan, run.originMs)).map(withCachedTruth)) {
+    for (const when of ['live', 'afterwards'] as const) {
+      let binding = 0;
+      for (const asked of run.asked.filter(({ query }) => query === question.query)) {
+        const comparison = compare(run, question, asked, when, when === 'live' ? slackLiveMs : () => run.plan.slackMs);
+        verdicts.push({ topic: question.topic, when, ...comparison });
+        findings.push(...answerFindings(run, asked, when, comparison.worse));
+        binding += comparison.binding;
+      }
+      if (binding === 0)
+        findings.push({ text: `${question.query}, ${when}: the plain way is never right`, samples: [] });
+    }
+  }
+  return { healthy, verdicts, transits, findings };
+}
+
+/** All clusters are asked about the same moments. */
+function withCachedTruth(question: Question): Question {
+  const known = new Map<number, Vector>();
+  const truth = (atMs: number): Vector => {
+    const vector = known.get(atMs) ?? question.truth(atMs);
+    known.set(atMs, vector);
+    return vector;
+  };
+  return { ...question, truth };
+}
+
+function compare(
+  run: Run,
+  question: Question,
+  asked: Asked,
+  when: When,
+  slackMs: (atMs: number) => number,
+): Comparison {
+  const { truth, windowMs, intervalMs = run.plan.intervalMs, olderMs = 0, olderLiveMs = 0 } = question;
+  const lagMs = intervalMs + olderMs + STEP_MS + (when === 'live' ? run.plan.batchMs + olderLiveMs : 0);
+  const killedMs = run.events.find(({ name }) => name === ELECTED_KILLED)?.fromMs ?? Infinity;
+  // A replica that is killed has not sent its last scrapes.
+  const untilMs = question.differsByReplica ? killedMs - run.plan.batchMs - intervalMs : Infinity;
+  // The newest samples of an exporter that reports the past were still to come at the end.
+  const lastMs = when === 'live' ? untilMs : Math.min(untilMs, run.endedMs - olderLiveMs);
+  const answers = asked[when].filter(({ atMs }) => atMs <= lastMs);
+  return compareAnswers(answers, { truth, intervalMs, lagMs, windowMs, slackMs, isLive: when === 'live' });
+}
+
+/** Samples without a replica label have nothing to wait for, so their delay is that of the machine. */
+function transitsOf({ plan, sent, stored }: Run): Span[] {
+  const singles = plan.clusters.filter((cluster) => !isPair(cluster)).map(({ name }) => `${name}/`);
+  const senders = [...sent].filter(([sender]) => singles.some((prefix) => sender.startsWith(prefix)));
+  const arrivalsMs = new Map<number, number>();
+  for (const [series, { labels, samples }] of senders.flatMap(([, arrivals]) => [...arrivals])) {
+    if (labels['__name__'] !== 'up') continue;
+    const inStore = new Map(
+      stored.tandem
+        .get(series)
+        ?.samples.toReversed()
+        .map((each) => [each.timestampMs, each]),
+    );
+    for (const { timestampMs, arrivedAtMs } of samples) {
+      const storedMs = inStore.get(timestampMs)?.arrivedAtMs;
+      if (storedMs !== undefined) arrivalsMs.set(arrivedAtMs, Math.max(storedMs, arrivalsMs.get(arrivedAtMs) ?? 0));
+    }
+  }
+  return Array.from(arrivalsMs, ([fromMs, toMs]) => ({ fromMs, toMs }));
+}
+
+/** A live answer may also be as late as the machine made Tandem at that time, or as long as Tandem was down. */
+function liveSlack({ plan, events }: Run, transits: readonly Span[]): (atMs: number) => number {
+  const delays = [...transits, ...events.filter(({ name }) => name === TANDEM_KILLED)];
+  const bySecond = new Map<number, number>();
+  for (const { fromMs, toMs } of delays) {
+    const lastSecond = Math.floor((toMs + plan.batchMs + plan.slackMs) / 1000);
+    for (let second = Math.floor(fromMs / 1000); second <= lastSecond; second++) {
+      bySecond.set(second, Math.max(bySecond.get(second) ?? 0, toMs - fromMs));
+    }
+  }
+  return (atMs) => plan.slackMs + (bySecond.get(Math.floor(atMs / 1000)) ?? 0);
+}
+
+function healthyFindings(run: Run, { compared, excused, differences }: HealthyPhase): Finding[] {
+  const groups = groupBy(differences, ({ series, onlyIn, sample }) => {
+    const { cluster = '', job = '', __name__: name = '' } = run.stored[onlyIn].get(series)?.labels ?? {};
+    const what = `${sample.stale ? 'markers' : 'samples'} of ${job === '' ? name : `job ${job}`} in ${cluster}`;
+    return `${what} are only in ${onlyIn === 'tandem' ? "Tandem's" : "the plain way's"} store`;
+  });
+  const findings = Array.from(groups, ([what, [first, ...others]]): Finding => {
+    const { series, sample } = first;
+    const example = `${series} at ${secondsOf(sample.timestampMs, run.originMs)} s`;
+    return {
+      text: `in the healthy phase, ${others.length + 1} ${what}, first ${example}`,
+      samples: samplesAround(run, sample.timestampMs, [series]),
+    };
+  });
+  if (compared <= excused) {
+    findings.push({ text: `the senders were not healthy: ${excused} samples were left out`, samples: [] });
+  }
+  return findings;
+}
+
+function answerFindings(run: Run, { query, cluster }: Asked, when: When, worse: readonly WrongAnswer[]): Finding[] {
+  return Array.from(
+    groupBy(worse, ({ kind }) => kind),
+    ([kind, some]): Finding => {
+      const [first] = some;
+      const series = [...new Set(some.map((each) => `{${each.series}}`))].slice(0, 8).join(' ');
+      const times = stretchesOf(some, run.originMs);
+      return {
+        text: `${queryFor(query, [cluster])}, ${when}, ${kind} at ${times} s: ${series}; first ${first.detail.slice(0, 300)}`,
+        samples: samplesAround(run, first.atMs, seriesBehind(run, query, cluster, first.series)),
+      };
+    },
+  );
+}
+
+/** Finds the stored series that one series of a query's result comes from. */
+export function seriesBehind({ stored }: Run, query: string, cluster: string, result: string): string[] {
+  const isBehind = ({ labels }: ArrivedSeries): boolean =>
+    query.includes(`${labels['__name__'] ?? ''}{`) &&
+    (labels['cluster'] === cluster || !query.includes('by (cluster')) &&
+    result.split(' ').every((value) => value === '' || Object.values(labels).includes(value));
+  const found = [...stored.tandem, ...stored.plain].flatMap(([key, series]) => (isBehind(series) ? [key] : []));
+  return [...new Set(found)];
+}
+
+export function samplesAround(run: Run, atMs: number, series: readonly string[]): string[] {
+  const { plan, originMs, sent, stored } = run;
+  const sources = [...sent, ["Tandem's store", stored.tandem], ["plain way's store", stored.plain]] as const;
+  const textOf = ({ timestampMs, value, stale, arrivedAtMs }: Arrival): string =>
+    `${secondsOf(timestampMs, originMs)}=${stale ? 'stale' : Number(value.toFixed(1))}@${secondsOf(arrivedAtMs, originMs)}`;
+  const linesOf = (key: string): string[] =>
+    sources.flatMap(([source, arrivals]) => {
+      const all = arrivals.get(key)?.samples ?? [];
+      // The last sample before the span shows a series that was never ended.
+      const first = all.findLastIndex(({ timestampMs }) => timestampMs < atMs - 4 * plan.intervalMs);
+      const near = all.slice(Math.max(0, first)).filter(({ timestampMs }) => timestampMs < atMs + 3 * plan.intervalMs);
+      return near.length === 0 ? [] : [`  ${source}: ${near.map(textOf).join(' ')}`];
+    });
+  const shown = series.map((key) => [key, ...linesOf(key)]).filter((lines) => lines.length > 1);
+  return shown.slice(0, SERIES_PER_FINDING).flat();
+}
+
+/** Joins neighbouring moments, as in `12–15, 40`. */
+export function stretchesOf(moments: readonly { readonly atMs: number }[], originMs: number): string {
+  const stretches: { readonly from: number; to: number }[] = [];
+  for (const { atMs } of moments) {
+    const second = Math.round((atMs - originMs) / 1000);
+    const last = stretches.at(-1);
+    if (last !== undefined && second - last.to <= 3) last.to = second;
+    else stretches.push({ from: second, to: second });
+  }
+  return stretches.map(({ from, to }) => (from === to ? from : `${from}–${to}`)).join(', ');
+}
+
+function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, [T, ...T[]]> {
+  const groups = new Map<string, [T, ...T[]]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
+  }
+  return groups;
+}

@@ -1,0 +1,165 @@
+import { delay, runTandem, until } from '@tandem/testing';
+
+import type { Span } from '../../harness/data/samples.ts';
+import type { Answers } from '../../harness/judge/answers.ts';
+import { settleAll } from '../../harness/stage/cleanup.ts';
+import { dedupStatus } from '../../harness/stage/tandem-api.ts';
+import { ask, STEP_MS } from './ask.ts';
+import { type PastEvent, playEvents } from './events.ts';
+import { isPair, type Plan } from './plan.ts';
+import { type Question, questionsOf } from './questions.ts';
+import { type Stage, withStage } from './stage.ts';
+
+export type When = 'live' | 'afterwards';
+
+/** All answers to one question about one cluster. */
+export interface Asked extends Readonly<Record<When, Answers[]>> {
+  readonly query: string;
+  readonly cluster: string;
+}
+
+export interface Election {
+  readonly atMs: number;
+  readonly cluster: string;
+  readonly way: 'tandem' | 'plain';
+  readonly replica: string;
+}
+
+/** What one of Tandem's commands said at the end. */
+export interface Statement {
+  readonly command: string;
+  readonly code: number | null;
+  readonly output: string;
+}
+
+/** All that a run has seen. Times in reports count from `originMs`. */
+export interface Run extends Pick<Stage, 'sent' | 'stored'> {
+  readonly plan: Plan;
+  readonly originMs: number;
+  readonly healthyUntilMs: number;
+  readonly endedMs: number;
+  readonly events: readonly PastEvent[];
+  readonly asked: readonly Asked[];
+  /** They help to explain a finding, and are not judged. */
+  readonly elections: readonly Election[];
+  readonly statements: readonly Statement[];
+  readonly versions: readonly string[];
+  readonly tandemLog: string;
+}
+
+export interface RunOptions {
+  /** The `bin/tandem.js` of another build. */
+  readonly script?: string | undefined;
+  readonly report?: (message: string) => void;
+}
+
+/** Takes the installation through a healthy phase and all events, and collects the answers of both stores. */
+export function runInstallation(plan: Plan, { script, report }: RunOptions = {}): Promise<Run> {
+  return withStage(plan, script, async (stage) => {
+    const { world, sent, stored } = stage;
+    const { originMs } = world;
+    const say = (what: string): void => report?.(`installation: ${secondsOf(Date.now(), originMs)} s, ${what}`);
+    say(`all senders run, and Tandem is at ${stage.tandem.url}`);
+    const questions = questionsOf(world).map((question) => ({ question, asked: emptyAnswers(plan, question) }));
+    const askAll = async (when: When, span: () => Span): Promise<void> => {
+      for (const { asked } of questions) await askBoth(stage, asked, when, span());
+    };
+    const elections: Election[] = [];
+    const fromMs = Date.now();
+    const over = new AbortController();
+    const [events] = await settleAll([
+      delay(plan.healthyMs)
+        .then(() => playEvents(stage, say))
+        .finally(() => over.abort()),
+      repeat(plan.askEveryMs, over.signal, () => askAll('live', now)),
+      repeat(plan.askEveryMs, over.signal, () => noteElections(stage, elections)),
+    ]);
+    const endedMs = Date.now();
+    await untilStored(stage, endedMs).catch(() => say("some series have not reached Tandem's store"));
+    await stage.plainWay.flush();
+    await askAll('afterwards', () => ({ fromMs, toMs: endedMs }));
+    return {
+      plan,
+      originMs,
+      healthyUntilMs: events[0]?.fromMs ?? endedMs,
+      endedMs,
+      events,
+      asked: questions.flatMap(({ asked }) => asked),
+      elections,
+      sent,
+      stored,
+      statements: plan.asksTandem ? await askTandem(stage, script) : [],
+      versions: [...new Set(Array.from(stage.senders.values(), ({ peer }) => peer.version))].toSorted(),
+      tandemLog: stage.tandem.process.output.text,
+    };
+  });
+}
+
+export function secondsOf(atMs: number, originMs: number): string {
+  return ((atMs - originMs) / 1000).toFixed(1);
+}
+
+function now(): Span {
+  const nowMs = Date.now();
+  return { fromMs: nowMs, toMs: nowMs };
+}
+
+function emptyAnswers({ clusters }: Plan, { query, of = () => true }: Question): Asked[] {
+  return clusters.filter(of).map(({ name }) => ({ query, cluster: name, live: [], afterwards: [] }));
+}
+
+async function repeat(everyMs: number, over: AbortSignal, work: () => Promise<void>): Promise<void> {
+  while (!over.aborted) await settleAll([work(), delay(everyMs)]);
+}
+
+/** Asks both stores one question about the same moments. */
+async function askBoth({ stores }: Stage, asked: readonly Asked[], when: When, span: Span): Promise<void> {
+  const query = asked[0]?.query;
+  if (query === undefined) return;
+  const clusters = asked.map(({ cluster }) => cluster);
+  const plain = await ask(stores.plain.url, query, clusters, span);
+  const tandem = await ask(stores.tandem.url, query, clusters, span);
+  for (const [index, each] of asked.entries()) {
+    for (const [step, answer] of (tandem[index] ?? []).entries()) {
+      each[when].push({ atMs: span.fromMs + step * STEP_MS, tandem: answer, plain: plain[index]?.[step] ?? {} });
+    }
+  }
+}
+
+async function noteElections({ tandem, plainWay }: Stage, elections: Election[]): Promise<void> {
+  const note = (way: Election['way'], cluster: string, replica: string | undefined): void => {
+    const last = elections.findLast((each) => each.way === way && each.cluster === cluster);
+    if (replica !== undefined && replica !== last?.replica) elections.push({ atMs: Date.now(), cluster, way, replica });
+  };
+  // Tandem is down at times.
+  const status = await dedupStatus(tandem.url).catch(() => undefined);
+  for (const { cluster, elected } of status?.clusters ?? []) {
+    note('tandem', cluster, elected?.replica);
+    note('plain', cluster, plainWay.electedIn(cluster));
+  }
+}
+
+/** Waits until the stores have passed a moment in every series that the plain way continues. */
+async function untilStored({ stored, world }: Stage, atMs: number): Promise<void> {
+  const { intervalMs } = world.plan;
+  const newestMs = (way: keyof typeof stored, key: string): number =>
+    stored[way].get(key)?.samples.findLast(({ stale }) => !stale)?.timestampMs ?? -Infinity;
+  const isStored = (): boolean => {
+    const continued = [...stored.plain.keys()].filter(
+      (key) => key.includes('_clock_') && newestMs('plain', key) > atMs,
+    );
+    const isLate = (key: string): boolean => !key.startsWith('worker') && newestMs('tandem', key) < atMs - intervalMs;
+    return continued.some((key) => newestMs('plain', key) > atMs + 2 * intervalMs) && !continued.some(isLate);
+  };
+  await until(isStored, { what: 'the last scrapes in both stores', intervalMs: 500 });
+}
+
+async function askTandem({ tandem, world }: Stage, script: string | undefined): Promise<Statement[]> {
+  const audits = world.plan.clusters.filter(isPair).map(({ name }) => ['ha', 'audit', name, '--limit=10']);
+  const statements: Statement[] = [];
+  for (const words of [['doctor'], ...audits]) {
+    const { exit, output } = await runTandem([...words, '--config.file=up.yaml'], { script, cwd: tandem.dir });
+    statements.push({ command: `tandem ${words.join(' ')}`, code: exit.code, output });
+  }
+  return statements;
+}

@@ -1,0 +1,68 @@
+// A failover must not show in live queries. This is a matter of seconds, so only the long run judges it.
+import { queryFor } from '../../chaos/installation/ask.ts';
+import { ELECTED_KILLED } from '../../chaos/installation/events.ts';
+import { type Finding, samplesAround, seriesBehind, stretchesOf } from '../../chaos/installation/judge.ts';
+import { isPair } from '../../chaos/installation/plan.ts';
+import { APP_CLOCK, appRate } from '../../chaos/installation/questions.ts';
+import type { Run } from '../../chaos/installation/run.ts';
+import { APP_INSTANCES } from '../../chaos/installation/shapes.ts';
+import type { Way } from '../../chaos/installation/stage.ts';
+import { World } from '../../chaos/installation/world.ts';
+import type { Answer, Answers } from '../../harness/judge/answers.ts';
+
+export const MAX_AGE_SECONDS = 35;
+
+/** The worst that one store showed of one pair's applications. */
+export interface Worst {
+  readonly ageSeconds: number;
+  readonly emptyRates: number;
+  /** The true rate is 1. */
+  readonly lowestRate: number;
+}
+
+export interface Failover {
+  readonly pairs: readonly ({ readonly cluster: string } & Readonly<Record<Way, Worst>>)[];
+  readonly findings: readonly Finding[];
+}
+
+export function judgeFailover(run: Run): Failover {
+  const { plan, originMs } = run;
+  const world = new World(plan, originMs);
+  const kill = run.events.find(({ name }) => name === ELECTED_KILLED);
+  if (kill === undefined) throw new Error('cannot judge the failover: no replica was killed');
+  const findings: Finding[] = [];
+  const pairs = plan.clusters.filter(isPair).map(({ name: cluster }) => {
+    const during = (query: string): Answers[] =>
+      (run.asked.find((each) => each.query === query && each.cluster === cluster)?.live ?? []).filter(
+        ({ atMs }) => atMs >= kill.fromMs && atMs <= kill.toMs + plan.intervalMs,
+      );
+    const check = (query: string, what: string, isWrong: (answers: Answers) => boolean): void => {
+      const wrong = during(query).filter(isWrong);
+      if (wrong[0] === undefined) return;
+      findings.push({
+        text: `${queryFor(query, [cluster])}, live, ${what} at ${stretchesOf(wrong, originMs)} s`,
+        samples: samplesAround(run, wrong[0].atMs, seriesBehind(run, query, cluster, '')),
+      });
+    };
+    const rate = appRate(plan.windowMs);
+    const ageOf = (answers: Answers, way: Way): number => world.clock(answers.atMs) - lowestOf(answers[way]);
+    check(APP_CLOCK, `is over ${MAX_AGE_SECONDS} s old`, (answers) => ageOf(answers, 'tandem') > MAX_AGE_SECONDS);
+    check(rate, 'is empty', ({ tandem }) => lowestOf(tandem) === -Infinity);
+    const worstOf = (way: Way): Worst => {
+      const rates = during(rate).map((answers) => lowestOf(answers[way]));
+      return {
+        ageSeconds: Math.max(...during(APP_CLOCK).map((answers) => ageOf(answers, way))),
+        emptyRates: rates.filter((each) => each === -Infinity).length,
+        lowestRate: Math.max(0, Math.min(...rates)),
+      };
+    };
+    return { cluster, tandem: worstOf('tandem'), plain: worstOf('plain') };
+  });
+  return { pairs, findings };
+}
+
+/** Returns minus infinity if an instance is missing. */
+function lowestOf(answer: Answer): number {
+  if (typeof answer === 'string') return -Infinity;
+  return Math.min(...APP_INSTANCES.map((instance) => answer[instance] ?? -Infinity));
+}

@@ -1,0 +1,105 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { describeMachine, machineText } from '@tandem/testing';
+
+import type { Outcome, Verdict } from '../../chaos/installation/judge.ts';
+import { type Run, secondsOf, type When } from '../../chaos/installation/run.ts';
+import { table } from '../../harness/report/markdown.ts';
+import { type Report, RESULTS } from '../../harness/report/report.ts';
+import { type Failover, MAX_AGE_SECONDS, type Worst } from './failover.ts';
+
+export function installationReport(run: Run, outcome: Outcome, failover: Failover, isThisBuild: boolean): Report {
+  const { plan, originMs, endedMs, events, elections, statements } = run;
+  const { compared, excused, differences } = outcome.healthy;
+  const environment = describeMachine();
+  const findings = [...outcome.findings, ...failover.findings];
+  const transitsMs = outcome.transits.map(({ fromMs, toMs }) => toMs - fromMs).toSorted((a, b) => a - b);
+  const blocks = [
+    `\`npm run long -- installation\` runs the clusters ${plan.clusters.map(({ name }) => name).join(', ')} for
+${Math.round((endedMs - originMs) / 60_000)} minutes. Their requests go through Tandem with default settings into one
+Prometheus, and through an HA tracker, the plain way, into another. Most jobs are scraped every ${plan.intervalMs / 1000} s.`,
+    timelineOf(run),
+    `In the healthy phase, the stores differ in ${differences.length} of ${compared} samples and markers. ${excused} more
+were left out, because their sender failed, skipped or delayed a scrape.`,
+    `Both stores answer each question live every ${plan.askEveryMs / 1000} s, and afterwards for every second. A series of an answer is right
+if the exporters showed it within the last interval and second, or for a live answer ${plan.batchMs / 1000} s before that.
+Tandem gets ${plan.slackMs / 1000} s more, and live also the time that a sample without a replica label took through it. That was
+${transitsMs[Math.floor(transitsMs.length / 2)] ?? 0} ms at the median and ${transitsMs.at(-1) ?? 0} ms at most. Tandem is worse
+where it has a series wrong that the plain way has had right for an interval, and live only if that outlasts this time. The cells count answers, live and afterwards.`,
+    answersTable(outcome.verdicts),
+    `After the kill of the elected replica, an application's newest sample may be ${MAX_AGE_SECONDS} s old, and its rate of 1
+must not be empty. The plain way's figures are in brackets.`,
+    failoverTable(failover),
+    ...statements.flatMap(({ command, code, output }) => [
+      `\`${command}\` exits with ${String(code)}:`,
+      `\`\`\`text\n${output.trimEnd()}\n\`\`\``,
+    ]),
+    `Measured on ${new Date(originMs).toISOString().slice(0, 10)}: ${machineText(environment)}, senders of the versions
+${run.versions.join(', ')}.`,
+  ];
+  const result = {
+    environment,
+    originMs,
+    events,
+    elections,
+    findings,
+    failover: failover.pairs,
+    statements,
+    tandemLog: run.tandemLog,
+  };
+  return { title: isThisBuild ? 'Installation' : 'Installation on another build', blocks, result };
+}
+
+/** Writes a line for each series of each sender and store, with its samples as `[time, value, arrival]` in Unix ms. */
+export function writeSamples({ sent, stored }: Run, isThisBuild: boolean): void {
+  const lines = [...sent, ...Object.entries(stored)].flatMap(([source, arrivals]) =>
+    Array.from(arrivals, ([series, { samples }]) => {
+      const rows = samples.map((each) => [each.timestampMs, each.stale ? 'stale' : each.value, each.arrivedAtMs]);
+      return `${JSON.stringify({ source, series, samples: rows })}\n`;
+    }),
+  );
+  mkdirSync(RESULTS, { recursive: true });
+  writeFileSync(join(RESULTS, `installation${isThisBuild ? '' : '-on-another-build'}-samples.jsonl`), lines.join(''));
+}
+
+function timelineOf({ events, elections, originMs, healthyUntilMs }: Run): string {
+  const changes = elections
+    .filter(({ atMs }) => atMs >= healthyUntilMs)
+    .map(({ atMs, way, cluster, replica }) => ({
+      fromMs: atMs,
+      name: `${way === 'tandem' ? 'Tandem' : 'the plain way'} elects ${replica} in ${cluster}`,
+    }));
+  return [...events, ...changes]
+    .toSorted((a, b) => a.fromMs - b.fromMs)
+    .map(({ fromMs, name }) => `- ${secondsOf(fromMs, originMs)} s: ${name}`)
+    .join('\n');
+}
+
+function answersTable(verdicts: readonly Verdict[]): string {
+  const figures: Readonly<Record<string, (verdict: Verdict) => number>> = {
+    asked: ({ asked }) => asked,
+    'wrong in the plain way': ({ wrongInPlain }) => wrongInPlain,
+    'wrong in Tandem': ({ wrongInTandem }) => wrongInTandem,
+    'Tandem is worse': ({ worse }) => new Set(worse.map(({ atMs }) => atMs)).size,
+  };
+  const rows = Array.from(new Set(verdicts.map(({ topic }) => topic)), (topic) => {
+    const total = (when: When, figure: (verdict: Verdict) => number): number =>
+      verdicts.reduce((sum, each) => sum + (each.topic === topic && each.when === when ? figure(each) : 0), 0);
+    return [topic, ...Object.values(figures).map((each) => `${total('live', each)}, ${total('afterwards', each)}`)];
+  });
+  return table(['', ...Object.keys(figures)], rows);
+}
+
+function failoverTable({ pairs }: Failover): string {
+  const figures: Readonly<Record<string, (worst: Worst) => string>> = {
+    'greatest age in s': ({ ageSeconds }) => ageSeconds.toFixed(1),
+    'empty rates': ({ emptyRates }) => String(emptyRates),
+    'lowest rate': ({ lowestRate }) => lowestRate.toFixed(2),
+  };
+  const rows = pairs.map(({ cluster, tandem, plain }) => [
+    cluster,
+    ...Object.values(figures).map((figure) => `${figure(tandem)} (${figure(plain)})`),
+  ]);
+  return table(['', ...Object.keys(figures)], rows);
+}
