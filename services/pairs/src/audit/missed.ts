@@ -1,7 +1,7 @@
 // A standby's sample is owed only where the elected replica's own samples prove that it missed or failed a scrape.
 import { QUEUES_APART_MS } from '@tandem/prometheus/series';
 
-import { allUps, type Evidence, WIDEST_STEP } from './evidence.ts';
+import { allUps, type Evidence, JITTER, WIDEST_STEP } from './evidence.ts';
 import type { Point } from './point-list.ts';
 import { HEARD_EVERY_MS } from './replicas.ts';
 import type { Up } from './scrapes.ts';
@@ -26,8 +26,11 @@ export function hasMissed(elected: number, offer: Point, intervalMs: number, evi
   if (next === undefined || next.isStale) return false;
   const holeMs = next.timeMs - last.timeMs;
   if (holeMs <= WIDEST_STEP * intervalMs || holeMs > Math.max(LONGEST_MISS_MS, 3.5 * intervalMs)) return false;
+  // A clock that is set ahead leaves a hole in the timestamps, but none in the arrivals.
+  if (next.atMs - last.atMs < holeMs - 0.75 * intervalMs) return false;
   const isInHole = ({ timeMs, isStale }: Point): boolean => !isStale && timeMs > last.timeMs && timeMs < next.timeMs;
-  if (ups.length > 0) return ups.every((up) => up.sent[elected]?.all().some(isInHole) === false);
+  const isOnBeat = Math.abs(holeMs / intervalMs - Math.round(holeMs / intervalMs)) <= JITTER;
+  if (ups.length > 0) return isOnBeat && ups.every((up) => up.sent[elected]?.all().some(isInHole) === false);
   const offers = evidence.sent[offer.replica]?.filter(isInHole) ?? [];
   return offers.length > 1 || evidence.scrapes.wasDown(elected, offer.timeMs);
 }

@@ -113,6 +113,8 @@ export function absentSinceMs(up: Up, replica: number, fromMs: number, toMs: num
   const own = up.sent[replica];
   const last = own?.point(own.indexUpTo(toMs + QUEUES_APART_MS / 2));
   if (last === undefined) return up.firstAtMs;
+  // A target that comes back without having been removed was only missed.
+  if (!last.isStale && own?.timeMs(own.length - 1) !== last.timeMs) return undefined;
   return last.timeMs <= fromMs ? last.timeMs : undefined;
 }
 

@@ -114,6 +114,17 @@ describe('a scrape that the elected replica missed', () => {
     expect(await audited(uneven, emit)).toEqual(['gap uneven 582-611']);
   });
 
+  test.each([17, 40])('is not one if its clock was only set ahead by %i s', async (seconds) => {
+    const sent = API.map((one) => (one.replica === 'a' && one.at < 600 ? { ...one, time: one.time - seconds } : one));
+    expect(await audited(sent)).toEqual([]);
+  });
+
+  test('may be filled for long while the standby misses another target', async () => {
+    const sent = [...without(API, 'a', 600, 690), ...without(later(target(['load'], 'far:80'), 1), 'b', 500, 800)];
+    const emit = filling(({ instance, at }) => instance === 'api:80' && at > 600 && at < 670);
+    expect(await audited(sent, emit)).toEqual([]);
+  });
+
   test('is not owed before the fourth sample of a series', async () => {
     const from = (at: number): Sent[] => without(target(['load']), 'a', 600, 601).filter((one) => one.at >= at);
     expect([await audited(from(570)), await audited(from(555))]).toEqual([[], ['gap load 585-615', 'gap up 585-615']]);
