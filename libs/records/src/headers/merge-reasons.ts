@@ -7,8 +7,8 @@ export const MERGE_REASONS = {
   hole: 'no replica has the scrapes of its target before it',
   earlier: 'this replica had its target before the elected one',
   'standby-only': 'only a standby has its target',
-  lacking: 'its target moved to a replica that lacks the series',
-  orphan: 'the only replica that had its target is gone',
+  lacking: 'the replica that supplies its target lacks the series',
+  orphan: 'the elected replica lacks its target, and no standby may continue it',
 } as const;
 
 export type MergeReason = keyof typeof MERGE_REASONS;

@@ -35,7 +35,7 @@ export function isElectedAway(view: OutputView, recent: Pick<RecentRecords, 'sin
   if (!mayLag && (nowMs - own.heardAtMs < BATCHES_MS || !isPassed)) return false;
   const arrivals = recent.since(nowMs - RECENT_MS);
   const cadence = cadenceOf(arrivals, elected);
-  if (mayLag && leadMs > GRACE_MS + cadence.electedMs) return true;
+  if (mayLag && leadMs > GRACE_MS + cadence.electedMs && !followsOutage(arrivals, nowMs, cadence)) return true;
   const standbysMs = arrivals.map(({ arrivedMs }) => arrivedMs).filter((arrivedMs) => arrivedMs > own.heardAtMs);
   if (!hasStopped(own.heardAtMs, standbysMs, nowMs, cadence)) return false;
   return nowMs - own.heardAtMs > LONGEST_INTERVAL_MS || owesScrape(view, own.heardAtMs);
@@ -55,6 +55,13 @@ function owesScrape(view: OutputView, heardAtMs: number): boolean {
   };
   for (const key of targets.all.keys()) if (targets.someRow(view.recent(key), isOwed)) return true;
   return false;
+}
+
+/** Checks whether a pause of all replicas has ended within the grace period, so that their backlogs are still racing. */
+function followsOutage(arrivals: readonly Arrival[], nowMs: number, { standbyMs }: Cadence): boolean {
+  const timesMs = [nowMs - RECENT_MS, ...arrivals.map(({ arrivedMs }) => arrivedMs)];
+  const isOutage = (pauseMs: number): boolean => pauseMs > GRACE_MS && !(pauseMs <= UNUSUAL * standbyMs);
+  return timesMs.some((atMs, at) => atMs > nowMs - GRACE_MS && isOutage(atMs - (timesMs[at - 1] ?? atMs)));
 }
 
 function cadenceOf(arrivals: readonly Arrival[], elected: string): Cadence {

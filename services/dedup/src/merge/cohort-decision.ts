@@ -1,4 +1,5 @@
 import { HOLE_INTERVALS } from '@tandem/prometheus/series';
+import { describesScrapes } from '@tandem/remote-write';
 import { inTurn } from '@tandem/runtime/time';
 
 import { CohortWriter } from './cohort-writer.ts';
@@ -76,7 +77,8 @@ export class CohortDecision {
     this.#emitted = { ...view.describe(this.#key, torn), intervalMs, series };
     this.#refused.set(source, Infinity);
     const next = await this.#next();
-    if (typeof next === 'object' && next.reason === 'missed' && !(await this.#differs(next))) await this.#move(next);
+    const isReady = typeof next === 'object' && next.reason === 'missed' && !this.#isArriving(next);
+    if (isReady && !(await this.#differs(next))) await this.#move(next);
     this.#refused.clear();
     this.#describe();
   }
@@ -90,6 +92,7 @@ export class CohortDecision {
       if (typeof next !== 'object') return next === 'wait';
       const { lastMs, source } = this.#emitted;
       const isMove = next.replica !== source && lastMs !== -Infinity;
+      if (isMove && this.#isArriving(next)) return true;
       if (!refused.has(next.replica) && (await this.#differs(next))) refused.set(next.replica, Infinity);
       else if ((await this.#inTurn(() => (isMove ? this.#move(next) : this.#take(next)))) === 'wait') return true;
       // A scrape of which nothing could be emitted is not offered again.
@@ -102,6 +105,9 @@ export class CohortDecision {
     const { situation } = moment.view;
     const cohort = this.#cohort;
     const emitted = this.#emitted;
+    const isOffered = [...cohort.copies.values()].some((scrapes) => (scrapes.at(-1)?.timeMs ?? 0) > emitted.lastMs);
+    // Without an offer, only a cohort that another replica supplies can need anything.
+    if (!isOffered && (!emitted.isRunning || emitted.source === situation.elected)) return undefined;
     const signs = await evidence.signsOf({ key: this.#key, cohort, emitted, hasRival: this.#hasRival });
     const question = { emitted, copies: cohort.copies, situation, signs, refused: this.#refused };
     const next = nextScrape(question);
@@ -143,12 +149,22 @@ export class CohortDecision {
     return waits && this.#emitted.lastMs === before.lastMs ? 'wait' : undefined;
   }
 
+  /** Checks whether the number of its samples alone shows that a scrape is not whole yet, which spares a comparison. */
+  #isArriving({ replica, scrape }: Choice): boolean {
+    const before = this.#cohort.copies.get(replica)?.findLast(({ timeMs }) => timeMs < scrape.timeMs);
+    const isRecent = scrape.arrivedMs > this.#session.moment.view.situation.nowMs - GRACE_MS;
+    return isRecent && before?.kind === 'data' && scrape.samples < Math.min(this.#emitted.series, before.samples);
+  }
+
   /** Compares all that a standby and the elected replica have of the cohort, also after the chosen scrape. */
   async #differs(first: Choice): Promise<boolean> {
     const { view, elected } = this.#session.moment;
     const { copies, parts } = this.#cohort;
     const theirs = first.replica === elected.replica ? undefined : copies.get(elected.replica);
-    if (theirs?.some(({ kind }) => kind === 'data') !== true) return false;
+    const newest = theirs?.findLast(({ kind }) => kind === 'data');
+    if (newest === undefined || describesScrapes(this.#key)) return false;
+    // A move compares everything up to the last scrape, and a replica that is away adds nothing to that.
+    if (this.#session.evidence.isAway && newest.timeMs <= this.#emitted.lastMs && this.#emitted.isRunning) return false;
     const choice = { ...first, scrape: copies.get(first.replica)?.at(-1) ?? first.scrape };
     const emitted = { ...this.#emitted, source: elected.replica, lastMs: Infinity };
     const comparison = await this.#inTurn(() => new Comparison({ view, emitted, choice, rows: [], parts }));

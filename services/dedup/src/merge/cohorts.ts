@@ -1,7 +1,8 @@
 // Finds the series of a target that are scraped together. Labels cannot tell that, but timestamps do. It is pure.
 import { HOLE_INTERVALS, SHORTEST_INTERVAL_MS } from '@tandem/prometheus/series';
 
-import type { Piece } from './piece.ts';
+import { Part } from './part.ts';
+import { isBacklog } from './situation.ts';
 
 /** A replica's samples of one cohort with one time. Times are Unix ms. */
 export interface Scrape {
@@ -18,30 +19,12 @@ export interface Scrape {
 /** Each replica's recent scrapes of one cohort, oldest first. */
 export type Copies = ReadonlyMap<string, readonly Scrape[]>;
 
-/** The samples of one cohort in one record. */
-export interface Part {
-  readonly piece: Piece;
-  /** The index of each sample in the piece's list, and the row of its series. */
-  readonly indexes: number[];
-  readonly rows: number[];
-  /** The newest timestamp. */
-  untilMs: number;
-}
-
 /** Series that have the same timestamps on each replica. They move between replicas together. */
 export interface Cohort {
   readonly rows: readonly number[];
   /** In the order of the log. */
   readonly parts: readonly Part[];
   readonly copies: Copies;
-}
-
-export interface Grouping {
-  /** Returns the row of a sample's series. */
-  rowOf(piece: Piece, at: number): number;
-  /** Whether the target is an `up` whose 0 may be replaced. */
-  readonly isZeroPoor: boolean;
-  isOvertaking(piece: Piece): boolean;
 }
 
 /** One timestamp of one replica, with data or with stale markers. */
@@ -53,22 +36,24 @@ interface Point {
 
 /** A node in the tree of all series' histories. Series that end at the same node have had the same points. */
 class Strand {
+  /** All nodes, and this one's place among them, counted from 1. */
+  readonly tree: Strand[];
+  readonly number: number;
   readonly before: Strand | undefined;
   readonly point: Point | undefined;
   group: Group | undefined;
-  #first: Strand | undefined;
-  #others: Map<Point, Strand> | undefined;
+  #next: Map<Point, Strand> | undefined;
 
-  constructor(before?: Strand, point?: Point) {
+  constructor(tree: Strand[], before?: Strand, point?: Point) {
+    this.tree = tree;
+    this.number = tree.push(this);
     this.before = before;
     this.point = point;
   }
 
   after(point: Point): Strand {
-    this.#first ??= new Strand(this, point);
-    if (this.#first.point === point) return this.#first;
-    let next = (this.#others ??= new Map<Point, Strand>()).get(point);
-    if (next === undefined) this.#others.set(point, (next = new Strand(this, point)));
+    let next = (this.#next ??= new Map<Point, Strand>()).get(point);
+    if (next === undefined) this.#next.set(point, (next = new Strand(this.tree, this, point)));
     return next;
   }
 }
@@ -81,54 +66,96 @@ interface Timeline {
 
 interface Group extends Timeline, Cohort {
   readonly rows: number[];
-  readonly parts: Part[];
+  parts: readonly Part[];
   readonly copies: Map<string, Scrape[]>;
 }
 
 /** Two scrapes of one loop are at least this share of its interval apart. */
 const LEAST_STEP = 0.8;
 
-/** Divides the series in a target's pieces. The result and its order depend on nothing else. */
-export function cohortsOf(pieces: readonly Piece[], grouping: Grouping): readonly Cohort[] {
-  const strands = new Map<number, Strand>();
+/** Each row's strand while a target is divided. A map would cost several times as much. */
+let strandOfRow = new Int32Array(0);
+
+/**
+ * Divides the series of a target. The result and its order depend on nothing but its samples.
+ *
+ * @param parts all its samples, in the order of the log
+ * @param isZeroPoor whether the target is an `up` whose 0 may be replaced
+ */
+export function cohortsOf(parts: readonly Part[], isZeroPoor: boolean): readonly Cohort[] {
+  const { rows, strands } = followSeries(parts);
+  const groups = gather(new Set(strands));
+  for (const [at, row] of rows.entries()) strands[at]?.group?.rows.push(row);
+  const [only] = groups;
+  if (only !== undefined && groups.length === 1) only.parts = parts;
+  else divide(parts, new Map(rows.map((row, at) => [row, strands[at]?.group])));
+  for (const group of groups) for (const part of group.parts) addScrapes(group.copies, part, isZeroPoor);
+  return groups;
+}
+
+/** Returns the rows in the order of their first samples, and the strand at which each ends. */
+function followSeries(parts: readonly Part[]): {
+  readonly rows: readonly number[];
+  readonly strands: readonly Strand[];
+} {
+  const root = new Strand([]);
+  const { tree } = root;
   const points = new Map<string, Point>();
-  const root = new Strand();
-  const rowsByPiece = pieces.map((piece) => {
-    const { samples, sent } = piece;
-    const rows: number[] = [];
-    let point: Point | undefined;
-    for (let at = piece.from; at < piece.to; at++) {
-      const row = grouping.rowOf(piece, at);
-      const strand = strands.get(row) ?? root;
-      const timestampMs = samples.timestampMs(at);
-      const isStale = samples.isStale(at);
-      if (point?.timestampMs !== timestampMs || point.isStale !== isStale) {
-        const name = `${timestampMs} ${isStale} ${sent.replica}`;
-        point = points.get(name) ?? { replica: sent.replica, timestampMs, isStale };
-        points.set(name, point);
+  const found: number[] = [];
+  const size = parts.reduce((most, { highestRow }) => Math.max(most, highestRow + 1), 0);
+  if (strandOfRow.length < size) strandOfRow = new Int32Array(Math.ceil(1.25 * size));
+  for (const { piece, rows, stretches } of parts) {
+    const { replica } = piece.sent;
+    for (const { from, to, timestampMs, timeMs, isStale } of stretches) {
+      const name = `${timestampMs} ${isStale} ${replica}`;
+      const point = points.get(name) ?? { replica, timestampMs, isStale };
+      points.set(name, point);
+      let before = -1;
+      let after = 0;
+      for (let at = from; at < to; at++) {
+        const row = rows[at] ?? 0;
+        const number = strandOfRow[row] ?? 0;
+        if (number === 0) found.push(row);
+        if (number !== before) {
+          const strand = tree[number - 1] ?? root;
+          // A timestamp that is far ahead says nothing about a scrape.
+          after = (timeMs === timestampMs ? strand.after(point) : strand).number;
+          before = number;
+        }
+        strandOfRow[row] = after;
       }
-      rows.push(row);
-      // A timestamp that is far ahead says nothing about a scrape.
-      strands.set(row, piece.timeMs(at) === timestampMs ? strand.after(point) : strand);
-    }
-    return rows;
-  });
-  const groups = gather(new Set(strands.values()));
-  for (const [row, { group }] of strands) group?.rows.push(row);
-  for (const [index, piece] of pieces.entries()) {
-    for (const [n, row] of (rowsByPiece[index] ?? []).entries()) {
-      const group = groups.length === 1 ? groups[0] : strands.get(row)?.group;
-      if (group !== undefined) addSample(group, piece, piece.from + n, row);
     }
   }
-  for (const group of groups) for (const part of group.parts) addScrapes(group.copies, part, grouping);
-  return groups;
+  const strands = found.map((row) => tree[(strandOfRow[row] ?? 0) - 1] ?? root);
+  for (const row of found) strandOfRow[row] = 0;
+  return { rows: found, strands };
+}
+
+function divide(parts: readonly Part[], groupOfRow: ReadonlyMap<number, Group | undefined>): void {
+  const divided = new Map<Group, Part[]>();
+  for (const { piece, indexes, rows } of parts) {
+    const shares = new Map<Group, { readonly indexes: number[]; readonly rows: number[] }>();
+    for (const [at, row] of rows.entries()) {
+      const group = groupOfRow.get(row);
+      if (group === undefined) continue;
+      const share = shares.get(group) ?? { indexes: [], rows: [] };
+      shares.set(group, share);
+      share.indexes.push(indexes[at] ?? 0);
+      share.rows.push(row);
+    }
+    for (const [group, share] of shares) {
+      const own = divided.get(group) ?? [];
+      divided.set(group, (group.parts = own));
+      own.push(new Part(piece, share.indexes, share.rows));
+    }
+  }
 }
 
 /** Gives each strand its group. The longest go first, because they show the most of a loop's timeline. */
 function gather(strands: ReadonlySet<Strand>): readonly Group[] {
   const groups: Group[] = [];
   const owners = new Map<string, Set<Group>>();
+  const enders = new Map<string, Group>();
   const nameOf = ({ replica, timestampMs }: Point): string => `${timestampMs} ${replica}`;
   const timelines = Array.from(strands, (strand) => ({ strand, ...timelineOf(strand) }));
   for (const { strand, ...own } of timelines.toSorted((a, b) => b.points.length - a.points.length)) {
@@ -136,10 +163,13 @@ function gather(strands: ReadonlySet<Strand>): readonly Group[] {
     const data = own.points.filter(({ isStale }) => !isStale);
     const shown = data.length > 0 ? data : own.points;
     const candidates = new Set(shown.flatMap((point) => [...(owners.get(nameOf(point)) ?? [])]));
-    let group = [...candidates].find((other) => isAlike(own, other));
+    // A series that has just begun may have arrived with nothing of its scrape but the marker of the one that it replaces.
+    const ended = own.points.length === 1 ? shown.flatMap((point) => enders.get(nameOf(point)) ?? []) : [];
+    let group = [...candidates, ...ended].find((other) => isAlike(own, other));
     if (group === undefined) groups.push((group = { points: [], stepMs: NaN, rows: [], parts: [], copies: new Map() }));
     strand.group = group;
     group.stepMs ||= own.stepMs;
+    for (const point of own.points) if (point.isStale) enders.set(nameOf(point), group);
     for (const point of shown) {
       const known = owners.get(nameOf(point)) ?? new Set();
       if (!known.has(group)) group.points.push(point);
@@ -186,29 +216,14 @@ function isSkipped({ replica, timestampMs }: Point, { points }: Timeline): boole
   return timestampMs > Math.min(...times) && timestampMs < Math.max(...times) && !times.includes(timestampMs);
 }
 
-function addSample({ parts }: Group, piece: Piece, at: number, row: number): void {
-  let part = parts.at(-1);
-  if (part?.piece !== piece) parts.push((part = { piece, indexes: [], rows: [], untilMs: -Infinity }));
-  part.indexes.push(at);
-  part.rows.push(row);
-  part.untilMs = Math.max(part.untilMs, piece.samples.timestampMs(at));
-}
-
-function addScrapes(copies: Map<string, Scrape[]>, { piece, indexes }: Part, grouping: Grouping): void {
-  const { samples, sent } = piece;
-  const scrapes = copies.get(sent.replica) ?? [];
-  copies.set(sent.replica, scrapes);
-  const isOvertaking = grouping.isOvertaking(piece);
-  for (let from = 0, to = 0; from < indexes.length; from = to) {
-    const timestampMs = samples.timestampMs(indexes[from] ?? 0);
-    const timeMs = piece.timeMs(indexes[from] ?? 0);
-    let kind: Scrape['kind'] = 'end';
-    for (; to < indexes.length && samples.timestampMs(indexes[to] ?? 0) === timestampMs; to++) {
-      const at = indexes[to] ?? 0;
-      if (kind === 'data' || samples.isStale(at)) continue;
-      kind = timeMs !== timestampMs || (grouping.isZeroPoor && samples.value(at) === 0) ? 'poor' : 'data';
-    }
-    addScrape(scrapes, { timeMs, kind, samples: to - from, arrivedMs: sent.arrivedMs, isOvertaking });
+function addScrapes(copies: Map<string, Scrape[]>, { piece: { sent }, stretches }: Part, isZeroPoor: boolean): void {
+  const { replica, arrivedMs } = sent;
+  const scrapes = copies.get(replica) ?? [];
+  copies.set(replica, scrapes);
+  const isOvertaking = sent.isUnordered && isBacklog(sent.newestMs, arrivedMs);
+  for (const { from, to, timestampMs, timeMs, isStale, isZero } of stretches) {
+    const kind = isStale ? 'end' : timeMs !== timestampMs || (isZeroPoor && isZero) ? 'poor' : 'data';
+    addScrape(scrapes, { timeMs, kind, samples: to - from, arrivedMs, isOvertaking });
   }
 }
 

@@ -1,9 +1,9 @@
 // Compares two replicas' copies of a cohort before it moves from one to the other (SPEC.md, "Moves").
 import { HOLE_INTERVALS } from '@tandem/prometheus/series';
 
-import type { Part } from './cohorts.ts';
 import type { Choice } from './next-scrape.ts';
 import type { Emitted, OutputView } from './output-view.ts';
+import type { Part } from './part.ts';
 import type { Piece } from './piece.ts';
 import { GRACE_MS } from './situation.ts';
 
@@ -39,8 +39,9 @@ class Values {
   #gainMs = 0;
   #newest = NaN;
   #newestMs = -Infinity;
-  /** The value before its last fall, and the time of that. */
+  /** The value before its last fall, the time of that value, and the time of the fall. */
   fellFrom = NaN;
+  fellFromMs = NaN;
   fellAtMs = NaN;
   /** Its newest value that was surely read before the other replica's last one, and the time of that. */
   earlier = NaN;
@@ -60,6 +61,7 @@ class Values {
     if (value > this.last) this.rises++;
     if (value < this.last) {
       this.fellFrom = this.last;
+      this.fellFromMs = this.untilMs;
       this.fellAtMs = timeMs;
     }
     this.fromMs = Math.min(this.fromMs, timeMs);
@@ -110,14 +112,12 @@ export class Comparison {
     this.#move = move;
     const { parts, emitted, choice } = move;
     const lagsMs = { old: 0, fresh: 0 };
-    for (const { piece, indexes } of parts) {
-      const { sent, samples } = piece;
+    for (const { piece, stretches } of parts) {
+      const { sent } = piece;
       const copy = sent.replica === emitted.source ? 'old' : sent.replica === choice.replica ? 'fresh' : undefined;
-      for (const at of copy === undefined ? [] : indexes) {
-        const timeMs = piece.timeMs(at);
+      for (const { timeMs, isStale } of stretches) {
         if (copy !== undefined) lagsMs[copy] = Math.max(lagsMs[copy], Math.abs(sent.receivedAtMs - timeMs));
-        if (copy === 'old' && timeMs <= emitted.lastMs && !samples.isStale(at))
-          this.#dataMs = Math.max(this.#dataMs, timeMs);
+        if (copy === 'old' && timeMs <= emitted.lastMs && !isStale) this.#dataMs = Math.max(this.#dataMs, timeMs);
       }
     }
     this.#skewMs = lagsMs.old + lagsMs.fresh + LATENCY_MS;
@@ -220,7 +220,8 @@ export class Comparison {
     const chosenMs = choice.scrape.timeMs;
     const holeMs = HOLE_INTERVALS * emitted.intervalMs;
     const { samples } = piece;
-    for (const [n, at] of indexes.entries()) {
+    for (let n = 0; n < indexes.length; n++) {
+      const at = indexes[n] ?? 0;
       const row = rows[n] ?? -1;
       let trace = this.#traces.get(row);
       if (trace === undefined) this.#traces.set(row, (trace = new Trace()));
@@ -266,8 +267,10 @@ function isBehind(old: Values, fresh: Values): boolean {
   // The source has shown the new replica's reset if it fell at about that time, or is nearer to the values after it.
   const fromAfter = old.last - fresh.last + pace * (fresh.untilMs - old.untilMs);
   const fromBefore = Math.abs(fresh.fellFrom - old.last + pace * (old.untilMs - fresh.fellAtMs));
+  // A replica that was away when the source fell shows that reset only once it is back.
+  const wasAway = fresh.fellFromMs < old.fellAtMs && old.last - fresh.last <= explained;
   const isShown = old.hasFallen
-    ? fresh.fellAtMs - old.fellAtMs <= CLOCKS_APART_MS
+    ? wasAway || fresh.fellAtMs - old.fellAtMs <= CLOCKS_APART_MS
     : fromAfter < fromBefore || fresh.fellFrom > old.last + explained;
   return !fresh.hasFallen || isShown;
 }

@@ -5,6 +5,7 @@ import type { BodySamples } from '../output/body-samples.ts';
 import type { HoldReason, SampleGate } from '../output/repeat-tracker.ts';
 import { NOTHING_HELD } from '../output/watermark.ts';
 import type { Listed } from './listed.ts';
+import type { Report } from './next-scrape.ts';
 import type { OpenTargets } from './open-targets.ts';
 import type { Candidate, OutputView } from './output-view.ts';
 import { Reports } from './reports.ts';
@@ -21,6 +22,10 @@ interface Finding {
   readonly held: Set<number>;
   isSupplied?: boolean;
   replacedMs?: number;
+  /** The last report, and the time for which it was made. */
+  report?: readonly [sinceMs: number, report: Report];
+  /** The newest timestamps of its `up`. */
+  upMs?: readonly number[];
   /** The timestamps at which this record has data of the target. */
   dataMs?: ReadonlySet<number>;
 }
@@ -114,9 +119,26 @@ export class ElectedGate implements SampleGate {
     const intervalMs = table.intervalMs(row);
     if (timestampMs - table.lastMs(row) <= HOLE_INTERVALS * intervalMs) return 'passes';
     if (Number.isNaN(intervalMs) && this.#mayHaveOvertaken(timestampMs)) return 'waits';
+    if (!this.#canFill) return 'passes';
+    return this.#hasBeat(finding, row) || this.#isTroubled(finding, table.seenMs(row)) ? 'looked-at' : 'passes';
+  }
+
+  /**
+   * Checks whether a series has a scraper's timestamps, so that a hole means something. Among many series with timestamps
+   * of their own some are steady by chance, and looking at each of their holes would double the work.
+   */
+  #hasBeat(finding: Finding, row: number): boolean {
+    const view = this.#view;
+    const { table } = view;
+    const { key } = finding;
     // A series that has just come back from a standby shows its interval only in the replicas' own samples.
-    const hasBeat = Number.isNaN(intervalMs) ? table.sourceChangedMs(row) !== -Infinity : table.steadySteps(row) > 0;
-    return (hasBeat && this.#canFill) || this.#isTroubled(finding, table.seenMs(row)) ? 'looked-at' : 'passes';
+    if (table.sourceChangedMs(row) !== -Infinity && !(table.intervalMs(row) > 0 && table.steadySteps(row) === 0))
+      return true;
+    const steps = table.steadySteps(row);
+    if (steps === 0 || describesScrapes(key)) return steps > 0;
+    finding.upMs ??= view.liveRows(upKeyOf(key)).flatMap((up) => table.timestampsOf(up));
+    if (finding.upMs.includes(table.lastMs(row))) return true;
+    return steps >= 2 && (finding.upMs.length === 0 || this.#reports.hasFalteredSince(table.seenMs(row)));
   }
 
   /** A stale marker passes if the rest of its scrape shows that this has not failed. */
@@ -165,7 +187,9 @@ export class ElectedGate implements SampleGate {
     const { key, earlier, held } = finding;
     if (sinceMs === undefined || sinceMs === -Infinity || !this.#canFill) return false;
     if ((earlier?.size ?? 0) + held.size > 0) return true;
-    const report = isUpKey(key) ? 'none' : this.#reports.since(upKeyOf(key), sinceMs);
+    if (finding.report?.[0] !== sinceMs)
+      finding.report = [sinceMs, isUpKey(key) ? 'none' : this.#reports.since(upKeyOf(key), sinceMs)];
+    const [, report] = finding.report;
     return report === 'none' ? this.#reports.hasFalteredSince(sinceMs) : report !== 'well' && report !== 'removed';
   }
 

@@ -43,7 +43,7 @@ export class Evidence {
     const next = cohort.copies.get(elected)?.find(({ timeMs }) => timeMs > emitted.lastMs);
     const isOwn = emitted.isRunning && emitted.source === elected;
     let links: readonly number[] | undefined;
-    const linked = (): readonly number[] => (links ??= this.#linksOf(cohort));
+    const linked = (): readonly number[] => (links ??= emitted.isSteady ? this.#linksOf(cohort) : []);
     const isEnd = isOwn && next?.kind === 'end';
     const report = isEnd ? await this.#reportOnEnd(subject, next, linked) : this.#reportOn(subject, next, linked);
     const upKey = this.additions.hasUp(key) ? upKeyOf(key) : linked()[0];

@@ -44,7 +44,6 @@ export class Listed {
 
   /** Returns the keys of its runs that have a timestamp. */
   keysAt(timestampMs: number): readonly number[] {
-    if (timestampMs < this.oldestMs || timestampMs > this.newestMs) return [];
     const { scrapes } = this;
     return this.runs.keys.filter((_, run) => scrapes[run]?.timestampMs === timestampMs);
   }

@@ -157,15 +157,22 @@ export function settledMs(scrapes: readonly Scrape[], situation: Situation): num
 
 /** Returns the interval that the replicas' own scrapes show, or NaN. */
 export function shownIntervalMs(copies: Copies): number {
-  const distances = [...copies.values()].flatMap((scrapes) =>
-    scrapes.map(({ timeMs, kind }, at) => (kind === 'end' ? NaN : timeMs - (scrapes[at - 1]?.timeMs ?? NaN))),
-  );
-  const steps = distances.filter((distanceMs) => distanceMs >= SHORTEST_INTERVAL_MS);
+  const distancesTo = (isEnd: boolean): number[] =>
+    [...copies.values()]
+      .flatMap((scrapes) =>
+        scrapes.map(({ timeMs, kind }, at) =>
+          (kind === 'end') === isEnd ? timeMs - (scrapes[at - 1]?.timeMs ?? NaN) : NaN,
+        ),
+      )
+      .filter((distanceMs) => distanceMs >= SHORTEST_INTERVAL_MS);
+  const steps = distancesTo(false);
+  // Prometheus stamps an end with the time of the scrape that would have come next.
+  if (steps.length === 0) return medianOf(distancesTo(true));
   // Where both replicas keep missing scrapes, most distances are multiples of the interval.
   const shortestMs = steps.reduce((least, stepMs) => Math.min(least, stepMs), Infinity);
   const isMultiple = (stepMs: number): boolean =>
     Math.abs(stepMs / shortestMs - Math.round(stepMs / shortestMs)) < 2 * JITTER;
-  return steps.length > 0 && steps.every(isMultiple) ? shortestMs : medianOf(steps);
+  return steps.every(isMultiple) ? shortestMs : medianOf(steps);
 }
 
 /** Checks whether a cohort's source may never end it, because it is a standby, or was elected and has died. */
@@ -226,7 +233,10 @@ function isProven(facts: Facts, offer: Offer): boolean {
   if (elected === undefined) {
     if (signs.isAway && signs.report !== 'removed') return situation.clockMs > seenMs + intervalMs;
     if (signs.report === 'failing') return hasTwoInside(facts, offer);
-    const isOverdue = situation.clockMs > dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
+    // After an outage of Tandem, the standby's backlog may just have come first.
+    const { reachedMs = -Infinity, silentMs = 0 } = progressOf(situation, situation.elected) ?? {};
+    const isOverdue =
+      (silentMs > GRACE_MS ? situation.clockMs : reachedMs) > dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
     return isOverdue && showsSilence(facts, offer) && signs.rivalOf(offer.replica) === 'none';
   }
   if (hasTwoInside(facts, offer)) return true;
@@ -312,14 +322,13 @@ function acrossHole(facts: Facts, isEnd: boolean): Offer | 'wait' | undefined {
   return situation.replicas.every((other) => hasHadItsChance(facts, other, choice)) ? choice : 'wait';
 }
 
-function hasHadItsChance({ emitted, copies, situation, signs }: Facts, other: Progress, choice: Offer): boolean {
+function hasHadItsChance({ emitted, copies, situation }: Facts, other: Progress, choice: Offer): boolean {
   const { lastMs, seenMs, intervalMs } = emitted;
   const { timeMs, kind, arrivedMs } = choice.scrape;
   const waitedMs = situation.nowMs - arrivedMs;
   if (Number.isNaN(intervalMs)) return true;
   const holeMs = lastMs + HOLE_INTERVALS * intervalMs;
   if (other.isUnordered && timeMs > holeMs && waitedMs < overtakenMs(situation)) return false;
-  if (other.replica === situation.elected && signs.isAway && kind === 'end') return true;
   // A replica sends a series in order, so only its next scrape is still to come once most queues are past the hole.
   const untilMs = Math.max(timeMs - intervalMs / 2, kind === 'data' ? -Infinity : holeMs);
   const isPast = (scrape: Scrape): boolean =>

@@ -1,7 +1,8 @@
 import { type Cohort, cohortsOf } from './cohorts.ts';
 import type { OutputView } from './output-view.ts';
+import { Part } from './part.ts';
 import type { Piece } from './piece.ts';
-import { heldFromMs, isBacklog, progressOf } from './situation.ts';
+import { heldFromMs, progressOf } from './situation.ts';
 
 /** A target on which a decision may be due, with what all replicas have sent of it. */
 export class OpenTarget {
@@ -11,8 +12,11 @@ export class OpenTarget {
   /** Whether it has to be decided at the next tick, whatever the standbys send. */
   isUnsettled = false;
   #pieces: Piece[] = [];
-  /** The cohorts of the pieces, for one numbering of the rows and one set of replicas. */
-  #grouped: { readonly numbering: symbol; readonly replicas: string; readonly cohorts: readonly Cohort[] } | undefined;
+  /** The first pieces with their rows, in one numbering of the series table. */
+  #parts: Part[] = [];
+  #numbering: symbol | undefined;
+  /** The cohorts of the pieces of some replicas. */
+  #grouped: { readonly replicas: string; readonly cohorts: readonly Cohort[] } | undefined;
 
   constructor(key: number, fromMs: number) {
     this.key = key;
@@ -36,49 +40,55 @@ export class OpenTarget {
     this.fromMs = fromMs;
     if (this.#pieces.every(({ sent }) => sent.arrivedMs >= fromMs)) return;
     this.#pieces = this.#pieces.filter(({ sent }) => sent.arrivedMs >= fromMs);
+    this.#parts = this.#parts.filter(({ piece }) => piece.sent.arrivedMs >= fromMs);
     this.#grouped = undefined;
   }
 
   /** Groups the samples of the replicas that may be used. */
   cohorts(view: OutputView): readonly Cohort[] {
-    const { situation, targets } = view;
-    const { numbering } = targets;
+    const { situation } = view;
+    const parts = this.#partsIn(view);
     const replicas = JSON.stringify(situation.replicas.map(({ replica }) => replica));
-    if (this.#grouped?.numbering === numbering && this.#grouped.replicas === replicas) return this.#grouped.cohorts;
-    const usable = this.#pieces.filter(({ sent }) => progressOf(situation, sent.replica) !== undefined);
-    const cohorts = cohortsOf(usable, {
-      isZeroPoor: view.isZeroPoor(this.key),
-      isOvertaking: ({ sent }) => sent.isUnordered && isBacklog(sent.newestMs, sent.arrivedMs),
-      rowOf: this.#rowFinder(view),
-    });
-    this.#grouped = { numbering, replicas, cohorts };
-    return cohorts;
+    if (this.#grouped?.replicas !== replicas) {
+      const usable = parts.filter(({ piece }) => progressOf(situation, piece.sent.replica) !== undefined);
+      this.#grouped = { replicas, cohorts: cohortsOf(usable, view.isZeroPoor(this.key)) };
+    }
+    return this.#grouped.cohorts;
   }
 
   /** Returns the rows for which the elected replica has recently sent a sample that is newer than their output. */
   heldRows(view: OutputView): ReadonlySet<number> {
     const { table, situation } = view;
-    const rowOf = this.#rowFinder(view);
-    const rows = new Set<number>();
+    const held = new Set<number>();
     const fromMs = Math.max(heldFromMs(situation), situation.electedFromMs);
-    for (const piece of this.#pieces) {
-      const { sent, samples, from, to } = piece;
-      if (sent.replica !== situation.elected || sent.arrivedMs < fromMs) continue;
-      for (let at = from; at < to; at++) {
-        const row = rowOf(piece, at);
-        if (samples.timestampMs(at) > table.lastMs(row)) rows.add(row);
+    for (const { piece, rows, stretches } of this.#partsIn(view)) {
+      if (piece.sent.replica !== situation.elected || piece.sent.arrivedMs < fromMs) continue;
+      for (const { from, to, timestampMs } of stretches) {
+        for (let at = from; at < to; at++) if (timestampMs > table.lastMs(rows[at] ?? 0)) held.add(rows[at] ?? 0);
       }
     }
-    return rows;
+    return held;
   }
 
-  /** A series that the output lacks gets an empty row. */
-  #rowFinder({ targets, table }: OutputView): (piece: Piece, at: number) => number {
-    const target = targets.open(this.key);
-    return ({ samples }, at) => {
-      const row = table.rowOf(samples.high(at), samples.low(at));
-      targets.link(target, row);
-      return row;
-    };
+  /** Looks up the rows of the pieces that have none yet. A series that the output lacks gets an empty row. */
+  #partsIn({ targets, table }: OutputView): readonly Part[] {
+    if (this.#numbering !== targets.numbering) {
+      this.#numbering = targets.numbering;
+      this.#parts = [];
+      this.#grouped = undefined;
+    }
+    for (const piece of this.#pieces.slice(this.#parts.length)) {
+      const target = targets.open(this.key);
+      const indexes: number[] = [];
+      const rows: number[] = [];
+      for (let at = piece.from; at < piece.to; at++) {
+        const row = table.rowOf(piece.samples.high(at), piece.samples.low(at));
+        targets.link(target, row);
+        indexes.push(at);
+        rows.push(row);
+      }
+      this.#parts.push(new Part(piece, indexes, rows));
+    }
+    return this.#parts;
   }
 }

@@ -2,8 +2,8 @@ import { BodySamples } from '../output/body-samples.ts';
 import { scrapeTimeMs } from '../output/emitted-targets.ts';
 import type { Listed } from './listed.ts';
 
-/** A sample takes one double each for its fingerprint, timestamp, value and position. */
-export const SAMPLE_BYTES = 32;
+/** A sample takes eight bytes each for its fingerprint, timestamp, value, position, index and row. */
+export const SAMPLE_BYTES = 48;
 const NO_SAMPLES = new BodySamples(0);
 
 /** Neighbouring samples in a body. */

@@ -55,13 +55,18 @@ export class RecentRecords {
 
   /** Returns the listed records that arrived from a log time on. */
   since(fromMs: number): readonly Listed[] {
-    return this.#listed.slice(this.#listed.findLastIndex(({ arrivedMs }) => arrivedMs < fromMs) + 1);
+    return this.#listed.slice(this.#indexFrom(fromMs));
   }
 
   /** Returns the keys of the targets with the same timestamp as a replica's scrape that arrived at a log time. */
   keysAt(replica: string, timestampMs: number, arrivedMs: number): readonly number[] {
-    const near = this.since(arrivedMs - GRACE_MS).filter((sent) => sent.replica === replica);
-    return near.flatMap((sent) => (sent.arrivedMs <= arrivedMs + GRACE_MS ? sent.keysAt(timestampMs) : []));
+    const keys: number[] = [];
+    for (let at = this.#indexFrom(arrivedMs - GRACE_MS); ; at++) {
+      const sent = this.#listed[at];
+      if (sent === undefined || sent.arrivedMs > arrivedMs + GRACE_MS) return keys;
+      if (sent.replica === replica && sent.oldestMs <= timestampMs && timestampMs <= sent.newestMs)
+        keys.push(...sent.keysAt(timestampMs));
+    }
   }
 
   /** Checks whether a replica has just sent a backlog that may have overtaken other requests. */
@@ -80,6 +85,16 @@ export class RecentRecords {
     this.#listed = [...this.since(fromMs)];
     this.#fromMs = Math.max(this.#fromMs, fromMs);
     this.inventory.sweep(fromMs);
+  }
+
+  #indexFrom(fromMs: number): number {
+    let from = 0;
+    for (let to = this.#listed.length; from < to;) {
+      const middle = (from + to) >>> 1;
+      if ((this.#listed[middle]?.arrivedMs ?? Infinity) < fromMs) from = middle + 1;
+      else to = middle;
+    }
+    return from;
   }
 
   async #list(range: OffsetRange): Promise<readonly Listed[]> {

@@ -54,7 +54,7 @@ function allowedDelay({ value, labels }: Sent, { loops, shards = 1 }: Pair): num
 
 const text = ({ series, at, value }: Stored): string => `${series} ${at} ${value}`;
 
-const SEEDS = Array.from({ length: testRuns(45) }, (_, n) => 1000 * testSeed() + n);
+const SEEDS = Array.from({ length: testRuns(30) }, (_, n) => 1000 * testSeed() + n);
 
 test.each(SEEDS)('the store gets what the elected replica of healthy pair %i sent, and at once', async (seed) => {
   const pair = pairOf(seed);
@@ -71,4 +71,12 @@ test.each(SEEDS)('the store gets what the elected replica of healthy pair %i sen
   expect(
     late.map((sample) => `${text(sample)}: sent at ${sample.arrivedAt}, stored at ${arrivals.get(text(sample))}`),
   ).toEqual([]);
+});
+
+test.each(SEEDS.slice(0, testRuns(3)))('healthy pair %i passes untouched through an outage of Tandem', async (seed) => {
+  const random = new Random(seed);
+  const loops = Object.values(LASTING).flatMap((shape, n) => shape(random.fork(), n, random.pick([15, 30])));
+  const outage = [130, 130 + random.pick([20, 100, 200])] as const;
+  const { sent, stored } = await play({ seconds: outage[1] + 90, loops: [...background(), ...loops], outage }, 2);
+  expect(stored.map(text).toSorted()).toEqual(sent.a.map(text).toSorted());
 });

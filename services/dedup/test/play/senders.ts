@@ -22,6 +22,8 @@ export interface Pair {
   readonly loops: readonly Loop[];
   /** The number of queues of each replica. Each sends what it has every five seconds. */
   readonly shards?: number;
+  /** The time for which Tandem takes no requests. Replica b then delivers its backlog three seconds before a. */
+  readonly outage?: readonly [from: number, until: number];
   /** The time for which a replica's process does not run. It loses its queues, and forgets the series that it had. */
   readonly stops?: Partial<Record<Replica, readonly [from: number, until: number]>>;
 }
@@ -65,10 +67,14 @@ export function requestsOf(pair: Pair): readonly Request[] {
 function requestsOfReplica(pair: Pair, replica: Replica): readonly Request[] {
   const { seconds, shards = 1 } = pair;
   const [stopsAt = Infinity, startsAt = Infinity] = pair.stops?.[replica] ?? [];
+  const [downAt = Infinity, upAt = Infinity] = pair.outage ?? [];
+  const backAt = upAt + (replica === 'a' ? 3 : 0);
   const batches = new Map<number, Sent[]>();
   for (const sample of pair.loops.flatMap((loop) => samplesOf(loop, replica, seconds, stopsAt, startsAt))) {
     const phase = ((hashOf(sample.series + replica) % shards) * DEADLINE) / shards + (replica === 'a' ? 0.1 : 0.45);
-    const arrivedAt = rounded(Math.floor((sample.writtenAt - phase) / DEADLINE + 1) * DEADLINE + phase);
+    const sentAt = Math.floor((sample.writtenAt - phase) / DEADLINE + 1) * DEADLINE + phase;
+    // A backlog is sent thirty times as fast as it grew.
+    const arrivedAt = rounded(sentAt >= downAt ? Math.max(sentAt, backAt + (sentAt - downAt) / 30) : sentAt);
     if (sample.writtenAt < startsAt && arrivedAt >= stopsAt) continue;
     const batch = batches.get(arrivedAt) ?? [];
     batches.set(arrivedAt, batch);

@@ -66,8 +66,11 @@ function isDueToLeap({ jump, stories }: World, { rule, detail, timestampMs = NaN
     : stories.length > 0 && ['gap', 'query', 'false-end'].includes(rule);
 }
 
-/** A sender's clock that jumps breaks the beat of its series, which then show a hole again only after four intervals. */
-function followsClockJump({ clusters }: World, { rule, timestampMs = NaN }: Violation): boolean {
+/**
+ * A sender's clock that jumps breaks the beat of its series, which then show a hole again only after four intervals.
+ * Its own counters seem to fall when it is set back, which can hide a fall at a move that a second fault causes.
+ */
+function followsClockJump({ clusters, stories }: World, { rule, timestampMs = NaN }: Violation): boolean {
   const slowestMs = Math.max(...clusters.flatMap(({ jobs }) => jobs.map(({ intervalMs }) => intervalMs)));
   const faults = clusters.flatMap(({ replicas }) => replicas.flatMap((replica) => replica.faults));
   const isNear = ({ kind, fromMs, untilMs, byMs = 0 }: Fault): boolean =>
@@ -76,7 +79,8 @@ function followsClockJump({ clusters }: World, { rule, timestampMs = NaN }: Viol
     Math.abs(byMs) <= FAR_AHEAD_MS &&
     timestampMs > fromMs - Math.abs(byMs) &&
     timestampMs < untilMs + Math.abs(byMs) + 4 * slowestMs;
-  return rule === 'gap' && faults.some(isNear);
+  const hasSecondFault = stories.filter((story) => story !== 'strays').length > 1;
+  return (rule === 'gap' || (rule === 'false-reset' && hasSecondFault)) && faults.some(isNear);
 }
 
 function settingsOf({ clusters }: World): DedupSettings {
