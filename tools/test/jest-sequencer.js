@@ -16,14 +16,13 @@ const LONGEST = [
   'chaos/brokers',
   'kafka/secured',
   'otlp/prometheus',
-  'upgrade/rolling-5a7df2f6',
+  'upgrade/rolling',
   'kafka/broker-limits',
   'simulation/worlds',
-  'upgrade/rolling-b42d96ef',
+  'upgrade/stored-7b0213ac',
   'kafka/contract-3.9',
   'upgrade/stored-5a7df2f6',
   'monitoring/services',
-  'upgrade/rolling-3a42f4e',
   'forward/answers',
 ];
 

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 
 import { ROOT } from '@tandem/testing';
 
+import type { Sample } from '../../harness/data/samples.ts';
 import type { RuleAlert } from './held-work.ts';
 import type { OldCommit } from './old-build.ts';
 import type { Faults } from './open-work.ts';
@@ -29,6 +30,8 @@ export interface Recording {
   readonly faults?: Faults;
   /** The alerts of the rules and the audit of `prod`, if the recording has held work. */
   readonly held?: { readonly alerts: Readonly<Record<string, RuleAlert>>; readonly audit: object | null };
+  /** The last aggregate that reached the target `reduced`. */
+  readonly ownClocks?: { readonly lastAggregate: Sample | undefined };
   /** How many records of each newer format the log holds. No test reads this. */
   readonly formats?: Readonly<Record<string, number>>;
   /** The JSON that commands printed, by their arguments. */

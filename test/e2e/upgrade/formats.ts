@@ -2,12 +2,13 @@ import type { Log, LogRecord } from '@tandem/log';
 import { auditRecord, instanceReportRecord, partsRecord, rollupProgressRecord } from '@tandem/records';
 
 import { readTopic } from '../../harness/stage/topics.ts';
+import { has, type OldCommit } from './old-build.ts';
 
 /**
- * Counts what a log holds of the formats that came with 5a7df2f6. The tests judge only what a user sees, and would also
- * pass on a recording that lacks them.
+ * Counts what a log holds of the formats that came with 5a7df2f6 and later. The tests judge only what a user sees, and
+ * would also pass on a recording that lacks them.
  */
-export async function countFormats(log: Log): Promise<Record<string, number>> {
+export async function countFormats(log: Log, commit: OldCommit): Promise<Record<string, number>> {
   const count = async (topic: string, isWanted: (record: LogRecord) => boolean): Promise<number> => {
     let sum = 0;
     for await (const { record } of readTopic(log, `tandem.${topic}`)) sum += Number(isWanted(record));
@@ -46,6 +47,18 @@ export async function countFormats(log: Log): Promise<Record<string, number>> {
       if (!parts.ok || !parts.value.group.includes(';average;') || parts.value.timeMs <= recordedMs) return false;
       const groups = parts.value.tenants.flatMap(({ leaves }) => leaves).flatMap((leaf) => leaf.groups);
       return groups.some(({ numbers }) => numbers.length === 4);
+    }),
+    ...(has(commit, 'ownClocks') && {
+      'progress with tenants from a label': await withProgress('forward.throttling', 'deduped', '[4,'),
+      'rule sets': await count('rule-sets', ({ value }) => value !== null),
+      'lanes of rules': await withHeader('rollups', 'lanes'),
+      aggregates: await withHeader('rollups', 'kind', 'aggregates'),
+      aggregated: await withHeader('rollups', 'aggregated'),
+      begun: await withHeader('rollups', 'begun'),
+      targets: await withHeader('samples', 'targets'),
+      reason: await withHeader('deduped', 'reason'),
+      'own-watermark': await withHeader('deduped', 'own-watermark'),
+      'unheard-ms': await withHeader('clusters', 'unheard-ms'),
     }),
   };
 }

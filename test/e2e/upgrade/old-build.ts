@@ -8,8 +8,11 @@ import { promisify } from 'node:util';
 import { type Requirement, ROOT, withExtraCertificates, withFileLock } from '@tandem/testing';
 
 /** The commits that today's build must stay compatible with, oldest first. */
-export const OLD_COMMITS = ['3a42f4e', 'b42d96ef', '5a7df2f6'] as const;
+export const OLD_COMMITS = ['3a42f4e', 'b42d96ef', '5a7df2f6', '7b0213ac'] as const;
 export type OldCommit = (typeof OLD_COMMITS)[number];
+
+/** `.ci/run` rolls an upgrade from this commit, and the release check from the others. */
+export const NEWEST_COMMIT: OldCommit = '7b0213ac';
 
 /** The first release with each feature that the scenarios depend on. */
 const SINCE = {
@@ -22,6 +25,8 @@ const SINCE = {
   compact: '5a7df2f6',
   /** Alerting rules, forward's lanes and the audit. */
   heldWork: '5a7df2f6',
+  /** Rules on each tenant's own clock, tenants' rule files, aggregates, and a target's tenants from a label. */
+  ownClocks: '7b0213ac',
 } as const satisfies Record<string, OldCommit>;
 
 export function has(commit: OldCommit, feature: keyof typeof SINCE): boolean {
@@ -32,6 +37,7 @@ const CACHE = join(homedir(), '.cache', 'tandem-tools');
 const BUNDLERS: Partial<Record<OldCommit, string>> = {
   b42d96ef: 'tools/bundle.mjs',
   '5a7df2f6': 'tools/build/bundle.mjs',
+  '7b0213ac': 'tools/build/bundle.mjs',
 };
 
 /** The oldest commit has no bundler, and starts several times as slowly from single modules. */

@@ -27,6 +27,7 @@ import { countFormats } from './formats.ts';
 import { auditOf, HeldWork, recordedGroups, ruleAlerts, ThrottlingRecorder } from './held-work.ts';
 import { has, OLD_COMMITS, oldBuild, type OldCommit } from './old-build.ts';
 import { FAULTY_CLUSTERS, OpenWork, scrapesIn, SLOW_EVERY } from './open-work.ts';
+import { aggregatesIn, RuledTenant, TENANT_RULES } from './own-clocks.ts';
 import { type PastClock, pastClock } from './past-clock.ts';
 import { rollupsIn, Scrapes } from './scrapes.ts';
 import { Site, untilFlushed } from './site.ts';
@@ -40,6 +41,7 @@ const OLD_TANDEM = OLD_BUILD.script;
 const FIXTURES = fixturesOf(commit);
 const HAS_OPEN_WORK = has(commit, 'openWork');
 const HAS_HELD_WORK = has(commit, 'heldWork');
+const HAS_OWN_CLOCKS = has(commit, 'ownClocks');
 
 /** A fixture is older than every retention from the start, so a test that depends on its age fails at once. */
 const RECORDED_AT_MS = Date.parse('2024-01-01T12:00:00Z');
@@ -71,23 +73,27 @@ async function record(driver: Driver, site: Site): Promise<void> {
   const store = site.own(await new Recorder().start());
   const failing = site.own(await new StatusServer().start());
   const throttling = site.own(await new ThrottlingRecorder().start());
+  const reduced = site.own(await new Recorder().start());
   const webhook = site.own(await Webhook.start());
   await site.configure({
     commit,
     clock,
     groups: recordedGroups(commit),
+    tenantRules: HAS_OWN_CLOCKS ? TENANT_RULES : undefined,
     servers: kafka && { brokers: kafka.brokers, redisUrl: `redis://127.0.0.1:${redis.port}` },
     targets: {
       store: store.writeUrl,
       down: `${failing.url}/503`,
       rejecting: `${failing.url}/400`,
       ...(HAS_HELD_WORK && { throttling: throttling.writeUrl }),
+      ...(HAS_OWN_CLOCKS && { reduced: reduced.writeUrl }),
     },
     webhook,
   });
   await site.run('topics create', OLD_TANDEM);
   const openWork = HAS_OPEN_WORK ? new OpenWork() : undefined;
-  const others = [...(openWork ? [openWork] : []), ...(HAS_HELD_WORK ? [new HeldWork()] : [])];
+  const ruled = HAS_OWN_CLOCKS ? new RuledTenant() : undefined;
+  const others = [openWork, HAS_HELD_WORK ? new HeldWork() : undefined, ruled].filter((other) => other !== undefined);
   // On empty partitions rollup would follow the wall clock, and seal the long window before it has its sample.
   const ingest = await site.launch('ingest', OLD_TANDEM);
   const scrapes = new Scrapes(clock.now(), { others, now: clock.now });
@@ -95,7 +101,7 @@ async function record(driver: Driver, site: Site): Promise<void> {
   await ingest.stop();
   const up = await site.launch('up', OLD_TANDEM);
   await site.raiseAlerts(up.url);
-  const seen = await runPipeline(up, { site, scrapes, openWork, store, throttling, webhook });
+  const seen = await runPipeline(up, { site, scrapes, openWork, store, throttling, reduced, webhook });
   const delivered = scrapes.count;
   const lastRollupMs = rollupsIn(store).at(-1)?.timestampMs ?? 0;
   if (HAS_OPEN_WORK) {
@@ -113,6 +119,7 @@ async function record(driver: Driver, site: Site): Promise<void> {
     delivered,
     lastRollupMs,
     ...(openWork && { faults: { ...openWork.faults, recoveredScrape: scrapes.count + 4 } }),
+    ...(HAS_OWN_CLOCKS && { ownClocks: { lastAggregate: aggregatesIn(reduced).at(-1) } }),
     reports,
     ...seen,
     ...formats,
@@ -128,6 +135,7 @@ interface Stage {
   readonly scrapes: Scrapes;
   readonly openWork: OpenWork | undefined;
   readonly store: Recorder;
+  readonly reduced: Recorder;
   readonly throttling: Recorder;
   readonly webhook: Webhook;
 }
@@ -140,6 +148,7 @@ async function runPipeline(up: TandemPeer, stage: Stage): Promise<Pick<Recording
   await site.run('ha pin prod b --why=maintenance', OLD_TANDEM);
   await scrapes.sendUntilRolledUp(up.url, store);
   if (HAS_HELD_WORK) await untilPagedAndAudited(stage, up.url);
+  if (HAS_OWN_CLOCKS) await untilAggregatedAndRuled(stage, up.url);
   await openFaults(stage, up.url);
   await scrapes.untilDelivered(store);
   if (HAS_HELD_WORK) await scrapes.untilDelivered(throttling);
@@ -161,11 +170,16 @@ async function untilPagedAndAudited({ scrapes, webhook }: Stage, url: string): P
   await scrapes.sendUntil(url, 'a result of the audit', () => auditOf(url), 300_000);
 }
 
+async function untilAggregatedAndRuled({ scrapes, store, reduced }: Stage, url: string): Promise<void> {
+  await scrapes.sendUntil(url, 'aggregates', () => aggregatesIn(reduced).length > 2);
+  await scrapes.sendUntil(url, 'a result of the tenant’s rule', () => rollupsIn(store, 'own').length > 0);
+}
+
 /** Today's build reads a copy of the data folder, so that it leaves no trace in the fixture. */
 async function formatsIn(site: Site, { now }: PastClock, brokers?: readonly string[]): Promise<Record<string, number>> {
-  if (brokers !== undefined) return countFormats(site.own(await openKafkaLog({ brokers, clientId: 'record' })));
+  if (brokers !== undefined) return countFormats(site.own(await openKafkaLog({ brokers, clientId: 'record' })), commit);
   await cp(join(site.dir, 'data/log'), join(site.dir, 'copy'), { recursive: true });
-  return countFormats(site.own(await openEmbeddedLog({ path: join(site.dir, 'copy'), now })));
+  return countFormats(site.own(await openEmbeddedLog({ path: join(site.dir, 'copy'), now })), commit);
 }
 
 /** Starts a failover and a fill. It returns before the slow series' next scrape, so that one is still to be joined. */

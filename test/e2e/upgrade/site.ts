@@ -10,6 +10,14 @@ import type { PastClock } from './past-clock.ts';
 import { RULES, WATERMARK_DELAY_MS } from './scrapes.ts';
 
 export const TENANT_HEADER = 'x-scope-orgid';
+/** The tenant that has a rule file of its own. Its cluster has the same name. */
+export const RULED = 'ruled';
+
+/** The further keys of the targets with these names, if the old build knows them. */
+const TARGET_KEYS: Readonly<Record<string, object>> = {
+  throttling: { tenant_from: { label: 'cluster', default: 'anonymous' } },
+  reduced: { aggregate_interval: '1s', aggregate: [{ match: ['scrape_number'], without: ['id'], type: 'counter' }] },
+};
 
 interface SiteOptions {
   /** The configuration uses the features of this commit. */
@@ -23,6 +31,8 @@ interface SiteOptions {
   readonly clock?: PastClock;
   /** Rule groups beside {@link RULES}. */
   readonly groups: string;
+  /** The rule file of the tenant {@link RULED}. */
+  readonly tenantRules?: string | undefined;
 }
 
 export function alertmanagerConfig({ url }: Webhook): string {
@@ -33,7 +43,7 @@ receivers: [{ name: team, webhook_configs: [{ url: "${url}" }] }]
 }
 
 /** A rule group is known by the absolute path of its file, and `/proc/self/cwd` is the same path in every folder. */
-function tandemConfig({ commit, servers, prefix = 'tandem.', targets }: SiteOptions): string {
+function tandemConfig({ commit, servers, prefix = 'tandem.', targets, tenantRules }: SiteOptions): string {
   const hasHeldWork = has(commit, 'heldWork');
   return JSON.stringify({
     stream: {
@@ -59,12 +69,17 @@ function tandemConfig({ commit, servers, prefix = 'tandem.', targets }: SiteOpti
       federate: { lookback: '1h' },
       // An alert is valid for four resend delays, which must outlast the start of a broker on a busy machine.
       ...(hasHeldWork && { alerting: { enabled: true, resend_delay: '10m' } }),
+      ...(tenantRules !== undefined && {
+        tenants: [{ tenant: RULED, rule_files: ['/proc/self/cwd/tenant.yml'] }],
+        tenant_limits: { min_interval: '1s' },
+      }),
     },
     forward: {
       targets: Object.entries(targets).map(([name, url]) => ({
         name,
         url,
         ...(hasHeldWork && { tenant_header: TENANT_HEADER }),
+        ...(has(commit, 'ownClocks') && TARGET_KEYS[name]),
       })),
     },
     alerts: { config_file: 'alertmanager.yml' },
@@ -84,6 +99,7 @@ export class Site {
     this.#clock = options.clock ?? this.#clock;
     await writeFile(join(this.dir, 'tandem.yaml'), this.#config);
     await writeFile(join(this.dir, 'rules.yml'), RULES + options.groups);
+    if (options.tenantRules !== undefined) await writeFile(join(this.dir, 'tenant.yml'), options.tenantRules);
     await writeFile(join(this.dir, 'alertmanager.yml'), alertmanagerConfig(options.webhook));
   }
 

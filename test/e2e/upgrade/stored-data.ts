@@ -32,9 +32,10 @@ import { oldSurface, type Recording, unpack } from './fixtures.ts';
 import { auditOf, HeldWork, recordedGroups, ruleAlerts, THROTTLED } from './held-work.ts';
 import { has, type OldCommit } from './old-build.ts';
 import { FAULTY_CLUSTERS, OpenWork, scrapesIn, SLOW_EVERY, SUBQUERY_STEPS } from './open-work.ts';
+import { aggregatesIn, RuledTenant } from './own-clocks.ts';
 import { faketime, type PastClock, pastClock } from './past-clock.ts';
 import { CLUSTERS, rollupsIn, Scrapes } from './scrapes.ts';
-import { Site, untilFlushed } from './site.ts';
+import { RULED, Site, untilFlushed } from './site.ts';
 
 const LOGS = [
   { driver: 'embedded', title: 'a data folder', suite: await requires(faketime) },
@@ -84,7 +85,10 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
     const rejecting = new Recorder();
     const throttling = new Recorder();
     const hasHeldWork = has(commit, 'heldWork');
-    const targets = { store, down, rejecting, ...(hasHeldWork && { throttling }) };
+    const reduced = new Recorder();
+    const hasOwnClocks = has(commit, 'ownClocks');
+    const rawTargets = { store, down, rejecting, ...(hasHeldWork && { throttling }) };
+    const targets = { ...rawTargets, ...(hasOwnClocks && { reduced }) };
     const reports: Record<string, unknown> = {};
     let site: Site;
     let old: Recording;
@@ -105,7 +109,10 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
       for (const target of Object.values(targets)) site.own(await target.start());
       webhook = site.own(await Webhook.start());
       const urls = Object.fromEntries(Object.entries(targets).map(([name, { writeUrl }]) => [name, writeUrl]));
-      await site.configure({ commit, clock, servers, targets: urls, webhook, groups: recordedGroups(commit) });
+      // The tenant's file is broken, so its rule can only come from the last good version in the log.
+      const tenantRules = hasOwnClocks ? 'groups: [' : undefined;
+      const groups = recordedGroups(commit);
+      await site.configure({ commit, clock, servers, targets: urls, webhook, groups, tenantRules });
 
       await settleAll(
         Object.keys(old.reports).map(async (command) => {
@@ -136,6 +143,7 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
       const others = [
         ...(old.faults ? [new OpenWork(old.faults)] : []),
         ...(hasHeldWork ? [new HeldWork(old.scrapes)] : []),
+        ...(old.ownClocks ? [new RuledTenant()] : []),
       ];
       scrapes = new Scrapes(old.firstScrapeMs, { count: old.scrapes, others, now: clock.now });
       // The slow series must be scraped again, and the lost target must recover.
@@ -145,7 +153,7 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
         const isPaged = (): boolean => ['Beginning', 'Ending'].every((name) => webhook.about(name).length > 0);
         if (!isPaged()) await scrapes.sendUntil(url, 'the pages of the rules', isPaged);
       }
-      for (const target of Object.values(targets)) await scrapes.untilDelivered(target);
+      for (const target of Object.values(rawTargets)) await scrapes.untilDelivered(target);
     });
     afterAll(() => site.stop());
 
@@ -176,6 +184,7 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
         { cluster: 'anonymous/prod', replica: 'b', epoch: 2 },
         ...(old.faults ? [{ cluster: 'anonymous/seam', replica: 'b', epoch: 2 }] : []),
         { cluster: 'anonymous/wide', replica: 'a', epoch: 1 },
+        ...(hasOwnClocks ? [{ cluster: `${RULED}/${RULED}`, replica: 'a', epoch: 1 }] : []),
         ...(hasHeldWork ? [{ cluster: `${THROTTLED}/${THROTTLED}`, replica: 'a', epoch: 1 }] : []),
       ];
       expect(oldLeases).toMatchObject(elected);
@@ -270,6 +279,35 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
 
       test('the console shows the results of the old audit', () => {
         expect(audit).toMatchObject({ faults: 0, ...old.held?.audit });
+      });
+    }
+
+    if (hasOwnClocks) {
+      test('a tenant’s stored rule goes on without a gap or a double, although its file is broken', async () => {
+        const results = (): readonly Sample[] => rollupsIn(down, 'own');
+        await scrapes.sendUntil(url, 'results for new scrapes', () => (results().at(-1)?.value ?? 0) > old.scrapes);
+        const first = results()[0]?.value ?? Infinity;
+        expect(first).toBeLessThan(old.delivered);
+        expect(results()).toEqual(
+          results().map((_, index) => ({
+            timestampMs: (Math.ceil(old.firstScrapeMs / 1000) + first + index) * 1000,
+            value: first + index,
+          })),
+        );
+      });
+
+      test('an aggregated counter goes on from its last value, and its raw series stay away', async () => {
+        const { timestampMs = 0, value = 0 } = old.ownClocks?.lastAggregate ?? {};
+        const isPastUpgrade = (): boolean => (aggregatesIn(reduced).at(-1)?.timestampMs ?? 0) > old.endedAtMs;
+        await scrapes.sendUntil(url, 'aggregates of new scrapes', isPastUpgrade);
+        // Each of six series grows by 1 in a second.
+        expect(aggregatesIn(reduced)).toEqual(
+          aggregatesIn(reduced).map((_, index) => ({
+            timestampMs: timestampMs + (index + 1) * 1000,
+            value: value + (index + 1) * 6,
+          })),
+        );
+        expect(reduced.samples('prod').size).toBe(1);
       });
     }
 

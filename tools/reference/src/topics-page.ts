@@ -19,7 +19,7 @@ export function topicsPage(): Page {
     '## Other records\n',
     ...settings.flatMap(({ name }) => othersOf(name as TopicId)),
     '## Headers\n',
-    'Times are Unix milliseconds. `since` is the first build that wrote a header, and `next` follows `5a7df2f6`.\n',
+    'Times are Unix milliseconds. `since` is the first build that wrote a header, and `next` follows `7b0213ac`.\n',
     ...Object.values<HeaderGroup>(HEADER_GROUPS).flatMap(headersIn),
   ]);
 }

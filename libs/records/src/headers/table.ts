@@ -17,7 +17,7 @@ import {
 } from './types.ts';
 
 /** The first build that wrote a header. `next` is the coming release. */
-type Release = '3a42f4e' | 'b42d96ef' | '5a7df2f6' | 'next';
+type Release = '3a42f4e' | 'b42d96ef' | '5a7df2f6' | '7b0213ac' | 'next';
 
 /** `commands` includes the console. A build is named if no later one reads the header. */
 type Party = 'all' | 'ingest' | 'dedup' | 'audit' | 'forward' | 'rollup' | 'alerts' | 'commands' | Release;
@@ -107,13 +107,13 @@ export const HEADER_GROUPS = {
     snappyBytes: header('snappy-bytes', NUMBER, '5a7df2f6', ['dedup']).means(
       'The size that a compact value had as snappy, by which a repeated request is known.',
     ),
-    targets: header('targets', TEXT, 'next', ['dedup']).means(
+    targets: header('targets', TEXT, '7b0213ac', ['dedup']).means(
       '`hash,count,…` in base 36, for each run of samples of one target. It spares a look at the body.',
     ),
-    scrapes: header('scrapes', TEXT, 'next', ['dedup']).means(
+    scrapes: header('scrapes', TEXT, '7b0213ac', ['dedup']).means(
       'For each of those runs, what it holds and when it was scraped.',
     ),
-    counters: header('counters', TEXT, 'next', ['dedup']).means(
+    counters: header('counters', TEXT, '7b0213ac', ['dedup']).means(
       'The metrics of a 1.0 body that earlier metadata declared as counters, as hashes in base 36.',
     ),
   }),
@@ -135,7 +135,7 @@ export const HEADER_GROUPS = {
     fill: header('fill', NUMBER, '3a42f4e', ['dedup', 'audit', 'commands']).means(
       'The offset in `samples` at which it was emitted, if it closes a hole or has waited for that.',
     ),
-    reason: header('reason', keyIn(MERGE_REASONS), 'next', ['audit', 'commands']).means(
+    reason: header('reason', keyIn(MERGE_REASONS), '7b0213ac', ['audit', 'commands']).means(
       'Why its samples were emitted, if they did not pass on arrival.',
     ),
     seenTimestampMs: header('seen-ts', TIME, '5a7df2f6', ['dedup']).means(
@@ -144,7 +144,7 @@ export const HEADER_GROUPS = {
     watermarkMs: header('watermark', TIME, '3a42f4e', ['dedup', 'rollup']).means(
       'The partition’s latest watermark. A record of the kind `watermark` has only this.',
     ),
-    ownWatermarkMs: header('own-watermark', TIME, 'next', ['rollup']).means(
+    ownWatermarkMs: header('own-watermark', TIME, '7b0213ac', ['rollup']).means(
       'The watermark of its key alone, while other keys hold that of the partition back.',
     ),
     heldFromMs: header('held-ts', TIME, '5a7df2f6', ['rollup']).means(
@@ -153,7 +153,7 @@ export const HEADER_GROUPS = {
     heldMarkerMs: header('held-marker-ts', TIME, '5a7df2f6', ['rollup']).means(
       'The oldest stale marker that waits and lies close to its series’ last sample.',
     ),
-    behindMs: header('behind-ts', TIME, 'next', ['rollup', 'commands']).means(
+    behindMs: header('behind-ts', TIME, '7b0213ac', ['rollup', 'commands']).means(
       'How far the in-order samples of a key with a backlog are complete. It is in `clusters` too.',
     ),
     outOfOrder: header('out-of-order', FLAG, '3a42f4e', ['dedup', 'audit']).means(
@@ -182,12 +182,12 @@ export const HEADER_GROUPS = {
     filledSeries: header('filled-series', NUMBER, '5a7df2f6', ['dedup']).means(
       'The number of series that a standby is supplying.',
     ),
-    unheardMs: header('unheard-ms', NUMBER, 'next', ['dedup', 'rollup', 'commands']).means(
+    unheardMs: header('unheard-ms', NUMBER, '7b0213ac', ['dedup', 'rollup', 'commands']).means(
       'For how long a silent cluster has sent nothing while Tandem could receive.',
     ),
   }),
   audit: group('A result of the audit in `commands`', ['audit'], {
-    differing: header('differing', TARGET_NAMES, 'next', ['commands']).means(
+    differing: header('differing', TARGET_NAMES, '7b0213ac', ['commands']).means(
       'The `job` and `instance` of the targets that differ by replica.',
     ),
   }),
@@ -198,16 +198,16 @@ export const HEADER_GROUPS = {
     dueAtMs: header('due-ts', TIME, '5a7df2f6', ['rollup']).means(
       'When the evaluation became due, unless it followed an outage or a backlog.',
     ),
-    lanes: header('lanes', TEXT, 'next', ['rollup']).means(
+    lanes: header('lanes', TEXT, '7b0213ac', ['rollup']).means(
       'The tenants or clusters that are behind, in JSON. On a snapshot, that it repeats all clusters.',
     ),
     withheld: header('withheld', FLAG, '5a7df2f6', ['rollup']).means(
       'The body has results that senders send too, so it is not forwarded.',
     ),
-    target: header('target', TEXT, 'next', ['forward', 'commands']).means(
+    target: header('target', TEXT, '7b0213ac', ['forward', 'commands']).means(
       'The only target that gets a body of the kind `aggregates`.',
     ),
-    ofCluster: header('of-cluster', TEXT, 'next', ['forward']).means('The cluster whose aggregates they are.'),
+    ofCluster: header('of-cluster', TEXT, '7b0213ac', ['forward']).means('The cluster whose aggregates they are.'),
   }),
   progress: group('Progress in `rollups`', ['rollup'], {
     alerts: header('alerts', TEXT, '5a7df2f6', ['rollup']).means('The time of each group’s last snapshots, in JSON.'),
@@ -217,13 +217,13 @@ export const HEADER_GROUPS = {
     silentTenants: header('silent-tenants', TEXT, '5a7df2f6', ['rollup']).means(
       'The silent tenants whose rules still run, as `name:first:last,…`.',
     ),
-    begun: header('begun', TEXT, 'next', ['rollup']).means(
+    begun: header('begun', TEXT, '7b0213ac', ['rollup']).means(
       'The first tick of rules and long windows, as `time:keys,…`. The time 0 stands for always.',
     ),
-    aggregated: header('aggregated', AGGREGATE_PERIODS, 'next', ['rollup', 'forward']).means(
+    aggregated: header('aggregated', AGGREGATE_PERIODS, '7b0213ac', ['rollup', 'forward']).means(
       'The series and times for which each target gets aggregates in place of samples.',
     ),
-    wentBack: header('went-back', TEXT, 'next', ['rollup']).means(
+    wentBack: header('went-back', TEXT, '7b0213ac', ['rollup']).means(
       '`offset:time`. The records before that offset do not count for any later time.',
     ),
   }),
@@ -231,15 +231,15 @@ export const HEADER_GROUPS = {
     relabeled: header('relabeled', FLAG, 'b42d96ef', ['forward']).means(
       'It has been through the target’s relabeling already.',
     ),
-    targetTenant: header('target-tenant', TEXT, 'next', ['forward']).means(
+    targetTenant: header('target-tenant', TEXT, '7b0213ac', ['forward']).means(
       'The tenant at the target that its series named before the relabeling.',
     ),
-    refusedPart: header('refused-part', TEXT, 'next', ['forward']).means(
+    refusedPart: header('refused-part', TEXT, '7b0213ac', ['forward']).means(
       'A digest of the target’s `tenant_from`, a space, and the tenant whose part of the record was refused.',
     ),
   }),
   alerts: group('`alerts` and `members`', ['alerts'], {
-    resolvedAtMs: header('resolved-ts', TIME, 'next', ['alerts']).means(
+    resolvedAtMs: header('resolved-ts', TIME, '7b0213ac', ['alerts']).means(
       'The end of the alert’s last episode that a sender resolved.',
     ),
     apiUrl: header('api-url', TEXT, 'b42d96ef', ['commands']).means('Where the member serves its API.'),

@@ -13,7 +13,7 @@ const JEST = [
   '--experimental-vm-modules',
   '--no-warnings=ExperimentalWarning',
   join(ROOT, 'node_modules/jest/bin/jest.js'),
-  '--testMatch=<rootDir>/**/*.{test,itest,e2e,chaos,containers}.ts',
+  '--testMatch=<rootDir>/**/*.{test,itest,e2e,chaos,containers,release}.ts',
 ];
 
 export interface JestOptions {
@@ -84,13 +84,14 @@ const SUFFIXES = {
   e2e: '.e2e.ts',
   chaos: '.chaos.ts',
   containers: '.containers.ts',
+  release: '.release.ts',
 } as const;
 
 export type Lane = keyof typeof SUFFIXES;
 
 export const LANES = Object.keys(SUFFIXES) as readonly Lane[];
 
-/** The lanes of `npm test`. `.ci/run` runs the others after them. */
+/** The lanes of `npm test`. `.ci/run` runs the others after them, and leaves `release` to the release check. */
 export const CHECK_LANES: readonly Lane[] = ['unit', 'integration', 'e2e'];
 
 /** Keeps the files of some lanes. */

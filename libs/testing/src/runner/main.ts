@@ -75,7 +75,7 @@ async function runFiles(files: readonly string[], flags: readonly string[]): Pro
     runJest(inLanes(files, ['unit']), { workers: CORES, flags, wrap: inBackground }),
     runOnSharedServers(inLanes(files, ['e2e', 'integration']), flags),
   ]);
-  const chaos = inLanes(files, ['chaos']);
+  const chaos = inLanes(files, ['chaos', 'release']);
   const apart = chaos.filter((file) => file.includes('/namespaces/'));
   const others = chaos.filter((file) => !apart.includes(file));
   const slow = await Promise.all([

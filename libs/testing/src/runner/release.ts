@@ -1,4 +1,5 @@
-// npm run check:release: what `.ci/run` cannot show. That is new seeds, and faults that take minutes.
+// npm run check:release: what `.ci/run` cannot show. That is new seeds, faults that take minutes, and rolling
+// upgrades from the older releases.
 import { execFileSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 
@@ -30,6 +31,9 @@ function chaosStep(seed: number): Step {
     'test/chaos/members test/chaos/outages test/chaos/brokers test/chaos/kills test/chaos/namespaces long-windows.chaos kill.chaos';
   return { title: 'Chaos', command: `TANDEM_SEED=${seed} TANDEM_RUNS=2 npm test -- --lane=chaos ${files}` };
 }
+
+/** It starts dozens of processes, so it too has the machine to itself. */
+const UPGRADES_STEP: Step = { title: 'Upgrades from older releases', command: 'npm test -- --built --lane=release' };
 
 /** These steps mostly wait: the first for twenty minutes, the second for ten. */
 const WAITING_STEPS: readonly Step[] = [
@@ -72,6 +76,7 @@ const commit = execFileSync('git', ['describe', '--always', '--dirty'], { cwd: R
 const seed = process.env['TANDEM_SEED'] === undefined ? 2 * randomInt(1, 50_000_000) : testSeed();
 const results = [
   await runStep(chaosStep(seed)),
+  await runStep(UPGRADES_STEP),
   ...(await Promise.all([...WAITING_STEPS.map(runStep), runInTurn(seededSteps(seed))])).flat(),
 ];
 const passed = results.filter(({ ok }) => ok).length;
