@@ -70,6 +70,7 @@ export {
   namesAmong,
   parseRuns,
   parseScrapes,
+  type RunHeaders,
   type RunScrape,
   type RunScrapes,
   type TargetRuns,

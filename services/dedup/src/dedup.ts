@@ -265,7 +265,8 @@ export class DedupService implements Component {
     for (const { tenant: user, cluster, replica, verdict } of senders) {
       senderVerdict.set({ user, cluster: cluster ?? '', replica: replica ?? '', verdict }, 1);
     }
-    for (const { tenant: user, cluster, elected, replicas } of clusters) {
+    for (const { tenant: user, cluster, elected, replicas, hasOnlyGuests } of clusters) {
+      if (hasOnlyGuests === true) continue;
       if (elected !== undefined) failoverTimeout.set({ user, cluster }, elected.failoverTimeoutMs / 1000);
       for (const { replica, verdict, score } of replicas) {
         replicaScore.set({ user, cluster, replica }, score);

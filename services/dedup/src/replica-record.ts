@@ -1,5 +1,5 @@
 import { type LogRecord, TextCache } from '@tandem/log';
-import { clusterIdOf, type Heartbeat, type SamplesHeaders } from '@tandem/records';
+import { clusterIdOf, type Heartbeat, readHeader, type SamplesHeaders } from '@tandem/records';
 
 import { isElectable } from './election/cluster-state.ts';
 import type { JudgedRecord } from './election/election-table.ts';
@@ -43,7 +43,8 @@ export function judgedRecord(
   const clusterId = clusterIdOf(tenant, pair.cluster);
   const sizeBytes = headers.snappyBytes ?? value?.length ?? 0;
   const sent = { replica: pair.replica, isResumed: headers.resumed === true, isUnordered: headers.unordered === true };
-  return { tenant, clusterId, timestampMs, samples, sizeBytes, upSamples, downSamples, ...sent, ...span };
+  const origin = { isGuest: pair.isGuest === true, targets: headers.targets };
+  return { tenant, clusterId, timestampMs, samples, sizeBytes, upSamples, downSamples, ...sent, ...origin, ...span };
 }
 
 /**
@@ -52,7 +53,7 @@ export function judgedRecord(
  * @param timestampMs the partition's clock at the heartbeat, Unix ms
  */
 export function judgedHeartbeat(
-  { value }: Pick<LogRecord, 'value'>,
+  { value, headers }: Pick<LogRecord, 'value' | 'headers'>,
   heartbeat: Heartbeat,
   timestampMs: number,
 ): JudgedRecord {
@@ -60,5 +61,8 @@ export function judgedHeartbeat(
   const clusterId = clusterIdOf(tenant, heartbeat.cluster);
   const sizeBytes = value?.length ?? 0;
   const span = minTimestampMs === null || maxTimestampMs === null ? {} : { minTimestampMs, maxTimestampMs };
-  return { tenant, clusterId, replica, timestampMs, ...span, samples, sizeBytes, upSamples, downSamples };
+  const isGuest = readHeader(headers, 'guest') === true;
+  // An operator has named a spread cluster, so it has senders of its own. They get a target that no guest has.
+  const origin = { isGuest, targets: isGuest ? undefined : `0,${samples.toString(36)}` };
+  return { tenant, clusterId, replica, timestampMs, ...span, ...origin, samples, sizeBytes, upSamples, downSamples };
 }

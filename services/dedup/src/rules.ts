@@ -1,8 +1,9 @@
 // The pure rules that other packages import as `@tandem/dedup/election`, without loading the service.
-export { aliveAtMs, silentAfterMs } from './election/cluster-silences.ts';
+export { silentAfterMs } from './election/cluster-silences.ts';
 export { isElectable } from './election/cluster-state.ts';
 export { type Election, type OperatorCommand } from './election/decide.ts';
 export { ElectionTable, type JudgedRecord } from './election/election-table.ts';
+export { aliveAtMs } from './election/guests.ts';
 export { EVALUATION_INTERVAL_MS } from './election/observe-record.ts';
 export { settingsResolver } from './election/overrides.ts';
 export { ReplicaLife } from './election/replica-life.ts';

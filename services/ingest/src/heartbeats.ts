@@ -1,5 +1,5 @@
 import { type OutgoingRecord, partitionOf, type RecordAppender, type RecordReader } from '@tandem/log';
-import { clusterKey, type Heartbeat, heartbeatRecord, type SamplesHeaders, spreadOf } from '@tandem/records';
+import { clusterKey, headersOf, type Heartbeat, heartbeatRecord, type SamplesHeaders, spreadOf } from '@tandem/records';
 import type { Component } from '@tandem/runtime/lifecycle';
 import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
 import { type Clock, sleep } from '@tandem/runtime/time';
@@ -26,7 +26,10 @@ interface HeartbeatOptions {
 }
 
 /** A replica's totals since its last heartbeat. */
-type Tally = Writable<Omit<Heartbeat, 'shards' | 'perShard'>> & { perShard: Writable<Heartbeat['perShard'][number]>[] };
+type Tally = Writable<Omit<Heartbeat, 'shards' | 'perShard'>> & {
+  perShard: Writable<Heartbeat['perShard'][number]>[];
+  isGuest?: true;
+};
 
 /**
  * Reports once a second how much this instance has appended for each replica of a spread cluster. Dedup elects from
@@ -59,7 +62,7 @@ export class Heartbeats implements Component {
     for (const part of parts) {
       const { tenant, pair, shard } = part.headers;
       if (shard === undefined) continue;
-      const name = JSON.stringify([tenant, pair?.cluster, pair?.replica]);
+      const name = JSON.stringify([tenant, pair?.cluster, pair?.replica, pair?.isGuest]);
       if (byReplica.get(name)?.push(part) === undefined) byReplica.set(name, [part]);
     }
     for (const [name, own] of byReplica) {
@@ -104,15 +107,17 @@ export class Heartbeats implements Component {
     try {
       await this.#appendPending();
       const partitions = await log.partitions(topic);
-      this.#pending = Array.from(this.#tallies.values(), (tally) => {
+      this.#pending = Array.from(this.#tallies.values(), ({ isGuest, ...tally }) => {
         const key = clusterKey(tally.tenant, tally.cluster);
         const { shards } = spreadOf(spread, tally.tenant, tally.cluster);
         const perShard = tally.perShard.toSorted((a, b) => a.shard - b.shard);
+        const { value, headers } = heartbeatRecord.encode({ ...tally, shards, perShard });
         return {
           topic,
           partition: partitionOf(key, partitions),
           key,
-          ...heartbeatRecord.encode({ ...tally, shards, perShard }),
+          value,
+          headers: { ...headers, ...headersOf({ guest: isGuest }) },
         };
       });
       this.#tallies.clear();

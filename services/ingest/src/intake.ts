@@ -7,6 +7,7 @@ import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
 import { type Clock, neverBack } from '@tandem/runtime/time';
 
 import { FairQueue } from './fair-queue.ts';
+import { Guests } from './guests.ts';
 import type { Heartbeats } from './heartbeats.ts';
 import { KnownCounters } from './known-counters.ts';
 import { readLastTimes } from './last-times.ts';
@@ -78,6 +79,7 @@ export class Intake {
   readonly #logger: Logger;
   readonly #notes = new SenderNotes();
   readonly #senders = new SenderSamples();
+  readonly #guests = new Guests();
   readonly #rate = new RateLimiter();
   readonly #tenants = new ActiveTenants();
   readonly #newest = new NewestSamples();
@@ -172,6 +174,7 @@ export class Intake {
         seen.hasRoutes = this.#others.isMarked(decoded.protocol, data, receivedAtMs);
       },
       counters: this.#counters,
+      guests: this.#guests,
       encoding: this.#options.encoding?.(),
     };
     const planned = planRequest(incoming, withMaxSamples(settings, tenant, decoded.maxSamples));

@@ -1,4 +1,4 @@
-import { decodeSamplesHeaders } from '@tandem/records';
+import { decodeSamplesHeaders, readHeader } from '@tandem/records';
 import type { Instruments } from '@tandem/runtime/telemetry';
 
 import type { INGEST_METRICS } from './metrics.ts';
@@ -20,10 +20,11 @@ interface Newest {
 export class NewestSamples {
   readonly #byCluster = new Map<string, Newest>();
 
-  /** Records an appended request. */
+  /** Records an appended request. Guests do not count, or this gauge would keep itself up to date. */
   observe(tenant: string, { summary, records }: Plan, nowMs: number): void {
     const { identity, maxTimestampMs } = summary;
-    if (identity.kind === 'uniform') {
+    const own = records.filter(({ headers }) => readHeader(headers, 'guest') === undefined);
+    if (identity.kind === 'uniform' && own.length > 0) {
       this.#update({
         tenant,
         cluster: identity.cluster ?? '',
@@ -32,7 +33,7 @@ export class NewestSamples {
       });
       return;
     }
-    for (const { headers = {} } of records) {
+    for (const { headers = {} } of own) {
       const decoded = decodeSamplesHeaders(headers);
       if (!decoded.ok || decoded.headers.span === undefined) continue;
       const { pair, span } = decoded.headers;

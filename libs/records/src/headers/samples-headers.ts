@@ -17,6 +17,8 @@ const COMPACT_SUFFIX = '+compact';
 export interface HaPair {
   readonly cluster: string;
   readonly replica: string;
+  /** The series have these names, but the sender of another cluster has scraped them. */
+  readonly isGuest?: true;
 }
 
 /** Oldest and newest sample of a body, Unix ms. */
@@ -104,6 +106,7 @@ function encodeBody(headers: BodyHeaders): Record<string, string> {
   if (headers.pair !== undefined) {
     encoded[HEADER.cluster] = headers.pair.cluster;
     encoded[HEADER.replica] = headers.pair.replica;
+    if (headers.pair.isGuest === true) encoded[HEADER.guest] = 'true';
   }
   if (headers.shard !== undefined) encoded[HEADER.shard] = String(headers.shard);
   if (headers.span !== undefined) {
@@ -141,7 +144,9 @@ function readVersion(reader: HeaderReader): void {
 function readPair(reader: HeaderReader): HaPair | undefined {
   const cluster = reader.optional('cluster');
   const replica = reader.optional('replica');
-  if (cluster !== undefined && replica !== undefined) return { cluster, replica };
+  if (cluster !== undefined && replica !== undefined) {
+    return reader.optional('guest') === true ? { cluster, replica, isGuest: true } : { cluster, replica };
+  }
   if (cluster === undefined && replica !== undefined) reader.fail('cluster', 'there is a replica without a cluster');
   if (cluster !== undefined && replica === undefined) reader.fail('replica', 'there is a cluster without a replica');
   return undefined;

@@ -71,6 +71,9 @@ export const HEADER_GROUPS = {
     replica: header('replica', TEXT, '3a42f4e', ['all']).means(
       'The replica that sent the samples, which may be a standby.',
     ),
+    guest: header('guest', FLAG, 'next', ['ingest', 'dedup', 'rollup']).means(
+      'The sender of another cluster has scraped its series. A heartbeat about such records has it too.',
+    ),
     shard: header('shard', NUMBER, '3a42f4e', ['all']).means('The shard, if the cluster is spread.'),
     protocol: header('protocol', TEXT, '3a42f4e', ['all']).means(
       '`1.0` or `2.0`, with `+compact` if the value is not a snappy block.',
@@ -184,6 +187,15 @@ export const HEADER_GROUPS = {
     ),
     unheardMs: header('unheard-ms', NUMBER, '7b0213ac', ['dedup', 'rollup', 'commands']).means(
       'For how long a silent cluster has sent nothing while Tandem could receive.',
+    ),
+    ownHeardAtMs: header('own-ts', NUMBER, 'next', ['dedup', 'rollup', 'commands']).means(
+      'When its own senders were last heard, if it has had guests. It is 0 if it has nothing but guests.',
+    ),
+    ownPausesMs: header('own-pauses-ms', TEXT, 'next', ['dedup']).means(
+      'The recent pauses of its own senders, with commas between them.',
+    ),
+    witness: header('witness', NUMBER, 'next', ['dedup']).means(
+      'The hash of a target of its own senders, as long as they have sent no `up`.',
     ),
   }),
   audit: group('A result of the audit in `commands`', ['audit'], {

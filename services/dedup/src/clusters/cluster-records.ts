@@ -19,6 +19,7 @@ import type { StreamState } from '../merge/stream.ts';
 import type { ClusterName, SourcePosition } from '../replica-record.ts';
 import type { SenderReport } from '../senders/sender-watch.ts';
 import type { ShardName } from '../spread/shard-records.ts';
+import { decodeHosting, encodeHosting } from './stored-hosting.ts';
 import { decodeLives, encodeLives } from './stored-lives.ts';
 
 /** A cluster as read from the `clusters` topic. */
@@ -90,6 +91,7 @@ export function clusterOutput(
       ...headers,
       ...(state.kind === 'elected' && { [HEADER.signsOfLife]: signs }),
       ...merged.headers,
+      ...encodeHosting(state),
       ...headersOf({ behindMs, unheardMs }),
     },
   };
@@ -119,7 +121,7 @@ export function readCluster(record: Pick<LogRecord, 'value' | 'headers'>): Store
     known,
     decodeLives(replicas, record.headers[HEADER.signsOfLife]),
   );
-  const state = toClusterState(decoded.value, merge.replicas);
+  const state = { ...toClusterState(decoded.value, merge.replicas), ...decodeHosting(record.headers) };
   return { tenant, cluster, sourceOffset, shards, merge, state, unheardMs: readHeader(record.headers, 'unheardMs') };
 }
 

@@ -24,6 +24,8 @@ export interface ClusterStatus extends ClusterName {
     /** The configured or learned failover timeout. */
     readonly failoverTimeoutMs: number;
   };
+  /** Set if only the senders of other clusters use its name. */
+  readonly hasOnlyGuests?: true;
   /** The cluster's open fill, if any. */
   readonly fill?: FillStatus;
   /** The replicas seen since shortly before this instance took the partition over. */
@@ -68,6 +70,7 @@ export function clusterStatus(partition: number, written: WrittenCluster): Clust
     cluster,
     partition,
     ...more,
+    ...(state.own === null && { hasOnlyGuests: true }),
     epoch: state.epoch,
     ...electedStatus(state, failoverTimeoutMs),
     replicas,

@@ -1,4 +1,4 @@
-import type { Command } from '@tandem/records';
+import { clusterIdOf, type Command } from '@tandem/records';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { ElectedState } from '../election/cluster-state.ts';
@@ -25,6 +25,8 @@ export class DedupObserver {
   readonly #limit: ClusterLimit;
   /** The monotonic time at which each tenant with its own counters was last counted. */
   readonly #countedAtMs = new Map<string, number>();
+  /** The ids of the clusters that have only guests. Metrics about them would come back as further guests. */
+  readonly #unreported = new Set<string>();
   #sweptAtMs = 0;
 
   constructor(metrics: DedupMetrics, logger: Logger, limit: ClusterLimit) {
@@ -64,7 +66,8 @@ export class DedupObserver {
 
   #dropped({ tenant: user, cluster }: TallyRow, reason: string, samples: number): void {
     this.#metrics.dropped.inc({ reason }, samples);
-    if (reason === 'standby') this.#metrics.dedupedSamples.inc({ user, cluster: cluster ?? '' }, samples);
+    const isReported = !this.#unreported.has(clusterIdOf(user, cluster ?? ''));
+    if (reason === 'standby' && isReported) this.#metrics.dedupedSamples.inc({ user, cluster: cluster ?? '' }, samples);
     if (isLimit(reason)) this.#metrics.overLimit.inc({ user, reason }, samples);
   }
 
@@ -103,9 +106,15 @@ export class DedupObserver {
 
   /** Updates the gauges of a cluster's elected replica. */
   updateElected({ tenant, cluster }: ClusterName, state: ElectedState): void {
+    if (state.own === null) {
+      this.vacated({ tenant, cluster }, state.replica);
+      this.#unreported.add(clusterIdOf(tenant, cluster));
+      return;
+    }
+    this.#unreported.delete(clusterIdOf(tenant, cluster));
     const labels = { user: tenant, cluster };
     this.#metrics.electedStatus.set({ ...labels, replica: state.replica }, 1);
-    this.#metrics.electedTimestamp.set(labels, state.receivedAtMs / 1000);
+    this.#metrics.electedTimestamp.set(labels, Math.min(state.receivedAtMs, state.own?.heardAtMs ?? Infinity) / 1000);
     this.#metrics.lastElection.set(labels, state.electedAtMs / 1000);
     // The counters have to exist at 0 for increase() to see the first failover.
     this.#metrics.electedChanges.inc(labels, 0);
@@ -115,6 +124,7 @@ export class DedupObserver {
   /** Removes the gauges of a cluster that this instance no longer holds. */
   removeElected({ tenant, cluster }: ClusterName, replica: string): void {
     const labels = { user: tenant, cluster };
+    this.#unreported.delete(clusterIdOf(tenant, cluster));
     this.#metrics.electedStatus.remove({ ...labels, replica });
     this.#metrics.electedTimestamp.remove(labels);
     this.#metrics.lastElection.remove(labels);

@@ -1,6 +1,7 @@
 import { ActiveTime, isFarAhead } from '@tandem/prometheus/series';
 
 import type { ClusterState } from './cluster-state.ts';
+import { aliveAtMs, usualPauseMs } from './guests.ts';
 import type { ReplicaLife } from './replica-life.ts';
 
 /** Clusters are looked at no more often than this. */
@@ -17,11 +18,6 @@ interface Silence {
   readonly storedMs: number | undefined;
 }
 
-/** Returns the log time of a cluster's last sign of life, Unix ms. Strays move `heardAtMs`, but not this. */
-export function aliveAtMs(receivedAtMs: number | null, lives: readonly Pick<ReplicaLife, 'lastRecordMs'>[]): number {
-  return Math.max(receivedAtMs ?? 0, ...lives.map(({ lastRecordMs }) => lastRecordMs));
-}
-
 /**
  * Returns the pause after which a cluster is silent: it has missed two requests, and an announcement.
  *
@@ -29,6 +25,12 @@ export function aliveAtMs(receivedAtMs: number | null, lives: readonly Pick<Repl
  */
 export function silentAfterMs(lives: readonly Pick<ReplicaLife, 'expectedStepMs'>[], announceMs: number): number {
   return announceMs + 2 * Math.max(0, ...lives.map(({ expectedStepMs }) => expectedStepMs));
+}
+
+/** Returns that pause for a cluster's own senders. */
+export function ownSilentAfterMs({ replicas, own }: ClusterState, announceMs: number): number {
+  const pace = own ? [{ expectedStepMs: usualPauseMs(own) }] : [];
+  return silentAfterMs([...replicas.slotted, ...pace], announceMs);
 }
 
 /**
@@ -83,7 +85,7 @@ export class ClusterSilences {
     }
     const silentMs = Math.floor(elapsedMs - known.fromMs);
     const { storedMs } = known;
-    const dueMs = storedMs === undefined ? silentAfterMs(state.replicas.slotted, announceMs) : storedMs * (1 + GROWTH);
+    const dueMs = storedMs === undefined ? ownSilentAfterMs(state, announceMs) : storedMs * (1 + GROWTH);
     if (silentMs <= dueMs) return false;
     this.#byId.set(clusterId, { ...known, storedMs: silentMs });
     return true;
@@ -94,7 +96,8 @@ function hasSpoken(state: ClusterState, since: Silence): boolean {
   return state.kind === 'elected' && aliveAtOf(state) !== since.aliveAtMs;
 }
 
-/** A vacant cluster has no sign of life until a replica is elected. */
+/** Guests are no sign of life, unless the cluster has nothing else. */
 function aliveAtOf(state: ClusterState): number {
-  return state.kind === 'elected' ? aliveAtMs(state.receivedAtMs, state.replicas.slotted) : 0;
+  if (state.own) return state.own.heardAtMs;
+  return state.kind === 'elected' ? aliveAtMs(state.receivedAtMs, state.replicas.slotted) : state.heardAtMs;
 }

@@ -3,8 +3,29 @@ import { Buffer } from 'node:buffer';
 import type { Replicas } from './replicas.ts';
 import type { ElectionSettings } from './settings.ts';
 
+/** This is kept from a cluster's first guest on, because its replicas' lives then no longer tell. */
+export interface OwnSenders {
+  /** Log time of their newest record, Unix ms. */
+  readonly heardAtMs: number;
+  /** The pause before their first record in each of the last windows that had one, newest last. */
+  readonly pausesMs: readonly number[];
+}
+
+/** The fields of a cluster's state that say who sends under its name. */
+export interface Hosting {
+  /** This is absent if there has been no guest, and `null` if the cluster has nothing but guests. */
+  readonly own?: OwnSenders | null;
+  /** While the cluster has sent no `up`, a target of its newest own record. Ingest may yet find that to be a guest. */
+  readonly witness?: number;
+}
+
+/** Returns those of a state's fields, so that another state can take them over. */
+export function hostingOf({ own, witness }: Hosting): Hosting {
+  return { ...(own !== undefined && { own }), ...(witness !== undefined && { witness }) };
+}
+
 /** A cluster with an elected replica. */
-export interface ElectedState {
+export interface ElectedState extends Hosting {
   readonly kind: 'elected';
   /** The election number, which starts at 1 and grows with each election. */
   readonly epoch: number;
@@ -32,7 +53,8 @@ export interface ElectedState {
 }
 
 /** A cluster that went idle and released its slot. Its epoch is kept so that no epoch is reused. */
-export interface VacantState extends Pick<ElectedState, 'epoch' | 'heardAtMs' | 'fromTimestampMs' | 'replicas'> {
+export interface VacantState
+  extends Hosting, Pick<ElectedState, 'epoch' | 'heardAtMs' | 'fromTimestampMs' | 'replicas'> {
   readonly kind: 'vacant';
 }
 
@@ -40,19 +62,22 @@ export interface VacantState extends Pick<ElectedState, 'epoch' | 'heardAtMs' | 
 export type ClusterState = ElectedState | VacantState;
 
 /** Returns a cluster as a vacant one, in which no replica has a slot. */
-export function vacate({ epoch, fromTimestampMs, heardAtMs, replicas }: ClusterState): VacantState {
+export function vacate(state: ClusterState): VacantState {
+  const { epoch, fromTimestampMs, heardAtMs, replicas } = state;
   replicas.release(replicas.slotted);
-  return { kind: 'vacant', epoch, fromTimestampMs, heardAtMs, replicas };
+  return { kind: 'vacant', epoch, fromTimestampMs, heardAtMs, replicas, ...hostingOf(state) };
 }
 
 /** Returns a cluster in which nothing has happened later than a log time. */
 export function setBack(state: ClusterState, nowMs: number): ClusterState {
   const capped = (timeMs: number): number => Math.min(timeMs, nowMs);
   for (const life of state.replicas.all) life.setBack(nowMs);
-  if (state.kind === 'vacant') return { ...state, heardAtMs: capped(state.heardAtMs) };
+  const own = state.own && { own: { ...state.own, heardAtMs: capped(state.own.heardAtMs) } };
+  if (state.kind === 'vacant') return { ...state, ...own, heardAtMs: capped(state.heardAtMs) };
   const { heardAtMs, electedAtMs, receivedAtMs, handedOverAtMs } = state;
   return {
     ...state,
+    ...own,
     ...{ heardAtMs: capped(heardAtMs), announcedAtMs: capped(heardAtMs), electedAtMs: capped(electedAtMs) },
     ...{ receivedAtMs: capped(receivedAtMs), handedOverAtMs: handedOverAtMs === null ? null : capped(handedOverAtMs) },
   };

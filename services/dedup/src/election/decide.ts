@@ -1,6 +1,7 @@
 import { standbyWithRightClock } from './clock-ahead.ts';
-import type { ClusterState, ElectedState, VacantState } from './cluster-state.ts';
+import { type ClusterState, type ElectedState, type Hosting, hostingOf, type VacantState } from './cluster-state.ts';
 import { coveringStandby, successionOf } from './failover-rules.ts';
+import { hostingAfter } from './guests.ts';
 import { admitRecord, count, observeRecord } from './observe-record.ts';
 import type { ObservedRecord } from './replica-life.ts';
 import { Replicas } from './replicas.ts';
@@ -159,7 +160,8 @@ function firstSeen(state: VacantState | undefined, input: RecordInput, settings:
   if (input.minTimestampMs === undefined) return { verdict: 'drop', reason: 'no-samples', state };
   const { epoch, replicas = new Replicas() } = state ?? { epoch: input.forgottenEpoch };
   const before = { epoch, fromTimestampMs: state?.fromTimestampMs, replicas, activeMs: 0, handedOverAtMs: null };
-  const first = elect(before, input, { reason: 'first-seen' });
+  const hosting = hostingAfter(state, input, settings.forgetAfterMs);
+  const first = elect({ ...before, ...hosting }, input, { reason: 'first-seen' });
   count(first.state, input, { activeMs: 0, rate: 0, timeoutMs: 0 });
   return { verdict: 'accept', reason: 'first-seen', ...first };
 }
@@ -167,7 +169,7 @@ function firstSeen(state: VacantState | undefined, input: RecordInput, settings:
 type Why = Pick<Election, 'reason' | 'detail'>;
 
 /** What an election takes over from the state before it. Only an unknown cluster lacks `fromTimestampMs`. */
-interface Before extends Pick<ElectedState, 'epoch' | 'replicas' | 'activeMs' | 'handedOverAtMs'> {
+interface Before extends Hosting, Pick<ElectedState, 'epoch' | 'replicas' | 'activeMs' | 'handedOverAtMs'> {
   readonly fromTimestampMs: number | null | undefined;
 }
 
@@ -186,6 +188,7 @@ function elect(before: Before, candidate: Candidate, why: Why, previous?: Electi
   for (const life of replicas.all) life.better = 0;
   const state: ElectedState = {
     ...opened,
+    ...hostingOf(before),
     kind: 'elected',
     receivedAtMs: nowMs,
     heardAtMs: nowMs,

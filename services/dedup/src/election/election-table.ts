@@ -1,4 +1,4 @@
-import { silentAfterMs } from './cluster-silences.ts';
+import { ownSilentAfterMs } from './cluster-silences.ts';
 import { type ClusterState, failoverTimeoutMs, setBack, vacate } from './cluster-state.ts';
 import {
   applyOperatorCommand,
@@ -175,8 +175,17 @@ export class ElectionTable {
     const { tenant, state } = entry;
     if (state.kind === 'elected') {
       const { updateTimeoutMs, updateTimeoutJitterMs } = this.#resolveSettings(tenant, clusterId);
-      const pauseMs = silentAfterMs(state.replicas.slotted, updateTimeoutMs + updateTimeoutJitterMs);
-      if (this.#nowMs - state.heardAtMs <= Math.max(pauseMs, heldMs)) return { outcome: 'not-silent', state };
+      const pauseMs = ownSilentAfterMs(state, updateTimeoutMs + updateTimeoutJitterMs);
+      const isQuiet = ({ heardAtMs }: { readonly heardAtMs: number }): boolean =>
+        this.#nowMs - heardAtMs > Math.max(pauseMs, heldMs);
+      if (!isQuiet(state.own ?? state)) return { outcome: 'not-silent', state };
+      if (!isQuiet(state)) {
+        // Its guests go on, and still need their election.
+        const { witness: _witness, ...rest } = state;
+        const left = { ...rest, own: null };
+        this.#put({ ...entry, state: left });
+        return { outcome: 'retired', state: left, effect: { kind: 'announce' } };
+      }
       this.#put({ ...entry, state: vacate(state) });
     }
     this.#forget(clusterId, state.epoch);

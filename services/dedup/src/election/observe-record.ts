@@ -3,6 +3,7 @@
 import { ActiveTime } from '@tandem/prometheus/series';
 
 import { type ElectedState, failoverTimeoutMs } from './cluster-state.ts';
+import { hostingAfter } from './guests.ts';
 import { type Beat, LONGEST_GAP_MS, type ObservedRecord } from './replica-life.ts';
 import { COMPARED_WITHIN_MS, scoresOf } from './score.ts';
 import type { ElectionSettings } from './settings.ts';
@@ -29,7 +30,10 @@ export function observeRecord(state: ElectedState, record: ObservedRecord, setti
   const believedMs = elected?.lastRecordMs ?? -Infinity;
   let silentMs = silenceAfter(state, record, timeoutMs);
   let { receivedAtMs } = state;
-  count(state, record, { activeMs, rate: clusterRate(state), timeoutMs });
+  const hosting = hostingAfter(state, record, settings.forgetAfterMs);
+  // However many the guests are, they do not make up for the samples that a replica lacks.
+  const counted = record.isGuest === true && hosting.own !== null ? { ...record, samples: 0 } : record;
+  count(state, counted, { activeMs, rate: clusterRate(state), timeoutMs });
   if (record.replica === state.replica && elected?.isLapsed !== true) {
     receivedAtMs = Math.max(receivedAtMs, record.timestampMs);
     silentMs = 0;
@@ -38,7 +42,8 @@ export function observeRecord(state: ElectedState, record: ObservedRecord, setti
     receivedAtMs = Math.max(elected.lastRecordMs, state.electedAtMs);
     silentMs = Math.max(silentMs, timeoutMs);
   }
-  return { ...state, receivedAtMs, heardAtMs, silentMs, activeMs };
+  const { witness: _witness, ...rest } = state;
+  return { ...rest, ...hosting, receivedAtMs, heardAtMs, silentMs, activeMs };
 }
 
 /** Counts a record for its sender and against the other replicas, each of which gets the average of its peers' scrapes. */

@@ -18,6 +18,10 @@ export interface ObservedRecord {
   readonly isResumed?: boolean;
   /** Its sender's requests may overtake each other. */
   readonly isUnordered?: boolean;
+  /** The sender of another cluster has scraped its series. */
+  readonly isGuest?: boolean;
+  /** Its header `targets`. Few records need it parsed. */
+  readonly targets?: string | undefined;
 }
 
 /** The state of a cluster at a record. */

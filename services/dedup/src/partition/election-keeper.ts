@@ -126,7 +126,7 @@ export class ElectionKeeper {
     const decision = elections.judge(judged);
     // Replicas and clusters without a slot are not tracked, because their number is unbounded.
     const life = decision.state?.replicas.inSlot(judged.replica);
-    if (life?.isLapsed === false) {
+    if (life?.isLapsed === false && (judged.isGuest !== true || decision.state?.own === null)) {
       const watch = watches.get(judged.clusterId) ?? new SenderWatch();
       watches.set(judged.clusterId, watch);
       watch.observe({ ...judged, timestampMs, receivedAtMs, isRetry: life.isRetry });
@@ -228,7 +228,7 @@ export class ElectionKeeper {
     const result = state.elections.applyOperatorCommand({ tenant, clusterId }, command, heldMs);
     const { outcome } = result;
     this.apply(change, result);
-    if (outcome === 'retired' && before !== undefined) {
+    if (outcome === 'retired' && before !== undefined && result.state === undefined) {
       if (before.kind === 'elected') this.#vacate(change, before.epoch, before.replica);
       this.#forget(change, before.epoch);
     }

@@ -175,11 +175,12 @@ export class PartitionProcessor {
   }
 
   /** Runs a record through its cluster's election, and hands it to the merge unless it is over a limit. */
-  #processPaired(judged: JudgedRecord, entry: ReplicaRecord, transaction: Transaction): Promise<void> | undefined {
-    const { record, headers } = entry;
+  #processPaired(judged: JudgedRecord, sent: ReplicaRecord, transaction: Transaction): Promise<void> | undefined {
+    const { record, headers } = sent;
     const name = { tenant: headers.tenant, cluster: headers.pair?.cluster ?? '' };
     const { clusterId } = judged;
     const decision = this.keeper.judge(judged, record, headers.receivedAtMs);
+    const entry = decision.state?.own === null ? asOwn(sent) : sent;
     const merge = decision.state?.replicas.inSlot(judged.replica) && this.#mergeOf(clusterId, name);
     // The stored state has to include how far this record's replica has come.
     if (merge !== undefined) this.merges.observe(merge, headers, transaction);
@@ -200,4 +201,11 @@ export class PartitionProcessor {
   #mergeOf(clusterId: string, name: ClusterName): StreamMerge {
     return this.merges.open(clusterId, () => clusterStream(name), this.state.elections.get(clusterId)?.replicas);
   }
+}
+
+/** Guests are the clock of a cluster that has nothing else, so that its alerts are held when their host falls silent. */
+function asOwn({ record, headers }: ReplicaRecord): ReplicaRecord {
+  if (headers.pair === undefined) return { record, headers };
+  const { cluster, replica } = headers.pair;
+  return { record, headers: { ...headers, pair: { cluster, replica } } };
 }

@@ -15,6 +15,7 @@ import {
   formatRuns,
   type Group,
   type GroupKey,
+  type RunHeaders,
   scan,
   type Sharding,
   split,
@@ -23,6 +24,7 @@ import {
   targetRuns,
 } from '@tandem/remote-write';
 
+import type { RequestPart } from '../guests.ts';
 import { type Refusal, type RefusalReason, refuse, toRefusal } from '../refusal.ts';
 import type { IngestSettings } from '../settings.ts';
 import type { IncomingRequest } from './request.ts';
@@ -78,10 +80,24 @@ export function planRecords(
   const isWhole =
     key !== undefined && (key.kind !== 'pair' || spreadOf(settings.spread, request.tenant, key.cluster).shards <= 1);
   if (isWhole && request.body.length <= settings.maxRecordBytes) {
-    const whole = buildRecord(request, data, buildHeaders(request, data, key, summary), key, settings);
+    const part = withRuns(request, { key, body: data, summary });
+    const isGuest = request.guests?.among(request.tenant, [part]).has(part) === true;
+    const whole = buildRecord(request, data, buildHeaders(request, part, isGuest), key, settings);
     return { ok: true, records: [whole], parts: [], summary, untouched: true };
   }
   return planSplit(request, data, summary, settings);
+}
+
+/** A group with the targets of its samples. Only those of a pair are listed. */
+interface ListedGroup extends Group, RequestPart {
+  readonly headers: RunHeaders | undefined;
+}
+
+function withRuns({ protocol, labels }: IncomingRequest, { key, body, summary }: Group): ListedGroup {
+  const runs = key.kind === 'pair' ? targetRuns(protocol, body, labels.replicaLabel) : undefined;
+  const headers = runs && formatRuns(runs, summary.minTimestampMs ?? 0);
+  const samples = summary.samples + summary.histograms;
+  return { key, body, summary, samples, headers, runs: runs?.ok === true ? runs : { keys: [] } };
 }
 
 function isTooLong(key: GroupKey): boolean {
@@ -113,8 +129,11 @@ function planSplit(
   if (!result.ok) return toRefusal(result);
   const records: OutgoingRecord[] = [];
   const parts: Part[] = [];
-  for (const group of withAllDownTargets(result.groups)) {
-    const refusal = addGroup(records, parts, request, group, settings);
+  if (result.groups.some(({ key }) => isTooLong(key))) return refuseTooLong();
+  const groups = withAllDownTargets(result.groups).map((group) => withRuns(request, group));
+  const guests = request.guests?.among(tenant, groups);
+  for (const group of groups) {
+    const refusal = addGroup({ records, parts }, request, group, guests?.has(group) === true, settings);
     if (refusal !== undefined) return refusal;
   }
   return { ok: true, records, parts, summary, untouched: false };
@@ -143,16 +162,15 @@ function isShard(key: GroupKey): key is GroupKey & { readonly kind: 'pair'; read
 }
 
 function addGroup(
-  records: OutgoingRecord[],
-  parts: Part[],
+  { records, parts }: { readonly records: OutgoingRecord[]; readonly parts: Part[] },
   request: IncomingRequest,
-  group: Group,
+  group: ListedGroup,
+  isGuest: boolean,
   settings: PlanSettings,
 ): Refusal | undefined {
-  if (isTooLong(group.key)) return refuseTooLong();
   const body = compress(group.body);
   if (body.length <= settings.maxRecordBytes) {
-    const headers = buildHeaders(request, group.body, group.key, group.summary);
+    const headers = buildHeaders(request, group, isGuest);
     records.push(buildRecord({ ...request, body }, group.body, headers, group.key, settings));
     parts.push({ headers, sizeBytes: body.length });
     return undefined;
@@ -168,7 +186,8 @@ function addGroup(
     // Down targets are listed once per shard, because two reports from one request would look like two scrapes.
     const downTargets = index === 0 ? group.summary.downTargets : [];
     const summary = isShard(group.key) ? { ...scanned.summary, downTargets } : scanned.summary;
-    const refusal = addGroup(records, parts, request, { key: group.key, body: part, summary }, settings);
+    const listed = withRuns(request, { key: group.key, body: part, summary });
+    const refusal = addGroup({ records, parts }, request, listed, isGuest, settings);
     if (refusal !== undefined) return refusal;
   }
   return undefined;
@@ -209,9 +228,8 @@ function buildRecordKey(tenant: string, key: GroupKey): Uint8Array {
 /** This runs for every request, and assignment is several times faster than object spread. */
 function buildHeaders(
   { tenant, labels, protocol, receivedAtMs, isResuming, isUnordered, counters }: IncomingRequest,
-  data: Uint8Array,
-  key: GroupKey,
-  summary: Summary,
+  { key, body: data, summary, headers: runHeaders }: ListedGroup,
+  isGuest: boolean,
 ): SamplesHeaders {
   const { minTimestampMs, maxTimestampMs, upSamples, downSamples } = summary;
   const headers: Writable<SamplesHeaders> = {
@@ -223,11 +241,12 @@ function buildHeaders(
   };
   if (isUnordered === true) headers.unordered = true;
   if (key.kind === 'pair') {
-    headers.pair = { cluster: key.cluster, replica: key.replica };
+    const { cluster, replica } = key;
+    headers.pair = isGuest ? { cluster, replica, isGuest } : { cluster, replica };
     if (key.shard !== undefined) headers.shard = key.shard;
     if (labels.defaults !== undefined) headers.replicaLabel = labels.replicaLabel;
     if (isResuming === true) headers.resumed = true;
-    Object.assign(headers, formatRuns(targetRuns(protocol, data, labels.replicaLabel), minTimestampMs ?? 0));
+    Object.assign(headers, runHeaders);
     const listed = protocol === 'v1' ? counters?.headerOf(tenant, data) : undefined;
     if (listed !== undefined) headers.counters = listed;
   }

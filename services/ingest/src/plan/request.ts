@@ -9,6 +9,7 @@ import {
   type TenantLabels,
 } from '@tandem/remote-write';
 
+import type { Guests } from '../guests.ts';
 import type { KnownCounters } from '../known-counters.ts';
 
 /** A request with valid headers. */
@@ -34,6 +35,8 @@ export interface IncomingRequest {
   readonly onInflated?: (data: Uint8Array) => void;
   /** Lists the counters of a 1.0 body. */
   readonly counters?: Pick<KnownCounters, 'headerOf'>;
+  /** Without it, no part counts as a guest. */
+  readonly guests?: Pick<Guests, 'among'>;
 }
 
 /** A label that no series has. */

@@ -45,6 +45,8 @@ export interface ClusterState extends ClusterName {
   readonly behindMs: number | null;
   /** While its clock says that it is silent, for how long. */
   readonly unheardMs: number | null;
+  /** When its own senders were last heard, if those of other clusters use its name too. It is 0 if only they do. */
+  readonly ownHeardAtMs?: number | undefined;
 }
 
 type ShardState = Shard & { readonly behindMs: number | undefined };
@@ -108,7 +110,18 @@ function decodeState(record: LogRecord, partition: number): ClusterState | undef
     fill: openFill([decoded.value]),
     behindMs: readHeader(record.headers, 'behindMs') ?? null,
     unheardMs: readHeader(record.headers, 'unheardMs') ?? null,
+    ownHeardAtMs: readHeader(record.headers, 'ownHeardAtMs'),
   };
+}
+
+/** Checks that a cluster is more than a label on series that the senders of other clusters scrape. */
+export function hasOwnSenders({ ownHeardAtMs }: ClusterState): boolean {
+  return ownHeardAtMs !== 0;
+}
+
+/** Returns the earlier of a log time and that at which the cluster's own senders were last heard. */
+export function withoutGuests<Time extends number | null>({ ownHeardAtMs }: ClusterState, timeMs: Time): Time | number {
+  return timeMs === null || ownHeardAtMs === undefined || ownHeardAtMs === 0 ? timeMs : Math.min(timeMs, ownHeardAtMs);
 }
 
 /** A spread cluster's fills and clocks are stored with its shards. */

@@ -1,6 +1,6 @@
 import { formatSpan, NOTHING, rfc3339 } from '@tandem/admin/text/times';
 
-import type { ClusterState, ReplicaStatus } from '../clusters/read-clusters.ts';
+import { type ClusterState, type ReplicaStatus, withoutGuests } from '../clusters/read-clusters.ts';
 
 /** A replica in `--json` output. Ratios and scores range from 0 to 1, and `ReplicaStatus` documents the fields. */
 function replicaJson({ replica, lastRecordMs, lagMs, verdict, aheadMs, ...scores }: ReplicaStatus): object {
@@ -27,7 +27,7 @@ export function clusterJson(clusterState: ClusterState): object {
     pinned: clusterState.pinned,
     epoch: clusterState.epoch,
     elected_since: rfc3339(clusterState.electedAtMs),
-    last_heard: rfc3339(clusterState.receivedAtMs),
+    last_heard: rfc3339(withoutGuests(clusterState, clusterState.receivedAtMs)),
     failover_timeout_seconds: clusterState.failoverTimeoutMs === null ? null : clusterState.failoverTimeoutMs / 1000,
     replicas: clusterState.replicas.map(replicaJson),
     samples_from: rfc3339(clusterState.fromTimestampMs),

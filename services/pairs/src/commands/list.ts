@@ -6,7 +6,13 @@ import { unpairedVerdict, type UnpairedVerdict } from '@tandem/dedup/election';
 import type { RecordReader } from '@tandem/log';
 import type { Sender } from '@tandem/records';
 
-import { type ClusterState, isStillSending, readClusters } from '../clusters/read-clusters.ts';
+import {
+  type ClusterState,
+  hasOwnSenders,
+  isStillSending,
+  readClusters,
+  withoutGuests,
+} from '../clusters/read-clusters.ts';
 import type { HaTopics } from '../topics.ts';
 import { clusterJson, verdictText } from './cluster-format.ts';
 import { onTopics } from './on-topics.ts';
@@ -38,7 +44,7 @@ export async function listClusters(reader: RecordReader, topics: HaTopics, query
   const state = await readClusters(reader, topics.clusters);
   const matchesTenant = (entry: { readonly tenant: string }): boolean =>
     tenant === undefined || entry.tenant === tenant;
-  const clusters = state.clusters.filter(matchesTenant);
+  const clusters = state.clusters.filter(matchesTenant).filter(hasOwnSenders);
   const senders = state.senders
     .filter(matchesTenant)
     .filter((sender) => isStillSending(sender, nowMs))
@@ -83,7 +89,7 @@ function clusterRow(clusterState: ClusterState, nowMs: number): readonly string[
     electedText(clusterState),
     String(clusterState.epoch),
     formatTimeAndAge(clusterState.electedAtMs, nowMs),
-    formatTimeAndAge(clusterState.receivedAtMs, nowMs),
+    formatTimeAndAge(withoutGuests(clusterState, clusterState.receivedAtMs), nowMs),
     clusterState.failoverTimeoutMs === null ? NOTHING : formatSpan(clusterState.failoverTimeoutMs),
     String(clusterState.partition),
     formatVerdicts(clusterState),

@@ -6,7 +6,7 @@ import type { RecordReader } from '@tandem/log';
 import type { Election } from '@tandem/records';
 
 import { type ClusterQuery, findCluster } from '../clusters/cluster-name.ts';
-import { type ClusterState, readClusters, type ReplicaStatus } from '../clusters/read-clusters.ts';
+import { type ClusterState, readClusters, type ReplicaStatus, withoutGuests } from '../clusters/read-clusters.ts';
 import { readElections } from '../clusters/read-elections.ts';
 import type { HaTopics } from '../topics.ts';
 import { clusterJson, verdictText } from './cluster-format.ts';
@@ -55,7 +55,7 @@ function clusterFields(clusterState: ClusterState, nowMs: number): readonly (rea
     ['elected', electedText(clusterState)],
     ['epoch', String(clusterState.epoch)],
     ['elected since', formatTimeAndAge(clusterState.electedAtMs, nowMs)],
-    ['last heard', formatTimeAndAge(clusterState.receivedAtMs, nowMs)],
+    ['last heard', formatTimeAndAge(withoutGuests(clusterState, clusterState.receivedAtMs), nowMs)],
     [
       'failover timeout',
       clusterState.failoverTimeoutMs === null ? NOTHING : formatSpan(clusterState.failoverTimeoutMs),

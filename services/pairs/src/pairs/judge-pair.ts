@@ -3,7 +3,7 @@ import { REPORT_INTERVAL_MS } from '@tandem/admin/status/rate-history';
 import type { Pair, Replica } from '@tandem/api/pairs';
 import { aliveAtMs, silentAfterMs } from '@tandem/dedup/election';
 
-import type { ClusterState, ReplicaStatus } from '../clusters/read-clusters.ts';
+import { type ClusterState, type ReplicaStatus, withoutGuests } from '../clusters/read-clusters.ts';
 import type { SampledCluster } from '../senders/judge-senders.ts';
 import type { Relabeled } from '../senders/relabeling.ts';
 import { finding, type Problem } from './findings.ts';
@@ -46,7 +46,8 @@ export function judgePair(state: ClusterState, circumstances: Circumstances): Pa
     .toSorted((a, b) => Number(b.health === 'failing') - Number(a.health === 'failing'));
   const isCountingDown = problems.some(({ kind }) => kind === 'overdue');
   return {
-    ...{ tenant, cluster, elected, electedAtMs, replicas, heardAtMs, recordedEveryMs, failoverTimeoutMs, findings },
+    ...{ tenant, cluster, elected, electedAtMs, replicas, recordedEveryMs, failoverTimeoutMs, findings },
+    heardAtMs: withoutGuests(state, heardAtMs),
     health: findings[0]?.health ?? 'ok',
     isPinned: state.pinned,
     behindMs: isSilent || elected === null ? null : state.behindMs,
@@ -101,7 +102,7 @@ function describeReplica(status: ReplicaStatus, state: ClusterState, isClusterSi
   return {
     name,
     role: name === state.replica ? 'elected' : standbyRole,
-    heardAtMs,
+    heardAtMs: withoutGuests(state, heardAtMs),
     lagMs,
     score: isGone ? null : score,
     completeness,

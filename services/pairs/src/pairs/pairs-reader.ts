@@ -12,7 +12,7 @@ import { withTimeout } from '@tandem/runtime/time';
 
 import { AuditResults } from '../audit/results.ts';
 import type { ClusterName } from '../clusters/cluster-name.ts';
-import { type ClusterState, ClusterTable, isStillSending } from '../clusters/read-clusters.ts';
+import { type ClusterState, ClusterTable, hasOwnSenders, isStillSending } from '../clusters/read-clusters.ts';
 import { judgeSenders } from '../senders/judge-senders.ts';
 import { relabeledOf } from '../senders/relabeling.ts';
 import { haTopics, type HaTopics } from '../topics.ts';
@@ -158,7 +158,7 @@ function judgeAll(
     mayHavePeer(states.get(clusterIdOf(tenant, cluster ?? '')), instances, nowMs),
   );
   const relabeled = relabeledOf(instances);
-  const pairs = [...states.values()].map((state) => {
+  const pairs = [...states.values()].filter(hasOwnSenders).map((state) => {
     const everyMs = recordedEveryMs.get(state.partition) ?? updateIntervalMs();
     return judgePair(state, {
       ...elections.of(state),

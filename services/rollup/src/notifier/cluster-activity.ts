@@ -23,13 +23,15 @@ export class ClusterActivity {
     if (record.headers[HEADER.kind] !== undefined) return;
     this.#byId = undefined;
     const decoded = record.value === null ? undefined : clusterRecord.decode(record);
-    // Epoch 0 marks a forgotten cluster.
-    if (decoded?.ok !== true || decoded.value.epoch === 0) {
+    const ownMs = readHeader(record.headers, 'ownHeardAtMs');
+    // Epoch 0 marks a forgotten cluster. One that has only guests has no sender that could be missed.
+    if (decoded?.ok !== true || decoded.value.epoch === 0 || ownMs === 0) {
       this.#byKey.delete(key);
       return;
     }
     const { tenant, cluster, heardAtMs, receivedAtMs, replicas } = decoded.value;
-    const lastMs = Math.max(heardAtMs ?? receivedAtMs ?? 0, ...replicas.map(({ lastRecordMs }) => lastRecordMs));
+    const lastMs =
+      ownMs ?? Math.max(heardAtMs ?? receivedAtMs ?? 0, ...replicas.map(({ lastRecordMs }) => lastRecordMs));
     const unheardMs = readHeader(record.headers, 'unheardMs');
     this.#byKey.set(key, { tenant, cluster, heardAtMs: lastMs === 0 ? record.timestampMs : lastMs, unheardMs });
   }

@@ -30,10 +30,12 @@ export function loadRecord(
     const { tenant, pair, shard, heldFromMs, heldMarkerMs, behindMs, ownWatermarkMs: watermarkMs } = headers;
     const stage = evaluator.windows.stageOf(tenant);
     stage.markSeen(minTimestampMs, maxTimestampMs);
-    if (pair !== undefined) stage.clusters.markSeen(pair.cluster, minTimestampMs, maxTimestampMs);
-    const name = { tenant, cluster: pair?.cluster ?? '' };
+    // Guests do not move the clock of the cluster that they name. They count as a sender that is no pair.
+    const isOwn = pair !== undefined && pair.isGuest !== true;
+    if (isOwn) stage.clusters.markSeen(pair.cluster, minTimestampMs, maxTimestampMs);
+    const name = { tenant, cluster: isOwn ? pair.cluster : '' };
     const receivedAtMs = present.arrivalOf(Math.min(headers.receivedAtMs, record.timestampMs), maxTimestampMs);
-    const key = JSON.stringify([tenant, name.cluster, shard]);
+    const key = JSON.stringify([tenant, pair?.cluster ?? '', shard, ...(pair?.isGuest === true ? ['guests'] : [])]);
     // Prometheus backdates the markers of a removed target by two intervals, which says nothing about its queue.
     const isSlower =
       behindMs === undefined && receivedAtMs - minTimestampMs > evaluator.senders.delayOf(key) + MARGIN_MS;

@@ -14,6 +14,8 @@ import {
   type Cluster,
   clusterKey,
   clusterRecord,
+  headersOf,
+  readHeader,
   forgottenRecord,
   isSettings,
   senderRecord,
@@ -205,9 +207,15 @@ export function movedElection(
     })),
   };
   const shards = replica === null || after === 1 ? [] : Array.from({ length: after }, (_, shard) => shard);
+  const { value, headers } = clusterRecord.encode(moved);
+  const hosting = headersOf({
+    ownHeardAtMs: readHeader(record.headers, 'ownHeardAtMs'),
+    ownPausesMs: readHeader(record.headers, 'ownPausesMs'),
+    witness: readHeader(record.headers, 'witness'),
+  });
   const emptyState = { seams: [], fills: [], watch: null, steps: [], atMs: null, waitingFromOffset: null };
   return [
-    { topic, partition, key, ...clusterRecord.encode(moved) },
+    { topic, partition, key, value, headers: { ...headers, ...hosting } },
     ...shards.map((shard): OutgoingRecord => {
       const recordKey = shardKey(tenant, cluster, shard);
       const targetPartition = partitionOf(recordKey, partitions);

@@ -1,0 +1,154 @@
+import { encode, type GroupKey, type TargetRuns, targetRuns } from '@tandem/remote-write';
+
+/** The series of one request that have the same key. */
+export interface RequestPart {
+  readonly key: GroupKey;
+  readonly samples: number;
+  readonly runs: Pick<TargetRuns, 'keys'>;
+}
+
+/** What requests have shown about the series with one tenant, cluster and replica. */
+interface Known {
+  /** The targets whose `up` or `scrape_*` came under this name. */
+  readonly scraped: Set<number>;
+  /** The targets whose series came under this name from the sender of another cluster. */
+  readonly foreign: Set<number>;
+  /** It has shared a request with another replica's name, so a relay sends it. */
+  isRelayed: boolean;
+}
+
+/** All that one request has of one cluster and replica, in all shards. */
+interface Named {
+  readonly replica: string;
+  readonly known: Known;
+  readonly parts: RequestPart[];
+  readonly targets: Set<number>;
+  samples: number;
+  hasScrapes: boolean;
+}
+
+/** Beyond this many names and targets, those that have been quiet for longest are forgotten. */
+const MAX_REMEMBERED = 500_000;
+const NAME_WEIGHT = 10;
+const MAX_TARGETS_OF_NAME = 20_000;
+/** A relay's request may have thousands of clusters, which cannot all be compared with each other. */
+const MAX_HOSTS = 8;
+
+/** A target's series, its `up` and its `scrape_*` differ only in the lowest two bits of their keys. */
+const KINDS = 4;
+
+/**
+ * Finds guests: series that one cluster's sender has scraped, but whose own label names another cluster (SPEC.md of
+ * dedup, "Guests"). A sender always gives `up` its own cluster, and that gives them away. Targets are remembered,
+ * because a large scrape fills requests in which nothing else shows.
+ */
+export class Guests {
+  /** In the order of their last request. */
+  readonly #byName = new Map<string, Known>();
+  readonly #alertsTarget = targetOfAlerts();
+  #remembered = 0;
+
+  /** Learns from the parts of one request, and returns those that hold only guests. */
+  among(tenant: string, parts: readonly RequestPart[]): ReadonlySet<RequestPart> {
+    const all = this.#group(tenant, parts);
+    const isRelayed = all.some(({ replica }) => replica !== all[0]?.replica);
+    for (const { known } of all) known.isRelayed ||= isRelayed;
+    const hosts = all
+      .filter(({ known }) => known.scraped.size > 0)
+      .sort((a, b) => Number(b.hasScrapes) - Number(a.hasScrapes) || b.samples - a.samples)
+      .slice(0, MAX_HOSTS);
+    const guests = new Set<RequestPart>();
+    for (const named of all) {
+      if (named.hasScrapes) continue;
+      for (const host of hosts) this.#compare(named, host);
+      if (this.#isGuest(named)) for (const part of named.parts) guests.add(part);
+    }
+    this.#trim();
+    return guests;
+  }
+
+  #group(tenant: string, parts: readonly RequestPart[]): readonly Named[] {
+    const byName = new Map<string, Named>();
+    for (const part of parts) {
+      if (part.key.kind !== 'pair') continue;
+      const { cluster, replica } = part.key;
+      const name = JSON.stringify([tenant, cluster, replica]);
+      const named: Named = byName.get(name) ?? {
+        replica,
+        known: this.#open(name),
+        parts: [],
+        targets: new Set(),
+        samples: 0,
+        hasScrapes: false,
+      };
+      byName.set(name, named);
+      named.parts.push(part);
+      named.samples += part.samples;
+      for (const key of part.runs.keys) this.#note(named, key);
+    }
+    return [...byName.values()];
+  }
+
+  #note(named: Named, key: number): void {
+    const target = Math.floor(key / KINDS);
+    named.targets.add(target);
+    if (key % KINDS === 0) return;
+    named.hasScrapes = true;
+    this.#add(named.known.scraped, target);
+    if (named.known.foreign.delete(target)) this.#remembered--;
+  }
+
+  /** Notes the targets of one cluster's part that the sender of another has written. */
+  #compare(named: Named, host: Named): void {
+    const { scraped, foreign, isRelayed } = named.known;
+    if (host === named || host.replica !== named.replica) return;
+    // Behind a relay, a cluster that drops `up` looks like a guest of any other with the same targets.
+    if (isRelayed && scraped.size === 0) return;
+    const isSmaller = named.samples < host.samples;
+    for (const target of named.targets) {
+      const isMostlyHosts = isSmaller && host.targets.has(target) && !scraped.has(target);
+      if (isMostlyHosts || host.known.scraped.has(target)) this.#add(foreign, target);
+    }
+    if (!isSmaller || foreign.size === 0) return;
+    // The host's rules pass the label on to their results.
+    for (const target of named.targets) if (!scraped.has(target)) this.#add(foreign, target);
+  }
+
+  #isGuest({ known: { foreign }, targets }: Named): boolean {
+    if (foreign.size === 0 || targets.size === 0) return false;
+    return [...targets].every((target) => foreign.has(target) || target === this.#alertsTarget);
+  }
+
+  #open(name: string): Known {
+    const known = this.#byName.get(name) ?? { scraped: new Set(), foreign: new Set(), isRelayed: false };
+    if (!this.#byName.delete(name)) this.#remembered += NAME_WEIGHT;
+    this.#byName.set(name, known);
+    return known;
+  }
+
+  /** A full set starts over, and the next scrapes refill it with the targets that still exist. */
+  #add(targets: Set<number>, target: number): void {
+    if (targets.has(target)) return;
+    if (targets.size === MAX_TARGETS_OF_NAME) {
+      this.#remembered -= targets.size;
+      targets.clear();
+    }
+    targets.add(target);
+    this.#remembered++;
+  }
+
+  #trim(): void {
+    for (const [name, { scraped, foreign }] of this.#byName) {
+      if (this.#remembered <= MAX_REMEMBERED) return;
+      this.#byName.delete(name);
+      this.#remembered -= NAME_WEIGHT + scraped.size + foreign.size;
+    }
+  }
+}
+
+/** `ALERTS` often has a request to itself, in which no host shows. */
+function targetOfAlerts(): number {
+  const series = { labels: [{ name: '__name__', value: 'ALERTS' }], samples: [{ timestampMs: 0, value: 1 }] };
+  const runs = targetRuns('v1', encode('v1', [series]), null);
+  return runs.ok ? Math.floor((runs.keys[0] ?? NaN) / KINDS) : NaN;
+}
