@@ -73,6 +73,14 @@ export class AuditedSeries implements Copies, Up {
     return (this.sent[replica]?.length ?? 0) > 0;
   }
 
+  /** Whether the output has a standby's scrape, although the elected replica has the series too. */
+  tookOver({ timeMs, replica }: Point, elected: number): boolean {
+    const own = this.sent[elected];
+    if (own?.point(own.indexUpTo(timeMs))?.isStale !== false) return false;
+    const output = this.#output.point(this.#output.indexUpTo(timeMs));
+    return output?.timeMs === timeMs && output.replica === replica;
+  }
+
   addSent(point: Point): void {
     while (this.sent.length <= point.replica) this.sent.push(new PointList());
     this.sent[point.replica]?.add(point);

@@ -30,6 +30,8 @@ export interface GroupFacts {
   falls(from: Point, to: Point): Falls;
   /** Whether a replica sends a series that another one does not. */
   hasMore(replica: number, than: number): boolean;
+  /** Whether a standby's scrape also came out in a series that the elected replica is sending. */
+  hasMoved(sample: Point, elected: number): boolean;
 }
 
 /** What a sweep knows of the whole stream. */

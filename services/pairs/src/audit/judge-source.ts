@@ -25,6 +25,7 @@ export function judgeSource(output: Point, sinceMs: number, evidence: Evidence):
   const last = own.findLast(({ timeMs }) => timeMs <= sample.timeMs);
   const isLacking = last === undefined ? own.length === 0 : last.isStale;
   if (!isLacking || !allUps(ups, (up) => wasScrapedWell(up, sample, elected))) return undefined;
+  if (evidence.group.hasMoved(sample, elected)) return undefined;
   const isSpelling = own.length === 0 && evidence.group.hasMore(elected, sample.replica);
   return { kind: isSpelling ? 'two-spellings' : 'mixed', ...place };
 }

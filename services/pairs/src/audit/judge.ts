@@ -105,11 +105,13 @@ function judgeHole(stretch: Stretch, shortestMs: number, evidence: Evidence): Fa
   const { before, marker, after, isNew } = stretch;
   const { intervalMs, isIrregular } = intervalAround(stretch, evidence.sent);
   if (intervalMs === 0) return undefined;
+  // A series that was ended for a replica that lacks it is not owed from a third one.
+  const isLeftBehind = marker !== undefined && (evidence.sent[marker.replica]?.length ?? 0) === 0;
   const marginMs = ((1 + JITTER) * intervalMs) / 2;
   const electedFor = ({ atMs }: Point): number => evidence.replicas.termAt(atMs)?.replica ?? -1;
   const isOwed = (point: Point): boolean => {
     const elected = electedFor(point);
-    if (point.replica !== elected && !hasMissed(elected, point, intervalMs, evidence)) return false;
+    if (point.replica !== elected && (isLeftBehind || !hasMissed(elected, point, intervalMs, evidence))) return false;
     return couldFollow(point, stretch, evidence) && couldMoveTo(point, before, evidence.group);
   };
   // A series without an `up` may have timestamps of its own, and then it may miss one sample.
@@ -175,11 +177,12 @@ function disprovesEnd(
 }
 
 /**
- * Dedup ends a series if it fills its scrapes from a replica that lacks it. The backlog of the replica that has it then
- * comes too late, and so may its next minute.
+ * Dedup ends a series if it fills its scrapes from a replica that lacks it, and stays there while counters would fall.
+ * The backlog of the replica that has the series then comes too late, and so may its next minute.
  */
 function isPassedOver(offer: Point, before: Point, marker: Point, evidence: Evidence): boolean {
   if (originOf(marker, evidence.sent) !== undefined) return false;
+  if (offer.atMs < marker.atMs + 2 * CLOCKS_APART_MS) return true;
   const usualLagMs = arrivalOf(before, evidence) - before.timeMs;
   const wasLate = ({ atMs, timeMs }: Point): boolean =>
     timeMs <= offer.timeMs && atMs > offer.atMs - CLOCKS_APART_MS && atMs - timeMs > usualLagMs + GRACE_MS;

@@ -25,6 +25,7 @@ export class SeriesGroup implements GroupFacts {
   #apart = 0;
   /** Answers that all series ask for during a sweep. */
   readonly #falls = new Map<string, Falls>();
+  readonly #moves = new Map<string, boolean>();
   readonly #lacks = new Map<string, boolean>();
 
   constructor(job: string, instance: string) {
@@ -71,6 +72,13 @@ export class SeriesGroup implements GroupFacts {
     return hasMore;
   }
 
+  hasMoved(sample: Point, elected: number): boolean {
+    const id = `${sample.replica} ${sample.timeMs} ${elected}`;
+    const hasMoved = this.#moves.get(id) ?? [...this.series.values()].some((one) => one.tookOver(sample, elected));
+    this.#moves.set(id, hasMoved);
+    return hasMoved;
+  }
+
   judge(terms: Terms, isLast: boolean, report: (fault: Fault, id: number, series: AuditedSeries) => void): void {
     const idleMs = terms.decidedMs - terms.seamWindowMs;
     this.#compare();
@@ -78,6 +86,7 @@ export class SeriesGroup implements GroupFacts {
       series.judge(terms, this, isLast || series.isIdle(idleMs), (fault) => report(fault, id, series));
     }
     this.#falls.clear();
+    this.#moves.clear();
     this.#lacks.clear();
   }
 

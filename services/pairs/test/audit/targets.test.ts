@@ -115,6 +115,17 @@ describe('a target from two replicas', () => {
     expect(await audited(SPELLED, emit)).toEqual(['two-spellings le_1_0 305-']);
   });
 
+  test('has one spelling while it stays whole with a standby for a while', async () => {
+    const emit: Emit = (one) => {
+      if (one.name === 'up' || one.at < 300 || one.at >= 390) {
+        return [...onlyA(one), ...(one.at === 390 && one.name === 'load' ? fill(marker('le_1_0', 'a', 390)) : [])];
+      }
+      if (one.replica === 'a') return [];
+      return [one, ...(one.at === 305 && one.name === 'load' ? [marker('le_1', 'b', 305)] : [])].flatMap(fill);
+    };
+    expect(await audited(SPELLED, emit)).toEqual([]);
+  });
+
   test('is not mixed by whole scrapes, or by the rest of the last scrape of a dying replica', async () => {
     expect(await audited(without(API, 'a', 600, 601), (one) => (one.at === 605 ? fill(one) : onlyA(one)))).toEqual([]);
     const dying = without(lacking(API, 'info', 'a', 600), 'a', 601);
@@ -213,6 +224,17 @@ describe('the end of a series', () => {
       return [one, ...(one.at === 605 && one.name === 'load' ? [marker('le_1', 'b', 605)] : [])].flatMap(fill);
     };
     expect(await audited(sent, emit)).toEqual([]);
+  });
+
+  test('is not false if it is filled from a third replica that lacks it', async () => {
+    const third = later(lacking(without(API, 'a', 0), 'info', 'b', 0), -3).map((one) => ({ ...one, replica: 'c' }));
+    const emit: Emit = (one) => {
+      if (one.at < 600) return onlyA(one);
+      if (one.replica !== 'c') return [];
+      return [one, ...(one.at === 602 && one.name === 'load' ? [marker('info', 'c', 602)] : [])].flatMap(fill);
+    };
+    const found = await audited([...without(API, 'a', 600), ...third], emit);
+    expect(found).toEqual([]);
   });
 
   test('is late if the elected replica never sends its marker after a restart, but the standby does', async () => {
