@@ -32,7 +32,11 @@ export function hasMissed(elected: number, offer: Point, intervalMs: number, evi
   const isOnBeat = Math.abs(holeMs / intervalMs - Math.round(holeMs / intervalMs)) <= JITTER;
   if (ups.length > 0) return isOnBeat && ups.every((up) => up.sent[elected]?.all().some(isInHole) === false);
   const offers = evidence.sent[offer.replica]?.filter(isInHole) ?? [];
-  return offers.length > 1 || evidence.scrapes.wasDown(elected, offer.timeMs);
+  // Around a pause of the series itself, a standby may have the last sample before it and the first one after it.
+  const hasTwo = offers.some(
+    ({ timeMs }, index) => timeMs - (offers[index - 1]?.timeMs ?? -Infinity) <= WIDEST_STEP * intervalMs,
+  );
+  return hasTwo || evidence.scrapes.wasDown(elected, offer.timeMs);
 }
 
 /** The series ended with a failed scrape. The scrapes still fail, and the target was neither removed nor replaced. */

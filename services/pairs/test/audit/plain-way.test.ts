@@ -142,6 +142,11 @@ describe('a series without an up of its own', () => {
     expect(await audited(without(rule, 'a', 620, 621))).toEqual(['gap slo:ratio 590-635']);
   });
 
+  test('is not owed where it pauses on both replicas, and the standby sees it last and first', async () => {
+    const paused = later(scrapes('paused', 15), 1).filter(({ at }) => at < 610 || at > 680);
+    expect(await audited(paused)).toEqual([]);
+  });
+
   test('is owed for a single sample in a restart of the elected replica', async () => {
     const emit = filling(({ name, at }) => name !== 'slo:ratio' && at > 600 && at < 615);
     expect(await audited(rule, emit, without(STEADY, 'a', 600, 612))).toEqual(['gap slo:ratio 590-620']);
