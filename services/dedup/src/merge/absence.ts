@@ -25,20 +25,22 @@ interface Cadence {
 }
 
 /** Checks whether the elected replica has stopped, or is more than the grace period behind a standby. */
-export function isElectedAway(view: OutputView, recent: Pick<RecentRecords, 'since'>): boolean {
+export function isElectedAway(view: OutputView, recent: RecentRecords): boolean {
   const { elected, replicas, nowMs } = view.situation;
   const own = progressOf(view.situation, elected);
   if (own === undefined || replicas.length < 2) return false;
   const leadMs = Math.max(...replicas.map(({ reachedMs }) => reachedMs)) - own.reachedMs;
   const mayLag = own.heardAtMs - own.reachedMs > GRACE_MS && leadMs > GRACE_MS;
-  const isPassed = replicas.some(({ heardAtMs }) => heardAtMs > own.heardAtMs);
-  if (!mayLag && (nowMs - own.heardAtMs < BATCHES_MS || !isPassed)) return false;
-  const arrivals = recent.since(nowMs - RECENT_MS);
+  // Guests go on arriving under the name of a dead replica.
+  const heardAtMs = recent.inventory.heardAtMs(elected, nowMs) ?? own.heardAtMs;
+  const isPassed = replicas.some((other) => other !== own && other.heardAtMs > heardAtMs);
+  if (!mayLag && (nowMs - heardAtMs < BATCHES_MS || !isPassed)) return false;
+  const arrivals = recent.since(nowMs - RECENT_MS).filter(({ isGuest }) => !isGuest);
   const cadence = cadenceOf(arrivals, elected);
   if (mayLag && leadMs > GRACE_MS + cadence.electedMs && !followsOutage(arrivals, nowMs, cadence)) return true;
-  const standbysMs = arrivals.map(({ arrivedMs }) => arrivedMs).filter((arrivedMs) => arrivedMs > own.heardAtMs);
-  if (!hasStopped(own.heardAtMs, standbysMs, nowMs, cadence)) return false;
-  return nowMs - own.heardAtMs > LONGEST_INTERVAL_MS || owesScrape(view, own.heardAtMs);
+  const standbysMs = arrivals.map(({ arrivedMs }) => arrivedMs).filter((arrivedMs) => arrivedMs > heardAtMs);
+  if (!hasStopped(heardAtMs, standbysMs, nowMs, cadence)) return false;
+  return nowMs - heardAtMs > LONGEST_INTERVAL_MS || owesScrape(view, heardAtMs);
 }
 
 /**

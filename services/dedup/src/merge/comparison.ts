@@ -262,7 +262,8 @@ function isBehind(old: Values, fresh: Values): boolean {
   const pace = Math.max(old.pace, fresh.pace);
   const explained = pace * (fresh.untilMs - old.untilMs + CLOCKS_APART_MS);
   if (fresh.last >= old.last) {
-    return old.hasFallen && !fresh.hasFallen && fresh.last > Math.max(old.last + explained, old.fellFrom / 2);
+    const hasSeenIt = fresh.fellAtMs > old.fellAtMs - CLOCKS_APART_MS;
+    return old.hasFallen && !hasSeenIt && fresh.last > Math.max(old.last + explained, old.fellFrom / 2);
   }
   // The source has shown the new replica's reset if it fell at about that time, or is nearer to the values after it.
   const fromAfter = old.last - fresh.last + pace * (fresh.untilMs - old.untilMs);

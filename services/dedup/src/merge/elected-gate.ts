@@ -24,8 +24,8 @@ interface Finding {
   replacedMs?: number;
   /** The last report, and the time for which it was made. */
   report?: readonly [sinceMs: number, report: Report];
-  /** The newest timestamps of its `up`. */
-  upMs?: readonly number[];
+  /** The rows of its `up`. */
+  ups?: readonly number[];
   /** The timestamps at which this record has data of the target. */
   dataMs?: ReadonlySet<number>;
 }
@@ -136,9 +136,9 @@ export class ElectedGate implements SampleGate {
       return true;
     const steps = table.steadySteps(row);
     if (steps === 0 || describesScrapes(key)) return steps > 0;
-    finding.upMs ??= view.liveRows(upKeyOf(key)).flatMap((up) => table.timestampsOf(up));
-    if (finding.upMs.includes(table.lastMs(row))) return true;
-    return steps >= 2 && (finding.upMs.length === 0 || this.#reports.hasFalteredSince(table.seenMs(row)));
+    finding.ups ??= view.liveRows(upKeyOf(key));
+    if (finding.ups.some((up) => view.isOnBeat(up, table.lastMs(row)))) return true;
+    return steps >= 2 && (finding.ups.length === 0 || this.#reports.hasFalteredSince(table.seenMs(row)));
   }
 
   /** A stale marker passes if the rest of its scrape shows that this has not failed. */

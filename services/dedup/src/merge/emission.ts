@@ -123,7 +123,11 @@ export class Emission {
     const { nowMs } = view.situation;
     const value = compressAs(encodingOf(body.value ?? new Uint8Array()), result.body);
     const part = { value, samples: markers, minTimestampMs, maxTimestampMs };
-    const headers = { ...entry.headers, pair: { cluster: stream.name.cluster, replica }, receivedAtMs: nowMs };
+    const headers = {
+      ...entry.headers,
+      pair: { ...entry.headers.pair, cluster: stream.name.cluster, replica },
+      receivedAtMs: nowMs,
+    };
     const cause = { offset, key: stream.key, timestampMs: nowMs };
     writeDeduped(options, transaction, cause, { headers, epoch, seenMs, reason, part });
     transaction.tally.count(tallyKeyOf(cause, headers, epoch), { emitted: markers, markers });

@@ -30,7 +30,10 @@ export class Stock {
 export class Inventory {
   readonly #byReplica = new Map<string, Map<number, Stock>>();
 
+  readonly #heardAtMs = new Map<string, number>();
+
   add(sent: Listed): void {
+    if (!sent.isGuest) this.#heardAtMs.set(sent.replica, sent.arrivedMs);
     let stocks = this.#byReplica.get(sent.replica);
     if (stocks === undefined) this.#byReplica.set(sent.replica, (stocks = new Map<number, Stock>()));
     const { keys } = sent.runs;
@@ -52,6 +55,12 @@ export class Inventory {
     return stock !== undefined && stock.sent.arrivedMs >= nowMs - RECENT_MS ? stock : undefined;
   }
 
+  /** Returns the log time of a replica's newest record that was no guest's, if that is recent. */
+  heardAtMs(replica: string, nowMs: number): number | undefined {
+    const heardAtMs = this.#heardAtMs.get(replica) ?? -Infinity;
+    return heardAtMs >= nowMs - RECENT_MS ? heardAtMs : undefined;
+  }
+
   of(replica: string): ReadonlyMap<number, Stock> {
     return this.#byReplica.get(replica) ?? new Map();
   }
@@ -60,7 +69,9 @@ export class Inventory {
   sweep(beforeMs: number): void {
     for (const [replica, stocks] of this.#byReplica) {
       for (const [key, { sent }] of stocks) if (sent.arrivedMs < beforeMs) stocks.delete(key);
-      if (stocks.size === 0) this.#byReplica.delete(replica);
+      if (stocks.size > 0) continue;
+      this.#byReplica.delete(replica);
+      this.#heardAtMs.delete(replica);
     }
   }
 }

@@ -1,5 +1,5 @@
 import type { LogRecord } from '@tandem/log';
-import type { SamplesHeaders } from '@tandem/records';
+import { readHeader, type SamplesHeaders } from '@tandem/records';
 import { parseScrapes, type RunScrapes, type TargetRuns } from '@tandem/remote-write';
 
 import { arrivalMs } from '../log-time.ts';
@@ -12,6 +12,8 @@ export class Listed {
   arrivedMs: number;
   readonly receivedAtMs: number;
   readonly isUnordered: boolean;
+  /** Whether the sender of another cluster has sent it under this replica's name. */
+  readonly isGuest: boolean;
   readonly runs: TargetRuns;
   /** Its oldest and its newest timestamp. */
   readonly oldestMs: number;
@@ -30,6 +32,7 @@ export class Listed {
     this.arrivedMs = arrivalMs(record, clockMs);
     this.receivedAtMs = headers.receivedAtMs;
     this.isUnordered = headers.unordered === true;
+    this.isGuest = readHeader(record.headers, 'guest') === true;
     this.runs = runs;
     this.oldestMs = headers.span?.minTimestampMs ?? Infinity;
     this.newestMs = headers.span?.maxTimestampMs ?? Infinity;

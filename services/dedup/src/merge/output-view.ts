@@ -34,6 +34,9 @@ export interface Candidate {
 
 export type Admission = 'emit' | 'wait' | 'drop';
 
+/** A timestamp is on a scraper's beat if it is off by less than this. */
+const BEAT_MS = 200;
+
 /** Presents the output of a stream to the rules of the merge, at one moment. */
 export class OutputView {
   readonly targets: EmittedTargets;
@@ -75,6 +78,15 @@ export class OutputView {
 
   sourceOf(row: number): string | undefined {
     return this.sources.get(this.table.source(row))?.replica;
+  }
+
+  /** Checks whether a series has a timestamp, or would have it if it kept its interval. */
+  isOnBeat(row: number, timestampMs: number): boolean {
+    const { table } = this;
+    const distanceMs = timestampMs - table.lastMs(row);
+    const intervalMs = table.intervalMs(row);
+    const offMs = Math.abs(distanceMs - Math.round(distanceMs / intervalMs) * intervalMs);
+    return offMs < BEAT_MS || table.timestampsOf(row).includes(timestampMs);
   }
 
   /** Checks whether a target is an `up` whose 0 a standby's 1 may replace. */

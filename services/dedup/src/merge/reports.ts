@@ -1,6 +1,6 @@
 // Reads from the `up` series whether the elected replica has scraped a target.
 import { HOLE_INTERVALS } from '@tandem/prometheus/series';
-import { isUpKey } from '@tandem/remote-write';
+import { isUpKey, type RunScrape } from '@tandem/remote-write';
 
 import { resumedMs } from './absence.ts';
 import type { Report } from './next-scrape.ts';
@@ -10,8 +10,6 @@ import { BATCHES_MS, progressOf, RECENT_MS } from './situation.ts';
 
 /** Of several `up` series under one key, the first of these that any of them gives counts. */
 const GRAVEST_FIRST: readonly Report[] = ['failing', 'supplied', 'missed', 'awaited', 'well', 'removed'];
-/** A timestamp is on a scraper's beat if it is off by less than this. */
-const BEAT_MS = 200;
 
 /** The answers hold for one moment. */
 export class Reports {
@@ -47,14 +45,12 @@ export class Reports {
     const own = live.filter((row) => table.timestampsOf(row).includes(lastMs));
     const reports = (own.length > 0 ? own : live).map((row): Report => {
       const newestMs = table.lastMs(row);
-      const intervalMs = table.intervalMs(row);
-      const offMs = Math.abs(endMs - newestMs - Math.round((endMs - newestMs) / intervalMs) * intervalMs);
       const isOwn = this.#view.sourceOf(row) === situation.elected;
       if (isOwn && newestMs === endMs)
         return table.hasEnded(row) ? 'removed' : table.value(row) === 0 ? 'failing' : 'well';
-      if (!isOwn || this.#isHeld(upKey, row)) return this.#isDown(upKey) ? 'failing' : 'awaited';
-      if (!(offMs < BEAT_MS) && !table.timestampsOf(row).some((timeMs) => timeMs === lastMs || timeMs === endMs))
-        return 'none';
+      // A replica that has missed its `up` is at fault anyway, unless it is ending that too.
+      if (!isOwn || this.#isHeld(upKey, row)) return this.#contentOf(upKey) === 'markers' ? 'removed' : 'failing';
+      if (!this.#view.isOnBeat(row, endMs) && !table.timestampsOf(row).includes(lastMs)) return 'none';
       // The value of an earlier `up` is not kept, so the standby has to show whether that scrape failed.
       return newestMs > endMs ? 'failing' : table.hasEnded(row) ? 'none' : 'awaited';
     });
@@ -70,7 +66,7 @@ export class Reports {
   isRemoved(upKey: number, row: number): boolean {
     const { table, situation } = this.#view;
     if (!table.hasEnded(row)) return false;
-    if (this.#open.recent.inventory.get(situation.elected, upKey, situation.nowMs)?.content === 'markers') return true;
+    if (this.#contentOf(upKey) === 'markers') return true;
     return this.#view.sourceOf(row) === situation.elected && table.sourceChangedMs(row) !== table.lastMs(row);
   }
 
@@ -80,7 +76,7 @@ export class Reports {
     const isOwn = this.#view.sourceOf(row) === situation.elected;
     if (isOwn && table.value(row) === 0) return 'failing';
     if (!isOwn || this.#isHeld(upKey, row))
-      return isAlone && this.#isDown(upKey) ? 'failing' : isOwn ? 'missed' : 'supplied';
+      return isAlone && this.#contentOf(upKey) === 'zeros' ? 'failing' : isOwn ? 'missed' : 'supplied';
     if (table.sourceChangedMs(row) > sinceMs) return 'missed';
     const intervalMs = table.intervalMs(row);
     const lateMs = (progressOf(situation, situation.elected)?.reachedMs ?? -Infinity) - table.seenMs(row);
@@ -92,9 +88,10 @@ export class Reports {
     return this.#open.all.get(upKey)?.heldRows(this.#view).has(row) === true;
   }
 
-  #isDown(upKey: number): boolean {
+  /** Says what the elected replica's newest samples of an `up` hold, whether or not they were emitted. */
+  #contentOf(upKey: number): RunScrape['content'] | undefined {
     const { elected, nowMs } = this.#view.situation;
-    return this.#open.recent.inventory.get(elected, upKey, nowMs)?.content === 'zeros';
+    return this.#open.recent.inventory.get(elected, upKey, nowMs)?.content;
   }
 
   #findFaltered(): number {

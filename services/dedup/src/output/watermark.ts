@@ -30,7 +30,7 @@ const FORGET_MS = 2 * 3_600_000;
 /** These stale markers are backdated, or dedup's own, so their age says nothing about the sender. */
 const OF_MARKERS: ReadonlySet<string | undefined> = new Set(['orphan', 'lacking', 'ended']);
 
-type Emitted = Pick<DedupedHeaders, 'span' | 'receivedAtMs' | 'outOfOrder' | 'reason' | 'behindMs'>;
+type Emitted = Pick<DedupedHeaders, 'span' | 'receivedAtMs' | 'outOfOrder' | 'reason' | 'behindMs' | 'pair'>;
 
 interface Key {
   readonly clock: ClusterClock;
@@ -112,8 +112,9 @@ export class Watermark {
   }
 
   #note(key: string, record: Emitted, nowMs: number, note: (clock: ClusterClock, delivery: Delivery) => void): void {
-    const { span, receivedAtMs, outOfOrder, reason } = record;
-    if (span === undefined || outOfOrder === true || OF_MARKERS.has(reason)) return;
+    const { span, receivedAtMs, outOfOrder, reason, pair } = record;
+    // Guests say nothing about how far the cluster's own senders have come.
+    if (span === undefined || outOfOrder === true || pair?.isGuest === true || OF_MARKERS.has(reason)) return;
     const before = this.#keys.get(key);
     const isRight = before !== undefined && !isFarAhead(before.clock.nowMs, nowMs);
     const known = isRight ? before : { clock: new ClusterClock(), passedAtMs: 0 };

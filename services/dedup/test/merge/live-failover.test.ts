@@ -22,7 +22,12 @@ test.each(SEEDS)('a live query does not notice that the elected replica dies (se
     shows: (_replica, at) => ['requests_total', 'errors_total', 'app:load'].map((name) => [name, {}, Math.round(at)]),
   }));
   const diesAt = random.between(100_000, 115_000) / 1000;
-  const pair = { seconds: 200, loops: [...background(), ...loops], shards: random.pick([1, 2, 5]) };
+  const pair = {
+    seconds: 200,
+    loops: [...background(), ...loops],
+    shards: random.pick([1, 2, 5]),
+    hasGuests: seed % 2 === 0,
+  };
   const { stored } = await play({ ...pair, stops: { a: [diesAt, Infinity] } }, random.between(1, 4));
   for (const series of new Set(stored.map((sample) => sample.series))) {
     const own = stored.filter((sample) => sample.series === series);

@@ -68,7 +68,7 @@ function withIdleClock(records: readonly TestRecord[]): readonly TestRecord[] {
   });
 }
 
-function recordOf({ at, replica, samples }: Request): TestRecord {
+function recordOf({ at, replica, samples, isGuest }: Request): TestRecord {
   const series = samples.map(({ labels, at: seconds, value }) => ({
     labels: Object.entries({ ...labels, cluster: 'c', __replica__: replica })
       .map(([name, text]) => ({ name, value: text }))
@@ -89,7 +89,7 @@ function recordOf({ at, replica, samples }: Request): TestRecord {
   const headers = encodeSamplesHeaders({
     ...formatRuns(targetRuns('v1', body, '__replica__'), minTimestampMs),
     tenant: 't',
-    pair: { cluster: 'c', replica },
+    pair: { cluster: 'c', replica, ...(isGuest && { isGuest }) },
     protocol: '1.0',
     samples: samples.length,
     span: { minTimestampMs, maxTimestampMs },

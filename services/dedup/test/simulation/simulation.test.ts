@@ -18,6 +18,12 @@ const RARE_SEEDS = [
   900_789, 901_265, 901_916, 902_848, 911_777, 913_854, 915_293, 917_055, 917_727, 919_869, 932_602, 97_764_530,
 ];
 
+/** Each of these worlds has a second fault just where a cohort moves, or a queue that is late by then. */
+const MOVE_SEEDS = [
+  3035, 4033, 5060, 5271, 5303, 6128, 6145, 7021, 7277, 901_521, 930_124, 930_801, 931_118, 936_662, 936_833, 951_552,
+  1_000_463,
+];
+
 /** In these worlds a clock of Tandem jumps. */
 const JUMP_SEEDS = [1_000_011, 1_000_063, 1_000_079, 1_000_167, 1_000_235, 1_000_587, 1_000_715, 1_000_943];
 
@@ -25,7 +31,7 @@ const JUMP_SEEDS = [1_000_011, 1_000_063, 1_000_079, 1_000_167, 1_000_235, 1_000
 setMaxListeners(0);
 
 describe('a simulated world', () => {
-  test.each([...SEEDS.slice(0, testRuns(15)), ...RARE_SEEDS, ...JUMP_SEEDS])(
+  test.each([...SEEDS.slice(0, testRuns(15)), ...RARE_SEEDS, ...MOVE_SEEDS, ...JUMP_SEEDS])(
     'with seed %i keeps both promises for every target',
     async (seed) => {
       const simulation = await simulate(seed);

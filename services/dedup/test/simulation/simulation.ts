@@ -42,7 +42,8 @@ export async function simulate(seed: number, changes: Partial<DedupSettings> = {
     const output = outputOf(rough);
     const violations = [
       ...[...checkPromises(world, history, output)].filter(
-        (violation) => !isDueToLeap(world, violation) && !followsClockJump(world, violation),
+        (violation) =>
+          !isDueToLeap(world, violation) && !followsClockJump(world, violation) && !mayBeRenamed(world, violation),
       ),
       ...checkReplay(rough, smooth),
       ...(await checkLedger(rough, smooth, history, output)),
@@ -81,6 +82,18 @@ function followsClockJump({ clusters, stories }: World, { rule, timestampMs = Na
     timestampMs < untilMs + Math.abs(byMs) + 4 * slowestMs;
   const hasSecondFault = stories.filter((story) => story !== 'strays').length > 1;
   return (rule === 'gap' || (rule === 'false-reset' && hasSecondFault)) && faults.some(isNear);
+}
+
+/** Two replicas that each lack another target look just like a pair in the middle of a rename, so nothing is added. */
+function mayBeRenamed({ clusters }: World, { rule, timestampMs = NaN }: Violation): boolean {
+  const lacking = clusters.flatMap(({ replicas, jobs }) => {
+    const slackMs = WAIT_MS + 3 * Math.max(...jobs.map(({ intervalMs }) => intervalMs));
+    const isNear = ({ kind, fromMs, untilMs }: Fault): boolean =>
+      kind === 'skipped' && timestampMs > fromMs - slackMs && timestampMs < untilMs;
+    return replicas.flatMap(({ name, faults }) => faults.filter(isNear).map(({ job }) => ({ name, job })));
+  });
+  const isCrossed = lacking.some((one) => lacking.some(({ name, job }) => name !== one.name && job !== one.job));
+  return isCrossed && ['gap', 'stop', 'false-end'].includes(rule);
 }
 
 function settingsOf({ clusters }: World): DedupSettings {
