@@ -117,7 +117,7 @@ export class Exporters extends LoopbackServer {
     return this.#scrapes.get(`${page} ${sender}`) ?? 0;
   }
 
-  /** Stops kube-state-metrics. It has a new address half an interval later, and the old one stays listed for a while. */
+  /** Stops kube-state-metrics. It has a new address half an interval later, and the old one lingers. */
   evictStateExporter(): void {
     this.#evictedAtMs = Date.now();
   }

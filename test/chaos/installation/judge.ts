@@ -143,8 +143,9 @@ function answerFindings(run: Run, { query, cluster }: Asked, when: When, worse: 
       const [first] = some;
       const series = [...new Set(some.map((each) => `{${each.series}}`))].slice(0, 8).join(' ');
       const times = stretchesOf(some, run.originMs);
+      const detail = first.detail.slice(0, 300);
       return {
-        text: `${queryFor(query, [cluster])}, ${when}, ${kind} at ${times} s: ${series}; first ${first.detail.slice(0, 300)}`,
+        text: `${queryFor(query, [cluster])}, ${when}, ${kind} at ${times} s: ${series}; first ${detail}`,
         samples: samplesAround(run, first.atMs, seriesBehind(run, query, cluster, first.series)),
       };
     },
@@ -164,8 +165,10 @@ export function seriesBehind({ stored }: Run, query: string, cluster: string, re
 export function samplesAround(run: Run, atMs: number, series: readonly string[]): string[] {
   const { plan, originMs, sent, stored } = run;
   const sources = [...sent, ["Tandem's store", stored.tandem], ["plain way's store", stored.plain]] as const;
-  const textOf = ({ timestampMs, value, stale, arrivedAtMs }: Arrival): string =>
-    `${secondsOf(timestampMs, originMs)}=${stale ? 'stale' : Number(value.toFixed(1))}@${secondsOf(arrivedAtMs, originMs)}`;
+  const textOf = ({ timestampMs, value, stale, arrivedAtMs }: Arrival): string => {
+    const shown = stale ? 'stale' : Number(value.toFixed(1));
+    return `${secondsOf(timestampMs, originMs)}=${shown}@${secondsOf(arrivedAtMs, originMs)}`;
+  };
   const linesOf = (key: string): string[] =>
     sources.flatMap(([source, arrivals]) => {
       const all = arrivals.get(key)?.samples ?? [];

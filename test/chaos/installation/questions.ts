@@ -233,6 +233,7 @@ function aboutOwnClusterLabels(world: World): Question[] {
   const topic = 'own cluster label';
   const of = ({ name }: ClusterPlan): boolean => name === PROD.name;
   const pairs = world.plan.clusters.filter(isPair).map(({ name }) => name);
+  const aboutPairs = `tandem_ha_tracker_elected_replica_timestamp_seconds{job="tandem",cluster=~"${pairs.join('|')}"}`;
   return [
     { topic, query: 'count(database_clock_seconds{cluster="orders"})', truth: () => ({ '': CLOCKS }), of },
     {
@@ -243,7 +244,7 @@ function aboutOwnClusterLabels(world: World): Question[] {
     },
     {
       topic,
-      query: `max by (about) (label_replace(timestamp(tandem_ha_tracker_elected_replica_timestamp_seconds{job="tandem",cluster=~"${pairs.join('|')}"}), "about", "$1", "cluster", "(.*)"))`,
+      query: `max by (about) (label_replace(timestamp(${aboutPairs}), "about", "$1", "cluster", "(.*)"))`,
       truth: (atMs) => each(pairs, atMs / 1000),
       of,
     },

@@ -15,21 +15,25 @@ export function installationReport(run: Run, outcome: Outcome, failover: Failove
   const environment = describeMachine();
   const findings = [...outcome.findings, ...failover.findings];
   const transitsMs = outcome.transits.map(({ fromMs, toMs }) => toMs - fromMs).toSorted((a, b) => a - b);
+  const clusters = plan.clusters.map(({ name }) => name).join(', ');
+  const minutes = Math.round((endedMs - originMs) / 60_000);
+  const medianMs = transitsMs[Math.floor(transitsMs.length / 2)] ?? 0;
   const blocks = [
-    `\`npm run long -- installation\` runs the clusters ${plan.clusters.map(({ name }) => name).join(', ')} for
-${Math.round((endedMs - originMs) / 60_000)} minutes. Their requests go through Tandem with default settings into one
-Prometheus, and through an HA tracker, the plain way, into another. Most jobs are scraped every ${plan.intervalMs / 1000} s.`,
+    `\`npm run long -- installation\` runs the clusters ${clusters} for ${minutes} minutes. Their requests go
+through Tandem with default settings into one Prometheus, and through an HA tracker, the plain way, into another. Most
+jobs are scraped every ${plan.intervalMs / 1000} s.`,
     timelineOf(run),
-    `In the healthy phase, the stores differ in ${differences.length} of ${compared} samples and markers. ${excused} more
-were left out, because their sender failed, skipped or delayed a scrape.`,
-    `Both stores answer each question live every ${plan.askEveryMs / 1000} s, and afterwards for every second. A series of an answer is right
-if the exporters showed it within the last interval and second, or for a live answer ${plan.batchMs / 1000} s before that.
-Tandem gets ${plan.slackMs / 1000} s more, and live also the time that a sample without a replica label took through it. That was
-${transitsMs[Math.floor(transitsMs.length / 2)] ?? 0} ms at the median and ${transitsMs.at(-1) ?? 0} ms at most. Tandem is worse
-where it has a series wrong that the plain way has had right for an interval, and live only if that outlasts this time. The cells count answers, live and afterwards.`,
+    `In the healthy phase, the stores differ in ${differences.length} of ${compared} samples and markers. ${excused}
+more were left out, because their sender failed, skipped or delayed a scrape.`,
+    `Both stores answer each question live every ${plan.askEveryMs / 1000} s, and afterwards for every second. A series
+of an answer is right if the exporters showed it within the last interval and second, or for a live answer
+${plan.batchMs / 1000} s before that. Tandem gets ${plan.slackMs / 1000} s more, and live also the time that a sample
+without a replica label took through it. That was ${medianMs} ms at the median and ${transitsMs.at(-1) ?? 0} ms at most.`,
+    `Tandem is worse where it has a series wrong that the plain way has had right for an interval. Live, that must
+outlast Tandem's extra time. The cells count answers, live and afterwards.`,
     answersTable(outcome.verdicts),
-    `After the kill of the elected replica, an application's newest sample may be ${MAX_AGE_SECONDS} s old, and its rate of 1
-must not be empty. The plain way's figures are in brackets.`,
+    `After the kill of the elected replica, an application's newest sample may be ${MAX_AGE_SECONDS} s old, and its
+rate of 1 must not be empty. The plain way's figures are in brackets.`,
     failoverTable(failover),
     ...statements.flatMap(({ command, code, output }) => [
       `\`${command}\` exits with ${String(code)}:`,
