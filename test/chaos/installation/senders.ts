@@ -52,7 +52,7 @@ async function startPrometheus(options: SenderOptions, name: string): Promise<Pe
 }
 
 async function startVmagent(options: SenderOptions, name: string, file: string): Promise<Peer> {
-  const { plan, dir, writeUrl } = options;
+  const { plan, replica, dir, writeUrl } = options;
   const keepList = join(dir, 'relabel.yml');
   await writeFile(keepList, JSON.stringify(writeRelabelConfigs(plan)));
   await writeFile(file, configOf(options, []));
@@ -64,6 +64,8 @@ async function startVmagent(options: SenderOptions, name: string, file: string):
     // Requests of several queues overtake each other, and the plain way would lose their samples.
     '-remoteWrite.queues=1',
     '-remoteWrite.forcePromProto',
+    // Relabeling removes an external label that begins with two underscores, but this one is added after it.
+    `-remoteWrite.label=${REPLICA_LABEL}=${replica}`,
   ];
   return launchVmagent({ name, dir, remoteWriteUrls: [writeUrl], flags });
 }
@@ -75,7 +77,7 @@ function configOf(options: SenderOptions, rolledOut: readonly Rollout[]): string
   const global = {
     scrape_interval: interval,
     scrape_timeout: `${Math.min(plan.intervalMs, 10_000)}ms`,
-    external_labels: replica === ALONE ? { cluster } : { cluster, [REPLICA_LABEL]: replica },
+    external_labels: replica === ALONE || isVmagent ? { cluster } : { cluster, [REPLICA_LABEL]: replica },
   };
   const scrapes = scrapeConfigs({ ...options, isVmagent, rolledOut: new Set(rolledOut) });
   if (isVmagent) return JSON.stringify({ global, scrape_configs: scrapes });

@@ -18,10 +18,11 @@ import { RecordingProxy } from '../../harness/servers/recording-proxy.ts';
 import { runAllSteps, settleAll, withCleanup } from '../../harness/stage/cleanup.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';
 import { FAST_DISCOVERY } from '../../harness/stage/prometheus.ts';
+import { untilSeen } from '../../harness/stage/tandem-api.ts';
 import { type Arrivals, record } from './arrivals.ts';
 import { Exporters } from './exporters.ts';
 import { PlainWay } from './plain-way.ts';
-import { type Plan, PROD } from './plan.ts';
+import { ALONE, type Plan, PROD } from './plan.ts';
 import { PUSHED } from './questions.ts';
 import { launchSender, type Sender } from './senders.ts';
 import { type Addresses, leafScrapeConfigs } from './shapes.ts';
@@ -99,6 +100,7 @@ async function launchStage(plan: Plan, script: string | undefined, keep: Keep): 
         what: `${awaited} from ${sender.name}`,
         detail: () => sender.peer.process.output.tail(),
       });
+      if (replica !== ALONE) await untilSeen(tandem.url, cluster, replica);
     }
   };
   await settleAll(plan.clusters.map(launchCluster));

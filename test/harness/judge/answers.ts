@@ -79,6 +79,7 @@ export function compareAnswers(all: readonly Answers[], standard: Standard): Com
     // The series must be wrong up to the first answer that is later than the slack.
     const lastAt = isLive ? (near.at(-1) ?? at) + 1 : at;
     const stays = ({ series }: Fault): boolean =>
+      lastAt < all.length &&
       tandemFaults.slice(at, lastAt + 1).every((faults) => faults.some((each) => each.series === series));
     for (const fault of tandemFaults[at]?.filter(stays) ?? []) {
       const isWorse = fault.kind === 'fails' ? excuses.length === 0 : binds(fault.series);
@@ -119,6 +120,9 @@ function faultsOf(answer: Answer, atMs: number, slackMs: number, standard: Stand
       faults.push({ series, kind: 'has a series too many', detail: `it is ${value}` });
       continue;
     }
+    // A slow scrape has a value from up to an interval after its timestamp.
+    const later = truth(atMs + intervalMs)[series];
+    if (later !== undefined) values.push(later);
     const low = Math.min(...values);
     const high = Math.max(...values);
     const margin = Math.max(tolerance * Math.abs(high), ROUNDING);
