@@ -1,6 +1,7 @@
 // Decides which targets a standby may add to those of the elected replica (SPEC.md, "Targets that only a standby has").
 import { isUpKey, upKeyOf } from '@tandem/remote-write';
 
+import { type Disagreement, disagreementsOf } from './disagreements.ts';
 import { BREAK_MS, type Stock } from './inventory.ts';
 import type { Moment } from './moment.ts';
 import type { Rival } from './next-scrape.ts';
@@ -19,6 +20,7 @@ export class Additions {
   readonly #moment: Moment;
   readonly #reports: Reports;
   readonly #rivals = new Map<string, Rival>();
+  readonly #disagreements = new Map<string, readonly Disagreement[]>();
 
   constructor(moment: Moment, reports: Reports) {
     this.#moment = moment;
@@ -33,6 +35,8 @@ export class Additions {
     const rows = view.liveRows(key);
     if (stock === undefined || stock.sinceMs > nowMs - GRACE_MS || rows.some((row) => !view.table.hasEnded(row)))
       return 'early';
+    // The replicas of another cluster can have other names, so that none of them is ever elected here.
+    if (stock.sent.isGuest) return 'allowed';
     if (!isUpKey(key) && (this.hasUp(key) || !(await reader.originOf(stream, key, stock)).isScraped)) return 'early';
     if (rows.some((row) => this.#isRemoved(key, row))) {
       const goesOn = stock.content !== 'markers' && stock.sent.arrivedMs > (view.recent(key)?.seenMs ?? 0) + GRACE_MS;
@@ -74,6 +78,29 @@ export class Additions {
     }
     this.#rivals.set(name, rival);
     return rival;
+  }
+
+  /** Returns the recent times in which the elected replica had an `up` that a standby lacked. */
+  disagreementsWith(standby: string): readonly Disagreement[] {
+    const known = this.#disagreements.get(standby);
+    if (known !== undefined) return known;
+    const own = this.#upArrivalsOf(this.#moment.elected.replica);
+    const theirs = this.#upArrivalsOf(standby);
+    const found = [...own].flatMap(([key, arrivals]) => disagreementsOf(arrivals, theirs.get(key) ?? []));
+    this.#disagreements.set(standby, found);
+    return found;
+  }
+
+  #upArrivalsOf(replica: string): ReadonlyMap<number, readonly number[]> {
+    const { view, open } = this.#moment;
+    const arrivals = new Map<number, number[]>();
+    for (const sent of open.recent.since(view.situation.nowMs - RECENT_MS)) {
+      for (const [run, key] of sent.replica === replica ? sent.runs.keys.entries() : []) {
+        if (!isUpKey(key) || sent.scrapes[run]?.content === 'markers') continue;
+        if (arrivals.get(key)?.push(sent.arrivedMs) === undefined) arrivals.set(key, [sent.arrivedMs]);
+      }
+    }
+    return arrivals;
   }
 
   #asRival(key: number, standby: string): Rival {

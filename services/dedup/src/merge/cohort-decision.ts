@@ -3,13 +3,14 @@ import { describesScrapes } from '@tandem/remote-write';
 import { inTurn } from '@tandem/runtime/time';
 
 import { CohortWriter } from './cohort-writer.ts';
-import type { Cohort, Copies } from './cohorts.ts';
+import type { Cohort } from './cohorts.ts';
 import { Comparison, type Verdict } from './comparison.ts';
 import type { Emission } from './emission.ts';
 import type { Evidence } from './evidence.ts';
 import { leftBehind } from './left-behind.ts';
 import type { Moment } from './moment.ts';
-import { type Choice, mayHaveOvertaken, type Next, nextScrape, shownIntervalMs } from './next-scrape.ts';
+import type { Neighbours } from './neighbours.ts';
+import { type Choice, mayHaveOvertaken, type Next, nextScrape, withShownPace } from './next-scrape.ts';
 import type { Emitted } from './output-view.ts';
 import type { Piece } from './piece.ts';
 import { GRACE_MS } from './situation.ts';
@@ -37,7 +38,7 @@ export class CohortDecision {
   readonly #session: Session;
   readonly #key: number;
   readonly #cohort: Cohort;
-  readonly #hasRival: (standby: string) => boolean;
+  readonly #neighbours: Neighbours;
   readonly #writer: CohortWriter;
   readonly #refused = new Map<string, number>();
   /** The cohort as the output shows it, and with the replicas' interval where the output shows none. */
@@ -46,14 +47,14 @@ export class CohortDecision {
   /** The samples of the scrapes that were behind. They are counted once, when the cohort moves. */
   #leftOut = 0;
 
-  constructor(session: Session, key: number, cohort: Cohort, hasRival: (standby: string) => boolean) {
+  constructor(session: Session, key: number, cohort: Cohort, neighbours: Neighbours) {
     const { moment, emission } = session;
     this.#session = session;
     this.#key = key;
     this.#cohort = cohort;
-    this.#hasRival = hasRival;
+    this.#neighbours = neighbours;
     this.#known = moment.view.describe(key, cohort.rows);
-    this.#emitted = withInterval(this.#known, cohort.copies);
+    this.#emitted = withShownPace(this.#known, cohort.copies);
     this.#writer = new CohortWriter(moment, emission, key, cohort, this.#known);
   }
 
@@ -108,7 +109,7 @@ export class CohortDecision {
     const isOffered = [...cohort.copies.values()].some((scrapes) => (scrapes.at(-1)?.timeMs ?? 0) > emitted.lastMs);
     // Without an offer, only a cohort that another replica supplies can need anything.
     if (!isOffered && (!emitted.isRunning || emitted.source === situation.elected)) return undefined;
-    const signs = await evidence.signsOf({ key: this.#key, cohort, emitted, hasRival: this.#hasRival });
+    const signs = await evidence.signsOf({ key: this.#key, cohort, emitted, neighbours: this.#neighbours });
     const question = { emitted, copies: cohort.copies, situation, signs, refused: this.#refused };
     const next = nextScrape(question);
     if (next === 'orphan') return moment.open.recent.awaitsOvertaken(situation) ? 'wait' : next;
@@ -122,7 +123,7 @@ export class CohortDecision {
 
   #describe(): void {
     this.#known = this.#session.moment.view.describe(this.#key, this.#cohort.rows);
-    this.#emitted = withInterval(this.#known, this.#cohort.copies);
+    this.#emitted = withShownPace(this.#known, this.#cohort.copies);
   }
 
   #take({ replica, scrape, reason }: Choice): 'wait' | undefined {
@@ -261,8 +262,4 @@ export class CohortDecision {
       if (suppressed > 0) options.metrics.fillMarkers.inc({ verdict: 'suppressed' }, suppressed);
     });
   }
-}
-
-function withInterval(emitted: Emitted, copies: Copies): Emitted {
-  return emitted.intervalMs > 0 ? emitted : { ...emitted, intervalMs: shownIntervalMs(copies) };
 }

@@ -124,12 +124,13 @@ export class Comparison {
     for (const part of parts) this.#read(part);
   }
 
-  /** Whether the source's last scrape has every series, apart from those that only the new replica has long had. */
+  /** Whether the source's last scrape has every series, apart from those that only the new replica has: for long, or since then. */
   get isLastWhole(): boolean {
     const { view, emitted, rows } = this.#move;
     const sinceMs = emitted.lastMs - (emitted.intervalMs || 0) / 2;
     const isOnlyTheirs = ({ old, fresh }: Trace): boolean =>
-      old.untilMs === -Infinity && fresh.fromMs < emitted.lastMs - emitted.intervalMs;
+      old.untilMs === -Infinity &&
+      (fresh.fromMs > emitted.lastMs || fresh.fromMs < emitted.lastMs - emitted.intervalMs);
     const theirs = [...this.#traces].flatMap(([row, trace]) =>
       emitted.isRunning && trace.isHad && !isOnlyTheirs(trace) ? [row] : [],
     );
@@ -185,7 +186,7 @@ export class Comparison {
       votes.moved += Number(fresh.last !== old.last);
       votes.behind += Number(isBehind(old, fresh));
     }
-    if (count.apart > APART_SHARE * count.compared) return 'differs';
+    if (count.apart > APART_SHARE * count.compared || (isFill && this.#isSpelledOtherwise)) return 'differs';
     const isNear = choice.scrape.kind !== 'end' && choice.scrape.timeMs - emitted.lastMs <= CLOCKS_APART_MS;
     // A gauge can rise twice by chance, so guessed counters count only where no declared one has changed.
     const { moved, behind } = declared.moved > 0 ? declared : guessed;
@@ -205,6 +206,19 @@ export class Comparison {
       const isOfScrape = behindMs === 0 || !(pauses || table.intervalMs(row) > holeMs);
       return isOfScrape && trace?.labels !== undefined && !trace.isHad ? [[row, trace.labels] as const] : [];
     });
+  }
+
+  /**
+   * Whether each replica has long had a rising series that the other lacks, as Prometheus 2 and 3 do for one bucket. A
+   * range across a move would have both, and give wrong quantiles.
+   */
+  get #isSpelledOtherwise(): boolean {
+    const traces = [...this.#traces.values()];
+    const isOnlyOf = (own: Values, other: Values): boolean =>
+      other.untilMs === -Infinity && own.rises >= RISES && !own.hasFallen;
+    return (
+      traces.some(({ old, fresh }) => isOnlyOf(old, fresh)) && traces.some(({ old, fresh }) => isOnlyOf(fresh, old))
+    );
   }
 
   /** One counter cannot have been higher at an earlier time, unless it was reset where neither replica looked. */

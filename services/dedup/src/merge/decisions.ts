@@ -8,6 +8,7 @@ import type { Cohort } from './cohorts.ts';
 import { Emission } from './emission.ts';
 import type { Evidence } from './evidence.ts';
 import type { Moment } from './moment.ts';
+import { Neighbours } from './neighbours.ts';
 import { mayBeOrphan } from './next-scrape.ts';
 import type { OpenTarget } from './open-target.ts';
 import { dueMs } from './situation.ts';
@@ -44,34 +45,18 @@ export class Decisions {
     const { view, options } = this.#session.moment;
     const { key } = target;
     const cohorts = await inTurn(() => target.cohorts(view), options.clock);
-    const rivals = new Map<string, readonly Cohort[]>();
+    const neighbours = new Neighbours(key, cohorts, view);
     let isWaiting = false;
     for (const cohort of cohorts) {
-      const hasRival = (standby: string): boolean => {
-        const found = rivals.get(standby) ?? cohorts.filter((other) => this.#isRival(key, other, standby));
-        rivals.set(standby, found);
-        return found.some((other) => other !== cohort);
-      };
-      const outcome = await inTurn(() => new CohortDecision(this.#session, key, cohort, hasRival).run(), options.clock);
+      const outcome = await inTurn(
+        () => new CohortDecision(this.#session, key, cohort, neighbours).run(),
+        options.clock,
+      );
       this.#note(cohort, outcome);
       isWaiting ||= outcome.isWaiting;
     }
     this.isWaiting ||= isWaiting;
     target.isUnsettled = target.heldRows(view).size > 0 || view.isSupplied(key) || (isWaiting && target.isUnsettled);
-  }
-
-  /** Checks whether the elected replica has been running a cohort for a while that a standby lacks, or has ended. */
-  #isRival(key: number, { rows, copies }: Cohort, standby: string): boolean {
-    const { view, elected } = this.#session.moment;
-    const own = copies.get(elected.replica)?.filter(({ kind }) => kind === 'data') ?? [];
-    const theirs = copies.get(standby)?.at(-1);
-    if (
-      own.length === 0 ||
-      (theirs !== undefined && (theirs.kind !== 'end' || theirs.timeMs > (own.at(-2)?.timeMs ?? 0)))
-    )
-      return false;
-    const { isRunning, source, isSteady } = view.describe(key, rows);
-    return isRunning && isSteady && source === elected.replica;
   }
 
   /** Notes what the watermark and the status have to know of a cohort. */

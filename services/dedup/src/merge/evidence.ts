@@ -5,7 +5,9 @@ import { describesScrapes, isUpKey, upKeyOf } from '@tandem/remote-write';
 import { isElectedAway } from './absence.ts';
 import { Additions } from './additions.ts';
 import type { Cohort, Scrape } from './cohorts.ts';
+import { isContested } from './disagreements.ts';
 import type { Moment } from './moment.ts';
+import type { Neighbours } from './neighbours.ts';
 import type { Report, Rival, Signs } from './next-scrape.ts';
 import type { Emitted } from './output-view.ts';
 import { Reports } from './reports.ts';
@@ -17,8 +19,7 @@ export interface Subject {
   readonly key: number;
   readonly cohort: Cohort;
   readonly emitted: Emitted;
-  /** Checks whether the elected replica runs another cohort of the target, which a standby lacks. */
-  hasRival(standby: string): boolean;
+  readonly neighbours: Neighbours;
 }
 
 /** The answers hold for one moment. */
@@ -49,8 +50,10 @@ export class Evidence {
     const upKey = this.additions.hasUp(key) ? upKeyOf(key) : linked()[0];
     const isAdded = !emitted.isRunning && next === undefined && (isUpKey(key) || upKey === undefined);
     const isScraped = upKey !== undefined || (next === undefined && (await this.#isScraped(key)));
+    const isGuest = cohort.parts.every(({ piece }) => piece.sent.isGuest);
     const rivalOf = (standby: string): Rival => {
-      if (subject.hasRival(standby)) return 'lasting';
+      if (isGuest) return 'none';
+      if (subject.neighbours.hasRival(cohort, standby)) return 'lasting';
       return isScraped && report !== 'well' ? this.additions.rivalOf(standby, upKey !== undefined) : 'none';
     };
     return {
@@ -60,7 +63,24 @@ export class Evidence {
       adding: isAdded ? await this.#adding(subject) : [],
       replacedMs: emitted.lastMs === -Infinity ? this.#moment.view.replacedMs(key) : -Infinity,
       rivalOf,
+      isContested: (standby, scrape) =>
+        !isGuest && this.#isContested(subject, standby, scrape, upKey !== undefined && report !== 'failing'),
     };
+  }
+
+  /** @param mayBeRenamed whether other targets can be versions of it, and not only the cohorts of its own */
+  #isContested(
+    { cohort, emitted, neighbours }: Subject,
+    standby: string,
+    scrape: Scrape,
+    mayBeRenamed: boolean,
+  ): boolean {
+    const { arrivedMs } = scrape;
+    // The rivals of the present cover a scrape that has just come, which spares most looks at the past.
+    if (arrivedMs > this.#moment.view.situation.nowMs - BATCHES_MS) return false;
+    const sinceMs = emitted.seenMs - (emitted.intervalMs || 0);
+    if (isContested(neighbours.disagreements(cohort, standby), arrivedMs, sinceMs)) return true;
+    return mayBeRenamed && isContested(this.additions.disagreementsWith(standby), arrivedMs, sinceMs);
   }
 
   /** Reports on stale markers that end all series of a cohort, as far as they have arrived. */
@@ -134,7 +154,7 @@ export class Evidence {
   async #adding(subject: Subject): Promise<readonly string[]> {
     const adding: string[] = [];
     for (const replica of subject.cohort.copies.keys()) {
-      if (replica === this.#moment.elected.replica || subject.hasRival(replica)) continue;
+      if (replica === this.#moment.elected.replica || subject.neighbours.hasRival(subject.cohort, replica)) continue;
       if ((await this.additions.judge(subject.key, replica)) === 'allowed') adding.push(replica);
     }
     return adding;

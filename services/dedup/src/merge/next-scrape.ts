@@ -45,6 +45,8 @@ export interface Signs {
   /** Before this time the output has other series of its target, which ended when they moved to another replica. */
   readonly replacedMs: number;
   rivalOf(standby: string): Rival;
+  /** Checks whether a standby's scrape is from a time at which the cohort had a rival. */
+  isContested(standby: string, scrape: Scrape): boolean;
 }
 
 export interface Question {
@@ -87,6 +89,8 @@ type Row = readonly [MergeReason, (facts: Facts) => Offer | 'wait' | 'orphan' | 
 
 /** Another replica's scrape fits even if jitter puts it this share of an interval too late. */
 const JITTER = 0.03;
+/** cAdvisor's timestamps are up to this many of their usual distances apart. */
+const USUAL_SPREAD = 3;
 
 /** The elected replica has the cohort. It loses it only to a standby that proves a miss. */
 const WITH_ELECTED: readonly Row[] = [
@@ -111,7 +115,7 @@ const WITH_STANDBY: readonly Row[] = [
 /** It is new, or has ended. */
 const NOT_RUNNING: readonly Row[] = [
   ['earlier', resumesEarlier],
-  ['elected', ({ elected }) => elected],
+  ['elected', startsOnElected],
   ['standby-only', startsOnStandby],
 ];
 
@@ -155,24 +159,29 @@ export function settledMs(scrapes: readonly Scrape[], situation: Situation): num
   return scrapes.findLast(({ arrivedMs }) => arrivedMs <= sinceMs)?.timeMs ?? -Infinity;
 }
 
-/** Returns the interval that the replicas' own scrapes show, or NaN. */
-export function shownIntervalMs(copies: Copies): number {
-  const distancesTo = (isEnd: boolean): number[] =>
-    [...copies.values()]
-      .flatMap((scrapes) =>
-        scrapes.map(({ timeMs, kind }, at) =>
-          (kind === 'end') === isEnd ? timeMs - (scrapes[at - 1]?.timeMs ?? NaN) : NaN,
-        ),
-      )
-      .filter((distanceMs) => distanceMs >= SHORTEST_INTERVAL_MS);
-  const steps = distancesTo(false);
-  // Prometheus stamps an end with the time of the scrape that would have come next.
-  if (steps.length === 0) return medianOf(distancesTo(true));
+/** Completes what the output shows of a cohort's pace with the replicas' own scrapes, which go further back. */
+export function withShownPace(emitted: Emitted, copies: Copies): Emitted {
+  const steps = distancesTo('data', copies);
   // Where both replicas keep missing scrapes, most distances are multiples of the interval.
   const shortestMs = steps.reduce((least, stepMs) => Math.min(least, stepMs), Infinity);
   const isMultiple = (stepMs: number): boolean =>
     Math.abs(stepMs / shortestMs - Math.round(stepMs / shortestMs)) < 2 * JITTER;
-  return steps.every(isMultiple) ? shortestMs : medianOf(steps);
+  const offBeat = steps.filter((stepMs) => !isMultiple(stepMs)).length;
+  // A restart or a reload gives a target another phase, which is one odd distance on each replica.
+  const isSteady = emitted.isSteady && offBeat <= Math.min(copies.size, steps.length / 3);
+  if (emitted.intervalMs > 0) return { ...emitted, isSteady };
+  // Prometheus stamps an end with the time of the scrape that would have come next.
+  if (steps.length === 0) return { ...emitted, intervalMs: medianOf(distancesTo('end', copies)) };
+  return { ...emitted, isSteady, intervalMs: offBeat === 0 ? shortestMs : medianOf(steps) };
+}
+
+function distancesTo(kind: 'data' | 'end', copies: Copies): readonly number[] {
+  const distances = [...copies.values()].flatMap((scrapes) =>
+    scrapes.map((scrape, at) =>
+      (scrape.kind === 'end') === (kind === 'end') ? scrape.timeMs - (scrapes[at - 1]?.timeMs ?? NaN) : NaN,
+    ),
+  );
+  return distances.filter((distanceMs) => distanceMs >= SHORTEST_INTERVAL_MS);
 }
 
 /** Checks whether a cohort's source may never end it, because it is a standby, or was elected and has died. */
@@ -209,6 +218,7 @@ function isUsable({ emitted, copies, situation, signs }: Question, replica: stri
     if (delayMs <= GRACE_MS || timeMs - lastMs <= delayMs / 2) return true;
     return timeMs <= situation.clockMs - delayMs + GRACE_MS && copies.get(replica)?.some(isOutlived) !== true;
   }
+  if (replica !== situation.elected && signs.isContested(replica, scrape)) return false;
   if (!isRunning) {
     // What a replica sent as a standby may be another version of what the output has of that time.
     if (replica === situation.elected && arrivedMs < situation.electedFromMs) return false;
@@ -237,7 +247,11 @@ function isProven(facts: Facts, offer: Offer): boolean {
     const { reachedMs = -Infinity, silentMs = 0 } = progressOf(situation, situation.elected) ?? {};
     const isOverdue =
       (silentMs > GRACE_MS ? situation.clockMs : reachedMs) > dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
-    return isOverdue && showsSilence(facts, offer) && signs.rivalOf(offer.replica) === 'none';
+    return (
+      isOverdue &&
+      showsSilence(facts, offer) &&
+      (offer.scrape.kind === 'end' || signs.rivalOf(offer.replica) === 'none')
+    );
   }
   if (hasTwoInside(facts, offer)) return true;
   const { kind, timeMs } = elected.scrape;
@@ -327,6 +341,8 @@ function hasHadItsChance({ emitted, copies, situation }: Facts, other: Progress,
   const { timeMs, kind, arrivedMs } = choice.scrape;
   const waitedMs = situation.nowMs - arrivedMs;
   if (Number.isNaN(intervalMs)) return true;
+  // Timestamps of a series' own are often this far apart when nothing is missing.
+  if (!emitted.isSteady && kind === 'data' && timeMs - lastMs <= USUAL_SPREAD * intervalMs) return true;
   const holeMs = lastMs + HOLE_INTERVALS * intervalMs;
   if (other.isUnordered && timeMs > holeMs && waitedMs < overtakenMs(situation)) return false;
   // A replica sends a series in order, so only its next scrape is still to come once most queues are past the hole.
@@ -392,6 +408,14 @@ function resumesEarlier(facts: Facts): Offer | undefined {
   const isEarlier = (offer: Offer): boolean =>
     elected.scrape.kind === 'data' ? hasTwoInside(facts, offer) : offer.scrape.timeMs <= elected.scrape.timeMs;
   return offers.find((offer) => offer !== elected && offer.fits && isEarlier(offer));
+}
+
+/** After a miss, new series wait for the rest of their scrape. They would otherwise run ahead of it and hide its hole. */
+function startsOnElected({ emitted, elected, signs, situation }: Facts): Offer | 'wait' | undefined {
+  const mayBePart = emitted.lastMs === -Infinity && (signs.report === 'awaited' || signs.report === 'missed');
+  return elected !== undefined && mayBePart && situation.nowMs < elected.scrape.arrivedMs + BATCHES_MS
+    ? 'wait'
+    : elected;
 }
 
 /**

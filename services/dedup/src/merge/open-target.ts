@@ -60,11 +60,17 @@ export class OpenTarget {
   heldRows(view: OutputView): ReadonlySet<number> {
     const { table, situation } = view;
     const held = new Set<number>();
+    let replacedMs: number | undefined;
     const fromMs = Math.max(heldFromMs(situation), situation.electedFromMs);
     for (const { piece, rows, stretches } of this.#partsIn(view)) {
       if (piece.sent.replica !== situation.elected || piece.sent.arrivedMs < fromMs) continue;
       for (const { from, to, timestampMs } of stretches) {
-        for (let at = from; at < to; at++) if (timestampMs > table.lastMs(rows[at] ?? 0)) held.add(rows[at] ?? 0);
+        for (let at = from; at < to; at++) {
+          const row = rows[at] ?? 0;
+          if (timestampMs <= table.lastMs(row)) continue;
+          // No series starts with a sample from before a move, so such a one is not waiting.
+          if (view.isRunning(row) || timestampMs >= (replacedMs ??= view.replacedMs(this.key))) held.add(row);
+        }
       }
     }
     return held;

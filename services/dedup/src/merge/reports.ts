@@ -6,7 +6,7 @@ import { resumedMs } from './absence.ts';
 import type { Report } from './next-scrape.ts';
 import type { OpenTargets } from './open-targets.ts';
 import type { OutputView } from './output-view.ts';
-import { BATCHES_MS, progressOf, RECENT_MS } from './situation.ts';
+import { BATCHES_MS, GRACE_MS, progressOf, RECENT_MS } from './situation.ts';
 
 /** Of several `up` series under one key, the first of these that any of them gives counts. */
 const GRAVEST_FIRST: readonly Report[] = ['failing', 'supplied', 'missed', 'awaited', 'well', 'removed'];
@@ -48,10 +48,13 @@ export class Reports {
       const isOwn = this.#view.sourceOf(row) === situation.elected;
       if (isOwn && newestMs === endMs)
         return table.hasEnded(row) ? 'removed' : table.value(row) === 0 ? 'failing' : 'well';
+      const sent = this.#contentAt(upKey, endMs);
+      if (sent !== undefined && live.length === 1)
+        return sent === 'zeros' ? 'failing' : sent === 'values' ? 'well' : 'removed';
       // A replica that has missed its `up` is at fault anyway, unless it is ending that too.
       if (!isOwn || this.#isHeld(upKey, row)) return this.#contentOf(upKey) === 'markers' ? 'removed' : 'failing';
       if (!this.#view.isOnBeat(row, endMs) && !table.timestampsOf(row).includes(lastMs)) return 'none';
-      // The value of an earlier `up` is not kept, so the standby has to show whether that scrape failed.
+      // If the headers do not show the value of an earlier `up`, the standby has to show whether that scrape failed.
       return newestMs > endMs ? 'failing' : table.hasEnded(row) ? 'none' : 'awaited';
     });
     return (['removed', 'well', 'awaited', 'failing'] as const).find((report) => reports.includes(report)) ?? 'none';
@@ -92,6 +95,17 @@ export class Reports {
   #contentOf(upKey: number): RunScrape['content'] | undefined {
     const { elected, nowMs } = this.#view.situation;
     return this.#open.recent.inventory.get(elected, upKey, nowMs)?.content;
+  }
+
+  /** Says what the elected replica's `up` of one time holds, if the headers of the recent records show it. */
+  #contentAt(upKey: number, timestampMs: number): RunScrape['content'] | undefined {
+    const { elected, nowMs } = this.#view.situation;
+    for (const sent of this.#open.recent.since(Math.max(nowMs - RECENT_MS, timestampMs - GRACE_MS))) {
+      if (sent.replica !== elected || timestampMs < sent.oldestMs || timestampMs > sent.newestMs) continue;
+      const scrape = sent.scrapes.find((one, run) => sent.runs.keys[run] === upKey && one?.timestampMs === timestampMs);
+      if (scrape !== undefined) return scrape.content;
+    }
+    return undefined;
   }
 
   #findFaltered(): number {

@@ -26,7 +26,7 @@ test.each(SEEDS)('a live query does not notice that the elected replica dies (se
     seconds: 200,
     loops: [...background(), ...loops],
     shards: random.pick([1, 2, 5]),
-    hasGuests: seed % 2 === 0,
+    ...(seed % 2 === 0 && { guests: ['a', 'b'] as const }),
   };
   const { stored } = await play({ ...pair, stops: { a: [diesAt, Infinity] } }, random.between(1, 4));
   for (const series of new Set(stored.map((sample) => sample.series))) {

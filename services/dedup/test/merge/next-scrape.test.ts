@@ -76,6 +76,7 @@ function decide({
       adding: [],
       replacedMs: -Infinity,
       rivalOf: () => rival,
+      isContested: () => false,
       ...signs,
     },
     refused: new Map(),
@@ -137,6 +138,16 @@ const WITH_ELECTED: readonly Row[] = [
     'it may have that target under other labels',
     { a: '100', b: '95 110 125 140 155', now: 162, rival: 'lasting' },
     'wait',
+  ],
+  [
+    'the standby has ended it, whatever else it lacks',
+    { a: '100', b: '95 110!', now: 162, rival: 'lasting' },
+    'ended: b 110',
+  ],
+  [
+    'it had another version during its hole',
+    { a: '100 160', b: '95 110 125 140', now: 160, signs: { isContested: () => true } },
+    'hole: a 160',
   ],
   ['only the standby has ended that target', { a: '100', b: '95 110!', now: 162 }, 'ended: b 110'],
 ];

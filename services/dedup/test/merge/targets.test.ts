@@ -73,9 +73,9 @@ describe.each([1, 7])('with %i instances in turn', (takeovers) => {
       expect(answers(output)).toEqual(['count a, le_1 a']);
     });
 
-    test('moves whole to the standby for a failed scrape, and back', async () => {
+    test('is not filled for a failed scrape, because a range would have both spellings', async () => {
       const output = await run(scraped('a', spelled('le_1', 153)), scraped('b', spelled('le_1_0')));
-      expect(answers(output)).toEqual(['count a, le_1 a', 'count b, le_1_0 b', 'count a, le_1 a']);
+      expect(answers(output)).toEqual(['count a, le_1 a', '', 'count a, le_1 a']);
     });
 
     test('has one spelling before a failover, also if a slow queue of the standby delivers that time later', async () => {
@@ -94,6 +94,15 @@ describe.each([1, 7])('with %i instances in turn', (takeovers) => {
       const output = await run(without(scraped('a', spelled('le_1')), 150, END), scraped('b', spelled('le_1_0')));
       expect(answers(output)).toEqual(['count a, le_1 a', 'count b, le_1_0 b']);
     });
+  });
+
+  test('a target with a series that only one replica has moves whole to the standby for a failed scrape, and back', async () => {
+    const a = scraped('a', (at) => (at === 153 ? 'down' : { count: at, one_info: 1 }));
+    const output = await run(
+      a,
+      scraped('b', (at) => ({ count: at, other_info: 1 })),
+    );
+    expect(answers(output)).toEqual(['count a, one_info a', 'count b, other_info b', 'count a, one_info a']);
   });
 
   describe('a target that each replica has for itself', () => {

@@ -65,6 +65,38 @@ describe.each(Object.entries(RENAMES))('a change of %s', (name, renamed) => {
   });
 });
 
+describe.each(Object.entries(RENAMES))('a change of %s that is taken back', (name, renamed) => {
+  test.each(['a', 'b'] as const)('leaves no second version behind if only %s had it', async (first) => {
+    const phases = phasesOf(new Random(testSeed() + name.length), 15);
+    const isNew = (replica: Replica, at: number): boolean => replica === first && at >= 200 && at < 280;
+    const version = (labels: Labels, after: boolean): Loop => {
+      return { labels, every: 15, phases, shows: (replica, at) => (isNew(replica, at) === after ? LINES : undefined) };
+    };
+    const loops = [version({ job: 'node', instance: '10.0.0.0' }, false), version(renamed(0), true)];
+    const { stored } = await play({ seconds: 450, loops: [...background(), ...loops] }, 2, NO_HANDOVERS);
+    for (const metric of ['memory', 'node:memory']) expect(excess(stored, metric, 1, 440)).toEqual([]);
+  });
+});
+
+test('a new label on the series alone, whose old versions end late, counts nothing twice', async () => {
+  const version = (labels: Labels, isNew: boolean, hasUp: boolean): Loop => ({
+    labels: { job: 'node', instance: 'host', ...labels },
+    every: 15,
+    phases: { a: 0.6, b: 4.3 },
+    hasUp,
+    shows: (replica, at) => (hasUp ? [] : at >= (replica === 'a' ? 150 : 220) === isNew ? LINES : undefined),
+  });
+  const loops = [version({}, false, true), version({}, false, false), version({ zone: 'west' }, true, false)];
+  const { stored } = await play({ seconds: 350, loops: [...background(), ...loops] }, 2, NO_HANDOVERS);
+  expect(excess(stored, 'memory', 1, 340)).toEqual([]);
+});
+
+test('the series of guests whose replicas have other names are forwarded', async () => {
+  const { stored } = await play({ seconds: 150, loops: background(), guests: ['x', 'y'] }, 2);
+  const times = named(stored, 'elections_total').map(({ at }) => at);
+  expect([times[0], (times.at(-1) ?? 0) > 140, widestGap(named(stored, 'elections_total'))]).toEqual([1, true, 5]);
+});
+
 describe('a target that only the standby has', () => {
   const only = (has: (replica: Replica, at: number) => boolean, hasUp = true): Loop => ({
     labels: { job: 'worker', instance: 'pod' },

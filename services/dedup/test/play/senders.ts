@@ -22,8 +22,8 @@ export interface Pair {
   readonly loops: readonly Loop[];
   /** The number of queues of each replica. Each sends what it has every five seconds. */
   readonly shards?: number;
-  /** Whether another pair with the same replica names sends a series under this cluster's name every five seconds. */
-  readonly hasGuests?: boolean;
+  /** The replica names of another pair, which sends a series under this cluster's name every five seconds. */
+  readonly guests?: readonly [string, string];
   /** The time for which Tandem takes no requests. Replica b then delivers its backlog three seconds before a. */
   readonly outage?: readonly [from: number, until: number];
   /** The time for which a replica's process does not run. It loses its queues, and forgets the series that it had. */
@@ -47,7 +47,7 @@ export interface Sent extends Sample {
 
 export interface Request {
   readonly at: number;
-  readonly replica: Replica;
+  readonly replica: string;
   readonly samples: readonly Sent[];
   readonly isGuest?: true;
 }
@@ -64,17 +64,18 @@ export function seriesOf(labels: Labels): string {
 export function requestsOf(pair: Pair): readonly Request[] {
   const ofA = requestsOfReplica(pair, 'a');
   const ofB = requestsOfReplica(pair, 'b').filter(({ at }) => at > (ofA[0]?.at ?? 0));
-  const guests = pair.hasGuests === true ? guestRequests(pair.seconds).filter(({ at }) => at > (ofA[0]?.at ?? 0)) : [];
+  const guests = guestRequests(pair).filter(({ at }) => at > (ofA[0]?.at ?? 0));
   return [...ofA, ...ofB, ...guests].toSorted((x, y) => x.at - y.at);
 }
 
-function guestRequests(seconds: number): readonly Request[] {
+function guestRequests({ seconds, guests }: Pair): readonly Request[] {
+  if (guests === undefined) return [];
   const shows = (): Line[] => [['elections_total', {}, 1]];
   const loops = [
     { labels: { job: 'tandem', instance: 'host' }, every: 5, phases: { a: 1, b: 3 }, hasUp: false, shows },
   ];
   const requests = [...requestsOfReplica({ seconds, loops }, 'a'), ...requestsOfReplica({ seconds, loops }, 'b')];
-  return requests.map((request) => ({ ...request, isGuest: true }));
+  return requests.map((request) => ({ ...request, replica: guests[request.replica === 'a' ? 0 : 1], isGuest: true }));
 }
 
 function requestsOfReplica(pair: Pair, replica: Replica): readonly Request[] {

@@ -34,11 +34,12 @@ function* checkScrapes(job: Job, target: readonly Series[], history: History, ou
   const ids = target.map(idOf);
   const [series = ''] = ids;
   const truth = history.truths.get(series);
-  // A target that differs by replica is not filled.
+  // A target that differs by replica is not filled, nor one whose buckets the replicas spell differently.
   // Where a target stamps its own samples, the marker of one series is apart from the rest of its scrape.
   const isSplit =
     job.stamps !== undefined && target.some(({ absences, only }) => absences.length > 0 || only !== undefined);
-  if (truth === undefined || (job.isOwn === true && truth.isCounter) || isSplit) return;
+  const isSpelled = target.some(({ only }) => only !== undefined);
+  if (truth === undefined || (job.isOwn === true && truth.isCounter) || isSpelled || isSplit) return;
   const tornMs = new Set(ids.flatMap((id) => history.lostMs.get(id) ?? []));
   const sent = ids.map((id) => history.truths.get(id)?.deliveries ?? []);
   const latestFirst = sent.flat().sort((x, y) => y.arrivedMs - x.arrivedMs);

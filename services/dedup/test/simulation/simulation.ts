@@ -43,7 +43,10 @@ export async function simulate(seed: number, changes: Partial<DedupSettings> = {
     const violations = [
       ...[...checkPromises(world, history, output)].filter(
         (violation) =>
-          !isDueToLeap(world, violation) && !followsClockJump(world, violation) && !mayBeRenamed(world, violation),
+          !isDueToLeap(world, violation) &&
+          !followsClockJump(world, violation) &&
+          !mayBeRenamed(world, violation) &&
+          !isHiddenByStrays(world, violation),
       ),
       ...checkReplay(rough, smooth),
       ...(await checkLedger(rough, smooth, history, output)),
@@ -94,6 +97,13 @@ function mayBeRenamed({ clusters }: World, { rule, timestampMs = NaN }: Violatio
   });
   const isCrossed = lacking.some((one) => lacking.some(({ name, job }) => name !== one.name && job !== one.job));
   return isCrossed && ['gap', 'stop', 'false-end'].includes(rule);
+}
+
+/** After an outage, strays can make a replica seem to be back. A cohort that it supplied is then ended too early. */
+function isHiddenByStrays({ stories, outages }: World, { rule, timestampMs = NaN }: Violation): boolean {
+  const isNear = outages.some(({ fromMs, untilMs }) => timestampMs > fromMs - WAIT_MS && timestampMs < untilMs);
+  const hasRestart = stories.some((story) => story.includes('restart') || story === 'roll');
+  return stories.includes('strays') && hasRestart && isNear && ['gap', 'false-end'].includes(rule);
 }
 
 function settingsOf({ clusters }: World): DedupSettings {
