@@ -66,8 +66,6 @@ export interface Stretch {
   readonly isNew: boolean;
 }
 
-export const JITTER = 0.05;
-export const WIDEST_STEP = 1.5 * (1 + JITTER);
 /** A series that pauses for longer than two of the longest intervals begins anew. */
 export const BREAK_MS = 2 * SLOWEST_SCRAPE_MS;
 /** So many steps on each side of a gap show the interval. */

@@ -1,8 +1,8 @@
 // Finds a series that the output kept alive for too long. It is silent in doubt.
 import { QUEUES_APART_MS } from '@tandem/prometheus/series';
 
-import { allUps, type Evidence, type Fault, isInRange, type Stretch, WIDEST_STEP } from './evidence.ts';
-import type { Point } from './point-list.ts';
+import { allUps, type Evidence, type Fault, isInRange, type Stretch } from './evidence.ts';
+import { type Point, WIDEST_STEP } from './point-list.ts';
 import { steadyRun, type Up } from './scrapes.ts';
 
 /** A stale marker may come out this much after it was due. */

@@ -10,15 +10,13 @@ import {
   type Fault,
   type GroupFacts,
   isInRange,
-  JITTER,
   originOf,
   patienceMs,
   STEPS,
   type Stretch,
-  WIDEST_STEP,
 } from './evidence.ts';
 import { hasMissed } from './missed.ts';
-import type { Point } from './point-list.ts';
+import { JITTER, type Point, WIDEST_STEP } from './point-list.ts';
 
 /** A replica that had been silent is waited for this long. */
 const GRACE_MS = 10_000;

@@ -1,9 +1,10 @@
 // A standby's sample is owed only where the elected replica's own samples prove that it missed or failed a scrape.
 import { QUEUES_APART_MS } from '@tandem/prometheus/series';
 
-import { allUps, type Evidence, JITTER, WIDEST_STEP } from './evidence.ts';
-import type { Point } from './point-list.ts';
+import { allUps, type Evidence } from './evidence.ts';
+import { JITTER, type Point, WIDEST_STEP } from './point-list.ts';
 import { HEARD_EVERY_MS } from './replicas.ts';
+import { isRhythm } from './rhythm.ts';
 import type { Up } from './scrapes.ts';
 
 /** A series is filled once the elected replica has sent so many of its samples. */
@@ -21,8 +22,10 @@ export function hasMissed(elected: number, offer: Point, intervalMs: number, evi
   if (last === undefined || earlier.filter(({ isStale }) => !isStale).length < KNOWN_AFTER) return false;
   const ups = evidence.upsOf(offer);
   if (last.isStale) return allUps(ups, (up) => hasFailed(up, last, offer, intervalMs, evidence));
-  if (hasStopped(last, offer, intervalMs, evidence)) return true;
   const next = own[earlier.length];
+  const hole = { fromMs: last.timeMs, toMs: (next ?? offer).timeMs };
+  if (isRhythm(hole, own, evidence.sent[offer.replica] ?? [])) return false;
+  if (hasStopped(last, offer, intervalMs, evidence)) return true;
   if (next === undefined || next.isStale) return false;
   const holeMs = next.timeMs - last.timeMs;
   if (holeMs <= WIDEST_STEP * intervalMs || holeMs > Math.max(LONGEST_MISS_MS, 3.5 * intervalMs)) return false;

@@ -10,6 +10,9 @@ export interface Point {
   readonly atMs: number;
 }
 
+export const JITTER = 0.05;
+export const WIDEST_STEP = 1.5 * (1 + JITTER);
+
 const FIELDS = 4;
 
 /** Points in ascending order. As plain numbers they take a third of the memory of objects, and leave no garbage. */

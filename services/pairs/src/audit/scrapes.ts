@@ -3,6 +3,7 @@
 import { QUEUES_APART_MS } from '@tandem/prometheus/series';
 
 import type { Point, PointList } from './point-list.ts';
+import { isRhythm } from './rhythm.ts';
 
 /** A series named `up`. */
 export interface Up {
@@ -136,10 +137,13 @@ function downtimesOf(ups: readonly Up[], replica: number): Span[] {
   for (const up of ups) {
     const points = up.sent[replica]?.all() ?? [];
     const stepMs = up.sent[replica]?.usualStepMs() ?? Infinity;
+    const standbys = up.sent.filter(({ length }, number) => number !== replica && length > 0);
     for (const [index, { timeMs, isStale }] of points.entries()) {
       if (isStale) continue;
       scrapes.push({ timeMs });
-      const missed = Math.round(((points[index + 1]?.timeMs ?? timeMs) - timeMs) / stepMs) - 1;
+      const hole = { fromMs: timeMs, toMs: points[index + 1]?.timeMs ?? timeMs };
+      const missed = Math.round((hole.toMs - timeMs) / stepMs) - 1;
+      if (missed < 1 || standbys.some((standby) => isRhythm(hole, points, standby.all()))) continue;
       for (let count = 1; count <= Math.min(missed, MAX_MISSED); count++) {
         scrapes.push({ timeMs: timeMs + count * stepMs, missedBy: up });
       }
