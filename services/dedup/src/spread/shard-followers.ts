@@ -50,10 +50,12 @@ export class ShardFollowers {
 
   constructor(options: ShardFollowersOptions, stored: readonly StoredShard[]) {
     this.#options = options;
-    for (const { tenant, cluster, shard, state, atMs } of stored) {
+    for (const { tenant, cluster, shard, state, atMs, merge } of stored) {
       const followed = Object.assign(this.#open({ tenant, cluster, shard }), { state, writtenAtMs: atMs });
-      // Unlike clusters, shards are waited for however long ago they last sent.
-      options.state.watermark.expect(keyText(followed.stream.key));
+      // Unlike clusters, shards are waited for however long ago they last sent, unless no target falls to them. A version
+      // without fills did not store who had sent.
+      const hasSent = merge.replicas.present.length > 0 || atMs === -Infinity;
+      if (hasSent) options.state.watermark.expect(keyText(followed.stream.key));
     }
   }
 

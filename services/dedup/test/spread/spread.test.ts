@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { barrierRecord, clusterRecord, HEADER, rejectRecord, shardKey } from '@tandem/records';
 
-import { recordOf, SETTINGS, T0, TOPICS } from '../support/pipeline.ts';
+import { recordOf, SETTINGS, T0, TOPICS, watermarksOf } from '../support/pipeline.ts';
 import {
   createHarness,
   NEIGHBOUR,
@@ -261,6 +261,25 @@ describe('edge cases', () => {
     harness.heartbeat({ at: 32, replica: 'a' });
     await harness.settle();
     expect(harness.service.status().degraded).toEqual([]);
+  });
+
+  test('a shard without series does not hold back the watermark of its neighbours after a restart', async () => {
+    const harness = await startHarness();
+    const partition = partitionOfShard(1);
+    const send = async (fromS: number, untilS: number): Promise<void> => {
+      for (let at = fromS; at < untilS; at += 5) {
+        harness.send({ at, replica: 'a', shard: 0, samples: [['s0', at]] });
+        harness.heartbeat({ at: at + 1, replica: 'a' });
+        const neighbour = recordOf({ at, cluster: 'plain', replica: 'a', samples: [['up', at]] });
+        harness.storage.append(TOPICS.samples, partition, [neighbour]);
+      }
+      await harness.settle();
+    };
+    await send(0, 100);
+    await harness.start();
+    await send(100, 150);
+    // The delay is 70 s.
+    expect(watermarksOf(harness.storage, partition).at(-1)).toBeGreaterThanOrEqual(70);
   });
 
   test('a cluster is stored under one key, separately from its shards', async () => {
