@@ -15,6 +15,8 @@ const LATENCY_MS = 5000;
 const APART_SHARE = 0.1;
 /** A series of unknown type counts as a counter if it never falls, and rises this often in each copy. */
 const RISES = 2;
+/** A series is a gauge, whatever its name, if it falls this often in one copy. */
+const FALLS = 2;
 
 export type Verdict = 'same' | 'behind' | 'differs';
 
@@ -35,6 +37,7 @@ class Values {
   least = Infinity;
   most = -Infinity;
   rises = 0;
+  falls = 0;
   #gain = 0;
   #gainMs = 0;
   #newest = NaN;
@@ -60,6 +63,7 @@ class Values {
     if (timeMs <= earlierMs) [this.earlier, this.earlierMs] = [value, timeMs];
     if (value > this.last) this.rises++;
     if (value < this.last) {
+      this.falls++;
       this.fellFrom = this.last;
       this.fellFromMs = this.untilMs;
       this.fellAtMs = timeMs;
@@ -72,7 +76,7 @@ class Values {
   }
 
   get hasFallen(): boolean {
-    return !Number.isNaN(this.fellFrom);
+    return this.falls > 0;
   }
 
   /** Per millisecond. */
@@ -171,7 +175,7 @@ export class Comparison {
     const declared = { moved: 0, behind: 0 };
     const guessed = { moved: 0, behind: 0 };
     for (const { old, fresh, piece, position } of this.#traces.values()) {
-      if (piece === undefined || old.untilMs === -Infinity) continue;
+      if (piece === undefined || old.untilMs === -Infinity || Math.max(old.falls, fresh.falls) >= FALLS) continue;
       const onlyRises = !old.hasFallen && !fresh.hasFallen;
       const looksLikeOne = onlyRises && old.rises >= RISES && fresh.rises >= RISES;
       const isDeclared = countersAt(piece.sent.offset)?.[position] === true;
@@ -187,7 +191,9 @@ export class Comparison {
       votes.behind += Number(isBehind(old, fresh));
     }
     if (count.apart > APART_SHARE * count.compared || (isFill && this.#isSpelledOtherwise)) return 'differs';
-    const isNear = choice.scrape.kind !== 'end' && choice.scrape.timeMs - emitted.lastMs <= CLOCKS_APART_MS;
+    // A scrape that is later than the clocks can be apart was not taken earlier, whatever its values say.
+    const apartMs = Math.min(CLOCKS_APART_MS, this.#skewMs);
+    const isNear = choice.scrape.kind !== 'end' && choice.scrape.timeMs - emitted.lastMs <= apartMs;
     // A gauge can rise twice by chance, so guessed counters count only where no declared one has changed.
     const { moved, behind } = declared.moved > 0 ? declared : guessed;
     return isNear && behind > moved / 2 ? 'behind' : 'same';

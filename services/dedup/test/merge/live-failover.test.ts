@@ -19,7 +19,11 @@ test.each(SEEDS)('a live query does not notice that the elected replica dies (se
     labels: { job: 'web', instance: `pod-${n}` },
     every: 15,
     phases: phasesOf(random, 15),
-    shows: (_replica, at) => ['requests_total', 'errors_total', 'app:load'].map((name) => [name, {}, Math.round(at)]),
+    // One target has only a gauge that is named like a counter, and falls.
+    shows: (_replica, at) =>
+      n === 0
+        ? [['queue_count', {}, 1000 - Math.round(at)]]
+        : ['requests_total', 'errors_total', 'app:load'].map((name) => [name, {}, Math.round(at)]),
   }));
   const diesAt = random.between(100_000, 115_000) / 1000;
   const pair = {
