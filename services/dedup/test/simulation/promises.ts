@@ -88,6 +88,8 @@ function* checkQueries(world: World, cluster: Cluster, target: readonly Series[]
   const elected = output.elections.filter((each) => each.cluster === cluster.name).map(({ replica }) => replica);
   // A clock that jumps back reorders a replica's own samples.
   const isWhole = !world.stories.includes('clock-jump');
-  const answers = isWhole ? [askInstant(data), askLive(data), askIncrease(data, elected)] : [];
+  // If all replicas restart around a change of labels, none ends the old series, and a fill waits for an interval.
+  const laterMs = world.stories.includes('roll') ? interval.longestMs : 0;
+  const answers = isWhole ? [askInstant(data), askLive(data, laterMs), askIncrease(data, elected)] : [];
   for (const wrong of answers) if (wrong !== undefined) yield { ...wrong, series } satisfies Violation;
 }

@@ -99,8 +99,12 @@ export function askIncrease({ sent, output }: TargetData, elected: readonly stri
   return leap && { rule: 'query', timestampMs: leap.timestampMs, detail: `increase(…) leaps at ${leap.value}` };
 }
 
-/** Returns the first moment at which a join or a count is wrong while samples are on their way, and on no replica. */
-export function askLive({ sent, output }: TargetData): WrongAnswer | undefined {
+/**
+ * Returns the first moment at which a join or a count is wrong while samples are on their way, and on no replica.
+ *
+ * @param laterMs how much longer than on a replica an answer may be wrong, beyond the usual delay
+ */
+export function askLive({ sent, output }: TargetData, laterMs: number): WrongAnswer | undefined {
   const isWrong = (newest: ReadonlyMap<string, Point>): boolean => {
     const nowMs = Math.max(...Array.from(newest.values(), ({ timestampMs }) => timestampMs));
     const vector = vectorAt(new Map(Array.from(newest, ([name, point]) => [name, [point]])), nowMs);
@@ -111,7 +115,8 @@ export function askLive({ sent, output }: TargetData): WrongAnswer | undefined {
     wrongTimes(sent, isWrong, (each) => (each.replica === name ? each.arrivedMs : NaN)),
   );
   const wrong = wrongTimes(output, isWrong, ({ decidedMs }) => decidedMs).find(
-    ({ fromMs, untilMs }) => !excused.some((other) => other.fromMs <= fromMs && other.untilMs + LIVE_MS >= untilMs),
+    ({ fromMs, untilMs }) =>
+      !excused.some((other) => other.fromMs <= fromMs && other.untilMs + LIVE_MS + laterMs >= untilMs),
   );
   const detail = `a join fails or a bucket counts twice from ${wrong?.fromMs} until ${wrong?.untilMs} ms of log time`;
   return wrong && { rule: 'live-query', timestampMs: wrong.fromMs, detail };

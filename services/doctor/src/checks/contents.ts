@@ -15,6 +15,7 @@ import { clockFindings, instanceClockFindings } from '../findings/instances.ts';
 import { spaceFacts, spaceFindings } from '../findings/log-space.ts';
 import { notCheckedYet, uncheckedOf } from '../findings/overview.ts';
 import { examineDisk } from '../findings/stores.ts';
+import { targetNames } from '../findings/targets.ts';
 import type { DoctorContext, OpenLog } from '../installation.ts';
 import { type ConsumerLag, measureLag } from '../lag/measure-lag.ts';
 import { type Check, inWords, type Outcome, runCheck } from './check.ts';
@@ -132,7 +133,11 @@ export function judgeInstances(
 function judgeSamples(facts: Facts): Outcome {
   const unchecked = uncheckedOf(facts);
   if (unchecked.length > 0) return { skipped: notCheckedYet(unchecked) };
-  return { summary: 'seen to arrive, be deduplicated and be taken by every target', findings: [] };
+  const summary =
+    targetNames(facts).length > 0
+      ? 'seen to arrive, be deduplicated and be taken by every target'
+      : 'seen to arrive and be deduplicated; no target is configured';
+  return { summary, findings: [] };
 }
 
 export function judgeClocks({ instances }: Facts, offsetMs: number | undefined, pairs: readonly Pair[]): Outcome {
