@@ -253,6 +253,7 @@ function isProven(facts: Facts, offer: Offer): boolean {
       (offer.scrape.kind === 'end' || signs.rivalOf(offer.replica) === 'none')
     );
   }
+  if (isUsualPause(copies.get(elected.replica) ?? [], copies.get(offer.replica) ?? [], elected.scrape)) return false;
   if (hasTwoInside(facts, offer)) return true;
   const { kind, timeMs } = elected.scrape;
   const theirs = copies.get(offer.replica) ?? [];
@@ -276,6 +277,24 @@ function hasTwoInside({ emitted, copies, elected }: Facts, { replica }: Offer): 
   });
   const isHole = !emitted.isRunning || untilMs - emitted.lastMs > HOLE_INTERVALS * emitted.intervalMs;
   return isHole && (inside?.length ?? 0) >= 2;
+}
+
+/**
+ * Several scrapes can write one series, as their `up`, which then comes in bursts. The pause before a scrape of the
+ * elected replica is part of that rhythm if it came a round earlier too, and the standby had no more in that round.
+ */
+function isUsualPause(own: readonly Scrape[], theirs: readonly Scrape[], next: Scrape): boolean {
+  const timesOf = (scrapes: readonly Scrape[]): readonly number[] =>
+    scrapes.filter(({ kind, timeMs }) => kind === 'data' && timeMs < next.timeMs).map(({ timeMs }) => timeMs);
+  const timesMs = timesOf(own);
+  const pauseMs = next.timeMs - (timesMs.at(-1) ?? NaN);
+  const isAlike = (timeMs: number, at: number): boolean =>
+    Math.abs(timeMs - (timesMs[at - 1] ?? NaN) - pauseMs) <= JITTER * pauseMs;
+  const from = timesMs.findLastIndex(isAlike);
+  const fromMs = timesMs[from] ?? -Infinity;
+  const scrapes = timesMs.length - from;
+  if (next.kind !== 'data' || scrapes < 2 || next.timeMs - fromMs >= 2 * pauseMs) return false;
+  return timesOf(theirs).filter((timeMs) => timeMs >= fromMs).length <= scrapes;
 }
 
 /** Checks whether a standby has continued or ended a cohort that the elected replica has dropped without a word. */

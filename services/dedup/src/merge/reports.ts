@@ -53,7 +53,10 @@ export class Reports {
         return sent === 'zeros' ? 'failing' : sent === 'values' ? 'well' : 'removed';
       // A replica that has missed its `up` is at fault anyway, unless it is ending that too.
       if (!isOwn || this.#isHeld(upKey, row)) return this.#contentOf(upKey) === 'markers' ? 'removed' : 'failing';
-      if (!this.#view.isOnBeat(row, endMs) && !table.timestampsOf(row).includes(lastMs)) return 'none';
+      const timesMs = table.timestampsOf(row);
+      if (!this.#view.isOnBeat(row, endMs) && !timesMs.includes(lastMs)) return 'none';
+      // A failed scrape gives its markers the time of its `up`. These are from a loop that a reload has stopped.
+      if (newestMs > endMs && timesMs.includes(lastMs) && !timesMs.includes(endMs)) return 'removed';
       // If the headers do not show the value of an earlier `up`, the standby has to show whether that scrape failed.
       return newestMs > endMs ? 'failing' : table.hasEnded(row) ? 'none' : 'awaited';
     });

@@ -83,3 +83,21 @@ test('a target that is scraped every ten minutes is filled beside fast ones', as
   expect(times.at(-1)?.at).toBe(3007);
   expect(widestGap(times)).toBeLessThanOrEqual(900);
 });
+
+test.each([
+  [0.4, 1],
+  [1.2, 0.1],
+  [3, 3],
+])('two scrapes that share their up, %d and %d s apart, leave the standby after a restart', async (a, b) => {
+  const loops = [0, 1].map((n): Loop => ({
+    labels: { job: 'kubelet', instance: 'node' },
+    every: 15,
+    phases: { a: 1 + n * a, b: 7.5 + n * b },
+    shows: (_replica, at) => [[`metric_${n}`, {}, at]],
+  }));
+  const pair = { seconds: 300, loops: [...background(), ...loops], stops: { a: [20, 33] as const } };
+  const { sent, stored } = await play(pair, 2, NO_HANDOVERS);
+  const later = (samples: readonly Stored[]): readonly number[] =>
+    samples.filter(({ labels, at }) => labels['job'] === 'kubelet' && at > 100 && at < 250).map(({ at }) => at);
+  expect(later(stored).toSorted((x, y) => x - y)).toEqual(later(sent.a).toSorted((x, y) => x - y));
+});

@@ -87,8 +87,11 @@ test('a new label on the series alone, whose old versions end late, counts nothi
     shows: (replica, at) => (hasUp ? [] : at >= (replica === 'a' ? 150 : 220) === isNew ? LINES : undefined),
   });
   const loops = [version({}, false, true), version({}, false, false), version({ zone: 'west' }, true, false)];
-  const { stored } = await play({ seconds: 350, loops: [...background(), ...loops] }, 2, NO_HANDOVERS);
+  const { sent, stored } = await play({ seconds: 350, loops: [...background(), ...loops] }, 2, NO_HANDOVERS);
   expect(excess(stored, 'memory', 1, 340)).toEqual([]);
+  const endsOf = (samples: readonly Stored[]): readonly number[] =>
+    named(samples, 'memory').flatMap(({ value, arrivedAt }) => (value === 'stale' ? [arrivedAt] : []));
+  expect(endsOf(stored)).toEqual(endsOf(sent.a));
 });
 
 test('the series of guests whose replicas have other names are forwarded', async () => {

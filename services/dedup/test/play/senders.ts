@@ -128,7 +128,9 @@ function samplesOf(
       write(present, rounded(stampedAt ?? at), value);
       if (stampedAt === undefined) tracked.set(seriesOf(present), present);
     }
-    for (const [series, labels] of before) if (!tracked.has(series)) write(labels, at, 'stale');
+    // A loop that has stopped stamps its markers with the time at which it wakes, and not with that of a scrape.
+    const endAt = shown === undefined ? rounded(at + 0.002) : at;
+    for (const [series, labels] of before) if (!tracked.has(series)) write(labels, endAt, 'stale');
   }
   return samples;
 }
