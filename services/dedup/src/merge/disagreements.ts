@@ -35,12 +35,12 @@ export function disagreementsOf(electedMs: readonly number[], standbyMs: readonl
 }
 
 /**
- * Checks whether a standby's scrape arrived during a disagreement.
+ * Returns the disagreements during which a standby's scrape arrived.
  *
  * @param sinceMs what the elected replica began before this time ran beside the cohort, and so is no version of it
  */
-export function isContested(disagreements: readonly Disagreement[], arrivedMs: number, sinceMs: number): boolean {
-  return disagreements.some(
+export function contesting(disagreements: readonly Disagreement[], arrivedMs: number, sinceMs: number): readonly Disagreement[] {
+  return disagreements.filter(
     ({ fromMs, untilMs, begunMs }) => begunMs >= sinceMs && fromMs < arrivedMs && arrivedMs < untilMs,
   );
 }

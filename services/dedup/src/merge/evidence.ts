@@ -5,14 +5,14 @@ import { describesScrapes, isUpKey, upKeyOf } from '@tandem/remote-write';
 import { isElectedAway } from './absence.ts';
 import { Additions } from './additions.ts';
 import type { Cohort, Scrape } from './cohorts.ts';
-import { isContested } from './disagreements.ts';
+import { contesting, type Disagreement } from './disagreements.ts';
 import type { Moment } from './moment.ts';
 import type { Neighbours } from './neighbours.ts';
 import type { Report, Rival, Signs } from './next-scrape.ts';
 import type { Emitted } from './output-view.ts';
 import { Reports } from './reports.ts';
 import type { TargetOrigin } from './sample-reader.ts';
-import { BATCHES_MS, isBacklog, progressOf, REMOVAL_INTERVALS } from './situation.ts';
+import { BATCHES_MS, GRACE_MS, isBacklog, progressOf, REMOVAL_INTERVALS } from './situation.ts';
 
 /** A cohort among the others of its target. */
 export interface Subject {
@@ -79,8 +79,17 @@ export class Evidence {
     // The rivals of the present cover a scrape that has just come, which spares most looks at the past.
     if (arrivedMs > this.#moment.view.situation.nowMs - BATCHES_MS) return false;
     const sinceMs = emitted.seenMs - (emitted.intervalMs || 0);
-    if (isContested(neighbours.disagreements(cohort, standby), arrivedMs, sinceMs)) return true;
-    return mayBeRenamed && isContested(this.additions.disagreementsWith(standby), arrivedMs, sinceMs);
+    // A standby that stopped just before the elected replica began something has not disagreed on it.
+    const isAmong = (all: readonly Disagreement[]): boolean =>
+      contesting(all, arrivedMs, sinceMs).some(({ begunMs }) => begunMs <= arrivedMs || this.#wentOn(standby, begunMs));
+    if (isAmong(neighbours.disagreements(cohort, standby))) return true;
+    return mayBeRenamed && isAmong(this.additions.disagreementsWith(standby));
+  }
+
+  /** Checks whether a replica sent anything in the grace period after a log time. */
+  #wentOn(replica: string, fromMs: number): boolean {
+    const next = this.#moment.open.recent.since(fromMs).find((sent) => sent.replica === replica);
+    return next !== undefined && next.arrivedMs <= fromMs + GRACE_MS;
   }
 
   /** Reports on stale markers that end all series of a cohort, as far as they have arrived. */
