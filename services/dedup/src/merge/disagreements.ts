@@ -39,7 +39,11 @@ export function disagreementsOf(electedMs: readonly number[], standbyMs: readonl
  *
  * @param sinceMs what the elected replica began before this time ran beside the cohort, and so is no version of it
  */
-export function contesting(disagreements: readonly Disagreement[], arrivedMs: number, sinceMs: number): readonly Disagreement[] {
+export function contesting(
+  disagreements: readonly Disagreement[],
+  arrivedMs: number,
+  sinceMs: number,
+): readonly Disagreement[] {
   return disagreements.filter(
     ({ fromMs, untilMs, begunMs }) => begunMs >= sinceMs && fromMs < arrivedMs && arrivedMs < untilMs,
   );

@@ -102,7 +102,7 @@ export function newReachMs({ nowMs, windowMs }: Situation): number {
   return nowMs - Math.max(RECENT_MS, windowMs + GRACE_MS);
 }
 
-/** Returns the log time before which no sample arrived that still waits for a decision. */
+/** Returns the log time before which no sample arrived that still waits for a decision, apart from stale markers. */
 export function heldFromMs({ nowMs, windowMs }: Situation): number {
   return nowMs - windowMs - 2 * GRACE_MS;
 }
