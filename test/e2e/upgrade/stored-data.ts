@@ -307,7 +307,8 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
             value: value + (index + 1) * 6,
           })),
         );
-        expect(reduced.samples('prod').size).toBe(1);
+        // The raw series get only the stale markers that hand them over.
+        expect([...reduced.samples('prod').values()].filter(({ length }) => length > 0)).toHaveLength(1);
       });
     }
 
