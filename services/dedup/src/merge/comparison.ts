@@ -15,7 +15,7 @@ const LATENCY_MS = 5000;
 const APART_SHARE = 0.1;
 /** A series of unknown type counts as a counter if it never falls, and rises this often in each copy. */
 const RISES = 2;
-/** A series is a gauge, whatever its name, if it falls this often in one copy. */
+/** A series is a gauge, whatever its name, if it falls this often in a row. */
 const FALLS = 2;
 
 export type Verdict = 'same' | 'behind' | 'differs';
@@ -37,7 +37,8 @@ class Values {
   least = Infinity;
   most = -Infinity;
   rises = 0;
-  falls = 0;
+  isGauge = false;
+  #falls = 0;
   #gain = 0;
   #gainMs = 0;
   #newest = NaN;
@@ -62,8 +63,9 @@ class Values {
     if (timeMs > limitMs) return;
     if (timeMs <= earlierMs) [this.earlier, this.earlierMs] = [value, timeMs];
     if (value > this.last) this.rises++;
+    this.#falls = value < this.last ? this.#falls + 1 : 0;
+    this.isGauge ||= this.#falls >= FALLS;
     if (value < this.last) {
-      this.falls++;
       this.fellFrom = this.last;
       this.fellFromMs = this.untilMs;
       this.fellAtMs = timeMs;
@@ -76,7 +78,7 @@ class Values {
   }
 
   get hasFallen(): boolean {
-    return this.falls > 0;
+    return !Number.isNaN(this.fellFrom);
   }
 
   /** Per millisecond. */
@@ -175,7 +177,7 @@ export class Comparison {
     const declared = { moved: 0, behind: 0 };
     const guessed = { moved: 0, behind: 0 };
     for (const { old, fresh, piece, position } of this.#traces.values()) {
-      if (piece === undefined || old.untilMs === -Infinity || Math.max(old.falls, fresh.falls) >= FALLS) continue;
+      if (piece === undefined || old.untilMs === -Infinity || old.isGauge || fresh.isGauge) continue;
       const onlyRises = !old.hasFallen && !fresh.hasFallen;
       const looksLikeOne = onlyRises && old.rises >= RISES && fresh.rises >= RISES;
       const isDeclared = countersAt(piece.sent.offset)?.[position] === true;

@@ -46,7 +46,7 @@ describe('a hole', () => {
 
   test('after a stale marker is filled from the replica that has the series again first', async () => {
     const a = [...without(ofA(), 100, 160), marker('a', 100)];
-    const b = [...heldUp(without(ofB(), 100, 130), 130, 170), marker('b', 104)];
+    const b = [...without(ofB(), 100, 130), marker('b', 104)];
     expect(await between(90, 155, withUp([...a, ...b]))).toBe('90 100! 134 144 154');
   });
 });

@@ -14,6 +14,8 @@ export interface Request {
   readonly replica: string;
   readonly points: readonly Point[];
   readonly unordered?: true;
+  /** The sender of another cluster has sent it. */
+  readonly isGuest?: true;
   /** The seconds by which Tandem's clock is off at that time. */
   readonly off?: number;
   /** The header of that name. */
@@ -50,7 +52,7 @@ function labelsOf(series: string, replica: string): { readonly name: string; rea
   return Object.entries(labels).map(([label, value]) => ({ name: label, value }));
 }
 
-function recordOf({ at, replica, points, unordered, counters, off = 0 }: Request): TestRecord {
+function recordOf({ at, replica, points, unordered, isGuest, counters, off = 0 }: Request): TestRecord {
   const series = points.map(([name, seconds, value]) => ({
     labels: labelsOf(name, replica),
     samples: [{ value: value === 'stale' ? NaN : value, stale: value === 'stale', timestampMs: T0 + seconds * 1000 }],
@@ -62,7 +64,7 @@ function recordOf({ at, replica, points, unordered, counters, off = 0 }: Request
   const timestampMs = Math.round(T0 + (at + off) * 1000);
   const headers = encodeSamplesHeaders({
     tenant: 't',
-    pair: { cluster: 'c', replica },
+    pair: { cluster: 'c', replica, ...(isGuest && { isGuest }) },
     protocol: '1.0',
     samples: points.length,
     span: { minTimestampMs, maxTimestampMs },

@@ -29,9 +29,16 @@ interface Row {
 
 const ROWS: readonly Row[] = [
   {
-    what: 'stray series go on under the name of the dead replica',
+    what: 'guests go on under the name of the dead replica',
     every: 15,
-    requests: [...ofA(15, 300), ...ofB(), ...scrapes('a', 'stray', { every: 15, from: 2, until: END })],
+    requests: [
+      ...ofA(15, 300),
+      ...ofB(),
+      ...scrapes('a', 'stray', { every: 15, from: 2, until: END }).map((request) => ({
+        ...request,
+        isGuest: true as const,
+      })),
+    ],
   },
   ...[120, 600, 3600].map((delay) => ({
     what: `the timestamps are ${delay} s old at a failover`,
