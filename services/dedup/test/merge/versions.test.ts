@@ -122,7 +122,7 @@ describe('a target that only the standby has', () => {
   test.each([true, false])('stays removed if the elected replica has removed it (with up: %s)', async (hasUp) => {
     const loop = only((replica, at) => replica === 'b' || at < 100, hasUp);
     const { stored, metrics } = await play({ seconds: 1000, loops: [...background(), loop] }, 3, NO_HANDOVERS);
-    expect(named(stored, 'memory').at(-1)).toMatchObject({ at: 108.3, value: 'stale' });
+    expect(named(stored, 'memory').at(-1)).toMatchObject({ at: 108.302, value: 'stale' });
     expect(metrics).toContain('tandem_dedup_left_out_targets 1');
   });
 });
