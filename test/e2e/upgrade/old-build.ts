@@ -27,6 +27,9 @@ const SINCE = {
   heldWork: '5a7df2f6',
   /** Rules on each tenant's own clock, tenants' rule files, aggregates, and a target's tenants from a label. */
   ownClocks: '7b0213ac',
+  spreadByTarget: '7b0213ac',
+  /** Today's way to hash a configuration. Only a build without it is reported as an earlier one. */
+  configHash: '7b0213ac',
 } as const satisfies Record<string, OldCommit>;
 
 export function has(commit: OldCommit, feature: keyof typeof SINCE): boolean {

@@ -73,7 +73,9 @@ async function startOld(
   const webhook = site.own(await Webhook.start());
   const prefix = uniquePrefix('upgrade');
   const groups = READING_GROUP + (hasAlertingRules ? ALERTING_GROUP : '');
-  await site.configure({ commit, servers, prefix, groups, targets: { store: store.writeUrl }, webhook });
+  // By target, one shard would have no series. After each takeover, 7b0213ac holds the watermark back for such a shard.
+  const spreadBy = has(commit, 'spreadByTarget') ? 'series' : undefined;
+  await site.configure({ commit, servers, prefix, spreadBy, groups, targets: { store: store.writeUrl }, webhook });
   await site.run('topics create', oldTandem);
   const rollout = new Rollout(site, store, webhook);
   await settleAll(ORDER.filter((service) => service !== 'rollup').map((service) => rollout.start(service, oldTandem)));

@@ -25,6 +25,8 @@ interface SiteOptions {
   /** Without them, the log and the leases are embedded. */
   readonly servers: { readonly brokers: readonly string[]; readonly redisUrl: string } | undefined;
   readonly prefix?: string;
+  /** What is hashed into the shards of the spread cluster, if not the default. */
+  readonly spreadBy?: 'series' | undefined;
   /** Write URLs by target name. */
   readonly targets: Readonly<Record<string, string>>;
   readonly webhook: Webhook;
@@ -43,13 +45,13 @@ receivers: [{ name: team, webhook_configs: [{ url: "${url}" }] }]
 }
 
 /** A rule group is known by the absolute path of its file, and `/proc/self/cwd` is the same path in every folder. */
-function tandemConfig({ commit, servers, prefix = 'tandem.', targets, tenantRules }: SiteOptions): string {
+function tandemConfig({ commit, servers, prefix = 'tandem.', spreadBy, targets, tenantRules }: SiteOptions): string {
   const hasHeldWork = has(commit, 'heldWork');
   return JSON.stringify({
     stream: {
       partitions: 2,
       ...(has(commit, 'compact') && { encoding: 'compact' }),
-      spread: [{ cluster: 'wide', shards: 2 }],
+      spread: [{ cluster: 'wide', shards: 2, by: spreadBy }],
       ...(servers && {
         driver: 'kafka',
         kafka: { brokers: servers.brokers, topic_prefix: prefix, request_timeout: '30s' },

@@ -62,7 +62,7 @@ async function expectToGoAndReturn(site: Site, commit: OldCommit, { brokers }: K
 
   const rollbackMs = Date.now();
   await old.process.start();
-  if (has(commit, 'reports'))
+  if (has(commit, 'reports') && !has(commit, 'configHash'))
     await until(() => today.process.output.text.includes('(an earlier build)'), { ...WAIT, what: 'the finding' });
   const missed = await handOver(stage, today, old);
   const rollbackTook = secondsSince(rollbackMs);
