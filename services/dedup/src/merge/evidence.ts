@@ -28,6 +28,7 @@ export class Evidence {
   readonly additions: Additions;
   readonly isAway: boolean;
   readonly #moment: Moment;
+  readonly #upKeys = new Map<string, readonly number[]>();
   /** The jobs of the targets that the elected replica has just begun, with their first timestamps. */
   #begun: Promise<readonly (readonly [job: string, firstMs: number])[]> | undefined;
 
@@ -150,14 +151,21 @@ export class Evidence {
    * series whose labels do not name it, as with `honor_labels` or a colon in its name.
    */
   #linksOf({ copies }: Cohort): readonly number[] {
-    const { recent } = this.#moment.open;
     let links: readonly number[] | undefined;
     for (const [replica, scrapes] of copies) {
       const newest = scrapes.filter(({ kind }) => kind === 'data').slice(-2);
-      const own = newest.flatMap(({ timeMs, arrivedMs }) => recent.keysAt(replica, timeMs, arrivedMs)).filter(isUpKey);
+      const own = newest.flatMap((scrape) => this.#upKeysAt(replica, scrape));
       if (newest.length > 0) links = (links ?? own).filter((upKey) => own.includes(upKey));
     }
     return [...new Set(links)];
+  }
+
+  /** Thousands of federated targets or results of rules can share one scrape, so each is looked up once. */
+  #upKeysAt(replica: string, { timeMs, arrivedMs }: Scrape): readonly number[] {
+    const name = `${timeMs} ${arrivedMs} ${replica}`;
+    const keys = this.#upKeys.get(name) ?? this.#moment.open.recent.keysAt(replica, timeMs, arrivedMs).filter(isUpKey);
+    this.#upKeys.set(name, keys);
+    return keys;
   }
 
   async #adding(subject: Subject): Promise<readonly string[]> {
