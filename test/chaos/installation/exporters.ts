@@ -48,7 +48,7 @@ const PAGES = {
     ...clocks('kubelet_clock_seconds', clock),
     ...world.pods(nowMs).flatMap(({ namespace, pod }) => [
       `pod_cpu_limit{namespace="${namespace}",pod="${pod}"} 2`,
-      // No two scrapes agree, so the replicas rank the pods differently.
+      // The exporter gives each scrape a random value, so a `topk` rule picks other pods on each replica.
       `pod_queue_seconds{pod="${pod}"} ${Math.random()}`,
     ]),
   ],

@@ -1,4 +1,5 @@
-// A failover must not show in live queries. This is a matter of seconds, so only the long run judges it.
+// After the elected replica is killed, live queries must still find a recent sample and a rate. The limits are in
+// seconds, which a busy machine would exceed, so only the long run checks them.
 import { queryFor } from '../../chaos/installation/ask.ts';
 import { ELECTED_KILLED } from '../../chaos/installation/events.ts';
 import { type Finding, samplesAround, seriesBehind, stretchesOf } from '../../chaos/installation/judge.ts';

@@ -129,7 +129,10 @@ export class SeriesTable extends SeriesRows {
     return isMultiple ? shortestMs : medianMs;
   }
 
-  /** Returns how many regular distances since the last break a series has, or 0 unless they are all the same. */
+  /**
+   * Counts the intervals between a series' newest samples, back to the last break in it. Returns 0 if those intervals
+   * differ, which means that the series has no fixed scrape interval.
+   */
   steadySteps(row: number): number {
     const count = this.#readDistances(row, Infinity);
     const shortestMs = DISTANCES[0] ?? NaN;
@@ -148,7 +151,10 @@ export class SeriesTable extends SeriesRows {
     return timestamps;
   }
 
-  /** Returns the newest of a series' last three timestamps at which its source changed, or `-Infinity`. */
+  /**
+   * Returns the timestamp of the newest sample that came from another source than the sample before it. It looks at the
+   * series' last three samples, and returns `-Infinity` if none of them did.
+   */
   sourceChangedMs(row: number): number {
     let timestampMs = this.lastMs(row);
     for (let at = row * WORDS + FIRST_DISTANCE; at <= row * WORDS + LAST_DISTANCE; at++) {

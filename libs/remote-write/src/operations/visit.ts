@@ -21,7 +21,7 @@ export interface SeriesView {
 }
 
 export interface SampleVisitor {
-  /** Returns whether the samples of the series are wanted. */
+  /** Return true to have `sample` called for each sample of this series, or false to skip them. */
   series(series: SeriesView): boolean;
   sample(timestampMs: number, item: ItemView): void;
 }

@@ -59,7 +59,10 @@ function owesScrape(view: OutputView, heardAtMs: number): boolean {
   return false;
 }
 
-/** Checks whether a pause of all replicas has ended within the grace period, so that their backlogs are still racing. */
+/**
+ * Checks whether all replicas were silent until less than a grace period ago, as in an outage of Tandem. Each is then
+ * still sending its backlog, so the elected replica can be behind a standby without having failed.
+ */
 function followsOutage(arrivals: readonly Arrival[], nowMs: number, { standbyMs }: Cadence): boolean {
   const timesMs = [nowMs - RECENT_MS, ...arrivals.map(({ arrivedMs }) => arrivedMs)];
   const isOutage = (pauseMs: number): boolean => pauseMs > GRACE_MS && !(pauseMs <= UNUSUAL * standbyMs);

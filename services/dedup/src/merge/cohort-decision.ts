@@ -44,7 +44,10 @@ export class CohortDecision {
   /** The cohort as the output shows it, and with the replicas' interval where the output shows none. */
   #known: Emitted;
   #emitted: Emitted;
-  /** The samples of the scrapes that were behind. They are counted once, when the cohort moves. */
+  /**
+   * How many samples dedup has skipped because they would make a counter fall. It adds them to the ledger when it
+   * switches the cohort to the other replica.
+   */
   #leftOut = 0;
 
   constructor(session: Session, key: number, cohort: Cohort, neighbours: Neighbours) {

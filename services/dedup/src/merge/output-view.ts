@@ -8,7 +8,7 @@ import { GRACE_MS, newReachMs, patienceMs, reachMs, type Situation } from './sit
 
 /** A cohort as the output has left it. Times are Unix ms. */
 export interface Emitted {
-  /** The time of its newest sample. It is `-Infinity` for a cohort that is new, or starts anew. */
+  /** The timestamp of the newest sample that dedup has emitted for the cohort, or `-Infinity` if it has no recent one. */
   readonly lastMs: number;
   /** The replica that sent that sample, the epoch in which it was emitted, and the time that the replica had reached. */
   readonly source: string;

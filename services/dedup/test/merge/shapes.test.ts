@@ -1,4 +1,5 @@
-// Faults of the elected replica, on every shape that senders send. The standby misses nothing.
+// The elected replica restarts, dies or misses scrapes while the standby scrapes everything. The store must have no gap,
+// for each kind of target and rule in play/shapes.ts.
 import { setMaxListeners } from 'node:events';
 
 import { describe, expect, test } from '@jest/globals';

@@ -3,7 +3,7 @@ import type { Random } from '@tandem/testing';
 
 import type { Labels, Line, Loop } from './senders.ts';
 
-/** The loops of one shape. `n` keeps its labels apart from those of the others in a play. */
+/** Returns the scrape loops or rule groups of one kind. It puts `n` into their labels, so that a test can combine kinds. */
 type Shape = (random: Random, n: number, every: number) => readonly Loop[];
 
 const NAMES = ['requests_total', 'load', 'queue_count', 'xact_commit', 'vllm:tokens_total', 'a:b:rate5m'];
