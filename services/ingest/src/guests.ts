@@ -1,4 +1,4 @@
-import { encode, type GroupKey, type TargetRuns, targetRuns } from '@tandem/remote-write';
+import { describesScrapes, encode, type GroupKey, type TargetRuns, targetRuns, upKeyOf } from '@tandem/remote-write';
 
 /** The series of one request that have the same key. */
 export interface RequestPart {
@@ -33,9 +33,6 @@ const NAME_WEIGHT = 10;
 const MAX_TARGETS_OF_NAME = 20_000;
 /** A relay's request may have thousands of clusters, which cannot all be compared with each other. */
 const MAX_HOSTS = 8;
-
-/** A target's series, its `up` and its `scrape_*` differ only in the lowest two bits of their keys. */
-const KINDS = 4;
 
 /**
  * Finds guests: series that one cluster's sender has scraped, but whose own label names another cluster (SPEC.md of
@@ -90,9 +87,9 @@ export class Guests {
   }
 
   #note(named: Named, key: number): void {
-    const target = Math.floor(key / KINDS);
+    const target = upKeyOf(key);
     named.targets.add(target);
-    if (key % KINDS === 0) return;
+    if (!describesScrapes(key)) return;
     named.hasScrapes = true;
     this.#add(named.known.scraped, target);
     if (named.known.foreign.delete(target)) this.#remembered--;
@@ -150,5 +147,5 @@ export class Guests {
 function targetOfAlerts(): number {
   const series = { labels: [{ name: '__name__', value: 'ALERTS' }], samples: [{ timestampMs: 0, value: 1 }] };
   const runs = targetRuns('v1', encode('v1', [series]), null);
-  return runs.ok ? Math.floor((runs.keys[0] ?? NaN) / KINDS) : NaN;
+  return runs.ok ? upKeyOf(runs.keys[0] ?? NaN) : NaN;
 }

@@ -46,7 +46,14 @@ export function judgePair(state: ClusterState, circumstances: Circumstances): Pa
     .toSorted((a, b) => Number(b.health === 'failing') - Number(a.health === 'failing'));
   const isCountingDown = problems.some(({ kind }) => kind === 'overdue');
   return {
-    ...{ tenant, cluster, elected, electedAtMs, replicas, recordedEveryMs, failoverTimeoutMs, findings },
+    tenant,
+    cluster,
+    elected,
+    electedAtMs,
+    replicas,
+    recordedEveryMs,
+    failoverTimeoutMs,
+    findings,
     heardAtMs: withoutGuests(state, heardAtMs),
     health: findings[0]?.health ?? 'ok',
     isPinned: state.pinned,
