@@ -118,7 +118,10 @@ describeWith('the page of HA pairs', () => {
     await page.getByRole('alert').getByText('Cannot read the series').waitFor();
     await page.keyboard.press('Backspace');
     await page.keyboard.press('Enter');
-    await page.getByRole('status').getByText('read again at its seam').waitFor();
+    await page
+      .getByRole('status')
+      .getByText(/filled|read again at its seam/u)
+      .waitFor();
     await browser.open(new URL(page.url()).hash);
     await shows('Copies of the samples', /bnot emitted.*standby: a was elected/u);
     expect(await page.getByLabel('Series').inputValue()).toBe('steady');

@@ -26,7 +26,7 @@ export interface ClusterLedger {
 /** The counts at one failover. */
 export interface LedgerSwitch {
   readonly election: Election;
-  /** Samples emitted by the catch-up at the seam. */
+  /** The new replica's samples that closed the gap, before the election or after it. */
   readonly caughtUp: number;
   /** Counter samples held back because they were below the previous value. */
   readonly held: number;
@@ -88,19 +88,26 @@ export function sumRows(rows: readonly TallyRow[], by: LedgerBy): readonly Tally
   return sum.rows.toSorted((a, b) => a.minuteMs - b.minuteMs || compareText(a.replica ?? '', b.replica ?? ''));
 }
 
-/** A seam's counts are in the rows of the epoch that it starts. */
+/** A seam's counts are in the rows of the epoch that it starts, and in those of the standby that went ahead of it. */
 export function switchesOf(elections: readonly Election[], rows: readonly TallyRow[]): readonly LedgerSwitch[] {
   const switches = elections.filter(({ previousReplica }) => previousReplica !== null);
+  const epochs = rows.map((row) => switches.find((election) => isAheadOf(election, row))?.epoch ?? row.epoch);
   return switches.map((election) => {
-    const seamRows = rows.filter(({ epoch }) => epoch === election.epoch);
+    const seamRows = rows.filter((_, at) => epochs[at] === election.epoch);
     return {
       election,
-      caughtUp: sumBy(seamRows, ({ caughtUp }) => caughtUp),
+      caughtUp: sumBy(seamRows, ({ caughtUp, filled }) => caughtUp + filled),
       held: sumBy(seamRows, ({ held }) => held),
       markers: sumBy(seamRows, ({ markers }) => markers),
       widestSeamMs: Math.max(0, ...seamRows.map(({ widestSeamMs }) => widestSeamMs)),
     };
   });
+}
+
+/** Checks whether a row is from the minutes in which the new replica stood in for the silent one, as a standby. */
+function isAheadOf({ replica, epoch, previousReceivedAtMs, electedAtMs }: Election, row: TallyRow): boolean {
+  const isDuringSilence = row.minuteMs + MINUTE_MS > (previousReceivedAtMs ?? Infinity) && row.minuteMs <= electedAtMs;
+  return isDuringSilence && row.replica === replica && (row.epoch === null || row.epoch === epoch - 1);
 }
 
 function sumBy(rows: readonly TallyRow[], valueOf: (row: TallyRow) => number): number {

@@ -104,6 +104,19 @@ describe('tandem ha ledger', () => {
     expect(table.text).toContain('22.5s');
   });
 
+  test('counts for a failover what the standby supplied before it was elected', async () => {
+    const silent = { epoch: 2, replica: 'b', previousReplica: 'a', previousReceivedAtMs: T0 + 110_000 };
+    const { ledger } = await ledgerOf([
+      electionOutput({ ...silent, reason: 'failover', electedAtMs: T0 + 140_000 }),
+      written({ replica: 'b', filled: 100, widestSeamMs: 90_000 }, 100),
+      written({ replica: 'b', minuteMs: T0 + MINUTE, filled: 4, held: 2, widestSeamMs: 16_000 }, 200),
+      written({ replica: 'b', minuteMs: T0 + 2 * MINUTE, filled: 3 }, 300),
+      written({ replica: 'b', minuteMs: T0 + 2 * MINUTE, epoch: 1, markers: 1 }, 300),
+      written({ replica: 'a', minuteMs: T0 + 2 * MINUTE, filled: 100 }, 300),
+    ]);
+    expect(ledger.switches).toMatchObject([{ caught_up: 7, held: 2, stale_markers: 1, widest_seam_seconds: 16 }]);
+  });
+
   test('reports an empty range', async () => {
     const { table } = await ledgerOf([]);
     expect(table.notes).toEqual(['nothing was counted in this range: try a longer --range']);
