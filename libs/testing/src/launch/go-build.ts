@@ -43,7 +43,7 @@ export async function buildWithGo(
       command: go,
       args: ['build', ...flagsOf(build), '-o', `${path}.part`, await writeModule(folder, build)],
       cwd: folder,
-      env: { CGO_ENABLED: '0', GOWORK: 'off' },
+      env: { CGO_ENABLED: '0', GOWORK: 'off', GOGC: '800', GOMEMLIMIT: '4GiB' },
       timeoutMs: TIMEOUT_MS,
     });
     if (exit.code !== 0) {
@@ -54,9 +54,13 @@ export async function buildWithGo(
   return path;
 }
 
-/** `-mod=mod` downloads only the modules that the tags need, whereas `go get` would take those of all tags. */
+/**
+ * `-mod=mod` downloads only the modules that the tags need, whereas `go get` would take those of all tags. `.ci/run`
+ * gives the peers the same `-gcflags`, so that they share compiled packages.
+ */
 function flagsOf({ tags = [] }: GoBuild): string[] {
-  return ['-mod=mod', '-trimpath', '-buildvcs=false', '-ldflags=-s -w', `-tags=${tags.join(',')}`];
+  const withoutDebugInfo = ['-gcflags=all=-dwarf=false', '-ldflags=-s -w'];
+  return ['-mod=mod', '-trimpath', '-buildvcs=false', ...withoutDebugInfo, `-tags=${tags.join(',')}`];
 }
 
 /** Returns the package to build. */

@@ -1,5 +1,5 @@
-// npm run check:release: what `.ci/run` cannot show. That is new seeds, faults that take minutes, and rolling
-// upgrades from the older releases.
+// npm run check:release: what `.ci/run` cannot show. That is new seeds, faults that take minutes, rolling
+// upgrades from the older releases, and installs with other versions of npm.
 import { execFileSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 
@@ -33,7 +33,10 @@ function chaosStep(seed: number): Step {
 }
 
 /** It starts dozens of processes, so it too has the machine to itself. */
-const UPGRADES_STEP: Step = { title: 'Upgrades from older releases', command: 'npm test -- --built --lane=release' };
+const UPGRADES_STEP: Step = {
+  title: 'Older releases, and other versions of npm',
+  command: 'npm test -- --built --lane=release',
+};
 
 /** These steps mostly wait: the first for twenty minutes, the second for ten. */
 const WAITING_STEPS: readonly Step[] = [

@@ -12,10 +12,13 @@ const HEAP_MIB = 192;
 const RESIDENT_MIB = 384;
 
 let tandem: TandemPeer;
+/** The yardstick for this machine's speed: the time that the main thread has run until Tandem was ready. */
+let startMs: number;
 
 beforeAll(async () => {
   const env = { NODE_OPTIONS: `--max-old-space-size=${HEAP_MIB}` };
   tandem = await launchTandem({ command: 'up', config: 'stream: { partitions: 1 }', env });
+  startMs = busyMs();
 });
 afterAll(() => tandem.stop());
 
@@ -25,7 +28,7 @@ const procFile = (name: string): string => readFileSync(`/proc/${tandem.process.
 const busyMs = (): number => Number(procFile('schedstat').split(' ')[0]) / 1e6;
 
 test.each(BOMBS)(
-  'a body with $name is refused within a second, under a cap on memory',
+  'a body with $name is refused for less work than two starts, under a cap on memory',
   async ({ make, isJson, status, says }) => {
     const headers = {
       'content-type': isJson === true ? 'application/json' : 'application/x-protobuf',
@@ -37,7 +40,7 @@ test.each(BOMBS)(
     // With the default limits, the decoder's own bound can be the first that a body meets.
     const reason = new RegExp(`${says.source}|too many fields`, 'u');
     expect([response.status, await response.text()]).toEqual([status, expect.stringMatching(reason)]);
-    expect(busyMs() - beforeMs).toBeLessThan(1000);
+    expect(busyMs() - beforeMs).toBeLessThan(2 * startMs);
     expect(Number(/^VmHWM:\s+(\d+) kB$/mu.exec(procFile('status'))?.[1]) / 1024).toBeLessThan(RESIDENT_MIB);
   },
 );

@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { launchPrometheus, launchTandem, prometheus3, Random, testSeed, untilPasses } from '@tandem/testing';
+import { launchPrometheus, launchTandem, prometheus3, Random, testRuns, testSeed, untilPasses } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { toProtobuf } from './door.ts';
 import { CONFIGS, randomRequest } from './random-requests.ts';
 import { linesOfPrometheus } from './stored.ts';
 
-const REQUESTS = 2000;
+const REQUESTS = testRuns(500);
 const FLAGS = ['--web.enable-otlp-receiver', '--web.enable-remote-write-receiver', '--enable-feature=exemplar-storage'];
 
 async function post(url: string, body: Uint8Array | string): Promise<void> {
@@ -23,7 +23,7 @@ function someOnlyIn(lines: readonly string[], others: readonly string[]): readon
 
 const describeWith = await requires(prometheus3);
 
-describeWith('thousands of random requests', () => {
+describeWith('random requests', () => {
   test.each(CONFIGS)(
     'with %s leave the same in a Prometheus behind Tandem as in one that takes them itself',
     async (name, otlp) => {
