@@ -23,8 +23,9 @@ type Seen = Pick<Run, 'plan' | 'healthyUntilMs' | 'sent' | 'stored'>;
 export function compareHealthyPhase(run: Seen): HealthyPhase {
   const { plan, stored, sent, healthyUntilMs } = run;
   const elected = plan.clusters.flatMap(({ name, replicas }) => {
-    const arrivals = sent.get(`${name}/${Object.keys(replicas)[0] ?? ''}`);
-    return arrivals === undefined ? [] : [{ name, arrivals, hiccups: hiccupsOf(arrivals, run) }];
+    const [replica = ''] = Object.keys(replicas);
+    const arrivals = sent.get(`${name}/${replica}`);
+    return arrivals === undefined ? [] : [{ name, replica, arrivals, hiccups: hiccupsOf(arrivals, run) }];
   });
   const differences: Difference[] = [];
   let compared = 0;
@@ -37,6 +38,9 @@ export function compareHealthyPhase(run: Seen): HealthyPhase {
       const theirs = new Set(stored[other].get(series)?.samples.map(identityOf));
       const sender =
         elected.find(({ arrivals }) => arrivals.has(series)) ?? elected.find(({ name }) => name === labels['cluster']);
+      // Guests have an election of their own where the cluster that they name has other replicas than their sender.
+      const named = plan.clusters.find(({ name }) => name === labels['cluster']);
+      if (sender !== undefined && named !== undefined && !(sender.replica in named.replicas)) continue;
       // A series without an `up` of its job can suffer from any hiccup of its sender.
       const hiccups = sender?.hiccups.get(labels['job'] ?? '') ?? [...(sender?.hiccups.values() ?? [])].flat();
       for (const sample of samples.filter(({ arrivedAtMs }) => arrivedAtMs < healthyUntilMs)) {

@@ -30,6 +30,8 @@ export interface Outcome {
 }
 
 const SERIES_PER_FINDING = 4;
+/** Where the replica changes, two samples of a series may be this many intervals apart. */
+const SEAM_INTERVALS = 1.5;
 
 export function judge(run: Run): Outcome {
   const healthy = compareHealthyPhase(run);
@@ -72,10 +74,11 @@ function compare(
   slackMs: (atMs: number) => number,
 ): Comparison {
   const { truth, windowMs, intervalMs = run.plan.intervalMs, olderMs = 0, olderLiveMs = 0 } = question;
-  const lagMs = intervalMs + olderMs + STEP_MS + (when === 'live' ? run.plan.batchMs + olderLiveMs : 0);
+  const lagMs =
+    SEAM_INTERVALS * intervalMs + olderMs + STEP_MS + (when === 'live' ? run.plan.batchMs + olderLiveMs : 0);
   const killedMs = run.events.find(({ name }) => name === ELECTED_KILLED)?.fromMs ?? Infinity;
   // A replica that is killed has not sent its last scrapes.
-  const untilMs = question.differsByReplica ? killedMs - run.plan.batchMs - intervalMs : Infinity;
+  const untilMs = question.differsIn?.(asked.cluster) === true ? killedMs - run.plan.batchMs - intervalMs : Infinity;
   // The newest samples of an exporter that reports the past were still to come at the end.
   const lastMs = when === 'live' ? untilMs : Math.min(untilMs, run.endedMs - olderLiveMs);
   const answers = asked[when].filter(({ atMs }) => atMs <= lastMs);

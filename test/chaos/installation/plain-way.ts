@@ -23,6 +23,10 @@ export class PlainWay {
     return this.#trackers.get(cluster)?.elected;
   }
 
+  elect(cluster: string, replica: string): void {
+    this.#trackers.get(cluster)?.elect(replica, Date.now());
+  }
+
   /** Takes a request. It belongs to its sender's cluster, whatever labels its series have. */
   take(cluster: string, replica: string, sent: readonly SentSeries[]): void {
     const arrivedAtMs = Date.now();

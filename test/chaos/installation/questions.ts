@@ -1,7 +1,7 @@
 // What a user asks the store, and the true answer to each question.
 import type { Vector } from '../../harness/judge/answers.ts';
 import { BUCKETS, CLOCKS, CORES } from './exporters.ts';
-import { type ClusterPlan, evaluatesRules, isPair, PROD, renamedTargets } from './plan.ts';
+import { type ClusterPlan, evaluatesRules, isPair, PROD, renamedTargets, UPGRADE } from './plan.ts';
 import { APP_INSTANCES, DISCOVERY_MS, PROBES } from './shapes.ts';
 import { CONTAINERS, NAMESPACES, type World } from './world.ts';
 
@@ -22,8 +22,8 @@ export interface Question {
   readonly windowMs?: number;
   /** Selects the clusters that have the series. The default is all. */
   readonly of?: (cluster: ClusterPlan) => boolean;
-  /** The series jump at any failover, so the question ends with the first one. */
-  readonly differsByReplica?: true;
+  /** Selects the clusters whose replicas disagree. Any failover makes their answer wrong, so it ends with the first. */
+  readonly differsIn?: (cluster: string) => boolean;
 }
 
 export const SOME = 'cluster=~"…"';
@@ -87,7 +87,7 @@ function aboutApps(world: World): Question[] {
       query: `sum by (cluster) (rate(self_queries_total{${SOME}}${range}))`,
       truth: () => ({ '': 1 }),
       windowMs,
-      differsByReplica: true,
+      differsIn: () => true,
     },
     { topic: 'histograms', query: `count by (cluster) (${bucket})`, truth: () => ({ '': apps * BUCKETS.length }) },
     { topic: 'histograms', query: `histogram_quantile(0.75, sum by (cluster, le) (${bucket}))`, truth: quantile },
@@ -96,6 +96,8 @@ function aboutApps(world: World): Question[] {
       query: `histogram_quantile(0.75, sum by (cluster, le) (rate(${bucket}${range})))`,
       truth: quantile,
       windowMs,
+      // Prometheus 2 and 3 spell the bounds of buckets differently.
+      differsIn: (cluster) => cluster === UPGRADE.name,
     },
     {
       topic: 'misleading names',

@@ -72,7 +72,7 @@ export function runInstallation(plan: Plan, { script, report }: RunOptions = {})
         .then(() => playEvents(stage, say))
         .finally(() => over.abort()),
       repeat(plan.askEveryMs, over.signal, () => askAll('live', now)),
-      repeat(plan.askEveryMs, over.signal, () => noteElections(stage, elections)),
+      repeat(plan.askEveryMs, over.signal, () => followElections(stage, elections)),
     ]);
     const endedMs = Date.now();
     await untilStored(stage, endedMs).catch(() => say("some series have not reached Tandem's store"));
@@ -126,14 +126,18 @@ async function askBoth({ stores }: Stage, asked: readonly Asked[], when: When, s
   }
 }
 
-async function noteElections({ tandem, plainWay }: Stage, elections: Election[]): Promise<void> {
+async function followElections({ tandem, plainWay }: Stage, elections: Election[]): Promise<void> {
   const note = (way: Election['way'], cluster: string, replica: string | undefined): void => {
     const last = elections.findLast((each) => each.way === way && each.cluster === cluster);
     if (replica !== undefined && replica !== last?.replica) elections.push({ atMs: Date.now(), cluster, way, replica });
   };
   // Tandem is down at times.
   const status = await dedupStatus(tandem.url).catch(() => undefined);
-  for (const { cluster, elected } of status?.clusters ?? []) {
+  for (const { cluster, elected, replicas } of status?.clusters ?? []) {
+    // A tracker never replaces a live replica. Unless it follows, the next event hits the elected one of only one way.
+    const theirs = replicas.find(({ replica }) => replica === plainWay.electedIn(cluster));
+    const isHandover = elected !== undefined && theirs !== undefined && theirs.lastRecordMs >= elected.sinceMs;
+    if (isHandover && elected.replica !== theirs.replica) plainWay.elect(cluster, elected.replica);
     note('tandem', cluster, elected?.replica);
     note('plain', cluster, plainWay.electedIn(cluster));
   }

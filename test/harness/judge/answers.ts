@@ -62,7 +62,7 @@ const SCRAPE_MS = 1000;
 /**
  * Compares the answers to one query, which must be in the order of time. Each series is judged by itself, so one that
  * is wrong in both stores hides no other. Tandem may follow another replica than the plain way, and is therefore held
- * to a series only once the plain way has had it right for an interval.
+ * to a series only if the plain way has it right for an interval before and after.
  */
 export function compareAnswers(all: readonly Answers[], standard: Standard): Comparison {
   const { intervalMs, slackMs, isLive } = standard;
@@ -72,12 +72,12 @@ export function compareAnswers(all: readonly Answers[], standard: Standard): Com
   let binding = 0;
   for (const [at, { atMs, plain }] of all.entries()) {
     const slack = slackMs(atMs);
-    const near = indexesAround(all, at, { fromMs: atMs - intervalMs - slack, toMs: atMs + slack });
+    const near = indexesAround(all, at, { fromMs: atMs - intervalMs - slack, toMs: atMs + intervalMs + slack });
     const excuses = near.flatMap((index) => plainFaults[index] ?? []);
     const binds = (series: string): boolean => !excuses.some((each) => each.kind === 'fails' || each.series === series);
     if (typeof plain !== 'string' && Object.keys(plain).some(binds)) binding++;
     // The series must be wrong up to the first answer that is later than the slack.
-    const lastAt = isLive ? (near.at(-1) ?? at) + 1 : at;
+    const lastAt = isLive ? (indexesAround(all, at, { fromMs: atMs, toMs: atMs + slack }).at(-1) ?? at) + 1 : at;
     const stays = ({ series }: Fault): boolean =>
       lastAt < all.length &&
       tandemFaults.slice(at, lastAt + 1).every((faults) => faults.some((each) => each.series === series));

@@ -35,6 +35,11 @@ export class HaTracker {
     return this.#entry?.elected;
   }
 
+  /** Elects a replica at once, as an operator would. Call it after the first request. */
+  elect(replica: string, nowMs: number): void {
+    this.#entry = { elected: replica, receivedAtMs: nowMs, electedSeenMs: nowMs, standby: undefined };
+  }
+
   /** Reports whether a request is forwarded. Call it in the order of arrival. */
   passes(replica: string, arrivedAtMs: number): boolean {
     const { updateMs } = this.#timeouts;

@@ -52,6 +52,12 @@ describe('the judge of answers', () => {
     expect(worse(during(10, 27, doubled), during(10, 20, doubled))).toEqual(['27 a has another value']);
   });
 
+  test('lets Tandem go wrong an interval and its slack before the plain way, and no earlier', () => {
+    const doubled = { a: 96, b: 48 };
+    expect(worse(during(4, 20, doubled), during(10, 20, doubled))).toEqual([]);
+    expect(worse(during(3, 20, doubled), during(10, 20, doubled))).toEqual(['3 a has another value']);
+  });
+
   test('lets a live answer be wrong for the slack, and no longer', () => {
     expect(worse(during(20, 21, { a: 48 }), () => RIGHT, { isLive: true })).toEqual([]);
     expect(worse(during(20, 22, { a: 48 }), () => RIGHT, { isLive: true })).toEqual(['20 b lacks a series']);
