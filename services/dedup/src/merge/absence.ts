@@ -77,7 +77,8 @@ function cadenceOf(arrivals: readonly Arrival[], elected: string): Cadence {
 
 /**
  * Checks whether the elected replica has sent nothing for an unusual time, in which a standby had its turn and sent.
- * A pause of all replicas may be an outage of Tandem, so the time counts from its end.
+ * A pause of all replicas may be an outage of Tandem. The time counts from the end of a long one, and of a shorter one
+ * only as much counts as is usual.
  *
  * @param standbysMs the arrivals of the standbys' records since the elected replica's last one, which came at `fromMs`
  */
@@ -90,6 +91,7 @@ function hasStopped(fromMs: number, standbysMs: readonly number[], untilMs: numb
   for (const arrivedMs of standbysMs) {
     if (isLongEnough(heardMs)) return true;
     if (arrivedMs - heardMs > outageMs) sinceMs = arrivedMs;
+    else sinceMs += Math.max(0, arrivedMs - heardMs - UNUSUAL * cadence.standbyMs) || 0;
     heardMs = arrivedMs;
   }
   return isLongEnough(untilMs);

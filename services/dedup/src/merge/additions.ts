@@ -33,8 +33,8 @@ export class Additions {
     const { nowMs } = view.situation;
     const stock = open.recent.inventory.get(standby, key, nowMs);
     const rows = view.liveRows(key);
-    if (stock === undefined || stock.sinceMs > nowMs - GRACE_MS || rows.some((row) => !view.table.hasEnded(row)))
-      return 'early';
+    if (stock === undefined || rows.some((row) => !view.table.hasEnded(row))) return 'early';
+    if (stock.sinceMs > nowMs - GRACE_MS && !this.isVisitor(standby)) return 'early';
     // The replicas of another cluster can have other names, so that none of them is ever elected here.
     if (stock.sent.isGuest) return 'allowed';
     if (!isUpKey(key) && (this.hasUp(key) || !(await reader.originOf(stream, key, stock)).isScraped)) return 'early';
@@ -48,6 +48,14 @@ export class Additions {
       if ((open.recent.inventory.get(standby, key, nowMs)?.sinceMs ?? 0) <= nowMs - NEW_MS) return 'left-out';
     }
     return this.rivalOf(standby, isUpKey(key)) === 'none' ? 'allowed' : 'left-out';
+  }
+
+  /** Checks whether a standby sends nothing but guests, while the elected replica has series of its own. */
+  isVisitor(standby: string): boolean {
+    const { view, open } = this.#moment;
+    const { elected, nowMs } = view.situation;
+    const { inventory } = open.recent;
+    return inventory.heardAtMs(standby, nowMs) === undefined && inventory.heardAtMs(elected, nowMs) !== undefined;
   }
 
   /** Checks whether the output or any replica has an `up` with the labels of a target. */

@@ -13,7 +13,7 @@ import type { Neighbours } from './neighbours.ts';
 import { type Choice, mayHaveOvertaken, type Next, nextScrape, withShownPace } from './next-scrape.ts';
 import type { Emitted } from './output-view.ts';
 import type { Piece } from './piece.ts';
-import { GRACE_MS } from './situation.ts';
+import { dueMs, GRACE_MS, progressOf, REMOVAL_INTERVALS } from './situation.ts';
 
 /** What the decisions of one moment share. */
 export interface Session {
@@ -64,6 +64,7 @@ export class CohortDecision {
   async run(): Promise<Outcome> {
     this.#session.emission.nextCohort();
     if (this.#session.evidence.isAway) await this.#mendTornScrape();
+    this.#refuseWhatWasLeftOut();
     const isWaiting = await this.#takeScrapes();
     this.#flush(isWaiting);
     const { waitingFromMs } = this.#writer;
@@ -85,6 +86,21 @@ export class CohortDecision {
     if (isReady && !(await this.#differs(next))) await this.#move(next);
     this.#refused.clear();
     this.#describe();
+  }
+
+  /**
+   * If the replica that was elected before had gone on without a cohort, and the standby was not allowed to fill it, the
+   * output may have another version of that time. Being elected does not change that.
+   */
+  #refuseWhatWasLeftOut(): void {
+    const { situation } = this.#session.moment.view;
+    const { elected, electedFromMs, fills } = situation;
+    const { source, seenMs, intervalMs } = this.#emitted;
+    const reachedMs = Math.min(progressOf(situation, source)?.reachedMs ?? -Infinity, electedFromMs);
+    const wasDropped = intervalMs > 0 && reachedMs > dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
+    if (!fills || source === elected || !wasDropped) return;
+    const last = this.#cohort.copies.get(elected)?.findLast(({ arrivedMs }) => arrivedMs < electedFromMs);
+    if (last !== undefined) this.#refused.set(elected, last.timeMs);
   }
 
   /** Returns whether the cohort then waits for time to pass. */

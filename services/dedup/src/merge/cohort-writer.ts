@@ -7,6 +7,7 @@ import type { Moment } from './moment.ts';
 import { settledMs } from './next-scrape.ts';
 import type { Candidate, Emitted } from './output-view.ts';
 import type { Piece } from './piece.ts';
+import { wasRepeated } from './repeated.ts';
 import { progressOf } from './situation.ts';
 
 /** Which samples of one replica are taken. Times are those of scrapes, Unix ms. */
@@ -57,6 +58,7 @@ export class CohortWriter {
     const sourceId = view.sources.idOf(elected.epoch, take.replica);
     const isCaughtUp = take.replica === elected.replica && this.#isFromEarlierEpoch;
     const untilSettledMs = settledMs(this.#cohort.copies.get(take.replica) ?? [], situation);
+    const isSkipping = wasRepeated(this.#cohort, emitted, picks[0]?.sent.arrivedMs ?? Infinity);
     const waiting = new Set<number>();
     let cause: Cause | undefined;
     let markers = 0;
@@ -65,7 +67,7 @@ export class CohortWriter {
       if (timestampMs <= table.lastMs(row) || waiting.has(row)) continue;
       const timeMs = piece.timeMs(at);
       // A series that is behind the rest of its scrape may have a request that was overtaken.
-      const mayBeOvertaken = sent.isUnordered && emitted.isSteady && timeMs > untilSettledMs;
+      const mayBeOvertaken = sent.isUnordered && emitted.isSteady && !isSkipping && timeMs > untilSettledMs;
       const verdict = view.admit(picked, take.isHeld || mayBeOvertaken, emitted.intervalMs);
       if (verdict === 'wait') {
         if (timeMs === timestampMs) waiting.add(row);

@@ -95,8 +95,9 @@ class Trace {
   /** Whether the new replica has the series at the chosen scrape, and whether it has sent it from there on. */
   isHad = false;
   isContinued = false;
-  /** Whether it has sent any sample of it. */
+  /** Whether it has sent any sample of it, and the time of its last stale marker. */
   isSent = false;
+  endedMs = NaN;
   /** The new replica's newest sample up to the chosen scrape. */
   piece: Piece | undefined;
   position = 0;
@@ -150,10 +151,14 @@ export class Comparison {
     const hasEarlier = parts.some(
       ({ piece: { sent } }) => sent.replica === choice.replica && sent.arrivedMs <= settledMs,
     );
+    const stretches = parts.flatMap((part) => (part.piece.sent.replica === choice.replica ? part.stretches : []));
+    const answeredMs = new Set(stretches.filter(({ isStale }) => !isStale).map(({ timeMs }) => timeMs));
     return rows.every((row) => {
       const trace = this.#traces.get(row);
       const isOld = (trace?.old.fromMs ?? Infinity) < emitted.lastMs - emitted.intervalMs / 2;
-      return trace?.isContinued === true || (hasEarlier && isOld && trace?.isSent === false);
+      // The markers of a failed scrape say nothing about the next one.
+      const hasEnded = trace?.isHad === false && answeredMs.has(trace.endedMs);
+      return trace?.isContinued === true || hasEnded || (hasEarlier && isOld && trace?.isSent === false);
     });
   }
 
@@ -256,6 +261,7 @@ export class Comparison {
       if (isFarAhead) trace.isHad ||= isFresh;
       else if (isOld && isReal) trace.old.add(timeMs, samples.value(at), emitted.lastMs, chosenMs - this.#skewMs);
       if (!isFresh || isFarAhead) continue;
+      if (!isReal) trace.endedMs = timeMs;
       trace.isContinued ||=
         timeMs >= chosenMs && !(piece.sent.isUnordered && timeMs > chosenMs + emitted.intervalMs / 2);
       // A series that is about to begin on the new replica is not lacking.

@@ -135,7 +135,8 @@ export class ElectedGate implements SampleGate {
     if (table.sourceChangedMs(row) !== -Infinity && !(table.intervalMs(row) > 0 && table.steadySteps(row) === 0))
       return true;
     const steps = table.steadySteps(row);
-    if (steps === 0 || describesScrapes(key)) return steps > 0;
+    // The first distance of an `up` that two scrapes share is no interval.
+    if (steps === 0 || describesScrapes(key)) return steps >= 2;
     finding.ups ??= view.liveRows(upKeyOf(key));
     if (finding.ups.some((up) => view.isOnBeat(up, table.lastMs(row)))) return true;
     return steps >= 2 && (finding.ups.length === 0 || this.#reports.hasFalteredSince(table.seenMs(row)));

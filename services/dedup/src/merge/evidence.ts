@@ -10,6 +10,7 @@ import type { Moment } from './moment.ts';
 import type { Neighbours } from './neighbours.ts';
 import type { Report, Rival, Signs } from './next-scrape.ts';
 import type { Emitted } from './output-view.ts';
+import { wasRepeated } from './repeated.ts';
 import { Reports } from './reports.ts';
 import type { TargetOrigin } from './sample-reader.ts';
 import { BATCHES_MS, GRACE_MS, isBacklog, progressOf, REMOVAL_INTERVALS } from './situation.ts';
@@ -57,11 +58,13 @@ export class Evidence {
       if (subject.neighbours.hasRival(cohort, standby)) return 'lasting';
       return isScraped && report !== 'well' ? this.additions.rivalOf(standby, upKey !== undefined) : 'none';
     };
+    const adding = isAdded ? await this.#adding(subject) : [];
     return {
       report,
       isAway: this.isAway,
       hasSuccessor: isEnd && report === 'failing' && (await this.#hasSuccessor(upKey ?? key, emitted)),
-      adding: isAdded ? await this.#adding(subject) : [],
+      adding,
+      visitors: adding.filter((replica) => this.additions.isVisitor(replica)),
       replacedMs: emitted.lastMs === -Infinity ? this.#moment.view.replacedMs(key) : -Infinity,
       rivalOf,
       isContested: (standby, scrape) =>
@@ -140,6 +143,7 @@ export class Evidence {
     const hasBeat = (row: number): boolean =>
       isRunning(row) && (table.steadySteps(row) >= 2 || table.sourceChangedMs(row) !== -Infinity);
     if (!(distanceMs > HOLE_INTERVALS * intervalMs) || !emitted.isSteady || !cohort.rows.some(hasBeat)) return false;
+    if (wasRepeated(cohort, emitted, next.arrivedMs)) return false;
     const reachedMs = progressOf(situation, situation.elected)?.reachedMs ?? Infinity;
     const pausedMs = Math.min(reachedMs, next.arrivedMs) - seenMs;
     const hasLeapt = distanceMs - pausedMs > HOLE_INTERVALS * intervalMs + BATCHES_MS / 2;

@@ -42,6 +42,8 @@ export interface Signs {
   readonly hasSuccessor: boolean;
   /** The standbys that may start the cohort although the elected replica shows nothing of its target. */
   readonly adding: readonly string[];
+  /** Those of them that belong to another pair and send only guests, so that the elected replica will never follow. */
+  readonly visitors: readonly string[];
   /** Before this time the output has other series of its target, which ended when they moved to another replica. */
   readonly replacedMs: number;
   rivalOf(standby: string): Rival;
@@ -211,8 +213,10 @@ function isUsable({ emitted, copies, situation, signs }: Question, replica: stri
   const delayMs = Math.max(0, seenMs - lastMs);
   const { reachedMs = -Infinity, silentMs = Infinity } = progressOf(situation, source) ?? {};
   if (kind === 'end') {
+    // vmagent ends a target again when it removes one whose last scrape has failed.
+    if (!isRunning) return replica === source && replica === situation.elected;
     // A few markers of another replica may be just one queue's part of a scrape with data.
-    if (!isRunning || (replica !== source && samples < emitted.series && silentMs < GRACE_MS)) return false;
+    if (replica !== source && samples < emitted.series && silentMs < GRACE_MS) return false;
     // vmagent stamps the end of a delayed target with the time of the scrape, which would block its next samples.
     const isOutlived = (other: Scrape): boolean => other.timeMs < timeMs && other.arrivedMs > arrivedMs;
     if (delayMs <= GRACE_MS || timeMs - lastMs <= delayMs / 2) return true;
@@ -447,7 +451,8 @@ function startsOnStandby(facts: Facts): Offer | 'wait' | undefined {
     const theirs = copies.get(replica) ?? [];
     const heardAtMs = progressOf(situation, situation.elected)?.heardAtMs ?? -Infinity;
     const isUnknown = emitted.source === replica || (theirs[0]?.arrivedMs ?? 0) > heardAtMs;
-    if (signs.report === 'supplied' || (signs.isAway && isUnknown)) return -Infinity;
+    if (signs.report === 'supplied' || signs.visitors.includes(replica) || (signs.isAway && isUnknown))
+      return -Infinity;
     const second = theirs.find(({ timeMs, kind }) => timeMs > scrape.timeMs && kind !== 'end');
     if (signs.report === 'failing') return (second?.arrivedMs ?? Infinity) + BATCHES_MS;
     return signs.adding.includes(replica) ? (second?.arrivedMs ?? Infinity) + GRACE_MS : Infinity;

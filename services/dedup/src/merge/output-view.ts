@@ -189,11 +189,11 @@ export class OutputView {
     const { sent, row, timestampMs, isStale } = sample;
     const ahead = isFarAhead(timestampMs, sent.receivedAtMs) ? this.admitAhead(sample) : 'emit';
     if (ahead !== 'emit') return ahead;
-    if (!this.isRunning(row)) return isStale ? 'drop' : 'emit';
+    const isOwn = this.sourceOf(row) === sent.replica;
+    if (!this.isRunning(row)) return isStale && !(isOwn && sent.replica === this.situation.elected) ? 'drop' : 'emit';
     const distanceMs = timestampMs - table.lastMs(row);
     const intervalMs = table.intervalMs(row);
-    if (this.sourceOf(row) !== sent.replica)
-      return !isStale && distanceMs < (intervalMs || shownMs) / 2 ? 'drop' : 'emit';
+    if (!isOwn) return !isStale && distanceMs < (intervalMs || shownMs) / 2 ? 'drop' : 'emit';
     return mayBeFilled && distanceMs > HOLE_INTERVALS * intervalMs ? 'wait' : 'emit';
   }
 

@@ -87,7 +87,7 @@ export class Reports {
     const intervalMs = table.intervalMs(row);
     const lateMs = (progressOf(situation, situation.elected)?.reachedMs ?? -Infinity) - table.seenMs(row);
     const isLate = lateMs > Math.max(HOLE_INTERVALS * intervalMs, intervalMs + BATCHES_MS);
-    return isLate && table.steadySteps(row) > 0 ? 'awaited' : 'well';
+    return isLate && table.steadySteps(row) >= 2 ? 'awaited' : 'well';
   }
 
   #isHeld(upKey: number, row: number): boolean {

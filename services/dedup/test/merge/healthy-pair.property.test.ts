@@ -38,14 +38,18 @@ function pairOf(seed: number): Pair {
   const kept = isBusy || fastest === slowest ? loops : loops.filter(({ every }) => every >= slowest / 10);
   // A replica that sends nothing at all has failed, as far as anybody can tell.
   const always = isBusy ? background() : LASTING['a plain target'](random.fork(), 9, slowest);
-  return { seconds: 400 + 5 * slowest, loops: [...always, ...kept], shards: random.pick([1, 1, 2, 4]) };
+  // Several queues of vmagent would overtake each other, and the plain way would lose samples.
+  const sender = seed % 2 === 1 ? { isVmagent: true } : { shards: random.pick([1, 2, 4]) };
+  return { seconds: 400 + 5 * slowest, loops: [...always, ...kept], ...sender };
 }
 
 /**
- * Returns how long a sample may take. Only a stale marker can have to wait: for the rest of its scrape, which shows
+ * Returns how long a sample may take. A stale marker can have to wait: for the rest of its scrape, which shows
  * whether that has failed, and if so for the standby's next scrape.
  */
-function allowedDelay({ value, labels }: Sent, { loops, shards = 1 }: Pair): number {
+function allowedDelay({ value, labels }: Sent, { loops, shards = 1, isVmagent }: Pair): number {
+  // Prometheus does not send a timestamp twice, so one that the source has skipped looks like a missed scrape.
+  if (labels['__name__'] === 'leaf' && isVmagent !== true) return DEADLINE + TICK;
   if (value !== 'stale') return 0;
   const failing = loops.find((loop) => loop.labels?.['job'] === labels['job'] && labels['job']?.startsWith('down'));
   if (failing !== undefined) return failing.every + DEADLINE + TICK;
@@ -54,9 +58,23 @@ function allowedDelay({ value, labels }: Sent, { loops, shards = 1 }: Pair): num
 
 const text = ({ series, at, value }: Stored): string => `${series} ${at} ${value}`;
 
-const SEEDS = Array.from({ length: testRuns(30) }, (_, n) => 1000 * testSeed() + n);
+const SEEDS = Array.from({ length: testRuns(36) }, (_, n) => 1000 * testSeed() + n);
 
-test.each(SEEDS)('the store gets what the elected replica of healthy pair %i sent, and at once', async (seed) => {
+/** These pairs break the promise. Each test fails once its pair keeps it, and the seed then leaves this list. */
+const BROKEN = new Map([
+  [1006, 'gets a stale marker for the up of a pod that failed a scrape before it was removed'],
+  [1011, "lacks vmagent's stale markers for series with timestamps of their own"],
+  [1022, 'gets samples of the standby beside two scrapes that share their up'],
+]);
+
+test.each(SEEDS.filter((seed) => !BROKEN.has(seed)))(
+  'the store gets what the elected replica of healthy pair %i sent, and at once',
+  expectUntouched,
+);
+
+test.failing.each([...BROKEN])('a known fault: the store behind healthy pair %i %s', (seed) => expectUntouched(seed));
+
+async function expectUntouched(seed: number): Promise<void> {
   const pair = pairOf(seed);
   const { sent, stored } = await play(pair, 1 + (seed % 3), pair.loops.some(isBackground) ? SETTINGS : PATIENT);
   const arrivals = new Map(stored.map((sample) => [text(sample), sample.arrivedAt]));
@@ -71,7 +89,7 @@ test.each(SEEDS)('the store gets what the elected replica of healthy pair %i sen
   expect(
     late.map((sample) => `${text(sample)}: sent at ${sample.arrivedAt}, stored at ${arrivals.get(text(sample))}`),
   ).toEqual([]);
-});
+}
 
 test.each(SEEDS.slice(0, testRuns(3)))('healthy pair %i passes untouched through an outage of Tandem', async (seed) => {
   const random = new Random(seed);

@@ -73,6 +73,7 @@ function decide({
       report: 'well',
       isAway: false,
       hasSuccessor: false,
+      visitors: [],
       adding: [],
       replacedMs: -Infinity,
       rivalOf: () => rival,

@@ -94,10 +94,43 @@ test('a new label on the series alone, whose old versions end late, counts nothi
   expect(endsOf(stored)).toEqual(endsOf(sent.a));
 });
 
-test('the series of guests whose replicas have other names are forwarded', async () => {
+test('the series of guests whose replicas have other names are forwarded at once', async () => {
   const { stored } = await play({ seconds: 150, loops: background(), guests: ['x', 'y'] }, 2);
   const times = named(stored, 'elections_total').map(({ at }) => at);
   expect([times[0], (times.at(-1) ?? 0) > 140, widestGap(named(stored, 'elections_total'))]).toEqual([1, true, 5]);
+  expect(named(stored, 'elections_total')[0]?.arrivedAt).toBeLessThan(8);
+});
+
+test.each([
+  ['has followed', 190],
+  ['still has the old name', Infinity],
+])('a rename without stale markers is not undone when a standby that %s is elected', async (_, followsAt) => {
+  const renamedAt = { a: 100, b: followsAt };
+  const loops = ['old', 'new'].map((job): Loop => ({
+    labels: { job, instance: 'host' },
+    every: 15,
+    phases: { a: 3.3, b: 9.9 },
+    shows: (replica, at) => (at < renamedAt[replica] === (job === 'old') ? [['cores', {}, 48]] : 'skipped'),
+  }));
+  const { stored } = await play({ seconds: 330, loops: [...background(), ...loops], stops: { a: [240, Infinity] } }, 2);
+  const old = named(stored, 'cores').filter(({ labels, value }) => labels['job'] === 'old' && value !== 'stale');
+  expect(old.map(({ at }) => at).filter((at) => at > 100 && at < 230)).toEqual([]);
+});
+
+test('a move does not wait for a series that the new replica has ended a scrape earlier', async () => {
+  const state: Loop = {
+    labels: { job: 'state', instance: 'host' },
+    every: 15,
+    phases: { a: 3.3, b: 6.6 },
+    shows: (_, at) => [
+      ['nodes', {}, 3],
+      ['pod_info', { ip: at < 110 ? 'old' : 'new' }, 1],
+    ],
+  };
+  const { stored } = await play({ seconds: 200, loops: [...background(), state], stops: { a: [111, Infinity] } });
+  const first = named(stored, 'pod_info').find(({ labels }) => labels['ip'] === 'new');
+  expect(first?.at).toBe(126.6);
+  expect(first?.arrivedAt).toBeLessThan(135);
 });
 
 describe('a target that only the standby has', () => {

@@ -31,7 +31,7 @@ export const NO_HANDOVERS: DedupSettings = {
 /** @param takeovers the number of instances of dedup that share the work, one after the other */
 export async function play(pair: Pair, takeovers = 1, settings = SETTINGS): Promise<Played> {
   const requests = requestsOf(pair);
-  const records = withIdleClock(requests.map(recordOf));
+  const records = withIdleClock(requests.map((request) => recordOf(request, pair)));
   const storage = new SimulatedStorage();
   const stored: Stored[] = [];
   const share = Math.ceil(records.length / takeovers);
@@ -68,7 +68,7 @@ function withIdleClock(records: readonly TestRecord[]): readonly TestRecord[] {
   });
 }
 
-function recordOf({ at, replica, samples, isGuest }: Request): TestRecord {
+function recordOf({ at, replica, samples, isGuest }: Request, { isVmagent }: Pair): TestRecord {
   const series = samples.map(({ labels, at: seconds, value }) => ({
     labels: Object.entries({ ...labels, cluster: 'c', __replica__: replica })
       .map(([name, text]) => ({ name, value: text }))
@@ -97,6 +97,7 @@ function recordOf({ at, replica, samples, isGuest }: Request): TestRecord {
     downTargets,
     upSamples,
     downSamples,
+    ...(isVmagent === true && { unordered: true }),
   });
   return { timestampMs, key: clusterKey('t', 'c'), value: compress(body), headers };
 }

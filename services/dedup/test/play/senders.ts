@@ -1,4 +1,4 @@
-// A pair of Prometheus servers, as far as their requests show. Times are seconds since the play began.
+// A pair of Prometheus servers or vmagents, as far as their requests show. Times are seconds since the play began.
 
 export type Labels = Readonly<Record<string, string>>;
 export type Replica = 'a' | 'b';
@@ -22,6 +22,8 @@ export interface Pair {
   readonly loops: readonly Loop[];
   /** The number of queues of each replica. Each sends what it has every five seconds. */
   readonly shards?: number;
+  /** vmagent promises no order, repeats a timestamp that an exporter repeats, and ends a removed target at once. */
+  readonly isVmagent?: boolean;
   /** The replica names of another pair, which sends a series under this cluster's name every five seconds. */
   readonly guests?: readonly [string, string];
   /** The time for which Tandem takes no requests. Replica b then delivers its backlog three seconds before a. */
@@ -79,12 +81,12 @@ function guestRequests({ seconds, guests }: Pair): readonly Request[] {
 }
 
 function requestsOfReplica(pair: Pair, replica: Replica): readonly Request[] {
-  const { seconds, shards = 1 } = pair;
+  const { shards = 1 } = pair;
   const [stopsAt = Infinity, startsAt = Infinity] = pair.stops?.[replica] ?? [];
   const [downAt = Infinity, upAt = Infinity] = pair.outage ?? [];
   const backAt = upAt + (replica === 'a' ? 3 : 0);
   const batches = new Map<number, Sent[]>();
-  for (const sample of pair.loops.flatMap((loop) => samplesOf(loop, replica, seconds, stopsAt, startsAt))) {
+  for (const sample of pair.loops.flatMap((loop) => samplesOf(loop, replica, pair))) {
     const phase = ((hashOf(sample.series + replica) % shards) * DEADLINE) / shards + (replica === 'a' ? 0.1 : 0.45);
     const sentAt = Math.floor((sample.writtenAt - phase) / DEADLINE + 1) * DEADLINE + phase;
     // A backlog is sent thirty times as fast as it grew.
@@ -99,25 +101,27 @@ function requestsOfReplica(pair: Pair, replica: Replica): readonly Request[] {
     .map(([at, samples]) => ({ at, replica, samples: samples.toSorted((x, y) => x.writtenAt - y.writtenAt) }));
 }
 
-function samplesOf(
-  loop: Loop,
-  replica: Replica,
-  seconds: number,
-  stopsAt: number,
-  startsAt: number,
-): readonly Omit<Sent, 'arrivedAt'>[] {
+function samplesOf(loop: Loop, replica: Replica, pair: Pair): readonly Omit<Sent, 'arrivedAt'>[] {
+  const { seconds, isVmagent = false } = pair;
+  const [stopsAt = Infinity, startsAt = Infinity] = pair.stops?.[replica] ?? [];
   const samples: Omit<Sent, 'arrivedAt'>[] = [];
   const newest = new Map<string, number>();
   let tracked = new Map<string, Labels>();
+  let answered = tracked;
   for (let at = loop.phases[replica]; at < seconds; at = rounded(at + loop.every)) {
     if (at >= stopsAt && at - loop.every < startsAt) tracked = new Map();
     const shown = at >= stopsAt && at < startsAt ? 'skipped' : loop.shows(replica, at);
     if (shown === 'skipped') continue;
-    const writtenAt = shown === undefined ? at + REMOVAL_INTERVALS * loop.every : at;
-    const before = tracked;
+    // Prometheus stamps the markers of a removed target with the time at which its loop wakes, and not with a scrape's.
+    const removedAt = rounded(isVmagent ? at - 0.9 * loop.every : at + 0.002);
+    const removalWrittenAt = isVmagent ? removedAt : at + REMOVAL_INTERVALS * loop.every;
+    const writtenAt = shown === undefined ? removalWrittenAt : at;
+    // vmagent ends the series of a removed target again if its last scrape has failed.
+    const before = shown === undefined && isVmagent ? new Map([...answered, ...tracked]) : tracked;
     const write = (labels: Labels, timestamp: number, value: Sample['value']): void => {
       const series = seriesOf(labels);
-      if (timestamp <= (newest.get(series) ?? -Infinity)) return;
+      const newestAt = newest.get(series) ?? -Infinity;
+      if (timestamp < newestAt || (timestamp === newestAt && !isVmagent)) return;
       newest.set(series, timestamp);
       samples.push({ series, labels, at: timestamp, value, writtenAt });
     };
@@ -126,10 +130,10 @@ function samplesOf(
       const labels = { ...loop.labels, ...own, __name__: name };
       const present = Object.fromEntries(Object.entries(labels).filter(([, text]) => text !== ''));
       write(present, rounded(stampedAt ?? at), value);
-      if (stampedAt === undefined) tracked.set(seriesOf(present), present);
+      if (stampedAt === undefined || isVmagent) tracked.set(seriesOf(present), present);
     }
-    // A loop that has stopped stamps its markers with the time at which it wakes, and not with that of a scrape.
-    const endAt = shown === undefined ? rounded(at + 0.002) : at;
+    if (shown !== 'down') answered = tracked;
+    const endAt = shown === undefined ? removedAt : at;
     for (const [series, labels] of before) if (!tracked.has(series)) write(labels, endAt, 'stale');
   }
   return samples;

@@ -104,7 +104,7 @@ export const LASTING = {
   },
 } satisfies Record<string, Shape>;
 
-/** Shapes whose series begin and end, at the same true time for both replicas. */
+/** Shapes whose series begin and end at the same true time for both replicas, or keep no interval. */
 export const CHANGING = {
   'pods that live for two minutes': (random, n, every) => {
     const shows = lines(random);
@@ -141,6 +141,31 @@ export const CHANGING = {
       return top === 0 ? [] : ['top:load', 'ALERTS'].map((name): Line => [name, { pod: `${top}`, of: `${n}` }, 1]);
     };
     return [{ every, phases: { a, b: a }, hasUp: false, shows }];
+  },
+  'two scrapes that share their up': (random, n, every) => {
+    const shows = containers(random, 0);
+    const labels = { job: `j${n}`, instance: 'node' };
+    // At longer intervals the standby's `up` can come out too (docs/samples/elections.md, "Limits of the promises").
+    const often = Math.min(every, 120);
+    return [target(random, labels, often, lines(random)), target(random, labels, often, shows)];
+  },
+  'a source that is read just as it changes': (random, n, every) => {
+    const changes = readings(random.fork(), 2 * every, 10 * every);
+    const phase = random.between(1, every * 1000 - 1) / 1000;
+    const shows: Loop['shows'] = (_, at) => {
+      const readAt = at - (changes(at) > at - every ? every : 0) - 0.01;
+      return [['leaf', { job: `leaf${n}`, instance: 'host' }, Math.round(readAt), readAt]];
+    };
+    return [{ labels: { job: `federate${n}`, instance: 'leaf' }, every, phases: { a: phase, b: phase }, shows }];
+  },
+  'pods that fail a scrape before they are removed': (random, n, every) => {
+    const shows = lines(random);
+    const from = random.between(60, 200);
+    return [
+      target(random, { job: `down${n}`, instance: 'pod' }, every, (at) =>
+        at < from ? shows(at) : at < from + every ? 'down' : undefined,
+      ),
+    ];
   },
   'a target that is down for a while': (random, n, every) => {
     const shows = lines(random);
