@@ -22,7 +22,8 @@ export function logTimeOf(record: LogRecord): number {
 export function setsClockBack(record: LogRecord, clockMs: number): boolean {
   if (!isFarAhead(clockMs, record.timestampMs)) return false;
   const { receivedAtMs = Infinity, newestMs = Infinity } = ownTimesOf(record) ?? {};
-  return isFarAhead(clockMs, receivedAtMs) && !isFarAhead(newestMs, record.timestampMs);
+  // Samples that are much older still have timestamps of their own, and do not show the sender's clock.
+  return isFarAhead(clockMs, receivedAtMs) && Math.abs(newestMs - record.timestampMs) <= FAR_AHEAD_MS;
 }
 
 /**

@@ -72,7 +72,8 @@ export class ArrivalClock {
 function vote(doubt: Doubt, { wallMs, elapsedMs }: ClockReading, newestMs: number): void {
   const steadyMs = elapsedMs + doubt.aheadMs;
   const latestMs = wallMs + doubt.stepMs + FAR_AHEAD_MS;
-  if (isFarAhead(newestMs, latestMs)) return;
+  // Timestamps that are old by both clocks, as a cloud exporter's, say nothing about either.
+  if (isFarAhead(newestMs, latestMs) || isFarAhead(wallMs, newestMs)) return;
   const isAhead = newestMs > Math.min(wallMs + FAR_AHEAD_MS, (wallMs + steadyMs) / 2);
   // A backlog from before the step says nothing against a clock that the other requests bear out.
   if (!isAhead || isFarAhead(doubt.sinceMs, newestMs)) {

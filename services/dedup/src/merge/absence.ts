@@ -37,25 +37,35 @@ export function isElectedAway(view: OutputView, recent: RecentRecords): boolean 
   if (!mayLag && (nowMs - heardAtMs < BATCHES_MS || !isPassed)) return false;
   const arrivals = recent.since(nowMs - RECENT_MS).filter(({ isGuest }) => !isGuest);
   const cadence = cadenceOf(arrivals, elected);
-  if (mayLag && leadMs > GRACE_MS + cadence.electedMs && !followsOutage(arrivals, nowMs, cadence)) return true;
+  const isBehind = mayLag && leadMs > GRACE_MS + cadence.electedMs && !followsOutage(arrivals, nowMs, cadence);
+  // A slow sender whose last request had only the late markers of a removed target looks behind too.
+  if (isBehind && owesScrape(view, recent, own.reachedMs, cadence)) return true;
   const standbysMs = arrivals.map(({ arrivedMs }) => arrivedMs).filter((arrivedMs) => arrivedMs > heardAtMs);
   if (!hasStopped(heardAtMs, standbysMs, nowMs, cadence)) return false;
-  return nowMs - heardAtMs > LONGEST_INTERVAL_MS || owesScrape(view, heardAtMs);
+  return nowMs - heardAtMs > LONGEST_INTERVAL_MS || owesScrape(view, recent, heardAtMs, cadence);
 }
 
 /**
  * Checks whether a scrape has fallen due since the elected replica's last record, and has had a batch deadline to come.
- * A sender with only slow targets pauses without a fault.
+ * A sender with few targets pauses without a fault, and longer when one is removed. So a standby has to show that the
+ * target was still there.
  */
-function owesScrape(view: OutputView, heardAtMs: number): boolean {
+function owesScrape(view: OutputView, { inventory }: RecentRecords, heardAtMs: number, cadence: Cadence): boolean {
   const { table, targets, situation } = view;
-  const isOwed = (row: number): boolean => {
+  const isBusy = cadence.electedMs <= LATE_MS;
+  const wasThere = (key: number, atMs: number): boolean =>
+    situation.replicas.some(({ replica }) => {
+      const stock = inventory.get(replica, key, situation.nowMs);
+      return stock !== undefined && stock.content !== 'markers' && stock.sent.newestMs >= atMs;
+    });
+  const isOwed = (key: number, row: number): boolean => {
     if (!view.isRunning(row)) return false;
     if (view.sourceOf(row) !== situation.elected) return table.seenMs(row) > heardAtMs;
     const dueMs = table.seenMs(row) + table.intervalMs(row);
-    return dueMs > heardAtMs - BATCHES_MS && dueMs + LATE_MS < situation.nowMs && table.steadySteps(row) > 0;
+    const isOverdue = dueMs > heardAtMs - BATCHES_MS && dueMs + LATE_MS < situation.nowMs;
+    return isOverdue && view.hasScrapeTimes(key, row) && (isBusy || wasThere(key, dueMs));
   };
-  for (const key of targets.all.keys()) if (targets.someRow(view.recent(key), isOwed)) return true;
+  for (const key of targets.all.keys()) if (targets.someRow(view.recent(key), (row) => isOwed(key, row))) return true;
   return false;
 }
 

@@ -8,12 +8,13 @@ import { Comparison, type Verdict } from './comparison.ts';
 import type { Emission } from './emission.ts';
 import type { Evidence } from './evidence.ts';
 import { leftBehind } from './left-behind.ts';
+import type { Listed } from './listed.ts';
 import type { Moment } from './moment.ts';
 import type { Neighbours } from './neighbours.ts';
 import { type Choice, mayHaveOvertaken, type Next, nextScrape, withShownPace } from './next-scrape.ts';
 import type { Emitted } from './output-view.ts';
 import type { Piece } from './piece.ts';
-import { dueMs, GRACE_MS, progressOf, REMOVAL_INTERVALS } from './situation.ts';
+import { GRACE_MS, RECENT_MS, REMOVAL_INTERVALS } from './situation.ts';
 
 /** What the decisions of one moment share. */
 export interface Session {
@@ -93,12 +94,15 @@ export class CohortDecision {
    * output may have another version of that time. Being elected does not change that.
    */
   #refuseWhatWasLeftOut(): void {
-    const { situation } = this.#session.moment.view;
-    const { elected, electedFromMs, fills } = situation;
+    const { view, open } = this.#session.moment;
+    const { elected, electedFromMs, fills, nowMs } = view.situation;
     const { source, seenMs, intervalMs } = this.#emitted;
-    const reachedMs = Math.min(progressOf(situation, source)?.reachedMs ?? -Infinity, electedFromMs);
-    const wasDropped = intervalMs > 0 && reachedMs > dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
-    if (!fills || source === elected || !wasDropped) return;
+    const removedMs = seenMs + REMOVAL_INTERVALS * intervalMs;
+    if (!fills || source === elected || !(removedMs + GRACE_MS < electedFromMs)) return;
+    // The queues of a backlog come one by one, so they get their grace period in log time.
+    const hasGoneOn = ({ replica, newestMs, arrivedMs }: Listed): boolean =>
+      replica === source && newestMs > removedMs && arrivedMs + GRACE_MS < electedFromMs;
+    if (!open.recent.since(nowMs - RECENT_MS).some(hasGoneOn)) return;
     const last = this.#cohort.copies.get(elected)?.findLast(({ arrivedMs }) => arrivedMs < electedFromMs);
     if (last !== undefined) this.#refused.set(elected, last.timeMs);
   }

@@ -9,7 +9,7 @@ import type { Report } from './next-scrape.ts';
 import type { OpenTargets } from './open-targets.ts';
 import type { Candidate, OutputView } from './output-view.ts';
 import { Reports } from './reports.ts';
-import { GRACE_MS, isBacklog, progressOf } from './situation.ts';
+import { GRACE_MS, isBacklog, progressOf, RECENT_MS } from './situation.ts';
 
 /** A sample that is `looked-at` goes to the table right after its record, and one that `waits` at the next tick. */
 type Verdict = 'passes' | 'waits' | 'looked-at';
@@ -134,22 +134,27 @@ export class ElectedGate implements SampleGate {
     // A series that has just come back from a standby shows its interval only in the replicas' own samples.
     if (table.sourceChangedMs(row) !== -Infinity && !(table.intervalMs(row) > 0 && table.steadySteps(row) === 0))
       return true;
-    const steps = table.steadySteps(row);
-    // The first distance of an `up` that two scrapes share is no interval.
-    if (steps === 0 || describesScrapes(key)) return steps >= 2;
+    if (!view.showsInterval(key, row)) return false;
+    if (describesScrapes(key)) return true;
     finding.ups ??= view.liveRows(upKeyOf(key));
-    if (finding.ups.some((up) => view.isOnBeat(up, table.lastMs(row)))) return true;
-    return steps >= 2 && (finding.ups.length === 0 || this.#reports.hasFalteredSince(table.seenMs(row)));
+    const newestMs = table.timestampsOf(row).slice(0, 2);
+    if (finding.ups.some((up) => newestMs.every((timeMs) => view.isOnBeat(up, timeMs)))) return true;
+    return (
+      table.steadySteps(row) >= 2 && (finding.ups.length === 0 || this.#reports.hasFalteredSince(table.seenMs(row)))
+    );
   }
 
   /** A stale marker passes if the rest of its scrape shows that this has not failed. */
-  #judgeMarker(finding: Finding, { row, timestampMs }: Candidate): Verdict {
+  #judgeMarker(finding: Finding, sample: Candidate): Verdict {
+    const { row, timestampMs } = sample;
     const { table, situation } = this.#view;
     const { key } = finding;
     if (!this.#canFill) return 'passes';
     const isWaiting = (finding.earlier?.size ?? 0) > 0;
-    if (timestampMs - table.lastMs(row) > HOLE_INTERVALS * table.intervalMs(row))
-      return isWaiting ? 'waits' : 'looked-at';
+    const distanceMs = this.#view.distanceMs(sample);
+    // A series with one sample that is this old would be forgotten before its marker has waited.
+    if (distanceMs > RECENT_MS && table.timestampsOf(row).length === 1 && !isWaiting) return 'passes';
+    if (distanceMs > HOLE_INTERVALS * table.intervalMs(row)) return isWaiting ? 'waits' : 'looked-at';
     if (!situation.fills || describesScrapes(key) || this.#hasScrapedAt(finding, timestampMs)) {
       return finding.isSupplied === true ? 'waits' : 'passes';
     }

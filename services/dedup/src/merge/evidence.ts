@@ -124,6 +124,8 @@ export class Evidence {
       return 'failing';
     else if (!emitted.isRunning && emitted.lastMs !== -Infinity)
       return reportOf(key) === 'removed' ? 'removed' : 'none';
+    const isBack = next !== undefined && !emitted.isRunning && emitted.lastMs !== -Infinity && report === 'well';
+    if (isBack && this.reports.hasFailedSince(upKeyOf(key), emitted.lastMs)) return 'failing';
     if (next === undefined || !emitted.isRunning || (report !== 'none' && report !== 'well')) return report;
     if (report === 'none' && this.#showsOwnMiss(subject, next)) return 'missed';
     // A restart loses the queues one by one, so the `up` of a scrape may have come without the rest.

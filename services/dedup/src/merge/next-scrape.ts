@@ -217,7 +217,8 @@ function isUsable({ emitted, copies, situation, signs }: Question, replica: stri
     if (!isRunning) return replica === source && replica === situation.elected;
     // A few markers of another replica may be just one queue's part of a scrape with data.
     if (replica !== source && samples < emitted.series && silentMs < GRACE_MS) return false;
-    // vmagent stamps the end of a delayed target with the time of the scrape, which would block its next samples.
+    if (replica === source && replica === situation.elected && signs.report !== 'failing') return true;
+    // vmagent stamps the markers of a failed scrape with its time, which would block a delayed target's next samples.
     const isOutlived = (other: Scrape): boolean => other.timeMs < timeMs && other.arrivedMs > arrivedMs;
     if (delayMs <= GRACE_MS || timeMs - lastMs <= delayMs / 2) return true;
     return timeMs <= situation.clockMs - delayMs + GRACE_MS && copies.get(replica)?.some(isOutlived) !== true;
@@ -252,12 +253,13 @@ function isProven(facts: Facts, offer: Offer): boolean {
     const isOverdue =
       (silentMs > GRACE_MS ? situation.clockMs : reachedMs) > dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
     return (
+      intervalMs > 0 &&
       isOverdue &&
       showsSilence(facts, offer) &&
       (offer.scrape.kind === 'end' || signs.rivalOf(offer.replica) === 'none')
     );
   }
-  if (isUsualPause(copies.get(elected.replica) ?? [], copies.get(offer.replica) ?? [], elected.scrape)) return false;
+  if (isUsualPause(copies, elected, offer.replica)) return false;
   if (hasTwoInside(facts, offer)) return true;
   const { kind, timeMs } = elected.scrape;
   const theirs = copies.get(offer.replica) ?? [];
@@ -274,23 +276,29 @@ function isProven(facts: Facts, offer: Offer): boolean {
  * Replicas with one interval take turns, whatever the timestamps of a series are. So a standby that has two scrapes
  * between two of the elected replica's shows that this one has left out at least one.
  */
-function hasTwoInside({ emitted, copies, elected }: Facts, { replica }: Offer): boolean {
+function hasTwoInside(facts: Facts, offer: Offer): boolean {
+  return scrapesInside(facts, offer) >= 2;
+}
+
+function scrapesInside({ emitted, copies, elected }: Facts, { replica }: Offer): number {
   const untilMs = elected?.scrape.timeMs ?? Infinity;
   const inside = copies.get(replica)?.filter(({ kind, timeMs }) => {
     return kind === 'data' && timeMs > emitted.lastMs && timeMs < untilMs;
   });
   const isHole = !emitted.isRunning || untilMs - emitted.lastMs > HOLE_INTERVALS * emitted.intervalMs;
-  return isHole && (inside?.length ?? 0) >= 2;
+  return isHole ? (inside?.length ?? 0) : 0;
 }
 
 /**
  * Several scrapes can write one series, as their `up`, which then comes in bursts. The pause before a scrape of the
  * elected replica is part of that rhythm if it came a round earlier too, and the standby had no more in that round.
  */
-function isUsualPause(own: readonly Scrape[], theirs: readonly Scrape[], next: Scrape): boolean {
-  const timesOf = (scrapes: readonly Scrape[]): readonly number[] =>
-    scrapes.filter(({ kind, timeMs }) => kind === 'data' && timeMs < next.timeMs).map(({ timeMs }) => timeMs);
-  const timesMs = timesOf(own);
+function isUsualPause(copies: Copies, { replica, scrape: next }: Offer, standby: string): boolean {
+  const timesOf = (name: string): readonly number[] =>
+    (copies.get(name) ?? [])
+      .filter(({ kind, timeMs }) => kind === 'data' && timeMs < next.timeMs)
+      .map(({ timeMs }) => timeMs);
+  const timesMs = timesOf(replica);
   const pauseMs = next.timeMs - (timesMs.at(-1) ?? NaN);
   const isAlike = (timeMs: number, at: number): boolean =>
     Math.abs(timeMs - (timesMs[at - 1] ?? NaN) - pauseMs) <= JITTER * pauseMs;
@@ -298,19 +306,22 @@ function isUsualPause(own: readonly Scrape[], theirs: readonly Scrape[], next: S
   const fromMs = timesMs[from] ?? -Infinity;
   const scrapes = timesMs.length - from;
   if (next.kind !== 'data' || scrapes < 2 || next.timeMs - fromMs >= 2 * pauseMs) return false;
-  return timesOf(theirs).filter((timeMs) => timeMs >= fromMs).length <= scrapes;
+  return timesOf(standby).filter((timeMs) => timeMs >= fromMs).length <= scrapes;
 }
 
 /** Checks whether a standby has continued or ended a cohort that the elected replica has dropped without a word. */
 function showsSilence(facts: Facts, offer: Offer): boolean {
   if (facts.elected !== undefined || facts.signs.report === 'removed') return false;
-  return hasTwoInside(facts, offer) || facts.copies.get(offer.replica)?.at(-1)?.kind === 'end';
+  // An `up` that several scrapes share is uneven, and the standby can have a whole round of them in one pause.
+  const enough = facts.emitted.isSteady ? 2 : USUAL_SPREAD + 1;
+  return scrapesInside(facts, offer) >= enough || facts.copies.get(offer.replica)?.at(-1)?.kind === 'end';
 }
 
 /** Checks whether the elected replica's offer, which does not fit, may be due to a fault of that replica. */
-function isInDoubt({ signs, elected, situation }: Facts): boolean {
+function isInDoubt({ signs, elected, situation, copies }: Facts): boolean {
   const { report, hasSuccessor } = signs;
   if (elected === undefined || elected.scrape.kind === 'poor') return true;
+  if (situation.replicas.every(({ replica }) => isUsualPause(copies, elected, replica))) return false;
   if (report === 'awaited') return situation.nowMs < elected.scrape.arrivedMs + GRACE_MS;
   // A target that lingers is counted twice beside its successor.
   if (elected.scrape.kind === 'end') return report === 'failing' && !hasSuccessor;
@@ -365,7 +376,8 @@ function hasHadItsChance({ emitted, copies, situation }: Facts, other: Progress,
   const waitedMs = situation.nowMs - arrivedMs;
   if (Number.isNaN(intervalMs)) return true;
   // Timestamps of a series' own are often this far apart when nothing is missing.
-  if (!emitted.isSteady && kind === 'data' && timeMs - lastMs <= USUAL_SPREAD * intervalMs) return true;
+  const isUsual = !emitted.isSteady && kind === 'data' && timeMs - lastMs <= USUAL_SPREAD * intervalMs;
+  if (isUsual && !(other.replica === situation.elected && isBacklog(other.reachedMs, other.heardAtMs))) return true;
   const holeMs = lastMs + HOLE_INTERVALS * intervalMs;
   if (other.isUnordered && timeMs > holeMs && waitedMs < overtakenMs(situation)) return false;
   // A replica sends a series in order, so only its next scrape is still to come once most queues are past the hole.
@@ -427,7 +439,8 @@ function resumesEarlier(facts: Facts): Offer | undefined {
   if (emitted.lastMs === -Infinity)
     return offers.find((offer) => offer.fits && isBehind(offer) && hasTwoInside(facts, offer));
   if (signs.report === 'none') return undefined;
-  if (elected.scrape.kind === 'data' && signs.report === 'removed') return undefined;
+  // A series that comes and goes can be in two scrapes of the standby, and not in the elected replica's between them.
+  if (elected.scrape.kind === 'data' && (signs.report === 'removed' || signs.report === 'well')) return undefined;
   const isEarlier = (offer: Offer): boolean =>
     elected.scrape.kind === 'data' ? hasTwoInside(facts, offer) : offer.scrape.timeMs <= elected.scrape.timeMs;
   return offers.find((offer) => offer !== elected && offer.fits && isEarlier(offer));

@@ -1,10 +1,10 @@
 import { HOLE_INTERVALS, isFarAhead, LONGEST_INTERVAL_MS, type SeriesTable } from '@tandem/prometheus/series';
-import { isUpKey } from '@tandem/remote-write';
+import { describesScrapes, isUpKey } from '@tandem/remote-write';
 
 import { type EmittedTarget, type EmittedTargets, scrapeTimeMs } from '../output/emitted-targets.ts';
 import type { Sources } from '../output/sources.ts';
 import type { Listed } from './listed.ts';
-import { GRACE_MS, newReachMs, patienceMs, reachMs, type Situation } from './situation.ts';
+import { GRACE_MS, isBacklog, newReachMs, patienceMs, reachMs, type Situation } from './situation.ts';
 
 /** A cohort as the output has left it. Times are Unix ms. */
 export interface Emitted {
@@ -89,6 +89,28 @@ export class OutputView {
     return offMs < BEAT_MS || table.timestampsOf(row).includes(timestampMs);
   }
 
+  /** Checks whether a series keeps an interval. The first distance of an `up` that two scrapes share is none. */
+  showsInterval(key: number, row: number): boolean {
+    return this.table.steadySteps(row) >= (describesScrapes(key) ? 2 : 1);
+  }
+
+  /** Checks whether a series tells when its next scrape is due. Timestamps of its own can be nearly even by chance. */
+  hasScrapeTimes(key: number, row: number): boolean {
+    if (describesScrapes(key)) return this.showsInterval(key, row);
+    const [first = NaN, second = NaN, third = NaN, fourth = NaN] = this.table.timestampsOf(row);
+    const distancesMs = [first - second, second - third, third - fourth];
+    return Math.max(...distancesMs) - Math.min(...distancesMs) < BEAT_MS;
+  }
+
+  /**
+   * Returns how far a sample is after the last one of its series. vmagent stamps a marker with the time of the scrape
+   * even if the series has older timestamps of its own, so that one is measured from the last scrape.
+   */
+  distanceMs({ sent, row, timestampMs, isStale }: Candidate): number {
+    const isScrapeTime = isStale && sent.isUnordered && !isBacklog(timestampMs, sent.arrivedMs);
+    return timestampMs - (isScrapeTime ? this.table.seenMs(row) : this.table.lastMs(row));
+  }
+
   /** Checks whether a target is an `up` whose 0 a standby's 1 may replace. */
   isZeroPoor(key: number): boolean {
     return this.situation.fillsUp && isUpKey(key);
@@ -121,8 +143,11 @@ export class OutputView {
       const intervalMs = table.intervalMs(row) || sharedMs;
       const seenMs = table.seenMs(row);
       const keptMs = table.hasEnded(row) ? (intervalMs || 0) + GRACE_MS : patienceMs(intervalMs, situation);
-      if (seenMs >= newestMs - keptMs)
-        fromMs = Math.min(fromMs, reachMs(table.lastMs(row), seenMs, intervalMs, situation));
+      if (seenMs < newestMs - keptMs) continue;
+      fromMs = Math.min(fromMs, reachMs(table.lastMs(row), seenMs, intervalMs, situation));
+      // Only its earlier rounds show that several scrapes share an `up`, and that its pauses are no holes.
+      if (describesScrapes(key) && !this.showsInterval(key, row))
+        fromMs = Math.min(fromMs, seenMs - (table.lastMs(row) - table.oldestMs(row)) - GRACE_MS);
     }
     return rows.length === 0 ? newReachMs(situation) : fromMs;
   }
@@ -191,7 +216,7 @@ export class OutputView {
     if (ahead !== 'emit') return ahead;
     const isOwn = this.sourceOf(row) === sent.replica;
     if (!this.isRunning(row)) return isStale && !(isOwn && sent.replica === this.situation.elected) ? 'drop' : 'emit';
-    const distanceMs = timestampMs - table.lastMs(row);
+    const distanceMs = this.distanceMs(sample);
     const intervalMs = table.intervalMs(row);
     if (!isOwn) return !isStale && distanceMs < (intervalMs || shownMs) / 2 ? 'drop' : 'emit';
     return mayBeFilled && distanceMs > HOLE_INTERVALS * intervalMs ? 'wait' : 'emit';

@@ -3,6 +3,7 @@ import { HOLE_INTERVALS } from '@tandem/prometheus/series';
 import { isUpKey, type RunScrape } from '@tandem/remote-write';
 
 import { resumedMs } from './absence.ts';
+import type { Listed } from './listed.ts';
 import type { Report } from './next-scrape.ts';
 import type { OpenTargets } from './open-targets.ts';
 import type { OutputView } from './output-view.ts';
@@ -66,6 +67,14 @@ export class Reports {
   /** Checks whether the elected replica has paused, or missed a scrape of any target, after a time. */
   hasFalteredSince(sinceMs: number): boolean {
     return (this.#falteredMs ??= this.#findFaltered()) > sinceMs;
+  }
+
+  /** Checks whether the recent records show that a scrape of the elected replica has failed at a time, or since. */
+  hasFailedSince(upKey: number, sinceMs: number): boolean {
+    const { elected, nowMs } = this.#view.situation;
+    const hasZero = ({ replica, runs, scrapes }: Listed): boolean =>
+      replica === elected && scrapes.some((scrape, run) => runs.keys[run] === upKey && scrape?.content === 'zeros');
+    return this.#open.recent.since(Math.max(nowMs - RECENT_MS, sinceMs)).some(hasZero);
   }
 
   /** Checks whether the elected replica itself has ended an `up`, and not a standby or dedup. */

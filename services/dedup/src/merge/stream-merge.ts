@@ -281,7 +281,9 @@ export class StreamMerge {
   #survey(elected: Source, position: Position): void {
     if (position.nowMs < this.#surveyedAtMs + GRACE_MS && this.state.historyMs !== Infinity) return;
     this.#surveyedAtMs = position.nowMs;
-    this.state.historyMs = this.#viewAt(elected, position).historyMs();
+    const historyMs = this.#viewAt(elected, position).historyMs();
+    // The first samples of a stream can still wait for the decisions of this tick.
+    if (historyMs !== Infinity || this.#election === 'none') this.state.historyMs = historyMs;
   }
 
   #reportLeftOut(targets: number, { transaction }: Position): void {

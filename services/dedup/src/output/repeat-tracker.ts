@@ -134,8 +134,11 @@ export class RepeatTracker {
   }
 
   /** Checks whether a sample that is out of order may be emitted. */
-  mayPass({ isBehindWrongClock }: Partial<Undecided>): boolean {
-    return this.#options.rule === 'pass' || isBehindWrongClock === true;
+  mayPass({ high, low, isBehindWrongClock }: Omit<PositionedSample, 'position'> & Partial<Undecided>): boolean {
+    const { rule, table, headers } = this.#options;
+    // vmagent stamps a marker with the time of the scrape, so a series with old timestamps comes back behind its end.
+    const isBehindEnd = headers.unordered === true && table.hasEnded(table.rowOf(high, low));
+    return rule === 'pass' || isBehindWrongClock === true || isBehindEnd;
   }
 
   /** Marks a sample that is no copy to be emitted out of order, or else to be kept in `rejects`. */

@@ -215,8 +215,13 @@ const NOT_RUNNING: readonly Row[] = [
   ],
   [
     'both are back, and the standby two scrapes earlier',
-    { from: 'ended', a: '100! 145', b: '125 140', now: 145 },
+    { from: 'ended', a: '100! 145', b: '125 140', now: 145, signs: failing },
     'earlier: b 125',
+  ],
+  [
+    'the elected replica scraped the target meanwhile, and did not find it',
+    { from: 'ended', a: '100! 145', b: '125 140', now: 145 },
+    'elected: a 145',
   ],
   [
     'that is the result of a rule',

@@ -46,9 +46,9 @@ export async function play(pair: Pair, takeovers = 1, settings = SETTINGS): Prom
       storage.append(TOPICS.samples, 0, [record]);
       await waitFor(() => log.errors.length > 0 || storage.drained(TOPICS.samples), 'the record to be committed');
       if (log.errors.length > 0) throw new Error('the service failed', { cause: log.errors[0] });
-      const bodies = bodiesOf(storage);
-      stored.push(...bodies.slice(read).flatMap((body) => storedOf(body, (record.timestampMs - T0) / 1000)));
-      read = bodies.length;
+      const bodies = bodiesOf(storage, 0, read);
+      stored.push(...bodies.flatMap((body) => storedOf(body, (record.timestampMs - T0) / 1000)));
+      read = storage.records(TOPICS.deduped).length;
     }
     text = await metrics.render();
     await service.stop();

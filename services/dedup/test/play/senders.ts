@@ -22,7 +22,7 @@ export interface Pair {
   readonly loops: readonly Loop[];
   /** The number of queues of each replica. Each sends what it has every five seconds. */
   readonly shards?: number;
-  /** vmagent promises no order, repeats a timestamp that an exporter repeats, and ends a removed target at once. */
+  /** vmagent promises no order, sends whatever timestamp an exporter shows, and ends a removed target at once. */
   readonly isVmagent?: boolean;
   /** The replica names of another pair, which sends a series under this cluster's name every five seconds. */
   readonly guests?: readonly [string, string];
@@ -121,7 +121,7 @@ function samplesOf(loop: Loop, replica: Replica, pair: Pair): readonly Omit<Sent
     const write = (labels: Labels, timestamp: number, value: Sample['value']): void => {
       const series = seriesOf(labels);
       const newestAt = newest.get(series) ?? -Infinity;
-      if (timestamp < newestAt || (timestamp === newestAt && !isVmagent)) return;
+      if (timestamp <= newestAt && !isVmagent) return;
       newest.set(series, timestamp);
       samples.push({ series, labels, at: timestamp, value, writtenAt });
     };

@@ -129,9 +129,9 @@ export const CHANGING = {
     const shows = containers(random, random.pick([0, 15, 600]));
     const from = random.between(0, 200);
     const until = from + random.between(20, 200);
-    return [
-      target(random, { job: `j${n}`, instance: 'node' }, every, (at) => (at >= from && at < until ? shows(at) : [])),
-    ];
+    const back = random.pick([until + random.between(20, 200), Infinity]);
+    const isShown = (at: number): boolean => (at >= from && at < until) || at >= back;
+    return [target(random, { job: `j${n}`, instance: 'node' }, every, (at) => (isShown(at) ? shows(at) : []))];
   },
   'rules whose results differ by replica': (random, n, every) => {
     const { a } = phasesOf(random, every);
@@ -145,9 +145,7 @@ export const CHANGING = {
   'two scrapes that share their up': (random, n, every) => {
     const shows = containers(random, 0);
     const labels = { job: `j${n}`, instance: 'node' };
-    // At longer intervals the standby's `up` can come out too (docs/samples/elections.md, "Limits of the promises").
-    const often = Math.min(every, 120);
-    return [target(random, labels, often, lines(random)), target(random, labels, often, shows)];
+    return [target(random, labels, every, lines(random)), target(random, labels, every, shows)];
   },
   'a source that is read just as it changes': (random, n, every) => {
     const changes = readings(random.fork(), 2 * every, 10 * every);

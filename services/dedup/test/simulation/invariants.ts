@@ -6,7 +6,7 @@ import { rejectRecord } from '@tandem/records';
 import { ledgerOf } from '../support/ledger.ts';
 import { SETTINGS, TOPICS } from '../support/pipeline.ts';
 import type { SimulatedStorage } from '../support/simulated-log.ts';
-import { text } from './judge.ts';
+import { type Delivery, text } from './judge.ts';
 import { bytesByKey, type Output, recordsOf } from './output.ts';
 import type { History } from './world/history.ts';
 import { IDLE_MS } from './world/stories.ts';
@@ -18,6 +18,7 @@ export interface Violation {
   /** The series and timestamp to trace, if it concerns one. */
   readonly series?: string;
   readonly timestampMs?: number;
+  readonly passedOver?: readonly Delivery[];
 }
 
 /** Replicas that scrape at least this often are never silent for the failover timeout. */

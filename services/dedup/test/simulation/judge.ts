@@ -46,6 +46,8 @@ export interface Breach {
   /** The timestamp at which it begins. */
   readonly timestampMs: number;
   readonly detail: string;
+  /** For a gap or an end, the samples that could have prevented it. */
+  readonly passedOver?: readonly Delivery[];
 }
 
 /** The allowance for jitter, as a share of each distance. */
@@ -217,10 +219,13 @@ function judgeEnd(truth: SeriesTruth, stretch: Stretch): Breach | undefined {
           each.timestampMs <= to.timestampMs + longestMs,
       );
     const knownMs = (to.sources[0]?.arrivedMs ?? Infinity) + END_WAITS_MS;
-    const next = usable(truth, stretch, timestampMs + earliestMs, timestampMs + latestMs).find(
+    const passedOver = usable(truth, stretch, timestampMs + earliestMs, timestampMs + latestMs).filter(
       (each) => each.arrivedMs <= knownMs && !hadEnded(each),
     );
-    return next && { rule: 'false-end', timestampMs, detail: `${text(to)} ends it, despite ${delivered(next)}` };
+    const [next] = passedOver;
+    return (
+      next && { rule: 'false-end', timestampMs, detail: `${text(to)} ends it, despite ${delivered(next)}`, passedOver }
+    );
   }
   const untilMs = to?.timestampMs ?? Infinity;
   if (untilMs - timestampMs <= widestGapMs(truth)) return undefined;
@@ -258,7 +263,8 @@ function judgeGap(truth: SeriesTruth, stretch: Stretch): Breach | undefined {
   if (isNew && (ofOne.size - 2) * truth.interval.shortestMs <= FIRST_MINUTES_MS) return undefined;
   const detail = `nothing between ${from ? text(from) : 'the start'} and ${to ? text(to) : 'the end'}`;
   const timestampMs = from?.timestampMs ?? first.timestampMs;
-  return { rule: to === undefined ? 'stop' : 'gap', timestampMs, detail: `${detail}, despite ${delivered(first)}` };
+  const rule = to === undefined ? 'stop' : 'gap';
+  return { rule, timestampMs, detail: `${detail}, despite ${delivered(first)}`, passedOver: missed };
 }
 
 /**

@@ -6,6 +6,8 @@ import { traceOf, violationText } from './trace.ts';
 
 /** This many failing seeds print a full trace. Later ones print only their first violation. */
 const MAX_TRACES = 3;
+/** A run fails if more of its worlds than this share and three have a lapse. About 0.7 % do. */
+const MAX_LAPSES = 0.015;
 
 // The simulated log adds a listener to the claim's signal at every wait.
 setMaxListeners(0);
@@ -22,15 +24,19 @@ const beganMs = performance.now();
 const counts = new Map<string, number>();
 let runs = 0;
 let failed = 0;
+let lapsed = 0;
 for (; runs < maxRuns && performance.now() - beganMs < minutes * 60_000; runs++) {
   const simulation = await simulate(firstSeed + runs);
-  const { world, output, violations } = simulation;
+  const { world, output, violations, lapses } = simulation;
   const samples = [...output.series.values()].flat();
   count('spread worlds', Number(world.clusters.some(({ shards }) => shards > 1)));
   count('samples emitted', samples.length);
   count('samples that waited or were filled', samples.filter(({ isFill }) => isFill).length);
   for (const { reason } of output.elections) count(`elections for ${reason}`, 1);
   for (const rule of new Set(violations.map((violation) => violation.rule))) count(`worlds that break "${rule}"`, 1);
+  for (const rule of new Set(lapses.map((lapse) => lapse.rule))) count(`worlds with a lapse of "${rule}"`, 1);
+  if (lapses.length > 0) lapsed++;
+  if (lapses.length > 0 && maxRuns === 1 && violations.length === 0) print(traceOf(simulation, lines, values.series));
   const [first] = violations;
   if (first === undefined) continue;
   if (++failed <= MAX_TRACES)
@@ -41,8 +47,8 @@ for (; runs < maxRuns && performance.now() - beganMs < minutes * 60_000; runs++)
     );
 }
 for (const name of [...counts.keys()].sort()) print(`${String(counts.get(name)).padStart(9)} ${name}`);
-print(`${runs} runs, ${failed} failed, ${Math.round((performance.now() - beganMs) / 1000)} s`);
-process.exitCode = failed === 0 ? 0 : 1;
+print(`${runs} runs, ${failed} failed, ${lapsed} with a lapse, ${Math.round((performance.now() - beganMs) / 1000)} s`);
+process.exitCode = failed === 0 && lapsed <= MAX_LAPSES * runs + 3 ? 0 : 1;
 
 function numberOf(name: keyof typeof values, fallback: number): number {
   const value = Number(values[name] ?? fallback);

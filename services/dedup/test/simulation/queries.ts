@@ -104,7 +104,7 @@ export function askIncrease({ sent, output }: TargetData, elected: readonly stri
  *
  * @param laterMs how much longer than on a replica an answer may be wrong, beyond the usual delay
  */
-export function askLive({ sent, output }: TargetData, laterMs: number): WrongAnswer | undefined {
+export function askLive({ sent, output, untilMs: endMs }: TargetData, laterMs: number): WrongAnswer | undefined {
   const isWrong = (newest: ReadonlyMap<string, Point>): boolean => {
     const nowMs = Math.max(...Array.from(newest.values(), ({ timestampMs }) => timestampMs));
     const vector = vectorAt(new Map(Array.from(newest, ([name, point]) => [name, [point]])), nowMs);
@@ -116,7 +116,10 @@ export function askLive({ sent, output }: TargetData, laterMs: number): WrongAns
   );
   const wrong = wrongTimes(output, isWrong, ({ decidedMs }) => decidedMs).find(
     ({ fromMs, untilMs }) =>
-      !excused.some((other) => other.fromMs <= fromMs && other.untilMs + LIVE_MS + laterMs >= untilMs),
+      !excused.some(
+        (other) =>
+          other.fromMs <= fromMs && other.untilMs + LIVE_MS + laterMs >= Math.min(untilMs, Math.max(fromMs, endMs)),
+      ),
   );
   const detail = `a join fails or a bucket counts twice from ${wrong?.fromMs} until ${wrong?.untilMs} ms of log time`;
   return wrong && { rule: 'live-query', timestampMs: wrong.fromMs, detail };

@@ -15,8 +15,8 @@ const SEEDS = Array.from({ length: 40 }, (_, i) => i + 1);
 const RARE_SEEDS = [
   67, 83, 150, 192, 208, 216, 223, 262, 380, 395, 627, 1094, 5013, 5340, 2225, 3944, 10_442, 41_178, 200_599, 201_306,
   201_398, 300_536, 700_077, 700_100, 700_791, 810_213, 820_387, 820_791, 820_816, 821_066, 821_831, 900_015, 900_021,
-  900_741, 900_789, 901_265, 901_916, 902_848, 911_777, 913_854, 915_293, 917_055, 917_727, 919_869, 932_602,
-  97_764_530,
+  900_741, 900_789, 901_265, 901_916, 902_848, 911_777, 913_854, 915_293, 917_055, 917_727, 919_869, 932_602, 3_000_677,
+  3_001_908, 3_002_405, 3_002_905, 97_764_530,
 ];
 
 /** Each of these worlds has a second fault just where a cohort moves, or a queue that is late by then. */
@@ -26,7 +26,7 @@ const MOVE_SEEDS = [
 ];
 
 /** In these worlds a clock of Tandem jumps. */
-const JUMP_SEEDS = [1_000_011, 1_000_063, 1_000_079, 1_000_167, 1_000_235, 1_000_587, 1_000_715, 1_000_943];
+const JUMP_SEEDS = [1_000_011, 1_000_063, 1_000_079, 1_000_167, 1_000_235, 1_000_587, 1_000_715, 1_000_943, 3_000_811];
 
 // The simulated log adds a listener to the claim's signal at every wait.
 setMaxListeners(0);
@@ -36,7 +36,7 @@ describe('a simulated world', () => {
     'with seed %i keeps both promises for every target',
     async (seed) => {
       const simulation = await simulate(seed);
-      expect(simulation.violations.length === 0 ? '' : traceOf(simulation)).toBe('');
+      expect(simulation.violations.length + simulation.lapses.length === 0 ? '' : traceOf(simulation)).toBe('');
     },
   );
 

@@ -11,7 +11,8 @@ const LINES_BEFORE = 8;
 
 /** Describes a world, its violations, and the samples of one series around the first of them. Times are in seconds. */
 export function traceOf(simulation: Simulation, lines = 30, series?: string): string {
-  const { world, consumer, output, violations } = simulation;
+  const { world, consumer, output } = simulation;
+  const violations = [...simulation.violations, ...simulation.lapses];
   const first = violations.find(({ series }) => series !== undefined);
   const deaths = consumer.deaths.map(({ atMs }) => (atMs - T0) / 1000).join(', ');
   return [

@@ -19,7 +19,8 @@ test.each([...FIRST_SEEDS, FIRST_JUMP_SEED])(
     const step = first === FIRST_JUMP_SEED ? JUMP_EVERY : 1;
     const broken: string[] = [];
     for (let seed = first; seed < first + step * WORLDS_PER_TEST; seed += step) {
-      const [violation] = (await simulate(seed)).violations;
+      const { violations, lapses } = await simulate(seed);
+      const [violation] = [...violations, ...lapses];
       if (violation !== undefined) broken.push(`npm run simulate -- --seed=${seed}: ${violationText(violation)}`);
     }
     expect(broken).toEqual([]);

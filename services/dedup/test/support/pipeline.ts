@@ -152,8 +152,11 @@ export function samplesOf(record: LogRecord): readonly string[] {
 }
 
 /** Returns all `deduped` records except watermarks. */
-export function bodiesOf(storage: SimulatedStorage, partition = 0): readonly LogRecord[] {
-  return storage.records(TOPICS.deduped, partition).filter(({ headers }) => !isWatermark(headers));
+export function bodiesOf(storage: SimulatedStorage, partition = 0, from = 0): readonly LogRecord[] {
+  return storage
+    .records(TOPICS.deduped, partition)
+    .slice(from)
+    .filter(({ headers }) => !isWatermark(headers));
 }
 
 /** Returns the watermarks in `deduped`, in seconds from T0. */

@@ -5,6 +5,8 @@ import { scrapeCluster, type Scraped } from './scrapes.ts';
 import { idOf, type Series, type World } from './world.ts';
 
 const QUEUES_APART_MS = 30_000;
+/** A replica that is cut off for this long counts as stopped, so the rest of its last scrape is not waited for. */
+const STOPPED_MS = 10_000;
 
 /** Everything that the senders of a world did. */
 export interface History {
@@ -34,14 +36,19 @@ export function historyOf(world: World): History {
     const arrivals = new Map(
       requests.toReversed().flatMap(({ atMs, samples: sent }) => sent.map((each) => [each, atMs] as const)),
     );
-    for (const scraped of samples.values()) {
+    for (const [{ faults }, scraped] of samples) {
       const firstMs = new Map<number, number>();
       const arrivalOf = (each: Scraped): number => arrivals.get(each) ?? Infinity;
       for (const each of scraped)
         firstMs.set(each.scrapedMs, Math.min(firstMs.get(each.scrapedMs) ?? Infinity, arrivalOf(each)));
-      for (const { series, timestampMs } of scraped.filter(
-        (each) => arrivalOf(each) > (firstMs.get(each.scrapedMs) ?? 0) + QUEUES_APART_MS,
-      )) {
+      const isLost = (each: Scraped): boolean => {
+        const beganMs = firstMs.get(each.scrapedMs) ?? 0;
+        const isCut = faults.some(
+          ({ kind, fromMs }) => kind === 'cut' && fromMs >= beganMs && fromMs < arrivalOf(each),
+        );
+        return arrivalOf(each) > beganMs + (isCut ? STOPPED_MS : QUEUES_APART_MS);
+      };
+      for (const { series, timestampMs } of scraped.filter(isLost)) {
         lostMs.set(idOf(series), [...(lostMs.get(idOf(series)) ?? []), timestampMs]);
       }
     }
