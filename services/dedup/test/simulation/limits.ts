@@ -14,7 +14,7 @@ const WAIT_MS = 150_000;
 /** A move waits this long for the rest of a scrape. */
 const GRACE_MS = 30_000;
 /** These stories happen without anything going wrong. */
-const NO_FAULTS = new Set(['churn', 'strays', 'failover', 'pin']);
+const NO_FAULTS = new Set(['churn', 'strays']);
 
 /** Checks whether something is outside the promises in any world. */
 export function isOutsidePromise(world: World, violation: Violation): boolean {
@@ -23,15 +23,24 @@ export function isOutsidePromise(world: World, violation: Violation): boolean {
 
 /**
  * Checks whether something may happen because two faults come within a minute of each other. Tandem may then fall back
- * to the plain way, so it must not have passed over a sample of the elected replica. A target's series may be mixed.
+ * to the plain way, so it must not have passed over a timely sample of the elected replica. A target's series may be mixed.
  */
 export function isLapse(world: World, output: Output, { rule, detail, passedOver }: Violation): boolean {
   const { stories, jump } = world;
   if (stories.filter((story) => !NO_FAULTS.has(story)).length + Number(jump !== undefined) < 2) return false;
-  if (passedOver !== undefined) return !passedOver.some((delivery) => wasElected(world, output, delivery));
+  if (passedOver !== undefined)
+    return !passedOver.some((each) => isOnTime(world, each) && wasElected(world, output, each));
   if (jump !== undefined && stories.includes('clock-jump') && ['order', 'double', 'false-reset'].includes(rule))
     return true;
   return rule === 'query' || rule === 'live-query' || (rule === 'double' && detail.includes('too close'));
+}
+
+function isOnTime({ clusters }: World, { replica, arrivedMs }: Delivery): boolean {
+  const faults = clusters[0]?.replicas.find(({ name }) => name === replica)?.faults ?? [];
+  return !faults.some(
+    ({ kind, fromMs, untilMs, byMs = 0 }) =>
+      kind === 'lag' && byMs > GRACE_MS && arrivedMs > fromMs && arrivedMs < untilMs + byMs,
+  );
 }
 
 function wasElected({ clusters, jump }: World, { elections }: Output, { replica, arrivedMs }: Delivery): boolean {
