@@ -82,7 +82,15 @@ function compare(
   // The newest samples of an exporter that reports the past were still to come at the end.
   const lastMs = when === 'live' ? untilMs : Math.min(untilMs, run.endedMs - olderLiveMs);
   const answers = asked[when].filter(({ atMs }) => atMs <= lastMs);
-  return compareAnswers(answers, { truth, intervalMs, lagMs, windowMs, slackMs, isLive: when === 'live' });
+  const found = compareAnswers(answers, { truth, intervalMs, lagMs, windowMs, slackMs, isLive: when === 'live' });
+  const pauses = found.worse.filter(
+    ({ kind, series }) => kind === 'lacks a series' && question.mayPause?.(series) === true,
+  );
+  const lasts = ({ series, atMs }: WrongAnswer): boolean =>
+    pauses.some(
+      (other) => other.series === series && other.atMs > atMs + intervalMs && other.atMs <= atMs + 2 * intervalMs,
+    );
+  return { ...found, worse: found.worse.filter((wrong) => !pauses.includes(wrong) || lasts(wrong)) };
 }
 
 /** Samples without a replica label have nothing to wait for, so their delay is that of the machine. */

@@ -24,6 +24,11 @@ export interface Question {
   readonly of?: (cluster: ClusterPlan) => boolean;
   /** Selects the clusters whose replicas disagree. Any failover makes their answer wrong, so it ends with the first. */
   readonly differsIn?: (cluster: string) => boolean;
+  /**
+   * Selects the series that may be missing for one interval. No replica ends the old name of a renamed job, so the plain
+   * way has both names for five minutes, where Tandem ends the old one.
+   */
+  readonly mayPause?: (series: string) => boolean;
 }
 
 export const SOME = 'cluster=~"…"';
@@ -194,6 +199,7 @@ function aboutRollouts(world: World): Question[] {
       topic,
       query: `max by (cluster, id) (renamed_clock_seconds{${SOME}})`,
       truth: (atMs) => each(ids, world.clock(atMs)),
+      mayPause: (series) => series.endsWith('/job_name'),
     },
   ];
 }

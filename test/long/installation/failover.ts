@@ -3,7 +3,7 @@
 import { queryFor } from '../../chaos/installation/ask.ts';
 import { ELECTED_KILLED } from '../../chaos/installation/events.ts';
 import { type Finding, samplesAround, seriesBehind, stretchesOf } from '../../chaos/installation/judge.ts';
-import { isPair } from '../../chaos/installation/plan.ts';
+import { isPair, UPGRADE } from '../../chaos/installation/plan.ts';
 import { APP_CLOCK, appRate } from '../../chaos/installation/questions.ts';
 import type { Run } from '../../chaos/installation/run.ts';
 import { APP_INSTANCES } from '../../chaos/installation/shapes.ts';
@@ -12,6 +12,8 @@ import { World } from '../../chaos/installation/world.ts';
 import type { Answer, Answers } from '../../harness/judge/answers.ts';
 
 export const MAX_AGE_SECONDS = 35;
+/** An interval and the failover timeout, and a batch deadline on either side. */
+const MAX_MIXED_AGE_SECONDS = 55;
 
 /** The worst that one store showed of one pair's applications. */
 export interface Worst {
@@ -47,7 +49,9 @@ export function judgeFailover(run: Run): Failover {
     };
     const rate = appRate(plan.windowMs);
     const ageOf = (answers: Answers, way: Way): number => world.clock(answers.atMs) - lowestOf(answers[way]);
-    check(APP_CLOCK, `is over ${MAX_AGE_SECONDS} s old`, (answers) => ageOf(answers, 'tandem') > MAX_AGE_SECONDS);
+    // The histograms of Prometheus 2 and 3 cannot be mixed, so their targets wait for the election.
+    const limit = cluster === UPGRADE.name ? MAX_MIXED_AGE_SECONDS : MAX_AGE_SECONDS;
+    check(APP_CLOCK, `is over ${limit} s old`, (answers) => ageOf(answers, 'tandem') > limit);
     check(rate, 'is empty', ({ tandem }) => lowestOf(tandem) === -Infinity);
     const worstOf = (way: Way): Worst => {
       const rates = during(rate).map((answers) => lowestOf(answers[way]));

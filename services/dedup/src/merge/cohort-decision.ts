@@ -241,8 +241,11 @@ export class CohortDecision {
 
   /** Returns the log time from which the source's samples may be the rest of scrapes that are in the output. */
   #restFromMs(): number {
-    const { situation } = this.#session.moment.view;
+    const { situation, table } = this.#session.moment.view;
     const { source, lastMs, intervalMs } = this.#emitted;
+    const hasMoved = this.#cohort.rows.some((row) => table.sourceChangedMs(row) !== -Infinity);
+    // The first samples of a series in a backlog can have waited while the others went on.
+    if (source === situation.elected && !hasMoved) return situation.electedFromMs;
     const arrivedMs = this.#cohort.copies.get(source)?.find(({ timeMs }) => timeMs === lastMs)?.arrivedMs ?? Infinity;
     const fromMs = arrivedMs - (intervalMs || 0) / 2;
     return source === situation.elected ? Math.max(fromMs, situation.electedFromMs) : fromMs;

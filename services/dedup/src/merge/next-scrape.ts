@@ -106,6 +106,7 @@ const WITH_ELECTED: readonly Row[] = [
 /** Another replica has it, and gives it back as soon as it can. */
 const WITH_STANDBY: readonly Row[] = [
   ['elected', (facts) => prefer(facts, facts.elected, facts.situation.elected)],
+  ['ended', endsOnElected],
   ['orphan', withdraw],
   ['stays', (facts) => prefer(facts, facts.source, facts.emitted.source)],
   ['missed', firstFitting],
@@ -399,6 +400,12 @@ function hasHadItsChance({ emitted, copies, situation }: Facts, other: Progress,
   // The proof that a failure was the elected replica's alone can be a whole interval away.
   const longestMs = kind === 'data' ? situation.windowMs : Math.max(situation.windowMs, intervalMs + BATCHES_MS);
   return waitedMs >= Math.min(longestMs, wasSilent ? BATCHES_MS : lacksIt ? GRACE_MS : Infinity);
+}
+
+/** Returns the markers with which the elected replica has removed a target just after the last scrape. */
+function endsOnElected({ emitted, elected, signs }: Facts): Offer | undefined {
+  if (elected?.scrape.kind !== 'end' || signs.report !== 'removed') return undefined;
+  return elected.scrape.timeMs <= emitted.lastMs + HOLE_INTERVALS * emitted.intervalMs ? elected : undefined;
 }
 
 /** Takes a cohort from a standby if the elected replica has removed it, or may have it under other labels. */

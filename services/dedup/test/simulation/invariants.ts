@@ -94,10 +94,12 @@ export function* checkHealthy(world: World, { truths }: History, output: Output)
     if (mayVacate && reason === 'first-seen') continue;
     yield { rule: 'needless-election', detail: `${replica} of ${cluster} was elected for ${reason}` };
   }
+  // To a clock that is ahead, every request of a vmagent may have overtaken another.
+  const seemsBacklog = (world.jump?.byMs ?? 0) > FRESH_MS && world.clusters[0]?.replicas[0].agent === 'vmagent';
   for (const [series, samples] of output.series) {
     const isFresh = truths.get(series)?.deliveries.every((each) => each.arrivedMs - each.timestampMs < FRESH_MS);
     const late = samples.find(({ timestampMs, watermarkMs }) => timestampMs <= watermarkMs);
-    if (isFresh !== true || late === undefined) continue;
+    if (isFresh !== true || late === undefined || seemsBacklog) continue;
     const detail = `${text(late)} follows the watermark ${late.watermarkMs / 1000}`;
     yield { rule: 'late', detail, series, timestampMs: late.timestampMs };
   }

@@ -24,14 +24,14 @@ export function isOutsidePromise(world: World, violation: Violation): boolean {
 /**
  * Checks whether something may happen because two faults come within a minute of each other. Tandem may then fall back
  * to the plain way, so it must not have passed over a timely sample of the elected replica. A target's series may be mixed.
+ * If one of the faults is a clock of Tandem that is far off, it only must not invent anything.
  */
 export function isLapse(world: World, output: Output, { rule, detail, passedOver }: Violation): boolean {
   const { stories, jump } = world;
   if (stories.filter((story) => !NO_FAULTS.has(story)).length + Number(jump !== undefined) < 2) return false;
+  if (Math.abs(jump?.byMs ?? 0) > FAR_AHEAD_MS) return rule !== 'invented';
   if (passedOver !== undefined)
     return !passedOver.some((each) => isOnTime(world, each) && wasElected(world, output, each));
-  if (jump !== undefined && stories.includes('clock-jump') && ['order', 'double', 'false-reset'].includes(rule))
-    return true;
   return rule === 'query' || rule === 'live-query' || (rule === 'double' && detail.includes('too close'));
 }
 
