@@ -100,7 +100,7 @@ export {
   type SpreadCluster,
   spreadOf,
 } from './spread/shards.ts';
-export { encodeWatermark, isWatermark, watermarkOf, withPastWatermark } from './headers/watermark.ts';
+export { encodeRetirement, encodeWatermark, isWatermark, watermarkOf, withPastWatermark } from './headers/watermark.ts';
 export {
   AGGREGATES_KIND,
   CARRIED_KIND,

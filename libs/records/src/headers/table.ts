@@ -145,7 +145,10 @@ export const HEADER_GROUPS = {
       'The newest timestamp that the replica had sent by then.',
     ),
     watermarkMs: header('watermark', TIME, '3a42f4e', ['dedup', 'rollup']).means(
-      'The partition’s latest watermark. A record of the kind `watermark` has only this.',
+      'The partition’s latest watermark. A record of the kind `watermark` has only this, and perhaps `retired`.',
+    ),
+    retired: header('retired', TEXT, 'next', ['rollup']).means(
+      'On a repeat of the latest watermark, the `tenant/cluster` that an operator has retired.',
     ),
     ownWatermarkMs: header('own-watermark', TIME, '7b0213ac', ['rollup']).means(
       'The watermark of its key alone, while other keys hold that of the partition back.',

@@ -19,6 +19,11 @@ export function encodeWatermark(watermarkMs: number): RecordHeaders {
   };
 }
 
+/** Returns the headers of a watermark record that also says that a cluster has been retired. */
+export function encodeRetirement(watermarkMs: number, clusterId: string): RecordHeaders {
+  return { ...encodeWatermark(watermarkMs), [HEADER.retired]: clusterId };
+}
+
 /**
  * Returns the watermark that a `deduped` record holds or follows, Unix ms, or `undefined` if it is missing or invalid.
  */

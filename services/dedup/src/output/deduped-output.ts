@@ -2,6 +2,7 @@ import type { LogRecord } from '@tandem/log';
 import {
   type DedupedHeaders,
   encodeDedupedHeaders,
+  encodeRetirement,
   encodeWatermark,
   type MergeReason,
   type SamplesHeaders,
@@ -144,6 +145,23 @@ export function writeWatermark(
     headers: encodeWatermark(watermarkMs),
   });
   transaction.afterCommit(() => metrics.watermark.set({ partition: String(partition) }, watermarkMs / 1000));
+}
+
+/** Tells the rules that a cluster will not come back. Before the first watermark, no rule has waited for it. */
+export function writeRetirement(
+  { topics, partition, state }: OutputOptions,
+  transaction: Transaction,
+  clusterId: string,
+): void {
+  const { currentMs } = state.watermark;
+  if (currentMs === -Infinity) return;
+  transaction.write({
+    topic: topics.deduped,
+    partition,
+    key: null,
+    value: null,
+    headers: encodeRetirement(currentMs, clusterId),
+  });
 }
 
 function buildHeaders({ partition, state }: OutputOptions, source: Source, passed: EmittedPart): OpenHeaders {

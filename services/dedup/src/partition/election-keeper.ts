@@ -39,6 +39,8 @@ export interface ElectionFollower {
   elected(change: ClusterChange, election: Election): void;
   vacated(change: ClusterChange, epoch: number): void;
   forgotten(change: ClusterChange, epoch: number): void;
+  /** Runs after `forgotten`, if an operator has asked for that. */
+  retired?(change: ClusterChange): void;
   /** Runs once new settings apply and all clusters are stored under them. */
   configured?(record: LogRecord, transaction: Transaction): void;
   /** Runs once the clock has been set back to a record's time, before that record is processed. */
@@ -231,6 +233,7 @@ export class ElectionKeeper {
     if (outcome === 'retired' && before !== undefined && result.state === undefined) {
       if (before.kind === 'elected') this.#vacate(change, before.epoch, before.replica);
       this.#forget(change, before.epoch);
+      this.#follower.retired?.(change);
     }
     const epoch = result.state?.epoch ?? null;
     const note = commandRecord.encode({ ...stored, outcome, epoch, sourcePartition: partition, sourceOffset: offset });

@@ -8,7 +8,7 @@ import { PartitionMerges } from '../merge/partition-merges.ts';
 import type { StreamMerge } from '../merge/stream-merge.ts';
 import { clusterStream, type StreamState } from '../merge/stream.ts';
 import { UnpairedOrder } from '../order/unpaired-order.ts';
-import { type FilterState, type OutputOptions, writeWatermark } from '../output/deduped-output.ts';
+import { type FilterState, type OutputOptions, writeRetirement, writeWatermark } from '../output/deduped-output.ts';
 import { type OpenLedger, PartitionLedger } from '../output/ledger.ts';
 import { RecordFilter } from '../output/record-filter.ts';
 import { writeReject } from '../output/rejects.ts';
@@ -70,6 +70,7 @@ export class PartitionProcessor {
         this.merges.elect(this.#mergeOf(clusterId, name), { replica, epoch }, { isSeam: previous !== undefined }),
       vacated: ({ clusterId }) => this.merges.get(clusterId)?.follow(undefined),
       forgotten: ({ clusterId }) => this.merges.forget(clusterId),
+      retired: ({ clusterId, transaction }) => writeRetirement(options, transaction, clusterId),
       configured: (record, transaction) => {
         this.shards.storeAll(record.offset, transaction);
         for (const merge of this.merges.all) merge.reset();

@@ -9,7 +9,8 @@ import { MISSING_CLUSTERS, type PastAlert } from '@tandem/rollup/offline';
 export function describeHold({ annotations, evaluations, end }: PastAlert, stoppedBeforeMs: number): string {
   if (end !== undefined) return '';
   const missing = annotations.find(({ name }) => name === MISSING_CLUSTERS)?.value;
-  if (missing !== undefined) return `It counts these missing clusters as they last were: ${missing}.`;
+  if (missing !== undefined)
+    return `Its last evaluation lacked these clusters, which may hold it as it was: ${missing}.`;
   const { cluster, timeMs = Infinity } = evaluations.at(-1) ?? {};
   if (cluster === undefined || timeMs >= stoppedBeforeMs) return '';
   return `The samples of ${cluster} end at about ${formatTime(timeMs)}, so it stays as it was until they go on.`;

@@ -160,7 +160,11 @@ it.each<[string, object, string]>([
     { cluster: 'prod' },
     `The samples of prod end at about ${time(45)}, so it stays as it was`,
   ],
-  ['that evaluations lack', { missing: 'prod' }, 'It counts these missing clusters as they last were: prod.'],
+  [
+    'that evaluations lack',
+    { missing: 'prod' },
+    'Its last evaluation lacked these clusters, which may hold it as it was: prod.',
+  ],
 ])('an alert names a cluster %s', async (_, changes, sentence) => {
   const silent = await rulesLog(45, true, changes);
   expect((await why('Busy', 49, { log: silent, nowMs: at(60) })).verdict).toContain(sentence);

@@ -15,8 +15,11 @@ export function clusterOf(lane: Lane): string | undefined {
   return lane.includes('\n') ? lane.slice(lane.indexOf('\n') + 1) : undefined;
 }
 
-/** The clusters that an evaluation lacks, each with the time at which it sees them, Unix ms. */
+/** The clusters that an evaluation lacks, each with the time at which it was last live, Unix ms. */
 export type MissingClusters = ReadonlyMap<Lane, number>;
+
+/** A tenant has this among its missing clusters if it has no other senders. */
+export const ALL_SENDERS = '';
 
 /** How far a group has come. Times are those of its ticks, Unix ms. */
 export interface Position {

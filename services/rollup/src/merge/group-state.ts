@@ -4,12 +4,10 @@ import type { Snapshot } from '../alerting/evaluation/alert.ts';
 import type { AlertsEvaluation, AlertsOutcome } from '../alerting/evaluation/alerts-evaluation.ts';
 import { GroupAlerts } from '../alerting/evaluation/group-alerts.ts';
 import type { PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
-import { labelValue, seriesKey } from '../engine/grouping.ts';
+import { seriesKey } from '../engine/grouping.ts';
 import {
-  clusterOf,
   joinPositions,
   type Lane,
-  laneOf,
   lanesOfKind,
   type MissingClusters,
   notAfter,
@@ -20,8 +18,8 @@ import {
 } from '../engine/lanes.ts';
 import { entryOf } from '../engine/maps.ts';
 import { isEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import type { Leaf, Origins } from '../engine/plan/program.ts';
 import { isRecordedAs } from '../engine/plan/rule.ts';
-import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
 import { evaluateRules, type TickOutcome } from '../engine/results/merge-stage.ts';
 import { type CompleteEvaluation, PendingEvaluations } from '../engine/results/pending-evaluations.ts';
 import type { RecordedHistory } from '../engine/results/recorded-history.ts';
@@ -210,21 +208,11 @@ export class GroupState {
   /** @param partials `undefined` for an inactive lane, whose constants go stale too */
   #evaluateFor(lane: Lane, timeMs: number, partials: PartialsByLeaf | undefined, run: Run): LaneOutcome {
     const { planned, isPrimary } = this;
-    const { isNow, evaluation } = run;
+    const { isNow, evaluation, history: recorded } = run;
     const tenant = tenantOf(lane);
-    // A cluster's own lane goes through a gap as a Prometheus would, and only its alerts stand still.
-    const missing = lane === tenant && run.missing.size > 0 ? run.missing : undefined;
-    const history = run.history?.of(tenant, (cluster, atMs) => {
-      if (lane !== tenant) return cluster === clusterOf(lane) ? atMs : undefined;
-      return missing?.get(laneOf(tenant, cluster)) ?? atMs;
-    });
-    const presentHistory =
-      missing && run.history?.of(tenant, (cluster, atMs) => (missing.has(laneOf(tenant, cluster)) ? undefined : atMs));
-    const label = this.#alerts.labelOf(tenant);
-    const isOutdated =
-      missing &&
-      ((labels: readonly Label[]): boolean =>
-        (missing.get(laneOf(tenant, labelValue(labels, label))) ?? timeMs) + LOOKBACK_MS < timeMs);
+    const history = recorded?.of(lane);
+    const originsInHistory =
+      recorded && ((leaf: Leaf): Origins => recorded.originsOf(tenant, leaf, timeMs, run.missing));
     const starts: Element[] = [];
     const lastOf = (rule: number): LastRecorded => ({ series: this.#series.of(lane, rule), isNow, starts });
     const isInactive = partials === undefined;
@@ -233,9 +221,8 @@ export class GroupState {
       timeMs,
       isPrimary,
       isInactive,
-      isOutdated,
       history,
-      presentHistory,
+      originsInHistory,
       lastOf,
       alerts: evaluation,
     };

@@ -1,5 +1,5 @@
 import type { Claim, LogRecord, RecordReader } from '@tandem/log';
-import { HEADER, isWatermark } from '@tandem/records';
+import { clusterIdOf, HEADER, isWatermark } from '@tandem/records';
 
 import { laneOf } from '../engine/lanes.ts';
 import { MARGIN_MS } from '../engine/leaves/sender.ts';
@@ -58,6 +58,12 @@ export function loadRecord(
   return hasSamples;
 }
 
+/** Notes the retirement of a cluster, if a watermark record has one. */
+export function loadRetirement({ headers }: LogRecord, { senders }: SourceEvaluator): void {
+  const retired = headers[HEADER.retired];
+  if (retired !== undefined) senders.retire(({ tenant, cluster }) => clusterIdOf(tenant, cluster) === retired);
+}
+
 /** Returns the oldest timestamp that is not a stale marker's (Unix ms), or ∞. */
 function oldestSampleOf(record: LogRecord, maxDecodedBytes: number): number {
   let oldestMs = Infinity;
@@ -114,7 +120,8 @@ export async function replaySamples(
     cluster === undefined || (lanes?.some((lane) => lane === tenant || lane === laneOf(tenant, cluster)) ?? true);
   for await (const batch of source.log.read({ topic, partition, ...range, isTransient: true, signal })) {
     for (const record of await source.counting(batch.records)) {
-      if (!isWatermark(record.headers) && isWanted(record.headers)) loadRecord(record, evaluator, source);
+      if (isWatermark(record.headers)) loadRetirement(record, evaluator);
+      else if (isWanted(record.headers)) loadRecord(record, evaluator, source);
     }
   }
 }

@@ -27,7 +27,7 @@ import { isStillToCome } from '../sample-times.ts';
 import { SerialQueue } from '../serial-queue.ts';
 import { checkIntervalOf } from '../settings.ts';
 import { type Kept, keptOf, progressOf } from './kept-windows.ts';
-import { loadRecord, replaySamples, type ReplaySource, replayWindows } from './load-samples.ts';
+import { loadRecord, loadRetirement, replaySamples, type ReplaySource, replayWindows } from './load-samples.ts';
 import { PartialsOutbox } from './partials-outbox.ts';
 import { resume } from './resume.ts';
 import { SourceClock } from './source-clock.ts';
@@ -238,6 +238,7 @@ export class SourcePartition {
     for (const record of await this.#source.counting(batch.records)) {
       const watermarkMs = isWatermark(record.headers) ? watermarkOf(record.headers) : undefined;
       if (watermarkMs !== undefined) {
+        loadRetirement(record, this.#evaluator);
         await this.#advance(watermarkMs, record.offset);
         isActive = true;
       } else if (this.#consume(record)) isActive = true;

@@ -12,7 +12,7 @@ import { Queries } from '../templates/queries.ts';
 import { seriesOf } from './alert-series.ts';
 import { type Alert, type RuleAlerts, type Snapshot, stateOf } from './alert.ts';
 import { expandResults, MAX_ALERTS } from './expand-results.ts';
-import { type Missing, unsureOf, withoutMissing } from './missing-clusters.ts';
+import { type Missing, withoutMissing } from './missing-clusters.ts';
 import { nextAlerts } from './next-alerts.ts';
 import { type SureFrom, sureTimesOf } from './sure-results.ts';
 
@@ -139,10 +139,8 @@ export class AlertsEvaluation {
       const sureMs = sureTimesOf(planned, this.#options.sureFrom, resultsOf);
       const next = (own: typeof before, all: typeof results): readonly Alert[] =>
         nextAlerts(own, all, rule, timeMs, sureMs);
-      const unsure = (): ReadonlySet<string> =>
-        unsureOf(found, results, inputs?.ofPresent && planned.program(inputs.ofPresent()));
       const alerts = missing
-        ? withoutMissing({ before, results, forMs: rule.forMs, unsure }, missing, next)
+        ? withoutMissing({ planned, timeMs, before, results, origins: () => inputs?.origins?.() }, missing, next)
         : next(before, results);
       const active = alerts.filter(({ resolvedAtMs }) => resolvedAtMs === undefined).length;
       if (limit <= 0 || active <= limit) return { alerts, problem };

@@ -1,4 +1,4 @@
-import { clusterOf, type Lane, type MissingClusters, tenantOf } from '../../engine/lanes.ts';
+import { ALL_SENDERS, clusterOf, type Lane, type MissingClusters, tenantOf } from '../../engine/lanes.ts';
 import { clusterLabelOf } from '../../engine/plan/per-cluster.ts';
 import {
   hasAlertingRules,
@@ -121,10 +121,11 @@ export class GroupAlerts {
     return new Map(Array.from(new Set(tick.lanes), (lane) => [lane, evaluationOf(lane)]));
   }
 
-  #missingIn(lane: Lane, { missing, timeMs }: Tick): Missing | undefined {
+  #missingIn(lane: Lane, { missing }: Tick): Missing | undefined {
     const own = [...(missing ?? [])].filter(([cluster]) => cluster === lane || tenantOf(cluster) === lane);
-    const clusters = new Map(own.map(([cluster, lastSeenMs]) => [clusterOf(cluster) ?? '', timeMs - lastSeenMs]));
-    return own.length === 0 ? undefined : { label: this.labelOf(tenantOf(lane)), clusters };
+    const clusters = new Map(own.map(([cluster, lastSeenMs]) => [clusterOf(cluster) ?? '', lastSeenMs]));
+    const areAll = clusters.delete(ALL_SENDERS);
+    return clusters.size === 0 ? undefined : { label: this.labelOf(tenantOf(lane)), clusters, areAll };
   }
 
   #keep(snapshot: Snapshot): void {

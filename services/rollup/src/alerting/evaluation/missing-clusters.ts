@@ -1,9 +1,11 @@
 // What becomes of alerts while clusters are missing (SPEC.md, "Missing clusters").
 import { labelValue, sortedByName } from '../../engine/grouping.ts';
-import { SeriesSet } from '../../engine/series-set.ts';
-import type { Element } from '../../engine/value.ts';
+import { alertsOnAbsence, ownLabelsOf } from '../../engine/plan/concerns.ts';
+import type { PlannedRule } from '../../engine/plan/planned-group.ts';
+import type { Origins } from '../../engine/plan/program.ts';
 import { type Alert, keyOf, stateOf } from './alert.ts';
 import type { Result } from './expand-results.ts';
+import { LabelIndex } from './label-index.ts';
 
 /** The annotation that names the clusters which an alert's evaluation has lacked. */
 export const MISSING_CLUSTERS = 'missing_clusters';
@@ -11,64 +13,87 @@ const MAX_NAMED = 20;
 
 export interface Missing {
   readonly label: string;
-  /** For how long each has been missing, in ms. */
+  /** When each was last live, Unix ms. */
   readonly clusters: ReadonlyMap<string, number>;
+  /** Whether they are all the senders of the tenant. */
+  readonly areAll: boolean;
 }
 
 type Results = ReadonlyMap<string, Result>;
 
 interface Found {
+  readonly planned: PlannedRule;
+  readonly timeMs: number;
   readonly before: readonly Alert[];
   readonly results: Results;
-  /** The rule's `for`. */
-  readonly forMs: number;
-  /** Returns the keys of the results that only the last values of missing clusters bring about. */
-  readonly unsure: () => ReadonlySet<string>;
+  readonly origins: () => Origins | undefined;
 }
 
-/** @param present the same expression's elements without the missing clusters */
-export function unsureOf(found: readonly Element[], results: Results, present = found): ReadonlySet<string> {
-  const sure = new SeriesSet(present);
-  return new Set([...results.keys()].filter((_, at) => !sure.has(found[at]?.labels ?? [])));
-}
+/** Whose series an alert may come from. It is `both` if they are those of missing clusters and of other senders. */
+type Concern = 'missing' | 'both' | 'live';
 
 /**
- * Returns a rule's next alerts. Those of a missing cluster stay as they are, but a pending one is dropped once the
- * cluster has been missing for longer than its `for`. One without a cluster label goes on by the
- * last values of missing clusters, but does not begin or fire by them, because they may be long out of date.
+ * Returns a rule's next alerts. Those that concern missing clusters alone stay as they are, and none begins. One that
+ * concerns other senders too may begin, but does not resolve if it was there before the clusters went missing.
  *
- * @param next evaluates the others
+ * @param next evaluates the alerts that are not held
  */
 export function withoutMissing(
-  { before, results, forMs, unsure }: Found,
-  { label, clusters }: Missing,
+  found: Found,
+  missing: Missing,
   next: (before: readonly Alert[], results: Results) => readonly Alert[],
 ): readonly Alert[] {
-  const firing = new Set(before.filter((alert) => stateOf(alert) === 'firing').map(keyOf));
-  let unsureKeys: ReadonlySet<string> | undefined;
-  const isHeld = (key: string, { labels }: Result): boolean => {
-    const cluster = labelValue(labels, label);
-    return cluster === ''
-      ? results.has(key) && !firing.has(key) && (unsureKeys ??= unsure()).has(key)
-      : clusters.has(cluster);
-  };
-  const isOutdated = (alert: Alert): boolean =>
-    stateOf(alert) === 'pending' && (clusters.get(labelValue(alert.labels, label)) ?? 0) > forMs;
-  const stays = (alert: Alert): boolean =>
-    stateOf(alert) !== 'resolved' && !isOutdated(alert) && isHeld(keyOf(alert), alert);
-  const evaluated = next(
-    before.filter((alert) => !stays(alert)),
-    new Map([...results].filter((result) => !isHeld(...result))),
-  );
-  const all = [...clusters.keys()].sort();
-  const named = [...all.slice(0, MAX_NAMED), ...(all.length > MAX_NAMED ? [`${all.length - MAX_NAMED} more`] : [])];
-  return [...evaluated, ...before.filter(stays)].map((alert) => {
+  const { planned, timeMs, before, results } = found;
+  const { label, clusters } = missing;
+  const concernOf = concernsOf(found, missing);
+  const newestMs = Math.max(...clusters.values());
+  const stays = (alert: Alert): boolean => {
     const cluster = labelValue(alert.labels, label);
-    if (stateOf(alert) === 'resolved' || (cluster !== '' && !clusters.has(cluster))) return alert;
-    const others = alert.annotations.filter(({ name }) => name !== MISSING_CLUSTERS);
+    const state = stateOf(alert);
+    const isOutdated = timeMs - (clusters.get(cluster) ?? newestMs) > (planned.rule.alerting?.forMs ?? 0);
+    if (state === 'resolved' || (state === 'pending' && isOutdated)) return false;
+    if (state === 'pending' || cluster !== '') return concernOf(alert) === 'missing';
+    if (results.has(keyOf(alert))) return false;
+    return concernOf(alert) === 'missing' || (concernOf(alert) === 'both' && alert.activeAtMs <= newestMs);
+  };
+  const held = new Set(before.filter(stays));
+  const evaluated = before.filter((alert) => !held.has(alert));
+  const firing = new Set(evaluated.filter((alert) => stateOf(alert) === 'firing').map(keyOf));
+  const counting = [...results].filter(([key, result]) => firing.has(key) || concernOf(result) !== 'missing');
+  return [...next(evaluated, new Map(counting)), ...held].map((alert) => withAnnotation(alert, missing));
+}
+
+function concernsOf({ planned, origins }: Found, { label, clusters, areAll }: Missing): (alert: Result) => Concern {
+  const readsSeries = (planned.leaves?.length ?? 0) + (planned.historyLeaves?.length ?? 0) > 0;
+  let known: { readonly missing: LabelIndex; readonly live: LabelIndex; readonly selectsLive: boolean } | undefined;
+  const index = (): NonNullable<typeof known> => {
+    const { missing = [], live = [], selectsLive = false } = origins() ?? {};
+    const ignored = ownLabelsOf(planned);
     return {
-      ...alert,
-      annotations: sortedByName([...others, { name: MISSING_CLUSTERS, value: cluster || named.join(', ') }]),
+      missing: new LabelIndex(missing, ignored),
+      live: new LabelIndex(live, ignored),
+      selectsLive: selectsLive && alertsOnAbsence(planned),
     };
-  });
+  };
+  return ({ labels }) => {
+    const cluster = labelValue(labels, label);
+    if (cluster !== '') return clusters.has(cluster) ? 'missing' : 'live';
+    if (areAll) return readsSeries ? 'missing' : 'live';
+    known ??= index();
+    if (!known.missing.agreesWith(labels)) return 'live';
+    return known.selectsLive || known.live.agreesWith(labels) ? 'both' : 'missing';
+  };
+}
+
+function withAnnotation(alert: Alert, { label, clusters }: Missing): Alert {
+  const cluster = labelValue(alert.labels, label);
+  if (stateOf(alert) === 'resolved' || (cluster !== '' && !clusters.has(cluster))) return alert;
+  const others = alert.annotations.filter(({ name }) => name !== MISSING_CLUSTERS);
+  const value = cluster || namesOf(clusters);
+  return { ...alert, annotations: sortedByName([...others, { name: MISSING_CLUSTERS, value }]) };
+}
+
+function namesOf(clusters: Missing['clusters']): string {
+  const all = [...clusters.keys()].sort();
+  return [...all.slice(0, MAX_NAMED), ...(all.length > MAX_NAMED ? [`${all.length - MAX_NAMED} more`] : [])].join(', ');
 }

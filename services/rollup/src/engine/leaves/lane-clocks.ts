@@ -89,7 +89,7 @@ export class LaneClocks implements Clocks {
       // Other senders may have series of many clusters, or share one.
       if (sender.name.cluster === '' || sender.name.cluster !== clusterOf(lane))
         return this.#ofAll([sender], ownGroups, isUrgent);
-      return sender.heardAtMs + waiting.stopMs < this.#watermarkMs ? [] : this.#ofPair(sender, ownGroups, isUrgent);
+      return sender.isGone(this.#watermarkMs, waiting.stopMs) ? [] : this.#ofPair(sender, ownGroups, isUrgent);
     });
     // The bound is for a cluster that sends, but never catches up. Memory and restarts grow with its lag.
     return times.length === 0 ? undefined : Math.max(Math.min(...times), this.#watermarkMs - 2 * waiting.stopMs);

@@ -127,6 +127,11 @@ export class LeafState {
     return aggregation === undefined ? computed : filterLabels(computed, aggregation.by);
   }
 
+  /** Checks whether it has series of some clusters, with or without a result. */
+  hasSeriesOf(isWanted: (cluster: string) => boolean): boolean {
+    return [...this.#byCluster.keys()].some(isWanted);
+  }
+
   evaluate(timeOf: ClusterTimes, storage: Storage): readonly GroupPartial[] {
     const partials: GroupPartial[] = [];
     for (const [cluster, members] of this.#byCluster) {

@@ -2,6 +2,7 @@ import { QUEUES_APART_MS } from '@tandem/prometheus/series';
 
 import type { PlannedGroup } from '../plan/planned-group.ts';
 import type { Leaf } from '../plan/program.ts';
+import { LOOKBACK_MS } from '../plan/series-program.ts';
 import type { Selection } from './series-pace.ts';
 
 /** The origin of samples. Senders that are no pair have the empty string as their cluster. */
@@ -26,7 +27,7 @@ export interface Delivery {
   readonly watermarkMs?: number | undefined;
 }
 
-/** Where alerts see a cluster that has not come as far as their evaluation. */
+/** How far a cluster has come that is behind an evaluation. */
 export interface LastSeen {
   /** Unix ms. */
   readonly ms: number;
@@ -84,6 +85,8 @@ export class Sender {
   owesOutage = true;
   /** The time that all results had passed at a restart. */
   passedMs = -Infinity;
+  /** Whether an operator has said that it will not come back. */
+  isRetired = false;
   /** When one of its queues was last seen to resume with a backlog. */
   #resumedAtMs = -Infinity;
   #gapEndMs = -Infinity;
@@ -135,6 +138,7 @@ export class Sender {
     this.behindMs = delivery.behindMs;
     this.watermarkMs = Math.max(this.watermarkMs, delivery.watermarkMs ?? -Infinity);
     if (oldestMs === Infinity) return;
+    this.isRetired = false;
     this.#beforeLast = this.#last;
     this.#last = delivery;
     const longestMs = this.#longestStepMs;
@@ -225,23 +229,28 @@ export class Sender {
     return Math.min(horizonMs - waitMs - lagMs, this.newestMs + this.#longestStepMs);
   }
 
-  /** Returns how an evaluation sees this cluster, unless it has come so far, or has been silent for `stopMs`. */
+  /** Checks whether it has been silent for `stopMs` at a time. One that is retired is gone with its series. */
+  isGone(timeMs: number, stopMs: number): boolean {
+    return this.heardAtMs + (this.isRetired ? Math.min(stopMs, LOOKBACK_MS) : stopMs) < timeMs;
+  }
+
+  /** Returns how far this cluster has come, unless it has reached an evaluation or is gone. */
   lastSeenAt(timeMs: number, stopMs: number): LastSeen | undefined {
     if (this.name.cluster === '' || stopMs === 0) return undefined;
     const gap = this.#gaps.find(({ dueMs, untilMs }) => dueMs <= timeMs && timeMs < untilMs);
     if (gap !== undefined) return timeMs - gap.fromMs > stopMs ? undefined : { ms: gap.fromMs, isMissing: true };
-    if (this.behindMs !== undefined && this.behindMs < timeMs && this.heardAtMs + stopMs >= timeMs) {
+    if (this.behindMs !== undefined && this.behindMs < timeMs && !this.isGone(timeMs, stopMs)) {
       // What happened within a backlog may be long over, so it is seen as it was before.
       return { ms: Math.min(timeMs, this.#lastSeenMs(stopMs)), isMissing: true };
     }
-    if (!this.isBehind(timeMs) || this.heardAtMs + stopMs < timeMs) return undefined;
+    if (!this.isBehind(timeMs) || this.isGone(timeMs, stopMs)) return undefined;
     return { ms: this.newestMs, isMissing: this.heardAtMs + this.#longestStepMs + MARGIN_MS < timeMs };
   }
 
   /** Returns the earliest time at which evaluations from `nextMs` on may see it, and forgets earlier gaps. */
   keep(nextMs: number, stopMs: number): number {
     this.#gaps = this.#gaps.filter(({ fromMs, untilMs }) => untilMs > nextMs && fromMs + stopMs >= nextMs);
-    if (this.name.cluster === '' || this.heardAtMs + stopMs < nextMs) return Infinity;
+    if (this.name.cluster === '' || this.isGone(nextMs, stopMs)) return Infinity;
     return Math.max(nextMs - 2 * stopMs, Math.min(this.#lastSeenMs(stopMs), ...this.#gaps.map(({ fromMs }) => fromMs)));
   }
 

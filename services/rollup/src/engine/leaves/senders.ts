@@ -66,6 +66,10 @@ export class Senders {
     return sender;
   }
 
+  retire(isNamed: (name: SenderName) => boolean): void {
+    for (const sender of this.#byKey.values()) sender.isRetired ||= isNamed(sender.name);
+  }
+
   /** Finds the requests up to a horizon that only other partitions have had a part of. */
   nextRequestsIn(partitions: readonly Senders[], horizonMs: number): ReadonlyMap<Sender, Delivery> {
     const nextRequests = new Map<Sender, Delivery>();

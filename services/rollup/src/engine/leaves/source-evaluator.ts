@@ -1,5 +1,5 @@
 import type { GroupPartial, PartialsByLeaf } from '../aggregate/aggregator.ts';
-import { type Lane, laneOf, type MissingClusters, type Position, slowestOf, timeOf } from '../lanes.ts';
+import { ALL_SENDERS, type Lane, laneOf, type MissingClusters, type Position, slowestOf, timeOf } from '../lanes.ts';
 import { hasAlertingRules, type PlannedGroup } from '../plan/planned-group.ts';
 import { type Leaf, longReachOf } from '../plan/program.ts';
 import { sourceLeavesOf } from '../plan/duplicates.ts';
@@ -185,6 +185,12 @@ export class SourceEvaluator {
       if (seen.ms > (own.get(cluster)?.ms ?? Infinity)) continue;
       lastSeen.set(tenant, own.set(cluster, seen));
       if (seen.isMissing) missing.set(laneOf(tenant, cluster), seen.ms);
+    }
+    for (const [tenant, own] of group.hasClusterLanes === true ? [] : lastSeen) {
+      const isMissing = (sender: Sender): boolean =>
+        sender.lastSeenAt(timeMs, this.#waiting().stopMs)?.isMissing === true;
+      if (this.senders.byTenant.get(tenant)?.every(isMissing) === true)
+        missing.set(laneOf(tenant, ALL_SENDERS), Math.max(...Array.from(own.values(), ({ ms }) => ms)));
     }
     const tenants = new Map<string, Map<number, readonly GroupPartial[]>>();
     for (const [tenant, stage] of this.windows.stages) {

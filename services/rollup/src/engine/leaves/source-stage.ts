@@ -233,6 +233,11 @@ export class SourceStage {
     return [...partials, ...this.clusters.partialsAt(timeMs, (cluster) => timeOf(cluster) !== undefined)];
   }
 
+  /** Checks whether a leaf has series of some clusters, with or without a result. */
+  selects({ id }: Leaf, isWanted: (cluster: string) => boolean): boolean {
+    return this.#leaves.get(id)?.hasSeriesOf(isWanted) === true;
+  }
+
   /** Yields the chunks of the series that long windows select. The data of each is valid until the next is yielded. */
   *chunks(tenant: string, range: TimeRange): Generator<PartSeries, void, void> {
     const writer = new ByteWriter();

@@ -1,13 +1,18 @@
 // What a source computes for one step of a group.
 import type { GroupPartial } from '../aggregate/aggregator.ts';
 import { type Lane, laneOf } from '../lanes.ts';
-import { dueRules, isEvaluation, type PlannedGroup } from '../plan/planned-group.ts';
+import { alertsOnAbsence } from '../plan/concerns.ts';
+import { dueRules, isEvaluation, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
 import type { Leaf } from '../plan/program.ts';
 import { sourceLeavesOf } from '../plan/duplicates.ts';
+import { isAlerting } from '../plan/rule.ts';
+import { indexOf, type View } from '../views.ts';
 import type { ClusterTimes } from './leaf-state.ts';
 import type { Step } from './schedule.ts';
 import type { LastSeen } from './sender.ts';
 import type { SourceStage } from './source-stage.ts';
+
+const SELECTED: readonly GroupPartial[] = [{ labels: [], partial: { numbers: [1] } }];
 
 export function dueLeaves(group: PlannedGroup, timeMs: number): readonly Leaf[] {
   if (group.stepsMs.length === 0) return sourceLeavesOf(group);
@@ -17,7 +22,7 @@ export function dueLeaves(group: PlannedGroup, timeMs: number): readonly Leaf[] 
 }
 
 /**
- * Returns a tenant's partials by leaf. Those of missing clusters follow under a second run of indexes.
+ * Returns a tenant's partials by the index of their leaf and view.
  *
  * @param lastSeen the clusters that have not come as far as the step
  */
@@ -27,22 +32,36 @@ export function partialsOf(
   { tenant, stage }: { readonly tenant: Lane; readonly stage: SourceStage },
   lastSeen: ReadonlyMap<string, LastSeen>,
 ): Map<number, readonly GroupPartial[]> {
-  const all = sourceLeavesOf(group);
   const partials = new Map<number, readonly GroupPartial[]>();
-  const add = (firstIndex: number, timeOf: ClusterTimes): void => {
-    for (const leaf of leaves) {
+  const add = (view: View, some: readonly Leaf[], timeOf: ClusterTimes): void => {
+    for (const leaf of some) {
       const found = stage.evaluate(timeMs, leaf, timeOf);
-      if (found.length > 0) partials.set(firstIndex + all.findIndex(({ id }) => id === leaf.id), found);
+      if (found.length > 0) partials.set(indexOf(group, view, leaf), found);
     }
   };
-  const timesOf =
-    (isMissing: boolean): ClusterTimes =>
-    (cluster) => {
-      const seen = lastSeen.get(cluster) ?? { ms: timeMs, isMissing: false };
-      return seen.isMissing === isMissing ? seen.ms : undefined;
-    };
-  if (group.hasClusterLanes === true) add(0, (cluster) => (includes(laneOf(tenant, cluster)) ? timeMs : undefined));
-  else add(0, timesOf(false));
-  if (group.hasClusterLanes !== true && lastSeen.size > 0) add(all.length, timesOf(true));
+  if (group.hasClusterLanes === true) {
+    add('on-time', leaves, (cluster) => (includes(laneOf(tenant, cluster)) ? timeMs : undefined));
+    return partials;
+  }
+  const dueOf = (rules: readonly PlannedRule[]): readonly Leaf[] => {
+    const ids = new Set(rules.flatMap((rule) => rule.leaves ?? []).map(({ id }) => id));
+    return ids.size === 0 ? [] : leaves.filter(({ id }) => ids.has(id));
+  };
+  const isMissing = (cluster: string): boolean => lastSeen.get(cluster)?.isMissing === true;
+  const isLate = (cluster: string): boolean => lastSeen.get(cluster)?.isMissing === false;
+  add('on-time', leaves, (cluster) => (lastSeen.has(cluster) ? undefined : timeMs));
+  if (lastSeen.size > 0) {
+    const ofAlerts = dueOf(group.rules.filter(({ rule }) => isAlerting(rule)));
+    add('missing', leaves, (cluster) => (isMissing(cluster) ? timeMs : undefined));
+    add('missing-before', ofAlerts, (cluster) => (isMissing(cluster) ? lastSeen.get(cluster)?.ms : undefined));
+    add('late', leaves, (cluster) => (isLate(cluster) ? timeMs : undefined));
+    add('late-newest', ofAlerts, (cluster) => (isLate(cluster) ? lastSeen.get(cluster)?.ms : undefined));
+  }
+  // Another source may have a missing cluster, so this does not depend on those of this one.
+  for (const leaf of dueOf(group.rules.filter(alertsOnAbsence))) {
+    const isEmpty = !partials.has(indexOf(group, 'on-time', leaf));
+    if (isEmpty && stage.selects(leaf, (cluster) => !isMissing(cluster)))
+      partials.set(indexOf(group, 'selected', leaf), SELECTED);
+  }
   return partials;
 }

@@ -24,10 +24,19 @@ export interface Inputs {
   readonly clusters?: Clusters;
   /** The cluster to which the inputs are limited. Their elements lack this label. */
   readonly cluster?: Label | undefined;
-  /** Returns the same inputs without the clusters that are missing. */
-  readonly ofPresent?: () => Inputs;
+  /** Tells an alerting rule whose series it reads. */
+  readonly origins?: () => Origins;
   /** Applies the matchers that a template has computed for the selector at a position in its query. */
   readonly narrow?: (selector: number, wide: () => readonly Element[]) => readonly Element[];
+}
+
+/** What the leaves of a rule have of the clusters that are missing, and of the other senders. */
+export interface Origins {
+  /** The results of the missing clusters when they were last live. Their values must not be used. */
+  readonly missing: readonly Pick<GroupPartial, 'labels'>[];
+  readonly live: readonly Pick<GroupPartial, 'labels'>[];
+  /** Whether a leaf without any live result has series of the other senders. */
+  readonly selectsLive: boolean;
 }
 
 /** The names of the cluster label. */

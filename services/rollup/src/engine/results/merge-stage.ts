@@ -6,11 +6,12 @@ import { entryOf } from '../maps.ts';
 import type { Alerting } from '../plan/alerting.ts';
 import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { dueSubqueries, isEvaluation, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
-import type { Clusters, Inputs, Leaf } from '../plan/program.ts';
-import { isRecordedAs, recordElements, storable } from '../plan/rule.ts';
+import type { Clusters, Inputs, Leaf, Origins } from '../plan/program.ts';
+import { isAlerting, isRecordedAs, recordElements, storable } from '../plan/rule.ts';
 import { overLimitProblem } from '../plan/tenant-leaves.ts';
 import { SeriesSet } from '../series-set.ts';
 import { type Element, EvaluationError, joined, type LastRecorded } from '../value.ts';
+import { hasViews, viewReader } from '../views.ts';
 import { ClusterShares, describeFailures, type Partials } from './cluster-shares.ts';
 import type { TenantHistory } from './recorded-history.ts';
 
@@ -48,10 +49,8 @@ interface EvaluationContext {
   readonly isInactive?: boolean;
   /** The history that rules read and add to. Only the primary partition has one. */
   readonly history?: TenantHistory | undefined;
-  /** The same without the clusters that are missing, if any are. */
-  readonly presentHistory?: Pick<TenantHistory, 'evaluate'> | undefined;
-  /** Whether a result is that of a cluster which has been missing for too long to record it. */
-  readonly isOutdated?: ((labels: readonly Label[]) => boolean) | undefined;
+  /** Tells whose series a leaf reads from the history, if clusters are missing. */
+  readonly originsInHistory?: ((leaf: Leaf) => Origins) | undefined;
   /** Returns the previous output of the rule at an index, if known. */
   readonly lastOf?: (rule: number) => LastRecorded;
   /** Evaluates alerting rules. Without it they are passed over, as outside the primary and in a replay. */
@@ -86,9 +85,8 @@ export function evaluateRules(
     const { alerting } = rule.rule;
     const own = runs(rule, context) ? { ...inputsFor(rule), last } : undefined;
     const outcome =
-      (alerting
-        ? context.alerts?.run(rule, alerting, own)
-        : own && withoutOutdated(evaluateRule(rule, own, planned.group.limit), context)) ?? NO_RESULTS;
+      (alerting ? context.alerts?.run(rule, alerting, own) : own && evaluateRule(rule, own, planned.group.limit)) ??
+      NO_RESULTS;
     // A failed rule records nothing, not even stale markers, so its series stay as they were.
     if (outcome.ok && rule.isInHistory === true) {
       history?.add(
@@ -107,11 +105,6 @@ function runs({ outlastsInput, historyLeaves = [] }: PlannedRule, context: Evalu
   const { isInactive, history, timeMs } = context;
   if (isInactive !== true) return true;
   return outlastsInput === true && historyLeaves.some((leaf) => (history?.evaluate(leaf, timeMs).length ?? 0) > 0);
-}
-
-function withoutOutdated(outcome: RuleOutcome, { isOutdated }: EvaluationContext): RuleOutcome {
-  if (!outcome.ok || isOutdated === undefined) return outcome;
-  return { ...outcome, elements: outcome.elements.filter(({ labels }) => !isOutdated(labels)) };
 }
 
 function evaluateRule(planned: PlannedRule, inputs: Inputs, limit: number): RuleOutcome {
@@ -161,30 +154,41 @@ function endedSeries(
 
 /** Returns a function that gives a rule its inputs, just before it runs. */
 function inputsOfRules(
-  { leaves, duplicateLeaves = [], group }: PlannedGroup,
+  planned: PlannedGroup,
   partials: PartialsByLeaf,
   context: EvaluationContext,
 ): (rule: PlannedRule) => Inputs {
+  const { group } = planned;
   const { timeMs, isPrimary, history, tenant = '' } = context;
-  const indexOf = (leaf: Leaf): number => leaves.findIndex(({ id }) => id === leaf.id);
-  const present: Partials = {
-    ofStream: (leaf) => partials.get(indexOf(leaf)) ?? [],
-    ofHistory: (leaf) => context.presentHistory?.evaluate(leaf, timeMs) ?? [],
+  const read = viewReader(planned, partials);
+  const ofHistory: Partials['ofHistory'] = (leaf) => history?.evaluate(leaf, timeMs) ?? [];
+  const all: Partials = { ofStream: (leaf) => read(leaf, 'on-time', 'missing', 'late'), ofHistory };
+  const inputs = inputsOf(all, timeMs, isPrimary);
+  const newest: Partials = { ofStream: (leaf) => read(leaf, 'on-time', 'missing', 'late-newest'), ofHistory };
+  const ofAlerts = hasViews(planned, partials) ? inputsOf(newest, timeMs, isPrimary) : inputs;
+  const originsOf = ({ leaves = [], historyLeaves = [] }: PlannedRule): Origins => {
+    const recorded = historyLeaves.flatMap((leaf) => context.originsInHistory?.(leaf) ?? []);
+    return {
+      missing: [
+        ...leaves.flatMap((leaf) => read(leaf, 'missing-before', 'missing')),
+        ...recorded.flatMap(({ missing }) => missing),
+      ],
+      live: [
+        ...leaves.flatMap((leaf) => read(leaf, 'on-time', 'late-newest')),
+        ...recorded.flatMap(({ live }) => live),
+      ],
+      selectsLive:
+        leaves.some((leaf) => read(leaf, 'selected').length > 0) || recorded.some(({ selectsLive }) => selectsLive),
+    };
   };
-  const all: Partials = {
-    ofStream: (leaf) => {
-      const missing = partials.get(leaves.length + duplicateLeaves.length + indexOf(leaf));
-      return missing === undefined ? present.ofStream(leaf) : [...present.ofStream(leaf), ...missing];
-    },
-    ofHistory: (leaf) => history?.evaluate(leaf, timeMs) ?? [],
-  };
-  const inputs = { ...inputsOf(all, timeMs, isPrimary), ofPresent: () => inputsOf(present, timeMs, isPrimary) };
+  const inputsFor = (rule: PlannedRule): Inputs =>
+    isAlerting(rule.rule) ? { ...ofAlerts, origins: () => originsOf(rule) } : inputs;
   const overLimit = ({ leaves: own = [] }: PlannedRule): Inputs | undefined => {
     if (group.maxSeries === undefined) return undefined;
     const [problem] = own.flatMap((leaf) => overLimitProblem(leaf, all.ofStream(leaf)) ?? []);
     return problem === undefined ? undefined : inputsOf(failingWith(problem), timeMs, isPrimary);
   };
-  if (group.perCluster === undefined) return (rule) => overLimit(rule) ?? inputs;
+  if (group.perCluster === undefined) return (rule) => overLimit(rule) ?? inputsFor(rule);
   const name = clusterLabelOf(group.perCluster, tenant);
   // All of a cluster is in one partition, which is therefore the primary of its constants.
   const shares = new ClusterShares(all, (share, value) => inputsOf(share, timeMs, true, sharedLabel({ name, value })));

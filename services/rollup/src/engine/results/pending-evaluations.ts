@@ -5,6 +5,7 @@ import { labelValue } from '../grouping.ts';
 import {
   joinPositions,
   type Lane,
+  ALL_SENDERS,
   laneOf,
   levelAt,
   type MissingClusters,
@@ -70,6 +71,8 @@ interface Pending {
   readonly reached: Set<number>;
   readonly shares: Map<Lane, { readonly source: number; readonly leaves: PartialsByLeaf }[]>;
   readonly missing: Map<Lane, number>;
+  /** The tenants of which a source has senders that are not missing. */
+  readonly live: Set<Lane>;
 }
 
 const NOTHING: Progress = { complete: [], skipped: 0 };
@@ -171,7 +174,8 @@ export class PendingEvaluations {
     for (const { source, timeMs, tenants, missing = [] } of records) {
       for (const [lane, leaves] of hasClusterLanes === true ? byCluster(tenants) : tenants) {
         if (!isNew(lane)) continue;
-        const { shares } = this.#pendingAt(timeMs, from);
+        const { shares, live } = this.#pendingAt(timeMs, from);
+        if (!records.some((record) => record.missing?.has(laneOf(lane, ALL_SENDERS)) === true)) live.add(lane);
         if (shares.get(lane)?.push({ source, leaves }) === undefined) shares.set(lane, [{ source, leaves }]);
       }
       for (const [cluster, lastSeenMs] of missing)
@@ -185,7 +189,14 @@ export class PendingEvaluations {
 
   #pendingAt(timeMs: number, from: number): Pending {
     let pending = this.#waiting.get(timeMs);
-    pending ??= { from, sinceMs: this.#activeMs, reached: new Set(), shares: new Map(), missing: new Map() };
+    pending ??= {
+      from,
+      sinceMs: this.#activeMs,
+      reached: new Set(),
+      shares: new Map(),
+      missing: new Map(),
+      live: new Set(),
+    };
     this.#waiting.set(timeMs, pending);
     return pending;
   }
@@ -266,6 +277,7 @@ export class PendingEvaluations {
     }
     const missing = new Map([...(pending?.missing ?? [])].filter(([cluster]) => includes(this.#laneOf(cluster))));
     for (const cluster of missing.keys()) pending?.missing.delete(cluster);
+    for (const lane of missing.size === 0 ? [] : (pending?.live ?? [])) missing.delete(laneOf(lane, ALL_SENDERS));
     if (pending?.shares.size === 0 && pending.missing.size === 0) this.#waiting.delete(timeMs);
     return { timeMs, lanes, includes, missing, position: this.#done };
   }

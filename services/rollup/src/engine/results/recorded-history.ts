@@ -1,11 +1,11 @@
 import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 
 import type { GroupPartial } from '../aggregate/aggregator.ts';
-import { type Lane, laneOf } from '../lanes.ts';
+import { clusterOf, type Lane, laneOf, type MissingClusters, tenantOf } from '../lanes.ts';
 import { UNSELECTED } from '../leaves/source-stage.ts';
 import { TenantWindows } from '../leaves/tenant-windows.ts';
 import type { PlannedGroup } from '../plan/planned-group.ts';
-import type { ClusterLabels, Leaf } from '../plan/program.ts';
+import type { ClusterLabels, Leaf, Origins } from '../plan/program.ts';
 import { isFor } from '../plan/rule.ts';
 import type { Element } from '../value.ts';
 
@@ -40,13 +40,26 @@ export class RecordedHistory {
       );
   }
 
-  /** @param timeOf returns the time at which a cluster's series are read in an evaluation, if they are */
-  of(tenant: string, timeOf: (cluster: string, timeMs: number) => number | undefined = (_, ms) => ms): TenantHistory {
+  /** Returns the share of a tenant, or of one of its clusters. */
+  of(lane: Lane): TenantHistory {
+    const tenant = tenantOf(lane);
+    const isRead = (cluster: string): boolean => lane === tenant || cluster === clusterOf(lane);
     return {
       evaluate: (leaf, timeMs) =>
-        this.windows.stages.get(tenant)?.evaluate(timeMs, leaf, (cluster) => timeOf(cluster, timeMs)) ?? [],
+        this.windows.stages.get(tenant)?.evaluate(timeMs, leaf, (cluster) => (isRead(cluster) ? timeMs : undefined)) ??
+        [],
       add: (timeMs, elements, ended = []) => this.#add(tenant, timeMs, elements, ended),
     };
+  }
+
+  /** Tells by their cluster label whose results a leaf reads. One without that label counts as live. */
+  originsOf(tenant: string, leaf: Leaf, timeMs: number, missing: MissingClusters): Origins {
+    const stage = this.windows.stages.get(tenant);
+    const lastSeenMs = (cluster: string): number | undefined => missing.get(laneOf(tenant, cluster));
+    const isLive = (cluster: string): boolean => lastSeenMs(cluster) === undefined;
+    const live = stage?.evaluate(timeMs, leaf, (cluster) => (isLive(cluster) ? timeMs : undefined)) ?? [];
+    const selectsLive = live.length === 0 && stage?.selects(leaf, isLive) === true;
+    return { missing: stage?.evaluate(timeMs, leaf, lastSeenMs) ?? [], live, selectsLive };
   }
 
   #add(tenant: string, timeMs: number, elements: readonly Element[], ended: readonly (readonly Label[])[]): void {

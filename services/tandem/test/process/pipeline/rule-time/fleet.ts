@@ -41,10 +41,10 @@ const GROUPS = [
     rules: [
       { record: 'clusters', expr: 'count(count by (cluster) (x))' },
       { alert: 'FleetWave', expr: 'max by (cluster) (x) % 120 > 60' },
-      { alert: 'FalseAge', expr: 'time() - min(timestamp(x)) > 60' },
+      { alert: 'LackingAge', expr: 'time() - min(timestamp(x)) > 60' },
       { alert: 'FleetAlways', expr: 'clusters == 2' },
       {
-        alert: 'FalseGone',
+        alert: 'LackingGone',
         expr: 'absent_over_time(only[1m]) and on () clusters > 1',
       },
     ],
@@ -53,8 +53,8 @@ const GROUPS = [
   {
     name: 'fleet readers',
     rules: [
-      { alert: 'FalseDip', expr: 'last_over_time(total[1m]) < 3 and on () clusters > 1', for: '1m' },
-      { alert: 'FalseShare', expr: 'count(own_sum) < 2 and on () clusters > 1' },
+      { alert: 'LackingDip', expr: 'last_over_time(total[1m]) < 3 and on () clusters > 1', for: '1m' },
+      { alert: 'LackingShare', expr: 'count(own_sum) < 2 and on () clusters > 1' },
     ],
   },
 ].map((group) => ({ ...group, interval: INTERVAL }));

@@ -45,6 +45,14 @@ describe.each(Array.from({ length: testRuns(1) }, (_, run) => testSeed() + run))
         expect(changesOf(troubled.pages, name, cluster).map(({ isFiring }) => isFiring)).toEqual([true]);
     });
 
+    test('an alert that concerns live clusters too pages as on the raw series, and names what it lacks', () => {
+      const lacking = ({ pages }: Outcome): readonly Post[] =>
+        pages.filter(({ name, isFiring }) => name.startsWith('Lacking') && isFiring);
+      expect(lacking(calm)).toEqual([]);
+      expect(lacking(troubled).filter(({ missing }) => missing !== 'edge')).toEqual([]);
+      expect(lacking(troubled).length > 0 || (trouble !== 'dies' && world.until - world.from < 90)).toBe(true);
+    });
+
     test('it pages only for what holds at the time, and is named by the alerts that lack it', () => {
       const waves = ['Wave', 'FleetWave'].flatMap((name) => changesOf(troubled.pages, name, 'edge'));
       // An episode lasts a minute, and a cluster that catches up is known to have done so 45 s later at most.

@@ -12,7 +12,7 @@ import {
   topicSettings,
 } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-import { HEADER, isBody, rollupProgressRecord } from '@tandem/records';
+import { clusterKey, COMMAND_KIND, commandRecord, HEADER, isBody, rollupProgressRecord } from '@tandem/records';
 import { decode, decompress } from '@tandem/remote-write';
 import { ActiveRules, createRollup, type RollupSettings } from '@tandem/rollup';
 import { readRules, rollupSettings } from '@tandem/rollup/setup';
@@ -177,6 +177,23 @@ export class Stage {
     await this.stop();
     await this.jumpTo(seconds);
     await this.start();
+  }
+
+  /** Appends the command of `tandem ha retire`. */
+  async retire(cluster: string, partition: number): Promise<void> {
+    const pending = { outcome: null, epoch: null, sourcePartition: null, sourceOffset: null };
+    const asked = {
+      id: cluster,
+      tenant: 'anonymous',
+      cluster,
+      command: 'retire',
+      replica: null,
+      by: 'test',
+      why: 'test',
+    };
+    const { value, headers } = commandRecord.encode({ ...asked, atMs: this.#wallMs, ...pending });
+    const where = { topic: this.#settings.topics.samples, partition, key: clusterKey(asked.tenant, cluster) };
+    await this.#log.append([{ ...where, value, headers: { ...headers, [HEADER.kind]: COMMAND_KIND } }]);
   }
 
   /** Sets the clock without delivering anything. */
