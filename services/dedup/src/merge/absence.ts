@@ -35,7 +35,8 @@ export function isElectedAway(view: OutputView, recent: RecentRecords): boolean 
   const heardAtMs = recent.inventory.heardAtMs(elected, nowMs) ?? own.heardAtMs;
   const isPassed = replicas.some((other) => other !== own && other.heardAtMs > heardAtMs);
   if (!mayLag && (nowMs - heardAtMs < BATCHES_MS || !isPassed)) return false;
-  const arrivals = recent.since(nowMs - RECENT_MS).filter(({ isGuest }) => !isGuest);
+  const all = recent.since(nowMs - RECENT_MS);
+  const arrivals = all.every(({ isGuest }) => isGuest) ? all : all.filter(({ isGuest }) => !isGuest);
   const cadence = cadenceOf(arrivals, elected);
   const isBehind = mayLag && leadMs > GRACE_MS + cadence.electedMs && !followsOutage(arrivals, nowMs, cadence);
   // A slow sender whose last request had only the late markers of a removed target looks behind too.

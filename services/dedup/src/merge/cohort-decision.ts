@@ -135,8 +135,18 @@ export class CohortDecision {
     const signs = await evidence.signsOf({ key: this.#key, cohort, emitted, neighbours: this.#neighbours });
     const question = { emitted, copies: cohort.copies, situation, signs, refused: this.#refused };
     const next = nextScrape(question);
+    if (next === 'orphan' && !this.#isOutlived) return undefined;
     if (next === 'orphan') return moment.open.recent.awaitsOvertaken(situation) ? 'wait' : next;
     return typeof next === 'object' && mayHaveOvertaken(question, this.#known, next) ? 'wait' : next;
+  }
+
+  /** Whether the elected replica has gone on after the cohort. Guests under its name do not show that for its own series. */
+  get #isOutlived(): boolean {
+    const { open, view } = this.#session.moment;
+    const { elected, nowMs } = view.situation;
+    const heardAtMs = open.recent.inventory.heardAtMs(elected, nowMs) ?? -Infinity;
+    const { seenMs, intervalMs } = this.#emitted;
+    return heardAtMs > seenMs + intervalMs || this.#cohort.parts.every(({ piece }) => piece.sent.isGuest);
   }
 
   /** Yields between steps. A large backlog would otherwise block heartbeats, and cost this process its partitions. */

@@ -1,6 +1,7 @@
 import { clusterIdOf } from '@tandem/records';
 import { isUpKey, parseScrapes, type RunScrapes } from '@tandem/remote-write';
 
+import { isBacklog } from '../merge/situation.ts';
 import { runsOf } from '../output/bodies.ts';
 import type { OutputOptions } from '../output/deduped-output.ts';
 import { keyText, type ReplicaRecord } from '../replica-record.ts';
@@ -20,6 +21,8 @@ export function checkTargets(
 ): void {
   const { pair, tenant, span, upSamples = 0, replicaLabel = state.activeSettings.current.replicaLabel } = headers;
   if (upSamples === 0 || pair === undefined || span === undefined) return;
+  // In a backlog, the standby's samples can be minutes ahead of the elected replica's.
+  if (isBacklog(span.maxTimestampMs, headers.receivedAtMs)) return;
   const watch = watches.get(clusterIdOf(tenant, pair.cluster));
   const suspects = watch?.suspectsOf(pair.replica);
   if (suspects === undefined) return;

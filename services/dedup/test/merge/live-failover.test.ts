@@ -47,3 +47,17 @@ test.each(SEEDS)('a live query does not notice that the elected replica dies (se
     }
   }
 });
+
+test.each(SEEDS)(
+  'series with a cluster label of their own are filled before the election too (seed %i)',
+  async (seed) => {
+    const random = new Random(seed);
+    const shows: Loop['shows'] = (_replica, at) => [['redis_total', {}, Math.round(at)]];
+    const loops = [
+      { labels: { job: 'redis', instance: 'cache' }, every: 15, phases: phasesOf(random, 15), hasUp: false, shows },
+    ];
+    const { sent, stored } = await play({ seconds: 240, loops, areGuests: true, stops: { a: [150, Infinity] } });
+    const resumed = stored.find(({ at }) => at > (sent.a.at(-1)?.at ?? 0));
+    expect(resumed?.arrivedAt).toBeLessThanOrEqual((sent.a.at(-1)?.arrivedAt ?? 0) + 31);
+  },
+);

@@ -268,3 +268,14 @@ test('a series that both replicas end gets one stale marker', async () => {
     [300, 'stale'],
   ]);
 });
+
+test('the series of a dead pair get no stale marker when the guests under its name fail over', async () => {
+  const own = ['a', 'b'].flatMap((replica, at) => scrapes(replica, 'load', { every: 15, from: 4 * at, until: 200 }));
+  const guests = [
+    ...scrapes('a', 'stray', { every: 15, from: 2, until: 400 }),
+    ...scrapes('b', 'stray', { every: 15, from: 6, until: 700 }),
+  ].map((request): Request => ({ ...request, isGuest: true }));
+  const output = await merge([...own, ...guests]);
+  expect(output.get('stray')?.at(-1)?.replica).toBe('b');
+  expect(output.get('load')?.filter(({ value }) => value === 'stale')).toEqual([]);
+});

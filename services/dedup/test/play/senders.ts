@@ -26,6 +26,8 @@ export interface Pair {
   readonly isVmagent?: boolean;
   /** The replica names of another pair, which sends a series under this cluster's name every five seconds. */
   readonly guests?: readonly [string, string];
+  /** Whether all its series have the name of another cluster, which has no senders of its own. */
+  readonly areGuests?: boolean;
   /** The time for which Tandem takes no requests. Replica b then delivers its backlog three seconds before a. */
   readonly outage?: readonly [from: number, until: number];
   /** The time for which a replica's process does not run. It loses its queues, and forgets the series that it had. */
@@ -67,7 +69,10 @@ export function requestsOf(pair: Pair): readonly Request[] {
   const ofA = requestsOfReplica(pair, 'a');
   const ofB = requestsOfReplica(pair, 'b').filter(({ at }) => at > (ofA[0]?.at ?? 0));
   const guests = guestRequests(pair).filter(({ at }) => at > (ofA[0]?.at ?? 0));
-  return [...ofA, ...ofB, ...guests].toSorted((x, y) => x.at - y.at);
+  const own = [...ofA, ...ofB].map((request): Request =>
+    pair.areGuests === true ? { ...request, isGuest: true } : request,
+  );
+  return [...own, ...guests].toSorted((x, y) => x.at - y.at);
 }
 
 function guestRequests({ seconds, guests }: Pair): readonly Request[] {

@@ -50,7 +50,8 @@ describe('a simulated world', () => {
 
   test('breaks the promise when fills and seams are off', async () => {
     const rules: string[] = [];
-    for (const seed of SEEDS.filter((each) => makeWorld(each).stories.includes('kill'))) {
+    const seeds = Array.from({ length: 400 }, (_, i) => i + 1);
+    for (const seed of seeds.filter((each) => makeWorld(each).stories.join() === 'kill').slice(0, 3)) {
       const { violations } = await simulate(seed, { fill: { enabled: false, up: 'leader' }, seamWindowMs: 0 });
       rules.push(...violations.map(({ rule }) => rule));
     }

@@ -21,7 +21,8 @@ export function judgeAudit({ dedup }: DoctorConfig, { pairs, auditOf }: PairsSna
   const checkedMs = sum((audit) => audit.checkedMs);
   const seriesShare = checkedMs === 0 ? 1 : sum((audit) => audit.seriesShare * audit.checkedMs) / checkedMs;
   const scope = auditScope({ checkedMs: checkedMs / audits.length, seriesShare });
-  const clusters = `${audits.length} of ${plural(pairs.length, 'cluster')}`;
+  const faulty = audits.filter((audit) => audit.faults > 0);
+  const clusters = `${(faults === 0 ? audits : faulty).length} of ${plural(pairs.length, 'cluster')}`;
   const off = dedup.audit ? '' : 'switched off; before that, ';
   const summary = `${off}${faults === 0 ? 'no gap' : plural(faults, 'fault')} in ${clusters} (${scope})`;
   const differing = audits.flatMap(({ findings }) => findings);

@@ -37,7 +37,7 @@ const VERDICTS = {
     health: 'failing',
     says: 'two senders with the same replica name',
     remedy:
-      'Their samples are mixed in each series. Give each sender its own value of the replica label, and check that a variable in it is expanded. Servers that are not a pair need different values of the cluster label.',
+      'Their samples are mixed in each series. Give each sender its own value of the replica label, and check that a variable in it is expanded. Servers that are not a pair need different values of the cluster label. If there is only one sender, two of its scrape jobs write the same series: give them different labels.',
   },
   'several shards': {
     health: 'failing',
