@@ -1,4 +1,5 @@
 import { NOTHING_EXTERNAL } from './alerting/evaluation/group-alerts.ts';
+import { Heirs } from './alerting/evaluation/heirs.ts';
 import type { External } from './alerting/templates/data.ts';
 import { labelsKey } from './engine/grouping.ts';
 import type { RefusedRule } from './engine/plan/plan-groups.ts';
@@ -28,6 +29,7 @@ export class ActiveRules {
   #change = new AbortController();
   /** The rules of the last reload, if `replace` has held back some of their aggregates. */
   #wanted: RollupRules | undefined;
+  #heirs: Heirs | undefined;
 
   constructor(rules: RollupRules) {
     this.#rules = rules;
@@ -37,6 +39,12 @@ export class ActiveRules {
   /** The groups in the current configuration. */
   get configured(): readonly PlannedGroup[] {
     return this.#rules.groups;
+  }
+
+  /** The configured alerting rules. */
+  get heirs(): Heirs {
+    if (this.#heirs?.groups !== this.configured) this.#heirs = new Heirs(this.configured);
+    return this.#heirs;
   }
 
   get skipped(): readonly RefusedRule[] {

@@ -32,7 +32,8 @@ import { KnownTenants } from './known-tenants.ts';
 import { readLastRecorded } from './last-recorded.ts';
 import { type MergeObserver, reportFailures } from './merge-observer.ts';
 import { endRemovedGroups } from './removed-groups.ts';
-import { retireSeries } from './retired-series.ts';
+import { type OldVersion, retireSeries } from './retired-series.ts';
+import { readUnknownVersion } from './unknown-versions.ts';
 
 interface MergePartitionOptions extends Pick<
   PastOptions,
@@ -111,15 +112,17 @@ export class MergePartition {
     const { topic, partition } = claim;
     const { changed } = rules;
     const signal = AbortSignal.any([claim.signal, changed]);
-    await this.#alerts.restore(rules.external);
+    await this.#alerts.restore(rules);
     this.#replaceGroups(await this.#restoreGroups(signal));
     this.#resolveAlertsOfGone();
     this.#notePeriods();
     await this.#endRemovedGroups();
     await this.#commit(this.#committed);
+    await this.#releaseAlerts();
     for await (const batch of log.read({ topic, partition, from: this.#committed, isTransient: true, signal })) {
       for (const record of batch.records) await this.#consume(record);
       await this.#commit(batch.nextOffset);
+      await this.#releaseAlerts();
     }
     return changed.aborted && !claim.signal.aborted;
   }
@@ -138,6 +141,12 @@ export class MergePartition {
     const resolved = this.#alerts.retire(Array.from(this.#groups.values(), ({ planned }) => planned));
     this.#outputs.push(...(resolved ?? []));
     this.#hasRecorded ||= resolved !== undefined;
+  }
+
+  async #releaseAlerts(): Promise<void> {
+    if (!(await this.#alerts.lookForHeirs())) return;
+    this.#resolveAlertsOfGone();
+    await this.#commit(this.#committed);
   }
 
   async #endRemovedGroups(): Promise<void> {
@@ -282,14 +291,15 @@ export class MergePartition {
       if (!mayBegin && this.#replacedBy(group).length > 0) continue;
       if (group.recorded === undefined && !(await this.#periods.mayBegin(planned, timeMs, now()))) continue;
       if (this.#hasVersions && (await this.#periods.isPast(planned, timeMs))) continue;
+      let unknown: OldVersion | undefined;
       if (group.isNew(evaluation)) {
         const isFirst = group.recorded === undefined;
-        if (isFirst && group.isPrimary && planned.primary !== undefined) await this.#takeOver(group, timeMs);
-        if (isFirst) await this.#alerts.follow(planned, group.isPrimary);
+        if (isFirst) unknown = await this.#begin(group, timeMs);
         await this.#history?.prepare(planned, evaluation, isFirst);
       }
       const hasConstants = group.isPrimary && planned.hasClusterLanes !== true;
-      this.#record(group, hasConstants ? this.#tenants.complete(evaluation, planned.group.tenant) : evaluation);
+      const whole = hasConstants ? this.#tenants.complete(evaluation, planned.group.tenant) : evaluation;
+      this.#record(group, whole, unknown);
     }
   }
 
@@ -310,6 +320,20 @@ export class MergePartition {
     await claim.commit(next, [...this.#alerts.goBack(timeMs), this.#progress()]);
   }
 
+  /** Prepares the first tick of a group's version. Returns the version that it replaces after a restart. */
+  async #begin(group: GroupState, timeMs: number): Promise<OldVersion | undefined> {
+    const { log, claim, settings } = this.#options;
+    const { planned, isPrimary } = group;
+    if (isPrimary && planned.primary !== undefined) await this.#takeOver(group, timeMs);
+    await this.#alerts.follow(planned, isPrimary);
+    const inherited = isPrimary ? await this.#alerts.inherit(planned, timeMs) : [];
+    this.#outputs.push(...inherited);
+    this.#hasRecorded ||= inherited.length > 0;
+    if (this.#replacedBy(group).length > 0) return undefined;
+    const tick = { planned, partition: claim.partition, recorded: this.#restored, timeMs };
+    return readUnknownVersion({ log, settings, signal: claim.signal }, tick);
+  }
+
   async #takeOver(group: GroupState, timeMs: number): Promise<void> {
     const { log, claim, settings, rules, observer } = this.#options;
     const { planned } = group;
@@ -320,7 +344,7 @@ export class MergePartition {
     if (earlier !== undefined) group.inherit(earlier, timeMs);
   }
 
-  #record(group: GroupState, evaluation: CompleteEvaluation): void {
+  #record(group: GroupState, evaluation: CompleteEvaluation, unknown: OldVersion | undefined): void {
     const { observer, rules, now } = this.#options;
     const { planned } = group;
     const { timeMs, dueAtMs } = evaluation;
@@ -346,10 +370,14 @@ export class MergePartition {
     if (isAhead && planned.hasClusterLanes === true && isEvaluation(planned, timeMs))
       observer.recorded(planned, timeMs, this.results.of(planned)?.series.reduce((a, b) => a + b, 0) ?? 0);
     const replaced = this.#replacedBy(group);
+    const end = (old: OldVersion, writer: GroupState): void => {
+      for (const [lane, markers] of retireSeries(old, rules.configured, { group, output: evaluated }))
+        this.#write(writer, lane, markers);
+    };
+    if (unknown !== undefined) end(unknown, group);
     if (replaced.length > 0) {
-      for (const old of replaced)
-        for (const [lane, markers] of retireSeries(old, timeMs, rules.configured, { group, output: evaluated }))
-          this.#write(old, lane, markers);
+      for (const old of replaced.filter(({ isFederatedOnly }) => !isFederatedOnly))
+        end({ lanes: old.retire(), rules: old.planned.rules, endMs: timeMs }, old);
       this.#replaceGroups(new Map([...this.#groups].filter(([, each]) => !replaced.includes(each))));
       this.#resolveAlertsOfGone();
     }

@@ -1,32 +1,18 @@
 // When a user removes a rule group, the merge stage writes stale markers for its series. It finds the group and its
 // series in `rollups`, so this also works after a restart (see "Reloading rules" in SPEC.md).
-import { type OutgoingRecord, readToBarrier } from '@tandem/log';
+import type { OutgoingRecord } from '@tandem/log';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
-import { FEDERATED_KIND, HEADER, isBody } from '@tandem/records';
+import { FEDERATED_KIND } from '@tandem/records';
 
-import { labelValue, seriesKey } from '../engine/grouping.ts';
-import { type Position, slowestOf } from '../engine/lanes.ts';
+import { labelValue } from '../engine/grouping.ts';
+import type { Position } from '../engine/lanes.ts';
 import { entryOf } from '../engine/maps.ts';
-import { ALERTS, ALERTS_FOR_STATE } from '../engine/plan/alerting.ts';
 import { groupNameOf, lastEvaluation, type PlannedGroup, rulesIdOf } from '../engine/plan/planned-group.ts';
-import { isRecordedAs } from '../engine/plan/rule.ts';
-import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
-import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
+import { isFor, isRecordedAs } from '../engine/plan/rule.ts';
 import { encodeRecorded } from '../records/rollups.ts';
 import type { LogAccess } from '../settings.ts';
-import { readerOf } from './last-recorded.ts';
-
-const decoder = new TextDecoder();
-
-/** The last result of a series. */
-interface Last {
-  readonly group: string;
-  readonly tenant: string;
-  readonly labels: readonly Label[];
-  readonly timeMs: number;
-  readonly isWithheld: boolean;
-}
+import { type Last, readVisible } from './visible-series.ts';
 
 interface Removal {
   readonly partition: number;
@@ -45,14 +31,14 @@ export async function endRemovedGroups(access: LogAccess, removal: Removal): Pro
   if (removed.size === 0) return [];
   const begun = new Set(Array.from(recorded.keys(), groupNameOf));
   const added = groups.filter(({ id }) => !begun.has(groupNameOf(id)));
+  const coming = groups.filter(({ id }) => !recorded.has(id));
   const bodies = new Map<string, { readonly last: Last; readonly timeMs: number; ended: (readonly Label[])[] }>();
   const nextOfRules = new Map<string, number>();
   const { series, intervalsMs } = await readVisible(access, partition, removed);
   for (const last of series) {
     const metric = labelValue(last.labels, METRIC_NAME);
-    // The snapshots of alerts end these.
-    if (metric === ALERTS || metric === ALERTS_FOR_STATE) continue;
     if (added.some((planned) => continues(planned, metric, last))) continue;
+    if (coming.some((planned) => recordsForReaders(planned, last))) continue;
     const intervalMs = intervalsMs.get(last.group);
     const nextMs = intervalMs === undefined ? removal.nowMs : last.timeMs + intervalMs;
     const othersMs = entryOf(nextOfRules, `${last.timeMs} ${metric}`, () => nextResultOf(groups, metric, last.timeMs));
@@ -80,50 +66,17 @@ function continues({ id, group, rules, historyLeaves }: PlannedGroup, metric: st
   );
 }
 
+/** Until a rule that has moved runs again, its readers go on with its last results. A marker would end their alerts. */
+function recordsForReaders({ group, rules }: PlannedGroup, { tenant, labels }: Last): boolean {
+  return (
+    isFor(group, tenant) && rules.some(({ rule, isInHistory }) => isInHistory === true && isRecordedAs(rule, labels))
+  );
+}
+
 /** Returns the first evaluation after a time at which any rule might record a metric (Unix ms), or ∞. */
 function nextResultOf(groups: readonly PlannedGroup[], metric: string, timeMs: number): number {
   const recording = groups.filter(({ rules }) =>
     rules.some(({ rule }) => rule.record === metric || rule.record === ''),
   );
   return Math.min(...recording.map(({ group }) => lastEvaluation(group, timeMs) + group.intervalMs));
-}
-
-interface Visible {
-  readonly series: Iterable<Last>;
-  /** The shortest time between two results of a series, by group id. A group with a single evaluation has none. */
-  readonly intervalsMs: ReadonlyMap<string, number>;
-}
-
-/** Reads the series of some groups that a query saw when each group stopped. */
-async function readVisible(
-  { log, settings, signal }: LogAccess,
-  partition: number,
-  positions: ReadonlyMap<string, Position>,
-): Promise<Visible> {
-  const topic = settings.topics.rollups;
-  const fromMs = Array.from(positions.values(), slowestOf).reduce((a, b) => Math.min(a, b)) - LOOKBACK_MS;
-  const visible = new Map<string, Last>();
-  const intervalsMs = new Map<string, number>();
-  const from = await log.offsetAt(topic, partition, fromMs - CLOCK_SKEW_MS);
-  await readToBarrier(log, { topic, partition, signal }, from, (record) => {
-    const { key, headers } = record;
-    const group = decoder.decode(key ?? undefined);
-    const isWithheld = HEADER.withheld in headers;
-    const timeMs = Number(headers[HEADER.maxTimestampMs]);
-    const position = positions.get(group);
-    if (position === undefined || !(isBody(headers) || isWithheld) || timeMs < fromMs || timeMs > position.atMs) return;
-    readBody(record, settings.maxDecodedBytes, ({ tenant }) =>
-      readerOf((labels, value) => {
-        const series = `${tenant}\xff${seriesKey(labels)}`;
-        const before = visible.get(series);
-        if (value === undefined) return void visible.delete(series);
-        visible.set(series, { group, tenant, labels, timeMs, isWithheld });
-        if (before?.group === group && before.timeMs < timeMs)
-          intervalsMs.set(group, Math.min(timeMs - before.timeMs, intervalsMs.get(group) ?? Infinity));
-      }),
-    );
-  });
-  // An aborted read would leave series out for good.
-  signal.throwIfAborted();
-  return { series: visible.values(), intervalsMs };
 }

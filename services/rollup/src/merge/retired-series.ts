@@ -3,9 +3,21 @@ import type { Label } from '@tandem/prometheus/series';
 
 import { seriesKey } from '../engine/grouping.ts';
 import { type Lane, tenantOf, timeOf } from '../engine/lanes.ts';
-import { type PlannedGroup, startOfInterval } from '../engine/plan/planned-group.ts';
+import { entryOf } from '../engine/maps.ts';
+import { type PlannedGroup, type PlannedRule, startOfInterval } from '../engine/plan/planned-group.ts';
+import { isFor, isRecordedAs } from '../engine/plan/rule.ts';
 import type { Recorded } from '../records/rollups.ts';
 import type { GroupState, LaneOutcome } from './group-state.ts';
+
+/** A version of a group that has stopped. */
+export interface OldVersion {
+  /** The last series of each lane. */
+  readonly lanes: readonly Pick<LaneOutcome, 'lane' | 'ended'>[];
+  /** It is empty if they are not known. */
+  readonly rules: readonly PlannedRule[];
+  /** The first evaluation that it does not have, Unix ms. */
+  readonly endMs: number;
+}
 
 /** The version that replaces a group. Its primary ends the series that it inherits. */
 interface Successor {
@@ -15,34 +27,51 @@ interface Successor {
 }
 
 /**
- * Retires the old version of a group, and yields the stale markers of each lane. If another rule might continue a
+ * Yields the stale markers of an old version's lanes. If another rule might continue a
  * series, in any partition, its marker is dated 1 ms earlier so that the new sample supersedes it.
  */
 export function* retireSeries(
-  group: GroupState,
-  timeMs: number,
+  { lanes, rules, endMs: timeMs }: OldVersion,
   configured: readonly PlannedGroup[],
   successor: Successor,
 ): Generator<readonly [Lane, Recorded], void, void> {
-  if (group.isFederatedOnly) return;
   const recorded = new Set(configured.flatMap((other) => other.rules.map(({ rule }) => rule.record)));
-  const isNamed = group.planned.rules.every(({ rule }) => rule.record !== '');
+  const isNamed = [...rules, ...successor.group.planned.rules].every(({ rule }) => rule.record !== '');
   const mayContinue = (labels: readonly Label[]): boolean =>
     !isNamed || labels.some(({ name, value }) => name === METRIC_NAME && recorded.has(value));
-  for (const { lane, ended: last } of group.retire()) {
+  const others = configured.filter(({ id }) => id !== successor.group.planned.id);
+  const movedOf = new Map<string, readonly PlannedRule[]>();
+  for (const { lane, ended: last } of lanes) {
     const tenant = tenantOf(lane);
     const own = successor.output.filter((each) => each.lane === lane || [lane, each.lane].includes(tenant));
     const continued = own.flatMap((outcome) => (outcome.tenant === tenant ? outcome.elements : []));
     const continuedKeys = new Set(continued.map(({ labels }) => seriesKey(labels)));
+    const moved = entryOf(movedOf, tenant, () =>
+      movedRules(
+        rules,
+        others.filter(({ group }) => isFor(group, tenant)),
+      ),
+    );
     const stale = successor.group
       .continueLane(lane, last)
-      .filter((labels) => !continuedKeys.has(seriesKey(labels)) && !successor.group.inherits(labels));
+      .filter((labels) => !continuedKeys.has(seriesKey(labels)) && !successor.group.inherits(labels))
+      .filter((labels) => !moved.some(({ rule }) => isRecordedAs(rule, labels)));
     yield [
       lane,
       { tenant, timeMs: earlierMsOf(lane, timeMs, successor.group), elements: [], ended: stale.filter(mayContinue) },
     ];
     yield [lane, { tenant, timeMs, elements: [], ended: stale.filter((labels) => !mayContinue(labels)) }];
   }
+}
+
+/**
+ * Returns the rules of other groups that go on with an old version's series, which other rules read. Those groups
+ * switch at other times, so a marker would hide the series from its readers.
+ */
+function movedRules(old: readonly PlannedRule[], others: readonly PlannedGroup[]): readonly PlannedRule[] {
+  const isOld = ({ rule: { record, text } }: PlannedRule): boolean =>
+    old.length === 0 || old.some(({ rule }) => rule.record === record && rule.text === text);
+  return others.flatMap(({ rules }) => rules.filter((rule) => rule.isInHistory === true && isOld(rule)));
 }
 
 /** The raw series follow a lane's last aggregates at once. */

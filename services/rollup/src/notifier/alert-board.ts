@@ -1,11 +1,13 @@
 import type { LogRecord } from '@tandem/log';
 import { isFarAhead } from '@tandem/prometheus/series';
 
+import { type Heirs, isIn } from '../alerting/evaluation/heirs.ts';
 import { splitSnapshot } from '../alerting/evaluation/lane-snapshots.ts';
 import { RESOLVED_RETENTION_MS } from '../alerting/evaluation/next-alerts.ts';
 import { isSnapshot, isSummary, type Snapshot, SnapshotDecoder } from '../alerting/snapshot.ts';
+import { labelValue } from '../engine/grouping.ts';
 import { groupNameOf } from '../engine/plan/planned-group.ts';
-import { AnnouncedAlerts, type Stored } from './announced-alerts.ts';
+import { AnnouncedAlerts, type NewHome, type Stored } from './announced-alerts.ts';
 import { isOverdue } from './pace.ts';
 import type { NotifierSettings } from './settings.ts';
 
@@ -15,6 +17,7 @@ interface AlertBoardOptions {
   readonly settings: () => NotifierSettings;
   /** Whether this instance's rules have a group, with alerting rules in it or with one of that key. */
   readonly isConfigured: (group: Pick<Snapshot, 'file' | 'group'>, ruleKey?: string) => boolean;
+  readonly heirs: () => Heirs;
   /** Unix ms. Snapshots that the log got earlier are those of an earlier process, or of another one. */
   readonly startedAtMs: number;
   readonly unreadable: (problem: string) => void;
@@ -101,11 +104,21 @@ export class AlertBoard {
         if (newest.rules.length > 0 && this.isStopped(group, nowMs))
           group.hold(nowMs, (key) => isConfigured(newest, key));
         const quietMs = nowMs - Math.max(newest.appendedAtMs, group.heldAtMs, startedAtMs) - newest.intervalMs;
-        if (quietMs > RESOLVED_RETENTION_MS + (newest.isFinal ? 0 : toleranceMs)) lanes.delete(cluster);
+        if (quietMs > RESOLVED_RETENTION_MS + (group.isOver ? 0 : toleranceMs)) lanes.delete(cluster);
       }
       if (lanes.size === 0) this.#groups.delete(id);
     }
   }
+
+  readonly #newHomeOf: NewHome = (placed) => {
+    const { heirs, settings } = this.#options;
+    const planned = heirs().of(placed)?.planned;
+    if (planned === undefined || isIn(planned, placed.place)) return undefined;
+    const { tenant } = placed.place;
+    const lanes = this.#groups.get(idOf({ tenant, file: planned.group.file, group: planned.group.name }));
+    const cluster = labelValue(placed.alert.labels, settings().clusterLabelOf(tenant));
+    return { lane: lanes?.get(cluster) ?? lanes?.get(undefined) };
+  };
 
   #noteSummary({ key, timestampMs }: LogRecord): void {
     this.#summarisedAtMs.set(groupNameOf(decoder.decode(key ?? undefined)), timestampMs);
@@ -113,7 +126,7 @@ export class AlertBoard {
 
   #addSnapshot(stored: Stored): void {
     const { tenant, cluster } = stored;
-    const id = JSON.stringify([tenant, stored.file, stored.group]);
+    const id = idOf(stored);
     const lanes = this.#groups.get(id) ?? new Map<string | undefined, AnnouncedAlerts>();
     this.#groups.set(id, lanes);
     // A reload or an upgrade may have given the group the other kind of lanes. Its alerts go on.
@@ -121,14 +134,19 @@ export class AlertBoard {
     const isRegrouped = whole !== undefined || (cluster === undefined && lanes.size > 0 && !lanes.has(undefined));
     if (isRegrouped) lanes.clear();
     for (const part of whole ? splitSnapshot(whole.present, this.#options.settings().clusterLabelOf(tenant)) : [])
-      lanes.set(part.cluster, new AnnouncedAlerts(id, part, true));
+      lanes.set(part.cluster, new AnnouncedAlerts(id, part, true, this.#newHomeOf));
     const isInherited = stored.appendedAtMs < this.#startedAtMs;
     const group = lanes.get(cluster);
-    if (group === undefined) lanes.set(cluster, new AnnouncedAlerts(id, stored, isInherited || isRegrouped));
+    if (group === undefined)
+      lanes.set(cluster, new AnnouncedAlerts(id, stored, isInherited || isRegrouped, this.#newHomeOf));
     else if (isFarAhead(group.newest.timeMs, Math.max(stored.timeMs, stored.appendedAtMs))) group.goBack(stored);
     else if (stored.timeMs > group.newest.timeMs || (stored.isFinal && stored.timeMs === group.newest.timeMs)) {
       const missed = group.add(stored);
       if (missed > 0 && !isInherited) this.#options.missed(missed);
     }
   }
+}
+
+function idOf({ tenant, file, group }: Pick<Snapshot, 'tenant' | 'file' | 'group'>): string {
+  return JSON.stringify([tenant, file, group]);
 }

@@ -1,4 +1,5 @@
 import { alertBy } from '../alerting/evaluation/alert.ts';
+import { continues, type PlacedAlert } from '../alerting/evaluation/heirs.ts';
 import { type Alert, type RuleAlerts, type Snapshot, stateOf } from '../alerting/snapshot.ts';
 import { labelsKey } from '../engine/grouping.ts';
 import { type Arrival, isOverdue, Pace } from './pace.ts';
@@ -25,6 +26,9 @@ export interface Announced {
   isPendingAgain: boolean;
 }
 
+/** Returns the lane of another group that an alert belongs to under the present rules, which may not have begun. */
+export type NewHome = (placed: PlacedAlert) => { readonly lane: AnnouncedAlerts | undefined } | undefined;
+
 /** A lagging evaluation waits this long, in case later ones follow at once and show that its alerts are over. */
 const LAGGING_WAIT_MS = 1000;
 
@@ -38,15 +42,19 @@ export class AnnouncedAlerts {
   /** When its alerts were last held because the clock of their cluster stood still or was behind. */
   heldAtMs = -Infinity;
   readonly #id: string;
+  readonly #newHomeOf: NewHome;
   #pace: Pace;
   #newest: Stored;
   #present: Stored | undefined;
+  /** The alerts of the present snapshot that have not moved on since, by their labels. */
+  #shown = new Map<string, Pick<Announced, 'rule' | 'alert'>>();
   /** When the first of the snapshots after the present one arrived. */
   #waitingSinceMs: number | undefined;
 
   /** @param isInherited whether the snapshot is from before this process, which shows the usual delay */
-  constructor(id: string, first: Stored, isInherited: boolean) {
+  constructor(id: string, first: Stored, isInherited: boolean, newHomeOf: NewHome) {
     this.#id = id;
+    this.#newHomeOf = newHomeOf;
     this.#newest = first;
     this.#pace = new Pace(first, isInherited);
     this.#advance(first.appendedAtMs);
@@ -102,7 +110,7 @@ export class AnnouncedAlerts {
   hold(nowMs: number, hasRule: (key: string) => boolean): void {
     this.heldAtMs = nowMs;
     for (const known of this.announced.values()) {
-      if (known.endedAtMs !== undefined || hasRule(known.rule.key)) continue;
+      if (known.endedAtMs !== undefined || hasRule(known.rule.key) || this.#isMoving(known)) continue;
       known.alert = { ...known.alert, resolvedAtMs: nowMs };
       known.endedAtMs = nowMs;
     }
@@ -112,9 +120,28 @@ export class AnnouncedAlerts {
   tick(nowMs: number, forgetBeforeMs: number): void {
     this.#pace.tick(nowMs);
     this.#advance(nowMs);
-    for (const [key, { endedAtMs = Infinity }] of this.announced) {
-      if (endedAtMs < forgetBeforeMs) this.announced.delete(key);
+    const isLate = this.isLate(nowMs);
+    for (const [key, known] of this.announced) {
+      const isUnconfirmed = known.endedAtMs === undefined && (isLate || !this.#shown.has(key));
+      if (isUnconfirmed && this.#hasMoved(key, known)) {
+        this.announced.delete(key);
+        this.#shown.delete(key);
+      } else if ((known.endedAtMs ?? Infinity) < forgetBeforeMs) this.announced.delete(key);
     }
+  }
+
+  /** Whether nothing more is to be said, apart from what has ended. */
+  get isOver(): boolean {
+    return this.#newest.isFinal && [...this.announced.values()].every(({ endedAtMs }) => endedAtMs !== undefined);
+  }
+
+  #isMoving({ rule, alert }: Announced): boolean {
+    return this.#newHomeOf({ place: this.#newest, rule, alert }) !== undefined;
+  }
+
+  #hasMoved(key: string, { rule, alert }: Announced): boolean {
+    const lane = this.#newHomeOf({ place: this.#newest, rule, alert })?.lane;
+    return lane !== undefined && continues(lane.#shown.get(key)?.alert, alert);
   }
 
   #advance(atMs: number): void {
@@ -126,6 +153,7 @@ export class AnnouncedAlerts {
     const isFirst = this.#present === undefined;
     this.#present = snapshot;
     const found = alertsByLabels(snapshot);
+    this.#shown = found;
     const confirmed = { confirmedAtMs: snapshot.appendedAtMs, isPendingAgain: false };
     for (const [key, { rule, alert }] of found) {
       const known = this.announced.get(key);
@@ -143,8 +171,9 @@ export class AnnouncedAlerts {
       const alert = found.get(key)?.alert;
       const state = alert && stateOf(alert);
       known.isPendingAgain = state === 'pending';
-      // A rule over its limit loses its alerts, which does not mean that they are over.
-      if (known.endedAtMs !== undefined || state === 'firing' || (!alert && failed.has(known.rule.key))) continue;
+      if (known.endedAtMs !== undefined || state === 'firing') continue;
+      // A rule that is over its limit or has moved loses its alerts, which does not mean that they are over.
+      if (!alert && (failed.has(known.rule.key) || this.#isMoving(known))) continue;
       known.alert = { ...known.alert, resolvedAtMs: alert?.resolvedAtMs ?? snapshot.timeMs };
       known.endedAtMs = atMs;
     }
@@ -152,7 +181,7 @@ export class AnnouncedAlerts {
 }
 
 /** Two rules can yield the same labels. To a receiver that is one alert, which fires if either does. */
-function alertsByLabels({ rules }: Snapshot): ReadonlyMap<string, Pick<Announced, 'rule' | 'alert'>> {
+function alertsByLabels({ rules }: Snapshot): Map<string, Pick<Announced, 'rule' | 'alert'>> {
   const found = new Map<string, Pick<Announced, 'rule' | 'alert'>>();
   for (const { key: ruleKey, expression, alerts } of rules) {
     const rule = { key: ruleKey, expression };

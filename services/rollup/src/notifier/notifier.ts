@@ -23,7 +23,7 @@ export interface NotifierOptions extends TermOptions {
   readonly topics: TermOptions['topics'] & { readonly rollups: string };
   /** The notifier's own consumer group. */
   readonly group: string;
-  readonly rules: Pick<ActiveRules, 'configured'>;
+  readonly rules: Pick<ActiveRules, 'configured' | 'heirs'>;
   readonly metrics: Metrics;
 }
 
@@ -51,6 +51,7 @@ export class Notifier {
     this.board = new AlertBoard({
       settings,
       isConfigured: (group, ruleKey) => this.#isConfigured(group, ruleKey),
+      heirs: () => options.rules.heirs,
       startedAtMs: clock.now(),
       unreadable: (problem) => {
         metrics.instruments(ROLLUP_METRICS).unreadable.inc({ topic: 'rollups' });

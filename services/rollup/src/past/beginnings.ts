@@ -2,6 +2,7 @@ import { lastRecordBefore, type RecordHeaders } from '@tandem/log';
 import { HEADER, rollupProgressRecord } from '@tandem/records';
 
 import type { Position } from '../engine/lanes.ts';
+import { entryOf } from '../engine/maps.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { isLong, KEY_LENGTH, type RuleReads, type Window, windowsOf } from '../engine/plan/rule-reads.ts';
 import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
@@ -27,8 +28,14 @@ export function longWindowsIn(groups: readonly PlannedGroup[]): readonly Window[
   return [...new Map(all.map((window) => [window.key, window])).values()];
 }
 
-function keysOf(planned: PlannedGroup): readonly string[] {
-  return [...readsIn([planned]), ...longWindowsIn([planned])].map(({ key }) => key);
+/** A rule or a long window. */
+interface Keyed {
+  readonly key: string;
+  readonly alias?: string;
+}
+
+function keyedIn(planned: PlannedGroup): readonly Keyed[] {
+  return [...readsIn([planned]), ...longWindowsIn([planned])];
 }
 
 /** Knows the first tick of each rule and long window, across restarts. */
@@ -55,7 +62,7 @@ export class Beginnings {
     const header = last?.headers[HEADER.begun];
     if (header !== undefined) return new Beginnings(header.split(',').flatMap(entriesOf));
     const always = (old: readonly PlannedGroup[]): Beginnings =>
-      new Beginnings(old.flatMap(keysOf).map((key) => [key, -Infinity]));
+      new Beginnings(old.flatMap(keyedIn).map(({ key }) => [key, -Infinity]));
     // A version that wrote no such header ran the groups that have the name or the rules of one in its progress.
     const progress = last && rollupProgressRecord.decode(last);
     if (progress?.ok === true) {
@@ -68,8 +75,8 @@ export class Beginnings {
   }
 
   /** Returns a time (Unix ms), −∞ for what has always run, or nothing before the first tick. */
-  of({ key }: { readonly key: string }): number | undefined {
-    return this.#begunMs.get(key);
+  of({ key, alias = key }: Keyed): number | undefined {
+    return this.#begunMs.get(key) ?? this.#begunMs.get(alias);
   }
 
   /** Lets what has begun after a time begin at it. */
@@ -83,13 +90,19 @@ export class Beginnings {
     const groups = running.map(({ planned, recorded }) => `${planned.id}${recorded === undefined}`).join();
     if (groups === this.#last.groups) return this.#last.headers;
     const byTime = new Map<number, Set<string>>([[0, new Set()]]);
+    const keep = (key: string, timeMs: number): void => {
+      const stored = Math.max(
+        0,
+        entryOf(this.#begunMs, key, () => timeMs),
+      );
+      entryOf(byTime, stored, () => new Set()).add(key);
+    };
     for (const { planned, recorded } of running) {
-      for (const key of keysOf(planned)) {
-        const timeMs = this.#begunMs.get(key) ?? recorded?.atMs;
+      for (const keyed of keyedIn(planned)) {
+        const timeMs = this.of(keyed) ?? recorded?.atMs;
         if (timeMs === undefined) continue;
-        this.#begunMs.set(key, timeMs);
-        const stored = Math.max(0, timeMs);
-        byTime.set(stored, (byTime.get(stored) ?? new Set<string>()).add(key));
+        keep(keyed.key, timeMs);
+        keep(keyed.alias ?? keyed.key, timeMs);
       }
     }
     const header = Array.from(byTime, ([timeMs, keys]) => `${timeMs}:${[...keys].join('')}`).join();

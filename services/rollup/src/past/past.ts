@@ -1,14 +1,14 @@
-import type { Expression } from '@tandem/prometheus/promql';
 import { sleep } from '@tandem/runtime/time';
 
+import type { Sureness } from '../alerting/evaluation/sure-results.ts';
 import { UNSEALED_MS } from '../engine/part-format/spans.ts';
-import { exactFrom, weakest } from '../engine/plan/certainty.ts';
+import { type Certainty, exactFrom, weakest } from '../engine/plan/certainty.ts';
 import type { PlannedGroup, PlannedRule } from '../engine/plan/planned-group.ts';
 import { isLong, type RuleReads, windowsOf } from '../engine/plan/rule-reads.ts';
 import { Beginnings, readsIn } from './beginnings.ts';
 import { type LogStarts, readLogStarts } from './past-samples.ts';
 import { PastSteps, type StepRecord } from './past-steps.ts';
-import { Wholeness } from './wholeness.ts';
+import { type Facts, Wholeness } from './wholeness.ts';
 import { type FillerOptions, WindowFiller } from './window-filler.ts';
 
 export interface PastOptions extends Omit<FillerOptions, 'beginnings'> {
@@ -33,6 +33,7 @@ export class Past {
   readonly #options: PastOptions;
   readonly beginnings: Beginnings;
   readonly #logStarts: LogStarts;
+  readonly #editsAwait: Facts['editsAwait'];
   readonly #tenants = new Set<string>();
   /** The new subqueries whose steps have yet to be computed, with how far back memory holds them. */
   readonly #uncomputed = new Map<RuleReads, number>();
@@ -43,10 +44,11 @@ export class Past {
   /** No window in memory reaches the computed steps after this time. */
   #stepsUntilMs = -Infinity;
 
-  private constructor(options: PastOptions, beginnings: Beginnings, logStarts: LogStarts) {
+  private constructor(options: PastOptions, beginnings: Beginnings, logStarts: LogStarts, hasStore: boolean) {
     this.#options = options;
     this.beginnings = beginnings;
     this.#logStarts = logStarts;
+    this.#editsAwait = hasStore ? 'store' : 'log';
     for (const window of readsIn(options.onPrimary).flatMap(windowsOf)) {
       const reachMs = isLong(window) ? UNSEALED_MS : window.reachMs;
       for (const source of window.sources) {
@@ -66,8 +68,14 @@ export class Past {
     const { partition, onPrimary, loadedAtMs, now } = options;
     const beginnings = await Beginnings.read(access, partition, running, loadedAtMs);
     const isRecent = (rule: RuleReads): boolean =>
-      windowsOf(rule).some((window) => (beginnings.of(rule) ?? Infinity) + window.reachMs > now());
-    const past = new Past(options, beginnings, readsIn(onPrimary).some(isRecent) ? await readLogStarts(access) : {});
+      windowsOf(rule).some((window) =>
+        [rule, ...(isLong(window) ? [window] : [])].some(
+          (of) => (beginnings.of(of) ?? Infinity) + window.reachMs > now(),
+        ),
+      );
+    const hasRecent = readsIn(onPrimary).some(isRecent);
+    const hasStore = hasRecent && (await options.storeFill?.()) !== undefined;
+    const past = new Past(options, beginnings, hasRecent ? await readLogStarts(access) : {}, hasStore);
     if (past.#uncomputed.size > 0) void past.#repeat(() => past.#computeSteps());
     const filler = partition === 0 ? new WindowFiller({ ...options, beginnings }) : undefined;
     if (filler !== undefined) void past.#repeat(() => filler.step());
@@ -85,12 +93,16 @@ export class Past {
     return this.#steps;
   }
 
-  /** Returns a function that says from which evaluation on the results of a rule's expression are certain. */
-  sureFor(tenant: string, timeMs: number): (rule: RuleReads, expression: Expression) => number {
+  /** Says how far the results of one evaluation can be trusted. */
+  sureFor(tenant: string, timeMs: number): Sureness {
     this.#tenants.add(tenant);
-    let wholeness: Wholeness | undefined;
-    return (rule, expression) =>
-      (wholeness ??= this.#wholeness(timeMs, tenant, this.#inHistory)).certaintyOf(rule, expression).sureMs;
+    let known: Wholeness | undefined;
+    const wholeness = (): Wholeness =>
+      (known ??= this.#wholeness(timeMs, { tenant, steps: this.#inHistory, editsAwait: this.#editsAwait }));
+    return {
+      sureFrom: (rule, expression) => wholeness().certaintyOf(rule, expression).sureMs,
+      isFilling: (rule) => wholeness().isFilling(rule),
+    };
   }
 
   /** Returns the outlook of the rules on the primary, for the tenant that has to wait longest. */
@@ -104,22 +116,28 @@ export class Past {
         ? filled
         : Array.from(this.#tenants, (each) => (filled.includes(each) ? each : undefined)),
     );
-    const all = (tenants.size === 0 ? [undefined] : [...tenants]).map((tenant) => this.#wholeness(nowMs, tenant));
+    const ofAll = (editsAwait?: Facts['editsAwait']): ((rule: RuleReads) => Certainty) => {
+      const all = (tenants.size === 0 ? [undefined] : [...tenants]).map((tenant) =>
+        this.#wholeness(nowMs, { tenant, editsAwait }),
+      );
+      return (rule) => weakest(all.map((wholeness) => wholeness.certaintyOf(rule, rule.expression)));
+    };
+    const ofValues = ofAll();
+    const ofAlerts = ofAll(this.#editsAwait);
     const toCome = (timeMs: number): number | undefined => (timeMs > nowMs ? timeMs : undefined);
     return onPrimary
       .flatMap(({ rules }) => rules)
       .flatMap(({ rule, reads }) => {
         if (reads === undefined) return [];
-        const certainty = weakest(all.map((wholeness) => wholeness.certaintyOf(reads, reads.expression)));
-        const firesMs = toCome(certainty.sureMs + (rule.alerting?.forMs ?? 0));
-        return [[rule, { wholeMs: toCome(exactFrom(certainty)), firesMs }]];
+        const firesMs = toCome(ofAlerts(reads).sureMs + (rule.alerting?.forMs ?? 0));
+        return [[rule, { wholeMs: toCome(exactFrom(ofValues(reads))), firesMs }]];
       });
   }
 
-  #wholeness(timeMs: number, tenant?: string, steps: ReadonlyMap<string, number> = this.#computed): Wholeness {
+  #wholeness(timeMs: number, own: Pick<Facts, 'tenant' | 'steps' | 'editsAwait'> = {}): Wholeness {
     const { index } = this.#options.parts;
-    const facts = { beginnings: this.beginnings, index, logStarts: this.#logStarts, steps };
-    return new Wholeness({ ...facts, tenant, timeMs });
+    const facts = { beginnings: this.beginnings, index, logStarts: this.#logStarts, steps: this.#computed };
+    return new Wholeness({ ...facts, ...own, timeMs });
   }
 
   async #repeat(step: () => Promise<void>): Promise<void> {

@@ -1,10 +1,10 @@
 import type { Expression, Selector } from '@tandem/prometheus/promql';
 
-import { sealedUntil } from '../engine/part-format/spans.ts';
+import { sealedUntil, UNSEALED_MS } from '../engine/part-format/spans.ts';
 import { type Certainty, certaintyOf, EXACT, type Selected, weakest } from '../engine/plan/certainty.ts';
-import { isLong, type RuleReads, type Window } from '../engine/plan/rule-reads.ts';
+import { isLong, type RuleReads, type Window, windowsOf } from '../engine/plan/rule-reads.ts';
 import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
-import { type Covered, coveredBy, wholeFrom } from '../long-windows/coverage.ts';
+import { type Covered, coveredBy, gapsIn, wholeFrom } from '../long-windows/coverage.ts';
 import type { PartIndex } from '../long-windows/part-index.ts';
 import type { Beginnings } from './beginnings.ts';
 import type { LogStarts } from './past-samples.ts';
@@ -18,6 +18,11 @@ export interface Facts {
   readonly steps?: ReadonlyMap<string, number>;
   /** Without one, only what holds for all tenants counts. */
   readonly tenant?: string | undefined;
+  /**
+   * What the window of an edited rule waits for. With `log`, it counts as whole once it has all that the log has, and
+   * with `store` a long one waits for a backfill too. By default it waits for all its samples, like that of a new rule.
+   */
+  readonly editsAwait?: 'log' | 'store' | undefined;
   /** What has had no tick yet begins at this time at the earliest. */
   readonly timeMs: number;
 }
@@ -34,6 +39,19 @@ export class Wholeness {
   /** @param expression a part of the rule */
   certaintyOf(rule: RuleReads, expression: Expression): Certainty {
     return certaintyOf(expression, (selector) => this.#selected(rule, selector));
+  }
+
+  /** Whether an edit has given a rule, or one that it reads, a window whose past is still being read from the log. */
+  isFilling(rule: RuleReads): boolean {
+    const read = new Set([rule]);
+    for (const { selectors } of read) {
+      for (const { sources } of selectors.values()) for (const source of sources) read.add(source);
+    }
+    const lacksPast = (window: Window, reader: RuleReads): boolean =>
+      this.#isEdited(window, reader) &&
+      this.#wholeFrom(window, reader) > this.#facts.timeMs &&
+      !this.#hasAllOfLog(window);
+    return [...read].some((reader) => windowsOf(reader).some((window) => lacksPast(window, reader)));
   }
 
   begunMs(of: Window | RuleReads): number {
@@ -115,8 +133,32 @@ export class Wholeness {
     return certainty;
   }
 
+  /** Whether a rule was running before it had this window, or before the rules that write into it. */
+  #isEdited(window: Window, rule: RuleReads): boolean {
+    if (isLong(window) && this.#isAfter(window, rule)) return true;
+    return window.sources.length > 0 && window.sources.every((source) => this.#isAfter(source, rule));
+  }
+
+  #hasAllOfLog(window: Window): boolean {
+    const { steps, timeMs } = this.#facts;
+    const isComputable = (source: RuleReads): boolean => source.isSubquery && this.computableSince(source) < Infinity;
+    const hasRecentSteps = (source: RuleReads): boolean =>
+      steps?.has(source.key) === true || (isLong(window) && this.begunMs(source) + UNSEALED_MS <= timeMs);
+    if (!window.sources.filter(isComputable).every(hasRecentSteps)) return false;
+    if (!isLong(window)) return true;
+    const recordedMs = this.recordedSince(window, window, (subquery) => this.computableSince(subquery));
+    // Retention goes on while the log is read, so its oldest samples may never reach the parts.
+    const fromMs = Math.max(this.#logStartOf(window), recordedMs) + LOOKBACK_MS;
+    const covered = this.coveredOf(window).filter(({ atMs }) => atMs <= timeMs);
+    const gaps = gapsIn({ fromMs, toMs: sealedFrom(this.begunMs(window)) }, covered);
+    return gaps.fromMs >= gaps.toMs;
+  }
+
   /** It is −∞ for a window that no evaluation has found incomplete. */
   #wholeFrom(window: Window, rule: RuleReads): number {
+    const { editsAwait } = this.#facts;
+    const isLogEnough = editsAwait === 'log' || (editsAwait === 'store' && !isLong(window));
+    if (isLogEnough && this.#isEdited(window, rule) && this.#hasAllOfLog(window)) return -Infinity;
     const begunMs = this.#facts.beginnings.of(isLong(window) ? window : rule) ?? this.#facts.timeMs;
     const recordedMs = this.recordedSince(window, rule, ({ key }) => this.#facts.steps?.get(key) ?? Infinity);
     const logStartMs = this.#logStartOf(window);

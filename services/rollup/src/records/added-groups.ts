@@ -42,11 +42,10 @@ export async function readAddedGroups(
   const continuedMs = await findContinued(access, gone, unknown);
   const startOf = (planned: PlannedGroup): number => {
     if (recordedMs.size + addedMs.size === 0) return 0;
-    const { group, rules } = planned;
+    const { group } = planned;
     // A renamed group starts where the old one stopped, so that it neither repeats nor misses an evaluation.
     const ownMs = continuedMs.get(planned);
-    if (ownMs !== undefined && rules.every(({ rule }) => rule.alerting === undefined))
-      return ownMs + group.queryOffsetMs;
+    if (ownMs !== undefined) return ownMs + group.queryOffsetMs;
     return Math.max(loadedAtMs, Math.max(...gone.values()) + group.queryOffsetMs);
   };
   return new Map(added.map(([name, planned]) => [name, addedMs.get(name) ?? startOf(planned)]));

@@ -8,6 +8,7 @@ import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetr
 import { WALL_CLOCK } from '@tandem/runtime/time';
 import { until, untilPasses } from '@tandem/testing';
 
+import { Heirs } from '../../src/alerting/evaluation/heirs.ts';
 import { encodeSnapshot } from '../../src/alerting/snapshot.ts';
 import { alertmanagerDiscoveries, type Resolve } from '../../src/notifier/alertmanagers.ts';
 import { Notifier } from '../../src/notifier/notifier.ts';
@@ -60,7 +61,7 @@ function start(storage: MemoryLogStorage, settings: () => NotifierSettings): { n
   const metrics = createMetrics({ version: 'test', processMetrics: false });
   const notifier = new Notifier({
     ...{ log: new MemoryLog(storage), settings, metrics, logger: NO_LOGGER, clock: WALL_CLOCK },
-    ...{ group: 'notifier', userAgent: 'test', environment: {}, rules: { configured: [] } },
+    ...{ group: 'notifier', userAgent: 'test', environment: {}, rules: { configured: [], heirs: new Heirs([]) } },
     topics: { rollups: 'rollups', clusters: 'clusters' },
     ownService: { name: 'tandem', find: () => Promise.resolve([]) },
   });

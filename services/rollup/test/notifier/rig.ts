@@ -1,6 +1,7 @@
 import type { LogRecord } from '@tandem/log';
 import { parseConfig } from '@tandem/runtime/config';
 
+import { Heirs } from '../../src/alerting/evaluation/heirs.ts';
 import { type Alert, encodeSnapshot, type Snapshot } from '../../src/alerting/snapshot.ts';
 import { rollupSection } from '../../src/config.ts';
 import { labelsOf } from '../../src/engine/grouping.ts';
@@ -66,7 +67,8 @@ export class Rig {
   config: Destination['config'] = { alert_relabel_configs: [], survive_outages: false };
   isDown = false;
   isDedupAway = false;
-  isConfigured: (ruleKey?: string) => boolean = () => true;
+  isConfigured: (ruleKey: string | undefined, group: string) => boolean = () => true;
+  heirs = new Heirs([]);
   /** The second at which each cluster was last heard. Dedup calls it silent after 50 more. */
   readonly heard = new Map<string, () => number>();
   /** Every change at the destination, as `second state name`. */
@@ -90,7 +92,8 @@ export class Rig {
     const count = (what: string, alerts: number): void => void (this.counts[what] = (this.counts[what] ?? 0) + alerts);
     const board = new AlertBoard({
       ...{ startedAtMs, settings: () => this.settings },
-      isConfigured: (_, ruleKey) => this.isConfigured(ruleKey),
+      isConfigured: ({ group }, ruleKey) => this.isConfigured(ruleKey, group),
+      heirs: () => this.heirs,
       unreadable: () => count('unreadable', 1),
       missed: (alerts) => count('missed', alerts),
     });

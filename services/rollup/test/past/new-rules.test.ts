@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { until } from '@tandem/testing';
 
+import { snapshotsIn, summaryOf } from '../alerting/alerting-pipeline.ts';
 import { PARTITIONS } from '../pipeline.ts';
 import { alertsOf, Scraped } from './new-rules.ts';
 
@@ -174,6 +175,57 @@ test('an alert goes on firing when another rule comes to record its metric', asy
   await log.runUntil(36);
   await log.runUntil(50);
   expect(log.fired).toEqual({ Ran: 39 });
+});
+
+describe('an edit of the rule that an alert reads does not hold the alert back', () => {
+  const rulesOf = (record: string, range: string, ofRecord: object, ofAlert: object): object => ({
+    name: 'slo',
+    rules: [
+      { record, expr: 'backups_total', labels: ofRecord },
+      { alert: 'Ran', expr: `avg_over_time(${record}[${range}]) > 41`, labels: ofAlert },
+    ],
+  });
+
+  describe.each(['30m', '3h'])('over %s', (range) => {
+    test.each([
+      ['its labels', 'backups', { team: 'b' }, { team: 'a' }],
+      ['the labels of both', 'backups', { team: 'b' }, { team: 'b' }],
+      ['its name', 'renamed', { team: 'a' }, { team: 'a' }],
+    ])('%s', async (_, record, ofRecord, ofAlert) => {
+      await runFor(25, rulesOf('backups', range, { team: 'a' }, { team: 'a' }));
+      await log.restartWith(rulesOf(record, range, ofRecord, ofAlert));
+      await log.runUntil(26);
+      await log.runUntil(32);
+      expect(log.fired).toEqual({ Ran: 30 });
+    });
+  });
+});
+
+test('a rule whose window is widened gets what the log has, and then pages although it is not whole', async () => {
+  const over = (range: string, samples: number): object =>
+    alertsOf({
+      Few: `count_over_time(up[${range}]) < ${samples}`,
+      Fewer: `count_over_time(up[${range}]) < ${samples / 2}`,
+    });
+  await runFor(130, over('5m', 0));
+  log.forget(20);
+  await log.restartWith(over('6h', 200));
+  await log.runUntil(131);
+  const isFilled = (): boolean => log.reported('incompleteUntil')['Few'] === 380;
+  await until(isFilled, { what: 'the fill' });
+  expect(log.reported('pendingUntil')).toEqual({});
+  await log.runUntil(132);
+  expect(Object.keys(log.fired)).toEqual(['Few']);
+});
+
+test('an alert whose subquery is edited goes on while its steps are computed, and ends on time', async () => {
+  await runFor(35, alertsOf({ Ran: 'max_over_time((backup_running > 0)[20m:1m])' }));
+  await log.restartWith(alertsOf({ Ran: 'max_over_time((backup_running >= 1)[20m:1m])' }));
+  await log.runUntil(36);
+  await log.untilIncomplete();
+  await log.runUntil(55);
+  const alerts = snapshotsIn(log).flatMap(({ rules }) => rules.flatMap((rule) => rule.alerts.map(summaryOf)));
+  expect([...new Set(alerts)]).toEqual(['Ran a firing 26 26 -', 'Ran a resolved 26 26 54']);
 });
 
 test('the rules of a new log fire as in a Prometheus that has just started', async () => {

@@ -1,6 +1,7 @@
 import type { Label } from '@tandem/prometheus/series';
 
-import { labelsKey, labelValue } from '../../engine/grouping.ts';
+import { labelValue } from '../../engine/grouping.ts';
+import { groupBy } from '../../engine/maps.ts';
 import type { Alerting } from '../../engine/plan/alerting.ts';
 import type { PlannedRule } from '../../engine/plan/planned-group.ts';
 import type { Clusters, Inputs, VectorProgram } from '../../engine/plan/program.ts';
@@ -12,9 +13,10 @@ import { Queries } from '../templates/queries.ts';
 import { seriesOf } from './alert-series.ts';
 import { type Alert, type RuleAlerts, type Snapshot, stateOf } from './alert.ts';
 import { expandResults, MAX_ALERTS } from './expand-results.ts';
+import type { Fates } from './heirs.ts';
 import { type Missing, withoutMissing } from './missing-clusters.ts';
 import { nextAlerts } from './next-alerts.ts';
-import { type SureFrom, sureTimesOf } from './sure-results.ts';
+import { type Sureness, sureTimesOf } from './sure-results.ts';
 
 /** An error can quote label values of any length. */
 const MAX_ERROR_LENGTH = 1000;
@@ -44,7 +46,8 @@ interface EvaluationOptions {
   readonly header: Omit<Snapshot, 'rules'>;
   readonly limit: number;
   readonly external: External;
-  readonly sureFrom?: SureFrom | undefined;
+  readonly fates: Fates;
+  readonly sureness?: Sureness | undefined;
   readonly missing: Missing | undefined;
   /** Takes the snapshot when the evaluation has finished. */
   readonly keep: (snapshot: Snapshot) => void;
@@ -96,26 +99,28 @@ export class AlertsEvaluation {
   }
 
   /**
-   * Resolves the alerts of the rules that did not run, because they have been removed.
+   * Ends the rules that did not run, because they have been removed.
    *
    * @param isGone whether the lane is a cluster without any series, whose snapshots end with its alerts
    */
   finish(isGone = false): AlertsOutcome {
     const { header, keep } = this.#options;
-    if (this.#previous.size > 0) {
-      // An edit of a rule's labels can leave those of its alerts as they were.
-      const firing = this.#rules.flatMap(({ alerts }) => alerts.filter((alert) => stateOf(alert) === 'firing'));
-      const continued = new Set(firing.map(({ labels }) => labelsKey(labels)));
-      for (const removed of this.#previous.values()) {
-        const own = removed.alerts.filter(({ labels }) => !continued.has(labelsKey(labels)));
-        const alerts = nextAlerts(own, new Map(), AT_ONCE, header.timeMs);
-        this.#add({ ...removed, error: '', alerts }, removed.alerts);
-      }
-    }
-    const isOver = isGone && this.#rules.every(({ alerts }) => alerts.every((alert) => stateOf(alert) === 'resolved'));
-    const snapshot = { ...header, isFinal: header.isFinal || isOver, rules: this.#rules };
+    for (const removed of this.#previous.values()) this.#leave(removed);
+    const isOver = this.#rules.every(({ alerts }) => alerts.every((alert) => stateOf(alert) === 'resolved'));
+    const snapshot = { ...header, isFinal: (header.isFinal || isGone) && isOver, rules: this.#rules };
     keep(snapshot);
     return { snapshot, ended: this.#ended, templateFailures: this.#templateFailures };
+  }
+
+  /** The series of an alert that waits for its heir, or has moved there, get no stale markers. */
+  #leave(rule: RuleAlerts): void {
+    const { header: place, fates } = this.#options;
+    const byFate = groupBy(rule.alerts, (alert) =>
+      stateOf(alert) === 'resolved' ? 'ends' : fates.fateOf({ place, rule, alert }),
+    );
+    const ending = byFate.get('ends') ?? NO_ALERTS;
+    const resolved = nextAlerts(ending, new Map(), AT_ONCE, place.timeMs);
+    this.#add({ ...rule, error: '', alerts: [...(byFate.get('waits') ?? []), ...resolved] }, ending);
   }
 
   #next(
@@ -136,9 +141,11 @@ export class AlertsEvaluation {
       const { results, problem } = expandResults(rule, found, surroundings, { room, cluster: inputs?.cluster });
       const resultsOf = (branch: VectorProgram): typeof results =>
         expandResults(rule, inputs ? branch(inputs) : [], surroundings, { cluster: inputs?.cluster }).results;
-      const sureMs = sureTimesOf(planned, this.#options.sureFrom, resultsOf);
+      const { sureness } = this.#options;
+      const sureMs = sureTimesOf(planned, sureness?.sureFrom, resultsOf);
+      const isFilling = before.length > 0 && planned.reads !== undefined && sureness?.isFilling(planned.reads);
       const next = (own: typeof before, all: typeof results): readonly Alert[] =>
-        nextAlerts(own, all, rule, timeMs, sureMs);
+        nextAlerts(own, all, { ...rule, isFilling }, timeMs, sureMs);
       const alerts = missing
         ? withoutMissing({ planned, timeMs, before, results, origins: () => inputs?.origins?.() }, missing, next)
         : next(before, results);

@@ -30,6 +30,7 @@ export function followRules(previous: readonly RuleAlerts[], current: readonly P
   return previous.map((rule) => ({ ...rule, key: keys.get(rule) ?? rule.key }));
 }
 
-function hashOf(key: string): string {
+/** Returns the part of a rule's key that its namesakes share. */
+export function hashOf(key: string): string {
   return key.replace(/-\d+$/u, '');
 }

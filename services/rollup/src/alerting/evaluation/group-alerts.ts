@@ -1,4 +1,5 @@
 import { ALL_SENDERS, clusterOf, type Lane, type MissingClusters, tenantOf } from '../../engine/lanes.ts';
+import { groupBy } from '../../engine/maps.ts';
 import { clusterLabelOf } from '../../engine/plan/per-cluster.ts';
 import {
   hasAlertingRules,
@@ -7,14 +8,18 @@ import {
   type PlannedRule,
 } from '../../engine/plan/planned-group.ts';
 import type { External } from '../templates/data.ts';
-import { alertBy, type Snapshot } from './alert.ts';
+import { alertBy, type Snapshot, stateOf } from './alert.ts';
 import { AlertsEvaluation, type AlertsOutcome } from './alerts-evaluation.ts';
 import { followRules } from './follow-rules.ts';
-import type { SureFrom } from './sure-results.ts';
+import type { Fates } from './heirs.ts';
+import { type Orphan, withOrphans } from './inherit-alerts.ts';
+import type { Sureness } from './sure-results.ts';
 import { joinSnapshots, laneOfSnapshot, splitSnapshot } from './lane-snapshots.ts';
 import type { Missing } from './missing-clusters.ts';
 
 export const NOTHING_EXTERNAL: External = { externalLabels: [], externalUrl: '' };
+
+const NO_HEIRS: Fates = { fateOf: () => 'ends' };
 
 type Header = Omit<Snapshot, 'tenant' | 'cluster' | 'rules'>;
 
@@ -34,13 +39,15 @@ export class GroupAlerts {
   /** The time of the last summaries, which have all clusters' alerts. */
   #summarisedMs = -Infinity;
   /** Says when the results of new rules are certain. Without it they always are. */
-  sureFor: ((tenant: string, timeMs: number) => SureFrom) | undefined;
+  sureFor: ((tenant: string, timeMs: number) => Sureness) | undefined;
   readonly #external: External;
+  readonly #fates: Fates;
   /** The last snapshots of the lanes that have alerts or failed rules. */
   readonly #byLane = new Map<Lane, Snapshot>();
 
-  constructor(external = NOTHING_EXTERNAL) {
+  constructor(external = NOTHING_EXTERNAL, fates = NO_HEIRS) {
     this.#external = external;
+    this.#fates = fates;
   }
 
   /** The time from which the snapshots in the log have the whole state, or −∞ if there is none. */
@@ -49,6 +56,11 @@ export class GroupAlerts {
       cluster === undefined ? timeMs : Math.max(timeMs, this.#summarisedMs);
     const times = Array.from(this.#byLane.values(), storedMs);
     return times.length === 0 ? this.#newestMs : times.reduce((a, b) => Math.min(a, b));
+  }
+
+  /** The last snapshots, joined into one for each tenant. */
+  get ofTenants(): readonly Snapshot[] {
+    return joinSnapshots(this.#byLane.values());
   }
 
   /** @param snapshots in the order of the log */
@@ -90,7 +102,7 @@ export class GroupAlerts {
   /** Moves all later times back to a time. Returns the state as summaries, which make the notifier say nothing. */
   goBack(timeMs: number): readonly Snapshot[] {
     if (this.timeMs === -Infinity) return [];
-    const summaries = joinSnapshots(this.#byLane.values()).map((joined) => {
+    const summaries = this.ofTenants.map((joined) => {
       const rules = joined.rules.map((rule) => ({ ...rule, alerts: rule.alerts.map((each) => alertBy(each, timeMs)) }));
       return { ...joined, rules, timeMs, isSummary: true };
     });
@@ -98,7 +110,30 @@ export class GroupAlerts {
     return summaries;
   }
 
-  /** Resolves all alerts of a group that is gone, just before its next evaluation, which a new group may use. */
+  /** Takes over orphans before a tick. Returns the state as summaries, unless there are none. */
+  inherit(planned: PlannedGroup, orphans: readonly Orphan[], tickMs: number): readonly Snapshot[] {
+    if (orphans.length === 0) return [];
+    const { name: group, file, intervalMs } = planned.group;
+    const timeMs = Math.max(this.timeMs, tickMs - 1);
+    const own = new Map(this.ofTenants.map(({ tenant, rules }) => [tenant, rules]));
+    const inherited = groupBy(orphans, ({ place }) => place.tenant);
+    const summaries = Array.from(new Set([...own.keys(), ...inherited.keys()]), (tenant) => {
+      const rules = withOrphans(own.get(tenant) ?? [], planned, inherited.get(tenant) ?? []);
+      return { tenant, file, group, timeMs, intervalMs, isFinal: false, isSummary: true, rules };
+    });
+    this.restore(timeMs, summaries);
+    return summaries;
+  }
+
+  /** Whether any alert of a group that is gone still waits for its heir. */
+  awaitsHeirs(): boolean {
+    const placed = [...this.#byLane.values()].flatMap((place) =>
+      place.rules.flatMap((rule) => rule.alerts.map((alert) => ({ place, rule, alert }))),
+    );
+    return placed.some((each) => stateOf(each.alert) !== 'resolved' && this.#fates.fateOf(each) === 'waits');
+  }
+
+  /** Ends the alerts of a group that is gone, just before its next evaluation, which a new group may use. */
   retire(): readonly AlertsOutcome[] {
     this.#newestMs = -Infinity;
     return [...this.#byLane].flatMap(([lane, last]) => {
@@ -114,7 +149,8 @@ export class GroupAlerts {
         header: { ...header, isSummary: false, tenant: tenantOf(lane), cluster: clusterOf(lane) },
         limit,
         external: this.#external,
-        sureFrom: this.sureFor?.(tenantOf(lane), header.timeMs),
+        fates: this.#fates,
+        sureness: this.sureFor?.(tenantOf(lane), header.timeMs),
         missing: this.#missingIn(lane, tick),
         keep: (snapshot) => this.#keep(snapshot),
       });

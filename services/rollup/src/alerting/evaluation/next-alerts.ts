@@ -5,7 +5,10 @@ import { MAX_ALERTS, type Result } from './expand-results.ts';
 /** Prometheus keeps a resolved alert for this long, so that its end is sent more than once. */
 export const RESOLVED_RETENTION_MS = 900_000;
 
-type Durations = Pick<Alerting, 'forMs' | 'keepFiringForMs'>;
+interface Durations extends Pick<Alerting, 'forMs' | 'keepFiringForMs'> {
+  /** While the rule's past is being read, an alert without a result stays as it is. */
+  readonly isFilling?: boolean | undefined;
+}
 
 /**
  * Returns a rule's alerts after an evaluation with these results, which are by label key.
@@ -36,6 +39,7 @@ export function nextAlerts(
 }
 
 function missed(alert: Alert, rule: Durations, timeMs: number): Alert | undefined {
+  if (rule.isFilling === true && stateOf(alert) !== 'resolved') return alert;
   if (stateOf(alert) === 'pending') return undefined;
   if (alert.resolvedAtMs !== undefined) return timeMs - alert.resolvedAtMs > RESOLVED_RETENTION_MS ? undefined : alert;
   const keepFiringSinceMs = alert.keepFiringSinceMs ?? timeMs;

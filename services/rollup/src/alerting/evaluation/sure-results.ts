@@ -4,17 +4,22 @@ import type { PlannedRule } from '../../engine/plan/planned-group.ts';
 import type { VectorProgram } from '../../engine/plan/program.ts';
 import type { RuleReads } from '../../engine/plan/rule-reads.ts';
 
-/** Returns the evaluation (Unix ms) from which no result of a part of a rule depends on samples that it lacks. */
-export type SureFrom = (rule: RuleReads, expression: Expression) => number;
+/** What the windows of new and edited rules still lack at an evaluation. */
+export interface Sureness {
+  /** Returns the evaluation (Unix ms) from which no result of a part of a rule depends on samples that it lacks. */
+  readonly sureFrom: (rule: RuleReads, expression: Expression) => number;
+  /** Whether an edited rule may lack results because its past is still being read from the log. */
+  readonly isFilling: (rule: RuleReads) => boolean;
+}
 
 /**
- * Returns a function that gives this time for a result, by its label key.
+ * Returns a function that gives the evaluation from which a result is certain, by its label key.
  *
  * @param resultsOf evaluates a branch of the rule
  */
 export function sureTimesOf(
   { reads, branches = [] }: PlannedRule,
-  sureFrom: SureFrom | undefined,
+  sureFrom: Sureness['sureFrom'] | undefined,
   resultsOf: (program: VectorProgram) => ReadonlyMap<string, unknown>,
 ): (key: string) => number {
   if (reads === undefined || sureFrom === undefined) return () => -Infinity;

@@ -36,6 +36,8 @@ export interface SelectorReads {
 export interface RuleReads {
   /** It stands for the rule's output, and outlasts a change of its expression. */
   readonly key: string;
+  /** It stands for its name and expression, and outlasts a change of its labels. */
+  readonly alias: string;
   readonly isSubquery: boolean;
   readonly intervalMs: number;
   readonly expression: Expression;
@@ -71,14 +73,11 @@ export function readsOfRules(graph: RuleGraph, maxWindowMs: number): ReadonlyMap
   const all = new Map(
     graph.nodes.map((node) => {
       const { rule, group, intervalMs } = node;
-      const key = shortKeyOf([
-        rule.record,
-        rule.labels,
-        group.perCluster !== undefined,
-        ...(group.tenant === undefined ? [] : [group.tenant]),
-      ]);
+      const reach = [group.perCluster !== undefined, ...(group.tenant === undefined ? [] : [group.tenant])];
+      const key = shortKeyOf([rule.record, rule.labels, ...reach]);
+      const alias = shortKeyOf([rule.record, rule.alerting?.name, rule.text, ...reach]);
       const selectors = new Map<Selector, SelectorReads>();
-      return [node, { key, isSubquery: 'stepMs' in rule, intervalMs, expression: rule.expression, selectors }];
+      return [node, { key, alias, isSubquery: 'stepMs' in rule, intervalMs, expression: rule.expression, selectors }];
     }),
   );
   for (const { expression, selectors } of all.values()) {

@@ -1,0 +1,105 @@
+import { groupNameOf, type PlannedGroup, primaryPartitionOf } from '../engine/plan/planned-group.ts';
+import { readAllLast, readLast } from '../records/last-records.ts';
+import { decodeProgress } from '../records/rollups.ts';
+import { type Alert, keyOf, type Snapshot } from './evaluation/alert.ts';
+import { GroupAlerts } from './evaluation/group-alerts.ts';
+import { continues, type Fate, type Fates, type Heirs, type PlacedAlert } from './evaluation/heirs.ts';
+import { type Orphan, orphansIn } from './evaluation/inherit-alerts.ts';
+import { type AlertsSource, type LastSnapshots, listingOf, newestOf, readSnapshots } from './read-alerts.ts';
+import type { External } from './templates/data.ts';
+
+/**
+ * Moves alerts between groups under one configuration (see "Edits" in SPEC.md). Their primaries may be in different
+ * processes, so each side learns of the other from the log.
+ */
+export class AlertMoves implements Fates {
+  readonly #source: AlertsSource;
+  readonly #heirs: Heirs;
+  readonly #external: External;
+  readonly #configured: ReadonlyMap<string, PlannedGroup>;
+  /** The groups that run as they are configured and have no orphans, so that they need not be read again. */
+  readonly #settled = new Set<string>();
+  /** The groups that orphans of this partition wait for. */
+  readonly #awaited = new Set<PlannedGroup>();
+  /** The alerts of those that have begun. */
+  readonly #begun = new Map<PlannedGroup, ReadonlyMap<string, Alert>>();
+
+  constructor(source: AlertsSource, heirs: Heirs, external: External) {
+    this.#source = source;
+    this.#heirs = heirs;
+    this.#external = external;
+    this.#configured = new Map(heirs.groups.map((planned) => [groupNameOf(planned.id), planned]));
+  }
+
+  /**
+   * Finds the orphans of all groups that a group inherits.
+   *
+   * @param own its own last snapshots
+   */
+  async orphansFor(planned: PlannedGroup, own: readonly Snapshot[]): Promise<readonly Orphan[]> {
+    const found = [orphansIn(own, planned.rules, this.#heirs)];
+    const all = await readAllLast(this.#source.log, this.#source);
+    const listings = all.map(listingOf);
+    const isWanted = (name: string): boolean => name !== groupNameOf(planned.id) && !this.#settled.has(name);
+    for (const [partition, listing] of listings.entries()) {
+      const wanted = [...listing].filter(
+        ([name]) => isWanted(name) && newestOf(listings, name).partition === partition,
+      );
+      const recorded = decodeProgress(all[partition]);
+      for (const last of await readSnapshots(this.#source, partition, new Map(wanted))) {
+        const { id = '', rules = [] } = this.#configured.get(last.name) ?? {};
+        const orphans = orphansIn(this.#ofTenants(last), rules, this.#heirs);
+        if (orphans.length === 0 && recorded.has(id)) this.#settled.add(last.name);
+        found.push(orphans);
+      }
+    }
+    return found.flat().filter(({ heir }) => heir.planned.id === planned.id);
+  }
+
+  /** Says what becomes of an alert whose rule no longer runs in its group. One that waits makes {@link look} do so. */
+  fateOf(placed: PlacedAlert): Fate {
+    const heir = this.#heirs.of(placed);
+    if (heir === undefined) return 'ends';
+    const alerts = this.#begun.get(heir.planned);
+    if (alerts === undefined) {
+      this.#awaited.add(heir.planned);
+      return 'waits';
+    }
+    const other = alerts.get(idOf(placed.place.tenant, heir.alerting.key, placed.alert));
+    return continues(other, placed.alert) ? 'moved' : 'ends';
+  }
+
+  /** Looks for the groups that alerts wait for, and returns whether any has begun. */
+  async look(): Promise<boolean> {
+    const { log, topic, signal } = this.#source;
+    const before = this.#begun.size;
+    for (const planned of this.#awaited) {
+      const partition = primaryPartitionOf(planned, await log.partitions(topic));
+      const progress = await readLast(log, { topic, partition, signal });
+      if (!decodeProgress(progress).has(planned.id)) continue;
+      const listed = [...listingOf(progress)].filter(([name]) => name === groupNameOf(planned.id));
+      const found = await readSnapshots(this.#source, partition, new Map(listed));
+      this.#begun.set(planned, alertsById(found.flatMap((last) => this.#ofTenants(last))));
+      this.#awaited.delete(planned);
+    }
+    return this.#begun.size > before;
+  }
+
+  #ofTenants({ timeMs, snapshots }: LastSnapshots): readonly Snapshot[] {
+    const alerts = new GroupAlerts(this.#external);
+    alerts.restore(timeMs, snapshots);
+    return alerts.ofTenants;
+  }
+}
+
+function alertsById(snapshots: readonly Snapshot[]): ReadonlyMap<string, Alert> {
+  const byId = new Map<string, Alert>();
+  for (const { tenant, rules } of snapshots) {
+    for (const { key, alerts } of rules) for (const alert of alerts) byId.set(idOf(tenant, key, alert), alert);
+  }
+  return byId;
+}
+
+function idOf(tenant: string, ruleKey: string, alert: Alert): string {
+  return `${tenant}\n${ruleKey}\n${keyOf(alert)}`;
+}

@@ -1,0 +1,69 @@
+// An alert is known by its labels, so it outlasts its rule if another one may yield it (see "Edits" in SPEC.md).
+import { labelValue } from '../../engine/grouping.ts';
+import { groupBy } from '../../engine/maps.ts';
+import type { Alerting } from '../../engine/plan/alerting.ts';
+import type { PlannedGroup, PlannedRule } from '../../engine/plan/planned-group.ts';
+import { isFor } from '../../engine/plan/rule.ts';
+import { type Alert, type RuleAlerts, type Snapshot, stateOf } from './alert.ts';
+import { hashOf } from './follow-rules.ts';
+
+/** A configured rule that goes on with an alert. */
+export interface Heir {
+  readonly planned: PlannedGroup;
+  readonly rule: PlannedRule['rule'];
+  readonly alerting: Alerting;
+}
+
+/** An alert, and where it was last evaluated. */
+export interface PlacedAlert {
+  readonly place: Pick<Snapshot, 'tenant' | 'file' | 'group'>;
+  readonly rule: Pick<RuleAlerts, 'key' | 'expression'>;
+  readonly alert: Alert;
+}
+
+/** An alert whose rule is gone waits for its heir to begin. It has then moved there, or ends. */
+export type Fate = 'waits' | 'moved' | 'ends';
+
+export interface Fates {
+  fateOf(placed: PlacedAlert): Fate;
+}
+
+/** Finds the rule that an alert belongs to among the configured ones. */
+export class Heirs {
+  readonly groups: readonly PlannedGroup[];
+  readonly #byName: ReadonlyMap<string, readonly Heir[]>;
+
+  constructor(groups: readonly PlannedGroup[]) {
+    const all = groups.flatMap((planned) =>
+      planned.rules.flatMap(({ rule }) => (rule.alerting ? [{ planned, rule, alerting: rule.alerting }] : [])),
+    );
+    this.groups = groups;
+    this.#byName = groupBy(all, ({ alerting }) => alerting.name);
+  }
+
+  /** Of the rules whose name and fixed labels the alert has, returns the one that is most like its last. */
+  of(placed: PlacedAlert): Heir | undefined {
+    const { labels } = placed.alert;
+    const namesakes = this.#byName.get(labelValue(labels, 'alertname')) ?? [];
+    return namesakes
+      .filter(({ planned }) => isFor(planned.group, placed.place.tenant))
+      .filter(({ rule }) => rule.labels.every(({ name, value }) => labelValue(labels, name) === value))
+      .sort((a, b) => likenessOf(b, placed) - likenessOf(a, placed))[0];
+  }
+}
+
+export function isIn({ group }: PlannedGroup, place: PlacedAlert['place']): boolean {
+  return group.file === place.file && group.name === place.group;
+}
+
+/** Whether an alert with the same labels in another group makes one needless. */
+export function continues(other: Alert | undefined, alert: Alert): boolean {
+  return other !== undefined && (other.activeAtMs === alert.activeAtMs || stateOf(other) === 'firing');
+}
+
+/** The expression counts most, then the labels as they were written, and then the group. */
+function likenessOf(heir: Heir, { place, rule }: PlacedAlert): number {
+  const hasExpression = heir.rule.text === rule.expression;
+  const hasLabels = hashOf(heir.alerting.key) === hashOf(rule.key);
+  return 4 * Number(hasExpression) + 2 * Number(hasLabels) + Number(isIn(heir.planned, place));
+}

@@ -1,0 +1,166 @@
+import { afterEach, describe, expect, test } from '@jest/globals';
+import { until } from '@tandem/testing';
+
+import { Heirs } from '../../src/alerting/evaluation/heirs.ts';
+import { primaryPartitionOf } from '../../src/engine/plan/planned-group.ts';
+import { Rig } from '../notifier/rig.ts';
+import { MINUTE, PARTITIONS, Pipeline, planOf, START_MS } from '../pipeline.ts';
+import { feed, minuteOf, snapshotsIn } from './alerting-pipeline.ts';
+
+const BUSY = { alert: 'Busy', expr: 'load > 0', labels: { team: 'a' } };
+const SLOW = { alert: 'Slow', expr: 'load > 0', for: '7m' };
+const SUM = { record: 'load:sum', expr: 'sum(load)' };
+const STEADY = { name: 'steady', rules: [{ record: 'load:max', expr: 'max(load)' }] };
+const EDITED_AT = 3;
+const CALM_AT = 10;
+
+type Group = Readonly<Record<string, unknown>>;
+const group = (name: string, ...rules: readonly object[]): Group => ({ name, rules });
+const HOSTS = group('hosts', BUSY, SLOW, SUM);
+
+const primaryOf = (name: string): number =>
+  primaryPartitionOf(planOf({ groups: [group(name, BUSY)] })[0] ?? {}, PARTITIONS);
+const NEAR = Array.from('abcdefghij').find((name) => primaryOf(name) === primaryOf('hosts')) ?? '';
+const FAR = Array.from('abcdefghij').find((name) => primaryOf(name) !== primaryOf('hosts')) ?? '';
+
+/** Rules and a notifier on a host that is loaded until it calms down. The group `each` runs for each cluster. */
+class Installation extends Pipeline {
+  readonly rig = new Rig();
+  readonly #seen = new Set<string>();
+
+  constructor(groups: readonly Group[]) {
+    super({ groups: [] });
+    this.change(groups);
+    this.rig.second = START_MS / 1000;
+  }
+
+  override change(groups: readonly Group[]): void {
+    const planned = planOf({ groups: [STEADY, ...groups] }, undefined, 'each');
+    this.groups = planned;
+    this.rig.heirs = new Heirs(planned);
+    this.rig.isConfigured = (_, name) => planned.some((each) => each.group.name === name);
+  }
+
+  async restart(): Promise<void> {
+    await this.endInstance('killed');
+    await this.startInstance();
+  }
+
+  async runMinute(minute: number): Promise<void> {
+    const timeMs = START_MS + minute * MINUTE;
+    const load = [{ __name__: 'load', cluster: 'c' }, Number(minute < CALM_AT)] as const;
+    await feed(this, minute, { default: [load, [{ __name__: 'up', cluster: 'c' }, 1]] });
+    const isRecorded = async (): Promise<boolean> =>
+      (await this.progress()).every((groups) => Math.max(...groups.values()) === timeMs);
+    if (minute > 0) await until(isRecorded, { what: `minute ${minute}`, intervalMs: 2 });
+    if (minute > 0 && (minute < EDITED_AT || minute > EDITED_AT + 3)) await this.untilRecorded(timeMs);
+    for (const snapshot of snapshotsIn(this)) {
+      const text = JSON.stringify(snapshot);
+      if (!this.#seen.has(text)) this.rig.write(snapshot, snapshot.partition);
+      this.#seen.add(text);
+    }
+    await this.rig.run(timeMs / 1000 + 60);
+  }
+
+  /** What the receiver has heard, as `minute state labels`. */
+  get heard(): readonly string[] {
+    const inMinutes = (second: string): string => String(minuteOf(Number(second) * 1000));
+    return this.rig.changes.map((change) => change.replace(/^\d+/u, inMinutes)).toSorted();
+  }
+
+  /** The stale markers of `ALERTS`, as `minute name state`. */
+  get ended(): readonly string[] {
+    return [...this.recorded()]
+      .filter(([key, values]) => key.includes(' ALERTS ') && values.includes('stale'))
+      .map(([key]) => key.split(' '))
+      .map(([minute, , , , name, , state]) => `${Math.round(Number(minute))} ${name} ${state}`)
+      .toSorted();
+  }
+}
+
+let tandem: Installation;
+afterEach(() => tandem.endAll());
+
+type How = 'reload' | 'restart';
+
+async function runWith(how: How, before: readonly Group[], ...edits: readonly (readonly Group[])[]): Promise<void> {
+  tandem = new Installation(before);
+  await tandem.startInstance();
+  for (let minute = 0; minute <= CALM_AT; minute++) {
+    const edit = edits[minute - EDITED_AT];
+    if (edit !== undefined) {
+      tandem.change(edit);
+      if (how === 'restart') await tandem.restart();
+      else tandem.reload();
+    }
+    await tandem.runMinute(minute);
+  }
+}
+
+describe.each<How>(['reload', 'restart'])('at a %s', (how) => {
+  const TEMPLATED = { team: '{{ "a" }}' };
+
+  test.each<[string, readonly Group[], ...(readonly Group[])[]]>([
+    ['a group is renamed', [HOSTS], [{ ...HOSTS, name: NEAR }]],
+    ['a renamed group gets another primary', [HOSTS], [{ ...HOSTS, name: FAR }]],
+    ['a rename is taken back', [HOSTS], [{ ...HOSTS, name: FAR }], [HOSTS]],
+    ['a group is split', [HOSTS], [group('hosts', SUM), group(NEAR, BUSY), group(FAR, SLOW)]],
+    ['groups are merged', [group(NEAR, BUSY), group(FAR, SLOW)], [HOSTS]],
+    ['groups swap rules', [group(NEAR, BUSY), group(FAR, SLOW)], [group(NEAR, SLOW), group(FAR, BUSY)]],
+    ['a group comes to run for each cluster', [HOSTS], [{ ...HOSTS, name: 'each' }]],
+    ['a group ceases to run for each cluster', [{ ...HOSTS, name: 'each' }], [HOSTS]],
+    ['a rule is edited as it moves', [HOSTS], [group('hosts', SLOW), group(FAR, { ...BUSY, expr: 'load >= 1' })]],
+    [
+      'labels are spelt in another way',
+      [HOSTS],
+      [group('hosts', { ...BUSY, labels: TEMPLATED }, { ...SLOW, labels: { cluster: 'c' } })],
+    ],
+  ])('alerts page once and on time if %s', async (_, before, ...edits) => {
+    await runWith(how, before, ...edits);
+    expect(tandem.heard).toEqual([
+      '1 firing Busy,c,a',
+      '10 resolved Busy,c,a',
+      '10 resolved Slow,c',
+      '8 firing Slow,c',
+    ]);
+    expect(tandem.ended).toEqual(['10 Busy firing', '10 Slow firing', '8 Slow pending']);
+  });
+
+  const READER = { name: 'reader', interval: '30s', rules: [{ alert: 'High', expr: 'load:sum > 0' }] };
+
+  test.each<[string, readonly Group[]]>([
+    ['to a new group', [READER, group('hosts', BUSY), group(FAR, SUM)]],
+    ['out of a group that is removed', [READER, group('other', BUSY, SUM)]],
+  ])('an alert goes on if the rule that it reads moves %s', async (_, edit) => {
+    await runWith(how, [READER, group('hosts', SUM), group('other', BUSY)], edit);
+    expect(tandem.heard.filter((change) => change.endsWith('High'))).toEqual([expect.stringMatching(/firing/u)]);
+  });
+
+  test('the series that a changed group no longer records end once, and no others', async () => {
+    const rules = [{ record: 'dropped', expr: 'load' }, SUM, { record: 'kept', expr: 'load' }];
+    await runWith(how, [{ name: 'hosts', rules }], [group('hosts', SUM, { record: 'kept', expr: 'load * 2' })]);
+    const markers = [...tandem.recorded()].flatMap(([key, values]) =>
+      values.filter((v) => v === 'stale').map(() => key),
+    );
+    expect(markers).toEqual([expect.stringMatching(/^[3-6] __name__ dropped/u)]);
+  });
+
+  test.each([
+    ['is removed', [group(FAR, SLOW)]],
+    ['gives it other labels', [group(FAR, SLOW, { ...BUSY, labels: { team: 'b' } })]],
+    ['no longer yields it', [group(FAR, SLOW, { ...BUSY, expr: 'load > 5' })]],
+  ])('an alert of a renamed group resolves if its rule %s', async (_, edit) => {
+    await runWith(how, [HOSTS], edit);
+    expect(tandem.heard.filter((change) => change.endsWith('Busy,c,a'))).toEqual([
+      '1 firing Busy,c,a',
+      expect.stringMatching(/^[3-7] resolved/u),
+    ]);
+    expect(tandem.ended).toContainEqual(expect.stringMatching(/^[3-7] Busy firing/u));
+  });
+
+  test('an alert of a removed group resolves although another group has a rule of its name', async () => {
+    const other = group(FAR, { ...BUSY, expr: 'load > 5' });
+    await runWith(how, [group('hosts', BUSY), other], [other]);
+    expect(tandem.heard).toEqual(['1 firing Busy,c,a', expect.stringMatching(/^[34] resolved/u)]);
+  });
+});
