@@ -330,6 +330,12 @@ tests:
         values: 0+60x10 600x20
       - series: tandem_ha_tracker_elected_replica_timestamp_seconds{cluster="k8s",exported_cluster="healthy"}
         values: 0+60x30
+      - series: tandem_ha_tracker_elected_replica_timestamp_seconds{job="dedup",cluster="k8s",exported_cluster="paged"}
+        values: 0+60x10 600x20
+      - series: tandem_rollup_silent_cluster_firing{job="rollup",cluster="k8s",exported_cluster="paged"}
+        values: 0x12 1x18
+      - series: tandem_rollup_silent_cluster_firing{job="rollup",cluster="k8s",exported_cluster="us"}
+        values: 0x30
     alert_rule_test:
       - { alertname: TandemClusterSilent, eval_time: 11m, exp_alerts: [] }
       - alertname: TandemClusterSilent
@@ -444,6 +450,10 @@ tests:
         values: 8x10 stale
       - series: tandem_forward_claimed_partitions{job="moved",instance="c"}
         values: _x11 8x20
+      - series: tandem_forward_claimed_partitions{namespace="renamed",job="old",instance="d"}
+        values: 8x10 stale
+      - series: tandem_forward_claimed_partitions{namespace="renamed",job="new",instance="e"}
+        values: _x11 8x20
     alert_rule_test:
       - { alertname: TandemForwardStopped, eval_time: 14m, exp_alerts: [] }
       - alertname: TandemForwardStopped
@@ -513,6 +523,10 @@ tests:
       - series: tandem_rollup_claimed_partitions{job="moved",instance="b"}
         values: 8x10 stale
       - series: tandem_rollup_claimed_partitions{job="moved",instance="c"}
+        values: _x11 8x20
+      - series: tandem_rollup_claimed_partitions{namespace="renamed",job="old",instance="d"}
+        values: 8x10 stale
+      - series: tandem_rollup_claimed_partitions{namespace="renamed",job="new",instance="e"}
         values: _x11 8x20
     alert_rule_test:
       - { alertname: TandemRollupStopped, eval_time: 14m, exp_alerts: [] }

@@ -173,11 +173,13 @@ groups:
 
   - name: tandem-pairs
     rules:
+      # Where Tandem evaluates alerting rules, its built-in alert of this name pages instead.
       - alert: TandemClusterSilent
         expr: |
           time() - max by (cluster, namespace, job, user, exported_cluster) (
             tandem_ha_tracker_elected_replica_timestamp_seconds
           ) > 180
+          unless on (cluster, namespace, user, exported_cluster) tandem_rollup_silent_cluster_firing > 0
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -233,10 +235,16 @@ groups:
 
   - name: tandem-forward
     rules:
+      # A job has only been renamed if one that holds partitions began when it ended.
       - alert: TandemForwardStopped
         expr: |
           sum by (cluster, namespace, job) (max_over_time(tandem_forward_claimed_partitions[6h])) > 0
           unless sum by (cluster, namespace, job) (tandem_forward_claimed_partitions) > 0
+          unless max by (cluster, namespace, job) (max_over_time(timestamp(tandem_forward_claimed_partitions)[6h:15s]))
+            < on (cluster, namespace) group_left () max by (cluster, namespace) (
+              min by (cluster, namespace, job) (min_over_time(timestamp(tandem_forward_claimed_partitions)[6h:15s]))
+              and sum by (cluster, namespace, job) (tandem_forward_claimed_partitions) > 0
+            ) + 300
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -271,10 +279,16 @@ groups:
 
   - name: tandem-rollup
     rules:
+      # A job has only been renamed if one that holds partitions began when it ended.
       - alert: TandemRollupStopped
         expr: |
           sum by (cluster, namespace, job) (max_over_time(tandem_rollup_claimed_partitions[6h])) > 0
           unless sum by (cluster, namespace, job) (tandem_rollup_claimed_partitions) > 0
+          unless max by (cluster, namespace, job) (max_over_time(timestamp(tandem_rollup_claimed_partitions)[6h:15s]))
+            < on (cluster, namespace) group_left () max by (cluster, namespace) (
+              min by (cluster, namespace, job) (min_over_time(timestamp(tandem_rollup_claimed_partitions)[6h:15s]))
+              and sum by (cluster, namespace, job) (tandem_rollup_claimed_partitions) > 0
+            ) + 300
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -35,6 +35,11 @@ export const NOTIFIER_METRICS = {
     help: 'Age of the last evaluation of a group with alerting rules, while it is overdue or catching up and new alerts wait. Otherwise 0.',
     labels: ['rule_group'],
   }),
+  silent: gauge({
+    name: 'tandem_rollup_silent_cluster_firing',
+    help: 'Whether the built-in alert TandemClusterSilent fires for a cluster and has a destination.',
+    labels: ['user', 'cluster'],
+  }),
   held: gauge({
     name: 'tandem_rollup_alerts_held',
     help: 'Alerts that are kept firing because their cluster is silent or behind.',

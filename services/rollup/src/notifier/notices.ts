@@ -133,7 +133,7 @@ export class Notices {
     const firedAtMs = heardAtMs + afterMs;
     const { aliveAtMs, silentAtMs = -Infinity, silentHashes } = this.#before;
     const hadSilent = silentAtMs > aliveAtMs - DELIVERY_MS && (silentHashes?.includes(hashOf(id)) ?? true);
-    const isSilent = settings.isEnabled && afterMs > 0 && unheardMs >= afterMs;
+    const isSilent = isReportedSilent(activity, settings);
     const hasReturned = unheardMs === 0 && heardAtMs > silentAtMs - afterMs;
     const mayHaveFired = hadSilent && hasReturned && nowMs - this.#startedAtMs < DELIVERY_MS;
     if (!isSilent && !mayHaveFired) return [];
@@ -158,6 +158,12 @@ export class Notices {
     const end = { resolvedAtMs: Math.max(atMs, heardAtMs), endedAtMs: atMs, isRepeated: false };
     return [{ ...notice, firedAtMs: atMs - 1, announcedAtMs: -Infinity, end }];
   }
+}
+
+/** Whether the built-in alert fires for a cluster. */
+export function isReportedSilent({ unheardMs = 0 }: Activity, { isEnabled, alerting }: NotifierSettings): boolean {
+  const { after: afterMs } = alerting.silent_cluster;
+  return isEnabled && afterMs > 0 && unheardMs >= afterMs;
 }
 
 function hashOf(clusterId: string): number {

@@ -12,7 +12,7 @@ import type { NotifierConfig } from './config.ts';
 import type { Discovery } from './destination.ts';
 import { Destinations } from './destinations.ts';
 import type { NOTIFIER_METRICS } from './metrics.ts';
-import { type Handover, Notices } from './notices.ts';
+import { type Handover, isReportedSilent, Notices } from './notices.ts';
 import type { NotifierSettings } from './settings.ts';
 
 /** Rounds follow snapshots at once, but no closer than the first of these, and come without them after the second. */
@@ -100,7 +100,7 @@ export class Term {
     } finally {
       signal.removeEventListener('abort', wake);
       this.#destinations.close();
-      for (const gauge of [metrics.held, metrics.nowhere, metrics.lateGroups]) gauge.reset();
+      for (const gauge of [metrics.held, metrics.nowhere, metrics.lateGroups, metrics.silent]) gauge.reset();
       await clusters.stop();
     }
   }
@@ -121,7 +121,18 @@ export class Term {
     if (isEnabled) this.#handover = this.#notices.handover(nowMs);
     metrics.held.set(this.#notices.held);
     metrics.nowhere.set(Number(isEnabled && this.#destinations.count === 0));
-    if (Math.abs(nowMs - this.#reportedAtMs) >= ROUND_MS.max) this.#reportLateGroups(nowMs);
+    if (Math.abs(nowMs - this.#reportedAtMs) < ROUND_MS.max) return;
+    this.#reportLateGroups(nowMs);
+    this.#reportSilentClusters(settings);
+  }
+
+  #reportSilentClusters(settings: NotifierSettings): void {
+    const { silent } = this.#options.metrics;
+    silent.reset();
+    for (const activity of this.#activity.byId.values()) {
+      const isFiring = this.#destinations.count > 0 && isReportedSilent(activity, settings);
+      silent.set({ user: activity.tenant, cluster: activity.cluster }, Number(isFiring));
+    }
   }
 
   /** This visits every lane, so it is not done in every round. */
