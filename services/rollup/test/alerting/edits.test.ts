@@ -13,6 +13,7 @@ const SUM = { record: 'load:sum', expr: 'sum(load)' };
 const STEADY = { name: 'steady', rules: [{ record: 'load:max', expr: 'max(load)' }] };
 const EDITED_AT = 3;
 const CALM_AT = 10;
+const ON_TIME = ['1 firing Busy,c,a', '10 resolved Busy,c,a', '10 resolved Slow,c', '8 firing Slow,c'];
 
 type Group = Readonly<Record<string, unknown>>;
 const group = (name: string, ...rules: readonly object[]): Group => ({ name, rules });
@@ -117,13 +118,16 @@ describe.each<How>(['reload', 'restart'])('at a %s', (how) => {
     ],
   ])('alerts page once and on time if %s', async (_, before, ...edits) => {
     await runWith(how, before, ...edits);
-    expect(tandem.heard).toEqual([
-      '1 firing Busy,c,a',
-      '10 resolved Busy,c,a',
-      '10 resolved Slow,c',
-      '8 firing Slow,c',
-    ]);
+    expect(tandem.heard).toEqual(ON_TIME);
     expect(tandem.ended).toEqual(['10 Busy firing', '10 Slow firing', '8 Slow pending']);
+  });
+
+  test.each(['hosts', FAR])('alerts go on if their rules are divided by selectors, in the group %s', async (name) => {
+    const halves = ['!=', '='].flatMap((is) =>
+      [BUSY, SLOW].map((rule) => ({ ...rule, expr: `load{cluster${is}"c"} > 0` })),
+    );
+    await runWith(how, [HOSTS], [group(name, ...halves)]);
+    expect(tandem.heard).toEqual(ON_TIME);
   });
 
   const READER = { name: 'reader', interval: '30s', rules: [{ alert: 'High', expr: 'load:sum > 0' }] };

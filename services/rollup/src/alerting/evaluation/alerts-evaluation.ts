@@ -47,6 +47,8 @@ interface EvaluationOptions {
   readonly limit: number;
   readonly external: External;
   readonly fates: Fates;
+  /** The alerts of rules that have just been edited, by label key. */
+  readonly ofEdited: ReadonlyMap<string, Alert>;
   readonly sureness?: Sureness | undefined;
   readonly missing: Missing | undefined;
   /** Takes the snapshot when the evaluation has finished. */
@@ -141,11 +143,11 @@ export class AlertsEvaluation {
       const { results, problem } = expandResults(rule, found, surroundings, { room, cluster: inputs?.cluster });
       const resultsOf = (branch: VectorProgram): typeof results =>
         expandResults(rule, inputs ? branch(inputs) : [], surroundings, { cluster: inputs?.cluster }).results;
-      const { sureness } = this.#options;
+      const { sureness, ofEdited } = this.#options;
       const sureMs = sureTimesOf(planned, sureness?.sureFrom, resultsOf);
       const isFilling = before.length > 0 && planned.reads !== undefined && sureness?.isFilling(planned.reads);
       const next = (own: typeof before, all: typeof results): readonly Alert[] =>
-        nextAlerts(own, all, { ...rule, isFilling }, timeMs, sureMs);
+        nextAlerts(own, all, { ...rule, isFilling, ofEdited }, timeMs, sureMs);
       const alerts = missing
         ? withoutMissing({ planned, timeMs, before, results, origins: () => inputs?.origins?.() }, missing, next)
         : next(before, results);

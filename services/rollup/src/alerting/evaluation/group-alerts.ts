@@ -12,7 +12,7 @@ import { alertBy, type Snapshot, stateOf } from './alert.ts';
 import { AlertsEvaluation, type AlertsOutcome } from './alerts-evaluation.ts';
 import { followRules } from './follow-rules.ts';
 import type { Fates } from './heirs.ts';
-import { type Orphan, withOrphans } from './inherit-alerts.ts';
+import { alertsOfEdited, type Orphan, withOrphans } from './inherit-alerts.ts';
 import type { Sureness } from './sure-results.ts';
 import { joinSnapshots, laneOfSnapshot, splitSnapshot } from './lane-snapshots.ts';
 import type { Missing } from './missing-clusters.ts';
@@ -144,16 +144,19 @@ export class GroupAlerts {
   }
 
   #begin(header: Header, limit: number, tick: Tick, rules: readonly PlannedRule[] = []): Map<Lane, AlertsEvaluation> {
-    const evaluationOf = (lane: Lane): AlertsEvaluation =>
-      new AlertsEvaluation(followRules(this.#byLane.get(lane)?.rules ?? [], rules), {
+    const evaluationOf = (lane: Lane): AlertsEvaluation => {
+      const previous = followRules(this.#byLane.get(lane)?.rules ?? [], rules);
+      return new AlertsEvaluation(previous, {
         header: { ...header, isSummary: false, tenant: tenantOf(lane), cluster: clusterOf(lane) },
         limit,
         external: this.#external,
         fates: this.#fates,
+        ofEdited: alertsOfEdited(previous, rules),
         sureness: this.sureFor?.(tenantOf(lane), header.timeMs),
         missing: this.#missingIn(lane, tick),
         keep: (snapshot) => this.#keep(snapshot),
       });
+    };
     return new Map(Array.from(new Set(tick.lanes), (lane) => [lane, evaluationOf(lane)]));
   }
 

@@ -41,11 +41,29 @@ export function withOrphans(
     byKey.set(rule.key, { ...rule, alerts: rule.alerts.filter((alert) => !moved.has(alert)) });
   for (const [{ rule, alerting }, own] of groupBy(orphans, ({ heir }) => heir)) {
     const { name, key, labels } = alerting;
+    // The next evaluation tells by the expression whether the rule has been edited.
+    const expression = own[0]?.rule.expression ?? rule.text;
     const alerts = new Map(byKey.get(key)?.alerts.map((alert) => [keyOf(alert), alert]));
     for (const { alert } of own) if (replaces(alert, alerts.get(keyOf(alert)))) alerts.set(keyOf(alert), alert);
-    byKey.set(key, { name, key, labels, expression: rule.text, error: '', alerts: [...alerts.values()] });
+    byKey.set(key, { name, key, labels, expression, error: '', alerts: [...alerts.values()] });
   }
   return [...byKey.values()];
+}
+
+/**
+ * Returns the pending and firing alerts of rules whose expression has been edited since they last ran, by label key.
+ * Any rule of the group that now has such a result goes on with the alert, because one rule may have become several.
+ */
+export function alertsOfEdited(
+  previous: readonly RuleAlerts[],
+  rules: readonly PlannedRule[],
+): ReadonlyMap<string, Alert> {
+  const isEdited = ({ key, expression }: RuleAlerts): boolean =>
+    rules.some(({ rule }) => rule.alerting?.key === key && rule.text !== expression);
+  const active = previous
+    .filter(isEdited)
+    .flatMap(({ alerts }) => alerts.filter((each) => stateOf(each) !== 'resolved'));
+  return new Map(active.map((alert) => [keyOf(alert), alert]));
 }
 
 /** Of two alerts with the same labels, the one that has held for longer counts, unless it is known to have ended. */

@@ -5,9 +5,11 @@ import { MAX_ALERTS, type Result } from './expand-results.ts';
 /** Prometheus keeps a resolved alert for this long, so that its end is sent more than once. */
 export const RESOLVED_RETENTION_MS = 900_000;
 
-interface Durations extends Pick<Alerting, 'forMs' | 'keepFiringForMs'> {
+interface Terms extends Pick<Alerting, 'forMs' | 'keepFiringForMs'> {
   /** While the rule's past is being read, an alert without a result stays as it is. */
   readonly isFilling?: boolean | undefined;
+  /** A result without an alert of this rule continues one of these, which are by label key. */
+  readonly ofEdited?: ReadonlyMap<string, Alert>;
 }
 
 /**
@@ -18,14 +20,15 @@ interface Durations extends Pick<Alerting, 'forMs' | 'keepFiringForMs'> {
 export function nextAlerts(
   previous: readonly Alert[],
   results: ReadonlyMap<string, Result>,
-  rule: Durations,
+  rule: Terms,
   timeMs: number,
   sureMs: (key: string) => number = () => -Infinity,
 ): readonly Alert[] {
   const known = new Map(previous.map((alert) => [keyOf(alert), alert]));
   const present = Array.from(results, ([key, { labels: found, annotations, value }]): Alert => {
     const before = known.get(key);
-    const active = before?.resolvedAtMs === undefined ? before : undefined;
+    const own = before?.resolvedAtMs === undefined ? before : undefined;
+    const active = own ?? rule.ofEdited?.get(key);
     const activeAtMs = active?.activeAtMs ?? timeMs;
     const isDue = (): boolean => timeMs - activeAtMs >= rule.forMs && timeMs - sureMs(key) >= rule.forMs;
     // Prometheus makes a firing alert pending again if `for` is raised, which would resolve what still holds.
@@ -38,7 +41,7 @@ export function nextAlerts(
   return [...present, ...bounded(missing, timeMs)];
 }
 
-function missed(alert: Alert, rule: Durations, timeMs: number): Alert | undefined {
+function missed(alert: Alert, rule: Terms, timeMs: number): Alert | undefined {
   if (rule.isFilling === true && stateOf(alert) !== 'resolved') return alert;
   if (stateOf(alert) === 'pending') return undefined;
   if (alert.resolvedAtMs !== undefined) return timeMs - alert.resolvedAtMs > RESOLVED_RETENTION_MS ? undefined : alert;
