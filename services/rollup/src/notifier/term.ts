@@ -130,7 +130,7 @@ export class Term {
     const { silent } = this.#options.metrics;
     silent.reset();
     for (const activity of this.#activity.byId.values()) {
-      const isFiring = this.#destinations.count > 0 && isReportedSilent(activity, settings);
+      const isFiring = this.#destinations.count !== 0 && isReportedSilent(activity, settings);
       silent.set({ user: activity.tenant, cluster: activity.cluster }, Number(isFiring));
     }
   }
