@@ -47,6 +47,13 @@ class Installation extends Pipeline {
     await this.startInstance();
   }
 
+  /** Sources look for other rules at each tick of their own. */
+  async reloadAndWait(): Promise<void> {
+    const checks = this.idleChecks;
+    this.reload();
+    await until(() => this.idleChecks > checks + 10 * PARTITIONS, { what: 'the sources', intervalMs: 5 });
+  }
+
   async runMinute(minute: number): Promise<void> {
     const timeMs = START_MS + minute * MINUTE;
     const load = [{ __name__: 'load', cluster: 'c' }, Number(minute < CALM_AT)] as const;
@@ -92,7 +99,7 @@ async function runWith(how: How, before: readonly Group[], ...edits: readonly (r
     if (edit !== undefined) {
       tandem.change(edit);
       if (how === 'restart') await tandem.restart();
-      else tandem.reload();
+      else await tandem.reloadAndWait();
     }
     await tandem.runMinute(minute);
   }
