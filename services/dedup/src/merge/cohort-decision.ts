@@ -14,7 +14,7 @@ import type { Neighbours } from './neighbours.ts';
 import { type Choice, mayHaveOvertaken, type Next, nextScrape, withShownPace } from './next-scrape.ts';
 import type { Emitted } from './output-view.ts';
 import type { Piece } from './piece.ts';
-import { GRACE_MS, RECENT_MS, REMOVAL_INTERVALS } from './situation.ts';
+import { BATCHES_MS, GRACE_MS, RECENT_MS, REMOVAL_INTERVALS } from './situation.ts';
 
 /** What the decisions of one moment share. */
 export interface Session {
@@ -253,12 +253,12 @@ export class CohortDecision {
   #restFromMs(): number {
     const { situation, table } = this.#session.moment.view;
     const { source, lastMs, intervalMs } = this.#emitted;
-    const hasMoved = this.#cohort.rows.some((row) => table.sourceChangedMs(row) !== -Infinity);
-    // The first samples of a series in a backlog can have waited while the others went on.
-    if (source === situation.elected && !hasMoved) return situation.electedFromMs;
     const arrivedMs = this.#cohort.copies.get(source)?.find(({ timeMs }) => timeMs === lastMs)?.arrivedMs ?? Infinity;
     const fromMs = arrivedMs - (intervalMs || 0) / 2;
-    return source === situation.elected ? Math.max(fromMs, situation.electedFromMs) : fromMs;
+    if (source !== situation.elected) return fromMs;
+    const hasMoved = this.#cohort.rows.some((row) => table.sourceChangedMs(row) !== -Infinity);
+    // At a short interval, the first samples of a series can have waited while the others went on.
+    return Math.max(hasMoved ? fromMs : Math.min(fromMs, arrivedMs - BATCHES_MS), situation.electedFromMs);
   }
 
   #endOrphan(): void {

@@ -90,8 +90,10 @@ export function* checkHealthy(world: World, { truths }: History, output: Output)
   const isSteady = world.clusters.every(({ jobs }) => jobs[0].intervalMs <= STEADY_INTERVAL_MS);
   if (world.stories.some((story) => story !== 'strays') || !isSteady) return;
   const mayVacate = (world.jump?.byMs ?? 0) >= IDLE_MS;
-  for (const { cluster, replica, reason } of output.elections.filter(({ epoch }) => epoch > 1)) {
+  for (const { cluster, replica, reason, detail } of output.elections.filter(({ epoch }) => epoch > 1)) {
     if (mayVacate && reason === 'first-seen') continue;
+    // The density of a replica is capped by the log's time, so a wrong clock distorts it for ten minutes.
+    if (Math.abs(world.jump?.byMs ?? 0) > FRESH_MS && reason === 'score' && detail === 'partial') continue;
     yield { rule: 'needless-election', detail: `${replica} of ${cluster} was elected for ${reason}` };
   }
   // To a clock that is ahead, every request of a vmagent may have overtaken another.

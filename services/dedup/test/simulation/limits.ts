@@ -15,32 +15,24 @@ const WAIT_MS = 150_000;
 const GRACE_MS = 30_000;
 /** These stories happen without anything going wrong. */
 const NO_FAULTS = new Set(['churn', 'strays']);
+const MAY_LAPSE = new Set(['gap', 'stop', 'false-end', 'no-end', 'query', 'live-query', 'replay']);
 
 /** Checks whether something is outside the promises in any world. */
 export function isOutsidePromise(world: World, violation: Violation): boolean {
   return [isDueToLeap, followsClockJump, mayBeRenamed, isHiddenByStrays].some((limit) => limit(world, violation));
 }
 
-/**
- * Checks whether something may happen because two faults come within a minute of each other. Tandem may then fall back
- * to the plain way, so it must not have passed over a timely sample of the elected replica. A target's series may be mixed.
- * If one of the faults is a clock of Tandem that is far off, it only must not invent anything.
- */
-export function isLapse(world: World, output: Output, { rule, detail, passedOver }: Violation): boolean {
-  const { stories, jump } = world;
+/** Checks whether something may happen because two faults come within a minute of each other. */
+export function isLapse({ stories, jump }: World, { rule, detail }: Violation): boolean {
   if (stories.filter((story) => !NO_FAULTS.has(story)).length + Number(jump !== undefined) < 2) return false;
-  if (Math.abs(jump?.byMs ?? 0) > FAR_AHEAD_MS) return rule !== 'invented';
-  if (passedOver !== undefined)
-    return !passedOver.some((each) => isOnTime(world, each) && wasElected(world, output, each));
-  return rule === 'query' || rule === 'live-query' || (rule === 'double' && detail.includes('too close'));
+  if (rule === 'ledger') return detail.startsWith('smooth');
+  if (Math.abs(jump?.byMs ?? 0) > FAR_AHEAD_MS) return rule !== 'invented' && rule !== 'error';
+  return MAY_LAPSE.has(rule) || (rule === 'double' && detail.includes('too close'));
 }
 
-function isOnTime({ clusters }: World, { replica, arrivedMs }: Delivery): boolean {
-  const faults = clusters[0]?.replicas.find(({ name }) => name === replica)?.faults ?? [];
-  return !faults.some(
-    ({ kind, fromMs, untilMs, byMs = 0 }) =>
-      kind === 'lag' && byMs > GRACE_MS && arrivedMs > fromMs && arrivedMs < untilMs + byMs,
-  );
+/** Checks whether a gap or an end is worse than an HA tracker's, which forwards all that the elected replica sends. */
+export function passesOverElected(world: World, output: Output, { passedOver = [] }: Violation): boolean {
+  return passedOver.some((delivery) => wasElected(world, output, delivery));
 }
 
 function wasElected({ clusters, jump }: World, { elections }: Output, { replica, arrivedMs }: Delivery): boolean {

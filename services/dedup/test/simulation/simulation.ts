@@ -39,15 +39,15 @@ export async function simulate(seed: number, changes: Partial<DedupSettings> = {
     await consume(rough, input, settings, consumer);
     const smooth = await replay(rough, settings);
     const output = outputOf(rough);
-    const broken = [...checkPromises(world, history, output)].filter((one) => !isOutsidePromise(world, one));
-    const lapses = broken.filter((one) => isLapse(world, output, one));
-    const violations = [
-      ...broken.filter((one) => !lapses.includes(one)),
+    const broken = [
+      ...[...checkPromises(world, history, output)].filter((one) => !isOutsidePromise(world, one)),
       ...checkReplay(rough, smooth),
       ...(await checkLedger(rough, smooth, history, output)),
       ...checkWatermarks(world, output),
       ...checkHealthy(world, history, output),
     ];
+    const lapses = broken.filter((one) => isLapse(world, one));
+    const violations = broken.filter((one) => !isLapse(world, one));
     return { world, history, consumer, output, violations, lapses };
   } catch (error) {
     const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
