@@ -33,14 +33,14 @@ const SERIES_PER_FINDING = 4;
 /** Where the replica changes, two samples of a series may be this many intervals apart. */
 const SEAM_INTERVALS = 1.5;
 
-export function judge(run: Run): Outcome {
+export function judge(run: Run, whens: readonly When[] = ['live', 'afterwards']): Outcome {
   const healthy = compareHealthyPhase(run);
   const findings = healthyFindings(run, healthy);
   const transits = transitsOf(run);
   const slackLiveMs = liveSlack(run, transits);
   const verdicts: Verdict[] = [];
   for (const question of questionsOf(new World(run.plan, run.originMs)).map(withCachedTruth)) {
-    for (const when of ['live', 'afterwards'] as const) {
+    for (const when of whens) {
       let binding = 0;
       for (const asked of run.asked.filter(({ query }) => query === question.query)) {
         const comparison = compare(run, question, asked, when, when === 'live' ? slackLiveMs : () => run.plan.slackMs);

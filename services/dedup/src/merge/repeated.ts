@@ -14,6 +14,6 @@ export function wasRepeated({ parts }: Cohort, { source, lastMs, intervalMs }: E
   const { sent } = again.piece;
   if (arrivedMs - sent.arrivedMs > HOLE_INTERVALS * intervalMs + BATCHES_MS / 2) return false;
   // A retry has nothing newer than it had the first time.
-  const earlier = copies.filter(({ piece }) => sent.newestMs - piece.sent.newestMs > intervalMs / 2);
+  const earlier = copies.filter(({ piece }) => sent.newestMs > piece.sent.newestMs);
   return earlier.some(({ rows }) => rows.includes(again.rows[0] ?? -1));
 }

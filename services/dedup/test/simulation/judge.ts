@@ -193,10 +193,10 @@ function changesSource(from: Traced, to: Traced): boolean {
   return !from.sources.some((one) => to.sources.some((other) => other.replica === one.replica));
 }
 
-/** No timestamp comes twice, and a series ends once. */
+/** No timestamp comes twice, and dedup adds no marker to a series that has ended. A replica's own may follow one. */
 function judgeDouble({ from, to }: Stretch): Breach | undefined {
   if (from === undefined || to === undefined) return undefined;
-  if (from.timestampMs !== to.timestampMs && !(from.stale && to.stale)) return undefined;
+  if (from.timestampMs !== to.timestampMs && !(from.stale && to.stale && to.sources.length === 0)) return undefined;
   return { rule: 'double', timestampMs: to.timestampMs, detail: `${text(to)} repeats ${text(from)}` };
 }
 
