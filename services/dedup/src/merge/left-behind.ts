@@ -1,4 +1,6 @@
 // A sender that has just started does not know which series it had, and never ends those that went meanwhile.
+import { HOLE_INTERVALS } from '@tandem/prometheus/series';
+
 import type { Cohort } from './cohorts.ts';
 import type { Emitted, OutputView } from './output-view.ts';
 import type { Piece } from './piece.ts';
@@ -29,6 +31,8 @@ export function leftBehind({ rows, parts, copies }: Cohort, emitted: Emitted, vi
   }
   for (const [row, { timeMs, isStale, piece }] of newest) {
     const next = copies.get(source)?.find((scrape) => scrape.timeMs > table.lastMs(row) + intervalMs / 2);
+    // vmagent's marker for another series of a delayed target is no scrape, and lies far ahead of this one's samples.
+    if (next?.kind === 'end' && next.timeMs - table.lastMs(row) > HOLE_INTERVALS * intervalMs + GRACE_MS) continue;
     if (!behind.has(row) || !isStale || next === undefined || next.timeMs > lastMs) continue;
     if (next.arrivedMs > situation.nowMs - GRACE_MS || timeMs > next.timeMs + intervalMs) continue;
     ends.set(next.timeMs, (ends.get(next.timeMs) ?? new Map<number, Piece>()).set(row, piece));

@@ -51,7 +51,7 @@ describe('the judge', () => {
     ['no-end', 'a pause without a marker', 'a20! b13 b23! a50', 'a50'],
     ['double', 'a sample that comes twice', 'a20', 'a20 a20'],
     ['double', 'one scrape from both replicas', 'a20 b23', 'a20 b23'],
-    ['double', 'a series that ends twice', 'a20! b23!', 'a20! b23!'],
+    ['double', 'a series that dedup ends again', 'a20!', 'a20! b23!'],
     ['order', 'samples that do not ascend', 'a20 a30', 'a30 a20'],
     ['invented', 'a sample that nobody sent', 'a20', 'a20=99'],
     ['invented', 'a sample under the name of another replica', 'a20', 'b20'],
