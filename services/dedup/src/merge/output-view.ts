@@ -108,7 +108,7 @@ export class OutputView {
    */
   distanceMs({ sent, row, timestampMs, isStale }: Candidate): number {
     const isScrapeTime = isStale && sent.isUnordered && !isBacklog(timestampMs, sent.arrivedMs);
-    return timestampMs - (isScrapeTime ? this.table.seenMs(row) : this.table.lastMs(row));
+    return timestampMs - Math.max(this.table.lastMs(row), isScrapeTime ? this.table.seenMs(row) : -Infinity);
   }
 
   /** Checks whether a target is an `up` whose 0 a standby's 1 may replace. */
