@@ -30,6 +30,18 @@ const JUMP_SEEDS = [
   1_000_011, 1_000_063, 1_000_079, 1_000_167, 1_000_235, 1_000_587, 1_000_715, 1_000_943, 3_000_811, 5_000_315,
 ];
 
+/** These worlds break a rule. Each test fails once its world keeps them all, and the seed then leaves this list. */
+const BROKEN = new Map([
+  [7_005_700, "leaves out the standby's sample of a slow target with timestamps of its own, when a scrape fails"],
+  [7_005_781, "has a sample out of order after a restart, while the other replica's clock is 40 s ahead"],
+  [7_007_300, 'does not fill two failed scrapes of a slow target'],
+  [7_008_992, 'fills a target that differs by replica, just after its counter was reset twice in a row'],
+  [7_009_077, 'lets a counter fall between two clocks in a rolling restart, after skipped scrapes'],
+  [7_009_237, 'hands a tiny spread cluster over without need'],
+  [7_009_334, 'does not fill a failed scrape that follows the end of one of its series'],
+  [7_009_961, "does not wait for the standby's backlog, which comes a minute after an outage with a restart"],
+]);
+
 // The simulated log adds a listener to the claim's signal at every wait.
 setMaxListeners(0);
 
@@ -41,6 +53,10 @@ describe('a simulated world', () => {
       expect(simulation.violations.length + simulation.lapses.length === 0 ? '' : traceOf(simulation)).toBe('');
     },
   );
+
+  test.failing.each([...BROKEN])('a known fault: with seed %i it %s', async (seed) => {
+    expect((await simulate(seed)).violations).toEqual([]);
+  });
 
   test('has each story and twist, a healthy pair and a spread cluster under one of these seeds', () => {
     const worlds = SEEDS.map((seed) => makeWorld(seed));
