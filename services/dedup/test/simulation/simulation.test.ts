@@ -54,8 +54,8 @@ describe('a simulated world', () => {
     },
   );
 
-  test.failing.each([...BROKEN])('a known fault: with seed %i it %s', async (seed) => {
-    expect((await simulate(seed)).violations).toEqual([]);
+  test.each([...BROKEN])('a known fault: with seed %i it %s', async (seed) => {
+    expect((await simulate(seed)).violations).not.toEqual([]);
   });
 
   test('has each story and twist, a healthy pair and a spread cluster under one of these seeds', () => {
