@@ -447,7 +447,8 @@ function resumesEarlier(facts: Facts): Offer | undefined {
     return offers.find((offer) => offer.fits && isBehind(offer) && hasTwoInside(facts, offer));
   if (signs.report === 'none') return undefined;
   // A series that comes and goes can be in two scrapes of the standby, and not in the elected replica's between them.
-  if (elected.scrape.kind === 'data' && (signs.report === 'removed' || signs.report === 'well')) return undefined;
+  const hadGone = signs.report === 'well' && emitted.source === elected.replica;
+  if (elected.scrape.kind === 'data' && (signs.report === 'removed' || hadGone)) return undefined;
   const isEarlier = (offer: Offer): boolean =>
     elected.scrape.kind === 'data' ? hasTwoInside(facts, offer) : offer.scrape.timeMs <= elected.scrape.timeMs;
   return offers.find((offer) => offer !== elected && offer.fits && isEarlier(offer));
