@@ -49,7 +49,7 @@ export function judgeFailover(run: Run): Failover {
     };
     const rate = appRate(plan.windowMs);
     const ageOf = (answers: Answers, way: Way): number => world.clock(answers.atMs) - lowestOf(answers[way]);
-    // The histograms of Prometheus 2 and 3 cannot be mixed, so their targets wait for the election.
+    // Prometheus 2 and 3 spell `le` differently, so dedup uses the standby's histograms only once it has elected it.
     const limit = cluster === UPGRADE.name ? MAX_MIXED_AGE_SECONDS : MAX_AGE_SECONDS;
     check(APP_CLOCK, `is over ${limit} s old`, (answers) => ageOf(answers, 'tandem') > limit);
     check(rate, 'is empty', ({ tandem }) => lowestOf(tandem) === -Infinity);

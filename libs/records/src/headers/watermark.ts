@@ -19,7 +19,7 @@ export function encodeWatermark(watermarkMs: number): RecordHeaders {
   };
 }
 
-/** Returns the headers of a watermark record that also says that a cluster has been retired. */
+/** Returns the headers with which dedup tells rollup that an operator has retired a cluster. They repeat the watermark. */
 export function encodeRetirement(watermarkMs: number, clusterId: string): RecordHeaders {
   return { ...encodeWatermark(watermarkMs), [HEADER.retired]: clusterId };
 }

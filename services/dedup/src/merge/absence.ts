@@ -48,8 +48,8 @@ export function isElectedAway(view: OutputView, recent: RecentRecords): boolean 
 
 /**
  * Checks whether a scrape has fallen due since the elected replica's last record, and has had a batch deadline to come.
- * A sender with few targets pauses without a fault, and longer when one is removed. So a standby has to show that the
- * target was still there.
+ * A healthy replica with few targets sends nothing between their scrapes, and skips a turn when one is removed. For such
+ * a replica, a scrape counts as due only if a standby has scraped that target since.
  */
 function owesScrape(view: OutputView, { inventory }: RecentRecords, heardAtMs: number, cadence: Cadence): boolean {
   const { table, targets, situation } = view;

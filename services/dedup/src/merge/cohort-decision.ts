@@ -140,7 +140,10 @@ export class CohortDecision {
     return typeof next === 'object' && mayHaveOvertaken(question, this.#known, next) ? 'wait' : next;
   }
 
-  /** Whether the elected replica has gone on after the cohort. Guests under its name do not show that for its own series. */
+  /**
+   * Whether the elected replica has sent anything since the cohort's next scrape was due. Another pair can send guests
+   * under the same replica name, so those count only if the cohort consists of guests too.
+   */
   get #isOutlived(): boolean {
     const { open, view } = this.#session.moment;
     const { elected, nowMs } = view.situation;

@@ -103,8 +103,8 @@ export class OutputView {
   }
 
   /**
-   * Returns how far a sample is after the last one of its series. vmagent stamps a marker with the time of the scrape
-   * even if the series has older timestamps of its own, so that one is measured from the last scrape.
+   * Returns the time from a series' last sample to a new one. vmagent gives a stale marker the time of the scrape, even
+   * if the exporter's timestamps are minutes older. For such a marker, this returns the time since the last scrape.
    */
   distanceMs({ sent, row, timestampMs, isStale }: Candidate): number {
     const isScrapeTime = isStale && sent.isUnordered && !isBacklog(timestampMs, sent.arrivedMs);

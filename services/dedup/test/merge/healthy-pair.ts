@@ -42,7 +42,7 @@ export function healthyPair(seed: number): Pair {
  * whether that has failed, and if so for the standby's next scrape.
  */
 function allowedDelay({ value, labels }: Sent, { loops, shards = 1, isVmagent }: Pair): number {
-  // Prometheus does not send a timestamp twice, so one that the source has skipped looks like a missed scrape.
+  // If a federated server shows one timestamp twice, Prometheus drops the copy. Dedup sees a hole, and awaits the standby.
   if (labels['__name__'] === 'leaf' && isVmagent !== true) return DEADLINE + TICK;
   const failing = loops.find((loop) => loop.labels?.['job'] === labels['job'] && labels['job']?.startsWith('down'));
   // The sample after a failed scrape cannot overtake its marker.

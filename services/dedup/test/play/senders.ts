@@ -26,7 +26,7 @@ export interface Pair {
   readonly isVmagent?: boolean;
   /** The replica names of another pair, which sends a series under this cluster's name every five seconds. */
   readonly guests?: readonly [string, string];
-  /** Whether all its series have the name of another cluster, which has no senders of its own. */
+  /** Whether the exporters set their own `cluster` label, so that ingest marks every request of the pair as a guest's. */
   readonly areGuests?: boolean;
   /** The time for which Tandem takes no requests. Replica b then delivers its backlog three seconds before a. */
   readonly outage?: readonly [from: number, until: number];

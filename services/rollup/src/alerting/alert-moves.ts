@@ -17,9 +17,9 @@ export class AlertMoves implements Fates {
   readonly #heirs: Heirs;
   readonly #external: External;
   readonly #configured: ReadonlyMap<string, PlannedGroup>;
-  /** The groups that run as they are configured and have no orphans, so that they need not be read again. */
+  /** The groups that run their configured rules and have no alert to hand over. `orphansFor` skips their snapshots. */
   readonly #settled = new Set<string>();
-  /** The groups that orphans of this partition wait for. */
+  /** The groups that will take over alerts from this partition, and have yet to run. */
   readonly #awaited = new Set<PlannedGroup>();
   /** The alerts of those that have begun. */
   readonly #begun = new Map<PlannedGroup, ReadonlyMap<string, Alert>>();

@@ -15,7 +15,7 @@ export function clusterOf(lane: Lane): string | undefined {
   return lane.includes('\n') ? lane.slice(lane.indexOf('\n') + 1) : undefined;
 }
 
-/** The clusters that an evaluation lacks, each with the time at which it was last live, Unix ms. */
+/** Maps each cluster that is silent or behind at an evaluation to its newest sample from before that, Unix ms. */
 export type MissingClusters = ReadonlyMap<Lane, number>;
 
 /** A tenant has this among its missing clusters if it has no other senders. */

@@ -11,7 +11,7 @@ export interface Orphan extends PlacedAlert {
 }
 
 /**
- * Returns the orphans in a group's snapshots that have an heir.
+ * Returns the active alerts whose rule an edit has taken out of a group, each with the configured rule that continues it.
  *
  * @param rules the group's configured rules, which are none if it is gone
  */

@@ -33,8 +33,9 @@ interface Found {
 type Concern = 'missing' | 'both' | 'live';
 
 /**
- * Returns a rule's next alerts. Those that concern missing clusters alone stay as they are, and none begins. One that
- * concerns other senders too may begin, but does not resolve if it was there before the clusters went missing.
+ * Returns a rule's next alerts. If an alert's series all come from missing clusters, rollup keeps its state and starts
+ * no new one. If some come from other senders, rollup lets it start and fire as Prometheus would. It only does not
+ * resolve such an alert if that was already active when the clusters went missing.
  *
  * @param next evaluates the alerts that are not held
  */
