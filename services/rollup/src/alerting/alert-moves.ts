@@ -3,10 +3,13 @@ import { readAllLast, readLast } from '../records/last-records.ts';
 import { decodeProgress } from '../records/rollups.ts';
 import { type Alert, keyOf, type Snapshot } from './evaluation/alert.ts';
 import { GroupAlerts } from './evaluation/group-alerts.ts';
-import { continues, type Fate, type Fates, type Heirs, type PlacedAlert } from './evaluation/heirs.ts';
-import { type Orphan, orphansIn } from './evaluation/inherit-alerts.ts';
+import { continues, type Fate, type Fates, type Heir, type Heirs, type PlacedAlert } from './evaluation/heirs.ts';
+import { type Inheritance, inheritanceOf, OFFERED, orphansIn } from './evaluation/inherit-alerts.ts';
 import { type AlertsSource, type LastSnapshots, listingOf, newestOf, readSnapshots } from './read-alerts.ts';
 import type { External } from './templates/data.ts';
+
+/** What the log says of an heir and an alert. */
+type Answer = 'not begun' | 'offered' | 'has it' | 'lacks it';
 
 /**
  * Moves alerts between groups under one configuration (see "Edits" in SPEC.md). Their primaries may be in different
@@ -17,12 +20,12 @@ export class AlertMoves implements Fates {
   readonly #heirs: Heirs;
   readonly #external: External;
   readonly #configured: ReadonlyMap<string, PlannedGroup>;
-  /** The groups that run their configured rules and have no alert to hand over. `orphansFor` skips their snapshots. */
+  /** The groups that run their configured rules and have no alert to hand over. `inheritanceFor` skips their snapshots. */
   readonly #settled = new Set<string>();
-  /** The groups that will take over alerts from this partition, and have yet to run. */
+  /** The groups that may take over alerts from this partition, and have yet to show whether they do. */
   readonly #awaited = new Set<PlannedGroup>();
-  /** The alerts of those that have begun. */
-  readonly #begun = new Map<PlannedGroup, ReadonlyMap<string, Alert>>();
+  /** The alerts of those that have begun, as they were after a tick. */
+  readonly #begun = new Map<PlannedGroup, { readonly tickMs: number; readonly alerts: ReadonlyMap<string, Alert> }>();
 
   constructor(source: AlertsSource, heirs: Heirs, external: External) {
     this.#source = source;
@@ -36,7 +39,7 @@ export class AlertMoves implements Fates {
    *
    * @param own its own last snapshots
    */
-  async orphansFor(planned: PlannedGroup, own: readonly Snapshot[]): Promise<readonly Orphan[]> {
+  async inheritanceFor(planned: PlannedGroup, own: readonly Snapshot[]): Promise<Inheritance> {
     const found = [orphansIn(own, planned.rules, this.#heirs)];
     const all = await readAllLast(this.#source.log, this.#source);
     const listings = all.map(listingOf);
@@ -53,36 +56,48 @@ export class AlertMoves implements Fates {
         found.push(orphans);
       }
     }
-    return found.flat().filter(({ heir }) => heir.planned.id === planned.id);
+    return inheritanceOf(planned, found.flat());
+  }
+
+  heirsOf(placed: PlacedAlert): readonly Heir[] {
+    return this.#heirs.of(placed);
   }
 
   /** Says what becomes of an alert whose rule no longer runs in its group. One that waits makes {@link look} do so. */
-  fateOf(placed: PlacedAlert): Fate {
-    const heir = this.#heirs.of(placed);
-    if (heir === undefined) return 'ends';
-    const alerts = this.#begun.get(heir.planned);
-    if (alerts === undefined) {
-      this.#awaited.add(heir.planned);
-      return 'waits';
-    }
-    const other = alerts.get(idOf(placed.place.tenant, heir.alerting.key, placed.alert));
-    return continues(other, placed.alert) ? 'moved' : 'ends';
+  fateOf(placed: PlacedAlert, evaluatedId?: string): Fate {
+    const heirs = this.heirsOf(placed).filter(({ planned }) => planned.id !== evaluatedId);
+    const answers = heirs.map((heir) => this.#answerOf(heir, placed));
+    // A group that has yet to begin must still find the alert here.
+    const hasMoved = answers.includes('has it') && !answers.includes('not begun');
+    if (hasMoved) return 'moved';
+    const open = heirs.filter((_, index) => answers[index] === 'not begun' || answers[index] === 'offered');
+    for (const { planned } of open) this.#awaited.add(planned);
+    return open.length > 0 ? 'waits' : 'ends';
   }
 
-  /** Looks for the groups that alerts wait for, and returns whether any has begun. */
+  #answerOf({ planned, alerting }: Heir, { place, alert }: PlacedAlert): Answer {
+    const alerts = this.#begun.get(planned)?.alerts;
+    if (alerts === undefined) return 'not begun';
+    if (continues(alerts.get(idOf(place.tenant, alerting.key, alert)), alert)) return 'has it';
+    return alerts.has(idOf(place.tenant, OFFERED, alert)) ? 'offered' : 'lacks it';
+  }
+
+  /** Looks for the groups that alerts wait for, and returns whether any has had a tick since the last look. */
   async look(): Promise<boolean> {
     const { log, topic, signal } = this.#source;
-    const before = this.#begun.size;
+    let hasNews = false;
     for (const planned of this.#awaited) {
       const partition = primaryPartitionOf(planned, await log.partitions(topic));
       const progress = await readLast(log, { topic, partition, signal });
-      if (!decodeProgress(progress).has(planned.id)) continue;
+      const tickMs = decodeProgress(progress).get(planned.id)?.atMs;
+      if (tickMs === undefined || tickMs === this.#begun.get(planned)?.tickMs) continue;
       const listed = [...listingOf(progress)].filter(([name]) => name === groupNameOf(planned.id));
       const found = await readSnapshots(this.#source, partition, new Map(listed));
-      this.#begun.set(planned, alertsById(found.flatMap((last) => this.#ofTenants(last))));
+      this.#begun.set(planned, { tickMs, alerts: alertsById(found.flatMap((last) => this.#ofTenants(last))) });
       this.#awaited.delete(planned);
+      hasNews = true;
     }
-    return this.#begun.size > before;
+    return hasNews;
   }
 
   #ofTenants({ timeMs, snapshots }: LastSnapshots): readonly Snapshot[] {

@@ -69,8 +69,8 @@ export class StoredAlerts {
   async inherit(planned: PlannedGroup, timeMs: number): Promise<readonly OutgoingRecord[]> {
     if (this.#moves === undefined || !hasAlertingRules(planned)) return [];
     const alerts = this.of(planned);
-    const orphans = await this.#moves.orphansFor(planned, alerts.ofTenants);
-    return alerts.inherit(planned, orphans, timeMs).flatMap((summary) => this.encode(planned, summary));
+    const inheritance = await this.#moves.inheritanceFor(planned, alerts.ofTenants);
+    return alerts.inherit(planned, inheritance, timeMs).flatMap((summary) => this.encode(planned, summary));
   }
 
   /** Returns whether a group has begun that alerts were waiting for, so that {@link retire} may get further. */

@@ -7,7 +7,8 @@ import { RESOLVED_RETENTION_MS } from '../alerting/evaluation/next-alerts.ts';
 import { isSnapshot, isSummary, type Snapshot, SnapshotDecoder } from '../alerting/snapshot.ts';
 import { labelValue } from '../engine/grouping.ts';
 import { groupNameOf } from '../engine/plan/planned-group.ts';
-import { AnnouncedAlerts, type NewHome, type Stored } from './announced-alerts.ts';
+import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
+import { AnnouncedAlerts, type NewHomes, type Place, type Stored } from './announced-alerts.ts';
 import { isOverdue } from './pace.ts';
 import type { NotifierSettings } from './settings.ts';
 
@@ -73,11 +74,9 @@ export class AlertBoard {
   neededFrom(partition: number): number | undefined {
     const settled = this.#partitions.get(partition)?.settled;
     if (settled === undefined) return undefined;
-    const offsetOf = (stored: Stored): number => (stored.partition === partition ? stored.offset : Infinity);
-    return this.groups.reduce(
-      (from, { present, newest }) => Math.min(from, offsetOf(present), offsetOf(newest)),
-      settled,
-    );
+    const earlier = (from: number, place: Place): number =>
+      place.partition === partition ? Math.min(from, place.offset) : from;
+    return this.groups.reduce((from, { needed }) => needed.reduce(earlier, from), settled);
   }
 
   /** Whether a cluster's evaluations are late only because its clock is, while the group's go on. */
@@ -92,7 +91,7 @@ export class AlertBoard {
   tick(nowMs: number): void {
     const { settings, isConfigured } = this.#options;
     const startedAtMs = (this.#startedAtMs = Math.min(this.#startedAtMs, nowMs));
-    const { outage_tolerance: toleranceMs } = settings().alerting;
+    const { outage_tolerance: toleranceMs, silent_cluster: silence } = settings().alerting;
     for (const [id, lanes] of this.#groups) {
       for (const [cluster, group] of lanes) {
         const { newest } = group;
@@ -100,7 +99,7 @@ export class AlertBoard {
         if (group.isLate(nowMs) && nowMs - newest.appendedAtMs > 2 * newest.intervalMs && !isConfigured(newest)) {
           group.add({ ...newest, timeMs: newest.timeMs + 1, isFinal: true, rules: [], appendedAtMs: nowMs });
         }
-        group.tick(nowMs, nowMs - RESOLVED_RETENTION_MS);
+        group.tick(nowMs, nowMs - RESOLVED_RETENTION_MS, LOOKBACK_MS + silence.hold);
         if (newest.rules.length > 0 && this.isStopped(group, nowMs))
           group.hold(nowMs, (key) => isConfigured(newest, key));
         const quietMs = nowMs - Math.max(newest.appendedAtMs, group.heldAtMs, startedAtMs) - newest.intervalMs;
@@ -110,14 +109,20 @@ export class AlertBoard {
     }
   }
 
-  readonly #newHomeOf: NewHome = (placed) => {
+  readonly #newHomesOf: NewHomes = (placed) => {
     const { heirs, settings } = this.#options;
-    const planned = heirs().of(placed)?.planned;
-    if (planned === undefined || isIn(planned, placed.place)) return undefined;
     const { tenant } = placed.place;
-    const lanes = this.#groups.get(idOf({ tenant, file: planned.group.file, group: planned.group.name }));
     const cluster = labelValue(placed.alert.labels, settings().clusterLabelOf(tenant));
-    return { lane: lanes?.get(cluster) ?? lanes?.get(undefined) };
+    return heirs()
+      .of(placed)
+      .filter(({ planned }) => !isIn(planned, placed.place))
+      .map(({ planned }) => {
+        const lanes = this.#groups.get(idOf({ tenant, file: planned.group.file, group: planned.group.name }));
+        return {
+          lane: lanes?.get(cluster) ?? lanes?.get(undefined),
+          hasClusterLanes: planned.hasClusterLanes === true,
+        };
+      });
   };
 
   #noteSummary({ key, timestampMs }: LogRecord): void {
@@ -134,11 +139,11 @@ export class AlertBoard {
     const isRegrouped = whole !== undefined || (cluster === undefined && lanes.size > 0 && !lanes.has(undefined));
     if (isRegrouped) lanes.clear();
     for (const part of whole ? splitSnapshot(whole.present, this.#options.settings().clusterLabelOf(tenant)) : [])
-      lanes.set(part.cluster, new AnnouncedAlerts(id, part, true, this.#newHomeOf));
+      lanes.set(part.cluster, new AnnouncedAlerts(id, part, true, this.#newHomesOf));
     const isInherited = stored.appendedAtMs < this.#startedAtMs;
     const group = lanes.get(cluster);
     if (group === undefined)
-      lanes.set(cluster, new AnnouncedAlerts(id, stored, isInherited || isRegrouped, this.#newHomeOf));
+      lanes.set(cluster, new AnnouncedAlerts(id, stored, isInherited || isRegrouped, this.#newHomesOf));
     else if (isFarAhead(group.newest.timeMs, Math.max(stored.timeMs, stored.appendedAtMs))) group.goBack(stored);
     else if (stored.timeMs > group.newest.timeMs || (stored.isFinal && stored.timeMs === group.newest.timeMs)) {
       const missed = group.add(stored);

@@ -4,12 +4,14 @@ import { type Alert, type RuleAlerts, type Snapshot, stateOf } from '../alerting
 import { labelsKey } from '../engine/grouping.ts';
 import { type Arrival, isOverdue, Pace } from './pace.ts';
 
-/** A snapshot with its place in `rollups`. */
-export interface Stored extends Snapshot, Arrival {
+/** Where a snapshot is in `rollups`. */
+export interface Place {
   readonly partition: number;
   /** The offset of its first piece. */
   readonly offset: number;
 }
+
+export interface Stored extends Snapshot, Arrival, Place {}
 
 /** An alert that has fired in the present, and may have resolved since. Its times are log time, Unix ms. */
 export interface Announced {
@@ -24,10 +26,22 @@ export interface Announced {
   endedAtMs: number | undefined;
   /** Whether an alert with its labels has become pending since it resolved. */
   isPendingAgain: boolean;
+  /** Where the last snapshot that showed it firing is. */
+  readonly shownIn: Place;
+  /** Whether it has moved to a group for each cluster, which shows it only once its cluster goes on. */
+  awaitsCluster: boolean;
 }
 
-/** Returns the lane of another group that an alert belongs to under the present rules, which may not have begun. */
-export type NewHome = (placed: PlacedAlert) => { readonly lane: AnnouncedAlerts | undefined } | undefined;
+/** Another group that an alert may belong to under the present rules. */
+interface NewHome {
+  /** It has none before it has evaluated the alert's tenant or cluster. */
+  readonly lane: AnnouncedAlerts | undefined;
+  readonly hasClusterLanes: boolean;
+}
+
+export type NewHomes = (placed: PlacedAlert) => readonly NewHome[];
+
+const NO_HOMES: readonly NewHome[] = [];
 
 /** A lagging evaluation waits this long, in case later ones follow at once and show that its alerts are over. */
 const LAGGING_WAIT_MS = 1000;
@@ -42,7 +56,7 @@ export class AnnouncedAlerts {
   /** When its alerts were last held because the clock of their cluster stood still or was behind. */
   heldAtMs = -Infinity;
   readonly #id: string;
-  readonly #newHomeOf: NewHome;
+  readonly #newHomesOf: NewHomes;
   #pace: Pace;
   #newest: Stored;
   #present: Stored | undefined;
@@ -52,9 +66,9 @@ export class AnnouncedAlerts {
   #waitingSinceMs: number | undefined;
 
   /** @param isInherited whether the snapshot is from before this process, which shows the usual delay */
-  constructor(id: string, first: Stored, isInherited: boolean, newHomeOf: NewHome) {
+  constructor(id: string, first: Stored, isInherited: boolean, newHomesOf: NewHomes) {
     this.#id = id;
-    this.#newHomeOf = newHomeOf;
+    this.#newHomesOf = newHomesOf;
     this.#newest = first;
     this.#pace = new Pace(first, isInherited);
     this.#advance(first.appendedAtMs);
@@ -110,24 +124,37 @@ export class AnnouncedAlerts {
   hold(nowMs: number, hasRule: (key: string) => boolean): void {
     this.heldAtMs = nowMs;
     for (const known of this.announced.values()) {
-      if (known.endedAtMs !== undefined || hasRule(known.rule.key) || this.#isMoving(known)) continue;
+      if (known.endedAtMs !== undefined || hasRule(known.rule.key) || this.#homesOf(known).length > 0) continue;
       known.alert = { ...known.alert, resolvedAtMs: nowMs };
       known.endedAtMs = nowMs;
     }
   }
 
-  /** @param forgetBeforeMs alerts that ended earlier are forgotten */
-  tick(nowMs: number, forgetBeforeMs: number): void {
+  /**
+   * @param forgetBeforeMs alerts that ended earlier are forgotten
+   * @param stopMs the longest time for which a cluster's clock stands still
+   */
+  tick(nowMs: number, forgetBeforeMs: number, stopMs: number): void {
     this.#pace.tick(nowMs);
     this.#advance(nowMs);
     const isLate = this.isLate(nowMs);
     for (const [key, known] of this.announced) {
       const isUnconfirmed = known.endedAtMs === undefined && (isLate || !this.#shown.has(key));
-      if (isUnconfirmed && this.#hasMoved(key, known)) {
+      const homes = isUnconfirmed ? this.#homesOf(known) : NO_HOMES;
+      known.awaitsCluster = homes.some((home) => home.hasClusterLanes) && nowMs - known.confirmedAtMs < stopMs;
+      if (known.awaitsCluster) this.heldAtMs = nowMs;
+      if (homes.some(({ lane }) => lane !== undefined && continues(lane.#shown.get(key)?.alert, known.alert))) {
         this.announced.delete(key);
         this.#shown.delete(key);
       } else if ((known.endedAtMs ?? Infinity) < forgetBeforeMs) this.announced.delete(key);
     }
+  }
+
+  /** The snapshots from which another process would know all that is said here. */
+  get needed(): readonly Place[] {
+    const needed: Place[] = [this.present, this.#newest];
+    for (const { awaitsCluster, shownIn } of this.announced.values()) if (awaitsCluster) needed.push(shownIn);
+    return needed;
   }
 
   /** Whether nothing more is to be said, apart from what has ended. */
@@ -135,13 +162,8 @@ export class AnnouncedAlerts {
     return this.#newest.isFinal && [...this.announced.values()].every(({ endedAtMs }) => endedAtMs !== undefined);
   }
 
-  #isMoving({ rule, alert }: Announced): boolean {
-    return this.#newHomeOf({ place: this.#newest, rule, alert }) !== undefined;
-  }
-
-  #hasMoved(key: string, { rule, alert }: Announced): boolean {
-    const lane = this.#newHomeOf({ place: this.#newest, rule, alert })?.lane;
-    return lane !== undefined && continues(lane.#shown.get(key)?.alert, alert);
+  #homesOf({ rule, alert }: Announced): readonly NewHome[] {
+    return this.#newHomesOf({ place: this.#newest, rule, alert });
   }
 
   #advance(atMs: number): void {
@@ -154,7 +176,8 @@ export class AnnouncedAlerts {
     this.#present = snapshot;
     const found = alertsByLabels(snapshot);
     this.#shown = found;
-    const confirmed = { confirmedAtMs: snapshot.appendedAtMs, isPendingAgain: false };
+    const shownIn = { partition: snapshot.partition, offset: snapshot.offset };
+    const confirmed = { confirmedAtMs: snapshot.appendedAtMs, isPendingAgain: false, shownIn, awaitsCluster: false };
     for (const [key, { rule, alert }] of found) {
       const known = this.announced.get(key);
       const id = `${this.#id}\xff${key}`;
@@ -172,8 +195,10 @@ export class AnnouncedAlerts {
       const state = alert && stateOf(alert);
       known.isPendingAgain = state === 'pending';
       if (known.endedAtMs !== undefined || state === 'firing') continue;
+      const homes = alert ? NO_HOMES : this.#homesOf(known);
+      known.awaitsCluster = homes.some((home) => home.hasClusterLanes);
       // A rule that is over its limit or has moved loses its alerts, which does not mean that they are over.
-      if (!alert && (failed.has(known.rule.key) || this.#isMoving(known))) continue;
+      if (homes.length > 0 || (!alert && failed.has(known.rule.key))) continue;
       known.alert = { ...known.alert, resolvedAtMs: alert?.resolvedAtMs ?? snapshot.timeMs };
       known.endedAtMs = atMs;
     }

@@ -115,7 +115,7 @@ export class Notices {
           evaluatedAtMs,
           intervalMs,
           confirmedAtMs: announced.confirmedAtMs,
-          isHeld: isStopped,
+          isHeld: isStopped || announced.awaitsCluster,
           page: () => whyPage(labels, tenant, firedAtMs),
           isLate: isGroupLate || announced.confirmedAtMs < appendedAtMs || (isMissing && isDeadMansSwitch),
           isDeadMansSwitch,

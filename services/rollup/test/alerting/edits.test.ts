@@ -14,6 +14,7 @@ const STEADY = { name: 'steady', rules: [{ record: 'load:max', expr: 'max(load)'
 const EDITED_AT = 3;
 const CALM_AT = 10;
 const ON_TIME = ['1 firing Busy,c,a', '10 resolved Busy,c,a', '10 resolved Slow,c', '8 firing Slow,c'];
+const ENDED = ['10 Busy firing', '10 Slow firing', '8 Slow pending'];
 
 type Group = Readonly<Record<string, unknown>>;
 const group = (name: string, ...rules: readonly object[]): Group => ({ name, rules });
@@ -126,15 +127,30 @@ describe.each<How>(['reload', 'restart'])('at a %s', (how) => {
   ])('alerts page once and on time if %s', async (_, before, ...edits) => {
     await runWith(how, before, ...edits);
     expect(tandem.heard).toEqual(ON_TIME);
-    expect(tandem.ended).toEqual(['10 Busy firing', '10 Slow firing', '8 Slow pending']);
+    expect(tandem.ended).toEqual(ENDED);
   });
 
-  test.each(['hosts', FAR])('alerts go on if their rules are divided by selectors, in the group %s', async (name) => {
-    const halves = ['!=', '='].flatMap((is) =>
-      [BUSY, SLOW].map((rule) => ({ ...rule, expr: `load{cluster${is}"c"} > 0` })),
-    );
-    await runWith(how, [HOSTS], [group(name, ...halves)]);
+  const narrowed = (matcher: string): readonly object[] =>
+    [BUSY, SLOW].map((rule) => ({ ...rule, expr: `load{${matcher}} > 0` }));
+  const WITH = narrowed('cluster="c"');
+  const WITHOUT = narrowed('cluster!="c"');
+
+  test.each<[string, readonly Group[]]>([
+    ['within their group', [group('hosts', ...WITHOUT, ...WITH)]],
+    ['within a new group', [group(FAR, ...WITHOUT, ...WITH)]],
+    ['between their group and a new one', [group('hosts', ...WITHOUT), group(FAR, ...WITH)]],
+    ['and stay in their group', [group('hosts', ...WITH), group(FAR, ...WITHOUT)]],
+    ['between new groups', [group(FAR, ...WITHOUT), group('each', ...WITH)]],
+  ])('alerts go on if their rules are divided by selectors %s', async (_, edit) => {
+    await runWith(how, [HOSTS], edit);
     expect(tandem.heard).toEqual(ON_TIME);
+    expect(tandem.ended).toEqual(ENDED);
+  });
+
+  test('an alert resolves if no part of its divided rule yields it', async () => {
+    await runWith(how, [HOSTS], [group('hosts', ...WITHOUT), group(FAR, ...narrowed('cluster="d"'))]);
+    expect(tandem.heard).toEqual(['1 firing Busy,c,a', expect.stringMatching(/^[3-7] resolved/u)]);
+    expect(tandem.ended).toEqual([expect.stringMatching(/Busy firing/u), expect.stringMatching(/Slow pending/u)]);
   });
 
   const READER = { name: 'reader', interval: '30s', rules: [{ alert: 'High', expr: 'load:sum > 0' }] };

@@ -54,6 +54,11 @@ export function stateOf({ firedAtMs, resolvedAtMs }: Alert): 'pending' | 'firing
   return firedAtMs === undefined ? 'pending' : 'firing';
 }
 
+/** Whether an alert is pending or firing. */
+export function isActive({ resolvedAtMs }: Alert): boolean {
+  return resolvedAtMs === undefined;
+}
+
 /** Returns an alert to which nothing has happened later than a time. */
 export function alertBy(alert: Alert, timeMs: number): Alert {
   const by = (ms: number | undefined): number | undefined => ms && Math.min(ms, timeMs);

@@ -11,9 +11,10 @@ import { EvaluationError, joined } from '../../engine/value.ts';
 import type { External } from '../templates/data.ts';
 import { Queries } from '../templates/queries.ts';
 import { seriesOf } from './alert-series.ts';
-import { type Alert, type RuleAlerts, type Snapshot, stateOf } from './alert.ts';
+import { type Alert, isActive, keyOf, type RuleAlerts, type Snapshot, stateOf } from './alert.ts';
 import { expandResults, MAX_ALERTS } from './expand-results.ts';
-import type { Fates } from './heirs.ts';
+import { type Fate, type Fates, type Heir, isIn } from './heirs.ts';
+import { keyOfLost, OFFERED } from './inherit-alerts.ts';
 import { type Missing, withoutMissing } from './missing-clusters.ts';
 import { nextAlerts } from './next-alerts.ts';
 import { type Sureness, sureTimesOf } from './sure-results.ts';
@@ -47,8 +48,10 @@ interface EvaluationOptions {
   readonly limit: number;
   readonly external: External;
   readonly fates: Fates;
-  /** The alerts of rules that have just been edited, by label key. */
-  readonly ofEdited: ReadonlyMap<string, Alert>;
+  /** The version that is evaluated. A group that is gone has none. */
+  readonly groupId: string | undefined;
+  /** The alerts that any rule with their result goes on with, by label key. */
+  readonly offers: ReadonlyMap<string, Alert>;
   readonly sureness?: Sureness | undefined;
   readonly missing: Missing | undefined;
   /** Takes the snapshot when the evaluation has finished. */
@@ -69,6 +72,7 @@ export class AlertsEvaluation {
 
   constructor(previous: readonly RuleAlerts[], options: EvaluationOptions) {
     this.#previous = new Map(previous.map((rule) => [rule.key, rule]));
+    this.#previous.delete(OFFERED);
     this.#hadRules = previous.length > 0;
     this.#options = options;
   }
@@ -81,7 +85,8 @@ export class AlertsEvaluation {
   /** Evaluates a rule, and returns the samples of its alerts. Without inputs, its expression has no results. */
   run(planned: PlannedRule, alerting: Alerting, inputs: Inputs | undefined): RuleOutcome {
     const { name, key, labels } = alerting;
-    const before = this.#previous.get(key)?.alerts ?? NO_ALERTS;
+    const last = this.#previous.get(key);
+    const before = last?.alerts ?? NO_ALERTS;
     this.#previous.delete(key);
     const {
       alerts,
@@ -91,8 +96,12 @@ export class AlertsEvaluation {
     } = inputs?.clusters === undefined
       ? this.#next(planned, alerting, inputs, before)
       : this.#nextInEachCluster(planned, alerting, inputs.clusters, before);
-    const rule = { name, key, labels, expression: planned.rule.text, error: error.slice(0, MAX_ERROR_LENGTH), alerts };
-    const ended = this.#add(rule, before);
+    const expression = planned.rule.text;
+    const isEdited = last !== undefined && last.expression !== expression;
+    const lost = isEdited && error === '' ? this.#setAsideLost(last, alerts) : NO_ALERTS;
+    const own = without(alerts, lost);
+    const rule = { name, key, labels, expression, error: error.slice(0, MAX_ERROR_LENGTH), alerts: own };
+    const ended = this.#add(rule, [...this.#offersTakenBy(own), ...without(before, lost)]);
     if (error !== '' && running === undefined) return { ok: false, problem: error };
     const written = error === '' ? rule : { labels, alerts: running ?? NO_ALERTS };
     const elements = [...seriesOf(written)].filter(([series]) => this.#isFirst(series)).map(([, element]) => element);
@@ -107,19 +116,50 @@ export class AlertsEvaluation {
    */
   finish(isGone = false): AlertsOutcome {
     const { header, keep } = this.#options;
-    for (const removed of this.#previous.values()) this.#leave(removed);
+    const removed = [...this.#previous.values()];
+    const current = removed.length === 0 ? [] : this.#rules.flatMap(({ alerts }) => alerts.filter(isActive));
+    const currentKeys = new Set(current.map(keyOf));
+    for (const rule of removed) this.#leave(rule, currentKeys);
     const isOver = this.#rules.every(({ alerts }) => alerts.every((alert) => stateOf(alert) === 'resolved'));
     const snapshot = { ...header, isFinal: (header.isFinal || isGone) && isOver, rules: this.#rules };
     keep(snapshot);
     return { snapshot, ended: this.#ended, templateFailures: this.#templateFailures };
   }
 
-  /** The series of an alert that waits for its heir, or has moved there, get no stale markers. */
-  #leave(rule: RuleAlerts): void {
+  /**
+   * Finds the alerts that an edited rule no longer yields although another rule may, and returns them. They are from
+   * now on those of a removed rule.
+   */
+  #setAsideLost(last: RuleAlerts, next: readonly Alert[]): readonly Alert[] {
     const { header: place, fates } = this.#options;
-    const byFate = groupBy(rule.alerts, (alert) =>
-      stateOf(alert) === 'resolved' ? 'ends' : fates.fateOf({ place, rule, alert }),
+    const isOther = ({ planned, alerting }: Heir): boolean => alerting.key !== last.key || !isIn(planned, place);
+    const lost = without(last.alerts.filter(isActive), next.filter(isActive)).filter((alert) =>
+      fates.heirsOf({ place, rule: last, alert }).some(isOther),
     );
+    if (lost.length === 0) return NO_ALERTS;
+    const key = keyOfLost(last);
+    const earlier = without(this.#previous.get(key)?.alerts ?? NO_ALERTS, lost);
+    this.#previous.set(key, { ...last, key, alerts: [...earlier, ...lost] });
+    return lost;
+  }
+
+  /** Returns the offered alerts that a rule goes on with, as they were. One that fires now ends its pending series. */
+  #offersTakenBy(alerts: readonly Alert[]): readonly Alert[] {
+    const { offers } = this.#options;
+    return offers.size === 0 ? NO_ALERTS : alerts.filter(isActive).flatMap((alert) => offers.get(keyOf(alert)) ?? []);
+  }
+
+  /**
+   * The series of an alert that waits for its heirs, or has moved to one, get no stale markers.
+   *
+   * @param current the label keys of the active alerts of the rules that have run
+   */
+  #leave(rule: RuleAlerts, current: ReadonlySet<string>): void {
+    const { header: place, fates, groupId } = this.#options;
+    const byFate = groupBy(rule.alerts, (alert): Fate => {
+      if (!isActive(alert)) return 'ends';
+      return current.has(keyOf(alert)) ? 'moved' : fates.fateOf({ place, rule, alert }, groupId);
+    });
     const ending = byFate.get('ends') ?? NO_ALERTS;
     const resolved = nextAlerts(ending, new Map(), AT_ONCE, place.timeMs);
     this.#add({ ...rule, error: '', alerts: [...(byFate.get('waits') ?? []), ...resolved] }, ending);
@@ -143,11 +183,11 @@ export class AlertsEvaluation {
       const { results, problem } = expandResults(rule, found, surroundings, { room, cluster: inputs?.cluster });
       const resultsOf = (branch: VectorProgram): typeof results =>
         expandResults(rule, inputs ? branch(inputs) : [], surroundings, { cluster: inputs?.cluster }).results;
-      const { sureness, ofEdited } = this.#options;
+      const { sureness, offers } = this.#options;
       const sureMs = sureTimesOf(planned, sureness?.sureFrom, resultsOf);
       const isFilling = before.length > 0 && planned.reads !== undefined && sureness?.isFilling(planned.reads);
       const next = (own: typeof before, all: typeof results): readonly Alert[] =>
-        nextAlerts(own, all, { ...rule, isFilling, ofEdited }, timeMs, sureMs);
+        nextAlerts(own, all, { ...rule, isFilling, offers }, timeMs, sureMs);
       const alerts = missing
         ? withoutMissing({ planned, timeMs, before, results, origins: () => inputs?.origins?.() }, missing, next)
         : next(before, results);
@@ -195,4 +235,11 @@ export class AlertsEvaluation {
   #isFirst(series: string): boolean {
     return !this.#written.has(series) && this.#written.add(series).has(series);
   }
+}
+
+/** Leaves out the alerts that have the labels of some others. */
+function without(alerts: readonly Alert[], others: readonly Alert[]): readonly Alert[] {
+  if (others.length === 0) return alerts;
+  const keys = new Set(others.map(keyOf));
+  return alerts.filter((alert) => !keys.has(keyOf(alert)));
 }

@@ -1,25 +1,19 @@
 import { ALL_SENDERS, clusterOf, type Lane, type MissingClusters, tenantOf } from '../../engine/lanes.ts';
-import { groupBy } from '../../engine/maps.ts';
 import { clusterLabelOf } from '../../engine/plan/per-cluster.ts';
-import {
-  hasAlertingRules,
-  isEvaluation,
-  type PlannedGroup,
-  type PlannedRule,
-} from '../../engine/plan/planned-group.ts';
+import { hasAlertingRules, isEvaluation, type PlannedGroup } from '../../engine/plan/planned-group.ts';
 import type { External } from '../templates/data.ts';
-import { alertBy, type Snapshot, stateOf } from './alert.ts';
+import { alertBy, isActive, type Snapshot } from './alert.ts';
 import { AlertsEvaluation, type AlertsOutcome } from './alerts-evaluation.ts';
 import { followRules } from './follow-rules.ts';
-import type { Fates } from './heirs.ts';
-import { alertsOfEdited, type Orphan, withOrphans } from './inherit-alerts.ts';
+import type { Fates, PlacedAlert } from './heirs.ts';
+import { type Inheritance, OFFERED, offersIn, withInheritance } from './inherit-alerts.ts';
 import type { Sureness } from './sure-results.ts';
 import { joinSnapshots, laneOfSnapshot, splitSnapshot } from './lane-snapshots.ts';
 import type { Missing } from './missing-clusters.ts';
 
 export const NOTHING_EXTERNAL: External = { externalLabels: [], externalUrl: '' };
 
-const NO_HEIRS: Fates = { fateOf: () => 'ends' };
+const NO_HEIRS: Fates = { heirsOf: () => [], fateOf: () => 'ends' };
 
 type Header = Omit<Snapshot, 'tenant' | 'cluster' | 'rules'>;
 
@@ -89,7 +83,7 @@ export class GroupAlerts {
     const { name: group, file, intervalMs, limit } = planned.group;
     const lanes = [...tick.lanes, ...this.#byLane.keys()].filter((lane) => includes(lane));
     this.#newestMs = isFinal ? -Infinity : Math.max(this.#newestMs, timeMs);
-    return this.#begin({ group, file, intervalMs, timeMs, isFinal }, limit, { ...tick, lanes }, planned.rules);
+    return this.#begin({ group, file, intervalMs, timeMs, isFinal }, limit, { ...tick, lanes }, planned);
   }
 
   /** Returns each tenant's alerts of all clusters, so that nobody has to look far back for those of a silent one. */
@@ -111,14 +105,16 @@ export class GroupAlerts {
   }
 
   /** Takes over orphans before a tick. Returns the state as summaries, unless there are none. */
-  inherit(planned: PlannedGroup, orphans: readonly Orphan[], tickMs: number): readonly Snapshot[] {
-    if (orphans.length === 0) return [];
+  inherit(planned: PlannedGroup, { taken, offered }: Inheritance, tickMs: number): readonly Snapshot[] {
+    const tenants = [...taken, ...offered].map(({ place }) => place.tenant);
+    if (tenants.length === 0) return [];
     const { name: group, file, intervalMs } = planned.group;
     const timeMs = Math.max(this.timeMs, tickMs - 1);
     const own = new Map(this.ofTenants.map(({ tenant, rules }) => [tenant, rules]));
-    const inherited = groupBy(orphans, ({ place }) => place.tenant);
-    const summaries = Array.from(new Set([...own.keys(), ...inherited.keys()]), (tenant) => {
-      const rules = withOrphans(own.get(tenant) ?? [], planned, inherited.get(tenant) ?? []);
+    const summaries = Array.from(new Set([...own.keys(), ...tenants]), (tenant) => {
+      const isOwn = ({ place }: PlacedAlert): boolean => place.tenant === tenant;
+      const inheritance = { taken: taken.filter(isOwn), offered: offered.filter(isOwn) };
+      const rules = withInheritance(own.get(tenant) ?? [], planned, inheritance);
       return { tenant, file, group, timeMs, intervalMs, isFinal: false, isSummary: true, rules };
     });
     this.restore(timeMs, summaries);
@@ -128,9 +124,9 @@ export class GroupAlerts {
   /** Whether any alert of a group that is gone still waits for its heir. */
   awaitsHeirs(): boolean {
     const placed = [...this.#byLane.values()].flatMap((place) =>
-      place.rules.flatMap((rule) => rule.alerts.map((alert) => ({ place, rule, alert }))),
+      place.rules.flatMap((rule) => (rule.key === OFFERED ? [] : rule.alerts.map((alert) => ({ place, rule, alert })))),
     );
-    return placed.some((each) => stateOf(each.alert) !== 'resolved' && this.#fates.fateOf(each) === 'waits');
+    return placed.some((each) => isActive(each.alert) && this.#fates.fateOf(each) === 'waits');
   }
 
   /** Ends the alerts of a group that is gone, just before its next evaluation, which a new group may use. */
@@ -143,7 +139,8 @@ export class GroupAlerts {
     });
   }
 
-  #begin(header: Header, limit: number, tick: Tick, rules: readonly PlannedRule[] = []): Map<Lane, AlertsEvaluation> {
+  #begin(header: Header, limit: number, tick: Tick, planned?: PlannedGroup): Map<Lane, AlertsEvaluation> {
+    const rules = planned?.rules ?? [];
     const evaluationOf = (lane: Lane): AlertsEvaluation => {
       const previous = followRules(this.#byLane.get(lane)?.rules ?? [], rules);
       return new AlertsEvaluation(previous, {
@@ -151,7 +148,8 @@ export class GroupAlerts {
         limit,
         external: this.#external,
         fates: this.#fates,
-        ofEdited: alertsOfEdited(previous, rules),
+        groupId: planned?.id,
+        offers: offersIn(previous, rules),
         sureness: this.sureFor?.(tenantOf(lane), header.timeMs),
         missing: this.#missingIn(lane, tick),
         keep: (snapshot) => this.#keep(snapshot),

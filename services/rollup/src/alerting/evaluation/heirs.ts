@@ -21,14 +21,16 @@ export interface PlacedAlert {
   readonly alert: Alert;
 }
 
-/** An alert whose rule is gone waits for its heir to begin. It has then moved there, or ends. */
+/** An alert whose rule is gone waits for its heirs to begin. It has then moved to one, or ends. */
 export type Fate = 'waits' | 'moved' | 'ends';
 
 export interface Fates {
-  fateOf(placed: PlacedAlert): Fate;
+  heirsOf(placed: PlacedAlert): readonly Heir[];
+  /** @param evaluatedId the version of a group that is known not to go on with the alert */
+  fateOf(placed: PlacedAlert, evaluatedId?: string): Fate;
 }
 
-/** Finds the rule that an alert belongs to among the configured ones. */
+/** Finds the rules that an alert may belong to among the configured ones. */
 export class Heirs {
   readonly groups: readonly PlannedGroup[];
   readonly #byName: ReadonlyMap<string, readonly Heir[]>;
@@ -41,14 +43,19 @@ export class Heirs {
     this.#byName = groupBy(all, ({ alerting }) => alerting.name);
   }
 
-  /** Of the rules whose name and fixed labels the alert has, returns the one that is most like its last. */
-  of(placed: PlacedAlert): Heir | undefined {
+  /**
+   * Returns the rules whose name and fixed labels the alert has, those that are most like its last one first. If that
+   * rule is among them as it was, there are no others.
+   */
+  of(placed: PlacedAlert): readonly Heir[] {
     const { labels } = placed.alert;
     const namesakes = this.#byName.get(labelValue(labels, 'alertname')) ?? [];
-    return namesakes
+    const heirs = namesakes
       .filter(({ planned }) => isFor(planned.group, placed.place.tenant))
       .filter(({ rule }) => rule.labels.every(({ name, value }) => labelValue(labels, name) === value))
-      .sort((a, b) => likenessOf(b, placed) - likenessOf(a, placed))[0];
+      .sort((a, b) => likenessOf(b, placed) - likenessOf(a, placed));
+    const unchanged = heirs.find((heir) => hasExpression(heir, placed) && hasLabels(heir, placed));
+    return unchanged === undefined ? heirs : [unchanged];
   }
 }
 
@@ -62,8 +69,15 @@ export function continues(other: Alert | undefined, alert: Alert): boolean {
 }
 
 /** The expression counts most, then the labels as they were written, and then the group. */
-function likenessOf(heir: Heir, { place, rule }: PlacedAlert): number {
-  const hasExpression = heir.rule.text === rule.expression;
-  const hasLabels = hashOf(heir.alerting.key) === hashOf(rule.key);
-  return 4 * Number(hasExpression) + 2 * Number(hasLabels) + Number(isIn(heir.planned, place));
+function likenessOf(heir: Heir, placed: PlacedAlert): number {
+  const isInPlace = isIn(heir.planned, placed.place);
+  return 4 * Number(hasExpression(heir, placed)) + 2 * Number(hasLabels(heir, placed)) + Number(isInPlace);
+}
+
+function hasExpression(heir: Heir, { rule }: PlacedAlert): boolean {
+  return heir.rule.text === rule.expression;
+}
+
+function hasLabels(heir: Heir, { rule }: PlacedAlert): boolean {
+  return hashOf(heir.alerting.key) === hashOf(rule.key);
 }

@@ -9,7 +9,7 @@ interface Terms extends Pick<Alerting, 'forMs' | 'keepFiringForMs'> {
   /** While the rule's past is being read, an alert without a result stays as it is. */
   readonly isFilling?: boolean | undefined;
   /** A result without an alert of this rule continues one of these, which are by label key. */
-  readonly ofEdited?: ReadonlyMap<string, Alert>;
+  readonly offers?: ReadonlyMap<string, Alert>;
 }
 
 /**
@@ -28,7 +28,7 @@ export function nextAlerts(
   const present = Array.from(results, ([key, { labels: found, annotations, value }]): Alert => {
     const before = known.get(key);
     const own = before?.resolvedAtMs === undefined ? before : undefined;
-    const active = own ?? rule.ofEdited?.get(key);
+    const active = own ?? rule.offers?.get(key);
     const activeAtMs = active?.activeAtMs ?? timeMs;
     const isDue = (): boolean => timeMs - activeAtMs >= rule.forMs && timeMs - sureMs(key) >= rule.forMs;
     // Prometheus makes a firing alert pending again if `for` is raised, which would resolve what still holds.
