@@ -2,9 +2,11 @@ import { NOTHING_EXTERNAL } from './alerting/evaluation/group-alerts.ts';
 import { Heirs } from './alerting/evaluation/heirs.ts';
 import type { External } from './alerting/templates/data.ts';
 import { labelsKey } from './engine/grouping.ts';
+import type { Position } from './engine/lanes.ts';
 import type { RefusedRule } from './engine/plan/plan-groups.ts';
 import { groupNameOf, type PlannedGroup, sharedNameOf } from './engine/plan/planned-group.ts';
 import { ruleNameOf } from './engine/plan/rule.ts';
+import { isRunning, withLeaving } from './leaving-groups.ts';
 import { isEnd, planEnds } from './target-aggregates/plan-aggregates.ts';
 
 /** The rules of a configuration. */
@@ -117,11 +119,15 @@ export class ActiveRules {
     const ids = new Set(rules.groups.map(({ id }) => id));
     const names = new Set(rules.groups.map(({ id }) => groupNameOf(id)));
     const renames = findRenames(this.#rules.groups, rules.groups);
+    const running = new Set(this.configured.map(({ id }) => id));
+    const hasNewRules = rules.groups.some(({ id, aggregates }) => aggregates === undefined && !running.has(id));
+    const leaving = new Set(this.#leaving);
     this.#replaced = [...this.#rules.groups, ...this.#replaced].flatMap((old) => {
       if (ids.has(old.id)) return [];
       if (names.has(groupNameOf(old.id))) return [old.renamedTo === undefined ? old : { ...old, renamedTo: undefined }];
       const renamedTo = renames.get(sharedNameOf(old)) ?? sharedNameOf(old);
-      return names.has(renamedTo) ? [{ ...old, renamedTo }] : [];
+      if (names.has(renamedTo)) return [{ ...old, renamedTo }];
+      return hasNewRules || leaving.has(old) ? [old] : [];
     });
     const federatedOnly = this.#replaced.filter((group) => this.isFederatedOnly(group)).map(({ id }) => id);
     this.#rules = { ...rules, federatedOnly: new Set([...rules.federatedOnly, ...federatedOnly]) };
@@ -137,12 +143,17 @@ export class ActiveRules {
   /**
    * Drops the old versions of groups. `recorded` has the ids of the groups that all merge partitions have recorded.
    */
-  retire(recorded: ReadonlyMap<string, unknown>): void {
+  retire(recorded: ReadonlyMap<string, Position>): void {
     const names = new Set(this.configured.filter(({ id }) => recorded.has(id)).map(({ id }) => groupNameOf(id)));
-    const remaining = this.#replaced.filter((old) => !names.has(sharedNameOf(old)));
+    const leaving = this.#leaving;
+    const staying = new Set(leaving.filter((old) => isRunning(old, recorded)).map(sharedNameOf));
+    const gone = leaving.filter((old) => !staying.has(sharedNameOf(old)));
+    const remaining = this.#replaced.filter((old) => !names.has(sharedNameOf(old)) && !gone.includes(old));
     if (remaining.length === this.#replaced.length) return;
     this.#replaced = remaining;
-    this.#regroup();
+    // The merge stage drops an old version by itself, but not a whole group.
+    if (gone.length > 0) this.#announceChange();
+    else this.#regroup();
   }
 
   /** Drops the versions without entries that have nothing left to end. */
@@ -154,6 +165,12 @@ export class ActiveRules {
     this.#announceChange();
   }
 
+  /** The old versions of the groups that are no longer configured. */
+  get #leaving(): readonly PlannedGroup[] {
+    const names = new Set(this.configured.map(sharedNameOf));
+    return this.#replaced.filter((old) => !names.has(sharedNameOf(old)));
+  }
+
   #announceChange(): void {
     this.#regroup();
     this.#change.abort();
@@ -162,7 +179,7 @@ export class ActiveRules {
 
   #regroup(): void {
     // An old version keeps its place, because rules that read each other depend on the order.
-    const groups = this.configured.flatMap((group) => [
+    const groups = withLeaving(this.configured, this.#leaving, this.#groups).flatMap((group) => [
       group,
       ...this.#replaced.filter((old) => sharedNameOf(old) === sharedNameOf(group)),
     ]);

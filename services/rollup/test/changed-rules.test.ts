@@ -198,6 +198,11 @@ describe('a group without results at a restart', () => {
     expect(await minutesOf([added], [renamed], 8)).toEqual([2, 3, 4, 5, 6, 7, 8, 9, 10]);
   });
 
+  test('continues the rule that it takes over from a group that stays', async () => {
+    const both = { ...steady, rules: [...steady.rules, ...added.rules] };
+    expect(await minutesOf([both], [steady, added], 8)).toEqual([2, 3, 4, 5, 6, 7, 8, 9, 10]);
+  });
+
   test('does not continue an unrelated group that goes at the same time', async () => {
     expect(await minutesOf([steady], [added], 8)).toEqual([9, 10]);
   });

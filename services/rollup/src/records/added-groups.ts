@@ -39,11 +39,13 @@ export async function readAddedGroups(
   const gone = new Map([...recordedMs].filter(([id]) => !byName.has(groupNameOf(id))));
   const added = [...byName].filter(([name]) => !recorded.has(name));
   const unknown = added.flatMap(([name, planned]) => (addedMs.has(name) ? [] : [planned]));
-  const continuedMs = await findContinued(access, gone, unknown);
+  const ids = new Set(groups.map(({ id }) => id));
+  const stopped = new Map([...recordedMs].filter(([id]) => !ids.has(id)));
+  const continuedMs = await findContinued(access, stopped, unknown);
   const startOf = (planned: PlannedGroup): number => {
     if (recordedMs.size + addedMs.size === 0) return 0;
     const { group } = planned;
-    // A renamed group starts where the old one stopped, so that it neither repeats nor misses an evaluation.
+    // Rules that have moved start where they stopped, so that they neither repeat nor miss an evaluation.
     const ownMs = continuedMs.get(planned);
     if (ownMs !== undefined) return ownMs + group.queryOffsetMs;
     return Math.max(loadedAtMs, Math.max(...gone.values()) + group.queryOffsetMs);
@@ -52,8 +54,8 @@ export async function readAddedGroups(
 }
 
 /**
- * Finds the added groups that continue one that is gone, and returns the last tick of that (Unix ms). They have the
- * same rules, or record a series of its last results.
+ * Finds the added groups that continue a version that is gone, and returns the last tick of that (Unix ms). They have
+ * the same rules, or record a series of its last results.
  *
  * @param gone the last ticks, by group id
  */

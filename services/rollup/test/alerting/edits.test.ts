@@ -9,6 +9,7 @@ import { feed, minuteOf, snapshotsIn } from './alerting-pipeline.ts';
 
 const BUSY = { alert: 'Busy', expr: 'load > 0', labels: { team: 'a' } };
 const SLOW = { alert: 'Slow', expr: 'load > 0', for: '7m' };
+const SOON = { alert: 'Soon', expr: 'load > 0', for: '2m' };
 const SUM = { record: 'load:sum', expr: 'sum(load)' };
 const STEADY = { name: 'steady', rules: [{ record: 'load:max', expr: 'max(load)' }] };
 const EDITED_AT = 3;
@@ -75,6 +76,14 @@ class Installation extends Pipeline {
   get heard(): readonly string[] {
     const inMinutes = (second: string): string => String(minuteOf(Number(second) * 1000));
     return this.rig.changes.map((change) => change.replace(/^\d+/u, inMinutes)).toSorted();
+  }
+
+  /** The minute of each value of a metric. */
+  minutesOf(metric: string): readonly number[] {
+    return [...this.recorded()]
+      .filter(([key]) => key.includes(` ${metric} `))
+      .flatMap(([key, values]) => values.filter((value) => value !== 'stale').map(() => Number.parseFloat(key)))
+      .toSorted((a, b) => a - b);
   }
 
   /** The stale markers of `ALERTS`, as `minute name state`. */
@@ -161,6 +170,16 @@ describe.each<How>(['reload', 'restart'])('at a %s', (how) => {
   ])('an alert goes on if the rule that it reads moves %s', async (_, edit) => {
     await runWith(how, [READER, group('hosts', SUM), group('other', BUSY)], edit);
     expect(tandem.heard.filter((change) => change.endsWith('High'))).toEqual([expect.stringMatching(/firing/u)]);
+  });
+
+  test.each<[string, readonly Group[]]>([
+    ['into a running group', [group(FAR, BUSY, SUM, SOON)]],
+    ['into two new groups', [group(FAR, BUSY), group(NEAR, SUM), group('each', SOON)]],
+  ])('rules do not pause if those of a removed group move %s', async (_, edit) => {
+    await runWith(how, [group('hosts', SUM, SOON), group(FAR, BUSY)], edit);
+    expect(tandem.minutesOf(SUM.record)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
+    expect(tandem.ended).toContain('3 Soon pending');
+    expect(tandem.isChanging).toBe(false);
   });
 
   test('the series that a changed group no longer records end once, and no others', async () => {

@@ -1,0 +1,49 @@
+// A reload takes effect as a whole, so a group that it removes runs until its other changes begin (see "Reloading
+// rules" in SPEC.md).
+import type { Position } from './engine/lanes.ts';
+import { nextTick, type PlannedGroup, sharedNameOf } from './engine/plan/planned-group.ts';
+
+/** Returns the version without rules that replaces a removed group. It begins when any new version would. */
+export function endOf(old: PlannedGroup): PlannedGroup {
+  return {
+    id: `${sharedNameOf(old)};end`,
+    group: old.group,
+    hasClusterLanes: old.hasClusterLanes === true,
+    rules: [],
+    leaves: [],
+    historyLeaves: [],
+    stepsMs: [],
+    isCumulative: false,
+  };
+}
+
+/**
+ * Whether a version of a removed group still runs in all partitions. Its end takes it out of their progress. If it
+ * misses a tick instead, an instance has started that does not know it.
+ *
+ * @param recorded what all merge partitions have recorded, by group id
+ */
+export function isRunning(old: PlannedGroup, recorded: ReadonlyMap<string, Position>): boolean {
+  const own = recorded.get(old.id);
+  if (own === undefined) return false;
+  const missedAtMs = nextTick(old, nextTick(old, own.atMs)) + old.group.queryOffsetMs;
+  return [...recorded.values()].every(({ atMs }) => atMs <= missedAtMs);
+}
+
+/** Puts each removed group back after the one that it followed, because rules that read each other depend on the order. */
+export function withLeaving(
+  configured: readonly PlannedGroup[],
+  leaving: readonly PlannedGroup[],
+  previous: readonly PlannedGroup[],
+): readonly PlannedGroup[] {
+  if (leaving.length === 0) return configured;
+  const groups = [...configured];
+  let place = 0;
+  for (const name of new Set(previous.map(sharedNameOf))) {
+    const hasName = (group: PlannedGroup): boolean => sharedNameOf(group) === name;
+    const old = leaving.find(hasName);
+    if (old !== undefined) groups.splice(place, 0, endOf(old));
+    if (groups.some(hasName)) place = groups.findIndex(hasName) + 1;
+  }
+  return groups;
+}
