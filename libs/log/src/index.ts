@@ -18,6 +18,7 @@ export {
   startOf,
   validateGrowth,
 } from './repartition/layout.ts';
+export { readLastRestore, restoreRecord } from './repartition/restores.ts';
 export { LogError, type LogErrorReason, OUT_OF_SPACE } from './log-error.ts';
 export {
   type Claim,

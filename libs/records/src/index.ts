@@ -100,7 +100,14 @@ export {
   type SpreadCluster,
   spreadOf,
 } from './spread/shards.ts';
-export { encodeRetirement, encodeWatermark, isWatermark, watermarkOf, withPastWatermark } from './headers/watermark.ts';
+export {
+  encodeLoss,
+  encodeRetirement,
+  encodeWatermark,
+  isWatermark,
+  watermarkOf,
+  withPastWatermark,
+} from './headers/watermark.ts';
 export {
   AGGREGATES_KIND,
   CARRIED_KIND,

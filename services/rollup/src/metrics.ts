@@ -22,6 +22,11 @@ export const ROLLUP_METRICS = {
     help: 'Evaluations of rules for each cluster that were left out, because the cluster was silent until it counted as gone.',
     labels: ['rule_group'],
   }),
+  lostEvaluations: counter({
+    name: 'tandem_rollup_rule_evaluations_lost_total',
+    help: 'Rule evaluations without a result, because a restore, retention or damage has lost samples that they read. They are counted separately in each partition.',
+    labels: ['rule_group'],
+  }),
   failures: counter({
     name: 'tandem_rollup_rule_evaluation_failures_total',
     help: 'Rule evaluations that failed because series collided, a limit was exceeded or a native histogram had negative counts.',

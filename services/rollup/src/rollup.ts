@@ -297,6 +297,10 @@ function observeSource({ metrics, logger, partition }: PartitionTelemetry): Sour
       metrics.lostToRetention.inc(to - from);
       logger.error({ topic, partition, from, to }, 'retention or damage removed records before they were read');
     },
+    lostTime: ({ of, fromMs, toMs }) => {
+      const time = { ...(fromMs > 0 && { from: new Date(fromMs).toISOString() }), to: new Date(toMs).toISOString() };
+      logger.warn({ partition, ...of, ...time }, 'samples are lost, so rules have no results that would read them');
+    },
     progress: (series) => {
       metrics.series.set(label, series);
     },
@@ -320,12 +324,16 @@ function observeMerge({ metrics, logger, partition }: PartitionTelemetry): Merge
       // A counter has to exist at 0 for rate() to see its first increment.
       metrics.failures.inc(label, 0);
       metrics.skipped.inc(label, 0);
+      metrics.lostEvaluations.inc(label, 0);
       metrics.last.set(label, timeMs / 1000);
       metrics.samples.set({ ...label, partition: String(partition) }, series);
     },
     failed: (group, rule, problem) => {
       metrics.failures.inc({ rule_group: groupLabel(group) });
       logger.warn({ group: groupLabel(group), rule, problem }, 'rule evaluation failed');
+    },
+    lost: (group) => {
+      metrics.lostEvaluations.inc({ rule_group: groupLabel(group) });
     },
     templateFailed: (group, rule, problem) => {
       metrics.templateFailures.inc({ rule_group: groupLabel(group) });

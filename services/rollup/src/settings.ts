@@ -12,6 +12,7 @@ export interface RollupSettings {
     readonly rollups: string;
     readonly windows: string;
     readonly windowIndex: string;
+    readonly layout: string;
   };
   /** Dedup's consumer group. Its offsets distinguish an idle partition from one that dedup has not read. */
   readonly dedupGroup: string;

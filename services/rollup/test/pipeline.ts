@@ -1,7 +1,7 @@
 import type { Claim, JoinRequest, Membership, ReadRequest } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import type { Label } from '@tandem/prometheus/series';
-import { encodeWatermark, isBody } from '@tandem/records';
+import { encodeLoss, encodeWatermark, isBody } from '@tandem/records';
 import { decode, decompress, type SeriesInput } from '@tandem/remote-write';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { until } from '@tandem/testing';
@@ -34,6 +34,7 @@ const TOPICS = {
   rollups: 'rollups',
   windows: 'windows',
   windowIndex: 'window-index',
+  layout: 'layout',
 };
 
 export const SETTINGS: RollupSettings = {
@@ -161,6 +162,12 @@ export class Pipeline {
 
   async watermark(partition: number, watermarkMs: number): Promise<void> {
     const headers = encodeWatermark(watermarkMs);
+    await this.#writer.append([{ topic: TOPICS.deduped, partition, key: null, value: null, headers }]);
+  }
+
+  /** Says as dedup does that the samples between a watermark and now are gone. */
+  async lose(partition: number, watermarkMs: number): Promise<void> {
+    const headers = encodeLoss(watermarkMs, this.nowMs);
     await this.#writer.append([{ topic: TOPICS.deduped, partition, key: null, value: null, headers }]);
   }
 

@@ -103,6 +103,21 @@ test.each(SEEDS)(
   },
 );
 
+test('after lost samples a total begins anew, since the store may have a higher one than the log', async () => {
+  await start([WITHOUT_POD]);
+  const scrapeIn = async (minutes: readonly number[]): Promise<void> => {
+    for (const minute of minutes) {
+      await pipeline.write(0, [sample('hits_total', { pod: 'a' }, minute - 0.5, 10 * minute)]);
+      await complete(minute);
+    }
+  };
+  await scrapeIn([1, 2]);
+  pipeline.nowMs = START_MS + 6 * MINUTE;
+  await pipeline.lose(0, START_MS + 2 * MINUTE);
+  await scrapeIn([7, 8, 9]);
+  expect(valuesOf('hits_total')).toEqual({ [after(0)]: 0, 1: 0, 2: 10, [after(7)]: 0, 8: 10, 9: 20 });
+});
+
 test('a sample that misses its evaluation counts in the next one', async () => {
   await start([WITHOUT_POD]);
   const write = (minute: number, value: number): Promise<void> =>

@@ -145,10 +145,13 @@ export const HEADER_GROUPS = {
       'The newest timestamp that the replica had sent by then.',
     ),
     watermarkMs: header('watermark', TIME, '3a42f4e', ['dedup', 'rollup']).means(
-      'The partition’s latest watermark. A record of the kind `watermark` has only this, and perhaps `retired`.',
+      'The partition’s latest watermark. A record of the kind `watermark` has only this, and perhaps `retired` or `lost-until-ts`.',
     ),
     retired: header('retired', TEXT, 'next', ['rollup']).means(
       'On a repeat of the latest watermark, the `tenant/cluster` that an operator has retired.',
+    ),
+    lostUntilMs: header('lost-until-ts', TIME, 'next', ['rollup']).means(
+      'On a repeat of the latest watermark, the log time before which unread records of `samples` were gone.',
     ),
     ownWatermarkMs: header('own-watermark', TIME, '7b0213ac', ['rollup']).means(
       'The watermark of its key alone, while other keys hold that of the partition back.',
@@ -215,6 +218,9 @@ export const HEADER_GROUPS = {
     ),
     lanes: header('lanes', TEXT, '7b0213ac', ['rollup']).means(
       'The tenants or clusters that are behind, in JSON. On a snapshot, that it repeats all clusters.',
+    ),
+    lost: header('lost', TEXT, 'next', ['rollup']).means(
+      'The times whose samples the evaluation would read and the log has lost, in JSON.',
     ),
     withheld: header('withheld', FLAG, '5a7df2f6', ['rollup']).means(
       'The body has results that senders send too, so it is not forwarded.',

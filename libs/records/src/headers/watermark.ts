@@ -24,6 +24,16 @@ export function encodeRetirement(watermarkMs: number, clusterId: string): Record
   return { ...encodeWatermark(watermarkMs), [HEADER.retired]: clusterId };
 }
 
+/** Returns the headers with which dedup says that its input before a log time is gone. They repeat any watermark. */
+export function encodeLoss(watermarkMs: number, untilMs: number): RecordHeaders {
+  return {
+    [HEADER.version]: String(RECORD_VERSION),
+    [HEADER.kind]: WATERMARK_KIND,
+    ...(watermarkMs > -Infinity && { [HEADER.watermarkMs]: String(watermarkMs) }),
+    [HEADER.lostUntilMs]: String(Math.ceil(untilMs)),
+  };
+}
+
 /**
  * Returns the watermark that a `deduped` record holds or follows, Unix ms, or `undefined` if it is missing or invalid.
  */

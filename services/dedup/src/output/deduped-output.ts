@@ -2,6 +2,7 @@ import type { LogRecord } from '@tandem/log';
 import {
   type DedupedHeaders,
   encodeDedupedHeaders,
+  encodeLoss,
   encodeRetirement,
   encodeWatermark,
   type MergeReason,
@@ -162,6 +163,16 @@ export function writeRetirement(
     value: null,
     headers: encodeRetirement(currentMs, clusterId),
   });
+}
+
+/** Tells the rules that the input before a log time was gone before it was read. */
+export function writeLoss(
+  { topics, partition, state }: OutputOptions,
+  transaction: Transaction,
+  untilMs: number,
+): void {
+  const headers = encodeLoss(state.watermark.currentMs, untilMs);
+  transaction.write({ topic: topics.deduped, partition, key: null, value: null, headers });
 }
 
 function buildHeaders({ partition, state }: OutputOptions, source: Source, passed: EmittedPart): OpenHeaders {

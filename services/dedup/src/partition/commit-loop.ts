@@ -34,6 +34,8 @@ interface RunnerOptions {
 export interface RecordProcessor {
   /** Processes the next record. Returns a promise only if it has to access the log. */
   process(record: LogRecord, transaction: Transaction): Promise<void> | undefined;
+  /** Hears that records are gone, with the one that follows them if there is one yet. */
+  skipped?(next: LogRecord | undefined, transaction: Transaction): void;
 }
 
 type Batch = IteratorResult<RecordBatch, unknown>;
@@ -161,7 +163,7 @@ export class CommitLoop {
   async #process(batch: RecordBatch, processor: RecordProcessor, signal: AbortSignal): Promise<void> {
     const { clock, settings } = this.#options;
     this.#turnStartMs = clock.now();
-    this.#reportLost(batch);
+    this.#reportLost(batch, processor);
     for (const record of batch.records) {
       if (record.offset < this.#filling.next) continue;
       const pending = processor.process(record, this.#filling);
@@ -179,9 +181,11 @@ export class CommitLoop {
     this.#filling.next = batch.nextOffset;
   }
 
-  #reportLost(batch: RecordBatch): void {
+  #reportLost(batch: RecordBatch, processor: RecordProcessor): void {
     const lost = lostBefore(batch);
-    if (lost !== undefined) this.#filling.afterCommit(() => this.#options.onLost(lost));
+    if (lost === undefined) return;
+    processor.skipped?.(batch.records[0], this.#filling);
+    this.#filling.afterCommit(() => this.#options.onLost(lost));
   }
 
   /** Opens a transaction, at the next beat unless there is a backlog. Resolves to false if the run ends first. */

@@ -8,7 +8,13 @@ import { PartitionMerges } from '../merge/partition-merges.ts';
 import type { StreamMerge } from '../merge/stream-merge.ts';
 import { clusterStream, type StreamState } from '../merge/stream.ts';
 import { UnpairedOrder } from '../order/unpaired-order.ts';
-import { type FilterState, type OutputOptions, writeRetirement, writeWatermark } from '../output/deduped-output.ts';
+import {
+  type FilterState,
+  type OutputOptions,
+  writeLoss,
+  writeRetirement,
+  writeWatermark,
+} from '../output/deduped-output.ts';
 import { type OpenLedger, PartitionLedger } from '../output/ledger.ts';
 import { RecordFilter } from '../output/record-filter.ts';
 import { writeReject } from '../output/rejects.ts';
@@ -100,6 +106,10 @@ export class PartitionProcessor {
       ...(state.kind === 'following' ? { elected: state.replica } : {}),
       ...fillStatus(this.merges.get(streamId)?.state),
     }));
+  }
+
+  skipped(next: LogRecord | undefined, transaction: Transaction): void {
+    writeLoss(this.#options, transaction, next?.timestampMs ?? this.#options.now());
   }
 
   /** Processes the next record. Returns a promise only if it has to access the log. */

@@ -17,7 +17,8 @@ import {
   timeOf,
 } from '../engine/lanes.ts';
 import { entryOf } from '../engine/maps.ts';
-import { isEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { type Lack, lackOf } from '../engine/plan/losses.ts';
+import { isEvaluation, type PlannedGroup, type PlannedRule } from '../engine/plan/planned-group.ts';
 import type { Leaf, Origins } from '../engine/plan/program.ts';
 import { isRecordedAs } from '../engine/plan/rule.ts';
 import { evaluateRules, type TickOutcome } from '../engine/results/merge-stage.ts';
@@ -27,6 +28,7 @@ import { type Element, joined, type LastRecorded } from '../engine/value.ts';
 import type { Recorded } from '../records/rollups.ts';
 import type { RollupSettings } from '../settings.ts';
 import { laneOfResult, type RecordedOutput } from './last-recorded.ts';
+import { LostTicks } from './lost-ticks.ts';
 import { RecordedSeries } from './recorded-series.ts';
 import { DuplicateSeries } from './duplicate-series.ts';
 
@@ -69,6 +71,7 @@ export class GroupState {
   readonly planned: PlannedGroup;
   readonly pending: PendingEvaluations;
   readonly duplicates = new DuplicateSeries();
+  readonly lost = new LostTicks();
   readonly isFederatedOnly: boolean;
   readonly isPrimary: boolean;
   readonly #series: RecordedSeries;
@@ -165,6 +168,7 @@ export class GroupState {
     const { timeMs, lanes, includes, missing } = evaluation;
     const { planned } = this;
     const before = this.#position;
+    this.lost.forgetBefore(Math.min(timeMs, slowestOf(before)));
     const isNew = (lane: Lane): boolean => includes(lane) && timeMs > timeOf(before, lane);
     const inHistory = planned.historyLeaves.length > 0 ? (history?.lanesOf(planned) ?? []) : [];
     const all = [...new Set([...lanes.keys(), ...this.#series.lanes, ...inHistory])].filter((lane) => includes(lane));
@@ -190,7 +194,7 @@ export class GroupState {
         lanes.has(lane) ||
         alerts.get(lane)?.isNeeded === true ||
         steps.length + elements.length + ended.length > 0 ||
-        outcomes.some(({ ok }) => !ok),
+        outcomes.some(({ problem }) => problem !== undefined),
     );
   }
 
@@ -213,8 +217,12 @@ export class GroupState {
     const history = recorded?.of(lane);
     const originsInHistory =
       recorded && ((leaf: Leaf): Origins => recorded.originsOf(tenant, leaf, timeMs, run.missing));
+    const lost = this.lost.of(lane, timeMs);
+    // The store may have higher totals than the log, so they begin anew.
+    if (lost !== undefined && planned.isCumulative) this.#series.replace(lane, 0, []);
     const starts: Element[] = [];
-    const lastOf = (rule: number): LastRecorded => ({ series: this.#series.of(lane, rule), isNow, starts });
+    const kept = lost === undefined ? starts : [];
+    const lastOf = (rule: number): LastRecorded => ({ series: this.#series.of(lane, rule), isNow, starts: kept });
     const isInactive = partials === undefined;
     const context = {
       tenant,
@@ -224,6 +232,7 @@ export class GroupState {
       history,
       originsInHistory,
       lastOf,
+      lackOf: lost && ((rule: PlannedRule): Lack | undefined => lackOf(planned, rule, lost, timeMs)),
       alerts: evaluation,
     };
     const { outcomes, steps } = evaluateRules(planned, partials ?? new Map(), context);

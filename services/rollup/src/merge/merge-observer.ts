@@ -6,6 +6,8 @@ import type { Recorded } from '../records/rollups.ts';
 export interface MergeObserver {
   recorded(group: PlannedGroup, timeMs: number, series: number): void;
   failed(group: PlannedGroup, rule: string, problem: string): void;
+  /** A rule has no result, because it depends on samples that the log has lost. */
+  lost(group: PlannedGroup): void;
   templateFailed(group: PlannedGroup, rule: string, problem: string): void;
   /** Results are not forwarded, because the stream has the same series. */
   withheld(group: PlannedGroup, results: Recorded['elements']): void;
@@ -25,7 +27,8 @@ export function reportFailures(observer: MergeObserver, planned: PlannedGroup, {
     ...outcomes.map((outcome, index) => ({ of: planned.rules[index], outcome })),
   ]) {
     const { problem } = outcome;
-    if (problem !== undefined)
+    if (outcome.ok && outcome.isLost === true) observer.lost(planned);
+    else if (problem !== undefined)
       observer.failed(planned, of === undefined ? '' : ruleNameOf(of.rule) || of.rule.text, problem);
   }
 }

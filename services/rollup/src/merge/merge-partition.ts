@@ -19,6 +19,7 @@ import { LongWindows } from '../long-windows/long-windows.ts';
 import { HISTORY_PARTITION, historyWriterOf } from '../long-windows/part-index.ts';
 import { Past, type PastOptions } from '../past/past.ts';
 import { addedGroupsHeaders, readAddedGroups } from '../records/added-groups.ts';
+import { lossesIn } from '../records/losses.ts';
 import { decodePartials } from '../records/partials.ts';
 import { encodeProgress, encodeRecorded, readProgress, type RecordAddress, type Recorded } from '../records/rollups.ts';
 import { readWentBack, WentAheadError, type WentBack, wentBackHeaders } from '../records/went-back.ts';
@@ -280,6 +281,7 @@ export class MergePartition {
       await this.#goBack(decoded.partials.timeMs - 1, record.offset);
       throw new WentAheadError(doneMs);
     }
+    group.lost.note(decoded.partials.timeMs, lossesIn(record.headers));
     const { complete, skipped } = group.pending.add(decoded.partials, record.offset, record.timestampMs);
     // Until a new version starts, the old version records the evaluations that it misses.
     if (skipped > 0 && this.#replacedBy(group).length === 0) observer.skipped(group.planned, skipped);
@@ -374,7 +376,7 @@ export class MergePartition {
       for (const [lane, markers] of retireSeries(old, rules.configured, { group, output: evaluated }))
         this.#write(writer, lane, markers);
     };
-    if (unknown !== undefined) end(unknown, group);
+    if (unknown !== undefined && !group.lost.has(timeMs)) end(unknown, group);
     if (replaced.length > 0) {
       for (const old of replaced.filter(({ isFederatedOnly }) => !isFederatedOnly))
         end({ lanes: old.retire(), rules: old.planned.rules, endMs: timeMs }, old);

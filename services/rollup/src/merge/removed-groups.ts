@@ -1,6 +1,6 @@
 // When a user removes a rule group, the merge stage writes stale markers for its series. It finds the group and its
 // series in `rollups`, so this also works after a restart (see "Reloading rules" in SPEC.md).
-import type { OutgoingRecord } from '@tandem/log';
+import { type OutgoingRecord, readLastRestore } from '@tandem/log';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
 import { FEDERATED_KIND } from '@tandem/records';
@@ -10,6 +10,7 @@ import type { Position } from '../engine/lanes.ts';
 import { entryOf } from '../engine/maps.ts';
 import { groupNameOf, lastEvaluation, type PlannedGroup, rulesIdOf } from '../engine/plan/planned-group.ts';
 import { isFor, isRecordedAs } from '../engine/plan/rule.ts';
+import { readLast } from '../records/last-records.ts';
 import { encodeRecorded } from '../records/rollups.ts';
 import type { LogAccess } from '../settings.ts';
 import { type Last, readVisible } from './visible-series.ts';
@@ -28,7 +29,7 @@ export async function endRemovedGroups(access: LogAccess, removal: Removal): Pro
   const { partition, recorded, groups } = removal;
   const names = new Set(groups.map(({ id }) => groupNameOf(id)));
   const removed = new Map([...recorded].filter(([id]) => !names.has(groupNameOf(id))));
-  if (removed.size === 0) return [];
+  if (removed.size === 0 || (await isFromBackup(access, partition))) return [];
   const begun = new Set(Array.from(recorded.keys(), groupNameOf));
   const added = groups.filter(({ id }) => !begun.has(groupNameOf(id)));
   const coming = groups.filter(({ id }) => !recorded.has(id));
@@ -79,4 +80,11 @@ function nextResultOf(groups: readonly PlannedGroup[], metric: string, timeMs: n
     rules.some(({ rule }) => rule.record === metric || rule.record === ''),
   );
   return Math.min(...recording.map(({ group }) => lastEvaluation(group, timeMs) + group.intervalMs));
+}
+
+/** The series of a backup may have gone on for long after it, so nobody knows when they ended. */
+async function isFromBackup({ log, settings: { topics }, signal }: LogAccess, partition: number): Promise<boolean> {
+  const restoredMs = await readLastRestore(log, topics.layout, signal);
+  const last = await readLast(log, { topic: topics.rollups, partition, signal });
+  return restoredMs !== undefined && last !== undefined && last.timestampMs < restoredMs;
 }

@@ -9,6 +9,7 @@ import type { GroupPartial } from '../engine/aggregate/aggregator.ts';
 import { levelAt, type Position, slowestOf } from '../engine/lanes.ts';
 import { ByteReader, ByteWriter } from '../engine/part-format/bytes.ts';
 import type { SourcePartials } from '../engine/results/pending-evaluations.ts';
+import { type Loss, lossesHeaderOf } from './losses.ts';
 import { positionsHeaderOf, positionsOf } from './positions.ts';
 
 const encoder = new TextEncoder();
@@ -42,6 +43,7 @@ interface OutgoingPartials extends Pick<
   'source' | 'timeMs' | 'dueAtMs' | 'tenants' | 'missing' | 'isContinuation'
 > {
   readonly position?: Position | undefined;
+  readonly lost?: readonly Loss[] | undefined;
 }
 
 /**
@@ -50,7 +52,16 @@ interface OutgoingPartials extends Pick<
  */
 export function* encodePartials(
   group: string,
-  { source, timeMs, dueAtMs, tenants, missing, position = levelAt(timeMs), isContinuation }: OutgoingPartials,
+  {
+    source,
+    timeMs,
+    dueAtMs,
+    tenants,
+    missing,
+    position = levelAt(timeMs),
+    isContinuation,
+    lost = [],
+  }: OutgoingPartials,
   topic: string,
   partition: number,
 ): Generator<OutgoingRecord, void, void> {
@@ -76,6 +87,7 @@ export function* encodePartials(
       headers: {
         ...{ ...headers, ...headersOf({ dueAtMs }), [HEADER.piece]: `${isContinuation === true ? '+' : ''}${piece++}` },
         ...(isLast && positionsHeaderOf({ groups: new Map([['', position]]), missing })),
+        ...(isLast && lossesHeaderOf(lost)),
       },
       ...(value.length >= TRANSIENT_BYTES && { isTransient: true }),
     };

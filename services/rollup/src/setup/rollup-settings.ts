@@ -44,6 +44,7 @@ export function rollupSettings(config: RollupConfig): RollupSettings {
       rollups: topic('rollups'),
       windows: topic('windows'),
       windowIndex: topic('window-index'),
+      layout: topic('layout'),
     },
     dedupGroup: `${stream.kafka.topic_prefix}dedup`,
     watermarkDelayMs: dedup.watermark_delay,

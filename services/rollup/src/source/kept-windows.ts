@@ -19,8 +19,9 @@ export function keptOf(times: Iterable<readonly [Lane, number]>): Kept | undefin
   return Buffer.byteLength(JSON.stringify(lanes)) > MAX_LENGTH ? { fromMs } : { fromMs, lanes };
 }
 
-export function progressOf(kept: Kept | undefined): string {
-  return JSON.stringify(kept ?? {});
+/** @param more what else the source keeps there */
+export function progressOf(kept: Kept | undefined, more: object): string {
+  return JSON.stringify({ ...kept, ...more });
 }
 
 export function parseKept(progress = '{}'): Kept | undefined {

@@ -2,7 +2,7 @@ import type { Claim, LogRecord, RecordReader } from '@tandem/log';
 import { clusterIdOf, HEADER, isWatermark } from '@tandem/records';
 
 import { laneOf } from '../engine/lanes.ts';
-import { MARGIN_MS } from '../engine/leaves/sender.ts';
+import { type Delivery, MARGIN_MS, type Sender, type SenderName } from '../engine/leaves/sender.ts';
 import type { SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import type { RollupSettings } from '../settings.ts';
@@ -22,6 +22,7 @@ export function loadRecord(
   evaluator: SourceEvaluator,
   { settings: { maxDecodedBytes }, present }: Pick<ReplaySource, 'settings' | 'present'>,
   observer?: SourceObserver,
+  losses?: { heard(name: SenderName, before: Sender | undefined, delivery: Delivery): void },
 ): boolean {
   let hasSamples = false;
   let selected = 0;
@@ -49,6 +50,7 @@ export function loadRecord(
       behindMs,
       watermarkMs,
     };
+    losses?.heard(name, evaluator.senders.get(key), delivery);
     const sender = evaluator.senders.heard(key, name, delivery);
     const source = { sender, oldestMs: minTimestampMs, isFill: headers.fill !== undefined };
     return timedReader({ ...source, evaluator, stage, observer, onSelected: () => selected++ });

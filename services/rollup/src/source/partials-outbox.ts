@@ -7,6 +7,7 @@ import { primaryPartitionOf } from '../engine/plan/planned-group.ts';
 import type { Leaf } from '../engine/plan/program.ts';
 import { sourceLeavesOf } from '../engine/plan/duplicates.ts';
 import { partitionerOf } from '../engine/results/merge-stage.ts';
+import type { Loss } from '../records/losses.ts';
 import { encodePartials } from '../records/partials.ts';
 
 /** A transaction is committed once it has this many records or bytes. A write to the embedded log waits for it. */
@@ -25,6 +26,7 @@ interface Destination {
   readonly dueAtMs?: number | undefined;
   readonly position?: Position;
   readonly isContinuation?: boolean;
+  readonly lost?: readonly Loss[];
 }
 
 /** Holds a source's partials until they are committed, and keeps its transactions small. */
@@ -53,7 +55,8 @@ export class PartialsOutbox {
     const { topic, partitions, ...step } = destination;
     const isBetween = step.isContinuation === true && step.position !== undefined && slowestOf(step.position) < timeMs;
     for (const [partition, tenants] of distribute(evaluation, partitions).entries()) {
-      if (isBetween && tenants.size === 0 && partition !== primaryPartitionOf(group, partitions)) continue;
+      const isEmpty = tenants.size === 0 && (step.lost?.length ?? 0) === 0;
+      if (isBetween && isEmpty && partition !== primaryPartitionOf(group, partitions)) continue;
       if (this.#bytes >= MAX_BYTES) await commit();
       const undivided: OutgoingRecord[] = [];
       let shareBytes = 0;

@@ -2,6 +2,7 @@ import type { LostRange } from '@tandem/log';
 
 import type { SenderName } from '../engine/leaves/sender.ts';
 import type { PlannedGroup } from '../engine/plan/planned-group.ts';
+import type { Loss } from '../records/losses.ts';
 
 export interface SourceObserver {
   /** A sample arrived after the group's evaluation that should have included it. */
@@ -15,6 +16,8 @@ export interface SourceObserver {
   /** Rules have selected this many samples of a record. */
   selected(samples: number): void;
   lost(lost: LostRange): void;
+  /** Rules will leave out a time whose samples the log lacks. */
+  lostTime(loss: Loss): void;
   /** Records of a part of the long windows are missing or damaged. */
   unreadablePart(problem: string): void;
   /** Reports the number of selected series. */

@@ -11,7 +11,7 @@ import {
 } from '@tandem/log';
 import type { LagTracker } from '@tandem/log/lag';
 import { isFarAhead } from '@tandem/prometheus/series';
-import { isWatermark, watermarkOf } from '@tandem/records';
+import { isWatermark, readHeader, watermarkOf } from '@tandem/records';
 import { every } from '@tandem/runtime/time';
 
 import type { ActiveRules } from '../active-rules.ts';
@@ -28,6 +28,7 @@ import { SerialQueue } from '../serial-queue.ts';
 import { checkIntervalOf } from '../settings.ts';
 import { type Kept, keptOf, progressOf } from './kept-windows.ts';
 import { loadRecord, loadRetirement, replaySamples, type ReplaySource, replayWindows } from './load-samples.ts';
+import { Losses } from './losses.ts';
 import { PartialsOutbox } from './partials-outbox.ts';
 import { resume } from './resume.ts';
 import { SourceClock } from './source-clock.ts';
@@ -80,6 +81,7 @@ export class SourcePartition {
   /** When a leaf was first seen over its limit, Unix ms. */
   #overLimitSinceMs: number | undefined;
   readonly #longWindows: LongWindows;
+  readonly #losses: Losses;
   readonly #outbox = new PartialsOutbox();
   /** What the evaluations after the committed ones need. */
   #kept: Kept | undefined;
@@ -109,6 +111,7 @@ export class SourcePartition {
     this.#committed = options.claim.position;
     this.#startedAtMs = options.present.now();
     this.#clock = new SourceClock(options);
+    this.#losses = new Losses(options);
     this.#lead = new SourceLead({ ...options, signal: this.#signal });
     const { log, claim, settings, parts, observer } = options;
     this.#longWindows = new LongWindows({
@@ -174,6 +177,7 @@ export class SourcePartition {
     this.#kept = kept;
     this.#reachedMs = reachedMs;
     if (isInUse) this.#clock.heard();
+    await this.#losses.lookForRestore(evaluator.senders, reachedMs);
   }
 
   /** Rejects if a clock that was ahead has taken this source into the future, from which only the log leads back. */
@@ -233,11 +237,16 @@ export class SourcePartition {
   async #consumeBatch(batch: RecordBatch): Promise<void> {
     const { observer, lag } = this.#options;
     const lost = lostBefore(batch);
-    if (lost !== undefined) observer.lost(lost);
+    if (lost !== undefined) {
+      observer.lost(lost);
+      this.#losses.removed(this.#evaluator.senders, batch.records[0]?.timestampMs ?? this.#options.present.now());
+    }
     let isActive = false;
     for (const record of await this.#source.counting(batch.records)) {
       const watermarkMs = isWatermark(record.headers) ? watermarkOf(record.headers) : undefined;
-      if (watermarkMs !== undefined) {
+      const lostUntilMs = readHeader(record.headers, 'lostUntilMs');
+      if (lostUntilMs !== undefined) this.#losses.removed(this.#evaluator.senders, lostUntilMs, watermarkMs);
+      else if (watermarkMs !== undefined) {
         loadRetirement(record, this.#evaluator);
         await this.#advance(watermarkMs, record.offset);
         isActive = true;
@@ -256,7 +265,7 @@ export class SourcePartition {
   /** Returns whether the record has samples. Without rules nothing is kept, since later rules replay the log. */
   #consume(record: LogRecord): boolean {
     if (this.#groups.length === 0) return true;
-    return loadRecord(record, this.#evaluator, this.#source, this.#options.observer);
+    return loadRecord(record, this.#evaluator, this.#source, this.#options.observer, this.#losses);
   }
 
   /** Emits the evaluations that are due. If this is interrupted, reading resumes at the offset `at`. */
@@ -273,7 +282,8 @@ export class SourcePartition {
       await this.#prepare(due);
       const { group, timeMs, position, isContinuation } = due;
       const isPrompt = timeMs >= this.#startedAtMs && senders.isPrompt(due.senders, group, timeMs, nowMs);
-      const step = { ...destination, position, isContinuation, dueAtMs: isPrompt ? nowMs : undefined };
+      const lost = this.#losses.of(due, due.senders);
+      const step = { ...destination, position, isContinuation, lost, dueAtMs: isPrompt ? nowMs : undefined };
       await this.#outbox.add(due.run(), step, () => this.#commitMidway([]));
       for (const sender of isEvaluation(group, timeMs) ? lackingIn(due) : []) observer.incomplete(sender);
       // Either way, other partitions get their turn between evaluations.
@@ -298,7 +308,7 @@ export class SourcePartition {
   }
 
   #commit(next: number, outputs?: readonly OutgoingRecord[]): Promise<void> {
-    return this.#options.claim.commit(next, outputs, progressOf(this.#kept));
+    return this.#options.claim.commit(next, outputs, progressOf(this.#kept, this.#losses.stored));
   }
 
   /** Commits the partials so far with other records, but not yet the watermark that made them due. */

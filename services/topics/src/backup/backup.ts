@@ -4,8 +4,14 @@ import { join, resolve } from 'node:path';
 
 import { CommandExit } from '@tandem/admin/command-exit';
 import { isTopicOf } from '@tandem/admin/log/embedded';
-import type { TopicId } from '@tandem/log';
-import { type Backup, type EmbeddedLog, giveToFolderOwner, hasEmbeddedLog } from '@tandem/log/embedded';
+import { readLayout, restoreRecord, type TopicId } from '@tandem/log';
+import {
+  type Backup,
+  type EmbeddedLog,
+  giveToFolderOwner,
+  hasEmbeddedLog,
+  openEmbeddedLog,
+} from '@tandem/log/embedded';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { LogKeys, TopicsConfig } from '../config.ts';
@@ -50,7 +56,19 @@ export function restore(config: TopicsConfig, folder: string, logger: Logger): P
   // An earlier version left the consumers behind in a backup of the state.
   const optionsFor = (log: EmbeddedLog): CopyOptions =>
     log.usage().topics.some(({ topic, bytes }) => bytes > 0 && without(topic)) ? {} : { without };
-  return copy({ storage: { path: folder } }, path, optionsFor, logger);
+  return copy({ storage: { path: folder } }, path, optionsFor, logger, (copied) => markRestored(copied, logger));
+}
+
+/** Tells the rules that the log may lack what came after the backup. */
+async function markRestored(path: string, logger: Logger): Promise<void> {
+  const log = await openEmbeddedLog({ path, access: 'write', logger, housekeepingMs: Infinity });
+  try {
+    // The backup may have another prefix than the configuration.
+    for (const { topic } of log.usage().topics.filter((each) => each.topic.endsWith('layout')))
+      await log.append([restoreRecord(topic, await readLayout(log, topic))]);
+  } finally {
+    await log.close();
+  }
 }
 
 /** @throws {CommandExit} 1 if the folder has no log */
@@ -72,6 +90,7 @@ async function copy(
   folder: string,
   optionsFor: (log: EmbeddedLog) => CopyOptions,
   logger: Logger,
+  finish?: (path: string) => Promise<void>,
 ): Promise<Copied> {
   const log = await openExistingDriver(from, logger);
   // A copy that is interrupted must never be taken for a log.
@@ -82,6 +101,7 @@ async function copy(
     await mkdir(partial);
     giveToFolderOwner(partial);
     const copied = await log.backup(partial, optionsFor(log));
+    await finish?.(partial);
     await rename(partial, join(folder, 'log'));
     const parent = await open(folder);
     await parent.sync().finally(() => parent.close());

@@ -6,12 +6,12 @@ import { CommandExit } from '@tandem/admin/command-exit';
 import { formatBytes, formatSeconds } from '@tandem/api/format';
 import {
   LayoutMap,
-  layoutRecord,
   type LogLayout,
   type LogRecord,
   physicalTopicName,
   REPARTITIONED_TOPICS,
   repartitionedTopicsByName,
+  restoreRecord,
   topicName,
   topicSettings,
   type TopicSettings,
@@ -178,7 +178,7 @@ class Move {
       }
       this.#options.report(`copied ${name} (${formatBytes(this.#copied.bytes - bytesBefore)})`);
     }
-    await this.#to.append([layoutRecord(topicName(this.#prefix, 'layout'), { ...layout, starts: this.#starts })]);
+    await this.#to.append([restoreRecord(topicName(this.#prefix, 'layout'), { ...layout, starts: this.#starts })]);
     await this.#copyPositions();
     for (const { topic, partition, end } of ends) {
       if ((await this.#from.bounds(topic, partition)).end !== end)

@@ -3,6 +3,7 @@ import type { Label } from '@tandem/prometheus/series';
 import { labelValue } from '../../engine/grouping.ts';
 import { groupBy } from '../../engine/maps.ts';
 import type { Alerting } from '../../engine/plan/alerting.ts';
+import type { Lack } from '../../engine/plan/losses.ts';
 import type { PlannedRule } from '../../engine/plan/planned-group.ts';
 import type { Clusters, Inputs, VectorProgram } from '../../engine/plan/program.ts';
 import { describeFailures } from '../../engine/results/cluster-shares.ts';
@@ -15,6 +16,7 @@ import { type Alert, isActive, keyOf, type RuleAlerts, type Snapshot, stateOf } 
 import { expandResults, MAX_ALERTS } from './expand-results.ts';
 import { type Fate, type Fates, type Heir, isIn } from './heirs.ts';
 import { keyOfLost, OFFERED } from './inherit-alerts.ts';
+import { despiteLoss } from './lost-samples.ts';
 import { type Missing, withoutMissing } from './missing-clusters.ts';
 import { nextAlerts } from './next-alerts.ts';
 import { type Sureness, sureTimesOf } from './sure-results.ts';
@@ -83,7 +85,7 @@ export class AlertsEvaluation {
   }
 
   /** Evaluates a rule, and returns the samples of its alerts. Without inputs, its expression has no results. */
-  run(planned: PlannedRule, alerting: Alerting, inputs: Inputs | undefined): RuleOutcome {
+  run(planned: PlannedRule, alerting: Alerting, inputs: Inputs | undefined, lack?: Lack): RuleOutcome {
     const { name, key, labels } = alerting;
     const last = this.#previous.get(key);
     const before = last?.alerts ?? NO_ALERTS;
@@ -94,8 +96,8 @@ export class AlertsEvaluation {
       error = '',
       problem,
     } = inputs?.clusters === undefined
-      ? this.#next(planned, alerting, inputs, before)
-      : this.#nextInEachCluster(planned, alerting, inputs.clusters, before);
+      ? this.#next(planned, alerting, inputs, before, lack)
+      : this.#nextInEachCluster(planned, alerting, inputs.clusters, before, lack);
     const expression = planned.rule.text;
     const isEdited = last !== undefined && last.expression !== expression;
     const lost = isEdited && error === '' ? this.#setAsideLost(last, alerts) : NO_ALERTS;
@@ -170,8 +172,10 @@ export class AlertsEvaluation {
     rule: Alerting,
     inputs: Inputs | undefined,
     before: readonly Alert[],
+    lack: Lack | undefined,
     room = MAX_ALERTS,
   ): Next {
+    if (lack?.of === 'samples') return { alerts: before };
     const { header, limit, external, missing } = this.#options;
     const { timeMs } = header;
     try {
@@ -186,8 +190,9 @@ export class AlertsEvaluation {
       const { sureness, offers } = this.#options;
       const sureMs = sureTimesOf(planned, sureness?.sureFrom, resultsOf);
       const isFilling = before.length > 0 && planned.reads !== undefined && sureness?.isFilling(planned.reads);
-      const next = (own: typeof before, all: typeof results): readonly Alert[] =>
-        nextAlerts(own, all, { ...rule, isFilling, offers }, timeMs, sureMs);
+      const next = despiteLoss(planned, lack, (own, all) =>
+        nextAlerts(own, all, { ...rule, isFilling, offers }, timeMs, sureMs),
+      );
       const alerts = missing
         ? withoutMissing({ planned, timeMs, before, results, origins: () => inputs?.origins?.() }, missing, next)
         : next(before, results);
@@ -201,7 +206,13 @@ export class AlertsEvaluation {
   }
 
   /** A failure leaves the alerts of other clusters alone. Those of a cluster that is gone have no results. */
-  #nextInEachCluster(planned: PlannedRule, rule: Alerting, { name, inputs }: Clusters, before: readonly Alert[]): Next {
+  #nextInEachCluster(
+    planned: PlannedRule,
+    rule: Alerting,
+    { name, inputs }: Clusters,
+    before: readonly Alert[],
+    lack: Lack | undefined,
+  ): Next {
     const byCluster = new Map<string, Alert[]>(Array.from(inputs.keys(), (cluster) => [cluster, []]));
     for (const alert of before) {
       const cluster = labelValue(alert.labels, name);
@@ -209,7 +220,7 @@ export class AlertsEvaluation {
     }
     let room = MAX_ALERTS;
     const all = Array.from(byCluster, ([value, own]) => {
-      const next = this.#next(planned, rule, inputs.get(value), own, room);
+      const next = this.#next(planned, rule, inputs.get(value), own, lack, room);
       room -= next.alerts.filter(({ resolvedAtMs }) => resolvedAtMs === undefined).length;
       return { next, error: next.error, cluster: { name, value } };
     });

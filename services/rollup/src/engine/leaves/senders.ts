@@ -45,6 +45,10 @@ export class Senders {
     return Math.max(oldestMs, this.horizonMs - LONGEST_LAG_MS) - TRAIL_MS;
   }
 
+  get(key: string): Sender | undefined {
+    return this.#byKey.get(key);
+  }
+
   /** Returns a sender's delay, or ∞ if it is unknown. */
   delayOf(key: string): number {
     return this.#byKey.get(key)?.delayMs ?? Infinity;

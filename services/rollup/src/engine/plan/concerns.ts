@@ -17,6 +17,10 @@ export function alertsOnAbsence({ rule: { alerting, expression } }: PlannedRule)
   return known;
 }
 
+export function usesAbsent({ rule: { expression } }: PlannedRule): boolean {
+  return expression !== undefined && callsIn(expression).some(({ name }) => name.startsWith('absent'));
+}
+
 /** Returns the labels whose values in a rule's alerts need not be those of any series. */
 export function ownLabelsOf({ rule: { alerting, expression } }: PlannedRule): readonly string[] {
   const targets = (expression === undefined ? [] : callsIn(expression)).flatMap(({ name, args: [, target] }) =>

@@ -4,6 +4,7 @@ import { type GroupPartial, type PartialsByLeaf, singleAggregator } from '../agg
 import { distinct, groupByLabels, labelValue, TYPE_AND_UNIT } from '../grouping.ts';
 import { entryOf } from '../maps.ts';
 import type { Alerting } from '../plan/alerting.ts';
+import type { Lack } from '../plan/losses.ts';
 import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { dueSubqueries, isEvaluation, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
 import type { Clusters, Inputs, Leaf, Origins } from '../plan/program.ts';
@@ -14,6 +15,7 @@ import { type Element, EvaluationError, joined, type LastRecorded } from '../val
 import { hasViews, viewReader } from '../views.ts';
 import { ClusterShares, describeFailures, type Partials } from './cluster-shares.ts';
 import type { TenantHistory } from './recorded-history.ts';
+import { withheldOutcome } from './withheld.ts';
 
 /** The result of one rule evaluation in one merge partition. */
 export type RuleOutcome =
@@ -26,6 +28,8 @@ export type RuleOutcome =
       readonly kept?: readonly Element[];
       /** The series that an alerting rule has ended. */
       readonly ended?: readonly (readonly Label[])[];
+      /** Whether the problem is that the log has lost its samples. */
+      readonly isLost?: boolean;
     }
   /** Prometheus would fail this evaluation, so nothing is recorded. */
   | { readonly ok: false; readonly problem: string };
@@ -53,8 +57,12 @@ interface EvaluationContext {
   readonly originsInHistory?: ((leaf: Leaf) => Origins) | undefined;
   /** Returns the previous output of the rule at an index, if known. */
   readonly lastOf?: (rule: number) => LastRecorded;
+  /** Tells whether a rule depends on lost samples. */
+  readonly lackOf?: ((rule: PlannedRule) => Lack | undefined) | undefined;
   /** Evaluates alerting rules. Without it they are passed over, as outside the primary and in a replay. */
-  readonly alerts?: { run(rule: PlannedRule, alerting: Alerting, inputs: Inputs | undefined): RuleOutcome } | undefined;
+  readonly alerts?:
+    | { run(rule: PlannedRule, alerting: Alerting, inputs: Inputs | undefined, lack?: Lack): RuleOutcome }
+    | undefined;
 }
 
 const NO_RESULTS: RuleOutcome = { ok: true, elements: [] };
@@ -83,10 +91,12 @@ export function evaluateRules(
     if (!withRules) continue;
     const last = lastOf?.(index) ?? NOTHING_RECORDED;
     const { alerting } = rule.rule;
+    const lack = context.lackOf?.(rule);
     const own = runs(rule, context) ? { ...inputsFor(rule), last } : undefined;
     const outcome =
-      (alerting ? context.alerts?.run(rule, alerting, own) : own && evaluateRule(rule, own, planned.group.limit)) ??
-      NO_RESULTS;
+      (alerting
+        ? context.alerts?.run(rule, alerting, own, lack)
+        : own && evaluateRule(rule, own, planned.group.limit)) ?? NO_RESULTS;
     // A failed rule records nothing, not even stale markers, so its series stay as they were.
     if (outcome.ok && rule.isInHistory === true) {
       history?.add(
@@ -96,13 +106,15 @@ export function evaluateRules(
           endedSeries(last, [...outcome.elements, ...(outcome.kept ?? [])], planned.rules.slice(index + 1)),
       );
     }
-    outcomes.push(outcome);
+    outcomes.push(withheldOutcome(rule, lack, last) ?? outcome);
   }
   return { outcomes, steps };
 }
 
-function runs({ outlastsInput, historyLeaves = [] }: PlannedRule, context: EvaluationContext): boolean {
+function runs(rule: PlannedRule, context: EvaluationContext): boolean {
+  const { outlastsInput, historyLeaves = [] } = rule;
   const { isInactive, history, timeMs } = context;
+  if (context.lackOf?.(rule)?.of === 'samples') return false;
   if (isInactive !== true) return true;
   return outlastsInput === true && historyLeaves.some((leaf) => (history?.evaluate(leaf, timeMs).length ?? 0) > 0);
 }

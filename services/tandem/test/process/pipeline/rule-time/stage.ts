@@ -9,6 +9,8 @@ import {
   type LogRecord,
   type ReadRequest,
   type RecordBatch,
+  restoreRecord,
+  topicName,
   topicSettings,
 } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
@@ -73,6 +75,7 @@ export class Stage {
   readonly #requests: Request[];
   readonly #isReal: boolean;
   readonly #pager: Pager | undefined;
+  readonly #storage = new MemoryLogStorage(() => this.#wallMs);
   #log: Log;
   #stop: () => Promise<unknown> = () => Promise.resolve();
 
@@ -98,7 +101,7 @@ export class Stage {
     const pending = { timeoutMs: 864_000_000, maxPending };
     this.#settings = { ...rollupSettings(this.#config), tickMs: this.#isReal ? 20 : 2, pending };
     this.#requests = [...requests];
-    this.#log = new MemoryLog(new MemoryLogStorage(() => this.#wallMs));
+    this.#log = new MemoryLog(this.#storage);
   }
 
   get now(): number {
@@ -176,6 +179,25 @@ export class Stage {
   async restartAt(seconds: number): Promise<void> {
     await this.stop();
     await this.jumpTo(seconds);
+    await this.start();
+  }
+
+  /** Stops the services, and starts them at a later time as on a backup that was made now. */
+  async restoreAt(seconds: number): Promise<void> {
+    await this.stop();
+    await this.jumpTo(seconds);
+    await this.#log.append([restoreRecord(topicName(this.#config.stream.kafka.topic_prefix, 'layout'), undefined)]);
+    await this.start();
+  }
+
+  /** Stops the services until a later time. Retention removes all that has come by then from a log in memory. */
+  async expireUntil(seconds: number, id: 'samples' | 'deduped'): Promise<void> {
+    await this.stop();
+    await this.jumpTo(seconds);
+    const topic = this.#settings.topics[id];
+    const due = this.#requests.splice(0, this.#requests.findLastIndex(({ at }) => at <= this.now) + 1);
+    for (const { partition, offset } of await this.#log.append(due.map((each) => recordOf(each, topic, this.#wallMs))))
+      this.#storage.trim(topic, partition, offset + 1);
     await this.start();
   }
 

@@ -1,0 +1,25 @@
+import type { Lane } from '../engine/lanes.ts';
+import { type LostTime, spanning } from '../engine/plan/losses.ts';
+import { isLossOf, type Loss } from '../records/losses.ts';
+
+/** The losses that sources have named for the ticks of one group. */
+export class LostTicks {
+  readonly #byTick = new Map<number, readonly Loss[]>();
+
+  note(timeMs: number, losses: readonly Loss[]): void {
+    if (losses.length > 0) this.#byTick.set(timeMs, [...(this.#byTick.get(timeMs) ?? []), ...losses]);
+  }
+
+  has(timeMs: number): boolean {
+    return this.#byTick.has(timeMs);
+  }
+
+  of(lane: Lane, timeMs: number): LostTime | undefined {
+    const own = this.#byTick.get(timeMs)?.filter((loss) => isLossOf(loss, lane)) ?? [];
+    return own.length === 0 ? undefined : spanning(own);
+  }
+
+  forgetBefore(timeMs: number): void {
+    for (const tickMs of this.#byTick.keys()) if (tickMs < timeMs) this.#byTick.delete(tickMs);
+  }
+}

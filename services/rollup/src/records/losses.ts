@@ -1,0 +1,41 @@
+// Losses are stored in the header `lost` of partials, and in the progress of a source.
+import type { RecordHeaders } from '@tandem/log';
+import { HEADER } from '@tandem/records';
+import { z } from 'zod';
+
+import { clusterOf, type Lane, laneOf, tenantOf } from '../engine/lanes.ts';
+
+export const LOSSES = z.array(
+  z.object({
+    /** Without it, the samples may be anyone's. */
+    of: z.object({ tenant: z.string(), cluster: z.string() }).optional(),
+    fromMs: z.number(),
+    lastMs: z.number(),
+    toMs: z.number(),
+  }),
+);
+
+/** A lost time, and whose samples it had. */
+export type Loss = z.infer<typeof LOSSES>[number];
+
+/** Checks whether a lane may have had some of the samples. A sender that is no cluster may have series of any. */
+export function isLossOf({ of }: Loss, lane: Lane): boolean {
+  if (of === undefined) return true;
+  const isOfTenant = of.cluster === '' || clusterOf(lane) === undefined;
+  return isOfTenant ? of.tenant === tenantOf(lane) : laneOf(of.tenant, of.cluster) === lane;
+}
+
+export function lossesHeaderOf(losses: readonly Loss[]): RecordHeaders {
+  return losses.length === 0 ? {} : { [HEADER.lost]: JSON.stringify(losses) };
+}
+
+export function lossesIn(headers: RecordHeaders): readonly Loss[] {
+  const text = headers[HEADER.lost];
+  if (text === undefined) return [];
+  try {
+    return LOSSES.parse(JSON.parse(text));
+  } catch {
+    // A later version may have written it.
+    return [];
+  }
+}
