@@ -37,11 +37,14 @@ export async function takeOver(
     [...progress].flatMap(([other, { atMs }]) => (other !== id && nameOf(other) === nameOf(id) ? [atMs] : []));
   // An old version has ticks of its own, which are known unless a restart has replaced it.
   const lacksTick = (group: PlannedGroup, [id, { atMs }]: readonly [string, Position]): boolean =>
-    id !== group.id &&
-    nameOf(id) === nameOf(group.id) &&
     atMs < lastTick(versions.find((old) => old.id === id) ?? group, timeMs - 1);
+  // The progress can still list a version that a renamed one has replaced. That will have no further tick.
+  const isBehindIn = (progress: ReadonlyMap<string, Position>, group: PlannedGroup): boolean => {
+    const earlier = [...progress].filter(([id]) => nameOf(id) === nameOf(group.id));
+    return !progress.has(group.id) && earlier.length > 0 && earlier.every((entry) => lacksTick(group, entry));
+  };
   const isBehind = (progress: ReadonlyMap<string, Position>): boolean =>
-    neighbours.some((group) => !progress.has(group.id) && [...progress].some((entry) => lacksTick(group, entry)));
+    neighbours.some((group) => isBehindIn(progress, group));
   let all = await readAllProgress(log, { topic, signal });
   for (let polls = 0; polls < MAX_POLLS && all.some(isBehind); polls++) {
     await sleep(POLL_MS, undefined, { signal });

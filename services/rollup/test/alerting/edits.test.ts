@@ -122,6 +122,12 @@ describe.each<How>(['reload', 'restart'])('at a %s', (how) => {
     ['a group is renamed', [HOSTS], [{ ...HOSTS, name: NEAR }]],
     ['a renamed group gets another primary', [HOSTS], [{ ...HOSTS, name: FAR }]],
     ['a rename is taken back', [HOSTS], [{ ...HOSTS, name: FAR }], [HOSTS]],
+    [
+      'a name comes back for another group before its rename has begun',
+      [group('hosts', BUSY, SUM), group(NEAR, SLOW)],
+      [group(FAR, BUSY, SUM), group('each', SLOW)],
+      [group(FAR, BUSY, SUM), group('hosts', SLOW)],
+    ],
     ['a group is split', [HOSTS], [group('hosts', SUM), group(NEAR, BUSY), group(FAR, SLOW)]],
     ['groups are merged', [group(NEAR, BUSY), group(FAR, SLOW)], [HOSTS]],
     ['groups swap rules', [group(NEAR, BUSY), group(FAR, SLOW)], [group(NEAR, SLOW), group(FAR, BUSY)]],

@@ -65,7 +65,8 @@ export function isIn({ group }: PlannedGroup, place: PlacedAlert['place']): bool
 
 /** Whether an alert with the same labels in another group makes one needless. */
 export function continues(other: Alert | undefined, alert: Alert): boolean {
-  return other !== undefined && (other.activeAtMs === alert.activeAtMs || stateOf(other) === 'firing');
+  if (other === undefined) return false;
+  return other.activeAtMs === alert.activeAtMs || stateOf(other) === 'firing' || stateOf(other) === stateOf(alert);
 }
 
 /** The expression counts most, then the labels as they were written, and then the group. */
