@@ -6,7 +6,7 @@ import type { Position } from './engine/lanes.ts';
 import type { RefusedRule } from './engine/plan/plan-groups.ts';
 import { groupNameOf, type PlannedGroup, sharedNameOf } from './engine/plan/planned-group.ts';
 import { ruleNameOf } from './engine/plan/rule.ts';
-import { isRunning, withLeaving } from './leaving-groups.ts';
+import { isStillNeeded, withLeaving } from './leaving-groups.ts';
 import { isEnd, planEnds } from './target-aggregates/plan-aggregates.ts';
 
 /** The rules of a configuration. */
@@ -146,7 +146,7 @@ export class ActiveRules {
   retire(recorded: ReadonlyMap<string, Position>): void {
     const names = new Set(this.configured.filter(({ id }) => recorded.has(id)).map(({ id }) => groupNameOf(id)));
     const leaving = this.#leaving;
-    const staying = new Set(leaving.filter((old) => isRunning(old, recorded)).map(sharedNameOf));
+    const staying = new Set(leaving.filter((old) => isStillNeeded(old, this.configured, recorded)).map(sharedNameOf));
     const gone = leaving.filter((old) => !staying.has(sharedNameOf(old)));
     const remaining = this.#replaced.filter((old) => !names.has(sharedNameOf(old)) && !gone.includes(old));
     if (remaining.length === this.#replaced.length) return;

@@ -18,14 +18,19 @@ export function endOf(old: PlannedGroup): PlannedGroup {
 }
 
 /**
- * Whether a version of a removed group still runs in all partitions. Its end takes it out of their progress. If it
- * misses a tick instead, an instance has started that does not know it.
+ * Whether a version of a removed group is still needed. One that has begun is so until its end takes it out of the
+ * progress. If it misses a tick instead, an instance has started that does not know it. One that has yet to begin may
+ * have to stand in for the configured groups until they do.
  *
  * @param recorded what all merge partitions have recorded, by group id
  */
-export function isRunning(old: PlannedGroup, recorded: ReadonlyMap<string, Position>): boolean {
+export function isStillNeeded(
+  old: PlannedGroup,
+  configured: readonly PlannedGroup[],
+  recorded: ReadonlyMap<string, Position>,
+): boolean {
   const own = recorded.get(old.id);
-  if (own === undefined) return false;
+  if (own === undefined) return !recorded.has(endOf(old).id) && configured.some(({ id }) => !recorded.has(id));
   const missedAtMs = nextTick(old, nextTick(old, own.atMs)) + old.group.queryOffsetMs;
   return [...recorded.values()].every(({ atMs }) => atMs <= missedAtMs);
 }

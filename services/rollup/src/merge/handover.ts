@@ -12,6 +12,8 @@ const POLL_MS = 50;
 const MAX_POLLS = 1200;
 
 interface HandoverOptions extends LogAccess {
+  /** The primary's own partition. */
+  readonly partition: number;
   readonly rules: Pick<ActiveRules, 'configured' | 'groups'>;
   /** Returns the name that all versions of a group id share. */
   readonly nameOf: (id: string) => string;
@@ -20,7 +22,7 @@ interface HandoverOptions extends LogAccess {
 }
 
 /**
- * Prepares a primary for the first tick of a group's version (see "Moving a primary" in SPEC.md). It waits until all
+ * Prepares a primary for the first tick of a group's version (see "Moving a primary" in SPEC.md). It waits until the other
  * partitions have recorded the earlier ticks of the groups with this primary. The caller must have committed its own.
  *
  * @returns what earlier versions have recorded from the previous evaluation on, if there are any
@@ -28,8 +30,10 @@ interface HandoverOptions extends LogAccess {
 export async function takeOver(
   planned: PlannedGroup,
   timeMs: number,
-  { log, settings, rules: { configured: groups, groups: versions }, nameOf, signal, onLate }: HandoverOptions,
+  options: HandoverOptions,
 ): Promise<RecordedOutput | undefined> {
+  const { log, settings, nameOf, signal, onLate } = options;
+  const { configured: groups, groups: versions } = options.rules;
   const topic = settings.topics.rollups;
   const neighbours = groups.filter(({ primary }) => primary === planned.primary);
   /** Returns the last ticks that other versions of a group have recorded in a partition, Unix ms. */
@@ -43,8 +47,9 @@ export async function takeOver(
     const earlier = [...progress].filter(([id]) => nameOf(id) === nameOf(group.id));
     return !progress.has(group.id) && earlier.length > 0 && earlier.every((entry) => lacksTick(group, entry));
   };
-  const isBehind = (progress: ReadonlyMap<string, Position>): boolean =>
-    neighbours.some((group) => isBehindIn(progress, group));
+  // The primary's own partition gets no further while it waits.
+  const isBehind = (progress: ReadonlyMap<string, Position>, partition: number): boolean =>
+    partition !== options.partition && neighbours.some((group) => isBehindIn(progress, group));
   let all = await readAllProgress(log, { topic, signal });
   for (let polls = 0; polls < MAX_POLLS && all.some(isBehind); polls++) {
     await sleep(POLL_MS, undefined, { signal });

@@ -342,7 +342,7 @@ export class MergePartition {
     await this.#commit(this.#committed);
     const onLate = (partition: number): void => observer.beganEarly(planned, partition);
     const options = { log, settings, rules, nameOf: this.#nameOf, signal: claim.signal, onLate };
-    const earlier = await takeOver(planned, timeMs, options);
+    const earlier = await takeOver(planned, timeMs, { ...options, partition: claim.partition });
     if (earlier !== undefined) group.inherit(earlier, timeMs);
   }
 

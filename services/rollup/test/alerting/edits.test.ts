@@ -188,6 +188,11 @@ describe.each<How>(['reload', 'restart'])('at a %s', (how) => {
     expect(tandem.isChanging).toBe(false);
   });
 
+  test('a rule does not pause if it moves on before its new group has begun', async () => {
+    await runWith(how, [HOSTS], [group('hosts', BUSY), group(FAR, SUM)], [group('hosts', SUM)]);
+    expect(tandem.minutesOf(SUM.record)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
+  });
+
   test('the series that a changed group no longer records end once, and no others', async () => {
     const rules = [{ record: 'dropped', expr: 'load' }, SUM, { record: 'kept', expr: 'load' }];
     await runWith(how, [{ name: 'hosts', rules }], [group('hosts', SUM, { record: 'kept', expr: 'load * 2' })]);
