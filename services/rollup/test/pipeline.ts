@@ -19,6 +19,7 @@ import {
   type RollupService,
   type RollupSettings,
 } from '../src/index.ts';
+import type { StoreFill } from '../src/past/window-filler.ts';
 import { readAllProgress, readCommonProgress } from '../src/records/rollups.ts';
 import { readRuleFile } from '../src/rule-files/read-rule-file.ts';
 import { bodyRecord } from './body-record.ts';
@@ -75,6 +76,8 @@ export class Pipeline {
   idleChecks = 0;
   /** The merge partitions that make no progress. */
   readonly stalled = new Set<number>();
+  /** Without one, no store is set. */
+  storeFill: StoreFill | undefined;
   areWindowsOverfull = (): boolean => false;
   /** Replace this to pace what the instances read. */
   read = (log: MemoryLog, request: ReadRequest): ReturnType<MemoryLog['read']> => log.read(request);
@@ -128,6 +131,7 @@ export class Pipeline {
       metrics: this.metrics,
       now: () => this.nowMs,
       isReceiving: async () => !(await log.isSealed(TOPICS.samples)),
+      storeFill: () => Promise.resolve(this.storeFill),
       areWindowsOverfull: () => Promise.resolve(this.areWindowsOverfull()),
     });
     await service.resumeAggregates(new AbortController().signal);

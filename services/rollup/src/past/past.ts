@@ -33,7 +33,7 @@ export class Past {
   readonly #options: PastOptions;
   readonly beginnings: Beginnings;
   readonly #logStarts: LogStarts;
-  readonly #editsAwait: Facts['editsAwait'];
+  readonly #hasStore: boolean;
   readonly #tenants = new Set<string>();
   /** The new subqueries whose steps have yet to be computed, with how far back memory holds them. */
   readonly #uncomputed = new Map<RuleReads, number>();
@@ -48,7 +48,7 @@ export class Past {
     this.#options = options;
     this.beginnings = beginnings;
     this.#logStarts = logStarts;
-    this.#editsAwait = hasStore ? 'store' : 'log';
+    this.#hasStore = hasStore;
     for (const window of readsIn(options.onPrimary).flatMap(windowsOf)) {
       const reachMs = isLong(window) ? UNSEALED_MS : window.reachMs;
       for (const source of window.sources) {
@@ -98,7 +98,7 @@ export class Past {
     this.#tenants.add(tenant);
     let known: Wholeness | undefined;
     const wholeness = (): Wholeness =>
-      (known ??= this.#wholeness(timeMs, { tenant, steps: this.#inHistory, editsAwait: this.#editsAwait }));
+      (known ??= this.#wholeness(timeMs, { tenant, steps: this.#inHistory, isLogEnough: true }));
     return {
       sureFrom: (rule, expression) => wholeness().certaintyOf(rule, expression).sureMs,
       isFilling: (rule) => wholeness().isFilling(rule),
@@ -116,14 +116,14 @@ export class Past {
         ? filled
         : Array.from(this.#tenants, (each) => (filled.includes(each) ? each : undefined)),
     );
-    const ofAll = (editsAwait?: Facts['editsAwait']): ((rule: RuleReads) => Certainty) => {
+    const ofAll = ({ isLogEnough }: { readonly isLogEnough: boolean }): ((rule: RuleReads) => Certainty) => {
       const all = (tenants.size === 0 ? [undefined] : [...tenants]).map((tenant) =>
-        this.#wholeness(nowMs, { tenant, editsAwait }),
+        this.#wholeness(nowMs, { tenant, isLogEnough }),
       );
       return (rule) => weakest(all.map((wholeness) => wholeness.certaintyOf(rule, rule.expression)));
     };
-    const ofValues = ofAll();
-    const ofAlerts = ofAll(this.#editsAwait);
+    const ofValues = ofAll({ isLogEnough: false });
+    const ofAlerts = ofAll({ isLogEnough: true });
     const toCome = (timeMs: number): number | undefined => (timeMs > nowMs ? timeMs : undefined);
     return onPrimary
       .flatMap(({ rules }) => rules)
@@ -134,10 +134,10 @@ export class Past {
       });
   }
 
-  #wholeness(timeMs: number, own: Pick<Facts, 'tenant' | 'steps' | 'editsAwait'> = {}): Wholeness {
+  #wholeness(timeMs: number, own: Pick<Facts, 'tenant' | 'steps' | 'isLogEnough'> = {}): Wholeness {
     const { index } = this.#options.parts;
     const facts = { beginnings: this.beginnings, index, logStarts: this.#logStarts, steps: this.#computed };
-    return new Wholeness({ ...facts, ...own, timeMs });
+    return new Wholeness({ ...facts, ...own, hasStore: this.#hasStore, timeMs });
   }
 
   async #repeat(step: () => Promise<void>): Promise<void> {

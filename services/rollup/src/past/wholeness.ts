@@ -1,6 +1,6 @@
 import type { Expression, Selector } from '@tandem/prometheus/promql';
 
-import { sealedUntil, UNSEALED_MS } from '../engine/part-format/spans.ts';
+import { sealedUntil, SPAN_MS, UNSEALED_MS } from '../engine/part-format/spans.ts';
 import { type Certainty, certaintyOf, EXACT, type Selected, weakest } from '../engine/plan/certainty.ts';
 import { isLong, type RuleReads, type Window, windowsOf } from '../engine/plan/rule-reads.ts';
 import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
@@ -19,18 +19,25 @@ export interface Facts {
   /** Without one, only what holds for all tenants counts. */
   readonly tenant?: string | undefined;
   /**
-   * What the window of an edited rule waits for. With `log`, it counts as whole once it has all that the log has, and
-   * with `store` a long one waits for a backfill too. By default it waits for all its samples, like that of a new rule.
+   * Whether the window of an edited rule counts as whole once it has all that the log has, as it does for alerts. By
+   * default it waits for all its samples, like that of a new rule.
    */
-  readonly editsAwait?: 'log' | 'store' | undefined;
+  readonly isLogEnough?: boolean;
+  /** Whether a store is asked for what the log lacks of a long window. */
+  readonly hasStore?: boolean;
   /** What has had no tick yet begins at this time at the earliest. */
   readonly timeMs: number;
+}
+
+/** The rule that is judged, and what has been worked out for it of the rules that it reads. */
+interface Judged {
+  readonly rule: RuleReads;
+  readonly known: Map<RuleReads, Certainty>;
 }
 
 /** Works out from which evaluation on the windows of rules lack nothing (see "New rules" in SPEC.md). */
 export class Wholeness {
   readonly #facts: Facts;
-  readonly #known = new Map<RuleReads, Certainty>();
 
   constructor(facts: Facts) {
     this.#facts = facts;
@@ -38,19 +45,20 @@ export class Wholeness {
 
   /** @param expression a part of the rule */
   certaintyOf(rule: RuleReads, expression: Expression): Certainty {
-    return certaintyOf(expression, (selector) => this.#selected(rule, selector));
+    const judged: Judged = { rule, known: new Map() };
+    return certaintyOf(expression, (selector) => this.#selected(rule, selector, judged));
   }
 
-  /** Whether an edit has given a rule, or one that it reads, a window whose past is still being read from the log. */
+  /** Whether an edit has given a rule, or one that it reads, a window whose past is still being read. */
   isFilling(rule: RuleReads): boolean {
     const read = new Set([rule]);
     for (const { selectors } of read) {
       for (const { sources } of selectors.values()) for (const source of sources) read.add(source);
     }
     const lacksPast = (window: Window, reader: RuleReads): boolean =>
-      this.#isEdited(window, reader) &&
+      this.#isEdited(window, reader, rule) &&
       this.#wholeFrom(window, reader) > this.#facts.timeMs &&
-      !this.#hasAllOfLog(window);
+      (!this.#hasAllOfLog(window) || this.#awaitsStore(window));
     return [...read].some((reader) => windowsOf(reader).some((window) => lacksPast(window, reader)));
   }
 
@@ -107,36 +115,50 @@ export class Wholeness {
     return this.begunMs(one) > this.begunMs(other) + ('intervalMs' in one ? one.intervalMs : 0) + LOOKBACK_MS;
   }
 
-  #selected(rule: RuleReads, selector: Selector): Selected {
+  #selected(rule: RuleReads, selector: Selector, judged: Judged): Selected {
     const { windows = [], sources = [] } = rule.selectors.get(selector) ?? {};
     const history = windows.find(({ stage }) => stage === 'history');
     const samples = this.#sourcesFor(rule, sources).map((source) => {
       // Inexact results stay in a window. An edit of a rule that was running does not hold back its readers that long.
       const isNew = this.begunMs(source) > -Infinity && !this.#isAfter(rule, source);
       const laterMs = history === undefined ? 0 : source.intervalMs + (isNew ? history.reachMs : 0);
-      return weakest([this.#ofRule(source)], laterMs);
+      return weakest([this.#ofRule(source, judged)], laterMs);
     });
     const fromStream = windows.some(({ stage }) => stage === 'source');
+    const countsAsWhole = (window: Window): boolean =>
+      this.#facts.isLogEnough === true && this.#isEdited(window, rule, judged.rule) && this.#hasAllOfLog(window);
     return {
-      wholeMs: Math.max(...windows.map((window) => this.#wholeFrom(window, rule))),
+      wholeMs: Math.max(
+        ...windows.map((window) => (countsAsWhole(window) ? -Infinity : this.#wholeFrom(window, rule))),
+      ),
       samples: weakest(fromStream ? [EXACT, ...samples] : samples),
     };
   }
 
-  #ofRule(rule: RuleReads): Certainty {
-    const known = this.#known.get(rule);
+  #ofRule(rule: RuleReads, judged: Judged): Certainty {
+    const known = judged.known.get(rule);
     if (known !== undefined) return known;
     // A cycle of rules ends here.
-    this.#known.set(rule, EXACT);
-    const certainty = this.certaintyOf(rule, rule.expression);
-    this.#known.set(rule, certainty);
+    judged.known.set(rule, EXACT);
+    const certainty = certaintyOf(rule.expression, (selector) => this.#selected(rule, selector, judged));
+    judged.known.set(rule, certainty);
     return certainty;
   }
 
-  /** Whether a rule was running before it had this window, or before the rules that write into it. */
-  #isEdited(window: Window, rule: RuleReads): boolean {
-    if (isLong(window) && this.#isAfter(window, rule)) return true;
+  /**
+   * Whether a rule was running before it had this window, or before the rules that write into it.
+   *
+   * @param judged a rule that reads it. If that is the older one, all the windows are an edit to it.
+   */
+  #isEdited(window: Window, rule: RuleReads, judged: RuleReads): boolean {
+    if (this.#isAfter(rule, judged) || (isLong(window) && this.#isAfter(window, rule))) return true;
     return window.sources.length > 0 && window.sources.every((source) => this.#isAfter(source, rule));
+  }
+
+  /** A store that fails is asked again at the next span. It may never answer, so the wait ends with the one after. */
+  #awaitsStore(window: Window): boolean {
+    const { hasStore, timeMs } = this.#facts;
+    return hasStore === true && isLong(window) && timeMs < this.begunMs(window) + 2 * SPAN_MS;
   }
 
   #hasAllOfLog(window: Window): boolean {
@@ -156,9 +178,6 @@ export class Wholeness {
 
   /** It is −∞ for a window that no evaluation has found incomplete. */
   #wholeFrom(window: Window, rule: RuleReads): number {
-    const { editsAwait } = this.#facts;
-    const isLogEnough = editsAwait === 'log' || (editsAwait === 'store' && !isLong(window));
-    if (isLogEnough && this.#isEdited(window, rule) && this.#hasAllOfLog(window)) return -Infinity;
     const begunMs = this.#facts.beginnings.of(isLong(window) ? window : rule) ?? this.#facts.timeMs;
     const recordedMs = this.recordedSince(window, rule, ({ key }) => this.#facts.steps?.get(key) ?? Infinity);
     const logStartMs = this.#logStartOf(window);

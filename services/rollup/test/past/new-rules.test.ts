@@ -218,6 +218,48 @@ test('a rule whose window is widened gets what the log has, and then pages altho
   expect(Object.keys(log.fired)).toEqual(['Few']);
 });
 
+test('an edited rule pages while a store is asked for its past, and resolves nothing for an hour', async () => {
+  await runFor(130, alertsOf({ Few: 'count_over_time(up[5m]) < 0', Ran: 'disk_ratio' }));
+  log.forget(50);
+  log.storeFill = () => Promise.resolve(false);
+  await log.restartWith(alertsOf({ Few: 'count_over_time(up[6h]) < 400', Ran: 'max_over_time(backup_running[6h])' }));
+  await log.runUntil(131);
+  await until(() => log.reported('incompleteUntil')['Few'] === 410, { what: 'the fill from the log' });
+  await log.runUntil(132);
+  expect(Object.keys(log.fired).sort()).toEqual(['Few', 'Ran']);
+  await log.runUntil(195);
+  const alerts = snapshotsIn(log).flatMap(({ rules }) => rules.flatMap((rule) => rule.alerts.map(summaryOf)));
+  expect(new Set(alerts.filter((alert) => alert.includes('resolved')))).toEqual(new Set(['Ran a resolved 2 2 191']));
+});
+
+test('an alert does not wait for a chain of rules that have all been renamed', async () => {
+  const chain = (prefix: string): object => ({
+    name: 'slo',
+    rules: [
+      { record: `${prefix}:now`, expr: 'backups_total' },
+      { record: `${prefix}:mean`, expr: `avg_over_time(${prefix}:now[30m])` },
+      { alert: 'Ran', expr: `${prefix}:mean > 41` },
+    ],
+  });
+  await runFor(25, chain('old'));
+  await log.restartWith(chain('new'));
+  await log.runUntil(26);
+  await log.runUntil(32);
+  expect(log.fired).toEqual({ Ran: 30 });
+});
+
+test('an alert does not wait if its group comes to run for each cluster', async () => {
+  const rules = [
+    { record: 'backups', expr: 'backups_total' },
+    { alert: 'Ran', expr: 'avg_over_time(backups[30m]) > 41' },
+  ];
+  await runFor(25, { name: 'all', rules });
+  await log.restartWith({ name: 'each', rules });
+  await log.runUntil(26);
+  await log.runUntil(32);
+  expect(log.fired).toEqual({ Ran: 30 });
+});
+
 test('an alert whose subquery is edited goes on while its steps are computed, and ends on time', async () => {
   await runFor(35, alertsOf({ Ran: 'max_over_time((backup_running > 0)[20m:1m])' }));
   await log.restartWith(alertsOf({ Ran: 'max_over_time((backup_running >= 1)[20m:1m])' }));

@@ -8,7 +8,7 @@ import type { RuleReads } from '../../engine/plan/rule-reads.ts';
 export interface Sureness {
   /** Returns the evaluation (Unix ms) from which no result of a part of a rule depends on samples that it lacks. */
   readonly sureFrom: (rule: RuleReads, expression: Expression) => number;
-  /** Whether an edited rule may lack results because its past is still being read from the log. */
+  /** Whether an edited rule may lack results because its past is still being read. */
   readonly isFilling: (rule: RuleReads) => boolean;
 }
 

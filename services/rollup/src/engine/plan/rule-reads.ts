@@ -36,7 +36,7 @@ export interface SelectorReads {
 export interface RuleReads {
   /** It stands for the rule's output, and outlasts a change of its expression. */
   readonly key: string;
-  /** It stands for its name and expression, and outlasts a change of its labels. */
+  /** It stands for its name and expression, and outlasts a change of its labels, or of whether it runs for each cluster. */
   readonly alias: string;
   readonly isSubquery: boolean;
   readonly intervalMs: number;
@@ -75,7 +75,7 @@ export function readsOfRules(graph: RuleGraph, maxWindowMs: number): ReadonlyMap
       const { rule, group, intervalMs } = node;
       const reach = [group.perCluster !== undefined, ...(group.tenant === undefined ? [] : [group.tenant])];
       const key = shortKeyOf([rule.record, rule.labels, ...reach]);
-      const alias = shortKeyOf([rule.record, rule.alerting?.name, rule.text, ...reach]);
+      const alias = shortKeyOf([rule.record, rule.alerting?.name, rule.text, group.tenant]);
       const selectors = new Map<Selector, SelectorReads>();
       return [node, { key, alias, isSubquery: 'stepMs' in rule, intervalMs, expression: rule.expression, selectors }];
     }),
