@@ -55,12 +55,20 @@ class SlowestQueue {
   }
 }
 
+/** The oldest and the newest sample of a record. */
+interface Stretch {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
 interface Backlog {
   /** For rules, which cannot wait long, and for the watermark, which also waits for a queue that resumes late. */
   readonly prompt: SlowestQueue;
   readonly patient: SlowestQueue;
   /** Log time of the last late record. */
   lateAtMs: number;
+  /** The samples of the last record that has taken it further. */
+  last: Stretch;
   /** Whether some of it waits for another replica. Its last minute does not count, because live samples wait as long. */
   isHeld: boolean;
   /** The least age of a late record since `sinceMs`, and in the half period before. */
@@ -141,8 +149,18 @@ export class ClusterClock {
       this.#learn(timeMs > beforeMs ? ageMs : 0, ageMs);
       return;
     }
-    backlog.prompt.note(timeMs, open === undefined ? 0 : gapMs, heldMs);
-    if (backlog.patient.note(timeMs, open === undefined ? 0 : gapMs) && isLate) this.#noteLate(backlog, ageMs);
+    const stretch = { fromMs: span.minTimestampMs, untilMs: timeMs };
+    const beginsLate = receivedAtMs - stretch.fromMs > this.#usual.delayMs + LATE_MS;
+    // A sender that falls behind divides its backlog among many new queues, and one says nothing about the others.
+    const isBeside = beginsLate && isSameStretch(stretch, backlog.last);
+    const isRest = beginsLate && !isLate && isNear(stretch.fromMs, backlog.last.untilMs);
+    const isShare = isBeside || isRest;
+    if (isShare) backlog.lateAtMs = nowMs;
+    const queueMs = isShare ? stretch.fromMs : timeMs;
+    backlog.prompt.note(queueMs, open === undefined ? 0 : gapMs, heldMs);
+    if (!backlog.patient.note(queueMs, open === undefined ? 0 : gapMs)) return;
+    if ((isLate || isRest) && !isBeside) backlog.last = stretch;
+    if (isLate) this.#noteLate(backlog, ageMs);
   }
 
   /** Notes a record that an earlier owner wrote, and takes over its verdict. */
@@ -201,7 +219,17 @@ function backlogFrom(fromMs: number, nowMs: number): Backlog {
     prompt: new SlowestQueue(fromMs, LATE_MS),
     patient: new SlowestQueue(fromMs, QUEUES_APART_MS),
     lateAtMs: nowMs,
+    last: { fromMs, untilMs: fromMs },
     isHeld: false,
     lag: { sinceMs: nowMs, leastMs: Infinity, beforeMs: -Infinity },
   };
+}
+
+function isNear(oneMs: number, otherMs: number): boolean {
+  return Math.abs(oneMs - otherMs) <= LATE_MS;
+}
+
+/** Any two records in a row may be near each other if they are short. */
+function isSameStretch(one: Stretch, other: Stretch): boolean {
+  return !isNear(one.fromMs, one.untilMs) && isNear(one.fromMs, other.fromMs) && isNear(one.untilMs, other.untilMs);
 }

@@ -72,6 +72,23 @@ describe('the clock of a cluster', () => {
     expect(behindAt([...queue(800, 100, 1000), ...queue(800, 100, 1000, 120)]).at(-1)).toBeLessThan(815);
   });
 
+  test('waits for all the queues that take over the rest of a backlog, each in one request', () => {
+    const clock = new ClusterClock();
+    run(queue(1000, 20, 1015), clock);
+    const seen = run(
+      every(1, 1020, 1070, (at) => [at, 1019, 499]),
+      clock,
+    );
+    expect(seen.filter(({ behind = Infinity }) => behind >= 499)).toEqual([]);
+    expect(clock.reachedMs).toBeLessThanOrEqual(499_000);
+    expect(run(onTime(1070, 1080), clock).at(-1)?.behind).toBeUndefined();
+  });
+
+  test('is live after a backlog, although every request repeats a timestamp from the time of the cut', () => {
+    const frozen = queue(1000, 20, 1200).map(([at, newest]): Request => [at, newest, Math.min(newest, 199)]);
+    expect(behindAt(frozen).at(-1)).toBeLessThan(1070);
+  });
+
   test('waits for all queues again after a second cut', () => {
     const fast = [...queue(2000, 20, 2040), ...every(1, 2200, 2210, (at) => [at, 1000 + (at - 2200) * 20])];
     const seen = run([...fast, ...queue(2000, 2, 2040)]).filter(({ at }) => at >= 2200 && at <= 2205);
