@@ -81,6 +81,7 @@ function rollupFlow(facts: Facts): JudgedFlow {
     service: 'rollup',
     subject: 'Rollup',
     counter: 'tandem_rollup_selected_samples_total',
+    work: 'tandem_rollup_rule_group_iterations_total',
     lag: 'tandem_rollup_lag_seconds',
     ifStopped: 'Read its log. It continues where it stopped.',
     ifBehind: 'Unless the lag is falling, add instances of rollup, or remove rules.',
@@ -142,13 +143,15 @@ interface Consumer {
   readonly target?: string;
   readonly reason?: string | undefined;
   readonly counter: MetricName;
+  /** A counter of work between two records, which a backlog can make long. */
+  readonly work?: MetricName;
   readonly lag: MetricName;
   readonly ifStopped: string;
   readonly ifBehind: string;
 }
 
 function consumerFlow(facts: Facts, consumer: Consumer): JudgedFlow {
-  const { service, subject, target, reason, counter, lag } = consumer;
+  const { service, subject, target, reason, counter, work, lag } = consumer;
   const recent = facts.recent(counter, target);
   if (!isRunning(facts, service)) return absent(facts, service, recent);
   const labels = target === undefined ? {} : { target };
@@ -158,7 +161,8 @@ function consumerFlow(facts: Facts, consumer: Consumer): JudgedFlow {
   const finding = (health: Finding['health'], state: string, remedy: string): Finding[] => [
     { health, problem: `${subject} ${state}${reason === undefined ? '' : `: ${reason}`}.`, remedy, link: '#/system' },
   ];
-  if (Math.min(ageSeconds ?? 0, quietSeconds(counters)) >= STOPPED_SECONDS) {
+  const signs = [...counters, ...(work === undefined ? [] : seriesOf(facts.instances, work))];
+  if (Math.min(ageSeconds ?? 0, quietSeconds(signs)) >= STOPPED_SECONDS) {
     // The rate of the last minute would hide that nothing flows now.
     const stopped = { ...flow, health: 'failing', samplesPerSecond: 0 } as const;
     return { flow: stopped, findings: finding('failing', 'has stopped', consumer.ifStopped) };

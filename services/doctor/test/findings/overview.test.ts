@@ -115,6 +115,8 @@ const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: s
   ['dedup behind', running({ tandem_dedup_lag_seconds: [{ value: 60 }] }), 'warning: Dedup is behind.'],
   ['dedup stopped', running({ tandem_dedup_lag_seconds: [{ value: 15 }], tandem_dedup_received_samples_total: [{ quiet: 15 }] }), 'failing: Dedup has stopped.'],
   ['rollup behind', running({ tandem_rollup_lag_seconds: [{ value: 90 }], tandem_rollup_selected_samples_total: [{ quiet: 1 }] }, { services: ['ingest', 'dedup', 'forward', 'rollup'] }), 'warning: Rollup is behind.'],
+  ['rollup at work on a backlog', running({ tandem_rollup_lag_seconds: [{ value: 20 }], tandem_rollup_selected_samples_total: [{ quiet: 20 }], tandem_rollup_rule_group_iterations_total: [{ quiet: 1 }] }, { services: ['ingest', 'dedup', 'forward', 'rollup'] }), WELL],
+  ['rollup stopped', running({ tandem_rollup_lag_seconds: [{ value: 20 }], tandem_rollup_selected_samples_total: [{ quiet: 20 }], tandem_rollup_rule_group_iterations_total: [{ quiet: 20 }] }, { services: ['ingest', 'dedup', 'forward', 'rollup'] }), 'failing: Rollup has stopped.'],
   ['a target with nothing to send', running({ tandem_forward_samples_total: [{ labels, quiet: 500 }] }), WELL],
   ['a target that stops', running({ ...STOPPED, tandem_forward_retries_total: [...lately({ reason: 'timeout' }, 50), ...lately({ reason: 'network' })] }), 'failing: Target store has stopped: it cannot be reached.'],
   ['a target that stops without a retry', running({ ...STOPPED, tandem_forward_retries_total: lately({ reason: 'network' }, 3000) }), 'failing: Target store has stopped.'],

@@ -48,17 +48,24 @@ export class SeriesSample {
     return this.#entries.size === 0;
   }
 
-  /** Takes series that arrived in one request. A timestamp that a retry repeats is no sign of a second sender. */
+  /**
+   * Takes series that arrived in one request. A timestamp that a retry repeats is no sign of a second sender. Not every
+   * retry says that it is one, but only a backlog that is sent again repeats several scrapes at once.
+   */
   add(series: readonly SampledTarget[], nowMs: number, isRetry: boolean): void {
     let first: Labels | undefined;
+    const arrived = new Map<Entry, number[]>();
     for (const { hash, labels: list, samples } of series) {
       const timesMs = samples.filter(({ stale }) => !stale).map(({ timestampMs }) => timestampMs);
       if (hash > this.#reach || timesMs.length === 0) continue;
       const labels = Object.fromEntries(list.map(({ name, value }) => [name, value]));
       this.#noteDifferences((first ??= labels), labels);
       const entry = this.#entryOf(hash, labels);
-      if (entry === undefined) continue;
-      const fresh = isRetry ? timesMs.filter((timeMs) => !entry.timesMs.includes(timeMs)) : timesMs;
+      if (entry !== undefined) arrived.set(entry, [...(arrived.get(entry) ?? []), ...timesMs]);
+    }
+    for (const [entry, timesMs] of arrived) {
+      const unknown = timesMs.filter((timeMs) => !entry.timesMs.includes(timeMs));
+      const fresh = isRetry || timesMs.length - unknown.length > 1 ? unknown : timesMs;
       entry.timesMs = [...entry.timesMs, ...fresh].sort((a, b) => a - b).slice(-MAX_TIMES);
       entry.heardAtMs = nowMs;
     }
