@@ -53,6 +53,7 @@ export type {
 } from './generated/schemas.ts';
 export {
   alertsClusterOf,
+  agentKey,
   alertsKey,
   clusterIdOf,
   clusterKey,
@@ -100,6 +101,16 @@ export {
   type SpreadCluster,
   spreadOf,
 } from './spread/shards.ts';
+export type { AgentNews } from './headers/agent-news.ts';
+export {
+  type AgentHeaders,
+  type AgentNote,
+  encodeDedupedNote,
+  encodeSamplesNote,
+  isClockTick,
+  readDedupedNote,
+  requestSpanOf,
+} from './headers/agent-notes.ts';
 export {
   encodeLoss,
   encodeRetirement,

@@ -67,6 +67,11 @@ export function senderKey(tenant: string, cluster: string | null, replica: strin
   return encoder.encode(senderId(tenant, cluster, replica));
 }
 
+/** Key in `clusters` of a single agent's clock: `tenant//agent/cluster`. It is in the partition of the cluster's key. */
+export function agentKey(tenant: string, cluster: string): Uint8Array {
+  return encoder.encode(`${escapeSegment(tenant)}//agent/${escapeSegment(cluster)}`);
+}
+
 const RESERVATION = '//place/';
 
 /** Key in `clusters` with which a new cluster reserves one of its tenant's cluster slots. */

@@ -61,6 +61,7 @@ export {
   type SplitResult,
 } from './operations/split.ts';
 export { type Sharding, shardOfLabels } from './operations/sharding.ts';
+export { unpairedSeries, type UnpairedSeries } from './operations/unpaired-series.ts';
 export { staleMarkers } from './operations/stale-markers.ts';
 export { declaredTypes, formatCounters, listedCounters } from './operations/declared-counters.ts';
 export {

@@ -6,6 +6,7 @@ import type { BodyRefusal, HttpRequest, HttpResponse } from '@tandem/runtime/ser
 import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
 import { type Clock, neverBack } from '@tandem/runtime/time';
 
+import { Agents } from './agents.ts';
 import { FairQueue } from './fair-queue.ts';
 import { Guests } from './guests.ts';
 import type { Heartbeats } from './heartbeats.ts';
@@ -80,6 +81,7 @@ export class Intake {
   readonly #notes = new SenderNotes();
   readonly #senders = new SenderSamples();
   readonly #guests = new Guests();
+  readonly #agents = new Agents();
   readonly #rate = new RateLimiter();
   readonly #tenants = new ActiveTenants();
   readonly #newest = new NewestSamples();
@@ -175,6 +177,7 @@ export class Intake {
       },
       counters: this.#counters,
       guests: this.#guests,
+      agents: this.#agents,
       encoding: this.#options.encoding?.(),
     };
     const planned = planRequest(incoming, withMaxSamples(settings, tenant, decoded.maxSamples));

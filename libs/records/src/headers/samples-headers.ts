@@ -31,7 +31,7 @@ export interface SampleSpan {
 const MAX_TIMESTAMP_MS = 2 ** 52 - 1;
 
 /** The headers of a body describe it, so readers need not decompress it. `table.ts` says what each means. */
-interface BodyHeaders extends HeaderValues<'shard'> {
+interface BodyHeaders extends HeaderValues<'shard' | KeyIn<'agent'>> {
   readonly tenant: string;
   /** Absent if the record is not deduplicated, because its series lack an HA label or it holds only metadata. */
   readonly pair?: HaPair;
@@ -56,8 +56,8 @@ export interface DedupedHeaders extends BodyHeaders, HeaderValues<KeyIn<'source'
 /** Headers are decoded for every record, and assignment is several times faster than object spread. */
 type Writable<T> = { -readonly [Property in keyof T]: T[Property] };
 
-const SAMPLES_KEYS = keysIn('samples');
-const DEDUPED_KEYS = keysIn('deduped');
+const SAMPLES_KEYS = [...keysIn('agent'), ...keysIn('samples')];
+const DEDUPED_KEYS = [...keysIn('agent'), ...keysIn('deduped')];
 const SOURCE_AND_DEDUPED_KEYS = [...keysIn('source'), ...DEDUPED_KEYS];
 const NO_TARGETS: readonly string[] = [];
 

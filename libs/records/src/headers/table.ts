@@ -1,5 +1,6 @@
 // Every header of every topic. The codecs and docs/reference/topics.md come from here.
 // Released versions refuse an Avro value with a field that they lack and ignore a header, so new facts go here.
+import { AGENT_NEWS } from './agent-news.ts';
 import { AGGREGATE_PERIODS } from './aggregate-periods.ts';
 import { MERGE_REASONS } from './merge-reasons.ts';
 import {
@@ -85,6 +86,18 @@ export const HEADER_GROUPS = {
     ),
     receivedAtMs: header('received-at', TIME, '3a42f4e', ['all']).means('When the request arrived, by ingest’s clock.'),
   }),
+  agent: group('A record about a single agent in `samples`, `deduped` or `clusters`', ['ingest', 'dedup'], {
+    agent: header('agent', TEXT, 'next', ['dedup', 'rollup', 'commands']).means(
+      'The cluster label of a sender without a replica label. Every partition gets a record for each of its requests.',
+    ),
+    agentFromMs: header('agent-min-ts', TIME, 'next', ['dedup', 'rollup']).means(
+      'The oldest sample of the whole request, not counting stale markers.',
+    ),
+    agentUntilMs: header('agent-max-ts', TIME, 'next', ['dedup', 'rollup']).means('The newest such sample.'),
+    agentNews: header('agent-news', keyIn(AGENT_NEWS), 'next', ['dedup', 'rollup']).means(
+      '`up` if the request has one, `leaving` if it has only markers. `shared`, `ended` and `retired` end the clock.',
+    ),
+  }),
   samples: group('A body in `samples`', ['ingest'], {
     downTargets: header('down-targets', TARGET_HASHES, '3a42f4e', ['dedup']).means(
       'Up to 64 targets whose `up` is 0, as hashes of 16 hexadecimal digits.',
@@ -145,10 +158,10 @@ export const HEADER_GROUPS = {
       'The newest timestamp that the replica had sent by then.',
     ),
     watermarkMs: header('watermark', TIME, '3a42f4e', ['dedup', 'rollup']).means(
-      'The partition’s latest watermark. A record of the kind `watermark` has only this, and perhaps `retired` or `lost-until-ts`.',
+      'The partition’s latest watermark. A record of the kind `watermark` has no value, and may tell of a cluster or a loss.',
     ),
-    retired: header('retired', TEXT, 'next', ['rollup']).means(
-      'On a repeat of the latest watermark, the `tenant/cluster` that an operator has retired.',
+    retired: header('retired', TEXT, 'next', ['dedup', 'rollup']).means(
+      'On a barrier or a repeat of the latest watermark, the `tenant/cluster` that an operator has retired.',
     ),
     lostUntilMs: header('lost-until-ts', TIME, 'next', ['rollup']).means(
       'On a repeat of the latest watermark, the log time before which unread records of `samples` were gone.',
@@ -198,7 +211,7 @@ export const HEADER_GROUPS = {
       'When its own senders were last heard, if it has had guests. It is 0 if it has nothing but guests.',
     ),
     ownPausesMs: header('own-pauses-ms', TEXT, 'next', ['dedup']).means(
-      'The recent pauses of its own senders, with commas between them.',
+      'The recent pauses of its own senders or of a single agent, with commas between them.',
     ),
     witness: header('witness', NUMBER, 'next', ['dedup']).means(
       'The hash of a target of its own senders, as long as they have sent no `up`.',

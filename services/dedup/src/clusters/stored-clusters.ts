@@ -15,6 +15,7 @@ import { type PartitionContext, skipUnreadable, sourceOf } from '../context.ts';
 import { vacate } from '../election/cluster-state.ts';
 import { Replicas } from '../election/replicas.ts';
 import { keyText } from '../replica-record.ts';
+import { agentIn, type StoredAgent } from '../senders/agent-records.ts';
 import { type UnpairedSender, UnpairedSenders } from '../senders/unpaired-senders.ts';
 import type { StoredSettings } from '../settings/partition-settings.ts';
 import { decodeActiveSettings } from '../settings/settings-records.ts';
@@ -29,15 +30,18 @@ export interface StoredClusters {
   readonly changes: readonly StoredSettings[] | undefined;
   /** The highest epoch among the forgotten clusters, or 0. */
   readonly forgottenEpoch: number;
-  /** These two belong to `samples`. */
+  /** These three belong to `samples`. */
   readonly shards: readonly StoredShard[];
   readonly senders: UnpairedSenders;
+  readonly agents: readonly StoredAgent[];
 }
+
+type Stored = StoredCluster | StoredShard | UnpairedSender | StoredAgent;
 
 /** Reads a partition of `clusters` to its end. */
 export async function readClusters(context: PartitionContext): Promise<StoredClusters> {
   const { reader, scope, settings, signal } = context;
-  const states = new Map<string, StoredCluster | StoredShard | UnpairedSender>();
+  const states = new Map<string, Stored>();
   let changes: readonly StoredSettings[] | undefined;
   let forgottenEpoch = 0;
   const source = sourceOf(context, 'clusters');
@@ -62,8 +66,10 @@ export async function readClusters(context: PartitionContext): Promise<StoredClu
   const clusters = new Map<string, StoredCluster>();
   const shards: StoredShard[] = [];
   const senders = new UnpairedSenders();
+  const agents: StoredAgent[] = [];
   for (const stored of states.values()) {
-    if ('heardAtMs' in stored) senders.restore(senderId(stored.tenant, stored.cluster, stored.replica), stored);
+    if ('name' in stored) agents.push(stored);
+    else if ('heardAtMs' in stored) senders.restore(senderId(stored.tenant, stored.cluster, stored.replica), stored);
     else if ('shard' in stored) shards.push(stored);
     else {
       const isSpread = shardsOf(stored.tenant, stored.cluster) > 1;
@@ -75,15 +81,15 @@ export async function readClusters(context: PartitionContext): Promise<StoredClu
       );
     }
   }
-  return { clusters, changes, forgottenEpoch, shards, senders };
+  return { clusters, changes, forgottenEpoch, shards, senders, agents };
 }
 
-/** Decodes a cluster, a shard or a sender, or returns an error message. */
-function readState(record: LogRecord): StoredCluster | StoredShard | UnpairedSender | string {
+/** Decodes a cluster, a shard, a sender or an agent, or returns an error message. */
+function readState(record: LogRecord): Stored | string {
   if (shardRecord.is(record.headers)) return readShard(record);
   if (!senderRecord.is(record.headers)) return readCluster(record);
   const decoded = senderRecord.decode(record);
-  return decoded.ok ? decoded.value : decoded.problem;
+  return decoded.ok ? (agentIn(record, decoded.value) ?? decoded.value) : decoded.problem;
 }
 
 /** A cluster that was stored for the other topic becomes vacant and keeps only its epoch. */

@@ -1,5 +1,6 @@
 import { ActiveTime, isFarAhead } from '@tandem/prometheus/series';
 
+import type { AgentState } from './agent-state.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { aliveAtMs, usualPauseMs } from './guests.ts';
 import type { ReplicaLife } from './replica-life.ts';
@@ -8,6 +9,8 @@ import type { ReplicaLife } from './replica-life.ts';
 export const LOOK_MS = 2000;
 /** A silence is stored again once it has grown by this share. A day of it then takes some 150 records. */
 const GROWTH = 0.05;
+
+type Watched = ClusterState | AgentState;
 
 interface Silence {
   /** Log time of the cluster's last sign of life, Unix ms. */
@@ -28,7 +31,9 @@ export function silentAfterMs(lives: readonly Pick<ReplicaLife, 'expectedStepMs'
 }
 
 /** Returns that pause for a cluster's own senders. */
-export function ownSilentAfterMs({ replicas, own }: ClusterState, announceMs: number): number {
+export function ownSilentAfterMs(state: Watched, announceMs: number): number {
+  if (state.kind === 'agent') return silentAfterMs([{ expectedStepMs: usualPauseMs(state) }], announceMs);
+  const { replicas, own } = state;
   const pace = own ? [{ expectedStepMs: usualPauseMs(own) }] : [];
   return silentAfterMs([...replicas.slotted, ...pace], announceMs);
 }
@@ -49,7 +54,7 @@ export class ClusterSilences {
   }
 
   /** Continues a silence that an earlier owner has stored. */
-  restore(clusterId: string, state: ClusterState, storedMs: number | undefined): void {
+  restore(clusterId: string, state: Watched, storedMs: number | undefined): void {
     this.#byId.set(clusterId, { aliveAtMs: aliveAtOf(state), fromMs: -(storedMs ?? 0), storedMs });
   }
 
@@ -58,7 +63,7 @@ export class ClusterSilences {
   }
 
   /** Returns for how long a cluster has been silent, or `undefined` if it is not. */
-  of(clusterId: string, state: ClusterState): number | undefined {
+  of(clusterId: string, state: Watched): number | undefined {
     const known = this.#byId.get(clusterId);
     return known !== undefined && !hasSpoken(state, known) ? known.storedMs : undefined;
   }
@@ -74,7 +79,7 @@ export class ClusterSilences {
   }
 
   /** Judges a cluster, and returns whether it has to be stored again. */
-  look(clusterId: string, state: ClusterState, announceMs: number): boolean {
+  look(clusterId: string, state: Watched, announceMs: number): boolean {
     const known = this.#byId.get(clusterId);
     const { elapsedMs } = this.#time;
     if (known === undefined || hasSpoken(state, known)) {
@@ -92,12 +97,13 @@ export class ClusterSilences {
   }
 }
 
-function hasSpoken(state: ClusterState, since: Silence): boolean {
-  return state.kind === 'elected' && aliveAtOf(state) !== since.aliveAtMs;
+function hasSpoken(state: Watched, since: Silence): boolean {
+  return state.kind !== 'vacant' && aliveAtOf(state) !== since.aliveAtMs;
 }
 
 /** Guests are no sign of life, unless the cluster has nothing else. */
-function aliveAtOf(state: ClusterState): number {
+export function aliveAtOf(state: Watched): number {
+  if (state.kind === 'agent') return state.heardAtMs;
   if (state.own) return state.own.heardAtMs;
   return state.kind === 'elected' ? aliveAtMs(state.receivedAtMs, state.replicas.slotted) : state.heardAtMs;
 }

@@ -28,11 +28,14 @@ function afterOwn(before: ClusterState | undefined, record: ObservedRecord): Hos
 
 function heard(own: OwnSenders | null, nowMs: number): OwnSenders {
   if (own === null) return { heardAtMs: nowMs, pausesMs: [] };
-  const pauseMs = nowMs - own.heardAtMs;
+  return { heardAtMs: Math.max(own.heardAtMs, nowMs), pausesMs: withPause(own, nowMs, nowMs - own.heardAtMs) };
+}
+
+/** Returns the recent pauses after a record that has ended one. Only the first record of a window counts. */
+export function withPause(own: OwnSenders, nowMs: number, pauseMs: number): readonly number[] {
   const isNewWindow = Math.floor(nowMs / WINDOW_MS) > Math.floor(own.heardAtMs / WINDOW_MS);
   const isCounted = isNewWindow && pauseMs <= 2 * LONGEST_GAP_MS;
-  const pausesMs = isCounted ? [...own.pausesMs, pauseMs].slice(-MAX_PAUSES) : own.pausesMs;
-  return { heardAtMs: Math.max(own.heardAtMs, nowMs), pausesMs };
+  return isCounted ? [...own.pausesMs, pauseMs].slice(-MAX_PAUSES) : own.pausesMs;
 }
 
 function afterGuest(before: ClusterState | undefined, record: ObservedRecord, forgetAfterMs: number): Hosting {

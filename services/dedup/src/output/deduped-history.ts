@@ -6,7 +6,15 @@ import {
   type PartitionSource,
 } from '@tandem/log';
 import { isFarAhead, SeriesTable } from '@tandem/prometheus/series';
-import { decodeDedupedHeaders, type DedupedHeaders, isWatermark, watermarkOf } from '@tandem/records';
+import {
+  type AgentNote,
+  decodeDedupedHeaders,
+  type DedupedHeaders,
+  isWatermark,
+  readDedupedNote,
+  unpairedKey,
+  watermarkOf,
+} from '@tandem/records';
 import type { SeriesTracker } from '@tandem/remote-write';
 import { inTurn } from '@tandem/runtime/time';
 
@@ -67,7 +75,7 @@ export class DedupedHistory {
     const watermark = new Watermark(this.#context.settings.watermark, watermarkOf(last?.headers ?? {}) ?? -Infinity);
     const index = new SeriesIndex(floorMs);
     let highTimestampMs = floorMs;
-    await this.#scan(from, end, (record, headers, key) => {
+    const visit: Visitor<LogRecord> = (record, headers, key) => {
       index.touch(key, record.timestampMs);
       this.#recall(record, headers, key, index, index.targets(key));
       const timestampMs = headers.span?.maxTimestampMs;
@@ -75,6 +83,11 @@ export class DedupedHistory {
       if (timestampMs === undefined) return;
       index.advanced(key, timestampMs);
       watermark.recall(key, headers, record.timestampMs);
+    };
+    await this.#scan(from, end, visit, (record, note) => {
+      const key = keyText(unpairedKey(note.tenant, this.#source.partition));
+      if (note.agentUntilMs === undefined) watermark.endClock(key, note.agent);
+      else watermark.recall(key, note, record.timestampMs);
     });
     return { index, highTimestampMs, watermark };
   }
@@ -131,16 +144,23 @@ export class DedupedHistory {
     for (let from = await reader.offsetAt(topic, partition, Math.max(0, timeMs)); from > start && from < end;) {
       const first = await firstRecordFrom(reader, this.#source, { from, until: end });
       if (first === undefined) break;
-      const headers = this.#headersOf(first);
+      const headers = this.#headersOf(first) ?? readDedupedNote(first.headers);
       if (headers !== undefined) return { from: first.offset, floorMs: headers.highTimestampMs ?? -Infinity };
       from = first.offset + 1;
     }
     return { from: start, floorMs: -Infinity };
   }
 
-  async #scan(from: number, until: number, visit: Visitor<LogRecord>): Promise<void> {
+  async #scan(
+    from: number,
+    until: number,
+    visit: Visitor<LogRecord>,
+    visitNote?: (record: LogRecord, note: AgentNote) => void,
+  ): Promise<void> {
     const { reader, clock, signal } = this.#context;
     const step = (record: LogRecord): void => {
+      const note = visitNote && readDedupedNote(record.headers);
+      if (note !== undefined) visitNote?.(record, note);
       const headers = this.#headersOf(record);
       if (headers !== undefined && !isTakenBack(headers, this.#logTime())) visit(record, headers, keyText(record.key));
     };

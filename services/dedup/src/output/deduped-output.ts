@@ -1,7 +1,9 @@
 import type { LogRecord } from '@tandem/log';
 import {
+  type AgentNote,
   type DedupedHeaders,
   encodeDedupedHeaders,
+  encodeDedupedNote,
   encodeLoss,
   encodeRetirement,
   encodeWatermark,
@@ -33,6 +35,8 @@ export interface FilterState {
   readonly watermark: Watermark;
   /** The newest sample written to this partition of `deduped`, Unix ms, or `-Infinity`. */
   highTimestampMs: number;
+  /** The offset of the last record of `samples` that has moved an agent's clock by its output. */
+  clockedOffset?: number;
 }
 
 export interface OutputOptions extends PartitionContext {
@@ -56,7 +60,8 @@ interface EmittedPart {
   readonly outOfOrder?: boolean;
 }
 
-type OpenHeaders = { -readonly [Header in keyof DedupedHeaders]: DedupedHeaders[Header] };
+type Open<Headers> = { -readonly [Header in keyof Headers]: Headers[Header] };
+type OpenHeaders = Open<DedupedHeaders>;
 type Source = Pick<LogRecord, 'offset' | 'key'>;
 
 /** Writes a part to `deduped` with the same partition and key as its input record. */
@@ -71,14 +76,8 @@ export function writeDeduped(
   const { minTimestampMs, maxTimestampMs: timestampMs } = part;
   const key = keyText(source.key);
   const headers = buildHeaders(options, source, passed);
-  const { sampleMs, markerMs } = state.watermark.heldBy(key);
-  if (sampleMs !== Infinity) headers.heldFromMs = sampleMs;
-  if (markerMs !== Infinity) headers.heldMarkerMs = markerMs;
-  const ownMs = state.watermark.aheadOf(key);
-  if (ownMs !== undefined) headers.ownWatermarkMs = ownMs;
-  state.watermark.passed(key, headers, state.elections.nowMs);
-  const behindMs = state.watermark.behindMs(key);
-  if (behindMs !== undefined) headers.behindMs = behindMs;
+  addAgent(state, source, passed, headers);
+  moveClock(state, key, headers);
   const record = {
     topic: topics.deduped,
     partition,
@@ -103,6 +102,56 @@ export function writeDeduped(
   state.index.advanced(key, timestampMs);
   if (outOfOrder === true) return;
   if (minTimestampMs <= state.watermark.currentMs) transaction.afterCommit(() => metrics.late.inc());
+}
+
+/** Names the agent, if it has a clock. Only the samples that pass on arrival say how far their request has come. */
+function addAgent(
+  state: FilterState,
+  source: Source,
+  { headers, fill, outOfOrder, part }: EmittedPart,
+  into: OpenHeaders,
+): void {
+  const { agent, agentFromMs, agentUntilMs } = headers;
+  if (agent === undefined || !state.watermark.hasClock(keyText(source.key), agent)) return;
+  into.agent = agent;
+  const isOnArrival = fill === undefined && outOfOrder !== true && part.samples > 0;
+  if (!isOnArrival || agentFromMs === undefined || agentUntilMs === undefined) return;
+  into.agentFromMs = agentFromMs;
+  into.agentUntilMs = agentUntilMs;
+  state.clockedOffset = source.offset;
+}
+
+/** Passes a record to its clock, and adds the clock's verdict to its headers. */
+function moveClock({ watermark, elections }: FilterState, key: string, headers: Open<AgentNote> | OpenHeaders): void {
+  const { sampleMs, markerMs } = watermark.heldBy(key);
+  if (sampleMs !== Infinity) headers.heldFromMs = sampleMs;
+  if (markerMs !== Infinity) headers.heldMarkerMs = markerMs;
+  const ownMs = watermark.aheadOf(key, headers.agent);
+  if (ownMs !== undefined) headers.ownWatermarkMs = ownMs;
+  watermark.passed(key, headers, elections.nowMs);
+  const behindMs = watermark.behindMs(key, headers.agent);
+  if (behindMs !== undefined) headers.behindMs = behindMs;
+}
+
+/** Moves an agent's clock without any samples, and tells the rules. Before the first watermark, none has begun. */
+export function writeAgentNote(
+  { topics, partition, state }: OutputOptions,
+  transaction: Transaction,
+  key: string,
+  note: AgentNote,
+): void {
+  const headers: Open<AgentNote> = { ...note };
+  if (state.highTimestampMs !== -Infinity) headers.highTimestampMs = state.highTimestampMs;
+  moveClock(state, key, headers);
+  const { currentMs } = state.watermark;
+  if (currentMs === -Infinity) return;
+  transaction.write({
+    topic: topics.deduped,
+    partition,
+    key: null,
+    value: null,
+    headers: encodeDedupedNote(headers, currentMs),
+  });
 }
 
 /** Returns a record's body, with the replica label that applied at its offset if it is of an HA pair. */

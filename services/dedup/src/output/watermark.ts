@@ -1,5 +1,5 @@
 import { ActiveTime, isFarAhead } from '@tandem/prometheus/series';
-import type { DedupedHeaders } from '@tandem/records';
+import { type DedupedHeaders, requestSpanOf } from '@tandem/records';
 
 import type { WatermarkSettings } from '../settings/output-settings.ts';
 import { ClusterClock, type Delivery } from './cluster-clock.ts';
@@ -26,16 +26,23 @@ const MAX_LAG_MS = 600_000;
 const CATCH_UP = 1.25;
 /** A silent key keeps its clock for as long as Prometheus keeps a backlog. */
 const FORGET_MS = 2 * 3_600_000;
+/** Every partition has a clock for every single agent, up to this number. */
+const MAX_AGENTS = 1024;
 
 /** These stale markers are backdated, or dedup's own, so their age says nothing about the sender. */
 const OF_MARKERS: ReadonlySet<string | undefined> = new Set(['orphan', 'lacking', 'ended']);
 
-type Emitted = Pick<DedupedHeaders, 'span' | 'receivedAtMs' | 'outOfOrder' | 'reason' | 'behindMs' | 'pair'>;
+type Emitted = Pick<
+  DedupedHeaders,
+  'span' | 'receivedAtMs' | 'outOfOrder' | 'reason' | 'behindMs' | 'pair' | 'agent' | 'agentFromMs' | 'agentUntilMs'
+>;
 
 interface Key {
   readonly clock: ClusterClock;
   /** Active time. */
   passedAtMs: number;
+  /** The key of its records. Single agents share one, and with it the samples that wait. */
+  readonly recordKey: string;
 }
 
 /**
@@ -45,7 +52,9 @@ interface Key {
 export class Watermark {
   readonly #held = new Map<string, Held>();
   readonly #settings: WatermarkSettings;
+  /** By {@link clockKeyOf}. */
   readonly #keys = new Map<string, Key>();
+  readonly #agents = new Set<string>();
   #holds = new Map<string, number>();
   #currentMs: number;
   #nowMs = -Infinity;
@@ -84,20 +93,49 @@ export class Watermark {
   }
 
   /** Returns the watermark that a key would have alone, if other keys hold the partition's back. */
-  aheadOf(key: string): number | undefined {
-    const reachedMs = (this.#keys.get(key)?.clock.reachedMs ?? -Infinity) - this.#settings.delayMs;
+  aheadOf(key: string, agent?: string): number | undefined {
+    const reachedMs = (this.#keys.get(clockKeyOf(key, agent))?.clock.reachedMs ?? -Infinity) - this.#settings.delayMs;
     const ownMs = Math.floor(Math.min(reachedMs, this.#holds.get(key) ?? Infinity));
     return ownMs > this.#currentMs + INTERVAL_MS ? ownMs : undefined;
   }
 
   /** Starts waiting for a key whose progress is unknown. */
-  expect(key: string): void {
-    if (!this.#keys.has(key)) this.#keys.set(key, { clock: new ClusterClock(), passedAtMs: this.#time.elapsedMs });
+  expect(key: string, agent?: string): void {
+    const clockKey = clockKeyOf(key, agent);
+    if (this.#keys.has(clockKey) || (agent !== undefined && this.#agents.size >= MAX_AGENTS)) return;
+    this.#keys.set(clockKey, { clock: new ClusterClock(), passedAtMs: this.#time.elapsedMs, recordKey: key });
+    if (agent !== undefined) this.#agents.add(clockKey);
+  }
+
+  /**
+   * Takes the time before a partition's first watermark for an outage, if a backlog from then has begun to arrive.
+   * Returns the watermark to write before it.
+   *
+   * @param oldestMs its oldest sample, Unix ms
+   */
+  beginAt(oldestMs: number): number | undefined {
+    if (this.#currentMs !== -Infinity || oldestMs < this.#nowMs - FORGET_MS) return undefined;
+    this.#sendersMs = Math.min(this.#sendersMs, oldestMs);
+    return (this.#currentMs = Math.floor(this.#sendersMs - this.#settings.delayMs));
+  }
+
+  /** Checks whether a single agent has a clock of its own. If not, its records count for their key. */
+  hasClock(key: string, agent: string): boolean {
+    return this.#agents.has(clockKeyOf(key, agent));
+  }
+
+  endClock(key: string, agent: string): void {
+    this.#forget(clockKeyOf(key, agent));
+  }
+
+  #forget(clockKey: string): void {
+    this.#keys.delete(clockKey);
+    this.#agents.delete(clockKey);
   }
 
   /** Returns how far a key is complete, if it is behind. */
-  behindMs(key: string): number | undefined {
-    return this.#keys.get(key)?.clock.behindMs;
+  behindMs(key: string, agent?: string): number | undefined {
+    return this.#keys.get(clockKeyOf(key, agent))?.clock.behindMs;
   }
 
   /** Notes a record that is emitted at log time `nowMs`. */
@@ -112,13 +150,16 @@ export class Watermark {
   }
 
   #note(key: string, record: Emitted, nowMs: number, note: (clock: ClusterClock, delivery: Delivery) => void): void {
-    const { span, receivedAtMs, outOfOrder, reason, pair } = record;
+    const { receivedAtMs, outOfOrder, reason, pair, agent } = record;
+    const span = agent === undefined ? record.span : requestSpanOf(record);
     // Guests say nothing about how far the cluster's own senders have come.
     if (span === undefined || outOfOrder === true || pair?.isGuest === true || OF_MARKERS.has(reason)) return;
-    const before = this.#keys.get(key);
+    const clockKey = clockKeyOf(key, agent);
+    const before = this.#keys.get(clockKey);
     const isRight = before !== undefined && !isFarAhead(before.clock.nowMs, nowMs);
-    const known = isRight ? before : { clock: new ClusterClock(), passedAtMs: 0 };
-    this.#keys.set(key, known);
+    const known = isRight ? before : { clock: new ClusterClock(), passedAtMs: 0, recordKey: key };
+    this.#keys.set(clockKey, known);
+    if (agent !== undefined) this.#agents.add(clockKey);
     known.passedAtMs = this.#time.elapsedMs;
     note(known.clock, { span, receivedAtMs, nowMs });
     if (this.#nowMs === -Infinity) this.#sendersMs = nowMs;
@@ -155,12 +196,12 @@ export class Watermark {
     let slowestMs = Infinity;
     let heldMs = Infinity;
     let isLagging = false;
-    for (const [key, { clock, passedAtMs }] of this.#keys) {
-      if (this.#time.elapsedMs - passedAtMs >= timeoutMs + FORGET_MS) this.#keys.delete(key);
+    for (const [clockKey, { clock, passedAtMs, recordKey }] of this.#keys) {
+      if (this.#time.elapsedMs - passedAtMs >= timeoutMs + FORGET_MS) this.#forget(clockKey);
       if (this.#time.elapsedMs - passedAtMs >= timeoutMs) continue;
       if (clock.reachedMs < floorMs && clock.reachedMs !== -Infinity) isLagging = true;
       else slowestMs = Math.min(slowestMs, clock.reachedMs);
-      heldMs = Math.min(heldMs, this.#holds.get(key) ?? Infinity);
+      heldMs = Math.min(heldMs, this.#holds.get(recordKey) ?? Infinity);
     }
     if (slowestMs === Infinity && !isLagging) return -Infinity;
     if (slowestMs !== Infinity) this.#sendersMs = Math.max(this.#sendersMs, slowestMs);
@@ -170,4 +211,9 @@ export class Watermark {
       Math.max(heldMs, limitMs),
     );
   }
+}
+
+/** Each single agent among the senders of a record key has a clock of its own. */
+function clockKeyOf(key: string, agent: string | undefined): string {
+  return agent === undefined ? key : `${key}/${agent}`;
 }

@@ -7,6 +7,7 @@ import {
   electionRecord,
   forgottenKey,
   forgottenRecord,
+  isClockTick,
   isCommand,
   isSettings,
 } from '@tandem/records';
@@ -18,6 +19,7 @@ import { setsClockBack } from '../log-time.ts';
 import { writeReject } from '../output/rejects.ts';
 import type { Transaction } from '../output/transaction.ts';
 import type { ClusterName } from '../replica-record.ts';
+import type { AgentKeeper } from '../senders/agent-keeper.ts';
 import { SenderWatch } from '../senders/sender-watch.ts';
 import type { ClaimContext, ClaimState } from './claim-state.ts';
 import { isSweep, readCommand } from './operator-commands.ts';
@@ -31,6 +33,9 @@ export interface ClusterChange {
   readonly transaction: Transaction;
 }
 
+/** A cluster is forgotten after a long silence, or at an operator's command. */
+type Forgetting = 'expired' | 'retired';
+
 /**
  * Carries the results of elections to the samples. An ordinary cluster's merge follows them directly, and a spread
  * cluster's shards get barriers. It hears of a cluster's change before the cluster is stored.
@@ -38,9 +43,9 @@ export interface ClusterChange {
 export interface ElectionFollower {
   elected(change: ClusterChange, election: Election): void;
   vacated(change: ClusterChange, epoch: number): void;
-  forgotten(change: ClusterChange, epoch: number): void;
-  /** Runs after `forgotten`, if an operator has asked for that. */
-  retired?(change: ClusterChange): void;
+  forgotten(change: ClusterChange, epoch: number, why: Forgetting): void;
+  /** The clusters of this partition that have no election. */
+  readonly agents?: Pick<AgentKeeper, 'size' | 'look' | 'retire'>;
   /** Runs once new settings apply and all clusters are stored under them. */
   configured?(record: LogRecord, transaction: Transaction): void;
   /** Runs once the clock has been set back to a record's time, before that record is processed. */
@@ -64,6 +69,11 @@ export class ElectionKeeper {
     this.#follower = follower;
   }
 
+  /** Whether there is any cluster whose silence would be news. */
+  get hasClusters(): boolean {
+    return this.state.names.size + (this.#follower.agents?.size ?? 0) > 0;
+  }
+
   /**
    * Stores a new partition's initial settings with its first decisions. If the log's clock has been set back, it
    * follows and stores all clusters, so that no takeover finds the later times.
@@ -85,14 +95,16 @@ export class ElectionKeeper {
   }
 
   /** Moves log time to a record's, which may make silent clusters vacant or forget them. */
-  advance({ offset, timestampMs }: LogRecord, transaction: Transaction): void {
+  advance(record: LogRecord, transaction: Transaction): void {
+    const { offset, timestampMs } = record;
     const { elections, names } = this.state;
-    this.listen(Math.max(timestampMs, elections.nowMs), offset - 1, transaction);
+    // Dedup appends ticks itself, so they do not show that a sender could have been heard.
+    if (!isClockTick(record)) this.listen(Math.max(timestampMs, elections.nowMs), offset - 1, transaction);
     for (const { clusterId, epoch, replica } of elections.advance(timestampMs)) {
       const name = names.get(clusterId);
       if (name === undefined) continue;
       const change = { clusterId, name, offset, transaction };
-      if (replica === undefined) this.#forget(change, epoch);
+      if (replica === undefined) this.#forget(change, epoch, 'expired');
       else this.#vacate(change, epoch, replica);
     }
   }
@@ -105,6 +117,7 @@ export class ElectionKeeper {
     for (const { clusterId, state } of elections.entries())
       if (silences.look(clusterId, state, updateTimeoutMs + updateTimeoutJitterMs))
         this.store(clusterId, offset, transaction);
+    this.#follower.agents?.look(transaction);
   }
 
   /** Handles settings and operator commands. Returns false for any other record. */
@@ -188,11 +201,11 @@ export class ElectionKeeper {
     transaction.afterCommit(() => this.#context.observer.vacated(name, replica));
   }
 
-  #forget(change: ClusterChange, epoch: number): void {
+  #forget(change: ClusterChange, epoch: number, why: Forgetting): void {
     const { state } = this;
     const { topics, scope, partition, observer } = this.#context;
     const { clusterId, name, transaction } = change;
-    this.#follower.forgotten(change, epoch);
+    this.#follower.forgotten(change, epoch, why);
     state.names.delete(clusterId);
     state.silences.forget(clusterId);
     const where = { topic: topics.clusters, partition };
@@ -228,12 +241,14 @@ export class ElectionKeeper {
     const before = state.elections.get(clusterId);
     const heldMs = state.activeSettings.current.seamWindowMs + QUEUES_APART_MS;
     const result = state.elections.applyOperatorCommand({ tenant, clusterId }, command, heldMs);
-    const { outcome } = result;
+    const ofAgent =
+      command.kind === 'retire' ? this.#follower.agents?.retire(clusterId, heldMs, transaction) : undefined;
+    // A name may be that of a pair and of an agent, of which only one is silent.
+    const outcome = result.outcome === 'retired' ? result.outcome : (ofAgent ?? result.outcome);
     this.apply(change, result);
-    if (outcome === 'retired' && before !== undefined && result.state === undefined) {
+    if (result.outcome === 'retired' && before !== undefined && result.state === undefined) {
       if (before.kind === 'elected') this.#vacate(change, before.epoch, before.replica);
-      this.#forget(change, before.epoch);
-      this.#follower.retired?.(change);
+      this.#forget(change, before.epoch, 'retired');
     }
     const epoch = result.state?.epoch ?? null;
     const note = commandRecord.encode({ ...stored, outcome, epoch, sourcePartition: partition, sourceOffset: offset });

@@ -1,8 +1,9 @@
-import { type LogRecord, partitionOf } from '@tandem/log';
+import { type LogRecord, partitionOf, type RecordHeaders } from '@tandem/log';
 import { MAX_SHARDS } from '@tandem/prometheus/series';
 import {
   barrierRecord,
   type Barrier,
+  headersOf,
   type Heartbeat,
   heartbeatRecord,
   isCommand,
@@ -64,8 +65,9 @@ export class Elector {
     this.keeper = new ElectionKeeper(context, state, {
       elected: (change, election) => this.#writeBarriers(change, election),
       vacated: (change, epoch) => this.#endEpoch(change, epoch, 'idle'),
-      forgotten: (change, epoch) => {
-        this.#endEpoch(change, epoch, FORGOTTEN_REASON);
+      forgotten: (change, epoch, why) => {
+        const retired = why === 'retired' ? change.clusterId : undefined;
+        this.#endEpoch(change, epoch, FORGOTTEN_REASON, headersOf({ retired }));
         shards.delete(change.clusterId);
       },
       stateOf: (clusterId) => ({ shards: shards.get(clusterId) ?? 1 }),
@@ -123,12 +125,17 @@ export class Elector {
     return true;
   }
 
-  #endEpoch(change: ClusterChange, epoch: number, reason: string): void {
-    this.#writeBarriers(change, { epoch, replica: null, reason, electedAtMs: this.keeper.state.elections.nowMs });
+  #endEpoch(change: ClusterChange, epoch: number, reason: string, more?: RecordHeaders): void {
+    const electedAtMs = this.keeper.state.elections.nowMs;
+    this.#writeBarriers(change, { epoch, replica: null, reason, electedAtMs }, more);
   }
 
   /** Puts a barrier into the partition of every shard. */
-  #writeBarriers({ clusterId, name, offset, transaction }: ClusterChange, content: BarrierContent): void {
+  #writeBarriers(
+    { clusterId, name, offset, transaction }: ClusterChange,
+    content: BarrierContent,
+    more?: RecordHeaders,
+  ): void {
     const { topics, partition } = this.#context;
     const fields = { ...name, ...content, ...causeFields(content.previous, { partition, offset }) };
     for (let shard = 0; shard < (this.#shards.get(clusterId) ?? 1); shard++) {
@@ -138,7 +145,8 @@ export class Elector {
         topic: topics.samples,
         partition: partitionOf(key, this.#samplesPartitions),
         key,
-        ...barrier,
+        value: barrier.value,
+        headers: { ...barrier.headers, ...more },
       });
     }
   }

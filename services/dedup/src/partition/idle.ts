@@ -68,7 +68,7 @@ export async function watchIdle(context: ClaimContext, keeper: ElectionKeeper): 
   while (await sleep(LOOK_MS / 4, loop.signal, clock)) {
     const nowMs = now();
     const { position } = loop;
-    if (state.names.size === 0 || !loop.isIdle || Math.abs(nowMs - state.silences.nowMs) < LOOK_MS) continue;
+    if (!keeper.hasClusters || !loop.isIdle || Math.abs(nowMs - state.silences.nowMs) < LOOK_MS) continue;
     try {
       if (!(await isReceiving()) || !(await hasNothingFrom(position, context))) continue;
     } catch {

@@ -1,5 +1,5 @@
 import type { LogRecord } from '@tandem/log';
-import { barrierRecord, decodeSamplesHeaders, senderRecord } from '@tandem/records';
+import { barrierRecord, decodeSamplesHeaders, readHeader, senderRecord } from '@tandem/records';
 
 import { fillStatus, type ShardStatus } from '../clusters/cluster-status.ts';
 import { isLimit } from '../clusters/observer.ts';
@@ -21,6 +21,9 @@ import { writeReject } from '../output/rejects.ts';
 import { tallyKeyOf } from '../output/tally.ts';
 import type { Transaction } from '../output/transaction.ts';
 import { type ClusterName, judgedRecord, keyText, type ReplicaRecord } from '../replica-record.ts';
+import { afterSamples, agentNoteIn, beforeSamples } from '../senders/agent-clocks.ts';
+import { AgentKeeper } from '../senders/agent-keeper.ts';
+import type { StoredAgent } from '../senders/agent-records.ts';
 import { checkTargets } from '../senders/standby-targets.ts';
 import type { UnpairedSenders } from '../senders/unpaired-senders.ts';
 import { UnpairedWatch } from '../senders/unpaired-watch.ts';
@@ -40,6 +43,9 @@ interface Restored {
   readonly ledger: OpenLedger;
   readonly shards: readonly StoredShard[];
   readonly streams: Iterable<StreamState>;
+  readonly agents: readonly StoredAgent[];
+  /** The partition count of `samples`. */
+  readonly partitions: number;
 }
 
 /** Processes the records of one `samples` partition in order and writes the results into transactions. */
@@ -52,10 +58,11 @@ export class PartitionProcessor {
   readonly #options: ClaimContext & OutputOptions & Pick<ClaimState, 'watches'>;
   readonly #ledger: PartitionLedger;
   readonly #unpaired: UnpairedWatch;
+  readonly #agents: AgentKeeper;
   /** The stored state of a stream includes the records up to this offset. */
   #processedOffset = 0;
 
-  constructor(context: ClaimContext, state: PartitionState, { ledger, shards, streams }: Restored) {
+  constructor(context: ClaimContext, state: PartitionState, { ledger, shards, streams, agents, partitions }: Restored) {
     const { loop } = context;
     const options = { ...context, state, watches: state.watches, unwritten: () => loop.unwritten };
     const filter = new RecordFilter(options);
@@ -63,6 +70,8 @@ export class PartitionProcessor {
     this.#options = options;
     this.order = new UnpairedOrder(options, filter);
     this.#unpaired = new UnpairedWatch(options, state.senders);
+    const { elections, silences, activeSettings } = state;
+    this.#agents = new AgentKeeper({ ...context, partitions, elections, silences, activeSettings }, agents);
     this.#ledger = new PartitionLedger(context, ledger);
     const store = (streamId: string, transaction: Transaction): void => {
       this.shards.store(streamId, this.#processedOffset, transaction);
@@ -75,8 +84,11 @@ export class PartitionProcessor {
       elected: ({ clusterId, name }, { replica, epoch, previous }) =>
         this.merges.elect(this.#mergeOf(clusterId, name), { replica, epoch }, { isSeam: previous !== undefined }),
       vacated: ({ clusterId }) => this.merges.get(clusterId)?.follow(undefined),
-      forgotten: ({ clusterId }) => this.merges.forget(clusterId),
-      retired: ({ clusterId, transaction }) => writeRetirement(options, transaction, clusterId),
+      forgotten: ({ clusterId, transaction }, _epoch, why) => {
+        this.merges.forget(clusterId);
+        if (why === 'retired') writeRetirement(options, transaction, clusterId);
+      },
+      agents: this.#agents,
       configured: (record, transaction) => {
         this.shards.storeAll(record.offset, transaction);
         for (const merge of this.merges.all) merge.reset();
@@ -145,13 +157,27 @@ export class PartitionProcessor {
       this.#unpaired.handleReport(record, transaction);
       return undefined;
     }
-    if (barrierRecord.is(record.headers)) return this.shards.barrier(record, transaction);
+    if (barrierRecord.is(record.headers)) {
+      const retired = readHeader(record.headers, 'retired');
+      if (retired !== undefined) writeRetirement(this.#options, transaction, retired);
+      return this.shards.barrier(record, transaction);
+    }
     const decoded = decodeSamplesHeaders(record.headers);
     if (!decoded.ok) {
       writeReject(this.#options, record, transaction, 'bad-headers', decoded.problem);
       return undefined;
     }
     const { headers } = decoded;
+    const note = agentNoteIn(headers);
+    if (note === undefined) return this.#handleSamples({ record, headers }, transaction);
+    this.#agents.hear(note, transaction);
+    beforeSamples(this.#options, record, note, transaction);
+    const handling = this.#handleSamples({ record, headers }, transaction);
+    if (handling === undefined) afterSamples(this.#options, record, note, transaction);
+    return handling?.then(() => afterSamples(this.#options, record, note, transaction));
+  }
+
+  #handleSamples({ record, headers }: ReplicaRecord, transaction: Transaction): Promise<void> | undefined {
     const { overLimit = 0 } = headers;
     if (overLimit === 0 && isClockRecord(headers, record.value)) return undefined;
     const judged = judgedRecord(record, headers, record.timestampMs);

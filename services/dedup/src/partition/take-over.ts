@@ -21,7 +21,7 @@ export async function takeOver(context: ClaimContext): Promise<PartitionProcesso
   const { reader, settings, partition, position, clock, metrics, logger } = context;
   const startMs = clock.now();
   const stored = await readClusters(context);
-  const { clusters, shards, senders } = stored;
+  const { clusters, shards, senders, agents } = stored;
   const claimState = restoreElections(context, stored);
   const { elections } = claimState;
   const streams = new Map<string, StreamState>();
@@ -72,7 +72,9 @@ export async function takeOver(context: ClaimContext): Promise<PartitionProcesso
   const counts = { clusters: clusters.size, series: replayed.index.size, seconds: Math.round(tookMs) / 1000 };
   logger.info({ partition, position, ...counts }, 'partition taken over');
   const state = { ...claimState, senders, history, emitted: new EmittedSamples(history), ...replayed };
-  const processor = new PartitionProcessor(context, state, { ledger, shards, streams: streams.values() });
+  const partitions = await reader.partitions(context.topics.samples);
+  const restored = { ledger, shards, streams: streams.values(), agents, partitions };
+  const processor = new PartitionProcessor(context, state, restored);
   await processor.order.restore(position);
   return processor;
 }

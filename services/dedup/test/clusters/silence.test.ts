@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { MemoryLeaseStore } from '@tandem/leases/memory';
 import { type LogRecord, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-import { clusterRecord, isCommand, readHeader } from '@tandem/records';
+import { clusterRecord, isClockTick, isCommand, readHeader } from '@tandem/records';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { SYSTEM_CLOCK } from '@tandem/runtime/time';
 
@@ -15,6 +15,8 @@ import { SimulatedLog, SimulatedStorage } from '../support/simulated-log.ts';
 class Site {
   second = 0;
   isReceiving = true;
+  /** Dedup moves log time on only while its own clock is ahead of that. */
+  aheadMs = 0;
   readonly intervals = new Map<string, number>();
   readonly #log = new MemoryLog(new MemoryLogStorage(() => T0 + this.second * 1000));
   #service: DedupService | undefined;
@@ -29,7 +31,7 @@ class Site {
         now: () => SYSTEM_CLOCK.now(),
         schedule: (run, delayMs) => SYSTEM_CLOCK.schedule(delayMs === 500 ? this.#counted(run) : run, delayMs / 500),
       },
-      now: () => T0 + this.second * 1000,
+      now: () => T0 + this.second * 1000 + this.aheadMs,
       isReceiving: () => Promise.resolve(this.isReceiving),
     });
     await this.#service.start(new AbortController().signal);
@@ -57,6 +59,12 @@ class Site {
       const looks = this.#looks;
       await waitFor(() => this.#looks >= looks + 3, 'dedup to look');
     }
+  }
+
+  /** Appends a scrape of a standby, for which holes of the elected replica then wait. */
+  async sendStandby(cluster: string): Promise<void> {
+    const record = recordOf({ at: this.second, cluster, replica: 'b', samples: [['x', this.second]] });
+    await this.#log.append([{ ...record, topic: TOPICS.samples, partition: 0 }]);
   }
 
   /** Returns the silence in seconds of each record that `clusters` has had for a cluster. */
@@ -137,6 +145,25 @@ describe.each([
     await site.passTo(450);
     expect((await site.silencesOf('eu')).filter((silence) => silence !== undefined)).toEqual([]);
   });
+});
+
+test('no cluster is silent while Tandem cannot receive, although dedup moves log time on for samples that wait', async () => {
+  site = new Site();
+  site.aheadMs = 1;
+  site.intervals.set('eu', 5);
+  await site.start();
+  await site.passTo(80);
+  await site.sendStandby('eu');
+  site.intervals.set('eu', 100);
+  await site.passTo(100);
+  site.intervals.clear();
+  site.isReceiving = false;
+  await site.passTo(300);
+  expect((await site.read(TOPICS.samples)).filter(isClockTick).length).toBeGreaterThan(5);
+  expect((await site.silencesOf('eu')).filter((silence) => silence !== undefined)).toEqual([]);
+  site.isReceiving = true;
+  await site.passTo(360);
+  expect(await site.silenceOf('eu')).toBeGreaterThan(50);
 });
 
 test('a cluster that sends every three minutes is not silent in between, once it has shown that', async () => {

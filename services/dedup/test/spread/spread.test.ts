@@ -146,6 +146,8 @@ describe('a spread cluster', () => {
         const written = harness.storage.records(TOPICS.clusters, partitionOfShard(shard));
         const key = Buffer.from(shardKey('t', 'c', shard));
         expect(written.findLast((record) => key.equals(record.key ?? key))?.value).toBeNull();
+        const forRules = harness.storage.records(TOPICS.deduped, partitionOfShard(shard));
+        expect(forRules.some(({ headers }) => headers['retired'] === 't/c')).toBe(isRetired);
       }
       // The next owner must recover this from the stored state.
       await harness.start();

@@ -1,5 +1,6 @@
 import { type OutgoingRecord, partitionOf } from '@tandem/log';
 import {
+  type AgentHeaders,
   clusterKey,
   encodeSamplesHeaders,
   type SamplesHeaders,
@@ -27,6 +28,7 @@ import {
 import type { RequestPart } from '../guests.ts';
 import { type Refusal, type RefusalReason, refuse, toRefusal } from '../refusal.ts';
 import type { IngestSettings } from '../settings.ts';
+import { agentNotes, findAgents } from './agent-records.ts';
 import type { IncomingRequest } from './request.ts';
 
 /** Settings completed with the log's partition counts. */
@@ -82,10 +84,16 @@ export function planRecords(
   if (isWhole && request.body.length <= settings.maxRecordBytes) {
     const part = withRuns(request, { key, body: data, summary });
     const isGuest = request.guests?.among(request.tenant, [part]).has(part) === true;
-    const whole = buildRecord(request, data, buildHeaders(request, part, isGuest), key, settings);
+    const whole = buildRecord(request, data, buildHeaders(request, part, { isGuest }), key, settings);
     return { ok: true, records: [whole], parts: [], summary, untouched: true };
   }
   return planSplit(request, data, summary, settings);
+}
+
+/** What the whole request shows about the sender of one group. */
+interface Origin {
+  readonly isGuest: boolean;
+  readonly agent?: AgentHeaders | undefined;
 }
 
 /** A group with the targets of its samples. Only those of a pair are listed. */
@@ -132,10 +140,13 @@ function planSplit(
   if (result.groups.some(({ key }) => isTooLong(key))) return refuseTooLong();
   const groups = withAllDownTargets(result.groups).map((group) => withRuns(request, group));
   const guests = request.guests?.among(tenant, groups);
+  const agents = findAgents(request, data, summary, groups);
   for (const group of groups) {
-    const refusal = addGroup({ records, parts }, request, group, guests?.has(group) === true, settings);
+    const origin = { isGuest: guests?.has(group) === true, agent: agents.sender };
+    const refusal = addGroup({ records, parts }, request, group, origin, settings);
     if (refusal !== undefined) return refusal;
   }
+  records.push(...agentNotes(request, agents, groups, settings));
   return { ok: true, records, parts, summary, untouched: false };
 }
 
@@ -165,12 +176,12 @@ function addGroup(
   { records, parts }: { readonly records: OutgoingRecord[]; readonly parts: Part[] },
   request: IncomingRequest,
   group: ListedGroup,
-  isGuest: boolean,
+  origin: Origin,
   settings: PlanSettings,
 ): Refusal | undefined {
   const body = compress(group.body);
   if (body.length <= settings.maxRecordBytes) {
-    const headers = buildHeaders(request, group, isGuest);
+    const headers = buildHeaders(request, group, origin);
     records.push(buildRecord({ ...request, body }, group.body, headers, group.key, settings));
     parts.push({ headers, sizeBytes: body.length });
     return undefined;
@@ -187,7 +198,7 @@ function addGroup(
     const downTargets = index === 0 ? group.summary.downTargets : [];
     const summary = isShard(group.key) ? { ...scanned.summary, downTargets } : scanned.summary;
     const listed = withRuns(request, { key: group.key, body: part, summary });
-    const refusal = addGroup({ records, parts }, request, listed, isGuest, settings);
+    const refusal = addGroup({ records, parts }, request, listed, origin, settings);
     if (refusal !== undefined) return refusal;
   }
   return undefined;
@@ -229,7 +240,7 @@ function buildRecordKey(tenant: string, key: GroupKey): Uint8Array {
 function buildHeaders(
   { tenant, labels, protocol, receivedAtMs, isResuming, isUnordered, counters }: IncomingRequest,
   { key, body: data, summary, headers: runHeaders }: ListedGroup,
-  isGuest: boolean,
+  { isGuest, agent }: Origin,
 ): SamplesHeaders {
   const { minTimestampMs, maxTimestampMs, upSamples, downSamples } = summary;
   const headers: Writable<SamplesHeaders> = {
@@ -240,6 +251,7 @@ function buildHeaders(
     downTargets: summary.downTargets,
   };
   if (isUnordered === true) headers.unordered = true;
+  if (key.kind === 'series') Object.assign(headers, agent);
   if (key.kind === 'pair') {
     const { cluster, replica } = key;
     headers.pair = isGuest ? { cluster, replica, isGuest } : { cluster, replica };

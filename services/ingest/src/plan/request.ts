@@ -9,6 +9,7 @@ import {
   type TenantLabels,
 } from '@tandem/remote-write';
 
+import type { Agents } from '../agents.ts';
 import type { Guests } from '../guests.ts';
 import type { KnownCounters } from '../known-counters.ts';
 
@@ -37,6 +38,8 @@ export interface IncomingRequest {
   readonly counters?: Pick<KnownCounters, 'headerOf'>;
   /** Without it, no part counts as a guest. */
   readonly guests?: Pick<Guests, 'among'>;
+  /** Without it, no record names a single agent. */
+  readonly agents?: Pick<Agents, 'find'>;
 }
 
 /** A label that no series has. */

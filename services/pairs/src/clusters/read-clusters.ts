@@ -51,11 +51,19 @@ export interface ClusterState extends ClusterName {
 
 type ShardState = Shard & { readonly behindMs: number | undefined };
 
+/** A cluster whose senders have no replica label. */
+export interface AgentState extends ClusterName {
+  /** While its clock says that it is silent, for how long. */
+  readonly unheardMs: number | null;
+}
+
 interface ClustersSnapshot {
   /** Sorted by tenant, then by cluster. */
   readonly clusters: readonly ClusterState[];
   /** The unpaired senders, sorted by tenant. */
   readonly senders: readonly Sender[];
+  /** Sorted by tenant, then by cluster. */
+  readonly agents: readonly AgentState[];
   /** The number of clusters omitted because their newest record is unreadable. Older records would be out of date. */
   readonly unreadable: number;
 }
@@ -71,6 +79,7 @@ export async function readClusters(reader: RecordReader, topic: string): Promise
 export class ClusterTable {
   readonly #newest = new Map<string, ClusterState | 'unreadable'>();
   readonly #senders = new Map<string, Sender>();
+  readonly #agents = new Map<string, AgentState>();
   readonly #shards = new Map<string, ShardState>();
 
   apply(record: LogRecord, partition: number): void {
@@ -79,13 +88,18 @@ export class ClusterTable {
     if (record.value === null) {
       this.#newest.delete(key);
       this.#senders.delete(key);
+      this.#agents.delete(key);
       this.#shards.delete(key);
     } else if (shardRecord.is(record.headers)) {
       const decoded = shardRecord.decode(record);
       if (decoded.ok) this.#shards.set(key, { ...decoded.value, behindMs: readHeader(record.headers, 'behindMs') });
     } else if (senderRecord.is(record.headers)) {
       const decoded = senderRecord.decode(record);
-      if (decoded.ok) this.#senders.set(key, decoded.value);
+      if (!decoded.ok) return;
+      const cluster = readHeader(record.headers, 'agent');
+      const unheardMs = readHeader(record.headers, 'unheardMs') ?? null;
+      if (cluster === undefined) this.#senders.set(key, decoded.value);
+      else this.#agents.set(key, { tenant: decoded.value.tenant, cluster, unheardMs });
     } else this.#newest.set(key, decodeState(record, partition) ?? 'unreadable');
   }
 
@@ -94,7 +108,8 @@ export class ClusterTable {
     // Epoch 0 marks a forgotten cluster that is kept only while its records are still being read.
     const clusters = readable.filter(({ epoch }) => epoch > 0).map((state) => withShards(state, this.#shards.values()));
     const senders = [...this.#senders.values()].toSorted((a, b) => compareText(a.tenant, b.tenant));
-    return { clusters: clusters.toSorted(byName), senders, unreadable: this.#newest.size - readable.length };
+    const agents = [...this.#agents.values()].toSorted(byName);
+    return { clusters: clusters.toSorted(byName), senders, agents, unreadable: this.#newest.size - readable.length };
   }
 }
 

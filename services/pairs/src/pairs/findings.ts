@@ -5,6 +5,7 @@ import type { Pair, PairFinding } from '@tandem/api/pairs';
 import type { Sender } from '@tandem/records';
 
 import type { ClusterName } from '../clusters/cluster-name.ts';
+import type { AgentState } from '../clusters/read-clusters.ts';
 import { CHECK_RELABELING } from '../senders/relabeling.ts';
 
 const RETIRE = 'If it was renamed or is gone for good, run "tandem ha retire CLUSTER", or retire it in the console.';
@@ -140,6 +141,21 @@ export function senderFindings(senders: readonly Sender[]): readonly Finding[] {
       link: '#/pairs',
     }));
   });
+}
+
+export function agentFindings(agents: readonly AgentState[]): readonly Finding[] {
+  const silent = agents.filter(({ unheardMs }) => unheardMs !== null);
+  const subjectOf = ({ tenant, cluster }: AgentState): string =>
+    `The agent of cluster ${shorten(tenant)}/${shorten(cluster)} has`;
+  const subjects =
+    silent.length > MAX_LISTED ? [`The agents of ${silent.length} clusters have`] : silent.map(subjectOf);
+  return subjects.map((subject): Finding => ({
+    health: 'failing',
+    problem: `${subject} gone silent.`,
+    remedy:
+      'Check that it runs and can reach Tandem. If it was renamed or is gone for good, run "tandem ha retire CLUSTER".',
+    link: '#/pairs',
+  }));
 }
 
 function senderLacks({ tenant, cluster, replica }: Sender): string {

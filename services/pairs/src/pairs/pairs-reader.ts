@@ -16,7 +16,7 @@ import { type ClusterState, ClusterTable, hasOwnSenders, isStillSending } from '
 import { judgeSenders } from '../senders/judge-senders.ts';
 import { relabeledOf } from '../senders/relabeling.ts';
 import { haTopics, type HaTopics } from '../topics.ts';
-import { pairFindings, senderFindings } from './findings.ts';
+import { agentFindings, pairFindings, senderFindings } from './findings.ts';
 import { judgePair, mayHavePeer } from './judge-pair.ts';
 import { type ClusterElections, DAY_MS, RecentElections } from './recent-elections.ts';
 
@@ -171,6 +171,7 @@ function judgeAll(
   });
   const strays = [
     ...sampled.findings,
+    ...agentFindings(stored.agents),
     ...senderFindings(stored.senders.filter((sender) => isStillSending(sender, nowMs) && !sampled.explains(sender))),
     ...unreadableFindings(stored.unreadable),
   ];

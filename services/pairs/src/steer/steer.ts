@@ -41,9 +41,15 @@ export async function steerCluster(
   topics: HaTopics,
   order: ClusterQuery & Omit<CommandRequest, 'tenant' | 'spread'>,
 ): Promise<Command> {
-  const { clusters } = await readClusters(log, topics.clusters);
-  const name = findCluster(clusters, order);
-  return submitCommand(log, topics, { ...order, ...name, spread: locateCluster(clusters, name).of === 'heartbeats' });
+  const { clusters, agents } = await readClusters(log, topics.clusters);
+  // A single agent has no election, so it can only be retired.
+  const retirable = order.command === 'retire' ? agents : [];
+  const name = findCluster([...clusters, ...retirable], order);
+  const isSilentAgent = retirable.some(
+    ({ tenant, cluster, unheardMs }) => tenant === name.tenant && cluster === name.cluster && unheardMs !== null,
+  );
+  const spread = !isSilentAgent && locateCluster(clusters, name).of === 'heartbeats';
+  return submitCommand(log, topics, { ...order, ...name, spread });
 }
 
 export function isRefused({ outcome }: Pick<Command, 'outcome'>): boolean {

@@ -1,5 +1,5 @@
 import type { LogRecord } from '@tandem/log';
-import { clusterIdOf, clusterRecord, HEADER, readHeader } from '@tandem/records';
+import { clusterIdOf, clusterRecord, HEADER, readHeader, senderRecord } from '@tandem/records';
 
 /** When a cluster last sent, as far as dedup has stored it. */
 export interface Activity {
@@ -9,6 +9,8 @@ export interface Activity {
   readonly heardAtMs: number;
   /** For how long it has been silent, if dedup says that it is. */
   readonly unheardMs: number | undefined;
+  /** Whether its senders have no replica label. */
+  readonly isAgent?: true;
 }
 
 const latin1 = new TextDecoder('latin1');
@@ -20,6 +22,7 @@ export class ClusterActivity {
 
   add(record: LogRecord, partition: number): void {
     const key = `${partition}/${latin1.decode(record.key ?? new Uint8Array())}`;
+    if (HEADER.agent in record.headers) this.#addAgent(key, record);
     if (record.headers[HEADER.kind] !== undefined) return;
     this.#byId = undefined;
     const decoded = record.value === null ? undefined : clusterRecord.decode(record);
@@ -36,13 +39,29 @@ export class ClusterActivity {
     this.#byKey.set(key, { tenant, cluster, heardAtMs: lastMs === 0 ? record.timestampMs : lastMs, unheardMs });
   }
 
-  /** The clusters by their id. One whose shard count has changed has records in several partitions. */
+  #addAgent(key: string, record: LogRecord): void {
+    const decoded = senderRecord.decode(record);
+    if (!decoded.ok) return;
+    const { tenant, cluster, heardAtMs } = decoded.value;
+    const unheardMs = readHeader(record.headers, 'unheardMs');
+    this.#byId = undefined;
+    this.#byKey.set(key, { tenant, cluster: cluster ?? '', heardAtMs, unheardMs, isAgent: true });
+  }
+
+  /**
+   * The clusters by their id. One whose shard count has changed has records in several partitions. If a pair and an
+   * agent have one name, the longer silence counts, because the rules wait for both.
+   */
   get byId(): ReadonlyMap<string, Activity> {
-    this.#byId ??= new Map(
-      [...this.#byKey.values()]
-        .toSorted((a, b) => a.heardAtMs - b.heardAtMs)
-        .map((activity) => [clusterIdOf(activity.tenant, activity.cluster), activity]),
-    );
-    return this.#byId;
+    if (this.#byId !== undefined) return this.#byId;
+    const all = [...this.#byKey.values()].toSorted((a, b) => a.heardAtMs - b.heardAtMs);
+    const byId = new Map<string, Activity>();
+    for (const pair of all.filter(({ isAgent }) => isAgent !== true))
+      byId.set(clusterIdOf(pair.tenant, pair.cluster), pair);
+    for (const agent of all.filter(({ isAgent }) => isAgent === true)) {
+      const id = clusterIdOf(agent.tenant, agent.cluster);
+      if (!byId.has(id) || (agent.unheardMs ?? 0) > (byId.get(id)?.unheardMs ?? 0)) byId.set(id, agent);
+    }
+    return (this.#byId = byId);
   }
 }

@@ -1,8 +1,15 @@
 import type { Claim, LogRecord, RecordReader } from '@tandem/log';
-import { clusterIdOf, HEADER, isWatermark } from '@tandem/records';
+import {
+  type AgentNote,
+  clusterIdOf,
+  type DedupedHeaders,
+  HEADER,
+  isWatermark,
+  readDedupedNote,
+} from '@tandem/records';
 
 import { laneOf } from '../engine/lanes.ts';
-import { type Delivery, MARGIN_MS, type Sender, type SenderName } from '../engine/leaves/sender.ts';
+import { type Delivery, MARGIN_MS, type Sender, type SenderKind, type SenderName } from '../engine/leaves/sender.ts';
 import type { SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import type { RollupSettings } from '../settings.ts';
@@ -11,6 +18,18 @@ import type { Present } from './present.ts';
 import type { SourceObserver } from './source-observer.ts';
 import type { WithoutTakenBack } from './taken-back.ts';
 import { timedReader } from './timed-reader.ts';
+
+/** What a record says about its sender. */
+interface Heard {
+  readonly key: string;
+  readonly name: SenderName;
+  readonly kind: SenderKind;
+  readonly delivery: Delivery;
+}
+
+interface LossFinder {
+  heard(name: SenderName, before: Sender | undefined, delivery: Delivery): void;
+}
 
 /**
  * Adds the samples of a `deduped` record. Replays pass no observer, so that nothing is counted twice.
@@ -22,36 +41,31 @@ export function loadRecord(
   evaluator: SourceEvaluator,
   { settings: { maxDecodedBytes }, present }: Pick<ReplaySource, 'settings' | 'present'>,
   observer?: SourceObserver,
-  losses?: { heard(name: SenderName, before: Sender | undefined, delivery: Delivery): void },
+  losses?: LossFinder,
 ): boolean {
   let hasSamples = false;
   let selected = 0;
   const problem = readBody(record, maxDecodedBytes, (headers, { minTimestampMs, maxTimestampMs }) => {
     hasSamples = true;
-    const { tenant, pair, shard, heldFromMs, heldMarkerMs, behindMs, ownWatermarkMs: watermarkMs } = headers;
+    const { tenant, pair, shard, agent } = headers;
     const stage = evaluator.windows.stageOf(tenant);
     stage.markSeen(minTimestampMs, maxTimestampMs);
-    // Guests do not move the clock of the cluster that they name. They count as a sender that is no pair.
+    // Guests do not move the clock of the cluster that they name. They count as a sender that has no clock.
     const isOwn = pair !== undefined && pair.isGuest !== true;
     if (isOwn) stage.clusters.markSeen(pair.cluster, minTimestampMs, maxTimestampMs);
-    const name = { tenant, cluster: isOwn ? pair.cluster : '' };
-    const receivedAtMs = present.arrivalOf(Math.min(headers.receivedAtMs, record.timestampMs), maxTimestampMs);
-    const key = JSON.stringify([tenant, pair?.cluster ?? '', shard, ...(pair?.isGuest === true ? ['guests'] : [])]);
-    // Prometheus backdates the markers of a removed target by two intervals, which says nothing about its queue.
-    const isSlower =
-      behindMs === undefined && receivedAtMs - minTimestampMs > evaluator.senders.delayOf(key) + MARGIN_MS;
-    const oldestMs = isSlower ? oldestSampleOf(record, maxDecodedBytes) : minTimestampMs;
-    const delivery = {
-      oldestMs,
-      newestMs: maxTimestampMs,
-      receivedAtMs,
-      heldFromMs,
-      heldMarkerMs,
-      behindMs,
-      watermarkMs,
+    const ofKey = (): Heard => {
+      const name = { tenant, cluster: isOwn ? pair.cluster : '' };
+      const receivedAtMs = present.arrivalOf(Math.min(headers.receivedAtMs, record.timestampMs), maxTimestampMs);
+      const key = JSON.stringify([tenant, pair?.cluster ?? '', shard, ...(pair?.isGuest === true ? ['guests'] : [])]);
+      // Prometheus backdates the markers of a removed target by two intervals, which says nothing about its queue.
+      const isSlower =
+        headers.behindMs === undefined && receivedAtMs - minTimestampMs > evaluator.senders.delayOf(key) + MARGIN_MS;
+      const oldestMs = isSlower ? oldestSampleOf(record, maxDecodedBytes) : minTimestampMs;
+      const delivery = { ...verdictIn(headers), oldestMs, newestMs: maxTimestampMs, receivedAtMs };
+      return { key, name, kind: isOwn ? 'pair' : 'others', delivery };
     };
-    losses?.heard(name, evaluator.senders.get(key), delivery);
-    const sender = evaluator.senders.heard(key, name, delivery);
+    const heard = agent === undefined ? ofKey() : ofAgent({ ...headers, agent }, record, present);
+    const sender = hear(heard, evaluator, losses);
     const source = { sender, oldestMs: minTimestampMs, isFill: headers.fill !== undefined };
     return timedReader({ ...source, evaluator, stage, observer, onSelected: () => selected++ });
   });
@@ -60,10 +74,51 @@ export function loadRecord(
   return hasSamples;
 }
 
-/** Notes the retirement of a cluster, if a watermark record has one. */
-export function loadRetirement({ headers }: LogRecord, { senders }: SourceEvaluator): void {
-  const retired = headers[HEADER.retired];
-  if (retired !== undefined) senders.retire(({ tenant, cluster }) => clusterIdOf(tenant, cluster) === retired);
+function hear({ key, name, kind, delivery }: Heard, { senders }: SourceEvaluator, losses?: LossFinder): Sender {
+  losses?.heard(name, senders.get(key), delivery);
+  return senders.heard(key, name, delivery, kind);
+}
+
+/** Returns what dedup's clock has seen of an agent's whole request. The record may have only a part of it, or nothing. */
+function ofAgent(note: AgentNote, { timestampMs }: LogRecord, present: Present): Heard {
+  const { tenant, agent, agentFromMs: oldestMs = Infinity, agentUntilMs } = note;
+  const loggedMs = Math.min(note.receivedAtMs, timestampMs);
+  const newestMs = agentUntilMs ?? loggedMs;
+  const delivery = { ...verdictIn(note), oldestMs, newestMs, receivedAtMs: present.arrivalOf(loggedMs, newestMs) };
+  return { key: JSON.stringify([tenant, agent, 'agent']), name: { tenant, cluster: agent }, kind: 'agent', delivery };
+}
+
+function verdictIn(
+  headers: AgentNote | DedupedHeaders,
+): Pick<Delivery, 'heldFromMs' | 'heldMarkerMs' | 'behindMs' | 'watermarkMs'> {
+  const { heldFromMs, heldMarkerMs, behindMs, ownWatermarkMs: watermarkMs } = headers;
+  return { heldFromMs, heldMarkerMs, behindMs, watermarkMs };
+}
+
+/**
+ * Notes what a watermark record says about a cluster.
+ *
+ * @returns whether it stands for a request, and so only repeats the watermark
+ */
+export function loadNews(
+  record: LogRecord,
+  evaluator: SourceEvaluator,
+  { present }: Pick<ReplaySource, 'present'>,
+  losses?: LossFinder,
+): boolean {
+  const { senders } = evaluator;
+  const retired = record.headers[HEADER.retired];
+  if (retired !== undefined)
+    senders.end('retired', ({ kind, name }) => kind === 'pair' && clusterIdOf(name.tenant, name.cluster) === retired);
+  const note = readDedupedNote(record.headers);
+  if (note === undefined) return false;
+  const { tenant, agent, agentNews } = note;
+  if (agentNews === 'ended' || agentNews === 'retired') {
+    senders.end(agentNews, ({ kind, name }) => kind === 'agent' && name.tenant === tenant && name.cluster === agent);
+    return false;
+  }
+  hear(ofAgent(note, record, present), evaluator, losses);
+  return true;
 }
 
 /** Returns the oldest timestamp that is not a stale marker's (Unix ms), or ∞. */
@@ -122,7 +177,7 @@ export async function replaySamples(
     cluster === undefined || (lanes?.some((lane) => lane === tenant || lane === laneOf(tenant, cluster)) ?? true);
   for await (const batch of source.log.read({ topic, partition, ...range, isTransient: true, signal })) {
     for (const record of await source.counting(batch.records)) {
-      if (isWatermark(record.headers)) loadRetirement(record, evaluator);
+      if (isWatermark(record.headers)) loadNews(record, evaluator, source);
       else if (isWanted(record.headers)) loadRecord(record, evaluator, source);
     }
   }

@@ -27,7 +27,7 @@ import { isStillToCome } from '../sample-times.ts';
 import { SerialQueue } from '../serial-queue.ts';
 import { checkIntervalOf } from '../settings.ts';
 import { type Kept, keptOf, progressOf } from './kept-windows.ts';
-import { loadRecord, loadRetirement, replaySamples, type ReplaySource, replayWindows } from './load-samples.ts';
+import { loadNews, loadRecord, replaySamples, type ReplaySource, replayWindows } from './load-samples.ts';
 import { Losses } from './losses.ts';
 import { PartialsOutbox } from './partials-outbox.ts';
 import { resume } from './resume.ts';
@@ -247,8 +247,8 @@ export class SourcePartition {
       const lostUntilMs = readHeader(record.headers, 'lostUntilMs');
       if (lostUntilMs !== undefined) this.#losses.removed(this.#evaluator.senders, lostUntilMs, watermarkMs);
       else if (watermarkMs !== undefined) {
-        loadRetirement(record, this.#evaluator);
-        await this.#advance(watermarkMs, record.offset);
+        const isRequest = loadNews(record, this.#evaluator, this.#source, this.#losses);
+        if (!isRequest) await this.#advance(watermarkMs, record.offset);
         isActive = true;
       } else if (this.#consume(record)) isActive = true;
       this.#position = record.offset + 1;

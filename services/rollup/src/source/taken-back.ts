@@ -19,8 +19,10 @@ export function withoutTakenBack(
   nowMs: number,
 ): WithoutTakenBack {
   const timesAhead = ({ headers }: LogRecord): number =>
-    [readHeader(headers, 'receivedAtMs'), readHeader(headers, 'maxTimestampMs')].filter((ms) => isFarAhead(ms, nowMs))
-      .length;
+    [
+      readHeader(headers, 'receivedAtMs'),
+      readHeader(headers, 'maxTimestampMs') ?? readHeader(headers, 'agentUntilMs'),
+    ].filter((ms) => isFarAhead(ms, nowMs)).length;
   // A sender whose clock alone is ahead is not taken back, and harms no other.
   const isAhead = (record: LogRecord): boolean =>
     isWatermark(record.headers) ? isFarAhead(watermarkOf(record.headers), nowMs) : timesAhead(record) === 2;
@@ -28,7 +30,9 @@ export function withoutTakenBack(
   const findPresent = async (before: number): Promise<number> => {
     const last = await lastRecordBefore(log, source, before);
     if (last === undefined) return 0;
-    if (isWatermark(last.headers)) return findPresent(last.offset);
+    // A partition may have nothing but the notes about an agent's requests.
+    if (isWatermark(last.headers) && readHeader(last.headers, 'agentUntilMs') === undefined)
+      return findPresent(last.offset);
     return timesAhead(last) === 0 ? last.offset : 0;
   };
   let present: Promise<number> | undefined;

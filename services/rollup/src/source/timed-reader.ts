@@ -48,8 +48,17 @@ export function timedReader(options: TimedReaderOptions): SampleReader {
       }
     }
   };
+  /** A series goes with its sender when that gains or loses the clock of a single agent. */
+  const takeUp = (series: number, low: number): void => {
+    const before = pace.senderOf(series, low);
+    const isOfAgent = sender.kind === 'agent' || before?.kind === 'agent';
+    if (before === undefined) pace.open(series, low, sender.selectionOf(stage.leavesOf(series)));
+    else if (isOfAgent) pace.move(series, sender.selectionOf(stage.leavesOf(series)));
+    if (isOfAgent) stage.moveTo(series, cluster);
+  };
   const reader = readerInto(stage, {
-    cluster,
+    cluster: sender.kind === 'pair' ? cluster : '',
+    sender: cluster,
     unreadable: (problem) => observer?.unreadable(problem),
     onSample: (isAccepted, series, timeMs) => {
       onSelected();
@@ -62,7 +71,7 @@ export function timedReader(options: TimedReaderOptions): SampleReader {
     series: (high, low, labels) => {
       const series = reader.series(high, low, labels);
       if (series === UNSELECTED) return series;
-      if (!pace.has(series, low)) pace.open(series, low, sender.selectionOf(stage.leavesOf(series)));
+      if (pace.senderOf(series, low) !== sender) takeUp(series, low);
       const addsLate = mayAddLate && stage.leavesOf(series).some(({ program }) => program.lateValue !== undefined);
       name = addsLate ? { fingerprint: `${high} ${low}`, labels: sortedLabels(labels()) } : undefined;
       return series;

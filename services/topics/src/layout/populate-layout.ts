@@ -148,12 +148,17 @@ async function copyClusters({ from, topic, to, copy, partitions, signal, replace
 
 /** A record about a whole partition is copied to every partition that it splits into. */
 function targetPartitions(
-  { key, headers }: Pick<LogRecord, 'key' | 'headers'>,
+  record: Pick<LogRecord, 'key' | 'value' | 'headers'>,
   parts: readonly number[],
   partitions: number,
 ): readonly number[] {
+  const { key, headers } = record;
   if (key === null || isSettings(headers) || forgottenRecord.is(headers)) return parts;
-  return [partitionOf(senderRecord.is(headers) ? tenantPrefix(key) : key, partitions)];
+  if (!senderRecord.is(headers)) return [partitionOf(key, partitions)];
+  const agent = readHeader(headers, 'agent');
+  const decoded = senderRecord.decode(record);
+  const isAgent = agent !== undefined && decoded.ok;
+  return [partitionOf(isAgent ? clusterKey(decoded.value.tenant, agent) : tenantPrefix(key), partitions)];
 }
 
 /** Unpaired senders are partitioned like their tenant's metadata, whose key is a prefix of theirs. */

@@ -3,6 +3,7 @@ import { type Claim, LogError, type OutgoingRecord, partitionOf, topicSettings }
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { clusterOutput } from '@tandem/pairs/test/ha-log';
 import {
+  agentKey,
   clusterKey,
   forgottenKey,
   forgottenRecord,
@@ -115,6 +116,10 @@ describe('adding partitions', () => {
       at(0, settingsKey(), { headers: { [HEADER.kind]: 'settings' } }),
       at(1, forgottenKey('samples'), forgottenRecord.encode({ epoch: 7 })),
       at(partitionOf(tenantKey('t'), 2), senderKey('t', 'x', null), sender),
+      at(partitionOf(clusterKey('t', 'x'), 2), agentKey('t', 'x'), {
+        ...sender,
+        headers: { ...sender.headers, [HEADER.agent]: 'x' },
+      }),
       at(partitionOf(clusterKey('t', 'gone'), 2), clusterKey('t', 'gone')),
       at(partitionOf(clusterKey('t', 'gone'), 2), clusterKey('t', 'gone'), { value: null }),
     ]);
@@ -125,6 +130,7 @@ describe('adding partitions', () => {
         ...own.map((key) => new TextDecoder().decode(key)),
         partition % 2 === 0 ? '//settings' : '//forgotten',
         ...(partitionOf(tenantKey('t'), 6) === partition ? ['t//sender/x/'] : []),
+        ...(partitionOf(clusterKey('t', 'x'), 6) === partition ? ['t//agent/x'] : []),
       ];
       expect(await keysIn(log, partition)).toEqual(expected.sort());
     }

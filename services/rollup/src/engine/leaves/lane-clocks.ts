@@ -87,7 +87,7 @@ export class LaneClocks implements Clocks {
     if (waiting.stopMs === 0) return this.#ofAll(own, ownGroups, isUrgent);
     const times = own.flatMap((sender) => {
       // Other senders may have series of many clusters, or share one.
-      if (sender.name.cluster === '' || sender.name.cluster !== clusterOf(lane))
+      if (!sender.hasClock || sender.name.cluster !== clusterOf(lane))
         return this.#ofAll([sender], ownGroups, isUrgent);
       return sender.isGone(this.#watermarkMs, waiting.stopMs) ? [] : this.#ofPair(sender, ownGroups, isUrgent);
     });

@@ -9,6 +9,7 @@ import {
   ValueLists,
 } from '../aggregate/aggregator.ts';
 import { filterLabels, labelValue, matchesAll, seriesKey, WITHOUT_METADATA } from '../grouping.ts';
+import { entryOf } from '../maps.ts';
 import type { PastWindow } from '../part-format/past-window.ts';
 import { keyOfWindow } from '../part-format/spans.ts';
 import { CLUSTER } from '../plan/per-cluster.ts';
@@ -192,6 +193,21 @@ export class LeafState {
   #addSamples(group: number, { length, times, values }: Samples): void {
     for (let index = 0; index < length; index++) {
       this.#aggregator.add(group, values[index] ?? NaN, times[index] ?? 0);
+    }
+  }
+
+  /** Sorts the series by their senders again. A leaf for each cluster goes by their labels, which never change. */
+  regroup(senderOf: (series: number) => string): void {
+    if (this.leaf.perCluster !== undefined) return;
+    const before = [...this.#byCluster.values()];
+    this.#byCluster.clear();
+    for (const old of before) {
+      for (let index = 0; index < old.series.length; index++) {
+        const series = old.series.at(index);
+        const members = entryOf(this.#byCluster, senderOf(series), () => new Members(this.leaf));
+        members.isEvaluated ||= old.isEvaluated;
+        members.add(series, old.labelsAt(index));
+      }
     }
   }
 

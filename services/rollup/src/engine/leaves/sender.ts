@@ -5,7 +5,7 @@ import type { Leaf } from '../plan/program.ts';
 import { LOOKBACK_MS } from '../plan/series-program.ts';
 import type { Selection } from './series-pace.ts';
 
-/** The origin of samples. Senders that are no pair have the empty string as their cluster. */
+/** The origin of samples. Senders that are neither a pair nor a single agent have the empty string as their cluster. */
 export interface SenderName {
   readonly tenant: string;
   readonly cluster: string;
@@ -65,9 +65,19 @@ const MAX_GAPS = 100;
 const OWN_SHARE = 0.9;
 const PAIR_SHARE = OWN_SHARE / 2;
 
-/** Follows the records of one key of `deduped`, which is a cluster, a shard of one, or a tenant's other senders. */
+/** `others` are a tenant's senders that have no clock of their own. */
+export type SenderKind = 'pair' | 'agent' | 'others';
+
+/**
+ * Why it may be silent. An operator has said that a `retired` cluster will not come back, and dedup has taken the clock
+ * of an `ended` agent. A `relieved` sender has lost series to another. Its next request makes each `expected` again.
+ */
+type Standing = 'expected' | 'retired' | 'ended' | 'relieved';
+
+/** Follows one of dedup's clocks, which is that of a pair, a shard of one, a single agent, or a tenant's other senders. */
 export class Sender {
   readonly name: SenderName;
+  readonly kind: SenderKind;
   readonly selections: LeafSelection[] = [];
   /** The last evaluation of each group that was counted as lacking its samples. */
   readonly missedMs = new Map<string, number>();
@@ -85,8 +95,7 @@ export class Sender {
   owesOutage = true;
   /** The time that all results had passed at a restart. */
   passedMs = -Infinity;
-  /** Whether an operator has said that it will not come back. */
-  isRetired = false;
+  standing: Standing = 'expected';
   /** When one of its queues was last seen to resume with a backlog. */
   #resumedAtMs = -Infinity;
   #gapEndMs = -Infinity;
@@ -114,13 +123,24 @@ export class Sender {
    */
   readonly #isLeftOut = (lastMs: number, intervalMs: number): boolean => {
     const soonestMs = OWN_SHARE * intervalMs;
-    const isSingleQueue = this.name.cluster === '' && soonestMs > 0 && this.#closestMs >= soonestMs;
+    const isSingleQueue = this.kind !== 'pair' && soonestMs > 0 && this.#closestMs >= soonestMs;
     return isSingleQueue && this.newestMs >= lastMs + soonestMs;
   };
 
-  constructor(name: SenderName) {
+  constructor(name: SenderName, kind: SenderKind = name.cluster === '' ? 'others' : 'pair') {
     this.name = name;
-    this.#share = name.cluster === '' ? OWN_SHARE : PAIR_SHARE;
+    this.kind = kind;
+    this.#share = kind === 'pair' ? PAIR_SHARE : OWN_SHARE;
+  }
+
+  /** Whether it is a cluster, whose lane waits for it and whose alerts are held. */
+  get hasClock(): boolean {
+    return this.kind !== 'others' && this.standing !== 'ended';
+  }
+
+  /** Notes that one of its series has come from another sender. */
+  relieve(): void {
+    if (this.standing === 'expected') this.standing = 'relieved';
   }
 
   /** The longest time that a recent sample took to arrive. */
@@ -138,7 +158,7 @@ export class Sender {
     this.behindMs = delivery.behindMs;
     this.watermarkMs = Math.max(this.watermarkMs, delivery.watermarkMs ?? -Infinity);
     if (oldestMs === Infinity) return;
-    this.isRetired = false;
+    this.standing = 'expected';
     this.#beforeLast = this.#last;
     this.#last = delivery;
     const longestMs = this.#longestStepMs;
@@ -188,7 +208,7 @@ export class Sender {
   }
 
   /**
-   * The series of senders that are no pair are spread over the partitions. Returns the request that has followed the
+   * The series of senders without a clock are spread over the partitions. Returns the request that has followed the
    * last one with series for this partition, if it had none and so shows that the sender is not silent.
    *
    * @param other the same key in another partition
@@ -196,7 +216,7 @@ export class Sender {
   nextRequestIn(other: Sender, horizonMs: number): Delivery | undefined {
     const shared = other.#beforeLast;
     const next = other.#last;
-    if (this.name.cluster !== '' || shared === undefined || next === undefined) return undefined;
+    if (this.kind !== 'others' || shared === undefined || next === undefined) return undefined;
     const isSameRequest = shared.receivedAtMs === this.#last?.receivedAtMs && shared.newestMs === this.#last.newestMs;
     const isSingleQueue = Math.min(this.#closestMs, other.#closestMs) >= OWN_SHARE * (next.oldestMs - shared.newestMs);
     const isLater = next.oldestMs > shared.newestMs && next.receivedAtMs + MARGIN_MS <= horizonMs;
@@ -231,12 +251,12 @@ export class Sender {
 
   /** Checks whether it has been silent for `stopMs` at a time. One that is retired is gone with its series. */
   isGone(timeMs: number, stopMs: number): boolean {
-    return this.heardAtMs + (this.isRetired ? Math.min(stopMs, LOOKBACK_MS) : stopMs) < timeMs;
+    return this.heardAtMs + (this.standing === 'retired' ? Math.min(stopMs, LOOKBACK_MS) : stopMs) < timeMs;
   }
 
   /** Returns how far this cluster has come, unless it has reached an evaluation or is gone. */
   lastSeenAt(timeMs: number, stopMs: number): LastSeen | undefined {
-    if (this.name.cluster === '' || stopMs === 0) return undefined;
+    if (!this.hasClock || stopMs === 0) return undefined;
     const gap = this.#gaps.find(({ dueMs, untilMs }) => dueMs <= timeMs && timeMs < untilMs);
     if (gap !== undefined) return timeMs - gap.fromMs > stopMs ? undefined : { ms: gap.fromMs, isMissing: true };
     if (this.behindMs !== undefined && this.behindMs < timeMs && !this.isGone(timeMs, stopMs)) {
@@ -250,7 +270,7 @@ export class Sender {
   /** Returns the earliest time at which evaluations from `nextMs` on may see it, and forgets earlier gaps. */
   keep(nextMs: number, stopMs: number): number {
     this.#gaps = this.#gaps.filter(({ fromMs, untilMs }) => untilMs > nextMs && fromMs + stopMs >= nextMs);
-    if (this.name.cluster === '' || this.isGone(nextMs, stopMs)) return Infinity;
+    if (!this.hasClock || this.isGone(nextMs, stopMs)) return Infinity;
     return Math.max(nextMs - 2 * stopMs, Math.min(this.#lastSeenMs(stopMs), ...this.#gaps.map(({ fromMs }) => fromMs)));
   }
 
@@ -284,8 +304,14 @@ export class Sender {
     return branch.selection;
   }
 
-  /** Returns the selections that a group's leaves have a part in. */
+  /** Returns the selections that a group's leaves have a part in. One that has ended or is relieved owes only known series. */
   readBy(group: PlannedGroup): readonly Selection[] {
+    const read = this.#selectedBy(group);
+    const isDone = this.standing === 'ended' || this.standing === 'relieved';
+    return isDone ? read.filter(({ nextMs }) => nextMs !== Infinity) : read;
+  }
+
+  #selectedBy(group: PlannedGroup): readonly Selection[] {
     let read = this.#byGroup.get(group);
     if (read !== undefined) return read;
     const ids = new Set(group.leaves.map(({ id }) => id));

@@ -1,5 +1,5 @@
 import type { PlannedGroup } from '../plan/planned-group.ts';
-import { type Delivery, Sender, type SenderName, USUAL_DELAY_MS } from './sender.ts';
+import { type Delivery, Sender, type SenderKind, type SenderName, USUAL_DELAY_MS } from './sender.ts';
 import { SeriesPace } from './series-pace.ts';
 import type { SourceStage } from './source-stage.ts';
 
@@ -55,11 +55,11 @@ export class Senders {
   }
 
   /** Notes a record, and returns its sender. */
-  heard(key: string, name: SenderName, delivery: Delivery): Sender {
+  heard(key: string, name: SenderName, delivery: Delivery, kind?: SenderKind): Sender {
     this.reach(delivery.receivedAtMs);
     let sender = this.#byKey.get(key);
     if (sender === undefined) {
-      this.#byKey.set(key, (sender = new Sender(name)));
+      this.#byKey.set(key, (sender = new Sender(name, kind)));
       this.#byTenant.set(name.tenant, [...(this.#byTenant.get(name.tenant) ?? []), sender]);
     }
     this.#surveyedMs = undefined;
@@ -70,8 +70,13 @@ export class Senders {
     return sender;
   }
 
-  retire(isNamed: (name: SenderName) => boolean): void {
-    for (const sender of this.#byKey.values()) sender.isRetired ||= isNamed(sender.name);
+  /** Notes that some senders will not come back. */
+  end(standing: 'retired' | 'ended', isMeant: (sender: Sender) => boolean): void {
+    for (const sender of this.#byKey.values()) {
+      if (!isMeant(sender)) continue;
+      sender.standing = standing;
+      sender.owesOutage = false;
+    }
   }
 
   /** Finds the requests up to a horizon that only other partitions have had a part of. */

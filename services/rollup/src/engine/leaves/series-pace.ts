@@ -1,12 +1,19 @@
 import { LOOKBACK_MS } from '../plan/series-program.ts';
 import { copiedInto } from '../window/samples.ts';
 
+interface SeriesSender {
+  readonly kind: string;
+  /** From this time on (Unix ms), any of its series may have a stale marker that dedup holds back. */
+  readonly heldMarkerMs: number;
+  readonly watermarkMs: number;
+  relieve(): void;
+}
+
 /** The series of one sender that the same leaves select. */
 export interface Selection {
   /** The share of an interval that passes at least before a series' next sample. */
   readonly share: number;
-  /** From the first time on (Unix ms), any of them may have a stale marker that dedup holds back. */
-  readonly sender: { readonly heldMarkerMs: number; readonly watermarkMs: number };
+  readonly sender: SeriesSender;
   /** Whether the sender has shown that a series with this last sample and interval has no sample on its way. */
   readonly isLeftOut: (lastMs: number, intervalMs: number) => boolean;
   /** The interval that one of them showed last, or 0. A series with a single sample is assumed to have it. */
@@ -30,8 +37,15 @@ export class SeriesPace {
   #ended = new Uint8Array(1);
   readonly #selections: (Selection | undefined)[] = [];
 
-  has(series: number, low: number): boolean {
-    return this.#selections[series] !== undefined && this.#lows[series] === low;
+  /** Returns `undefined` if the series has yet to be opened. */
+  senderOf(series: number, low: number): SeriesSender | undefined {
+    return this.#lows[series] === low ? this.#selections[series]?.sender : undefined;
+  }
+
+  /** Expects the next samples of an open series from another sender. */
+  move(series: number, selection: Selection): void {
+    this.#selections[series]?.sender.relieve();
+    this.#selections[series] = selection;
   }
 
   open(series: number, low: number, selection: Selection): void {

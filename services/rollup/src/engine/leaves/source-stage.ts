@@ -30,7 +30,7 @@ export const UNSELECTED = -1;
 /** The open series that one sender has with one value of the cluster label. */
 interface Share {
   readonly cluster: string;
-  /** The HA cluster that sent them, if any. It differs from the label if the sender's URL names it. */
+  /** The pair or single agent that sent them, if any. It differs from the label if the sender's URL names it. */
   readonly pair: string;
   series: number;
   /** The time of its next evaluation at the last sweep. */
@@ -81,6 +81,8 @@ export class SourceStage {
   readonly #listByKey = new Map<string, number>();
   readonly #shares = new Map<string, Map<string, Share>>();
   readonly #shareOf: Share[] = [];
+  /** Whether series have changed their sender since the leaves last sorted them. */
+  #hasMoved = false;
   readonly #clusterLabel: string;
   readonly #goesByLabel: boolean;
   readonly #partsUntilMs: () => number;
@@ -165,10 +167,11 @@ export class SourceStage {
   /**
    * Registers a series and returns its id. The labels must be sorted by name.
    *
-   * @param cluster the HA cluster that sent it, if any
+   * @param cluster the HA cluster that sent it, if any, which decides its partition
+   * @param sender that cluster, or the single agent that sent it
    */
-  open(high: number, low: number, labels: readonly Label[], cluster = ''): number {
-    const list = this.#leafListIndex(labels, cluster);
+  open(high: number, low: number, labels: readonly Label[], cluster = '', sender = cluster): number {
+    const list = this.#leafListIndex(labels, sender);
     const selecting = this.#lists[list] ?? [];
     if (selecting.length === 0) {
       this.#ids.set(high, low, UNSELECTED);
@@ -180,14 +183,42 @@ export class SourceStage {
     this.#ids.set(high, low, series);
     this.#listSizes[list] = (this.#listSizes[list] ?? 0) + 1;
     this.#store.open(series);
-    const name = this.#clusterLabel === '' ? cluster : labelValue(labels, this.#clusterLabel);
-    const byPair = this.#shares.get(name) ?? new Map<string, Share>();
-    const share = byPair.get(cluster) ?? { cluster: name, pair: cluster, series: 0, nextMs: -Infinity };
-    this.#shares.set(name, byPair.set(cluster, (this.#shareOf[series] = share)));
-    share.series++;
-    for (const leaf of selecting) leaf.join(series, labels, this.#goesByLabel ? name : cluster);
+    const name = this.#clusterLabel === '' ? sender : labelValue(labels, this.#clusterLabel);
+    this.#joinShare(series, name, sender);
+    for (const leaf of selecting) leaf.join(series, labels, this.#goesByLabel ? name : sender);
     if (selecting.some(isLong)) this.#named.set(series, { high, low, name: nameToText({ cluster, labels }) });
     return series;
+  }
+
+  /** Gives an open series to another sender. */
+  moveTo(series: number, sender: string): void {
+    const share = this.#shareOf[series];
+    if (share === undefined || share.pair === sender) return;
+    this.#leaveShare(series);
+    this.#joinShare(series, this.#clusterLabel === '' ? sender : share.cluster, sender);
+    this.#hasMoved = !this.#goesByLabel;
+  }
+
+  #joinShare(series: number, cluster: string, pair: string): void {
+    const byPair = this.#shares.get(cluster) ?? new Map<string, Share>();
+    const share = byPair.get(pair) ?? { cluster, pair, series: 0, nextMs: -Infinity };
+    this.#shares.set(cluster, byPair.set(pair, (this.#shareOf[series] = share)));
+    share.series++;
+  }
+
+  #leaveShare(series: number): void {
+    const share = this.#shareOf[series];
+    if (share === undefined || --share.series > 0) return;
+    const byPair = this.#shares.get(share.cluster);
+    if (byPair?.delete(share.pair) === true && byPair.size === 0) this.#shares.delete(share.cluster);
+  }
+
+  /** Returns a leaf, in which every series is with its present sender. */
+  #leafOf(id: string): LeafState | undefined {
+    if (this.#hasMoved)
+      for (const leaf of this.#leaves.values()) leaf.regroup((series) => this.#shareOf[series]?.pair ?? '');
+    this.#hasMoved = false;
+    return this.#leaves.get(id);
   }
 
   /** Adds a sample. Returns `false` and ignores it unless it is newer than the series' last sample. */
@@ -228,14 +259,14 @@ export class SourceStage {
     const past = long && this.pastWindows.get(coverOf(long, timeMs, sealedMs).key);
     const own: ClusterTimes = long ? (cluster) => (timeOf(cluster) === undefined ? undefined : timeMs) : timeOf;
     const partials =
-      this.#leaves.get(id)?.evaluate(own, { store: this.#store, window: this.#window, past, sealedMs }) ?? [];
+      this.#leafOf(id)?.evaluate(own, { store: this.#store, window: this.#window, past, sealedMs }) ?? [];
     if (listsClusters !== true) return partials;
     return [...partials, ...this.clusters.partialsAt(timeMs, (cluster) => timeOf(cluster) !== undefined)];
   }
 
   /** Checks whether a leaf has series of some clusters, with or without a result. */
   selects({ id }: Leaf, isWanted: (cluster: string) => boolean): boolean {
-    return this.#leaves.get(id)?.hasSeriesOf(isWanted) === true;
+    return this.#leafOf(id)?.hasSeriesOf(isWanted) === true;
   }
 
   /** Yields the chunks of the series that long windows select. The data of each is valid until the next is yielded. */
@@ -314,11 +345,7 @@ export class SourceStage {
     const list = this.#selectedBy.at(series);
     this.#listSizes[list] = (this.#listSizes[list] ?? 0) - 1;
     for (const leaf of this.#leavesIn(series)) leaf.leave();
-    const share = this.#shareOf[series];
-    if (share !== undefined && --share.series === 0) {
-      const byPair = this.#shares.get(share.cluster);
-      if (byPair?.delete(share.pair) === true && byPair.size === 0) this.#shares.delete(share.cluster);
-    }
+    this.#leaveShare(series);
     this.#store.close(series);
     this.#named.delete(series);
     this.#closed.add(series);

@@ -5,7 +5,7 @@ import { ReplicaLife } from '@tandem/dedup/election';
 import type { OutgoingRecord, RecordReader } from '@tandem/log';
 import { PairsReader, type PairsSnapshot } from '@tandem/pairs';
 import { clusterOutput, electionOutput, emptyLog, T0, TOPICS } from '@tandem/pairs/test/ha-log';
-import { type Cluster, headersOf, senderRecord } from '@tandem/records';
+import { agentKey, type Cluster, headersOf, senderRecord } from '@tandem/records';
 
 import { Site } from '../senders/site.ts';
 
@@ -196,6 +196,28 @@ describe('the reader of pairs', () => {
       ['4 clusters have a pin, which prevents failovers.', '#/pairs?verdict=pinned'],
       ['A sender of cluster t/x lacks the replica label, so those series are not deduplicated.', '#/pairs'],
     ]);
+  });
+
+  it('names a single agent only while it is silent', async () => {
+    const agent = (cluster: string, unheardMs?: number): OutgoingRecord => {
+      const { value, headers } = senderRecord.encode({
+        tenant: 't',
+        cluster,
+        replica: null,
+        sinceMs: T0,
+        heardAtMs: NOW,
+      });
+      const clock = headersOf({ agent: cluster, unheardMs });
+      return {
+        topic: TOPICS.clusters,
+        partition: 0,
+        key: agentKey('t', cluster),
+        value,
+        headers: { ...headers, ...clock },
+      };
+    };
+    const { findings } = await read([agent('live'), agent('edge', 200_000)]);
+    expect(findings.map(({ problem }) => problem)).toEqual(['The agent of cluster t/edge has gone silent.']);
   });
 
   it('applies each record once, and drops a forgotten cluster', async () => {

@@ -7,6 +7,7 @@ import {
   lastRecordBefore,
   type Log,
   type LogRecord,
+  type OutgoingRecord,
   type ReadRequest,
   type RecordBatch,
   restoreRecord,
@@ -40,6 +41,8 @@ export interface StageOptions {
   readonly pager?: Pager;
   readonly interval: string;
   readonly requests: readonly Request[];
+  /** Returns further records of `samples` that have arrived by a second. */
+  readonly arrivals?: (seconds: number) => Promise<readonly OutgoingRecord[]>;
   /** The section `stream` of a real log. The default is a log in memory. */
   readonly stream?: object;
   readonly dedup?: object;
@@ -73,6 +76,7 @@ export class Stage {
   readonly #config: TandemConfig;
   readonly #settings: RollupSettings;
   readonly #requests: Request[];
+  readonly #arrivals: StageOptions['arrivals'];
   readonly #isReal: boolean;
   readonly #pager: Pager | undefined;
   readonly #storage = new MemoryLogStorage(() => this.#wallMs);
@@ -83,6 +87,7 @@ export class Stage {
     const { rules, groups: further = [], interval, requests, stream, dedup, alerting, maxPending = 5000 } = options;
     const per_cluster = { groups: further.map(({ name }) => name).filter((name) => name.startsWith('own')) };
     this.#pager = options.pager;
+    this.#arrivals = options.arrivals;
     const { path } = this.#folder;
     const groups = Object.entries(rules).map(([name, expr]) => {
       return { name, interval, rules: [{ [/^[A-Z]/u.test(name) ? 'alert' : 'record']: name, expr }] };
@@ -230,7 +235,8 @@ export class Stage {
       await this.jumpTo(this.now + step);
       const due = this.#requests.splice(0, this.#requests.findLastIndex(({ at }) => at <= this.now) + 1);
       const off = this.isClockShared ? this.clockOff : 0;
-      const ends = await this.#log.append(due.map((request) => recordOf(request, topics.samples, this.#wallMs, off)));
+      const records = due.map((request) => recordOf(request, topics.samples, this.#wallMs, off));
+      const ends = await this.#log.append([...records, ...((await this.#arrivals?.(this.now)) ?? [])]);
       await this.#untilAll('dedup to read', async (partition) => {
         const last = ends.findLast((position) => position.partition === partition);
         if (last === undefined || this.stalled.has(partition)) return true;

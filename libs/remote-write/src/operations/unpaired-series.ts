@@ -1,0 +1,89 @@
+import type { Failure } from '../problem.ts';
+import { spanEquals, textOf } from '../protobuf/cursor.ts';
+import type { Protocol } from '../protocol.ts';
+import { CurrentItem } from '../wire/current-item.ts';
+import { type Walker, walkOver } from '../wire/walker.ts';
+import type { HaLabels } from './scan.ts';
+import type { NamedPair } from './split.ts';
+
+/** The series of a request that have one value of the cluster label. */
+export interface LabelCount {
+  series: number;
+  hasUp: boolean;
+}
+
+/** What a request has besides the series of pairs. */
+export interface UnpairedSeries {
+  readonly ok: true;
+  /** By the value of the cluster label, which is empty for the series without one. */
+  readonly byCluster: ReadonlyMap<string, Readonly<LabelCount>>;
+  /** The oldest and newest sample that is no stale marker, Unix ms. They are ∞ and −∞ if there is none. */
+  readonly oldestMs: number;
+  readonly newestMs: number;
+}
+
+/** A longer value counts as none, because many 2.0 series can share one huge symbol. */
+const MAX_CLUSTER_BYTES = 2048;
+const UP = Buffer.from('up');
+
+/** Counts the series that have samples and lack the cluster or the replica. `named` overrides both labels. */
+export function unpairedSeries(
+  protocol: Protocol,
+  data: Uint8Array,
+  labels: HaLabels,
+  named: NamedPair = {},
+): UnpairedSeries | Failure {
+  return walkOver(protocol, data, labels, (walker) => {
+    const counts = new LabelCounts(walker, named.cluster);
+    const item = new CurrentItem(walker);
+    const { series } = walker;
+    let oldestMs = Infinity;
+    let newestMs = -Infinity;
+    while (walker.next()) {
+      const hasCluster = named.cluster !== undefined || series.clusterFrom !== series.clusterTo;
+      const hasReplica = named.replica !== undefined || series.replicaFrom !== series.replicaTo;
+      if ((hasCluster && hasReplica) || series.items.length === 0) continue;
+      counts.add();
+      for (let index = 0; index < series.items.length; index++) {
+        item.moveTo(index);
+        if (item.stale) continue;
+        oldestMs = Math.min(oldestMs, series.items.time(index));
+        newestMs = Math.max(newestMs, series.items.time(index));
+      }
+    }
+    return { ok: true, byCluster: counts.byCluster, oldestMs, newestMs } as const;
+  });
+}
+
+class LabelCounts {
+  readonly byCluster = new Map<string, LabelCount>();
+  readonly #walker: Walker;
+  readonly #named: string | undefined;
+  /** Most requests have only one value. */
+  #last: { readonly value: Uint8Array; readonly count: LabelCount } | undefined;
+
+  constructor(walker: Walker, named: string | undefined) {
+    this.#walker = walker;
+    this.#named = named;
+  }
+
+  /** Adds the walker's current series. */
+  add(): void {
+    const { metricFrom, metricTo } = this.#walker.series;
+    const count = this.#countOfSeries();
+    count.series++;
+    count.hasUp ||= metricTo - metricFrom === UP.length && spanEquals(this.#walker.texts, metricFrom, metricTo, UP);
+  }
+
+  #countOfSeries(): LabelCount {
+    const { series, cursor } = this.#walker;
+    const from = series.clusterFrom;
+    const to = series.clusterTo - from > MAX_CLUSTER_BYTES ? from : series.clusterTo;
+    if (this.#last !== undefined && spanEquals(cursor.data, from, to, this.#last.value)) return this.#last.count;
+    const cluster = this.#named ?? (from === to ? '' : textOf(cursor.data, from, to));
+    const count = this.byCluster.get(cluster) ?? { series: 0, hasUp: false };
+    this.byCluster.set(cluster, count);
+    this.#last = { value: cursor.data.subarray(from, to), count };
+    return count;
+  }
+}

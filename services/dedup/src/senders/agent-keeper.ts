@@ -1,0 +1,191 @@
+import { type OutgoingRecord, partitionOf } from '@tandem/log';
+import { agentKey, type AgentNote, clusterIdOf, clusterKey, encodeSamplesNote, unpairedKey } from '@tandem/records';
+
+import type { PartitionContext } from '../context.ts';
+import { afterRequest, type AgentState, isEnding } from '../election/agent-state.ts';
+import { aliveAtOf, type ClusterSilences } from '../election/cluster-silences.ts';
+import type { ElectionTable } from '../election/election-table.ts';
+import type { Transaction } from '../output/transaction.ts';
+import { type ClusterName, keyText } from '../replica-record.ts';
+import type { PartitionSettings } from '../settings/partition-settings.ts';
+import { encodeAgent, type StoredAgent } from './agent-records.ts';
+
+interface AgentKeeperOptions extends PartitionContext {
+  /** The partition count of `samples`. */
+  readonly partitions: number;
+  readonly elections: ElectionTable;
+  readonly silences: ClusterSilences;
+  readonly activeSettings: PartitionSettings;
+}
+
+interface Entry {
+  /** Its key in `clusters`, which no pair of the same name has. */
+  readonly id: string;
+  readonly name: ClusterName;
+  state: AgentState;
+  stored: AgentState | undefined;
+  isBeingTold: boolean;
+}
+
+/** Silent agents stay for a day, so this is well above the number of clocks in a partition. */
+const MAX_AGENTS = 8192;
+const STORED_EVERY_MS = 60_000;
+
+/**
+ * Decides whether a single agent is silent or has ended, in the partition of its cluster's key (SPEC.md, "Single
+ * agents"). It never affects the samples.
+ */
+export class AgentKeeper {
+  readonly #options: AgentKeeperOptions;
+  /** By cluster id. */
+  readonly #entries = new Map<string, Entry>();
+
+  constructor(options: AgentKeeperOptions, stored: readonly StoredAgent[]) {
+    this.#options = options;
+    for (const { name, state, unheardMs } of stored) {
+      const entry = this.#open(name, state);
+      entry.stored = state;
+      options.silences.restore(entry.id, state, unheardMs);
+    }
+  }
+
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  /** Takes a request or a note about any agent. */
+  hear({ tenant, agent: cluster, agentNews, agentUntilMs }: AgentNote, transaction: Transaction): void {
+    const { nowMs } = this.#options.elections;
+    const name = { tenant, cluster };
+    const entry = this.#entries.get(clusterIdOf(tenant, cluster));
+    if (entry === undefined) {
+      if (agentNews !== 'up' || this.size >= MAX_AGENTS || !this.#isHome(name)) return;
+      this.#store(this.#open(name, afterRequest(undefined, agentUntilMs, nowMs)), transaction);
+    } else if (agentNews === 'shared') {
+      if (!isEnding(entry.state)) this.#end(entry, 'ended', transaction);
+    } else if (agentNews === 'ended' || agentNews === 'retired') {
+      if (isEnding(entry.state)) this.#forget(entry, transaction);
+    } else if (agentNews === 'up' || !isEnding(entry.state)) {
+      entry.state = afterRequest(entry.state, agentUntilMs, nowMs);
+      if (isNews(entry)) this.#store(entry, transaction);
+    }
+  }
+
+  /** Judges every agent, whenever the silences have moved on. */
+  look(transaction: Transaction): void {
+    const { silences, activeSettings } = this.#options;
+    const { updateTimeoutMs, updateTimeoutJitterMs } = activeSettings.current.elections;
+    for (const entry of this.#entries.values()) {
+      if (isEnding(entry.state)) {
+        this.#tell(entry);
+        continue;
+      }
+      const hasChanged = silences.look(entry.id, entry.state, updateTimeoutMs + updateTimeoutJitterMs);
+      if (this.#isSilent(entry) && !this.#isMissed(entry)) this.#end(entry, 'ended', transaction);
+      else if (hasChanged) this.#store(entry, transaction);
+    }
+  }
+
+  /**
+   * Applies an operator's command. Returns `undefined` if the cluster has no agent.
+   *
+   * @param heldMs how long samples may wait after their record
+   */
+  retire(clusterId: string, heldMs: number, transaction: Transaction): 'retired' | 'not-silent' | undefined {
+    const entry = this.#entries.get(clusterId);
+    if (entry === undefined) return undefined;
+    const quietMs = this.#options.elections.nowMs - entry.state.heardAtMs;
+    if (!isEnding(entry.state) && (!this.#isSilent(entry) || quietMs <= heldMs)) return 'not-silent';
+    this.#end(entry, 'retired', transaction);
+    return 'retired';
+  }
+
+  #isHome({ tenant, cluster }: ClusterName): boolean {
+    return partitionOf(clusterKey(tenant, cluster), this.#options.partitions) === this.#options.partition;
+  }
+
+  #isSilent({ id, state }: Entry): boolean {
+    return this.#options.silences.of(id, state) !== undefined;
+  }
+
+  /** Nobody misses a silent agent that has ended its series, has become a pair, or is due to be forgotten. */
+  #isMissed({ name, state }: Entry): boolean {
+    const { elections, silences, activeSettings } = this.#options;
+    const { forgetAfterMs } = activeSettings.current.elections;
+    const pair = elections.get(clusterIdOf(name.tenant, name.cluster));
+    const isSucceeded = pair !== undefined && pair.own !== null && aliveAtOf(pair) > state.heardAtMs;
+    const isForgotten = forgetAfterMs > 0 && silences.nowMs - state.heardAtMs >= forgetAfterMs;
+    return state.standing !== 'leaving' && !isSucceeded && !isForgotten;
+  }
+
+  #open(name: ClusterName, state: AgentState): Entry {
+    const id = keyText(agentKey(name.tenant, name.cluster));
+    const entry = { id, name, state, stored: undefined, isBeingTold: false };
+    this.#entries.set(clusterIdOf(name.tenant, name.cluster), entry);
+    return entry;
+  }
+
+  #end(entry: Entry, standing: 'ended' | 'retired', transaction: Transaction): void {
+    entry.state = { ...entry.state, standing };
+    this.#options.silences.forget(entry.id);
+    this.#store(entry, transaction);
+    transaction.afterCommit(() => this.#tell(entry));
+  }
+
+  /**
+   * Appends the end of an agent to every partition, and to this one last. Until it has been read here, each look tries
+   * again. A transaction would fail for as long as `samples` is sealed.
+   */
+  #tell(entry: Entry): void {
+    const { appender, topics, partition: own, partitions, logger, now, signal } = this.#options;
+    const { tenant, cluster: agent } = entry.name;
+    const { standing: agentNews } = entry.state;
+    if (entry.isBeingTold || (agentNews !== 'ended' && agentNews !== 'retired')) return;
+    const note = encodeSamplesNote({ tenant, agent, agentNews, receivedAtMs: now() });
+    const recordOf = (partition: number): OutgoingRecord => ({
+      topic: topics.samples,
+      partition,
+      key: unpairedKey(tenant, partition),
+      ...note,
+    });
+    const append = async (): Promise<void> => {
+      const others = Array.from({ length: partitions }, (_, partition) => partition).filter((each) => each !== own);
+      if (others.length > 0) await appender.append(others.map(recordOf));
+      await appender.append([recordOf(own)]);
+    };
+    entry.isBeingTold = true;
+    void append()
+      .catch((error: unknown) => {
+        if (!signal.aborted)
+          logger.warn({ tenant, cluster: agent, error }, 'cannot end the clock of an agent, will retry');
+      })
+      .finally(() => (entry.isBeingTold = false));
+  }
+
+  #store(entry: Entry, transaction: Transaction): void {
+    const { id, name, state } = entry;
+    entry.stored = state;
+    this.#write(name, encodeAgent({ name, state, unheardMs: this.#options.silences.of(id, state) }), transaction);
+  }
+
+  #forget({ name }: Entry, transaction: Transaction): void {
+    this.#entries.delete(clusterIdOf(name.tenant, name.cluster));
+    this.#write(name, { value: null }, transaction);
+  }
+
+  #write(name: ClusterName, record: Pick<OutgoingRecord, 'value' | 'headers'>, transaction: Transaction): void {
+    const { topics, partition } = this.#options;
+    transaction.writeCluster({
+      topic: topics.clusters,
+      partition,
+      key: agentKey(name.tenant, name.cluster),
+      ...record,
+    });
+  }
+}
+
+/** Checks whether a new owner would judge an agent otherwise by its stored state. */
+function isNews({ state, stored }: Entry): boolean {
+  if (stored === undefined || stored.standing !== state.standing) return true;
+  return Math.abs(state.heardAtMs - stored.heardAtMs) >= STORED_EVERY_MS;
+}
