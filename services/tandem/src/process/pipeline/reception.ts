@@ -1,9 +1,10 @@
 import { endOffsets } from '@tandem/admin/read-topic';
 import type { Instances } from '@tandem/admin/status/instances';
 import type { Log } from '@tandem/log';
+import { isBody, readHeader } from '@tandem/records';
 
 interface ReceptionOptions {
-  readonly log: Pick<Log, 'isSealed' | 'bounds' | 'partitions'>;
+  readonly log: Pick<Log, 'isSealed' | 'bounds' | 'partitions' | 'read'>;
   /** The full name of the topic `samples`. */
   readonly topic: string;
   /** A process without ingest has to learn from the reports of the others whether one is running. */
@@ -23,7 +24,7 @@ export class Reception {
   #answer: { readonly atMs: number; readonly isOpen: Promise<boolean> } | undefined;
   /** Reports are optional, so their absence only counts once there have been some. */
   #hasSeenIngest = false;
-  #ends: string | undefined;
+  #ends: readonly number[] | undefined;
   #grewAtMs = -Infinity;
 
   constructor(options: ReceptionOptions) {
@@ -48,9 +49,21 @@ export class Reception {
       this.#ends = undefined;
       return true;
     }
-    const ends = (await endOffsets(log, topic)).join();
-    if (ends !== (this.#ends ?? ends)) this.#grewAtMs = now();
+    const ends = await endOffsets(log, topic);
+    if (await this.#hasSamplesBetween(this.#ends ?? ends, ends)) this.#grewAtMs = now();
     this.#ends = ends;
     return Math.abs(now() - this.#grewAtMs) < FLOWING_MS;
+  }
+
+  /** Dedup and the commands append to the topic too, but never samples. */
+  async #hasSamplesBetween(starts: readonly number[], ends: readonly number[]): Promise<boolean> {
+    const { log, topic } = this.#options;
+    for (const [partition, until] of ends.entries()) {
+      const from = starts[partition] ?? until;
+      if (from >= until) continue;
+      for await (const { records } of log.read({ topic, partition, from, until }))
+        if (records.some(({ headers }) => isBody(headers) && (readHeader(headers, 'samples') ?? 0) > 0)) return true;
+    }
+    return false;
   }
 }

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { Instance } from '@tandem/admin/status/instances';
 import { topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { COMMAND_KIND, encodeSamplesHeaders, HEADER } from '@tandem/records';
 
 import { Reception } from '../../../src/process/pipeline/reception.ts';
 
@@ -25,6 +26,16 @@ test('senders cannot deliver while samples is sealed, or while no ingest reports
   expect(await isOpenWith(ingest(false))).toBe(false);
   await log.seal(TOPICS, false);
   expect([await isOpenWith(ingest(true)), await isOpenWith()]).toEqual([false, false]);
-  await log.append([{ topic: 'samples', partition: 0, key: null, value: null }]);
+  const where = { topic: 'samples', partition: 0, key: null };
+  const empty = { tenant: 't', protocol: '1.0', samples: 0, receivedAtMs: 0, downTargets: [] } as const;
+  const tick = { ...where, value: Uint8Array.of(0), headers: encodeSamplesHeaders(empty) };
+  await log.append([tick, { ...where, value: null, headers: { [HEADER.kind]: COMMAND_KIND } }]);
+  expect(await isOpenWith()).toBe(false);
+  const span = { minTimestampMs: 0, maxTimestampMs: 0 };
+  await log.append([
+    tick,
+    { ...where, value: null, headers: encodeSamplesHeaders({ ...empty, samples: 1, span }) },
+    tick,
+  ]);
   expect([await isOpenWith(), await isOpenWith(), await isOpenWith()]).toEqual([true, true, false]);
 });
