@@ -332,9 +332,9 @@ tests:
         values: 0+60x30
       - series: tandem_ha_tracker_elected_replica_timestamp_seconds{job="dedup",cluster="k8s",exported_cluster="paged"}
         values: 0+60x10 600x20
-      - series: tandem_rollup_silent_cluster_firing{job="rollup",cluster="k8s",exported_cluster="paged"}
+      - series: tandem_rollup_silent_cluster_covered{job="rollup",cluster="k8s",exported_cluster="paged"}
         values: 0x12 1x18
-      - series: tandem_rollup_silent_cluster_firing{job="rollup",cluster="k8s",exported_cluster="us"}
+      - series: tandem_rollup_silent_cluster_covered{job="rollup",cluster="k8s",exported_cluster="us"}
         values: 0x30
     alert_rule_test:
       - { alertname: TandemClusterSilent, eval_time: 11m, exp_alerts: [] }

@@ -179,7 +179,7 @@ groups:
           time() - max by (cluster, namespace, job, user, exported_cluster) (
             tandem_ha_tracker_elected_replica_timestamp_seconds
           ) > 180
-          unless on (cluster, namespace, user, exported_cluster) tandem_rollup_silent_cluster_firing > 0
+          unless on (cluster, namespace, user, exported_cluster) tandem_rollup_silent_cluster_covered > 0
         for: 2m
         labels: { severity: critical }
         annotations:

@@ -36,8 +36,8 @@ export const NOTIFIER_METRICS = {
     labels: ['rule_group'],
   }),
   silent: gauge({
-    name: 'tandem_rollup_silent_cluster_firing',
-    help: 'Whether the built-in alert TandemClusterSilent fires for a cluster and has a destination.',
+    name: 'tandem_rollup_silent_cluster_covered',
+    help: 'Whether a cluster is silent, and the built-in alert TandemClusterSilent fires for it or will, and has a destination.',
     labels: ['user', 'cluster'],
   }),
   held: gauge({

@@ -133,7 +133,7 @@ export class Notices {
     const firedAtMs = heardAtMs + afterMs;
     const { aliveAtMs, silentAtMs = -Infinity, silentHashes } = this.#before;
     const hadSilent = silentAtMs > aliveAtMs - DELIVERY_MS && (silentHashes?.includes(hashOf(id)) ?? true);
-    const isSilent = isReportedSilent(activity, settings);
+    const isSilent = isCovered(activity, settings) && unheardMs >= afterMs;
     const hasReturned = unheardMs === 0 && heardAtMs > silentAtMs - afterMs;
     const mayHaveFired = hadSilent && hasReturned && nowMs - this.#startedAtMs < DELIVERY_MS;
     if (!isSilent && !mayHaveFired) return [];
@@ -145,7 +145,7 @@ export class Notices {
       Object.entries({ ...extra, alertname: SILENT_CLUSTER_ALERT, [settings.clusterLabelOf(tenant)]: cluster }),
     );
     const annotations = {
-      summary: `No replica of cluster ${cluster} is sending samples.`,
+      summary: `No ${activity.isAgent === true ? 'agent' : 'replica'} of cluster ${cluster} is sending samples.`,
       description: `Tandem last heard from it at about ${new Date(heardAtMs).toISOString()}. Its alerts stay as they were, and no new ones fire.`,
     };
     const notice = {
@@ -160,10 +160,9 @@ export class Notices {
   }
 }
 
-/** Whether the built-in alert fires for a cluster. */
-export function isReportedSilent({ unheardMs = 0 }: Activity, { isEnabled, alerting }: NotifierSettings): boolean {
-  const { after: afterMs } = alerting.silent_cluster;
-  return isEnabled && afterMs > 0 && unheardMs >= afterMs;
+/** Whether the built-in alert fires for a cluster, or will if its silence goes on. */
+export function isCovered({ unheardMs }: Activity, { isEnabled, alerting }: NotifierSettings): boolean {
+  return isEnabled && alerting.silent_cluster.after > 0 && unheardMs !== undefined;
 }
 
 function hashOf(clusterId: string): number {

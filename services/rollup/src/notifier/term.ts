@@ -12,7 +12,7 @@ import type { NotifierConfig } from './config.ts';
 import type { Discovery } from './destination.ts';
 import { Destinations } from './destinations.ts';
 import type { NOTIFIER_METRICS } from './metrics.ts';
-import { type Handover, isReportedSilent, Notices } from './notices.ts';
+import { type Handover, isCovered, Notices } from './notices.ts';
 import type { NotifierSettings } from './settings.ts';
 
 /** Rounds follow snapshots at once, but no closer than the first of these, and come without them after the second. */
@@ -130,8 +130,8 @@ export class Term {
     const { silent } = this.#options.metrics;
     silent.reset();
     for (const activity of this.#activity.byId.values()) {
-      const isFiring = this.#destinations.count !== 0 && isReportedSilent(activity, settings);
-      silent.set({ user: activity.tenant, cluster: activity.cluster }, Number(isFiring));
+      const willPage = this.#destinations.count !== 0 && isCovered(activity, settings);
+      silent.set({ user: activity.tenant, cluster: activity.cluster }, Number(willPage));
     }
   }
 
