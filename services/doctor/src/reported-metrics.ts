@@ -40,6 +40,7 @@ export const REPORTED = [
   'tandem_rollup_rule_group_last_evaluation_timestamp_seconds',
   'tandem_rollup_late_samples_total',
   'tandem_rollup_incomplete_evaluations_total',
+  'tandem_rollup_rule_evaluations_lost_total',
   'tandem_rollup_withheld_samples_total',
   'tandem_rollup_rule_set_broken',
   'tandem_rollup_selected_series',

@@ -13,7 +13,7 @@ export function restoreRecord(topic: string, layout: LogLayout | undefined): Out
   return { ...repeated, value: layout === undefined ? null : repeated.value, headers: { [RESTORED]: 'true' } };
 }
 
-/** Returns the log time of the last restore (Unix ms), unless there was none or its record has been compacted. */
+/** Returns the log time of the last restore (Unix ms), unless the layout has changed since or the record is gone. */
 export async function readLastRestore(
   log: Pick<RecordReader, 'read' | 'bounds'>,
   topic: string,
@@ -23,7 +23,7 @@ export async function readLastRestore(
   try {
     const { start } = await log.bounds(topic, LAYOUT_PARTITION);
     await readToBarrier(log, { topic, partition: LAYOUT_PARTITION, signal }, start, ({ headers, timestampMs }) => {
-      if (RESTORED in headers) restoredMs = timestampMs;
+      restoredMs = RESTORED in headers ? timestampMs : undefined;
     });
   } catch (error) {
     // The log may predate the topic.

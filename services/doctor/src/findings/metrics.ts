@@ -289,6 +289,15 @@ const ROWS: readonly Row[] = [
     link: '#/rules',
   },
   {
+    metrics: ['tandem_rollup_rule_evaluations_lost_total'],
+    when: grew,
+    health: 'warning',
+    problem: (list) =>
+      `Rules of ${list('rule_group')} have no results, because the log has lost samples that they read.`,
+    remedy: 'They go on by themselves once their windows have passed that time. The list of rules says when.',
+    link: '#/rules',
+  },
+  {
     metrics: ['tandem_rollup_rule_set_broken'],
     when: ({ value }) => value > 0,
     health: 'warning',
