@@ -120,14 +120,14 @@ export class ActiveRules {
     const names = new Set(rules.groups.map(({ id }) => groupNameOf(id)));
     const renames = findRenames(this.#rules.groups, rules.groups);
     const running = new Set(this.configured.map(({ id }) => id));
-    const hasNewRules = rules.groups.some(({ id, aggregates }) => aggregates === undefined && !running.has(id));
+    const coming = rules.groups.filter(({ id, aggregates }) => aggregates === undefined && !running.has(id));
     const leaving = new Set(this.#leaving);
     this.#replaced = [...this.#rules.groups, ...this.#replaced].flatMap((old) => {
       if (ids.has(old.id)) return [];
       if (names.has(groupNameOf(old.id))) return [old.renamedTo === undefined ? old : { ...old, renamedTo: undefined }];
       const renamedTo = renames.get(sharedNameOf(old)) ?? sharedNameOf(old);
       if (names.has(renamedTo)) return [{ ...old, renamedTo }];
-      return hasNewRules || leaving.has(old) ? [old] : [];
+      return leaving.has(old) || coming.some((group) => sharesTenant(group, old)) ? [old] : [];
     });
     const federatedOnly = this.#replaced.filter((group) => this.isFederatedOnly(group)).map(({ id }) => id);
     this.#rules = { ...rules, federatedOnly: new Set([...rules.federatedOnly, ...federatedOnly]) };
@@ -189,6 +189,10 @@ export class ActiveRules {
 
 function isVersionOf(a: PlannedGroup, b: PlannedGroup): boolean {
   return groupNameOf(a.id) === groupNameOf(b.id);
+}
+
+function sharesTenant({ group: a }: PlannedGroup, { group: b }: PlannedGroup): boolean {
+  return a.tenant === undefined || b.tenant === undefined || a.tenant === b.tenant;
 }
 
 /** Pairs the names of groups that go with those that come, if one tenant has an equally named and labelled rule in both. */

@@ -3,10 +3,12 @@
 import type { Position } from './engine/lanes.ts';
 import { nextTick, type PlannedGroup, sharedNameOf } from './engine/plan/planned-group.ts';
 
-/** Returns the version without rules that replaces a removed group. It begins when any new version would. */
-export function endOf(old: PlannedGroup): PlannedGroup {
+/** Returns the version without rules that replaces a removed group. It begins when the configured versions do. */
+function endOf(old: PlannedGroup, configured: readonly PlannedGroup[]): PlannedGroup {
+  const headStartMs = configured[0]?.headStartMs;
   return {
-    id: `${sharedNameOf(old)};end`,
+    id: endIdOf(old),
+    ...(headStartMs !== undefined && { headStartMs }),
     group: old.group,
     hasClusterLanes: old.hasClusterLanes === true,
     rules: [],
@@ -15,6 +17,10 @@ export function endOf(old: PlannedGroup): PlannedGroup {
     stepsMs: [],
     isCumulative: false,
   };
+}
+
+function endIdOf(old: PlannedGroup): string {
+  return `${sharedNameOf(old)};end`;
 }
 
 /**
@@ -30,7 +36,7 @@ export function isStillNeeded(
   recorded: ReadonlyMap<string, Position>,
 ): boolean {
   const own = recorded.get(old.id);
-  if (own === undefined) return !recorded.has(endOf(old).id) && configured.some(({ id }) => !recorded.has(id));
+  if (own === undefined) return !recorded.has(endIdOf(old)) && configured.some(({ id }) => !recorded.has(id));
   const missedAtMs = nextTick(old, nextTick(old, own.atMs)) + old.group.queryOffsetMs;
   return [...recorded.values()].every(({ atMs }) => atMs <= missedAtMs);
 }
@@ -47,7 +53,7 @@ export function withLeaving(
   for (const name of new Set(previous.map(sharedNameOf))) {
     const hasName = (group: PlannedGroup): boolean => sharedNameOf(group) === name;
     const old = leaving.find(hasName);
-    if (old !== undefined) groups.splice(place, 0, endOf(old));
+    if (old !== undefined) groups.splice(place, 0, endOf(old, configured));
     if (groups.some(hasName)) place = groups.findIndex(hasName) + 1;
   }
   return groups;

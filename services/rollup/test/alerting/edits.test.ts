@@ -115,6 +115,17 @@ async function runWith(how: How, before: readonly Group[], ...edits: readonly (r
   }
 }
 
+test('a removed group stops as early as the changes of a rule set begin', async () => {
+  tandem = new Installation([group('hosts', SUM), group(FAR, BUSY)]);
+  await tandem.startInstance();
+  for (let minute = 0; minute < EDITED_AT; minute++) await tandem.runMinute(minute);
+  tandem.change([group(FAR, BUSY, SUM)]);
+  tandem.groups = tandem.groups.map((planned) => ({ ...planned, headStartMs: 10_000 }));
+  await tandem.reloadAndWait();
+  for (let minute = EDITED_AT; minute <= 7; minute++) await tandem.runMinute(minute);
+  expect(tandem.minutesOf(SUM.record)).toEqual([1, 2, 3, 4, 5, 6, 7]);
+});
+
 describe.each<How>(['reload', 'restart'])('at a %s', (how) => {
   const TEMPLATED = { team: '{{ "a" }}' };
 
