@@ -129,9 +129,11 @@ export {
   isCommand,
   isFederated,
   isSettings,
+  isProvisional,
   isSubquerySteps,
   RECORD_VERSION,
   SETTINGS_KIND,
+  PROVISIONAL_KIND,
   SUBQUERY_KIND,
 } from './headers/kinds.ts';
 export { MAX_BODY_BYTES, MAX_RECORD_BYTES } from './sizes.ts';

@@ -67,8 +67,11 @@ async function run({ arrival = (minute) => minute, change, stopMinutes = 60 }: T
   return pipeline;
 }
 
-const resultsOf = (pipeline: Pipeline): object =>
-  Object.fromEntries([...pipeline.recorded()].filter(([key]) => !key.includes('r:added')));
+/** The first stale markers after a change of the rules lie 1 ms before their minute. */
+function resultsOf(pipeline: Pipeline): object {
+  const all = [...pipeline.recorded()].filter(([key]) => !key.includes('r:added'));
+  return Object.fromEntries(all.map(([key, values]) => [key.replace(/^\S+/u, (at) => Number(at).toFixed(2)), values]));
+}
 
 describe('a cluster that is cut off', () => {
   const calm = run({});

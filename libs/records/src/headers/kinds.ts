@@ -39,6 +39,13 @@ export function isSubquerySteps(headers: RecordHeaders): boolean {
   return headers[HEADER.kind] === SUBQUERY_KIND;
 }
 
+/** Marks a body in `rollups` with results that will be computed again from more samples. Only alerts read it. */
+export const PROVISIONAL_KIND = 'provisional';
+
+export function isProvisional(headers: RecordHeaders): boolean {
+  return headers[HEADER.kind] === PROVISIONAL_KIND;
+}
+
 /** Marks a body in `rollups` with the aggregates of the target that its header names. Nobody else reads it. */
 export const AGGREGATES_KIND = 'aggregates';
 

@@ -7,8 +7,38 @@ export function laneOf(tenant: string, cluster?: string): Lane {
   return cluster === undefined ? tenant : `${tenant}\n${cluster}`;
 }
 
+/** No tenant's name has this character. */
+const RECORDING = '\t';
+
+/**
+ * Where alerts cannot wait for all samples, a lane's recording rules follow it in a lane of their own. That one is never
+ * ahead, and a position that does not name it has it where the other is.
+ */
+export function recordingLaneOf(lane: Lane): Lane {
+  return isRecordingLane(lane) ? lane : RECORDING + lane;
+}
+
+export function isRecordingLane(lane: Lane): boolean {
+  return lane.startsWith(RECORDING);
+}
+
+/** Returns the lane that a recording lane follows, and any other as it is. */
+export function leadingLaneOf(lane: Lane): Lane {
+  return isRecordingLane(lane) ? lane.slice(RECORDING.length) : lane;
+}
+
+/** What a tick does in a lane. It is `whole`, or first `provisional` for its alerts and later `recording`. */
+export type Pass = 'whole' | 'provisional' | 'recording';
+
+/** Returns the pass of a tick that includes a lane, its recording lane or both. */
+export function passIn(lane: Lane, includes: (lane: Lane) => boolean): Pass | undefined {
+  if (includes(recordingLaneOf(lane))) return includes(lane) ? 'whole' : 'recording';
+  return includes(lane) ? 'provisional' : undefined;
+}
+
 export function tenantOf(lane: Lane): string {
-  return lane.includes('\n') ? lane.slice(0, lane.indexOf('\n')) : lane;
+  const name = leadingLaneOf(lane);
+  return name.includes('\n') ? name.slice(0, name.indexOf('\n')) : name;
 }
 
 export function clusterOf(lane: Lane): string | undefined {
@@ -34,7 +64,32 @@ export function levelAt(atMs: number): Position {
 }
 
 export function timeOf({ atMs, behind }: Position, lane: Lane): number {
-  return behind.get(lane) ?? atMs;
+  return behind.get(lane) ?? behind.get(leadingLaneOf(lane)) ?? atMs;
+}
+
+/** Returns the last tick of a lane's recording rules. */
+export function recordedTimeOf(position: Position, lane: Lane): number {
+  return position.behind.size === 0 ? position.atMs : timeOf(position, recordingLaneOf(lane));
+}
+
+/** Names the recording lane of every lane that is behind, so that the two can be moved separately. */
+export function withRecordingLanes(position: Position): Position {
+  if (position.behind.size === 0) return position;
+  const behind = new Map(position.behind);
+  for (const lane of position.behind.keys()) behind.set(recordingLaneOf(lane), recordedTimeOf(position, lane));
+  return { atMs: position.atMs, behind };
+}
+
+/** Leaves out the recording lanes that have caught up. */
+export function withoutLevelLanes({ atMs, behind }: Position): Position {
+  const isNeeded = ([lane, timeMs]: readonly [Lane, number]): boolean =>
+    !isRecordingLane(lane) || timeMs !== behind.get(leadingLaneOf(lane));
+  return { atMs, behind: new Map([...behind].filter(isNeeded)) };
+}
+
+/** Returns how far the alerts have come. */
+export function withoutRecordingLanes({ atMs, behind }: Position): Position {
+  return { atMs, behind: new Map([...behind].filter(([lane]) => !isRecordingLane(lane))) };
 }
 
 /** Returns the time that all lanes have reached. */

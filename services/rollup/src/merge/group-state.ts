@@ -11,6 +11,9 @@ import {
   lanesOfKind,
   type MissingClusters,
   notAfter,
+  type Pass,
+  recordedTimeOf,
+  leadingLaneOf,
   type Position,
   slowestOf,
   tenantOf,
@@ -18,17 +21,20 @@ import {
 } from '../engine/lanes.ts';
 import { entryOf } from '../engine/maps.ts';
 import { type Lack, lackOf } from '../engine/plan/losses.ts';
-import { isEvaluation, type PlannedGroup, type PlannedRule } from '../engine/plan/planned-group.ts';
+import { hasRecordingRules, isEvaluation, type PlannedGroup, type PlannedRule } from '../engine/plan/planned-group.ts';
 import type { Leaf, Origins } from '../engine/plan/program.ts';
 import { isRecordedAs } from '../engine/plan/rule.ts';
-import { evaluateRules, type TickOutcome } from '../engine/results/merge-stage.ts';
+import type { Outset } from '../engine/results/first-steps.ts';
+import { evaluateRules, type RuleOutcome, type TickOutcome } from '../engine/results/merge-stage.ts';
 import { type CompleteEvaluation, PendingEvaluations } from '../engine/results/pending-evaluations.ts';
 import type { RecordedHistory } from '../engine/results/recorded-history.ts';
 import { type Element, joined, type LastRecorded } from '../engine/value.ts';
+import type { ProvisionalTick } from '../engine/window/provisional-samples.ts';
 import type { Recorded } from '../records/rollups.ts';
 import type { RollupSettings } from '../settings.ts';
 import { laneOfResult, type RecordedOutput } from './last-recorded.ts';
 import { LostTicks } from './lost-ticks.ts';
+import { ProvisionalResults } from './provisional-results.ts';
 import { RecordedSeries } from './recorded-series.ts';
 import { DuplicateSeries } from './duplicate-series.ts';
 
@@ -44,6 +50,8 @@ export interface GroupStateOptions {
   readonly isFederatedOnly: boolean;
   /** Whether `rollups` already has an evaluation of this group. */
   readonly hasBegun: boolean;
+  /** It is needed until then. */
+  readonly outset?: Outset;
   /** The alerts that all versions of the group share. By default it begins without any. */
   readonly alerts?: GroupAlerts;
 }
@@ -57,11 +65,16 @@ export interface LastEvaluation {
 export interface LaneOutcome extends TickOutcome {
   readonly lane: Lane;
   readonly tenant: string;
+  readonly pass: Pass;
   readonly elements: readonly Element[];
   /** The merge stage writes these samples of 0 before each new counter's first value, so that `rate` sees it grow. */
   readonly starts: readonly Element[];
   /** Series that the previous evaluation recorded but this one did not. */
   readonly ended: readonly (readonly Label[])[];
+  /** Series of an earlier version that have ended here. Another partition may go on with them at the same time. */
+  readonly left?: readonly (readonly Label[])[];
+  /** What a provisional pass has added to the history. No store gets it. */
+  readonly provisional?: Recorded | undefined;
   /** It is set where the group's alerting rules were evaluated. */
   readonly alerts?: AlertsOutcome | undefined;
 }
@@ -75,15 +88,22 @@ export class GroupState {
   readonly isFederatedOnly: boolean;
   readonly isPrimary: boolean;
   readonly #series: RecordedSeries;
+  /** The series of each lane's last pass, if that was provisional. */
+  readonly #provisional = new RecordedSeries();
+  /** The lanes that it has taken over from an earlier version, and not recorded yet. */
+  readonly #continued = new Set<Lane>();
   readonly #last: LastEvaluation;
   readonly #alerts: GroupAlerts;
   #hasBegun: boolean;
   /** What earlier versions have recorded, until this one has passed it. */
   #earlier: RecordedOutput | undefined;
+  /** The progress that this partition had when the state was made. */
+  readonly #earlierLanes: Position;
   /** How far the alerts had come when this state first recorded. A new primary may repeat those ticks. */
   #alerted: Position | undefined;
 
-  constructor({ planned, sources, limits, isPrimary, last, isFederatedOnly, hasBegun, alerts }: GroupStateOptions) {
+  constructor(options: GroupStateOptions) {
+    const { planned, sources, limits, isPrimary, last, isFederatedOnly, hasBegun, outset, alerts } = options;
     this.#alerts = alerts ?? new GroupAlerts();
     this.planned = planned;
     this.#series = new RecordedSeries(planned.isCumulative);
@@ -91,7 +111,9 @@ export class GroupState {
     this.isPrimary = isPrimary;
     this.#last = last;
     this.#hasBegun = hasBegun;
-    this.pending = new PendingEvaluations(planned, sources, limits, this.#position);
+    this.#earlierLanes = lanesOfKind(outset?.earlier ?? last.position, planned.hasClusterLanes);
+    const first = outset && { ...outset, earlier: this.#earlierLanes };
+    this.pending = new PendingEvaluations(planned, sources, limits, hasBegun || !first ? this.#position : first);
   }
 
   get #position(): Position {
@@ -126,8 +148,10 @@ export class GroupState {
   /** Takes over the series of an earlier version's lane that is behind, and returns those that no rule records. */
   continueLane(lane: Lane, series: readonly (readonly Label[])[]): readonly (readonly Label[])[] {
     const { rules } = this.planned;
-    if (!this.#position.behind.has(lane)) return series;
-    this.#series.restore(new Map([[lane, series.map((labels) => ({ labels, value: NaN }))]]), rules);
+    if (recordedTimeOf(this.#position, lane) === this.#position.atMs) return series;
+    const inherited = rules.flatMap((_, rule) => this.#series.of(lane, rule));
+    this.#series.restore(new Map([[lane, [...inherited, ...series.map((labels) => ({ labels, value: NaN }))]]]), rules);
+    this.#continued.add(lane);
     return series.filter((labels) => !rules.some(({ rule }) => isRecordedAs(rule, labels)));
   }
 
@@ -156,44 +180,62 @@ export class GroupState {
     return timeMs > this.#last.position.atMs;
   }
 
+  /** Whether a version that begins with an evaluation would leave out no tick of a tenant. */
+  isContinuedBy({ position }: CompleteEvaluation): boolean {
+    if (this.planned.hasClusterLanes === true) return true;
+    return [...this.#position.behind].every(([lane, lastMs]) => lastMs >= timeOf(position, lane));
+  }
+
   /** Whether any lane of an evaluation has yet to be recorded by any version of the group. */
-  isNew({ timeMs, includes }: CompleteEvaluation): boolean {
-    return (
-      this.isAhead(timeMs) || [...this.#position.behind].some(([lane, lastMs]) => lastMs < timeMs && includes(lane))
-    );
+  isNew(evaluation: CompleteEvaluation): boolean {
+    const isNewIn = (lane: Lane): boolean => this.#newPassOf(leadingLaneOf(lane), evaluation) !== undefined;
+    return this.isAhead(evaluation.timeMs) || [...this.#position.behind.keys()].some(isNewIn);
+  }
+
+  /** Returns the part of an evaluation that no version of the group has done in a lane. */
+  #newPassOf(lane: Lane, { timeMs, includes, passOf }: CompleteEvaluation): Pass | undefined {
+    const pass = includes(lane) ? (passOf?.(lane) ?? 'whole') : undefined;
+    if (pass === undefined || timeMs > timeOf(this.#position, lane)) return pass;
+    return pass !== 'provisional' && timeMs > recordedTimeOf(this.#position, lane) ? 'recording' : undefined;
+  }
+
+  /** Returns a tick whose provisional results count until a lane has recorded it. */
+  provisionalTick(lane: Lane, timeMs: number): ProvisionalTick {
+    return { timeMs, isRepeated: () => recordedTimeOf(this.#position, lane) >= timeMs };
   }
 
   /** Returns the output to record for each lane. A replayed evaluation only shows which series existed. */
   evaluate(evaluation: CompleteEvaluation, history?: RecordedHistory): readonly LaneOutcome[] {
-    const { timeMs, lanes, includes, missing } = evaluation;
+    const { timeMs, lanes, includes, passOf, missing } = evaluation;
     const { planned } = this;
     const before = this.#position;
     this.lost.forgetBefore(Math.min(timeMs, slowestOf(before)));
-    const isNew = (lane: Lane): boolean => includes(lane) && timeMs > timeOf(before, lane);
     const inHistory = planned.historyLeaves.length > 0 ? (history?.lanesOf(planned) ?? []) : [];
     const all = [...new Set([...lanes.keys(), ...this.#series.lanes, ...inHistory])].filter((lane) => includes(lane));
     // The history has moved on since, so the last output of its readers is read back instead.
-    const replayed = planned.historyLeaves.length > 0 ? [] : all.filter((lane) => timeMs === timeOf(before, lane));
-    for (const lane of replayed) this.#evaluateFor(lane, timeMs, lanes.get(lane), { isNow: true, missing });
+    for (const lane of planned.historyLeaves.length > 0 ? [] : all) {
+      if (timeMs === recordedTimeOf(before, lane) && passOf?.(lane) !== 'provisional')
+        this.#evaluateFor(lane, timeMs, lanes.get(lane), { pass: 'whole', isNow: true, missing });
+    }
     if (!this.isNew(evaluation)) return [];
-    const alerted = (this.#alerted ??= { ...before, atMs: this.#alerts.timeMs });
-    const isDue = (lane: Lane): boolean => isNew(lane) && timeMs > timeOf(alerted, lane);
+    const alerted = (this.#alerted ??= { ...this.#earlierLanes, atMs: this.#alerts.timeMs });
+    const isDue = (lane: Lane): boolean =>
+      (this.#newPassOf(lane, evaluation) ?? 'recording') !== 'recording' && timeMs > timeOf(alerted, lane);
     const alerts = this.#alerts.begin(planned, this.isPrimary, { timeMs, lanes: all, includes: isDue, missing });
-    const results = [...new Set([...all.filter(isNew), ...alerts.keys()])].map((lane) =>
-      this.#evaluateFor(lane, timeMs, lanes.get(lane), {
-        isNow: false,
-        missing,
-        history,
-        evaluation: alerts.get(lane),
-      }),
-    );
+    const results = [...new Set([...all, ...alerts.keys()])].flatMap((lane) => {
+      const pass = this.#newPassOf(lane, evaluation);
+      if (pass === undefined) return [];
+      const run = { pass, isNow: false, missing, history, evaluation: alerts.get(lane) };
+      return [this.#evaluateFor(lane, timeMs, lanes.get(lane), run)];
+    });
     this.#last.position = joinPositions(before, evaluation.position, Math.max);
     this.#hasBegun = true;
     return results.filter(
-      ({ lane, outcomes, steps, elements, ended }) =>
+      ({ lane, outcomes, steps, elements, ended, left = [], provisional }) =>
         lanes.has(lane) ||
         alerts.get(lane)?.isNeeded === true ||
-        steps.length + elements.length + ended.length > 0 ||
+        provisional !== undefined ||
+        steps.length + elements.length + ended.length + left.length > 0 ||
         outcomes.some(({ problem }) => problem !== undefined),
     );
   }
@@ -212,9 +254,13 @@ export class GroupState {
   /** @param partials `undefined` for an inactive lane, whose constants go stale too */
   #evaluateFor(lane: Lane, timeMs: number, partials: PartialsByLeaf | undefined, run: Run): LaneOutcome {
     const { planned, isPrimary } = this;
-    const { isNow, evaluation, history: recorded } = run;
+    const { pass, isNow, evaluation, history: recorded } = run;
     const tenant = tenantOf(lane);
-    const history = recorded?.of(lane);
+    const isProvisional = pass === 'provisional';
+    const history = recorded?.of(lane, isProvisional || !hasRecordingRules(planned));
+    const provisional = isProvisional
+      ? new ProvisionalResults(tenant, this.provisionalTick(lane, timeMs), recorded)
+      : undefined;
     const originsInHistory =
       recorded && ((leaf: Leaf): Origins => recorded.originsOf(tenant, leaf, timeMs, run.missing));
     const lost = this.lost.of(lane, timeMs);
@@ -222,28 +268,42 @@ export class GroupState {
     if (lost !== undefined && planned.isCumulative) this.#series.replace(lane, 0, []);
     const starts: Element[] = [];
     const kept = lost === undefined ? starts : [];
-    const lastOf = (rule: number): LastRecorded => ({ series: this.#series.of(lane, rule), isNow, starts: kept });
-    const isInactive = partials === undefined;
-    const context = {
-      tenant,
-      timeMs,
-      isPrimary,
-      isInactive,
-      history,
-      originsInHistory,
-      lastOf,
-      lackOf: lost && ((rule: PlannedRule): Lack | undefined => lackOf(planned, rule, lost, timeMs)),
-      alerts: evaluation,
+    const lastOf = (rule: number): LastRecorded => {
+      const series = this.#series.of(lane, rule);
+      return { series: isProvisional ? [...series, ...this.#provisional.of(lane, rule)] : series, isNow, starts: kept };
     };
-    const { outcomes, steps } = evaluateRules(planned, partials ?? new Map(), context);
-    const elements = joined(outcomes.map((outcome) => (outcome.ok ? outcome.elements : [])));
-    const ended = isEvaluation(planned, timeMs) ? this.#series.replace(lane, planned.rules.length, outcomes) : [];
+    const isInactive = partials === undefined;
+    const context = { tenant, timeMs, isPrimary, isInactive, history, provisional, originsInHistory, lastOf };
+    const lacking = lost && ((rule: PlannedRule): Lack | undefined => lackOf(planned, rule, lost, timeMs));
+    const tick = evaluateRules(planned, partials ?? new Map(), { ...context, lackOf: lacking, alerts: evaluation });
     const alerts = evaluation?.finish(isInactive && lane !== tenant);
-    return { lane, tenant, outcomes, steps, starts, elements, ended: [...ended, ...(alerts?.ended ?? [])], alerts };
+    const outcome = { lane, tenant, pass, starts, alerts, provisional: provisional?.recorded };
+    const endedAlerts = alerts?.ended ?? [];
+    if (isProvisional) {
+      if (isEvaluation(planned, timeMs)) this.#provisional.replace(lane, planned.rules.length, tick.outcomes);
+      const outcomes = onlyAlerts(planned, tick.outcomes);
+      return { ...outcome, outcomes, steps: [], elements: elementsOf(outcomes), ended: endedAlerts };
+    }
+    if (pass === 'whole') this.#provisional.replace(lane, 0, []);
+    const elements = elementsOf(tick.outcomes);
+    if (!isEvaluation(planned, timeMs)) return { ...outcome, ...tick, elements, ended: endedAlerts };
+    const ended = this.#series.replace(lane, planned.rules.length, tick.outcomes);
+    if (!isNow && this.#continued.delete(lane))
+      return { ...outcome, ...tick, elements, ended: endedAlerts, left: ended };
+    return { ...outcome, ...tick, elements, ended: [...ended, ...endedAlerts] };
   }
 }
 
+function elementsOf(outcomes: readonly RuleOutcome[]): readonly Element[] {
+  return joined(outcomes.map((outcome) => (outcome.ok ? outcome.elements : [])));
+}
+
+function onlyAlerts({ rules }: PlannedGroup, outcomes: readonly RuleOutcome[]): readonly RuleOutcome[] {
+  return outcomes.map((outcome, index) => (rules[index]?.rule.alerting ? outcome : { ok: true, elements: [] }));
+}
+
 interface Run {
+  readonly pass: Pass;
   /** Whether the tick has been recorded, and is replayed. */
   readonly isNow: boolean;
   readonly missing: MissingClusters;

@@ -8,6 +8,8 @@ interface GroupStatesOptions {
   readonly onPrimary: ReadonlySet<PlannedGroup>;
   /** The partition's progress, by group id. */
   readonly recorded: ReadonlyMap<string, Position>;
+  /** An earlier owner may have consumed the partials before this offset. */
+  readonly replayedUntil: number;
   /** Returns the name that all versions of a group share. */
   readonly nameOf: (id: string) => string;
   readonly optionsOf: (planned: PlannedGroup) => Omit<GroupStateOptions, 'planned' | 'isPrimary' | 'last' | 'hasBegun'>;
@@ -15,7 +17,7 @@ interface GroupStatesOptions {
 
 /** Returns by id the versions that a merge partition still runs, each where its progress has left it. */
 export function groupStatesOf(options: GroupStatesOptions): Map<string, GroupState> {
-  const { all, onPrimary, recorded, nameOf, optionsOf } = options;
+  const { all, onPrimary, recorded, replayedUntil, nameOf, optionsOf } = options;
   const lastByName = new Map<string, LastEvaluation>();
   for (const [id, position] of recorded) {
     const last = lastByName.get(nameOf(id));
@@ -28,13 +30,16 @@ export function groupStatesOf(options: GroupStatesOptions): Map<string, GroupSta
     if (started.has(name)) continue;
     const isPrimary = onPrimary.has(planned);
     const hasBegun = recorded.has(planned.id);
+    const earlier = lastByName.get(name)?.position ?? levelAt(-Infinity);
     // Without a reload, the earlier primary may have stopped before this partition, so the sources say where to begin.
     const isAlone = all.every((other) => other === planned || nameOf(other.id) !== name);
     if (isPrimary && planned.primary !== undefined && !hasBegun && isAlone) lastByName.delete(name);
     const last = lastByName.get(name) ?? { position: levelAt(-Infinity) };
     lastByName.set(name, last);
     if (hasBegun) started.add(name);
-    groups.set(planned.id, new GroupState({ ...optionsOf(planned), planned, isPrimary, last, hasBegun }));
+    // Beside an old version, which fills any gap, all partitions must switch at the first tick that they can.
+    const outset = { earlier, replayedUntil: isAlone ? replayedUntil : 0 };
+    groups.set(planned.id, new GroupState({ ...optionsOf(planned), planned, isPrimary, last, hasBegun, outset }));
   }
   return groups;
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { ActiveRules } from '../active-rules.ts';
-import type { Position } from '../engine/lanes.ts';
+import { type Position, slowestOf } from '../engine/lanes.ts';
 import { lastEvaluation, lastTick, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { readAllProgress } from '../records/rollups.ts';
 import type { LogAccess } from '../settings.ts';
@@ -37,8 +37,13 @@ export async function takeOver(
   const topic = settings.topics.rollups;
   const neighbours = groups.filter(({ primary }) => primary === planned.primary);
   /** Returns the last ticks that other versions of a group have recorded in a partition, Unix ms. */
-  const otherVersions = ({ id }: PlannedGroup, progress: ReadonlyMap<string, Position>): readonly number[] =>
-    [...progress].flatMap(([other, { atMs }]) => (other !== id && nameOf(other) === nameOf(id) ? [atMs] : []));
+  const otherVersions = (
+    { id, hasClusterLanes }: PlannedGroup,
+    progress: ReadonlyMap<string, Position>,
+  ): readonly number[] =>
+    [...progress]
+      .filter(([other]) => other !== id && nameOf(other) === nameOf(id))
+      .map(([, position]) => (hasClusterLanes === true ? position.atMs : slowestOf(position)));
   // An old version has ticks of its own, which are known unless a restart has replaced it.
   const lacksTick = (group: PlannedGroup, [id, { atMs }]: readonly [string, Position]): boolean =>
     atMs < lastTick(versions.find((old) => old.id === id) ?? group, timeMs - 1);

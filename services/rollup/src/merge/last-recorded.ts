@@ -5,7 +5,7 @@ import { HEADER, isAggregates, isFederated, isSubquerySteps } from '@tandem/reco
 import type { SampleReader } from '@tandem/remote-write';
 
 import { labelValue, seriesKey } from '../engine/grouping.ts';
-import { type Lane, laneOf, levelAt, type Position, timeOf } from '../engine/lanes.ts';
+import { type Lane, laneOf, levelAt, type Position, recordedTimeOf } from '../engine/lanes.ts';
 import { clusterLabelOf } from '../engine/plan/per-cluster.ts';
 import { dependsOnOutput, lastEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import type { Element, Value } from '../engine/value.ts';
@@ -116,7 +116,7 @@ export async function readLastRecorded(
       const position = group === planned.id ? recorded.get(group) : undefined;
       return (
         position !== undefined &&
-        timeMs === lastEvaluation(planned.group, timeOf(position, laneOfResult(planned, tenant, labels)))
+        timeMs === lastEvaluation(planned.group, recordedTimeOf(position, laneOfResult(planned, tenant, labels)))
       );
     });
 }

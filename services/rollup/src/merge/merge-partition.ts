@@ -1,5 +1,5 @@
 import type { Claim, LogRecord, OutgoingRecord } from '@tandem/log';
-import { FEDERATED_KIND, SUBQUERY_KIND } from '@tandem/records';
+import { FEDERATED_KIND, PROVISIONAL_KIND, SUBQUERY_KIND } from '@tandem/records';
 
 import type { ActiveRules } from '../active-rules.ts';
 import { StoredAlerts } from '../alerting/stored-alerts.ts';
@@ -7,6 +7,7 @@ import { clusterOf, type Lane, notAfter, type Position } from '../engine/lanes.t
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
 import {
   groupNameOf,
+  hasAlertingRules,
   isEvaluation,
   type PlannedGroup,
   primaryPartitionOf,
@@ -25,7 +26,7 @@ import { encodeProgress, encodeRecorded, readProgress, type RecordAddress, type 
 import { readWentBack, WentAheadError, type WentBack, wentBackHeaders } from '../records/went-back.ts';
 import { MergeResults } from '../status/rule-status.ts';
 import { AggregatePeriods } from './aggregate-periods.ts';
-import type { GroupState } from './group-state.ts';
+import type { GroupState, LaneOutcome } from './group-state.ts';
 import { groupStatesOf, hasVersionOf } from './group-states.ts';
 import { takeOver } from './handover.ts';
 import { PrimaryHistory } from './primary-history.ts';
@@ -224,7 +225,7 @@ export class MergePartition {
     );
     const nameOf = (this.#nameOf = sharedNames(all));
     const groups = groupStatesOf({
-      ...{ all, onPrimary, recorded, nameOf },
+      ...{ all, onPrimary, recorded, nameOf, replayedUntil: this.#replayedUntil },
       optionsOf: (planned) => {
         const isFederatedOnly = rules.isFederatedOnly(planned);
         return { sources, limits: settings.pending, isFederatedOnly, alerts: this.#alerts.of(planned) };
@@ -258,8 +259,12 @@ export class MergePartition {
     const otherIds = new Set(rules.configured.map(({ id }) => id));
     for (const { id } of onPrimary) otherIds.delete(id);
     const positionOf = ({ id }: PlannedGroup): Position | undefined => this.#groups.get(id)?.recorded;
+    const stateOf = (id: string): GroupState | undefined =>
+      [...this.#groups.values()].find(
+        ({ planned, isPrimary }) => isPrimary && this.#nameOf(planned.id) === this.#nameOf(id),
+      );
     const clusterLabels = rules.external.clusters?.labels;
-    const groups = { partition, groups: [...onPrimary], otherIds, clusterLabels, positionOf };
+    const groups = { partition, groups: [...onPrimary], otherIds, clusterLabels, positionOf, stateOf };
     return new PrimaryHistory({ log, settings, ...groups, recordedMs, longWindows, past, commit, signal, unreadable });
   }
 
@@ -289,7 +294,7 @@ export class MergePartition {
       const { planned } = group;
       const { timeMs } = evaluation;
       // A new version takes over for all lanes at an evaluation of its rules, so that their series continue.
-      const mayBegin = isEvaluation(planned, timeMs) && group.isAhead(timeMs);
+      const mayBegin = isEvaluation(planned, timeMs) && group.isAhead(timeMs) && group.isContinuedBy(evaluation);
       if (!mayBegin && this.#replacedBy(group).length > 0) continue;
       if (group.recorded === undefined && !(await this.#periods.mayBegin(planned, timeMs, now()))) continue;
       if (this.#hasVersions && (await this.#periods.isPast(planned, timeMs))) continue;
@@ -350,27 +355,38 @@ export class MergePartition {
     const { observer, rules, now } = this.#options;
     const { planned } = group;
     const { timeMs, dueAtMs } = evaluation;
-    const [isNew, isAhead] = [group.isNew(evaluation), group.isAhead(timeMs)];
+    const [isNew, isAhead] = [group.isNew(evaluation), group.isAhead(timeMs) && timeMs >= evaluation.position.atMs];
     group.duplicates.note(planned, evaluation);
     const evaluated = group.evaluate(evaluation, group.isPrimary ? this.#history?.current : undefined);
     if (!isNew) return;
     const startMs = startOfInterval(planned, timeMs);
-    for (const { lane, tenant, outcomes, steps, starts, elements, ended, alerts } of evaluated) {
+    for (const {
+      lane,
+      tenant,
+      outcomes,
+      steps,
+      starts,
+      elements,
+      ended,
+      left = [],
+      provisional,
+      alerts,
+    } of evaluated) {
       reportFailures(observer, planned, { outcomes, steps });
       for (const { rule, problem } of alerts?.templateFailures ?? []) observer.templateFailed(planned, rule, problem);
       if (alerts !== undefined) this.#outputs.push(...this.#alerts.encode(planned, { ...alerts.snapshot, dueAtMs }));
-      if (isEvaluation(planned, timeMs) && lane === tenant) observer.recorded(planned, timeMs, elements.length);
+      if (provisional !== undefined) this.#encode(group, provisional, { kind: PROVISIONAL_KIND });
       const stepElements = steps.flatMap(({ outcome }) => (outcome.ok ? outcome.elements : []));
       this.#encode(group, { tenant, timeMs, elements: stepElements, ended: [] }, { kind: SUBQUERY_KIND });
       if (starts.length > 0) this.#write(group, lane, { tenant, timeMs: startMs, elements: starts, ended: [] });
+      if (left.length > 0) this.#write(group, lane, { tenant, timeMs: timeMs - 1, elements: [], ended: left });
       this.#write(group, lane, { tenant, timeMs, elements, ended });
     }
     for (const summary of isAhead ? group.summarise(timeMs) : [])
       this.#outputs.push(...this.#alerts.encode(planned, summary));
     this.#hasRecorded = true;
     this.results.note(planned, evaluation, evaluated, now());
-    if (isAhead && planned.hasClusterLanes === true && isEvaluation(planned, timeMs))
-      observer.recorded(planned, timeMs, this.results.of(planned)?.series.reduce((a, b) => a + b, 0) ?? 0);
+    if (isEvaluation(planned, timeMs)) this.#reportEvaluation(planned, timeMs, evaluated, isAhead);
     const replaced = this.#replacedBy(group);
     const end = (old: OldVersion, writer: GroupState): void => {
       for (const [lane, markers] of retireSeries(old, rules.configured, { group, output: evaluated }))
@@ -384,6 +400,18 @@ export class MergePartition {
       this.#resolveAlertsOfGone();
     }
     if (planned.aggregates !== undefined) this.#notePeriods();
+  }
+
+  /** Counts an evaluation once for each tenant, or once for all clusters. A group with alerts counts when those run. */
+  #reportEvaluation(planned: PlannedGroup, timeMs: number, evaluated: readonly LaneOutcome[], isAhead: boolean): void {
+    const { observer } = this.#options;
+    const total = (): number => this.results.of(planned)?.series.reduce((a, b) => a + b, 0) ?? 0;
+    if (planned.hasClusterLanes === true && isAhead) observer.recorded(planned, timeMs, total());
+    const counted = hasAlertingRules(planned) ? 'provisional' : 'recording';
+    for (const { lane, tenant, pass, elements } of evaluated) {
+      if (lane !== tenant || (pass !== 'whole' && pass !== counted)) continue;
+      observer.recorded(planned, timeMs, pass === 'whole' ? elements.length : total());
+    }
   }
 
   #notePeriods(): void {

@@ -1,7 +1,7 @@
 import { type LogRecord, readToBarrier } from '@tandem/log';
-import { HEADER, isBody, isSubquerySteps, readHeader } from '@tandem/records';
+import { HEADER, isBody, isProvisional, isSubquerySteps, readHeader } from '@tandem/records';
 
-import { type Lane, laneOf, type Position, slowestOf, timeOf } from '../engine/lanes.ts';
+import { type Lane, laneOf, type Position, recordedTimeOf, slowestOf } from '../engine/lanes.ts';
 import { laneIn } from '../engine/leaves/schedule.ts';
 import { UNSELECTED } from '../engine/leaves/source-stage.ts';
 import { dueRules, nextTick, type PlannedGroup } from '../engine/plan/planned-group.ts';
@@ -15,6 +15,8 @@ import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import { readerInto } from '../records/stage-reader.ts';
 import { isTakenBack, readWentBack } from '../records/went-back.ts';
 import type { LogAccess } from '../settings.ts';
+import type { GroupState } from './group-state.ts';
+import { laneOfResult, readerOf } from './last-recorded.ts';
 
 type Stored = Pick<LogRecord, 'headers' | 'value'> & Partial<Pick<LogRecord, 'key'>>;
 
@@ -29,6 +31,8 @@ interface PrimaryHistoryOptions extends LogAccess {
   readonly clusterLabels: ClusterLabels | undefined;
   /** Returns how far a group has come. */
   readonly positionOf: (planned: PlannedGroup) => Position | undefined;
+  /** Returns the state that has taken over from a version of a group, if this is its primary. */
+  readonly stateOf: (id: string) => Pick<GroupState, 'planned' | 'provisionalTick'> | undefined;
   readonly longWindows: LongWindows;
   readonly past: Pick<Past, 'hasNewSteps' | 'takeSteps'>;
   /** Commits the output so far. */
@@ -83,7 +87,7 @@ export class PrimaryHistory {
     this.#newestMs = timeMs;
     const readers = this.#readers();
     windows.sweep((tenant, cluster) => {
-      const lastMs = readers.map(([group, position]) => timeOf(position, laneIn(group, tenant, cluster)));
+      const lastMs = readers.map(([group, position]) => recordedTimeOf(position, laneIn(group, tenant, cluster)));
       // A cluster that turns out to be missing at the next evaluation is seen at its last scrape before this one.
       const liveMs = Math.min(timeMs, ...lastMs) - (this.#options.clusterLabels === undefined ? 0 : CLOCK_SKEW_MS);
       return Math.min(liveMs, this.#missing.get(laneOf(tenant, cluster))?.lastSeenMs ?? Infinity);
@@ -137,7 +141,8 @@ export class PrimaryHistory {
     for (let partition = (await log.partitions(partials)) - 1; partition >= 0; partition--) {
       if (partition === own) continue;
       await read(partition, (record) => {
-        if (this.#isSelected(history, record)) elsewhere.push(record);
+        if (isProvisional(record.headers)) this.#loadProvisional(history, record);
+        else if (this.#isSelected(history, record)) elsewhere.push(record);
       });
     }
     elsewhere.sort((a, b) => sampleTimeOf(b) - sampleTimeOf(a));
@@ -150,7 +155,8 @@ export class PrimaryHistory {
     await read(own, (record) => {
       // Other groups have their own query offset, so only the times of selected series are in order.
       if (elsewhere.length > 0 && this.#isSelected(history, record)) loadUntil(sampleTimeOf(record));
-      this.#load(history, record);
+      if (isProvisional(record.headers)) this.#loadProvisional(history, record);
+      else this.#load(history, record);
     });
     loadUntil(Infinity);
     // An aborted read leaves the history incomplete.
@@ -190,6 +196,19 @@ export class PrimaryHistory {
     if (!this.#mayBeRead(record)) return;
     const problem = readBody(record, settings.maxDecodedBytes, ({ tenant }) =>
       readerInto(windows.stageOf(tenant), { cluster: '', unreadable }),
+    );
+    if (problem !== undefined) unreadable(problem);
+  }
+
+  #loadProvisional(history: RecordedHistory, record: LogRecord): void {
+    const { settings, stateOf, unreadable } = this.#options;
+    const state = stateOf(decoder.decode(record.key ?? undefined));
+    if (state === undefined) return;
+    const problem = readBody(record, settings.maxDecodedBytes, ({ tenant }) =>
+      readerOf((labels, value) => {
+        const tick = state.provisionalTick(laneOfResult(state.planned, tenant, labels), sampleTimeOf(record));
+        if (!tick.isRepeated()) history.addProvisional(tenant, tick, labels, value);
+      }),
     );
     if (problem !== undefined) unreadable(problem);
   }

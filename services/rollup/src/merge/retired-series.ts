@@ -2,9 +2,9 @@ import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
 
 import { seriesKey } from '../engine/grouping.ts';
-import { type Lane, tenantOf, timeOf } from '../engine/lanes.ts';
+import { type Lane, recordedTimeOf, tenantOf, timeOf } from '../engine/lanes.ts';
 import { entryOf } from '../engine/maps.ts';
-import { type PlannedGroup, type PlannedRule, startOfInterval } from '../engine/plan/planned-group.ts';
+import { lastEvaluation, type PlannedGroup, type PlannedRule, startOfInterval } from '../engine/plan/planned-group.ts';
 import { isFor, isRecordedAs } from '../engine/plan/rule.ts';
 import type { Recorded } from '../records/rollups.ts';
 import type { GroupState, LaneOutcome } from './group-state.ts';
@@ -31,7 +31,7 @@ interface Successor {
  * series, in any partition, its marker is dated 1 ms earlier so that the new sample supersedes it.
  */
 export function* retireSeries(
-  { lanes, rules, endMs: timeMs }: OldVersion,
+  { lanes, rules, endMs }: OldVersion,
   configured: readonly PlannedGroup[],
   successor: Successor,
 ): Generator<readonly [Lane, Recorded], void, void> {
@@ -43,6 +43,7 @@ export function* retireSeries(
   const movedOf = new Map<string, readonly PlannedRule[]>();
   for (const { lane, ended: last } of lanes) {
     const tenant = tenantOf(lane);
+    const timeMs = endOfLane(lane, endMs, successor.group);
     const own = successor.output.filter((each) => each.lane === lane || [lane, each.lane].includes(tenant));
     const continued = own.flatMap((outcome) => (outcome.tenant === tenant ? outcome.elements : []));
     const continuedKeys = new Set(continued.map(({ labels }) => seriesKey(labels)));
@@ -72,6 +73,13 @@ function movedRules(old: readonly PlannedRule[], others: readonly PlannedGroup[]
   const isOld = ({ rule: { record, text } }: PlannedRule): boolean =>
     old.length === 0 || old.some(({ rule }) => rule.record === record && rule.text === text);
   return others.flatMap(({ rules }) => rules.filter((rule) => rule.isInHistory === true && isOld(rule)));
+}
+
+/** The old version's results end earlier in a lane that is behind. */
+function endOfLane(lane: Lane, endMs: number, { planned, recorded }: GroupState): number {
+  if (recorded === undefined || planned.aggregates !== undefined) return endMs;
+  const lastMs = recordedTimeOf(recorded, lane);
+  return lastMs === recorded.atMs ? endMs : lastEvaluation(planned.group, lastMs) + planned.group.intervalMs;
 }
 
 /** The raw series follow a lane's last aggregates at once. */

@@ -20,6 +20,10 @@ const PIECE_BYTES = 400_000;
 /** A wide rule has hundreds of megabytes of records from this size on, which must not wait for the garbage collector. */
 const TRANSIENT_BYTES = 131_072;
 
+/** The header `lanes` of a step has its source's positions under these names. */
+const AFTER = '';
+const BEFORE = 'since';
+
 /** An array is a sequence of blocks, each with its count of items. An empty block ends it. */
 const ONE_ITEM = 1;
 const END = 0;
@@ -40,7 +44,7 @@ const labelBlock = new LabelBlock({
 /** The partials that one source partition sends to one merge partition. */
 interface OutgoingPartials extends Pick<
   SourcePartials,
-  'source' | 'timeMs' | 'dueAtMs' | 'tenants' | 'missing' | 'isContinuation'
+  'source' | 'timeMs' | 'dueAtMs' | 'tenants' | 'missing' | 'isContinuation' | 'since'
 > {
   readonly position?: Position | undefined;
   readonly lost?: readonly Loss[] | undefined;
@@ -60,11 +64,14 @@ export function* encodePartials(
     missing,
     position = levelAt(timeMs),
     isContinuation,
+    since,
     lost = [],
   }: OutgoingPartials,
   topic: string,
   partition: number,
 ): Generator<OutgoingRecord, void, void> {
+  const positions = new Map([[AFTER, position]]);
+  if (since !== undefined) positions.set(BEFORE, since);
   let isOpenAt = 0;
   let piece = 0;
   const begin = (): void => {
@@ -86,7 +93,7 @@ export function* encodePartials(
       value,
       headers: {
         ...{ ...headers, ...headersOf({ dueAtMs }), [HEADER.piece]: `${isContinuation === true ? '+' : ''}${piece++}` },
-        ...(isLast && positionsHeaderOf({ groups: new Map([['', position]]), missing })),
+        ...(isLast && positionsHeaderOf({ groups: positions, missing })),
         ...(isLast && lossesHeaderOf(lost)),
       },
       ...(value.length >= TRANSIENT_BYTES && { isTransient: true }),
@@ -181,10 +188,11 @@ export function decodePartials(record: LogRecord): DecodedPartials {
   const { group, isOpen, ...partials } = decoded.value;
   const { headers } = record;
   const { groups, missing } = positionsOf(headers);
-  const position = groups.get('') ?? (isOpen ? undefined : levelAt(partials.timeMs));
+  const position = groups.get(AFTER) ?? (isOpen ? undefined : levelAt(partials.timeMs));
   const piece = headers[HEADER.piece];
   const step = {
     isFirst: Number(piece) === 0,
+    since: groups.get(BEFORE),
     isContinuation: piece?.startsWith('+'),
     dueAtMs: readHeader(headers, 'dueAtMs'),
   };

@@ -1,7 +1,7 @@
 // A source commits, with its offset, which lanes it keeps older samples of, so that its next owner reads those too.
 import { z } from 'zod';
 
-import type { Lane, Position } from '../engine/lanes.ts';
+import { type Lane, leadingLaneOf, type Position } from '../engine/lanes.ts';
 
 /** A commit's progress must stay short. With more lanes, the samples of all are read. */
 const MAX_LENGTH = 2000;
@@ -15,7 +15,7 @@ export function keptOf(times: Iterable<readonly [Lane, number]>): Kept | undefin
   const all = [...times];
   if (all.length === 0) return undefined;
   const fromMs = all.reduce((leastMs, [, timeMs]) => Math.min(leastMs, timeMs), Infinity);
-  const lanes = [...new Set(all.map(([lane]) => lane))];
+  const lanes = [...new Set(all.map(([lane]) => leadingLaneOf(lane)))];
   return Buffer.byteLength(JSON.stringify(lanes)) > MAX_LENGTH ? { fromMs } : { fromMs, lanes };
 }
 

@@ -2,6 +2,7 @@
 import { firstRecordFrom, readLastRestore } from '@tandem/log';
 import { z } from 'zod';
 
+import { passIn } from '../engine/lanes.ts';
 import { laneIn, type Step } from '../engine/leaves/schedule.ts';
 import { type Delivery, type Sender, type SenderName, USUAL_DELAY_MS } from '../engine/leaves/sender.ts';
 import type { Senders } from '../engine/leaves/senders.ts';
@@ -106,7 +107,7 @@ export class Losses {
     const isOfStep = ({ of }: Loss): boolean =>
       of === undefined ||
       (of.cluster === '' && group.hasClusterLanes === true) ||
-      includes(laneIn(group, of.tenant, of.cluster));
+      passIn(laneIn(group, of.tenant, of.cluster), includes) !== undefined;
     const isRead = (loss: Loss): boolean => group.rules.some((rule) => lackOf(group, rule, loss, timeMs) !== undefined);
     return [...this.#known, ...this.#owedBy(senders, group)].filter((loss) => isOfStep(loss) && isRead(loss));
   }

@@ -25,6 +25,7 @@ interface Destination {
   readonly partitions: number;
   readonly dueAtMs?: number | undefined;
   readonly position?: Position;
+  readonly since?: Position | undefined;
   readonly isContinuation?: boolean;
   readonly lost?: readonly Loss[];
 }
@@ -46,14 +47,15 @@ export class PartialsOutbox {
 
   /**
    * Adds records for every merge partition, because each waits to hear from every source. A step between the first
-   * and the last of a tick goes only to those that have a part in it.
+   * and the last of a tick goes only to those that have a part in it, unless the source has just resumed.
    *
    * @param commit takes and commits the records so far, if the evaluation is too large for one transaction
    */
   async add(evaluation: SourceEvaluation, destination: Destination, commit: () => Promise<void>): Promise<void> {
     const { group, timeMs, missing } = evaluation;
     const { topic, partitions, ...step } = destination;
-    const isBetween = step.isContinuation === true && step.position !== undefined && slowestOf(step.position) < timeMs;
+    const { position, since, isContinuation = false } = step;
+    const isBetween = isContinuation && since === undefined && position !== undefined && slowestOf(position) < timeMs;
     for (const [partition, tenants] of distribute(evaluation, partitions).entries()) {
       const isEmpty = tenants.size === 0 && (step.lost?.length ?? 0) === 0;
       if (isBetween && isEmpty && partition !== primaryPartitionOf(group, partitions)) continue;

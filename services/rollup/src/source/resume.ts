@@ -69,7 +69,8 @@ export async function resume(options: ResumeOptions): Promise<Resumed> {
     groups.flatMap(({ id, hasClusterLanes, group }) =>
       hasClusterLanes === true || !isFor(group, tenant) ? [] : (recorded.get(id) ?? replaced.get(id) ?? []),
     );
-  evaluator.senders.recall((tenant) => positionsOf(tenant).map((each) => timeOf(each, tenant)));
+  const recordedOf = (tenant: string): readonly number[] => positionsOf(tenant).map((each) => timeOf(each, tenant));
+  evaluator.senders.recall(recordedOf, Math.max(...timesOf(recorded)));
   const isInUse = watermarkMs !== undefined || evaluator.senders.size > 0;
   return { evaluator, source, kept, isInUse, reachedMs: Math.min(reachedMs, untilMs) };
 }

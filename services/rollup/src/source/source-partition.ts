@@ -15,6 +15,7 @@ import { isWatermark, readHeader, watermarkOf } from '@tandem/records';
 import { every } from '@tandem/runtime/time';
 
 import type { ActiveRules } from '../active-rules.ts';
+import { isRecordingLane } from '../engine/lanes.ts';
 import type { Horizon, Waiting } from '../engine/leaves/lane-clocks.ts';
 import { type SenderName, USUAL_DELAY_MS } from '../engine/leaves/sender.ts';
 import { LACKING_MS } from '../engine/leaves/senders.ts';
@@ -280,10 +281,10 @@ export class SourcePartition {
       hasEmitted = true;
       this.#reachedMs = Math.max(this.#reachedMs, due.timeMs);
       await this.#prepare(due);
-      const { group, timeMs, position, isContinuation } = due;
+      const { group, timeMs, position, since, isContinuation } = due;
       const isPrompt = timeMs >= this.#startedAtMs && senders.isPrompt(due.senders, group, timeMs, nowMs);
       const lost = this.#losses.of(due, due.senders);
-      const step = { ...destination, position, isContinuation, lost, dueAtMs: isPrompt ? nowMs : undefined };
+      const step = { ...destination, position, since, isContinuation, lost, dueAtMs: isPrompt ? nowMs : undefined };
       await this.#outbox.add(due.run(), step, () => this.#commitMidway([]));
       for (const sender of isEvaluation(group, timeMs) ? lackingIn(due) : []) observer.incomplete(sender);
       // Either way, other partitions get their turn between evaluations.
@@ -361,7 +362,9 @@ export class SourcePartition {
 }
 
 /** Returns the senders that a group reads and that have not come as far as its evaluation. */
-function lackingIn({ group, timeMs, senders }: DueEvaluation): Iterable<SenderName> {
+function lackingIn({ group, timeMs, senders, lanes }: DueEvaluation): Iterable<SenderName> {
+  // The step of the alerts has counted what a later one for the recording rules lacks.
+  if (lanes.every(isRecordingLane)) return [];
   const lacking = new Map<string, SenderName>();
   for (const sender of senders) {
     if (!sender.isBehind(timeMs) || sender.heardAtMs + LACKING_MS < timeMs || sender.readBy(group).length === 0)

@@ -1,7 +1,21 @@
 import type { ActiveRules } from '../active-rules.ts';
-import { type Lane, slowestOf } from '../engine/lanes.ts';
+import {
+  type Lane,
+  type Pass,
+  recordingLaneOf,
+  slowestOf,
+  withoutRecordingLanes,
+  leadingLaneOf,
+  isRecordingLane,
+} from '../engine/lanes.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
-import { groupNameOf, isEvaluation, type PlannedGroup, type PlannedRule } from '../engine/plan/planned-group.ts';
+import {
+  groupNameOf,
+  hasAlertingRules,
+  isEvaluation,
+  type PlannedGroup,
+  type PlannedRule,
+} from '../engine/plan/planned-group.ts';
 import type { TickOutcome } from '../engine/results/merge-stage.ts';
 import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
 import { recordOf } from '../notifier/outgoing-labels.ts';
@@ -31,8 +45,8 @@ export class MergeResults {
   /** Notes the outcomes of some lanes at a tick. Times are Unix ms. */
   note(
     planned: PlannedGroup,
-    { timeMs, includes, position }: CompleteEvaluation,
-    evaluated: readonly (TickOutcome & { readonly lane: Lane })[],
+    { timeMs, includes, passOf, position }: CompleteEvaluation,
+    evaluated: readonly (TickOutcome & { readonly lane: Lane; readonly pass: Pass })[],
     nowMs: number,
   ): void {
     const { id, rules, hasClusterLanes } = planned;
@@ -41,17 +55,25 @@ export class MergeResults {
     if (!isEvaluation(planned, timeMs)) return;
     const known = this.#byName.get(groupNameOf(id));
     const last = known?.id === id ? known : { id, timeMs: -Infinity, delayMs: 0, lanes: new Map<Lane, LaneResult>() };
-    for (const lane of last.lanes.keys()) if (includes(lane)) last.lanes.delete(lane);
-    for (const { lane, outcomes } of evaluated) {
-      const series = outcomes.map((outcome) => (outcome.ok ? outcome.elements.length : 0));
-      last.lanes.set(lane, {
-        series,
-        problems: rules.map((rule, at) => outcomes[at]?.problem ?? this.#problems.get(rule)),
-      });
+    for (const key of last.lanes.keys()) {
+      const lane = leadingLaneOf(key);
+      if (includes(lane) && isPartOf(passOf?.(lane) ?? 'whole', key)) last.lanes.delete(key);
+    }
+    for (const { lane, pass, outcomes } of evaluated) {
+      for (const key of [lane, recordingLaneOf(lane)].filter((each) => isPartOf(pass, each))) {
+        const isOwn = (at: number): boolean => (rules[at]?.rule.alerting === undefined) === isRecordingLane(key);
+        last.lanes.set(key, {
+          series: outcomes.map((outcome, at) => (outcome.ok && isOwn(at) ? outcome.elements.length : 0)),
+          problems: rules.map((rule, at) =>
+            isOwn(at) ? (outcomes[at]?.problem ?? this.#problems.get(rule)) : undefined,
+          ),
+        });
+      }
     }
     if (evaluated.length > 0) for (const rule of rules) this.#problems.delete(rule);
     // A group is as late as its slowest tenant. A cluster that is behind has findings of its own.
-    const isShown = hasClusterLanes === true ? timeMs >= last.timeMs : timeMs <= slowestOf(position);
+    const slowestMs = slowestOf(hasAlertingRules(planned) ? withoutRecordingLanes(position) : position);
+    const isShown = timeMs >= last.timeMs && (hasClusterLanes === true || timeMs <= slowestMs);
     this.#byName.set(groupNameOf(id), isShown ? { ...last, timeMs, delayMs: nowMs - timeMs } : last);
   }
 
@@ -68,6 +90,11 @@ export class MergeResults {
       lanes.findLast(({ problems }) => problems[at] !== undefined)?.problems[at];
     return { ...result, series, problems: rules.map((_, at) => problemAt(at)?.slice(0, MAX_PROBLEM_LENGTH)) };
   }
+}
+
+/** The results of a lane's alerting rules are kept under its name, and the others under that of its recording lane. */
+function isPartOf(pass: Pass, key: Lane): boolean {
+  return pass !== (isRecordingLane(key) ? 'provisional' : 'recording');
 }
 
 /** Reports how each rule does in the partitions that this instance owns. Those register here while they run. */

@@ -1,5 +1,5 @@
 // When a lane's evaluations run, and which clusters they lack (SPEC.md, "Time").
-import { clusterOf, type Lane, laneOf, tenantOf } from '../lanes.ts';
+import { clusterOf, isRecordingLane, type Lane, laneOf, tenantOf } from '../lanes.ts';
 import { hasAlertingRules, type PlannedGroup } from '../plan/planned-group.ts';
 import { isAwaited, type LinkedGroups } from './linked-groups.ts';
 import type { Clocks } from './schedule.ts';
@@ -81,7 +81,7 @@ export class LaneClocks implements Clocks {
     senders.survey(windows.stages.values(), this.#watermarkMs, waiting.watermarkDelayMs);
     const own = this.sendersOf(lane);
     const isTenant = clusterOf(lane) === undefined;
-    const isUrgent = isAwaited({ groups }, !isTenant);
+    const isUrgent = !isRecordingLane(lane) && isAwaited({ groups }, !isTenant);
     if (isTenant) return this.#ofAll(own, groups, isUrgent);
     const ownGroups = groups.filter(({ hasClusterLanes }) => hasClusterLanes);
     if (waiting.stopMs === 0) return this.#ofAll(own, ownGroups, isUrgent);
@@ -116,7 +116,7 @@ export class LaneClocks implements Clocks {
   /** The clock of several senders, which goes on without one that is silent or far behind. */
   #ofAll(own: readonly Sender[], groups: readonly PlannedGroup[], isUrgent: boolean): number {
     const { senders, waiting } = this.#present;
-    const { horizonMs, resumedMs } = senders;
+    const { horizonMs, resumedMs, retriedMs } = senders;
     const atMs = this.#atMs;
     const awaited = own.filter(({ heardAtMs }) => horizonMs - Math.max(heardAtMs, resumedMs) < waiting.patienceMs);
     const ownMs = Math.min(horizonMs - waiting.watermarkDelayMs, ...awaited.map(({ watermarkMs }) => watermarkMs));
@@ -126,8 +126,10 @@ export class LaneClocks implements Clocks {
     for (const sender of own) {
       const completeMs = sender.completeMs(atMs);
       const isGivenUp = sender.isBehind(Math.max(watermarkMs, sender.passedMs));
+      const hasDied = sender.heardAtMs < resumedMs && horizonMs > retriedMs;
       // Any sender may begin a series that a group selects. Only one that falls behind on its own is not waited for.
-      if (sender.owesOutage && !isGivenUp && completeMs < resumedMs) outageMs = Math.min(outageMs, completeMs);
+      if (sender.owesOutage && !isGivenUp && !(isUrgent && hasDied) && completeMs < resumedMs)
+        outageMs = Math.min(outageMs, completeMs);
       else if (sender.delayMs <= USUAL_DELAY_MS) exactMs = Math.min(exactMs, atMs - sender.delayMs - MARGIN_MS);
       if (!sender.isBehind(atMs - USUAL_DELAY_MS)) exactMs = Math.min(exactMs, sender.heldFromMs);
       // Recording rules keep the watermark's distance for a while, so that they lose less if the sender returns.

@@ -16,7 +16,7 @@ import { CLUSTER } from '../plan/per-cluster.ts';
 import type { Leaf } from '../plan/program.ts';
 import { overLimitPartial } from '../plan/tenant-leaves.ts';
 import type { Value } from '../value.ts';
-import type { SampleStore } from '../window/sample-store.ts';
+import type { SampleSource } from '../window/sample-store.ts';
 import { clearWindow, copiedInto, type Samples } from '../window/samples.ts';
 import type { SeriesWindow } from '../window/summary.ts';
 
@@ -25,7 +25,7 @@ export type ClusterTimes = (cluster: string) => number | undefined;
 
 /** Where samples are read from. */
 interface Storage {
-  readonly store: SampleStore;
+  readonly store: SampleSource;
   /** A buffer to read into. */
   readonly window: SeriesWindow;
   /** The samples of a long window up to `sealedMs`. */

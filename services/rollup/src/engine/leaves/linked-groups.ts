@@ -1,4 +1,4 @@
-import { hasAlertingRules, type PlannedGroup, sharedNameOf } from '../plan/planned-group.ts';
+import { hasAlertingRules, hasRecordingRules, type PlannedGroup, sharedNameOf } from '../plan/planned-group.ts';
 
 /** Groups whose evaluations every source must send in the same order, lane by lane. */
 export interface LinkedGroups {
@@ -23,6 +23,11 @@ export function linkGroups(groups: readonly PlannedGroup[]): readonly LinkedGrou
 /** Whether alerts wait for a kind of lanes. No rule in a cluster's lane reads what a tenant's lane records. */
 export function isAwaited({ groups }: Pick<LinkedGroups, 'groups'>, isOfCluster = false): boolean {
   return groups.some((group) => hasAlertingRules(group) && (isOfCluster || group.hasClusterLanes !== true));
+}
+
+/** Whether a group's recording rules may have to wait longer than the alerts that it advances with. */
+export function hasRecordingLanes(group: PlannedGroup, linked: LinkedGroups): boolean {
+  return hasRecordingRules(group) && isAwaited(linked, group.hasClusterLanes);
 }
 
 function tiesOf(group: PlannedGroup): readonly string[] {

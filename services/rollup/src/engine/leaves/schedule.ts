@@ -1,7 +1,25 @@
-import { joinPositions, type Lane, laneOf, lanesOfKind, levelAt, type Position, slowestOf, timeOf } from '../lanes.ts';
+import {
+  isRecordingLane,
+  recordingLaneOf,
+  joinPositions,
+  type Lane,
+  laneOf,
+  lanesOfKind,
+  levelAt,
+  type Position,
+  slowestOf,
+  timeOf,
+} from '../lanes.ts';
 import { entryOf } from '../maps.ts';
-import { groupNameOf, lastTick, nextTick, type PlannedGroup, sharedNameOf } from '../plan/planned-group.ts';
-import { type LinkedGroups, linkGroups } from './linked-groups.ts';
+import {
+  groupNameOf,
+  hasAlertingRules,
+  lastTick,
+  nextTick,
+  type PlannedGroup,
+  sharedNameOf,
+} from '../plan/planned-group.ts';
+import { hasRecordingLanes, type LinkedGroups, linkGroups } from './linked-groups.ts';
 
 export interface Evaluation {
   readonly group: PlannedGroup;
@@ -19,6 +37,8 @@ export interface Step extends Evaluation {
   readonly isContinuation: boolean;
   /** Where the group stands afterwards. */
   readonly position: Position;
+  /** Where it stood before, if this is its first step in this schedule. */
+  readonly since?: Position;
 }
 
 /** Says up to which time samples are complete, Unix ms. */
@@ -73,6 +93,8 @@ export class Schedule {
   readonly #beginsAfterMs: number;
   /** The ids of groups that were added and that have not run yet. No sample is late for them. */
   readonly #waiting: Set<string>;
+  readonly #replaced: SourceProgress['replaced'];
+  readonly #stepped = new Set<PlannedGroup>();
   readonly #skipped = new Map<PlannedGroup, number>();
 
   constructor(groups: readonly PlannedGroup[], from: SourceProgress) {
@@ -80,11 +102,12 @@ export class Schedule {
     this.#allLinked = linkGroups(groups);
     this.#beginsAfterMs = from.beginsAfterMs ?? -Infinity;
     this.#watermarkMs = from.watermarkMs;
+    this.#replaced = from.replaced;
     const isWaiting = (id: string): boolean =>
       addedAtMs(from, id) > 0 || from.emitted?.has(id) === false || from.waiting?.has(id) === true;
     this.#waiting = new Set(groups.map(({ id }) => id).filter(isWaiting));
     for (const group of groups) {
-      const position = startOf(group, groups, from);
+      const position = startOf(group, from);
       if (position !== undefined) this.#move(group, lanesOfKind(position, group.hasClusterLanes));
     }
   }
@@ -95,7 +118,11 @@ export class Schedule {
     for (const { group, linked, markMs, from, untilMs, skipped } of this.#plan(watermarkMs, clocks)) {
       if (skipped > 0) this.#skipped.set(group, (this.#skipped.get(group) ?? 0) + skipped);
       const own = stepsOf(group, linked, from, lastDue(group, markMs), untilMs);
-      steps.set(group, own);
+      const [first = this.#owesStart(group) ? emptyStep(group, linked, from) : undefined, ...others] = own;
+      if (first !== undefined) {
+        steps.set(group, this.#stepped.has(group) ? own : [{ ...first, since: from }, ...others]);
+        this.#stepped.add(group);
+      }
       this.#move(group, own.at(-1)?.position ?? from);
       if (own.length > 0) this.#waiting.delete(group.id);
       this.#watermarkMs = Math.max(this.#watermarkMs ?? -Infinity, markMs);
@@ -114,10 +141,15 @@ export class Schedule {
   /** Whether {@link advance} would start a group or return an evaluation. */
   hasDue(watermarkMs: number, clocks?: Clocks): boolean {
     for (const { group, markMs, from, untilMs } of this.#plan(watermarkMs, clocks)) {
-      if (!this.#positions.has(group) || lastDue(group, markMs) > from.atMs) return true;
+      if (!this.#positions.has(group) || this.#owesStart(group) || lastDue(group, markMs) > from.atMs) return true;
       for (const [lane, laneMs] of untilMs) if (laneMs > timeOf(from, lane)) return true;
     }
     return false;
+  }
+
+  /** A version that replaces another at a restart says at once where it begins, because other sources owe lanes. */
+  #owesStart(group: PlannedGroup): boolean {
+    return !this.#stepped.has(group) && (this.#replaced?.get(group.id)?.behind.size ?? 0) > 0;
   }
 
   /** Yields for each group how far its lanes may go. No lane goes further than the unknown ones. */
@@ -128,23 +160,38 @@ export class Schedule {
       for (const group of linked.groups) {
         const last = this.#positions.get(group);
         if (last === undefined && markMs === -Infinity) continue;
-        const { atMs, behind } = last ?? levelAt(lastDue(group, markMs));
-        const topMs = Math.max(atMs, lastDue(group, markMs));
+        const own = last ?? levelAt(lastDue(group, markMs));
+        const topMs = Math.max(own.atMs, lastDue(group, markMs));
+        const { atMs, behind } = topMs > own.atMs ? this.#takingOver(group, own, linked, clocks) : own;
         const from = { atMs, behind: new Map(behind) };
         const untilMs = new Map<Lane, number>();
         let skipped = 0;
-        for (const lane of new Set([...behind.keys(), ...(topMs > atMs ? (clocks?.lanesOf(group) ?? []) : [])])) {
+        const known = [...behind.keys(), ...(topMs > atMs ? (clocks?.lanesOf(group) ?? []) : [])];
+        const recording = known.length > 0 && hasRecordingLanes(group, linked) ? known.map(recordingLaneOf) : [];
+        for (const lane of new Set([...known, ...recording])) {
           if (!completeMs.has(lane))
             completeMs.set(lane, clocks === undefined ? markMs : this.#reachOf(lane, linked, clocks));
           const laneMs = completeMs.get(lane);
           if (laneMs === undefined) {
-            skipped += Math.floor((atMs - timeOf(from, lane)) / group.group.intervalMs);
+            if (!isRecordingLane(lane)) skipped += Math.floor((atMs - timeOf(from, lane)) / group.group.intervalMs);
             from.behind.delete(lane);
           } else untilMs.set(lane, Math.min(topMs, lastDue(group, laneMs)));
         }
         yield { group, linked, markMs, from, untilMs, skipped };
       }
     }
+  }
+
+  /** A new version continues each cluster where the old one has it when the new one begins. */
+  #takingOver(group: PlannedGroup, own: Position, linked: LinkedGroups, clocks: Clocks | undefined): Position {
+    if (!linked.isChanging || group.hasClusterLanes !== true || this.#stepped.has(group)) return own;
+    const older = linked.groups
+      .slice(linked.groups.indexOf(group) + 1)
+      .filter((other) => sharedNameOf(other) === sharedNameOf(group) && other.hasClusterLanes === true);
+    const all = [own, ...older.flatMap((other) => this.#positions.get(other) ?? [])];
+    const lanes = [...all.flatMap(({ behind }) => [...behind.keys()]), ...(clocks?.lanesOf(group) ?? [])];
+    const lastOf = (lane: Lane): number => Math.min(...all.map((position) => timeOf(position, lane)));
+    return { atMs: own.atMs, behind: new Map(lanes.map((lane) => [lane, lastOf(lane)])) };
   }
 
   /** Returns how far a lane goes in this round. A tenant's rules must not overtake the clusters' that they read. */
@@ -181,10 +228,6 @@ export class Schedule {
     };
   }
 
-  groupsLinkedTo(group: PlannedGroup): readonly PlannedGroup[] {
-    return this.#allLinked.find(({ groups }) => groups.includes(group))?.groups ?? [];
-  }
-
   /** The most that a group's next evaluation can lag the watermark. */
   get lagMs(): number {
     return Math.max(0, ...this.#groups.map(({ group }) => group.queryOffsetMs + group.intervalMs));
@@ -199,7 +242,8 @@ export class Schedule {
   /** Returns the last evaluation of each group that has already evaluated a cluster at or after a time. */
   emittedSince(timeMs: number, tenant: string, cluster: string): readonly Evaluation[] {
     return [...this.#positions].flatMap(([group, position]) => {
-      const lastMs = timeOf(position, laneIn(group, tenant, cluster));
+      const lane = laneIn(group, tenant, cluster);
+      const lastMs = timeOf(position, hasAlertingRules(group) ? lane : recordingLaneOf(lane));
       return lastMs >= timeMs && !this.#waiting.has(group.id) ? [{ group, timeMs: lastMs }] : [];
     });
   }
@@ -254,8 +298,12 @@ function stepsOf(
     });
 }
 
+function emptyStep(group: PlannedGroup, linked: LinkedGroups, position: Position): Step {
+  return { group, linked, timeMs: position.atMs, lanes: [], includes: () => false, position, isContinuation: true };
+}
+
 /** Returns where a group resumes, or `undefined` if it starts at the next watermark. */
-function startOf(group: PlannedGroup, all: readonly PlannedGroup[], from: SourceProgress): Position | undefined {
+function startOf(group: PlannedGroup, from: SourceProgress): Position | undefined {
   const { watermarkMs, recorded, replaced, emitted, beginsAfterMs = -Infinity } = from;
   const { id, hasClusterLanes } = group;
   const own = recorded.get(id);
@@ -271,15 +319,7 @@ function startOf(group: PlannedGroup, all: readonly PlannedGroup[], from: Source
     return own ?? (recorded.size === 0 ? undefined : levelAt(lastDue(group, stoppedMs)));
   }
   if (own !== undefined) return joinPositions(own, levelAt(dueMs), Math.max);
-  const atMs = Math.max(dueMs, lastDue(group, beginsAfterMs));
-  // A new version continues the clusters that are behind in the old one.
-  const old = all.find(
-    (other) => hasClusterLanes === true && other !== group && sharedNameOf(other) === sharedNameOf(group),
-  );
-  return {
-    atMs,
-    behind: new Map([...((emitted ?? recorded).get(old?.id ?? '')?.behind ?? [])].filter(([, ms]) => ms < atMs)),
-  };
+  return levelAt(Math.max(dueMs, lastDue(group, beginsAfterMs)));
 }
 
 function addedAtMs({ addedMs }: SourceProgress, id: string): number {

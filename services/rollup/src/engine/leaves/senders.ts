@@ -5,6 +5,8 @@ import type { SourceStage } from './source-stage.ts';
 
 /** If the horizon moves further in one step, Tandem may have been away. */
 const PAUSE_MS = 20_000;
+/** A sender waits no longer between two attempts than it has been trying, and by default vmagent waits at most this long. */
+const LONGEST_BACKOFF_MS = 60_000;
 /** A silent sender counts as lacking, and keeps recording rules at the watermark, for this long. */
 export const LACKING_MS = 900_000;
 /** By default, dedup's watermark trails its slowest sender by the first time, and waits for a lag up to the second. */
@@ -20,6 +22,8 @@ export class Senders {
   horizonMs = -Infinity;
   /** The end of the last outage. Silence before it was not the senders' own. */
   resumedMs = -Infinity;
+  /** By this time, every sender that the outage has turned away has tried again. */
+  retriedMs = -Infinity;
   watermarkMs = -Infinity;
   /** Tandem was at work until this time at least, although the replayed records may end sooner. */
   #workedMs = -Infinity;
@@ -106,16 +110,23 @@ export class Senders {
 
   /** Moves the horizon. */
   reach(horizonMs: number): void {
-    if (horizonMs > this.horizonMs + PAUSE_MS) {
+    const pauseMs = horizonMs - Math.max(this.horizonMs, this.#workedMs);
+    if (pauseMs > PAUSE_MS) {
       this.resumedMs = horizonMs;
+      this.retriedMs = horizonMs + Math.min(pauseMs, LONGEST_BACKOFF_MS) + USUAL_DELAY_MS;
       const lastMs = Math.max(this.horizonMs - USUAL_DELAY_MS, this.#workedMs);
       for (const sender of this.#byKey.values()) sender.owesOutage ||= !sender.isBehind(lastMs);
     }
     this.horizonMs = Math.max(this.horizonMs, horizonMs);
   }
 
-  /** After a replay, notes a tenant's last recorded evaluations. A sender that they have passed was silent. */
-  recall(recordedOf: (tenant: string) => readonly number[]): void {
+  /**
+   * After a replay, notes a tenant's last recorded evaluations. A sender that they have passed was silent.
+   *
+   * @param workedMs the last tick of any lane
+   */
+  recall(recordedOf: (tenant: string) => readonly number[], workedMs = -Infinity): void {
+    this.#workedMs = workedMs;
     for (const [tenant, senders] of this.#byTenant) {
       const recordedMs = recordedOf(tenant);
       if (recordedMs.length === 0) continue;
@@ -132,6 +143,7 @@ export class Senders {
     this.watermarkMs = previous.watermarkMs;
     this.horizonMs = Math.max(this.horizonMs, previous.horizonMs);
     this.resumedMs = previous.resumedMs;
+    this.retriedMs = previous.retriedMs;
     for (const [key, sender] of this.#byKey) {
       const { owesOutage = false, passedMs = -Infinity } = previous.#byKey.get(key) ?? {};
       Object.assign(sender, { owesOutage, passedMs });

@@ -1,5 +1,15 @@
 import type { GroupPartial, PartialsByLeaf } from '../aggregate/aggregator.ts';
-import { ALL_SENDERS, type Lane, laneOf, type MissingClusters, type Position, slowestOf, timeOf } from '../lanes.ts';
+import {
+  ALL_SENDERS,
+  leadingLaneOf,
+  passIn,
+  recordedTimeOf,
+  type Lane,
+  laneOf,
+  type MissingClusters,
+  type Position,
+  slowestOf,
+} from '../lanes.ts';
 import { hasAlertingRules, type PlannedGroup } from '../plan/planned-group.ts';
 import { type Leaf, longReachOf } from '../plan/program.ts';
 import { sourceLeavesOf } from '../plan/duplicates.ts';
@@ -98,7 +108,7 @@ export class SourceEvaluator {
 
   /** Whether a group waits for all its samples. */
   isExact(group: PlannedGroup): boolean {
-    return this.#waiting().alertDelayMs === Infinity || !this.#schedule.groupsLinkedTo(group).some(hasAlertingRules);
+    return this.#waiting().alertDelayMs === Infinity || !hasAlertingRules(group);
   }
 
   /** Whether a tenant's sample of this time is late for a cumulative output. */
@@ -140,7 +150,7 @@ export class SourceEvaluator {
     );
     for (const step of steps) {
       const leaves = dueLeaves(step.group, step.timeMs);
-      const senders = step.lanes.flatMap((lane) => clocks.sendersOf(lane));
+      const senders = [...new Set(step.lanes.map(leadingLaneOf))].flatMap((lane) => clocks.sendersOf(lane));
       const run = (): SourceEvaluation => this.#evaluate(step, leaves, senders);
       yield { ...step, leaves, senders, oldestMs: Math.min(step.timeMs, longMs), run };
     }
@@ -157,7 +167,7 @@ export class SourceEvaluator {
     const usualMs = Math.max(watermarkMs, this.senders.watermarkMs);
     this.#retainedFromMs = schedule.oldestMs(atOf);
     const nextOf = (tenant: string, cluster: string, pair = cluster): number => {
-      const nextMs = schedule.oldestMs((position, group) => timeOf(position, laneIn(group, tenant, cluster)));
+      const nextMs = schedule.oldestMs((position, group) => recordedTimeOf(position, laneIn(group, tenant, cluster)));
       const own = hasAlerts ? this.senders.byTenant.get(tenant)?.filter(({ name }) => name.cluster === pair) : [];
       const keptMs = Math.min(nextMs, ...(own ?? []).map((sender) => sender.keep(nextMs, stopMs)));
       if (keptMs < usualMs)
@@ -194,7 +204,8 @@ export class SourceEvaluator {
     }
     const tenants = new Map<string, Map<number, readonly GroupPartial[]>>();
     for (const [tenant, stage] of this.windows.stages) {
-      if (!isFor(group.group, tenant) || (group.hasClusterLanes !== true && !includes(tenant))) continue;
+      if (!isFor(group.group, tenant) || (group.hasClusterLanes !== true && passIn(tenant, includes) === undefined))
+        continue;
       const partials = partialsOf(step, leaves, { tenant, stage }, lastSeen.get(tenant) ?? new Map());
       const isActive = group.hasClusterLanes !== true && stage.hasBegun(timeMs) && stage.isActive(timeMs);
       if (partials.size > 0 || isActive) tenants.set(tenant, partials);

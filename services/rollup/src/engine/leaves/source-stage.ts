@@ -14,7 +14,8 @@ import { isFor } from '../plan/rule.ts';
 import { LOOKBACK_MS } from '../plan/series-program.ts';
 import { FingerprintMap } from '../fingerprint-map.ts';
 import { entryOf } from '../maps.ts';
-import { SampleStore } from '../window/sample-store.ts';
+import { ProvisionalSamples } from '../window/provisional-samples.ts';
+import { type SampleSource, SampleStore } from '../window/sample-store.ts';
 import { clearWindow, createWindow, type TimeRange } from '../window/samples.ts';
 import type { SeriesWindow } from '../window/summary.ts';
 import { ActiveClusters } from './active-clusters.ts';
@@ -56,6 +57,8 @@ export class SourceStage {
   readonly pastWindows = new Map<string, PastWindow>();
   readonly clusters = new ActiveClusters();
   readonly #store = new SampleStore();
+  /** Only the history has any. */
+  readonly provisional = new ProvisionalSamples(this.#store);
   readonly #window: SeriesWindow = { ...createWindow(), middle: undefined };
   /** The series that long windows select, by id. Parts need their names. */
   readonly #named = new Map<number, { readonly high: number; readonly low: number; readonly name: string }>();
@@ -254,12 +257,12 @@ export class SourceStage {
     timeMs: number,
     { id, long, listsClusters }: Leaf,
     timeOf: ClusterTimes = () => timeMs,
+    store: SampleSource = this.#store,
   ): readonly GroupPartial[] {
     const sealedMs = Math.min(sealedUntil(timeMs), this.#partsUntilMs());
     const past = long && this.pastWindows.get(coverOf(long, timeMs, sealedMs).key);
     const own: ClusterTimes = long ? (cluster) => (timeOf(cluster) === undefined ? undefined : timeMs) : timeOf;
-    const partials =
-      this.#leafOf(id)?.evaluate(own, { store: this.#store, window: this.#window, past, sealedMs }) ?? [];
+    const partials = this.#leafOf(id)?.evaluate(own, { store, window: this.#window, past, sealedMs }) ?? [];
     if (listsClusters !== true) return partials;
     return [...partials, ...this.clusters.partialsAt(timeMs, (cluster) => timeOf(cluster) !== undefined)];
   }
@@ -304,15 +307,16 @@ export class SourceStage {
     for (const byPair of this.#shares.values())
       for (const share of byPair.values())
         timeMs = Math.min(timeMs, (share.nextMs = nextOf(share.cluster, share.pair)));
-    const pastWindows = [...this.pastWindows.values()];
+    const holders = [...this.pastWindows.values(), this.provisional];
     this.#unselectedFromMs ??= timeMs;
     const forgetsUnselected = timeMs - this.#unselectedFromMs >= UNSELECTED_TTL_MS;
     if (forgetsUnselected) this.#unselectedFromMs = timeMs;
+    this.provisional.sweep();
     this.#ids.prune((series) => {
       if (series === UNSELECTED) return forgetsUnselected;
       const list = this.#selectedBy.at(series);
       const oldestMs = Math.min((this.#shareOf[series]?.nextMs ?? timeMs) - (windowsMs[list] ?? 0), keptMs[list] ?? 0);
-      if (this.#store.newestMs(series) > oldestMs || pastWindows.some((past) => past.has(series))) {
+      if (this.#store.newestMs(series) > oldestMs || holders.some((holder) => holder.has(series))) {
         this.#store.dropBefore(series, oldestMs);
         return false;
       }

@@ -1,6 +1,6 @@
 // What a source computes for one step of a group.
 import type { GroupPartial } from '../aggregate/aggregator.ts';
-import { type Lane, laneOf } from '../lanes.ts';
+import { type Lane, laneOf, passIn } from '../lanes.ts';
 import { alertsOnAbsence } from '../plan/concerns.ts';
 import { dueRules, isEvaluation, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
 import type { Leaf } from '../plan/program.ts';
@@ -40,7 +40,7 @@ export function partialsOf(
     }
   };
   if (group.hasClusterLanes === true) {
-    add('on-time', leaves, (cluster) => (includes(laneOf(tenant, cluster)) ? timeMs : undefined));
+    add('on-time', leaves, (cluster) => (passIn(laneOf(tenant, cluster), includes) === undefined ? undefined : timeMs));
     return partials;
   }
   const dueOf = (rules: readonly PlannedRule[]): readonly Leaf[] => {

@@ -85,6 +85,10 @@ export function hasAlertingRules({ rules }: PlannedGroup): boolean {
   return rules.some(({ rule }) => isAlerting(rule));
 }
 
+export function hasRecordingRules({ rules }: PlannedGroup): boolean {
+  return rules.some(({ rule }) => !isAlerting(rule));
+}
+
 /** Whether a replay cannot reproduce the last output, so that a partition's next owner must read it back. */
 export function dependsOnOutput({ isCumulative, historyLeaves }: PlannedGroup): boolean {
   return isCumulative || historyLeaves.length > 0;

@@ -53,6 +53,8 @@ interface EvaluationContext {
   readonly isInactive?: boolean;
   /** The history that rules read and add to. Only the primary partition has one. */
   readonly history?: TenantHistory | undefined;
+  /** It is set in a provisional pass, and takes the results of the recording rules in place of the history. */
+  readonly provisional?: Pick<TenantHistory, 'add'> | undefined;
   /** Tells whose series a leaf reads from the history, if clusters are missing. */
   readonly originsInHistory?: ((leaf: Leaf) => Origins) | undefined;
   /** Returns the previous output of the rule at an index, if known. */
@@ -77,7 +79,7 @@ export function evaluateRules(
   partials: PartialsByLeaf,
   context: EvaluationContext,
 ): TickOutcome {
-  const { timeMs, history, lastOf } = context;
+  const { timeMs, history, provisional = history, lastOf } = context;
   const inputsFor = inputsOfRules(planned, partials, context);
   const withRules = isEvaluation(planned, timeMs);
   const outcomes: RuleOutcome[] = [];
@@ -85,7 +87,7 @@ export function evaluateRules(
   for (const [index, rule] of planned.rules.entries()) {
     for (const subquery of dueSubqueries(rule, timeMs).filter((due) => runs(due, context))) {
       const outcome = evaluateRule(subquery, inputsFor(subquery), 0);
-      if (outcome.ok) history?.add(timeMs, outcome.elements);
+      if (outcome.ok) provisional?.add(timeMs, outcome.elements);
       steps.push({ of: rule, outcome });
     }
     if (!withRules) continue;
@@ -99,7 +101,7 @@ export function evaluateRules(
         : own && evaluateRule(rule, own, planned.group.limit)) ?? NO_RESULTS;
     // A failed rule records nothing, not even stale markers, so its series stay as they were.
     if (outcome.ok && rule.isInHistory === true) {
-      history?.add(
+      (alerting ? history : provisional)?.add(
         timeMs,
         outcome.elements,
         outcome.ended ??
@@ -111,10 +113,12 @@ export function evaluateRules(
   return { outcomes, steps };
 }
 
-function runs(rule: PlannedRule, context: EvaluationContext): boolean {
-  const { outlastsInput, historyLeaves = [] } = rule;
-  const { isInactive, history, timeMs } = context;
-  if (context.lackOf?.(rule)?.of === 'samples') return false;
+function runs(planned: PlannedRule, context: EvaluationContext): boolean {
+  const { rule, isInHistory, outlastsInput, historyLeaves = [] } = planned;
+  const { isInactive, history, provisional, timeMs } = context;
+  if (context.lackOf?.(planned)?.of === 'samples') return false;
+  // A provisional result is of use only to the rules that read it.
+  if (provisional !== undefined && isInHistory !== true && !isAlerting(rule)) return false;
   if (isInactive !== true) return true;
   return outlastsInput === true && historyLeaves.some((leaf) => (history?.evaluate(leaf, timeMs).length ?? 0) > 0);
 }

@@ -4,6 +4,12 @@ import type { GroupPartial, PartialsByLeaf } from '../aggregate/aggregator.ts';
 import { labelValue } from '../grouping.ts';
 import {
   joinPositions,
+  leadingLaneOf,
+  type Pass,
+  passIn,
+  recordingLaneOf,
+  withoutLevelLanes,
+  withRecordingLanes,
   type Lane,
   ALL_SENDERS,
   laneOf,
@@ -14,8 +20,10 @@ import {
   tenantOf,
   timeOf,
 } from '../lanes.ts';
+import { entryOf } from '../maps.ts';
 import { CLUSTER } from '../plan/per-cluster.ts';
 import { lastTick, nextTick, type PlannedGroup } from '../plan/planned-group.ts';
+import { FirstSteps, type Outset } from './first-steps.ts';
 
 /** A record with partials that one source partition sent for a tick, by tenant and leaf. */
 export interface SourcePartials {
@@ -24,6 +32,8 @@ export interface SourcePartials {
   readonly timeMs: number;
   /** Where the source stands afterwards. It is unset while more records of the same step follow. */
   readonly position: Position | undefined;
+  /** Where it stood before, if this is the first step that it has sent of the group since it resumed. */
+  readonly since?: Position | undefined;
   /** Whether this is the first of them. A source that was interrupted sends all of them again. */
   readonly isFirst?: boolean;
   /** Whether the source has sent other lanes of this tick before. */
@@ -42,6 +52,8 @@ export interface CompleteEvaluation {
   /** The partials by lane and leaf, ordered by source partition. A lane may be included without having any. */
   readonly lanes: ReadonlyMap<Lane, PartialsByLeaf>;
   readonly includes: (lane: Lane) => boolean;
+  /** What it does in a lane that it includes. By default it is whole. */
+  readonly passOf?: (lane: Lane) => Pass;
   readonly missing: MissingClusters;
   /** Where the group stands afterwards. */
   readonly position: Position;
@@ -63,13 +75,20 @@ export interface Progress {
   readonly skipped: number;
 }
 
+/** A source's partials of one lane. */
+interface Share {
+  readonly source: number;
+  readonly leaves: PartialsByLeaf;
+  readonly pass: Pass;
+}
+
 interface Pending {
   /** The offset of the tick's first record. */
   readonly from: number;
   readonly sinceMs: number;
   /** The sources that have reached the tick, although they may still owe some lanes. */
   readonly reached: Set<number>;
-  readonly shares: Map<Lane, { readonly source: number; readonly leaves: PartialsByLeaf }[]>;
+  readonly shares: Map<Lane, Share[]>;
   readonly missing: Map<Lane, number>;
   /** The tenants of which a source has senders that are not missing. */
   readonly live: Set<Lane>;
@@ -91,8 +110,10 @@ export class PendingEvaluations {
   readonly #planned: PlannedGroup;
   readonly #limits: PendingLimits;
   readonly #waiting = new Map<number, Pending>();
-  /** What each source partition has sent in full. */
+  /** What each source partition has sent in full. All positions here name their recording lanes. */
   readonly #sent: Position[];
+  /** It is set until the first tick is known. */
+  #firstSteps: FirstSteps | undefined;
   /** The records of the step that each source is sending, with the first one's offset. */
   readonly #pieces = new Map<number, { readonly from: number; readonly records: SourcePartials[] }>();
   readonly #recordedMs: number;
@@ -105,12 +126,15 @@ export class PendingEvaluations {
   /** The active time at which the slowest source last moved on. */
   #movedAtMs = 0;
 
-  /** @param recorded its last tick is replayed, to show which series existed */
-  constructor(planned: PlannedGroup, sources: number, limits: PendingLimits, recorded: Position) {
+  /** @param from what this version has recorded, if anything. Its last tick is replayed, to show which series existed. */
+  constructor(planned: PlannedGroup, sources: number, limits: PendingLimits, from: Position | Outset) {
+    const recorded = 'atMs' in from ? from : levelAt(-Infinity);
+    const outset = 'atMs' in from ? { earlier: from, replayedUntil: 0 } : from;
     this.#planned = planned;
     this.#limits = limits;
     this.#recordedMs = recorded.atMs;
-    this.#done = { ...recorded, atMs: recorded.atMs - 1 };
+    this.#done = { ...withRecordingLanes(recorded), atMs: recorded.atMs - 1 };
+    if (recorded.atMs === -Infinity) this.#firstSteps = new FirstSteps(planned, sources, outset);
     this.#sent = Array.from({ length: sources }, () => levelAt(-Infinity));
   }
 
@@ -126,10 +150,10 @@ export class PendingEvaluations {
 
   /** Adds a source's record. Duplicates and partials of finished evaluations are ignored. */
   add(partials: SourcePartials, offset: number, appendedMs: number): Progress {
-    const { source, timeMs, position, dueAtMs } = partials;
+    const { source, timeMs, dueAtMs, isContinuation = false } = partials;
+    const position = partials.position && withRecordingLanes(partials.position);
     if (isReturn(partials, this.#sent[source]?.atMs, appendedMs)) this.#takeBack(source, timeMs - 1);
-    const before = this.#sent[source];
-    if (before === undefined) return NOTHING;
+    if (source >= this.#sent.length) return NOTHING;
     const begun = this.#pieces.get(source);
     const isNext = begun !== undefined && partials.isFirst !== true && begun.records[0]?.timeMs === timeMs;
     const step = isNext ? begun : { from: offset, records: [] };
@@ -139,14 +163,35 @@ export class PendingEvaluations {
     this.#pieces.delete(source);
     this.#activeMs += Math.min(Math.max(0, appendedMs - this.#appendedMs), this.#limits.timeoutMs / 4);
     this.#appendedMs = appendedMs;
-    this.#keep(step.records, step.from, (lane) => timeMs > Math.max(timeOf(before, lane), timeOf(this.#done, lane)));
-    if (partials.isContinuation !== true && timeMs > Math.max(before.atMs, this.#done.atMs))
+    if (this.#firstSteps?.note(partials, position, offset) === true) this.#takeBack(source, -Infinity);
+    const before = this.#sent[source] ?? levelAt(-Infinity);
+    const isNew = (lane: Lane): boolean =>
+      timeMs > Math.max(timeOf(before, lane), timeOf(this.#done, lane)) && timeMs <= timeOf(position, lane);
+    this.#keep(step.records, step.from, isNew);
+    if (!isContinuation && timeMs > Math.max(before.atMs, this.#done.atMs))
       this.#pendingAt(timeMs, step.from).reached.add(source);
     const slowestMs = this.#reachedMs;
     this.#sent[source] = joinPositions(before, position, Math.max);
     if (this.#reachedMs > slowestMs) this.#movedAtMs = this.#activeMs;
-    const { complete, skipped } = this.#settle(before.behind.keys());
+    const { complete, skipped } =
+      this.#firstSteps === undefined ? this.#settle(before.behind.keys()) : this.#begin(this.#firstSteps);
     return { complete: complete.map((evaluation) => ({ ...evaluation, dueAtMs })), skipped };
+  }
+
+  /** Begins once the sources' start is known, without the partials of the ticks that any of them lacks. */
+  #begin(firstSteps: FirstSteps): Progress {
+    const { start } = firstSteps;
+    if (start === undefined && [...this.#waiting.values()].every((pending) => this.#mayWait(pending))) return NOTHING;
+    this.#firstSteps = undefined;
+    if (start === undefined) return this.#settle([]);
+    this.#done = start;
+    for (const [timeMs, { shares, missing }] of this.#waiting) {
+      for (const lane of shares.keys()) if (timeMs <= timeOf(start, recordingLaneOf(lane))) shares.delete(lane);
+      for (const cluster of missing.keys()) if (timeMs <= timeOf(start, this.#laneOf(cluster))) missing.delete(cluster);
+      if (shares.size === 0 && timeMs <= start.atMs) this.#waiting.delete(timeMs);
+    }
+    const { complete, skipped } = this.#settle(start.behind.keys());
+    return { complete, skipped: skipped + firstSteps.skippedBefore(start) };
   }
 
   /** Forgets what a source has sent for the ticks after a time. */
@@ -173,10 +218,12 @@ export class PendingEvaluations {
     const { hasClusterLanes } = this.#planned;
     for (const { source, timeMs, tenants, missing = [] } of records) {
       for (const [lane, leaves] of hasClusterLanes === true ? byCluster(tenants) : tenants) {
-        if (!isNew(lane)) continue;
+        const pass = passIn(lane, isNew);
+        if (pass === undefined) continue;
         const { shares, live } = this.#pendingAt(timeMs, from);
-        if (!records.some((record) => record.missing?.has(laneOf(lane, ALL_SENDERS)) === true)) live.add(lane);
-        if (shares.get(lane)?.push({ source, leaves }) === undefined) shares.set(lane, [{ source, leaves }]);
+        const areAllMissing = records.some((record) => record.missing?.has(laneOf(lane, ALL_SENDERS)) === true);
+        if (pass !== 'recording' && !areAllMissing) live.add(lane);
+        entryOf(shares, lane, () => []).push({ source, leaves, pass });
       }
       for (const [cluster, lastSeenMs] of missing)
         if (isNew(this.#laneOf(cluster))) this.#pendingAt(timeMs, from).missing.set(cluster, lastSeenMs);
@@ -215,7 +262,7 @@ export class PendingEvaluations {
       if (pending.reached.size === this.#sent.length) {
         this.#lastFrom = pending.from;
         // A lane must have its earlier ticks first.
-        complete.push(...this.#catchUp(this.#done.behind.keys()), this.#pass(timeMs));
+        complete.push(...this.#catchUp(this.#done.behind.keys()), ...this.#pass(timeMs));
         complete.push(...this.#catchUp(this.#done.behind.keys()));
         continue;
       }
@@ -230,16 +277,11 @@ export class PendingEvaluations {
   }
 
   /** Completes a tick that all sources have reached, for the lanes that none of them owes. */
-  #pass(timeMs: number): CompleteEvaluation {
+  #pass(timeMs: number): readonly CompleteEvaluation[] {
     const planned = this.#planned;
     const behind = new Map([...this.#done.behind].filter(([, lastMs]) => nextTick(planned, lastMs) < timeMs));
-    const owed = new Map<Lane, number>();
-    for (const [lane, lastMs] of this.#sent.flatMap((sent) => [...sent.behind])) {
-      if (lastMs < timeMs && !behind.has(lane)) owed.set(lane, Math.max(lastMs, owed.get(lane) ?? -Infinity));
-    }
-    // At a group's first tick, a source that owes nothing may still lack a tenant's earlier ones.
-    for (const [lane, lastMs] of owed)
-      behind.set(lane, planned.hasClusterLanes === true ? lastMs : lastTick(planned, timeMs - 1));
+    for (const [lane, lastMs] of this.#sent.flatMap((sent) => [...sent.behind]))
+      if (lastMs < timeMs && !behind.has(lane)) behind.set(lane, lastTick(planned, timeMs - 1));
     this.#done = { atMs: timeMs, behind };
     return this.#take(timeMs, (lane) => !behind.has(lane));
   }
@@ -256,30 +298,54 @@ export class PendingEvaluations {
     }
     return [...byTick]
       .sort(([a], [b]) => a - b)
-      .map(([timeMs, lanes]) => {
+      .flatMap(([timeMs, lanes]) => {
         const { atMs } = this.#done;
         const behind = new Map(this.#done.behind);
         for (const lane of lanes)
           if (timeMs < atMs) behind.set(lane, timeMs);
           else behind.delete(lane);
         this.#done = { atMs, behind };
-        return this.#take(timeMs, (lane) => lanes.has(lane));
+        return this.#take(timeMs, (lane) => lanes.has(lane), lanes);
       });
   }
 
-  #take(timeMs: number, includes: (lane: Lane) => boolean): CompleteEvaluation {
+  /**
+   * Returns the evaluation of a tick for some lanes. A second one records those whose alerts have run before, or on
+   * other partials.
+   *
+   * @param moved those among them that were behind
+   */
+  #take(timeMs: number, isDue: (lane: Lane) => boolean, moved: Iterable<Lane> = []): readonly CompleteEvaluation[] {
     const pending = this.#waiting.get(timeMs);
-    const lanes = new Map<Lane, PartialsByLeaf>();
-    for (const [lane, shares] of pending?.shares ?? []) {
-      if (!includes(lane)) continue;
-      lanes.set(lane, combine(shares.toSorted((a, b) => a.source - b.source).map(({ leaves }) => leaves)));
-      pending?.shares.delete(lane);
+    const all = pending?.shares ?? new Map<Lane, Share[]>();
+    const twice = new Set([...all].filter(([, shares]) => shares.some(isHalf)).map(([lane]) => lane));
+    const passOf = (lane: Lane): Pass =>
+      passIn(lane, isDue) === 'whole' && !twice.has(lane) ? 'whole' : 'provisional';
+    const isRecordedApart = (lane: Lane): boolean => isDue(recordingLaneOf(lane)) && passOf(lane) !== 'whole';
+    const first = new Map<Lane, PartialsByLeaf>();
+    const second = new Map<Lane, PartialsByLeaf>();
+    for (const [lane, shares] of all) {
+      const ofAlerts = shares.filter(({ pass }) => pass !== 'recording');
+      const ofRecords = shares.filter(({ pass }) => pass !== 'provisional');
+      if (isDue(lane) && ofAlerts.length > 0) first.set(lane, combine(ofAlerts));
+      if (isRecordedApart(lane) && ofRecords.length > 0) second.set(lane, combine(ofRecords));
+      if (isDue(recordingLaneOf(lane))) all.delete(lane);
+      else if (isDue(lane)) all.set(lane, ofRecords);
     }
-    const missing = new Map([...(pending?.missing ?? [])].filter(([cluster]) => includes(this.#laneOf(cluster))));
+    const missing = new Map([...(pending?.missing ?? [])].filter(([cluster]) => isDue(this.#laneOf(cluster))));
     for (const cluster of missing.keys()) pending?.missing.delete(cluster);
     for (const lane of missing.size === 0 ? [] : (pending?.live ?? [])) missing.delete(laneOf(lane, ALL_SENDERS));
     if (pending?.shares.size === 0 && pending.missing.size === 0) this.#waiting.delete(timeMs);
-    return { timeMs, lanes, includes, missing, position: this.#done };
+    const position = withoutLevelLanes(this.#done);
+    const evaluation = { timeMs, lanes: first, includes: isDue, passOf, missing, position };
+    const apart = [...new Set([...twice, ...Array.from(moved, leadingLaneOf)])].filter(isRecordedApart);
+    if (apart.length === 0) return [evaluation];
+    const behind = new Map(this.#done.behind);
+    for (const lane of apart) behind.set(recordingLaneOf(lane), lastTick(this.#planned, timeMs - 1));
+    return [
+      { ...evaluation, position: withoutLevelLanes({ atMs: position.atMs, behind }) },
+      { timeMs, lanes: second, includes: isRecordedApart, passOf: () => 'recording', missing: new Map(), position },
+    ];
   }
 
   /** Sources begin a new group at different times, so it begins with the last of them and has missed nothing before. */
@@ -312,9 +378,13 @@ function byCluster(tenants: SourcePartials['tenants']): ReadonlyMap<Lane, Partia
   return lanes;
 }
 
-function combine(shares: readonly PartialsByLeaf[]): PartialsByLeaf {
+function isHalf({ pass }: Share): boolean {
+  return pass !== 'whole';
+}
+
+function combine(shares: readonly Share[]): PartialsByLeaf {
   const byLeaf = new Map<number, GroupPartial[]>();
-  for (const [leaf, groups] of shares.flatMap((leaves) => [...leaves])) {
+  for (const [leaf, groups] of shares.toSorted((a, b) => a.source - b.source).flatMap(({ leaves }) => [...leaves])) {
     const all = byLeaf.get(leaf) ?? [];
     byLeaf.set(leaf, all);
     for (const group of groups) all.push(group);

@@ -2,12 +2,14 @@ import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 
 import type { GroupPartial } from '../aggregate/aggregator.ts';
 import { clusterOf, type Lane, laneOf, type MissingClusters, tenantOf } from '../lanes.ts';
-import { UNSELECTED } from '../leaves/source-stage.ts';
+import type { ClusterTimes } from '../leaves/leaf-state.ts';
+import { type SourceStage, UNSELECTED } from '../leaves/source-stage.ts';
 import { TenantWindows } from '../leaves/tenant-windows.ts';
 import type { PlannedGroup } from '../plan/planned-group.ts';
 import type { ClusterLabels, Leaf, Origins } from '../plan/program.ts';
 import { isFor } from '../plan/rule.ts';
-import type { Element } from '../value.ts';
+import type { Element, Value } from '../value.ts';
+import type { ProvisionalTick } from '../window/provisional-samples.ts';
 
 /** One tenant's share of the history. */
 export interface TenantHistory {
@@ -40,16 +42,29 @@ export class RecordedHistory {
       );
   }
 
-  /** Returns the share of a tenant, or of one of its clusters. */
-  of(lane: Lane): TenantHistory {
+  /**
+   * Returns the share of a tenant, or of one of its clusters.
+   *
+   * @param isForAlerts whether it goes on with the provisional results
+   */
+  of(lane: Lane, isForAlerts = false): TenantHistory {
     const tenant = tenantOf(lane);
     const isRead = (cluster: string): boolean => lane === tenant || cluster === clusterOf(lane);
     return {
-      evaluate: (leaf, timeMs) =>
-        this.windows.stages.get(tenant)?.evaluate(timeMs, leaf, (cluster) => (isRead(cluster) ? timeMs : undefined)) ??
-        [],
+      evaluate: (leaf, timeMs) => {
+        const stage = this.windows.stages.get(tenant);
+        const timeOf = (cluster: string): number | undefined => (isRead(cluster) ? timeMs : undefined);
+        return stage?.evaluate(timeMs, leaf, timeOf, isForAlerts ? stage.provisional : undefined) ?? [];
+      },
       add: (timeMs, elements, ended = []) => this.#add(tenant, timeMs, elements, ended),
     };
+  }
+
+  /** Adds a result that only alerts read, or its stale marker if it has no value. */
+  addProvisional(tenant: string, tick: ProvisionalTick, labels: readonly Label[], value?: Value): void {
+    const stage = this.windows.stageOf(tenant);
+    const series = idIn(stage, labels);
+    if (series !== UNSELECTED) stage.provisional.add(series, tick, value);
   }
 
   /** Tells by their cluster label whose results a leaf reads. One without that label counts as live. */
@@ -57,18 +72,17 @@ export class RecordedHistory {
     const stage = this.windows.stages.get(tenant);
     const lastSeenMs = (cluster: string): number | undefined => missing.get(laneOf(tenant, cluster));
     const isLive = (cluster: string): boolean => lastSeenMs(cluster) === undefined;
-    const live = stage?.evaluate(timeMs, leaf, (cluster) => (isLive(cluster) ? timeMs : undefined)) ?? [];
+    const evaluate = (timeOf: ClusterTimes): readonly GroupPartial[] =>
+      stage?.evaluate(timeMs, leaf, timeOf, stage.provisional) ?? [];
+    const live = evaluate((cluster) => (isLive(cluster) ? timeMs : undefined));
     const selectsLive = live.length === 0 && stage?.selects(leaf, isLive) === true;
-    return { missing: stage?.evaluate(timeMs, leaf, lastSeenMs) ?? [], live, selectsLive };
+    return { missing: evaluate(lastSeenMs), live, selectsLive };
   }
 
   #add(tenant: string, timeMs: number, elements: readonly Element[], ended: readonly (readonly Label[])[]): void {
     if (elements.length + ended.length === 0) return;
     const stage = this.windows.stageOf(tenant);
-    const idOf = (labels: readonly Label[]): number => {
-      const { high, low } = fingerprintOf(labels);
-      return stage.find(high, low) ?? stage.open(high, low, labels);
-    };
+    const idOf = (labels: readonly Label[]): number => idIn(stage, labels);
     for (const { labels, value } of elements) {
       const series = idOf(labels);
       if (series === UNSELECTED) continue;
@@ -77,4 +91,9 @@ export class RecordedHistory {
     }
     for (const series of ended.map(idOf)) if (series !== UNSELECTED) stage.addStaleMarker(series, timeMs);
   }
+}
+
+function idIn(stage: SourceStage, labels: readonly Label[]): number {
+  const { high, low } = fingerprintOf(labels);
+  return stage.find(high, low) ?? stage.open(high, low, labels);
 }

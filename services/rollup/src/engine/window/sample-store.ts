@@ -3,6 +3,9 @@ import type { FloatHistogram } from '@tandem/prometheus/histogram';
 import { BLOCK_SAMPLES, BlockPool, FLOATS, HISTOGRAMS, NO_BLOCK, STALE_MARKERS } from './block-pool.ts';
 import { copiedInto, type TimeRange, type WindowSamples } from './samples.ts';
 
+/** What an evaluation reads. */
+export type SampleSource = Pick<SampleStore, 'newestMs' | 'read'>;
+
 /**
  * Stores the recent samples of many series by id, in blocks that are freed as they expire. A sample takes 8 bytes, or
  * 13 for non-integer values. Only native histograms are stored as objects.

@@ -73,7 +73,9 @@ export class Stage {
   readonly #looks = Array.from({ length: PARTITIONS }, () => 0);
   readonly #clock = new TestClock();
   readonly #folder = tempDir('rule-time');
-  readonly #config: TandemConfig;
+  readonly #options: StageOptions;
+  #config: TandemConfig;
+  #rules: ActiveRules | undefined;
   readonly #settings: RollupSettings;
   readonly #requests: Request[];
   readonly #arrivals: StageOptions['arrivals'];
@@ -84,29 +86,44 @@ export class Stage {
   #stop: () => Promise<unknown> = () => Promise.resolve();
 
   constructor(options: StageOptions) {
-    const { rules, groups: further = [], interval, requests, stream, dedup, alerting, maxPending = 5000 } = options;
-    const per_cluster = { groups: further.map(({ name }) => name).filter((name) => name.startsWith('own')) };
+    const { rules, groups: further = [], interval, requests, stream, maxPending = 5000 } = options;
+    this.#options = options;
     this.#pager = options.pager;
     this.#arrivals = options.arrivals;
-    const { path } = this.#folder;
     const groups = Object.entries(rules).map(([name, expr]) => {
       return { name, interval, rules: [{ [/^[A-Z]/u.test(name) ? 'alert' : 'record']: name, expr }] };
     });
-    writeFileSync(join(path, 'rules.yml'), JSON.stringify({ groups: [...groups, ...further] }));
-    this.#config = configFromText(
-      JSON.stringify({
-        storage: { path },
-        stream: { ...stream, partitions: PARTITIONS },
-        dedup: { commit_interval: '1ms', ...dedup },
-        rollup: { rule_files: [join(path, 'rules.yml')], per_cluster, alerting: { enabled: true, ...alerting } },
-      }),
-    );
+    this.#config = this.#configWith([...groups, ...further], 'rules.yml');
     this.#isReal = stream !== undefined;
     // The clock of a test may race ahead of a busy machine.
     const pending = { timeoutMs: 864_000_000, maxPending };
     this.#settings = { ...rollupSettings(this.#config), tickMs: this.#isReal ? 20 : 2, pending };
     this.#requests = [...requests];
     this.#log = new MemoryLog(this.#storage);
+  }
+
+  #configWith(groups: readonly { readonly name: string }[], fileName: string): TandemConfig {
+    const { stream, dedup, alerting } = this.#options;
+    const { path } = this.#folder;
+    const per_cluster = { groups: groups.map(({ name }) => name).filter((name) => name.startsWith('own')) };
+    writeFileSync(join(path, fileName), JSON.stringify({ groups }));
+    return configFromText(
+      JSON.stringify({
+        storage: { path },
+        stream: { ...stream, partitions: PARTITIONS },
+        dedup: { commit_interval: '1ms', ...dedup },
+        rollup: { rule_files: [join(path, fileName)], per_cluster, alerting: { enabled: true, ...alerting } },
+      }),
+    );
+  }
+
+  /** Sets the rules for the next start or reload. */
+  writeRules(groups: readonly { readonly name: string }[], fileName: string): void {
+    this.#config = this.#configWith(groups, fileName);
+  }
+
+  reload(): void {
+    this.#rules?.replace(readRules(this.#config, NO_LOGGER));
   }
 
   get now(): number {
@@ -144,7 +161,7 @@ export class Stage {
       settings: dedupSettings(config),
       isReceiving: () => Promise.resolve(this.isReceiving),
     });
-    const rules = new ActiveRules(readRules(config, NO_LOGGER));
+    const rules = (this.#rules = new ActiveRules(readRules(config, NO_LOGGER)));
     const notifier = this.#pager?.start({ log, config, rules, ...common });
     let claims = 0;
     const rollup = createRollup({

@@ -1,0 +1,80 @@
+// A version of a group that has recorded nothing goes on from where its sources began to send it.
+import { joinPositions, type Lane, type Position, slowestOf, timeOf, withRecordingLanes } from '../lanes.ts';
+import { lastTick, type PlannedGroup } from '../plan/planned-group.ts';
+
+/** What a merge partition knows before a version's first tick. */
+export interface Outset {
+  /** Where the results of earlier versions end. */
+  readonly earlier: Position;
+  /** The partials before this offset are replayed. Their sources may have restarted since, and gone further back. */
+  readonly replayedUntil: number;
+}
+
+interface SeenStep {
+  readonly source: number;
+  readonly timeMs: number;
+  readonly isContinuation?: boolean | undefined;
+  /** Where the source stood before, if this is its first step. */
+  readonly since?: Position | undefined;
+}
+
+/** Finds the position after which no source lacks a tick. All its positions name their recording lanes. */
+export class FirstSteps {
+  readonly #planned: PlannedGroup;
+  readonly #sources: number;
+  readonly #outset: Outset;
+  readonly #starts = new Map<number, Position>();
+  /** The sources that will not go further back, or need not. */
+  readonly #settled = new Set<number>();
+
+  constructor(planned: PlannedGroup, sources: number, outset: Outset) {
+    this.#planned = planned;
+    this.#sources = sources;
+    this.#outset = outset;
+  }
+
+  /** Notes a step, and the position after it. Returns whether its source has begun again, further back. */
+  note(step: SeenStep, position: Position, offset: number): boolean {
+    const { earlier, replayedUntil } = this.#outset;
+    const known = this.#starts.get(step.source);
+    const own = step.since === undefined ? this.#positionBefore(step, position) : withRecordingLanes(step.since);
+    const isAgain = known !== undefined && !isAtOrBefore(known, own);
+    const start = known === undefined || isAgain ? own : known;
+    this.#starts.set(step.source, start);
+    if (offset >= replayedUntil || earlier.atMs === -Infinity || isAtOrBefore(start, earlier))
+      this.#settled.add(step.source);
+    return isAgain;
+  }
+
+  /** The common start, once it is certain. A cluster is only in the sources that name it. */
+  get start(): Position | undefined {
+    if (this.#settled.size < this.#sources) return undefined;
+    const starts = [...this.#starts.values()];
+    const latest = starts.reduce((a, b) => joinPositions(a, b, Math.max));
+    if (this.#planned.hasClusterLanes !== true) return latest;
+    const behind = new Map<Lane, number>();
+    for (const [lane, lastMs] of starts.flatMap((start) => [...start.behind]))
+      behind.set(lane, Math.max(lastMs, behind.get(lane) ?? -Infinity));
+    return { atMs: latest.atMs, behind };
+  }
+
+  /** Counts the evaluations between the earlier results and a start. */
+  skippedBefore(start: Position): number {
+    const { hasClusterLanes, group } = this.#planned;
+    const { earlier } = this.#outset;
+    if (earlier.atMs === -Infinity) return 0;
+    const gapMs = hasClusterLanes === true ? start.atMs - earlier.atMs : slowestOf(start) - slowestOf(earlier);
+    return Math.max(0, Math.floor(gapMs / group.intervalMs));
+  }
+
+  /** A step that continues a tick does not say which lanes it is for, so only the later steps count. */
+  #positionBefore({ timeMs, isContinuation }: SeenStep, position: Position): Position {
+    if (isContinuation === true) return position;
+    const atMs = lastTick(this.#planned, timeMs - 1);
+    return { atMs, behind: new Map([...position.behind].filter(([, lastMs]) => lastMs < atMs)) };
+  }
+}
+
+function isAtOrBefore(a: Position, b: Position): boolean {
+  return a.atMs <= b.atMs && [...b.behind].every(([lane, lastMs]) => timeOf(a, lane) <= lastMs);
+}

@@ -1,0 +1,40 @@
+import type { Label } from '@tandem/prometheus/series';
+
+import type { RecordedHistory } from '../engine/results/recorded-history.ts';
+import type { Element } from '../engine/value.ts';
+import type { ProvisionalTick } from '../engine/window/provisional-samples.ts';
+import type { Recorded } from '../records/rollups.ts';
+
+/** Gives the results of a provisional pass to the alerts that read the history, and keeps them for the log. */
+export class ProvisionalResults {
+  readonly #tenant: string;
+  readonly #tick: ProvisionalTick;
+  readonly #history: RecordedHistory | undefined;
+  readonly #elements: Element[] = [];
+  readonly #ended: (readonly Label[])[] = [];
+
+  /** @param history only the primary has one */
+  constructor(tenant: string, tick: ProvisionalTick, history: RecordedHistory | undefined) {
+    this.#tenant = tenant;
+    this.#tick = tick;
+    this.#history = history;
+  }
+
+  add(_timeMs: number, elements: readonly Element[], ended: readonly (readonly Label[])[] = []): void {
+    if (this.#history === undefined) return;
+    for (const element of elements) {
+      this.#history.addProvisional(this.#tenant, this.#tick, element.labels, element.value);
+      this.#elements.push(element);
+    }
+    for (const labels of ended) {
+      this.#history.addProvisional(this.#tenant, this.#tick, labels);
+      this.#ended.push(labels);
+    }
+  }
+
+  /** All that was added, if anything. */
+  get recorded(): Recorded | undefined {
+    if (this.#elements.length + this.#ended.length === 0) return undefined;
+    return { tenant: this.#tenant, timeMs: this.#tick.timeMs, elements: this.#elements, ended: this.#ended };
+  }
+}

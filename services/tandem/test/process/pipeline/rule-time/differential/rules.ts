@@ -1,0 +1,97 @@
+// Rules, and edits that change none of their results. Prometheus' answers for the first version therefore hold for all.
+import type { Random } from '@tandem/testing';
+
+import { END, STEP } from './world.ts';
+
+export const INTERVAL = 15;
+
+interface Rule {
+  readonly record?: string;
+  readonly alert?: string;
+  readonly expr: string;
+  readonly for?: string;
+  readonly annotations?: Readonly<Record<string, string>>;
+}
+
+interface Group {
+  readonly name: string;
+  readonly interval: string;
+  readonly rules: readonly Rule[];
+}
+
+export interface RuleFile {
+  readonly name: string;
+  readonly groups: readonly Group[];
+}
+
+/** Groups whose names begin with `own` run for each cluster. All but the first mix recording and alerting rules. */
+export const FIRST_FILE: RuleFile = {
+  name: 'rules.yml',
+  groups: [
+    {
+      name: 'records',
+      rules: [
+        { record: 'fleet_count', expr: 'sum(count_over_time(x[1m]))' },
+        { record: 'fleet_wave', expr: 'sum(wave) + 0 * count(x)' },
+      ],
+    },
+    {
+      name: 'mixed',
+      rules: [
+        { record: 'fleet_sum', expr: 'sum(x)' },
+        { record: 'fleet_each', expr: 'max by (cluster) (x)' },
+        { alert: 'Each', expr: 'fleet_each % 120 > 60' },
+        { alert: 'Always', expr: 'count(x) > 0', for: '2m' },
+        { record: 'fleet_past', expr: 'sum_over_time(fleet_sum[1m])' },
+        { alert: 'FromPast', expr: 'max_over_time(fleet_wave[30s]) % 120 > 60', for: '15s' },
+        { alert: 'FromSteps', expr: 'max_over_time(sum(wave)[30s:15s]) % 120 > 60' },
+      ],
+    },
+    {
+      name: 'own',
+      rules: [
+        { record: 'own_sum', expr: 'sum by (cluster) (x)' },
+        { alert: 'Own', expr: 'max by (cluster) (x) % 120 > 60', for: '15s' },
+        { record: 'own_past', expr: 'sum_over_time(own_sum[1m])' },
+        { alert: 'OwnPast', expr: 'max_over_time(own_sum[30s]) % 240 > 120' },
+      ],
+    },
+  ].map((group) => ({ ...group, interval: `${INTERVAL}s` })),
+};
+
+type Change = (file: RuleFile, group: Group) => RuleFile;
+
+const inGroup =
+  (change: (group: Group) => Group): Change =>
+  (file, group) => ({ ...file, groups: file.groups.map((each) => (each === group ? change(each) : each)) });
+const inRules = (change: (rule: Rule) => Rule): Change =>
+  inGroup((group) => ({ ...group, rules: group.rules.map(change) }));
+
+const CHANGES: Readonly<Record<string, Change>> = {
+  'changes nothing': (file) => file,
+  'renames the file': (file) => ({ ...file, name: `new-${file.name}` }),
+  'renames a group': inGroup((group) => ({ ...group, name: `${group.name}+` })),
+  'rewrites expressions': inRules((rule) => ({ ...rule, expr: `(${rule.expr}) + 0` })),
+  'edits annotations': inRules((rule) => (rule.alert ? { ...rule, annotations: { runbook: rule.expr } } : rule)),
+  'adds an alert': inGroup((group) => ({ ...group, rules: [...group.rules, { alert: 'Never', expr: 'x < 0' }] })),
+};
+
+export interface Edit {
+  readonly at: number;
+  readonly what: string;
+  readonly by: 'reload' | 'restart';
+  readonly file: RuleFile;
+}
+
+export function editsOf(random: Random): readonly Edit[] {
+  const times = Array.from({ length: random.between(0, 3) }, () => STEP * random.between(30, (END - 150) / STEP));
+  let file = FIRST_FILE;
+  return [...new Set(times)]
+    .toSorted((a, b) => a - b)
+    .map((at) => {
+      const [what, change] = random.pick(Object.entries(CHANGES));
+      const group = random.pick(file.groups);
+      file = change(file, group);
+      return { at, what: `${what} (${group.name})`, by: random.pick(['reload', 'restart'] as const), file };
+    });
+}

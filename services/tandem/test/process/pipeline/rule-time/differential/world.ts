@@ -1,0 +1,54 @@
+// Random clusters that die, lag, fail over, are renamed and retired. Each sample's value is the second of its scrape.
+import type { Random } from '@tandem/testing';
+
+import { batched, targets } from '../pairs.ts';
+import type { Queue } from '../senders.ts';
+
+export const END = 600;
+export const STEP = 3;
+
+const TROUBLES = ['is calm', 'fails over', 'lags', 'is cut off', 'dies', 'is renamed', 'is retired'] as const;
+
+export interface Cluster {
+  readonly name: string;
+  readonly partition: number;
+  readonly trouble: (typeof TROUBLES)[number];
+  /** The second in which the trouble begins. */
+  readonly from: number;
+  /** The length of a cut, or twice that of a lag, in seconds. */
+  readonly length: number;
+  readonly offsets: readonly number[];
+}
+
+/** The cluster `prod` is always calm, and alone has the metric `wave`. */
+export function clustersOf(random: Random): readonly Cluster[] {
+  return ['prod', 'east', 'west'].map((name) => ({
+    name,
+    partition: random.between(0, 2),
+    trouble: name === 'prod' ? 'is calm' : random.pick(TROUBLES),
+    from: random.between(100, 300),
+    length: random.chance(0.7) ? random.between(30, 90) : random.between(90, 200),
+    offsets: [random.between(0, 6), random.between(7, 13)],
+  }));
+}
+
+export function queuesOf(cluster: Cluster): readonly Queue[] {
+  const { name, partition, trouble, from, offsets } = cluster;
+  const own = [...targets('x', 15, ...offsets), ...(name === 'prod' ? targets('wave', 15, 1) : [])];
+  const pair = ['a', 'b'].map((replica): Queue => {
+    const stops =
+      ['dies', 'is renamed', 'is retired'].includes(trouble) || (trouble === 'fails over' && replica === 'a');
+    const until = stops ? from : END + 60;
+    return { cluster: name, partition, replica, targets: own, until, arrival: (at) => batched(linkOf(cluster, at)) };
+  });
+  if (trouble !== 'is renamed') return pair;
+  const arrival = (at: number): number => (at < from ? Infinity : batched(at));
+  return [...pair, ...pair.map((queue) => ({ ...queue, cluster: `${name}-2`, until: END + 60, arrival }))];
+}
+
+/** Returns when a scrape leaves its cluster. A backlog is sent ten times as fast as it was scraped. */
+function linkOf({ trouble, from, length }: Cluster, at: number): number {
+  if (at < from) return at;
+  if (trouble === 'lags') return at + Math.min(length / 2, (at - from) / 2);
+  return trouble === 'is cut off' ? Math.max(at, from + length + (at - from) / 10) : at;
+}
