@@ -24,7 +24,7 @@ async function begin(): Promise<void> {
 }
 
 /** Sends `load` of every cluster before a minute, and the replicas' own results ten seconds after it. */
-async function step(minute: number, own: readonly string[], stale = false): Promise<void> {
+async function send(minute: number, own: readonly string[], stale = false): Promise<void> {
   const timeMs = START_MS + minute * MINUTE;
   pipeline.nowMs = timeMs + 30_000;
   const samples = [{ timestampMs: timeMs - 1000, value: 1 }];
@@ -39,7 +39,11 @@ async function step(minute: number, own: readonly string[], stale = false): Prom
       own.map((series) => ({ labels: readSeries(series), samples: results })),
     );
   for (let partition = 0; partition < PARTITIONS; partition++) await pipeline.watermark(partition, timeMs);
-  await pipeline.untilRecorded(timeMs);
+}
+
+async function step(minute: number, own: readonly string[], stale = false): Promise<void> {
+  await send(minute, own, stale);
+  await pipeline.untilRecorded(START_MS + minute * MINUTE);
 }
 
 /** Returns the minutes at which targets get a result whose labels contain a text. */
@@ -121,9 +125,24 @@ test('the rule takes over after the stale marker of a duplicate, or once the dup
 test('a rule that is removed does not end its duplicates', async () => {
   await start({ record: 'r', expr: 'sum by (cluster) (load)' });
   await step(1, ['r{cluster="a"}']);
-  pipeline.change({ groups: [{ name: 'other', rules: [{ record: 'count', expr: 'count(load)' }] }] });
+  pipeline.change({ groups: [] });
   pipeline.reload();
   await until(() => forwarded('cluster').length === 6, { what: 'the markers of all partitions' });
+  await pipeline.endInstance('stopped');
+  expect(forwarded('cluster a')).toEqual([]);
+});
+
+test('nor does one that runs until the other changes of its reload begin', async () => {
+  await start({ record: 'r', expr: 'sum by (cluster) (load)' });
+  await step(1, ['r{cluster="a"}']);
+  pipeline.change({ groups: [{ name: 'other', rules: [{ record: 'count', expr: 'count(load)' }] }] });
+  pipeline.reload();
+  let minute = 1;
+  const hasEnded = async (): Promise<boolean> => {
+    await send(++minute, ['r{cluster="a"}']);
+    return [...pipeline.recorded().values()].filter((values) => values.includes('stale')).length === 3;
+  };
+  await until(hasEnded, { what: 'the markers of all partitions', intervalMs: 30 });
   await pipeline.endInstance('stopped');
   expect(forwarded('cluster a')).toEqual([]);
 });
