@@ -37,6 +37,10 @@ describe.each<Protocol>(['v1', 'v2'])('single agents in %s', (protocol) => {
       expect(headers).toMatchObject({ agent: 'edge', agentFromMs: T0 - 5000, agentUntilMs: T0, agentNews: 'up' });
   });
 
+  test('cost no further record for a request without up, as a pushing sender makes', () => {
+    expect(planOf([LOAD], new Agents()).records).toHaveLength(1);
+  });
+
   test('are named by their up, or else by most of their series', () => {
     const exported = ['a', 'b', 'c'].map((name) => ({ name, cluster: 'cache' }));
     expect(said([...exported, UP])).toEqual(['edge up']);

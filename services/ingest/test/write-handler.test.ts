@@ -135,7 +135,7 @@ describe('a sender that lacks a label', () => {
   it('gets a note in the log after its request', async () => {
     const { write, log } = setup();
     expect(await write(body(LACKING))).toMatchObject({ status: 204 });
-    expect(log.records.map(isNote).slice(-2)).toEqual([false, true]);
+    expect(log.records.map(isNote)).toEqual([false, true]);
   });
 
   it('gets no note if the URL supplies the label', async () => {
@@ -148,7 +148,7 @@ describe('a sender that lacks a label', () => {
     const { write, log } = setup();
     log.fails = (records) => records.some(isNote);
     expect(await write(body(LACKING))).toMatchObject({ status: 204 });
-    expect(new Set(log.records.map(isNote))).toEqual(new Set([false]));
+    expect(log.records.map(isNote)).toEqual([false]);
   });
 });
 

@@ -88,7 +88,7 @@ export const HEADER_GROUPS = {
   }),
   agent: group('A record about a single agent in `samples`, `deduped` or `clusters`', ['ingest', 'dedup'], {
     agent: header('agent', TEXT, 'next', ['dedup', 'rollup', 'commands']).means(
-      'The cluster label of a sender without a replica label. Every partition gets a record for each of its requests.',
+      'The cluster label of a sender without a replica label. Every partition gets a record for each request with an `up`.',
     ),
     agentFromMs: header('agent-min-ts', TIME, 'next', ['dedup', 'rollup']).means(
       'The oldest sample of the whole request, not counting stale markers.',

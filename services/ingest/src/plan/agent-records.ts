@@ -21,7 +21,10 @@ export function findAgents(
   return series.ok ? agents.find(tenant, series, receivedAtMs) : NO_AGENT;
 }
 
-/** Returns a note for each partition that gets nothing of an agent's request, and one for each shared label. */
+/**
+ * Returns the notes for partitions that get nothing of a request. All must hear of an `up`. That an agent is leaving,
+ * or that a label is shared, concerns only the partition that decides on its silence.
+ */
 export function agentNotes(
   { tenant, receivedAtMs }: IncomingRequest,
   { sender, shared }: AgentFindings,
@@ -34,12 +37,13 @@ export function agentNotes(
     key: unpairedKey(tenant, partition),
     ...encodeSamplesNote(note),
   });
-  const notes = shared.map((agent) =>
-    recordOf(partitionOf(clusterKey(tenant, agent), partitions), { tenant, receivedAtMs, agent, agentNews: 'shared' }),
-  );
-  if (sender === undefined) return notes;
+  const homeOf = (agent: string): number => partitionOf(clusterKey(tenant, agent), partitions);
+  const notes = shared.map((agent) => recordOf(homeOf(agent), { tenant, receivedAtMs, agent, agentNews: 'shared' }));
+  if (sender?.agentNews === undefined) return notes;
   const served = new Set(groups.flatMap(({ key }) => (key.kind === 'series' ? key.partition : [])));
-  for (let partition = 0; partition < partitions; partition++)
+  const told =
+    sender.agentNews === 'up' ? Array.from({ length: partitions }, (_, each) => each) : [homeOf(sender.agent)];
+  for (const partition of told)
     if (!served.has(partition)) notes.push(recordOf(partition, { tenant, receivedAtMs, ...sender }));
   return notes;
 }
