@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util';
 import { ROOT } from '@tandem/testing';
 
 import { judge } from '../chaos/installation/judge.ts';
+import { judgeRules } from '../chaos/installation/judge-rules.ts';
 import { runInstallation } from '../chaos/installation/run.ts';
 import { printReport } from '../harness/report/report.ts';
 import { settleAll } from '../harness/stage/cleanup.ts';
@@ -140,9 +141,11 @@ async function compareInstallation(script: string | undefined): Promise<void> {
   const outcome = judge(run);
   const failover = judgeFailover(run);
   for (const { text } of [...outcome.findings, ...failover.findings]) fail(`installation: ${text}\n`);
+  const rules = judgeRules(run, true);
+  for (const finding of rules.findings) fail(`installation: ${finding}\n`);
   const isThisBuild = script === undefined;
   writeSamples(run, isThisBuild);
-  await printReport(installationReport(run, outcome, failover, isThisBuild));
+  await printReport(installationReport(run, { outcome, failover, rules }, isThisBuild));
 }
 
 async function runMixedPairs(): Promise<void> {

@@ -2,7 +2,7 @@
 import type { Span } from '../../harness/data/samples.ts';
 import type { Arrival, Arrivals } from './arrivals.ts';
 import type { Run } from './run.ts';
-import type { Way } from './stage.ts';
+import type { Way } from './plan.ts';
 
 export interface Difference {
   readonly series: string;

@@ -1,24 +1,33 @@
 import { afterAll, expect, test } from '@jest/globals';
-import { blackboxExporter, nodeExporter, prometheus3, pushgateway, vmagent150 } from '@tandem/testing';
+import { alertmanager34, blackboxExporter, nodeExporter, prometheus3, pushgateway, vmagent150 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { cleanUpOpenRuns } from '../../harness/stage/cleanup.ts';
 import { judge } from './judge.ts';
+import { judgeRules } from './judge-rules.ts';
 import { SHORT_PLAN } from './plan.ts';
 import { runInstallation, secondsOf } from './run.ts';
 
 /** More findings than these would bury the first ones. */
 const SHOWN = 12;
 
-const describeWith = await requires(prometheus3, vmagent150, nodeExporter, blackboxExporter, pushgateway);
+const describeWith = await requires(
+  prometheus3,
+  vmagent150,
+  nodeExporter,
+  blackboxExporter,
+  pushgateway,
+  alertmanager34,
+);
 
 afterAll(cleanUpOpenRuns);
 
 describeWith('an ordinary installation', () => {
-  test("has no wrong answer where an HA tracker's is right, through restarts, kills and rollouts", async () => {
+  test("has no wrong answer, recorded value or page where an HA tracker's is right, through restarts, kills and rollouts", async () => {
     const run = await runInstallation(SHORT_PLAN);
-    // Live answers depend on how busy the machine is, so only the long run judges them.
-    const { findings } = judge(run, ['afterwards']);
+    // Live answers and the delay of pages depend on how busy the machine is, so only the long run judges them.
+    const ofRules = judgeRules(run, false).findings.map((text) => ({ text, samples: [] }));
+    const findings = [...judge(run, ['afterwards']).findings, ...ofRules];
     const timeline = run.events.map(({ fromMs, name }) => `${secondsOf(fromMs, run.originMs)} s: ${name}`);
     const shown = findings.slice(0, SHOWN).flatMap(({ text, samples }) => [text, ...samples]);
     const story = findings.length === 0 ? [] : [`${findings.length} findings`, ...timeline, ...shown];

@@ -1,5 +1,7 @@
 import type { TrackerTimeouts } from '../../harness/judge/store/ha-tracker.ts';
 
+export type Way = 'tandem' | 'plain';
+
 /** `prometheus-2` is the distribution's, and `agent` is Prometheus 3 in agent mode. */
 export type Program = 'prometheus-2' | 'prometheus-3' | 'agent' | 'vmagent';
 

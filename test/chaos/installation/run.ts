@@ -8,6 +8,7 @@ import { ask, STEP_MS } from './ask.ts';
 import { type PastEvent, playEvents } from './events.ts';
 import { isPair, type Plan } from './plan.ts';
 import { type Question, questionsOf } from './questions.ts';
+import { askRecordings, type Recording } from './recordings.ts';
 import { type Stage, withStage } from './stage.ts';
 
 export type When = 'live' | 'afterwards';
@@ -33,13 +34,16 @@ export interface Statement {
 }
 
 /** All that a run has seen. Times in reports count from `originMs`. */
-export interface Run extends Pick<Stage, 'sent' | 'stored'> {
+export interface Run extends Pick<Stage, 'sent' | 'stored' | 'pages'> {
   readonly plan: Plan;
   readonly originMs: number;
+  /** When all senders ran. */
+  readonly beganMs: number;
   readonly healthyUntilMs: number;
   readonly endedMs: number;
   readonly events: readonly PastEvent[];
   readonly asked: readonly Asked[];
+  readonly recordings: readonly Recording[];
   /** They help to explain a finding, and are not judged. */
   readonly elections: readonly Election[];
   readonly statements: readonly Statement[];
@@ -78,13 +82,21 @@ export function runInstallation(plan: Plan, { script, report }: RunOptions = {})
     await untilStored(stage, endedMs).catch(() => say("some series have not reached Tandem's store"));
     await stage.plainWay.flush();
     await askAll('afterwards', () => ({ fromMs, toMs: endedMs }));
+    const recordings = await settleAll(
+      (['tandem', 'plain'] as const).map((way) =>
+        askRecordings(way, stage.stores[way].url, plan, { fromMs, toMs: endedMs }),
+      ),
+    );
     return {
       plan,
       originMs,
+      beganMs: fromMs,
       healthyUntilMs: events[0]?.fromMs ?? endedMs,
       endedMs,
       events,
       asked: questions.flatMap(({ asked }) => asked),
+      recordings: recordings.flat(),
+      pages: [...stage.pages],
       elections,
       sent,
       stored,
@@ -134,10 +146,14 @@ async function followElections({ tandem, plainWay }: Stage, elections: Election[
   // Tandem is down at times.
   const status = await dedupStatus(tandem.url).catch(() => undefined);
   for (const { cluster, elected, replicas } of status?.clusters ?? []) {
+    note('plain', cluster, plainWay.electedIn(cluster));
+    const [, ...failovers] = elections.filter((each) => each.way === 'plain' && each.cluster === cluster);
     // A tracker never replaces a live replica. Unless it follows, the next event hits the elected one of only one way.
     const theirs = replicas.find(({ replica }) => replica === plainWay.electedIn(cluster));
     const isHandover = elected !== undefined && theirs !== undefined && theirs.lastRecordMs >= elected.sinceMs;
-    if (isHandover && elected.replica !== theirs.replica) plainWay.elect(cluster, elected.replica);
+    // On a busy machine the plain way may be the first to leave a dead replica, and must not be sent back to it.
+    const isNews = isHandover && failovers.every(({ atMs }) => atMs < elected.sinceMs);
+    if (isNews && elected.replica !== theirs.replica) plainWay.elect(cluster, elected.replica);
     note('tandem', cluster, elected?.replica);
     note('plain', cluster, plainWay.electedIn(cluster));
   }

@@ -1,5 +1,6 @@
 // Every sender writes to Tandem through a proxy, which hands the same requests to the plain way. Each way has a store.
 import {
+  launchAlertmanager,
   launchBlackboxExporter,
   launchNodeExporter,
   launchPrometheus,
@@ -21,14 +22,14 @@ import { FAST_DISCOVERY } from '../../harness/stage/prometheus.ts';
 import { untilSeen } from '../../harness/stage/tandem-api.ts';
 import { type Arrivals, record } from './arrivals.ts';
 import { Exporters } from './exporters.ts';
+import { type Page, Pager } from './pager.ts';
 import { PlainWay } from './plain-way.ts';
-import { ALONE, type Plan, PROD } from './plan.ts';
+import { ALONE, type Plan, PROD, type Way } from './plan.ts';
 import { PUSHED } from './questions.ts';
+import { isRuleResult, OWN_GROUP, writeRules } from './rules.ts';
 import { launchSender, type Sender } from './senders.ts';
 import { type Addresses, leafScrapeConfigs } from './shapes.ts';
 import { World } from './world.ts';
-
-export type Way = 'tandem' | 'plain';
 
 export interface Stage {
   readonly world: World;
@@ -39,7 +40,9 @@ export interface Stage {
   /** By `<cluster>/<replica>`, as is `sent`. */
   readonly senders: ReadonlyMap<string, Sender>;
   readonly sent: ReadonlyMap<string, Arrivals>;
+  /** The raw series, without the results of either way's rules. */
   readonly stored: Readonly<Record<Way, Arrivals>>;
+  readonly pages: readonly Page[];
 }
 
 interface Tap {
@@ -67,18 +70,37 @@ async function launchStage(plan: Plan, script: string | undefined, keep: Keep): 
   await settleAll([prometheus3.acquire(), vmagent150.acquire()]);
   const world = new World(plan, Date.now());
   const exporters = keep(await new Exporters(world).start());
-  const launchStore = async (name: string): Promise<Peer> =>
-    keep(await launchPrometheus({ name, config: '{}', flags: ['--web.enable-remote-write-receiver'] }));
-  const [tandemStore, plainStore, real] = await settleAll([
-    launchStore('tandem-store'),
-    launchStore('plain-store'),
+  const pager = keep(await new Pager().start());
+  const rulesFolder = tempDir('rules');
+  keep({ stop: () => rulesFolder.remove() });
+  const rule_files = [await writeRules(plan, rulesFolder.path)];
+  const alertmanagersOf = async (way: Way): Promise<readonly object[]> => {
+    const { port } = keep(await launchAlertmanager({ name: `${way}-alertmanager`, config: pager.routingOf(way) }));
+    return [{ static_configs: [{ targets: [`127.0.0.1:${port}`] }] }];
+  };
+  const launchStore = async (name: string, settings: object): Promise<Peer> => {
+    const flags = ['--web.enable-remote-write-receiver', ...FAST_DISCOVERY];
+    return keep(await launchPrometheus({ name, config: JSON.stringify(settings), flags }));
+  };
+  const [tandemStore, plainStore, alertmanagers, real] = await settleAll([
+    launchStore('tandem-store', {}),
+    alertmanagersOf('plain').then((own) =>
+      launchStore('plain-store', { rule_files, alerting: { alertmanagers: own } }),
+    ),
+    alertmanagersOf('tandem'),
     launchRealExporters(plan, exporters.address, keep),
   ]);
   const plainWay = new PlainWay(`${plainStore.url}/api/v1/write`, plan.tracker);
   keep({ stop: () => plainWay.flush() });
   const stored: Stage['stored'] = { tandem: new Map(), plain: plainWay.stored };
   const store = keep(await tap(tandemStore.url, stored.tandem));
-  const config = `dedup: ${JSON.stringify(plan.dedup)}\n${forwardTo({ store })}`;
+  const rollup = {
+    rule_files,
+    per_cluster: { groups: [OWN_GROUP] },
+    evaluation_offset: 'prometheus',
+    alerting: { enabled: true, alertmanagers },
+  };
+  const config = `dedup: ${JSON.stringify(plan.dedup)}\nrollup: ${JSON.stringify(rollup)}\n${forwardTo({ store })}`;
   const tandem = keep(await launchTandem({ command: 'up', config, script }));
   const addresses: Addresses = { ...real, standIns: exporters.address, tandem: new URL(tandem.url).host };
 
@@ -105,7 +127,7 @@ async function launchStage(plan: Plan, script: string | undefined, keep: Keep): 
   };
   await settleAll(plan.clusters.map(launchCluster));
   const stores = { tandem: tandemStore, plain: plainStore };
-  return { world, exporters, tandem, plainWay, stores, senders, sent, stored };
+  return { world, exporters, tandem, plainWay, stores, senders, sent, stored, pages: pager.pages };
 }
 
 /** Starts a proxy that records the writes that the server at `url` accepts. */
@@ -116,7 +138,7 @@ async function tap(url: string, arrivals: Arrivals, also?: (series: readonly Sen
     offsetMs: 0,
     recording: {
       take: ({ protocol, arrivedAtMs }, body) => {
-        const series = decodeBody(protocol, body);
+        const series = decodeBody(protocol, body).filter(({ labels }) => !isRuleResult(labels['__name__']));
         record(arrivals, series, arrivedAtMs);
         if (series.length > 0) also?.(series);
       },

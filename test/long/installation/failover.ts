@@ -3,11 +3,10 @@
 import { queryFor } from '../../chaos/installation/ask.ts';
 import { ELECTED_KILLED } from '../../chaos/installation/events.ts';
 import { type Finding, samplesAround, seriesBehind, stretchesOf } from '../../chaos/installation/judge.ts';
-import { isPair, UPGRADE } from '../../chaos/installation/plan.ts';
+import { isPair, UPGRADE, type Way } from '../../chaos/installation/plan.ts';
 import { APP_CLOCK, appRate } from '../../chaos/installation/questions.ts';
 import type { Run } from '../../chaos/installation/run.ts';
 import { APP_INSTANCES } from '../../chaos/installation/shapes.ts';
-import type { Way } from '../../chaos/installation/stage.ts';
 import { World } from '../../chaos/installation/world.ts';
 import type { Answer, Answers } from '../../harness/judge/answers.ts';
 

@@ -4,16 +4,23 @@ import { join } from 'node:path';
 import { describeMachine, machineText } from '@tandem/testing';
 
 import type { Outcome, Verdict } from '../../chaos/installation/judge.ts';
+import { LATER_MS, type RulesOutcome } from '../../chaos/installation/judge-rules.ts';
 import { type Run, secondsOf, type When } from '../../chaos/installation/run.ts';
 import { table } from '../../harness/report/markdown.ts';
 import { type Report, RESULTS } from '../../harness/report/report.ts';
 import { type Failover, MAX_AGE_SECONDS, type Worst } from './failover.ts';
 
-export function installationReport(run: Run, outcome: Outcome, failover: Failover, isThisBuild: boolean): Report {
+interface Judged {
+  readonly outcome: Outcome;
+  readonly failover: Failover;
+  readonly rules: RulesOutcome;
+}
+
+export function installationReport(run: Run, { outcome, failover, rules }: Judged, isThisBuild: boolean): Report {
   const { plan, originMs, endedMs, events, elections, statements } = run;
   const { compared, excused, differences } = outcome.healthy;
   const environment = describeMachine();
-  const findings = [...outcome.findings, ...failover.findings];
+  const findings = [...outcome.findings, ...failover.findings, ...rules.findings.map((text) => ({ text }))];
   const transitsMs = outcome.transits.map(({ fromMs, toMs }) => toMs - fromMs).toSorted((a, b) => a - b);
   const clusters = plan.clusters.map(({ name }) => name).join(', ');
   const minutes = Math.round((endedMs - originMs) / 60_000);
@@ -35,6 +42,7 @@ outlast Tandem's extra time. The cells count answers, live and afterwards.`,
     `After the kill of the elected replica, an application's newest sample may be ${MAX_AGE_SECONDS} s old, and its
 rate of 1 must not be empty. The plain way's figures are in brackets.`,
     failoverTable(failover),
+    ...rulesBlocks(run, rules),
     ...statements.flatMap(({ command, code, output }) => [
       `\`${command}\` exits with ${String(code)}:`,
       `\`\`\`text\n${output.trimEnd()}\n\`\`\``,
@@ -49,6 +57,7 @@ ${run.versions.join(', ')}.`,
     elections,
     findings,
     failover: failover.pairs,
+    pages: run.pages,
     statements,
     tandemLog: run.tandemLog,
   };
@@ -106,4 +115,18 @@ function failoverTable({ pairs }: Failover): string {
     ...Object.values(figures).map((figure) => `${figure(tandem)} (${figure(plain)})`),
   ]);
   return table(['', ...Object.keys(figures)], rows);
+}
+
+function rulesBlocks({ pages }: Run, { evaluations, delaysMs }: RulesOutcome): string[] {
+  const sorted = delaysMs.toSorted((a, b) => a - b);
+  const rows = (['tandem', 'plain'] as const).map((way) => [
+    way === 'tandem' ? 'Tandem' : 'the plain way',
+    ...[evaluations[way].compared, evaluations[way].wrong, pages.filter((page) => page.way === way).length].map(String),
+  ]);
+  return [
+    `Tandem and the plain way's store run the same rules, each into an Alertmanager. An evaluation is wrong if its store
+computes other values from the raw series afterwards. Tandem's pages may be ${LATER_MS / 1000} s later. They were
+${sorted[Math.floor(sorted.length / 2)] ?? 0} ms later at the median and ${sorted.at(-1) ?? 0} ms at most.`,
+    table(['', 'evaluations', 'wrong', 'pages'], rows),
+  ];
 }
