@@ -6,7 +6,10 @@ import type { Machine } from '@tandem/testing';
 import { LoopbackServer, readBody } from '../../harness/servers/loopback-server.ts';
 import type { Plan } from './plan.ts';
 
-export type Side = 'tandem' | 'prometheus';
+/** `arrived` is a Prometheus with the rules across clusters that is cut off from them whenever Tandem is. */
+const SIDES = ['tandem', 'prometheus', 'arrived'] as const;
+
+export type Side = (typeof SIDES)[number];
 export type Labels = Readonly<Record<string, string>>;
 
 interface Alert {
@@ -66,7 +69,7 @@ export class Pager extends LoopbackServer {
   }
 
   protected async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const side = request.url?.startsWith('/tandem') === true ? 'tandem' : 'prometheus';
+    const side = SIDES.find((name) => request.url?.startsWith(`/${name}`) === true) ?? 'prometheus';
     const body = JSON.parse((await readBody(request)).toString()) as Alert[] | { alerts: Alert[] };
     const kind = Array.isArray(body) ? 'post' : 'page';
     for (const { labels, startsAt, endsAt, status } of Array.isArray(body) ? body : body.alerts) {

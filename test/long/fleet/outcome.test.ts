@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 
 import type { Entry, Side } from './journal.ts';
 import { fleetOutcomeOf } from './outcome.ts';
+import { ABOUT_MISSING } from './rules.ts';
 
 const PLAN = { cuts: [{ cluster: 'ap', fromMs: 600_000, toMs: 1_200_000 }], killMs: 0, endMs: 1_800_000 };
 const MACHINE = { cpuModel: '', cores: 1, kernel: '', node: '' };
@@ -12,7 +13,7 @@ function pages(side: Side, alertname: string, cluster: string, times: readonly n
     kind: 'page',
     side,
     atMs: time * 1000,
-    labels: { alertname, cluster },
+    labels: cluster === '' ? { alertname, tandem_tenant: 'shop' } : { alertname, cluster },
     status: at % 2 === 0 ? 'firing' : 'resolved',
     startsAt: new Date((times[at - (at % 2)] ?? 0) * 1000).toISOString(),
     endsAt: '',
@@ -52,6 +53,23 @@ test.each<[string, string, number[], number[], RegExp]>([
 ])('the judge of the fleet is right about %s', (_, cluster, theirs, ours, expected) => {
   const both = [...pages('prometheus', 'Down', cluster, theirs), ...pages('tandem', 'Down', cluster, ours)];
   expect(findingsOf(both)).toMatch(expected);
+});
+
+test.each<[string, string, number[], number[], number[], RegExp]>([
+  ['a page on what has arrived', 'Sum', [], [900, 1210], [910, 1220], /^$/u],
+  ['no page on what has arrived', 'Sum', [900, 1000], [900, 1000], [], /^missing at 900 s, firing/u],
+  ['no page for what only the missing cluster shows', 'Sum', [900, 1000], [], [], /^$/u],
+  ['a page on values that are long stale', 'Sum', [100, 200], [100, 200], [110, 210, 1000, 1100], /^false at 1000 s/u],
+  ['an end for lack of the missing cluster', 'Sum', [100, 1500], [100, 900], [110, 910], /^false at 910 s, resolved/u],
+  ['an alert that outlasts its reason', 'Sum', [], [900, 1210], [910], /^missing at 1800 s, resolved/u],
+  ['a page about the missing cluster alone', ABOUT_MISSING, [], [900, 1210], [910, 1220], /^false at 910 s/u],
+])('across clusters, the judge of the fleet is right about %s', (_, name, theirs, arrived, ours, expected) => {
+  const all = [
+    pages('prometheus', name, '', theirs),
+    pages('arrived', name, '', arrived),
+    pages('tandem', name, '', ours),
+  ];
+  expect(findingsOf(all.flat())).toMatch(expected);
 });
 
 test('the judge of the fleet notices a Watchdog that pauses, and a healthy cluster that is called silent', () => {

@@ -1,6 +1,7 @@
 import { percentilesOf } from '../../harness/measure/statistics.ts';
 import type { Entry, Labels, Setup, Side } from './journal.ts';
 import { type Cut, EVALUATION_MS, MINUTE_MS, TENANTS } from './plan.ts';
+import { ABOUT_MISSING } from './rules.ts';
 
 /** How much later than Prometheus' a page may be, at the 99th percentile. */
 export const LATER_MS = 15_000;
@@ -22,9 +23,11 @@ interface Episode {
   resolvedMs: number;
 }
 
+type Compared = Exclude<Side, 'arrived'>;
+
 export interface Tally {
   /** The pages of Prometheus and of Tandem, firing and resolved. */
-  readonly pages: Record<Side, number>;
+  readonly pages: Record<Compared, number>;
   readonly faults: Record<'missing' | 'false' | 'twice', number>;
   /** How much later each of Tandem's pages came, outside of cuts. */
   readonly delays: { readonly atMs: number; readonly laterMs: number; readonly labels: Labels }[];
@@ -37,7 +40,7 @@ export interface Outcome {
   /** The names of the alerts that Prometheus has paged. */
   readonly names: readonly string[];
   /** The longest time for which the Watchdog of a healthy cluster was not sent. */
-  readonly watchdogGapMs: Readonly<Record<Side, number>>;
+  readonly watchdogGapMs: Readonly<Record<Compared, number>>;
   readonly findings: readonly string[];
 }
 
@@ -52,6 +55,10 @@ export function fleetOutcomeOf(entries: readonly Entry[]): Outcome {
 function keyOf(labels: Labels): string {
   const pairs = Object.entries(labels).map(([name, value]) => `${name}=${value}`);
   return pairs.toSorted().join(' ');
+}
+
+function isAround({ firedMs, resolvedMs }: Episode, timeMs: number): boolean {
+  return timeMs > firedMs - SLACK_MS && timeMs < resolvedMs + SLACK_MS;
 }
 
 function emptyTally(): Tally {
@@ -75,8 +82,12 @@ class Judge {
   outcome(): Omit<Outcome, 'setup'> {
     const theirs = this.#episodes('prometheus');
     const ours = this.#episodes('tandem');
-    for (const key of new Set([...theirs.keys(), ...ours.keys()])) {
-      if (!key.includes(SILENT)) this.#compare(theirs.get(key) ?? [], this.#joined(ours.get(key) ?? []));
+    const arrived = this.#episodes('arrived');
+    for (const key of new Set([...theirs.keys(), ...ours.keys(), ...arrived.keys()])) {
+      if (key.includes(SILENT)) continue;
+      const own = this.#joined(ours.get(key) ?? []);
+      this.#compare(theirs.get(key) ?? [], own);
+      this.#compareInCuts(theirs.get(key) ?? [], key.includes(ABOUT_MISSING) ? [] : (arrived.get(key) ?? []), own);
     }
     this.#checkSilence([...ours.values()].flat().filter(({ labels }) => labels['alertname'] === SILENT));
     const watchdogGapMs = { prometheus: this.#watchdogGapMs('prometheus'), tandem: this.#watchdogGapMs('tandem') };
@@ -115,7 +126,7 @@ class Judge {
       const atMs = entry.atMs - this.#setup.atMs;
       const own = episodes.get(keyOf(labels)) ?? [];
       episodes.set(keyOf(labels), own);
-      if (labels['alertname'] !== SILENT) this.#tallyOf(labels).pages[side]++;
+      if (labels['alertname'] !== SILENT && side !== 'arrived') this.#tallyOf(labels).pages[side]++;
       const open = own.find(({ resolvedMs }) => resolvedMs === Infinity);
       if (status === 'firing' && open === undefined) {
         own.push({ labels, startsMs: Date.parse(startsAt) - this.#setup.atMs, firedMs: atMs, resolvedMs: Infinity });
@@ -139,11 +150,11 @@ class Judge {
     for (const our of ours) {
       const { labels, firedMs, startsMs } = our;
       const [their] = theirs
-        .filter((one) => firedMs > one.firedMs - SLACK_MS && firedMs < one.resolvedMs + SLACK_MS)
+        .filter((one) => isAround(one, firedMs))
         .toSorted((a, b) => Math.abs(a.startsMs - startsMs) - Math.abs(b.startsMs - startsMs));
       if (their !== undefined && this.#isBlind(their, firedMs)) paged.add(their);
       else if (their === undefined) {
-        const isExcused = firedMs > this.#endMs - SLACK_MS || theirs.some((one) => this.#isBlind(one, firedMs));
+        const isExcused = firedMs > this.#endMs - SLACK_MS || this.#isBlind(our, firedMs);
         if (!isExcused) this.#fault('false', labels, firedMs, 'firing');
       } else if (paged.has(their)) this.#fault('twice', labels, firedMs, 'a second episode');
       else {
@@ -164,7 +175,38 @@ class Judge {
     }
   }
 
-  /** A sum over clusters counts a missing one as it last was, so Prometheus, which sees it, cannot be the judge. */
+  /**
+   * While a cluster is cut off, an alert across clusters fires on what has arrived. It resolves neither while that
+   * holds, nor while it lacks only the missing cluster to go on.
+   */
+  #compareInCuts(theirs: readonly Episode[], arrived: readonly Episode[], ours: readonly Episode[]): void {
+    for (const our of ours) {
+      const { labels, firedMs, resolvedMs } = our;
+      const isExplained = [...theirs, ...arrived].some((one) => isAround(one, firedMs));
+      if (this.#isBlind(our, firedMs) && !isExplained && firedMs < this.#endMs - SLACK_MS)
+        this.#fault('false', labels, firedMs, 'firing');
+      const isHeld = this.#cutsOf(labels).some(
+        ({ fromMs, toMs }) => firedMs < fromMs && fromMs < resolvedMs && resolvedMs < toMs,
+      );
+      const goesOn = (one: Episode): boolean =>
+        one.firedMs < resolvedMs - SLACK_MS && one.resolvedMs > resolvedMs + SLACK_MS;
+      if (this.#isBlind(our, resolvedMs) && [...arrived, ...(isHeld ? theirs : [])].some(goesOn))
+        this.#fault('false', labels, resolvedMs, 'resolved');
+      const isOver = [...theirs, ...arrived].every((one) => one.resolvedMs < this.#endMs - SLACK_MS);
+      if (this.#isBlind(our, firedMs) && resolvedMs === Infinity && isOver)
+        this.#fault('missing', labels, this.#endMs, 'resolved');
+    }
+    for (const one of arrived) {
+      const { labels, firedMs, resolvedMs } = one;
+      // A backlog shows that Prometheus what is long over.
+      const isInBacklog = this.#cutsOf(labels).some(({ toMs }) => firedMs > toMs && firedMs < toMs + CATCH_UP_MS);
+      const isDue =
+        this.#isBlind(one, firedMs) && !isInBacklog && Math.min(resolvedMs, this.#endMs) > firedMs + SLACK_MS;
+      if (isDue && !ours.some((our) => isAround(our, firedMs))) this.#fault('missing', labels, firedMs, 'firing');
+    }
+  }
+
+  /** The Prometheus that sees a missing cluster cannot be the judge of a sum over clusters. */
   #isBlind({ labels }: Episode, timeMs: number): boolean {
     return labels['cluster'] === undefined && this.#isCut(labels, timeMs);
   }

@@ -33,7 +33,8 @@ notification that one alert fires or is resolved, and ${names.length} alert name
     `- Of ${healthy.delays.length} compared pages of healthy clusters, ${late} came more than ${LATER_MS / 1000} s later. The goal is at most 1%.
 - Their Watchdogs were sent at most ${seconds(watchdogGapMs.tandem)} apart, and by Prometheus ${seconds(watchdogGapMs.prometheus)}.
 - From a cut until ${minutes(CATCH_UP_MS)} minutes after it, that cluster's pages are not timed, an alert that also ends in this time
-  need not page, its Watchdog may end, and a sum over its tenant is not judged. \`TandemClusterSilent\` must page once, and is not counted.`,
+  need not page, and its Watchdog may end. A sum over its tenant is then judged by a Prometheus that is cut off too.
+  \`TandemClusterSilent\` must page once, and is not counted.`,
     violations([{ id: 'fleet', findings: outcome.findings }]),
     `Measured on ${new Date(setup.atMs).toISOString().slice(0, 10)}: ${machineText(machine)}, Prometheus ${version}. The machine's load
 average was ${loads.median.toFixed(1)} at the median and ${loads.max.toFixed(1)} at most.`,

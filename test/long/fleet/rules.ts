@@ -31,6 +31,9 @@ const OWN: readonly Group[] = [
   },
 ];
 
+/** This alert concerns a missing cluster alone, so Tandem must not begin it. */
+export const ABOUT_MISSING = 'FleetLacksCluster';
+
 const ACROSS: readonly Group[] = [
   {
     name: 'across',
@@ -41,7 +44,7 @@ const ACROSS: readonly Group[] = [
       { alert: 'FleetDisksFailed', expr: 'cluster:failed_disks:sum >= 2' },
       // Only a cut could make these two fire.
       { alert: 'FleetTooSmall', expr: 'count(up{job="apiserver"}) < 2', for: '2m' },
-      { alert: 'FleetLacksCluster', expr: 'absent(up{job="apiserver",cluster=~"ap|north"})', for: '2m' },
+      { alert: ABOUT_MISSING, expr: 'absent(up{job="apiserver",cluster=~"ap|north"})', for: '2m' },
     ],
   },
 ];

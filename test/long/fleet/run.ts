@@ -52,10 +52,10 @@ export function runFleet(
     };
     await settleAll([
       ...plan.cuts.flatMap(({ cluster, fromMs, toMs }) => {
-        const link = sites.find(({ name }) => name === cluster)?.link;
+        const links = sites.find(({ name }) => name === cluster)?.links ?? [];
         return [
-          at(fromMs, `${cluster} is cut off`, () => link?.silence()),
-          at(toMs, `${cluster} is back`, () => link?.heal()),
+          at(fromMs, `${cluster} is cut off`, () => links.map((link) => link.silence())),
+          at(toMs, `${cluster} is back`, () => links.map((link) => link.heal())),
         ];
       }),
       at(plan.killMs, 'Tandem is killed', async () => {

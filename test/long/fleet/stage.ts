@@ -29,8 +29,8 @@ const DROP_REPLICA = { action: 'labeldrop', regex: REPLICA_LABEL };
 export interface Site {
   readonly name: string;
   readonly cluster: Cluster;
-  /** The way from its agents to Tandem. */
-  readonly link: TcpProxy;
+  /** The ways to Tandem, and to the Prometheus that sees only what has arrived. */
+  readonly links: readonly TcpProxy[];
   /** Tells its agents and its Prometheus of changed targets. */
   discover(): void;
 }
@@ -41,6 +41,12 @@ export interface Stage {
   /** Every Prometheus and agent. */
   readonly peers: readonly Peer[];
   readonly rules: number;
+}
+
+/** Each evaluates a tenant's rules across clusters. */
+interface Across {
+  readonly whole: Peer;
+  readonly arrived: Peer;
 }
 
 /** Registers something to be stopped at the end of the run. */
@@ -75,6 +81,7 @@ export async function launchStage(folder: string | undefined, journal: Journal, 
   const tandem = keep(await launchTandem({ command: 'up', config, dir }));
   tandem.process.output.onLine((line) => journal.add({ kind: 'log', line }));
   const alertmanager = keep(await launchAlertmanager({ config: routing('prometheus') }));
+  const ofArrived = keep(await launchAlertmanager({ name: 'arrived', config: routing('arrived') }));
 
   const peers: Peer[] = [];
   const launch = async (name: string, settings: object, flags = FAST_DISCOVERY): Promise<Peer> => {
@@ -83,14 +90,18 @@ export async function launchStage(folder: string | undefined, journal: Journal, 
     peers.push(peer);
     return peer;
   };
-  const alerting = (tenant: string): object => ({
+  const alerting = (
+    tenant: string,
+    alertmanagers = [postsTo(alertmanager.port, '/'), postsTo(pager.port, '/prometheus')],
+  ): object => ({
     alert_relabel_configs: [DROP_REPLICA, { target_label: 'tandem_tenant', replacement: tenant }],
-    alertmanagers: [postsTo(alertmanager.port, '/'), postsTo(pager.port, '/prometheus')],
+    alertmanagers,
   });
 
-  const launchSite = async (tenant: string, name: string, across: Peer, random: Random): Promise<Site> => {
+  const launchSite = async (tenant: string, name: string, across: Across, random: Random): Promise<Site> => {
     const cluster = keep(await new Cluster(random).start());
     const link = keep(await new TcpProxy().start(Number(new URL(tandem.url).port)));
+    const toArrived = keep(await new TcpProxy().start(across.arrived.port));
     const file = join(dir, `targets-${name}.json`);
     let written = '';
     const discover = (): void => {
@@ -106,25 +117,30 @@ export async function launchStage(folder: string | undefined, journal: Journal, 
       scrape_configs: [{ job_name: 'all', params: { replica: [replica] }, file_sd_configs: [{ files: [file] }] }],
     });
     const toTandem = [{ url: `${link.url}/api/v1/write`, headers: { 'X-Scope-OrgID': tenant } }];
-    const toAcross = {
-      url: `${across.url}/api/v1/write`,
+    const toAcross = [across.whole, toArrived].map(({ url }) => ({
+      url: `${url}/api/v1/write`,
       queue_config: FAST_QUEUE,
       write_relabel_configs: [DROP_REPLICA, { action: 'keep', source_labels: ['__name__'], regex: READ_ACROSS }],
-    };
+    }));
     await launch(`${name}-a`, { ...scraping('a'), remote_write: toTandem });
     // The external labels and the target decide the moment of a scrape, so this Prometheus scrapes when `a` does.
-    const evaluating = { rule_files: rules.perCluster, alerting: alerting(tenant), remote_write: [toAcross] };
+    const evaluating = { rule_files: rules.perCluster, alerting: alerting(tenant), remote_write: toAcross };
     await launch(name, { ...scraping('a'), ...evaluating });
     await untilElected(tandem.url, name, 'a', { intervalMs: 500, timeoutMs: 120_000 });
     await launch(`${name}-b`, { ...scraping('b'), remote_write: toTandem });
-    return { name, cluster, link, discover };
+    return { name, cluster, links: [link, toArrived], discover };
   };
 
   const random = new Random(testSeed());
   const launchTenant = async ([tenant, names]: [string, readonly string[]]): Promise<Site[]> => {
     const seeded = names.map((name) => ({ name, own: random.fork() }));
-    const settings = { global: INTERVALS, rule_files: [rules.across], alerting: alerting(tenant) };
-    const across = await launch(tenant, settings, ['--web.enable-remote-write-receiver']);
+    const settings = { global: INTERVALS, rule_files: [rules.across] };
+    const flags = ['--web.enable-remote-write-receiver'];
+    const toOwn = alerting(tenant, [postsTo(ofArrived.port, '/')]);
+    const across = {
+      whole: await launch(tenant, { ...settings, alerting: alerting(tenant) }, flags),
+      arrived: await launch(`${tenant}-arrived`, { ...settings, alerting: toOwn }, flags),
+    };
     return settleAll(seeded.map(({ name, own }) => launchSite(tenant, name, across, own)));
   };
   const sites = await settleAll(Object.entries(TENANTS).map(launchTenant));
