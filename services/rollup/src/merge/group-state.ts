@@ -170,6 +170,11 @@ export class GroupState {
     return this.#hasBegun ? this.#position : undefined;
   }
 
+  /** Where it goes on from, which before its first tick is where earlier versions stand, if there are any. */
+  get position(): Position | undefined {
+    return [this.#position, this.#earlierLanes].find(({ atMs }) => atMs > -Infinity);
+  }
+
   /** Takes back the ticks after a time, for the progress. Nothing else of this state is of use afterwards. */
   goBack(timeMs: number): void {
     this.#last.position = notAfter(this.#last.position, timeMs);

@@ -19,7 +19,7 @@ import { type CompleteEvaluation, isReturn } from '../engine/results/pending-eva
 import { LongWindows } from '../long-windows/long-windows.ts';
 import { HISTORY_PARTITION, historyWriterOf } from '../long-windows/part-index.ts';
 import { Past, type PastOptions } from '../past/past.ts';
-import { addedGroupsHeaders, readAddedGroups } from '../records/added-groups.ts';
+import { addedGroupsHeaders, readAddedGroups, renamesIn } from '../records/added-groups.ts';
 import { lossesIn } from '../records/losses.ts';
 import { decodePartials } from '../records/partials.ts';
 import { encodeProgress, encodeRecorded, readProgress, type RecordAddress, type Recorded } from '../records/rollups.ts';
@@ -207,7 +207,8 @@ export class MergePartition {
     this.#wentBack = await readWentBack(log, source);
     await this.#periods.restore();
     this.#replayedUntil = (await log.bounds(partials, claim.partition)).end;
-    this.#addedMs = await readAddedGroups(access, all, this.#options.loadedAtMs());
+    const added = await readAddedGroups(access, all, this.#options.loadedAtMs());
+    this.#addedMs = added.addedMs;
     await this.#tenants.restore(access);
     const lastOf = await readLastRecorded(access, claim.partition, recorded, all);
     const partitions = await log.partitions(partials);
@@ -223,7 +224,8 @@ export class MergePartition {
       past,
       Math.max(...Array.from(recorded.values(), ({ atMs }) => atMs)),
     );
-    const nameOf = (this.#nameOf = sharedNames(all));
+    const [renames, sharedNameOf] = [renamesIn(added, all), sharedNames(all)];
+    const nameOf = (this.#nameOf = (id): string => renames.get(id) ?? sharedNameOf(id));
     const groups = groupStatesOf({
       ...{ all, onPrimary, recorded, nameOf, replayedUntil: this.#replayedUntil },
       optionsOf: (planned) => {
@@ -258,7 +260,7 @@ export class MergePartition {
     const unreadable = (problem: string): void => observer.unreadable('rollups', problem);
     const otherIds = new Set(rules.configured.map(({ id }) => id));
     for (const { id } of onPrimary) otherIds.delete(id);
-    const positionOf = ({ id }: PlannedGroup): Position | undefined => this.#groups.get(id)?.recorded;
+    const positionOf = ({ id }: PlannedGroup): Position | undefined => this.#groups.get(id)?.position;
     const stateOf = (id: string): GroupState | undefined =>
       [...this.#groups.values()].find(
         ({ planned, isPrimary }) => isPrimary && this.#nameOf(planned.id) === this.#nameOf(id),
@@ -435,7 +437,8 @@ export class MergePartition {
     // Until a group has recorded, the progress of its previous version tells the sources where to resume.
     const waiting = new Set([...this.#groups.keys()].map(groupNameOf));
     for (const [id] of recorded) waiting.delete(groupNameOf(id));
-    const previous = [...this.#restored].filter(([id]) => waiting.has(groupNameOf(id)));
+    const isRenamed = (id: string): boolean => !this.#groups.has(id) && waiting.has(this.#nameOf(id));
+    const previous = [...this.#restored].filter(([id]) => waiting.has(groupNameOf(id)) || isRenamed(id));
     const { value, headers } = encodeProgress(new Map([...previous, ...recorded]));
     const added = addedGroupsHeaders(this.#addedMs, waiting);
     const begun = this.#past?.beginnings.note([...this.#groups.values()]);

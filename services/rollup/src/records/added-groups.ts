@@ -13,15 +13,22 @@ import { CLOCK_SKEW_MS, readBody } from './read-body.ts';
 /** What a reader returns for a series whose samples it does not want. */
 const SKIPPED = -1;
 
-/**
- * Finds the groups that have no result under their name, and returns by name when each was added (Unix ms). That tells
- * one whose first evaluation fell into an outage from one that a restart brings. The first rules of a log have time 0.
- */
+/** The groups that have no result under their name, by that name. */
+export interface AddedGroups {
+  /**
+   * When each was added, Unix ms. That tells one whose first evaluation fell into an outage from one that a restart
+   * brings. The first rules of a log have time 0.
+   */
+  readonly addedMs: ReadonlyMap<string, number>;
+  /** The id of the version whose rules each goes on with, if any. */
+  readonly continued: ReadonlyMap<string, string>;
+}
+
 export async function readAddedGroups(
   access: LogAccess,
   groups: readonly PlannedGroup[],
   loadedAtMs: number,
-): Promise<ReadonlyMap<string, number>> {
+): Promise<AddedGroups> {
   const recordedMs = new Map<string, number>();
   const addedMs = new Map<string, number>();
   const { log, settings, signal } = access;
@@ -38,23 +45,35 @@ export async function readAddedGroups(
   const recorded = new Set([...recordedMs.keys()].map(groupNameOf));
   const gone = new Map([...recordedMs].filter(([id]) => !byName.has(groupNameOf(id))));
   const added = [...byName].filter(([name]) => !recorded.has(name));
-  const unknown = added.flatMap(([name, planned]) => (addedMs.has(name) ? [] : [planned]));
   const ids = new Set(groups.map(({ id }) => id));
   const stopped = new Map([...recordedMs].filter(([id]) => !ids.has(id)));
-  const continuedMs = await findContinued(access, stopped, unknown);
+  const continued = await findContinued(
+    access,
+    stopped,
+    added.map(([, planned]) => planned),
+  );
   const startOf = (planned: PlannedGroup): number => {
     if (recordedMs.size + addedMs.size === 0) return 0;
     const { group } = planned;
     // Rules that have moved start where they stopped, so that they neither repeat nor miss an evaluation.
-    const ownMs = continuedMs.get(planned);
+    const ownMs = stopped.get(continued.get(planned) ?? '');
     if (ownMs !== undefined) return ownMs + group.queryOffsetMs;
     return Math.max(loadedAtMs, Math.max(...gone.values()) + group.queryOffsetMs);
   };
-  return new Map(added.map(([name, planned]) => [name, addedMs.get(name) ?? startOf(planned)]));
+  return {
+    addedMs: new Map(added.map(([name, planned]) => [name, addedMs.get(name) ?? startOf(planned)])),
+    continued: new Map(Array.from(continued, ([{ id }, old]) => [groupNameOf(id), old])),
+  };
+}
+
+/** Returns by id the new name of each version that was renamed while no instance ran it. */
+export function renamesIn({ continued }: AddedGroups, groups: readonly PlannedGroup[]): ReadonlyMap<string, string> {
+  const names = new Set(groups.map(({ id }) => groupNameOf(id)));
+  return new Map([...continued].filter(([, old]) => !names.has(groupNameOf(old))).map(([name, old]) => [old, name]));
 }
 
 /**
- * Finds the added groups that continue a version that is gone, and returns the last tick of that (Unix ms). They have
+ * Finds the added groups that continue a version that is gone, and returns the id of that. They have
  * the same rules, or record a series of its last results.
  *
  * @param gone the last ticks, by group id
@@ -63,24 +82,26 @@ async function findContinued(
   { log, settings, signal }: LogAccess,
   gone: ReadonlyMap<string, number>,
   added: readonly PlannedGroup[],
-): Promise<ReadonlyMap<PlannedGroup, number>> {
-  const continuedMs = new Map<PlannedGroup, number>();
-  if (gone.size === 0 || added.length === 0) return continuedMs;
-  const note = (planned: PlannedGroup, timeMs: number): unknown =>
-    continuedMs.set(planned, Math.max(timeMs, continuedMs.get(planned) ?? -Infinity));
-  for (const [id, timeMs] of gone)
-    for (const planned of added) if (rulesIdOf(planned.id) === rulesIdOf(id)) note(planned, timeMs);
+): Promise<ReadonlyMap<PlannedGroup, string>> {
+  const continued = new Map<PlannedGroup, string>();
+  if (gone.size === 0 || added.length === 0) return continued;
+  const lastMsOf = (id = ''): number => gone.get(id) ?? -Infinity;
+  const note = (planned: PlannedGroup, id: string): void => {
+    if (lastMsOf(id) > lastMsOf(continued.get(planned))) continued.set(planned, id);
+  };
+  for (const id of gone.keys())
+    for (const planned of added) if (rulesIdOf(planned.id) === rulesIdOf(id)) note(planned, id);
   const byMetric = new Map<string, { readonly planned: PlannedGroup; readonly rule: RecordedAs }[]>();
-  for (const planned of added.filter((each) => !continuedMs.has(each))) {
+  for (const planned of added.filter((each) => !continued.has(each))) {
     for (const { rule } of planned.rules)
       byMetric.set(rule.record, [...(byMetric.get(rule.record) ?? []), { planned, rule }]);
   }
-  if (byMetric.size === 0) return continuedMs;
-  const readerOf = (timeMs: number): SampleReader => ({
+  if (byMetric.size === 0) return continued;
+  const readerOf = (id: string): SampleReader => ({
     series: (_high, _low, readLabels) => {
       const labels = readLabels();
       for (const { planned, rule } of byMetric.get(labelValue(labels, METRIC_NAME)) ?? []) {
-        if (isRecordedAs(rule, labels)) note(planned, timeMs);
+        if (isRecordedAs(rule, labels)) note(planned, id);
       }
       return SKIPPED;
     },
@@ -91,12 +112,11 @@ async function findContinued(
   for (let partition = (await log.partitions(topic)) - 1; partition >= 0; partition--) {
     const from = await log.offsetAt(topic, partition, Math.min(...gone.values()) - CLOCK_SKEW_MS);
     await readToBarrier(log, { topic, partition, signal }, from, (record) => {
-      const timeMs = gone.get(decoder.decode(record.key ?? undefined));
-      if (timeMs !== undefined && isFederated(record.headers))
-        readBody(record, settings.maxDecodedBytes, () => readerOf(timeMs));
+      const id = decoder.decode(record.key ?? undefined);
+      if (gone.has(id) && isFederated(record.headers)) readBody(record, settings.maxDecodedBytes, () => readerOf(id));
     });
   }
-  return continuedMs;
+  return continued;
 }
 
 /** Returns the header for those of the added groups that are still waiting for a result. */

@@ -8,7 +8,7 @@ import { SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { isFor } from '../engine/plan/rule.ts';
 import type { LongWindows } from '../long-windows/long-windows.ts';
-import { readAddedGroups } from '../records/added-groups.ts';
+import { type AddedGroups, readAddedGroups } from '../records/added-groups.ts';
 import { isStillToCome } from '../sample-times.ts';
 import { type Kept, parseKept, withLanesBehind } from './kept-windows.ts';
 import { type ReplaySource, replayWindows } from './load-samples.ts';
@@ -50,11 +50,11 @@ export async function resume(options: ResumeOptions): Promise<Resumed> {
   if (sealedAtMs > untilMs) await longWindows.goBack(untilMs);
   const watermarkMs = lastMarkMs !== undefined && lastMarkMs <= untilMs ? lastMarkMs : undefined;
   const recorded = new Map(Array.from(options.recorded, ([id, each]) => [id, notAfter(each, untilMs)]));
-  const replaced = progressOfReplaced(groups, recorded);
   const beginsAfterMs =
     last && Math.min(last.timestampMs, nowMs) - settings.watermarkDelayMs - settings.usedIdleAfterMs;
   const added = await readAddedGroups({ log, settings, signal }, groups, options.loadedAtMs);
-  const addedMs = new Map(Array.from(added, ([name, timeMs]) => [name, Math.min(timeMs, untilMs)]));
+  const replaced = progressOfReplaced(groups, recorded, added.continued);
+  const addedMs = new Map(Array.from(added.addedMs, ([name, timeMs]) => [name, Math.min(timeMs, untilMs)]));
   const progress = { watermarkMs, recorded, replaced, beginsAfterMs, addedMs };
   const evaluator = new SourceEvaluator(groups, progress, options.waiting);
   const fromMs = Math.min(watermarkMs ?? Math.min(untilMs, ...timesOf(recorded)), ...timesOf(replaced));
@@ -86,12 +86,13 @@ function timesOf(positions: ReadonlyMap<string, Position>): number[] {
 function progressOfReplaced(
   groups: readonly PlannedGroup[],
   recorded: ReadonlyMap<string, Position>,
+  continued: AddedGroups['continued'],
 ): ReadonlyMap<string, Position> {
   const byName = new Map(Array.from(recorded, ([id, position]) => [groupNameOf(id), position]));
   for (const { id } of groups) if (recorded.has(id)) byName.delete(groupNameOf(id));
   return new Map(
     groups.flatMap(({ id }) => {
-      const position = byName.get(groupNameOf(id));
+      const position = byName.get(groupNameOf(id)) ?? recorded.get(continued.get(groupNameOf(id)) ?? '');
       return position === undefined ? [] : [[id, position] as const];
     }),
   );
