@@ -1,10 +1,10 @@
 import { readToBarrier, type RecordHeaders } from '@tandem/log';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
-import { HEADER, isFederated, rollupProgressRecord } from '@tandem/records';
+import { HEADER, isFederated, isProvisional, rollupProgressRecord } from '@tandem/records';
 import type { SampleReader } from '@tandem/remote-write';
 
 import { labelValue } from '../engine/grouping.ts';
-import { groupNameOf, type PlannedGroup, rulesIdOf } from '../engine/plan/planned-group.ts';
+import { groupNameOf, hasRecordingRules, type PlannedGroup, rulesIdOf } from '../engine/plan/planned-group.ts';
 import { isRecordedAs, type RecordedAs } from '../engine/plan/rule.ts';
 import type { LogAccess } from '../settings.ts';
 import { readAllLast } from './last-records.ts';
@@ -52,6 +52,16 @@ export async function readAddedGroups(
     stopped,
     added.map(([, planned]) => planned),
   );
+  for (const [, planned] of added) {
+    const old =
+      continued.get(planned) ??
+      namesakeOf(
+        planned,
+        [...gone.keys()],
+        added.map(([, each]) => each),
+      );
+    if (old !== undefined) continued.set(planned, old);
+  }
   const startOf = (planned: PlannedGroup): number => {
     if (recordedMs.size + addedMs.size === 0) return 0;
     const { group } = planned;
@@ -64,6 +74,22 @@ export async function readAddedGroups(
     addedMs: new Map(added.map(([name, planned]) => [name, addedMs.get(name) ?? startOf(planned)])),
     continued: new Map(Array.from(continued, ([{ id }, old]) => [groupNameOf(id), old])),
   };
+}
+
+/**
+ * A group may have had no results of late. It then continues one that had its name in another file. A group of alerts,
+ * which never has any, also continues the only one that its file has lost, if it is the only new one there.
+ */
+function namesakeOf(
+  planned: PlannedGroup,
+  gone: readonly string[],
+  added: readonly PlannedGroup[],
+): string | undefined {
+  const { group } = planned;
+  const named = gone.filter((id) => groupNameOf(id).endsWith(`;${group.name}`));
+  const isOnlyNew = added.filter((other) => other.group.file === group.file).length === 1;
+  const ofFile = isOnlyNew && !hasRecordingRules(planned) ? gone.filter((id) => id.startsWith(`${group.file};`)) : [];
+  return [named, ofFile].find(({ length }) => length === 1)?.[0];
 }
 
 /** Returns by id the new name of each version that was renamed while no instance ran it. */
@@ -82,7 +108,7 @@ async function findContinued(
   { log, settings, signal }: LogAccess,
   gone: ReadonlyMap<string, number>,
   added: readonly PlannedGroup[],
-): Promise<ReadonlyMap<PlannedGroup, string>> {
+): Promise<Map<PlannedGroup, string>> {
   const continued = new Map<PlannedGroup, string>();
   if (gone.size === 0 || added.length === 0) return continued;
   const lastMsOf = (id = ''): number => gone.get(id) ?? -Infinity;
@@ -113,7 +139,8 @@ async function findContinued(
     const from = await log.offsetAt(topic, partition, Math.min(...gone.values()) - CLOCK_SKEW_MS);
     await readToBarrier(log, { topic, partition, signal }, from, (record) => {
       const id = decoder.decode(record.key ?? undefined);
-      if (gone.has(id) && isFederated(record.headers)) readBody(record, settings.maxDecodedBytes, () => readerOf(id));
+      if (gone.has(id) && (isFederated(record.headers) || isProvisional(record.headers)))
+        readBody(record, settings.maxDecodedBytes, () => readerOf(id));
     });
   }
   return continued;
