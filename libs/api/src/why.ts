@@ -7,6 +7,7 @@ export const CAUSES = {
   'alerting is off': 'warning',
   'rule fails': 'failing',
   'not evaluated': 'warning',
+  waits: 'warning',
   'no series': 'warning',
   'condition false': 'idle',
   'no alert': 'idle',

@@ -235,6 +235,9 @@ export const HEADER_GROUPS = {
     lost: header('lost', TEXT, 'next', ['rollup']).means(
       'The times whose samples the evaluation would read and the log has lost, in JSON.',
     ),
+    waits: header('waits', TEXT, 'next', ['rollup', 'commands']).means(
+      'Why lanes are more than an interval behind, in JSON.',
+    ),
     withheld: header('withheld', FLAG, '5a7df2f6', ['rollup']).means(
       'The body has results that senders send too, so it is not forwarded.',
     ),

@@ -15,14 +15,22 @@ import {
   type RuleRuns,
   type Running,
 } from '@tandem/rollup/admin';
-import { type AlertHistory, alertIdOf, type PastAlert, readAlertHistory } from '@tandem/rollup/offline';
+import {
+  type AlertHistory,
+  alertIdOf,
+  type PastAlert,
+  readAlertHistory,
+  readWaits,
+  type RuleWait,
+} from '@tandem/rollup/offline';
 import { clusterLabelsOf } from '@tandem/rollup/setup';
 
 import type { DoctorConfig } from '../config.ts';
 import { labelsAsSent, traceDelivery } from './delivery.ts';
 import { describeHold } from './hold.ts';
 import type { WhyQuestion } from './question.ts';
-import { type FoundRule, ofAlert, withoutAlert, withoutRule } from './verdict.ts';
+import { type FoundRule, ofAlert, withoutAlert, withoutRule, withWaits } from './verdict.ts';
+import { describeWaits } from './waits.ts';
 
 const MINUTE_MS = 60_000;
 /** Snapshots are read from this long before the time in question, and until this long after it. */
@@ -82,11 +90,12 @@ export async function explainAlert(sources: WhySources, question: WhyQuestion): 
   const complete = runs?.isFinished === true ? runs : undefined;
   const hold =
     alert && describeHold(alert, Math.min(nowMs, question.atMs) - 2000 * (found?.group.interval ?? Infinity));
-  const verdict = alert
+  const own = alert
     ? ofAlert(alert, found, delivery, hold)
     : found
       ? withoutAlert(question, found, last, complete)
       : withoutRule(question, running);
+  const verdict = withWaits(own, describeWaits(await waitsOf(sources, question)), alert !== undefined);
   const suppliers = (runs?.suppliers ?? []).toSorted((a, b) => b.samples - a.samples);
   if (suppliers.length > MAX_SUPPLIERS)
     notes.push(`only the ${MAX_SUPPLIERS} replicas with the most samples are listed`);
@@ -125,6 +134,22 @@ function rulesNamed({ name, labels, tenant }: WhyQuestion, { groups }: Running):
     }),
   );
   return agreeing.length > 0 ? agreeing : all;
+}
+
+/** Returns what the rules of a name wait for, if that was so at the time in question. */
+async function waitsOf({ log, config, running }: WhySources, question: WhyQuestion): Promise<readonly RuleWait[]> {
+  const { name, tenant, labels, atMs } = question;
+  const topic = topicName(config.stream.kafka.topic_prefix, 'rollups');
+  const { general, ofTenants } = clusterLabelsOf(config.dedup);
+  const label = ofTenants.find((each) => each.tenant === tenant)?.label ?? general;
+  const cluster = labels.find((each) => each.name === label)?.value;
+  const hasRule = ({ group: id, isOnlyRecording }: RuleWait): boolean =>
+    running.groups
+      .filter((group) => idOf(group) === id)
+      .some(({ rules }) => rules.some((rule) => rule.name === name && (rule.type === 'recording' || !isOnlyRecording)));
+  const isAsked = ({ ofCluster }: RuleWait): boolean => ofCluster === undefined || ofCluster === (cluster ?? ofCluster);
+  const all = await readWaits(log, { topic, signal: new AbortController().signal });
+  return all.filter((wait) => wait.tenant === tenant && wait.lastMs < atMs && isAsked(wait) && hasRule(wait));
 }
 
 function idOf({ file, name }: FoundRule['group']): string {

@@ -27,6 +27,8 @@ export function withoutRule({ name }: WhyQuestion, { groups, problem }: Running)
       cause: 'no rule',
       verdict: 'This alert is built in: it fires when no replica of a cluster sends. See the cluster’s pair.',
     };
+  if (groups.some(({ rules }) => rules.some((rule) => rule.type === 'recording' && rule.name === name)))
+    return { cause: 'no alert', verdict: `${name} is a recording rule.` };
   if (groups.some(({ passedOver = 0 }) => passedOver > 0))
     return { cause: 'alerting is off', verdict: `No alerting rule runs. ${problem ?? ''}` };
   if (groups.length === 0)
@@ -41,6 +43,13 @@ export function withoutRule({ name }: WhyQuestion, { groups, problem }: Running)
       ? `Did you mean ${firstFew(similar, 3)}?`
       : 'If its file is new, reload. If a replica sent the alert, ask "tandem nflog why".';
   return { cause: 'no rule', verdict: `No running rule has the name ${name}. ${hint}` };
+}
+
+/** Adds what the rule waits for. That is the cause, unless there is an alert to tell of or the rule fails. */
+export function withWaits({ cause, verdict }: Verdict, waits: string, hasAlert: boolean): Verdict {
+  if (waits === '') return { cause, verdict };
+  if (hasAlert || cause === 'rule fails') return { cause, verdict: `${verdict} ${waits}` };
+  return { cause: 'waits', verdict: cause === 'not evaluated' ? waits : `${waits} ${verdict}` };
 }
 
 /** @param hold a sentence about a cluster that keeps the alert as it was, if one does */

@@ -3,7 +3,7 @@ import { Refused } from '@tandem/admin/refused';
 import { SENT } from '@tandem/alerts/test/admin/sent-decision';
 import type { AlertWhy } from '@tandem/api/why';
 import type { OutgoingRecord } from '@tandem/log';
-import { type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
+import { type NotificationDecision, notificationDecisionRecord, rollupProgressRecord } from '@tandem/records';
 import { replayRules } from '@tandem/rollup/admin';
 
 import { whyText } from '../../src/commands/why.ts';
@@ -169,4 +169,27 @@ it.each<[string, object, string]>([
   const silent = await rulesLog(45, true, changes);
   expect((await why('Busy', 49, { log: silent, nowMs: at(60) })).verdict).toContain(sentence);
   await silent.close();
+});
+
+describe('a rule that waits', () => {
+  const id = '/rules.yml;g;0';
+  const recording = RUNNING.rules.find(({ type }) => type === 'recording')?.name ?? '';
+  const waits = `was last evaluated at ${time(5)}, and waits for the cluster test, which has stopped sending.`;
+
+  it.each<[lane: string, question: string, verdict: string | undefined]>([
+    ['t', 'Busy', `The rule ${waits}`],
+    ['t\ntest', 'Busy cluster=test', `For test, the rule ${waits}`],
+    ['t\ntest', 'Busy cluster=prod', undefined],
+    ['\tt', recording, `The rule ${waits}`],
+    ['\tt', 'Busy', undefined],
+    ['other', 'Busy', undefined],
+  ])('in the lane %j, asked for %s', async (lane, question, verdict) => {
+    const own = await rulesLog(5);
+    const { value, headers } = rollupProgressRecord.encode({ groups: { [id]: at(5) } });
+    const lanes = JSON.stringify({ names: [lane], sets: [[0]], groups: { [id]: [at(8), [[at(5), 0]]] } });
+    const all = { ...headers, lanes, waits: JSON.stringify({ [id]: [[lane, 'silence', 'test']] }) };
+    await own.append([{ topic: 'tandem.rollups', partition: 0, key: null, value, headers: all }]);
+    const answer = await why(question, 8, { log: own }).finally(() => own.close());
+    expect(answer.cause === 'waits' ? answer.verdict.slice(0, verdict?.length) : undefined).toBe(verdict);
+  });
 });

@@ -19,6 +19,7 @@ import {
   tenantOf,
   timeOf,
 } from '../engine/lanes.ts';
+import type { Wait } from '../engine/leaves/waits.ts';
 import { entryOf } from '../engine/maps.ts';
 import { type Lack, lackOf } from '../engine/plan/losses.ts';
 import { hasRecordingRules, isEvaluation, type PlannedGroup, type PlannedRule } from '../engine/plan/planned-group.ts';
@@ -85,6 +86,8 @@ export class GroupState {
   readonly pending: PendingEvaluations;
   readonly duplicates = new DuplicateSeries();
   readonly lost = new LostTicks();
+  /** What each source has last said about the lanes that it owes. */
+  readonly waits = new Map<number, readonly Wait[]>();
   readonly isFederatedOnly: boolean;
   readonly isPrimary: boolean;
   readonly #series: RecordedSeries;

@@ -15,7 +15,7 @@ import {
   startOfInterval,
 } from '../engine/plan/planned-group.ts';
 import { longReachOf } from '../engine/plan/program.ts';
-import { type CompleteEvaluation, isReturn } from '../engine/results/pending-evaluations.ts';
+import { type CompleteEvaluation, isReturn, type SourcePartials } from '../engine/results/pending-evaluations.ts';
 import { LongWindows } from '../long-windows/long-windows.ts';
 import { HISTORY_PARTITION, historyWriterOf } from '../long-windows/part-index.ts';
 import { Past, type PastOptions } from '../past/past.ts';
@@ -23,6 +23,7 @@ import { addedGroupsHeaders, readAddedGroups, renamesIn } from '../records/added
 import { lossesIn } from '../records/losses.ts';
 import { decodePartials } from '../records/partials.ts';
 import { encodeProgress, encodeRecorded, readProgress, type RecordAddress, type Recorded } from '../records/rollups.ts';
+import { waitsHeaderOf, waitsIn } from '../records/waits.ts';
 import { readWentBack, WentAheadError, type WentBack, wentBackHeaders } from '../records/went-back.ts';
 import { MergeResults } from '../status/rule-status.ts';
 import { AggregatePeriods } from './aggregate-periods.ts';
@@ -288,6 +289,7 @@ export class MergePartition {
       await this.#goBack(decoded.partials.timeMs - 1, record.offset);
       throw new WentAheadError(doneMs);
     }
+    if (isReported(group, decoded.partials)) group.waits.set(decoded.partials.source, waitsIn(record.headers, ''));
     group.lost.note(decoded.partials.timeMs, lossesIn(record.headers));
     const { complete, skipped } = group.pending.add(decoded.partials, record.offset, record.timestampMs);
     // Until a new version starts, the old version records the evaluations that it misses.
@@ -443,13 +445,19 @@ export class MergePartition {
     const added = addedGroupsHeaders(this.#addedMs, waiting);
     const begun = this.#past?.beginnings.note([...this.#groups.values()]);
     const back = wentBackHeaders(this.#wentBack);
+    const waits = waitsHeaderOf(Array.from(this.#groups, ([id, group]) => [id, [...group.waits.values()].flat()]));
     const all = { ...headers, ...this.#alerts.headers, ...this.#tenants.headers, ...added, ...begun, ...back };
     return {
       topic: settings.topics.rollups,
       partition: claim.partition,
       key: null,
       value,
-      headers: { ...all, ...this.#periods.takeHeaders() },
+      headers: { ...all, ...waits, ...this.#periods.takeHeaders() },
     };
   }
+}
+
+/** A source names its waits at the end of a tick's first step, and one partition passes them on. */
+function isReported({ isPrimary }: GroupState, { position, isContinuation }: SourcePartials): boolean {
+  return isPrimary && position !== undefined && isContinuation !== true;
 }

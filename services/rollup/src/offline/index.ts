@@ -7,6 +7,7 @@ export { RuleRunner, type Tick } from './rule-runner.ts';
 export { agreesWith, type Supplier } from './backtest/suppliers.ts';
 export { readSeriesNames, type SeriesNames } from './series-names.ts';
 export { type AlertHistory, type GroupEvaluation, type PastAlert, readAlertHistory } from './alert-history.ts';
+export { readWaits, type RuleWait } from './read-waits.ts';
 export { MISSING_CLUSTERS } from '../alerting/evaluation/missing-clusters.ts';
 export { alertIdOf, outgoingLabels } from '../notifier/outgoing-labels.ts';
 export { encodeSnapshot } from '../alerting/snapshot.ts';

@@ -7,10 +7,12 @@ import { HEADER, headersOf, partsRecord, readHeader } from '@tandem/records';
 
 import type { GroupPartial } from '../engine/aggregate/aggregator.ts';
 import { levelAt, type Position, slowestOf } from '../engine/lanes.ts';
+import type { Wait } from '../engine/leaves/waits.ts';
 import { ByteReader, ByteWriter } from '../engine/part-format/bytes.ts';
 import type { SourcePartials } from '../engine/results/pending-evaluations.ts';
 import { type Loss, lossesHeaderOf } from './losses.ts';
 import { positionsHeaderOf, positionsOf } from './positions.ts';
+import { waitsHeaderOf } from './waits.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
@@ -47,6 +49,7 @@ interface OutgoingPartials extends Pick<
   'source' | 'timeMs' | 'dueAtMs' | 'tenants' | 'missing' | 'isContinuation' | 'since'
 > {
   readonly position?: Position | undefined;
+  readonly waits?: readonly Wait[] | undefined;
   readonly lost?: readonly Loss[] | undefined;
 }
 
@@ -65,6 +68,7 @@ export function* encodePartials(
     position = levelAt(timeMs),
     isContinuation,
     since,
+    waits = [],
     lost = [],
   }: OutgoingPartials,
   topic: string,
@@ -95,6 +99,7 @@ export function* encodePartials(
         ...{ ...headers, ...headersOf({ dueAtMs }), [HEADER.piece]: `${isContinuation === true ? '+' : ''}${piece++}` },
         ...(isLast && positionsHeaderOf({ groups: positions, missing })),
         ...(isLast && lossesHeaderOf(lost)),
+        ...(isLast && waitsHeaderOf([['', waits]])),
       },
       ...(value.length >= TRANSIENT_BYTES && { isTransient: true }),
     };

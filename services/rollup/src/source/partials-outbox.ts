@@ -3,6 +3,7 @@ import type { OutgoingRecord } from '@tandem/log';
 import type { GroupPartial } from '../engine/aggregate/aggregator.ts';
 import { type Position, slowestOf } from '../engine/lanes.ts';
 import type { SourceEvaluation } from '../engine/leaves/source-evaluator.ts';
+import type { Wait } from '../engine/leaves/waits.ts';
 import { primaryPartitionOf } from '../engine/plan/planned-group.ts';
 import type { Leaf } from '../engine/plan/program.ts';
 import { sourceLeavesOf } from '../engine/plan/duplicates.ts';
@@ -25,6 +26,7 @@ interface Destination {
   readonly partitions: number;
   readonly dueAtMs?: number | undefined;
   readonly position?: Position;
+  readonly waits?: readonly Wait[];
   readonly since?: Position | undefined;
   readonly isContinuation?: boolean;
   readonly lost?: readonly Loss[];

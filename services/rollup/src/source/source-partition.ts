@@ -281,10 +281,18 @@ export class SourcePartition {
       hasEmitted = true;
       this.#reachedMs = Math.max(this.#reachedMs, due.timeMs);
       await this.#prepare(due);
-      const { group, timeMs, position, since, isContinuation } = due;
+      const { group, timeMs, position, since, isContinuation, waits } = due;
       const isPrompt = timeMs >= this.#startedAtMs && senders.isPrompt(due.senders, group, timeMs, nowMs);
       const lost = this.#losses.of(due, due.senders);
-      const step = { ...destination, position, since, isContinuation, lost, dueAtMs: isPrompt ? nowMs : undefined };
+      const step = {
+        ...destination,
+        position,
+        since,
+        isContinuation,
+        waits,
+        lost,
+        dueAtMs: isPrompt ? nowMs : undefined,
+      };
       await this.#outbox.add(due.run(), step, () => this.#commitMidway([]));
       for (const sender of isEvaluation(group, timeMs) ? lackingIn(due) : []) observer.incomplete(sender);
       // Either way, other partitions get their turn between evaluations.

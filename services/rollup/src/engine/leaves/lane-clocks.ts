@@ -6,6 +6,7 @@ import type { Clocks } from './schedule.ts';
 import { MARGIN_MS, type Sender, USUAL_DELAY_MS } from './sender.ts';
 import { LACKING_MS, type Senders } from './senders.ts';
 import type { TenantWindows } from './tenant-windows.ts';
+import { reasonOf, type Wait } from './waits.ts';
 
 /** How long evaluations wait, in ms. */
 export interface Waiting {
@@ -76,10 +77,28 @@ export class LaneClocks implements Clocks {
     return Math.max(lead.limit(timeMs, groups, lane), clusterOf(lane) === undefined ? this.#watermarkMs : -Infinity);
   }
 
-  #of(lane: Lane, groups: readonly PlannedGroup[]): number | undefined {
+  /** Says why a lane is not complete up to a time, Unix ms. */
+  waitOf(lane: Lane, { groups }: LinkedGroups, dueMs: number): Wait {
+    const { horizonMs, resumedMs } = this.#present.senders;
+    const clocks = this.sendersOf(lane).map((sender) => ({ sender, ms: this.#of(lane, groups, [sender]) ?? Infinity }));
+    const lacksSeries = ({ sender }: (typeof clocks)[number]): number => Number(sender.nextMsOf(groups) <= dueMs);
+    const [slowest] = clocks.toSorted((a, b) => a.ms - b.ms || lacksSeries(b) - lacksSeries(a));
+    if (slowest === undefined) return { lane, reason: 'watermark', cluster: '' };
+    const { sender, ms } = slowest;
+    const reason = reasonOf({
+      isComplete: ms >= dueMs,
+      owesOutage: sender.owesOutage && sender.completeMs(horizonMs) < resumedMs,
+      hasBacklog: sender.behindMs !== undefined || sender.delayMs > USUAL_DELAY_MS,
+      isSilent: sender.isSilent(horizonMs - USUAL_DELAY_MS),
+      isHeld: Math.min(sender.heldFromMs, sender.heldMarkerMs) <= dueMs,
+      hasSeriesDue: this.#present.waiting.isEarly && sender.nextMsOf(groups) <= dueMs,
+    });
+    return { lane, reason, cluster: sender.name.cluster };
+  }
+
+  #of(lane: Lane, groups: readonly PlannedGroup[], own = this.sendersOf(lane)): number | undefined {
     const { senders, windows, waiting } = this.#present;
     senders.survey(windows.stages.values(), this.#watermarkMs, waiting.watermarkDelayMs);
-    const own = this.sendersOf(lane);
     const isTenant = clusterOf(lane) === undefined;
     const isUrgent = !isRecordingLane(lane) && isAwaited({ groups }, !isTenant);
     if (isTenant) return this.#ofAll(own, groups, isUrgent);

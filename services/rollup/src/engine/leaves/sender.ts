@@ -242,6 +242,11 @@ export class Sender {
     return this.newestMs + this.#longestStepMs + MARGIN_MS < timeMs;
   }
 
+  /** Checks whether its next request was due before a time, Unix ms, and has not arrived. */
+  isSilent(timeMs: number): boolean {
+    return this.heardAtMs + this.#longestStepMs + MARGIN_MS < timeMs;
+  }
+
   /** Returns the time up to which its alerts run without waiting any longer for single series. */
   deadlineMs(horizonMs: number, waitMs: number): number {
     if (this.behindMs !== undefined) return this.behindMs - waitMs;
@@ -264,7 +269,7 @@ export class Sender {
       return { ms: Math.min(timeMs, this.#lastSeenMs(stopMs)), isMissing: true };
     }
     if (!this.isBehind(timeMs) || this.isGone(timeMs, stopMs)) return undefined;
-    return { ms: this.newestMs, isMissing: this.heardAtMs + this.#longestStepMs + MARGIN_MS < timeMs };
+    return { ms: this.newestMs, isMissing: this.isSilent(timeMs) };
   }
 
   /** Returns the earliest time at which evaluations from `nextMs` on may see it, and forgets earlier gaps. */

@@ -9,8 +9,9 @@ import {
   type MissingClusters,
   type Position,
   slowestOf,
+  withoutLevelLanes,
 } from '../lanes.ts';
-import { hasAlertingRules, type PlannedGroup } from '../plan/planned-group.ts';
+import { hasAlertingRules, lastTick, nextTick, type PlannedGroup } from '../plan/planned-group.ts';
 import { type Leaf, longReachOf } from '../plan/program.ts';
 import { sourceLeavesOf } from '../plan/duplicates.ts';
 import { isFor } from '../plan/rule.ts';
@@ -23,6 +24,7 @@ import { Senders } from './senders.ts';
 import type { SourceStage } from './source-stage.ts';
 import { dueLeaves, partialsOf } from './step-partials.ts';
 import { TenantWindows } from './tenant-windows.ts';
+import type { Wait } from './waits.ts';
 
 /** One source partition's partials for one step of a rule group. */
 export interface SourceEvaluation extends Evaluation {
@@ -38,9 +40,13 @@ export interface DueEvaluation extends Step {
   readonly senders: readonly Sender[];
   /** The time of the oldest evaluation with a long window that has not run, or of this one. */
   readonly oldestMs: number;
+  /** The first step of a tick names the lanes that have missed the one before. */
+  readonly waits: readonly Wait[];
   readonly run: () => SourceEvaluation;
 }
 
+/** The reasons of further lanes are left out, to keep the records small. */
+const MAX_WAITS = 20;
 const NONE: readonly Evaluation[] = [];
 const BY_WATERMARK: Waiting = {
   ...{ isEarly: false, watermarkDelayMs: 0, stopMs: 0 },
@@ -148,11 +154,13 @@ export class SourceEvaluator {
     const longMs = this.#schedule.oldestMs((position, { leaves }) =>
       longReachOf(leaves) > 0 ? slowestOf(position) : Infinity,
     );
+    const lastFirst = new Map(steps.flatMap((step) => (step.isContinuation ? [] : [[step.group, step] as const])));
     for (const step of steps) {
       const leaves = dueLeaves(step.group, step.timeMs);
       const senders = [...new Set(step.lanes.map(leadingLaneOf))].flatMap((lane) => clocks.sendersOf(lane));
       const run = (): SourceEvaluation => this.#evaluate(step, leaves, senders);
-      yield { ...step, leaves, senders, oldestMs: Math.min(step.timeMs, longMs), run };
+      const waits = step === lastFirst.get(step.group) ? waitsOf(step, clocks) : [];
+      yield { ...step, leaves, senders, waits, oldestMs: Math.min(step.timeMs, longMs), run };
     }
     // A sweep visits every series, so only the first and the last lane of a tick bring one about.
     if (steps.some(({ isContinuation, timeMs, position }) => !isContinuation || slowestOf(position) >= timeMs))
@@ -216,6 +224,14 @@ export class SourceEvaluator {
     }
     return { group, timeMs, tenants, missing };
   }
+}
+
+function waitsOf({ group, linked, timeMs, position }: Step, clocks: LaneClocks): readonly Wait[] {
+  const beforeMs = lastTick(group, timeMs - 1);
+  const overdue = [...withoutLevelLanes(position).behind].filter(([, lastMs]) => lastMs < beforeMs);
+  return overdue
+    .slice(0, MAX_WAITS)
+    .map(([lane, lastMs]) => clocks.waitOf(lane, linked, nextTick(group, lastMs) + group.group.queryOffsetMs));
 }
 
 function atOf({ atMs }: Position): number {

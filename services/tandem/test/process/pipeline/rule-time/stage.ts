@@ -126,6 +126,10 @@ export class Stage {
     this.#rules?.replace(readRules(this.#config, NO_LOGGER));
   }
 
+  get log(): Log {
+    return this.#log;
+  }
+
   get now(): number {
     return (this.#clock.nowMs - START_MS) / 1000;
   }
@@ -286,10 +290,13 @@ export class Stage {
   }
 
   /** Returns the series of a topic by their label values, which are joined by spaces. */
-  async read(id: 'deduped' | 'rollups'): Promise<ReadonlyMap<string, Points>> {
+  async read(
+    id: 'deduped' | 'rollups',
+    isWanted = (_: LogRecord): boolean => true,
+  ): Promise<ReadonlyMap<string, Points>> {
     const all = new Map<string, Points>();
-    for await (const { value, headers } of this.#records(id))
-      if (value !== null && isBody(headers)) addBody(all, value);
+    for await (const record of this.#records(id))
+      if (record.value !== null && isBody(record.headers) && isWanted(record)) addBody(all, record.value);
     return all;
   }
 

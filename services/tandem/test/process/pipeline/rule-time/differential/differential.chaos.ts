@@ -1,13 +1,14 @@
 import { expect, test } from '@jest/globals';
 import { Random, testRuns, testSeed } from '@tandem/testing';
 
+import { Agents } from '../agents.ts';
 import { Pager } from '../pager.ts';
 import { requestsOf } from '../senders.ts';
 import { Stage } from '../stage.ts';
-import { wrongPages, wrongValues } from './judge.ts';
+import { isInTime, wrongPages, wrongValues } from './judge.ts';
 import { askPrometheus } from './oracle.ts';
 import { editsOf, FIRST_FILE, INTERVAL } from './rules.ts';
-import { clustersOf, END, queuesOf, STEP } from './world.ts';
+import { agentsOf, clustersOf, END, queuesOf, STEP } from './world.ts';
 
 /** An operator retires a cluster this many seconds after it has stopped. */
 const RETIRED_AFTER = 150;
@@ -19,7 +20,9 @@ test.each(Array.from({ length: testRuns(6) }, (_, run) => testSeed() + run))(
     const [clusters, edits] = [clustersOf(random), editsOf(random)];
     const requests = requestsOf(clusters.flatMap(queuesOf)).filter(({ at }) => at < Infinity);
     const pager = new Pager();
-    const stage = new Stage({ rules: {}, groups: FIRST_FILE.groups, interval: `${INTERVAL}s`, requests, pager });
+    const { arrivals } = new Agents(clusters.flatMap(agentsOf));
+    const { groups } = FIRST_FILE;
+    const stage = new Stage({ rules: {}, groups, interval: `${INTERVAL}s`, requests, arrivals, pager });
     const act = async (): Promise<void> => {
       for (const { name, partition, trouble, from } of clusters) {
         const isDue = Math.ceil((from + RETIRED_AFTER) / STEP) * STEP === stage.now;
@@ -33,7 +36,7 @@ test.each(Array.from({ length: testRuns(6) }, (_, run) => testSeed() + run))(
     };
     await stage.run(async () => {
       await stage.passTo(END, STEP, act);
-      const expected = await askPrometheus(await stage.read('deduped'));
+      const expected = await askPrometheus(await stage.read('deduped', isInTime));
       const faults = [
         ...wrongPages(pager.pages, expected, clusters),
         ...wrongValues(await stage.read('rollups'), expected, clusters),

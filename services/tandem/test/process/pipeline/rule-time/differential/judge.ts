@@ -1,8 +1,11 @@
 // States the promises of rules as a user sees them: the values in the store, and the pages.
+import type { LogRecord } from '@tandem/log';
+import { HEADER } from '@tandem/records';
+
 import type { Post } from '../pager.ts';
 import type { Points } from '../stage.ts';
 import { INTERVAL } from './rules.ts';
-import { type Cluster, END, STEP } from './world.ts';
+import { type Cluster, END, hasStopped, STEP } from './world.ts';
 
 /** Recording rules may still wait for the samples of later times when the run ends. */
 const LAST = END - 210;
@@ -13,6 +16,12 @@ const PAGE_DELAY = 15;
 const RANGE = 60;
 
 type Series = ReadonlyMap<string, Points>;
+
+/** When both replicas die, dedup passes on the standby's last sample minutes later, and no rule waits that long. */
+export function isInTime({ headers, timestampMs }: LogRecord): boolean {
+  const ageMs = timestampMs - Number(headers[HEADER.receivedAtMs]);
+  return ageMs <= PATIENCE * 1000;
+}
 
 /** Returns the recorded values that are wrong or lacking. */
 export function wrongValues(recorded: Series, expected: Series, clusters: readonly Cluster[]): readonly string[] {
@@ -28,15 +37,13 @@ export function wrongValues(recorded: Series, expected: Series, clusters: readon
   });
 }
 
-function isExcused(name: string, at: number, { name: cluster, trouble, from, length }: Cluster): boolean {
+function isExcused(name: string, at: number, cluster: Cluster): boolean {
+  const { trouble, from, length } = cluster;
   // A cluster's own rules wait for an hour, so those of a dead one have no later results.
-  if (name.startsWith('own_')) return name.endsWith(` ${cluster}`) && isDead(trouble) && at > from - 2 * INTERVAL;
+  if (name.startsWith('own_'))
+    return name.endsWith(` ${cluster.name}`) && hasStopped(cluster) && at > from - 2 * INTERVAL;
   const isTooLate = trouble === 'is cut off' && length > PATIENCE - 2 * INTERVAL;
   return isTooLate && at > from - INTERVAL && at < from + 1.2 * length + RANGE;
-}
-
-function isDead(trouble: Cluster['trouble']): boolean {
-  return ['dies', 'is renamed', 'is retired'].includes(trouble);
 }
 
 /** Returns what an instant query finds. */
@@ -57,9 +64,9 @@ export function wrongPages(pages: readonly Post[], expected: Series, clusters: r
     const firing = expected.get(['ALERTS', name, 'firing', ...(cluster === undefined ? [] : [cluster])].join(' '));
     const changes = ticksUntil(END - 2 * PAGE_DELAY).filter((at) => firing?.has(at) !== firing?.has(at - INTERVAL));
     const told = pages.filter((page) => page.name === name && page.cluster === cluster).map(({ at }) => at);
-    const isInTime = (at: number, index: number): boolean =>
+    const isPrompt = (at: number, index: number): boolean =>
       (told[index] ?? Infinity) >= at && (told[index] ?? Infinity) <= at + PAGE_DELAY + STEP;
-    if (changes.every(isInTime) && (told[changes.length] ?? END) > END - 2 * PAGE_DELAY) return [];
+    if (changes.every(isPrompt) && (told[changes.length] ?? END) > END - 2 * PAGE_DELAY) return [];
     return [
       `${name} ${cluster ?? ''} fires and resolves at ${told.join(', ')}, and in Prometheus at ${changes.join(', ')}`,
     ];

@@ -1,12 +1,14 @@
 // Random clusters that die, lag, fail over, are renamed and retired. Each sample's value is the second of its scrape.
 import type { Random } from '@tandem/testing';
 
+import { type Agent, homeOf, scraped } from '../agents.ts';
 import { batched, targets } from '../pairs.ts';
 import type { Queue } from '../senders.ts';
 
 export const END = 600;
 export const STEP = 3;
 
+const AGENT = 'edge';
 const TROUBLES = ['is calm', 'fails over', 'lags', 'is cut off', 'dies', 'is renamed', 'is retired'] as const;
 
 export interface Cluster {
@@ -20,11 +22,11 @@ export interface Cluster {
   readonly offsets: readonly number[];
 }
 
-/** The cluster `prod` is always calm, and alone has the metric `wave`. */
+/** The cluster `prod` is always calm, and alone has the metric `wave`. The cluster `edge` is a single agent. */
 export function clustersOf(random: Random): readonly Cluster[] {
-  return ['prod', 'east', 'west'].map((name) => ({
+  return ['prod', 'east', 'west', AGENT].map((name) => ({
     name,
-    partition: random.between(0, 2),
+    partition: name === AGENT ? homeOf(name) : random.between(0, 2),
     trouble: name === 'prod' ? 'is calm' : random.pick(TROUBLES),
     from: random.between(100, 300),
     length: random.chance(0.7) ? random.between(30, 90) : random.between(90, 200),
@@ -34,16 +36,33 @@ export function clustersOf(random: Random): readonly Cluster[] {
 
 export function queuesOf(cluster: Cluster): readonly Queue[] {
   const { name, partition, trouble, from, offsets } = cluster;
+  if (name === AGENT) return [];
   const own = [...targets('x', 15, ...offsets), ...(name === 'prod' ? targets('wave', 15, 1) : [])];
   const pair = ['a', 'b'].map((replica): Queue => {
-    const stops =
-      ['dies', 'is renamed', 'is retired'].includes(trouble) || (trouble === 'fails over' && replica === 'a');
+    const stops = hasStopped(cluster) || (trouble === 'fails over' && replica === 'a');
     const until = stops ? from : END + 60;
     return { cluster: name, partition, replica, targets: own, until, arrival: (at) => batched(linkOf(cluster, at)) };
   });
   if (trouble !== 'is renamed') return pair;
   const arrival = (at: number): number => (at < from ? Infinity : batched(at));
   return [...pair, ...pair.map((queue) => ({ ...queue, cluster: `${name}-2`, until: END + 60, arrival }))];
+}
+
+export function agentsOf(cluster: Cluster): readonly Agent[] {
+  const { name, trouble, from, offsets } = cluster;
+  if (name !== AGENT) return [];
+  const scrape: Agent['scrape'] = (at) => {
+    const hasEnded = hasStopped(cluster) && at >= from;
+    if (hasEnded && trouble !== 'is renamed') return [];
+    const labels = { cluster: hasEnded ? `${name}-2` : name };
+    return [['a', 'b', 'c'].flatMap((instance) => scraped(at, { ...labels, instance }, ['up', 'x']))];
+  };
+  return [{ from: 1 + (offsets[0] ?? 0), scrape, arrival: (at) => linkOf(cluster, at) }];
+}
+
+/** Whether nothing is sent under its name once the trouble has begun. */
+export function hasStopped({ trouble }: Cluster): boolean {
+  return ['dies', 'is renamed', 'is retired'].includes(trouble);
 }
 
 /** Returns when a scrape leaves its cluster. A backlog is sent ten times as fast as it was scraped. */
