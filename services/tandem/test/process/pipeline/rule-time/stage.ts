@@ -292,7 +292,7 @@ export class Stage {
   /** Returns the series of a topic by their label values, which are joined by spaces. */
   async read(
     id: 'deduped' | 'rollups',
-    isWanted = (_: LogRecord): boolean => true,
+    isWanted: (record: LogRecord) => boolean = () => true,
   ): Promise<ReadonlyMap<string, Points>> {
     const all = new Map<string, Points>();
     for await (const record of this.#records(id))
