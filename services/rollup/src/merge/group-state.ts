@@ -9,12 +9,12 @@ import {
   joinPositions,
   type Lane,
   lanesOfKind,
+  leadingLaneOf,
   type MissingClusters,
   notAfter,
   type Pass,
-  recordedTimeOf,
-  leadingLaneOf,
   type Position,
+  recordedTimeOf,
   slowestOf,
   tenantOf,
   timeOf,
@@ -51,7 +51,7 @@ export interface GroupStateOptions {
   readonly isFederatedOnly: boolean;
   /** Whether `rollups` already has an evaluation of this group. */
   readonly hasBegun: boolean;
-  /** It is needed until then. */
+  /** Where a version that has not begun goes on from. */
   readonly outset?: Outset;
   /** The alerts that all versions of the group share. By default it begins without any. */
   readonly alerts?: GroupAlerts;

@@ -1,12 +1,12 @@
 import type { ActiveRules } from '../active-rules.ts';
 import {
+  isRecordingLane,
   type Lane,
+  leadingLaneOf,
   type Pass,
   recordingLaneOf,
   slowestOf,
   withoutRecordingLanes,
-  leadingLaneOf,
-  isRecordingLane,
 } from '../engine/lanes.ts';
 import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
 import {

@@ -25,9 +25,18 @@ export function isAwaited({ groups }: Pick<LinkedGroups, 'groups'>, isOfCluster 
   return groups.some((group) => hasAlertingRules(group) && (isOfCluster || group.hasClusterLanes !== true));
 }
 
-/** Whether a group's recording rules may have to wait longer than the alerts that it advances with. */
+/**
+ * Whether a group's recording rules may have to wait longer than the alerts that it advances with. A new version has
+ * such lanes if an older one does, because it takes over from that in each lane.
+ */
 export function hasRecordingLanes(group: PlannedGroup, linked: LinkedGroups): boolean {
-  return hasRecordingRules(group) && isAwaited(linked, group.hasClusterLanes);
+  if (!isAwaited(linked, group.hasClusterLanes)) return false;
+  return hasRecordingRules(group) || olderVersionsOf(group, linked).some(hasRecordingRules);
+}
+
+export function olderVersionsOf(group: PlannedGroup, { groups, isChanging }: LinkedGroups): readonly PlannedGroup[] {
+  if (!isChanging) return [];
+  return groups.slice(groups.indexOf(group) + 1).filter((other) => sharedNameOf(other) === sharedNameOf(group));
 }
 
 function tiesOf(group: PlannedGroup): readonly string[] {

@@ -1,25 +1,18 @@
 import {
   isRecordingLane,
-  recordingLaneOf,
   joinPositions,
   type Lane,
   laneOf,
   lanesOfKind,
   levelAt,
   type Position,
+  recordingLaneOf,
   slowestOf,
   timeOf,
 } from '../lanes.ts';
 import { entryOf } from '../maps.ts';
-import {
-  groupNameOf,
-  hasAlertingRules,
-  lastTick,
-  nextTick,
-  type PlannedGroup,
-  sharedNameOf,
-} from '../plan/planned-group.ts';
-import { hasRecordingLanes, type LinkedGroups, linkGroups } from './linked-groups.ts';
+import { groupNameOf, hasAlertingRules, lastTick, nextTick, type PlannedGroup } from '../plan/planned-group.ts';
+import { hasRecordingLanes, type LinkedGroups, linkGroups, olderVersionsOf } from './linked-groups.ts';
 
 export interface Evaluation {
   readonly group: PlannedGroup;
@@ -185,9 +178,7 @@ export class Schedule {
   /** A new version continues each cluster where the old one has it when the new one begins. */
   #takingOver(group: PlannedGroup, own: Position, linked: LinkedGroups, clocks: Clocks | undefined): Position {
     if (!linked.isChanging || group.hasClusterLanes !== true || this.#stepped.has(group)) return own;
-    const older = linked.groups
-      .slice(linked.groups.indexOf(group) + 1)
-      .filter((other) => sharedNameOf(other) === sharedNameOf(group) && other.hasClusterLanes === true);
+    const older = olderVersionsOf(group, linked).filter(({ hasClusterLanes }) => hasClusterLanes);
     const all = [own, ...older.flatMap((other) => this.#positions.get(other) ?? [])];
     const lanes = [...all.flatMap(({ behind }) => [...behind.keys()]), ...(clocks?.lanesOf(group) ?? [])];
     const lastOf = (lane: Lane): number => Math.min(...all.map((position) => timeOf(position, lane)));

@@ -1,13 +1,13 @@
 import type { GroupPartial, PartialsByLeaf } from '../aggregate/aggregator.ts';
 import {
   ALL_SENDERS,
-  leadingLaneOf,
-  passIn,
-  recordedTimeOf,
   type Lane,
   laneOf,
+  leadingLaneOf,
   type MissingClusters,
+  passIn,
   type Position,
+  recordedTimeOf,
   slowestOf,
   withoutLevelLanes,
 } from '../lanes.ts';

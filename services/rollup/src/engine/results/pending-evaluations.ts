@@ -1,29 +1,28 @@
 import { isFarAhead } from '@tandem/prometheus/series';
 
-import type { GroupPartial, PartialsByLeaf } from '../aggregate/aggregator.ts';
-import { labelValue } from '../grouping.ts';
+import type { PartialsByLeaf } from '../aggregate/aggregator.ts';
 import {
-  joinPositions,
-  leadingLaneOf,
-  type Pass,
-  passIn,
-  recordingLaneOf,
-  withoutLevelLanes,
-  withRecordingLanes,
-  type Lane,
   ALL_SENDERS,
+  joinPositions,
+  type Lane,
   laneOf,
+  leadingLaneOf,
   levelAt,
   type MissingClusters,
   notAfter,
+  type Pass,
+  passIn,
   type Position,
+  recordingLaneOf,
   tenantOf,
   timeOf,
+  withoutLevelLanes,
+  withRecordingLanes,
 } from '../lanes.ts';
 import { entryOf } from '../maps.ts';
-import { CLUSTER } from '../plan/per-cluster.ts';
 import { lastTick, nextTick, type PlannedGroup } from '../plan/planned-group.ts';
 import { FirstSteps, type Outset } from './first-steps.ts';
+import { byCluster, type Share, takeShares } from './lane-shares.ts';
 
 /** A record with partials that one source partition sent for a tick, by tenant and leaf. */
 export interface SourcePartials {
@@ -73,13 +72,6 @@ export interface Progress {
   readonly complete: readonly CompleteEvaluation[];
   /** The number of evaluations skipped because a source started after them or a limit was reached. */
   readonly skipped: number;
-}
-
-/** A source's partials of one lane. */
-interface Share {
-  readonly source: number;
-  readonly leaves: PartialsByLeaf;
-  readonly pass: Pass;
 }
 
 interface Pending {
@@ -317,21 +309,7 @@ export class PendingEvaluations {
    */
   #take(timeMs: number, isDue: (lane: Lane) => boolean, moved: Iterable<Lane> = []): readonly CompleteEvaluation[] {
     const pending = this.#waiting.get(timeMs);
-    const all = pending?.shares ?? new Map<Lane, Share[]>();
-    const twice = new Set([...all].filter(([, shares]) => shares.some(isHalf)).map(([lane]) => lane));
-    const passOf = (lane: Lane): Pass =>
-      passIn(lane, isDue) === 'whole' && !twice.has(lane) ? 'whole' : 'provisional';
-    const isRecordedApart = (lane: Lane): boolean => isDue(recordingLaneOf(lane)) && passOf(lane) !== 'whole';
-    const first = new Map<Lane, PartialsByLeaf>();
-    const second = new Map<Lane, PartialsByLeaf>();
-    for (const [lane, shares] of all) {
-      const ofAlerts = shares.filter(({ pass }) => pass !== 'recording');
-      const ofRecords = shares.filter(({ pass }) => pass !== 'provisional');
-      if (isDue(lane) && ofAlerts.length > 0) first.set(lane, combine(ofAlerts));
-      if (isRecordedApart(lane) && ofRecords.length > 0) second.set(lane, combine(ofRecords));
-      if (isDue(recordingLaneOf(lane))) all.delete(lane);
-      else if (isDue(lane)) all.set(lane, ofRecords);
-    }
+    const { first, second, twice, passOf, isRecordedApart } = takeShares(pending?.shares ?? new Map(), isDue);
     const missing = new Map([...(pending?.missing ?? [])].filter(([cluster]) => isDue(this.#laneOf(cluster))));
     for (const cluster of missing.keys()) pending?.missing.delete(cluster);
     for (const lane of missing.size === 0 ? [] : (pending?.live ?? [])) missing.delete(laneOf(lane, ALL_SENDERS));
@@ -357,37 +335,4 @@ export class PendingEvaluations {
     const waitedMs = this.#activeMs - Math.max(sinceMs, this.#movedAtMs);
     return waitedMs <= this.#limits.timeoutMs && this.#waiting.size <= this.#limits.maxPending;
   }
-}
-
-function byCluster(tenants: SourcePartials['tenants']): ReadonlyMap<Lane, PartialsByLeaf> {
-  const lanes = new Map<Lane, Map<number, GroupPartial[]>>();
-  for (const [tenant, leaves] of tenants) {
-    for (const [leaf, partials] of leaves) {
-      let cluster: string | undefined;
-      let list: GroupPartial[] = [];
-      for (const partial of partials) {
-        // The partials of a cluster follow each other.
-        if (cluster !== (cluster = labelValue(partial.labels, CLUSTER))) {
-          const own = lanes.get(laneOf(tenant, cluster)) ?? new Map<number, GroupPartial[]>();
-          lanes.set(laneOf(tenant, cluster), own.set(leaf, (list = own.get(leaf) ?? [])));
-        }
-        list.push(partial);
-      }
-    }
-  }
-  return lanes;
-}
-
-function isHalf({ pass }: Share): boolean {
-  return pass !== 'whole';
-}
-
-function combine(shares: readonly Share[]): PartialsByLeaf {
-  const byLeaf = new Map<number, GroupPartial[]>();
-  for (const [leaf, groups] of shares.toSorted((a, b) => a.source - b.source).flatMap(({ leaves }) => [...leaves])) {
-    const all = byLeaf.get(leaf) ?? [];
-    byLeaf.set(leaf, all);
-    for (const group of groups) all.push(group);
-  }
-  return byLeaf;
 }
