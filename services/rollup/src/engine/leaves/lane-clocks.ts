@@ -80,13 +80,10 @@ export class LaneClocks implements Clocks {
   /** Says why a lane is not complete up to a time, Unix ms. */
   waitOf(lane: Lane, { groups }: LinkedGroups, dueMs: number): Wait {
     const { horizonMs, resumedMs } = this.#present.senders;
-    const clocks = this.sendersOf(lane).map((sender) => ({ sender, ms: this.#of(lane, groups, [sender]) ?? Infinity }));
-    const lacksSeries = ({ sender }: (typeof clocks)[number]): number => Number(sender.nextMsOf(groups) <= dueMs);
-    const [slowest] = clocks.toSorted((a, b) => a.ms - b.ms || lacksSeries(b) - lacksSeries(a));
-    if (slowest === undefined) return { lane, reason: 'watermark', cluster: '' };
-    const { sender, ms } = slowest;
+    const sender = this.#slowestOf(lane, groups, dueMs);
+    if (sender === undefined) return { lane, reason: 'watermark', cluster: '' };
     const reason = reasonOf({
-      isComplete: ms >= dueMs,
+      isComplete: (this.#of(lane, groups) ?? Infinity) >= dueMs,
       owesOutage: sender.owesOutage && sender.completeMs(horizonMs) < resumedMs,
       hasBacklog: sender.behindMs !== undefined || sender.delayMs > USUAL_DELAY_MS,
       isSilent: sender.isSilent(horizonMs - USUAL_DELAY_MS),
@@ -94,6 +91,18 @@ export class LaneClocks implements Clocks {
       hasSeriesDue: this.#present.waiting.isEarly && sender.nextMsOf(groups) <= dueMs,
     });
     return { lane, reason, cluster: sender.name.cluster };
+  }
+
+  /** Finds the sender that would hold a lane back longest by itself, or else the one that holds its watermark. */
+  #slowestOf(lane: Lane, groups: readonly PlannedGroup[], dueMs: number): Sender | undefined {
+    const own = this.sendersOf(lane);
+    const lacksSeries = (sender: Sender): number => Number(sender.nextMsOf(groups) <= dueMs);
+    const [slowest] = own
+      .map((sender) => ({ sender, ms: this.#of(lane, groups, [sender]) ?? Infinity }))
+      .filter(({ ms }) => ms < dueMs)
+      .sort((a, b) => a.ms - b.ms || lacksSeries(b.sender) - lacksSeries(a.sender));
+    const sending = own.filter((sender) => !sender.isSilent(this.#present.senders.horizonMs - USUAL_DELAY_MS));
+    return slowest?.sender ?? sending.sort((a, b) => a.watermarkMs - b.watermarkMs)[0];
   }
 
   #of(lane: Lane, groups: readonly PlannedGroup[], own = this.sendersOf(lane)): number | undefined {

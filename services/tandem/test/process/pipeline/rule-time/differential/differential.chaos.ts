@@ -36,10 +36,11 @@ test.each(Array.from({ length: testRuns(6) }, (_, run) => testSeed() + run))(
     };
     await stage.run(async () => {
       await stage.passTo(END, STEP, act);
-      const expected = await askPrometheus(await stage.read('deduped', isInTime));
+      const expected = await askPrometheus(await stage.read('deduped'));
+      const inTime = await askPrometheus(await stage.read('deduped', isInTime));
       const faults = [
-        ...wrongPages(pager.pages, expected, clusters),
-        ...wrongValues(await stage.read('rollups'), expected, clusters),
+        ...wrongPages(pager.pages, expected, clusters, edits),
+        ...wrongValues(await stage.read('rollups'), [expected, inTime], clusters),
       ];
       const story = [
         ...clusters.map(({ name, trouble, from, length }) => `${name} ${trouble} at ${from} s (${length} s)`),

@@ -4,7 +4,7 @@ import { HEADER } from '@tandem/records';
 
 import type { Post } from '../pager.ts';
 import type { Points } from '../stage.ts';
-import { INTERVAL } from './rules.ts';
+import { type Edit, INTERVAL } from './rules.ts';
 import { type Cluster, END, hasStopped, STEP } from './world.ts';
 
 /** Recording rules may still wait for the samples of later times when the run ends. */
@@ -17,22 +17,35 @@ const RANGE = 60;
 
 type Series = ReadonlyMap<string, Points>;
 
-/** When both replicas die, dedup passes on the standby's last sample minutes later, and no rule waits that long. */
+/** When both replicas die, dedup passes on the standby's last sample minutes later, and no rule waits for that. */
 export function isInTime({ headers, timestampMs }: LogRecord): boolean {
   const ageMs = timestampMs - Number(headers[HEADER.receivedAtMs]);
   return ageMs <= PATIENCE * 1000;
 }
 
-/** Returns the recorded values that are wrong or lacking. */
-export function wrongValues(recorded: Series, expected: Series, clusters: readonly Cluster[]): readonly string[] {
-  const names = new Set([...recorded.keys(), ...expected.keys()].filter((name) => /^(?:fleet|own)_/u.test(name)));
-  return [...names].flatMap((name) => {
+/**
+ * Returns the recorded values that are wrong or lacking.
+ *
+ * @param answers Prometheus' results from all samples, and from those that came in time
+ */
+export function wrongValues(
+  recorded: Series,
+  answers: readonly Series[],
+  clusters: readonly Cluster[],
+): readonly string[] {
+  const all = [recorded, ...answers].flatMap((series) => [...series.keys()]);
+  // Rules wait up to ten minutes for a cluster that falls ever further behind, which is beyond the end of the run.
+  const lagsFrom = Math.min(LAST, ...clusters.flatMap(({ trouble, from }) => (trouble === 'lags' ? from : [])));
+  const reached = Math.max(lagsFrom - RANGE, ...(recorded.get('fleet_sum')?.keys() ?? []));
+  return [...new Set(all.filter((name) => /^(?:fleet|own)_/u.test(name)))].flatMap((name) => {
     const own = recorded.get(name) ?? new Map<number, number>();
-    return ticksUntil(LAST).flatMap((at) => {
-      const [found, wanted] = [queryAt(own, at), expected.get(name)?.get(at)];
-      const isLacking = wanted !== undefined && !own.has(at);
-      if ((found === wanted && !isLacking) || clusters.some((cluster) => isExcused(name, at, cluster))) return [];
-      return [`${name} at ${at} s is ${isLacking ? 'lacking' : found}, and ${wanted} in Prometheus`];
+    const last = lagsFrom < LAST && name.startsWith('fleet_') ? Math.min(LAST, reached) : LAST;
+    return ticksUntil(last).flatMap((at) => {
+      const found = queryAt(own, at);
+      const wanted = answers.map((series) => series.get(name)?.get(at));
+      const isRight = wanted.includes(found) && (found === undefined || own.has(at));
+      if (isRight || clusters.some((cluster) => isExcused(name, at, cluster))) return [];
+      return [`${name} at ${at} s is ${own.has(at) ? found : 'lacking'}, and ${wanted[0]} in Prometheus`];
     });
   });
 }
@@ -54,7 +67,14 @@ function queryAt(points: Points, at: number): number | undefined {
 }
 
 /** Returns the pages about live clusters that are lacking, late, doubled or made up. */
-export function wrongPages(pages: readonly Post[], expected: Series, clusters: readonly Cluster[]): readonly string[] {
+export function wrongPages(
+  pages: readonly Post[],
+  expected: Series,
+  clusters: readonly Cluster[],
+  edits: readonly Edit[],
+): readonly string[] {
+  const pauses = pausesOf(clusters, edits);
+  const dueOf = (at: number): number => Math.max(at, ...pauses.flatMap(([from, to]) => (at >= from ? to : [])));
   const calm = clusters.filter(({ trouble }) => trouble === 'is calm').map(({ name }) => name);
   const alerts = [
     ...['Always', 'FromPast', 'FromSteps', 'Never'].map((name) => ({ name, cluster: undefined })),
@@ -65,7 +85,7 @@ export function wrongPages(pages: readonly Post[], expected: Series, clusters: r
     const changes = ticksUntil(END - 2 * PAGE_DELAY).filter((at) => firing?.has(at) !== firing?.has(at - INTERVAL));
     const told = pages.filter((page) => page.name === name && page.cluster === cluster).map(({ at }) => at);
     const isPrompt = (at: number, index: number): boolean =>
-      (told[index] ?? Infinity) >= at && (told[index] ?? Infinity) <= at + PAGE_DELAY + STEP;
+      (told[index] ?? Infinity) >= at && (told[index] ?? Infinity) <= dueOf(at) + PAGE_DELAY + STEP;
     if (changes.every(isPrompt) && (told[changes.length] ?? END) > END - 2 * PAGE_DELAY) return [];
     return [
       `${name} ${cluster ?? ''} fires and resolves at ${told.join(', ')}, and in Prometheus at ${changes.join(', ')}`,
@@ -73,6 +93,19 @@ export function wrongPages(pages: readonly Post[], expected: Series, clusters: r
   });
 }
 
+/** Returns the times in which the manual allows pages to wait. */
+function pausesOf(clusters: readonly Cluster[], edits: readonly Edit[]): readonly (readonly [number, number])[] {
+  return edits.flatMap(({ at, by, what }, index) => {
+    // A cluster that stops just before a restart cannot be told from one that has yet to try again.
+    const isNear = ({ trouble, from }: Cluster): boolean => trouble !== 'is calm' && Math.abs(at - from) <= 30;
+    if (by === 'restart') return clusters.some(isNear) ? [[at - INTERVAL, at + 45] as const] : [];
+    const before = edits[index - 1];
+    const isAgain =
+      before !== undefined && at - before.at < 75 && [what, before.what].every((each) => each.startsWith('renames'));
+    return isAgain ? [[before.at + 45, at + 75] as const] : [];
+  });
+}
+
 function ticksUntil(last: number): readonly number[] {
-  return Array.from({ length: last / INTERVAL }, (_, tick) => (tick + 1) * INTERVAL);
+  return Array.from({ length: Math.floor(last / INTERVAL) }, (_, tick) => (tick + 1) * INTERVAL);
 }
