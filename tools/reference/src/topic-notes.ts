@@ -94,7 +94,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
     records: [
       record('', GROUP, '', 'The results of an evaluation, as a snappy remote-write 1.0 body'),
       record('federated', GROUP, '', 'Results that only `/federate` serves'),
-      record('subquery', GROUP, '', 'Steps of subqueries, which are not forwarded'),
+      record('subquery', GROUP, '', 'Steps of subqueries and partial results, which only rules read'),
       record('provisional', GROUP, '', 'Results from incomplete samples, which only alerts read'),
       record('alerts', GROUP, 'alert-snapshot', 'The alerts of a group and tenant, in a snappy block'),
       record('cluster-alerts', GROUP, 'alert-snapshot', 'Those of the one cluster that the header `cluster` names'),

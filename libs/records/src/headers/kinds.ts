@@ -32,7 +32,7 @@ export function isFederated(headers: RecordHeaders): boolean {
   return isBody(headers) || headers[HEADER.kind] === FEDERATED_KIND;
 }
 
-/** Marks a body in `rollups` with the steps of subqueries. Only rules read it. */
+/** Marks a body in `rollups` with the steps of subqueries, or results on a window that is being filled. Only rules read it. */
 export const SUBQUERY_KIND = 'subquery';
 
 export function isSubquerySteps(headers: RecordHeaders): boolean {

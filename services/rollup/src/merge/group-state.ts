@@ -29,6 +29,8 @@ import type { Outset } from '../engine/results/first-steps.ts';
 import { evaluateRules, type RuleOutcome, type TickOutcome } from '../engine/results/merge-stage.ts';
 import { type CompleteEvaluation, PendingEvaluations } from '../engine/results/pending-evaluations.ts';
 import type { RecordedHistory } from '../engine/results/recorded-history.ts';
+import type { Fill } from '../engine/results/withheld.ts';
+import { SeriesSet } from '../engine/series-set.ts';
 import { type Element, joined, type LastRecorded } from '../engine/value.ts';
 import type { ProvisionalTick } from '../engine/window/provisional-samples.ts';
 import type { Recorded } from '../records/rollups.ts';
@@ -76,6 +78,8 @@ export interface LaneOutcome extends TickOutcome {
   readonly left?: readonly (readonly Label[])[];
   /** What a provisional pass has added to the history. No store gets it. */
   readonly provisional?: Recorded | undefined;
+  /** What the history has got of the rules that wait for a fill. No store gets that either. */
+  readonly unstored?: Pick<Recorded, 'elements' | 'ended'> | undefined;
   /** It is set where the group's alerting rules were evaluated. */
   readonly alerts?: AlertsOutcome | undefined;
 }
@@ -86,6 +90,8 @@ export class GroupState {
   readonly pending: PendingEvaluations;
   readonly duplicates = new DuplicateSeries();
   readonly lost = new LostTicks();
+  /** The rules that wait for a fill at the tick that is being evaluated. */
+  fills: ReadonlyMap<PlannedRule, Fill> = new Map();
   /** What each source has last said about the lanes that it owes. */
   readonly waits = new Map<number, readonly Wait[]>();
   readonly isFederatedOnly: boolean;
@@ -93,6 +99,8 @@ export class GroupState {
   readonly #series: RecordedSeries;
   /** The series of each lane's last pass, if that was provisional. */
   readonly #provisional = new RecordedSeries();
+  /** The series that the history has of rules which wait for a fill. */
+  readonly #unstored = new RecordedSeries();
   /** The lanes that it has taken over from an earlier version, and not recorded yet. */
   readonly #continued = new Set<Lane>();
   readonly #last: LastEvaluation;
@@ -148,14 +156,21 @@ export class GroupState {
     return this.planned.rules.some(({ rule, isOnPrimary }) => isOnPrimary === true && isRecordedAs(rule, labels));
   }
 
-  /** Takes over the series of an earlier version's lane that is behind, and returns those that no rule records. */
+  /**
+   * Takes over the series of an earlier version that have had no result here yet, because their lane is behind or their
+   * rule waits for a fill. Returns the others.
+   */
   continueLane(lane: Lane, series: readonly (readonly Label[])[]): readonly (readonly Label[])[] {
     const { rules } = this.planned;
-    if (recordedTimeOf(this.#position, lane) === this.#position.atMs) return series;
+    const isBehind = recordedTimeOf(this.#position, lane) !== this.#position.atMs;
+    const waiting = isBehind ? rules : [...this.fills.keys()];
+    if (waiting.length === 0) return series;
+    const isTaken = (labels: readonly Label[]): boolean => waiting.some(({ rule }) => isRecordedAs(rule, labels));
+    const taken = series.filter(isTaken).map((labels) => ({ labels, value: NaN }));
     const inherited = rules.flatMap((_, rule) => this.#series.of(lane, rule));
-    this.#series.restore(new Map([[lane, [...inherited, ...series.map((labels) => ({ labels, value: NaN }))]]]), rules);
+    this.#series.restore(new Map([[lane, [...inherited, ...taken]]]), rules);
     this.#continued.add(lane);
-    return series.filter((labels) => !rules.some(({ rule }) => isRecordedAs(rule, labels)));
+    return series.filter((labels) => !isTaken(labels));
   }
 
   /** Leaves out the samples that an earlier version has recorded already. */
@@ -239,10 +254,10 @@ export class GroupState {
     this.#last.position = joinPositions(before, evaluation.position, Math.max);
     this.#hasBegun = true;
     return results.filter(
-      ({ lane, outcomes, steps, elements, ended, left = [], provisional }) =>
+      ({ lane, outcomes, steps, elements, ended, left = [], provisional, unstored }) =>
         lanes.has(lane) ||
         alerts.get(lane)?.isNeeded === true ||
-        provisional !== undefined ||
+        (provisional ?? unstored) !== undefined ||
         steps.length + elements.length + ended.length + left.length > 0 ||
         outcomes.some(({ problem }) => problem !== undefined),
     );
@@ -283,7 +298,13 @@ export class GroupState {
     const isInactive = partials === undefined;
     const context = { tenant, timeMs, isPrimary, isInactive, history, provisional, originsInHistory, lastOf };
     const lacking = lost && ((rule: PlannedRule): Lack | undefined => lackOf(planned, rule, lost, timeMs));
-    const tick = evaluateRules(planned, partials ?? new Map(), { ...context, lackOf: lacking, alerts: evaluation });
+    const tick = evaluateRules(planned, partials ?? new Map(), {
+      ...context,
+      lackOf: lacking,
+      fills: isProvisional ? undefined : this.fills,
+      unstoredOf: (rule) => this.#unstored.of(lane, rule),
+      alerts: evaluation,
+    });
     const alerts = evaluation?.finish(isInactive && lane !== tenant);
     const outcome = { lane, tenant, pass, starts, alerts, provisional: provisional?.recorded };
     const endedAlerts = alerts?.ended ?? [];
@@ -296,9 +317,22 @@ export class GroupState {
     const elements = elementsOf(tick.outcomes);
     if (!isEvaluation(planned, timeMs)) return { ...outcome, ...tick, elements, ended: endedAlerts };
     const ended = this.#series.replace(lane, planned.rules.length, tick.outcomes);
-    if (!isNow && this.#continued.delete(lane))
-      return { ...outcome, ...tick, elements, ended: endedAlerts, left: ended };
-    return { ...outcome, ...tick, elements, ended: [...ended, ...endedAlerts] };
+    const results = { ...outcome, ...tick, elements, unstored: this.#replaceUnstored(lane, tick.outcomes, elements) };
+    if (isNow || !this.#continued.has(lane)) return { ...results, ended: [...ended, ...endedAlerts] };
+    if (this.fills.size === 0) this.#continued.delete(lane);
+    return { ...results, ended: endedAlerts, left: ended };
+  }
+
+  #replaceUnstored(lane: Lane, outcomes: readonly RuleOutcome[], stored: readonly Element[]): LaneOutcome['unstored'] {
+    const own = outcomes.map((outcome): RuleOutcome => ({
+      ok: true,
+      elements: outcome.ok ? (outcome.unstored ?? []) : [],
+    }));
+    const elements = elementsOf(own);
+    const gone = this.#unstored.replace(lane, own.length, own);
+    if (elements.length + gone.length === 0) return undefined;
+    const continued = new SeriesSet(stored);
+    return { elements, ended: gone.filter((labels) => !continued.has(labels)) };
   }
 }
 

@@ -27,8 +27,9 @@ export function reportFailures(observer: MergeObserver, planned: PlannedGroup, {
     ...outcomes.map((outcome, index) => ({ of: planned.rules[index], outcome })),
   ]) {
     const { problem } = outcome;
-    if (outcome.ok && outcome.isLost === true) observer.lost(planned);
-    else if (problem !== undefined)
+    const withheldFor = outcome.ok ? outcome.withheldFor : undefined;
+    if (withheldFor === 'loss') observer.lost(planned);
+    if (withheldFor === undefined && problem !== undefined)
       observer.failed(planned, of === undefined ? '' : ruleNameOf(of.rule) || of.rule.text, problem);
   }
 }

@@ -308,6 +308,7 @@ export class MergePartition {
         if (isFirst) unknown = await this.#begin(group, timeMs);
         await this.#history?.prepare(planned, evaluation, isFirst);
       }
+      if (this.#past !== undefined) group.fills = await this.#past.filling.at(planned, timeMs);
       const hasConstants = group.isPrimary && planned.hasClusterLanes !== true;
       const whole = hasConstants ? this.#tenants.complete(evaluation, planned.group.tenant) : evaluation;
       this.#record(group, whole, unknown);
@@ -374,6 +375,7 @@ export class MergePartition {
       ended,
       left = [],
       provisional,
+      unstored,
       alerts,
     } of evaluated) {
       reportFailures(observer, planned, { outcomes, steps });
@@ -382,6 +384,7 @@ export class MergePartition {
       if (provisional !== undefined) this.#encode(group, provisional, { kind: PROVISIONAL_KIND });
       const stepElements = steps.flatMap(({ outcome }) => (outcome.ok ? outcome.elements : []));
       this.#encode(group, { tenant, timeMs, elements: stepElements, ended: [] }, { kind: SUBQUERY_KIND });
+      if (unstored !== undefined) this.#encode(group, { tenant, timeMs, ...unstored }, { kind: SUBQUERY_KIND });
       if (starts.length > 0) this.#write(group, lane, { tenant, timeMs: startMs, elements: starts, ended: [] });
       if (left.length > 0) this.#write(group, lane, { tenant, timeMs: timeMs - 1, elements: [], ended: left });
       this.#write(group, lane, { tenant, timeMs, elements, ended });

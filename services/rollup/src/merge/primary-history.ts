@@ -120,7 +120,7 @@ export class PrimaryHistory {
     this.#readAtMs = timeMs;
     if (history.windows.reachMs === 0) return history;
     await commit();
-    for (const step of this.#options.past.takeSteps()) this.#load(history, step);
+    for (const step of this.#options.past.takeSteps(timeMs)) this.#load(history, step);
     const { rollups: topic, partials } = settings.topics;
     const lastSeenTimes = Array.from(this.#missing.values(), ({ lastSeenMs }) => lastSeenMs);
     const lastMs = Math.min(

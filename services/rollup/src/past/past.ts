@@ -1,11 +1,13 @@
 import { sleep } from '@tandem/runtime/time';
 
 import type { Sureness } from '../alerting/evaluation/sure-results.ts';
+import { entryOf } from '../engine/maps.ts';
 import { UNSEALED_MS } from '../engine/part-format/spans.ts';
 import { type Certainty, exactFrom, weakest } from '../engine/plan/certainty.ts';
 import type { PlannedGroup, PlannedRule } from '../engine/plan/planned-group.ts';
 import { isLong, type RuleReads, windowsOf } from '../engine/plan/rule-reads.ts';
 import { Beginnings, readsIn } from './beginnings.ts';
+import { Filling } from './filling.ts';
 import { type LogStarts, readLogStarts } from './past-samples.ts';
 import { PastSteps, type StepRecord } from './past-steps.ts';
 import { type Facts, Wholeness } from './wholeness.ts';
@@ -32,6 +34,7 @@ export interface RuleOutlook {
 export class Past {
   readonly #options: PastOptions;
   readonly beginnings: Beginnings;
+  readonly filling: Filling;
   readonly #logStarts: LogStarts;
   readonly #hasStore: boolean;
   readonly #tenants = new Set<string>();
@@ -40,15 +43,28 @@ export class Past {
   /** By key, since when the steps have been computed, and since when the history has them. */
   readonly #computed = new Map<string, number>();
   #inHistory: ReadonlyMap<string, number> = new Map();
+  /** By key, the first tick at which the history had them. */
+  readonly #takenMs = new Map<string, number>();
   #steps: StepRecord[] = [];
   /** No window in memory reaches the computed steps after this time. */
   #stepsUntilMs = -Infinity;
 
-  private constructor(options: PastOptions, beginnings: Beginnings, logStarts: LogStarts, hasStore: boolean) {
+  private constructor(
+    options: PastOptions,
+    beginnings: Beginnings,
+    logStarts: LogStarts,
+    hasStore: boolean,
+    signal: AbortSignal,
+  ) {
     this.#options = options;
     this.beginnings = beginnings;
     this.#logStarts = logStarts;
     this.#hasStore = hasStore;
+    this.filling = new Filling({
+      ...{ ...options, signal, beginnings, index: options.parts.index },
+      hasStore: async () => (await options.storeFill?.()) !== undefined,
+      stepsAt: (timeMs) => new Map([...this.#inHistory].filter(([key]) => (this.#takenMs.get(key) ?? 0) <= timeMs)),
+    });
     for (const window of readsIn(options.onPrimary).flatMap(windowsOf)) {
       const reachMs = isLong(window) ? UNSEALED_MS : window.reachMs;
       for (const source of window.sources) {
@@ -61,7 +77,7 @@ export class Past {
 
   /**
    * @param running all versions of the groups
-   * @param signal ends the start itself, which a reload must not do
+   * @param signal ends the start itself and the reads for a tick, which a reload must not do
    */
   static async start(options: PastOptions, running: readonly PlannedGroup[], signal: AbortSignal): Promise<Past> {
     const access = { ...options, signal };
@@ -75,7 +91,7 @@ export class Past {
       );
     const hasRecent = readsIn(onPrimary).some(isRecent);
     const hasStore = hasRecent && (await options.storeFill?.()) !== undefined;
-    const past = new Past(options, beginnings, hasRecent ? await readLogStarts(access) : {}, hasStore);
+    const past = new Past(options, beginnings, hasRecent ? await readLogStarts(access) : {}, hasStore, signal);
     if (past.#uncomputed.size > 0) void past.#repeat(() => past.#computeSteps());
     const filler = partition === 0 ? new WindowFiller({ ...options, beginnings }) : undefined;
     if (filler !== undefined) void past.#repeat(() => filler.step());
@@ -87,8 +103,9 @@ export class Past {
     return this.#computed.size > this.#inHistory.size;
   }
 
-  /** Returns the computed steps for a history that is being read. They must be added before all other samples. */
-  takeSteps(): readonly StepRecord[] {
+  /** Returns the computed steps for a history that is read for a tick. They must be added before all other samples. */
+  takeSteps(timeMs: number): readonly StepRecord[] {
+    for (const key of this.#computed.keys()) entryOf(this.#takenMs, key, () => timeMs);
     this.#inHistory = new Map(this.#computed);
     return this.#steps;
   }

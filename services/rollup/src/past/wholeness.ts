@@ -62,6 +62,11 @@ export class Wholeness {
     return [...read].some((reader) => windowsOf(reader).some((window) => lacksPast(window, reader)));
   }
 
+  /** Whether a window lacks samples that the log has. */
+  awaitsLog(window: Window, reader: RuleReads): boolean {
+    return this.#wholeFrom(window, reader) > this.#facts.timeMs && !this.#hasAllOfLog(window);
+  }
+
   begunMs(of: Window | RuleReads): number {
     return this.#facts.beginnings.of(of) ?? this.#facts.timeMs + ('intervalMs' in of ? of.intervalMs : 0);
   }

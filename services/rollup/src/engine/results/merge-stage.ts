@@ -15,7 +15,7 @@ import { type Element, EvaluationError, joined, type LastRecorded } from '../val
 import { hasViews, viewReader } from '../views.ts';
 import { ClusterShares, describeFailures, type Partials } from './cluster-shares.ts';
 import type { TenantHistory } from './recorded-history.ts';
-import { withheldOutcome } from './withheld.ts';
+import { type Fill, outcomeDuring, withheldOutcome } from './withheld.ts';
 
 /** The result of one rule evaluation in one merge partition. */
 export type RuleOutcome =
@@ -28,8 +28,10 @@ export type RuleOutcome =
       readonly kept?: readonly Element[];
       /** The series that an alerting rule has ended. */
       readonly ended?: readonly (readonly Label[])[];
-      /** Whether the problem is that the log has lost its samples. */
-      readonly isLost?: boolean;
+      /** It is set if the problem is no failure: the log has lost its samples, or is being read for its past. */
+      readonly withheldFor?: 'loss' | 'fill';
+      /** The results that only the history gets, for alerts. */
+      readonly unstored?: readonly Element[];
     }
   /** Prometheus would fail this evaluation, so nothing is recorded. */
   | { readonly ok: false; readonly problem: string };
@@ -61,6 +63,10 @@ interface EvaluationContext {
   readonly lastOf?: (rule: number) => LastRecorded;
   /** Tells whether a rule depends on lost samples. */
   readonly lackOf?: ((rule: PlannedRule) => Lack | undefined) | undefined;
+  /** The recording rules that depend on a window which is being filled. */
+  readonly fills?: ReadonlyMap<PlannedRule, Fill> | undefined;
+  /** Returns the previous results of the rule at an index that only the history has got. */
+  readonly unstoredOf?: (rule: number) => readonly Element[];
   /** Evaluates alerting rules. Without it they are passed over, as outside the primary and in a replay. */
   readonly alerts?:
     | { run(rule: PlannedRule, alerting: Alerting, inputs: Inputs | undefined, lack?: Lack): RuleOutcome }
@@ -101,14 +107,17 @@ export function evaluateRules(
         : own && evaluateRule(rule, own, planned.group.limit)) ?? NO_RESULTS;
     // A failed rule records nothing, not even stale markers, so its series stay as they were.
     if (outcome.ok && rule.isInHistory === true) {
+      const inHistory = last.series.concat(context.unstoredOf?.(index) ?? []);
       (alerting ? history : provisional)?.add(
         timeMs,
         outcome.elements,
         outcome.ended ??
-          endedSeries(last, [...outcome.elements, ...(outcome.kept ?? [])], planned.rules.slice(index + 1)),
+          endedSeries(inHistory, [...outcome.elements, ...(outcome.kept ?? [])], planned.rules.slice(index + 1)),
       );
     }
-    outcomes.push(withheldOutcome(rule, lack, last) ?? outcome);
+    const fill = context.fills?.get(rule);
+    const filled = fill !== undefined && outcome.ok ? outcomeDuring(fill, rule, outcome.elements, last) : outcome;
+    outcomes.push(withheldOutcome(rule, lack, last) ?? filled);
   }
   return { outcomes, steps };
 }
@@ -158,12 +167,12 @@ function evaluateInEachCluster(
 
 /** Returns the series that a rule no longer records, except those that a later rule of its group may take over. */
 function endedSeries(
-  last: LastRecorded,
+  last: readonly Element[],
   elements: readonly Element[],
   laterRules: readonly PlannedRule[],
 ): readonly (readonly Label[])[] {
   const current = new SeriesSet(elements);
-  return last.series
+  return last
     .filter(({ labels }) => !current.has(labels) && !laterRules.some(({ rule }) => isRecordedAs(rule, labels)))
     .map(({ labels }) => labels);
 }
