@@ -173,6 +173,17 @@ describe.each<How>(['reload', 'restart'])('at a %s', (how) => {
     expect(tandem.ended).toEqual(ENDED);
   });
 
+  const kept = (matcher: string): object => ({ ...BUSY, expr: `load{${matcher}} > 0`, keep_firing_for: '3m' });
+
+  test.each([
+    ['goes on in the other group', 'cluster="c"', []],
+    ['keeps firing for that time if no part yields it', 'cluster="d"', [expect.stringMatching(/^([6-9]|10) /u)]],
+  ])('an alert whose rule has keep_firing_for and is divided %s', async (_, matcher, ends) => {
+    await runWith(how, [group('hosts', kept(''))], [group('hosts', kept('cluster!="c"')), group(FAR, kept(matcher))]);
+    expect(tandem.heard.filter((change) => change !== '1 firing Busy,c,a')).toEqual(ends);
+    expect(tandem.ended).toEqual(ends);
+  });
+
   test('an alert resolves if no part of its divided rule yields it', async () => {
     await runWith(how, [HOSTS], [group('hosts', ...WITHOUT), group(FAR, ...narrowed('cluster="d"'))]);
     expect(tandem.heard).toEqual(['1 firing Busy,c,a', expect.stringMatching(/^[3-7] resolved/u)]);

@@ -88,8 +88,8 @@ export class AlertsEvaluation {
   run(planned: PlannedRule, alerting: Alerting, inputs: Inputs | undefined, lack?: Lack): RuleOutcome {
     const { name, key, labels } = alerting;
     const last = this.#previous.get(key);
-    const before = last?.alerts ?? NO_ALERTS;
     this.#previous.delete(key);
+    const before = (last?.alerts ?? NO_ALERTS).concat(this.#takeBackKept(key));
     const {
       alerts,
       running,
@@ -133,16 +133,35 @@ export class AlertsEvaluation {
    * now on those of a removed rule.
    */
   #setAsideLost(last: RuleAlerts, next: readonly Alert[]): readonly Alert[] {
-    const { header: place, fates } = this.#options;
+    const { header: place, fates, groupId } = this.#options;
     const isOther = ({ planned, alerting }: Heir): boolean => alerting.key !== last.key || !isIn(planned, place);
-    const lost = without(last.alerts.filter(isActive), next.filter(isActive)).filter((alert) =>
+    const gone = without(last.alerts.filter(isActive), next.filter(isActive)).filter((alert) =>
       fates.heirsOf({ place, rule: last, alert }).some(isOther),
     );
+    const kept = next.filter(
+      (alert) => isKept(alert) && fates.fateOf({ place, rule: last, alert }, groupId) !== 'ends',
+    );
+    const lost = [...gone, ...kept];
     if (lost.length === 0) return NO_ALERTS;
     const key = keyOfLost(last);
     const earlier = without(this.#previous.get(key)?.alerts ?? NO_ALERTS, lost);
     this.#previous.set(key, { ...last, key, alerts: [...earlier, ...lost] });
     return lost;
+  }
+
+  /** Returns the alerts that a rule has set aside while it kept them firing, and that no heir has taken. */
+  #takeBackKept(key: string): readonly Alert[] {
+    const { header: place, fates, groupId } = this.#options;
+    const taken: Alert[] = [];
+    for (const rule of this.#previous.values()) {
+      if (!rule.alerts.some(isKept) || rule.key !== keyOfLost({ ...rule, key })) continue;
+      const own = rule.alerts.filter(
+        (alert) => isKept(alert) && fates.fateOf({ place, rule, alert }, groupId) === 'ends',
+      );
+      this.#previous.set(rule.key, { ...rule, alerts: without(rule.alerts, own) });
+      taken.push(...own);
+    }
+    return taken;
   }
 
   /** Returns the offered alerts that a rule goes on with, as they were. One that fires now ends its pending series. */
@@ -246,6 +265,11 @@ export class AlertsEvaluation {
   #isFirst(series: string): boolean {
     return !this.#written.has(series) && this.#written.add(series).has(series);
   }
+}
+
+/** Whether an alert has no result, and fires only because of `keep_firing_for`. */
+function isKept({ keepFiringSinceMs }: Alert): boolean {
+  return keepFiringSinceMs !== undefined;
 }
 
 /** Leaves out the alerts that have the labels of some others. */
