@@ -12,24 +12,33 @@ const OTHER = { name: 'other', rules: [{ record: 'load:min', expr: 'min(load)' }
 let pipeline: Pipeline;
 afterEach(() => pipeline.endAll());
 
-/** Sends `load` before each minute, and lets half of that minute pass. */
+/** Sends `load` before a minute, and lets half of that minute pass. */
+async function send(minute: number): Promise<void> {
+  const timeMs = START_MS + minute * MINUTE;
+  pipeline.nowMs = Math.max(pipeline.nowMs, timeMs + MINUTE / 2);
+  const samples = [{ timestampMs: timeMs - 1000, value: 1 }];
+  await pipeline.write(
+    0,
+    JOBS.map((job) => ({ labels: readSeries(`load{job="${job}"}`), samples })),
+  );
+  for (let partition = 0; partition < PARTITIONS; partition++) await pipeline.watermark(partition, timeMs);
+}
+
 async function runMinutes(...minutes: readonly number[]): Promise<void> {
-  for (const timeMs of minutes.map((minute) => START_MS + minute * MINUTE)) {
-    pipeline.nowMs = Math.max(pipeline.nowMs, timeMs + MINUTE / 2);
-    const samples = [{ timestampMs: timeMs - 1000, value: 1 }];
-    await pipeline.write(
-      0,
-      JOBS.map((job) => ({ labels: readSeries(`load{job="${job}"}`), samples })),
-    );
-    for (let partition = 0; partition < PARTITIONS; partition++) await pipeline.watermark(partition, timeMs);
-    await pipeline.untilRecorded(timeMs);
+  for (const minute of minutes) {
+    await send(minute);
+    await pipeline.untilRecorded(START_MS + minute * MINUTE);
   }
 }
 
-async function runWith(...rules: readonly object[]): Promise<void> {
+async function startWith(...rules: readonly object[]): Promise<void> {
   pipeline = new Pipeline({ groups: [STEADY, { name: 'removed', rules }] });
   await pipeline.startInstance();
   for (let partition = 0; partition < PARTITIONS; partition++) await pipeline.watermark(partition, START_MS);
+}
+
+async function runWith(...rules: readonly object[]): Promise<void> {
+  await startWith(...rules);
   await runMinutes(1, 2);
 }
 
@@ -126,6 +135,43 @@ test.each([
   await restart(...groups);
   await runMinutes(3);
   expect(stored(SUM.record)).toEqual(JOBS.map(() => ['1.0: 1', '2.0: 1', '3.0: stale', '3.0: 1']));
+});
+
+/** Lists the stale markers of `SUM` that no result follows within a millisecond. */
+function hidden(): readonly string[] {
+  return stored(SUM.record).flatMap((samples) =>
+    samples.filter((sample) => sample.endsWith('stale') && !samples.includes(sample.replace('stale', '1'))),
+  );
+}
+
+test('the series of a rule that moves are not hidden if its group has run only once', async () => {
+  await startWith(SUM);
+  await runMinutes(1);
+  await restart({ ...STEADY, rules: [...STEADY.rules, SUM] });
+  await until(() => stored(SUM.record).every(({ length }) => length === 2), { what: 'the markers' });
+  await runMinutes(2);
+  expect(hidden()).toEqual([]);
+});
+
+test.each<[string, (...groups: readonly object[]) => Promise<void> | void]>([
+  ['restart', restart],
+  ['reload', reload],
+])('the series of a rule that moves to a slower group are not hidden at a %s', async (_, change) => {
+  const slow = { ...OTHER, interval: '3m' };
+  await startWith(SUM);
+  await restart(STEADY, REMOVED, slow);
+  for (let minute = 1; minute <= 12; minute++) {
+    if (minute === 5) {
+      await change(STEADY, { ...slow, rules: [...slow.rules, SUM] });
+      const checks = pipeline.idleChecks;
+      await until(() => pipeline.idleChecks > checks + 10 * PARTITIONS, { what: 'the sources', intervalMs: 5 });
+    }
+    await send(minute);
+    const isRecorded = async (): Promise<boolean> =>
+      (await pipeline.progress()).every((groups) => Math.max(...groups.values()) === START_MS + minute * MINUTE);
+    await until(isRecorded, { what: `minute ${minute}`, intervalMs: 2 });
+  }
+  expect(hidden()).toEqual([]);
 });
 
 test('the markers of a group that is far behind come before its results if it is put back', async () => {

@@ -13,6 +13,7 @@ import { isFor, isRecordedAs } from '../engine/plan/rule.ts';
 import { readLast } from '../records/last-records.ts';
 import { encodeRecorded } from '../records/rollups.ts';
 import type { LogAccess } from '../settings.ts';
+import { endTimesAmong } from './moved-series.ts';
 import { type Last, readVisible } from './visible-series.ts';
 
 interface Removal {
@@ -34,6 +35,7 @@ export async function endRemovedGroups(access: LogAccess, removal: Removal): Pro
   const added = groups.filter(({ id }) => !begun.has(groupNameOf(id)));
   const coming = groups.filter(({ id }) => !recorded.has(id));
   const bodies = new Map<string, { readonly last: Last; readonly timeMs: number; ended: (readonly Label[])[] }>();
+  const endOf = endTimesAmong(groups);
   const nextOfRules = new Map<string, number>();
   const { series, intervalsMs } = await readVisible(access, partition, removed);
   for (const last of series) {
@@ -41,7 +43,8 @@ export async function endRemovedGroups(access: LogAccess, removal: Removal): Pro
     if (added.some((planned) => continues(planned, metric, last))) continue;
     if (coming.some((planned) => recordsForReaders(planned, last))) continue;
     const intervalMs = intervalsMs.get(last.group);
-    const nextMs = intervalMs === undefined ? removal.nowMs : last.timeMs + intervalMs;
+    const dueMs = intervalMs === undefined ? removal.nowMs : last.timeMs + intervalMs;
+    const nextMs = endOf({ tenant: last.tenant, labels: last.labels, dueMs, intervalMs });
     const othersMs = entryOf(nextOfRules, `${last.timeMs} ${metric}`, () => nextResultOf(groups, metric, last.timeMs));
     // If a rule goes on with the series, its next result follows the marker by at least 1 ms.
     const timeMs = Math.max(last.timeMs + 1, Math.min(nextMs, othersMs) - 1);

@@ -3,11 +3,12 @@ import type { Label } from '@tandem/prometheus/series';
 
 import { seriesKey } from '../engine/grouping.ts';
 import { type Lane, recordedTimeOf, tenantOf, timeOf } from '../engine/lanes.ts';
-import { entryOf } from '../engine/maps.ts';
+import { entryOf, groupBy } from '../engine/maps.ts';
 import { lastEvaluation, type PlannedGroup, type PlannedRule, startOfInterval } from '../engine/plan/planned-group.ts';
 import { isFor, isRecordedAs } from '../engine/plan/rule.ts';
 import type { Recorded } from '../records/rollups.ts';
 import type { GroupState, LaneOutcome } from './group-state.ts';
+import { endTimesAmong } from './moved-series.ts';
 
 /** A version of a group that has stopped. */
 export interface OldVersion {
@@ -40,6 +41,14 @@ export function* retireSeries(
   const mayContinue = (labels: readonly Label[]): boolean =>
     !isNamed || labels.some(({ name, value }) => name === METRIC_NAME && recorded.has(value));
   const others = configured.filter(({ id }) => id !== successor.group.planned.id);
+  const {
+    rules: newRules,
+    group: { intervalMs },
+  } = successor.group.planned;
+  // Prometheus waits for other rules only if the whole group is removed.
+  const isRemoved = newRules.length === 0 && successor.group.planned.aggregates === undefined;
+  const takers = isRemoved ? others.filter((other) => other.rules.some((rule) => isAmong(rules, rule))) : [];
+  const endOf = endTimesAmong(takers);
   const movedOf = new Map<string, readonly PlannedRule[]>();
   for (const { lane, ended: last } of lanes) {
     const tenant = tenantOf(lane);
@@ -57,10 +66,9 @@ export function* retireSeries(
       .continueLane(lane, last)
       .filter((labels) => !continuedKeys.has(seriesKey(labels)) && !successor.group.inherits(labels))
       .filter((labels) => !moved.some(({ rule }) => isRecordedAs(rule, labels)));
-    yield [
-      lane,
-      { tenant, timeMs: earlierMsOf(lane, timeMs, successor.group), elements: [], ended: stale.filter(mayContinue) },
-    ];
+    const byEnd = groupBy(stale.filter(mayContinue), (labels) => endOf({ tenant, labels, dueMs: timeMs, intervalMs }));
+    for (const [ownMs, ended] of byEnd)
+      yield [lane, { tenant, timeMs: earlierMsOf(lane, ownMs, successor.group), elements: [], ended }];
     yield [lane, { tenant, timeMs, elements: [], ended: stale.filter((labels) => !mayContinue(labels)) }];
   }
 }
@@ -70,9 +78,12 @@ export function* retireSeries(
  * switch at other times, so a marker would hide the series from its readers.
  */
 function movedRules(old: readonly PlannedRule[], others: readonly PlannedGroup[]): readonly PlannedRule[] {
-  const isOld = ({ rule: { record, text } }: PlannedRule): boolean =>
-    old.length === 0 || old.some(({ rule }) => rule.record === record && rule.text === text);
+  const isOld = (rule: PlannedRule): boolean => old.length === 0 || isAmong(old, rule);
   return others.flatMap(({ rules }) => rules.filter((rule) => rule.isInHistory === true && isOld(rule)));
+}
+
+function isAmong(rules: readonly PlannedRule[], { rule: { record, text } }: PlannedRule): boolean {
+  return rules.some(({ rule }) => rule.record === record && rule.text === text);
 }
 
 /** The old version's results end earlier in a lane that is behind. */
