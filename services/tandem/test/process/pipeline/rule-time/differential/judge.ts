@@ -43,11 +43,17 @@ export function wrongValues(
     return ticksUntil(last).flatMap((at) => {
       const found = queryAt(own, at);
       const wanted = answers.map((series) => series.get(name)?.get(at));
-      const isRight = wanted.includes(found) && (found === undefined || own.has(at));
+      const isRight = isAmong(found, wanted) && (found === undefined || own.has(at));
       if (isRight || clusters.some((cluster) => isExcused(name, at, cluster))) return [];
       return [`${name} at ${at} s is ${own.has(at) ? found : 'lacking'}, and ${wanted[0]} in Prometheus`];
     });
   });
+}
+
+/** A sum over time may have a late sample in only some of its points. */
+function isAmong(found: number | undefined, wanted: readonly (number | undefined)[]): boolean {
+  const values = wanted.filter((value) => value !== undefined);
+  return wanted.includes(found) || (found !== undefined && found > Math.min(...values) && found < Math.max(...values));
 }
 
 function isExcused(name: string, at: number, cluster: Cluster): boolean {
