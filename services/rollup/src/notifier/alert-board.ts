@@ -6,13 +6,11 @@ import { splitSnapshot } from '../alerting/evaluation/lane-snapshots.ts';
 import { RESOLVED_RETENTION_MS } from '../alerting/evaluation/next-alerts.ts';
 import { isSnapshot, isSummary, type Snapshot, SnapshotDecoder } from '../alerting/snapshot.ts';
 import { labelValue } from '../engine/grouping.ts';
-import { groupNameOf } from '../engine/plan/planned-group.ts';
 import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
 import { AnnouncedAlerts, type NewHomes, type Place, type Stored } from './announced-alerts.ts';
 import { isOverdue } from './pace.ts';
 import type { NotifierSettings } from './settings.ts';
-
-const decoder = new TextDecoder();
+import { Summaries } from './summaries.ts';
 
 interface AlertBoardOptions {
   readonly settings: () => NotifierSettings;
@@ -39,12 +37,13 @@ export class AlertBoard {
   /** By tenant and group, and then by cluster if that has a lane. */
   readonly #groups = new Map<string, Map<string | undefined, AnnouncedAlerts>>();
   readonly #partitions = new Map<number, PartitionState>();
-  /** When each group with a lane for each cluster has last shown that it runs, by `file;name`. */
-  readonly #summarisedAtMs = new Map<string, number>();
+  /** By these a group with a lane for each cluster shows that it runs. */
+  readonly #summaries: Summaries;
 
   constructor(options: AlertBoardOptions) {
     this.#options = options;
     this.#startedAtMs = options.startedAtMs;
+    this.#summaries = new Summaries(options.unreadable);
   }
 
   get groups(): readonly AnnouncedAlerts[] {
@@ -61,7 +60,7 @@ export class AlertBoard {
       settled: record.offset,
     };
     this.#partitions.set(partition, state);
-    if (isSnapshot(record) && isSummary(record)) this.#noteSummary(record);
+    if (isSnapshot(record) && isSummary(record)) this.#summaries.add(record);
     const snapshot = isSummary(record) ? undefined : state.decoder.add(record);
     const offset = Math.min(state.settled, record.offset);
     if (snapshot !== undefined || !isSnapshot(record) || isSummary(record)) state.settled = record.offset + 1;
@@ -83,7 +82,7 @@ export class AlertBoard {
   isStopped(group: AnnouncedAlerts, nowMs: number): boolean {
     const { file, group: name, cluster, intervalMs } = group.newest;
     if (cluster === undefined || !group.isLate(nowMs)) return false;
-    const appendedAtMs = this.#summarisedAtMs.get(`${file};${name}`) ?? -Infinity;
+    const appendedAtMs = this.#summaries.appendedAtMs(`${file};${name}`);
     return !isOverdue({ appendedAtMs, intervalMs }, nowMs);
   }
 
@@ -117,17 +116,16 @@ export class AlertBoard {
       .of(placed)
       .filter(({ planned }) => !isIn(planned, placed.place))
       .map(({ planned }) => {
-        const lanes = this.#groups.get(idOf({ tenant, file: planned.group.file, group: planned.group.name }));
+        const { file, name } = planned.group;
+        const lanes = this.#groups.get(idOf({ tenant, file, group: name }));
+        const lane = lanes?.get(cluster) ?? lanes?.get(undefined);
         return {
-          lane: lanes?.get(cluster) ?? lanes?.get(undefined),
+          lane,
+          lists: (key) => this.#summaries.hasFiring(`${file};${name}`, tenant, key, lane?.newest.timeMs ?? -Infinity),
           hasClusterLanes: planned.hasClusterLanes === true,
         };
       });
   };
-
-  #noteSummary({ key, timestampMs }: LogRecord): void {
-    this.#summarisedAtMs.set(groupNameOf(decoder.decode(key ?? undefined)), timestampMs);
-  }
 
   #addSnapshot(stored: Stored): void {
     const { tenant, cluster } = stored;

@@ -30,6 +30,10 @@ export interface Announced {
   readonly shownIn: Place;
   /** Whether it has moved to a group for each cluster, which shows it only once its cluster goes on. */
   awaitsCluster: boolean;
+  /** When its group let it go, because another one had it. */
+  leftAtMs?: number;
+  /** Whether no group has it any more. It may have ended under a name that this process has never read. */
+  isUnlisted?: boolean;
 }
 
 /** Another group that an alert may belong to under the present rules. */
@@ -37,11 +41,16 @@ interface NewHome {
   /** It has none before it has evaluated the alert's tenant or cluster. */
   readonly lane: AnnouncedAlerts | undefined;
   readonly hasClusterLanes: boolean;
+  /** Checks by its labels whether the group has an alert that no evaluation has shown yet. */
+  readonly lists: (key: string) => boolean;
 }
 
 export type NewHomes = (placed: PlacedAlert) => readonly NewHome[];
 
 const NO_HOMES: readonly NewHome[] = [];
+
+/** Two groups are in different partitions, of which one may be read this much later. */
+const HANDOVER_MS = 10_000;
 
 /** A lagging evaluation waits this long, in case later ones follow at once and show that its alerts are over. */
 const LAGGING_WAIT_MS = 1000;
@@ -143,10 +152,13 @@ export class AnnouncedAlerts {
       const homes = isUnconfirmed ? this.#homesOf(known) : NO_HOMES;
       known.awaitsCluster = homes.some((home) => home.hasClusterLanes) && nowMs - known.confirmedAtMs < stopMs;
       if (known.awaitsCluster) this.heldAtMs = nowMs;
+      const awayMs = known.endedAtMs === undefined ? nowMs - (known.leftAtMs ?? nowMs) : 0;
+      known.isUnlisted = awayMs > HANDOVER_MS && !homes.some((home) => home.lists(key));
       if (homes.some(({ lane }) => lane !== undefined && continues(lane.#shown.get(key)?.alert, known.alert))) {
         this.announced.delete(key);
         this.#shown.delete(key);
-      } else if ((known.endedAtMs ?? Infinity) < forgetBeforeMs) this.announced.delete(key);
+      } else if ((known.endedAtMs ?? Infinity) < forgetBeforeMs || (known.isUnlisted && awayMs > stopMs))
+        this.announced.delete(key);
     }
   }
 
@@ -197,6 +209,7 @@ export class AnnouncedAlerts {
       if (known.endedAtMs !== undefined || state === 'firing') continue;
       const homes = alert ? NO_HOMES : this.#homesOf(known);
       known.awaitsCluster = homes.some((home) => home.hasClusterLanes);
+      if (homes.length > 0 && !failed.has(known.rule.key)) known.leftAtMs ??= snapshot.appendedAtMs;
       // A rule that is over its limit or has moved loses its alerts, which does not mean that they are over.
       if (homes.length > 0 || (!alert && failed.has(known.rule.key))) continue;
       known.alert = { ...known.alert, resolvedAtMs: alert?.resolvedAtMs ?? snapshot.timeMs };

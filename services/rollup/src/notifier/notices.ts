@@ -98,7 +98,7 @@ export class Notices {
       const isStopped = view.board.isStopped(group, nowMs);
       for (const announced of group.announced.values()) {
         const { id, announcedAtMs, endedAtMs, rule, alert, isPendingAgain } = announced;
-        if (nowMs - (endedAtMs ?? nowMs) > RESOLVED_RETENTION_MS) continue;
+        if (nowMs - (endedAtMs ?? nowMs) > RESOLVED_RETENTION_MS || announced.isUnlisted === true) continue;
         const { labels, annotations, firedAtMs = 0, resolvedAtMs = 0 } = alert;
         const isDeadMansSwitch = CONSTANT.test(rule.expression);
         const cluster = labelValue(labels, view.settings.clusterLabelOf(tenant));

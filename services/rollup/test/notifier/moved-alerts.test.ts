@@ -8,6 +8,14 @@ const DISK: Episode = { name: 'Disk', labels: { cluster: 'eu' }, fires: 20 };
 const RULES = { groups: [{ name: 'each', rules: [{ alert: 'Disk', expr: 'up' }] }] };
 const NEW_LANE = { file: 'rules.yml', group: 'each', cluster: 'eu' };
 
+/** While the cluster is silent, the new group has its alert only in its summaries. */
+function summarise(rig: Rig, until: number, episodes = [DISK]): Promise<void> {
+  return rig.run(until, (second) => {
+    const summary = { file: NEW_LANE.file, group: NEW_LANE.group, isSummary: true };
+    if (second % 10 === 0) rig.write(snapshotAt(second, episodes, summary), 1);
+  });
+}
+
 /** The cluster goes silent at second 100. At 130 the rule moves to a group that runs for each cluster. */
 async function movedInSilence(oldLane: { readonly cluster?: string }): Promise<Rig> {
   const rig = new Rig({ outage_tolerance: '1m', resend_delay: '10s', silent_cluster: { hold: '10m' } });
@@ -26,9 +34,9 @@ describe.each([
 ])('the alert of a silent cluster that has left a group for %s', (_, oldLane) => {
   test('is held until the cluster returns, also across a restart', async () => {
     const rig = await movedInSilence(oldLane);
-    await rig.run(400);
+    await summarise(rig, 400);
     rig.start();
-    await rig.run(800);
+    await summarise(rig, 800);
     rig.write(snapshotAt(800, [{ ...DISK, resolves: 800 }], NEW_LANE));
     await rig.run(810);
     expect(rig.changes).toEqual(['20 firing Disk,eu', '801 resolved Disk,eu']);
@@ -36,7 +44,27 @@ describe.each([
 
   test('is not held for longer than the cluster can be', async () => {
     const rig = await movedInSilence(oldLane);
-    await rig.run(1100);
+    await summarise(rig, 1100);
     expect(rig.changes).toEqual(['20 firing Disk,eu', expect.stringMatching(/^10\d\d expired/u)]);
   });
 });
+
+test.each([undefined, 'each'])(
+  'an alert that has resolved between two renames does not fire again at a restart (for each cluster: %s)',
+  async (perCluster) => {
+    const rig = new Rig({ resend_delay: '10s' });
+    const between = { file: 'rules.yml', group: 'between' };
+    // A group that has stopped keeps the offset of the first partition from moving on.
+    rig.write(snapshotAt(0, [], { group: 'stopped' }));
+    await rig.evaluate(100, [DISK]);
+    rig.heirs = new Heirs(planOf({ groups: [{ ...RULES.groups[0], name: 'between' }] }));
+    rig.write(snapshotAt(99, [], { isFinal: true }));
+    await rig.run(200, (second) => {
+      if (second % 10 === 0) rig.write(snapshotAt(second, [{ ...DISK, resolves: 150 }], between), 1);
+    });
+    rig.heirs = new Heirs(planOf(RULES, undefined, perCluster));
+    rig.start();
+    await summarise(rig, 300, []);
+    expect(rig.changes).toEqual(['22 firing Disk,eu', '150 resolved Disk,eu']);
+  },
+);

@@ -117,7 +117,7 @@ export class Rig {
 
   write(snapshot: Snapshot, partition = 0): void {
     for (const { key, value, headers = {} } of encodeSnapshot(snapshot, {
-      group: 'f;g;1',
+      group: `${snapshot.file};${snapshot.group};1`,
       topic: 'rollups',
       partition,
     })) {
