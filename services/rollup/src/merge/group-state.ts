@@ -26,7 +26,7 @@ import { hasRecordingRules, isEvaluation, type PlannedGroup, type PlannedRule } 
 import type { Leaf, Origins } from '../engine/plan/program.ts';
 import { isRecordedAs } from '../engine/plan/rule.ts';
 import type { Outset } from '../engine/results/first-steps.ts';
-import { evaluateRules, type RuleOutcome, type TickOutcome } from '../engine/results/merge-stage.ts';
+import { evaluateRules, partitionerOf, type RuleOutcome, type TickOutcome } from '../engine/results/merge-stage.ts';
 import { type CompleteEvaluation, PendingEvaluations } from '../engine/results/pending-evaluations.ts';
 import type { RecordedHistory } from '../engine/results/recorded-history.ts';
 import type { Fill } from '../engine/results/withheld.ts';
@@ -153,7 +153,10 @@ export class GroupState {
 
   /** Whether the group's primary takes over a series from earlier versions, and ends it if need be. */
   inherits(labels: readonly Label[]): boolean {
-    return this.planned.rules.some(({ rule, isOnPrimary }) => isOnPrimary === true && isRecordedAs(rule, labels));
+    return (
+      this.planned.primary !== undefined &&
+      this.planned.rules.some((planned) => isRecordedAs(planned.rule, labels) && isFromPrimary(planned, labels))
+    );
   }
 
   /**
@@ -334,6 +337,14 @@ export class GroupState {
     const continued = new SeriesSet(stored);
     return { elements, ended: gone.filter((labels) => !continued.has(labels)) };
   }
+}
+
+/** Besides the rules that need it, the primary has the results without any label that selects a partition. */
+function isFromPrimary({ isOnPrimary, leaves = [] }: PlannedRule, labels: readonly Label[]): boolean {
+  const nowhere = -1;
+  const isUnplaced = (leaf: Leaf): boolean =>
+    leaf.perCluster === undefined && partitionerOf(leaf, 1, nowhere)(labels) === nowhere;
+  return isOnPrimary === true || leaves.every(isUnplaced);
 }
 
 function elementsOf(outcomes: readonly RuleOutcome[]): readonly Element[] {

@@ -155,7 +155,11 @@ export class MergePartition {
   async #endRemovedGroups(): Promise<void> {
     const { log, claim, settings, now } = this.#options;
     const groups = Array.from(this.#groups.values(), ({ planned }) => planned);
-    const removal = { partition: claim.partition, recorded: this.#restored, groups, nowMs: now() };
+    // A group that a restart has renamed ends its series as a changed one does.
+    const recorded = new Map(
+      [...this.#restored].filter(([id]) => this.#nameOf(id) === groupNameOf(id) || this.#groups.has(id)),
+    );
+    const removal = { partition: claim.partition, recorded, groups, nowMs: now() };
     const markers = await endRemovedGroups({ log, settings, signal: claim.signal }, removal);
     this.#outputs.push(...markers);
     this.#hasRecorded ||= markers.length > 0;
@@ -342,7 +346,7 @@ export class MergePartition {
     this.#outputs.push(...inherited);
     this.#hasRecorded ||= inherited.length > 0;
     if (this.#replacedBy(group).length > 0) return undefined;
-    const tick = { planned, partition: claim.partition, recorded: this.#restored, timeMs };
+    const tick = { planned, partition: claim.partition, recorded: this.#restored, nameOf: this.#nameOf, timeMs };
     return readUnknownVersion({ log, settings, signal: claim.signal }, tick);
   }
 

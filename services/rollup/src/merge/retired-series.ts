@@ -63,7 +63,7 @@ export function* retireSeries(
       ),
     );
     const stale = successor.group
-      .continueLane(lane, last)
+      .continueLane(lane, successor.group.isPrimary ? last : last.filter((labels) => !successor.group.inherits(labels)))
       .filter((labels) => !continuedKeys.has(seriesKey(labels)) && !successor.group.inherits(labels))
       .filter((labels) => !moved.some(({ rule }) => isRecordedAs(rule, labels)));
     const byEnd = groupBy(stale.filter(mayContinue), (labels) => endOf({ tenant, labels, dueMs: timeMs, intervalMs }));

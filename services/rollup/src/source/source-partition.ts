@@ -374,7 +374,7 @@ function lackingIn({ group, timeMs, senders, lanes }: DueEvaluation): Iterable<S
   // The step of the alerts has counted what a later one for the recording rules lacks.
   if (lanes.every(isRecordingLane)) return [];
   const lacking = new Map<string, SenderName>();
-  for (const sender of senders) {
+  for (const sender of senders.filter(({ standing }) => standing !== 'retired')) {
     if (!sender.isBehind(timeMs) || sender.heardAtMs + LACKING_MS < timeMs || sender.readBy(group).length === 0)
       continue;
     sender.missedMs.set(group.id, timeMs);

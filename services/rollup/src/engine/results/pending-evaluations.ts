@@ -309,7 +309,8 @@ export class PendingEvaluations {
    */
   #take(timeMs: number, isDue: (lane: Lane) => boolean, moved: Iterable<Lane> = []): readonly CompleteEvaluation[] {
     const pending = this.#waiting.get(timeMs);
-    const { first, second, twice, passOf, isRecordedApart } = takeShares(pending?.shares ?? new Map(), isDue);
+    const shares = pending?.shares ?? new Map<Lane, Share[]>();
+    const { first, second, twice, passOf, isRecordedApart } = takeShares(shares, isDue);
     const missing = new Map([...(pending?.missing ?? [])].filter(([cluster]) => isDue(this.#laneOf(cluster))));
     for (const cluster of missing.keys()) pending?.missing.delete(cluster);
     for (const lane of missing.size === 0 ? [] : (pending?.live ?? [])) missing.delete(laneOf(lane, ALL_SENDERS));

@@ -91,6 +91,7 @@ test.each([
   async (_, restartAt) => {
     const groups = [
       { name: 'fleet', rules: [{ alert: 'Across', expr: 'count by (cluster) (of_edge) > 0' }] },
+      { name: 'totals', rules: [{ record: 'total', expr: 'sum(x)' }] },
       {
         name: 'own',
         rules: [
@@ -107,6 +108,8 @@ test.each([
       await stage.passTo(300, 5);
       await stage.retire('edge', 0);
       if (restartAt !== undefined) await stage.passTo(restartAt, 5).then(() => stage.restartAt(restartAt));
+      await stage.passTo(360, 5);
+      await stage.untilRecorded('totals', 345);
       await stage.passTo(570, 5);
     });
     const told = pager.pages.filter(({ name }) => !name.startsWith('Tandem'));

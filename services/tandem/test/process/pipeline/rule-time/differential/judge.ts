@@ -44,6 +44,8 @@ export function wrongValues(
       const found = queryAt(own, at);
       const wanted = answers.map((series) => series.get(name)?.get(at));
       const isRight = isAmong(found, wanted) && (found === undefined || own.has(at));
+      if (isRight && found !== undefined && own.has(at - 0.001))
+        return [`${name} has a stale marker just before ${at} s`];
       if (isRight || clusters.some((cluster) => isExcused(name, at, cluster))) return [];
       return [`${name} at ${at} s is ${own.has(at) ? found : 'lacking'}, and ${wanted[0]} in Prometheus`];
     });

@@ -42,6 +42,7 @@ export const FIRST_FILE: RuleFile = {
         { record: 'fleet_each', expr: 'max by (cluster) (x)' },
         { alert: 'Each', expr: 'fleet_each % 120 > 60' },
         { alert: 'Always', expr: 'count(x) > 0', for: '2m' },
+        { record: 'fleet_least', expr: 'min(x)' },
         { record: 'fleet_past', expr: 'sum_over_time(fleet_sum[1m])' },
         { alert: 'FromPast', expr: 'max_over_time(fleet_wave[30s]) % 120 > 60', for: '15s' },
         { alert: 'FromSteps', expr: 'max_over_time(sum(wave)[30s:15s]) % 120 > 60' },
