@@ -168,6 +168,7 @@ export class UnpairedOrder {
     watermark.setHeld(key, { ...NOTHING_HELD, sampleMs });
     if (lastMs === Infinity) this.#holds.delete(key);
     else this.#holds.set(key, { key, lastMs });
+    watermark.noteHold({ key, lastMs });
   }
 
   async *#read(from: number, until: number): AsyncGenerator<ReplicaRecord> {

@@ -138,7 +138,8 @@ export class ClusterClock {
       // One request may hold all that a queue has kept during the pause, while other queues have yet to resume.
       const keptMs = isAfterPause ? receivedAtMs - Math.max(span.minTimestampMs, beforeMs) : 0;
       if (isLate || keptMs > this.#usual.delayMs + LATE_MS) {
-        this.#backlog ??= backlogFrom(beforeMs === -Infinity ? Math.min(span.minTimestampMs, nowMs) : beforeMs, nowMs);
+        const firstMs = Math.min(span.minTimestampMs, nowMs, heldMs);
+        this.#backlog ??= backlogFrom(beforeMs === -Infinity ? firstMs : beforeMs, nowMs);
         this.#backlog.lateAtMs = nowMs;
       }
       // If the sender has not paused, a slow scrape probably made this record late, so the clock learns that delay.
@@ -160,7 +161,7 @@ export class ClusterClock {
     backlog.prompt.note(queueMs, open === undefined ? 0 : gapMs, heldMs);
     if (!backlog.patient.note(queueMs, open === undefined ? 0 : gapMs)) return;
     if ((isLate || isRest) && !isBeside) backlog.last = stretch;
-    if (isLate) this.#noteLate(backlog, ageMs);
+    if (isLate) this.#noteLate(backlog, ageMs, heldMs < timeMs - PERIOD_MS);
   }
 
   /** Notes a record that an earlier owner wrote, and takes over its verdict. */
@@ -194,7 +195,8 @@ export class ClusterClock {
     peaks.oldestMs = Math.max(peaks.oldestMs, oldestMs);
   }
 
-  #noteLate(backlog: Backlog, ageMs: number): void {
+  /** @param isHeld whether much older samples still wait, so that the backlog is not over at any lag */
+  #noteLate(backlog: Backlog, ageMs: number, isHeld: boolean): void {
     const isAlwaysOld = Math.abs(ageMs - Math.max(this.#usual.oldestMs, this.#peaks.oldestMs)) <= LATE_MS;
     if (this.#isOnTime && isAlwaysOld) return;
     backlog.lateAtMs = this.#nowMs;
@@ -202,7 +204,7 @@ export class ClusterClock {
     lag.leastMs = Math.min(lag.leastMs, ageMs);
     if (this.#nowMs < lag.sinceMs + PERIOD_MS / 2) return;
     const isSteady = Math.abs(lag.leastMs - lag.beforeMs) <= RETRY_MS / 2 && ageMs <= lag.leastMs + LATE_MS;
-    if (isSteady) this.#settle(ageMs);
+    if (isSteady && !isHeld) this.#settle(ageMs);
     else backlog.lag = { sinceMs: this.#nowMs, leastMs: Infinity, beforeMs: lag.leastMs };
   }
 

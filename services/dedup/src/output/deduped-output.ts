@@ -143,6 +143,9 @@ export function writeAgentNote(
   const headers: Open<AgentNote> = { ...note };
   if (state.highTimestampMs !== -Infinity) headers.highTimestampMs = state.highTimestampMs;
   moveClock(state, key, headers);
+  // The rules would take a request without samples for the end of the series that wait.
+  const holdMs = state.watermark.holdOf(key);
+  if (holdMs !== Infinity) headers.heldFromMs = Math.min(headers.heldFromMs ?? Infinity, holdMs + 1);
   const { currentMs } = state.watermark;
   if (currentMs === -Infinity) return;
   transaction.write({

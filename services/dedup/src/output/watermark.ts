@@ -87,6 +87,16 @@ export class Watermark {
     else this.#held.set(key, held);
   }
 
+  /** Applies a hold before the next look at all of them, so that a clock does not pass it meanwhile. */
+  noteHold({ key, lastMs }: WatermarkHold): void {
+    this.#holds.set(key, lastMs);
+  }
+
+  /** Returns the last sample of the series of a key that wait (Unix ms), or ∞. */
+  holdOf(key: string): number {
+    return this.#holds.get(key) ?? Infinity;
+  }
+
   noteHeld(key: string, sampleMs: number, markerMs = Infinity): void {
     const known = this.heldBy(key);
     this.setHeld(key, { sampleMs: Math.min(sampleMs, known.sampleMs), markerMs: Math.min(markerMs, known.markerMs) });

@@ -85,6 +85,43 @@ describe('an agent with a cluster label and no replica label', () => {
     });
   });
 
+  test('is waited for after a restart if the first requests of a vmagent’s backlog come last', async () => {
+    const isFirst = (at: number): boolean => at === 106 || at === 121;
+    const others: Agent = {
+      scrape: (at) => (isFirst(at) ? [] : [scraped(at, EDGE, METRICS)]),
+      arrival: (at) => (at < 100 ? at : Math.max(at, at < 140 ? 495 : 510)),
+    };
+    const first: Agent = {
+      scrape: (at) => (isFirst(at) ? [scraped(at, EDGE, METRICS)] : []),
+      arrival: cutOff(100, 555),
+    };
+    await play(
+      [others, first].map((agent) => ({ ...agent, isVmagent: true })),
+      async ({ stage }) => {
+        await stage.passTo(420, STEP);
+        await stage.restartAt(420);
+        await stage.passTo(690, STEP);
+        await expectRight(
+          stage,
+          { rule: 'own_x edge', metric: 'x', oracle: sum },
+          { from: 90, until: 240, every: STEP },
+        );
+      },
+    );
+  });
+
+  test('is waited for if one request of a vmagent is overtaken by the next ones', async () => {
+    const only = (isWanted: (at: number) => boolean): Agent => ({
+      isVmagent: true,
+      scrape: (at) => (isWanted(at) ? [scraped(at, EDGE, METRICS)] : []),
+    });
+    const retried = { ...only((at) => at === 106), arrival: cutOff(100, 160) };
+    await play([only((at) => at !== 106), retried], async ({ stage }) => {
+      await stage.passTo(300, 5);
+      await expectRight(stage, { rule: 'own_x edge', metric: 'x', oracle: sum }, { from: 90, until: 195, every: STEP });
+    });
+  });
+
   test('ends with all its alerts when it is retired, which is refused while it sends', async () => {
     const agent = { scrape: (at: number) => [scraped(at, EDGE, METRICS)], arrival: cutOff(100, Infinity) };
     await play([agent], async ({ stage, stories }) => {

@@ -20,6 +20,8 @@ export type Labels = Readonly<Record<string, string>>;
 export interface Agent {
   /** Returns the requests of the scrape at a second. */
   readonly scrape: (at: number) => readonly (readonly SeriesInput[])[];
+  /** Dedup knows by this that requests may overtake each other. */
+  readonly isVmagent?: boolean;
   /** The second of its first scrape. */
   readonly from?: number;
   /** Returns the second at which a scrape reaches ingest. */
@@ -63,7 +65,7 @@ export class Agents {
     for (const queue of this.#queues) {
       const { scrape, arrival = (at: number): number => at } = queue.agent;
       for (; arrival(queue.next) <= seconds; queue.next += SCRAPE_INTERVAL)
-        for (const series of scrape(queue.next)) await this.#send(series);
+        for (const series of scrape(queue.next)) await this.#send(series, queue.agent);
     }
     return this.#records;
   };
@@ -84,7 +86,7 @@ export class Agents {
     });
   }
 
-  async #send(series: readonly SeriesInput[]): Promise<void> {
+  async #send(series: readonly SeriesInput[], { isVmagent }: Agent): Promise<void> {
     const route = this.#ingest.routes.find(({ path }) => path === PATH);
     const response = await route?.handler({
       method: 'POST',
@@ -92,7 +94,7 @@ export class Agents {
       params: {},
       query: new URLSearchParams(),
       remoteAddress: '127.0.0.1',
-      headers: REQUEST_HEADERS.v1,
+      headers: { ...REQUEST_HEADERS.v1, ...(isVmagent === true && { 'user-agent': 'vmagent' }) },
       signal: new AbortController().signal,
       readBody: () => Promise.resolve({ outcome: 'read', bytes: Buffer.from(compress(encode('v1', series))) }),
     });
