@@ -153,7 +153,7 @@ export class AnnouncedAlerts {
       known.awaitsCluster = homes.some((home) => home.hasClusterLanes) && nowMs - known.confirmedAtMs < stopMs;
       if (known.awaitsCluster) this.heldAtMs = nowMs;
       const awayMs = known.endedAtMs === undefined ? nowMs - (known.leftAtMs ?? nowMs) : 0;
-      known.isUnlisted = awayMs > HANDOVER_MS && !homes.some((home) => home.lists(key));
+      known.isUnlisted = awayMs > HANDOVER_MS && !homes.some((home) => hasFiring(home, key));
       if (homes.some(({ lane }) => lane !== undefined && continues(lane.#shown.get(key)?.alert, known.alert))) {
         this.announced.delete(key);
         this.#shown.delete(key);
@@ -216,6 +216,18 @@ export class AnnouncedAlerts {
       known.endedAtMs = atMs;
     }
   }
+}
+
+/** Every round asks for each alert that has moved. */
+const indexes = new WeakMap<Snapshot, ReturnType<typeof alertsByLabels>>();
+
+/** A group that catches up has an alert in its newest snapshot, although it does not show that one yet. */
+function hasFiring({ lane, lists }: NewHome, key: string): boolean {
+  if (lane === undefined) return lists(key);
+  const found = indexes.get(lane.newest) ?? alertsByLabels(lane.newest);
+  indexes.set(lane.newest, found);
+  const alert = found.get(key)?.alert;
+  return (alert !== undefined && stateOf(alert) === 'firing') || lists(key);
 }
 
 /** Two rules can yield the same labels. To a receiver that is one alert, which fires if either does. */

@@ -68,3 +68,16 @@ test.each([undefined, 'each'])(
     expect(rig.changes).toEqual(['22 firing Disk,eu', '150 resolved Disk,eu']);
   },
 );
+
+test('an alert stays firing while the group that it has moved to catches up', async () => {
+  const rig = new Rig({ resend_delay: '10s' });
+  await rig.evaluate(100, [DISK]);
+  await rig.run(400);
+  rig.heirs = new Heirs(planOf(RULES));
+  rig.write(snapshotAt(99, [], { isFinal: true }));
+  const home = { file: NEW_LANE.file, group: NEW_LANE.group };
+  await rig.run(600, (second) => {
+    if (second % 5 === 0) rig.write(snapshotAt(100 + 2 * (second - 405), [DISK], home), 1);
+  });
+  expect(rig.changes).toEqual(['22 firing Disk,eu']);
+});
