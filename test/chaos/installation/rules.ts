@@ -47,7 +47,7 @@ export function periodicAlertsOf(plan: Plan): readonly string[] {
   return groupsOf(plan).flatMap(({ rules }) => rules.flatMap((rule) => ('labels' in rule ? rule.alert : [])));
 }
 
-/** Both ways read the same file, which gives their groups the same moments. */
+/** Tandem and Prometheus read the same file. Each derives a group's offset from its path, so both evaluate together. */
 export async function writeRules(plan: Plan, dir: string): Promise<string> {
   const file = join(dir, 'rules.yml');
   await writeFile(file, JSON.stringify({ groups: groupsOf(plan) }));

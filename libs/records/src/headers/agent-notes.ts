@@ -20,7 +20,10 @@ export interface AgentNote extends AgentHeaders, HeaderValues<(typeof CLOCK_KEYS
 /** The snappy block of a request without any series. */
 const EMPTY_REQUEST = Uint8Array.of(0);
 
-/** Encodes a note for `samples`. It is an empty request, which every version reads and none emits. */
+/**
+ * Encodes what ingest or dedup tells a partition of `samples` about an agent. The record is a request without samples,
+ * so dedup of any version reads it and passes no samples on.
+ */
 export function encodeSamplesNote(note: AgentNote): { readonly value: Uint8Array; readonly headers: RecordHeaders } {
   const headers = encodeSamplesHeaders({ ...note, protocol: '1.0', samples: 0, downTargets: [] });
   return { value: EMPTY_REQUEST, headers };
@@ -38,7 +41,10 @@ export function isClockTick({
   return value?.length === EMPTY_REQUEST.length && isBody(headers) && names.every((name) => !(name in headers));
 }
 
-/** Encodes a note for `deduped`. It repeats the watermark, so that readers of samples skip it. */
+/**
+ * Encodes what dedup tells rollup about an agent when it has no samples to pass on. The record looks like a watermark,
+ * so forward skips it.
+ */
 export function encodeDedupedNote(note: AgentNote, watermarkMs: number): RecordHeaders {
   return headersOf(note, ['tenant', 'receivedAtMs', ...OPTIONAL_KEYS], { ...encodeWatermark(watermarkMs) });
 }

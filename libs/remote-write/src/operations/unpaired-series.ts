@@ -17,7 +17,7 @@ export interface UnpairedSeries {
   readonly ok: true;
   /** By the value of the cluster label, which is empty for the series without one. */
   readonly byCluster: ReadonlyMap<string, Readonly<LabelCount>>;
-  /** The oldest and newest sample that is no stale marker, Unix ms. They are ∞ and −∞ if there is none. */
+  /** The oldest and newest timestamp, Unix ms. Stale markers do not count, so with only those they are ∞ and −∞. */
   readonly oldestMs: number;
   readonly newestMs: number;
 }

@@ -84,7 +84,7 @@ export async function readClusters(context: PartitionContext): Promise<StoredClu
   return { clusters, changes, forgottenEpoch, shards, senders, agents };
 }
 
-/** Decodes a cluster, a shard, a sender or an agent, or returns an error message. */
+/** Decodes the state that dedup has stored in one record of `clusters`. If it cannot, it returns the reason. */
 function readState(record: LogRecord): Stored | string {
   if (shardRecord.is(record.headers)) return readShard(record);
   if (!senderRecord.is(record.headers)) return readCluster(record);

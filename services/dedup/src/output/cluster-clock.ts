@@ -55,7 +55,7 @@ class SlowestQueue {
   }
 }
 
-/** The oldest and the newest sample of a record. */
+/** The timestamps of a record's oldest and newest sample, Unix ms. */
 interface Stretch {
   readonly fromMs: number;
   readonly untilMs: number;

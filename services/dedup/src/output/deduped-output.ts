@@ -35,7 +35,10 @@ export interface FilterState {
   readonly watermark: Watermark;
   /** The newest sample written to this partition of `deduped`, Unix ms, or `-Infinity`. */
   highTimestampMs: number;
-  /** The offset of the last record of `samples` that has moved an agent's clock by its output. */
+  /**
+   * The offset in `samples` of the last agent's request whose samples dedup has passed on. Those have told rollup how
+   * far the agent has come, so dedup writes no note for that request.
+   */
   clockedOffset?: number;
 }
 

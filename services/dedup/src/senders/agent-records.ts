@@ -19,7 +19,7 @@ export function encodeAgent({ name, state, unheardMs }: StoredAgent): Pick<Outgo
   return { value, headers: { ...headers, ...clock } };
 }
 
-/** Returns `undefined` for a sender that is only reported. */
+/** Returns the agent that a sender's record stores. Dedup stores other senders only so that `doctor` can name them. */
 export function agentIn({ headers }: LogRecord, { tenant, sinceMs, heardAtMs }: Sender): StoredAgent | undefined {
   const cluster = readHeader(headers, 'agent');
   if (cluster === undefined) return undefined;

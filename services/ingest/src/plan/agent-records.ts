@@ -8,7 +8,7 @@ import type { IncomingRequest } from './request.ts';
 
 const NO_AGENT: AgentFindings = { sender: undefined, shared: [] };
 
-/** Looks for single agents in a request that has been split into groups. */
+/** Finds out whether a request comes from a single agent. Ingest calls this once it has divided the series. */
 export function findAgents(
   { protocol, tenant, labels, named, receivedAtMs, agents }: IncomingRequest,
   data: Uint8Array,

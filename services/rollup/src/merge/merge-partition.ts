@@ -232,7 +232,11 @@ export class MergePartition {
     const [renames, sharedNameOf] = [renamesIn(added, all), sharedNames(all)];
     const nameOf = (this.#nameOf = (id): string => renames.get(id) ?? sharedNameOf(id));
     const groups = groupStatesOf({
-      ...{ all, onPrimary, recorded, nameOf, replayedUntil: this.#replayedUntil },
+      all,
+      onPrimary,
+      recorded,
+      nameOf,
+      replayedUntil: this.#replayedUntil,
       optionsOf: (planned) => {
         const isFederatedOnly = rules.isFederatedOnly(planned);
         return { sources, limits: settings.pending, isFederatedOnly, alerts: this.#alerts.of(planned) };

@@ -41,7 +41,7 @@ interface NewHome {
   /** It has none before it has evaluated the alert's tenant or cluster. */
   readonly lane: AnnouncedAlerts | undefined;
   readonly hasClusterLanes: boolean;
-  /** Checks by its labels whether the group has an alert that no evaluation has shown yet. */
+  /** Takes an alert's labels as a key, and checks whether the group's last summary has that alert firing. */
   readonly lists: (key: string) => boolean;
 }
 

@@ -28,7 +28,11 @@ export async function readWaits(log: LastReader, source: TopicSource): Promise<r
       waitsIn(last?.headers ?? {}, id)
         .filter(({ lane }) => timeOf(position, lane) < position.atMs)
         .map(({ lane, reason, cluster }) => ({
-          ...{ group: groupNameOf(id), tenant: tenantOf(lane), ofCluster: clusterOf(lane), reason, cluster },
+          group: groupNameOf(id),
+          tenant: tenantOf(lane),
+          ofCluster: clusterOf(lane),
+          reason,
+          cluster,
           isOnlyRecording: isRecordingLane(lane) && timeOf(position, lane) < timeOf(position, leadingLaneOf(lane)),
           lastMs: timeOf(position, lane),
         })),

@@ -61,7 +61,10 @@ export class Past {
     this.#logStarts = logStarts;
     this.#hasStore = hasStore;
     this.filling = new Filling({
-      ...{ ...options, signal, beginnings, index: options.parts.index },
+      ...options,
+      signal,
+      beginnings,
+      index: options.parts.index,
       hasStore: async () => (await options.storeFill?.()) !== undefined,
       stepsAt: (timeMs) => new Map([...this.#inHistory].filter(([key]) => (this.#takenMs.get(key) ?? 0) <= timeMs)),
     });

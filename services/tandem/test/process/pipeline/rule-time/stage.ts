@@ -117,7 +117,7 @@ export class Stage {
     );
   }
 
-  /** Sets the rules for the next start or reload. */
+  /** Writes a rule file. Rollup goes on with its old rules until the test restarts or reloads it. */
   writeRules(groups: readonly { readonly name: string }[], fileName: string): void {
     this.#config = this.#configWith(groups, fileName);
   }

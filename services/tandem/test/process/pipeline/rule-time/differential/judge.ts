@@ -1,4 +1,4 @@
-// States the promises of rules as a user sees them: the values in the store, and the pages.
+// Compares the values that Tandem has recorded, and the pages that it has sent, with Prometheus' answers.
 import type { LogRecord } from '@tandem/log';
 import { HEADER } from '@tandem/records';
 
