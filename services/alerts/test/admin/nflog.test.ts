@@ -12,7 +12,7 @@ import { filterOf } from '../../src/admin/commands/nflog/filter.ts';
 import { searchDecisions as searchAnswer } from '../../src/admin/commands/nflog/search.ts';
 import { tailDecisions } from '../../src/admin/commands/nflog/tail.ts';
 import { whyJson, whyText } from '../../src/admin/commands/nflog/why.ts';
-import { FILTER, SEARCH } from '../../src/admin/commands/operations.ts';
+import { FILTER, SEARCH } from '../../src/admin/commands/parameters.ts';
 import { findWhy, type WhyQuery } from '../../src/admin/nflog/why-evidence.ts';
 import { SENT, T } from './sent-decision.ts';
 

@@ -8,7 +8,7 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { type Check, type Verdict, verdictOf } from '../checks/check.ts';
 import { examine } from '../checks/examine.ts';
 import type { DoctorHost } from '../installation.ts';
-import type { DOCTOR } from './operations.ts';
+import type { DOCTOR } from './parameters.ts';
 
 const MIN_TIMEOUT_MS = 1000;
 const MAX_TIMEOUT_MS = 3_600_000;

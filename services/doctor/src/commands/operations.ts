@@ -1,23 +1,12 @@
 import { type Operation, operation } from '@tandem/admin/operation/operation';
-import { takes } from '@tandem/admin/operation/parameters';
 import { RULES } from '@tandem/rollup/operations';
 
 import type { DoctorConfig } from '../config.ts';
 import type { DoctorHost } from '../installation.ts';
+import { DOCTOR, TOP, WHY } from './parameters.ts';
 
 // They have no routes, because the console's views give the same answers from memory, or within limits.
 const LOCAL = { role: 'local', isConfigured: true, json: 'print JSON' } as const;
-
-export const TOP = { once: takes.switch('--once', 'print once and exit') };
-
-export const DOCTOR = { timeout: takes.text('--timeout <duration>', 'longest wait for each check', '15s') };
-
-export const WHY = {
-  name: takes.text('<alert>', 'the name of an alerting rule, or of a recording rule that is late'),
-  labels: takes.list('[labels...]', 'labels of the alert, from its rule or from a notification'),
-  atMs: takes.time('--at <time>', 'time ago, RFC 3339 or Unix seconds', 'now'),
-  tenant: takes.tenant('--tenant <tenant>', 'tenant of the alert (default: ingest.default_tenant)'),
-};
 
 export const DOCTOR_OPERATIONS: readonly Operation<DoctorConfig, DoctorHost>[] = [
   operation({

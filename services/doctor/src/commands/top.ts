@@ -9,7 +9,7 @@ import { judgeOverview } from '../findings/overview.ts';
 import { factsReader } from '../findings/read-facts.ts';
 import type { DoctorContext, DoctorHost, Installation } from '../installation.ts';
 import { formatFrame } from './frame.ts';
-import type { TOP } from './operations.ts';
+import type { TOP } from './parameters.ts';
 import { withFullScreen } from './terminal.ts';
 
 const REFRESH_MS = 1000;

@@ -15,7 +15,7 @@ import { withLog } from '../context.ts';
 import type { DoctorHost } from '../installation.ts';
 import { explainAlert } from '../why-alert/explain-alert.ts';
 import { readAlert } from '../why-alert/question.ts';
-import type { WHY } from './operations.ts';
+import type { WHY } from './parameters.ts';
 
 /** Runs `tandem rules why`. The exit code does not depend on the answer. */
 export async function why(args: Arguments<typeof WHY>, host: DoctorHost): Promise<Answer> {

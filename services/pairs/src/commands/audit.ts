@@ -14,7 +14,7 @@ import { type ClusterName, findCluster } from '../clusters/cluster-name.ts';
 import { locateCluster, readClusters } from '../clusters/read-clusters.ts';
 import type { PairsConfig } from '../config.ts';
 import { topicsOf } from './on-topics.ts';
-import type { AUDIT } from './operations.ts';
+import type { AUDIT } from './parameters.ts';
 
 /** Runs `tandem ha audit`, which fails if it finds a fault. */
 export function haAudit(args: Arguments<typeof AUDIT>, host: Host<PairsConfig>): Promise<Answer> {

@@ -8,7 +8,7 @@ import { formatDuration } from '@tandem/runtime/config';
 import { findCardinality } from '../cardinality/cardinality.ts';
 import type { PairsConfig } from '../config.ts';
 import { topicsOf } from './on-topics.ts';
-import type { CARDINALITY } from './operations.ts';
+import type { CARDINALITY } from './parameters.ts';
 
 type Query = Arguments<typeof CARDINALITY>;
 

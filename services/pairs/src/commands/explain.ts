@@ -16,7 +16,7 @@ import { verdictText } from '../explain/verdict-text.ts';
 import { isEmitted, type Nearest } from '../explain/verdict.ts';
 import type { HaTopics } from '../topics.ts';
 import { topicsOf } from './on-topics.ts';
-import type { EXPLAIN } from './operations.ts';
+import type { EXPLAIN } from './parameters.ts';
 
 export function haExplain(args: Arguments<typeof EXPLAIN>, host: Host<PairsConfig>): Promise<Answer> {
   const { series, time, tenant, cluster, windowMs, searchMs } = args;

@@ -5,7 +5,7 @@ import { labelsOfTenants } from '@tandem/dedup';
 
 import { locationsOf, type PartitionQuery, type PartitionSettings } from '../clusters/locate-keys.ts';
 import type { CommandsConfig } from '../config.ts';
-import type { PARTITION_OF } from './operations.ts';
+import type { PARTITION_OF } from './parameters.ts';
 
 export function runPartitionOf(args: Arguments<typeof PARTITION_OF>, host: Host<CommandsConfig>): Answer {
   const { stream, dedup, ingest } = host.config();

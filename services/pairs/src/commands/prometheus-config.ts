@@ -11,7 +11,7 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import type { CommandsConfig } from '../config.ts';
 import { movePaths, readBase } from '../prometheus-config/base-file.ts';
 import { fleetConfigs, REPLICA_NAMES } from '../prometheus-config/fleet.ts';
-import type { PROMETHEUS_CONFIG } from './operations.ts';
+import type { PROMETHEUS_CONFIG } from './parameters.ts';
 
 const MAX_SHARDS = 1000;
 

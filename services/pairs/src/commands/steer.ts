@@ -8,7 +8,7 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import type { PairsConfig } from '../config.ts';
 import { type CommandRequest, formatOutcome, isRefused, steerCluster } from '../steer/steer.ts';
 import { topicsOf } from './on-topics.ts';
-import type { STEER } from './operations.ts';
+import type { STEER } from './parameters.ts';
 
 type Order = Arguments<typeof STEER> & { readonly replica?: string; readonly force?: boolean };
 

@@ -15,7 +15,7 @@ import type { ReplayedElection, ReplayOutcome } from '../what-if/election-replay
 import type { ProgressListener } from '../what-if/replay-records.ts';
 import { compareSettings, type Replayed, type WhatIf, type WhatIfQuery } from '../what-if/what-if.ts';
 import { topicsOf } from './on-topics.ts';
-import type { WHAT_IF } from './operations.ts';
+import type { WHAT_IF } from './parameters.ts';
 
 export function haWhatIf(args: Arguments<typeof WHAT_IF>, host: Host<PairsConfig>): Promise<Answer> {
   const { failoverTimeout: timeout, failoverSampleTimeoutMs, handover } = args;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { argumentsOf } from '@tandem/admin/test/printed';
 
-import { PARTITION_OF, PROMETHEUS_CONFIG } from '../../src/commands/operations.ts';
+import { PARTITION_OF, PROMETHEUS_CONFIG } from '../../src/commands/parameters.ts';
 
 const PROBLEM = expect.objectContaining({
   exitCode: 2,

@@ -21,7 +21,7 @@ import { type Limits, type Loss, lossOf } from '../settings/undelivered.ts';
 import { withActiveLayout } from '../setup/active-layout.ts';
 import { topicOptions } from '../setup/topic-options.ts';
 import type { TopicsHost } from './host.ts';
-import type { APPLY } from './operations.ts';
+import type { APPLY } from './parameters.ts';
 
 /** Shows how the topics on Kafka differ from the configuration, and changes them. Returns 1 if something is left. */
 export async function applySettings(flags: Arguments<typeof APPLY>, host: TopicsHost): Promise<number> {

@@ -8,7 +8,7 @@ import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { growPartitions, openSamples } from '../layout/change-layout.ts';
 import type { LayoutOptions } from '../layout/layout.ts';
 import type { Drivers, TopicsHost } from './host.ts';
-import type { GROW, RENEW } from './operations.ts';
+import type { GROW, RENEW } from './parameters.ts';
 
 const OPEN_TIMEOUT_MS = 600_000;
 

@@ -13,7 +13,7 @@ import { backUp, type Copied, restore } from '../backup/backup.ts';
 import { moveToKafka } from '../backup/move-to-kafka.ts';
 import { openExistingDriver } from '../setup/storage-path.ts';
 import type { Drivers, TopicsHost } from './host.ts';
-import type { BACKUP, RESTORE } from './operations.ts';
+import type { BACKUP, RESTORE } from './parameters.ts';
 
 interface Outcome {
   readonly summary: string;

@@ -1,8 +1,8 @@
 import { type Group, type Operation, operation } from '@tandem/admin/operation/operation';
-import { takes } from '@tandem/admin/operation/parameters';
 
 import type { TopicsConfig } from '../config.ts';
 import type { TopicsHost } from './host.ts';
+import { APPLY, BACKUP, GROW, RENEW, RESTORE } from './parameters.ts';
 
 const TOPICS_GROUP: Group = { name: 'topics', summary: 'manage the topics of the log' };
 const LOG_GROUP: Group = { name: 'log', summary: 'verify, repair, back up and restore the embedded log' };
@@ -15,30 +15,6 @@ const DRAIN_NOTE =
 
 const GROW_NOTE = `${DRAIN_NOTE} Afterwards, running processes restart with the new partition count.`;
 const RENEW_NOTE = `${DRAIN_NOTE} Afterwards, running processes reload their configuration and restart.`;
-
-export const RENEW = {
-  timeoutMs: takes.duration('--timeout <duration>', 'maximum time to wait for the pipeline to drain', '10m'),
-};
-
-export const GROW = {
-  to: takes.text('--to <number>', 'new partition count, a multiple of the current count'),
-  ...RENEW,
-};
-
-export const APPLY = {
-  isDryRun: takes.switch('--dry-run', 'only show the changes'),
-  mayShorten: takes.switch('--shorten', 'also lower retention times and sizes'),
-  mayDrop: takes.switch('--drop-undelivered', 'do so even if samples go that a consumer has yet to read'),
-};
-
-export const BACKUP = {
-  folder: takes.text('<folder>', 'a folder that holds no backup yet'),
-  isStateOnly: takes.switch('--state-only', 'only silences, alerts, the notification log, elections and long windows'),
-};
-
-export const RESTORE = {
-  folder: takes.text('<folder>', 'a folder that "tandem log backup" has written, or that of a stopped Tandem'),
-};
 
 export const TOPICS_OPERATIONS: readonly Operation<TopicsConfig, TopicsHost>[] = [
   operation({

@@ -12,7 +12,7 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { planReplay, type ReplayPlan, type ReplayRequest } from '../../replay/replay-plan.ts';
 import { replay, type ReplayResult } from '../../replay/replay.ts';
 import type { ForwardHost } from '../context.ts';
-import type { REPLAY } from './operations.ts';
+import type { REPLAY } from './parameters.ts';
 import { targetFlag, withResendContext } from './resending.ts';
 
 type ReplayArguments = Arguments<typeof REPLAY>;

@@ -23,7 +23,7 @@ import { SetPlanner } from '../../setup/set-planner.ts';
 import { backfillFrom } from '../../setup/store-fill.ts';
 import { readHttpFile } from '../../setup/store-source.ts';
 import type { RollupHost } from './host.ts';
-import type { BACKFILL } from './operations.ts';
+import type { BACKFILL } from './parameters.ts';
 import { setsFor } from './stored-sets.ts';
 
 const UNFILLED =

@@ -17,7 +17,7 @@ import { aggregatedAs, readAggregations, readRuleGroups } from '../../setup/rule
 import { SetPlanner } from '../../setup/set-planner.ts';
 import { backtestRules, backtestSettings } from '../rules/backtest.ts';
 import { backtestJson, backtestText } from './backtest-report.ts';
-import type { BACKTEST } from './operations.ts';
+import type { BACKTEST } from './parameters.ts';
 import { setsFor } from './stored-sets.ts';
 
 /** A short run shows no progress. */

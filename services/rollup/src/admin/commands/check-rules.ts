@@ -8,7 +8,7 @@ import { MAY_COLLIDE } from '../../engine/plan/advice.ts';
 import type { RollupConfig } from '../../setup/rollup-config.ts';
 import { perClusterAsIn } from '../../setup/rule-files.ts';
 import { type CheckedRule, type CheckedRuleFile, checkRuleFiles } from '../check/rules.ts';
-import type { CHECK_RULES } from './operations.ts';
+import type { CHECK_RULES } from './parameters.ts';
 
 /** The exit code of `promtool check rules --lint-fatal` when there are only warnings. */
 const LINT_EXIT_CODE = 3;

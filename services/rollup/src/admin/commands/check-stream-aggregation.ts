@@ -8,7 +8,7 @@ import {
   type CheckedAggregationFile,
 } from '../check/stream-aggregation.ts';
 import { exitCodeOf } from './check-rules.ts';
-import type { CHECK_AGGREGATION } from './operations.ts';
+import type { CHECK_AGGREGATION } from './parameters.ts';
 
 /**
  * Runs `tandem check stream-aggregation`. Returns 1 if vmagent would reject a file. With `--lint-fatal`, it returns 3

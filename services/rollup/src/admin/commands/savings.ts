@@ -15,7 +15,7 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import type { QueryFile } from '../../savings/find-queries.ts';
 import type { RollupConfig } from '../../setup/rollup-config.ts';
 import { findSavings, savingsRequest } from '../savings/find-savings.ts';
-import type { SAVINGS } from './operations.ts';
+import type { SAVINGS } from './parameters.ts';
 
 /** Runs `tandem savings`. It fails if an entry has a problem or changes a query. */
 export function runSavings(args: Arguments<typeof SAVINGS>, host: Host<RollupConfig>): Promise<Answer> {

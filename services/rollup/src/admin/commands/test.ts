@@ -6,7 +6,7 @@ import { describeError } from '@tandem/runtime/errors';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { type TestedFile, testRuleFile } from '../rules/unit-tests.ts';
-import type { TEST } from './operations.ts';
+import type { TEST } from './parameters.ts';
 
 /** Runs `tandem rules test`. Like `promtool test rules`, it returns 1 if a test fails or a file is invalid. */
 export function testRules({ files, patterns, json }: LocalArguments<typeof TEST>): number {

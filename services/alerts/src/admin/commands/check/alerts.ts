@@ -20,7 +20,7 @@ import {
   MATCHER_MODES,
 } from '../../../setup/alerts-file.ts';
 import { SampleNotifications } from '../../check/sample-notifications.ts';
-import type { CHECK_ALERTS } from '../operations.ts';
+import type { CHECK_ALERTS } from '../parameters.ts';
 import { isExpected, matchingTree, parseAlertLabels, routeTree, testRoute } from './alert-routes.ts';
 import { sampleReport } from './sample-report.ts';
 

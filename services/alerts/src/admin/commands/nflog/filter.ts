@@ -2,7 +2,7 @@ import { CommandExit } from '@tandem/admin/command-exit';
 import type { Arguments } from '@tandem/admin/operation/parameters';
 
 import { type DecisionFilter, parseDecisionFilter } from '../../../decisions/decision-filter.ts';
-import type { FILTER } from '../operations.ts';
+import type { FILTER } from '../parameters.ts';
 
 /** @throws {CommandExit} 2 if a part of it is invalid */
 export function filterOf(args: Arguments<typeof FILTER>): DecisionFilter {

@@ -6,7 +6,7 @@ import { type RecordReader, topicName } from '@tandem/log';
 
 import { decisionJson } from '../../../decisions/format-decision.ts';
 import { type DecisionsQuery, readDecisions } from '../../nflog/read-decisions.ts';
-import type { SEARCH } from '../operations.ts';
+import type { SEARCH } from '../parameters.ts';
 import { decisionTable } from './decision-table.ts';
 import { filterOf } from './filter.ts';
 

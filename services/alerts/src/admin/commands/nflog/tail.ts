@@ -6,7 +6,7 @@ import { type RecordReader, topicName } from '@tandem/log';
 
 import { decisionJson } from '../../../decisions/format-decision.ts';
 import { type DecisionsQuery, followDecisions } from '../../nflog/read-decisions.ts';
-import type { TAIL } from '../operations.ts';
+import type { TAIL } from '../parameters.ts';
 import { decisionLine } from './decision-table.ts';
 import { filterOf } from './filter.ts';
 

@@ -11,7 +11,7 @@ import { topicName } from '@tandem/log';
 import { decisionJson } from '../../../decisions/format-decision.ts';
 import { findWhy, type TargetWhy, type Why, type WhyQuery } from '../../nflog/why-evidence.ts';
 import { nothingDecided, verdict } from '../../nflog/why-verdict.ts';
-import type { WHY } from '../operations.ts';
+import type { WHY } from '../parameters.ts';
 import { decisionTable } from './decision-table.ts';
 
 /** Explains why a notification was or was not sent at a given time. */

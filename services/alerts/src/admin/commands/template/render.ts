@@ -7,7 +7,7 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { checkAlertsFile } from '../../../setup/alerts-file.ts';
 import { loadTemplates } from '../../../setup/template-files.ts';
 import { SAMPLE_ALERT_NAME, SAMPLE_EXTERNAL_URL, sampleAlerts } from '../../check/sample-alerts.ts';
-import type { RENDER } from '../operations.ts';
+import type { RENDER } from '../parameters.ts';
 import { readDataFile } from './data-file.ts';
 
 type RenderArguments = Arguments<typeof RENDER>;

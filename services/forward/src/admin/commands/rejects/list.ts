@@ -6,7 +6,7 @@ import { unreadableNote } from '@tandem/admin/text/words';
 
 import { listRejects, type RejectSummary } from '../../../replay/rejects.ts';
 import { type ForwardConfig, registryOf, rejectsTopic } from '../../context.ts';
-import type { LIST } from '../operations.ts';
+import type { LIST } from '../parameters.ts';
 
 const HEAD = ['ID', 'TIME', 'STATE', 'BY', 'TENANT', 'CLUSTER', 'SAMPLES', 'REASON', 'DETAIL'];
 const MAX_DETAIL = 80;

@@ -7,7 +7,7 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { type RetryOutcome, retryRejects } from '../../../replay/retry.ts';
 import type { ForwardHost } from '../../context.ts';
 import { parseId } from '../../reject-id.ts';
-import type { RETRY } from '../operations.ts';
+import type { RETRY } from '../parameters.ts';
 import { targetFlag, withResendContext } from '../resending.ts';
 
 /** Runs `tandem rejects retry`, which fails if any of the selected samples are still undelivered. */

@@ -8,7 +8,7 @@ import { findReject, rejectedRecord } from '../../../replay/rejects.ts';
 import { type ForwardConfig, registryOf, rejectsTopic } from '../../context.ts';
 import { parseId } from '../../reject-id.ts';
 import { readSeries, seriesJson, type SeriesJson } from '../../rejected-series.ts';
-import type { SHOW } from '../operations.ts';
+import type { SHOW } from '../parameters.ts';
 import { rejectJson } from './list.ts';
 
 /** @throws {CommandExit} 1 if there is no such reject */

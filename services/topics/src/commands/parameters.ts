@@ -1,0 +1,27 @@
+// What the commands take. Their definitions and their implementations both import this.
+
+import { takes } from '@tandem/admin/operation/parameters';
+
+export const RENEW = {
+  timeoutMs: takes.duration('--timeout <duration>', 'maximum time to wait for the pipeline to drain', '10m'),
+};
+
+export const GROW = {
+  to: takes.text('--to <number>', 'new partition count, a multiple of the current count'),
+  ...RENEW,
+};
+
+export const APPLY = {
+  isDryRun: takes.switch('--dry-run', 'only show the changes'),
+  mayShorten: takes.switch('--shorten', 'also lower retention times and sizes'),
+  mayDrop: takes.switch('--drop-undelivered', 'do so even if samples go that a consumer has yet to read'),
+};
+
+export const BACKUP = {
+  folder: takes.text('<folder>', 'a folder that holds no backup yet'),
+  isStateOnly: takes.switch('--state-only', 'only silences, alerts, the notification log, elections and long windows'),
+};
+
+export const RESTORE = {
+  folder: takes.text('<folder>', 'a folder that "tandem log backup" has written, or that of a stopped Tandem'),
+};
