@@ -1,5 +1,3 @@
-import { Worker } from 'node:worker_threads';
-
 import type { DedupStatus, SettingsRead } from '@tandem/dedup';
 import type { BookSending } from '@tandem/forward';
 import { type Cloneable, toCloneable } from '@tandem/runtime/config';
@@ -7,9 +5,7 @@ import type { MetricValues } from '@tandem/runtime/telemetry';
 import { withTimeout } from '@tandem/runtime/time';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import { Bridge } from '../threads/bridge.ts';
-
-const WORKER = new URL('../../../dist/bundle/partition-worker.js', import.meta.url);
+import { Thread } from '../threads/thread.ts';
 
 /** How long a question waits for the thread, before the previous answer takes its place. */
 const PATIENCE_MS = 1000;
@@ -59,30 +55,40 @@ export interface PartitionWorker {
 export class PartitionThread {
   /** As of the last answer to `look`. */
   state: ThreadState = { busyMs: 0, leads: false, problem: undefined };
+  readonly status: () => Promise<DedupStatus | undefined>;
   readonly #number: number;
-  readonly #worker = new Worker(WORKER, { execArgv: [] });
-  readonly #bridge = new Bridge<PartitionWorker>(this.#worker);
+  readonly #thread: Thread<PartitionWorker>;
   readonly #created: Promise<void>;
+  readonly #askState: () => Promise<void>;
   readonly #metrics = new Map<string, MetricValues>();
-  #status: DedupStatus | undefined;
   #isCreated = false;
   #unansweredLooks = 0;
   #stopped: Promise<readonly string[]> | undefined;
 
   constructor(setup: ThreadSetup, host: PartitionHost) {
     this.#number = setup.number;
-    this.#bridge.offer(host);
-    this.#worker.on('error', (error) => this.#fail(error));
-    this.#worker.on('exit', (code) => this.#fail(new Error(`it has exited with code ${code}`)));
-    this.#created = this.#bridge.call('create', setup).then(() => {
+    this.#thread = new Thread({
+      entry: 'partition-worker.js',
+      failure: `cannot deduplicate or forward: thread ${setup.number} has failed`,
+      // A thread that could not even be loaded only fails to start.
+      isVital: () => this.#isCreated && this.#stopped === undefined,
+    });
+    const { bridge } = this.#thread;
+    bridge.offer(host);
+    this.#created = bridge.call('create', setup).then(() => {
       this.#isCreated = true;
+    });
+    this.status = this.#asking(() => bridge.call('status'));
+    this.#askState = this.#asking(async () => {
+      this.state = await bridge.call('state');
+      this.#unansweredLooks = 0;
     });
   }
 
   /** Resolves once the thread has joined its groups. */
   async start(): Promise<void> {
     await this.#created;
-    if (this.#stopped === undefined) await this.#bridge.call('start');
+    if (this.#stopped === undefined) await this.#thread.bridge.call('start');
   }
 
   /** Returns the components that did not stop in time. `metrics` goes on to give the last values. */
@@ -91,56 +97,40 @@ export class PartitionThread {
   }
 
   reload(config: TandemConfig): Promise<void> {
-    return this.#created.then(() => this.#bridge.call('reload', toCloneable(config)));
+    return this.#created.then(() => this.#thread.bridge.call('reload', toCloneable(config)));
   }
 
   /** Updates `state`. A thread that is stuck would hold up its partitions unseen, so it counts as dead. */
   async look(maxUnanswered: number): Promise<void> {
-    if (++this.#unansweredLooks > maxUnanswered) process.nextTick(() => this.#fail(new Error('it does not answer')));
-    await this.#ask(async () => {
-      this.state = await this.#bridge.call('state');
-      this.#unansweredLooks = 0;
-    });
-  }
-
-  async status(): Promise<DedupStatus | undefined> {
-    await this.#ask(async () => (this.#status = await this.#bridge.call('status')));
-    return this.#status;
+    if (++this.#unansweredLooks > maxUnanswered)
+      process.nextTick(() => this.#thread.fail(new Error('it does not answer')));
+    await this.#askState();
   }
 
   async metrics(names?: readonly string[]): Promise<readonly MetricValues[]> {
-    await this.#ask(() => this.#readMetrics(names));
+    const refresh = this.#asking(async () => {
+      for (const metric of await this.#thread.bridge.call('metrics', names)) this.#metrics.set(metric.name, metric);
+    });
+    await refresh();
     return [...this.#metrics.values()].filter(({ name }) => names?.includes(name) ?? true);
   }
 
-  async #readMetrics(names?: readonly string[]): Promise<void> {
-    for (const metric of await this.#bridge.call('metrics', names)) this.#metrics.set(metric.name, metric);
-  }
-
-  /** Never rejects. */
-  async #ask(question: () => Promise<unknown>): Promise<void> {
-    await withTimeout(this.#created.then(question), PATIENCE_MS, () => undefined).catch(() => undefined);
+  #asking<Answer>(ask: () => Promise<Answer>): () => Promise<Answer | undefined> {
+    return this.#thread.asking<Answer | undefined>({
+      ask: () => this.#created.then(ask),
+      initial: undefined,
+      patienceMs: () => PATIENCE_MS,
+    });
   }
 
   async #stop(): Promise<readonly string[]> {
     try {
-      const stopping = this.#created.then(() => this.#bridge.call('stop'));
+      const stopping = this.#created.then(() => this.#thread.bridge.call('stop'));
       const incomplete = await withTimeout(stopping, STOP_MS, () => ['its services']);
-      await this.#ask(() => this.#readMetrics());
+      await this.metrics();
       return incomplete;
     } finally {
-      this.#bridge.close(new Error(`cannot reach thread ${this.#number}: it has stopped`));
-      await this.#worker.terminate();
+      await this.#thread.end(`cannot reach thread ${this.#number}: it has stopped`);
     }
-  }
-
-  /**
-   * Ends the process, as an uncaught error in the main thread would. Its partitions then go to other instances. A thread
-   * that could not even be loaded only fails to start.
-   */
-  #fail(cause: Error): void {
-    const error = new Error(`cannot deduplicate or forward: thread ${this.#number} has failed`, { cause });
-    this.#bridge.close(error);
-    if (this.#isCreated && this.#stopped === undefined) throw Object.assign(error, { stack: cause.stack });
   }
 }

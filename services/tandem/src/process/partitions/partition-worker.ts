@@ -1,10 +1,8 @@
 // The entry of a thread that runs dedup and forward. To the log it is one more member of their groups.
-import { parentPort } from 'node:worker_threads';
 
 import type { BookSending } from '@tandem/forward';
 import { topicName } from '@tandem/log';
 import { changedKeys, fromCloneable } from '@tandem/runtime/config';
-import { setUpDialing } from '@tandem/runtime/dial';
 import { App, onStop } from '@tandem/runtime/lifecycle';
 import { createLogger, createMetrics, type Logger } from '@tandem/runtime/telemetry';
 import { followSpread } from '@tandem/topics/setup';
@@ -13,16 +11,13 @@ import { openLog } from '../../setup/log/drivers.ts';
 import { echoesFullDisk, LogHealth } from '../../setup/log/health.ts';
 import { behindGate, logGate } from '../../setup/log/stream-gate.ts';
 import { VERSION } from '../../version.ts';
-import { Bridge } from '../threads/bridge.ts';
+import { joinMainThread } from '../threads/main-thread.ts';
 import { dedupParts, forwardParts } from './partition-services.ts';
 import type { PartitionHost, PartitionWorker, ThreadSetup } from './partition-thread.ts';
 
-if (parentPort === null) throw new Error('cannot take partitions: this file must run as a thread');
-
-const bridge = new Bridge<PartitionHost>(parentPort);
+const bridge = joinMainThread<PartitionHost>();
 const busyMs = (): number => performance.eventLoopUtilization().active;
 
-setUpDialing();
 bridge.offer<Pick<PartitionWorker, 'create'>>({ create: async (setup) => bridge.offer(await create(setup)) });
 
 async function create(setup: ThreadSetup): Promise<Omit<PartitionWorker, 'create'>> {

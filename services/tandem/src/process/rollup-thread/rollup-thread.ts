@@ -1,5 +1,3 @@
-import { Worker } from 'node:worker_threads';
-
 import type { RuleSet } from '@tandem/records';
 import { type GroupReport, ROLLUP_METRICS, type RollupOptions } from '@tandem/rollup';
 import type { RuleConfig, StoreSource } from '@tandem/rollup/setup';
@@ -7,11 +5,9 @@ import type { Component } from '@tandem/runtime/lifecycle';
 import type { Metrics } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
-import { Bridge } from '../threads/bridge.ts';
+import { Thread } from '../threads/thread.ts';
 import { lendLog, type LogBorrower, type LogOwner } from './shared-log.ts';
 import { lendTelemetry, type TelemetryOwner } from './shared-telemetry.ts';
-
-const WORKER = new URL('../../../dist/bundle/rollup-worker.js', import.meta.url);
 
 /** Twice V8's default, so that most of what one partition allocates in an evaluation dies without being copied. */
 const YOUNG_MEGABYTES = 96;
@@ -79,25 +75,24 @@ interface RollupThreadOptions extends FixedOptions, Questions, Pick<RollupOption
 export class RollupThread implements Component {
   readonly name = 'rollup';
   readonly #options: RollupThreadOptions;
-  readonly #worker = new Worker(WORKER, {
-    execArgv: [],
+  readonly #thread = new Thread<RollupWorker & LogBorrower>({
+    entry: 'rollup-worker.js',
+    failure: 'cannot evaluate rules: their thread has ended',
+    isVital: () => true,
     resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MEGABYTES },
   });
-  readonly #bridge = new Bridge<RollupWorker & LogBorrower>(this.#worker);
-  readonly #ended = new AbortController();
+  readonly #bridge = this.#thread.bridge;
   readonly readiness = this.#asking(() => this.#bridge.call('readiness'), 'the rules are being loaded');
   readonly report = this.#asking(() => this.#bridge.call('report'), []);
 
   constructor(options: RollupThreadOptions) {
     const { log, logger, metrics, settings, groupPrefix, isReceiving, areWindowsOverfull } = options;
     this.#options = options;
-    lendLog(log, this.#bridge, this.#ended.signal);
+    lendLog(log, this.#bridge, this.#thread.ended);
     lendTelemetry(logger, metrics, this.#bridge);
     this.#bridge.offer({ isReceiving, areWindowsOverfull });
     metrics.beforeRead(this.#asking(() => this.#bridge.call('collect'), undefined));
-    this.#worker.on('error', (error) => this.#fail(error));
-    this.#worker.on('exit', (code) => this.#fail(new Error(`it has exited with code ${code}`)));
-    this.#worker.unref();
+    this.#thread.keepsProcessAlive(false);
     this.#bridge.tell('create', { settings, groupPrefix });
   }
 
@@ -114,15 +109,15 @@ export class RollupThread implements Component {
     const stop = (): void => this.#bridge.tell('stopLoading');
     signal.throwIfAborted();
     signal.addEventListener('abort', stop, { once: true });
-    this.#worker.ref();
+    this.#thread.keepsProcessAlive(true);
     await this.#bridge.call('load', what).finally(() => {
       signal.removeEventListener('abort', stop);
-      this.#worker.unref();
+      this.#thread.keepsProcessAlive(false);
     });
   }
 
   async start(): Promise<void> {
-    this.#worker.ref();
+    this.#thread.keepsProcessAlive(true);
     await this.#bridge.call('start', this.#options.layout());
   }
 
@@ -130,40 +125,17 @@ export class RollupThread implements Component {
     try {
       await this.#bridge.call('stop');
     } finally {
-      this.#ended.abort();
-      this.#bridge.close(new Error('cannot reach the rules: they have stopped'));
-      await this.#worker.terminate();
+      await this.#thread.end('cannot reach the rules: they have stopped');
     }
   }
 
-  /** Ends the process, as an uncaught error in the main thread would. Its partitions then go to other instances. */
-  #fail(cause: Error): void {
-    if (this.#ended.signal.aborted) return;
-    this.#ended.abort();
-    const error = new Error('cannot evaluate rules: their thread has ended', { cause });
-    this.#bridge.close(error);
-    throw Object.assign(error, { stack: cause.stack });
-  }
-
-  /** Returns a function that asks the thread, or gives its last answer if it is busy. One question is open at most. */
   #asking<Answer>(ask: () => Promise<Answer>, initial: Answer): () => Promise<Answer> {
-    let last = initial;
-    let open: Promise<void> | undefined;
-    const question = async (): Promise<void> => {
-      try {
-        last = await ask();
-      } catch (error) {
-        if (!this.#ended.signal.aborted) this.#options.logger.debug({ error }, 'cannot read the state of the rules');
-      }
-      open = undefined;
-    };
-    return async () => {
-      const patienceMs = await this.#patienceMs();
-      let timer: NodeJS.Timeout | undefined;
-      await Promise.race([(open ??= question()), new Promise((resolve) => (timer = setTimeout(resolve, patienceMs)))]);
-      clearTimeout(timer);
-      return last;
-    };
+    return this.#thread.asking({
+      ask,
+      initial,
+      patienceMs: () => this.#patienceMs(),
+      onError: (error) => this.#options.logger.debug({ error }, 'cannot read the state of the rules'),
+    });
   }
 
   async #patienceMs(): Promise<number> {

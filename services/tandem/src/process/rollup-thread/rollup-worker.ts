@@ -1,25 +1,20 @@
 // The entry of the thread that evaluates rules.
 import { setMaxListeners } from 'node:events';
-import { parentPort } from 'node:worker_threads';
 
 import { ActiveRules, createRollup, type RollupService, type SeriesLayout, type StoreFill } from '@tandem/rollup';
 import { readRules, SetPlanner } from '@tandem/rollup/setup';
-import { setUpDialing } from '@tandem/runtime/dial';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { VERSION } from '../../version.ts';
-import { Bridge } from '../threads/bridge.ts';
+import { joinMainThread } from '../threads/main-thread.ts';
 import type { RollupHost, RollupWorker, RuleSource } from './rollup-thread.ts';
 import { borrowLog } from './shared-log.ts';
 import { BorrowedMetrics, borrowLogger } from './shared-telemetry.ts';
 
-if (parentPort === null) throw new Error('cannot evaluate rules: this file must run as a thread');
-
-setUpDialing();
 // Rollup's readers of all partitions listen to one abort signal. Node 20 warns of a leak beyond ten listeners.
 setMaxListeners(Infinity);
 
-const bridge = new Bridge<RollupHost>(parentPort);
+const bridge = joinMainThread<RollupHost>();
 const metrics = new BorrowedMetrics(bridge);
 const rules = new ActiveRules({ groups: [], federatedOnly: new Set() });
 const loading = new AbortController();
