@@ -12,7 +12,7 @@ import { withOwnAggregates } from './aggregates/own-aggregates.ts';
 import type { Target } from './config/target.ts';
 import { isSent, mergedTenants } from './config/tenants.ts';
 import { type PartitionLag, LagWatch, type Retention } from './lag-watch.ts';
-import { type LaneOptions, Lanes } from './lanes.ts';
+import { type LaneOptions, Lanes } from './lanes/lanes.ts';
 import type { Reporting } from './metrics.ts';
 import { PartitionObserver, type Sender, TargetOutage } from './observer.ts';
 import { PartitionForwarder, type Selection } from './partition-forwarder.ts';

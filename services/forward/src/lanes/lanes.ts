@@ -2,15 +2,18 @@ import type { Claim, LogRecord, OutgoingRecord, ReadRequest, RecordBatch } from 
 import type { Logger } from '@tandem/runtime/telemetry';
 import { every, sleep } from '@tandem/runtime/time';
 
-import type { PartitionObserver } from './observer.ts';
-import type { PartitionForwarderOptions } from './partition-forwarder.ts';
-import { coalesced } from './queue/coalesced.ts';
-import type { Blame } from './queue/delivery.ts';
-import { decodeLanes, encodeLanes, type LaneNote, type Place } from './queue/lane-note.ts';
-import { reachOf } from './queue/progress.ts';
-import { Wakeup } from './queue/wakeup.ts';
-import { type PartsOf, tenantOf } from './routing/parts.ts';
-import type { FailedAttempt } from './verdict.ts';
+import type { PartitionObserver } from '../observer.ts';
+import type { PartitionForwarderOptions } from '../partition-forwarder.ts';
+import { coalesced } from '../queue/coalesced.ts';
+import type { Blame } from '../queue/delivery.ts';
+import { decodeLanes, encodeLanes, type LaneNote, type Place } from '../queue/lane-note.ts';
+import { reachOf } from '../queue/progress.ts';
+import { type PartsOf, tenantOf } from '../routing/parts.ts';
+import type { FailedAttempt } from '../verdict.ts';
+import { type CatchingUp, catchingUpAfterRound } from './catching-up.ts';
+import { Meeting } from './meeting.ts';
+import { CALM_MS, type HeldUp, heldUpAfter, PATIENCE_MS } from './patience.ts';
+import { Turns } from './turns.ts';
 
 /** The options of a partition's forwarder that differ between its lanes. */
 export type LaneOptions = Pick<
@@ -33,26 +36,31 @@ export interface LanesOptions {
 
 type Cause = FailedAttempt | 'backlog';
 
-/** One run of a forwarder. The main lane has no tenant. */
-interface Lane {
-  readonly tenant: string | undefined;
-  readonly stop: AbortController;
-  /** When it may send again, by tenant. The main lane also notes there whom to park. */
-  readonly waits: Map<string | undefined, { readonly untilMs: number; readonly parksFor?: Cause }>;
-  failedAtMs: number;
-  hasRejoined: boolean;
-  /** The offset that a parked lane had to reach, as of its previous commit, to rejoin the main lane. */
-  goal: number;
+/** When a tenant may send again. In the main lane, `parksFor` says that it is to be parked, and why. */
+interface TenantWait {
+  readonly untilMs: number;
+  readonly parksFor?: Cause;
 }
 
-/** Each lane that runs reads the partition by itself and has a backlog of its own. Further tenants take turns. */
-const MAX_RUNNING = 15;
-/** Tenants may keep the main lane waiting for this long in all, so that a single 429 does not cost a lane. */
-const PATIENCE_MS = 900;
-/** Failures that are this far apart have nothing to do with each other. It is also the length of a turn. */
-const CALM_MS = 10_000;
-/** The main lane stops reading for at most this long, so that a lane that is one round behind can reach it. */
-const MAX_MEETING_MS = 1000;
+/** One run of a forwarder. */
+interface LaneRun {
+  readonly stop: AbortController;
+  /** By tenant. */
+  readonly waits: Map<string | undefined, TenantWait>;
+}
+
+interface MainLane extends LaneRun {
+  readonly tenant: undefined;
+}
+
+interface ParkedLane extends LaneRun {
+  readonly tenant: string;
+  /** The last failure, or the beginning of this run. */
+  failedAtMs: number;
+  catchingUp: CatchingUp;
+}
+
+type Lane = MainLane | ParkedLane;
 
 /**
  * Forwards a claim in lanes, so that a tenant that the target refuses does not hold up the others. Its samples are set
@@ -72,14 +80,9 @@ export class Lanes {
   readonly #skippedUpTo = new Map<string, number>();
   /** The progress with which the main lane started may count left-out records as accepted, up to this offset. */
   #mainReach = 0;
-  readonly #met = new Wakeup();
-  #meetingAtMs = -Infinity;
-  #meeting: Promise<void> | undefined;
-  #runningLanes = 0;
-  readonly #turns: (() => void)[] = [];
-  /** The time for which tenants have kept the main lane waiting lately, and when the last of those waits ends. */
-  #heldMs = 0;
-  #heldUntilMs = -Infinity;
+  readonly #meeting = new Meeting();
+  readonly #turns = new Turns();
+  #heldUp: HeldUp | undefined;
 
   constructor(options: LanesOptions) {
     const { claim, stopping } = options.whole;
@@ -100,7 +103,7 @@ export class Lanes {
     this.#track(this.#runMain());
     for (const tenant of this.#note.parked.keys()) this.#track(this.#runParked(tenant, 0));
     while (this.#running.size > 0) await Promise.all(this.#running);
-    this.#met.wake();
+    this.#meeting.end();
     this.#failed.signal.throwIfAborted();
   }
 
@@ -135,7 +138,7 @@ export class Lanes {
     const { observer: partition } = this.#options.whole;
     let notBeforeMs = 0;
     for (;;) {
-      const lane = this.#newLane(undefined);
+      const lane: MainLane = { tenant: undefined, stop: new AbortController(), waits: new Map() };
       const observer = partition.openLane(undefined);
       this.#skippedUpTo.clear();
       this.#mainReach = reachOf(note.main.progress, note.main.position);
@@ -169,21 +172,9 @@ export class Lanes {
     try {
       for (let notBeforeMs = firstAtMs; !this.#stopping.aborted;) {
         // Only a lane that runs can show its lag, so it waits inside its turn unless others need that.
-        if (this.#turns.length > 0 && now() < notBeforeMs) await sleep(notBeforeMs - now(), this.#stopping);
-        if (this.#runningLanes < MAX_RUNNING) this.#runningLanes++;
-        else await new Promise<void>((resolve) => this.#turns.push(resolve));
-        const lane = this.#newLane(tenant);
-        const stopTurns = every(CALM_MS, () => {
-          if (this.#turns.length > 0) lane.stop.abort();
-        });
-        const place = this.#note.parked.get(tenant) ?? this.#note.main;
-        await this.#forward(lane, place, observer, notBeforeMs).finally(() => {
-          stopTurns();
-          const next = this.#turns.shift();
-          if (next === undefined) this.#runningLanes--;
-          next?.();
-        });
-        if (lane.hasRejoined || !lane.stop.signal.aborted) return;
+        if (this.#turns.areWanted && now() < notBeforeMs) await sleep(notBeforeMs - now(), this.#stopping);
+        const lane = await this.#turns.take(() => this.#runTurn(tenant, observer, notBeforeMs));
+        if (lane.catchingUp.state === 'rejoined' || !lane.stop.signal.aborted) return;
         notBeforeMs = Math.max(notBeforeMs, lane.waits.get(tenant)?.untilMs ?? 0);
       }
     } finally {
@@ -191,32 +182,41 @@ export class Lanes {
     }
   }
 
-  #newLane(tenant: string | undefined): Lane {
-    const failedAtMs = this.#options.now();
-    return { tenant, stop: new AbortController(), waits: new Map(), failedAtMs, hasRejoined: false, goal: Infinity };
+  /** Runs a parked lane until it rejoins, or has to make way for another. Returns how it has ended. */
+  async #runTurn(tenant: string, observer: PartitionObserver, notBeforeMs: number): Promise<ParkedLane> {
+    const lane: ParkedLane = {
+      tenant,
+      stop: new AbortController(),
+      waits: new Map(),
+      failedAtMs: this.#options.now(),
+      catchingUp: { state: 'starting' },
+    };
+    const stopLooking = every(CALM_MS, () => {
+      if (this.#turns.areWanted) lane.stop.abort();
+    });
+    const place = this.#note.parked.get(tenant) ?? this.#note.main;
+    await this.#forward(lane, place, observer, notBeforeMs).finally(stopLooking);
+    return lane;
   }
 
-  /** The waits of the main lane add up, because a rate limit lets a request through now and then. */
   #onWait(lane: Lane, tenant: string | undefined, attempt: FailedAttempt, waitMs: number, blame: Blame): void {
-    const nowMs = (lane.failedAtMs = this.#options.now());
+    const nowMs = this.#options.now();
     const untilMs = Math.max(nowMs + waitMs, lane.waits.get(tenant)?.untilMs ?? 0);
     lane.waits.set(tenant, { ...lane.waits.get(tenant), untilMs });
     if (lane.tenant !== undefined) {
-      if (blame !== 'data' && waitMs >= PATIENCE_MS && this.#turns.length > 0) lane.stop.abort();
+      lane.failedAtMs = nowMs;
+      if (blame !== 'data' && waitMs >= PATIENCE_MS && this.#turns.areWanted) lane.stop.abort();
       return;
     }
     if (blame === 'data' || blame === 'target' || tenant === undefined) return;
-    if (nowMs - this.#heldUntilMs >= CALM_MS) this.#heldMs = 0;
-    const countedUntilMs = nowMs + Math.min(waitMs, PATIENCE_MS);
-    this.#heldMs += Math.max(0, countedUntilMs - Math.max(nowMs, this.#heldUntilMs));
-    this.#heldUntilMs = Math.max(this.#heldUntilMs, countedUntilMs);
-    if (this.#heldMs < PATIENCE_MS && blame !== 'slow-tenant') return;
+    this.#heldUp = heldUpAfter(this.#heldUp, nowMs, waitMs);
+    if (this.#heldUp.forMs < PATIENCE_MS && blame !== 'slow-tenant') return;
     lane.waits.set(tenant, { untilMs, parksFor: attempt });
     lane.stop.abort();
   }
 
   #onFlood(lane: Lane, tenant: string): void {
-    if (lane.tenant !== undefined || this.#runningLanes >= MAX_RUNNING) return;
+    if (lane.tenant !== undefined || this.#turns.areAllTaken) return;
     lane.waits.set(tenant, { untilMs: 0, parksFor: 'backlog' });
     lane.stop.abort();
   }
@@ -258,7 +258,7 @@ export class Lanes {
 
   async *#readMain(request: ReadRequest): AsyncGenerator<RecordBatch> {
     for await (const batch of this.#options.whole.reader.read(request)) {
-      if (this.#meeting !== undefined) await this.#meeting;
+      if (this.#meeting.ongoing !== undefined) await this.#meeting.ongoing;
       yield batch;
     }
   }
@@ -274,44 +274,39 @@ export class Lanes {
   }
 
   #commitLane(lane: Lane, place: Place, outputs: readonly OutgoingRecord[]): Promise<void> {
-    const { tenant } = lane;
-    if (tenant === undefined) this.#note.main = place;
-    // A lane that has rejoined may still move past records of other tenants as it ends.
-    else if (lane.hasRejoined) return Promise.resolve();
-    else {
-      this.#note.parked.set(tenant, place);
-      const isCalm =
-        this.#options.now() - lane.failedAtMs >= CALM_MS || (this.#turns.length > 0 && lane.waits.size === 0);
+    if (lane.tenant === undefined) {
+      this.#note.main = place;
+    } else {
+      // A lane that has rejoined may still move past records of other tenants as it ends.
+      if (lane.catchingUp.state === 'rejoined') return Promise.resolve();
+      this.#note.parked.set(lane.tenant, place);
       // A commit in the middle of a round always has progress.
-      if (place.progress === undefined && isCalm) this.#tryRejoin(lane, tenant, place.position);
+      if (place.progress === undefined && this.#isCalm(lane)) this.#afterRound(lane, place.position);
     }
     for (const output of outputs) this.#outputs.push(output);
     return this.#commit();
   }
 
-  #tryRejoin(lane: Lane, tenant: string, position: number): void {
+  /** While others wait for a turn, a lane need not run for long to show that its failures are over. */
+  #isCalm({ failedAtMs, waits }: ParkedLane): boolean {
+    return this.#options.now() - failedAtMs >= CALM_MS || (this.#turns.areWanted && waits.size === 0);
+  }
+
+  #afterRound(lane: ParkedLane, position: number): void {
+    const goal = Math.max(this.#mainReach, this.#skippedUpTo.get(lane.tenant) ?? 0);
+    lane.catchingUp = catchingUpAfterRound(lane.catchingUp, position, goal);
+    if (lane.catchingUp.state === 'close') this.#meeting.call(this.#options.now());
+    if (lane.catchingUp.state === 'rejoined') this.#rejoin(lane, position);
+  }
+
+  #rejoin({ tenant, stop }: ParkedLane, position: number): void {
     const { parked, ahead } = this.#note;
-    const isOneRoundBehind = position >= lane.goal;
-    lane.goal = Math.max(this.#mainReach, this.#skippedUpTo.get(tenant) ?? 0);
-    if (position < lane.goal) {
-      if (isOneRoundBehind) this.#meet();
-      return;
-    }
-    lane.hasRejoined = true;
-    lane.stop.abort();
+    stop.abort();
     parked.delete(tenant);
     ahead.set(tenant, Math.max(position, ahead.get(tenant) ?? 0));
     this.#skippedUpTo.delete(tenant);
-    this.#met.wake();
+    this.#meeting.end();
     this.#options.logger.info(this.#fields(tenant), 'tenant has caught up and flows with the others again');
-  }
-
-  /** A tenant that writes without a pause has new records by the end of each round, so it needs the main lane to wait. */
-  #meet(): void {
-    const nowMs = this.#options.now();
-    if (nowMs - this.#meetingAtMs < CALM_MS) return;
-    this.#meetingAtMs = nowMs;
-    this.#meeting = this.#met.sleep(MAX_MEETING_MS).finally(() => (this.#meeting = undefined));
   }
 
   #fields(tenant?: string): Readonly<Record<string, string | number>> {
