@@ -1,12 +1,12 @@
 import { isUpKey } from '@tandem/remote-write';
 import { inTurn } from '@tandem/runtime/time';
 
-import { NOTHING_HELD } from '../output/watermark.ts';
+import { type Held, NOTHING_HELD } from '../output/watermark.ts';
 import { keyText } from '../replica-record.ts';
 import { CohortDecision, type Outcome, type Session } from './cohort-decision.ts';
 import type { Cohort } from './cohorts.ts';
 import { Emission } from './emission.ts';
-import type { Evidence } from './evidence.ts';
+import { Evidence } from './evidence.ts';
 import type { Moment } from './moment.ts';
 import { Neighbours } from './neighbours.ts';
 import { mayBeOrphan } from './next-scrape.ts';
@@ -16,72 +16,89 @@ import { dueMs } from './situation.ts';
 /** The watermark waits for cohorts up to this interval and delay. Slower ones would stall it for minutes. */
 const WAITED_FOR_MS = 66_000;
 
-/** Decides on some open targets of a stream at one moment, and emits the chosen scrapes. */
-export class Decisions {
+/** How the decisions of one moment leave a stream. */
+export interface Decided {
   /** Whether a cohort waits for time to pass. */
-  isWaiting = false;
+  readonly isWaiting: boolean;
   /** The number of the elected replica's samples that still wait. */
-  heldSamples = 0;
-  /** The oldest last sample among the waiting cohorts that the watermark waits for, Unix ms. */
-  waitingFromMs = Infinity;
+  readonly heldSamples: number;
+  /** The oldest last sample among the waiting cohorts that the watermark waits for (Unix ms), or ∞. */
+  readonly waitingFromMs: number;
   /** What waits although the pace of its series may not announce it. */
-  readonly held = { ...NOTHING_HELD };
+  readonly held: Held;
   /** The number of series that each standby supplies. */
-  readonly filled = new Map<string, number>();
-  readonly #session: Session;
+  readonly filled: ReadonlyMap<string, number>;
+}
 
-  constructor(moment: Moment, evidence: Evidence) {
-    this.#session = { moment, evidence, emission: new Emission(moment), counters: new Map() };
-  }
+export const NOTHING_WAITS: Decided = {
+  isWaiting: false,
+  heldSamples: 0,
+  waitingFromMs: Infinity,
+  held: NOTHING_HELD,
+  filled: new Map(),
+};
 
-  async run(targets: readonly OpenTarget[]): Promise<void> {
-    const { moment, emission } = this.#session;
-    // What becomes of an `up` is evidence for the other series of its scrape.
-    const ordered = targets.toSorted((a, b) => Number(isUpKey(b.key)) - Number(isUpKey(a.key)) || a.key - b.key);
-    for (const target of ordered) await this.#decide(target);
-    moment.options.state.watermark.noteHeld(keyText(moment.stream.key), this.held.sampleMs, this.held.markerMs);
-    await emission.write();
-  }
-
-  async #decide(target: OpenTarget): Promise<void> {
-    const { view, options } = this.#session.moment;
+/** Decides on some open targets of a stream at one moment, and emits the chosen scrapes. */
+export async function decideOn(targets: readonly OpenTarget[], moment: Moment): Promise<Decided> {
+  const { view, options, stream } = moment;
+  const evidence = new Evidence(moment);
+  const emission = new Emission(moment);
+  const session: Session = { moment, evidence, emission, counters: new Map() };
+  const filled = new Map<string, number>();
+  let { isWaiting, heldSamples, waitingFromMs, held } = NOTHING_WAITS;
+  // What becomes of an `up` is evidence for the other series of its scrape.
+  const ordered = targets.toSorted((a, b) => Number(isUpKey(b.key)) - Number(isUpKey(a.key)) || a.key - b.key);
+  for (const target of ordered) {
     const { key } = target;
     const cohorts = await inTurn(() => target.cohorts(view), options.clock);
     const neighbours = new Neighbours(key, cohorts, view);
-    let isWaiting = false;
+    let doesTargetWait = false;
     for (const cohort of cohorts) {
-      const outcome = await inTurn(
-        () => new CohortDecision(this.#session, key, cohort, neighbours).run(),
-        options.clock,
-      );
-      this.#note(cohort, outcome);
-      isWaiting ||= outcome.isWaiting;
+      const outcome = await inTurn(() => new CohortDecision(session, key, cohort, neighbours).run(), options.clock);
+      const { source, series } = outcome.emitted;
+      if (isFilled(outcome, moment)) filled.set(source, (filled.get(source) ?? 0) + series);
+      waitingFromMs = Math.min(waitingFromMs, watermarkLimitOf(outcome, moment));
+      held = withUnannounced(held, cohort, outcome);
+      doesTargetWait ||= outcome.isWaiting;
     }
-    this.isWaiting ||= isWaiting;
-    const held = target.heldSamples(view);
-    this.heldSamples += held;
-    target.isUnsettled = held > 0 || view.isSupplied(key) || (isWaiting && target.isUnsettled);
+    const heldOfTarget = target.heldSamples(view);
+    target.isUnsettled = heldOfTarget > 0 || view.isSupplied(key) || (doesTargetWait && target.isUnsettled);
+    heldSamples += heldOfTarget;
+    isWaiting ||= doesTargetWait;
   }
+  options.state.watermark.noteHeld(keyText(stream.key), held.sampleMs, held.markerMs);
+  await emission.write();
+  return { isWaiting, heldSamples, waitingFromMs, held, filled };
+}
 
-  /** Notes what the watermark and the status have to know of a cohort. */
-  #note({ copies }: Cohort, { emitted, isWaiting, waitingFromMs }: Outcome): void {
-    const { view, elected } = this.#session.moment;
-    const { situation } = view;
-    const { lastMs, seenMs, intervalMs, isRunning, source, epoch, series } = emitted;
-    const isCurrent =
-      situation.clockMs <= dueMs(seenMs, 2 * intervalMs) || isWaiting || mayBeOrphan(emitted, situation);
-    if (isRunning && isCurrent && source !== elected.replica && epoch === elected.epoch)
-      this.filled.set(source, (this.filled.get(source) ?? 0) + series);
-    const isWaitedFor = isRunning && intervalMs <= WAITED_FOR_MS && seenMs - lastMs <= WAITED_FOR_MS;
-    if (isWaitedFor && (isWaiting || mayBeOrphan(emitted, situation))) {
-      const fromMs = Math.max(lastMs - 2 * WAITED_FOR_MS, Math.min(lastMs, waitingFromMs));
-      this.waitingFromMs = Math.min(this.waitingFromMs, fromMs);
-    }
-    for (const scrapes of isWaiting ? copies.values() : []) {
-      const first = scrapes.find(({ timeMs, kind }) => timeMs > lastMs && (isRunning || kind !== 'end'));
-      if (first === undefined || (isRunning && !(first.timeMs < lastMs + intervalMs / 2))) continue;
-      const kind = first.kind === 'end' ? 'markerMs' : 'sampleMs';
-      this.held[kind] = Math.min(this.held[kind], first.timeMs);
-    }
+/** Whether a standby supplies a cohort. With scrapes every 15 s, one last seen at 12:00:00 counts until about 12:00:30. */
+function isFilled({ emitted, isWaiting }: Outcome, { view: { situation }, elected }: Moment): boolean {
+  const { seenMs, intervalMs, isRunning, source, epoch } = emitted;
+  if (!isRunning || source === elected.replica || epoch !== elected.epoch) return false;
+  return situation.clockMs <= dueMs(seenMs, 2 * intervalMs) || isWaiting || mayBeOrphan(emitted, situation);
+}
+
+/** Returns the time that the watermark must not pass because of a cohort (Unix ms), or ∞. */
+function watermarkLimitOf({ emitted, isWaiting, waitingFromMs }: Outcome, { view }: Moment): number {
+  const { lastMs, seenMs, intervalMs, isRunning } = emitted;
+  const isWaitedFor = isRunning && intervalMs <= WAITED_FOR_MS && seenMs - lastMs <= WAITED_FOR_MS;
+  if (!isWaitedFor || !(isWaiting || mayBeOrphan(emitted, view.situation))) return Infinity;
+  return Math.max(lastMs - 2 * WAITED_FOR_MS, Math.min(lastMs, waitingFromMs));
+}
+
+/**
+ * Adds the waiting scrapes of a cohort that rules would not expect. After a sample at 12:00:00 with an interval of 15 s,
+ * they expect one at 12:00:15, but neither one at 12:00:04 nor the first of a series that had ended.
+ */
+function withUnannounced(held: Held, { copies }: Cohort, { emitted, isWaiting }: Outcome): Held {
+  if (!isWaiting) return held;
+  const { lastMs, intervalMs, isRunning } = emitted;
+  let { sampleMs, markerMs } = held;
+  for (const scrapes of copies.values()) {
+    const first = scrapes.find(({ timeMs, kind }) => timeMs > lastMs && (isRunning || kind !== 'end'));
+    if (first === undefined || (isRunning && !(first.timeMs < lastMs + intervalMs / 2))) continue;
+    if (first.kind === 'end') markerMs = Math.min(markerMs, first.timeMs);
+    else sampleMs = Math.min(sampleMs, first.timeMs);
   }
+  return { sampleMs, markerMs };
 }

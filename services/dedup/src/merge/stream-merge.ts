@@ -4,10 +4,9 @@ import type { OutputOptions } from '../output/deduped-output.ts';
 import type { RecordFilter } from '../output/record-filter.ts';
 import type { Source } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
-import { NOTHING_HELD } from '../output/watermark.ts';
 import { keyText, type ReplicaRecord } from '../replica-record.ts';
 import { isElectedAway } from './absence.ts';
-import { Decisions } from './decisions.ts';
+import { type Decided, decideOn, NOTHING_WAITS } from './decisions.ts';
 import { dueTargets } from './due-targets.ts';
 import { ElectedGate } from './elected-gate.ts';
 import { Evidence } from './evidence.ts';
@@ -20,6 +19,7 @@ import type { SampleReader } from './sample-reader.ts';
 import { GRACE_MS, situationOf } from './situation.ts';
 import type { StreamState } from './stream.ts';
 import { unsettledTargets } from './unsettled-targets.ts';
+import { CLOSED, phaseAfterHold, phaseAfterTick } from './merge-phase.ts';
 
 export interface MergeOptions extends OutputOptions, FillOptions {
   readonly filter: RecordFilter;
@@ -52,12 +52,10 @@ export class StreamMerge {
   leftOut = 0;
   readonly #options: MergeOptions;
   readonly #key: string;
-  /** This is absent until the recent records have been read, as after a takeover, and while there is nothing to merge. */
-  #open: OpenTargets | undefined;
+  #phase = CLOSED;
   /** Whether a replica has been elected since the last tick, and whether its records have waited for that. */
   #election: 'none' | 'plain' | 'with-backlog' = 'none';
-  #isWaiting = false;
-  #surveyedAtMs = -Infinity;
+  #surveyedAtMs: number | undefined;
   #arrivals: number;
 
   constructor(options: MergeOptions, state: StreamState) {
@@ -115,14 +113,13 @@ export class StreamMerge {
     for (const life of this.state.replicas.all) life.setBack(nowMs);
     this.state.historyMs = Math.min(this.state.historyMs, nowMs);
     this.state.electedFromMs = Math.min(this.state.electedFromMs, nowMs);
-    this.#surveyedAtMs = -Infinity;
+    this.#surveyedAtMs = undefined;
     this.reset();
   }
 
   /** Discards everything that depends on the elected replica, the other replicas or the settings. */
   reset(): void {
-    this.#open = undefined;
-    this.#isWaiting = false;
+    this.#phase = CLOSED;
     this.waitingFromMs = Infinity;
   }
 
@@ -145,7 +142,8 @@ export class StreamMerge {
     const gate = new ElectedGate(this.#viewAt(elected, position), open, sent, elected.epoch);
     const passing = filter.pass({ ...passage, gate });
     const after = (): Promise<void> | undefined => {
-      if (open.add(sent, entry, passing === undefined ? gate.samples : undefined)) this.#isWaiting = true;
+      if (open.add(sent, entry, passing === undefined ? gate.samples : undefined))
+        this.#phase = phaseAfterHold(this.#phase);
       if (gate.heldKeys.size === 0) return undefined;
       sampleReader.keep(entry);
       return this.#hold(gate, this.#momentAt(elected, open, { ...position, until: position.offset + 1 }));
@@ -161,12 +159,12 @@ export class StreamMerge {
     const moment = await this.#read(arrival, heldKeys.keys());
     const targets = [...heldKeys.keys()].flatMap((key) => open.all.get(key) ?? []);
     for (const target of targets) target.isUnsettled = true;
-    const decisions = new Decisions(moment, new Evidence(moment));
-    await decisions.run(targets.filter(({ key }) => heldKeys.get(key) === true));
-    this.waitingFromMs = Math.min(this.waitingFromMs, decisions.waitingFromMs);
+    const due = targets.filter(({ key }) => heldKeys.get(key) === true);
+    const decided = await decideOn(due, moment);
+    this.waitingFromMs = Math.min(this.waitingFromMs, decided.waitingFromMs);
     if (!targets.some(({ isUnsettled }) => isUnsettled)) return;
     state.watermark.noteHeld(this.#key, held.sampleMs, held.markerMs);
-    this.#isWaiting = true;
+    this.#phase = phaseAfterHold(this.#phase);
   }
 
   /** Processes a record of a standby. */
@@ -178,7 +176,7 @@ export class StreamMerge {
     if (this.state.elected === undefined || open === undefined || entry.headers.samples === 0) return;
     const sent = new Listed(entry, sampleReader.runsOf(entry), position.nowMs);
     open.recent.add(sent);
-    if (open.add(sent, entry)) this.#isWaiting = true;
+    if (open.add(sent, entry)) this.#phase = phaseAfterHold(this.#phase);
   }
 
   /** Takes the decisions that are due. Returns a promise only if there may be any. */
@@ -190,18 +188,21 @@ export class StreamMerge {
       this.#survey(elected, position);
       if (this.#open !== undefined) return this.#decide(elected, this.#open, position);
     }
-    this.#finish(undefined, position);
+    this.#finish(NOTHING_WAITS, position);
     return undefined;
   }
 
   /** Checks whether a decision may fall due without any further record. */
   awaitsTime(nowMs: number): boolean {
     const { elected, replicas } = this.state;
-    if (elected === undefined || !(this.#merges || this.#isWaiting)) return false;
-    if (this.#isWaiting || this.#open === undefined) return true;
+    const phase = this.#phase;
+    if (elected === undefined) return false;
+    if (phase.kind === 'waiting') return true;
+    if (!this.#mayFill) return false;
+    if (phase.kind === 'closed') return true;
     // A needless record would wake every reader of the log.
     const latestMs = replicas.heardAtMs + GRACE_MS;
-    return nowMs < latestMs && isElectedAway(this.#viewAt(elected, { nowMs: latestMs }), this.#open.recent);
+    return nowMs < latestMs && isElectedAway(this.#viewAt(elected, { nowMs: latestMs }), phase.open.recent);
   }
 
   async #decide(elected: Source, open: OpenTargets, position: Position): Promise<void> {
@@ -213,29 +214,30 @@ export class StreamMerge {
       else if (!keys.has(key)) open.all.delete(key);
     }
     if (keys.size === 0) {
-      this.#finish(undefined, position);
+      this.#finish(NOTHING_WAITS, position);
       return;
     }
     moment = await this.#read(moment, keys);
-    const decisions = new Decisions(moment, new Evidence(moment));
-    await decisions.run([...open.all.values()]);
-    this.#finish(decisions, position);
+    this.#finish(await decideOn([...open.all.values()], moment), position);
   }
 
-  #finish(decisions: Decisions | undefined, position: Position): void {
-    this.#isWaiting = decisions?.isWaiting ?? false;
-    this.heldSamples = decisions?.heldSamples ?? 0;
-    this.waitingFromMs = decisions?.waitingFromMs ?? Infinity;
-    this.#options.state.watermark.setHeld(this.#key, decisions?.held ?? NOTHING_HELD);
-    reportFill(this.#options, this.state, decisions?.filled ?? [], position);
+  #finish({ isWaiting, heldSamples, waitingFromMs, held, filled }: Decided, position: Position): void {
+    this.heldSamples = heldSamples;
+    this.waitingFromMs = waitingFromMs;
+    this.#options.state.watermark.setHeld(this.#key, held);
+    reportFill(this.#options, this.state, filled, position);
     this.#open?.sweep(position.nowMs);
     this.#election = 'none';
-    if (!this.#merges && !this.#isWaiting) this.#open = undefined;
-    if (this.#open === undefined) this.leftOut = 0;
+    this.#phase = phaseAfterTick(this.#phase, { isWaiting, mayFill: this.#mayFill });
+    if (this.#phase.kind === 'closed') this.leftOut = 0;
+  }
+
+  get #open(): OpenTargets | undefined {
+    return this.#phase.open;
   }
 
   /** A window of 0 turns the merge off. */
-  get #merges(): boolean {
+  get #mayFill(): boolean {
     const { present } = this.state.replicas;
     const mayFillHoles = present.length > 1 || present[0]?.isUnordered === true;
     return mayFillHoles && this.#options.state.activeSettings.current.seamWindowMs > 0;
@@ -245,8 +247,8 @@ export class StreamMerge {
   #prepare(elected: Source, position: Position): Promise<void> | undefined {
     const covering = this.#cover(position.nowMs);
     if (covering !== undefined) return covering;
-    const isNeeded = this.#merges || this.#election === 'with-backlog';
-    return this.#open === undefined && isNeeded ? this.#rebuild(elected, position) : undefined;
+    const isNeeded = this.#mayFill || this.#election === 'with-backlog';
+    return this.#phase.kind === 'closed' && isNeeded ? this.#rebuild(elected, position) : undefined;
   }
 
   #cover(nowMs: number): Promise<void> | undefined {
@@ -264,7 +266,7 @@ export class StreamMerge {
     for (const target of moment.view.targets.all.values()) target.watchFromMs = -Infinity;
     this.isReading = true;
     const keys = await unsettledTargets(moment);
-    this.#open = open;
+    this.#phase = { kind: 'watching', open };
     await this.#read(moment, keys);
     this.isReading = false;
     for (const target of open.all.values()) target.isUnsettled = true;
@@ -296,7 +298,8 @@ export class StreamMerge {
 
   /** Notes how much of `deduped` a takeover has to read. A time that is out of date only makes it read more. */
   #survey(elected: Source, position: Position): void {
-    if (position.nowMs < this.#surveyedAtMs + GRACE_MS && this.state.historyMs !== Infinity) return;
+    const isRecent = this.#surveyedAtMs !== undefined && position.nowMs < this.#surveyedAtMs + GRACE_MS;
+    if (isRecent && this.state.historyMs !== Infinity) return;
     this.#surveyedAtMs = position.nowMs;
     const historyMs = this.#viewAt(elected, position).historyMs();
     // The first samples of a stream can still wait for the decisions of this tick.
