@@ -74,8 +74,8 @@ export {
   unpairedKey,
 } from './keys.ts';
 export { MERGE_REASONS, type MergeReason } from './headers/merge-reasons.ts';
-export { HEADER_GROUPS, type HeaderGroup } from './headers/table.ts';
-export { type DifferingTarget, MAX_DOWN_TARGETS } from './headers/types.ts';
+export { header, type Header, HEADER_GROUPS, type HeaderGroup } from './headers/table.ts';
+export { type DifferingTarget, type HeaderType, MAX_DOWN_TARGETS } from './headers/types.ts';
 export { HEADER, headersOf, readHeader } from './headers/values.ts';
 export {
   bodyProtocolOf,

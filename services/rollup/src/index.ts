@@ -15,3 +15,4 @@ export { type NotifierSettings } from './notifier/settings.ts';
 export { withAlerts } from './status/alert-status.ts';
 export { queryRules } from './status/rules-query.ts';
 export { RuleSets } from './rule-sets/rule-sets.ts';
+export { CHECKPOINT_HEADERS } from './checkpoint/headers.ts';

@@ -10,7 +10,7 @@ function endOf(old: PlannedGroup, configured: readonly PlannedGroup[]): PlannedG
     id: endIdOf(old),
     ...(headStartMs !== undefined && { headStartMs }),
     group: old.group,
-    hasClusterLanes: old.hasClusterLanes === true,
+    laneScheme: old.laneScheme,
     rules: [],
     leaves: [],
     historyLeaves: [],

@@ -18,7 +18,6 @@ import { advanceAggregates, resumeAggregates } from './merge/running-aggregates.
 import { ROLLUP_METRICS } from './metrics.ts';
 import { longWindowsIn } from './past/beginnings.ts';
 import type { PastOptions } from './past/past.ts';
-import { readCommonProgress } from './records/rollups.ts';
 import { checkIntervalOf, type RollupSettings } from './settings.ts';
 import { Metronome } from './source/metronome.ts';
 import { Present } from './source/present.ts';
@@ -26,6 +25,8 @@ import type { SourceObserver } from './source/source-observer.ts';
 import { SourcePartition } from './source/source-partition.ts';
 import { RuleStatus } from './status/rule-status.ts';
 import type { GroupReport } from './status/rules-report.ts';
+import { readCommonPositions } from './checkpoint/read.ts';
+import type { SourcePeer } from './source/source-checks.ts';
 
 export interface RollupOptions {
   readonly log: ConsumerGroups & RecordAppender & Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;
@@ -161,7 +162,7 @@ function startTasks(options: RollupOptions, index: PartIndex, supervisor: Superv
   // Old versions of groups retire once every merge partition has recorded the new version.
   atEveryTick('retire rules', 'cannot read the progress of the new rules, so the old ones keep running', async () => {
     if (!rules.isChanging) return;
-    rules.retire(await readCommonProgress(log, { topic: settings.topics.rollups, signal }));
+    rules.retire(await readCommonPositions(log, { topic: settings.topics.rollups, signal }));
     await advanceAggregates(rules, access);
   });
   atEveryTick('long windows', 'cannot read or trim the index of long windows, trying again', async () => {
@@ -193,7 +194,7 @@ function createStages(
   rebuilding: Set<Claim>,
   status: RuleStatus,
 ): readonly Stage[] {
-  const peers = new Set<SourcePartition>();
+  const peers = new Set<SourcePeer>();
   const metronome = new Metronome(checkIntervalOf(settings));
   const present = new Present(now, settings.usedIdleAfterMs);
   const lags = new Map<LagTracker, { readonly partition: string }>();

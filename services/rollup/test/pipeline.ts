@@ -20,7 +20,7 @@ import {
   type RollupSettings,
 } from '../src/index.ts';
 import type { StoreFill } from '../src/past/window-filler.ts';
-import { readAllProgress, readCommonProgress } from '../src/records/rollups.ts';
+import { readCheckpoints, readCommonPositions } from '../src/checkpoint/read.ts';
 import { readRuleFile } from '../src/rule-files/read-rule-file.ts';
 import { bodyRecord } from './body-record.ts';
 import { groupsOf } from './stream-aggregation/run-aggregation.ts';
@@ -177,15 +177,15 @@ export class Pipeline {
 
   /** Returns each merge partition's last ticks by group id. */
   async progress(): Promise<readonly ReadonlyMap<string, number>[]> {
-    const all = await readAllProgress(this.#writer, { topic: TOPICS.rollups, signal: new AbortController().signal });
-    return all.map((groups) => new Map(Array.from(groups, ([id, position]) => [id, slowestOf(position)])));
+    const all = await readCheckpoints(this.#writer, { topic: TOPICS.rollups, signal: new AbortController().signal });
+    return all.map(({ positions }) => new Map(Array.from(positions, ([id, position]) => [id, slowestOf(position)])));
   }
 
   /** Waits until all merge partitions have recorded every group up to a watermark. */
   async untilRecorded(watermarkMs: number): Promise<void> {
     const source = { topic: TOPICS.rollups, signal: new AbortController().signal };
     const isRecorded = async (): Promise<boolean> => {
-      const progress = await readCommonProgress(this.#writer, source);
+      const progress = await readCommonPositions(this.#writer, source);
       return this.groups.every(
         (planned) =>
           slowestOf(progress.get(planned.id) ?? levelAt(NaN)) ===

@@ -40,7 +40,7 @@ export interface HeaderGroup<Table extends HeaderTable = HeaderTable> {
   readonly headers: Table;
 }
 
-function header<T>(
+export function header<T>(
   name: string,
   type: HeaderType<T>,
   since: Release,
@@ -246,22 +246,10 @@ export const HEADER_GROUPS = {
     ),
     ofCluster: header('of-cluster', TEXT, '7b0213ac', ['forward']).means('The cluster whose aggregates they are.'),
   }),
+  // The headers that rollup alone reads are with its checkpoint.
   progress: group('Progress in `rollups`', ['rollup'], {
-    alerts: header('alerts', TEXT, '5a7df2f6', ['rollup']).means('The time of each group’s last snapshots, in JSON.'),
-    addedGroups: header('added-groups', TEXT, '5a7df2f6', ['rollup']).means(
-      'When each group without a result was added, as a URL query.',
-    ),
-    silentTenants: header('silent-tenants', TEXT, '5a7df2f6', ['rollup']).means(
-      'The silent tenants whose rules still run, as `name:first:last,…`.',
-    ),
-    begun: header('begun', TEXT, '7b0213ac', ['rollup']).means(
-      'The first tick of rules and long windows, as `time:keys,…`. The time 0 stands for always.',
-    ),
     aggregated: header('aggregated', AGGREGATE_PERIODS, '7b0213ac', ['rollup', 'forward']).means(
       'The series and times for which each target gets aggregates in place of samples.',
-    ),
-    wentBack: header('went-back', TEXT, '7b0213ac', ['rollup']).means(
-      '`offset:time`. The records before that offset do not count for any later time.',
     ),
   }),
   windowIndex: group('Parts in `window-index`', ['rollup'], {

@@ -1,12 +1,11 @@
 import { groupNameOf, type PlannedGroup, primaryPartitionOf } from '../engine/plan/planned-group.ts';
-import { readAllLast, readLast } from '../records/last-records.ts';
-import { decodeProgress } from '../records/rollups.ts';
 import { type Alert, keyOf, type Snapshot } from './evaluation/alert.ts';
 import { GroupAlerts } from './evaluation/group-alerts.ts';
 import { continues, type Fate, type Fates, type Heir, type Heirs, type PlacedAlert } from './evaluation/heirs.ts';
 import { type Inheritance, inheritanceOf, OFFERED, orphansIn } from './evaluation/inherit-alerts.ts';
-import { type AlertsSource, type LastSnapshots, listingOf, newestOf, readSnapshots } from './read-alerts.ts';
+import { type AlertsSource, type LastSnapshots, newestOf, readSnapshots } from './read-alerts.ts';
 import type { External } from './templates/data.ts';
+import { readCheckpoint, readCheckpoints } from '../checkpoint/read.ts';
 
 /** What the log says of an heir and an alert. */
 type Answer = 'not begun' | 'offered' | 'has it' | 'lacks it';
@@ -41,18 +40,16 @@ export class AlertMoves implements Fates {
    */
   async inheritanceFor(planned: PlannedGroup, own: readonly Snapshot[]): Promise<Inheritance> {
     const found = [orphansIn(own, planned.rules, this.#heirs)];
-    const all = await readAllLast(this.#source.log, this.#source);
-    const listings = all.map(listingOf);
-    const isWanted = (name: string): boolean => name !== groupNameOf(planned.id) && !this.#settled.has(name);
-    for (const [partition, listing] of listings.entries()) {
-      const wanted = [...listing].filter(
-        ([name]) => isWanted(name) && newestOf(listings, name).partition === partition,
-      );
-      const recorded = decodeProgress(all[partition]);
-      for (const last of await readSnapshots(this.#source, partition, new Map(wanted))) {
+    const checkpoints = await readCheckpoints(this.#source.log, this.#source);
+    for (const [partition, checkpoint] of checkpoints.entries()) {
+      const isWanted = (name: string): boolean =>
+        name !== groupNameOf(planned.id) &&
+        !this.#settled.has(name) &&
+        newestOf(checkpoints, name).partition === partition;
+      for (const last of await readSnapshots(this.#source, partition, checkpoint, isWanted)) {
         const { id = '', rules = [] } = this.#configured.get(last.name) ?? {};
         const orphans = orphansIn(this.#ofTenants(last), rules, this.#heirs);
-        if (orphans.length === 0 && recorded.has(id)) this.#settled.add(last.name);
+        if (orphans.length === 0 && checkpoint.positions.has(id)) this.#settled.add(last.name);
         found.push(orphans);
       }
     }
@@ -88,11 +85,15 @@ export class AlertMoves implements Fates {
     let hasNews = false;
     for (const planned of this.#awaited) {
       const partition = primaryPartitionOf(planned, await log.partitions(topic));
-      const progress = await readLast(log, { topic, partition, signal });
-      const tickMs = decodeProgress(progress).get(planned.id)?.atMs;
+      const checkpoint = await readCheckpoint(log, { topic, partition, signal });
+      const tickMs = checkpoint.positions.get(planned.id)?.atMs;
       if (tickMs === undefined || tickMs === this.#begun.get(planned)?.tickMs) continue;
-      const listed = [...listingOf(progress)].filter(([name]) => name === groupNameOf(planned.id));
-      const found = await readSnapshots(this.#source, partition, new Map(listed));
+      const found = await readSnapshots(
+        this.#source,
+        partition,
+        checkpoint,
+        (name) => name === groupNameOf(planned.id),
+      );
       this.#begun.set(planned, { tickMs, alerts: alertsById(found.flatMap((last) => this.#ofTenants(last))) });
       this.#awaited.delete(planned);
       hasNews = true;

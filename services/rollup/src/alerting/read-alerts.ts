@@ -1,20 +1,14 @@
 // Reads the last snapshots of groups back from `rollups`.
-import type { LogRecord, RecordHeaders, RecordReader } from '@tandem/log';
+import type { RecordReader } from '@tandem/log';
 import { HEADER } from '@tandem/records';
-import { z } from 'zod';
 
 import { groupNameOf } from '../engine/plan/planned-group.ts';
 import { CLOCK_SKEW_MS } from '../records/read-body.ts';
-import { isTakenBack, readWentBack } from '../records/went-back.ts';
+import { isTakenBack } from '../checkpoint/went-back.ts';
 import { isSnapshot, type Snapshot, SnapshotDecoder } from './snapshot.ts';
-
-/** The header of a progress record that lists the groups with alerting rules, each with the time of `GroupAlerts`. */
-const LISTING = z.array(z.tuple([z.string(), z.number()]));
+import type { Checkpoint } from '../checkpoint/checkpoint.ts';
 
 const decoder = new TextDecoder();
-
-/** The time of each group's last snapshots (Unix ms), by the group's `file;name`. */
-export type Listing = ReadonlyMap<string, number>;
 
 export interface AlertsSource {
   readonly log: RecordReader;
@@ -31,37 +25,35 @@ export interface LastSnapshots {
   readonly snapshots: readonly Snapshot[];
 }
 
-export function listingHeaders(listing: Listing): RecordHeaders {
-  return listing.size === 0 ? {} : { [HEADER.alerts]: JSON.stringify([...listing]) };
-}
-
-export function listingOf(progress: LogRecord | undefined): Listing {
-  return new Map(LISTING.parse(JSON.parse(progress?.headers[HEADER.alerts] ?? '[]')));
-}
-
-/** @param listings those of all partitions, in their order */
+/**
+ * Finds the partition with a group's newest snapshots.
+ *
+ * @param checkpoints those of all partitions, in their order
+ */
 export function newestOf(
-  listings: readonly Listing[],
+  checkpoints: readonly Checkpoint[],
   name: string,
 ): { readonly partition: number; readonly timeMs: number } {
-  const times = listings.map((listing) => listing.get(name) ?? -Infinity);
+  const times = checkpoints.map(({ snapshotsMs }) => snapshotsMs.get(name) ?? -Infinity);
   const timeMs = Math.max(...times);
   return { partition: times.indexOf(timeMs), timeMs };
 }
 
+/** Reads the snapshots that a partition's checkpoint lists, of the groups whose `file;name` is wanted. */
 export async function readSnapshots(
   { log, topic, signal, unreadable }: AlertsSource,
   partition: number,
-  listing: Listing,
+  { snapshotsMs, wentBack }: Checkpoint,
+  isWanted: (name: string, timeMs: number) => boolean,
 ): Promise<readonly LastSnapshots[]> {
+  const listing = new Map([...snapshotsMs].filter(([name, timeMs]) => isWanted(name, timeMs)));
   if (listing.size === 0) return [];
   const from = await log.offsetAt(topic, partition, Math.min(...listing.values()) - CLOCK_SKEW_MS);
   const { end } = await log.bounds(topic, partition);
-  const back = await readWentBack(log, { topic, partition, signal });
   const snapshots = new SnapshotDecoder(unreadable);
   const found = new Map([...listing.keys()].map((name): [string, Snapshot[]] => [name, []]));
   for await (const { records } of log.read({ topic, partition, from, until: end, signal })) {
-    for (const record of records.filter((each) => isSnapshot(each) && !isTakenBack(each, back))) {
+    for (const record of records.filter((each) => isSnapshot(each) && !isTakenBack(each, wentBack))) {
       const name = groupNameOf(decoder.decode(record.key ?? undefined));
       // A cluster that is behind has snapshots with earlier times after the summary.
       const isOld = Number(record.headers[HEADER.maxTimestampMs]) < (listing.get(name) ?? Infinity);

@@ -1,15 +1,17 @@
-import type { OutgoingRecord, RecordHeaders } from '@tandem/log';
+import type { OutgoingRecord } from '@tandem/log';
 
 import { entryOf } from '../engine/maps.ts';
 import { groupNameOf, hasAlertingRules, type PlannedGroup } from '../engine/plan/planned-group.ts';
-import { readAllLast, readLast } from '../records/last-records.ts';
 import { encodeRecorded } from '../records/rollups.ts';
 import { AlertMoves } from './alert-moves.ts';
 import { GroupAlerts } from './evaluation/group-alerts.ts';
 import type { Heirs } from './evaluation/heirs.ts';
-import { type AlertsSource, type Listing, listingHeaders, listingOf, newestOf, readSnapshots } from './read-alerts.ts';
+import { type AlertsSource, newestOf, readSnapshots } from './read-alerts.ts';
 import { encodeSnapshot, type Snapshot } from './snapshot.ts';
 import type { External } from './templates/data.ts';
+import type { Checkpoint } from '../checkpoint/checkpoint.ts';
+import { NO_CHECKPOINT } from '../checkpoint/format.ts';
+import { readCheckpoints } from '../checkpoint/read.ts';
 
 interface StoredAlertsOptions extends AlertsSource {
   /** The merge partition's own partition of `rollups`. */
@@ -27,10 +29,10 @@ export class StoredAlerts {
     this.#options = options;
   }
 
-  /** The headers for the partition's progress record, by which the next owner or primary finds the snapshots. */
-  get headers(): RecordHeaders {
+  /** For the checkpoint, by which the next owner or primary finds the snapshots. */
+  get snapshotsMs(): Checkpoint['snapshotsMs'] {
     const times = Array.from(this.#byName, ([name, { timeMs }]) => [name, timeMs] as const);
-    return listingHeaders(new Map(times.filter(([, timeMs]) => timeMs > -Infinity)));
+    return new Map(times.filter(([, timeMs]) => timeMs > -Infinity));
   }
 
   /** Returns the alerts that all versions of a group share. */
@@ -39,15 +41,15 @@ export class StoredAlerts {
   }
 
   /** Reads this partition's last snapshots back, except those of groups that another primary has continued. */
-  async restore({ external, heirs }: { readonly external: External; readonly heirs: Heirs }): Promise<void> {
+  async restore(
+    { external, heirs }: { readonly external: External; readonly heirs: Heirs },
+    checkpoints: readonly Checkpoint[],
+  ): Promise<void> {
     this.#external = external;
     this.#moves = new AlertMoves(this.#options, heirs, external);
-    const { log, topic, partition, signal } = this.#options;
     this.#byName.clear();
-    const own = listingOf(await readLast(log, { topic, partition, signal }));
-    if (own.size === 0) return;
-    const all = await this.#readListings();
-    await this.#load(partition, new Map([...own].filter(([name, timeMs]) => newestOf(all, name).timeMs <= timeMs)));
+    const isNewest = (name: string, timeMs: number): boolean => newestOf(checkpoints, name).timeMs <= timeMs;
+    await this.#load(checkpoints, this.#options.partition, isNewest);
   }
 
   /** Prepares the first tick of a group's version. If another partition has newer alerts, a primary takes them over. */
@@ -56,9 +58,10 @@ export class StoredAlerts {
     const isNeeded = isPrimary && hasAlertingRules(planned);
     if (!isNeeded && alerts.timeMs === -Infinity) return;
     const name = groupNameOf(planned.id);
-    const { partition, timeMs } = newestOf(await this.#readListings(), name);
+    const checkpoints = await readCheckpoints(this.#options.log, this.#options);
+    const { partition, timeMs } = newestOf(checkpoints, name);
     if (timeMs <= alerts.timeMs) return;
-    if (isNeeded) await this.#load(partition, new Map([[name, timeMs]]));
+    if (isNeeded) await this.#load(checkpoints, partition, (other) => other === name);
     else alerts.restore(-Infinity, []);
   }
 
@@ -110,12 +113,12 @@ export class StoredAlerts {
     return entryOf(this.#byName, name, () => new GroupAlerts(this.#external, this.#moves));
   }
 
-  async #load(partition: number, listing: Listing): Promise<void> {
-    for (const { name, timeMs, snapshots } of await readSnapshots(this.#options, partition, listing))
-      this.#named(name).restore(timeMs, snapshots);
-  }
-
-  async #readListings(): Promise<readonly Listing[]> {
-    return (await readAllLast(this.#options.log, this.#options)).map(listingOf);
+  async #load(
+    checkpoints: readonly Checkpoint[],
+    partition: number,
+    isWanted: (name: string, timeMs: number) => boolean,
+  ): Promise<void> {
+    const found = await readSnapshots(this.#options, partition, checkpoints[partition] ?? NO_CHECKPOINT, isWanted);
+    for (const { name, timeMs, snapshots } of found) this.#named(name).restore(timeMs, snapshots);
   }
 }

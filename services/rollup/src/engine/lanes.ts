@@ -112,9 +112,3 @@ export function joinPositions(a: Position, b: Position, choose: (a: number, b: n
 export function notAfter(position: Position, timeMs: number): Position {
   return position.atMs <= timeMs ? position : joinPositions(position, levelAt(timeMs), Math.min);
 }
-
-/** Keeps a position's lanes only if they are of one kind, because a reload may have given a group the other. */
-export function lanesOfKind(position: Position, areClusters = false): Position {
-  const [first] = position.behind.keys();
-  return first === undefined || (clusterOf(first) !== undefined) === areClusters ? position : levelAt(position.atMs);
-}

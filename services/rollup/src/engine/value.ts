@@ -13,7 +13,7 @@ export interface Element {
 export interface LastRecorded {
   readonly series: readonly Element[];
   /** Whether this output belongs to the current evaluation, which is being replayed. */
-  readonly isNow: boolean;
+  readonly isReplayed: boolean;
   /** Takes the zeros of the totals that begin. They are recorded for the start of the interval. */
   readonly starts?: Element[];
 }

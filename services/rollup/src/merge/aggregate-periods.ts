@@ -1,23 +1,21 @@
-import type { RecordHeaders } from '@tandem/log';
-import { type AggregatePeriod, headersOf, readHeader } from '@tandem/records';
+import type { AggregatePeriod } from '@tandem/records';
 
 import type { PlannedGroup } from '../engine/plan/planned-group.ts';
-import { readLast } from '../records/last-records.ts';
 import type { LogAccess } from '../settings.ts';
 import type { GroupState } from './group-state.ts';
+import { readCheckpoint } from '../checkpoint/read.ts';
 
 type Running = Pick<GroupState, 'planned' | 'recorded'>;
 
-/** Only this partition's owner decides the periods. It writes them into its progress records in `rollups`. */
+/** Only this partition's owner decides the periods. It writes them into its checkpoints in `rollups`. */
 const KEEPER = 0;
 /** The time in which forward and the other partitions learn of a period before it begins. */
 const NOTICE_MS = 10_000;
-/** A progress record must fit into the log. The periods that ended first are left out. */
+/** A checkpoint must fit into the log. The periods that ended first are left out. */
 const MAX_HEADER_LENGTH = 262_144;
 
 export async function readPeriods({ log, settings, signal }: LogAccess): Promise<readonly AggregatePeriod[]> {
-  const progress = await readLast(log, { topic: settings.topics.rollups, partition: KEEPER, signal });
-  return readHeader(progress?.headers, 'aggregated') ?? [];
+  return (await readCheckpoint(log, { topic: settings.topics.rollups, partition: KEEPER, signal })).periods;
 }
 
 /** Keeps the times for which targets have aggregates. Forward leaves samples out by this alone. */
@@ -32,18 +30,19 @@ export class AggregatePeriods {
     this.#isKeeper = partition === KEEPER;
   }
 
-  /** Whether this partition has announced or closed a period since its last progress record, and so owes another. */
+  /** Whether this partition has announced or closed a period since its last checkpoint, and so owes another. */
   get isChanged(): boolean {
     return this.#isChanged;
   }
 
-  async restore(): Promise<void> {
-    if (this.#isKeeper) this.#periods = await readPeriods(this.#access);
+  restore(periods: readonly AggregatePeriod[]): void {
+    if (this.#isKeeper) this.#periods = periods;
   }
 
-  takeHeaders(): RecordHeaders {
+  /** Returns the periods for a checkpoint. */
+  take(): readonly AggregatePeriod[] {
     this.#isChanged = false;
-    return headersOf({ aggregated: this.#periods });
+    return this.#periods;
   }
 
   /** Returns whether a group that has no result yet may record a tick. The first call announces when that will be. */

@@ -8,7 +8,6 @@ import { seriesKey } from '../engine/grouping.ts';
 import {
   joinPositions,
   type Lane,
-  lanesOfKind,
   leadingLaneOf,
   type MissingClusters,
   notAfter,
@@ -40,6 +39,7 @@ import { LostTicks } from './lost-ticks.ts';
 import { ProvisionalResults } from './provisional-results.ts';
 import { RecordedSeries } from './recorded-series.ts';
 import { DuplicateSeries } from './duplicate-series.ts';
+import { hasLanePerCluster } from '../engine/plan/planned-group.ts';
 
 export interface GroupStateOptions {
   readonly planned: PlannedGroup;
@@ -122,13 +122,13 @@ export class GroupState {
     this.isPrimary = isPrimary;
     this.#last = last;
     this.#hasBegun = hasBegun;
-    this.#earlierLanes = lanesOfKind(outset?.earlier ?? last.position, planned.hasClusterLanes);
+    this.#earlierLanes = planned.laneScheme.adopt(outset?.earlier ?? last.position);
     const first = outset && { ...outset, earlier: this.#earlierLanes };
     this.pending = new PendingEvaluations(planned, sources, limits, hasBegun || !first ? this.#position : first);
   }
 
   get #position(): Position {
-    return lanesOfKind(this.#last.position, this.planned.hasClusterLanes);
+    return this.planned.laneScheme.adopt(this.#last.position);
   }
 
   /** Restores the last output, which is by tenant. */
@@ -208,7 +208,7 @@ export class GroupState {
 
   /** Whether a version that begins with an evaluation would leave out no tick of a tenant. */
   isContinuedBy({ position }: CompleteEvaluation): boolean {
-    if (this.planned.hasClusterLanes === true) return true;
+    if (hasLanePerCluster(this.planned)) return true;
     return [...this.#position.behind].every(([lane, lastMs]) => lastMs >= timeOf(position, lane));
   }
 
@@ -241,7 +241,7 @@ export class GroupState {
     // The history has moved on since, so the last output of its readers is read back instead.
     for (const lane of planned.historyLeaves.length > 0 ? [] : all) {
       if (timeMs === recordedTimeOf(before, lane) && passOf?.(lane) !== 'provisional')
-        this.#evaluateFor(lane, timeMs, lanes.get(lane), { pass: 'whole', isNow: true, missing });
+        this.#evaluateFor(lane, timeMs, lanes.get(lane), { pass: 'whole', isReplayed: true, missing });
     }
     if (!this.isNew(evaluation)) return [];
     const alerted = (this.#alerted ??= { ...this.#earlierLanes, atMs: this.#alerts.timeMs });
@@ -251,7 +251,7 @@ export class GroupState {
     const results = [...new Set([...all, ...alerts.keys()])].flatMap((lane) => {
       const pass = this.#newPassOf(lane, evaluation);
       if (pass === undefined) return [];
-      const run = { pass, isNow: false, missing, history, evaluation: alerts.get(lane) };
+      const run = { pass, isReplayed: false, missing, history, evaluation: alerts.get(lane) };
       return [this.#evaluateFor(lane, timeMs, lanes.get(lane), run)];
     });
     this.#last.position = joinPositions(before, evaluation.position, Math.max);
@@ -269,7 +269,7 @@ export class GroupState {
   /** Returns the summaries of the clusters' alerts, which follow each new evaluation of the group. */
   summarise(timeMs: number): readonly Snapshot[] {
     const { planned } = this;
-    return planned.hasClusterLanes === true && isEvaluation(planned, timeMs) ? this.#alerts.summarise(timeMs) : [];
+    return hasLanePerCluster(planned) && isEvaluation(planned, timeMs) ? this.#alerts.summarise(timeMs) : [];
   }
 
   /** Retires the group and returns each lane's last series. */
@@ -280,7 +280,7 @@ export class GroupState {
   /** @param partials `undefined` for an inactive lane, whose constants go stale too */
   #evaluateFor(lane: Lane, timeMs: number, partials: PartialsByLeaf | undefined, run: Run): LaneOutcome {
     const { planned, isPrimary } = this;
-    const { pass, isNow, evaluation, history: recorded } = run;
+    const { pass, isReplayed, evaluation, history: recorded } = run;
     const tenant = tenantOf(lane);
     const isProvisional = pass === 'provisional';
     const history = recorded?.of(lane, isProvisional || !hasRecordingRules(planned));
@@ -296,7 +296,11 @@ export class GroupState {
     const kept = lost === undefined ? starts : [];
     const lastOf = (rule: number): LastRecorded => {
       const series = this.#series.of(lane, rule);
-      return { series: isProvisional ? [...series, ...this.#provisional.of(lane, rule)] : series, isNow, starts: kept };
+      return {
+        series: isProvisional ? [...series, ...this.#provisional.of(lane, rule)] : series,
+        isReplayed,
+        starts: kept,
+      };
     };
     const isInactive = partials === undefined;
     const context = { tenant, timeMs, isPrimary, isInactive, history, provisional, originsInHistory, lastOf };
@@ -321,7 +325,7 @@ export class GroupState {
     if (!isEvaluation(planned, timeMs)) return { ...outcome, ...tick, elements, ended: endedAlerts };
     const ended = this.#series.replace(lane, planned.rules.length, tick.outcomes);
     const results = { ...outcome, ...tick, elements, unstored: this.#replaceUnstored(lane, tick.outcomes, elements) };
-    if (isNow || !this.#continued.has(lane)) return { ...results, ended: [...ended, ...endedAlerts] };
+    if (isReplayed || !this.#continued.has(lane)) return { ...results, ended: [...ended, ...endedAlerts] };
     if (this.fills.size === 0) this.#continued.delete(lane);
     return { ...results, ended: endedAlerts, left: ended };
   }
@@ -358,7 +362,7 @@ function onlyAlerts({ rules }: PlannedGroup, outcomes: readonly RuleOutcome[]): 
 interface Run {
   readonly pass: Pass;
   /** Whether the tick has been recorded, and is replayed. */
-  readonly isNow: boolean;
+  readonly isReplayed: boolean;
   readonly missing: MissingClusters;
   readonly history?: RecordedHistory | undefined;
   readonly evaluation?: AlertsEvaluation | undefined;

@@ -1,9 +1,6 @@
-import { HEADER } from '@tandem/records';
-import type { RecordHeaders } from '@tandem/log';
-
 import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
-import { readAllLast } from '../records/last-records.ts';
-import type { LogAccess, RollupSettings } from '../settings.ts';
+import type { RollupSettings } from '../settings.ts';
+import type { SilentTenant } from '../checkpoint/checkpoint.ts';
 
 /** The first and last evaluation for which a source reported a tenant, Unix ms. */
 interface Known {
@@ -12,9 +9,6 @@ interface Known {
   /** Whether a later evaluation has lacked it. */
   isSilent: boolean;
 }
-
-/** A progress record must fit into the log. The tenants that would be forgotten first are left out. */
-const MAX_HEADER_LENGTH = 262_144;
 
 /** Keeps the rules of a tenant running after its samples have stopped, so that `absent` fires and constants stay. */
 export class KnownTenants {
@@ -25,13 +19,11 @@ export class KnownTenants {
     this.#silentMs = (tenant) => (tenant === defaultTenant ? Infinity : forMs);
   }
 
-  /** Reads the silent tenants of every partition, because a primary may have moved. The sources report the others. */
-  async restore({ log, settings, signal }: LogAccess): Promise<void> {
-    const all = await readAllLast(log, { topic: settings.topics.rollups, signal });
-    const lists = all.map((last) => last?.headers[HEADER.silentTenants]);
-    for (const [, name = '', first, last] of lists.join().matchAll(/([^:,]*):(-?\d+):(-?\d+)/gu)) {
-      const known = this.#note(decodeURIComponent(name), Number(first), Number(last));
-      known.isSilent ||= known.lastMs === Number(last);
+  /** Takes over the silent tenants of checkpoints. The sources report the others. */
+  restore(silent: readonly SilentTenant[]): void {
+    for (const { tenant, firstMs, lastMs } of silent) {
+      const known = this.#note(tenant, firstMs, lastMs);
+      known.isSilent ||= known.lastMs === lastMs;
     }
   }
 
@@ -57,14 +49,12 @@ export class KnownTenants {
     return { ...evaluation, lanes };
   }
 
-  get headers(): RecordHeaders {
-    let length = 0;
-    const silent = [...this.#known]
+  /** Those that are forgotten last come first. */
+  get silent(): readonly SilentTenant[] {
+    return [...this.#known]
       .filter(([, { isSilent }]) => isSilent)
       .sort((a, b) => this.#untilMs(...b) - this.#untilMs(...a) || 0)
-      .map(([tenant, { firstMs, lastMs }]) => `${encodeURIComponent(tenant)}:${firstMs}:${lastMs}`)
-      .filter((entry) => (length += entry.length + 1) <= MAX_HEADER_LENGTH);
-    return silent.length === 0 ? {} : { [HEADER.silentTenants]: silent.join() };
+      .map(([tenant, { firstMs, lastMs }]) => ({ tenant, firstMs, lastMs }));
   }
 
   #note(tenant: string, firstMs: number, lastMs: number): Known {

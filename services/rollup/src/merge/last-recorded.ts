@@ -11,6 +11,7 @@ import { dependsOnOutput, lastEvaluation, type PlannedGroup } from '../engine/pl
 import type { Element, Value } from '../engine/value.ts';
 import { CLOCK_SKEW_MS, readBody, sortedLabels } from '../records/read-body.ts';
 import type { LogAccess } from '../settings.ts';
+import { hasLanePerCluster } from '../engine/plan/planned-group.ts';
 
 const decoder = new TextDecoder();
 
@@ -83,8 +84,8 @@ export class RecordedOutput {
   }
 }
 
-export function laneOfResult({ hasClusterLanes, group }: PlannedGroup, tenant: string, labels: readonly Label[]): Lane {
-  const names = hasClusterLanes === true ? group.perCluster : undefined;
+export function laneOfResult(planned: PlannedGroup, tenant: string, labels: readonly Label[]): Lane {
+  const names = hasLanePerCluster(planned) ? planned.group.perCluster : undefined;
   return laneOf(tenant, names && labelValue(labels, clusterLabelOf(names, tenant)));
 }
 

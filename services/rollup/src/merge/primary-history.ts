@@ -2,7 +2,6 @@ import { type LogRecord, readToBarrier } from '@tandem/log';
 import { HEADER, isBody, isProvisional, isSubquerySteps, readHeader } from '@tandem/records';
 
 import { type Lane, laneOf, type Position, recordedTimeOf, slowestOf } from '../engine/lanes.ts';
-import { laneIn } from '../engine/leaves/schedule.ts';
 import { UNSELECTED } from '../engine/leaves/source-stage.ts';
 import { dueRules, nextTick, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import type { ClusterLabels } from '../engine/plan/program.ts';
@@ -13,10 +12,11 @@ import type { LongWindows } from '../long-windows/long-windows.ts';
 import type { Past } from '../past/past.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import { readerInto } from '../records/stage-reader.ts';
-import { isTakenBack, readWentBack } from '../records/went-back.ts';
+import { isTakenBack } from '../checkpoint/went-back.ts';
 import type { LogAccess } from '../settings.ts';
 import type { GroupState } from './group-state.ts';
 import { laneOfResult, readerOf } from './last-recorded.ts';
+import { readCheckpoint } from '../checkpoint/read.ts';
 
 type Stored = Pick<LogRecord, 'headers' | 'value'> & Partial<Pick<LogRecord, 'key'>>;
 
@@ -87,7 +87,9 @@ export class PrimaryHistory {
     this.#newestMs = timeMs;
     const readers = this.#readers();
     windows.sweep((tenant, cluster) => {
-      const lastMs = readers.map(([group, position]) => recordedTimeOf(position, laneIn(group, tenant, cluster)));
+      const lastMs = readers.map(([group, position]) =>
+        recordedTimeOf(position, group.laneScheme.laneOf(tenant, cluster)),
+      );
       // A cluster that turns out to be missing at the next evaluation is seen at its last scrape before this one.
       const liveMs = Math.min(timeMs, ...lastMs) - (this.#options.clusterLabels === undefined ? 0 : CLOCK_SKEW_MS);
       return Math.min(liveMs, this.#missing.get(laneOf(tenant, cluster))?.lastSeenMs ?? Infinity);
@@ -131,9 +133,9 @@ export class PrimaryHistory {
     const fromMs = lastMs - history.windows.reachMs - this.#lagMs - CLOCK_SKEW_MS;
     const read = async (partition: number, onRecord: (record: LogRecord) => void): Promise<void> => {
       const source = { topic, partition, signal };
-      const back = await readWentBack(log, source);
+      const { wentBack } = await readCheckpoint(log, source);
       await readToBarrier(log, source, await log.offsetAt(topic, partition, fromMs), (record) => {
-        if (!isTakenBack(record, back)) onRecord(record);
+        if (!isTakenBack(record, wentBack)) onRecord(record);
       });
     };
     // A series may have moved between partitions more than once, and its samples must be added oldest first.

@@ -3,10 +3,10 @@ import type { AggregatePeriod } from '@tandem/records';
 
 import type { ActiveRules } from '../active-rules.ts';
 import { groupNameOf } from '../engine/plan/planned-group.ts';
-import { readAllProgress } from '../records/rollups.ts';
 import type { LogAccess } from '../settings.ts';
 import { planAggregates } from '../target-aggregates/plan-aggregates.ts';
 import { readPeriods } from './aggregate-periods.ts';
+import { readCheckpoints } from '../checkpoint/read.ts';
 
 /** Reads from `rollups` the periods that rollup has announced and not yet closed, newest first. */
 async function readRunning(access: LogAccess): Promise<readonly AggregatePeriod[]> {
@@ -39,9 +39,9 @@ export async function advanceAggregates(rules: ActiveRules, access: LogAccess): 
   const { configured } = rules;
   if (configured.every(({ aggregates }) => aggregates === undefined)) return;
   const { log, settings, signal } = access;
-  const progress = await readAllProgress(log, { topic: settings.topics.rollups, signal });
+  const checkpoints = await readCheckpoints(log, { topic: settings.topics.rollups, signal });
   const running = await readRunning(access);
-  const ids = [...progress.flatMap((groups) => [...groups.keys()]), ...running.map(({ id }) => id)];
+  const ids = [...checkpoints.flatMap(({ positions }) => [...positions.keys()]), ...running.map(({ id }) => id)];
   // If a reload came during the reads, the next tick reads again.
   if (configured !== rules.configured) return;
   rules.goOn(

@@ -127,7 +127,7 @@ export class AlertBoard {
         return {
           lane,
           lists: (key) => this.#summaries.hasFiring(`${file};${name}`, tenant, key, lane?.newest.timeMs ?? -Infinity),
-          hasClusterLanes: planned.hasClusterLanes === true,
+          laneKind: planned.laneScheme.kind,
         };
       });
   };

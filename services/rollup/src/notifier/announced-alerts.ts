@@ -40,7 +40,7 @@ export interface Announced {
 interface NewHome {
   /** It has none before it has evaluated the alert's tenant or cluster. */
   readonly lane: AnnouncedAlerts | undefined;
-  readonly hasClusterLanes: boolean;
+  readonly laneKind: 'tenant' | 'cluster';
   /** Takes an alert's labels as a key, and checks whether the group's last summary has that alert firing. */
   readonly lists: (key: string) => boolean;
 }
@@ -150,7 +150,7 @@ export class AnnouncedAlerts {
     for (const [key, known] of this.announced) {
       const isUnconfirmed = known.endedAtMs === undefined && (isLate || !this.#shown.has(key));
       const homes = isUnconfirmed ? this.#homesOf(known) : NO_HOMES;
-      known.awaitsCluster = homes.some((home) => home.hasClusterLanes) && nowMs - known.confirmedAtMs < stopMs;
+      known.awaitsCluster = homes.some((home) => home.laneKind === 'cluster') && nowMs - known.confirmedAtMs < stopMs;
       if (known.awaitsCluster) this.heldAtMs = nowMs;
       const awayMs = known.endedAtMs === undefined ? nowMs - (known.leftAtMs ?? nowMs) : 0;
       known.isUnlisted = awayMs > HANDOVER_MS && !homes.some((home) => hasFiring(home, key));
@@ -208,7 +208,7 @@ export class AnnouncedAlerts {
       known.isPendingAgain = state === 'pending';
       if (known.endedAtMs !== undefined || state === 'firing') continue;
       const homes = alert ? NO_HOMES : this.#homesOf(known);
-      known.awaitsCluster = homes.some((home) => home.hasClusterLanes);
+      known.awaitsCluster = homes.some((home) => home.laneKind === 'cluster');
       if (homes.length > 0 && !failed.has(known.rule.key)) known.leftAtMs ??= snapshot.appendedAtMs;
       // A rule that is over its limit or has moved loses its alerts, which does not mean that they are over.
       if (homes.length > 0 || (!alert && failed.has(known.rule.key))) continue;

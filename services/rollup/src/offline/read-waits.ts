@@ -1,9 +1,8 @@
 import { clusterOf, isRecordingLane, leadingLaneOf, tenantOf, timeOf } from '../engine/lanes.ts';
 import type { WaitReason } from '../engine/leaves/waits.ts';
 import { groupNameOf } from '../engine/plan/planned-group.ts';
-import { type LastReader, readAllLast, type TopicSource } from '../records/last-records.ts';
-import { decodeProgress } from '../records/rollups.ts';
-import { waitsIn } from '../records/waits.ts';
+import type { LastReader, TopicSource } from '../records/last-records.ts';
+import { readCheckpoints } from '../checkpoint/read.ts';
 
 /** Why some rules of a group have not been evaluated for a tenant, or for one of its clusters. */
 export interface RuleWait {
@@ -21,11 +20,11 @@ export interface RuleWait {
   readonly cluster: string;
 }
 
-/** Reads what the rules wait for at present, from the last progress in each partition of `rollups`. */
+/** Reads what the rules wait for at present, from the checkpoint of each partition of `rollups`. */
 export async function readWaits(log: LastReader, source: TopicSource): Promise<readonly RuleWait[]> {
-  return (await readAllLast(log, source)).flatMap((last) =>
-    [...decodeProgress(last)].flatMap(([id, position]) =>
-      waitsIn(last?.headers ?? {}, id)
+  return (await readCheckpoints(log, source)).flatMap(({ positions, waits }) =>
+    [...positions].flatMap(([id, position]) =>
+      (waits.get(id) ?? [])
         .filter(({ lane }) => timeOf(position, lane) < position.atMs)
         .map(({ lane, reason, cluster }) => ({
           group: groupNameOf(id),

@@ -7,6 +7,7 @@ import { dueRules, nextTick, type PlannedGroup, type PlannedRule } from '../engi
 import { reachOf } from '../engine/plan/program.ts';
 import { RecordedHistory } from '../engine/results/recorded-history.ts';
 import { GroupState, type LaneOutcome } from '../merge/group-state.ts';
+import { PER_TENANT } from '../engine/lane-schemes.ts';
 
 const TENANT = '';
 const NO_LIMITS = { timeoutMs: Infinity, maxPending: Infinity };
@@ -58,7 +59,7 @@ export class RuleRunner {
     const runOf = (group: PlannedGroup, planned: PlannedGroup, firstMs: number, untilMs: number): Run => {
       const state = new GroupState({
         // All clusters have their samples at once here.
-        planned: { ...planned, hasClusterLanes: false },
+        planned: { ...planned, laneScheme: PER_TENANT },
         ...{ sources: 1, limits: NO_LIMITS, isPrimary: true, isFederatedOnly: false, hasBegun: false },
         last: { position: levelAt(-Infinity) },
         alerts: new GroupAlerts(external),

@@ -12,6 +12,7 @@ import { type LogStarts, readLogStarts } from './past-samples.ts';
 import { PastSteps, type StepRecord } from './past-steps.ts';
 import { type Facts, Wholeness } from './wholeness.ts';
 import { type FillerOptions, WindowFiller } from './window-filler.ts';
+import type { StoredCheckpoint } from '../checkpoint/checkpoint.ts';
 
 export interface PastOptions extends Omit<FillerOptions, 'beginnings'> {
   readonly partition: number;
@@ -20,6 +21,14 @@ export interface PastOptions extends Omit<FillerOptions, 'beginnings'> {
   readonly supervisor: Supervisor;
   /** When this instance began to run its present rules, Unix ms. */
   readonly loadedAtMs: number;
+}
+
+interface PastStart {
+  readonly checkpoint: StoredCheckpoint;
+  /** All versions of the groups. */
+  readonly running: readonly PlannedGroup[];
+  /** Ends the start itself and the reads for a tick, which a reload must not do. */
+  readonly signal: AbortSignal;
 }
 
 /** The times to come (Unix ms) from which a rule's windows are whole, and from which all its alerts may fire. */
@@ -79,14 +88,10 @@ export class Past {
     }
   }
 
-  /**
-   * @param running all versions of the groups
-   * @param signal ends the start itself and the reads for a tick, which a reload must not do
-   */
-  static async start(options: PastOptions, running: readonly PlannedGroup[], signal: AbortSignal): Promise<Past> {
+  static async start(options: PastOptions, { checkpoint, running, signal }: PastStart): Promise<Past> {
     const access = { ...options, signal };
-    const { partition, onPrimary, loadedAtMs, now } = options;
-    const beginnings = await Beginnings.read(access, partition, running, loadedAtMs);
+    const { partition, onPrimary, now } = options;
+    const beginnings = await Beginnings.restore(access, checkpoint, running);
     const isRecent = (rule: RuleReads): boolean =>
       windowsOf(rule).some((window) =>
         [rule, ...(isLong(window) ? [window] : [])].some(

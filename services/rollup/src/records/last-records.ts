@@ -1,4 +1,3 @@
-// The last record of a partition of `rollups` is its progress, whose headers hold what the next owner must know.
 import { lastRecordBefore, type LogRecord, type PartitionSource, type RecordReader } from '@tandem/log';
 
 export type LastReader = Pick<RecordReader, 'read' | 'bounds' | 'partitions'>;

@@ -1,13 +1,10 @@
-import type { LogRecord, OutgoingRecord, PartitionSource, RecordHeaders } from '@tandem/log';
+import type { OutgoingRecord, RecordHeaders } from '@tandem/log';
 import { toMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
-import { AGGREGATES_KIND, encodeDedupedHeaders, HEADER, headersOf, rollupProgressRecord } from '@tandem/records';
+import { AGGREGATES_KIND, encodeDedupedHeaders, HEADER, headersOf } from '@tandem/records';
 import { encodeCompressed, type SeriesInput } from '@tandem/remote-write';
 
-import { joinPositions, levelAt, slowestOf } from '../engine/lanes.ts';
 import type { Element } from '../engine/value.ts';
-import { type LastReader, readAllLast, readLast, type TopicSource } from './last-records.ts';
-import { type Positions, positionsHeaderOf, positionsOf } from './positions.ts';
 
 /** The main thread federates and relabels a record in one go, and a write waits for several such steps. */
 const SERIES_PER_RECORD = 500;
@@ -89,39 +86,4 @@ function encodeBodies(
 function toSeriesInput({ labels, value }: Element, timestampMs: number): SeriesInput {
   if (typeof value === 'number') return { labels, samples: [{ value, timestampMs }] };
   return { labels, samples: [], histograms: [{ message: toMessage(value), timestampMs }] };
-}
-
-/** Builds the last record of a transaction. A release without lanes reads from it how far all of them have come. */
-export function encodeProgress(positions: Positions['groups']): Pick<OutgoingRecord, 'value' | 'headers'> {
-  const groups = Object.fromEntries(Array.from(positions, ([id, position]) => [id, slowestOf(position)]));
-  const { value, headers } = rollupProgressRecord.encode({ groups });
-  return { value, headers: { ...headers, ...positionsHeaderOf({ groups: positions }) } };
-}
-
-/** Returns how far each group has come by its id, or nothing for any other record than a progress. */
-export function decodeProgress(record: LogRecord | undefined): Positions['groups'] {
-  const decoded = record && rollupProgressRecord.decode(record);
-  if (record === undefined || decoded?.ok !== true) return new Map();
-  const { groups } = positionsOf(record.headers);
-  return new Map(Object.entries(decoded.value.groups).map(([id, timeMs]) => [id, groups.get(id) ?? levelAt(timeMs)]));
-}
-
-/** Reads how far each group has come in a partition of `rollups`, by group id. */
-export async function readProgress(log: LastReader, source: PartitionSource): Promise<Positions['groups']> {
-  return decodeProgress(await readLast(log, source));
-}
-
-/** Reads the progress of all partitions, in their order. */
-export async function readAllProgress(log: LastReader, source: TopicSource): Promise<readonly Positions['groups'][]> {
-  return (await readAllLast(log, source)).map(decodeProgress);
-}
-
-/** Reads what all partitions have of each group. A group missing from any partition is omitted. */
-export async function readCommonProgress(log: LastReader, source: TopicSource): Promise<Positions['groups']> {
-  const [first, ...others] = await readAllProgress(log, source);
-  const common = [...(first ?? [])].map(([id, position]) => {
-    const all = others.map((other) => other.get(id) ?? levelAt(-Infinity));
-    return [id, all.reduce((least, each) => joinPositions(least, each, Math.min), position)] as const;
-  });
-  return new Map(common.filter(([, { atMs }]) => atMs > -Infinity));
 }

@@ -1,11 +1,11 @@
-// The header `waits` says by group id why lanes are behind. Sources set it on partials, and a primary on its progress.
+// The header `waits` says by group id why lanes are behind. Sources set it on partials, and a primary on its checkpoint.
 import type { RecordHeaders } from '@tandem/log';
 import { HEADER } from '@tandem/records';
 import { z } from 'zod';
 
 import { type Wait, WAIT_REASONS } from '../engine/leaves/waits.ts';
 
-/** A progress record must fit into the log, so the groups beyond this length are left out. */
+/** A checkpoint must fit into the log, so the groups beyond this length are left out. */
 const MAX_HEADER_LENGTH = 65_536;
 
 const WAITS = z.record(z.string(), z.array(z.tuple([z.string(), z.enum(WAIT_REASONS), z.string()])));
@@ -20,8 +20,13 @@ export function waitsHeaderOf(byGroup: Iterable<readonly [string, readonly Wait[
 }
 
 /** A reason that a later version has added hides all of them. */
-export function waitsIn(headers: RecordHeaders, id: string): readonly Wait[] {
+export function waitsIn(headers: RecordHeaders): ReadonlyMap<string, readonly Wait[]> {
   const text = headers[HEADER.waits];
-  const own = text === undefined ? undefined : WAITS.safeParse(JSON.parse(text)).data?.[id];
-  return own?.map(([lane, reason, cluster]) => ({ lane, reason, cluster })) ?? [];
+  const byGroup = text === undefined ? undefined : WAITS.safeParse(JSON.parse(text)).data;
+  return new Map(
+    Object.entries(byGroup ?? {}).map(([id, waits]) => [
+      id,
+      waits.map(([lane, reason, cluster]) => ({ lane, reason, cluster })),
+    ]),
+  );
 }

@@ -9,7 +9,8 @@ import {
 } from '@tandem/records';
 
 import { laneOf } from '../engine/lanes.ts';
-import { type Delivery, MARGIN_MS, type Sender, type SenderKind, type SenderName } from '../engine/leaves/sender.ts';
+import { type Delivery, MARGIN_MS } from '../engine/leaves/delivery.ts';
+import type { Sender, SenderKind, SenderName } from '../engine/leaves/sender.ts';
 import type { SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import type { RollupSettings } from '../settings.ts';
@@ -81,7 +82,7 @@ function hear({ key, name, kind, delivery }: Heard, { senders }: SourceEvaluator
 
 /** Returns what dedup's clock has seen of an agent's whole request. The record may have only a part of it, or nothing. */
 function ofAgent(note: AgentNote, { timestampMs }: LogRecord, present: Present): Heard {
-  const { tenant, agent, agentFromMs: oldestMs = Infinity, agentUntilMs } = note;
+  const { tenant, agent, agentFromMs: oldestMs, agentUntilMs } = note;
   const loggedMs = Math.min(note.receivedAtMs, timestampMs);
   const newestMs = agentUntilMs ?? loggedMs;
   const delivery = { ...verdictIn(note), oldestMs, newestMs, receivedAtMs: present.arrivalOf(loggedMs, newestMs) };
@@ -121,11 +122,11 @@ export function loadNews(
   return true;
 }
 
-/** Returns the oldest timestamp that is not a stale marker's (Unix ms), or ∞. */
-function oldestSampleOf(record: LogRecord, maxDecodedBytes: number): number {
-  let oldestMs = Infinity;
+/** Returns the oldest timestamp that is not a stale marker's (Unix ms), if there is any. */
+function oldestSampleOf(record: LogRecord, maxDecodedBytes: number): number | undefined {
+  let oldestMs: number | undefined;
   const note = (_series: number, timeMs: number): void => {
-    oldestMs = Math.min(oldestMs, timeMs);
+    oldestMs = Math.min(oldestMs ?? timeMs, timeMs);
   };
   readBody(record, maxDecodedBytes, () => ({ series: () => 0, sample: note, histogram: note, stale: () => undefined }));
   return oldestMs;

@@ -3,14 +3,16 @@ import { firstRecordFrom, readLastRestore } from '@tandem/log';
 import { z } from 'zod';
 
 import { passIn } from '../engine/lanes.ts';
-import { laneIn, type Step } from '../engine/leaves/schedule.ts';
-import { type Delivery, type Sender, type SenderName, USUAL_DELAY_MS } from '../engine/leaves/sender.ts';
+import type { Step } from '../engine/leaves/schedule.ts';
+import { type Delivery, USUAL_DELAY_MS } from '../engine/leaves/delivery.ts';
+import type { Sender, SenderName } from '../engine/leaves/sender.ts';
 import type { Senders } from '../engine/leaves/senders.ts';
 import { lackOf, spanning } from '../engine/plan/losses.ts';
 import type { PlannedGroup } from '../engine/plan/planned-group.ts';
 import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
 import { type Loss, LOSSES } from '../records/losses.ts';
 import type { ReplaySource } from './load-samples.ts';
+import { hasLanePerCluster } from '../engine/plan/planned-group.ts';
 
 /** A commit's progress must stay short. More losses become one that covers them all. */
 const MAX_LENGTH = 1500;
@@ -99,7 +101,7 @@ export class Losses {
 
   /** Notes a record. @param before its sender as it was before that, if it was known */
   heard(name: SenderName, before: Sender | undefined, { oldestMs, newestMs }: Delivery): void {
-    if (this.#restore === undefined || oldestMs === Infinity) return;
+    if (this.#restore === undefined || oldestMs === undefined) return;
     const { backupMs, resumedMs } = this.#restore;
     if (before === undefined) {
       const toMs = Math.min(resumedMs, oldestMs + USUAL_DELAY_MS);
@@ -125,8 +127,8 @@ export class Losses {
   of({ group, timeMs, includes }: Step, senders: readonly Sender[]): readonly Loss[] {
     const isOfStep = ({ of }: Loss): boolean =>
       of === undefined ||
-      (of.cluster === '' && group.hasClusterLanes === true) ||
-      passIn(laneIn(group, of.tenant, of.cluster), includes) !== undefined;
+      (of.cluster === '' && hasLanePerCluster(group)) ||
+      passIn(group.laneScheme.laneOf(of.tenant, of.cluster), includes) !== undefined;
     const isRead = (loss: Loss): boolean => group.rules.some((rule) => lackOf(group, rule, loss, timeMs) !== undefined);
     return [...this.#known, ...this.#owedBy(senders, group)].filter((loss) => isOfStep(loss) && isRead(loss));
   }

@@ -8,12 +8,14 @@ import { SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import { isFor } from '../engine/plan/rule.ts';
 import type { LongWindows } from '../long-windows/long-windows.ts';
-import { type AddedGroups, readAddedGroups } from '../records/added-groups.ts';
+import { type AddedGroups, findAddedGroups } from '../checkpoint/added-groups.ts';
 import { isStillToCome } from '../sample-times.ts';
 import { type Kept, parseKept, withLanesBehind } from './kept-windows.ts';
 import { type ReplaySource, replayWindows } from './load-samples.ts';
 import type { SourceObserver } from './source-observer.ts';
 import { withoutTakenBack } from './taken-back.ts';
+import { readCheckpoints } from '../checkpoint/read.ts';
+import { hasLanePerCluster } from '../engine/plan/planned-group.ts';
 
 interface ResumeOptions extends Omit<ReplaySource, 'counting'> {
   readonly groups: readonly PlannedGroup[];
@@ -54,7 +56,8 @@ export async function resume(options: ResumeOptions): Promise<Resumed> {
   const recorded = new Map(Array.from(options.recorded, ([id, each]) => [id, notAfter(each, untilMs)]));
   const beginsAfterMs =
     last && Math.min(last.timestampMs, nowMs) - settings.watermarkDelayMs - settings.usedIdleAfterMs;
-  const added = await readAddedGroups({ log, settings, signal }, groups, options.loadedAtMs);
+  const checkpoints = await readCheckpoints(log, { topic: settings.topics.rollups, signal });
+  const added = await findAddedGroups({ log, settings, signal }, checkpoints, groups, options.loadedAtMs);
   const replaced = progressOfReplaced(groups, recorded, added.continued);
   const addedMs = new Map(Array.from(added.addedMs, ([name, timeMs]) => [name, Math.min(timeMs, untilMs)]));
   const progress = { watermarkMs, recorded, replaced, beginsAfterMs, addedMs };
@@ -71,9 +74,9 @@ export async function resume(options: ResumeOptions): Promise<Resumed> {
   const source = { ...options, counting };
   if (last !== undefined) await replayWindows(evaluator, last, source, fromMs, kept);
   const positionsOf = (tenant: string): readonly Position[] =>
-    groups.flatMap(({ id, hasClusterLanes, group }) =>
-      hasClusterLanes === true || !isFor(group, tenant) ? [] : (recorded.get(id) ?? replaced.get(id) ?? []),
-    );
+    groups
+      .filter((planned) => !hasLanePerCluster(planned) && isFor(planned.group, tenant))
+      .flatMap(({ id }) => recorded.get(id) ?? replaced.get(id) ?? []);
   const recordedOf = (tenant: string): readonly number[] => positionsOf(tenant).map((each) => timeOf(each, tenant));
   evaluator.senders.recall(recordedOf, Math.max(...timesOf(recorded)));
   const isInUse = watermarkMs !== undefined || evaluator.senders.size > 0;

@@ -4,9 +4,10 @@ import { sleep } from '@tandem/runtime/time';
 import { joinPositions, levelAt, type Lane, type Position, timeOf } from '../engine/lanes.ts';
 import type { Step } from '../engine/leaves/schedule.ts';
 import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
-import { readCommonProgress } from '../records/rollups.ts';
 import { checkIntervalOf, type LogAccess } from '../settings.ts';
 import type { Present } from './present.ts';
+import { readCommonPositions } from '../checkpoint/read.ts';
+import { hasLanePerCluster } from '../engine/plan/planned-group.ts';
 
 interface SourceLeadOptions extends LogAccess {
   readonly present: Present;
@@ -33,7 +34,7 @@ export class SourceLead {
   async refresh(): Promise<ReadonlyMap<string, Position>> {
     const { log, settings, signal, present } = this.#options;
     this.isLimiting = false;
-    const recorded = await readCommonProgress(log, { topic: settings.topics.rollups, signal });
+    const recorded = await readCommonPositions(log, { topic: settings.topics.rollups, signal });
     for (const [id, position] of recorded)
       if (!isFarAhead(position.atMs, present.now())) this.#raise(groupNameOf(id), position);
     return recorded;
@@ -66,7 +67,7 @@ export class SourceLead {
   isTooFar({ group, timeMs, lanes, position }: Step): boolean {
     const name = groupNameOf(group.id);
     if (!this.#bases.has(name)) this.#bases.set(name, position);
-    const own = [undefined, ...(group.hasClusterLanes === true ? [] : lanes)];
+    const own = [undefined, ...(hasLanePerCluster(group) ? [] : lanes)];
     return own.some((lane) => timeMs + group.group.queryOffsetMs > this.#limitOf(group, lane));
   }
 

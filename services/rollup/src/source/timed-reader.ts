@@ -52,8 +52,8 @@ export function timedReader(options: TimedReaderOptions): SampleReader {
   const takeUp = (series: number, low: number): void => {
     const before = pace.senderOf(series, low);
     const isOfAgent = sender.kind === 'agent' || before?.kind === 'agent';
-    if (before === undefined) pace.open(series, low, sender.selectionOf(stage.leavesOf(series)));
-    else if (isOfAgent) pace.move(series, sender.selectionOf(stage.leavesOf(series)));
+    if (before === undefined) pace.open(series, low, sender.selections.of(stage.leavesOf(series)));
+    else if (isOfAgent) pace.move(series, sender.selections.of(stage.leavesOf(series)));
     if (isOfAgent) stage.moveTo(series, cluster);
   };
   const reader = readerInto(stage, {

@@ -23,6 +23,7 @@ import type { Past, RuleOutlook } from '../past/past.ts';
 import { MAX_PROBLEM_LENGTH } from './alert-status.ts';
 import type { GroupReport, RuleReport } from './rules-report.ts';
 import { countSeriesRead } from './series-read.ts';
+import { hasLanePerCluster } from '../engine/plan/planned-group.ts';
 
 /** A group's last evaluation in one merge partition. The lists have an entry for each rule. */
 interface LastResult {
@@ -49,7 +50,7 @@ export class MergeResults {
     evaluated: readonly (TickOutcome & { readonly lane: Lane; readonly pass: Pass })[],
     nowMs: number,
   ): void {
-    const { id, rules, hasClusterLanes } = planned;
+    const { id, rules } = planned;
     for (const { of, outcome } of evaluated.flatMap(({ steps }) => steps))
       if (outcome.problem !== undefined) this.#problems.set(of, outcome.problem);
     if (!isEvaluation(planned, timeMs)) return;
@@ -73,7 +74,7 @@ export class MergeResults {
     if (evaluated.length > 0) for (const rule of rules) this.#problems.delete(rule);
     // A group is as late as its slowest tenant. A cluster that is behind has findings of its own.
     const slowestMs = slowestOf(hasAlertingRules(planned) ? withoutRecordingLanes(position) : position);
-    const isShown = timeMs >= last.timeMs && (hasClusterLanes === true || timeMs <= slowestMs);
+    const isShown = timeMs >= last.timeMs && (hasLanePerCluster(planned) || timeMs <= slowestMs);
     this.#byName.set(groupNameOf(id), isShown ? { ...last, timeMs, delayMs: nowMs - timeMs } : last);
   }
 
@@ -99,7 +100,7 @@ function isPartOf(pass: Pass, key: Lane): boolean {
 
 /** Reports how each rule does in the partitions that this instance owns. Those register here while they run. */
 export class RuleStatus {
-  readonly sources = new Set<{ readonly windows: TenantWindows }>();
+  readonly sources = new Set<{ readonly windows: TenantWindows | undefined }>();
   readonly merges = new Set<{
     readonly results: MergeResults;
     readonly history: TenantWindows | undefined;
@@ -114,7 +115,7 @@ export class RuleStatus {
   report(): readonly GroupReport[] {
     const { configured } = this.#rules;
     const seriesIn = countSeriesRead(configured, {
-      stream: [...this.sources].map(({ windows }) => windows),
+      stream: [...this.sources].flatMap(({ windows }) => windows ?? []),
       history: [...this.merges].flatMap(({ history }) => history ?? []),
     });
     // Only the instance with a group's primary knows until when its new rules lack some of their past.

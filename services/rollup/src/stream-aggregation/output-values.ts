@@ -78,12 +78,12 @@ function formatBound(bucket: number): string {
 const MAX_TOTAL = 2 ** 53;
 
 /** Adds the current values to the previously recorded totals. */
-export function accumulate(elements: readonly Element[], { series, isNow }: LastRecorded): readonly Element[] {
+export function accumulate(elements: readonly Element[], { series, isReplayed }: LastRecorded): readonly Element[] {
   const totals = new Map(series.map(({ labels, value }) => [seriesKey(labels), value]));
   return elements.map(({ labels, value }) => {
     const last = totals.get(seriesKey(labels));
     if (typeof last !== 'number' || typeof value !== 'number') return { labels, value };
-    if (isNow) return { labels, value: last };
+    if (isReplayed) return { labels, value: last };
     return { labels, value: Math.abs(last) >= MAX_TOTAL ? value : last + value };
   });
 }

@@ -13,6 +13,7 @@ import { withLabel } from '../engine/vector/label-functions.ts';
 import { accumulate, buckets, groupValues, quantiles, unchangedBuckets, uniqueValues } from './output-values.ts';
 import { isPresent, type OutputName, type OutputPlan, OUTPUTS } from './outputs.ts';
 import type { AggregationOutput, StreamAggregation } from './stream-aggregation.ts';
+import { PER_TENANT } from '../engine/lane-schemes.ts';
 
 const ALL_LABELS: LabelFilter = { mode: 'without', labels: [] };
 
@@ -31,6 +32,7 @@ export function planAggregation(aggregation: StreamAggregation): PlannedGroup {
     leaves: [...leaves.values()],
     historyLeaves: [],
     stepsMs: [],
+    laneScheme: PER_TENANT,
     isCumulative: outputs.some((output) => OUTPUTS[output.name].isCumulative),
   };
 }

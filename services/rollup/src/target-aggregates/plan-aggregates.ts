@@ -18,6 +18,7 @@ import type { Inputs, Leaf } from '../engine/plan/program.ts';
 import type { SeriesProgram } from '../engine/plan/series-program.ts';
 import { type Element, EvaluationError, joined, type Value } from '../engine/value.ts';
 import { counterGrowth, GAUGE_VALUE, histogramGrowth, KEEPS_FALLING, PRESENT } from './series-programs.ts';
+import { PER_CLUSTER } from '../engine/lane-schemes.ts';
 
 /** The keys of a target that say what it gets as aggregates. */
 export interface AggregatingTarget {
@@ -93,7 +94,7 @@ export function planAggregates(settings: AggregateVersion, queryOffsetMs = 0): P
     group: { name, file: FILE, intervalMs, evaluationOffsetMs: 0, queryOffsetMs, limit: 0, perCluster: clusters },
     aggregates: { target: name, entries, intervalMs, clusters },
     ...(entries.length > 0 ? { rules: [aggregates, check], leaves: all } : { rules: [], leaves: [] }),
-    ...{ historyLeaves: [], stepsMs: [], isCumulative: true, hasClusterLanes: true },
+    ...{ historyLeaves: [], stepsMs: [], isCumulative: true, laneScheme: PER_CLUSTER },
   };
 }
 
@@ -147,7 +148,7 @@ function aggregatesOf(inputs: Inputs, totals: readonly Leaf[], gauges: readonly 
       const before = lastValues.get(key);
       const isTotal = typeof value === 'number' ? totals.includes(leaf) : value.resetHint !== 'gauge';
       // A replayed evaluation has been added already.
-      const total = isTotal ? (last.isNow ? before : totalOf(before, value)) : value;
+      const total = isTotal ? (last.isReplayed ? before : totalOf(before, value)) : value;
       // Rollup writes a 0 first, because `rate` needs two samples to see growth, and a lower value to see a reset.
       if (total === undefined)
         last.starts?.push({ labels: whole, value: typeof value === 'number' ? 0 : emptyLike(value) });

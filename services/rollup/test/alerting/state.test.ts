@@ -3,7 +3,7 @@ import { MemoryLog } from '@tandem/log/memory';
 import { testRuns, testSeed, until } from '@tandem/testing';
 
 import { primaryPartitionOf } from '../../src/engine/plan/planned-group.ts';
-import { readProgress } from '../../src/records/rollups.ts';
+import { readCheckpoint } from '../../src/checkpoint/read.ts';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from '../pipeline.ts';
 import { randomOf } from '../prometheus/series.ts';
 import { feed, minuteOf, type Reading, snapshotsIn, summaryOf } from './alerting-pipeline.ts';
@@ -126,7 +126,7 @@ describe('alerts whose primary moves at a restart', () => {
     const pipeline = new Pipeline(ALONE);
     const hasRecorded = async (partition: number, minute: number): Promise<boolean> => {
       const source = { topic: 'rollups', partition, signal: new AbortController().signal };
-      return [...(await readProgress(new MemoryLog(pipeline.storage), source)).values()]
+      return [...(await readCheckpoint(new MemoryLog(pipeline.storage), source)).positions.values()]
         .map(({ atMs }) => minuteOf(atMs))
         .includes(minute);
     };

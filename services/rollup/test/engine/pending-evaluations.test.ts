@@ -2,11 +2,12 @@ import { describe, expect, test } from '@jest/globals';
 
 import { levelAt } from '../../src/engine/lanes.ts';
 import { PendingEvaluations, type Progress } from '../../src/engine/results/pending-evaluations.ts';
+import { PER_TENANT } from '../../src/engine/lane-schemes.ts';
 
 const GROUP = {
   id: 'g',
   group: { name: 'g', file: 'f', intervalMs: 10, evaluationOffsetMs: 0, queryOffsetMs: 0, limit: 0 },
-  ...{ rules: [], leaves: [], historyLeaves: [], stepsMs: [], isCumulative: false },
+  ...{ rules: [], leaves: [], historyLeaves: [], stepsMs: [], isCumulative: false, laneScheme: PER_TENANT },
 };
 const TIMEOUTS = { timeoutMs: 100, maxPending: 3 };
 const ROOMY = { ...TIMEOUTS, maxPending: 100 };

@@ -4,12 +4,22 @@ import type { PlannedGroup } from '../../src/engine/index.ts';
 import { levelAt } from '../../src/engine/lanes.ts';
 import { Schedule } from '../../src/engine/leaves/schedule.ts';
 import { groupNameOf } from '../../src/engine/plan/planned-group.ts';
+import { PER_TENANT } from '../../src/engine/lane-schemes.ts';
 
 const MINUTE = 60_000;
 
 function groupOf(id: string, intervalMs: number, queryOffsetMs = 0, evaluationOffsetMs = 0): PlannedGroup {
   const group = { name: id, file: 'f', intervalMs, evaluationOffsetMs, queryOffsetMs, limit: 0 };
-  return { id, group, rules: [], leaves: [], historyLeaves: [], stepsMs: [], isCumulative: false };
+  return {
+    id,
+    group,
+    rules: [],
+    leaves: [],
+    historyLeaves: [],
+    stepsMs: [],
+    isCumulative: false,
+    laneScheme: PER_TENANT,
+  };
 }
 
 const fast = groupOf('fast', MINUTE);

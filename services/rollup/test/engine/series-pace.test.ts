@@ -9,7 +9,7 @@ type Request = readonly [at: number, ...series: number[]];
 /** Returns the time in seconds before which neither of two series has another sample to come. */
 function expectedAfter(requests: readonly Request[], cluster: string, heldMarkerMs?: number): number {
   const sender = new Sender({ tenant: 't', cluster });
-  const selection = sender.selectionOf([]);
+  const selection = sender.selections.of([]);
   const pace = new SeriesPace();
   for (const series of [0, 1]) pace.open(series, series, selection);
   for (const [at, ...all] of requests) {

@@ -10,11 +10,11 @@ function tenantsAt(known: KnownTenants, timeMs: number, ...reported: string[]): 
 test('a silent tenant is evaluated from its first report until it is forgotten', () => {
   const known = new KnownTenants({ forMs: 100, defaultTenant: 'default' });
   tenantsAt(known, 10, 'default', 'a:b');
-  expect(known.headers).toEqual({});
+  expect(known.silent).toEqual([]);
   expect(tenantsAt(known, 5)).toEqual([]);
   expect(tenantsAt(known, 110)).toEqual(['a:b', 'default']);
-  expect(known.headers).toEqual({ 'silent-tenants': 'default:10:10,a%3Ab:10:10' });
+  expect(known.silent).toEqual(['default', 'a:b'].map((tenant) => ({ tenant, firstMs: 10, lastMs: 10 })));
   expect(tenantsAt(known, 111)).toEqual(['default']);
   tenantsAt(known, 120, 'default');
-  expect(known.headers).toEqual({});
+  expect(known.silent).toEqual([]);
 });

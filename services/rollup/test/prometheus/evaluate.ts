@@ -96,7 +96,7 @@ export function evaluate(
   const recordedBefore = series.get(group);
   const primary = {
     history: history.of(''),
-    lastOf: (rule: number) => ({ series: recordedBefore?.of('', rule) ?? [], isNow: false }),
+    lastOf: (rule: number) => ({ series: recordedBefore?.of('', rule) ?? [], isReplayed: false }),
   };
   const outcomes = partialsAt(group, sources, timeMs).map((partials, partition) => {
     const isPrimary = partition === PRIMARY_PARTITION;

@@ -82,7 +82,7 @@ export function aggregate(
         const { outcomes } = evaluateRules(group, own, {
           timeMs,
           isPrimary: partition === 0,
-          lastOf: (rule) => ({ series: [...(last[partition]?.get(rule)?.values() ?? [])], isNow: false }),
+          lastOf: (rule) => ({ series: [...(last[partition]?.get(rule)?.values() ?? [])], isReplayed: false }),
         });
         return outcomes.flatMap((outcome, rule) => {
           if (!outcome.ok) throw new Error(outcome.problem);

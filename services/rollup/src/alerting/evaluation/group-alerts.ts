@@ -10,6 +10,7 @@ import { type Inheritance, OFFERED, offersIn, withInheritance } from './inherit-
 import type { Sureness } from './sure-results.ts';
 import { joinSnapshots, laneOfSnapshot, splitSnapshot } from './lane-snapshots.ts';
 import type { Missing } from './missing-clusters.ts';
+import { hasLanePerCluster } from '../../engine/plan/planned-group.ts';
 
 export const NOTHING_EXTERNAL: External = { externalLabels: [], externalUrl: '' };
 
@@ -171,9 +172,10 @@ export class GroupAlerts {
   }
 
   /** A reload or an upgrade may have given the group the other kind of lanes. */
-  #regroup({ hasClusterLanes = false }: PlannedGroup): void {
-    const others = [...this.#byLane.values()].filter(({ cluster }) => (cluster !== undefined) !== hasClusterLanes);
-    if (hasClusterLanes) for (const { tenant } of others) this.#split(tenant);
+  #regroup(planned: PlannedGroup): void {
+    const isSplit = hasLanePerCluster(planned);
+    const others = [...this.#byLane.values()].filter(({ cluster }) => (cluster !== undefined) !== isSplit);
+    if (isSplit) for (const { tenant } of others) this.#split(tenant);
     else {
       for (const snapshot of others) this.#byLane.delete(laneOfSnapshot(snapshot));
       for (const joined of joinSnapshots(others)) this.#keep(joined);

@@ -1,12 +1,14 @@
 // When a lane's evaluations run, and which clusters they lack (SPEC.md, "Time").
-import { clusterOf, isRecordingLane, type Lane, laneOf, tenantOf } from '../lanes.ts';
+import { clusterOf, isRecordingLane, type Lane, tenantOf } from '../lanes.ts';
 import { hasAlertingRules, type PlannedGroup } from '../plan/planned-group.ts';
 import { isAwaited, type LinkedGroups } from './linked-groups.ts';
 import type { Clocks } from './schedule.ts';
-import { MARGIN_MS, type Sender, USUAL_DELAY_MS } from './sender.ts';
+import { MARGIN_MS, USUAL_DELAY_MS } from './delivery.ts';
+import type { Sender } from './sender.ts';
 import { LACKING_MS, type Senders } from './senders.ts';
 import type { TenantWindows } from './tenant-windows.ts';
 import { reasonOf, type Wait } from './waits.ts';
+import { hasLanePerCluster } from '../plan/planned-group.ts';
 
 /** How long evaluations wait, in ms. */
 export interface Waiting {
@@ -51,16 +53,15 @@ export class LaneClocks implements Clocks {
     this.#watermarkMs = Math.max(present.watermarkMs, present.senders.watermarkMs);
   }
 
-  lanesOf({ hasClusterLanes, group }: PlannedGroup): Iterable<Lane> {
+  lanesOf({ laneScheme, group }: PlannedGroup): Iterable<Lane> {
     const { senders, windows } = this.#present;
     const all = senders.byTenant;
     const tenants = group.tenant === undefined ? all.keys() : [group.tenant].filter((tenant) => all.has(tenant));
-    if (hasClusterLanes !== true) return tenants;
-    return [...tenants].flatMap((tenant) => {
-      const own = all.get(tenant) ?? [];
-      const clusters = [...own.map(({ name }) => name.cluster), ...(windows.stages.get(tenant)?.shares.keys() ?? [])];
-      return clusters.map((cluster) => laneOf(tenant, cluster));
-    });
+    const clustersOf = (tenant: string): readonly string[] => [
+      ...(all.get(tenant) ?? []).map(({ name }) => name.cluster),
+      ...(windows.stages.get(tenant)?.shares.keys() ?? []),
+    ];
+    return [...tenants].flatMap((tenant) => laneScheme.lanesOf(tenant, () => clustersOf(tenant)));
   }
 
   ofOthers({ groups }: LinkedGroups): number {
@@ -85,7 +86,7 @@ export class LaneClocks implements Clocks {
     const reason = reasonOf({
       isComplete: (this.#of(lane, groups) ?? Infinity) >= dueMs,
       owesOutage: sender.owesOutage && sender.completeMs(horizonMs) < resumedMs,
-      hasBacklog: sender.behindMs !== undefined || sender.delayMs > USUAL_DELAY_MS,
+      hasBacklog: sender.hasBacklog || sender.delayMs > USUAL_DELAY_MS,
       isSilent: sender.isSilent(horizonMs - USUAL_DELAY_MS),
       isHeld: Math.min(sender.heldFromMs, sender.heldMarkerMs) <= dueMs,
       hasSeriesDue: this.#present.waiting.isEarly && sender.nextMsOf(groups) <= dueMs,
@@ -109,9 +110,9 @@ export class LaneClocks implements Clocks {
     const { senders, windows, waiting } = this.#present;
     senders.survey(windows.stages.values(), this.#watermarkMs, waiting.watermarkDelayMs);
     const isTenant = clusterOf(lane) === undefined;
-    const isUrgent = !isRecordingLane(lane) && isAwaited({ groups }, !isTenant);
+    const isUrgent = !isRecordingLane(lane) && isAwaited({ groups }, isTenant ? 'tenant' : 'cluster');
     if (isTenant) return this.#ofAll(own, groups, isUrgent);
-    const ownGroups = groups.filter(({ hasClusterLanes }) => hasClusterLanes);
+    const ownGroups = groups.filter(hasLanePerCluster);
     if (waiting.stopMs === 0) return this.#ofAll(own, ownGroups, isUrgent);
     const times = own.flatMap((sender) => {
       // Other senders may have series of many clusters, or share one.
@@ -153,7 +154,7 @@ export class LaneClocks implements Clocks {
     let outageMs = Infinity;
     for (const sender of own) {
       const completeMs = sender.completeMs(atMs);
-      const isGivenUp = sender.isBehind(Math.max(watermarkMs, sender.passedMs));
+      const isGivenUp = sender.isBehind(Math.max(watermarkMs, sender.passedMs ?? watermarkMs));
       const hasDied = sender.heardAtMs < resumedMs && horizonMs > retriedMs;
       // Any sender may begin a series that a group selects. Only one that falls behind on its own is not waited for.
       if (sender.owesOutage && !isGivenUp && !(isUrgent && hasDied) && completeMs < resumedMs)

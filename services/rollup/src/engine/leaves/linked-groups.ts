@@ -1,4 +1,6 @@
 import { hasAlertingRules, hasRecordingRules, type PlannedGroup, sharedNameOf } from '../plan/planned-group.ts';
+import { hasLanePerCluster } from '../plan/planned-group.ts';
+import type { LaneScheme } from '../lane-schemes.ts';
 
 /** Groups whose evaluations every source must send in the same order, lane by lane. */
 export interface LinkedGroups {
@@ -21,8 +23,8 @@ export function linkGroups(groups: readonly PlannedGroup[]): readonly LinkedGrou
 }
 
 /** Whether alerts wait for a kind of lanes. No rule in a cluster's lane reads what a tenant's lane records. */
-export function isAwaited({ groups }: Pick<LinkedGroups, 'groups'>, isOfCluster = false): boolean {
-  return groups.some((group) => hasAlertingRules(group) && (isOfCluster || group.hasClusterLanes !== true));
+export function isAwaited({ groups }: Pick<LinkedGroups, 'groups'>, kind: LaneScheme['kind']): boolean {
+  return groups.some((group) => hasAlertingRules(group) && (kind === 'cluster' || !hasLanePerCluster(group)));
 }
 
 /**
@@ -30,7 +32,7 @@ export function isAwaited({ groups }: Pick<LinkedGroups, 'groups'>, isOfCluster 
  * such lanes if an older one does, because it takes over from that in each lane.
  */
 export function hasRecordingLanes(group: PlannedGroup, linked: LinkedGroups): boolean {
-  if (!isAwaited(linked, group.hasClusterLanes)) return false;
+  if (!isAwaited(linked, group.laneScheme.kind)) return false;
   return hasRecordingRules(group) || olderVersionsOf(group, linked).some(hasRecordingRules);
 }
 

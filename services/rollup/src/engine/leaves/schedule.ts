@@ -2,8 +2,6 @@ import {
   isRecordingLane,
   joinPositions,
   type Lane,
-  laneOf,
-  lanesOfKind,
   levelAt,
   type Position,
   recordingLaneOf,
@@ -13,6 +11,7 @@ import {
 import { entryOf } from '../maps.ts';
 import { groupNameOf, hasAlertingRules, lastTick, nextTick, type PlannedGroup } from '../plan/planned-group.ts';
 import { hasRecordingLanes, type LinkedGroups, linkGroups, olderVersionsOf } from './linked-groups.ts';
+import { hasLanePerCluster } from '../plan/planned-group.ts';
 
 export interface Evaluation {
   readonly group: PlannedGroup;
@@ -101,7 +100,7 @@ export class Schedule {
     this.#waiting = new Set(groups.map(({ id }) => id).filter(isWaiting));
     for (const group of groups) {
       const position = startOf(group, from);
-      if (position !== undefined) this.#move(group, lanesOfKind(position, group.hasClusterLanes));
+      if (position !== undefined) this.#move(group, group.laneScheme.adopt(position));
     }
   }
 
@@ -177,8 +176,8 @@ export class Schedule {
 
   /** A new version continues each cluster where the old one has it when the new one begins. */
   #takingOver(group: PlannedGroup, own: Position, linked: LinkedGroups, clocks: Clocks | undefined): Position {
-    if (!linked.isChanging || group.hasClusterLanes !== true || this.#stepped.has(group)) return own;
-    const older = olderVersionsOf(group, linked).filter(({ hasClusterLanes }) => hasClusterLanes);
+    if (!linked.isChanging || !hasLanePerCluster(group) || this.#stepped.has(group)) return own;
+    const older = olderVersionsOf(group, linked).filter(hasLanePerCluster);
     const all = [own, ...older.flatMap((other) => this.#positions.get(other) ?? [])];
     const lanes = [...all.flatMap(({ behind }) => [...behind.keys()]), ...(clocks?.lanesOf(group) ?? [])];
     const lastOf = (lane: Lane): number => Math.min(...all.map((position) => timeOf(position, lane)));
@@ -188,7 +187,7 @@ export class Schedule {
   /** Returns how far a lane goes in this round. A tenant's rules must not overtake the clusters' that they read. */
   #reachOf(lane: Lane, linked: LinkedGroups, clocks: Clocks): number | undefined {
     const completeMs = clocks.of(lane, linked);
-    if (completeMs === undefined || !linked.groups.every(({ hasClusterLanes }) => hasClusterLanes)) return completeMs;
+    if (completeMs === undefined || !linked.groups.every(hasLanePerCluster)) return completeMs;
     let nextMs = Infinity;
     for (const group of linked.groups) {
       const position = this.#positions.get(group);
@@ -202,7 +201,7 @@ export class Schedule {
     // A group begins at the partition's watermark, so that an early start skips nothing.
     if (clocks === undefined || linked.groups.some((group) => !this.#positions.has(group))) return watermarkMs;
     // All tenants must switch to a new version at one evaluation, so they go together until then.
-    const changing = linked.groups.find(({ hasClusterLanes }) => linked.isChanging && hasClusterLanes !== true);
+    const changing = linked.groups.find((group) => linked.isChanging && !hasLanePerCluster(group));
     const tenants = changing === undefined ? [] : [...clocks.lanesOf(changing)];
     const leastMs = tenants.reduce((ms, lane) => Math.min(ms, clocks.of(lane, linked) ?? ms), clocks.ofOthers(linked));
     return Math.max(watermarkMs, leastMs);
@@ -233,7 +232,7 @@ export class Schedule {
   /** Returns the last evaluation of each group that has already evaluated a cluster at or after a time. */
   emittedSince(timeMs: number, tenant: string, cluster: string): readonly Evaluation[] {
     return [...this.#positions].flatMap(([group, position]) => {
-      const lane = laneIn(group, tenant, cluster);
+      const lane = group.laneScheme.laneOf(tenant, cluster);
       const lastMs = timeOf(position, hasAlertingRules(group) ? lane : recordingLaneOf(lane));
       return lastMs >= timeMs && !this.#waiting.has(group.id) ? [{ group, timeMs: lastMs }] : [];
     });
@@ -254,11 +253,6 @@ interface Plan {
   readonly untilMs: ReadonlyMap<Lane, number>;
   /** The evaluations that are left out for clusters which are no longer waited for. */
   readonly skipped: number;
-}
-
-/** Returns the lane in which a group evaluates the series of a cluster. */
-export function laneIn({ hasClusterLanes }: PlannedGroup, tenant: string, cluster: string): Lane {
-  return laneOf(tenant, hasClusterLanes === true ? cluster : undefined);
 }
 
 function stepsOf(
@@ -296,10 +290,10 @@ function emptyStep(group: PlannedGroup, linked: LinkedGroups, position: Position
 /** Returns where a group resumes, or `undefined` if it starts at the next watermark. */
 function startOf(group: PlannedGroup, from: SourceProgress): Position | undefined {
   const { watermarkMs, recorded, replaced, emitted, beginsAfterMs = -Infinity } = from;
-  const { id, hasClusterLanes } = group;
+  const { id } = group;
   const own = recorded.get(id);
   // No watermark moves a cluster's lane, so only the results show where those are.
-  const known = emitted?.get(id) ?? replaced?.get(id) ?? (hasClusterLanes === true ? own : undefined);
+  const known = emitted?.get(id) ?? replaced?.get(id) ?? (hasLanePerCluster(group) ? own : undefined);
   if (known !== undefined) return known;
   const startMs = emitted === undefined ? 0 : (group.headStartMs ?? HEAD_START_MS);
   const dueMs = watermarkMs === undefined ? undefined : lastDue(group, watermarkMs + startMs);

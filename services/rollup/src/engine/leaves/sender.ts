@@ -1,30 +1,18 @@
 import { QUEUES_APART_MS } from '@tandem/prometheus/series';
 
 import type { PlannedGroup } from '../plan/planned-group.ts';
-import type { Leaf } from '../plan/program.ts';
 import { LOOKBACK_MS } from '../plan/series-program.ts';
 import type { Selection } from './series-pace.ts';
+import { type Delivery, hasSamples, MARGIN_MS, type SampleDelivery, USUAL_DELAY_MS } from './delivery.ts';
+import { LeafSelections } from './leaf-selections.ts';
+import { RecentTiming } from './recent-timing.ts';
+import { REFILL_MS, ScrapeGaps } from './scrape-gaps.ts';
+import { flowAfter, heardAfter, LIVE, NEVER_HEARD, resumesQueue, type Standing } from './sender-states.ts';
 
 /** The origin of samples. Senders that are neither a pair nor a single agent have the empty string as their cluster. */
 export interface SenderName {
   readonly tenant: string;
   readonly cluster: string;
-}
-
-/** What the headers of a record say about its sender. Times are Unix ms. */
-export interface Delivery {
-  /** This is ∞ for a record of nothing but backdated stale markers. */
-  readonly oldestMs: number;
-  readonly newestMs: number;
-  readonly receivedAtMs: number;
-  /** The oldest sample that dedup still holds back, among those that the pace of their series does not announce. */
-  readonly heldFromMs: number | undefined;
-  /** The oldest such stale marker. */
-  readonly heldMarkerMs?: number | undefined;
-  /** While dedup's clock says that the sender is behind, the time up to which it is complete. */
-  readonly behindMs?: number | undefined;
-  /** The sender's own watermark, if other senders hold that of the partition back. */
-  readonly watermarkMs?: number | undefined;
 }
 
 /** How far a cluster has come that is behind an evaluation. */
@@ -35,32 +23,6 @@ export interface LastSeen {
   readonly isMissing: boolean;
 }
 
-/** How a sender has behaved in one period. A step leads from its newest timestamp to the next newer one. */
-interface Timing {
-  delayMs: number;
-  shortestStepMs: number;
-  longestStepMs: number;
-}
-
-/** The selections of a sender, found by following their leaves. */
-interface Branch {
-  readonly branches: Map<string, Branch>;
-  selection?: LeafSelection;
-}
-
-export interface LeafSelection extends Selection {
-  readonly leaves: readonly string[];
-}
-
-/** Timings are taken from this period and the one before. */
-const PERIOD_MS = 60_000;
-/** A sample may take this much longer than any before it. */
-export const MARGIN_MS = 1000;
-/** A sender with a longer delay is lagging. Prometheus' default queue has at most half of it. */
-export const USUAL_DELAY_MS = 10_000;
-/** A cluster that returns without its samples gets up to this long to fill the windows of its rules. */
-const REFILL_MS = 60_000;
-const MAX_GAPS = 100;
 /** Scrapes may be a tenth of an interval early. A standby may take over after half an interval. */
 const OWN_SHARE = 0.9;
 const PAIR_SHARE = OWN_SHARE / 2;
@@ -68,71 +30,41 @@ const PAIR_SHARE = OWN_SHARE / 2;
 /** `others` are a tenant's senders that have no clock of their own. */
 export type SenderKind = 'pair' | 'agent' | 'others';
 
-/**
- * Why it may be silent. An operator has said that a `retired` cluster will not come back, and dedup has taken the clock
- * of an `ended` agent. A `relieved` sender has lost series to another. Its next request makes each `expected` again.
- */
-type Standing = 'expected' | 'retired' | 'ended' | 'relieved';
-
 /** Follows one of dedup's clocks, which is that of a pair, a shard of one, a single agent, or a tenant's other senders. */
 export class Sender {
   readonly name: SenderName;
   readonly kind: SenderKind;
-  readonly selections: LeafSelection[] = [];
+  readonly selections: LeafSelections;
   /** The last evaluation of each group that was counted as lacking its samples. */
   readonly missedMs = new Map<string, number>();
-  /** Its newest timestamp, but no later than the arrival. */
-  newestMs = -Infinity;
-  /** When the last sample of a backlog arrived. */
-  backlogAtMs = -Infinity;
-  heldFromMs = Infinity;
-  heldMarkerMs = Infinity;
-  heardAtMs = -Infinity;
-  behindMs: number | undefined;
   /** None of its later samples in order is at or before this time. */
   watermarkMs = -Infinity;
   /** Whether it may still have a backlog from an outage of Tandem, which is waited for. */
   owesOutage = true;
-  /** The time that all results had passed at a restart. */
-  passedMs = -Infinity;
+  /** After a restart, the time that all results had passed. */
+  passedMs: number | undefined;
   standing: Standing = 'expected';
-  /** When one of its queues was last seen to resume with a backlog. */
-  #resumedAtMs = -Infinity;
-  /** When ingest got the first record of its present backlog. */
-  #behindSinceMs = -Infinity;
-  #gapEndMs = -Infinity;
-  /** Its newest timestamp, even if its clock is ahead. */
-  #stampedMs = -Infinity;
-  /** Its newest timestamp before it fell behind. */
-  #liveMs = -Infinity;
-  /** The times in which it scraped nothing, each with the refill after it. */
-  #gaps: { readonly fromMs: number; readonly dueMs: number; readonly untilMs: number }[] = [];
   readonly #share: number;
-  #byGroup = new WeakMap<PlannedGroup, readonly Selection[]>();
-  readonly #root: Branch = { branches: new Map() };
-  /** The least time that has ever lain between the samples of one record and those of the next. */
-  #closestMs = Infinity;
-  /** Its last two records. */
-  #last: Delivery | undefined;
-  #beforeLast: Delivery | undefined;
-  #periodFromMs = -Infinity;
-  #timing = noTiming();
-  #earlier = noTiming();
-
-  /**
-   * A sender that has always made one request per interval has no second queue that could stall, so a series that its
-   * next request lacks is not late. In a pair, the standby may still supply it.
-   */
-  readonly #isLeftOut = (lastMs: number, intervalMs: number): boolean => {
-    const soonestMs = OWN_SHARE * intervalMs;
-    const isSingleQueue = this.kind !== 'pair' && soonestMs > 0 && this.#closestMs >= soonestMs;
-    return isSingleQueue && this.newestMs >= lastMs + soonestMs;
-  };
+  readonly #timing = new RecentTiming();
+  readonly #gaps = new ScrapeGaps();
+  #flow = LIVE;
+  #heard = NEVER_HEARD;
+  /** What dedup has said with its last record. */
+  #held: Partial<Pick<Delivery, 'heldFromMs' | 'heldMarkerMs'>> = {};
+  /** When one of its queues was last seen to resume with a backlog. */
+  #resumedAtMs: number | undefined;
+  /** When the last sample of a backlog arrived. */
+  #backlogAtMs: number | undefined;
 
   constructor(name: SenderName, kind: SenderKind = name.cluster === '' ? 'others' : 'pair') {
     this.name = name;
     this.kind = kind;
     this.#share = kind === 'pair' ? PAIR_SHARE : OWN_SHARE;
+    this.selections = new LeafSelections({
+      sender: this,
+      share: this.#share,
+      isLeftOut: (lastMs, intervalMs) => this.#isLeftOut(lastMs, intervalMs),
+    });
   }
 
   /** Whether it is a cluster, whose lane waits for it and whose alerts are held. */
@@ -140,74 +72,86 @@ export class Sender {
     return this.kind !== 'others' && this.standing !== 'ended';
   }
 
+  /** Whether dedup's clock says that it is sending a backlog. */
+  get hasBacklog(): boolean {
+    return this.#flow.state === 'behind';
+  }
+
+  /** Its newest timestamp, but no later than the arrival. */
+  get newestMs(): number {
+    return this.#heard.newestMs;
+  }
+
+  get heardAtMs(): number {
+    return this.#heard.atMs;
+  }
+
+  /** The longest time that a recent sample took to arrive. */
+  get delayMs(): number {
+    return this.#timing.delayMs;
+  }
+
+  /** The oldest sample that dedup holds back, or ∞. */
+  get heldFromMs(): number {
+    return this.#held.heldFromMs ?? Infinity;
+  }
+
+  /** The oldest stale marker that dedup holds back, or ∞. */
+  get heldMarkerMs(): number {
+    return this.#held.heldMarkerMs ?? Infinity;
+  }
+
   /** Notes that one of its series has come from another sender. */
   relieve(): void {
     if (this.standing === 'expected') this.standing = 'relieved';
   }
 
-  /** The longest time that a recent sample took to arrive. */
-  get delayMs(): number {
-    return Math.max(this.#timing.delayMs, this.#earlier.delayMs);
-  }
-
   note(delivery: Delivery): void {
-    const { oldestMs, newestMs, receivedAtMs, heldFromMs = Infinity, heldMarkerMs = Infinity } = delivery;
-    // The first queue begins the backlog. A later one shows by samples that the backlog seemed to have passed.
-    if (delivery.behindMs !== undefined && (this.behindMs === undefined || newestMs <= delivery.behindMs))
-      this.#resumedAtMs = Math.max(this.#resumedAtMs, receivedAtMs);
-    if (this.behindMs === undefined) this.#behindSinceMs = receivedAtMs;
-    this.heldFromMs = heldFromMs;
-    this.heldMarkerMs = heldMarkerMs;
-    this.behindMs = delivery.behindMs;
-    this.watermarkMs = Math.max(this.watermarkMs, delivery.watermarkMs ?? -Infinity);
-    if (oldestMs === Infinity) return;
+    const { receivedAtMs, watermarkMs = this.watermarkMs } = delivery;
+    if (resumesQueue(this.#flow, delivery))
+      this.#resumedAtMs = Math.max(this.#resumedAtMs ?? receivedAtMs, receivedAtMs);
+    this.#flow = flowAfter(this.#flow, delivery);
+    this.#held = delivery;
+    this.watermarkMs = Math.max(this.watermarkMs, watermarkMs);
+    if (!hasSamples(delivery)) return;
     this.standing = 'expected';
-    this.#beforeLast = this.#last;
-    this.#last = delivery;
-    const longestMs = this.#longestStepMs;
-    const isUsual = !this.#noteGap(oldestMs, newestMs) && this.behindMs === undefined;
-    if (receivedAtMs >= this.#periodFromMs + PERIOD_MS) {
-      this.#periodFromMs = receivedAtMs;
-      this.#earlier = this.#timing;
-      this.#timing = noTiming();
-    }
+    if (this.hasBacklog) this.#backlogAtMs = receivedAtMs;
+    this.#learnTiming(delivery);
+    this.#heard = heardAfter(this.#heard, delivery);
+  }
+
+  /** The delay of a backlog says nothing about later samples. Nor does its step, or the one over a rare gap. */
+  #learnTiming(delivery: SampleDelivery): void {
+    const { oldestMs, newestMs, receivedAtMs } = delivery;
     const timing = this.#timing;
+    const usualMs = timing.longestStepMs;
+    const followsRareGap = this.#gaps.note(delivery, usualMs);
+    timing.arrive(receivedAtMs);
+    if (!this.hasBacklog) timing.noteDelay(receivedAtMs - oldestMs);
     const stepMs = Math.min(newestMs, receivedAtMs) - this.newestMs;
-    // The delay of a backlog says nothing about later samples.
-    if (this.behindMs === undefined) timing.delayMs = Math.max(timing.delayMs, receivedAtMs - oldestMs);
-    else this.backlogAtMs = receivedAtMs;
-    if (stepMs > 0 && stepMs !== Infinity) {
-      timing.shortestStepMs = Math.min(timing.shortestStepMs, stepMs);
-      timing.longestStepMs = Math.max(timing.longestStepMs, isUsual ? stepMs : Math.min(stepMs, longestMs || stepMs));
-    }
-    this.#closestMs = Math.min(this.#closestMs, oldestMs - this.newestMs);
-    this.newestMs = Math.max(this.newestMs, Math.min(newestMs, receivedAtMs));
-    this.heardAtMs = Math.max(this.heardAtMs, receivedAtMs);
-    if (this.behindMs === undefined) this.#liveMs = this.newestMs;
+    if (this.#heard === NEVER_HEARD || stepMs <= 0) return;
+    const isUsual = usualMs === 0 || !(followsRareGap || this.hasBacklog);
+    timing.noteStep(stepMs, isUsual ? stepMs : Math.min(stepMs, usualMs));
   }
 
-  /** Returns whether samples follow a gap that is the first for a while. A sender with more of them is just slow. */
-  #noteGap(oldestMs: number, newestMs: number): boolean {
-    const fromMs = this.#stampedMs;
-    this.#stampedMs = Math.max(fromMs, newestMs);
-    const stepMs = this.#longestStepMs;
-    if (stepMs === 0 || oldestMs - fromMs <= 2 * stepMs + USUAL_DELAY_MS) return false;
-    this.#gaps.push({ fromMs, dueMs: fromMs + stepMs, untilMs: oldestMs + Math.min(REFILL_MS, oldestMs - fromMs) });
-    if (this.#gaps.length > MAX_GAPS) this.#gaps.shift();
-    const isFirst = this.#gapEndMs + oldestMs - fromMs < fromMs;
-    this.#gapEndMs = oldestMs;
-    return isFirst;
-  }
-
-  /** Checks whether a queue may have yet to resume. Only the series that have not continued can tell that it has not. */
+  /**
+   * Checks whether another of its queues may have yet to resume. If one resumes at 12:05:00, others may follow until
+   * 12:05:30. Until then, a series whose last sample is from 12:01 may still get those of the four minutes since.
+   */
   isResuming(horizonMs: number): boolean {
-    return horizonMs <= this.#resumedAtMs + QUEUES_APART_MS;
+    return this.#resumedAtMs !== undefined && horizonMs <= this.#resumedAtMs + QUEUES_APART_MS;
+  }
+
+  /** Checks whether samples of a backlog have arrived after a time. */
+  hadBacklogAfter(timeMs: number): boolean {
+    return this.#backlogAtMs !== undefined && this.#backlogAtMs > timeMs;
   }
 
   /** Follows the partition's watermark, as far as this sender has come. */
   follow(watermarkMs: number, delayMs: number): void {
-    const ownMs = Math.min(watermarkMs, this.behindMs ?? Infinity, this.newestMs - delayMs);
-    this.watermarkMs = Math.max(this.watermarkMs, ownMs);
+    const flow = this.#flow;
+    const ownMs = Math.min(watermarkMs, this.newestMs - delayMs);
+    this.watermarkMs = Math.max(this.watermarkMs, flow.state === 'behind' ? Math.min(ownMs, flow.completeMs) : ownMs);
   }
 
   /**
@@ -217,44 +161,46 @@ export class Sender {
    * @param other the same key in another partition
    */
   nextRequestIn(other: Sender, horizonMs: number): Delivery | undefined {
-    const shared = other.#beforeLast;
-    const next = other.#last;
+    const { last, closestMs } = this.#heard;
+    const { beforeLast: shared, last: next, closestMs: otherMs } = other.#heard;
     if (this.kind !== 'others' || shared === undefined || next === undefined) return undefined;
-    const isSameRequest = shared.receivedAtMs === this.#last?.receivedAtMs && shared.newestMs === this.#last.newestMs;
-    const isSingleQueue = Math.min(this.#closestMs, other.#closestMs) >= OWN_SHARE * (next.oldestMs - shared.newestMs);
+    const isSameRequest = shared.receivedAtMs === last?.receivedAtMs && shared.newestMs === last.newestMs;
+    const isSingleQueue = Math.min(closestMs, otherMs) >= OWN_SHARE * (next.oldestMs - shared.newestMs);
     const isLater = next.oldestMs > shared.newestMs && next.receivedAtMs + MARGIN_MS <= horizonMs;
     return isSameRequest && isSingleQueue && isLater ? next : undefined;
   }
 
-  get #longestStepMs(): number {
-    return Math.max(this.#timing.longestStepMs, this.#earlier.longestStepMs);
-  }
-
-  /** Returns the time before which no new series can begin, given all that had arrived by `horizonMs`. */
+  /**
+   * Returns the time before which no new series can begin, given all that had arrived by `horizonMs`.
+   *
+   * With a delay of 2 s, a request at 12:00:02 shows that all before 11:59:59 has come. Silence adds to that only
+   * while the sender has nothing to send: an agent that has sent 12:00:00 and scrapes every 10 s gets to 12:00:09.
+   */
   completeMs(horizonMs: number): number {
-    if (this.behindMs !== undefined) return Math.min(this.heldFromMs, this.behindMs);
-    const stepMs = Math.min(this.#timing.shortestStepMs, this.#earlier.shortestStepMs);
-    const nextMs = this.newestMs + (stepMs === Infinity ? 0 : this.#share * stepMs);
+    if (this.#flow.state === 'behind') return Math.min(this.heldFromMs, this.#flow.completeMs);
+    const nextMs = this.newestMs + this.#share * this.#timing.shortestStepMs;
     const waitMs = this.delayMs + MARGIN_MS;
-    // Silence proves nothing, unless the sender has nothing to send yet.
     return Math.min(this.heldFromMs, Math.max(this.heardAtMs - waitMs, Math.min(horizonMs - waitMs, nextMs)));
   }
 
   /** Checks whether this sender's next sample was due before a time, Unix ms, and has not arrived. */
   isBehind(timeMs: number): boolean {
-    return this.newestMs + this.#longestStepMs + MARGIN_MS < timeMs;
+    return this.newestMs + this.#timing.longestStepMs + MARGIN_MS < timeMs;
   }
 
   /** Checks whether its next request was due before a time, Unix ms, and has not arrived. */
   isSilent(timeMs: number): boolean {
-    return this.heardAtMs + this.#longestStepMs + MARGIN_MS < timeMs;
+    return this.heardAtMs + this.#timing.longestStepMs + MARGIN_MS < timeMs;
   }
 
-  /** Returns the time up to which its alerts run without waiting any longer for single series. */
+  /**
+   * Returns the time up to which its alerts run without waiting any longer for single series. With a wait of 10 s that
+   * is 12:00:50 at 12:01:00. If its samples arrive 25 s late, which is 15 s more than usual, it is 12:00:35.
+   */
   deadlineMs(horizonMs: number, waitMs: number): number {
-    if (this.behindMs !== undefined) return this.behindMs - waitMs;
+    if (this.#flow.state === 'behind') return this.#flow.completeMs - waitMs;
     const lagMs = Math.max(0, this.heardAtMs - this.newestMs - USUAL_DELAY_MS);
-    return Math.min(horizonMs - waitMs - lagMs, this.newestMs + this.#longestStepMs);
+    return Math.min(horizonMs - waitMs - lagMs, this.newestMs + this.#timing.longestStepMs);
   }
 
   /** Checks whether it has been silent for `stopMs` at a time. One that is retired is gone with its series. */
@@ -265,73 +211,51 @@ export class Sender {
   /** Returns how far this cluster has come, unless it has reached an evaluation or is gone. */
   lastSeenAt(timeMs: number, stopMs: number): LastSeen | undefined {
     if (!this.hasClock || stopMs === 0) return undefined;
-    const gap = this.#gaps.find(({ dueMs, untilMs }) => dueMs <= timeMs && timeMs < untilMs);
+    const gap = this.#gaps.at(timeMs);
     if (gap !== undefined) return timeMs - gap.fromMs > stopMs ? undefined : { ms: gap.fromMs, isMissing: true };
-    if (this.behindMs !== undefined && this.behindMs < timeMs && !this.isGone(timeMs, stopMs)) {
-      // An old backlog may show problems that have ended, so rollup holds the cluster's alerts until it has caught up.
-      const isOver = this.behindMs < Math.max(this.#behindSinceMs - REFILL_MS, timeMs - LOOKBACK_MS);
-      const isMissing = isOver || this.isSilent(timeMs);
-      const ms = isOver ? this.#lastSeenMs(stopMs) : Math.max(this.#liveMs, this.behindMs);
-      return { ms: Math.min(timeMs, ms), isMissing };
+    if (this.isGone(timeMs, stopMs)) return undefined;
+    const flow = this.#flow;
+    if (flow.state === 'behind' && flow.completeMs < timeMs) {
+      // A backlog that begins to arrive at 12:10 and has come to 12:03 may show problems that ended at 12:04. So
+      // rollup holds the cluster's alerts until it has passed 12:09, and is less than five minutes behind.
+      const isOld = flow.completeMs < Math.max(flow.sinceMs - REFILL_MS, timeMs - LOOKBACK_MS);
+      const ms = isOld ? this.#lastSeenMs(stopMs) : Math.max(this.#heard.liveMs, flow.completeMs);
+      return { ms: Math.min(timeMs, ms), isMissing: isOld || this.isSilent(timeMs) };
     }
-    if (!this.isBehind(timeMs) || this.isGone(timeMs, stopMs)) return undefined;
-    return { ms: this.newestMs, isMissing: this.isSilent(timeMs) };
+    return this.isBehind(timeMs) ? { ms: this.newestMs, isMissing: this.isSilent(timeMs) } : undefined;
   }
 
   /** Returns the earliest time at which evaluations from `nextMs` on may see it, and forgets earlier gaps. */
-  keep(nextMs: number, stopMs: number): number {
-    this.#gaps = this.#gaps.filter(({ fromMs, untilMs }) => untilMs > nextMs && fromMs + stopMs >= nextMs);
-    if (!this.hasClock || this.isGone(nextMs, stopMs)) return Infinity;
-    return Math.max(nextMs - 2 * stopMs, Math.min(this.#lastSeenMs(stopMs), ...this.#gaps.map(({ fromMs }) => fromMs)));
+  keep(nextMs: number, stopMs: number): number | undefined {
+    this.#gaps.forgetBefore(nextMs, stopMs);
+    if (!this.hasClock || this.isGone(nextMs, stopMs)) return undefined;
+    return Math.max(nextMs - 2 * stopMs, Math.min(this.#lastSeenMs(stopMs), ...this.#gaps.startsMs));
   }
 
   #lastSeenMs(stopMs: number): number {
-    return Math.max(this.#liveMs, (this.behindMs ?? -Infinity) - stopMs);
+    const { liveMs } = this.#heard;
+    return this.#flow.state === 'behind' ? Math.max(liveMs, this.#flow.completeMs - stopMs) : liveMs;
   }
 
-  /** Returns the time before which no series that some groups read has another sample to come. */
+  /** Returns the time before which no series that some groups read has another sample to come, or ∞. */
   nextMsOf(groups: readonly PlannedGroup[]): number {
     return groups.reduce((ms, group) => Math.min(ms, ...this.readBy(group).map(({ nextMs }) => nextMs)), Infinity);
   }
 
-  selectionOf(leaves: readonly Leaf[]): Selection {
-    let branch = this.#root;
-    for (const { id } of leaves) {
-      const next = branch.branches.get(id) ?? { branches: new Map() };
-      branch.branches.set(id, next);
-      branch = next;
-    }
-    if (branch.selection !== undefined) return branch.selection;
-    branch.selection = {
-      leaves: leaves.map(({ id }) => id),
-      share: this.#share,
-      intervalMs: 0,
-      nextMs: -Infinity,
-      isLeftOut: this.#isLeftOut,
-      sender: this,
-    };
-    this.selections.push(branch.selection);
-    this.#byGroup = new WeakMap();
-    return branch.selection;
-  }
-
   /** Returns the selections that a group's leaves have a part in. One that has ended or is relieved owes only known series. */
   readBy(group: PlannedGroup): readonly Selection[] {
-    const read = this.#selectedBy(group);
+    const read = this.selections.selectedBy(group);
     const isDone = this.standing === 'ended' || this.standing === 'relieved';
     return isDone ? read.filter(({ nextMs }) => nextMs !== Infinity) : read;
   }
 
-  #selectedBy(group: PlannedGroup): readonly Selection[] {
-    let read = this.#byGroup.get(group);
-    if (read !== undefined) return read;
-    const ids = new Set(group.leaves.map(({ id }) => id));
-    read = this.selections.filter(({ leaves }) => leaves.some((id) => ids.has(id)));
-    this.#byGroup.set(group, read);
-    return read;
+  /**
+   * A sender that has always made one request per interval has no second queue that could stall. If it has sent 12:00:15
+   * and a series ends at 12:00:00, that series is left out and not late. In a pair, the standby may still supply it.
+   */
+  #isLeftOut(lastMs: number, intervalMs: number): boolean {
+    const soonestMs = OWN_SHARE * intervalMs;
+    const isSingleQueue = this.kind !== 'pair' && soonestMs > 0 && this.#heard.closestMs >= soonestMs;
+    return isSingleQueue && this.newestMs >= lastMs + soonestMs;
   }
-}
-
-function noTiming(): Timing {
-  return { delayMs: 0, shortestStepMs: Infinity, longestStepMs: 0 };
 }

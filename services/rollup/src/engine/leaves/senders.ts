@@ -1,7 +1,9 @@
 import type { PlannedGroup } from '../plan/planned-group.ts';
-import { type Delivery, Sender, type SenderKind, type SenderName, USUAL_DELAY_MS } from './sender.ts';
+import { type Delivery, USUAL_DELAY_MS } from './delivery.ts';
+import { Sender, type SenderKind, type SenderName } from './sender.ts';
 import { SeriesPace } from './series-pace.ts';
 import type { SourceStage } from './source-stage.ts';
+import { hasSamples } from './delivery.ts';
 
 /** If the horizon moves further in one step, Tandem may have been away. */
 const PAUSE_MS = 20_000;
@@ -68,9 +70,8 @@ export class Senders {
     }
     this.#surveyedMs = undefined;
     sender.note(delivery);
-    const isOnTime = sender.behindMs === undefined && sender.delayMs <= USUAL_DELAY_MS;
-    if (delivery.oldestMs !== Infinity && (isOnTime || sender.completeMs(-Infinity) >= this.resumedMs))
-      sender.owesOutage = false;
+    const isOnTime = !sender.hasBacklog && sender.delayMs <= USUAL_DELAY_MS;
+    if (hasSamples(delivery) && (isOnTime || sender.completeMs(-Infinity) >= this.resumedMs)) sender.owesOutage = false;
     return sender;
   }
 
@@ -115,8 +116,7 @@ export class Senders {
       this.resumedMs = horizonMs;
       this.retriedMs = horizonMs + Math.min(pauseMs, LONGEST_BACKOFF_MS) + USUAL_DELAY_MS;
       const lastMs = Math.max(this.horizonMs - USUAL_DELAY_MS, this.#workedMs);
-      for (const sender of this.#byKey.values())
-        sender.owesOutage ||= sender.behindMs === undefined && !sender.isBehind(lastMs);
+      for (const sender of this.#byKey.values()) sender.owesOutage ||= !sender.hasBacklog && !sender.isBehind(lastMs);
     }
     this.horizonMs = Math.max(this.horizonMs, horizonMs);
   }
@@ -136,7 +136,7 @@ export class Senders {
       const wasAway = this.resumedMs - Math.max(...recordedMs) > PAUSE_MS;
       for (const sender of senders) {
         sender.passedMs = Math.min(...recordedMs);
-        const lagsAlone = sender.behindMs !== undefined && !wasAway;
+        const lagsAlone = sender.hasBacklog && !wasAway;
         if (lagsAlone || sender.isBehind(Math.max(...recordedMs))) sender.owesOutage = false;
       }
     }
@@ -149,7 +149,7 @@ export class Senders {
     this.resumedMs = previous.resumedMs;
     this.retriedMs = previous.retriedMs;
     for (const [key, sender] of this.#byKey) {
-      const { owesOutage = false, passedMs = -Infinity } = previous.#byKey.get(key) ?? {};
+      const { owesOutage = false, passedMs } = previous.#byKey.get(key) ?? {};
       Object.assign(sender, { owesOutage, passedMs });
     }
   }
@@ -172,7 +172,7 @@ export class Senders {
   /** Checks whether an evaluation that is due now has waited only for series or silence, and not for any backlog. */
   isPrompt(senders: readonly Sender[], group: PlannedGroup, timeMs: number, nowMs: number): boolean {
     if (timeMs < this.resumedMs || nowMs > this.horizonMs + USUAL_DELAY_MS) return false;
-    const isLate = ({ backlogAtMs, delayMs }: Sender): boolean => backlogAtMs > timeMs || delayMs > TRAIL_MS;
+    const isLate = (sender: Sender): boolean => sender.hadBacklogAfter(timeMs) || sender.delayMs > TRAIL_MS;
     return !senders.some((sender) => isLate(sender) && sender.readBy(group).length > 0);
   }
 
@@ -182,7 +182,7 @@ export class Senders {
     this.#surveyedMs = watermarkMs;
     for (const sender of this.#byKey.values()) {
       if (!sender.isResuming(this.horizonMs)) sender.follow(watermarkMs, delayMs);
-      for (const selection of sender.selections) selection.nextMs = Infinity;
+      for (const selection of sender.selections.all) selection.nextMs = Infinity;
     }
     for (const stage of stages) this.#paces.get(stage)?.survey();
   }

@@ -18,13 +18,14 @@ import { isFor } from '../plan/rule.ts';
 import { isAwaited } from './linked-groups.ts';
 import { type Horizon, LaneClocks, type Waiting } from './lane-clocks.ts';
 import { LateTotals } from './late-totals.ts';
-import { type Evaluation, laneIn, Schedule, type SourceProgress, type Step } from './schedule.ts';
+import { type Evaluation, Schedule, type SourceProgress, type Step } from './schedule.ts';
 import type { LastSeen, Sender } from './sender.ts';
 import { Senders } from './senders.ts';
 import type { SourceStage } from './source-stage.ts';
 import { dueLeaves, partialsOf } from './step-partials.ts';
 import { TenantWindows } from './tenant-windows.ts';
 import type { Wait } from './waits.ts';
+import { hasLanePerCluster } from '../plan/planned-group.ts';
 
 /** One source partition's partials for one step of a rule group. */
 export interface SourceEvaluation extends Evaluation {
@@ -170,14 +171,16 @@ export class SourceEvaluator {
   #sweep(watermarkMs: number): void {
     const schedule = this.#schedule;
     const { stopMs } = this.#waiting();
-    const hasAlerts = stopMs > 0 && this.#groups.some((group) => hasAlertingRules(group) && !group.hasClusterLanes);
+    const hasAlerts = stopMs > 0 && this.#groups.some((group) => hasAlertingRules(group) && !hasLanePerCluster(group));
     const keptFromMs = new Map<Lane, number>();
     const usualMs = Math.max(watermarkMs, this.senders.watermarkMs);
     this.#retainedFromMs = schedule.oldestMs(atOf);
     const nextOf = (tenant: string, cluster: string, pair = cluster): number => {
-      const nextMs = schedule.oldestMs((position, group) => recordedTimeOf(position, laneIn(group, tenant, cluster)));
+      const nextMs = schedule.oldestMs((position, group) =>
+        recordedTimeOf(position, group.laneScheme.laneOf(tenant, cluster)),
+      );
       const own = hasAlerts ? this.senders.byTenant.get(tenant)?.filter(({ name }) => name.cluster === pair) : [];
-      const keptMs = Math.min(nextMs, ...(own ?? []).map((sender) => sender.keep(nextMs, stopMs)));
+      const keptMs = Math.min(nextMs, ...(own ?? []).map((sender) => sender.keep(nextMs, stopMs) ?? nextMs));
       if (keptMs < usualMs)
         keptFromMs.set(laneOf(tenant, pair), Math.min(keptMs, keptFromMs.get(laneOf(tenant, pair)) ?? Infinity));
       return keptMs;
@@ -189,14 +192,18 @@ export class SourceEvaluator {
 
   #evaluate(step: Step, leaves: readonly Leaf[], senders: readonly Sender[]): SourceEvaluation {
     const { group, timeMs, linked, includes } = step;
+    const isPerTenant = !hasLanePerCluster(group);
     const lastSeen = new Map<string, Map<string, LastSeen>>();
     const missing = new Map<Lane, number>();
-    for (const sender of isAwaited(linked, group.hasClusterLanes) ? senders : []) {
+    for (const sender of isAwaited(linked, group.laneScheme.kind) ? senders : []) {
       const { tenant, cluster } = sender.name;
-      const seen = includes(laneIn(group, tenant, cluster))
+      const seen = includes(group.laneScheme.laneOf(tenant, cluster))
         ? sender.lastSeenAt(timeMs, this.#waiting().stopMs)
         : undefined;
-      if (seen === undefined || !linked.groups.some((each) => each.hasClusterLanes ?? sender.readBy(each).length > 0))
+      if (
+        seen === undefined ||
+        !linked.groups.some((each) => hasLanePerCluster(each) || sender.readBy(each).length > 0)
+      )
         continue;
       const own = lastSeen.get(tenant) ?? new Map<string, LastSeen>();
       // The slowest shard of a cluster counts.
@@ -204,7 +211,7 @@ export class SourceEvaluator {
       lastSeen.set(tenant, own.set(cluster, seen));
       if (seen.isMissing) missing.set(laneOf(tenant, cluster), seen.ms);
     }
-    for (const [tenant, own] of group.hasClusterLanes === true ? [] : lastSeen) {
+    for (const [tenant, own] of isPerTenant ? lastSeen : []) {
       const isMissing = (sender: Sender): boolean =>
         sender.lastSeenAt(timeMs, this.#waiting().stopMs)?.isMissing === true;
       if (this.senders.byTenant.get(tenant)?.every(isMissing) === true)
@@ -212,10 +219,9 @@ export class SourceEvaluator {
     }
     const tenants = new Map<string, Map<number, readonly GroupPartial[]>>();
     for (const [tenant, stage] of this.windows.stages) {
-      if (!isFor(group.group, tenant) || (group.hasClusterLanes !== true && passIn(tenant, includes) === undefined))
-        continue;
+      if (!isFor(group.group, tenant) || (isPerTenant && passIn(tenant, includes) === undefined)) continue;
       const partials = partialsOf(step, leaves, { tenant, stage }, lastSeen.get(tenant) ?? new Map());
-      const isActive = group.hasClusterLanes !== true && stage.hasBegun(timeMs) && stage.isActive(timeMs);
+      const isActive = isPerTenant && stage.hasBegun(timeMs) && stage.isActive(timeMs);
       if (partials.size > 0 || isActive) tenants.set(tenant, partials);
     }
     for (const [tenant, leaf, late] of this.lateTotals.take(step)) {

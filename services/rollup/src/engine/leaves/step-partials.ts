@@ -11,6 +11,7 @@ import type { ClusterTimes } from './leaf-state.ts';
 import type { Step } from './schedule.ts';
 import type { LastSeen } from './sender.ts';
 import type { SourceStage } from './source-stage.ts';
+import { hasLanePerCluster } from '../plan/planned-group.ts';
 
 const SELECTED: readonly GroupPartial[] = [{ labels: [], partial: { numbers: [1] } }];
 
@@ -39,7 +40,7 @@ export function partialsOf(
       if (found.length > 0) partials.set(indexOf(group, view, leaf), found);
     }
   };
-  if (group.hasClusterLanes === true) {
+  if (hasLanePerCluster(group)) {
     add('on-time', leaves, (cluster) => (passIn(laneOf(tenant, cluster), includes) === undefined ? undefined : timeMs));
     return partials;
   }

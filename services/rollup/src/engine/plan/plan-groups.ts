@@ -7,6 +7,7 @@ import type { PlannedGroup, PlannedRule, PlannedSubquery } from './planned-group
 import type { Leaf } from './program.ts';
 import { RuleGraph, type RuleNode } from './rule-graph.ts';
 import { isAlerting, type RecordingRule, type Refusal, type RuleGroup } from './rule.ts';
+import { PER_CLUSTER, PER_TENANT } from '../lane-schemes.ts';
 
 /** A rule that cannot be computed on the stream, and why. */
 export interface RefusedRule {
@@ -63,7 +64,7 @@ export function planGroups(all: readonly RuleGroup[], options: PlanOptions): Pla
       const timed = withHistory.has(group) ? { ...group, queryOffsetMs } : group;
       return {
         ...planGroup(timed, own, graph, primaries.get(group)),
-        ...(apart.has(group) && { hasClusterLanes: true }),
+        laneScheme: apart.has(group) ? PER_CLUSTER : PER_TENANT,
       };
     }),
     refused: groups.flatMap((group) =>
@@ -105,7 +106,7 @@ function planGroup(
   compiled: readonly CompiledRule[],
   graph: RuleGraph,
   primary?: number,
-): PlannedGroup {
+): Omit<PlannedGroup, 'laneScheme'> {
   const rules: PlannedRule[] = [];
   let subqueries: PlannedSubquery[] = [];
   let queries: PlannedRule[] = [];

@@ -4,6 +4,7 @@ import type { AggregateVersion } from '@tandem/records';
 import type { Leaf, VectorProgram } from './program.ts';
 import type { Branch, RuleReads } from './rule-reads.ts';
 import { type GroupSettings, isAlerting, type RecordedAs } from './rule.ts';
+import type { LaneScheme } from '../lane-schemes.ts';
 
 /** A rule that can be computed. */
 export interface PlannedRule {
@@ -41,8 +42,7 @@ export interface PlannedGroup {
   readonly renamedTo?: string | undefined;
   /** The hash that selects its primary, if any of its rules needs one. Groups that share a history have the same. */
   readonly primary?: number;
-  /** Whether each cluster is evaluated on its own clock. Otherwise each tenant is. */
-  readonly hasClusterLanes?: boolean;
+  readonly laneScheme: LaneScheme;
   readonly rules: readonly PlannedRule[];
   /** The subexpressions that the source stage computes. */
   readonly leaves: readonly Leaf[];
@@ -79,6 +79,10 @@ export function sharedNameOf({ id, renamedTo }: PlannedGroup): string {
 export function sharedNames(groups: readonly PlannedGroup[]): (id: string) => string {
   const renamed = new Map(groups.map(({ id, renamedTo }) => [groupNameOf(id), renamedTo]));
   return (id) => renamed.get(groupNameOf(id)) ?? groupNameOf(id);
+}
+
+export function hasLanePerCluster({ laneScheme }: PlannedGroup): boolean {
+  return laneScheme.kind === 'cluster';
 }
 
 export function hasAlertingRules({ rules }: PlannedGroup): boolean {

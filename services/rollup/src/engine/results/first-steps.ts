@@ -1,5 +1,5 @@
 // A version of a group that has recorded nothing goes on from where its sources began to send it.
-import { joinPositions, type Lane, type Position, slowestOf, timeOf, withRecordingLanes } from '../lanes.ts';
+import { type Position, timeOf, withRecordingLanes } from '../lanes.ts';
 import { lastTick, type PlannedGroup } from '../plan/planned-group.ts';
 
 /** What a merge partition knows before a version's first tick. */
@@ -46,24 +46,18 @@ export class FirstSteps {
     return isAgain;
   }
 
-  /** The common start, once it is certain. A cluster is only in the sources that name it. */
+  /** The common start, once it is certain. */
   get start(): Position | undefined {
     if (this.#settled.size < this.#sources) return undefined;
-    const starts = [...this.#starts.values()];
-    const latest = starts.reduce((a, b) => joinPositions(a, b, Math.max));
-    if (this.#planned.hasClusterLanes !== true) return latest;
-    const behind = new Map<Lane, number>();
-    for (const [lane, lastMs] of starts.flatMap((start) => [...start.behind]))
-      behind.set(lane, Math.max(lastMs, behind.get(lane) ?? -Infinity));
-    return { atMs: latest.atMs, behind };
+    return this.#planned.laneScheme.commonStart([...this.#starts.values()]);
   }
 
   /** Counts the evaluations between the earlier results and a start. */
   skippedBefore(start: Position): number {
-    const { hasClusterLanes, group } = this.#planned;
+    const { laneScheme, group } = this.#planned;
     const { earlier } = this.#outset;
     if (earlier.atMs === -Infinity) return 0;
-    const gapMs = hasClusterLanes === true ? start.atMs - earlier.atMs : slowestOf(start) - slowestOf(earlier);
+    const gapMs = laneScheme.reachedMs(start) - laneScheme.reachedMs(earlier);
     return Math.max(0, Math.floor(gapMs / group.intervalMs));
   }
 

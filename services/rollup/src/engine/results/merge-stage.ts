@@ -74,7 +74,7 @@ interface EvaluationContext {
 }
 
 const NO_RESULTS: RuleOutcome = { ok: true, elements: [] };
-const NOTHING_RECORDED: LastRecorded = { series: [], isNow: false };
+const NOTHING_RECORDED: LastRecorded = { series: [], isReplayed: false };
 
 /**
  * Runs the merge stage. It merges the partials that all source partitions sent to one merge partition and evaluates

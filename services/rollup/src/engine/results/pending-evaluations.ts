@@ -23,6 +23,8 @@ import { entryOf } from '../maps.ts';
 import { lastTick, nextTick, type PlannedGroup } from '../plan/planned-group.ts';
 import { FirstSteps, type Outset } from './first-steps.ts';
 import { byCluster, type Share, takeShares } from './lane-shares.ts';
+import { hasLanePerCluster } from '../plan/planned-group.ts';
+import { clusterOf } from '../lanes.ts';
 
 /** A record with partials that one source partition sent for a tick, by tenant and leaf. */
 export interface SourcePartials {
@@ -207,9 +209,8 @@ export class PendingEvaluations {
   }
 
   #keep(records: readonly SourcePartials[], from: number, isNew: (lane: Lane) => boolean): void {
-    const { hasClusterLanes } = this.#planned;
     for (const { source, timeMs, tenants, missing = [] } of records) {
-      for (const [lane, leaves] of hasClusterLanes === true ? byCluster(tenants) : tenants) {
+      for (const [lane, leaves] of hasLanePerCluster(this.#planned) ? byCluster(tenants) : tenants) {
         const pass = passIn(lane, isNew);
         if (pass === undefined) continue;
         const { shares, live } = this.#pendingAt(timeMs, from);
@@ -223,7 +224,7 @@ export class PendingEvaluations {
   }
 
   #laneOf(cluster: Lane): Lane {
-    return this.#planned.hasClusterLanes === true ? cluster : tenantOf(cluster);
+    return this.#planned.laneScheme.laneOf(tenantOf(cluster), clusterOf(cluster));
   }
 
   #pendingAt(timeMs: number, from: number): Pending {

@@ -34,12 +34,10 @@ export class RecordedHistory {
   }
 
   /** Returns the lanes of a group that have series in the history. */
-  lanesOf({ hasClusterLanes, group }: PlannedGroup): readonly Lane[] {
+  lanesOf({ laneScheme, group }: PlannedGroup): readonly Lane[] {
     return [...this.windows.stages]
       .filter(([tenant]) => isFor(group, tenant))
-      .flatMap(([tenant, { shares }]) =>
-        hasClusterLanes === true ? Array.from(shares.keys(), (cluster) => laneOf(tenant, cluster)) : tenant,
-      );
+      .flatMap(([tenant, { shares }]) => laneScheme.lanesOf(tenant, () => shares.keys()));
   }
 
   /**

@@ -1,13 +1,18 @@
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
 
-import { seriesKey } from '../engine/grouping.ts';
-import { type Lane, recordedTimeOf, tenantOf, timeOf } from '../engine/lanes.ts';
-import { entryOf, groupBy } from '../engine/maps.ts';
-import { lastEvaluation, type PlannedGroup, type PlannedRule, startOfInterval } from '../engine/plan/planned-group.ts';
-import { isFor, isRecordedAs } from '../engine/plan/rule.ts';
-import type { Recorded } from '../records/rollups.ts';
-import type { GroupState, LaneOutcome } from './group-state.ts';
+import { seriesKey } from '../../engine/grouping.ts';
+import { type Lane, recordedTimeOf, tenantOf, timeOf } from '../../engine/lanes.ts';
+import { entryOf, groupBy } from '../../engine/maps.ts';
+import {
+  lastEvaluation,
+  type PlannedGroup,
+  type PlannedRule,
+  startOfInterval,
+} from '../../engine/plan/planned-group.ts';
+import { isFor, isRecordedAs } from '../../engine/plan/rule.ts';
+import type { Recorded } from '../../records/rollups.ts';
+import type { GroupState, LaneOutcome } from '../group-state.ts';
 import { endTimesAmong } from './moved-series.ts';
 
 /** A version of a group that has stopped. */
@@ -21,7 +26,7 @@ export interface OldVersion {
 }
 
 /** The version that replaces a group. Its primary ends the series that it inherits. */
-interface Successor {
+export interface Successor {
   readonly group: GroupState;
   /** Its output at the switch, which gets no markers. */
   readonly output: readonly LaneOutcome[];

@@ -1,14 +1,15 @@
-import { readToBarrier, type RecordHeaders } from '@tandem/log';
+import { readToBarrier } from '@tandem/log';
 import { METRIC_NAME } from '@tandem/prometheus/promql';
-import { HEADER, isFederated, isProvisional, rollupProgressRecord } from '@tandem/records';
+import { isFederated, isProvisional } from '@tandem/records';
 import type { SampleReader } from '@tandem/remote-write';
 
 import { labelValue } from '../engine/grouping.ts';
 import { groupNameOf, hasRecordingRules, type PlannedGroup, rulesIdOf } from '../engine/plan/planned-group.ts';
 import { isRecordedAs, type RecordedAs } from '../engine/plan/rule.ts';
 import type { LogAccess } from '../settings.ts';
-import { readAllLast } from './last-records.ts';
-import { CLOCK_SKEW_MS, readBody } from './read-body.ts';
+import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
+import { slowestOf } from '../engine/lanes.ts';
+import type { Checkpoint } from './checkpoint.ts';
 
 /** What a reader returns for a series whose samples it does not want. */
 const SKIPPED = -1;
@@ -24,22 +25,19 @@ export interface AddedGroups {
   readonly continued: ReadonlyMap<string, string>;
 }
 
-export async function readAddedGroups(
+/** @param checkpoints those of all partitions */
+export async function findAddedGroups(
   access: LogAccess,
+  checkpoints: readonly Checkpoint[],
   groups: readonly PlannedGroup[],
   loadedAtMs: number,
 ): Promise<AddedGroups> {
   const recordedMs = new Map<string, number>();
   const addedMs = new Map<string, number>();
-  const { log, settings, signal } = access;
-  for (const last of await readAllLast(log, { topic: settings.topics.rollups, signal })) {
-    const progress = last && rollupProgressRecord.decode(last);
-    for (const [id, timeMs] of progress?.ok === true ? Object.entries(progress.value.groups) : []) {
-      recordedMs.set(id, Math.max(timeMs, recordedMs.get(id) ?? -Infinity));
-    }
-    for (const [name, time] of new URLSearchParams(last?.headers[HEADER.addedGroups])) {
-      addedMs.set(name, Math.min(Number(time), addedMs.get(name) ?? Infinity));
-    }
+  for (const checkpoint of checkpoints) {
+    for (const [id, position] of checkpoint.positions)
+      recordedMs.set(id, Math.max(slowestOf(position), recordedMs.get(id) ?? -Infinity));
+    for (const [name, timeMs] of checkpoint.addedMs) addedMs.set(name, Math.min(timeMs, addedMs.get(name) ?? Infinity));
   }
   const byName = new Map(groups.map((planned) => [groupNameOf(planned.id), planned]));
   const recorded = new Set([...recordedMs.keys()].map(groupNameOf));
@@ -144,11 +142,4 @@ async function findContinued(
     });
   }
   return continued;
-}
-
-/** Returns the header for those of the added groups that are still waiting for a result. */
-export function addedGroupsHeaders(addedMs: ReadonlyMap<string, number>, waiting: ReadonlySet<string>): RecordHeaders {
-  const entries = [...addedMs].filter(([name]) => waiting.has(name));
-  const list = new URLSearchParams(entries.map(([name, timeMs]): [string, string] => [name, String(timeMs)]));
-  return entries.length === 0 ? {} : { [HEADER.addedGroups]: list.toString() };
 }

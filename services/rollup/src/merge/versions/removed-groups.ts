@@ -5,14 +5,13 @@ import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
 import { FEDERATED_KIND } from '@tandem/records';
 
-import { labelValue } from '../engine/grouping.ts';
-import type { Position } from '../engine/lanes.ts';
-import { entryOf } from '../engine/maps.ts';
-import { groupNameOf, lastEvaluation, type PlannedGroup, rulesIdOf } from '../engine/plan/planned-group.ts';
-import { isFor, isRecordedAs } from '../engine/plan/rule.ts';
-import { readLast } from '../records/last-records.ts';
-import { encodeRecorded } from '../records/rollups.ts';
-import type { LogAccess } from '../settings.ts';
+import { labelValue } from '../../engine/grouping.ts';
+import type { Position } from '../../engine/lanes.ts';
+import { entryOf } from '../../engine/maps.ts';
+import { groupNameOf, lastEvaluation, type PlannedGroup, rulesIdOf } from '../../engine/plan/planned-group.ts';
+import { isFor, isRecordedAs } from '../../engine/plan/rule.ts';
+import { encodeRecorded } from '../../records/rollups.ts';
+import type { LogAccess } from '../../settings.ts';
 import { endTimesAmong } from './moved-series.ts';
 import { type Last, readVisible } from './visible-series.ts';
 
@@ -20,6 +19,8 @@ interface Removal {
   readonly partition: number;
   /** The partition's progress, by group id. */
   readonly recorded: ReadonlyMap<string, Position>;
+  /** When that was written, Unix ms. */
+  readonly recordedAtMs: number | undefined;
   /** All versions of the groups that run. */
   readonly groups: readonly PlannedGroup[];
   readonly nowMs: number;
@@ -30,7 +31,7 @@ export async function endRemovedGroups(access: LogAccess, removal: Removal): Pro
   const { partition, recorded, groups } = removal;
   const names = new Set(groups.map(({ id }) => groupNameOf(id)));
   const removed = new Map([...recorded].filter(([id]) => !names.has(groupNameOf(id))));
-  if (removed.size === 0 || (await isFromBackup(access, partition))) return [];
+  if (removed.size === 0 || (await isFromBackup(access, removal.recordedAtMs))) return [];
   const begun = new Set(Array.from(recorded.keys(), groupNameOf));
   const added = groups.filter(({ id }) => !begun.has(groupNameOf(id)));
   const coming = groups.filter(({ id }) => !recorded.has(id));
@@ -86,8 +87,7 @@ function nextResultOf(groups: readonly PlannedGroup[], metric: string, timeMs: n
 }
 
 /** The series of a backup may have gone on for long after it, so nobody knows when they ended. */
-async function isFromBackup({ log, settings: { topics }, signal }: LogAccess, partition: number): Promise<boolean> {
-  const restoredMs = await readLastRestore(log, topics.layout, signal);
-  const last = await readLast(log, { topic: topics.rollups, partition, signal });
-  return restoredMs !== undefined && last !== undefined && last.timestampMs < restoredMs;
+async function isFromBackup({ log, settings, signal }: LogAccess, writtenAtMs: number | undefined): Promise<boolean> {
+  const restoredMs = await readLastRestore(log, settings.topics.layout, signal);
+  return restoredMs !== undefined && writtenAtMs !== undefined && writtenAtMs < restoredMs;
 }

@@ -4,13 +4,13 @@ import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
 import { HEADER, isBody } from '@tandem/records';
 
-import { labelValue, seriesKey } from '../engine/grouping.ts';
-import { type Position, slowestOf } from '../engine/lanes.ts';
-import { ALERTS, ALERTS_FOR_STATE } from '../engine/plan/alerting.ts';
-import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
-import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
-import type { LogAccess } from '../settings.ts';
-import { readerOf } from './last-recorded.ts';
+import { labelValue, seriesKey } from '../../engine/grouping.ts';
+import { type Position, slowestOf } from '../../engine/lanes.ts';
+import { ALERTS, ALERTS_FOR_STATE } from '../../engine/plan/alerting.ts';
+import { LOOKBACK_MS } from '../../engine/plan/series-program.ts';
+import { CLOCK_SKEW_MS, readBody } from '../../records/read-body.ts';
+import type { LogAccess } from '../../settings.ts';
+import { readerOf } from '../last-recorded.ts';
 
 const decoder = new TextDecoder();
 

@@ -2,11 +2,11 @@
 import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
 
-import { labelValue } from '../engine/grouping.ts';
-import { groupBy } from '../engine/maps.ts';
-import { lastEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
-import { isFor, isRecordedAs } from '../engine/plan/rule.ts';
-import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
+import { labelValue } from '../../engine/grouping.ts';
+import { groupBy } from '../../engine/maps.ts';
+import { lastEvaluation, type PlannedGroup } from '../../engine/plan/planned-group.ts';
+import { isFor, isRecordedAs } from '../../engine/plan/rule.ts';
+import { LOOKBACK_MS } from '../../engine/plan/series-program.ts';
 
 /** A series whose group has been removed. */
 interface Leaving {

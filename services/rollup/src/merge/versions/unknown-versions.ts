@@ -1,9 +1,9 @@
 // After a restart with changed rules, only `rollups` knows the series of a group's old version.
-import type { Position } from '../engine/lanes.ts';
-import { groupBy } from '../engine/maps.ts';
-import { groupNameOf, lastEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
-import type { LogAccess } from '../settings.ts';
-import { laneOfResult } from './last-recorded.ts';
+import type { Position } from '../../engine/lanes.ts';
+import { groupBy } from '../../engine/maps.ts';
+import { groupNameOf, lastEvaluation, type PlannedGroup } from '../../engine/plan/planned-group.ts';
+import type { LogAccess } from '../../settings.ts';
+import { laneOfResult } from '../last-recorded.ts';
 import type { OldVersion } from './retired-series.ts';
 import { readVisible } from './visible-series.ts';
 

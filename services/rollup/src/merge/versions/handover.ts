@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import type { ActiveRules } from '../active-rules.ts';
-import { type Position, slowestOf } from '../engine/lanes.ts';
-import { lastEvaluation, lastTick, type PlannedGroup } from '../engine/plan/planned-group.ts';
-import { readAllProgress } from '../records/rollups.ts';
-import type { LogAccess } from '../settings.ts';
-import { RecordedOutput } from './last-recorded.ts';
+import type { ActiveRules } from '../../active-rules.ts';
+import type { Position } from '../../engine/lanes.ts';
+import { lastEvaluation, lastTick, type PlannedGroup } from '../../engine/plan/planned-group.ts';
+import type { LogAccess } from '../../settings.ts';
+import { RecordedOutput } from '../last-recorded.ts';
+import { readCheckpoints } from '../../checkpoint/read.ts';
 
 const POLL_MS = 50;
 /** Two primaries may wait for each other, and a partition may have no owner, so the wait ends after about a minute. */
@@ -38,12 +38,12 @@ export async function takeOver(
   const neighbours = groups.filter(({ primary }) => primary === planned.primary);
   /** Returns the last ticks that other versions of a group have recorded in a partition, Unix ms. */
   const otherVersions = (
-    { id, hasClusterLanes }: PlannedGroup,
+    { id, laneScheme }: PlannedGroup,
     progress: ReadonlyMap<string, Position>,
   ): readonly number[] =>
     [...progress]
       .filter(([other]) => other !== id && nameOf(other) === nameOf(id))
-      .map(([, position]) => (hasClusterLanes === true ? position.atMs : slowestOf(position)));
+      .map(([, position]) => laneScheme.reachedMs(position));
   // An old version has ticks of its own, which are known unless a restart has replaced it.
   const lacksTick = (group: PlannedGroup, [id, { atMs }]: readonly [string, Position]): boolean =>
     atMs < lastTick(versions.find((old) => old.id === id) ?? group, timeMs - 1);
@@ -55,10 +55,12 @@ export async function takeOver(
   // The primary's own partition gets no further while it waits.
   const isBehind = (progress: ReadonlyMap<string, Position>, partition: number): boolean =>
     partition !== options.partition && neighbours.some((group) => isBehindIn(progress, group));
-  let all = await readAllProgress(log, { topic, signal });
+  const readPositions = async (): Promise<readonly ReadonlyMap<string, Position>[]> =>
+    (await readCheckpoints(log, { topic, signal })).map(({ positions }) => positions);
+  let all = await readPositions();
   for (let polls = 0; polls < MAX_POLLS && all.some(isBehind); polls++) {
     await sleep(POLL_MS, undefined, { signal });
-    all = await readAllProgress(log, { topic, signal });
+    all = await readPositions();
   }
   if (all.some(isBehind)) onLate(all.findIndex(isBehind));
   const earlierMs = all.flatMap((progress) => otherVersions(planned, progress));

@@ -1,6 +1,6 @@
-import { levelAt, type Position } from '../engine/lanes.ts';
-import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
-import { GroupState, type GroupStateOptions, type LastEvaluation } from './group-state.ts';
+import { levelAt, type Position } from '../../engine/lanes.ts';
+import type { PlannedGroup } from '../../engine/plan/planned-group.ts';
+import { GroupState, type GroupStateOptions, type LastEvaluation } from '../group-state.ts';
 
 interface GroupStatesOptions {
   /** All versions of the groups, newer ones first. */
@@ -42,9 +42,4 @@ export function groupStatesOf(options: GroupStatesOptions): Map<string, GroupSta
     groups.set(planned.id, new GroupState({ ...optionsOf(planned), planned, isPrimary, last, hasBegun, outset }));
   }
   return groups;
-}
-
-/** Whether any version of a group is among some groups, which are by id. */
-export function hasVersionOf({ planned }: GroupState, groups: ReadonlyMap<string, GroupState>): boolean {
-  return [...groups.keys()].some((id) => groupNameOf(id) === groupNameOf(planned.id));
 }

@@ -1,0 +1,71 @@
+// The states of a sender, and what a record makes of them. Times are Unix ms.
+
+import type { Delivery, SampleDelivery } from './delivery.ts';
+
+/** What dedup's clock says about a sender. */
+export type Flow =
+  | { readonly state: 'live' }
+  | {
+      readonly state: 'behind';
+      /** All its samples up to this time have arrived. */
+      readonly completeMs: number;
+      /** When ingest got the first record of this backlog. */
+      readonly sinceMs: number;
+    };
+
+export const LIVE: Flow = { state: 'live' };
+
+export function flowAfter(flow: Flow, { behindMs, receivedAtMs }: Delivery): Flow {
+  if (behindMs === undefined) return LIVE;
+  return { state: 'behind', completeMs: behindMs, sinceMs: flow.state === 'behind' ? flow.sinceMs : receivedAtMs };
+}
+
+/**
+ * Checks whether a record is the first of a queue with a backlog. One queue begins the backlog. Another shows by older
+ * samples: if the sender seemed complete up to 12:05 and a record ends at 12:01, that record's queue has just resumed.
+ */
+export function resumesQueue(flow: Flow, { behindMs, newestMs }: Delivery): boolean {
+  return behindMs !== undefined && (flow.state === 'live' || newestMs <= behindMs);
+}
+
+/** How far a sender's samples have come. */
+export interface Heard {
+  /** When its last samples arrived. */
+  readonly atMs: number;
+  /** Its newest timestamp, but no later than the arrival. */
+  readonly newestMs: number;
+  /** Its newest timestamp before it fell behind. */
+  readonly liveMs: number;
+  /** The least time that has ever lain between the samples of one record and those of the next. */
+  readonly closestMs: number;
+  readonly last: SampleDelivery | undefined;
+  readonly beforeLast: SampleDelivery | undefined;
+}
+
+/** A sender without samples is behind every time, and silent at every time. */
+export const NEVER_HEARD: Heard = {
+  atMs: -Infinity,
+  newestMs: -Infinity,
+  liveMs: -Infinity,
+  closestMs: Infinity,
+  last: undefined,
+  beforeLast: undefined,
+};
+
+export function heardAfter(heard: Heard, delivery: SampleDelivery): Heard {
+  const newestMs = Math.max(heard.newestMs, Math.min(delivery.newestMs, delivery.receivedAtMs));
+  return {
+    atMs: Math.max(heard.atMs, delivery.receivedAtMs),
+    newestMs,
+    liveMs: delivery.behindMs === undefined ? newestMs : heard.liveMs,
+    closestMs: Math.min(heard.closestMs, delivery.oldestMs - heard.newestMs),
+    last: delivery,
+    beforeLast: heard.last,
+  };
+}
+
+/**
+ * Why it may be silent. An operator has said that a `retired` cluster will not come back, and dedup has taken the clock
+ * of an `ended` agent. A `relieved` sender has lost series to another. Its next request makes each `expected` again.
+ */
+export type Standing = 'expected' | 'retired' | 'ended' | 'relieved';

@@ -1,0 +1,34 @@
+import type { Claim } from '@tandem/log';
+
+import type { ActiveRules } from '../active-rules.ts';
+import type { StoredAlerts } from '../alerting/stored-alerts.ts';
+import type { PlannedGroup } from '../engine/plan/planned-group.ts';
+import type { PastOptions } from '../past/past.ts';
+import type { LogAccess } from '../settings.ts';
+import type { MergeResults } from '../status/rule-status.ts';
+import type { AggregatePeriods } from './aggregate-periods.ts';
+import type { KnownTenants } from './known-tenants.ts';
+import type { MergeObserver } from './merge-observer.ts';
+
+export interface MergeOptions extends Pick<
+  PastOptions,
+  'log' | 'settings' | 'parts' | 'now' | 'logger' | 'supervisor' | 'storeFill'
+> {
+  readonly claim: Claim;
+  readonly rules: ActiveRules;
+  readonly observer: MergeObserver;
+  /** Returns when this instance began to run its present rules, Unix ms. */
+  readonly loadedAtMs: () => number;
+}
+
+/** What a merge partition keeps for as long as its claim, whatever the rules are. */
+export interface MergeContext extends MergeOptions {
+  /** Reads until the claim ends. */
+  readonly access: LogAccess;
+  readonly alerts: StoredAlerts;
+  readonly tenants: KnownTenants;
+  readonly periods: AggregatePeriods;
+  readonly results: MergeResults;
+  /** Called when versions of groups have stopped, with those that still run. */
+  readonly onEnded: (ended: readonly PlannedGroup[], running: readonly PlannedGroup[]) => void;
+}

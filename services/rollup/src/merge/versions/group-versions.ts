@@ -1,0 +1,230 @@
+import type { OutgoingRecord } from '@tandem/log';
+
+import { findAddedGroups, renamesIn } from '../../checkpoint/added-groups.ts';
+import type { Checkpoint, StoredCheckpoint } from '../../checkpoint/checkpoint.ts';
+import { NO_CHECKPOINT } from '../../checkpoint/format.ts';
+import { type Lane, notAfter, type Position } from '../../engine/lanes.ts';
+import { groupNameOf, type PlannedGroup, primaryPartitionOf, sharedNames } from '../../engine/plan/planned-group.ts';
+import type { Recorded } from '../../records/rollups.ts';
+import type { GroupState } from '../group-state.ts';
+import { readLastRecorded } from '../last-recorded.ts';
+import type { MergeContext } from '../merge-context.ts';
+import { groupStatesOf } from './group-states.ts';
+import { takeOver } from './handover.ts';
+import { endRemovedGroups } from './removed-groups.ts';
+import { type OldVersion, retireSeries, type Successor } from './retired-series.ts';
+import { readUnknownVersion } from './unknown-versions.ts';
+
+interface Restored {
+  readonly checkpoint: StoredCheckpoint;
+  readonly offered: readonly PlannedGroup[];
+  readonly onPrimary: readonly PlannedGroup[];
+  readonly running: ReadonlyMap<string, GroupState>;
+  readonly addedMs: Checkpoint['addedMs'];
+  readonly replayedUntil: number;
+  readonly nameOf: (id: string) => string;
+}
+
+/** Stale markers for a lane of an old version, and the version that writes them. */
+interface Ending {
+  readonly writer: GroupState;
+  readonly lane: Lane;
+  readonly markers: Recorded;
+}
+
+/**
+ * Owns the versions of the groups in one merge partition: those that are added, changed or removed, by a reload or by a
+ * restart (see "Reloading rules" in SPEC.md).
+ */
+export class GroupVersions {
+  /** The versions that the instance runs. This partition may have replaced some of them already. */
+  readonly offered: readonly PlannedGroup[];
+  /** Those among them whose primary is this partition. */
+  readonly onPrimary: readonly PlannedGroup[];
+  /** An earlier owner may have consumed the partials before this offset. */
+  readonly replayedUntil: number;
+  readonly #context: MergeContext;
+  /** Returns the name that all versions of a group share, also across a rename. */
+  readonly #nameOf: (id: string) => string;
+  readonly #writtenAtMs: number | undefined;
+  /** By id, newer versions first. */
+  readonly #running: Map<string, GroupState>;
+  /** The positions in the checkpoint, some of which are those of versions that no longer run. */
+  #stored: Checkpoint['positions'];
+  #addedMs: Checkpoint['addedMs'];
+  #isChanging: boolean;
+
+  private constructor(context: MergeContext, restored: Restored) {
+    this.#context = context;
+    this.offered = restored.offered;
+    this.onPrimary = restored.onPrimary;
+    this.replayedUntil = restored.replayedUntil;
+    this.#nameOf = restored.nameOf;
+    this.#writtenAtMs = restored.checkpoint.writtenAtMs;
+    this.#running = new Map(restored.running);
+    this.#stored = restored.checkpoint.positions;
+    this.#addedMs = restored.addedMs;
+    this.#isChanging = this.#hasSeveralOfAName();
+  }
+
+  /** @param checkpoints those of all partitions, in their order */
+  static async restore(context: MergeContext, checkpoints: readonly StoredCheckpoint[]): Promise<GroupVersions> {
+    const { log, claim, settings, rules, alerts, access } = context;
+    const { deduped, partials } = settings.topics;
+    const { partition } = claim;
+    const checkpoint = checkpoints[partition] ?? NO_CHECKPOINT;
+    const offered = rules.groups;
+    const sources = await log.partitions(deduped);
+    const partitions = await log.partitions(partials);
+    const replayedUntil = (await log.bounds(partials, partition)).end;
+    const added = await findAddedGroups(access, checkpoints, offered, context.loadedAtMs());
+    const lastOf = await readLastRecorded(access, partition, checkpoint.positions, offered);
+    const renames = renamesIn(added, offered);
+    const sharedNameOf = sharedNames(offered);
+    const nameOf = (id: string): string => renames.get(id) ?? sharedNameOf(id);
+    const onPrimary = offered.filter((planned) => primaryPartitionOf(planned, partitions) === partition);
+    const running = groupStatesOf({
+      all: offered,
+      onPrimary: new Set(onPrimary),
+      recorded: checkpoint.positions,
+      nameOf,
+      replayedUntil,
+      optionsOf: (planned) => ({
+        sources,
+        limits: settings.pending,
+        isFederatedOnly: rules.isFederatedOnly(planned),
+        alerts: alerts.of(planned),
+      }),
+    });
+    for (const group of running.values()) group.restore(lastOf(group.planned));
+    const { addedMs } = added;
+    return new GroupVersions(context, { checkpoint, offered, onPrimary, running, addedMs, replayedUntil, nameOf });
+  }
+
+  get all(): readonly GroupState[] {
+    return [...this.#running.values()];
+  }
+
+  get planned(): readonly PlannedGroup[] {
+    return Array.from(this.#running.values(), ({ planned }) => planned);
+  }
+
+  /** Whether any group runs in several versions. */
+  get isChanging(): boolean {
+    return this.#isChanging;
+  }
+
+  get(id: string): GroupState | undefined {
+    return this.#running.get(id);
+  }
+
+  /** Returns the versions that a version has yet to replace. */
+  olderThan(group: GroupState): readonly GroupState[] {
+    if (!this.#isChanging) return [];
+    const { all } = this;
+    const name = this.#nameOf(group.planned.id);
+    return all.slice(all.indexOf(group) + 1).filter(({ planned }) => this.#nameOf(planned.id) === name);
+  }
+
+  /** Returns the newest version of a group, given the id of any, if this partition is its primary. */
+  primarySuccessorOf(id: string): GroupState | undefined {
+    return this.all.find(({ planned, isPrimary }) => isPrimary && this.#nameOf(planned.id) === this.#nameOf(id));
+  }
+
+  /** Returns the stale markers for the groups that the checkpoint lists and no version continues. */
+  endRemoved(): Promise<readonly OutgoingRecord[]> {
+    const { access, claim, now } = this.#context;
+    // A group that a restart has renamed ends its series as a changed one does.
+    const recorded = new Map(
+      [...this.#stored].filter(([id]) => this.#nameOf(id) === groupNameOf(id) || this.#running.has(id)),
+    );
+    return endRemovedGroups(access, {
+      partition: claim.partition,
+      recorded,
+      recordedAtMs: this.#writtenAtMs,
+      groups: this.planned,
+      nowMs: now(),
+    });
+  }
+
+  /** Gives a primary what earlier versions have recorded in all partitions. Its own output must be committed. */
+  async takeOver(group: GroupState, timeMs: number): Promise<void> {
+    const { access, claim, rules, observer } = this.#context;
+    const { planned } = group;
+    const earlier = await takeOver(planned, timeMs, {
+      ...access,
+      rules,
+      partition: claim.partition,
+      nameOf: this.#nameOf,
+      onLate: (partition) => observer.beganEarly(planned, partition),
+    });
+    if (earlier !== undefined) group.inherit(earlier, timeMs);
+  }
+
+  /** Before a version's first tick, reads the series of the version that a restart has stopped in its favour. */
+  async readStopped(group: GroupState, timeMs: number): Promise<OldVersion | undefined> {
+    if (this.olderThan(group).length > 0) return undefined;
+    const { access, claim } = this.#context;
+    const { planned } = group;
+    const tick = { planned, partition: claim.partition, recorded: this.#stored, nameOf: this.#nameOf, timeMs };
+    return readUnknownVersion(access, tick);
+  }
+
+  /**
+   * Drops the older versions of a group that has recorded a tick, and yields the ends of their series.
+   *
+   * @param stopped what {@link readStopped} has found
+   */
+  *replaceOlder(successor: Successor, timeMs: number, stopped: OldVersion | undefined): Generator<Ending, void, void> {
+    const { group } = successor;
+    const older = this.olderThan(group);
+    if (stopped !== undefined && !group.lost.has(timeMs)) yield* this.#endingsOf(stopped, successor, group);
+    if (older.length === 0) return;
+    for (const old of older.filter(({ isFederatedOnly }) => !isFederatedOnly))
+      yield* this.#endingsOf({ lanes: old.retire(), rules: old.planned.rules, endMs: timeMs }, successor, old);
+    const ended = older.map(({ planned }) => planned);
+    for (const { id } of ended) this.#running.delete(id);
+    this.#isChanging = this.#hasSeveralOfAName();
+    this.#context.onEnded(ended, this.planned);
+  }
+
+  /** Takes back the ticks after a time, and counts them as skipped. Only {@link progress} is of use afterwards. */
+  goBack(timeMs: number): void {
+    const { all } = this;
+    for (const { planned, recorded } of all) {
+      const evaluations = Math.ceil(((recorded?.atMs ?? timeMs) - timeMs) / planned.group.intervalMs);
+      if (evaluations > 0) this.#context.observer.skipped(planned, evaluations);
+    }
+    for (const group of all) group.goBack(timeMs);
+    this.#stored = new Map(Array.from(this.#stored, ([id, position]) => [id, notAfter(position, timeMs)]));
+    this.#addedMs = new Map(Array.from(this.#addedMs, ([name, addedMs]) => [name, Math.min(addedMs, timeMs)]));
+  }
+
+  /** Its share of the next checkpoint. */
+  get progress(): Pick<Checkpoint, 'positions' | 'addedMs'> {
+    const recorded = new Map<string, Position>();
+    for (const [id, group] of this.#running) if (group.recorded !== undefined) recorded.set(id, group.recorded);
+    // Until a group has recorded, the position of its previous version tells the sources where to resume.
+    const waiting = new Set(Array.from(this.#running.keys(), groupNameOf));
+    for (const id of recorded.keys()) waiting.delete(groupNameOf(id));
+    // If a user renames group A to B and then to C, B may record before C does. The checkpoint must then drop A, or the
+    // next owner takes A for a removed group and marks its series stale.
+    const goingOn = new Set(Array.from(recorded.keys(), (id) => this.#nameOf(id)));
+    const isRenamed = (id: string): boolean =>
+      !this.#running.has(id) && waiting.has(this.#nameOf(id)) && !goingOn.has(this.#nameOf(id));
+    const previous = [...this.#stored].filter(([id]) => waiting.has(groupNameOf(id)) || isRenamed(id));
+    return {
+      positions: new Map([...previous, ...recorded]),
+      addedMs: new Map([...this.#addedMs].filter(([name]) => waiting.has(name))),
+    };
+  }
+
+  *#endingsOf(old: OldVersion, successor: Successor, writer: GroupState): Generator<Ending, void, void> {
+    for (const [lane, markers] of retireSeries(old, this.#context.rules.configured, successor))
+      yield { writer, lane, markers };
+  }
+
+  #hasSeveralOfAName(): boolean {
+    return new Set(Array.from(this.#running.keys(), (id) => this.#nameOf(id))).size < this.#running.size;
+  }
+}

@@ -1,0 +1,107 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import { isRecordingLane } from '../engine/lanes.ts';
+import type { Horizon, Waiting } from '../engine/leaves/lane-clocks.ts';
+import type { SenderName } from '../engine/leaves/sender.ts';
+import { LACKING_MS } from '../engine/leaves/senders.ts';
+import type { DueEvaluation } from '../engine/leaves/source-evaluator.ts';
+import { isEvaluation } from '../engine/plan/planned-group.ts';
+import type { LongWindows } from '../long-windows/long-windows.ts';
+import { keptOf } from './kept-windows.ts';
+import type { Losses } from './losses.ts';
+import type { Present } from './present.ts';
+import type { SourceCommits } from './source-commits.ts';
+import type { SourceLead } from './source-lead.ts';
+import type { SourceObserver } from './source-observer.ts';
+import type { SourceRules } from './source-rules.ts';
+
+interface SourceEmitterOptions {
+  /** The source's own partition, and the name and partition count of `partials`. */
+  readonly destination: { readonly source: number; readonly topic: string; readonly partitions: number };
+  readonly rules: Pick<SourceRules, 'evaluator'>;
+  readonly commits: SourceCommits;
+  readonly lead: SourceLead;
+  readonly longWindows: LongWindows;
+  readonly losses: Pick<Losses, 'of'>;
+  readonly present: Present;
+  readonly observer: SourceObserver;
+  readonly waiting: () => Waiting;
+  /** When the source got its claim, Unix ms. */
+  readonly startedAtMs: number;
+  /** Aborts when any work of the source has failed. */
+  readonly failed: AbortSignal;
+}
+
+/** Runs the evaluations that are due in a source, and commits their partials. */
+export class SourceEmitter {
+  readonly #options: SourceEmitterOptions;
+  #reachedMs: number;
+
+  /** @param reachedMs the latest time that earlier owners have evaluated */
+  constructor(options: SourceEmitterOptions, reachedMs: number) {
+    this.#options = options;
+    this.#reachedMs = reachedMs;
+  }
+
+  /** The latest time that has been evaluated, Unix ms. */
+  get reachedMs(): number {
+    return this.#reachedMs;
+  }
+
+  /** Emits what a watermark or a horizon makes due. If this is interrupted, reading resumes at the offset `at`. */
+  async advance(watermarkMs: number, at: number, horizon?: Horizon): Promise<void> {
+    const { rules, commits, observer, present, waiting } = this.#options;
+    const { evaluator } = rules;
+    const nowMs = present.now();
+    let hasEmitted = false;
+    for (const due of evaluator.advance(watermarkMs, horizon)) {
+      hasEmitted = true;
+      await this.#emit(due, nowMs);
+    }
+    for (const [group, evaluations] of evaluator.takeSkipped()) observer.skipped(group, evaluations);
+    for (const sender of evaluator.senders.pass(watermarkMs, waiting().stopMs)) observer.forgotten(sender);
+    if (hasEmitted) await commits.through(at, keptOf(evaluator.keptFromMs));
+    observer.progress(evaluator.windows.series);
+  }
+
+  async #emit(due: DueEvaluation, nowMs: number): Promise<void> {
+    const { destination, rules, commits, lead, longWindows, losses, observer, startedAtMs, failed } = this.#options;
+    const { senders, windows } = rules.evaluator;
+    const { group, timeMs, position, since, isContinuation, waits } = due;
+    failed.throwIfAborted();
+    this.#reachedMs = Math.max(this.#reachedMs, timeMs);
+    if (lead.isTooFar(due)) {
+      await commits.midway();
+      await lead.waitFor(due);
+    }
+    await longWindows.prepare(windows, due);
+    const isPrompt = timeMs >= startedAtMs && senders.isPrompt(due.senders, group, timeMs, nowMs);
+    const step = {
+      ...destination,
+      position,
+      since,
+      isContinuation,
+      waits,
+      lost: losses.of(due, due.senders),
+      dueAtMs: isPrompt ? nowMs : undefined,
+    };
+    await commits.outbox.add(due.run(), step, () => commits.midway());
+    for (const sender of isEvaluation(group, timeMs) ? noteLacking(due) : []) observer.incomplete(sender);
+    // Either way, other partitions get their turn between evaluations.
+    await (commits.outbox.isFull ? commits.midway() : nextTurn());
+  }
+}
+
+/** Marks and returns the senders that a group reads and that have not come as far as its evaluation. */
+function noteLacking({ group, timeMs, senders, lanes }: DueEvaluation): Iterable<SenderName> {
+  // The step of the alerts has counted what a later one for the recording rules lacks.
+  if (lanes.every(isRecordingLane)) return [];
+  const lacking = new Map<string, SenderName>();
+  for (const sender of senders.filter(({ standing }) => standing !== 'retired')) {
+    if (!sender.isBehind(timeMs) || sender.heardAtMs + LACKING_MS < timeMs || sender.readBy(group).length === 0)
+      continue;
+    sender.missedMs.set(group.id, timeMs);
+    lacking.set(JSON.stringify(sender.name), sender.name);
+  }
+  return lacking.values();
+}
