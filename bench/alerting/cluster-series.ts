@@ -1,9 +1,9 @@
-import { METRIC_NAME } from '@tandem/prometheus/promql';
 import { compareText, fingerprintOf, type Label, type Matcher } from '@tandem/prometheus/series';
-import { planGroups, type RecordingRule, type RuleGroup } from '@tandem/rollup/engine';
+import { METRIC_NAME } from '@tandem/promql/syntax';
 import { RuleRunner } from '@tandem/rollup/offline';
-
+import { planGroups, type RecordingRule, type RuleGroup } from '@tandem/rules/planning';
 import { labelsFor, labelsNamedIn, nodesOf } from '@tandem/system-tests/harness/data/selected-labels';
+
 import { INTERVAL_MS } from './rule-files.ts';
 
 /** The series that all targets have in common, apart from the values of their labels. */

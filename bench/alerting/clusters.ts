@@ -1,10 +1,10 @@
-import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
+import { METRIC_NAME } from '@tandem/promql/syntax';
 import { encode } from '@tandem/remote-write';
-import { delay } from '@tandem/testing';
-
 import { TimedBody } from '@tandem/system-tests/harness/data/timed-body';
 import { postOrThrow } from '@tandem/system-tests/harness/load/write-request';
+import { delay } from '@tandem/testing';
+
 import { type SeriesKind, seriesOf, sorted, type TargetSeries } from './cluster-series.ts';
 import { INTERVAL_MS, PROBE } from './rule-files.ts';
 

@@ -1,9 +1,8 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-import type { RuleGroup } from '@tandem/rollup/engine';
-import { readRuleFile } from '@tandem/rollup/rule-files';
-
+import { readRuleFile } from '@tandem/rules/files';
+import type { RuleGroup } from '@tandem/rules/planning';
 import { writtenRule } from '@tandem/system-tests/harness/data/written-rule';
 
 /** The interval of scrapes and evaluations, as in kube-prometheus. */

@@ -39,7 +39,7 @@ const requireNative = {
   },
 };
 
-const OPTIONAL = Object.keys(readJson('services/rollup/package.json').optionalDependencies);
+const OPTIONAL = Object.keys(readJson('libs/rule-sources/package.json').optionalDependencies);
 
 const { output } = await build({
   write: false,
@@ -49,7 +49,7 @@ const { output } = await build({
     'services/tandem/src/main.ts',
     'services/tandem/src/process/partitions/partition-worker.ts',
     'services/tandem/src/process/rollup-thread/rollup-worker.ts',
-    'services/rollup/src/admin/rules/trial-process.ts',
+    'services/rule-tools/src/trials/trial-process.ts',
     'libs/access/src/users/password-worker.ts',
   ],
   resolve: {

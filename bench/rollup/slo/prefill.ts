@@ -1,25 +1,22 @@
 // Fills long windows without replaying days of samples, by writing the parts that a run reads.
 import { type Log, topicName } from '@tandem/log';
 import { compareText, fingerprintOf, type Label } from '@tandem/prometheus/series';
+import { createWindow, reserve, Summary } from '@tandem/promql/window';
+import { PartIndex, PartStore } from '@tandem/rollup/parts';
 import {
   ByteWriter,
   coverOf,
-  createWindow,
   encodeName,
   nameToText,
-  PartIndex,
   type PartSeries,
-  PartStore,
-  reserve,
   sampleSpansOf,
   type Span,
   spanAt,
   spansOf,
-  Summary,
   TOP_LEVEL,
   writeChunk,
   writeSummary,
-} from '@tandem/rollup/parts';
+} from '@tandem/rules/parts';
 
 import { PARTITIONS, PREFIX } from '../../log.ts';
 import { labelsOf, MINUTE, OFFSET_MS, SCRAPE_MS, SLOTS, valueOf } from './requests.ts';

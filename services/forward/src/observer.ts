@@ -9,17 +9,17 @@ import type { Body, Prepared } from './prepare/preparer.ts';
 import type { TenantScope } from './retention-loss.ts';
 import type { FailedAttempt, Rejected } from './verdict.ts';
 
-export type Sender = Pick<RemoteWriteClient, 'send'>;
+export type WriteClient = Pick<RemoteWriteClient, 'send'>;
 
 type Metrics = Reporting['metrics'];
 
 /** The partition whose requests fail, and the tenant if it has a lane of its own. */
-interface Source {
+interface FailingLane {
   readonly partition: number;
   readonly tenant?: string | undefined;
 }
 
-interface ObserverOptions extends Source, Reporting {
+interface ObserverOptions extends FailingLane, Reporting {
   readonly topic: string;
   readonly outage: TargetOutage;
 }
@@ -71,7 +71,7 @@ export class PartitionObserver {
   }
 
   /** Wraps a sender so that the duration and the size of each request are recorded. */
-  timed(sender: Sender): Sender {
+  timed(sender: WriteClient): WriteClient {
     const { target, metrics, now } = this.#options;
     return {
       send: async (request) => {
@@ -235,7 +235,7 @@ export class TargetOutage {
   readonly #aside: Metrics['setAside'];
   readonly #named: Record<string, string>[] = [];
   /** The latest answer to each partition or lane whose requests fail. */
-  readonly #failing = new Map<Source, string>();
+  readonly #failing = new Map<FailingLane, string>();
   #hasWarned = false;
 
   /** The notes take a failure and a refusal to `doctor` and the console. */
@@ -247,7 +247,7 @@ export class TargetOutage {
     this.#logger = logger;
   }
 
-  failed(source: Source, attempt: FailedAttempt, failures: number): void {
+  failed(source: FailingLane, attempt: FailedAttempt, failures: number): void {
     const { reason, message, retryAfterMs = 0 } = attempt;
     const { partition, tenant } = source;
     const isDue = failures >= WARN_FROM_FAILURES && Number.isInteger(Math.log2(failures / WARN_FROM_FAILURES));
@@ -262,7 +262,7 @@ export class TargetOutage {
   }
 
   /** Notes a failure that has been logged. */
-  lasts(source: Source, { reason, message }: FailedAttempt): void {
+  lasts(source: FailingLane, { reason, message }: FailedAttempt): void {
     this.#failing.set(source, message);
     this.#hasWarned = true;
     const detail = source.tenant === undefined ? message : `${message} (tenant ${source.tenant})`;
@@ -298,7 +298,7 @@ export class TargetOutage {
     this.#refusal.clear();
   }
 
-  delivered(source: Source): void {
+  delivered(source: FailingLane): void {
     this.forget(source);
     if (!this.#hasWarned || this.#failing.size > 0) return;
     this.#hasWarned = false;
@@ -306,7 +306,7 @@ export class TargetOutage {
   }
 
   /** Stops tracking a partition. */
-  forget(source: Source): void {
+  forget(source: FailingLane): void {
     this.#failing.delete(source);
     if (this.#failing.size === 0) this.#note.clear();
   }

@@ -1,5 +1,4 @@
 import { performance } from 'node:perf_hooks';
-
 import { Readable } from 'node:stream';
 
 import { targetGroup } from '@tandem/admin/log/target-registry';
@@ -11,10 +10,10 @@ import { AggregatedTimes } from './aggregates/aggregated-times.ts';
 import { withOwnAggregates } from './aggregates/own-aggregates.ts';
 import type { Target } from './config/target.ts';
 import { isSent, mergedTenants } from './config/tenants.ts';
-import { type PartitionLag, LagWatch, type Retention } from './lag-watch.ts';
+import { LagWatch, type PartitionLag, type Retention } from './lag-watch.ts';
 import { type LaneOptions, Lanes } from './lanes/lanes.ts';
 import type { Reporting } from './metrics.ts';
-import { PartitionObserver, type Sender, TargetOutage } from './observer.ts';
+import { PartitionObserver, TargetOutage, type WriteClient } from './observer.ts';
 import { PartitionForwarder, type Selection } from './partition-forwarder.ts';
 import { AgeClock } from './prepare/age-limit.ts';
 import { FamilyCache } from './prepare/family-cache.ts';
@@ -60,7 +59,7 @@ export interface TargetForwarderOptions extends Omit<Reporting, 'target'> {
   readonly id: string;
   /** Partitions without a position begin at this append time, Unix ms. By default, and with 0, at their oldest record. */
   readonly startMs?: number;
-  readonly sender: Sender;
+  readonly sender: WriteClient;
   /** By default the target has a schedule of its own. */
   readonly book?: BookSending | undefined;
   readonly log: ForwardLog;
@@ -133,7 +132,7 @@ export class TargetForwarder {
     const { routing } = options.target.tenancy;
     this.#partsOf = partsBy(options.target.tenancy, options.settings.maxDecodedBytes);
     this.#admission = routing && new Admission(routing, now);
-    const send: Sender['send'] = (request) => {
+    const send: WriteClient['send'] = (request) => {
       this.#admission?.used(request.tenant);
       return options.sender.send(request);
     };

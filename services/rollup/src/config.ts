@@ -1,10 +1,7 @@
+import { notifierKeys } from '@tandem/notifier/config';
+import { perClusterSection, ruleFileKeys, ruleSetKeys } from '@tandem/rule-sources/config';
 import { duration, filePath, section, url } from '@tandem/runtime/config';
 import { z } from 'zod';
-
-import { notifierKeys } from './notifier/config.ts';
-import { ruleSetKeys } from './rule-sets/config.ts';
-
-export { UNSUPPORTED_DISCOVERIES } from './notifier/config.ts';
 
 /** The `rollup.federate` section of the configuration. */
 const federateSection = section({
@@ -51,20 +48,6 @@ const backfillSection = section({
   drop_labels: z.array(z.string().min(1)).default([]).describe('Labels that the store adds to series.'),
 });
 
-/** The `rollup.per_cluster` section of the configuration. */
-const perClusterSection = section({
-  files: z
-    .array(filePath())
-    .default([])
-    .describe(
-      'Files among rule_files whose rules run separately for each cluster, as if in its own Prometheus. The wildcards * and ? are supported.',
-    ),
-  groups: z
-    .array(z.string().min(1))
-    .default([])
-    .describe('Names of further rule groups that run separately for each cluster.'),
-});
-
 /** The `rollup.alerting` section of the configuration. */
 const alertingSection = section({
   enabled: z
@@ -81,41 +64,7 @@ const alertingSection = section({
 
 /** The `rollup` section of the configuration. */
 export const rollupSection = section({
-  rule_files: z
-    .array(filePath())
-    .default([])
-    .describe(
-      'Prometheus rule files whose recording rules are computed on the stream. The wildcards * and ? are supported.',
-    ),
-  stream_aggregation_files: z
-    .array(filePath())
-    .default([])
-    .describe(
-      'Stream aggregation files in the format of vmagent’s -remoteWrite.streamAggr.config. The wildcards * and ? are supported.',
-    ),
-  evaluation_interval: duration({ min: '1s', max: '1h' })
-    .default(60_000)
-    .describe('Evaluation interval for groups that do not set their own, like Prometheus’ evaluation_interval.'),
-  evaluation_offset: z
-    .enum(['none', 'prometheus'])
-    .default('none')
-    .describe(
-      'With none, groups are evaluated at multiples of their interval. With prometheus, they get the offset that Prometheus gives a rule file at the same path.',
-    ),
-  query_offset: duration({ max: '1h' })
-    .default(0)
-    .describe('Extra time that an evaluation waits for late samples, for groups that do not set their own.'),
-  max_window: duration({ min: '5m', max: '24h' })
-    .default(3_600_000)
-    .describe(
-      'Longest range plus offset whose samples stay in memory. Longer windows of recording rules are kept in the log, and longer stream aggregations are rejected.',
-    ),
-  unsupported: z
-    .enum(['refuse', 'skip'])
-    .default('refuse')
-    .describe(
-      'Handling of rules and aggregations that cannot be computed on the stream. With refuse, the process does not start. With skip, they are logged and ignored.',
-    ),
+  ...ruleFileKeys,
   ...ruleSetKeys,
   backfill: backfillSection,
   per_cluster: perClusterSection,

@@ -106,11 +106,6 @@ export const ROLLUP_METRICS = {
     name: 'tandem_rollup_long_window_trimmed_seconds',
     help: 'Time that the longest window lacks at its start, because the embedded log or stream.windows_retention_size left no room for it.',
   }),
-  brokenSets: gauge({
-    name: 'tandem_rollup_rule_set_broken',
-    help: 'Is 1 for each tenant’s rule file and PrometheusRule resource that is invalid or cannot be read. Its last good version keeps running.',
-    labels: ['rule_set'],
-  }),
   lagRecords: gauge({
     name: 'tandem_rollup_lag_records',
     help: 'Consumer lag in offsets, by partition of deduped.',

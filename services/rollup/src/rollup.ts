@@ -1,17 +1,17 @@
 import type { Claim, ConsumerGroups, Membership, RecordAppender, RecordReader } from '@tandem/log';
-import { METRIC_NAME } from '@tandem/prometheus/promql';
 import { LagTracker } from '@tandem/log/lag';
+import { labelValue } from '@tandem/promql';
+import { METRIC_NAME } from '@tandem/promql/syntax';
+import type { PlannedGroup } from '@tandem/rules/groups';
 import { Supervisor } from '@tandem/runtime/lifecycle';
 import type { Instruments, Logger, Metrics } from '@tandem/runtime/telemetry';
 
-import type { ActiveRules } from './active-rules.ts';
-import { labelValue } from './engine/grouping.ts';
-import type { PlannedGroup } from './engine/plan/planned-group.ts';
+import { readCommonPositions } from './checkpoint/read.ts';
 import type { SharedParts } from './long-windows/long-windows.ts';
 import { PartIndex } from './long-windows/part-index.ts';
 import { trimParts } from './long-windows/part-trimmer.ts';
-import { storedBytes } from './long-windows/stored-bytes.ts';
 import type { SeriesLayout } from './long-windows/series-owner.ts';
+import { storedBytes } from './long-windows/stored-bytes.ts';
 import type { MergeObserver } from './merge/merge-observer.ts';
 import { MergePartition } from './merge/merge-partition.ts';
 import { advanceAggregates, resumeAggregates } from './merge/running-aggregates.ts';
@@ -21,12 +21,12 @@ import type { PastOptions } from './past/past.ts';
 import { checkIntervalOf, type RollupSettings } from './settings.ts';
 import { Metronome } from './source/metronome.ts';
 import { Present } from './source/present.ts';
+import type { SourcePeer } from './source/source-checks.ts';
 import type { SourceObserver } from './source/source-observer.ts';
 import { SourcePartition } from './source/source-partition.ts';
 import { RuleStatus } from './status/rule-status.ts';
 import type { GroupReport } from './status/rules-report.ts';
-import { readCommonPositions } from './checkpoint/read.ts';
-import type { SourcePeer } from './source/source-checks.ts';
+import type { ActiveRules } from './versions/active-rules.ts';
 
 export interface RollupOptions {
   readonly log: ConsumerGroups & RecordAppender & Pick<RecordReader, 'read' | 'bounds' | 'offsetAt' | 'partitions'>;

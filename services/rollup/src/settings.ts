@@ -1,7 +1,7 @@
 import type { RecordReader } from '@tandem/log';
 import type { Label } from '@tandem/prometheus/series';
 
-import type { PendingLimits } from './engine/results/pending-evaluations.ts';
+import type { PendingLimits } from './pending/pending-evaluations.ts';
 
 export interface RollupSettings {
   /** Full names of the topics. */

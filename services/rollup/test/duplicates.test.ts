@@ -1,11 +1,10 @@
 import { afterEach, expect, test } from '@jest/globals';
+import { readSeries } from '@tandem/promql/notation';
 import { HEADER } from '@tandem/records';
+import { readRuleFile } from '@tandem/rules/files';
+import { planGroups, withDuplicateLeaves } from '@tandem/rules/planning';
 import { until } from '@tandem/testing';
 
-import { planGroups } from '../src/engine/plan/plan-groups.ts';
-import { withDuplicateLeaves } from '../src/engine/plan/duplicates.ts';
-import { readSeries } from '../src/offline/unit-tests/notation.ts';
-import { readRuleFile } from '../src/rule-files/index.ts';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from './pipeline.ts';
 
 const CLUSTERS = ['a', 'b', 'c', 'd'];

@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
+import { readRuleFile } from '@tandem/rules/files';
+import { laneOf } from '@tandem/rules/lanes';
+import { planGroups } from '@tandem/rules/planning';
 import { Random, testRuns, testSeed, until } from '@tandem/testing';
 
-import { laneOf } from '../src/engine/lanes.ts';
-import { Schedule } from '../src/engine/leaves/schedule.ts';
-import { planGroups } from '../src/engine/plan/plan-groups.ts';
-import { readRuleFile } from '../src/rule-files/read-rule-file.ts';
+import { Schedule } from '../src/schedule/schedule.ts';
 import { minuteOf, snapshotsIn, summaryOf } from './alerting/alerting-pipeline.ts';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from './pipeline.ts';
 

@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import type { SeriesInput } from '@tandem/remote-write';
+import { spanAt } from '@tandem/rules/parts';
 import { delay, Random, testSeed, until } from '@tandem/testing';
 
-import { spanAt } from '../src/engine/part-format/spans.ts';
 import { storedBytes } from '../src/long-windows/stored-bytes.ts';
 import { MINUTE, PARTITIONS, Pipeline, type RecordedValues, SETTINGS, START_MS } from './pipeline.ts';
 

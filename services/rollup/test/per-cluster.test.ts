@@ -1,12 +1,12 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import type { SeriesInput } from '@tandem/remote-write';
+import { readRuleFile } from '@tandem/rules/files';
+import type { ClusterLabels } from '@tandem/rules/groups';
+import { planGroups } from '@tandem/rules/planning';
+import { toLabels } from '@tandem/rules/test/prometheus/recording';
 
 import { selectionsOf } from '../src/backfill/selections.ts';
-import { planGroups } from '../src/engine/plan/plan-groups.ts';
-import type { ClusterLabels } from '../src/engine/plan/rule.ts';
-import { readRuleFile } from '../src/rule-files/read-rule-file.ts';
 import { MINUTE, PARTITIONS, Pipeline, type RecordedValues, START_MS } from './pipeline.ts';
-import { toLabels } from './prometheus/recording.ts';
 
 const NAMES: ClusterLabels = { general: 'cluster', ofTenants: [{ tenant: 'operator', label: 'prometheus' }] };
 const CLUSTERS = ['a', 'b', 'c', 'd'];

@@ -1,29 +1,25 @@
+import { groupsOf } from '@tandem/aggregates/test/stream/run-aggregation';
 import type { Claim, JoinRequest, Membership, ReadRequest } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import type { Label } from '@tandem/prometheus/series';
+import { labelsKey } from '@tandem/promql';
 import { encodeLoss, encodeWatermark, isBody } from '@tandem/records';
 import { decode, decompress, type SeriesInput } from '@tandem/remote-write';
+import type { RollupRules } from '@tandem/rule-sources';
+import { NOTHING_EXTERNAL } from '@tandem/rules/alerts';
+import { readRuleFile } from '@tandem/rules/files';
+import { lastTick, type PlannedGroup } from '@tandem/rules/groups';
+import { levelAt, slowestOf } from '@tandem/rules/lanes';
+import { planGroups } from '@tandem/rules/planning';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { until } from '@tandem/testing';
 
-import { NOTHING_EXTERNAL } from '../src/alerting/evaluation/group-alerts.ts';
-import { labelsKey } from '../src/engine/grouping.ts';
-import { levelAt, slowestOf } from '../src/engine/lanes.ts';
-import { planGroups } from '../src/engine/plan/plan-groups.ts';
-import { lastTick, type PlannedGroup } from '../src/engine/plan/planned-group.ts';
-import {
-  ActiveRules,
-  createRollup,
-  type RollupOptions,
-  type RollupRules,
-  type RollupService,
-  type RollupSettings,
-} from '../src/index.ts';
-import type { StoreFill } from '../src/past/window-filler.ts';
 import { readCheckpoints, readCommonPositions } from '../src/checkpoint/read.ts';
-import { readRuleFile } from '../src/rule-files/read-rule-file.ts';
+import type { StoreFill } from '../src/past/window-filler.ts';
+import { createRollup, type RollupOptions, type RollupService } from '../src/rollup.ts';
+import type { RollupSettings } from '../src/settings.ts';
+import { ActiveRules } from '../src/versions/active-rules.ts';
 import { bodyRecord } from './body-record.ts';
-import { groupsOf } from './stream-aggregation/run-aggregation.ts';
 
 export const MINUTE = 60_000;
 export const START_MS = 1_700_000_040_000;

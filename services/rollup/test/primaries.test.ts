@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
+import { primaryPartitionOf } from '@tandem/rules/groups';
 import { until } from '@tandem/testing';
 
-import { primaryPartitionOf } from '../src/engine/plan/planned-group.ts';
 import { MINUTE, PARTITIONS, Pipeline, planOf, START_MS } from './pipeline.ts';
 
 const groupOf = (name: string, rules: Readonly<Record<string, string>>) => ({

@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
+import { readSeries } from '@tandem/promql/notation';
 import { until } from '@tandem/testing';
 
-import { readSeries } from '../src/offline/unit-tests/notation.ts';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from './pipeline.ts';
 
 const JOBS = ['api', 'db', 'batch'];

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
+import { randomOf } from '@tandem/rules/test/prometheus/series';
 import { until } from '@tandem/testing';
 
 import { MINUTE, PARTITIONS, Pipeline, type RecordedValues, START_MS } from './pipeline.ts';
-import { randomOf } from './prometheus/series.ts';
 
 const RULES = {
   groups: [

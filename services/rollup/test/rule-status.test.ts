@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import type { SeriesInput } from '@tandem/remote-write';
 
-import type { RuleReport } from '../src/index.ts';
+import type { RuleReport } from '../src/status/rules-report.ts';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from './pipeline.ts';
 
 let pipeline: Pipeline;

@@ -1,14 +1,14 @@
 import { afterEach, expect, test } from '@jest/globals';
-import type { AggregateEntry } from '@tandem/prometheus/aggregate';
+import type { AggregateEntry } from '@tandem/aggregates/entries';
+import { planAggregates } from '@tandem/aggregates/targets';
 import { emptyLike, fromMessage, toMessage } from '@tandem/prometheus/histogram';
 import { type AggregatePeriod, isAggregates, readHeader } from '@tandem/records';
 import type { SampleReader, SeriesInput } from '@tandem/remote-write';
+import { toLabels } from '@tandem/rules/test/prometheus/recording';
 import { Random, testRuns, testSeed, until, untilPasses } from '@tandem/testing';
 
 import { readBody } from '../src/records/read-body.ts';
-import { planAggregates } from '../src/target-aggregates/plan-aggregates.ts';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from './pipeline.ts';
-import { toLabels } from './prometheus/recording.ts';
 
 const WITHOUT_POD: AggregateEntry = { match: ['{job="web"}'], without: ['pod'], gauges: 'sum' };
 

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { SetPlanner } from '@tandem/rule-sources';
 import { until } from '@tandem/testing';
 
 import { rollupSection } from '../src/config.ts';
-import { ActiveRules } from '../src/index.ts';
-import { SetPlanner } from '../src/setup/index.ts';
+import { ActiveRules } from '../src/versions/active-rules.ts';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from './pipeline.ts';
 
 type Rules = Readonly<Record<string, string>>;

@@ -7,7 +7,7 @@ import type { DoctorHost } from '@tandem/doctor';
 import { DOCTOR_OPERATIONS, RULES_WHY } from '@tandem/doctor/operations';
 import { FORWARD_OPERATIONS, type ForwardHost } from '@tandem/forward/operations';
 import { PAIRS_OPERATIONS } from '@tandem/pairs/operations';
-import { ROLLUP_OPERATIONS, type RollupHost } from '@tandem/rollup/operations';
+import { ROLLUP_OPERATIONS, type RollupHost } from '@tandem/rule-tools/operations';
 import type { TopicsHost } from '@tandem/topics';
 import { TOPICS_OPERATIONS } from '@tandem/topics/operations';
 

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { topicSettings } from '@tandem/log';
 import { openEmbeddedLog } from '@tandem/log/embedded';
-import { PartIndex, PartStore, SPAN_MS, spanAt } from '@tandem/rollup/parts';
+import { PartIndex, PartStore } from '@tandem/rollup/parts';
+import { SPAN_MS, spanAt } from '@tandem/rules/parts';
 import { launchTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
 
 import { write } from '../../harness/load/write-request.ts';

@@ -1,5 +1,5 @@
-import type { Expression } from '@tandem/prometheus/promql';
 import type { Label, Matcher } from '@tandem/prometheus/series';
+import type { Expression } from '@tandem/promql/syntax';
 
 /** Values that the regular expressions of public rules often ask for. */
 const USUAL_VALUES = ['x', '500', '404', '200', '1', ''];

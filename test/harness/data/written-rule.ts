@@ -1,5 +1,5 @@
 import type { Label } from '@tandem/prometheus/series';
-import type { RecordingRule } from '@tandem/rollup/engine';
+import type { RecordingRule } from '@tandem/rules/planning';
 
 /** Returns a rule as a rule file has it. */
 export function writtenRule({ record, text: expr, labels, alerting }: RecordingRule): object {

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { fingerprintOf } from '@tandem/prometheus/series';
-import type { RecordingRule } from '@tandem/rollup/engine';
-import { readRuleFile } from '@tandem/rollup/rule-files';
+import { readRuleFile } from '@tandem/rules/files';
+import type { RecordingRule } from '@tandem/rules/planning';
 import { Random, runPromtoolOn, tempDir, testSeed } from '@tandem/testing';
 
 import { type Trial, tryRule } from './trial.ts';

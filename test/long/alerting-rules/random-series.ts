@@ -1,6 +1,6 @@
-import { METRIC_NAME, type Selector } from '@tandem/prometheus/promql';
 import { compareText, type Label } from '@tandem/prometheus/series';
-import type { RecordingRule } from '@tandem/rollup/engine';
+import { METRIC_NAME, type Selector } from '@tandem/promql/syntax';
+import type { RecordingRule } from '@tandem/rules/planning';
 import type { Random } from '@tandem/testing';
 
 import { labelsFor, labelsNamedIn, nodesOf } from '../../harness/data/selected-labels.ts';

@@ -1,6 +1,6 @@
 import { fingerprintOf, type Label } from '@tandem/prometheus/series';
-import { planGroups, type RecordingRule } from '@tandem/rollup/engine';
 import { RuleRunner, type Tick } from '@tandem/rollup/offline';
+import { planGroups, type RecordingRule } from '@tandem/rules/planning';
 import type { Random } from '@tandem/testing';
 
 import { objectOf, writtenRule } from '../../harness/data/written-rule.ts';

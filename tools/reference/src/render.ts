@@ -12,7 +12,9 @@ import {
 import { DEDUP_METRICS } from '@tandem/dedup';
 import { FORWARD_METRICS } from '@tandem/forward';
 import { INGEST_METRICS } from '@tandem/ingest';
-import { NOTIFIER_METRICS, ROLLUP_METRICS } from '@tandem/rollup';
+import { NOTIFIER_METRICS } from '@tandem/notifier';
+import { ROLLUP_METRICS } from '@tandem/rollup';
+import { RULE_SET_METRICS } from '@tandem/rule-sources';
 import { ERROR_CATALOGUE } from '@tandem/runtime/errors';
 import { RELOAD_METRICS, TASK_METRICS } from '@tandem/runtime/lifecycle';
 import { SECRET_METRICS } from '@tandem/runtime/secret-files';
@@ -28,16 +30,16 @@ import {
   EXPOSURE_METRICS,
   type Flag,
   LOG_METRICS,
-  THREAD_METRICS,
   MOST_USED,
   OPERATIONS,
   routeName,
   SPACE_METRICS,
+  THREAD_METRICS,
 } from '@tandem/tandem';
 
 import { configPage } from './config-page.ts';
 import { httpPage } from './http-page.ts';
-import { code, page, type Page, table } from './markdown.ts';
+import { code, type Page, page, table } from './markdown.ts';
 import { topicsPage } from './topics-page.ts';
 
 /** Generates the pages of `docs/reference` from the definitions that the code uses. */
@@ -49,7 +51,7 @@ function metricsPage(): Page {
   const sections: readonly (readonly [string, ...MetricDefinitions[]])[] = [
     ['ingest', INGEST_METRICS],
     ['dedup', DEDUP_METRICS, AUDIT_METRICS],
-    ['rollup', { ...ROLLUP_METRICS, ...NOTIFIER_METRICS }],
+    ['rollup', { ...ROLLUP_METRICS, ...RULE_SET_METRICS, ...NOTIFIER_METRICS }],
     ['forward', FORWARD_METRICS],
     ['dedup and forward', THREAD_METRICS],
     [

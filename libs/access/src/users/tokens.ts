@@ -6,7 +6,7 @@ import { digestOf, followTokens, type TokenFile } from './token-file.ts';
 /** Looking at this many files takes a fraction of a millisecond. */
 const FILES_PER_TURN = 20;
 
-interface Source {
+interface WatchedTokens {
   readonly credential: Credential;
   readonly file: TokenFile;
   /** As they were at the last refresh. */
@@ -15,9 +15,9 @@ interface Source {
 
 /** The bearer tokens of all tenants. A known token costs the same however many there are. */
 export class Tokens {
-  readonly #sources: readonly Source[];
+  readonly #sources: readonly WatchedTokens[];
   /** By digest. It is built again after a file has changed. */
-  #index: ReadonlyMap<string, readonly Source[]> | undefined;
+  #index: ReadonlyMap<string, readonly WatchedTokens[]> | undefined;
   #lastSweep: Promise<void> = Promise.resolve();
   #nextSweep: Promise<void> | undefined;
 
@@ -42,13 +42,13 @@ export class Tokens {
     return this.#sourcesOf(digest).map(({ credential }) => credential);
   }
 
-  #sourcesOf(digest: string): readonly Source[] {
+  #sourcesOf(digest: string): readonly WatchedTokens[] {
     this.#index ??= indexOf(this.#sources);
     return this.#index.get(digest) ?? [];
   }
 
   /** Returns whether its tokens have changed. */
-  #refresh(source: Source): boolean {
+  #refresh(source: WatchedTokens): boolean {
     const digests = source.file.current();
     if (digests === source.digests) return false;
     source.digests = digests;
@@ -72,8 +72,8 @@ export class Tokens {
   }
 }
 
-function indexOf(sources: readonly Source[]): ReadonlyMap<string, readonly Source[]> {
-  const index = new Map<string, readonly Source[]>();
+function indexOf(sources: readonly WatchedTokens[]): ReadonlyMap<string, readonly WatchedTokens[]> {
+  const index = new Map<string, readonly WatchedTokens[]>();
   for (const source of sources) {
     for (const digest of source.digests) index.set(digest, [...(index.get(digest) ?? []), source]);
   }

@@ -38,7 +38,7 @@ export function readValue<Kind extends keyof Kinds>(kind: Kind, label: string, t
 }
 
 /** Where the texts of an operation's parameters come from: a command line or a request. */
-export interface Source {
+export interface ArgumentTexts {
   readonly textsOf: (parameter: Parameter) => readonly string[];
   /** Unix ms. */
   readonly nowMs: number;
@@ -49,12 +49,15 @@ export interface Source {
 }
 
 /** @throws {CommandExit} 2, naming the first parameter that is missing or invalid */
-export function readArguments<Declared extends Parameters>(parameters: Declared, source: Source): Arguments<Declared> {
+export function readArguments<Declared extends Parameters>(
+  parameters: Declared,
+  source: ArgumentTexts,
+): Arguments<Declared> {
   const values = Object.entries(parameters).map(([key, parameter]) => [key, valueOf(parameter, source)]);
   return { ...Object.fromEntries(values), nowMs: source.nowMs } as Arguments<Declared>;
 }
 
-function valueOf(parameter: Parameter, { textsOf, nowMs, example, onRepeated }: Source): unknown {
+function valueOf(parameter: Parameter, { textsOf, nowMs, example, onRepeated }: ArgumentTexts): unknown {
   const { kind, fallback, choices, isList = false, isRequired = false } = parameter;
   const name = nameOf(parameter);
   const texts = textsOf(parameter);

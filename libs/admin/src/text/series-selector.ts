@@ -1,4 +1,4 @@
-import { METRIC_NAME, parseSelector as parsePromql } from '@tandem/prometheus/promql';
+import { METRIC_NAME, parseSelector as parsePromql } from '@tandem/promql/syntax';
 
 import type { Matchers } from './series.ts';
 

@@ -1,4 +1,4 @@
-import type { Source } from '@tandem/go/template';
+import type { TemplateFile } from '@tandem/go/template';
 
 import { EMAIL_HTML } from './email-html.ts';
 
@@ -100,4 +100,4 @@ export const DEFAULT_TEMPLATES: string = [
   ...Object.entries(BY_RECEIVER).flatMap(([type, fields]) => define(`${type}.default.`, fields)),
 ].join('\n');
 
-export const DEFAULT_FILE: Source = { name: 'default.tmpl', text: DEFAULT_TEMPLATES };
+export const DEFAULT_FILE: TemplateFile = { name: 'default.tmpl', text: DEFAULT_TEMPLATES };

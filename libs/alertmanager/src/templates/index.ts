@@ -1,4 +1,4 @@
-export { type Source as TemplateFile, TemplateError } from '@tandem/go/template';
+export { type TemplateFile, TemplateError } from '@tandem/go/template';
 export { type TemplateAlert, type TemplateData, templateData } from './data.ts';
 export { DEFAULT_TEMPLATES } from './defaults.ts';
 export { type Doubt } from './markup/alert-texts.ts';

@@ -11,8 +11,8 @@ import {
   type ParsedTemplate,
   parseTemplate,
   SHARED_TEXT_FUNCTIONS,
-  type Source,
   TemplateError,
+  type TemplateFile,
   type Value,
   ValueError,
   wellFormed,
@@ -20,8 +20,8 @@ import {
 import type { AnyValue } from '@tandem/go/yaml';
 
 import { COLLECTION_FUNCTIONS } from './collection-functions.ts';
-import { dataValue } from './data-value.ts';
 import type { TemplateData } from './data.ts';
+import { dataValue } from './data-value.ts';
 import { DEFAULT_FILE } from './defaults.ts';
 import { AlertTexts, type Doubt } from './markup/alert-texts.ts';
 import { DIALECTS, type Markup } from './markup/dialects.ts';
@@ -66,7 +66,7 @@ export class Templates {
   readonly #values = new WeakMap<TemplateData, Value>();
 
   /** A later definition replaces an earlier one. Each file is also a template, named like the last part of its path. */
-  constructor(files: readonly Source[], { now, authoredLabels }: TemplatesOptions) {
+  constructor(files: readonly TemplateFile[], { now, authoredLabels }: TemplatesOptions) {
     this.#authoredLabels = authoredLabels;
     this.#definitions = parseFiles(files);
     this.#functions = createFunctions(now);
@@ -191,7 +191,7 @@ function createFunctions(now: () => number): ReadonlyMap<string, GoFunction> {
   return functionTable({ ...SHARED_TEXT_FUNCTIONS, ...TEXT_FUNCTIONS, ...COLLECTION_FUNCTIONS, ...timeFunctions(now) });
 }
 
-function parseFiles(files: readonly Source[]): Definitions {
+function parseFiles(files: readonly TemplateFile[]): Definitions {
   const all: Definitions = new Map();
   for (const file of files) {
     const { body, definitions } = parseTemplate(file, TEMPLATE_FUNCTIONS);

@@ -15,7 +15,7 @@ export { parseTime } from './time/parse-time.ts';
 export { GoTime, TIME_STEPS, ZERO_TIME } from './time/time.ts';
 export { loadZone } from './time/zone.ts';
 export { fromBytes, toBytes, wellFormed } from './values/bytes.ts';
-export { type Position, type Source, TemplateError, ValueError } from './values/errors.ts';
+export { type Position, type TemplateFile, TemplateError, ValueError } from './values/errors.ts';
 export { checkSize, joinBounded, MAX_DEPTH, MAX_SIZE } from './values/limits.ts';
 export {
   type CallContext,

@@ -11,15 +11,15 @@ import {
   type SchemaOptions,
 } from 'yaml';
 
-type Step = Generator<string, unknown, void>;
+type Lexing = Generator<string, unknown, void>;
 
 /** The members of the library's lexer that decide on indentation. It has no option for this. */
 interface OpenLexer extends Pick<Lexer, 'lex'> {
   readonly buffer: string;
   readonly pos: number;
   indentNext: number;
-  parseQuotedScalar: () => Step;
-  parseFlowCollection: () => Step;
+  parseQuotedScalar: () => Lexing;
+  parseFlowCollection: () => Lexing;
 }
 
 /** If other text follows the closing quote, a quote was probably forgotten, and the error should point at that line. */
@@ -34,18 +34,18 @@ export function lexemesOf(text: string, flow: 'indented' | 'anywhere' = 'indente
   const lexer = new Lexer() as unknown as OpenLexer;
   const quoted = lexer.parseQuotedScalar.bind(lexer);
   const collection = lexer.parseFlowCollection.bind(lexer);
-  function* atAnyIndentation(step: () => Step): Step {
+  function* atAnyIndentation(step: () => Lexing): Lexing {
     const { indentNext } = lexer;
     lexer.indentNext = 0;
     const next = yield* step();
     lexer.indentNext = indentNext;
     return next;
   }
-  lexer.parseQuotedScalar = (): Step => {
+  lexer.parseQuotedScalar = (): Lexing => {
     WHOLE_QUOTED_TEXT.lastIndex = lexer.pos;
     return WHOLE_QUOTED_TEXT.test(lexer.buffer) ? atAnyIndentation(quoted) : quoted();
   };
-  if (flow === 'anywhere') lexer.parseFlowCollection = (): Step => atAnyIndentation(collection);
+  if (flow === 'anywhere') lexer.parseFlowCollection = (): Lexing => atAnyIndentation(collection);
   return lexer.lex(text);
 }
 

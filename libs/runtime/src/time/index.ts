@@ -5,3 +5,4 @@ export { Deadline } from './deadline.ts';
 export { neverBack } from './never-back.ts';
 export { runWithin, withTimeout } from './timeout.ts';
 export { inTurn } from './turn-budget.ts';
+export { SerialQueue } from './serial-queue.ts';

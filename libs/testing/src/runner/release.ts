@@ -9,13 +9,13 @@ import { ROOT, run, say } from './command.ts';
 
 const WORLDS = 1000;
 
-interface Step {
+interface ReleaseCheck {
   readonly title: string;
   /** A line for the shell, so that the report shows how to run the step again. */
   readonly command: string;
 }
 
-interface StepResult extends Step {
+interface StepResult extends ReleaseCheck {
   readonly ok: boolean;
   readonly minutes: number;
   /** The line with which the command sums itself up. */
@@ -26,27 +26,27 @@ interface StepResult extends Step {
 const SEEDED = 'testSeed|testRuns|fast-check';
 
 /** This step builds, and needs the machine to itself. An even seed gives each scenario the other log than `.ci/run`. */
-function chaosStep(seed: number): Step {
+function chaosStep(seed: number): ReleaseCheck {
   const files =
     'test/chaos/members test/chaos/outages test/chaos/brokers test/chaos/kills test/chaos/namespaces kill.chaos';
   return { title: 'Chaos', command: `TANDEM_SEED=${seed} TANDEM_RUNS=2 npm test -- --lane=chaos ${files}` };
 }
 
 /** It starts dozens of processes, so it too has the machine to itself. */
-const UPGRADES_STEP: Step = {
+const UPGRADES_STEP: ReleaseCheck = {
   title: 'Older releases, other versions of npm, and the costliest scenarios',
   command: 'npm test -- --built --lane=release',
 };
 
 /** These steps mostly wait: the first for twenty minutes, the second for ten. */
-const WAITING_STEPS: readonly Step[] = [
+const WAITING_STEPS: readonly ReleaseCheck[] = [
   { title: 'Real pairs', command: 'npm run long -- --parallel=14' },
   { title: 'One ordinary installation', command: 'npm run long -- installation' },
   { title: 'Slow and failing webhooks', command: 'npm run long -- alerts' },
 ];
 
 /** These steps compute while the others wait. */
-function seededSteps(seed: number): Step[] {
+function seededSteps(seed: number): ReleaseCheck[] {
   const test = `TANDEM_SEED=${seed} TANDEM_RUNS=4 nice npm test -- --built`;
   return [
     { title: 'Simulation', command: `nice npm run simulate -- --runs=${WORLDS} --seed=${seed}` },
@@ -56,13 +56,13 @@ function seededSteps(seed: number): Step[] {
   ];
 }
 
-async function runInTurn(steps: readonly Step[]): Promise<StepResult[]> {
+async function runInTurn(steps: readonly ReleaseCheck[]): Promise<StepResult[]> {
   const results: StepResult[] = [];
   for (const step of steps) results.push(await runStep(step));
   return results;
 }
 
-async function runStep(step: Step): Promise<StepResult> {
+async function runStep(step: ReleaseCheck): Promise<StepResult> {
   say(`\n# ${step.command}`);
   const began = performance.now();
   // A release skips nothing: a missing program is a failure.

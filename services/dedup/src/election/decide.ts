@@ -109,13 +109,17 @@ function fromElected(state: ElectedState, input: RecordInput, settings: Election
   return { verdict: 'drop', reason: 'standby', ...elect(next, candidate, why, previous) };
 }
 
-interface Step {
+interface StateChange {
   readonly state: ElectedState;
   readonly effect?: ElectionEffect;
 }
 
 /** Returns the state after a record that causes no election, with an announcement if one is due. */
-function announced(state: ElectedState, { clusterId, timestampMs }: RecordInput, settings: ElectionSettings): Step {
+function announced(
+  state: ElectedState,
+  { clusterId, timestampMs }: RecordInput,
+  settings: ElectionSettings,
+): StateChange {
   const dueMs = settings.updateTimeoutMs + jitterMs(clusterId, state.epoch, settings.updateTimeoutJitterMs);
   if (timestampMs - state.announcedAtMs < dueMs) return { state };
   return { state: { ...state, announcedAtMs: timestampMs }, effect: { kind: 'announce' } };
@@ -177,7 +181,7 @@ interface Candidate extends Pick<RecordInput, 'replica' | 'timestampMs'> {
   readonly minTimestampMs?: number | undefined;
 }
 
-function elect(before: Before, candidate: Candidate, why: Why, previous?: Election['previous']): Required<Step> {
+function elect(before: Before, candidate: Candidate, why: Why, previous?: Election['previous']): Required<StateChange> {
   const { replica, timestampMs: nowMs, minTimestampMs } = candidate;
   const { replicas, activeMs, fromTimestampMs: fromMs } = before;
   // The first interval has no lower bound. Each later one starts at its first sample, but never before the previous.

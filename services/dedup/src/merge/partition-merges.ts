@@ -2,15 +2,15 @@ import type { LogRecord } from '@tandem/log';
 import type { SamplesHeaders } from '@tandem/records';
 
 import type { Replicas } from '../election/replicas.ts';
-import type { Source } from '../output/sources.ts';
+import type { Supplier } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
 import type { WatermarkHold } from '../output/watermark.ts';
 import { keyText } from '../replica-record.ts';
 import { SampleReader } from './sample-reader.ts';
 import { GRACE_MS, ticksBetween } from './situation.ts';
 import { streamState } from './stored-merge.ts';
-import { type MergeOptions, type Position, StreamMerge } from './stream-merge.ts';
 import { observeRecord, type Stream, type StreamState } from './stream.ts';
+import { type MergeOptions, type Position, StreamMerge } from './stream-merge.ts';
 
 interface ElectionKind {
   /** Whether another replica was elected before. */
@@ -54,7 +54,7 @@ export class PartitionMerges {
   }
 
   /** Applies an election to a stream, whose targets then continue right after the current record. */
-  elect(merge: StreamMerge, elected: Source, { isSeam, hasBacklog = false }: ElectionKind): void {
+  elect(merge: StreamMerge, elected: Supplier, { isSeam, hasBacklog = false }: ElectionKind): void {
     merge.follow(elected, hasBacklog);
     this.#elected.set(merge, isSeam);
   }

@@ -4,9 +4,9 @@ import { HOLE_INTERVALS, LONGEST_INTERVAL_MS, type SeriesTable } from '@tandem/p
 export const HISTORY_MS = LONGEST_INTERVAL_MS;
 
 /** How a sample follows the last of its series. That is `unknown` if the series is new, has ended or is too young. */
-export type Step = 'continues' | 'hole' | 'unknown';
+export type Continuity = 'continues' | 'hole' | 'unknown';
 
-export function stepOf(table: SeriesTable, row: number, timestampMs: number): Step {
+export function stepOf(table: SeriesTable, row: number, timestampMs: number): Continuity {
   const intervalMs = row < 0 ? NaN : table.intervalMs(row, timestampMs - HISTORY_MS);
   if (Number.isNaN(intervalMs)) return 'unknown';
   if (timestampMs - table.lastMs(row) <= HOLE_INTERVALS * intervalMs) return 'continues';

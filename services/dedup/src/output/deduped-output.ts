@@ -65,13 +65,13 @@ interface EmittedPart {
 
 type Open<Headers> = { -readonly [Header in keyof Headers]: Headers[Header] };
 type OpenHeaders = Open<DedupedHeaders>;
-type Source = Pick<LogRecord, 'offset' | 'key'>;
+type InputRecord = Pick<LogRecord, 'offset' | 'key'>;
 
 /** Writes a part to `deduped` with the same partition and key as its input record. */
 export function writeDeduped(
   options: OutputOptions,
   transaction: Transaction,
-  source: Source,
+  source: InputRecord,
   passed: EmittedPart,
 ): void {
   const { state, metrics, logger, topics, partition } = options;
@@ -110,7 +110,7 @@ export function writeDeduped(
 /** Names the agent, if it has a clock. Only the samples that pass on arrival say how far their request has come. */
 function addAgent(
   state: FilterState,
-  source: Source,
+  source: InputRecord,
   { headers, fill, outOfOrder, part }: EmittedPart,
   into: OpenHeaders,
 ): void {
@@ -230,7 +230,7 @@ export function writeLoss(
   transaction.write({ topic: topics.deduped, partition, key: null, value: null, headers });
 }
 
-function buildHeaders({ partition, state }: OutputOptions, source: Source, passed: EmittedPart): OpenHeaders {
+function buildHeaders({ partition, state }: OutputOptions, source: InputRecord, passed: EmittedPart): OpenHeaders {
   const { headers, epoch, part, outOfOrder, fill, seenMs, reason } = passed;
   const { pair, shard } = headers;
   const { minTimestampMs, maxTimestampMs } = part;

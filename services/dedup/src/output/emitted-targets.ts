@@ -2,10 +2,10 @@ import { FAR_AHEAD_MS, isFarAhead, type SeriesTable } from '@tandem/prometheus/s
 import { isUpKey, type TargetRuns } from '@tandem/remote-write';
 
 import type { BodySamples } from './body-samples.ts';
-import type { Source } from './sources.ts';
+import type { Supplier } from './sources.ts';
 
 /** Who sent some samples, and the time that it had reached by then, Unix ms. */
-export interface Origin extends Source {
+export interface Origin extends Supplier {
   readonly seenMs: number;
 }
 

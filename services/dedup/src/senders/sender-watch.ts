@@ -56,7 +56,7 @@ interface Tally {
   hasOtherTargets: boolean;
 }
 
-interface Sender {
+interface WatchedSender {
   /** This is absent until it sends in the current window. */
   current: Tally | undefined;
   before: Tally | undefined;
@@ -67,7 +67,7 @@ interface Sender {
 
 /** Checks one cluster's senders for misconfiguration in windows of log time. Verdicts never affect the output. */
 export class SenderWatch {
-  readonly #senders = new Map<string, Sender>();
+  readonly #senders = new Map<string, WatchedSender>();
   #windowFromMs: number | undefined;
   #windows = 0;
 
@@ -133,7 +133,7 @@ export class SenderWatch {
     }
   }
 
-  #add(last: WatchedRecord): Sender {
+  #add(last: WatchedRecord): WatchedSender {
     const newestFirst = [...this.#senders].toSorted(([, a], [, b]) => b.last.timestampMs - a.last.timestampMs);
     for (const [silent] of newestFirst.slice(MAX_WATCHED - 1)) this.#senders.delete(silent);
     const sender = { current: undefined, before: undefined, last, suspects: new Map<number, number>() };

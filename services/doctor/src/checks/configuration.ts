@@ -2,7 +2,7 @@ import { exposureFindings } from '@tandem/access';
 import { CommandExit } from '@tandem/admin/command-exit';
 import { validateAlertsConfig } from '@tandem/alerts/setup';
 import type { Finding } from '@tandem/api/common';
-import { readRules } from '@tandem/rollup/setup';
+import { readRules } from '@tandem/rule-sources';
 import { describeError } from '@tandem/runtime/errors';
 
 import type { Inspected } from '../installation.ts';

@@ -1,5 +1,5 @@
 import { type Operation, operation } from '@tandem/admin/operation/operation';
-import { RULES } from '@tandem/rollup/operations';
+import { RULES } from '@tandem/rule-tools/operations';
 
 import type { DoctorConfig } from '../config.ts';
 import type { DoctorHost } from '../installation.ts';

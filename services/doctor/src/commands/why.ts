@@ -8,7 +8,7 @@ import { formatSeries } from '@tandem/admin/text/series';
 import { formatSpan, formatTime, NOTHING } from '@tandem/admin/text/times';
 import { counted, printable } from '@tandem/admin/text/words';
 import type { AlertWhy } from '@tandem/api/why';
-import { runApart, RunningRules } from '@tandem/rollup/admin';
+import { runApart, RunningRules } from '@tandem/rule-tools';
 import { createLogger } from '@tandem/runtime/telemetry';
 
 import { withLog } from '../context.ts';

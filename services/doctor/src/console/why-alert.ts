@@ -3,7 +3,7 @@ import type { Caller, Handlers } from '@tandem/admin/console/handlers';
 import { limitedLog } from '@tandem/admin/console/limited-log';
 import { pointInTime } from '@tandem/admin/text/point-in-time';
 import type { AlertWhy, WhyViews } from '@tandem/api/why';
-import { admitToTenant, runApart, type Running, runningRulesOf } from '@tandem/rollup/admin';
+import { admitToTenant, runApart, type Running, runningRulesOf } from '@tandem/rule-tools';
 
 import { explainAlert, type WhySources } from '../why-alert/explain-alert.ts';
 import { readAlert } from '../why-alert/question.ts';

@@ -14,10 +14,11 @@ import {
 } from '@tandem/alerts/admin';
 import type { AlertWhy, Cause } from '@tandem/api/why';
 import { LogError, type RecordReader, topicName } from '@tandem/log';
+import { outgoingLabels } from '@tandem/notifier';
 import type { Label, Matcher } from '@tandem/prometheus/series';
 import { relabelingOf } from '@tandem/remote-write/relabel-config';
-import { outgoingLabels, type PastAlert } from '@tandem/rollup/offline';
 import { tenantLabelling } from '@tandem/rollup/setup';
+import type { PastAlert } from '@tandem/rule-tools';
 
 import type { DoctorConfig } from '../config.ts';
 import { equalTo, type WhyQuestion } from './question.ts';

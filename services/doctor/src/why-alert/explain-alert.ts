@@ -5,25 +5,22 @@ import { unreadableNote } from '@tandem/admin/text/words';
 import { TENANT_LABEL } from '@tandem/alertmanager';
 import type { AlertWhy, KnownEpisode, WhyEvaluation } from '@tandem/api/why';
 import { type RecordReader, topicName } from '@tandem/log';
+import { alertIdOf } from '@tandem/notifier';
 import { readElections } from '@tandem/pairs';
 import type { Label } from '@tandem/prometheus/series';
+import { readWaits, type RuleWait } from '@tandem/rollup/offline';
+import { clusterLabelsOf } from '@tandem/rule-sources';
 import {
+  type AlertHistory,
   backtestSettings,
   episodeOf,
+  type PastAlert,
+  readAlertHistory,
   type ReplayRequest,
   roundedValue,
   type RuleRuns,
   type Running,
-} from '@tandem/rollup/admin';
-import {
-  type AlertHistory,
-  alertIdOf,
-  type PastAlert,
-  readAlertHistory,
-  readWaits,
-  type RuleWait,
-} from '@tandem/rollup/offline';
-import { clusterLabelsOf } from '@tandem/rollup/setup';
+} from '@tandem/rule-tools';
 
 import type { DoctorConfig } from '../config.ts';
 import { labelsAsSent, traceDelivery } from './delivery.ts';

@@ -1,5 +1,6 @@
 import { formatTime } from '@tandem/admin/text/times';
-import { MISSING_CLUSTERS, type PastAlert } from '@tandem/rollup/offline';
+import type { PastAlert } from '@tandem/rule-tools';
+import { MISSING_CLUSTERS } from '@tandem/rules/alerts';
 
 /**
  * Says whether an alert stays as it was because of a cluster, or returns the empty string.

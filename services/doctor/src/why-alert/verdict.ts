@@ -3,9 +3,8 @@ import { formatSeries } from '@tandem/admin/text/series';
 import { formatSpan, formatTime } from '@tandem/admin/text/times';
 import { counted, firstFew } from '@tandem/admin/text/words';
 import type { AlertWhy } from '@tandem/api/why';
-import type { RuleReport } from '@tandem/rollup';
-import { roundedValue, type RuleRuns, type Running } from '@tandem/rollup/admin';
-import type { GroupEvaluation, PastAlert } from '@tandem/rollup/offline';
+import type { RuleReport } from '@tandem/rollup/status';
+import { type GroupEvaluation, type PastAlert, roundedValue, type RuleRuns, type Running } from '@tandem/rule-tools';
 
 import type { Delivery } from './delivery.ts';
 import type { WhyQuestion } from './question.ts';

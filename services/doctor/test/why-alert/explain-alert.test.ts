@@ -4,7 +4,7 @@ import { SENT } from '@tandem/alerts/test/admin/sent-decision';
 import type { AlertWhy } from '@tandem/api/why';
 import type { OutgoingRecord } from '@tandem/log';
 import { type NotificationDecision, notificationDecisionRecord, rollupProgressRecord } from '@tandem/records';
-import { replayRules } from '@tandem/rollup/admin';
+import { replayRules } from '@tandem/rule-tools';
 
 import { whyText } from '../../src/commands/why.ts';
 import { explainAlert, type WhySources } from '../../src/why-alert/explain-alert.ts';

@@ -2,10 +2,11 @@ import type { MemoryLog } from '@tandem/log/memory';
 import { electionOutput, emptyLog, T0, TOPICS } from '@tandem/pairs/test/ha-log';
 import { encodeDedupedHeaders, encodeWatermark } from '@tandem/records';
 import { compress, encode } from '@tandem/remote-write';
-import type { GroupReport, RuleReport } from '@tandem/rollup';
-import { type BacktestLimits, backtestSettings, parseRuleFile } from '@tandem/rollup/admin';
-import { planGroups } from '@tandem/rollup/engine';
-import { encodeSnapshot, RuleRunner } from '@tandem/rollup/offline';
+import { RuleRunner } from '@tandem/rollup/offline';
+import type { GroupReport, RuleReport } from '@tandem/rollup/status';
+import { type BacktestLimits, backtestSettings, parseRuleFile } from '@tandem/rule-tools';
+import { planGroups } from '@tandem/rules/planning';
+import { encodeSnapshot } from '@tandem/rules/snapshots';
 
 import { configFromText } from '../config.ts';
 

@@ -1,9 +1,15 @@
 import { afterAll, describe, expect, it } from '@jest/globals';
 import type { RuleTrial } from '@tandem/api/rules';
 import type { RecordReader } from '@tandem/log';
-import type { RuleReport } from '@tandem/rollup';
-import { type BacktestLimits, logServer, remoteLog, type TrialRequest, tryRules } from '@tandem/rollup/admin';
-import { readSeriesNames } from '@tandem/rollup/offline';
+import type { RuleReport } from '@tandem/rollup/status';
+import {
+  type BacktestLimits,
+  logServer,
+  readSeriesNames,
+  remoteLog,
+  type TrialRequest,
+  tryRules,
+} from '@tandem/rule-tools';
 
 import { at, DEFAULTS, NO_LIMITS, rulesLog, RUNNING, SETTINGS } from './rules-log.ts';
 

@@ -1,5 +1,5 @@
+import { entryFinder, isQuantile } from '@tandem/aggregates/entries';
 import { firstRecordFrom, lastRecordBefore, type RecordReader } from '@tandem/log';
-import { entryFinder, isQuantile } from '@tandem/prometheus/aggregate';
 import type { Label } from '@tandem/prometheus/series';
 import { type AggregatePeriod, readHeader } from '@tandem/records';
 import { Relabeler } from '@tandem/remote-write';

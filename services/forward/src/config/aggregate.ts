@@ -1,4 +1,4 @@
-import { GAUGE_OPERATORS, METRIC_KINDS, scopeProblems } from '@tandem/prometheus/aggregate';
+import { GAUGE_OPERATORS, METRIC_KINDS, scopeProblems } from '@tandem/aggregates/entries';
 import { duration } from '@tandem/runtime/config';
 import { z } from 'zod';
 

@@ -3,7 +3,7 @@ import type { WriteOutcome } from '@tandem/remote-write/client';
 import { backoffMs, sleep } from '@tandem/runtime/time';
 
 import type { Target } from '../config/target.ts';
-import type { PartitionObserver, Sender } from '../observer.ts';
+import type { PartitionObserver, WriteClient } from '../observer.ts';
 import type { Body } from '../prepare/preparer.ts';
 import { confirmed, type FailedAttempt, type Refusal, unexplained, type Verdict, verdictOf } from '../verdict.ts';
 import { InterruptedError } from './concurrently.ts';
@@ -17,7 +17,7 @@ export type Blame = 'data' | 'tenant' | 'slow-tenant' | 'target';
 
 export interface DeliveryOptions {
   readonly target: Omit<Target, 'client'>;
-  readonly sender: Sender;
+  readonly sender: WriteClient;
   readonly limits: TargetLimits;
   readonly rate?: Pick<RateLimit, 'pass'> | undefined;
   readonly aside: SetAside;

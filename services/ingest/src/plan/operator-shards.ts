@@ -6,13 +6,13 @@ import { type Failure, type HaLabels, type Protocol, type Relabeled, Relabeler }
 /** The pods of the first shard have no shard in their names. The pod may be one part of a folded replica name. */
 const SHARD_POD = /(?:^|=)(?:prometheus|prom-agent)-([^,]+)(-shard-\d+)-\d+(?:,|$)/u;
 
-interface Sender {
+interface SenderLabels {
   readonly cluster?: string | undefined;
   readonly replica?: string | undefined;
 }
 
 /** Returns `monitoring/k8s-shard-1` for the pod `prometheus-k8s-shard-1-0` of `monitoring/k8s`. */
-export function clusterOfShard({ cluster = '', replica = '' }: Sender): string | undefined {
+export function clusterOfShard({ cluster = '', replica = '' }: SenderLabels): string | undefined {
   const [, resource, shard = ''] = SHARD_POD.exec(replica) ?? [];
   return resource !== undefined && cluster.endsWith(`/${resource}`) ? cluster + shard : undefined;
 }

@@ -26,7 +26,7 @@ export function originOf(
 
 type Names = Omit<Identity, 'kind'>;
 
-interface Sender {
+interface SamplingState {
   readonly about: Omit<SampledSender, 'reach' | 'ordinaryLabels' | 'series'>;
   sample: SeriesSample;
   /** Until a sender has sent `up`, any of its series are sampled. */
@@ -54,7 +54,7 @@ const STARTS_EVERY_MS = 60_000;
  * doubled senders. The scan of a request stops at `up` anyway, so this costs one hash for each target.
  */
 export class SenderSamples {
-  readonly #senders = new Map<string, Sender>();
+  readonly #senders = new Map<string, SamplingState>();
   #savedSeries = MAX_SAVED_SERIES;
   #savedAtMs = 0;
 
@@ -106,7 +106,7 @@ export class SenderSamples {
 
   #addTargets(origin: Origin, targets: readonly SampledTarget[], nowMs: number): void {
     const { clusterLabel, replicaLabel } = origin.labels;
-    const bySender = new Map<Sender, SampledTarget[]>();
+    const bySender = new Map<SamplingState, SampledTarget[]>();
     for (const target of targets) {
       const names = { cluster: valueOf(target, clusterLabel), replica: valueOf(target, replicaLabel) };
       const sender = this.#senderOf(origin, names, nowMs);
@@ -119,7 +119,7 @@ export class SenderSamples {
     }
   }
 
-  #senderOf(origin: Origin, names: Names, nowMs: number): Sender | undefined {
+  #senderOf(origin: Origin, names: Names, nowMs: number): SamplingState | undefined {
     const id = idOf(origin, names);
     const known = this.#senders.get(id);
     if (known !== undefined || this.#senders.size >= MAX_SENDERS) return known;
@@ -151,11 +151,11 @@ function idOf({ tenant, address, isRelay, labels, named }: Origin, { cluster = '
   return `${tenant}\n${address}\n${isRelay}\n${names}\n${labels.extraReplicaLabels?.join() ?? ''}`;
 }
 
-function isPaired({ cluster, replica }: Sender['about']): boolean {
+function isPaired({ cluster, replica }: SamplingState['about']): boolean {
   return cluster !== null && replica !== null;
 }
 
-function emptySample(about: Sender['about']): SeriesSample {
+function emptySample(about: SamplingState['about']): SeriesSample {
   return new SeriesSample(isPaired(about) ? PAIRED_SAMPLE : UNPAIRED_SAMPLE);
 }
 

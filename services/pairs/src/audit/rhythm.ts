@@ -10,7 +10,7 @@ const SHIFTS_MS = [0, -100, 100];
 const OUTLIER = 2.5;
 
 /** The time from one timestamp to the next. */
-export interface Step {
+export interface Spacing {
   readonly fromMs: number;
   readonly toMs: number;
 }
@@ -19,14 +19,14 @@ export interface Step {
  * Returns whether a hole may belong to a replica's rhythm. That is so if a standby has no more samples than the replica
  * between the hole and another uneven step, or if the standby pauses about as long at that time.
  */
-export function isRhythm(hole: Step, own: readonly Point[], standby: readonly Point[]): boolean {
+export function isRhythm(hole: Spacing, own: readonly Point[], standby: readonly Point[]): boolean {
   const ownMs = timesOf(own);
   const standbyMs = timesOf(standby);
   // Of slow loops less than one round may be known, so that there is nothing to count.
-  const isAlike = (step: Step): boolean =>
+  const isAlike = (step: Spacing): boolean =>
     step.fromMs < hole.toMs && step.toMs > hole.fromMs && WIDEST_STEP * widthMs(step) >= widthMs(hole);
   if (widthMs(hole) <= SLOWEST_SCRAPE_MS && unevenSteps(standbyMs).some(isAlike)) return true;
-  const isOther = ({ fromMs }: Step): boolean => fromMs !== hole.fromMs;
+  const isOther = ({ fromMs }: Spacing): boolean => fromMs !== hole.fromMs;
   if (stepsOf(ownMs).every((step) => !isOther(step) || OUTLIER * widthMs(step) < widthMs(hole))) return false;
   // The end of the hole counts as a sample, also while the replica's next one is still to come.
   const countedMs = ownMs.includes(hole.toMs) ? ownMs : [...ownMs, hole.toMs];
@@ -41,17 +41,17 @@ export function isRhythm(hole: Step, own: readonly Point[], standby: readonly Po
 }
 
 /** Returns the steps that differ from the median. */
-function unevenSteps(timesMs: readonly number[]): Step[] {
+function unevenSteps(timesMs: readonly number[]): Spacing[] {
   const steps = stepsOf(timesMs);
   const usualMs = steps.map(widthMs).sort((a, b) => a - b)[(steps.length - 1) >> 1] ?? 0;
   return steps.filter((step) => Math.abs(widthMs(step) - usualMs) > JITTER * usualMs);
 }
 
-function stepsOf(timesMs: readonly number[]): Step[] {
+function stepsOf(timesMs: readonly number[]): Spacing[] {
   return timesMs.slice(1).map((toMs, index) => ({ fromMs: timesMs[index] ?? toMs, toMs }));
 }
 
-function widthMs({ fromMs, toMs }: Step): number {
+function widthMs({ fromMs, toMs }: Spacing): number {
   return toMs - fromMs;
 }
 

@@ -1,11 +1,24 @@
-import { groupNameOf, type PlannedGroup, primaryPartitionOf } from '../engine/plan/planned-group.ts';
-import { type Alert, keyOf, type Snapshot } from './evaluation/alert.ts';
-import { GroupAlerts } from './evaluation/group-alerts.ts';
-import { continues, type Fate, type Fates, type Heir, type Heirs, type PlacedAlert } from './evaluation/heirs.ts';
-import { type Inheritance, inheritanceOf, OFFERED, orphansIn } from './evaluation/inherit-alerts.ts';
-import { type AlertsSource, type LastSnapshots, newestOf, readSnapshots } from './read-alerts.ts';
-import type { External } from './templates/data.ts';
+import {
+  type Alert,
+  continues,
+  type External,
+  type Fate,
+  type Fates,
+  GroupAlerts,
+  type Heir,
+  type Heirs,
+  type Inheritance,
+  inheritanceOf,
+  keyOf,
+  OFFERED,
+  orphansIn,
+  type PlacedAlert,
+  type Snapshot,
+} from '@tandem/rules/alerts';
+import { groupNameOf, type PlannedGroup, primaryPartitionOf } from '@tandem/rules/groups';
+
 import { readCheckpoint, readCheckpoints } from '../checkpoint/read.ts';
+import { type AlertsSource, type LastSnapshots, newestOf, readSnapshots } from './read-alerts.ts';
 
 /** What the log says of an heir and an alert. */
 type Answer = 'not begun' | 'offered' | 'has it' | 'lacks it';

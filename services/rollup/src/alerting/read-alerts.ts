@@ -1,12 +1,12 @@
 // Reads the last snapshots of groups back from `rollups`.
 import type { RecordReader } from '@tandem/log';
 import { HEADER } from '@tandem/records';
+import { groupNameOf } from '@tandem/rules/groups';
+import { isSnapshot, type Snapshot, SnapshotDecoder } from '@tandem/rules/snapshots';
 
-import { groupNameOf } from '../engine/plan/planned-group.ts';
-import { CLOCK_SKEW_MS } from '../records/read-body.ts';
-import { isTakenBack } from '../checkpoint/went-back.ts';
-import { isSnapshot, type Snapshot, SnapshotDecoder } from './snapshot.ts';
 import type { Checkpoint } from '../checkpoint/checkpoint.ts';
+import { isTakenBack } from '../checkpoint/went-back.ts';
+import { CLOCK_SKEW_MS } from '../records/read-body.ts';
 
 const decoder = new TextDecoder();
 

@@ -1,17 +1,15 @@
 import type { OutgoingRecord } from '@tandem/log';
+import { type External, GroupAlerts, type Heirs } from '@tandem/rules/alerts';
+import { groupNameOf, hasAlertingRules, type PlannedGroup } from '@tandem/rules/groups';
+import { encodeSnapshot, type Snapshot } from '@tandem/rules/snapshots';
+import { entryOf } from '@tandem/runtime/maps';
 
-import { entryOf } from '../engine/maps.ts';
-import { groupNameOf, hasAlertingRules, type PlannedGroup } from '../engine/plan/planned-group.ts';
-import { encodeRecorded } from '../records/rollups.ts';
-import { AlertMoves } from './alert-moves.ts';
-import { GroupAlerts } from './evaluation/group-alerts.ts';
-import type { Heirs } from './evaluation/heirs.ts';
-import { type AlertsSource, newestOf, readSnapshots } from './read-alerts.ts';
-import { encodeSnapshot, type Snapshot } from './snapshot.ts';
-import type { External } from './templates/data.ts';
 import type { Checkpoint } from '../checkpoint/checkpoint.ts';
 import { NO_CHECKPOINT } from '../checkpoint/format.ts';
 import { readCheckpoints } from '../checkpoint/read.ts';
+import { encodeRecorded } from '../records/rollups.ts';
+import { AlertMoves } from './alert-moves.ts';
+import { type AlertsSource, newestOf, readSnapshots } from './read-alerts.ts';
 
 interface StoredAlertsOptions extends AlertsSource {
   /** The merge partition's own partition of `rollups`. */

@@ -1,7 +1,6 @@
 // The answers of Prometheus' query API: https://prometheus.io/docs/prometheus/latest/querying/api/
 import { failure, type Label, type Outcome, success } from '@tandem/prometheus/series';
-
-import { sortedLabels } from '../records/read-body.ts';
+import { sortedLabels } from '@tandem/promql';
 
 export interface ListedBucket {
   readonly lower: number;

@@ -1,13 +1,12 @@
 import { createHash } from 'node:crypto';
 
 import type { Log, RecordReader } from '@tandem/log';
+import type { TimeRange } from '@tandem/promql/window';
+import { LOOKBACK_MS } from '@tandem/rules/groups';
+import { keyOfSeries, sealedUntil, type Span, SPAN_MS, spanAt, TOP_LEVEL } from '@tandem/rules/parts';
+import type { Window } from '@tandem/rules/reads';
 import { TandemError } from '@tandem/runtime/errors';
 
-import { keyOfSeries } from '../engine/part-format/part-series.ts';
-import { sealedUntil, type Span, SPAN_MS, spanAt, TOP_LEVEL } from '../engine/part-format/spans.ts';
-import type { Window } from '../engine/plan/rule-reads.ts';
-import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
-import type { TimeRange } from '../engine/window/samples.ts';
 import { coverageOf } from '../long-windows/coverage.ts';
 import { PartIndex } from '../long-windows/part-index.ts';
 import { PartStore } from '../long-windows/part-store.ts';

@@ -1,9 +1,10 @@
 // Writes the PromQL that a store is asked.
-import { METRIC_NAME, metricOf, parseExpression, typeOf } from '@tandem/prometheus/promql';
 import type { Label, Matcher } from '@tandem/prometheus/series';
+import { METRIC_NAME, metricOf, parseExpression, typeOf } from '@tandem/promql/syntax';
+import type { RecordedAs } from '@tandem/rules/groups';
+import type { RecordingRule } from '@tandem/rules/planning';
+import { collectSelectors, mayRecord } from '@tandem/rules/reads';
 import { TandemError } from '@tandem/runtime/errors';
-
-import { collectSelectors, mayRecord, type RecordedAs, type RecordingRule } from '../engine/plan/rule.ts';
 
 /** This label marks the series that a matcher accepts, and is removed again. */
 const MARK = '__matches__';

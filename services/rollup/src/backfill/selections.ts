@@ -1,11 +1,9 @@
-import { parseExpression } from '@tandem/prometheus/promql';
 import type { Matcher } from '@tandem/prometheus/series';
+import { parseExpression } from '@tandem/promql/syntax';
+import { type Leaf, longReachOf, type PlannedGroup, type PlannedRule, type RecordedAs } from '@tandem/rules/groups';
+import type { RecordingRule } from '@tandem/rules/planning';
+import { isSubqueryMetric, mayRecord, metricsOf, type Window } from '@tandem/rules/reads';
 
-import type { PlannedGroup, PlannedRule } from '../engine/plan/planned-group.ts';
-import { type Leaf, longReachOf } from '../engine/plan/program.ts';
-import type { Window } from '../engine/plan/rule-reads.ts';
-import { mayRecord, metricsOf, type RecordedAs, type RecordingRule } from '../engine/plan/rule.ts';
-import { isSubqueryMetric } from '../engine/plan/subqueries.ts';
 import { matcherText, outputLabelsOf, selectorText, seriesText, withRulesInlined } from './query-text.ts';
 import type { Steps } from './store-reader.ts';
 

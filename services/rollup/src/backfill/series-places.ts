@@ -1,15 +1,13 @@
 import { readToBarrier, type RecordReader } from '@tandem/log';
 import { fromMessage } from '@tandem/prometheus/histogram';
 import { fingerprintOf, type Label } from '@tandem/prometheus/series';
+import { FingerprintMap, isSelected, labelValue, sortedLabels } from '@tandem/promql';
 import { isWatermark } from '@tandem/records';
 import type { SampleReader } from '@tandem/remote-write';
+import { decodeName, type PartSeries, UNSEALED_MS } from '@tandem/rules/parts';
 
-import { isSelected, labelValue } from '../engine/grouping.ts';
-import { decodeName, type PartSeries } from '../engine/part-format/part-series.ts';
-import { UNSEALED_MS } from '../engine/part-format/spans.ts';
-import { FingerprintMap } from '../engine/fingerprint-map.ts';
 import { partitionOfSeries, type SeriesLayout } from '../long-windows/series-owner.ts';
-import { CLOCK_SKEW_MS, readBody, sortedLabels } from '../records/read-body.ts';
+import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import type { RollupSettings } from '../settings.ts';
 import type { BucketLayout } from './histograms.ts';
 import type { RawSelection } from './selections.ts';

@@ -1,12 +1,9 @@
 import { fingerprintOf, type Label } from '@tandem/prometheus/series';
+import { labelsKey } from '@tandem/promql';
+import type { TimeRange } from '@tandem/promql/window';
+import { ByteWriter, encodeName, nameToText, type PartSeries, writeChunk } from '@tandem/rules/parts';
+import { hideName, recordElements } from '@tandem/rules/reads';
 
-import { labelsKey } from '../engine/grouping.ts';
-import { ByteWriter } from '../engine/part-format/bytes.ts';
-import { writeChunk } from '../engine/part-format/chunk.ts';
-import { encodeName, nameToText, type PartSeries } from '../engine/part-format/part-series.ts';
-import { recordElements } from '../engine/plan/rule.ts';
-import { hideName } from '../engine/plan/subqueries.ts';
-import type { TimeRange } from '../engine/window/samples.ts';
 import { HISTORY_PARTITION } from '../long-windows/part-index.ts';
 import type { ListedHistogram, StoreSeries } from './answer.ts';
 import { restoreHistograms } from './histograms.ts';

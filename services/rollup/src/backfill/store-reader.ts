@@ -1,5 +1,6 @@
-import { labelsKey } from '../engine/grouping.ts';
-import type { TimeRange } from '../engine/window/samples.ts';
+import { labelsKey } from '@tandem/promql';
+import type { TimeRange } from '@tandem/promql/window';
+
 import type { StoreSeries } from './answer.ts';
 import type { Query, QueryClient } from './query-client.ts';
 

@@ -1,14 +1,20 @@
 import { readToBarrier } from '@tandem/log';
-import { METRIC_NAME } from '@tandem/prometheus/promql';
+import { labelValue } from '@tandem/promql';
+import { METRIC_NAME } from '@tandem/promql/syntax';
 import { isFederated, isProvisional } from '@tandem/records';
 import type { SampleReader } from '@tandem/remote-write';
+import {
+  groupNameOf,
+  hasRecordingRules,
+  isRecordedAs,
+  type PlannedGroup,
+  type RecordedAs,
+  rulesIdOf,
+} from '@tandem/rules/groups';
+import { slowestOf } from '@tandem/rules/lanes';
 
-import { labelValue } from '../engine/grouping.ts';
-import { groupNameOf, hasRecordingRules, type PlannedGroup, rulesIdOf } from '../engine/plan/planned-group.ts';
-import { isRecordedAs, type RecordedAs } from '../engine/plan/rule.ts';
-import type { LogAccess } from '../settings.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
-import { slowestOf } from '../engine/lanes.ts';
+import type { LogAccess } from '../settings.ts';
 import type { Checkpoint } from './checkpoint.ts';
 
 /** What a reader returns for a series whose samples it does not want. */

@@ -1,7 +1,7 @@
 import type { AggregatePeriod } from '@tandem/records';
+import type { Position } from '@tandem/rules/lanes';
 
-import type { Position } from '../engine/lanes.ts';
-import type { Wait } from '../engine/leaves/waits.ts';
+import type { Wait } from '../schedule/waits.ts';
 
 /**
  * All that a merge partition tells its next owner, the sources and the other partitions. It is the last record of every

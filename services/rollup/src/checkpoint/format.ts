@@ -1,7 +1,7 @@
 import type { LogRecord, OutgoingRecord, RecordHeaders } from '@tandem/log';
 import { type Header, headersOf, readHeader, rollupProgressRecord } from '@tandem/records';
+import { levelAt, slowestOf } from '@tandem/rules/lanes';
 
-import { levelAt, slowestOf } from '../engine/lanes.ts';
 import { positionsHeaderOf, positionsOf } from '../records/positions.ts';
 import { waitsHeaderOf, waitsIn } from '../records/waits.ts';
 import type { Checkpoint, StoredCheckpoint } from './checkpoint.ts';

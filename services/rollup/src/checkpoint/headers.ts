@@ -1,10 +1,10 @@
 // The fields of a checkpoint that are headers of its own. Their names and texts are released, and cannot change.
 
 import { header, type HeaderType } from '@tandem/records';
+import { KEY_LENGTH } from '@tandem/rules/reads';
+import { entryOf } from '@tandem/runtime/maps';
 import { z } from 'zod';
 
-import { entryOf } from '../engine/maps.ts';
-import { KEY_LENGTH } from '../engine/plan/rule-reads.ts';
 import type { SilentTenant, WentBack } from './checkpoint.ts';
 
 type Times = ReadonlyMap<string, number>;

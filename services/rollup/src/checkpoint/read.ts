@@ -1,6 +1,6 @@
 import type { PartitionSource } from '@tandem/log';
+import { joinPositions, levelAt, type Position } from '@tandem/rules/lanes';
 
-import { joinPositions, levelAt, type Position } from '../engine/lanes.ts';
 import { type LastReader, readAllLast, readLast, type TopicSource } from '../records/last-records.ts';
 import type { StoredCheckpoint } from './checkpoint.ts';
 import { decodeCheckpoint } from './format.ts';

@@ -6,13 +6,13 @@ import {
   type WrittenSample,
 } from '@tandem/prometheus/exposition';
 import { hasCustomBuckets } from '@tandem/prometheus/histogram';
-import { formatProblem, METRIC_NAME, parseSelector, type Selector } from '@tandem/prometheus/promql';
 import { compareText, type Label, patternSizeProblem } from '@tandem/prometheus/series';
+import { matchesAll, sortedByName } from '@tandem/promql';
+import { formatProblem, METRIC_NAME, parseSelector, type Selector } from '@tandem/promql/syntax';
+import { entryOf } from '@tandem/runtime/maps';
 import type { HttpRequest, HttpResponse, ReadinessCheck, Route } from '@tandem/runtime/server';
 import { inTurn } from '@tandem/runtime/time';
 
-import { matchesAll, sortedByName } from '../engine/grouping.ts';
-import { entryOf } from '../engine/maps.ts';
 import type { FederationSettings } from '../settings.ts';
 import type { MetricMetadata } from './metadata.ts';
 import type { CachedSeries, NewestSamples } from './newest-samples.ts';

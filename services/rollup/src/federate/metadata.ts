@@ -1,6 +1,5 @@
-import { type Expression, metricOf } from '@tandem/prometheus/promql';
-
-import type { PlannedRule } from '../engine/plan/planned-group.ts';
+import { type Expression, metricOf } from '@tandem/promql/syntax';
+import type { PlannedRule } from '@tandem/rules/groups';
 
 /** The TYPE and HELP of a recorded metric. */
 export interface MetricMetadata {

@@ -1,14 +1,13 @@
 import type { LogRecord } from '@tandem/log';
 import { type FloatHistogram, fromMessage } from '@tandem/prometheus/histogram';
-import { METRIC_NAME } from '@tandem/prometheus/promql';
 import { type Fingerprint, isFarAhead, type Label } from '@tandem/prometheus/series';
+import { FingerprintMap, labelValue, sortedLabels } from '@tandem/promql';
+import { METRIC_NAME } from '@tandem/promql/syntax';
 import type { SampleReader } from '@tandem/remote-write';
+import { entryOf } from '@tandem/runtime/maps';
 import { inTurn } from '@tandem/runtime/time';
 
-import { FingerprintMap } from '../engine/fingerprint-map.ts';
-import { labelValue } from '../engine/grouping.ts';
-import { entryOf } from '../engine/maps.ts';
-import { readBody, sortedLabels } from '../records/read-body.ts';
+import { readBody } from '../records/read-body.ts';
 
 interface NewestSamplesOptions {
   /** A series is evicted after this long without a sample. */

@@ -1,8 +1,7 @@
 // Works out which times of a long window the parts have (see "New rules" in SPEC.md).
+import type { TimeRange } from '@tandem/promql/window';
 import type { WindowCoverage } from '@tandem/records';
-
-import { shortKeyOf, type Window } from '../engine/plan/rule-reads.ts';
-import type { TimeRange } from '../engine/window/samples.ts';
+import { shortKeyOf, type Window } from '@tandem/rules/reads';
 
 export const COVERAGE_PREFIX = 'coverage/';
 

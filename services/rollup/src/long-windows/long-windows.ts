@@ -1,6 +1,6 @@
 import type { OutgoingRecord } from '@tandem/log';
-
-import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
+import type { TenantWindows } from '@tandem/rules/evaluate';
+import { type Leaf, longReachOf, type PlannedGroup } from '@tandem/rules/groups';
 import {
   sampleSpansOf,
   SEAL_DELAY_MS,
@@ -9,9 +9,8 @@ import {
   spansOf,
   TOP_LEVEL,
   UNSEALED_MS,
-} from '../engine/part-format/spans.ts';
-import type { PlannedGroup } from '../engine/plan/planned-group.ts';
-import { type Leaf, longReachOf } from '../engine/plan/program.ts';
+} from '@tandem/rules/parts';
+
 import { readSampleTimes } from '../sample-times.ts';
 import { type Author, type PartIndex, SERVICE_WRITER } from './part-index.ts';
 import { PartStore, type PartStoreOptions } from './part-store.ts';

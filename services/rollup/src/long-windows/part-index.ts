@@ -8,10 +8,10 @@ import {
   type WindowPart,
   windowPartRecord,
 } from '@tandem/records';
+import type { Span } from '@tandem/rules/parts';
+import type { Window } from '@tandem/rules/reads';
+import { SerialQueue } from '@tandem/runtime/time';
 
-import type { Span } from '../engine/part-format/spans.ts';
-import type { Window } from '../engine/plan/rule-reads.ts';
-import { SerialQueue } from '../serial-queue.ts';
 import { COVERAGE_PREFIX, includes, keyOfCoverage } from './coverage.ts';
 
 /** The whole index is in one partition. It has about 55 small records per day and partition of `deduped`. */

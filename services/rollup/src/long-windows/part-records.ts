@@ -5,10 +5,8 @@ import { Buffer } from 'node:buffer';
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
 import { HEADER, RECORD_VERSION } from '@tandem/records';
 import { compress, decompress } from '@tandem/remote-write';
+import { ByteReader, ByteWriter, type PartSeries, readSeries, type Span, writeSeries } from '@tandem/rules/parts';
 
-import { ByteReader, ByteWriter } from '../engine/part-format/bytes.ts';
-import { type PartSeries, readSeries, writeSeries } from '../engine/part-format/part-series.ts';
-import type { Span } from '../engine/part-format/spans.ts';
 import { type Author, keyOfPart } from './part-index.ts';
 
 /** The uncompressed size of a record. It stays below the limit of 1 MiB even if it cannot be compressed. */

@@ -1,9 +1,17 @@
 import type { OutgoingRecord, RecordReader } from '@tandem/log';
+import type { TimeRange } from '@tandem/promql/window';
 import type { SpreadCluster } from '@tandem/records';
+import {
+  decodeName,
+  keyOfSeries,
+  type PartSeries,
+  PartSummariser,
+  type Span,
+  spanAt,
+  spansOf,
+  TOP_LEVEL,
+} from '@tandem/rules/parts';
 
-import { decodeName, keyOfSeries, type PartSeries, PartSummariser } from '../engine/part-format/part-series.ts';
-import { type Span, spanAt, spansOf, TOP_LEVEL } from '../engine/part-format/spans.ts';
-import type { TimeRange } from '../engine/window/samples.ts';
 import type { RollupSettings } from '../settings.ts';
 import {
   type Author,

@@ -1,7 +1,7 @@
 import type { RecordAppender, RecordReader } from '@tandem/log';
+import { spanAt } from '@tandem/rules/parts';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import { spanAt } from '../engine/part-format/spans.ts';
 import type { IndexedPart, PartIndex } from './part-index.ts';
 import { addressOf, partTombstone } from './part-records.ts';
 import { storedBytes } from './stored-bytes.ts';

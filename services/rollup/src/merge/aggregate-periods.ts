@@ -1,9 +1,9 @@
 import type { AggregatePeriod } from '@tandem/records';
+import type { PlannedGroup } from '@tandem/rules/groups';
 
-import type { PlannedGroup } from '../engine/plan/planned-group.ts';
+import { readCheckpoint } from '../checkpoint/read.ts';
 import type { LogAccess } from '../settings.ts';
 import type { GroupState } from './group-state.ts';
-import { readCheckpoint } from '../checkpoint/read.ts';
 
 type Running = Pick<GroupState, 'planned' | 'recorded'>;
 

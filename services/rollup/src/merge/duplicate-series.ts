@@ -1,10 +1,9 @@
 import type { Label } from '@tandem/prometheus/series';
+import { seriesKey } from '@tandem/promql';
+import { CLUSTER, clusterLabelOf, isEvaluation, type PlannedGroup } from '@tandem/rules/groups';
+import { type Lane, tenantOf } from '@tandem/rules/lanes';
 
-import { seriesKey } from '../engine/grouping.ts';
-import { type Lane, tenantOf } from '../engine/lanes.ts';
-import { CLUSTER, clusterLabelOf } from '../engine/plan/per-cluster.ts';
-import { isEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
-import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
+import type { CompleteEvaluation } from '../pending/pending-evaluations.ts';
 import type { Recorded } from '../records/rollups.ts';
 
 /** Knows which results of a group the targets get from the stream already (see "Duplicates" in SPEC.md). */

@@ -1,10 +1,27 @@
 import type { Label } from '@tandem/prometheus/series';
-
-import type { Snapshot } from '../alerting/evaluation/alert.ts';
-import type { AlertsEvaluation, AlertsOutcome } from '../alerting/evaluation/alerts-evaluation.ts';
-import { GroupAlerts } from '../alerting/evaluation/group-alerts.ts';
-import type { PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
-import { seriesKey } from '../engine/grouping.ts';
+import { type Element, joined, type LastRecorded, seriesKey, SeriesSet } from '@tandem/promql';
+import type { PartialsByLeaf } from '@tandem/promql/aggregate';
+import type { ProvisionalTick } from '@tandem/promql/window';
+import { type AlertsEvaluation, type AlertsOutcome, GroupAlerts, type Snapshot } from '@tandem/rules/alerts';
+import {
+  evaluateRules,
+  type Fill,
+  partitionerOf,
+  type RecordedHistory,
+  RecordedSeries,
+  type RuleOutcome,
+  type TickOutcome,
+} from '@tandem/rules/evaluate';
+import {
+  hasLanePerCluster,
+  hasRecordingRules,
+  isEvaluation,
+  isRecordedAs,
+  type Leaf,
+  type Origins,
+  type PlannedGroup,
+  type PlannedRule,
+} from '@tandem/rules/groups';
 import {
   joinPositions,
   type Lane,
@@ -17,29 +34,19 @@ import {
   slowestOf,
   tenantOf,
   timeOf,
-} from '../engine/lanes.ts';
-import type { Wait } from '../engine/leaves/waits.ts';
-import { entryOf } from '../engine/maps.ts';
-import { type Lack, lackOf } from '../engine/plan/losses.ts';
-import { hasRecordingRules, isEvaluation, type PlannedGroup, type PlannedRule } from '../engine/plan/planned-group.ts';
-import type { Leaf, Origins } from '../engine/plan/program.ts';
-import { isRecordedAs } from '../engine/plan/rule.ts';
-import type { Outset } from '../engine/results/first-steps.ts';
-import { evaluateRules, partitionerOf, type RuleOutcome, type TickOutcome } from '../engine/results/merge-stage.ts';
-import { type CompleteEvaluation, PendingEvaluations } from '../engine/results/pending-evaluations.ts';
-import type { RecordedHistory } from '../engine/results/recorded-history.ts';
-import type { Fill } from '../engine/results/withheld.ts';
-import { SeriesSet } from '../engine/series-set.ts';
-import { type Element, joined, type LastRecorded } from '../engine/value.ts';
-import type { ProvisionalTick } from '../engine/window/provisional-samples.ts';
+} from '@tandem/rules/lanes';
+import { type Lack, lackOf } from '@tandem/rules/reads';
+import { entryOf } from '@tandem/runtime/maps';
+
+import type { Outset } from '../pending/first-steps.ts';
+import { type CompleteEvaluation, PendingEvaluations } from '../pending/pending-evaluations.ts';
 import type { Recorded } from '../records/rollups.ts';
+import type { Wait } from '../schedule/waits.ts';
 import type { RollupSettings } from '../settings.ts';
+import { DuplicateSeries } from './duplicate-series.ts';
 import { laneOfResult, type RecordedOutput } from './last-recorded.ts';
 import { LostTicks } from './lost-ticks.ts';
 import { ProvisionalResults } from './provisional-results.ts';
-import { RecordedSeries } from './recorded-series.ts';
-import { DuplicateSeries } from './duplicate-series.ts';
-import { hasLanePerCluster } from '../engine/plan/planned-group.ts';
 
 export interface GroupStateOptions {
   readonly planned: PlannedGroup;

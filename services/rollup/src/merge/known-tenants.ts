@@ -1,6 +1,6 @@
-import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
-import type { RollupSettings } from '../settings.ts';
 import type { SilentTenant } from '../checkpoint/checkpoint.ts';
+import type { CompleteEvaluation } from '../pending/pending-evaluations.ts';
+import type { RollupSettings } from '../settings.ts';
 
 /** The first and last evaluation for which a source reported a tenant, Unix ms. */
 interface Known {

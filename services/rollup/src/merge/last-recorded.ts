@@ -1,17 +1,20 @@
 import { readToBarrier } from '@tandem/log';
 import { fromMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
+import { type Element, labelValue, seriesKey, sortedLabels, type Value } from '@tandem/promql';
 import { HEADER, isAggregates, isFederated, isSubquerySteps } from '@tandem/records';
 import type { SampleReader } from '@tandem/remote-write';
+import {
+  clusterLabelOf,
+  dependsOnOutput,
+  hasLanePerCluster,
+  lastEvaluation,
+  type PlannedGroup,
+} from '@tandem/rules/groups';
+import { type Lane, laneOf, levelAt, type Position, recordedTimeOf } from '@tandem/rules/lanes';
 
-import { labelValue, seriesKey } from '../engine/grouping.ts';
-import { type Lane, laneOf, levelAt, type Position, recordedTimeOf } from '../engine/lanes.ts';
-import { clusterLabelOf } from '../engine/plan/per-cluster.ts';
-import { dependsOnOutput, lastEvaluation, type PlannedGroup } from '../engine/plan/planned-group.ts';
-import type { Element, Value } from '../engine/value.ts';
-import { CLOCK_SKEW_MS, readBody, sortedLabels } from '../records/read-body.ts';
+import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import type { LogAccess } from '../settings.ts';
-import { hasLanePerCluster } from '../engine/plan/planned-group.ts';
 
 const decoder = new TextDecoder();
 

@@ -1,5 +1,6 @@
-import type { Lane } from '../engine/lanes.ts';
-import { type LostTime, spanning } from '../engine/plan/losses.ts';
+import type { Lane } from '@tandem/rules/lanes';
+import { type LostTime, spanning } from '@tandem/rules/reads';
+
 import { isLossOf, type Loss } from '../records/losses.ts';
 
 /** The losses that sources have named for the ticks of one group. */

@@ -1,11 +1,11 @@
 import type { Claim } from '@tandem/log';
+import type { PlannedGroup } from '@tandem/rules/groups';
 
-import type { ActiveRules } from '../active-rules.ts';
 import type { StoredAlerts } from '../alerting/stored-alerts.ts';
-import type { PlannedGroup } from '../engine/plan/planned-group.ts';
 import type { PastOptions } from '../past/past.ts';
 import type { LogAccess } from '../settings.ts';
 import type { MergeResults } from '../status/rule-status.ts';
+import type { ActiveRules } from '../versions/active-rules.ts';
 import type { AggregatePeriods } from './aggregate-periods.ts';
 import type { KnownTenants } from './known-tenants.ts';
 import type { MergeObserver } from './merge-observer.ts';

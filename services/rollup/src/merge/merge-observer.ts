@@ -1,6 +1,6 @@
-import type { PlannedGroup } from '../engine/plan/planned-group.ts';
-import { ruleNameOf } from '../engine/plan/rule.ts';
-import type { TickOutcome } from '../engine/results/merge-stage.ts';
+import type { TickOutcome } from '@tandem/rules/evaluate';
+import { type PlannedGroup, ruleNameOf } from '@tandem/rules/groups';
+
 import type { Recorded } from '../records/rollups.ts';
 
 export interface MergeObserver {

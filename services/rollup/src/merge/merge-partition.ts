@@ -1,6 +1,7 @@
+import type { TenantWindows } from '@tandem/rules/evaluate';
+import { groupNameOf, type PlannedGroup } from '@tandem/rules/groups';
+
 import { StoredAlerts } from '../alerting/stored-alerts.ts';
-import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
-import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
 import type { Past } from '../past/past.ts';
 import { MergeResults } from '../status/rule-status.ts';
 import { AggregatePeriods } from './aggregate-periods.ts';

@@ -1,15 +1,14 @@
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
+import { longReachOf, type PlannedGroup } from '@tandem/rules/groups';
 
 import type { Checkpoint, StoredCheckpoint, WentBack } from '../checkpoint/checkpoint.ts';
 import { encodeCheckpoint, NO_CHECKPOINT } from '../checkpoint/format.ts';
 import { readCheckpoints } from '../checkpoint/read.ts';
 import { WentAheadError } from '../checkpoint/went-back.ts';
-import type { PlannedGroup } from '../engine/plan/planned-group.ts';
-import { longReachOf } from '../engine/plan/program.ts';
-import { isReturn, type SourcePartials } from '../engine/results/pending-evaluations.ts';
 import { LongWindows } from '../long-windows/long-windows.ts';
 import { HISTORY_PARTITION, historyWriterOf } from '../long-windows/part-index.ts';
 import { Past } from '../past/past.ts';
+import { isReturn, type SourcePartials } from '../pending/pending-evaluations.ts';
 import { lossesIn } from '../records/losses.ts';
 import { decodePartials } from '../records/partials.ts';
 import { waitsIn } from '../records/waits.ts';

@@ -1,22 +1,19 @@
 import { type LogRecord, readToBarrier } from '@tandem/log';
 import { HEADER, isBody, isProvisional, isSubquerySteps, readHeader } from '@tandem/records';
+import { RecordedHistory, UNSELECTED } from '@tandem/rules/evaluate';
+import { type ClusterLabels, dueRules, LOOKBACK_MS, nextTick, type PlannedGroup } from '@tandem/rules/groups';
+import { type Lane, laneOf, type Position, recordedTimeOf, slowestOf } from '@tandem/rules/lanes';
 
-import { type Lane, laneOf, type Position, recordedTimeOf, slowestOf } from '../engine/lanes.ts';
-import { UNSELECTED } from '../engine/leaves/source-stage.ts';
-import { dueRules, nextTick, type PlannedGroup } from '../engine/plan/planned-group.ts';
-import type { ClusterLabels } from '../engine/plan/program.ts';
-import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
-import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
-import { RecordedHistory } from '../engine/results/recorded-history.ts';
+import { readCheckpoint } from '../checkpoint/read.ts';
+import { isTakenBack } from '../checkpoint/went-back.ts';
 import type { LongWindows } from '../long-windows/long-windows.ts';
 import type { Past } from '../past/past.ts';
+import type { CompleteEvaluation } from '../pending/pending-evaluations.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import { readerInto } from '../records/stage-reader.ts';
-import { isTakenBack } from '../checkpoint/went-back.ts';
 import type { LogAccess } from '../settings.ts';
 import type { GroupState } from './group-state.ts';
 import { laneOfResult, readerOf } from './last-recorded.ts';
-import { readCheckpoint } from '../checkpoint/read.ts';
 
 type Stored = Pick<LogRecord, 'headers' | 'value'> & Partial<Pick<LogRecord, 'key'>>;
 

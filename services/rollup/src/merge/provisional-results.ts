@@ -1,8 +1,8 @@
 import type { Label } from '@tandem/prometheus/series';
+import type { Element } from '@tandem/promql';
+import type { ProvisionalTick } from '@tandem/promql/window';
+import type { RecordedHistory } from '@tandem/rules/evaluate';
 
-import type { RecordedHistory } from '../engine/results/recorded-history.ts';
-import type { Element } from '../engine/value.ts';
-import type { ProvisionalTick } from '../engine/window/provisional-samples.ts';
 import type { Recorded } from '../records/rollups.ts';
 
 /** Gives the results of a provisional pass to the alerts that read the history, and keeps them for the log. */

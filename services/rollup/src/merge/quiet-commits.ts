@@ -1,7 +1,6 @@
 import type { RecordBatch } from '@tandem/log';
+import type { PlannedGroup } from '@tandem/rules/groups';
 import { withTimeout } from '@tandem/runtime/time';
-
-import type { PlannedGroup } from '../engine/plan/planned-group.ts';
 
 /** A partition is quiet once it has had nothing to record for this share of the longest delay. */
 const QUIET_SHARE = 1 / 2;

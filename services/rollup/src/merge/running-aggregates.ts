@@ -1,12 +1,12 @@
 // What the log says about the versions of aggregates that an instance has to run, whatever its configuration has.
+import { planAggregates } from '@tandem/aggregates/targets';
 import type { AggregatePeriod } from '@tandem/records';
+import { groupNameOf } from '@tandem/rules/groups';
 
-import type { ActiveRules } from '../active-rules.ts';
-import { groupNameOf } from '../engine/plan/planned-group.ts';
-import type { LogAccess } from '../settings.ts';
-import { planAggregates } from '../target-aggregates/plan-aggregates.ts';
-import { readPeriods } from './aggregate-periods.ts';
 import { readCheckpoints } from '../checkpoint/read.ts';
+import type { LogAccess } from '../settings.ts';
+import type { ActiveRules } from '../versions/active-rules.ts';
+import { readPeriods } from './aggregate-periods.ts';
 
 /** Reads from `rollups` the periods that rollup has announced and not yet closed, newest first. */
 async function readRunning(access: LogAccess): Promise<readonly AggregatePeriod[]> {

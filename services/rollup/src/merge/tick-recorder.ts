@@ -1,9 +1,15 @@
 import { FEDERATED_KIND, PROVISIONAL_KIND, SUBQUERY_KIND } from '@tandem/records';
+import {
+  hasAlertingRules,
+  hasLanePerCluster,
+  isEvaluation,
+  type PlannedGroup,
+  startOfInterval,
+} from '@tandem/rules/groups';
+import { clusterOf, type Lane } from '@tandem/rules/lanes';
 
-import { clusterOf, type Lane } from '../engine/lanes.ts';
-import { hasAlertingRules, isEvaluation, type PlannedGroup, startOfInterval } from '../engine/plan/planned-group.ts';
-import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
 import type { Past } from '../past/past.ts';
+import type { CompleteEvaluation } from '../pending/pending-evaluations.ts';
 import { encodeRecorded, type RecordAddress, type Recorded } from '../records/rollups.ts';
 import type { GroupState, LaneOutcome } from './group-state.ts';
 import type { MergeContext } from './merge-context.ts';
@@ -12,7 +18,6 @@ import type { MergeOutbox } from './merge-outbox.ts';
 import type { PrimaryHistory } from './primary-history.ts';
 import type { GroupVersions } from './versions/group-versions.ts';
 import type { OldVersion } from './versions/retired-series.ts';
-import { hasLanePerCluster } from '../engine/plan/planned-group.ts';
 
 interface RunParts {
   readonly versions: GroupVersions;

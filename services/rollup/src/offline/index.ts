@@ -1,13 +1,4 @@
-export { runUnitTest, type TestFailure } from './unit-tests/run-test.ts';
-export { readTestFile } from './unit-tests/test-file.ts';
-export { backtestLog, type BacktestReport } from './backtest/backtest-log.ts';
-export { type TestedRule } from './backtest/backtest.ts';
-export { type Episode } from './backtest/rule-history.ts';
-export { RuleRunner, type Tick } from './rule-runner.ts';
-export { agreesWith, type Supplier } from './backtest/suppliers.ts';
-export { readSeriesNames, type SeriesNames } from './series-names.ts';
-export { type AlertHistory, type GroupEvaluation, type PastAlert, readAlertHistory } from './alert-history.ts';
 export { readWaits, type RuleWait } from './read-waits.ts';
-export { MISSING_CLUSTERS } from '../alerting/evaluation/missing-clusters.ts';
-export { alertIdOf, outgoingLabels } from '../notifier/outgoing-labels.ts';
-export { encodeSnapshot } from '../alerting/snapshot.ts';
+export { ONLY_ONCE_MS, RuleRunner, type Tick } from './rule-runner.ts';
+export { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
+export { readerInto } from '../records/stage-reader.ts';

@@ -1,8 +1,9 @@
-import { clusterOf, isRecordingLane, leadingLaneOf, tenantOf, timeOf } from '../engine/lanes.ts';
-import type { WaitReason } from '../engine/leaves/waits.ts';
-import { groupNameOf } from '../engine/plan/planned-group.ts';
-import type { LastReader, TopicSource } from '../records/last-records.ts';
+import { groupNameOf } from '@tandem/rules/groups';
+import { clusterOf, isRecordingLane, leadingLaneOf, tenantOf, timeOf } from '@tandem/rules/lanes';
+
 import { readCheckpoints } from '../checkpoint/read.ts';
+import type { LastReader, TopicSource } from '../records/last-records.ts';
+import type { WaitReason } from '../schedule/waits.ts';
 
 /** Why some rules of a group have not been evaluated for a tenant, or for one of its clusters. */
 export interface RuleWait {

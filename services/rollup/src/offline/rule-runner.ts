@@ -1,13 +1,10 @@
-import { GroupAlerts } from '../alerting/evaluation/group-alerts.ts';
-import type { External } from '../alerting/templates/data.ts';
-import type { PartialsByLeaf } from '../engine/aggregate/aggregator.ts';
-import { levelAt } from '../engine/lanes.ts';
-import { SourceStage } from '../engine/leaves/source-stage.ts';
-import { dueRules, nextTick, type PlannedGroup, type PlannedRule } from '../engine/plan/planned-group.ts';
-import { reachOf } from '../engine/plan/program.ts';
-import { RecordedHistory } from '../engine/results/recorded-history.ts';
+import type { PartialsByLeaf } from '@tandem/promql/aggregate';
+import { type External, GroupAlerts } from '@tandem/rules/alerts';
+import { RecordedHistory, SourceStage } from '@tandem/rules/evaluate';
+import { dueRules, nextTick, type PlannedGroup, type PlannedRule, reachOf } from '@tandem/rules/groups';
+import { levelAt, PER_TENANT } from '@tandem/rules/lanes';
+
 import { GroupState, type LaneOutcome } from '../merge/group-state.ts';
-import { PER_TENANT } from '../engine/lane-schemes.ts';
 
 const TENANT = '';
 const NO_LIMITS = { timeoutMs: Infinity, maxPending: Infinity };

@@ -1,11 +1,11 @@
-import type { Position } from '../engine/lanes.ts';
-import { entryOf } from '../engine/maps.ts';
-import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
-import { isLong, type RuleReads, type Window, windowsOf } from '../engine/plan/rule-reads.ts';
-import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
+import { groupNameOf, LOOKBACK_MS, type PlannedGroup } from '@tandem/rules/groups';
+import type { Position } from '@tandem/rules/lanes';
+import { isLong, type RuleReads, type Window, windowsOf } from '@tandem/rules/reads';
+import { entryOf } from '@tandem/runtime/maps';
+
+import type { StoredCheckpoint } from '../checkpoint/checkpoint.ts';
 import type { LogAccess } from '../settings.ts';
 import { hasSamplesBefore } from './past-samples.ts';
-import type { StoredCheckpoint } from '../checkpoint/checkpoint.ts';
 
 /** A group that a merge partition runs, with its last tick if it has had one. */
 interface RunningGroup {

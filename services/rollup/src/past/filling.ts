@@ -1,10 +1,10 @@
 // Which recording rules depend on a window whose past is being read from the log (see "New rules" in SPEC.md).
-import { entryOf } from '../engine/maps.ts';
-import { UNSEALED_MS } from '../engine/part-format/spans.ts';
-import type { PlannedGroup, PlannedRule } from '../engine/plan/planned-group.ts';
-import { isLong, type RuleReads, type Window } from '../engine/plan/rule-reads.ts';
-import { isAlerting } from '../engine/plan/rule.ts';
-import type { Fill } from '../engine/results/withheld.ts';
+import type { Fill } from '@tandem/rules/evaluate';
+import { isAlerting, type PlannedGroup, type PlannedRule } from '@tandem/rules/groups';
+import { UNSEALED_MS } from '@tandem/rules/parts';
+import { isLong, type RuleReads, type Window } from '@tandem/rules/reads';
+import { entryOf } from '@tandem/runtime/maps';
+
 import type { PartIndex } from '../long-windows/part-index.ts';
 import type { LogAccess } from '../settings.ts';
 import { type Beginnings, readsIn } from './beginnings.ts';

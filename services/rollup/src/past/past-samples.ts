@@ -1,11 +1,11 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { firstRecordFrom, type LogRecord, type RecordHeaders } from '@tandem/log';
+import type { TimeRange } from '@tandem/promql/window';
 import { decodeDedupedHeaders, HEADER, isBody, isSubquerySteps, isWatermark } from '@tandem/records';
+import type { TenantWindows } from '@tandem/rules/evaluate';
+import { LOOKBACK_MS } from '@tandem/rules/groups';
 
-import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
-import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
-import type { TimeRange } from '../engine/window/samples.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import { readerInto } from '../records/stage-reader.ts';
 import type { LogAccess } from '../settings.ts';

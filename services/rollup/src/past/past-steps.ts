@@ -2,17 +2,13 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import type { LogRecord } from '@tandem/log';
+import type { Element } from '@tandem/promql';
+import type { TimeRange } from '@tandem/promql/window';
 import { SUBQUERY_KIND } from '@tandem/records';
+import { evaluateRules, RecordedHistory, TenantWindows } from '@tandem/rules/evaluate';
+import { isFor, nextTick, type PlannedGroup, reachOf } from '@tandem/rules/groups';
+import type { RuleReads } from '@tandem/rules/reads';
 
-import { TenantWindows } from '../engine/leaves/tenant-windows.ts';
-import { nextTick, type PlannedGroup } from '../engine/plan/planned-group.ts';
-import { reachOf } from '../engine/plan/program.ts';
-import { isFor } from '../engine/plan/rule.ts';
-import type { RuleReads } from '../engine/plan/rule-reads.ts';
-import { evaluateRules } from '../engine/results/merge-stage.ts';
-import { RecordedHistory } from '../engine/results/recorded-history.ts';
-import type { Element } from '../engine/value.ts';
-import type { TimeRange } from '../engine/window/samples.ts';
 import { encodeRecorded } from '../records/rollups.ts';
 import type { LogAccess } from '../settings.ts';
 import { PastSamples, piecesOf } from './past-samples.ts';

@@ -1,18 +1,17 @@
+import type { Sureness } from '@tandem/rules/alerts';
+import type { PlannedGroup, PlannedRule } from '@tandem/rules/groups';
+import { UNSEALED_MS } from '@tandem/rules/parts';
+import { type Certainty, exactFrom, isLong, type RuleReads, weakest, windowsOf } from '@tandem/rules/reads';
 import type { Supervisor } from '@tandem/runtime/lifecycle';
+import { entryOf } from '@tandem/runtime/maps';
 
-import type { Sureness } from '../alerting/evaluation/sure-results.ts';
-import { entryOf } from '../engine/maps.ts';
-import { UNSEALED_MS } from '../engine/part-format/spans.ts';
-import { type Certainty, exactFrom, weakest } from '../engine/plan/certainty.ts';
-import type { PlannedGroup, PlannedRule } from '../engine/plan/planned-group.ts';
-import { isLong, type RuleReads, windowsOf } from '../engine/plan/rule-reads.ts';
+import type { StoredCheckpoint } from '../checkpoint/checkpoint.ts';
 import { Beginnings, readsIn } from './beginnings.ts';
 import { Filling } from './filling.ts';
 import { type LogStarts, readLogStarts } from './past-samples.ts';
 import { PastSteps, type StepRecord } from './past-steps.ts';
 import { type Facts, Wholeness } from './wholeness.ts';
 import { type FillerOptions, WindowFiller } from './window-filler.ts';
-import type { StoredCheckpoint } from '../checkpoint/checkpoint.ts';
 
 export interface PastOptions extends Omit<FillerOptions, 'beginnings'> {
   readonly partition: number;

@@ -1,9 +1,18 @@
-import type { Expression, Selector } from '@tandem/prometheus/promql';
+import type { Expression, Selector } from '@tandem/promql/syntax';
+import { LOOKBACK_MS } from '@tandem/rules/groups';
+import { sealedUntil, SPAN_MS, UNSEALED_MS } from '@tandem/rules/parts';
+import {
+  type Certainty,
+  certaintyOf,
+  EXACT,
+  isLong,
+  type RuleReads,
+  type Selected,
+  weakest,
+  type Window,
+  windowsOf,
+} from '@tandem/rules/reads';
 
-import { sealedUntil, SPAN_MS, UNSEALED_MS } from '../engine/part-format/spans.ts';
-import { type Certainty, certaintyOf, EXACT, type Selected, weakest } from '../engine/plan/certainty.ts';
-import { isLong, type RuleReads, type Window, windowsOf } from '../engine/plan/rule-reads.ts';
-import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
 import { type Covered, coveredBy, gapsIn, wholeFrom } from '../long-windows/coverage.ts';
 import type { PartIndex } from '../long-windows/part-index.ts';
 import type { Beginnings } from './beginnings.ts';

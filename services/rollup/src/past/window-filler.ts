@@ -1,13 +1,12 @@
 import type { OutgoingRecord, RecordAppender } from '@tandem/log';
+import type { TimeRange } from '@tandem/promql/window';
 import type { WindowCoverage } from '@tandem/records';
+import { TenantWindows } from '@tandem/rules/evaluate';
+import { LOOKBACK_MS, type PlannedGroup } from '@tandem/rules/groups';
+import { sealedUntil, spanAt, spansOf } from '@tandem/rules/parts';
+import { shortKeyOf, type Window } from '@tandem/rules/reads';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import { TenantWindows } from '../engine/leaves/tenant-windows.ts';
-import { sealedUntil, spanAt, spansOf } from '../engine/part-format/spans.ts';
-import type { PlannedGroup } from '../engine/plan/planned-group.ts';
-import { shortKeyOf, type Window } from '../engine/plan/rule-reads.ts';
-import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
-import type { TimeRange } from '../engine/window/samples.ts';
 import { coverageOf, gapsIn } from '../long-windows/coverage.ts';
 import type { SharedParts } from '../long-windows/long-windows.ts';
 import { LOG_WRITER } from '../long-windows/part-index.ts';

@@ -1,9 +1,8 @@
 // Losses are stored in the header `lost` of partials, and in the progress of a source.
 import type { RecordHeaders } from '@tandem/log';
 import { HEADER } from '@tandem/records';
+import { clusterOf, type Lane, laneOf, tenantOf } from '@tandem/rules/lanes';
 import { z } from 'zod';
-
-import { clusterOf, type Lane, laneOf, tenantOf } from '../engine/lanes.ts';
 
 export const LOSSES = z.array(
   z.object({

@@ -3,13 +3,13 @@
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
 import type { FloatHistogram } from '@tandem/prometheus/histogram';
 import { type Label, LabelBlock, LabelReader, setVarint, varintSize } from '@tandem/prometheus/series';
+import type { GroupPartial } from '@tandem/promql/aggregate';
 import { HEADER, headersOf, partsRecord, readHeader } from '@tandem/records';
+import { levelAt, type Position, slowestOf } from '@tandem/rules/lanes';
+import { ByteReader, ByteWriter } from '@tandem/rules/parts';
 
-import type { GroupPartial } from '../engine/aggregate/aggregator.ts';
-import { levelAt, type Position, slowestOf } from '../engine/lanes.ts';
-import type { Wait } from '../engine/leaves/waits.ts';
-import { ByteReader, ByteWriter } from '../engine/part-format/bytes.ts';
-import type { SourcePartials } from '../engine/results/pending-evaluations.ts';
+import type { SourcePartials } from '../pending/pending-evaluations.ts';
+import type { Wait } from '../schedule/waits.ts';
 import { type Loss, lossesHeaderOf } from './losses.ts';
 import { positionsHeaderOf, positionsOf } from './positions.ts';
 import { waitsHeaderOf } from './waits.ts';

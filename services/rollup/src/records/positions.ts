@@ -1,10 +1,9 @@
 // The header `lanes` says where groups stand while some of their lanes are behind (SPEC.md, "Lanes").
 import type { RecordHeaders } from '@tandem/log';
 import { HEADER } from '@tandem/records';
+import type { Lane, MissingClusters, Position } from '@tandem/rules/lanes';
+import { entryOf } from '@tandem/runtime/maps';
 import { z } from 'zod';
-
-import type { Lane, MissingClusters, Position } from '../engine/lanes.ts';
-import { entryOf } from '../engine/maps.ts';
 
 /** Groups mostly wait for the same lanes, so each name and each set of names is written once, and cited by index. */
 const POSITIONS = z.object({

@@ -1,5 +1,4 @@
 import type { LogRecord } from '@tandem/log';
-import { compareText, type Label } from '@tandem/prometheus/series';
 import { decodeDedupedHeaders, type DedupedHeaders, type SampleSpan } from '@tandem/records';
 import { inflate, readSamples, type SampleReader, throwIfNoMemory } from '@tandem/remote-write';
 
@@ -31,13 +30,4 @@ export function readBody(
   if (problem === undefined) return undefined;
   throwIfNoMemory(problem);
   return problem.message;
-}
-
-/** Sorts labels by name and drops empty ones. */
-export function sortedLabels(labels: readonly Label[]): readonly Label[] {
-  // Nearly all senders have done both.
-  const isInOrder = ({ name, value }: Label, at: number): boolean =>
-    value !== '' && (at === 0 || compareText(labels[at - 1]?.name ?? '', name) <= 0);
-  if (labels.every(isInOrder)) return labels;
-  return labels.filter(({ value }) => value !== '').sort((a, b) => compareText(a.name, b.name));
 }

@@ -1,10 +1,9 @@
 import type { OutgoingRecord, RecordHeaders } from '@tandem/log';
 import { toMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
+import type { Element } from '@tandem/promql';
 import { AGGREGATES_KIND, encodeDedupedHeaders, HEADER, headersOf } from '@tandem/records';
 import { encodeCompressed, type SeriesInput } from '@tandem/remote-write';
-
-import type { Element } from '../engine/value.ts';
 
 /** The main thread federates and relabels a record in one go, and a write waits for several such steps. */
 const SERIES_PER_RECORD = 500;

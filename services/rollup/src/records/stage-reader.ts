@@ -1,8 +1,7 @@
 import { fromMessage } from '@tandem/prometheus/histogram';
+import { sortedLabels } from '@tandem/promql';
 import type { SampleReader } from '@tandem/remote-write';
-
-import type { SourceStage } from '../engine/leaves/source-stage.ts';
-import { sortedLabels } from './read-body.ts';
+import type { SourceStage } from '@tandem/rules/evaluate';
 
 interface StageReaderOptions {
   /** The HA cluster that sent the record, or the empty string. */

@@ -3,7 +3,7 @@ import type { RecordHeaders } from '@tandem/log';
 import { HEADER } from '@tandem/records';
 import { z } from 'zod';
 
-import { type Wait, WAIT_REASONS } from '../engine/leaves/waits.ts';
+import { type Wait, WAIT_REASONS } from '../schedule/waits.ts';
 
 /** A checkpoint must fit into the log, so the groups beyond this length are left out. */
 const MAX_HEADER_LENGTH = 65_536;

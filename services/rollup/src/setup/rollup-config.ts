@@ -1,10 +1,12 @@
 import type { StreamConfig } from '@tandem/admin/context';
+import type { AggregatingTarget } from '@tandem/aggregates/targets';
 import type { SpreadCluster } from '@tandem/records';
+import { hasRuleSets } from '@tandem/rule-sources';
+import type { RuleConfig, WithExternalUrl } from '@tandem/rule-sources/config';
 import type { ConfigOf } from '@tandem/runtime/config';
 import type { LogFormat } from '@tandem/runtime/telemetry';
 
 import type { rollupSection } from '../config.ts';
-import type { AggregatingTarget } from '../target-aggregates/plan-aggregates.ts';
 
 /** The keys of `tandem.yaml` that rollup reads. */
 export interface RollupConfig extends StreamConfig {
@@ -34,11 +36,6 @@ export interface RollupConfig extends StreamConfig {
   readonly log: { readonly format: LogFormat };
 }
 
-/** Returns whether rules come from tenants' files or from Kubernetes, and therefore need the topic `rule-sets`. */
-export function hasRuleSets({ tenants, kubernetes }: Pick<RollupConfig['rollup'], 'tenants' | 'kubernetes'>): boolean {
-  return tenants.some(({ rule_files: files }) => files.length > 0) || kubernetes.rule_selector !== undefined;
-}
-
 /** Returns whether rollup produces series that are forwarded to the targets. */
 export function forwardsRollups({ rollup, forward }: Pick<RollupConfig, 'rollup' | 'forward'>): boolean {
   const hasAggregates = forward.targets.some(({ aggregate }) => aggregate.length > 0);
@@ -48,4 +45,27 @@ export function forwardsRollups({ rollup, forward }: Pick<RollupConfig, 'rollup'
 /** Returns whether any rules, aggregations or federation selectors are configured. */
 export function hasRollups(config: Pick<RollupConfig, 'rollup' | 'forward'>): boolean {
   return forwardsRollups(config) || config.rollup.federate.match.length > 0;
+}
+
+/** Returns a copy that has no secrets and can be sent to a thread, with the files once rules have been read by it. */
+export function ruleConfigOf({ rollup, web, dedup, stream, forward }: RollupConfig): Required<RuleConfig> {
+  const { backfill: _, ...planned } = rollup;
+  const { enabled, external_labels, silent_cluster } = rollup.alerting;
+  const urlOf = ({ external_url: url }: WithExternalUrl): WithExternalUrl => ({
+    external_url: url && { href: url.href },
+  });
+  return {
+    rollup: { ...planned, alerting: { enabled, external_labels, silent_cluster, ...urlOf(rollup.alerting) } },
+    web: urlOf(web),
+    dedup: { cluster_label: dedup.cluster_label, overrides: dedup.overrides },
+    stream: { samples_retention_time: stream.samples_retention_time },
+    forward: {
+      targets: forward.targets.map(({ name, aggregate, aggregate_interval }) => ({
+        name,
+        aggregate,
+        aggregate_interval,
+      })),
+    },
+    seen: { files: new Map(), texts: new Map() },
+  };
 }

@@ -1,10 +1,9 @@
 import { json } from '@tandem/admin/json-response';
 import type { Instances } from '@tandem/admin/status/instances';
+import type { Notifier, NotifierSettings } from '@tandem/notifier';
+import { isFor } from '@tandem/rules/groups';
 import type { HttpRequest, HttpResponse, Route } from '@tandem/runtime/server';
 
-import { isFor } from '../engine/plan/rule.ts';
-import type { Notifier } from '../notifier/notifier.ts';
-import type { NotifierSettings } from '../notifier/settings.ts';
 import { withAlerts } from '../status/alert-status.ts';
 import { combineGroups } from '../status/combine-reports.ts';
 import { queryRules } from '../status/rules-query.ts';

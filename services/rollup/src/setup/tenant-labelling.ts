@@ -1,6 +1,5 @@
 import { TENANT_LABEL } from '@tandem/alertmanager';
-
-import type { NotifierSettings } from '../notifier/settings.ts';
+import type { NotifierSettings } from '@tandem/notifier';
 
 interface TenantKeys {
   readonly default_tenant: string;

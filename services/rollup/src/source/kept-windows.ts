@@ -1,7 +1,6 @@
 // A source commits, with its offset, which lanes it keeps older samples of, so that its next owner reads those too.
+import { type Lane, leadingLaneOf, type Position } from '@tandem/rules/lanes';
 import { z } from 'zod';
-
-import { type Lane, leadingLaneOf, type Position } from '../engine/lanes.ts';
 
 /** A commit's progress must stay short. With more lanes, the samples of all are read. */
 const MAX_LENGTH = 2000;

@@ -7,12 +7,12 @@ import {
   isWatermark,
   readDedupedNote,
 } from '@tandem/records';
+import { laneOf } from '@tandem/rules/lanes';
 
-import { laneOf } from '../engine/lanes.ts';
-import { type Delivery, MARGIN_MS } from '../engine/leaves/delivery.ts';
-import type { Sender, SenderKind, SenderName } from '../engine/leaves/sender.ts';
-import type { SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
+import { type Delivery, MARGIN_MS } from '../schedule/delivery.ts';
+import type { SenderClock, SenderKind, SenderName } from '../schedule/sender-clock.ts';
+import type { SourceEvaluator } from '../schedule/source-evaluator.ts';
 import type { RollupSettings } from '../settings.ts';
 import type { Kept } from './kept-windows.ts';
 import type { Present } from './present.ts';
@@ -29,7 +29,7 @@ interface Heard {
 }
 
 interface LossFinder {
-  heard(name: SenderName, before: Sender | undefined, delivery: Delivery): void;
+  heard(name: SenderName, before: SenderClock | undefined, delivery: Delivery): void;
 }
 
 /**
@@ -75,7 +75,7 @@ export function loadRecord(
   return hasSamples;
 }
 
-function hear({ key, name, kind, delivery }: Heard, { senders }: SourceEvaluator, losses?: LossFinder): Sender {
+function hear({ key, name, kind, delivery }: Heard, { senders }: SourceEvaluator, losses?: LossFinder): SenderClock {
   losses?.heard(name, senders.get(key), delivery);
   return senders.heard(key, name, delivery, kind);
 }

@@ -1,18 +1,16 @@
 // Finds out which samples of a source the log has lost (SPEC.md, "Lost samples").
 import { firstRecordFrom, readLastRestore } from '@tandem/log';
+import { hasLanePerCluster, LOOKBACK_MS, type PlannedGroup } from '@tandem/rules/groups';
+import { passIn } from '@tandem/rules/lanes';
+import { lackOf, spanning } from '@tandem/rules/reads';
 import { z } from 'zod';
 
-import { passIn } from '../engine/lanes.ts';
-import type { Step } from '../engine/leaves/schedule.ts';
-import { type Delivery, USUAL_DELAY_MS } from '../engine/leaves/delivery.ts';
-import type { Sender, SenderName } from '../engine/leaves/sender.ts';
-import type { Senders } from '../engine/leaves/senders.ts';
-import { lackOf, spanning } from '../engine/plan/losses.ts';
-import type { PlannedGroup } from '../engine/plan/planned-group.ts';
-import { LOOKBACK_MS } from '../engine/plan/series-program.ts';
 import { type Loss, LOSSES } from '../records/losses.ts';
+import { type Delivery, USUAL_DELAY_MS } from '../schedule/delivery.ts';
+import type { TickStep } from '../schedule/schedule.ts';
+import type { SenderClock, SenderName } from '../schedule/sender-clock.ts';
+import type { Senders } from '../schedule/senders.ts';
 import type { ReplaySource } from './load-samples.ts';
-import { hasLanePerCluster } from '../engine/plan/planned-group.ts';
 
 /** A commit's progress must stay short. More losses become one that covers them all. */
 const MAX_LENGTH = 1500;
@@ -100,7 +98,7 @@ export class Losses {
   }
 
   /** Notes a record. @param before its sender as it was before that, if it was known */
-  heard(name: SenderName, before: Sender | undefined, { oldestMs, newestMs }: Delivery): void {
+  heard(name: SenderName, before: SenderClock | undefined, { oldestMs, newestMs }: Delivery): void {
     if (this.#restore === undefined || oldestMs === undefined) return;
     const { backupMs, resumedMs } = this.#restore;
     if (before === undefined) {
@@ -124,7 +122,7 @@ export class Losses {
   }
 
   /** Returns the losses that the rules of a step depend on. */
-  of({ group, timeMs, includes }: Step, senders: readonly Sender[]): readonly Loss[] {
+  of({ group, timeMs, includes }: TickStep, senders: readonly SenderClock[]): readonly Loss[] {
     const isOfStep = ({ of }: Loss): boolean =>
       of === undefined ||
       (of.cluster === '' && hasLanePerCluster(group)) ||
@@ -134,7 +132,7 @@ export class Losses {
   }
 
   /** Until a sender of the backup has gone on, it may have lost all up to the restore. */
-  #owedBy(senders: readonly Sender[], group: PlannedGroup): readonly Loss[] {
+  #owedBy(senders: readonly SenderClock[], group: PlannedGroup): readonly Loss[] {
     if (this.#restore === undefined) return [];
     const { backupMs, resumedMs: toMs } = this.#restore;
     const { usedIdleAfterMs } = this.#options.settings;

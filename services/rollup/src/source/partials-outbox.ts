@@ -1,15 +1,13 @@
 import type { OutgoingRecord } from '@tandem/log';
+import type { GroupPartial } from '@tandem/promql/aggregate';
+import { partitionerOf } from '@tandem/rules/evaluate';
+import { type Leaf, primaryPartitionOf, sourceLeavesOf } from '@tandem/rules/groups';
+import { type Position, slowestOf } from '@tandem/rules/lanes';
 
-import type { GroupPartial } from '../engine/aggregate/aggregator.ts';
-import { type Position, slowestOf } from '../engine/lanes.ts';
-import type { SourceEvaluation } from '../engine/leaves/source-evaluator.ts';
-import type { Wait } from '../engine/leaves/waits.ts';
-import { primaryPartitionOf } from '../engine/plan/planned-group.ts';
-import type { Leaf } from '../engine/plan/program.ts';
-import { sourceLeavesOf } from '../engine/plan/duplicates.ts';
-import { partitionerOf } from '../engine/results/merge-stage.ts';
 import type { Loss } from '../records/losses.ts';
 import { encodePartials } from '../records/partials.ts';
+import type { SourceEvaluation } from '../schedule/source-evaluator.ts';
+import type { Wait } from '../schedule/waits.ts';
 
 /** A transaction is committed once it has this many records or bytes. A write to the embedded log waits for it. */
 const MAX_RECORDS = 500;

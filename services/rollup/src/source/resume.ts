@@ -1,21 +1,19 @@
 // Rebuilds a source from the log when it gets its partition.
 import { lastRecordBefore } from '@tandem/log';
 import { watermarkOf } from '@tandem/records';
+import { groupNameOf, hasLanePerCluster, isFor, type PlannedGroup } from '@tandem/rules/groups';
+import { notAfter, type Position, timeOf } from '@tandem/rules/lanes';
 
-import { notAfter, type Position, timeOf } from '../engine/lanes.ts';
-import type { Waiting } from '../engine/leaves/lane-clocks.ts';
-import { SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
-import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
-import { isFor } from '../engine/plan/rule.ts';
-import type { LongWindows } from '../long-windows/long-windows.ts';
 import { type AddedGroups, findAddedGroups } from '../checkpoint/added-groups.ts';
+import { readCheckpoints } from '../checkpoint/read.ts';
+import type { LongWindows } from '../long-windows/long-windows.ts';
 import { isStillToCome } from '../sample-times.ts';
+import type { Waiting } from '../schedule/lane-clocks.ts';
+import { SourceEvaluator } from '../schedule/source-evaluator.ts';
 import { type Kept, parseKept, withLanesBehind } from './kept-windows.ts';
 import { type ReplaySource, replayWindows } from './load-samples.ts';
 import type { SourceObserver } from './source-observer.ts';
 import { withoutTakenBack } from './taken-back.ts';
-import { readCheckpoints } from '../checkpoint/read.ts';
-import { hasLanePerCluster } from '../engine/plan/planned-group.ts';
 
 interface ResumeOptions extends Omit<ReplaySource, 'counting'> {
   readonly groups: readonly PlannedGroup[];

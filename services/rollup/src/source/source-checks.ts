@@ -1,7 +1,8 @@
-import { USUAL_DELAY_MS } from '../engine/leaves/delivery.ts';
-import type { Horizon } from '../engine/leaves/lane-clocks.ts';
-import type { Senders } from '../engine/leaves/senders.ts';
-import type { SerialQueue } from '../serial-queue.ts';
+import type { SerialQueue } from '@tandem/runtime/time';
+
+import { USUAL_DELAY_MS } from '../schedule/delivery.ts';
+import type { Horizon } from '../schedule/lane-clocks.ts';
+import type { Senders } from '../schedule/senders.ts';
 import type { Present } from './present.ts';
 import type { SourceClock } from './source-clock.ts';
 import type { SourceCommits } from './source-commits.ts';

@@ -1,12 +1,13 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-import { isRecordingLane } from '../engine/lanes.ts';
-import type { Horizon, Waiting } from '../engine/leaves/lane-clocks.ts';
-import type { SenderName } from '../engine/leaves/sender.ts';
-import { LACKING_MS } from '../engine/leaves/senders.ts';
-import type { DueEvaluation } from '../engine/leaves/source-evaluator.ts';
-import { isEvaluation } from '../engine/plan/planned-group.ts';
+import { isEvaluation } from '@tandem/rules/groups';
+import { isRecordingLane } from '@tandem/rules/lanes';
+
 import type { LongWindows } from '../long-windows/long-windows.ts';
+import type { Horizon, Waiting } from '../schedule/lane-clocks.ts';
+import type { SenderName } from '../schedule/sender-clock.ts';
+import { LACKING_MS } from '../schedule/senders.ts';
+import type { DueEvaluation } from '../schedule/source-evaluator.ts';
 import { keptOf } from './kept-windows.ts';
 import type { Losses } from './losses.ts';
 import type { Present } from './present.ts';

@@ -1,13 +1,12 @@
 import { isFarAhead } from '@tandem/prometheus/series';
+import { groupNameOf, hasLanePerCluster, type PlannedGroup } from '@tandem/rules/groups';
+import { joinPositions, type Lane, levelAt, type Position, timeOf } from '@tandem/rules/lanes';
 import { sleep } from '@tandem/runtime/time';
 
-import { joinPositions, levelAt, type Lane, type Position, timeOf } from '../engine/lanes.ts';
-import type { Step } from '../engine/leaves/schedule.ts';
-import { groupNameOf, type PlannedGroup } from '../engine/plan/planned-group.ts';
+import { readCommonPositions } from '../checkpoint/read.ts';
+import type { TickStep } from '../schedule/schedule.ts';
 import { checkIntervalOf, type LogAccess } from '../settings.ts';
 import type { Present } from './present.ts';
-import { readCommonPositions } from '../checkpoint/read.ts';
-import { hasLanePerCluster } from '../engine/plan/planned-group.ts';
 
 interface SourceLeadOptions extends LogAccess {
   readonly present: Present;
@@ -64,7 +63,7 @@ export class SourceLead {
     return (lane === undefined ? base.atMs : timeOf(base, lane)) + own.leadMs;
   }
 
-  isTooFar({ group, timeMs, lanes, position }: Step): boolean {
+  isTooFar({ group, timeMs, lanes, position }: TickStep): boolean {
     const name = groupNameOf(group.id);
     if (!this.#bases.has(name)) this.#bases.set(name, position);
     const own = [undefined, ...(hasLanePerCluster(group) ? [] : lanes)];
@@ -75,7 +74,7 @@ export class SourceLead {
    * Waits until an evaluation may be sent. It gives up on results that stand still, because another source may have
    * begun the group at a later time.
    */
-  async waitFor(evaluation: Step): Promise<void> {
+  async waitFor(evaluation: TickStep): Promise<void> {
     const { settings, signal, present } = this.#options;
     const name = groupNameOf(evaluation.group.id);
     const untilMs = present.now() + settings.pending.timeoutMs / 4;

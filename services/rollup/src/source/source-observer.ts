@@ -1,8 +1,8 @@
 import type { LostRange } from '@tandem/log';
+import type { PlannedGroup } from '@tandem/rules/groups';
 
-import type { SenderName } from '../engine/leaves/sender.ts';
-import type { PlannedGroup } from '../engine/plan/planned-group.ts';
 import type { Loss } from '../records/losses.ts';
+import type { SenderName } from '../schedule/sender-clock.ts';
 
 export interface SourceObserver {
   /** A sample arrived after the group's evaluation that should have included it. */

@@ -2,25 +2,25 @@ import { type ConsumerGroups, lostBefore, type RecordBatch, type RecordReader } 
 import type { LagTracker } from '@tandem/log/lag';
 import { isFarAhead } from '@tandem/prometheus/series';
 import { isWatermark, readHeader, watermarkOf } from '@tandem/records';
+import type { TenantWindows } from '@tandem/rules/evaluate';
+import { SerialQueue } from '@tandem/runtime/time';
 
-import type { ActiveRules } from '../active-rules.ts';
-import type { Waiting } from '../engine/leaves/lane-clocks.ts';
-import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
-import { LongWindows, type SharedParts } from '../long-windows/long-windows.ts';
 import { WentAheadError } from '../checkpoint/went-back.ts';
+import { LongWindows, type SharedParts } from '../long-windows/long-windows.ts';
 import { isStillToCome } from '../sample-times.ts';
-import { SerialQueue } from '../serial-queue.ts';
+import type { Waiting } from '../schedule/lane-clocks.ts';
 import { checkIntervalOf } from '../settings.ts';
+import type { ActiveRules } from '../versions/active-rules.ts';
 import { loadNews, loadRecord, type ReplaySource } from './load-samples.ts';
 import { Losses } from './losses.ts';
 import type { Metronome } from './metronome.ts';
 import { resume, timesOf } from './resume.ts';
-import { SourceClock } from './source-clock.ts';
-import { SourceLead } from './source-lead.ts';
-import type { SourceObserver } from './source-observer.ts';
 import { SourceChecks, type SourcePeer } from './source-checks.ts';
+import { SourceClock } from './source-clock.ts';
 import { SourceCommits } from './source-commits.ts';
 import { SourceEmitter } from './source-emitter.ts';
+import { SourceLead } from './source-lead.ts';
+import type { SourceObserver } from './source-observer.ts';
 import { SourceRules } from './source-rules.ts';
 
 interface SourcePartitionOptions extends Omit<ReplaySource, 'counting'> {

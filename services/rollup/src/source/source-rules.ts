@@ -1,11 +1,11 @@
 import { lastRecordBefore } from '@tandem/log';
 import { watermarkOf } from '@tandem/records';
+import type { PlannedGroup } from '@tandem/rules/groups';
+import type { SerialQueue } from '@tandem/runtime/time';
 
-import type { Waiting } from '../engine/leaves/lane-clocks.ts';
-import type { Senders } from '../engine/leaves/senders.ts';
-import { SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
-import type { PlannedGroup } from '../engine/plan/planned-group.ts';
-import type { SerialQueue } from '../serial-queue.ts';
+import type { Waiting } from '../schedule/lane-clocks.ts';
+import type { Senders } from '../schedule/senders.ts';
+import { SourceEvaluator } from '../schedule/source-evaluator.ts';
 import { replaySamples, type ReplaySource, replayWindows } from './load-samples.ts';
 import type { SourceCommits } from './source-commits.ts';
 

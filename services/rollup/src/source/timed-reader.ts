@@ -1,17 +1,17 @@
 import type { Label } from '@tandem/prometheus/series';
+import { sortedLabels } from '@tandem/promql';
 import type { SampleReader } from '@tandem/remote-write';
+import { type SourceStage, UNSELECTED } from '@tandem/rules/evaluate';
 
-import type { Sender } from '../engine/leaves/sender.ts';
-import type { SourceEvaluator } from '../engine/leaves/source-evaluator.ts';
-import { type SourceStage, UNSELECTED } from '../engine/leaves/source-stage.ts';
-import { sortedLabels } from '../records/read-body.ts';
 import { readerInto } from '../records/stage-reader.ts';
+import type { SenderClock } from '../schedule/sender-clock.ts';
+import type { SourceEvaluator } from '../schedule/source-evaluator.ts';
 import type { SourceObserver } from './source-observer.ts';
 
 interface TimedReaderOptions {
   readonly evaluator: SourceEvaluator;
   readonly stage: SourceStage;
-  readonly sender: Sender;
+  readonly sender: SenderClock;
   /** The record's oldest timestamp, Unix ms. */
   readonly oldestMs: number;
   /** Whether dedup emitted the record to fill a hole, or after waiting for a standby to fill one. */

@@ -1,11 +1,10 @@
 import { formatExponent, formatShortest } from '@tandem/go/strconv';
+import { type NotifierSettings, recordOf, withTenant } from '@tandem/notifier';
 import { compareText } from '@tandem/prometheus/series';
+import { laneOfSnapshot } from '@tandem/rules/alerts';
+import { type Alert, type Snapshot, stateOf } from '@tandem/rules/snapshots';
+import { groupBy } from '@tandem/runtime/maps';
 
-import { laneOfSnapshot } from '../alerting/evaluation/lane-snapshots.ts';
-import { type Alert, type Snapshot, stateOf } from '../alerting/snapshot.ts';
-import { groupBy } from '../engine/maps.ts';
-import { recordOf, withTenant } from '../notifier/outgoing-labels.ts';
-import type { NotifierSettings } from '../notifier/settings.ts';
 import type { AlertReport, GroupReport, RuleReport } from './rules-report.ts';
 
 /** A problem can quote label values of any length. */

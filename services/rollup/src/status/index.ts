@@ -1,2 +1,3 @@
+export { brokenSetReport } from './broken-sets.ts';
 export { combineGroups } from './combine-reports.ts';
-export type { GroupReport } from './rules-report.ts';
+export type { GroupReport, RuleReport } from './rules-report.ts';

@@ -1,4 +1,13 @@
-import type { ActiveRules } from '../active-rules.ts';
+import { recordOf } from '@tandem/notifier';
+import type { TenantWindows, TickOutcome } from '@tandem/rules/evaluate';
+import {
+  groupNameOf,
+  hasAlertingRules,
+  hasLanePerCluster,
+  isEvaluation,
+  type PlannedGroup,
+  type PlannedRule,
+} from '@tandem/rules/groups';
 import {
   isRecordingLane,
   type Lane,
@@ -7,23 +16,14 @@ import {
   recordingLaneOf,
   slowestOf,
   withoutRecordingLanes,
-} from '../engine/lanes.ts';
-import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
-import {
-  groupNameOf,
-  hasAlertingRules,
-  isEvaluation,
-  type PlannedGroup,
-  type PlannedRule,
-} from '../engine/plan/planned-group.ts';
-import type { TickOutcome } from '../engine/results/merge-stage.ts';
-import type { CompleteEvaluation } from '../engine/results/pending-evaluations.ts';
-import { recordOf } from '../notifier/outgoing-labels.ts';
+} from '@tandem/rules/lanes';
+
 import type { Past, RuleOutlook } from '../past/past.ts';
+import type { CompleteEvaluation } from '../pending/pending-evaluations.ts';
+import type { ActiveRules } from '../versions/active-rules.ts';
 import { MAX_PROBLEM_LENGTH } from './alert-status.ts';
 import type { GroupReport, RuleReport } from './rules-report.ts';
 import { countSeriesRead } from './series-read.ts';
-import { hasLanePerCluster } from '../engine/plan/planned-group.ts';
 
 /** A group's last evaluation in one merge partition. The lists have an entry for each rule. */
 interface LastResult {

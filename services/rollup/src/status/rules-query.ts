@@ -1,10 +1,10 @@
 // The parameters of Prometheus' `GET /api/v1/rules`.
 import { createHash } from 'node:crypto';
 
-import { formatProblem, parseSelector, type Selector } from '@tandem/prometheus/promql';
 import { failure, type Outcome, success } from '@tandem/prometheus/series';
+import { isSelected, labelsOf } from '@tandem/promql';
+import { formatProblem, parseSelector, type Selector } from '@tandem/promql/syntax';
 
-import { isSelected, labelsOf } from '../engine/grouping.ts';
 import type { GroupReport, RuleReport } from './rules-report.ts';
 
 const TYPES: ReadonlyMap<string, RuleReport['type']> = new Map([

@@ -1,8 +1,7 @@
-import type { TenantWindows } from '../engine/leaves/tenant-windows.ts';
-import { entryOf } from '../engine/maps.ts';
-import type { PlannedGroup, PlannedRule } from '../engine/plan/planned-group.ts';
-import type { Leaf } from '../engine/plan/program.ts';
-import { joined } from '../engine/value.ts';
+import { joined } from '@tandem/promql';
+import type { TenantWindows } from '@tandem/rules/evaluate';
+import type { Leaf, PlannedGroup, PlannedRule } from '@tandem/rules/groups';
+import { entryOf } from '@tandem/runtime/maps';
 
 /**
  * Counts the distinct series that each rule reads in some windows. The work depends on the number of rules and not on

@@ -1,6 +1,6 @@
 import type { SeriesInput } from '@tandem/remote-write';
+import { type Alert, type Snapshot, SnapshotDecoder, stateOf } from '@tandem/rules/snapshots';
 
-import { type Alert, type Snapshot, SnapshotDecoder, stateOf } from '../../src/alerting/snapshot.ts';
 import { MINUTE, PARTITIONS, type Pipeline, START_MS } from '../pipeline.ts';
 
 /** A series by its labels, such as `{ __name__: 'load', host: 'a' }`, with its value. */

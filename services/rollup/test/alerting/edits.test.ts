@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { Rig } from '@tandem/notifier/test/rig';
+import { Heirs } from '@tandem/rules/alerts';
+import { primaryPartitionOf } from '@tandem/rules/groups';
 import { until } from '@tandem/testing';
 
-import { Heirs } from '../../src/alerting/evaluation/heirs.ts';
-import { primaryPartitionOf } from '../../src/engine/plan/planned-group.ts';
-import { Rig } from '../notifier/rig.ts';
 import { MINUTE, PARTITIONS, Pipeline, planOf, START_MS } from '../pipeline.ts';
 import { feed, minuteOf, snapshotsIn } from './alerting-pipeline.ts';
 

@@ -1,18 +1,21 @@
 import { describe, expect, test } from '@jest/globals';
 import { fingerprintOf } from '@tandem/prometheus/series';
+import {
+  alertingRuleOf,
+  expandResults,
+  GroupAlerts,
+  MAX_ALERTS,
+  nextAlerts,
+  NOTHING_EXTERNAL,
+  type RuleAlerts,
+} from '@tandem/rules/alerts';
+import { readRuleFile } from '@tandem/rules/files';
+import type { PlannedGroup } from '@tandem/rules/groups';
+import { type Inputs, planGroups } from '@tandem/rules/planning';
+import { encodeSnapshot } from '@tandem/rules/snapshots';
 
-import type { RuleAlerts } from '../../src/alerting/evaluation/alert.ts';
-import { alertingRuleOf } from '../../src/alerting/evaluation/alerting-rule.ts';
-import { expandResults, MAX_ALERTS } from '../../src/alerting/evaluation/expand-results.ts';
-import { GroupAlerts, NOTHING_EXTERNAL } from '../../src/alerting/evaluation/group-alerts.ts';
-import { nextAlerts } from '../../src/alerting/evaluation/next-alerts.ts';
-import { encodeSnapshot } from '../../src/alerting/snapshot.ts';
 import { selectionsOf } from '../../src/backfill/selections.ts';
-import { planGroups } from '../../src/engine/plan/plan-groups.ts';
-import type { PlannedGroup } from '../../src/engine/plan/planned-group.ts';
-import type { Inputs } from '../../src/engine/plan/program.ts';
 import { RuleRunner, type Tick } from '../../src/offline/rule-runner.ts';
-import { readRuleFile } from '../../src/rule-files/read-rule-file.ts';
 import { MINUTE, START_MS } from '../pipeline.ts';
 import { type Reading, summaryOf } from './alerting-pipeline.ts';
 

@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import { MemoryLog } from '@tandem/log/memory';
+import { primaryPartitionOf } from '@tandem/rules/groups';
+import { randomOf } from '@tandem/rules/test/prometheus/series';
 import { testRuns, testSeed, until } from '@tandem/testing';
 
-import { primaryPartitionOf } from '../../src/engine/plan/planned-group.ts';
 import { readCheckpoint } from '../../src/checkpoint/read.ts';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from '../pipeline.ts';
-import { randomOf } from '../prometheus/series.ts';
 import { feed, minuteOf, type Reading, snapshotsIn, summaryOf } from './alerting-pipeline.ts';
 
 const BUSY = { alert: 'Busy', expr: 'load > 0', for: '2m' };

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { CUSTOM_BUCKETS, type FloatHistogram, toMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
+import { labelsKey } from '@tandem/promql';
 import { compress, encode, type SeriesInput } from '@tandem/remote-write';
 import { launchPrometheus, launchVictoriaMetrics, type Peer, prometheus3, victoriaMetrics } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
-import { labelsKey } from '../../src/engine/grouping.ts';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from '../pipeline.ts';
 import { runBackfill } from './run-backfill.ts';
 

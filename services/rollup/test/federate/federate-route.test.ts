@@ -3,7 +3,7 @@ import { CUSTOM_BUCKETS, type FloatHistogram, toMessage } from '@tandem/promethe
 import type { SeriesInput } from '@tandem/remote-write';
 import { until } from '@tandem/testing';
 
-import type { FederationSettings } from '../../src/index.ts';
+import type { FederationSettings } from '../../src/settings.ts';
 import { Federated, seriesOf, textOf, type Writing } from './federated.ts';
 
 const NOW_MS = 1_700_000_000_000;

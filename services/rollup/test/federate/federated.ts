@@ -2,12 +2,13 @@ import { Buffer } from 'node:buffer';
 
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import type { SeriesInput } from '@tandem/remote-write';
+import type { PlannedGroup } from '@tandem/rules/groups';
 import type { HttpResponse } from '@tandem/runtime/server';
 import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { until } from '@tandem/testing';
 
-import type { PlannedGroup } from '../../src/engine/plan/planned-group.ts';
-import { createFederation, type Federation, type FederationSettings } from '../../src/index.ts';
+import { createFederation, type Federation } from '../../src/federate/federation.ts';
+import type { FederationSettings } from '../../src/settings.ts';
 import { bodyRecord } from '../body-record.ts';
 
 const TOPIC = 'rollups';

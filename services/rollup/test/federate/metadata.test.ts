@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
+import { planOf } from '@tandem/rules/test/prometheus/evaluate';
 
 import { metadataOf } from '../../src/federate/metadata.ts';
-import { planOf } from '../prometheus/evaluate.ts';
 
 /** Returns the rules' metadata by metric. */
 function notes(...rules: readonly (readonly [record: string, expr: string])[]): Record<string, unknown> {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 
-import type { FederationSettings } from '../../src/index.ts';
+import type { FederationSettings } from '../../src/settings.ts';
 import { Federated, seriesOf, textOf } from './federated.ts';
 
 const MINUTE = 60_000;

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { CUSTOM_BUCKETS, type FloatHistogram, toMessage } from '@tandem/prometheus/histogram';
 import { compress, encode, type SeriesInput } from '@tandem/remote-write';
+import { planOf } from '@tandem/rules/test/prometheus/evaluate';
 import { createServer, type HttpServer } from '@tandem/runtime/server';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { launchPrometheus, prometheus3, type PrometheusPeer, until } from '@tandem/testing';
 import { onDemand, peerAnswers, requires } from '@tandem/testing/suites';
 import protobuf from 'protobufjs';
 
-import { planOf } from '../prometheus/evaluate.ts';
 import { Federated, seriesOf } from './federated.ts';
 
 const answers = await peerAnswers(import.meta.url, prometheus3);

@@ -1,11 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import { parseExpression } from '@tandem/prometheus/promql';
+import { parseExpression } from '@tandem/promql/syntax';
 import { FEDERATED_KIND, isBody, isFederated } from '@tandem/records';
+import { evaluateRules, type RuleOutcome, SourceStage, UNSELECTED } from '@tandem/rules/evaluate';
+import { planGroups, type RuleGroup } from '@tandem/rules/planning';
 
-import { SourceStage, UNSELECTED } from '../../src/engine/leaves/source-stage.ts';
-import { planGroups } from '../../src/engine/plan/plan-groups.ts';
-import type { RuleGroup } from '../../src/engine/plan/rule.ts';
-import { evaluateRules, type RuleOutcome } from '../../src/engine/results/merge-stage.ts';
 import { encodeRecorded } from '../../src/records/rollups.ts';
 
 const LIMIT = 2;

@@ -3,7 +3,7 @@ import { MemoryLog } from '@tandem/log/memory';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { until } from '@tandem/testing';
 
-import { createFederation, type Federation } from '../../src/index.ts';
+import { createFederation, type Federation } from '../../src/federate/federation.ts';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from '../pipeline.ts';
 import { askFederation, seriesOf, textOf } from './federated.ts';
 

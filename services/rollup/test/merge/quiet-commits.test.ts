@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import type { RecordBatch } from '@tandem/log';
+import type { PlannedGroup } from '@tandem/rules/groups';
 import { sleep } from '@tandem/runtime/time';
 
-import type { PlannedGroup } from '../../src/engine/plan/planned-group.ts';
 import { QuietCommits } from '../../src/merge/quiet-commits.ts';
 
 beforeEach(() => void jest.useFakeTimers());

@@ -1,9 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import type { FloatHistogram } from '@tandem/prometheus/histogram';
+import type { Element } from '@tandem/promql';
+import { RecordedSeries, type RuleOutcome } from '@tandem/rules/evaluate';
 
-import type { RuleOutcome } from '../../src/engine/results/merge-stage.ts';
-import type { Element } from '../../src/engine/value.ts';
-import { RecordedSeries } from '../../src/merge/recorded-series.ts';
 import { encodeRecorded } from '../../src/records/rollups.ts';
 
 const elementOf = (name: string, value: Element['value'] = 1): Element => ({

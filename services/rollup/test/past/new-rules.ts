@@ -1,8 +1,8 @@
+import { groupNameOf } from '@tandem/rules/groups';
+import { stateOf } from '@tandem/rules/snapshots';
 import { until } from '@tandem/testing';
 
-import { stateOf } from '../../src/alerting/snapshot.ts';
-import { groupNameOf } from '../../src/engine/plan/planned-group.ts';
-import type { RuleReport } from '../../src/index.ts';
+import type { RuleReport } from '../../src/status/rules-report.ts';
 import { snapshotsIn } from '../alerting/alerting-pipeline.ts';
 import { MINUTE, PARTITIONS, Pipeline, planOf, START_MS } from '../pipeline.ts';
 

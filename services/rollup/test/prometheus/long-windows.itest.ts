@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { prometheus3, type PrometheusPeer, Random, testSeed, testRuns } from '@tandem/testing';
+import { launchOracle, record, write, writeBack } from '@tandem/rules/test/prometheus/oracle';
+import { compare, type Recording } from '@tandem/rules/test/prometheus/recording';
+import { prometheus3, type PrometheusPeer, Random, testRuns, testSeed } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { MINUTE, START_MS } from '../pipeline.ts';
-import { launchOracle, record, write, writeBack } from './oracle.ts';
 import { randomSeries, RandomWindows, RECORDED } from './random-windows.ts';
-import { compare, type Recording } from './recording.ts';
 import { runService } from './run-service.ts';
 
 const END_MS = START_MS + 13 * 60 * MINUTE;

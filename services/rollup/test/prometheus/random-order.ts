@@ -1,9 +1,9 @@
+import { type Group, type Rule, toLabels } from '@tandem/rules/test/prometheus/recording';
+import type { TestSeries } from '@tandem/rules/test/prometheus/series';
 import type { Random } from '@tandem/testing';
 
 import { MINUTE } from '../pipeline.ts';
 import { counter, scrape } from './random-series.ts';
-import { type Group, type Rule, toLabels } from './recording.ts';
-import type { TestSeries } from './series.ts';
 
 export const RULES_PER_FILE = 6;
 /** Some are longer than the lookback of an instant selector. */

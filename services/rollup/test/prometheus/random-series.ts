@@ -1,8 +1,8 @@
 import { add, CUSTOM_BUCKETS, emptyLike, type FloatHistogram } from '@tandem/prometheus/histogram';
+import type { TestSample } from '@tandem/rules/test/prometheus/series';
 import type { Random } from '@tandem/testing';
 
 import { MINUTE, START_MS } from '../pipeline.ts';
-import type { TestSample } from './series.ts';
 
 /** Returns a series' next value. */
 export type Values = () => TestSample['value'];

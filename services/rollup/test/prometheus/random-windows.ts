@@ -1,9 +1,9 @@
+import { type Group, type Rule, STRICT, toLabels, type Tolerance } from '@tandem/rules/test/prometheus/recording';
+import type { TestSeries } from '@tandem/rules/test/prometheus/series';
 import type { Random } from '@tandem/testing';
 
 import { MINUTE } from '../pipeline.ts';
 import { alternating, counter, gauge, histogram, scrape, type Values } from './random-series.ts';
-import { type Group, type Rule, STRICT, type Tolerance, toLabels } from './recording.ts';
-import type { TestSeries } from './series.ts';
 
 /** These add up or pick values, so a rounding error in their input stays that small. */
 const STABLE_FUNCTIONS = 'sum avg min max count first last present absent quantile'

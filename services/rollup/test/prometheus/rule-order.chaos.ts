@@ -1,12 +1,20 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Label } from '@tandem/prometheus/series';
+import { launchOracle, queryRange, write, writeBack } from '@tandem/rules/test/prometheus/oracle';
+import {
+  compare,
+  labelsOf,
+  type Recording,
+  resultsOf,
+  type Rule,
+  STRICT,
+  toLabels,
+} from '@tandem/rules/test/prometheus/recording';
 import { prometheus3, type PrometheusPeer, promtool3, Random, runPromtoolOn, testSeed } from '@tandem/testing';
 import { peerAnswers, requires } from '@tandem/testing/suites';
 
 import { MINUTE, START_MS } from '../pipeline.ts';
-import { launchOracle, queryRange, write, writeBack } from './oracle.ts';
 import { randomFile, RULES_PER_FILE } from './random-order.ts';
-import { compare, labelsOf, type Recording, resultsOf, type Rule, STRICT, toLabels } from './recording.ts';
 import { runService } from './run-service.ts';
 
 const END_MS = START_MS + 160 * MINUTE;

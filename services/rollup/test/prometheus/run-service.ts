@@ -1,10 +1,11 @@
 import { fromMessage } from '@tandem/prometheus/histogram';
+import { sortedLabels } from '@tandem/promql';
 import { isBody } from '@tandem/records';
+import { fieldsOf, type Group, type Recording, type Result, resultsOf } from '@tandem/rules/test/prometheus/recording';
+import { runsOf, type TestSeries, toSeriesInput } from '@tandem/rules/test/prometheus/series';
 
-import { readBody, sortedLabels } from '../../src/records/read-body.ts';
+import { readBody } from '../../src/records/read-body.ts';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from '../pipeline.ts';
-import { fieldsOf, type Group, type Recording, type Result, resultsOf } from './recording.ts';
-import { runsOf, type TestSeries, toSeriesInput } from './series.ts';
 
 /** The samples are written this far at a time. It does not divide the span of a part, so they meet at every phase. */
 const BATCH_MS = 47 * MINUTE;

@@ -1,10 +1,18 @@
+import { launchOracle, record, write, writeBack } from '@tandem/rules/test/prometheus/oracle';
+import {
+  compare,
+  type Comparison,
+  type Group,
+  type Recording,
+  type Rule,
+  STRICT,
+  toLabels,
+} from '@tandem/rules/test/prometheus/recording';
+import type { TestSample, TestSeries } from '@tandem/rules/test/prometheus/series';
 import { Random, testSeed } from '@tandem/testing';
 
 import { MINUTE, START_MS } from '../pipeline.ts';
-import { launchOracle, record, write, writeBack } from './oracle.ts';
-import { compare, type Comparison, type Group, type Recording, type Rule, STRICT, toLabels } from './recording.ts';
 import { runService } from './run-service.ts';
-import type { TestSample, TestSeries } from './series.ts';
 import type { SloRule } from './slo-rules.ts';
 
 const DAY = 24 * 60 * MINUTE;

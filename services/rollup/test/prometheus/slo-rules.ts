@@ -1,6 +1,7 @@
 // The recording rules that common tools generate for an objective over 30 days, in their shapes and intervals.
+import type { Group, Rule } from '@tandem/rules/test/prometheus/recording';
+
 import { MINUTE } from '../pipeline.ts';
-import type { Group, Rule } from './recording.ts';
 
 export interface SloRule extends Rule {
   /** For a rule that reads a later one: the query that gives its result once both have recorded everything. */

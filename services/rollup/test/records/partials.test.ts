@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import type { LogRecord } from '@tandem/log';
 import type { FloatHistogram } from '@tandem/prometheus/histogram';
+import type { GroupPartial } from '@tandem/promql/aggregate';
 import { partsRecord } from '@tandem/records';
+import { levelAt } from '@tandem/rules/lanes';
 
-import type { GroupPartial } from '../../src/engine/aggregate/aggregator.ts';
-import { levelAt } from '../../src/engine/lanes.ts';
 import { decodePartials, encodePartials } from '../../src/records/partials.ts';
 
 const BUCKETS = 160;

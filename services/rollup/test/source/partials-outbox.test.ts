@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import type { OutgoingRecord } from '@tandem/log';
+import type { PlannedGroup } from '@tandem/rules/groups';
+import { levelAt } from '@tandem/rules/lanes';
 
-import { levelAt } from '../../src/engine/lanes.ts';
-import type { PlannedGroup } from '../../src/engine/plan/planned-group.ts';
-import { PendingEvaluations } from '../../src/engine/results/pending-evaluations.ts';
+import { PendingEvaluations } from '../../src/pending/pending-evaluations.ts';
 import { decodePartials } from '../../src/records/partials.ts';
 import { PartialsOutbox } from '../../src/source/partials-outbox.ts';
 import { planOf, SETTINGS } from '../pipeline.ts';

@@ -1,6 +1,6 @@
 import { CommandExit } from '@tandem/admin/command-exit';
 import { validateAlertsConfig } from '@tandem/alerts/setup';
-import { readRules, SetPlanner } from '@tandem/rollup/setup';
+import { readRules, SetPlanner } from '@tandem/rule-sources';
 import { printConfig } from '@tandem/runtime/config';
 import { describeError } from '@tandem/runtime/errors';
 import { createLogger } from '@tandem/runtime/telemetry';

@@ -5,7 +5,7 @@ import type { Actions, Views } from '@tandem/api';
 import { doctorHandlers } from '@tandem/doctor';
 import { openRejectsOf, rejectsHandlers } from '@tandem/forward/admin';
 import { pairsHandlers } from '@tandem/pairs';
-import { rulesHandlers } from '@tandem/rollup/admin';
+import { rulesHandlers } from '@tandem/rule-tools';
 import { printConfig } from '@tandem/runtime/config';
 
 import { OPERATIONS } from '../catalogue.ts';

@@ -1,7 +1,7 @@
 import { CommandExit } from '@tandem/admin/command-exit';
 import type { Arguments } from '@tandem/admin/operation/parameters';
-import { type PlannedGroup, reachOf } from '@tandem/rollup/engine';
-import { readRules } from '@tandem/rollup/setup';
+import { readRules } from '@tandem/rule-sources';
+import { type PlannedGroup, reachOf } from '@tandem/rules/groups';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 

@@ -1,7 +1,7 @@
 import type { Host } from '@tandem/admin/operation/operation';
 import type { Log } from '@tandem/log';
 import type { KafkaLog } from '@tandem/log/kafka';
-import type { RuleConfig } from '@tandem/rollup/setup';
+import type { RuleConfig } from '@tandem/rule-sources/config';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { TopicsConfig } from '../config.ts';

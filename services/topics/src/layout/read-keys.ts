@@ -1,7 +1,7 @@
 import { type LogRecord, partitionOf, type RecordReader } from '@tandem/log';
 import { isBody } from '@tandem/records';
 
-interface Source {
+interface KeysToRead {
   readonly topic: string;
   /** Log time, Unix ms. */
   readonly fromMs: number;
@@ -16,7 +16,7 @@ const BATCH_BYTES = 4_194_304;
  */
 export async function* readKeys(
   log: RecordReader,
-  source: Source,
+  source: KeysToRead,
   keys: readonly Uint8Array[],
 ): AsyncGenerator<readonly LogRecord[]> {
   const partitions = await log.partitions(source.topic);
@@ -48,7 +48,7 @@ export async function* readKeys(
 
 async function* readPartition(
   log: RecordReader,
-  { topic, fromMs, signal }: Source,
+  { topic, fromMs, signal }: KeysToRead,
   partition: number,
   keys: readonly Uint8Array[],
 ): AsyncGenerator<LogRecord, void> {

@@ -1,6 +1,6 @@
 import { defined } from '@tandem/admin/defined';
 import type { TopicOptions } from '@tandem/log';
-import { hasRuleSets } from '@tandem/rollup/setup';
+import { hasRuleSets } from '@tandem/rule-sources';
 
 import type { ConsumerKeys, LogKeys } from '../config.ts';
 

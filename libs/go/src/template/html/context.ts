@@ -54,7 +54,7 @@ export const TEXT: Context = {
 };
 
 /** The context after `length` more characters. The last `opener` of them open a tag or a comment. */
-export type Step = readonly [context: Context, length: number, opener?: number];
+export type Transition = readonly [context: Context, length: number, opener?: number];
 
 /** A template that cannot be escaped. The caller adds the position. */
 export class ContextError extends ValueError {}
@@ -103,7 +103,7 @@ export function afterUrlText(context: Context, text: string): Context {
 }
 
 /** Reads past the first match of `end` and goes on in `state`, or reads all of the text. */
-export function readPast(context: Context, text: string, end: RegExp, state: State): Step {
+export function readPast(context: Context, text: string, end: RegExp, state: State): Transition {
   const found = end.exec(text);
   return found ? [{ ...context, state }, found.index + found[0].length] : [context, text.length];
 }

@@ -1,4 +1,4 @@
-import { afterUrlText, type Context, findUnescaped, type Step } from './context.ts';
+import { afterUrlText, type Context, findUnescaped, type Transition } from './context.ts';
 
 const OPENER = /(?<![\w\u0080-\uffff-])url[ \t\n\f\r]*\([ \t\n\f\r]*(["']?)|["']|\/[/*]/i;
 const BARE_URL_ENDS = [')', ' ', '\t', '\n', '\f', '\r'];
@@ -12,7 +12,7 @@ export function decodeCss(text: string): string {
   );
 }
 
-export function scanCss(context: Context, text: string): Step {
+export function scanCss(context: Context, text: string): Transition {
   const found = OPENER.exec(text);
   if (!found) return [context, text.length];
   const [token, urlQuote] = found;
@@ -23,7 +23,7 @@ export function scanCss(context: Context, text: string): Step {
 }
 
 /** Any CSS string may be used as a URL, so both are read alike. */
-export function scanCssString(context: Context, text: string): Step {
+export function scanCssString(context: Context, text: string): Transition {
   const end = findUnescaped(text, context.quote === '' ? BARE_URL_ENDS : [context.quote]);
   if (end < 0) return [afterUrlText(context, decodeCss(text)), text.length];
   return [{ ...context, state: 'CSS', quote: '' }, end + 1];

@@ -7,8 +7,8 @@ import {
   inComment,
   readPast,
   type State,
-  type Step,
   TEXT,
+  type Transition,
 } from './context.ts';
 import { scanCss, scanCssString } from './scan-css.ts';
 import { scanJs, scanJsRegexp, scanJsString, scanJsTemplate } from './scan-js.ts';
@@ -43,7 +43,7 @@ const skipSpace = (text: string): number => text.search(/[^ \t\n\f\r]|$/);
 const inJsLiteral = ({ state }: Context): boolean =>
   state === 'JS string' || state === 'JS template' || state === 'JS regexp';
 
-function scanText(context: Context, text: string): Step {
+function scanText(context: Context, text: string): Transition {
   const found = /<!--|<(\/?[a-z](?:[:-]?[a-z\d])*)/i.exec(text);
   if (!found) return [context, text.length];
   const name = found[1]?.toLowerCase();
@@ -54,14 +54,14 @@ function scanText(context: Context, text: string): Step {
   return [next, found.index + found[0].length, found[0].length];
 }
 
-function scanAttributeName(context: Context, text: string): Step {
+function scanAttributeName(context: Context, text: string): Transition {
   const end = text.search(/[ \t\n\f\r=>"'<]/);
   if (end < 0) return [{ ...context, state: 'attribute name' }, text.length];
   if (`"'<`.includes(text.charAt(end))) throw new ContextError(`${text.charAt(end)} in an attribute name`);
   return [{ ...context, state: 'after attribute name' }, end];
 }
 
-function scanTag(context: Context, text: string): Step {
+function scanTag(context: Context, text: string): Transition {
   if (text.startsWith('>')) {
     const state = CONTENT.get(context.element);
     return [state === undefined ? TEXT : { ...context, state }, 1];
@@ -71,7 +71,7 @@ function scanTag(context: Context, text: string): Step {
   return [{ ...next, value: valueState(context.element, text.slice(0, length).toLowerCase()) }, length];
 }
 
-type Scanner = (context: Context, text: string) => Step;
+type Scanner = (context: Context, text: string) => Transition;
 
 const afterSpace =
   (scanner: Scanner): Scanner =>
@@ -117,7 +117,7 @@ const SCANNERS: Record<State, Scanner> = {
   'CSS line comment': until(/(?=[\n\f\r])/, 'CSS'),
 };
 
-function scanAttributeValue(context: Context, text: string): Step {
+function scanAttributeValue(context: Context, text: string): Transition {
   const bare = context.delimiter === ' ';
   const end = bare ? text.search(/[ \t\n\f\r>]/) : text.indexOf(context.delimiter);
   const value = end < 0 ? text : text.slice(0, end);
@@ -137,7 +137,7 @@ function scanAttributeValue(context: Context, text: string): Step {
 
 const findEndTag = (element: string, text: string): number => text.search(new RegExp(`</${element}[> \t\n\f/]|$`, 'i'));
 
-function scan(context: Context, text: string): Step {
+function scan(context: Context, text: string): Transition {
   if (context.delimiter !== '') return scanAttributeValue(context, text);
   // An end tag in a script's literal or comment never reaches the browser: see `cleaned`.
   const hidden = context.element === 'script' && (inJsLiteral(context) || inComment(context));
@@ -146,7 +146,7 @@ function scan(context: Context, text: string): Step {
 }
 
 /** One step's text without comments, and without a stray `<` that a value could complete to a tag. */
-function cleaned(context: Context, text: string, [next, length, opener = 0]: Step): string {
+function cleaned(context: Context, text: string, [next, length, opener = 0]: Transition): string {
   const { state } = context;
   if (inJsLiteral(context)) return text.slice(0, length).replace(/<(?=\/?script|!--)/gi, '\\x3C');
   if (context.delimiter !== '') return text.slice(0, length);

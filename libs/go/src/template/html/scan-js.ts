@@ -1,4 +1,4 @@
-import { type Context, ContextError, findUnescaped, type Step } from './context.ts';
+import { type Context, ContextError, findUnescaped, type Transition } from './context.ts';
 
 const ENDS_IN_KEYWORD =
   /(?<![\w$])(break|case|continue|delete|do|else|finally|in|instanceof|return|throw|try|typeof|void)$/;
@@ -12,13 +12,13 @@ function slashAfter(code: string, before: Context['slash']): Context['slash'] {
   return /([,<>=*%&|^?!~([:;{}]|(?<!\d)\.)$/.test(tail) || ENDS_IN_KEYWORD.test(tail) ? 'regexp' : 'division';
 }
 
-export function scanJs(context: Context, text: string): Step {
+export function scanJs(context: Context, text: string): Transition {
   const found = /\/[/*]|<!--|-->|#!|["'`/{}<#-]/.exec(text);
   const slash = slashAfter(text.slice(0, found?.index), context.slash);
   if (!found) return [{ ...context, slash }, text.length];
   const [token] = found;
   const { braces } = context;
-  const step = (change: Partial<Context>): Step => [
+  const step = (change: Partial<Context>): Transition => [
     { ...context, slash, ...change },
     found.index + token.length,
     token.length,
@@ -54,19 +54,19 @@ export function scanJs(context: Context, text: string): Step {
 
 const afterLiteral = (context: Context): Context => ({ ...context, state: 'JS', quote: '', slash: 'division' });
 
-export function scanJsString(context: Context, text: string): Step {
+export function scanJsString(context: Context, text: string): Transition {
   const end = findUnescaped(text, [context.quote]);
   return end < 0 ? [context, text.length] : [afterLiteral(context), end + 1];
 }
 
-export function scanJsTemplate(context: Context, text: string): Step {
+export function scanJsTemplate(context: Context, text: string): Transition {
   const end = findUnescaped(text, ['`', '${']);
   if (end < 0) return [context, text.length];
   if (text[end] === '`') return [{ ...context, state: 'JS' }, end + 1];
   return [{ ...context, state: 'JS', braces: `${context.braces}$` }, end + 2];
 }
 
-export function scanJsRegexp(context: Context, text: string): Step {
+export function scanJsRegexp(context: Context, text: string): Transition {
   for (let at = 0; (at = findUnescaped(text, ['/', '['], at)) >= 0; at++) {
     if (text[at] === '[') {
       at = findUnescaped(text, [']'], at);

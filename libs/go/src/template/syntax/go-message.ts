@@ -1,13 +1,13 @@
 import { Buffer } from 'node:buffer';
 
-import type { Source, TemplateError } from '../values/errors.ts';
+import type { TemplateError, TemplateFile } from '../values/errors.ts';
 import type { Command, Node, Operand, ParsedTemplate, Pipeline } from './tree.ts';
 
 /** A constant as it was written. */
 const CONSTANT = /^(?:"(?:\\.|[^"\\])*"|`[^`]*`|'(?:\\.|[^'\\])*'|[^\s|)}]+)/u;
 
 /** Words an error of an execution as Go does. Prometheus puts that text into the label or annotation that failed. */
-export function goMessageOf(error: TemplateError, { name, text }: Source, template: ParsedTemplate): string {
+export function goMessageOf(error: TemplateError, { name, text }: TemplateFile, template: ParsedTemplate): string {
   const commands = [template.body, ...template.definitions.values()].flatMap(commandsIn);
   const { offset, context } = blamed(error, commands) ?? { offset: error.offset, context: [] };
   const lines = text.slice(0, offset).split('\n');

@@ -1,4 +1,4 @@
-import { type Position, type Source, TemplateError } from '../values/errors.ts';
+import { type Position, TemplateError, type TemplateFile } from '../values/errors.ts';
 
 export interface Token {
   readonly kind: 'text' | 'open' | 'close' | 'eof' | (typeof PATTERNS)[number][0];
@@ -29,7 +29,7 @@ const OPEN = /\{\{(?:-[ \t\r\n])?/uy;
 const CLOSE = /[ \t\r\n]-\}\}[ \t\r\n]*|\}\}/uy;
 
 /** Splits a template into tokens. Comments are dropped and trim markers applied. */
-export function tokenize(source: Source): Token[] {
+export function tokenize(source: TemplateFile): Token[] {
   const { text } = source;
   const tokens: Token[] = [];
   for (let offset = 0; offset < text.length;) {

@@ -1,4 +1,4 @@
-import { type Position, type Source, TemplateError } from '../values/errors.ts';
+import { type Position, TemplateError, type TemplateFile } from '../values/errors.ts';
 import { MAX_DEPTH } from '../values/limits.ts';
 import { type Token, tokenize } from './lexer.ts';
 import { characterLiteral, numberLiteral, stringLiteral } from './literals.ts';
@@ -19,7 +19,7 @@ const BUILT_IN: ReadonlySet<string> = new Set(
 );
 
 /** Parses a template that may call Go's built-in functions and the given ones. Throws a `TemplateError`. */
-export function parseTemplate(source: Source, functions: FunctionNames): ParsedTemplate {
+export function parseTemplate(source: TemplateFile, functions: FunctionNames): ParsedTemplate {
   return new Parser(source, functions).parse();
 }
 
@@ -50,7 +50,7 @@ class Parser {
   #inRange = false;
   #depth = 0;
 
-  constructor(source: Source, functions: FunctionNames) {
+  constructor(source: TemplateFile, functions: FunctionNames) {
     this.#tokens = tokenize(source);
     this.#eof = { kind: 'eof', text: '', at: { source, offset: source.text.length }, spaced: false };
     this.#functions = functions;

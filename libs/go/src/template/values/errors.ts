@@ -1,11 +1,11 @@
 /** A template file, or an inline template, whose name is empty. */
-export interface Source {
+export interface TemplateFile {
   readonly name: string;
   readonly text: string;
 }
 
 export interface Position {
-  readonly source: Source;
+  readonly source: TemplateFile;
   /** An index into the source's text. */
   readonly offset: number;
 }
@@ -21,7 +21,7 @@ export class TemplateError extends Error {
   /** The message without its position. */
   readonly reason: string;
   /** Private, because a template can be a secret. */
-  readonly #source: Source;
+  readonly #source: TemplateFile;
 
   constructor({ source, offset }: Position, reason: string) {
     const lines = source.text.slice(0, offset).split('\n');

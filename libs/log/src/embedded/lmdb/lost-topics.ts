@@ -28,7 +28,7 @@ const NEVER_SPLIT = words('partials rollups');
 const SAMPLES = /^(.*)samples(?:\.v(\d+))?$/;
 
 /** The topics that were created together, in the layout of this version. */
-type Step = readonly [ids: readonly TopicId[], version: number];
+type CreatedTogether = readonly [ids: readonly TopicId[], version: number];
 
 /**
  * Returns the missing rows on which all histories agree that fit the traces. They have no retention until a service
@@ -62,17 +62,17 @@ export function lostTopics({ rows, ids, used, claimed }: Traces): TopicRow[] {
   return (lists[0] ?? []).filter((row) => !has(rows, row) && lists.every((list) => has(list, row)));
 }
 
-function histories(growths: readonly Step[]): (readonly Step[])[] {
+function histories(growths: readonly CreatedTogether[]): (readonly CreatedTogether[])[] {
   const upgrades = Array.from({ length: growths.length + 1 }, (_, at) =>
     growths.toSpliced(at, 0, [ADDED_BY_UPGRADE, 0]),
   );
   return [
     [[SECOND_RELEASE, 0], ...growths],
-    ...[growths, ...upgrades].map((later): Step[] => [[FIRST_RELEASE, 0], ...later]),
+    ...[growths, ...upgrades].map((later): CreatedTogether[] => [[FIRST_RELEASE, 0], ...later]),
   ];
 }
 
-function listOf(steps: readonly Step[], prefix: string, counts: ReadonlyMap<number, number>): TopicRow[] {
+function listOf(steps: readonly CreatedTogether[], prefix: string, counts: ReadonlyMap<number, number>): TopicRow[] {
   let nextId = 0;
   return steps.flatMap(([ids, version]) =>
     ids.map((id) => {

@@ -135,12 +135,12 @@ function schemaAt(schema: z.core.$ZodType, ancestors: readonly unknown[]): z.cor
   return nodeAt(schema, path)?.schema;
 }
 
-interface Step {
+interface NodeEntry {
   readonly key: Node | undefined;
   readonly value: unknown;
 }
 
-function findChild(node: unknown, segment: PropertyKey): Step | undefined {
+function findChild(node: unknown, segment: PropertyKey): NodeEntry | undefined {
   if (isSeq(node)) {
     const item = node.items[Number(segment)];
     return isNode(item) ? { key: item, value: item } : undefined;

@@ -1,5 +1,6 @@
-import { levelAt, type Position } from '../../engine/lanes.ts';
-import type { PlannedGroup } from '../../engine/plan/planned-group.ts';
+import type { PlannedGroup } from '@tandem/rules/groups';
+import { levelAt, type Position } from '@tandem/rules/lanes';
+
 import { GroupState, type GroupStateOptions, type LastEvaluation } from '../group-state.ts';
 
 interface GroupStatesOptions {

@@ -1,10 +1,10 @@
 import type { OutgoingRecord } from '@tandem/log';
+import { groupNameOf, type PlannedGroup, primaryPartitionOf, sharedNames } from '@tandem/rules/groups';
+import { type Lane, notAfter, type Position } from '@tandem/rules/lanes';
 
 import { findAddedGroups, renamesIn } from '../../checkpoint/added-groups.ts';
 import type { Checkpoint, StoredCheckpoint } from '../../checkpoint/checkpoint.ts';
 import { NO_CHECKPOINT } from '../../checkpoint/format.ts';
-import { type Lane, notAfter, type Position } from '../../engine/lanes.ts';
-import { groupNameOf, type PlannedGroup, primaryPartitionOf, sharedNames } from '../../engine/plan/planned-group.ts';
 import type { Recorded } from '../../records/rollups.ts';
 import type { GroupState } from '../group-state.ts';
 import { readLastRecorded } from '../last-recorded.ts';

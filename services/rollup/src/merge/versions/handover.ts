@@ -1,11 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import type { ActiveRules } from '../../active-rules.ts';
-import type { Position } from '../../engine/lanes.ts';
-import { lastEvaluation, lastTick, type PlannedGroup } from '../../engine/plan/planned-group.ts';
-import type { LogAccess } from '../../settings.ts';
-import { RecordedOutput } from '../last-recorded.ts';
+import { lastEvaluation, lastTick, type PlannedGroup } from '@tandem/rules/groups';
+import type { Position } from '@tandem/rules/lanes';
+
 import { readCheckpoints } from '../../checkpoint/read.ts';
+import type { LogAccess } from '../../settings.ts';
+import type { ActiveRules } from '../../versions/active-rules.ts';
+import { RecordedOutput } from '../last-recorded.ts';
 
 const POLL_MS = 50;
 /** Two primaries may wait for each other, and a partition may have no owner, so the wait ends after about a minute. */

@@ -1,12 +1,9 @@
 // The series of a removed group may go on in another one (see "Reloading rules" in SPEC.md).
-import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
-
-import { labelValue } from '../../engine/grouping.ts';
-import { groupBy } from '../../engine/maps.ts';
-import { lastEvaluation, type PlannedGroup } from '../../engine/plan/planned-group.ts';
-import { isFor, isRecordedAs } from '../../engine/plan/rule.ts';
-import { LOOKBACK_MS } from '../../engine/plan/series-program.ts';
+import { labelValue } from '@tandem/promql';
+import { METRIC_NAME } from '@tandem/promql/syntax';
+import { isFor, isRecordedAs, lastEvaluation, LOOKBACK_MS, type PlannedGroup } from '@tandem/rules/groups';
+import { groupBy } from '@tandem/runtime/maps';
 
 /** A series whose group has been removed. */
 interface Leaving {

@@ -1,15 +1,14 @@
 // When a user removes a rule group, the merge stage writes stale markers for its series. It finds the group and its
 // series in `rollups`, so this also works after a restart (see "Reloading rules" in SPEC.md).
 import { type OutgoingRecord, readLastRestore } from '@tandem/log';
-import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
+import { labelValue } from '@tandem/promql';
+import { METRIC_NAME } from '@tandem/promql/syntax';
 import { FEDERATED_KIND } from '@tandem/records';
+import { groupNameOf, isFor, isRecordedAs, lastEvaluation, type PlannedGroup, rulesIdOf } from '@tandem/rules/groups';
+import type { Position } from '@tandem/rules/lanes';
+import { entryOf } from '@tandem/runtime/maps';
 
-import { labelValue } from '../../engine/grouping.ts';
-import type { Position } from '../../engine/lanes.ts';
-import { entryOf } from '../../engine/maps.ts';
-import { groupNameOf, lastEvaluation, type PlannedGroup, rulesIdOf } from '../../engine/plan/planned-group.ts';
-import { isFor, isRecordedAs } from '../../engine/plan/rule.ts';
 import { encodeRecorded } from '../../records/rollups.ts';
 import type { LogAccess } from '../../settings.ts';
 import { endTimesAmong } from './moved-series.ts';

@@ -1,16 +1,17 @@
-import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
-
-import { seriesKey } from '../../engine/grouping.ts';
-import { type Lane, recordedTimeOf, tenantOf, timeOf } from '../../engine/lanes.ts';
-import { entryOf, groupBy } from '../../engine/maps.ts';
+import { seriesKey } from '@tandem/promql';
+import { METRIC_NAME } from '@tandem/promql/syntax';
 import {
+  isFor,
+  isRecordedAs,
   lastEvaluation,
   type PlannedGroup,
   type PlannedRule,
   startOfInterval,
-} from '../../engine/plan/planned-group.ts';
-import { isFor, isRecordedAs } from '../../engine/plan/rule.ts';
+} from '@tandem/rules/groups';
+import { type Lane, recordedTimeOf, tenantOf, timeOf } from '@tandem/rules/lanes';
+import { entryOf, groupBy } from '@tandem/runtime/maps';
+
 import type { Recorded } from '../../records/rollups.ts';
 import type { GroupState, LaneOutcome } from '../group-state.ts';
 import { endTimesAmong } from './moved-series.ts';

@@ -1,7 +1,8 @@
 // After a restart with changed rules, only `rollups` knows the series of a group's old version.
-import type { Position } from '../../engine/lanes.ts';
-import { groupBy } from '../../engine/maps.ts';
-import { groupNameOf, lastEvaluation, type PlannedGroup } from '../../engine/plan/planned-group.ts';
+import { groupNameOf, lastEvaluation, type PlannedGroup } from '@tandem/rules/groups';
+import type { Position } from '@tandem/rules/lanes';
+import { groupBy } from '@tandem/runtime/maps';
+
 import type { LogAccess } from '../../settings.ts';
 import { laneOfResult } from '../last-recorded.ts';
 import type { OldVersion } from './retired-series.ts';

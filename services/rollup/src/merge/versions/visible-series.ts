@@ -1,13 +1,13 @@
 // Finds the series of groups that no longer run, from their last results in `rollups`.
 import { readToBarrier } from '@tandem/log';
-import { METRIC_NAME } from '@tandem/prometheus/promql';
 import type { Label } from '@tandem/prometheus/series';
+import { labelValue, seriesKey } from '@tandem/promql';
+import { METRIC_NAME } from '@tandem/promql/syntax';
 import { HEADER, isBody } from '@tandem/records';
+import { LOOKBACK_MS } from '@tandem/rules/groups';
+import { type Position, slowestOf } from '@tandem/rules/lanes';
+import { ALERTS, ALERTS_FOR_STATE } from '@tandem/rules/reads';
 
-import { labelValue, seriesKey } from '../../engine/grouping.ts';
-import { type Position, slowestOf } from '../../engine/lanes.ts';
-import { ALERTS, ALERTS_FOR_STATE } from '../../engine/plan/alerting.ts';
-import { LOOKBACK_MS } from '../../engine/plan/series-program.ts';
 import { CLOCK_SKEW_MS, readBody } from '../../records/read-body.ts';
 import type { LogAccess } from '../../settings.ts';
 import { readerOf } from '../last-recorded.ts';

@@ -2,7 +2,8 @@ import { hostname } from 'node:os';
 
 import { labelsOfTenants } from '@tandem/dedup';
 import { type RepartitionedLog, topicName } from '@tandem/log';
-import { type ActiveRules, type Destination, Notifier, type NotifierSettings } from '@tandem/rollup';
+import { type Destination, Notifier, type NotifierSettings } from '@tandem/notifier';
+import { type ActiveRules, ROLLUP_METRICS } from '@tandem/rollup';
 import { tenantLabelling } from '@tandem/rollup/setup';
 import { WALL_CLOCK } from '@tandem/runtime/time';
 
@@ -39,6 +40,7 @@ export function createNotifier(options: ServiceOptions, log: RepartitionedLog, r
     ownService: { name: 'tandem', find },
     userAgent: `tandem/${version}`,
     environment: process.env,
+    onUnreadable: () => metrics.instruments(ROLLUP_METRICS).unreadable.inc({ topic: 'rollups' }),
   });
   const reload = (changed: TandemConfig): void => {
     config = changed;

@@ -2,8 +2,8 @@ import { publishAlerts } from '@tandem/alerts';
 import { liveMembers } from '@tandem/alerts/admin';
 import { DEFAULT_ALERTS_SETTINGS } from '@tandem/alerts/flags';
 import { type RepartitionedLog, topicName } from '@tandem/log';
+import type { Destination } from '@tandem/notifier';
 import type { Label } from '@tandem/prometheus/series';
-import type { Destination } from '@tandem/rollup';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { labelDrops } from './alerts.ts';

@@ -1,7 +1,8 @@
 import { filesMatching } from '@tandem/admin/glob';
 import { labelProblems } from '@tandem/dedup';
 import type { TargetConfig } from '@tandem/forward';
-import { forwardsRollups, hasRuleSets } from '@tandem/rollup/setup';
+import { forwardsRollups } from '@tandem/rollup/setup';
+import { hasRuleSets } from '@tandem/rule-sources';
 import { changedKeys } from '@tandem/runtime/config';
 import type { Reloaded } from '@tandem/runtime/lifecycle';
 import type { RootLogger } from '@tandem/runtime/telemetry';

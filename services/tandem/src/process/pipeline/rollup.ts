@@ -1,19 +1,18 @@
 import { embeddedDriverOf } from '@tandem/admin/log/embedded';
 import { targetIds, targetSettings } from '@tandem/forward';
 import { type RepartitionedLog, topicName } from '@tandem/log';
-import { createFederation, type GroupReport, hasLongWindows, RuleSets } from '@tandem/rollup';
+import { createFederation, hasLongWindows } from '@tandem/rollup';
 import {
   federationSettings,
   forwardsRollups,
-  hasRuleSets,
-  longestLookbackOf,
-  readRules,
   rollupSettings,
   ruleConfigOf,
   rulePacker,
   RulesApi,
   storeSourceOf,
 } from '@tandem/rollup/setup';
+import { brokenSetReport, type GroupReport } from '@tandem/rollup/status';
+import { hasRuleSets, longestLookbackOf, mayBringLongWindows, readRules, RuleSets } from '@tandem/rule-sources';
 import { changedKeys } from '@tandem/runtime/config';
 import { TandemError } from '@tandem/runtime/errors';
 import type { Logger } from '@tandem/runtime/telemetry';
@@ -54,20 +53,23 @@ export function createRollupParts(
   });
   const running = new RunningRules(initial, rollup, common.logger);
   const rules = running.active;
-  const { kubernetes } = config.rollup;
   const sets = hasRuleSets(config.rollup)
     ? new RuleSets({
-        ...{ ...common, kubernetes, topic: topicName(prefix, 'rule-sets'), group: `${prefix}rollup-rule-sets` },
+        ...{
+          ...common,
+          keys: config.rollup,
+          topic: topicName(prefix, 'rule-sets'),
+          group: `${prefix}rollup-rule-sets`,
+        },
         admission: () => running.planner,
         onChange: (all) => running.changeSets(all),
       })
     : undefined;
-  // A resource may bring a long window at any time.
-  const readsResources = kubernetes.rule_selector !== undefined;
+  const awaitsLongWindows = mayBringLongWindows(config.rollup);
   const federation = createFederation({ ...common, rules, settings: federationSettings(config) });
   const withIds = targetNaming(log);
   const rulesGate = logGate('long windows', common.logger, async (signal) => {
-    const needsWindows = readsResources || hasLongWindows(initial.rules.groups);
+    const needsWindows = awaitsLongWindows || hasLongWindows(initial.rules.groups);
     const named = await withIds(config);
     const others = needsWindows ? await fallbackRules(named, logger, signal) : undefined;
     const planned = others ?? (named === config ? initial : planRules(named, logger));
@@ -85,7 +87,10 @@ export function createRollupParts(
   const { reload, hasAlertsApi, ...alerting } = createNotifier(options, log, rules);
   const { notifier } = alerting;
   const gone = hasAlertsApi ? async () => (await import('@tandem/alerts')).gone() : undefined;
-  const report = async (): Promise<readonly GroupReport[]> => [...(await rollup.report()), ...(sets?.report() ?? [])];
+  const report = async (): Promise<readonly GroupReport[]> => [
+    ...(await rollup.report()),
+    ...(sets?.broken.map(brokenSetReport) ?? []),
+  ];
   const api = new RulesApi({ ...alerting, instance, instances, gone, report });
   return {
     components: [rulesGate, notifier, rollup, federation, ...(sets === undefined ? [] : [behindGate(sets)])],
@@ -110,7 +115,7 @@ export function createRollupParts(
       const reloaded = planRules(next, logger);
       const isFirstLong = hasLongWindows(reloaded.rules.groups) && !hasLongWindows(rules.groups);
       const signal = AbortSignal.timeout(CHECK_TIMEOUT_MS);
-      const others = isFirstLong || readsResources ? await fallbackRules(next, logger, signal) : undefined;
+      const others = isFirstLong || awaitsLongWindows ? await fallbackRules(next, logger, signal) : undefined;
       return () => running.reload(others ?? reloaded);
     },
   };

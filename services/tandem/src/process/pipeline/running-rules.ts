@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import type { RuleSet } from '@tandem/records';
-import { ActiveRules, type RollupRules } from '@tandem/rollup';
-import { SetPlanner } from '@tandem/rollup/setup';
+import { ActiveRules } from '@tandem/rollup';
+import { type RollupRules, SetPlanner } from '@tandem/rule-sources';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { RollupThread, RuleSource } from '../rollup-thread/rollup-thread.ts';

@@ -1,6 +1,8 @@
 import type { RuleSet } from '@tandem/records';
-import { type GroupReport, ROLLUP_METRICS, type RollupOptions } from '@tandem/rollup';
-import type { RuleConfig, StoreSource } from '@tandem/rollup/setup';
+import { ROLLUP_METRICS, type RollupOptions } from '@tandem/rollup';
+import type { StoreSource } from '@tandem/rollup/setup';
+import type { GroupReport } from '@tandem/rollup/status';
+import type { RuleConfig } from '@tandem/rule-sources/config';
 import type { Component } from '@tandem/runtime/lifecycle';
 import type { Metrics } from '@tandem/runtime/telemetry';
 

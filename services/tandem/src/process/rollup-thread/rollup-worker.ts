@@ -2,7 +2,7 @@
 import { setMaxListeners } from 'node:events';
 
 import { ActiveRules, createRollup, type RollupService, type SeriesLayout, type StoreFill } from '@tandem/rollup';
-import { readRules, SetPlanner } from '@tandem/rollup/setup';
+import { readRules, SetPlanner } from '@tandem/rule-sources';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { VERSION } from '../../version.ts';

@@ -9,10 +9,11 @@ import {
   type RecordBatch,
   transientBufferOf,
 } from '@tandem/log';
-import { type RollupOptions, SerialQueue } from '@tandem/rollup';
+import type { RollupOptions } from '@tandem/rollup';
 import { freeBuffers } from '@tandem/runtime/buffers';
+import { SerialQueue } from '@tandem/runtime/time';
 
-import { type Bridge, type Moved, receivedError, type SentError, sentError } from '../threads/bridge.ts';
+import { type Bridge, type Moved, receivedError, sentError, type SentError } from '../threads/bridge.ts';
 
 type SharedLog = RollupOptions['log'];
 

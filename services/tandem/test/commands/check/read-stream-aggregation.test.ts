@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { type ReadAggregation, readStreamAggregation } from '@tandem/rollup/stream-aggregation';
+import { type ReadAggregation, readStreamAggregation } from '@tandem/aggregates/stream';
 
 import { BAD_AGGREGATION_FILES, GOOD_AGGREGATION_FILES } from './aggregation-files.ts';
 

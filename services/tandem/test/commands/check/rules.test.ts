@@ -2,8 +2,8 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { type CheckedRule, checkRuleFiles, rulesReport } from '@tandem/rollup/admin';
-import { perClusterAsIn } from '@tandem/rollup/setup';
+import { perClusterAsIn } from '@tandem/rule-sources';
+import { type CheckedRule, checkRuleFiles, rulesReport } from '@tandem/rule-tools';
 import { tempDir } from '@tandem/testing';
 
 import { configFromText } from '../../../src/setup/config/load.ts';

@@ -3,11 +3,11 @@ import path from 'node:path';
 
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { ActiveRules, hasLongWindows } from '@tandem/rollup';
-import { prometheusOffsetOf } from '@tandem/rollup/rule-files';
-import { readRules } from '@tandem/rollup/setup';
+import { readRules } from '@tandem/rule-sources';
+import { prometheusOffsetOf } from '@tandem/rules/files';
 import { Reloader, type ReloadOutcome } from '@tandem/runtime/lifecycle';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
-import { tempDir, type TempDir } from '@tandem/testing';
+import { type TempDir, tempDir } from '@tandem/testing';
 
 import { RunningConfig } from '../../../src/process/pipeline/reload.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { readAlertmanagerConfig } from '@tandem/alertmanager/config';
-import { readRuleFile } from '@tandem/rollup/rule-files';
+import { readRuleFile } from '@tandem/rules/files';
 import { tempDir, withoutTestVariables } from '@tandem/testing';
 
 import { inspectConfig, unreadDefaultFile } from '../../../src/setup/config/load.ts';

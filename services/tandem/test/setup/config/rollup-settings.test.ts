@@ -2,7 +2,9 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { readRules, type RuleConfig, ruleConfigOf } from '@tandem/rollup/setup';
+import { ruleConfigOf } from '@tandem/rollup/setup';
+import { readRules } from '@tandem/rule-sources';
+import type { RuleConfig } from '@tandem/rule-sources/config';
 import { tempDir } from '@tandem/testing';
 
 import { configFromText } from '../../../src/setup/config/load.ts';

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
 import { afterAll, expect, test } from '@jest/globals';
-import { readRules } from '@tandem/rollup/setup';
+import { readRules } from '@tandem/rule-sources';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tempDir } from '@tandem/testing';
 

@@ -1,6 +1,7 @@
 // Runs the notifier by the clock of a test, and keeps what it sends.
 import type { Log, ReadRequest, RecordBatch } from '@tandem/log';
-import { type ActiveRules, type Destination, Notifier, type RollupSettings } from '@tandem/rollup';
+import { type Destination, Notifier } from '@tandem/notifier';
+import type { ActiveRules, RollupSettings } from '@tandem/rollup';
 import { type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { SYSTEM_CLOCK } from '@tandem/runtime/time';
 import { until } from '@tandem/testing';

@@ -1,0 +1,70 @@
+// Reads a query that may have Grafana's variables and functions in it.
+import type { Matcher } from '@tandem/prometheus/series';
+import { type Expression, METRIC_NAME, parseExpression, type Selector } from '@tandem/promql/syntax';
+
+import type { FoundQuery } from './find-queries.ts';
+import { type Use, usesOf } from './query-uses.ts';
+
+export interface ReadQuery extends FoundQuery {
+  readonly uses: readonly Use[];
+  /** If it cannot be read, each of its words counts as a metric whose series it needs. */
+  readonly isUnreadable: boolean;
+}
+
+const VARIABLE = String.raw`(?:\$\{[^}]*\}|\$[A-Za-z_]\w*|\[\[[^\]]*\]\])`;
+const STRING = String.raw`"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|${'`[^`]*`'}`;
+const STRINGS_OR_VARIABLES = new RegExp(`${STRING}|(${VARIABLE})[smhdwy]?`, 'gu');
+const VARIABLES = new RegExp(VARIABLE, 'gu');
+/** It takes a variable's place in a string. */
+const ANY_TEXT = '__any__';
+/** What a variable outside strings is taken for: a long range, or a number. */
+const DURATION_OR_NUMBER = '86399';
+const IN_NAME = new RegExp(`[A-Za-z_]${DURATION_OR_NUMBER}`, 'u');
+const ANY_SELECTOR: Selector = { kind: 'selector', span: { from: 0, to: 0 }, matchers: [] };
+
+/** @param rateIntervalMs the shortest value of `$__rate_interval` */
+export function readQuery(found: FoundQuery, rateIntervalMs: number): ReadQuery {
+  const text = found.text.replaceAll(STRINGS_OR_VARIABLES, (whole, variable: string | undefined, at: number) => {
+    if (variable === undefined) return whole.replaceAll(VARIABLES, ANY_TEXT);
+    if (variable.includes('__rate_interval')) return `${rateIntervalMs}ms`;
+    // A user can choose any other range, so it counts as the shortest that has two scrapes.
+    const isRange = /\[\s*$/u.test(found.text.slice(0, at)) && !variable.includes('__range');
+    return isRange ? `${rateIntervalMs / 2}ms` : DURATION_OR_NUMBER;
+  });
+  const read = IN_NAME.test(text) ? undefined : usesIn(text);
+  const isKnown =
+    read !== undefined && !read.some(({ labels }) => labels.labels.some((name) => /__any__|^\d/u.test(name)));
+  const uses = isKnown && (read.length > 0 || text === found.text) ? read : undefined;
+  return { ...found, uses: (uses ?? wordsOf(found.text)).map(withAnyText), isUnreadable: uses === undefined };
+}
+
+function usesIn(text: string): readonly Use[] | undefined {
+  const [, body, label] = /^label_values\((?:(.*),)?\s*([\w.]+)\s*\)$/su.exec(text) ?? [];
+  const query = /^query_result\((.*)\)$/su.exec(text)?.[1] ?? (label === undefined ? text : body);
+  const expression = query === undefined ? ANY_SELECTOR : parsed(query);
+  const listing =
+    label === undefined ? undefined : ({ combine: 'listing', labels: { mode: 'by', labels: [label] } } as const);
+  return expression && usesOf(expression, listing);
+}
+
+function parsed(text: string): Expression | undefined {
+  const result = parseExpression(text);
+  return result.ok ? result.value : undefined;
+}
+
+/** A word with a variable in it stands for all names that have its other parts. */
+function wordsOf(text: string): readonly Use[] {
+  const words = text.replaceAll(VARIABLES, '\0').match(/[\w:\0]*[A-Za-z][\w:\0]*/gu) ?? [];
+  return [...new Set(words)].flatMap((word) => {
+    const pattern = new RegExp(`^${word.replaceAll('\0', '.*')}$`, 'u');
+    const matcher: Matcher = { type: '=~', name: METRIC_NAME, value: word, matches: (name) => pattern.test(name) };
+    return usesOf({ ...ANY_SELECTOR, matchers: [matcher] });
+  });
+}
+
+function withAnyText(use: Use): Use {
+  const matchers = use.selector.matchers.map((matcher): Matcher =>
+    matcher.value.includes(ANY_TEXT) ? { ...matcher, type: '=~', matches: () => true } : matcher,
+  );
+  return { ...use, selector: { ...use.selector, matchers } };
+}

@@ -1,0 +1,1 @@
+export { type AggregatingTarget, isEnd, planAggregates, planEnds } from './plan-aggregates.ts';

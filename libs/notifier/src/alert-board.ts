@@ -1,0 +1,158 @@
+import type { LogRecord } from '@tandem/log';
+import { isFarAhead } from '@tandem/prometheus/series';
+import { labelValue } from '@tandem/promql';
+import { type Heirs, isIn, RESOLVED_RETENTION_MS, splitSnapshot } from '@tandem/rules/alerts';
+import { LOOKBACK_MS } from '@tandem/rules/groups';
+import { isSnapshot, isSummary, type Snapshot, SnapshotDecoder } from '@tandem/rules/snapshots';
+
+import { AnnouncedAlerts, type NewHomes, type Place, type Stored } from './announced-alerts.ts';
+import { isOverdue } from './pace.ts';
+import type { NotifierSettings } from './settings.ts';
+import { Summaries } from './summaries.ts';
+
+interface AlertBoardOptions {
+  readonly settings: () => NotifierSettings;
+  /** Whether this instance's rules have a group, with alerting rules in it or with one of that key. */
+  readonly isConfigured: (group: Pick<Snapshot, 'file' | 'group'>, ruleKey?: string) => boolean;
+  readonly heirs: () => Heirs;
+  /** Unix ms. Snapshots that the log got earlier are those of an earlier process, or of another one. */
+  readonly startedAtMs: number;
+  readonly unreadable: (problem: string) => void;
+  /** Alerts fired and resolved while the evaluations were catching up. */
+  readonly missed: (alerts: number) => void;
+}
+
+interface PartitionState {
+  readonly decoder: SnapshotDecoder;
+  /** The offset after the last record that is not part of an unfinished snapshot. */
+  settled: number;
+}
+
+/** The alerts of all rule groups and lanes, from all partitions of `rollups`, between which a group can move. */
+export class AlertBoard {
+  readonly #options: AlertBoardOptions;
+  #startedAtMs: number;
+  /** By tenant and group, and then by cluster if that has a lane. */
+  readonly #groups = new Map<string, Map<string | undefined, AnnouncedAlerts>>();
+  readonly #partitions = new Map<number, PartitionState>();
+  /** By these a group with a lane for each cluster shows that it runs. */
+  readonly #summaries: Summaries;
+
+  constructor(options: AlertBoardOptions) {
+    this.#options = options;
+    this.#startedAtMs = options.startedAtMs;
+    this.#summaries = new Summaries(options.unreadable);
+  }
+
+  get groups(): readonly AnnouncedAlerts[] {
+    // Every round visits thousands of lanes, for which flatMap is too slow.
+    const groups: AnnouncedAlerts[] = [];
+    for (const lanes of this.#groups.values()) for (const group of lanes.values()) groups.push(group);
+    return groups;
+  }
+
+  /** Takes any record of `rollups`, and returns whether it completed a snapshot with alerts. */
+  add(record: LogRecord, partition: number): boolean {
+    const state = this.#partitions.get(partition) ?? {
+      decoder: new SnapshotDecoder(this.#options.unreadable),
+      settled: record.offset,
+    };
+    this.#partitions.set(partition, state);
+    if (isSnapshot(record) && isSummary(record)) this.#summaries.add(record);
+    const snapshot = isSummary(record) ? undefined : state.decoder.add(record);
+    const offset = Math.min(state.settled, record.offset);
+    if (snapshot !== undefined || !isSnapshot(record) || isSummary(record)) state.settled = record.offset + 1;
+    // The spread comes last, or Node 20 gives each snapshot a hidden class of its own, which slows every round.
+    if (snapshot !== undefined) this.#addSnapshot({ appendedAtMs: record.timestampMs, partition, offset, ...snapshot });
+    return snapshot !== undefined && (snapshot.rules.length > 0 || snapshot.isFinal);
+  }
+
+  /** Forgets how far a partition has been read, because it is read anew. The alerts stay. */
+  restart(partition: number): void {
+    this.#partitions.delete(partition);
+  }
+
+  /** Returns the offset from which another process could rebuild the board, if the partition has had a record. */
+  neededFrom(partition: number): number | undefined {
+    const settled = this.#partitions.get(partition)?.settled;
+    if (settled === undefined) return undefined;
+    const earlier = (from: number, place: Place): number =>
+      place.partition === partition ? Math.min(from, place.offset) : from;
+    return this.groups.reduce((from, { needed }) => needed.reduce(earlier, from), settled);
+  }
+
+  /** Whether a cluster's evaluations are late only because its clock is, while the group's go on. */
+  isStopped(group: AnnouncedAlerts, nowMs: number): boolean {
+    const { file, group: name, cluster, intervalMs } = group.newest;
+    if (cluster === undefined || !group.isLate(nowMs)) return false;
+    const appendedAtMs = this.#summaries.appendedAtMs(`${file};${name}`);
+    return !isOverdue({ appendedAtMs, intervalMs }, nowMs);
+  }
+
+  /** Lets time pass. Call it only once the board has read all that the log had. */
+  tick(nowMs: number): void {
+    const { settings, isConfigured } = this.#options;
+    const startedAtMs = (this.#startedAtMs = Math.min(this.#startedAtMs, nowMs));
+    const { outage_tolerance: toleranceMs, silent_cluster: silence } = settings().alerting;
+    for (const [id, lanes] of this.#groups) {
+      for (const [cluster, group] of lanes) {
+        const { newest } = group;
+        // A group that was removed while no instance ran has no final snapshot.
+        if (group.isLate(nowMs) && nowMs - newest.appendedAtMs > 2 * newest.intervalMs && !isConfigured(newest)) {
+          group.add({ ...newest, timeMs: newest.timeMs + 1, isFinal: true, rules: [], appendedAtMs: nowMs });
+        }
+        group.tick(nowMs, nowMs - RESOLVED_RETENTION_MS, LOOKBACK_MS + silence.hold);
+        if (newest.rules.length > 0 && this.isStopped(group, nowMs))
+          group.hold(nowMs, (key) => isConfigured(newest, key));
+        const quietMs = nowMs - Math.max(newest.appendedAtMs, group.heldAtMs, startedAtMs) - newest.intervalMs;
+        if (quietMs > RESOLVED_RETENTION_MS + (group.isOver ? 0 : toleranceMs)) lanes.delete(cluster);
+      }
+      if (lanes.size === 0) this.#groups.delete(id);
+    }
+  }
+
+  readonly #newHomesOf: NewHomes = (placed) => {
+    const { heirs, settings } = this.#options;
+    const { tenant } = placed.place;
+    const cluster = labelValue(placed.alert.labels, settings().clusterLabelOf(tenant));
+    return heirs()
+      .of(placed)
+      .filter(({ planned }) => !isIn(planned, placed.place))
+      .map(({ planned }) => {
+        const { file, name } = planned.group;
+        const lanes = this.#groups.get(idOf({ tenant, file, group: name }));
+        const lane = lanes?.get(cluster) ?? lanes?.get(undefined);
+        return {
+          lane,
+          lists: (key) => this.#summaries.hasFiring(`${file};${name}`, tenant, key, lane?.newest.timeMs ?? -Infinity),
+          laneKind: planned.laneScheme.kind,
+        };
+      });
+  };
+
+  #addSnapshot(stored: Stored): void {
+    const { tenant, cluster } = stored;
+    const id = idOf(stored);
+    const lanes = this.#groups.get(id) ?? new Map<string | undefined, AnnouncedAlerts>();
+    this.#groups.set(id, lanes);
+    // A reload or an upgrade may have given the group the other kind of lanes. Its alerts go on.
+    const whole = cluster === undefined ? undefined : lanes.get(undefined);
+    const isRegrouped = whole !== undefined || (cluster === undefined && lanes.size > 0 && !lanes.has(undefined));
+    if (isRegrouped) lanes.clear();
+    for (const part of whole ? splitSnapshot(whole.present, this.#options.settings().clusterLabelOf(tenant)) : [])
+      lanes.set(part.cluster, new AnnouncedAlerts(id, part, true, this.#newHomesOf));
+    const isInherited = stored.appendedAtMs < this.#startedAtMs;
+    const group = lanes.get(cluster);
+    if (group === undefined)
+      lanes.set(cluster, new AnnouncedAlerts(id, stored, isInherited || isRegrouped, this.#newHomesOf));
+    else if (isFarAhead(group.newest.timeMs, Math.max(stored.timeMs, stored.appendedAtMs))) group.goBack(stored);
+    else if (stored.timeMs > group.newest.timeMs || (stored.isFinal && stored.timeMs === group.newest.timeMs)) {
+      const missed = group.add(stored);
+      if (missed > 0 && !isInherited) this.#options.missed(missed);
+    }
+  }
+}
+
+function idOf({ tenant, file, group }: Pick<Snapshot, 'tenant' | 'file' | 'group'>): string {
+  return JSON.stringify([tenant, file, group]);
+}

@@ -1,0 +1,33 @@
+import type { AggregatingTarget } from '@tandem/aggregates/targets';
+
+import type { PerClusterConfig, RuleFileKeys } from './file-keys.ts';
+import type { RuleSetKeys } from './set-keys.ts';
+
+/** A `URL` cannot be sent to a thread, but its text can. */
+export interface WithExternalUrl {
+  readonly external_url?: Pick<URL, 'href'> | undefined;
+}
+
+interface RuleKeys extends RuleFileKeys, RuleSetKeys {
+  readonly per_cluster: PerClusterConfig;
+  readonly federate: { readonly match: readonly string[]; readonly match_limit: number };
+  readonly alerting: WithExternalUrl & {
+    readonly enabled: boolean;
+    readonly external_labels: Readonly<Record<string, string>>;
+    readonly silent_cluster: { readonly after: number; readonly hold: number };
+  };
+}
+
+/** The part of `tandem.yaml` from which rules are planned. */
+export interface RuleConfig {
+  readonly rollup: RuleKeys;
+  readonly web: WithExternalUrl;
+  readonly dedup: {
+    readonly cluster_label: string;
+    readonly overrides: readonly { readonly tenant: string; readonly cluster_label?: string | undefined }[];
+  };
+  readonly stream: { readonly samples_retention_time: number };
+  readonly forward: { readonly targets: readonly AggregatingTarget[] };
+  /** Keeps the files of each pattern and the text of each file, so that planning again reads the same. */
+  readonly seen?: { readonly files: Map<string, readonly string[]>; readonly texts: Map<string, string> };
+}

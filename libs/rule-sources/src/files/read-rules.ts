@@ -1,0 +1,137 @@
+import { CommandExit } from '@tandem/admin/command-exit';
+import { counted } from '@tandem/admin/text/words';
+import { formatProblem, parseExpression } from '@tandem/promql/syntax';
+import type { External } from '@tandem/rules/alerts';
+import { LOOKBACK_MS, type PlannedGroup, ruleNameOf } from '@tandem/rules/groups';
+import {
+  planGroups,
+  type PlanOptions,
+  type RefusedRule,
+  type RuleGroup,
+  withDuplicateLeaves,
+} from '@tandem/rules/planning';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import type { RuleConfig } from '../config/rule-config.ts';
+import { readAggregates } from './aggregates.ts';
+import { refuseShortRetention } from './lookback.ts';
+import { aggregatedAs, clusterLabelsOf, readAggregations, readRuleGroups } from './rule-files.ts';
+
+/** The rules of a configuration. */
+export interface RollupRules {
+  readonly groups: readonly PlannedGroup[];
+  /** The ids of groups whose series are only for `/federate`. */
+  readonly federatedOnly: ReadonlySet<string>;
+  /** The rules that are left out, because they cannot be computed on the stream. */
+  readonly skipped?: readonly RefusedRule[];
+  /** What the templates of alerting rules see as `$externalLabels` and `$externalURL`. */
+  readonly external?: External;
+}
+
+/** The groups of raw series for `/federate` have this in place of a file name. */
+const FEDERATED_FILE = 'rollup.federate.match';
+
+/**
+ * Reads and plans all configured rules.
+ *
+ * @param longWindowProblem if set, rules with long windows are unsupported for this reason
+ * @throws {CommandExit} 2, listing every problem
+ */
+export function readRules(config: RuleConfig, logger: Pick<Logger, 'warn'>, longWindowProblem?: string): RollupRules {
+  const { rollup, stream } = config;
+  const aggregations = readAggregations(config, logger);
+  const options = planOptionsOf(config, aggregations.names, longWindowProblem);
+  const plan = planGroups([...readRuleGroups(config, logger), ...federationGroups(config)], options);
+  const groups = [...plan.groups.map(withDuplicateLeaves), ...aggregations.groups, ...readAggregates(config)];
+  refuseShortRetention(groups, stream.samples_retention_time);
+  handleUnsupported([...plan.refused.map(formatRefusal), ...aggregations.refused], rollup.unsupported, logger);
+  warnOfAlerting(plan, logger);
+  return rulesOf(groups, plan.refused, config);
+}
+
+export function planOptionsOf(
+  { rollup }: RuleConfig,
+  aggregated: readonly string[],
+  longWindowProblem?: string,
+): PlanOptions {
+  return {
+    maxWindowMs: rollup.max_window,
+    longWindowProblem,
+    defaultStepMs: rollup.evaluation_interval,
+    isAggregated: aggregatedAs(aggregated),
+  };
+}
+
+export function rulesOf(
+  groups: readonly PlannedGroup[],
+  skipped: readonly RefusedRule[],
+  config: RuleConfig,
+): RollupRules {
+  const isFederated = ({ group }: PlannedGroup): boolean => group.file === FEDERATED_FILE;
+  const federatedOnly = new Set(groups.filter(isFederated).map(({ id }) => id));
+  return { groups, federatedOnly, skipped, external: externalOf(config) };
+}
+
+/** Says which alerting rules, or which parts of them, do not run. */
+function warnOfAlerting({ groups, queryProblems }: ReturnType<typeof planGroups>, logger: Pick<Logger, 'warn'>): void {
+  const passedOver = groups.reduce((sum, { group }) => sum + (group.passedOver ?? 0), 0);
+  if (passedOver > 0) {
+    const remedy = 'Set rollup.alerting.enabled to true to evaluate them, or keep them on the replicas.';
+    const reason = 'rollup.alerting.enabled is false';
+    logger.warn({ reason, remedy }, `passing over ${counted(passedOver, 'alerting rule')}`);
+  }
+  for (const [rule, problems] of queryProblems) {
+    for (const problem of problems) {
+      logger.warn({ reason: `alert "${ruleNameOf(rule)}": ${problem}` }, 'a query in a template will yield an error');
+    }
+  }
+}
+
+/** Skips or rejects rules that cannot be computed, according to `rollup.unsupported`. */
+function handleUnsupported(
+  reasons: readonly string[],
+  unsupported: RuleConfig['rollup']['unsupported'],
+  logger: Pick<Logger, 'warn'>,
+): void {
+  if (reasons.length > 0 && unsupported === 'refuse') {
+    const hint = 'leave these to Prometheus or vmagent, or set rollup.unsupported to skip';
+    throw CommandExit.usage([...reasons, hint].join('\n'));
+  }
+  for (const reason of reasons) logger.warn({ reason }, 'skipping a rule that cannot be computed on the stream');
+}
+
+/**
+ * Each `rollup.federate.match` selector gets its own group, so that exceeding the limit does not affect the others.
+ */
+export function federationGroups({ rollup }: RuleConfig): readonly RuleGroup[] {
+  return rollup.federate.match.map((text) => {
+    const parsed = parseExpression(text);
+    if (!parsed.ok) throw CommandExit.usage(`rollup.federate.match: ${formatProblem(text, parsed.problem)}`);
+    return {
+      name: text,
+      file: FEDERATED_FILE,
+      intervalMs: rollup.evaluation_interval,
+      evaluationOffsetMs: 0,
+      queryOffsetMs: rollup.query_offset,
+      limit: rollup.federate.match_limit,
+      rules: [{ record: '', text, line: 1, expression: parsed.value, labels: [] }],
+    };
+  });
+}
+
+/** Returns the labels and the URL by which alerts name their origin. Prometheus' URL never ends with a slash. */
+export function externalOf({ rollup: { alerting }, web, dedup }: RuleConfig): External {
+  const { after, hold } = alerting.silent_cluster;
+  return {
+    // Without the alert about a silent cluster, only `absent` can tell of one.
+    clusters: { labels: clusterLabelsOf(dedup), stopMs: after === 0 ? 0 : LOOKBACK_MS + hold },
+    externalLabels: Object.entries(alerting.external_labels).map(([name, value]) => ({ name, value })),
+    externalUrl: (alerting.external_url ?? web.external_url)?.href.replace(/\/+$/u, '') ?? '',
+  };
+}
+
+export function formatRefusal({ group, rule, refusal }: RefusedRule): string {
+  const { reason, span } = refusal;
+  const where = formatProblem(rule.text, { message: reason, span }).replace(' parse error:', '');
+  return `${group.file}: group "${group.name}", rule "${ruleNameOf(rule)}", ${where}`;
+}

@@ -1,0 +1,170 @@
+import { resolve } from 'node:path';
+
+import { CommandExit } from '@tandem/admin/command-exit';
+import { filesMatching, globFiles, yamlFilesAt } from '@tandem/admin/glob';
+import { type ReadAggregation, readStreamAggregation } from '@tandem/aggregates/stream';
+import { oddCharacters } from '@tandem/go/yaml';
+import { prometheusOffsetOf, readRuleFile } from '@tandem/rules/files';
+import type { ClusterLabels, PlannedGroup } from '@tandem/rules/groups';
+import type { RuleGroup } from '@tandem/rules/planning';
+import { readTextFile } from '@tandem/runtime/config/text-file';
+import { describeError } from '@tandem/runtime/errors';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import type { RuleConfig } from '../config/rule-config.ts';
+
+interface Aggregations {
+  readonly groups: readonly PlannedGroup[];
+  /** The reasons why entries cannot be computed, each formatted as `file:3:5: …`. */
+  readonly refused: readonly string[];
+  /** The metrics that aggregations produce. A leading `*` stands for any name. */
+  readonly names: readonly string[];
+}
+
+type FileOutcome<T> =
+  | { readonly ok: true; readonly value: T }
+  | { readonly ok: false; readonly problems: ReadAggregation['refusals'] };
+
+/** Reads `rollup.rule_files`. @throws {CommandExit} 2, listing every problem */
+export function readRuleGroups(
+  { rollup, dedup, seen }: RuleConfig,
+  logger: Pick<Logger, 'warn'>,
+): readonly RuleGroup[] {
+  const defaults = {
+    intervalMs: rollup.evaluation_interval,
+    queryOffsetMs: rollup.query_offset,
+    withAlerting: rollup.alerting.enabled,
+  };
+  const groups = readAll('rule_files', rollup.rule_files, seen, (text, file) => {
+    const outcome = readRuleFile(text, file, defaults);
+    if (outcome.ok) logWarnings(file, outcome.warnings, logger);
+    return outcome.ok ? { ok: true, value: outcome.groups } : outcome;
+  }).flat();
+  const isPerCluster = perClusterTest(rollup, groups, seen);
+  const perCluster = clusterLabelsOf(dedup);
+  return groups.map((group) => ({
+    ...group,
+    ...(rollup.evaluation_offset === 'prometheus' && { evaluationOffsetMs: prometheusOffsetOf(group) }),
+    ...(isPerCluster(group) && { perCluster }),
+  }));
+}
+
+/** @throws {CommandExit} 2 if an entry of `rollup.per_cluster` selects nothing, because the clusters would be mixed */
+function perClusterTest(
+  { per_cluster: { files: patterns, groups: names }, rule_files: loaded }: RuleConfig['rollup'],
+  groups: readonly RuleGroup[],
+  seen: RuleConfig['seen'],
+): (group: RuleGroup) => boolean {
+  if (patterns.length + names.length === 0) return () => false;
+  const files = new Set(readAll('per_cluster.files', patterns, seen, (_, file) => ({ ok: true, value: file })));
+  const known = new Set(loaded.flatMap((pattern) => once(seen?.files, pattern, expandPattern)));
+  const problems = [
+    ...[...files].filter((file) => !known.has(file)).map((file) => `files: ${file} is not among rollup.rule_files`),
+    ...names
+      .filter((name) => !groups.some((group) => group.name === name))
+      .map((name) => `groups: no rule file has a group "${name}"`),
+  ];
+  if (problems.length > 0)
+    throw CommandExit.usage(problems.map((problem) => `rollup.per_cluster.${problem}`).join('\n'));
+  return ({ file, name }) => files.has(file) || names.includes(name);
+}
+
+/** Returns a function that applies `rollup.per_cluster` to a group of any file, without reading the configured ones. */
+export function perClusterAsIn(
+  { rollup: { per_cluster }, dedup }: RuleConfig,
+  isAll: boolean,
+): (group: RuleGroup) => RuleGroup {
+  const files = new Set(filesMatching(per_cluster.files).map((file) => resolve(file)));
+  return (group) =>
+    isAll || files.has(resolve(group.file)) || per_cluster.groups.includes(group.name)
+      ? { ...group, perCluster: clusterLabelsOf(dedup) }
+      : group;
+}
+
+export function clusterLabelsOf({ cluster_label: general, overrides }: RuleConfig['dedup']): ClusterLabels {
+  const ofTenants = overrides.flatMap(({ tenant, cluster_label: label = general }) =>
+    label === general ? [] : [{ tenant, label }],
+  );
+  return { general, ofTenants };
+}
+
+/** Reads `rollup.stream_aggregation_files`. @throws {CommandExit} 2, listing every problem */
+export function readAggregations({ rollup, forward, seen }: RuleConfig, logger: Pick<Logger, 'warn'>): Aggregations {
+  const options = {
+    queryOffsetMs: rollup.query_offset,
+    maxWindowMs: rollup.max_window,
+    isInputForwarded: forward.targets.length > 0,
+    env: process.env,
+  };
+  const files = readAll('stream_aggregation_files', rollup.stream_aggregation_files, seen, (text, file) => {
+    const outcome = readStreamAggregation(text, { file, ...options });
+    if (outcome.ok) logWarnings(file, oddCharacters(text, 'settings'), logger);
+    return outcome.ok ? { ok: true, value: { file, aggregations: outcome.aggregations } } : outcome;
+  });
+  const aggregations = files.flatMap((file) => file.aggregations);
+  // If an aggregation keeps metric names, rules read the input metric instead of its output.
+  const names = aggregations.flatMap(({ records, keepsNames }) => (keepsNames ? [] : [...records.values()]));
+  return {
+    groups: aggregations.flatMap(({ group }) => (group === undefined ? [] : [group])),
+    refused: files.flatMap(({ file, aggregations: entries }) =>
+      entries.flatMap(({ name, refusals }) =>
+        refusals.map(({ line, column, message }) => `${file}:${line}:${column}: ${name}: ${message}`),
+      ),
+    ),
+    names,
+  };
+}
+
+/** Returns a function that tells whether a metric is among the names of aggregations. */
+export function aggregatedAs(names: Aggregations['names']): (metric: string) => boolean {
+  return (metric) => names.some((name) => (name.startsWith('*') ? metric.endsWith(name.slice(1)) : metric === name));
+}
+
+/** Reads every file that matches one of the patterns exactly once. */
+function readAll<T>(
+  key: string,
+  patterns: readonly string[],
+  seen: RuleConfig['seen'],
+  read: (text: string, file: string) => FileOutcome<T>,
+): readonly T[] {
+  const problems: string[] = [];
+  const orProblem = <Value>(step: () => readonly Value[]): readonly Value[] => {
+    try {
+      return step();
+    } catch (error) {
+      problems.push(`rollup.${key}: ${describeError(error)}`);
+      return [];
+    }
+  };
+  const readOne = (file: string): readonly T[] => {
+    const outcome = read(once(seen?.texts, file, readTextFile), file);
+    if (outcome.ok) return [outcome.value];
+    problems.push(...outcome.problems.map(({ line, column, message }) => `${file}:${line}:${column}: ${message}`));
+    return [];
+  };
+  const files = new Set(patterns.flatMap((pattern) => orProblem(() => once(seen?.files, pattern, expandPattern))));
+  const values = [...files].flatMap((file) => orProblem(() => readOne(file)));
+  if (problems.length > 0) throw CommandExit.usage(problems.join('\n'));
+  return values;
+}
+
+function once<T>(known: Map<string, T> | undefined, key: string, read: (key: string) => T): T {
+  const value = known?.get(key) ?? read(key);
+  known?.set(key, value);
+  return value;
+}
+
+/**
+ * Returns absolute paths, because a group's identity includes its file and must not depend on the working directory.
+ */
+function expandPattern(pattern: string): readonly string[] {
+  const matches = globFiles(pattern).flatMap(yamlFilesAt);
+  if (matches.length === 0) throw new Error(`there is no file ${pattern}`);
+  return matches.map((file) => resolve(file));
+}
+
+function logWarnings(file: string, warnings: ReadAggregation['notes'], logger: Pick<Logger, 'warn'>): void {
+  for (const { line, column, message } of warnings) {
+    logger.warn({ reason: `${file}:${line}:${column}: ${message}` }, 'part of a rule file may not work as meant');
+  }
+}

@@ -1,0 +1,9 @@
+import { gauge } from '@tandem/runtime/telemetry';
+
+export const RULE_SET_METRICS = {
+  brokenSets: gauge({
+    name: 'tandem_rollup_rule_set_broken',
+    help: 'Is 1 for each tenant’s rule file and PrometheusRule resource that is invalid or cannot be read. Its last good version keeps running.',
+    labels: ['rule_set'],
+  }),
+};

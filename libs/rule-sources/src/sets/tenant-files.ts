@@ -1,0 +1,54 @@
+import { resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+
+import { globFiles, yamlFilesAt } from '@tandem/admin/glob';
+import { readTextFile } from '@tandem/runtime/config/text-file';
+import { describeError } from '@tandem/runtime/errors';
+
+import type { TenantEntry } from '../config/set-keys.ts';
+import { type Listing, type Offer, setNameOf } from './rule-set.ts';
+import type { RuleSetSource } from './source.ts';
+
+/** The files of `rollup.tenants`. A half-written file can be valid, so two polls have to agree. */
+export const TENANT_FILES: RuleSetSource = {
+  mayHaveSharedSets: false,
+  isConfigured: ({ tenants }) => tenants.some(({ rule_files: files }) => files.length > 0),
+  open() {
+    let last: readonly Listing[] = [];
+    return ({ tenants }) => {
+      const before = last;
+      last = listTenantFiles(tenants);
+      return last.map((listing, index) =>
+        isDeepStrictEqual(listing, before[index])
+          ? listing
+          : { origin: listing.origin, tenant: listing.tenant, state: 'pending' },
+      );
+    };
+  },
+};
+
+/** Reads the files of `rollup.tenants`, with a listing for each pattern. It never throws. */
+export function listTenantFiles(entries: readonly TenantEntry[]): readonly Listing[] {
+  return entries.flatMap((entry) => entry.rule_files.map((pattern) => listPattern(entry, pattern)));
+}
+
+function listPattern(entry: TenantEntry, pattern: string): Listing {
+  const common = { origin: setNameOf(entry.tenant, resolve(pattern)), tenant: entry.tenant };
+  try {
+    const files = globFiles(pattern).flatMap(yamlFilesAt);
+    // A volume that is not mounted must not end the rules.
+    if (files.length === 0) return { ...common, state: 'failed', problem: `there is no file ${pattern}` };
+    return { ...common, state: 'listed', offers: files.map((file) => offerOf(entry, resolve(file))) };
+  } catch (error) {
+    return { ...common, state: 'failed', problem: describeError(error) };
+  }
+}
+
+function offerOf({ tenant, per_cluster: isPerCluster }: TenantEntry, file: string): Offer {
+  const common = { name: setNameOf(tenant, file), tenant, isPerCluster };
+  try {
+    return { ...common, text: readTextFile(file), problem: null };
+  } catch (error) {
+    return { ...common, text: null, problem: describeError(error) };
+  }
+}

@@ -1,0 +1,97 @@
+import { fingerprintOf, type Label } from '@tandem/prometheus/series';
+import type { Element, Value } from '@tandem/promql';
+import type { GroupPartial } from '@tandem/promql/aggregate';
+import type { ProvisionalTick } from '@tandem/promql/window';
+
+import { clusterOf, type Lane, laneOf, type MissingClusters, tenantOf } from '../lanes/lanes.ts';
+import type { PlannedGroup } from '../plan/planned-group.ts';
+import type { ClusterLabels, Leaf, Origins } from '../plan/program.ts';
+import { isFor } from '../plan/rule.ts';
+import type { ClusterTimes } from './leaf-state.ts';
+import { type SourceStage, UNSELECTED } from './source-stage.ts';
+import { TenantWindows } from './tenant-windows.ts';
+
+/** One tenant's share of the history. */
+export interface TenantHistory {
+  evaluate(leaf: Leaf, timeMs: number): readonly GroupPartial[];
+  /** Appends results and stale markers. A series ignores anything that is not newer than its last sample. */
+  add(timeMs: number, elements: readonly Element[], ended?: readonly (readonly Label[])[]): void;
+}
+
+/**
+ * Keeps the recorded series that rules read, as far back as they read them. As in Prometheus, a rule sees everything
+ * that was recorded before it ran.
+ */
+export class RecordedHistory {
+  readonly windows: TenantWindows;
+
+  /** @param labels the labels that tell which cluster a result is of */
+  constructor(groups: readonly PlannedGroup[], labels?: ClusterLabels) {
+    this.windows = new TenantWindows(
+      groups.flatMap(({ historyLeaves }) => historyLeaves),
+      labels,
+    );
+  }
+
+  /** Returns the lanes of a group that have series in the history. */
+  lanesOf({ laneScheme, group }: PlannedGroup): readonly Lane[] {
+    return [...this.windows.stages]
+      .filter(([tenant]) => isFor(group, tenant))
+      .flatMap(([tenant, { shares }]) => laneScheme.lanesOf(tenant, () => shares.keys()));
+  }
+
+  /**
+   * Returns the share of a tenant, or of one of its clusters.
+   *
+   * @param isForAlerts whether it goes on with the provisional results
+   */
+  of(lane: Lane, isForAlerts = false): TenantHistory {
+    const tenant = tenantOf(lane);
+    const isRead = (cluster: string): boolean => lane === tenant || cluster === clusterOf(lane);
+    return {
+      evaluate: (leaf, timeMs) => {
+        const stage = this.windows.stages.get(tenant);
+        const timeOf = (cluster: string): number | undefined => (isRead(cluster) ? timeMs : undefined);
+        return stage?.evaluate(timeMs, leaf, timeOf, isForAlerts ? stage.provisional : undefined) ?? [];
+      },
+      add: (timeMs, elements, ended = []) => this.#add(tenant, timeMs, elements, ended),
+    };
+  }
+
+  /** Adds a result that only alerts read, or its stale marker if it has no value. */
+  addProvisional(tenant: string, tick: ProvisionalTick, labels: readonly Label[], value?: Value): void {
+    const stage = this.windows.stageOf(tenant);
+    const series = idIn(stage, labels);
+    if (series !== UNSELECTED) stage.provisional.add(series, tick, value);
+  }
+
+  /** Tells by their cluster label whose results a leaf reads. One without that label counts as live. */
+  originsOf(tenant: string, leaf: Leaf, timeMs: number, missing: MissingClusters): Origins {
+    const stage = this.windows.stages.get(tenant);
+    const lastSeenMs = (cluster: string): number | undefined => missing.get(laneOf(tenant, cluster));
+    const isLive = (cluster: string): boolean => lastSeenMs(cluster) === undefined;
+    const evaluate = (timeOf: ClusterTimes): readonly GroupPartial[] =>
+      stage?.evaluate(timeMs, leaf, timeOf, stage.provisional) ?? [];
+    const live = evaluate((cluster) => (isLive(cluster) ? timeMs : undefined));
+    const selectsLive = live.length === 0 && stage?.selects(leaf, isLive) === true;
+    return { missing: evaluate(lastSeenMs), live, selectsLive };
+  }
+
+  #add(tenant: string, timeMs: number, elements: readonly Element[], ended: readonly (readonly Label[])[]): void {
+    if (elements.length + ended.length === 0) return;
+    const stage = this.windows.stageOf(tenant);
+    const idOf = (labels: readonly Label[]): number => idIn(stage, labels);
+    for (const { labels, value } of elements) {
+      const series = idOf(labels);
+      if (series === UNSELECTED) continue;
+      if (typeof value === 'number') stage.add(series, timeMs, value);
+      else stage.addHistogram(series, timeMs, value);
+    }
+    for (const series of ended.map(idOf)) if (series !== UNSELECTED) stage.addStaleMarker(series, timeMs);
+  }
+}
+
+function idIn(stage: SourceStage, labels: readonly Label[]): number {
+  const { high, low } = fingerprintOf(labels);
+  return stage.find(high, low) ?? stage.open(high, low, labels);
+}

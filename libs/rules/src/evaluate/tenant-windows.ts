@@ -1,0 +1,140 @@
+import { entryOf } from '@tandem/runtime/maps';
+
+import { decodeName, type PartSeries } from '../parts/part-series.ts';
+import { PastWindowBuilder } from '../parts/past-window.ts';
+import { type Cover, coverOf, isOutdated, keyOfWindow, type Span } from '../parts/spans.ts';
+import { type ClusterLabels, type Leaf, longReachOf, reachOf } from '../plan/program.ts';
+import { SourceStage } from './source-stage.ts';
+
+/** Receives the parts of a cover, oldest first. */
+export interface CoverLoader {
+  addSamples(series: PartSeries): void;
+  addToMiddle(series: PartSeries, level: number): void;
+  finish(): void;
+}
+
+/** Keeps the windows that a set of leaves reads, for all tenants of one partition. */
+export class TenantWindows {
+  /** The leaves, by id. */
+  #leaves: ReadonlyMap<string, Leaf> = new Map();
+  #longReachMs = 0;
+  readonly #stages = new Map<string, SourceStage>();
+  /** The covers that have been loaded, by key. */
+  readonly #covers = new Map<string, Cover>();
+  /** Samples up to this time (Unix ms) are in parts. If there are long windows, newer ones are never dropped. */
+  sealedMs = -Infinity;
+
+  readonly #labels: ClusterLabels | undefined;
+
+  /** @param labels the labels that tell a series' cluster, if its sender does not */
+  constructor(leaves: readonly Leaf[], labels?: ClusterLabels) {
+    this.#labels = labels;
+    this.#setLeaves(leaves);
+  }
+
+  #setLeaves(leaves: readonly Leaf[]): void {
+    this.#leaves = new Map(leaves.map((leaf) => [leaf.id, leaf]));
+    this.#longReachMs = longReachOf(leaves);
+  }
+
+  /** How far before an evaluation samples must be in memory. */
+  get reachMs(): number {
+    return reachOf([...this.#leaves.values()]);
+  }
+
+  /** How far before an evaluation parts are read, or 0 if no window is long. */
+  get longReachMs(): number {
+    return this.#longReachMs;
+  }
+
+  /** The number of selected series across all tenants. */
+  get series(): number {
+    return [...this.#stages.values()].reduce((sum, stage) => sum + stage.series, 0);
+  }
+
+  /** The time of the oldest sample in memory that a long window selects (Unix ms), or ∞. */
+  get oldestSampleMs(): number {
+    return [...this.#stages.values()].reduce((oldestMs, stage) => Math.min(oldestMs, stage.oldestSampleMs), Infinity);
+  }
+
+  get stages(): ReadonlyMap<string, SourceStage> {
+    return this.#stages;
+  }
+
+  stageOf(tenant: string): SourceStage {
+    return entryOf(this.#stages, tenant, () => {
+      const options = { partsUntilMs: () => this.sealedMs, labels: this.#labels };
+      return new SourceStage([...this.#leaves.values()], tenant, options);
+    });
+  }
+
+  has({ id }: Leaf): boolean {
+    return this.#leaves.has(id);
+  }
+
+  /** Frees the windows of all other leaves. */
+  retain(leaves: readonly Leaf[]): void {
+    const ids = new Set(leaves.map(({ id }) => id));
+    if (ids.size === this.#leaves.size) return;
+    this.#setLeaves([...this.#leaves.values()].filter(({ id }) => ids.has(id)));
+    this.forgetCovers();
+    for (const stage of this.#stages.values()) stage.retain(ids);
+  }
+
+  /** Frees the samples, series and tenants that no evaluation needs, given the time of each cluster's next one. */
+  sweep(nextOf: (tenant: string, cluster: string, pair: string) => number): void {
+    for (const [tenant, stage] of this.#stages) {
+      const timeMs = stage.sweep(
+        (cluster, pair) => nextOf(tenant, cluster, pair),
+        this.#longReachMs > 0 ? this.sealedMs : Infinity,
+      );
+      if (stage.series === 0 && !stage.isActive(timeMs)) this.#stages.delete(tenant);
+    }
+  }
+
+  /** Yields the chunks of all series that long windows select. The data of each is valid until the next is yielded. */
+  *chunks(span: Span): Generator<PartSeries, void, void> {
+    for (const [tenant, stage] of this.#stages) yield* stage.chunks(tenant, span);
+  }
+
+  /** Returns the covers that must be loaded before the leaves can be evaluated at a time. */
+  missingCovers(leaves: readonly Leaf[], timeMs: number): readonly Cover[] {
+    const covers = leaves.flatMap(({ long }) => (long === undefined ? [] : [coverOf(long, timeMs, this.sealedMs)]));
+    return [...new Map(covers.map((cover) => [cover.key, cover])).values()].filter(({ key }) => !this.#covers.has(key));
+  }
+
+  /** Frees the covers that no evaluation from this time on reads, or all of them. */
+  forgetCovers(timeMs?: number): void {
+    for (const [key, cover] of this.#covers) {
+      if (timeMs !== undefined && !isOutdated(cover, timeMs)) continue;
+      this.#covers.delete(key);
+      for (const stage of this.#stages.values()) stage.pastWindows.delete(key);
+    }
+  }
+
+  load(cover: Cover): CoverLoader {
+    const windowKey = keyOfWindow(cover.window);
+    const builders = new Map<string, PastWindowBuilder>();
+    const add = (stored: PartSeries, to: (builder: PastWindowBuilder, series: number) => void): void => {
+      const { tenant, high, low, name } = stored;
+      const stage = this.stageOf(tenant);
+      let series = stage.find(high, low);
+      if (series === undefined) {
+        const { labels, cluster } = decodeName(name);
+        series = stage.open(high, low, labels, cluster);
+      }
+      if (!stage.isInLongWindow(series, windowKey)) return;
+      const builder = builders.get(tenant) ?? new PastWindowBuilder();
+      builders.set(tenant, builder);
+      to(builder, series);
+    };
+    return {
+      addSamples: (stored) => add(stored, (builder, series) => builder.addSamples(series, stored)),
+      addToMiddle: (stored, level) => add(stored, (builder, series) => builder.addToMiddle(series, stored, level)),
+      finish: () => {
+        for (const [tenant, builder] of builders) this.stageOf(tenant).pastWindows.set(cover.key, builder.build());
+        this.#covers.set(cover.key, cover);
+      },
+    };
+  }
+}

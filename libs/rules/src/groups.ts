@@ -1,0 +1,27 @@
+// A planned group, as the stages run it: its name, its ticks, its rules and its leaves.
+
+export {
+  dependsOnOutput,
+  dueRules,
+  groupNameOf,
+  hasAlertingRules,
+  hasLanePerCluster,
+  hasRecordingRules,
+  isEvaluation,
+  lastEvaluation,
+  lastTick,
+  nextTick,
+  type PlannedGroup,
+  type PlannedRule,
+  primaryPartitionOf,
+  rulesIdOf,
+  sharedNameOf,
+  sharedNames,
+  startOfInterval,
+} from './plan/planned-group.ts';
+export { isAlerting, isFor, isRecordedAs, type RecordedAs, ruleNameOf } from './plan/rule.ts';
+export { type ClusterLabels, type Leaf, longReachOf, type Origins, reachOf } from './plan/program.ts';
+export { alertsOnAbsence } from './plan/concerns.ts';
+export { sourceLeavesOf } from './plan/duplicates.ts';
+export { CLUSTER, clusterLabelOf } from './plan/per-cluster.ts';
+export { LOOKBACK_MS } from './plan/series-program.ts';

@@ -1,0 +1,48 @@
+// The leaves of a group that runs for each cluster (see "Rules for each cluster" in SPEC.md).
+import { filterLabels, type LabelFilter, NO_LABELS, renameLabel } from '@tandem/promql';
+import { METRIC_NAME } from '@tandem/promql/syntax';
+
+import type { Leaf } from './program.ts';
+import type { ClusterLabels } from './rule.ts';
+import { compileInstantSelector } from './series-program.ts';
+
+/** Partials carry their cluster in this label, whatever their tenant calls it. */
+export const CLUSTER = '__tandem_cluster__';
+
+const BY_CLUSTER: LabelFilter = { mode: 'by', labels: [CLUSTER] };
+export const WITHOUT_CLUSTER: LabelFilter = { mode: 'without', labels: [CLUSTER] };
+
+export function clusterLabelOf({ general, ofTenants }: ClusterLabels, tenant: string): string {
+  return ofTenants.find((own) => own.tenant === tenant)?.label ?? general;
+}
+
+/** Makes a leaf keep the clusters apart, and send all of a cluster to one merge partition. */
+export function forEachCluster(leaf: Leaf, names: ClusterLabels, isOnPrimary: boolean): Leaf {
+  const { id, relabel, aggregation } = leaf;
+  const by = aggregation?.by;
+  return {
+    ...leaf,
+    id: JSON.stringify([id, names, isOnPrimary]),
+    perCluster: names,
+    partitionBy: isOnPrimary ? NO_LABELS : BY_CLUSTER,
+    relabel: (labels, tenant) => {
+      const own = relabel === undefined ? labels : relabel(labels, tenant);
+      return own && renameLabel(filterLabels(own, WITHOUT_CLUSTER), clusterLabelOf(names, tenant), CLUSTER);
+    },
+    ...(aggregation &&
+      by?.mode === 'by' && { aggregation: { ...aggregation, by: { ...by, labels: [...by.labels, CLUSTER] } } }),
+  };
+}
+
+/** Finds the clusters for which constants and `absent` have results: those that have an `up` or send as a pair. */
+export const PRESENCE: Leaf = {
+  id: 'clusters',
+  program: compileInstantSelector({
+    kind: 'selector',
+    span: { from: 0, to: 0 },
+    matchers: [{ type: '=', name: METRIC_NAME, value: 'up', matches: (metric) => metric === 'up' }],
+  }),
+  aggregation: { operator: 'group', by: NO_LABELS },
+  partitionBy: NO_LABELS,
+  listsClusters: true,
+};

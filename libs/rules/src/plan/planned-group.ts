@@ -1,0 +1,141 @@
+import type { Expression } from '@tandem/promql/syntax';
+import type { AggregateVersion } from '@tandem/records';
+
+import type { LaneScheme } from '../lanes/lane-schemes.ts';
+import type { Leaf, VectorProgram } from './program.ts';
+import { type GroupSettings, isAlerting, type RecordedAs } from './rule.ts';
+import type { Branch, RuleReads } from './rule-reads.ts';
+
+/** A rule that can be computed. */
+export interface PlannedRule {
+  /** The output of a stream aggregation has no expression. */
+  readonly rule: RecordedAs & { readonly text: string; readonly expression?: Expression; readonly line?: number };
+  readonly program: VectorProgram;
+  /** The leaves that the source stage computes for it, and those that read the history. */
+  readonly leaves?: readonly Leaf[];
+  readonly historyLeaves?: readonly Leaf[];
+  readonly reads?: RuleReads | undefined;
+  readonly branches?: readonly Branch[];
+  /** Whether the primary of its group evaluates all of it. */
+  readonly isOnPrimary?: boolean;
+  /** Whether its output goes into the history, because rules read it from there. */
+  readonly isInHistory?: boolean;
+  /** Whether it goes on for an inactive tenant while it finds series in the history. A cycle would never end. */
+  readonly outlastsInput?: boolean;
+  /** Its subqueries, inner ones first. */
+  readonly subqueries?: readonly PlannedSubquery[];
+  /** The queries of its templates. Their leaves and subqueries are listed among its own. */
+  readonly queries?: readonly PlannedRule[];
+}
+
+/** The body of a subquery. It is recorded into the history at every multiple of its step, just before its rule runs. */
+export interface PlannedSubquery extends PlannedRule {
+  readonly stepMs: number;
+}
+
+/** A group of rules that can be computed. */
+export interface PlannedGroup {
+  /** The id is the same on every instance and changes whenever a rule does. */
+  readonly id: string;
+  readonly group: GroupSettings;
+  /** The `file;name` under which a reload has continued it. It then counts as an old version of that group. */
+  readonly renamedTo?: string | undefined;
+  /** The hash that selects its primary, if any of its rules needs one. Groups that share a history have the same. */
+  readonly primary?: number;
+  readonly laneScheme: LaneScheme;
+  readonly rules: readonly PlannedRule[];
+  /** The subexpressions that the source stage computes. */
+  readonly leaves: readonly Leaf[];
+  /** The subexpressions that the primary partition computes from the history of recorded series. */
+  readonly historyLeaves: readonly Leaf[];
+  /** The leaves that look for series of the stream with the labels of its results. No evaluation waits for them. */
+  readonly duplicateLeaves?: readonly Leaf[];
+  /** The steps of its subqueries. The group ticks at their multiples as well as at its own evaluations. */
+  readonly stepsMs: readonly number[];
+  /** Whether rules add to their previous output. */
+  readonly isCumulative: boolean;
+  /** The time until it begins if it is added while rules run. The default is a minute. */
+  readonly headStartMs?: number;
+  /** It is set if one target gets the results in place of the series that they come from. */
+  readonly aggregates?: AggregateVersion;
+}
+
+/** Returns the merge partition for a group's constants, results without labels and rules that need a primary. */
+export function primaryPartitionOf({ primary = 0 }: Pick<PlannedGroup, 'primary'>, partitions: number): number {
+  return primary % partitions;
+}
+
+/** Returns the `file;name` prefix of a group id, which stays the same when the rules change. */
+export function groupNameOf(id: string): string {
+  return id.slice(0, id.lastIndexOf(';'));
+}
+
+/** Returns the name that all versions of a group share, also across a rename. */
+export function sharedNameOf({ id, renamedTo }: PlannedGroup): string {
+  return renamedTo ?? groupNameOf(id);
+}
+
+/** Returns a function that gives the name which all versions of a group id share, also across a rename. */
+export function sharedNames(groups: readonly PlannedGroup[]): (id: string) => string {
+  const renamed = new Map(groups.map(({ id, renamedTo }) => [groupNameOf(id), renamedTo]));
+  return (id) => renamed.get(groupNameOf(id)) ?? groupNameOf(id);
+}
+
+export function hasLanePerCluster({ laneScheme }: PlannedGroup): boolean {
+  return laneScheme.kind === 'cluster';
+}
+
+export function hasAlertingRules({ rules }: PlannedGroup): boolean {
+  return rules.some(({ rule }) => isAlerting(rule));
+}
+
+export function hasRecordingRules({ rules }: PlannedGroup): boolean {
+  return rules.some(({ rule }) => !isAlerting(rule));
+}
+
+/** Whether a replay cannot reproduce the last output, so that a partition's next owner must read it back. */
+export function dependsOnOutput({ isCumulative, historyLeaves }: PlannedGroup): boolean {
+  return isCumulative || historyLeaves.length > 0;
+}
+
+/** Returns the part of a group's id that stays when the group is renamed. */
+export function rulesIdOf(id: string): string {
+  return id.slice(groupNameOf(id).length);
+}
+
+/** Returns the last evaluation of a group's rules at or before a time, Unix ms. */
+export function lastEvaluation({ intervalMs, evaluationOffsetMs }: GroupSettings, timeMs: number): number {
+  return Math.floor((timeMs - evaluationOffsetMs) / intervalMs) * intervalMs + evaluationOffsetMs;
+}
+
+/** Returns the last evaluation or subquery step at or before a time. */
+export function lastTick({ group, stepsMs }: PlannedGroup, timeMs: number): number {
+  let lastMs = lastEvaluation(group, timeMs);
+  for (const stepMs of stepsMs) lastMs = Math.max(lastMs, Math.floor(timeMs / stepMs) * stepMs);
+  return lastMs;
+}
+
+/** Returns the first evaluation or subquery step after a time. */
+export function nextTick({ group, stepsMs }: PlannedGroup, timeMs: number): number {
+  const steps = stepsMs.map((stepMs) => (Math.floor(timeMs / stepMs) + 1) * stepMs);
+  return Math.min(lastEvaluation(group, timeMs) + group.intervalMs, ...steps);
+}
+
+/** Returns the first moment after the evaluation that comes before this one. */
+export function startOfInterval({ group }: PlannedGroup, timeMs: number): number {
+  return timeMs - group.intervalMs + 1;
+}
+
+export function isEvaluation({ group }: PlannedGroup, tickMs: number): boolean {
+  return lastEvaluation(group, tickMs) === tickMs;
+}
+
+export function dueSubqueries({ subqueries = [] }: PlannedRule, tickMs: number): readonly PlannedSubquery[] {
+  return subqueries.filter(({ stepMs }) => tickMs % stepMs === 0);
+}
+
+/** Returns the rules and subqueries that run at a tick. */
+export function dueRules(planned: PlannedGroup, tickMs: number): readonly PlannedRule[] {
+  const withRules = isEvaluation(planned, tickMs);
+  return planned.rules.flatMap((rule) => [...dueSubqueries(rule, tickMs), ...(withRules ? [rule] : [])]);
+}

@@ -1,0 +1,4 @@
+export { Backfill, type BackfillResult } from './backfill.ts';
+export { selectorText } from './query-text.ts';
+export { type Selection, selectionsOf } from './selections.ts';
+export { longWindowsIn } from '../past/beginnings.ts';

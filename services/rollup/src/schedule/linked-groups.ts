@@ -1,0 +1,51 @@
+import {
+  hasAlertingRules,
+  hasLanePerCluster,
+  hasRecordingRules,
+  type PlannedGroup,
+  sharedNameOf,
+} from '@tandem/rules/groups';
+import type { LaneScheme } from '@tandem/rules/lanes';
+
+/** Groups whose evaluations every source must send in the same order, lane by lane. */
+export interface LinkedGroups {
+  readonly groups: readonly PlannedGroup[];
+  /** Whether it has several versions of a group. */
+  readonly isChanging: boolean;
+}
+
+/** Joins the versions of a group, and the groups that share a history. */
+export function linkGroups(groups: readonly PlannedGroup[]): readonly LinkedGroups[] {
+  const byTie = new Map<string, Set<PlannedGroup>>();
+  for (const group of groups) {
+    const joined = new Set([group, ...tiesOf(group).flatMap((tie) => [...(byTie.get(tie) ?? [])])]);
+    for (const tie of [...joined].flatMap(tiesOf)) byTie.set(tie, joined);
+  }
+  return Array.from(new Set(byTie.values()), (joined) => ({
+    groups: groups.filter((group) => joined.has(group)),
+    isChanging: new Set(Array.from(joined, sharedNameOf)).size < joined.size,
+  }));
+}
+
+/** Whether alerts wait for a kind of lanes. No rule in a cluster's lane reads what a tenant's lane records. */
+export function isAwaited({ groups }: Pick<LinkedGroups, 'groups'>, kind: LaneScheme['kind']): boolean {
+  return groups.some((group) => hasAlertingRules(group) && (kind === 'cluster' || !hasLanePerCluster(group)));
+}
+
+/**
+ * Whether a group's recording rules may have to wait longer than the alerts that it advances with. A new version has
+ * such lanes if an older one does, because it takes over from that in each lane.
+ */
+export function hasRecordingLanes(group: PlannedGroup, linked: LinkedGroups): boolean {
+  if (!isAwaited(linked, group.laneScheme.kind)) return false;
+  return hasRecordingRules(group) || olderVersionsOf(group, linked).some(hasRecordingRules);
+}
+
+export function olderVersionsOf(group: PlannedGroup, { groups, isChanging }: LinkedGroups): readonly PlannedGroup[] {
+  if (!isChanging) return [];
+  return groups.slice(groups.indexOf(group) + 1).filter((other) => sharedNameOf(other) === sharedNameOf(group));
+}
+
+function tiesOf(group: PlannedGroup): readonly string[] {
+  return [`name ${sharedNameOf(group)}`, ...(group.primary === undefined ? [] : [`primary ${group.primary}`])];
+}

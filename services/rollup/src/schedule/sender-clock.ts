@@ -1,0 +1,260 @@
+import { QUEUES_APART_MS } from '@tandem/prometheus/series';
+import { LOOKBACK_MS, type PlannedGroup } from '@tandem/rules/groups';
+
+import { type Delivery, hasSamples, MARGIN_MS, type SampleDelivery, USUAL_DELAY_MS } from './delivery.ts';
+import { LeafSelections } from './leaf-selections.ts';
+import { RecentTiming } from './recent-timing.ts';
+import { REFILL_MS, ScrapeGaps } from './scrape-gaps.ts';
+import { flowAfter, heardAfter, LIVE, NEVER_HEARD, resumesQueue, type Standing } from './sender-states.ts';
+import type { Selection } from './series-pace.ts';
+
+/** The origin of samples. Senders that are neither a pair nor a single agent have the empty string as their cluster. */
+export interface SenderName {
+  readonly tenant: string;
+  readonly cluster: string;
+}
+
+/** How far a cluster has come that is behind an evaluation. */
+export interface LastSeen {
+  /** Unix ms. */
+  readonly ms: number;
+  /** Whether rollup holds the cluster's alerts. It does not while the cluster's samples only arrive late. */
+  readonly isMissing: boolean;
+}
+
+/** Scrapes may be a tenth of an interval early. A standby may take over after half an interval. */
+const OWN_SHARE = 0.9;
+const PAIR_SHARE = OWN_SHARE / 2;
+
+/** `others` are a tenant's senders that have no clock of their own. */
+export type SenderKind = 'pair' | 'agent' | 'others';
+
+/** Follows one of dedup's clocks, which is that of a pair, a shard of one, a single agent, or a tenant's other senders. */
+export class SenderClock {
+  readonly name: SenderName;
+  readonly kind: SenderKind;
+  readonly selections: LeafSelections;
+  /** The last evaluation of each group that was counted as lacking its samples. */
+  readonly missedMs = new Map<string, number>();
+  /** None of its later samples in order is at or before this time. */
+  watermarkMs = -Infinity;
+  /** Whether it may still have a backlog from an outage of Tandem, which is waited for. */
+  owesOutage = true;
+  /** After a restart, the time that all results had passed. */
+  passedMs: number | undefined;
+  standing: Standing = 'expected';
+  readonly #share: number;
+  readonly #timing = new RecentTiming();
+  readonly #gaps = new ScrapeGaps();
+  #flow = LIVE;
+  #heard = NEVER_HEARD;
+  /** What dedup has said with its last record. */
+  #held: Partial<Pick<Delivery, 'heldFromMs' | 'heldMarkerMs'>> = {};
+  /** When one of its queues was last seen to resume with a backlog. */
+  #resumedAtMs: number | undefined;
+  /** When the last sample of a backlog arrived. */
+  #backlogAtMs: number | undefined;
+
+  constructor(name: SenderName, kind: SenderKind = name.cluster === '' ? 'others' : 'pair') {
+    this.name = name;
+    this.kind = kind;
+    this.#share = kind === 'pair' ? PAIR_SHARE : OWN_SHARE;
+    this.selections = new LeafSelections({
+      sender: this,
+      share: this.#share,
+      isLeftOut: (lastMs, intervalMs) => this.#isLeftOut(lastMs, intervalMs),
+    });
+  }
+
+  /** Whether it is a cluster, whose lane waits for it and whose alerts are held. */
+  get hasClock(): boolean {
+    return this.kind !== 'others' && this.standing !== 'ended';
+  }
+
+  /** Whether dedup's clock says that it is sending a backlog. */
+  get hasBacklog(): boolean {
+    return this.#flow.state === 'behind';
+  }
+
+  /** Its newest timestamp, but no later than the arrival. */
+  get newestMs(): number {
+    return this.#heard.newestMs;
+  }
+
+  get heardAtMs(): number {
+    return this.#heard.atMs;
+  }
+
+  /** The longest time that a recent sample took to arrive. */
+  get delayMs(): number {
+    return this.#timing.delayMs;
+  }
+
+  /** The oldest sample that dedup holds back, or ∞. */
+  get heldFromMs(): number {
+    return this.#held.heldFromMs ?? Infinity;
+  }
+
+  /** The oldest stale marker that dedup holds back, or ∞. */
+  get heldMarkerMs(): number {
+    return this.#held.heldMarkerMs ?? Infinity;
+  }
+
+  /** Notes that one of its series has come from another sender. */
+  relieve(): void {
+    if (this.standing === 'expected') this.standing = 'relieved';
+  }
+
+  note(delivery: Delivery): void {
+    const { receivedAtMs, watermarkMs = this.watermarkMs } = delivery;
+    if (resumesQueue(this.#flow, delivery))
+      this.#resumedAtMs = Math.max(this.#resumedAtMs ?? receivedAtMs, receivedAtMs);
+    this.#flow = flowAfter(this.#flow, delivery);
+    this.#held = delivery;
+    this.watermarkMs = Math.max(this.watermarkMs, watermarkMs);
+    if (!hasSamples(delivery)) return;
+    this.standing = 'expected';
+    if (this.hasBacklog) this.#backlogAtMs = receivedAtMs;
+    this.#learnTiming(delivery);
+    this.#heard = heardAfter(this.#heard, delivery);
+  }
+
+  /** The delay of a backlog says nothing about later samples. Nor does its step, or the one over a rare gap. */
+  #learnTiming(delivery: SampleDelivery): void {
+    const { oldestMs, newestMs, receivedAtMs } = delivery;
+    const timing = this.#timing;
+    const usualMs = timing.longestStepMs;
+    const followsRareGap = this.#gaps.note(delivery, usualMs);
+    timing.arrive(receivedAtMs);
+    if (!this.hasBacklog) timing.noteDelay(receivedAtMs - oldestMs);
+    const stepMs = Math.min(newestMs, receivedAtMs) - this.newestMs;
+    if (this.#heard === NEVER_HEARD || stepMs <= 0) return;
+    const isUsual = usualMs === 0 || !(followsRareGap || this.hasBacklog);
+    timing.noteStep(stepMs, isUsual ? stepMs : Math.min(stepMs, usualMs));
+  }
+
+  /**
+   * Checks whether another of its queues may have yet to resume. If one resumes at 12:05:00, others may follow until
+   * 12:05:30. Until then, a series whose last sample is from 12:01 may still get those of the four minutes since.
+   */
+  isResuming(horizonMs: number): boolean {
+    return this.#resumedAtMs !== undefined && horizonMs <= this.#resumedAtMs + QUEUES_APART_MS;
+  }
+
+  /** Checks whether samples of a backlog have arrived after a time. */
+  hadBacklogAfter(timeMs: number): boolean {
+    return this.#backlogAtMs !== undefined && this.#backlogAtMs > timeMs;
+  }
+
+  /** Follows the partition's watermark, as far as this sender has come. */
+  follow(watermarkMs: number, delayMs: number): void {
+    const flow = this.#flow;
+    const ownMs = Math.min(watermarkMs, this.newestMs - delayMs);
+    this.watermarkMs = Math.max(this.watermarkMs, flow.state === 'behind' ? Math.min(ownMs, flow.completeMs) : ownMs);
+  }
+
+  /**
+   * The series of senders without a clock are spread over the partitions. Returns the request that has followed the
+   * last one with series for this partition, if it had none and so shows that the sender is not silent.
+   *
+   * @param other the same key in another partition
+   */
+  nextRequestIn(other: SenderClock, horizonMs: number): Delivery | undefined {
+    const { last, closestMs } = this.#heard;
+    const { beforeLast: shared, last: next, closestMs: otherMs } = other.#heard;
+    if (this.kind !== 'others' || shared === undefined || next === undefined) return undefined;
+    const isSameRequest = shared.receivedAtMs === last?.receivedAtMs && shared.newestMs === last.newestMs;
+    const isSingleQueue = Math.min(closestMs, otherMs) >= OWN_SHARE * (next.oldestMs - shared.newestMs);
+    const isLater = next.oldestMs > shared.newestMs && next.receivedAtMs + MARGIN_MS <= horizonMs;
+    return isSameRequest && isSingleQueue && isLater ? next : undefined;
+  }
+
+  /**
+   * Returns the time before which no new series can begin, given all that had arrived by `horizonMs`.
+   *
+   * With a delay of 2 s, a request at 12:00:02 shows that all before 11:59:59 has come. Silence adds to that only
+   * while the sender has nothing to send: an agent that has sent 12:00:00 and scrapes every 10 s gets to 12:00:09.
+   */
+  completeMs(horizonMs: number): number {
+    if (this.#flow.state === 'behind') return Math.min(this.heldFromMs, this.#flow.completeMs);
+    const nextMs = this.newestMs + this.#share * this.#timing.shortestStepMs;
+    const waitMs = this.delayMs + MARGIN_MS;
+    return Math.min(this.heldFromMs, Math.max(this.heardAtMs - waitMs, Math.min(horizonMs - waitMs, nextMs)));
+  }
+
+  /** Checks whether this sender's next sample was due before a time, Unix ms, and has not arrived. */
+  isBehind(timeMs: number): boolean {
+    return this.newestMs + this.#timing.longestStepMs + MARGIN_MS < timeMs;
+  }
+
+  /** Checks whether its next request was due before a time, Unix ms, and has not arrived. */
+  isSilent(timeMs: number): boolean {
+    return this.heardAtMs + this.#timing.longestStepMs + MARGIN_MS < timeMs;
+  }
+
+  /**
+   * Returns the time up to which its alerts run without waiting any longer for single series. With a wait of 10 s that
+   * is 12:00:50 at 12:01:00. If its samples arrive 25 s late, which is 15 s more than usual, it is 12:00:35.
+   */
+  deadlineMs(horizonMs: number, waitMs: number): number {
+    if (this.#flow.state === 'behind') return this.#flow.completeMs - waitMs;
+    const lagMs = Math.max(0, this.heardAtMs - this.newestMs - USUAL_DELAY_MS);
+    return Math.min(horizonMs - waitMs - lagMs, this.newestMs + this.#timing.longestStepMs);
+  }
+
+  /** Checks whether it has been silent for `stopMs` at a time. One that is retired is gone with its series. */
+  isGone(timeMs: number, stopMs: number): boolean {
+    return this.heardAtMs + (this.standing === 'retired' ? Math.min(stopMs, LOOKBACK_MS) : stopMs) < timeMs;
+  }
+
+  /** Returns how far this cluster has come, unless it has reached an evaluation or is gone. */
+  lastSeenAt(timeMs: number, stopMs: number): LastSeen | undefined {
+    if (!this.hasClock || stopMs === 0) return undefined;
+    const gap = this.#gaps.at(timeMs);
+    if (gap !== undefined) return timeMs - gap.fromMs > stopMs ? undefined : { ms: gap.fromMs, isMissing: true };
+    if (this.isGone(timeMs, stopMs)) return undefined;
+    const flow = this.#flow;
+    if (flow.state === 'behind' && flow.completeMs < timeMs) {
+      // A backlog that begins to arrive at 12:10 and has come to 12:03 may show problems that ended at 12:04. So
+      // rollup holds the cluster's alerts until it has passed 12:09, and is less than five minutes behind.
+      const isOld = flow.completeMs < Math.max(flow.sinceMs - REFILL_MS, timeMs - LOOKBACK_MS);
+      const ms = isOld ? this.#lastSeenMs(stopMs) : Math.max(this.#heard.liveMs, flow.completeMs);
+      return { ms: Math.min(timeMs, ms), isMissing: isOld || this.isSilent(timeMs) };
+    }
+    return this.isBehind(timeMs) ? { ms: this.newestMs, isMissing: this.isSilent(timeMs) } : undefined;
+  }
+
+  /** Returns the earliest time at which evaluations from `nextMs` on may see it, and forgets earlier gaps. */
+  keep(nextMs: number, stopMs: number): number | undefined {
+    this.#gaps.forgetBefore(nextMs, stopMs);
+    if (!this.hasClock || this.isGone(nextMs, stopMs)) return undefined;
+    return Math.max(nextMs - 2 * stopMs, Math.min(this.#lastSeenMs(stopMs), ...this.#gaps.startsMs));
+  }
+
+  #lastSeenMs(stopMs: number): number {
+    const { liveMs } = this.#heard;
+    return this.#flow.state === 'behind' ? Math.max(liveMs, this.#flow.completeMs - stopMs) : liveMs;
+  }
+
+  /** Returns the time before which no series that some groups read has another sample to come, or ∞. */
+  nextMsOf(groups: readonly PlannedGroup[]): number {
+    return groups.reduce((ms, group) => Math.min(ms, ...this.readBy(group).map(({ nextMs }) => nextMs)), Infinity);
+  }
+
+  /** Returns the selections that a group's leaves have a part in. One that has ended or is relieved owes only known series. */
+  readBy(group: PlannedGroup): readonly Selection[] {
+    const read = this.selections.selectedBy(group);
+    const isDone = this.standing === 'ended' || this.standing === 'relieved';
+    return isDone ? read.filter(({ nextMs }) => nextMs !== Infinity) : read;
+  }
+
+  /**
+   * A sender that has always made one request per interval has no second queue that could stall. If it has sent 12:00:15
+   * and a series ends at 12:00:00, that series is left out and not late. In a pair, the standby may still supply it.
+   */
+  #isLeftOut(lastMs: number, intervalMs: number): boolean {
+    const soonestMs = OWN_SHARE * intervalMs;
+    const isSingleQueue = this.kind !== 'pair' && soonestMs > 0 && this.#heard.closestMs >= soonestMs;
+    return isSingleQueue && this.newestMs >= lastMs + soonestMs;
+  }
+}

@@ -1,0 +1,251 @@
+import type { GroupPartial, PartialsByLeaf } from '@tandem/promql/aggregate';
+import { type SourceStage, TenantWindows } from '@tandem/rules/evaluate';
+import {
+  hasAlertingRules,
+  hasLanePerCluster,
+  isFor,
+  lastTick,
+  type Leaf,
+  longReachOf,
+  nextTick,
+  type PlannedGroup,
+  sourceLeavesOf,
+} from '@tandem/rules/groups';
+import {
+  ALL_SENDERS,
+  type Lane,
+  laneOf,
+  leadingLaneOf,
+  type MissingClusters,
+  passIn,
+  type Position,
+  recordedTimeOf,
+  slowestOf,
+  withoutLevelLanes,
+} from '@tandem/rules/lanes';
+
+import { type Horizon, LaneClocks, type Waiting } from './lane-clocks.ts';
+import { LateTotals } from './late-totals.ts';
+import { isAwaited } from './linked-groups.ts';
+import { type Evaluation, Schedule, type SourceProgress, type TickStep } from './schedule.ts';
+import type { LastSeen, SenderClock } from './sender-clock.ts';
+import { Senders } from './senders.ts';
+import { dueLeaves, partialsOf } from './step-partials.ts';
+import type { Wait } from './waits.ts';
+
+/** One source partition's partials for one step of a rule group. */
+export interface SourceEvaluation extends Evaluation {
+  /** Tenants without partials are included, because rules like `absent` yield results without any series. */
+  readonly tenants: ReadonlyMap<string, PartialsByLeaf>;
+  readonly missing?: MissingClusters;
+}
+
+/** A step that is due. The covers of its long windows must be loaded before it runs. */
+export interface DueEvaluation extends TickStep {
+  readonly leaves: readonly Leaf[];
+  /** The senders of its lanes. */
+  readonly senders: readonly SenderClock[];
+  /** The time of the oldest evaluation with a long window that has not run, or of this one. */
+  readonly oldestMs: number;
+  /** The first step of a tick names the lanes that have missed the one before. */
+  readonly waits: readonly Wait[];
+  readonly run: () => SourceEvaluation;
+}
+
+/** The reasons of further lanes are left out, to keep the records small. */
+const MAX_WAITS = 20;
+const NONE: readonly Evaluation[] = [];
+const BY_WATERMARK: Waiting = {
+  ...{ isEarly: false, watermarkDelayMs: 0, stopMs: 0 },
+  ...{ patienceMs: Infinity, alertDelayMs: Infinity },
+};
+
+/** Runs the source stage for all lanes of one partition. */
+export class SourceEvaluator {
+  readonly windows: TenantWindows;
+  readonly senders = new Senders();
+  lateTotals = new LateTotals();
+  /** The clusters whose windows are kept for a time before the watermark, with that time. */
+  keptFromMs: ReadonlyMap<Lane, number> = new Map();
+  readonly #waiting: () => Waiting;
+  #groups: readonly PlannedGroup[];
+  #schedule: Schedule;
+  /** Windows are complete for evaluations at or after this time, Unix ms. */
+  #retainedFromMs = -Infinity;
+
+  constructor(groups: readonly PlannedGroup[], progress: SourceProgress, waiting = (): Waiting => BY_WATERMARK) {
+    this.windows = new TenantWindows(groups.flatMap(sourceLeavesOf));
+    this.#groups = groups;
+    this.#schedule = new Schedule(groups, progress);
+    this.#waiting = waiting;
+  }
+
+  /** The time before a watermark from which later evaluations read samples. */
+  get reachMs(): number {
+    return this.windows.reachMs + this.#schedule.lagMs;
+  }
+
+  /**
+   * Switches to other groups and frees the windows that they do not need.
+   *
+   * @returns false, without switching, if they need windows that are not in memory
+   */
+  change(groups: readonly PlannedGroup[]): boolean {
+    const schedule = new Schedule(groups, this.#schedule.progress);
+    const leaves = groups.flatMap(sourceLeavesOf);
+    if (!leaves.every((leaf) => this.windows.has(leaf)) || schedule.oldestMs(atOf) < this.#retainedFromMs) return false;
+    this.#groups = groups;
+    this.#schedule = schedule;
+    this.windows.retain(leaves);
+    this.lateTotals.retain(groups);
+    return true;
+  }
+
+  /** Takes over the schedule of an evaluator that has consumed the same samples. */
+  takeOver(previous: SourceEvaluator): void {
+    this.#schedule = new Schedule(this.#groups, previous.#schedule.progress);
+    this.keptFromMs = previous.keptFromMs;
+    this.senders.inherit(previous.senders);
+    this.lateTotals = previous.lateTotals;
+    this.lateTotals.retain(this.#groups);
+  }
+
+  /** Returns the last evaluation of each group for which a sample is late, because that one should have covered it. */
+  missedBy(tenant: string, stage: SourceStage, series: number, timeMs: number): readonly Evaluation[] {
+    if (timeMs > this.#schedule.newestMs) return NONE;
+    const emitted = this.#schedule.emittedSince(timeMs, tenant, stage.clusterOf(series));
+    if (emitted.length === 0) return NONE;
+    const leaves = new Set(stage.leavesOf(series).map(({ id }) => id));
+    return emitted.filter(({ group }) => group.leaves.some(({ id }) => leaves.has(id)));
+  }
+
+  /** Whether a group waits for all its samples. */
+  isExact(group: PlannedGroup): boolean {
+    return this.#waiting().alertDelayMs === Infinity || !hasAlertingRules(group);
+  }
+
+  /** Whether a tenant's sample of this time is late for a cumulative output. */
+  addsLate(tenant: string, timeMs: number): boolean {
+    return this.#schedule.emittedSince(timeMs, tenant, '').some(({ group }) => group.isCumulative);
+  }
+
+  /** Returns the evaluations of each group that clusters have skipped since the last call. */
+  takeSkipped(): ReadonlyMap<PlannedGroup, number> {
+    return this.#schedule.takeSkipped();
+  }
+
+  /** Whether {@link advance} would do anything. */
+  hasDue(watermarkMs: number, horizon?: Horizon): boolean {
+    return this.#schedule.hasDue(this.#markOf(watermarkMs, horizon), this.#clocksAt(watermarkMs, horizon));
+  }
+
+  /** Every merge partition waits for this source, so it must begin even if no watermark comes. */
+  #markOf(watermarkMs: number, horizon: Horizon | undefined): number {
+    const isStuck = watermarkMs === -Infinity && horizon !== undefined && this.#schedule.newestMs === -Infinity;
+    return isStuck ? this.senders.beginningMs : watermarkMs;
+  }
+
+  #clocksAt(watermarkMs: number, horizon: Horizon | undefined): LaneClocks {
+    const { senders, windows } = this;
+    return new LaneClocks({ senders, windows, waiting: this.#waiting(), watermarkMs, horizon });
+  }
+
+  /**
+   * Yields the due evaluations, oldest first, and then frees the samples that later ones do not need.
+   *
+   * @param horizon lets lanes whose samples are complete run ahead of the watermark
+   */
+  *advance(watermarkMs: number, horizon?: Horizon): Generator<DueEvaluation, void, void> {
+    const clocks = this.#clocksAt(watermarkMs, horizon);
+    const steps = this.#schedule.advance(this.#markOf(watermarkMs, horizon), clocks);
+    const longMs = this.#schedule.oldestMs((position, { leaves }) =>
+      longReachOf(leaves) > 0 ? slowestOf(position) : Infinity,
+    );
+    const lastFirst = new Map(steps.flatMap((step) => (step.isContinuation ? [] : [[step.group, step] as const])));
+    for (const step of steps) {
+      const leaves = dueLeaves(step.group, step.timeMs);
+      const senders = [...new Set(step.lanes.map(leadingLaneOf))].flatMap((lane) => clocks.sendersOf(lane));
+      const run = (): SourceEvaluation => this.#evaluate(step, leaves, senders);
+      const waits = step === lastFirst.get(step.group) ? waitsOf(step, clocks) : [];
+      yield { ...step, leaves, senders, waits, oldestMs: Math.min(step.timeMs, longMs), run };
+    }
+    // A sweep visits every series, so only the first and the last lane of a tick bring one about.
+    if (steps.some(({ isContinuation, timeMs, position }) => !isContinuation || slowestOf(position) >= timeMs))
+      this.#sweep(watermarkMs);
+  }
+
+  #sweep(watermarkMs: number): void {
+    const schedule = this.#schedule;
+    const { stopMs } = this.#waiting();
+    const hasAlerts = stopMs > 0 && this.#groups.some((group) => hasAlertingRules(group) && !hasLanePerCluster(group));
+    const keptFromMs = new Map<Lane, number>();
+    const usualMs = Math.max(watermarkMs, this.senders.watermarkMs);
+    this.#retainedFromMs = schedule.oldestMs(atOf);
+    const nextOf = (tenant: string, cluster: string, pair = cluster): number => {
+      const nextMs = schedule.oldestMs((position, group) =>
+        recordedTimeOf(position, group.laneScheme.laneOf(tenant, cluster)),
+      );
+      const own = hasAlerts ? this.senders.byTenant.get(tenant)?.filter(({ name }) => name.cluster === pair) : [];
+      const keptMs = Math.min(nextMs, ...(own ?? []).map((sender) => sender.keep(nextMs, stopMs) ?? nextMs));
+      if (keptMs < usualMs)
+        keptFromMs.set(laneOf(tenant, pair), Math.min(keptMs, keptFromMs.get(laneOf(tenant, pair)) ?? Infinity));
+      return keptMs;
+    };
+    for (const [tenant, own] of this.senders.byTenant) for (const { name } of own) nextOf(tenant, name.cluster);
+    this.windows.sweep(nextOf);
+    this.keptFromMs = keptFromMs;
+  }
+
+  #evaluate(step: TickStep, leaves: readonly Leaf[], senders: readonly SenderClock[]): SourceEvaluation {
+    const { group, timeMs, linked, includes } = step;
+    const isPerTenant = !hasLanePerCluster(group);
+    const lastSeen = new Map<string, Map<string, LastSeen>>();
+    const missing = new Map<Lane, number>();
+    for (const sender of isAwaited(linked, group.laneScheme.kind) ? senders : []) {
+      const { tenant, cluster } = sender.name;
+      const seen = includes(group.laneScheme.laneOf(tenant, cluster))
+        ? sender.lastSeenAt(timeMs, this.#waiting().stopMs)
+        : undefined;
+      if (
+        seen === undefined ||
+        !linked.groups.some((each) => hasLanePerCluster(each) || sender.readBy(each).length > 0)
+      )
+        continue;
+      const own = lastSeen.get(tenant) ?? new Map<string, LastSeen>();
+      // The slowest shard of a cluster counts.
+      if (seen.ms > (own.get(cluster)?.ms ?? Infinity)) continue;
+      lastSeen.set(tenant, own.set(cluster, seen));
+      if (seen.isMissing) missing.set(laneOf(tenant, cluster), seen.ms);
+    }
+    for (const [tenant, own] of isPerTenant ? lastSeen : []) {
+      const isMissing = (sender: SenderClock): boolean =>
+        sender.lastSeenAt(timeMs, this.#waiting().stopMs)?.isMissing === true;
+      if (this.senders.byTenant.get(tenant)?.every(isMissing) === true)
+        missing.set(laneOf(tenant, ALL_SENDERS), Math.max(...Array.from(own.values(), ({ ms }) => ms)));
+    }
+    const tenants = new Map<string, Map<number, readonly GroupPartial[]>>();
+    for (const [tenant, stage] of this.windows.stages) {
+      if (!isFor(group.group, tenant) || (isPerTenant && passIn(tenant, includes) === undefined)) continue;
+      const partials = partialsOf(step, leaves, { tenant, stage }, lastSeen.get(tenant) ?? new Map());
+      const isActive = isPerTenant && stage.hasBegun(timeMs) && stage.isActive(timeMs);
+      if (partials.size > 0 || isActive) tenants.set(tenant, partials);
+    }
+    for (const [tenant, leaf, late] of this.lateTotals.take(step)) {
+      const byLeaf = tenants.get(tenant) ?? new Map<number, readonly GroupPartial[]>();
+      tenants.set(tenant, byLeaf.set(leaf, [...(byLeaf.get(leaf) ?? []), ...late]));
+    }
+    return { group, timeMs, tenants, missing };
+  }
+}
+
+function waitsOf({ group, linked, timeMs, position }: TickStep, clocks: LaneClocks): readonly Wait[] {
+  const beforeMs = lastTick(group, timeMs - 1);
+  const overdue = [...withoutLevelLanes(position).behind].filter(([, lastMs]) => lastMs < beforeMs);
+  return overdue
+    .slice(0, MAX_WAITS)
+    .map(([lane, lastMs]) => clocks.waitOf(lane, linked, nextTick(group, lastMs) + group.group.queryOffsetMs));
+}
+
+function atOf({ atMs }: Position): number {
+  return atMs;
+}

@@ -1,6 +1,0 @@
-export {
-  type ReadAggregation,
-  readStreamAggregation,
-  type StreamAggregationOptions,
-} from './read-stream-aggregation.ts';
-export { type OutputName } from './outputs.ts';

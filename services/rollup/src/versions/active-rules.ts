@@ -1,0 +1,223 @@
+import { isEnd, planEnds } from '@tandem/aggregates/targets';
+import { labelsKey } from '@tandem/promql';
+import type { RollupRules } from '@tandem/rule-sources';
+import { type External, Heirs, NOTHING_EXTERNAL } from '@tandem/rules/alerts';
+import { groupNameOf, type PlannedGroup, ruleNameOf, sharedNameOf } from '@tandem/rules/groups';
+import type { Position } from '@tandem/rules/lanes';
+import type { RefusedRule } from '@tandem/rules/planning';
+
+import { isStillNeeded, withLeaving } from './leaving-groups.ts';
+
+/**
+ * An instance's active rules. When a reload changes a group, the old version keeps running alongside the new one until
+ * every merge partition has recorded the new one (see "Reloading rules" in SPEC.md).
+ */
+export class ActiveRules {
+  #rules: RollupRules;
+  #replaced: readonly PlannedGroup[] = [];
+  #groups: readonly PlannedGroup[];
+  #change = new AbortController();
+  /** The rules of the last reload, if `replace` has held back some of their aggregates. */
+  #wanted: RollupRules | undefined;
+  #heirs: Heirs | undefined;
+
+  constructor(rules: RollupRules) {
+    this.#rules = rules;
+    this.#groups = rules.groups;
+  }
+
+  /** The groups in the current configuration. */
+  get configured(): readonly PlannedGroup[] {
+    return this.#rules.groups;
+  }
+
+  /** The configured alerting rules. */
+  get heirs(): Heirs {
+    if (this.#heirs?.groups !== this.configured) this.#heirs = new Heirs(this.configured);
+    return this.#heirs;
+  }
+
+  get skipped(): readonly RefusedRule[] {
+    return this.#rules.skipped ?? [];
+  }
+
+  get external(): External {
+    return this.#rules.external ?? NOTHING_EXTERNAL;
+  }
+
+  /** All evaluated groups, with newer versions first. Every change creates a new array. */
+  get groups(): readonly PlannedGroup[] {
+    return this.#groups;
+  }
+
+  /** Aborted when the rules are replaced. */
+  get changed(): AbortSignal {
+    return this.#change.signal;
+  }
+
+  /** Whether old versions of groups are still running, or one that only ends a target's aggregates. */
+  get isChanging(): boolean {
+    return this.#replaced.length > 0 || this.#wanted !== undefined || this.configured.some(isEnd);
+  }
+
+  isFederatedOnly({ id }: PlannedGroup): boolean {
+    return this.#rules.federatedOnly.has(id);
+  }
+
+  /** Sets other rules before any have run, so that no old version is kept. */
+  reset(rules: RollupRules): void {
+    this.#rules = rules;
+    this.#replaced = [];
+    this.#wanted = undefined;
+    this.#groups = rules.groups;
+  }
+
+  /**
+   * Adds the versions of aggregates that the log says are running. The configured ones then replace them as after a
+   * reload.
+   *
+   * @param running newest first
+   */
+  resume(running: readonly PlannedGroup[]): void {
+    const given = this.#wanted ?? this.#rules;
+    const isOther = (group: PlannedGroup): boolean => running.every((other) => !isVersionOf(other, group));
+    const newest = running.filter((group) => group === running.find((other) => isVersionOf(other, group)));
+    this.#rules = { ...this.#rules, groups: [...this.configured.filter(isOther), ...newest] };
+    this.#replaced = [...this.#replaced.filter(isOther), ...running.filter((group) => !newest.includes(group))];
+    if (!this.replace(given)) this.#announceChange();
+  }
+
+  /**
+   * Activates new rules, and returns whether they differ from the current ones. If a reload brings back the aggregates
+   * that rollup is still replacing, this holds them back. Forward may already have dropped samples for their successor,
+   * so rollup must run that first.
+   *
+   * @param isLeaving whether rollup is still replacing an old version. By default it is.
+   */
+  replace(given: RollupRules, isLeaving: (old: PlannedGroup) => boolean = () => true): boolean {
+    const wanted = [...given.groups, ...planEnds(this.configured, given.groups)];
+    const mustWait = (group: PlannedGroup): boolean =>
+      group.aggregates !== undefined && this.#replaced.some(({ id }) => id === group.id) && isLeaving(group);
+    const currentOf = (group: PlannedGroup): PlannedGroup =>
+      this.configured.find((other) => isVersionOf(other, group)) ?? group;
+    const rules = { ...given, groups: wanted.map((group) => (mustWait(group) ? currentOf(group) : group)) };
+    this.#wanted = wanted.some(mustWait) ? given : undefined;
+    this.#rules = { ...this.#rules, skipped: rules.skipped ?? [] };
+    if (rulesKey(rules) === rulesKey(this.#rules)) return false;
+    const ids = new Set(rules.groups.map(({ id }) => id));
+    const names = new Set(rules.groups.map(({ id }) => groupNameOf(id)));
+    const renames = findRenames(this.#rules.groups, rules.groups);
+    const running = new Set(this.configured.map(({ id }) => id));
+    const coming = rules.groups.filter(({ id, aggregates }) => aggregates === undefined && !running.has(id));
+    const leaving = new Set(this.#leaving);
+    this.#replaced = [...this.#rules.groups, ...this.#replaced].flatMap((old) => {
+      if (ids.has(old.id)) return [];
+      if (names.has(groupNameOf(old.id))) return [old.renamedTo === undefined ? old : { ...old, renamedTo: undefined }];
+      const renamedTo = renames.get(sharedNameOf(old)) ?? sharedNameOf(old);
+      if (names.has(renamedTo)) return [{ ...old, renamedTo }];
+      return leaving.has(old) || coming.some((group) => sharesTenant(group, old)) ? [old] : [];
+    });
+    const federatedOnly = this.#replaced.filter((group) => this.isFederatedOnly(group)).map(({ id }) => id);
+    this.#rules = { ...rules, federatedOnly: new Set([...rules.federatedOnly, ...federatedOnly]) };
+    this.#announceChange();
+    return true;
+  }
+
+  /** Tries again to activate the aggregates that `replace` has held back. */
+  goOn(isLeaving: (old: PlannedGroup) => boolean): void {
+    if (this.#wanted !== undefined) this.replace(this.#wanted, isLeaving);
+  }
+
+  /**
+   * Drops the old versions of groups. `recorded` has the ids of the groups that all merge partitions have recorded.
+   */
+  retire(recorded: ReadonlyMap<string, Position>): void {
+    const names = new Set(this.configured.filter(({ id }) => recorded.has(id)).map(({ id }) => groupNameOf(id)));
+    const leaving = this.#leaving;
+    const staying = new Set(leaving.filter((old) => isStillNeeded(old, this.configured, recorded)).map(sharedNameOf));
+    const gone = leaving.filter((old) => !staying.has(sharedNameOf(old)));
+    const remaining = this.#replaced.filter((old) => !names.has(sharedNameOf(old)) && !gone.includes(old));
+    if (remaining.length === this.#replaced.length) return;
+    this.#replaced = remaining;
+    // The merge stage drops an old version by itself, but not a whole group.
+    if (gone.length > 0) this.#announceChange();
+    else this.#regroup();
+  }
+
+  /** Drops the versions without entries that have nothing left to end. */
+  dropEnds(isNeeded: (end: PlannedGroup) => boolean): void {
+    const done = new Set(this.configured.filter((group) => isEnd(group) && !isNeeded(group)).map(sharedNameOf));
+    if (done.size === 0) return;
+    this.#rules = { ...this.#rules, groups: this.configured.filter((group) => !done.has(sharedNameOf(group))) };
+    this.#replaced = this.#replaced.filter((old) => !done.has(sharedNameOf(old)));
+    this.#announceChange();
+  }
+
+  /** The old versions of the groups that are no longer configured. */
+  get #leaving(): readonly PlannedGroup[] {
+    const names = new Set(this.configured.map(sharedNameOf));
+    return this.#replaced.filter((old) => !names.has(sharedNameOf(old)));
+  }
+
+  #announceChange(): void {
+    this.#regroup();
+    this.#change.abort();
+    this.#change = new AbortController();
+  }
+
+  #regroup(): void {
+    // An old version keeps its place, because rules that read each other depend on the order.
+    const groups = withLeaving(this.configured, this.#leaving, this.#groups).flatMap((group) => [
+      group,
+      ...this.#replaced.filter((old) => sharedNameOf(old) === sharedNameOf(group)),
+    ]);
+    this.#groups = groups.map((group) => alignQueryOffset(group, groups));
+  }
+}
+
+function isVersionOf(a: PlannedGroup, b: PlannedGroup): boolean {
+  return groupNameOf(a.id) === groupNameOf(b.id);
+}
+
+function sharesTenant({ group: a }: PlannedGroup, { group: b }: PlannedGroup): boolean {
+  return a.tenant === undefined || b.tenant === undefined || a.tenant === b.tenant;
+}
+
+/** Pairs the names of groups that go with those that come, if one tenant has an equally named and labelled rule in both. */
+function findRenames(before: readonly PlannedGroup[], after: readonly PlannedGroup[]): ReadonlyMap<string, string> {
+  const onlyIn = (groups: readonly PlannedGroup[], others: readonly PlannedGroup[]): readonly PlannedGroup[] => {
+    const names = new Set(others.map(sharedNameOf));
+    return groups.filter((group) => !names.has(sharedNameOf(group)));
+  };
+  const outputsOf = ({ rules, group: { tenant = '' } }: PlannedGroup): readonly string[] =>
+    rules.flatMap(({ rule }) =>
+      ruleNameOf(rule) === '' ? [] : [`${tenant} ${ruleNameOf(rule)} ${labelsKey(rule.labels)}`],
+    );
+  const added = new Map(onlyIn(after, before).map((group) => [sharedNameOf(group), new Set(outputsOf(group))]));
+  const renames = new Map<string, string>();
+  for (const gone of onlyIn(before, after)) {
+    const outputs = outputsOf(gone);
+    const [name] = [...added].find(([, others]) => outputs.some((output) => others.has(output))) ?? [];
+    if (name === undefined) continue;
+    renames.set(sharedNameOf(gone), name);
+    added.delete(name);
+  }
+  return renames;
+}
+
+/** Returns a key that is equal for configurations with the same rules. */
+function rulesKey({ groups, external }: RollupRules): string {
+  // The id of a leaf shows whether its window is long, which depends on `rollup.max_window`.
+  const keys = groups.map(({ id, group, leaves, historyLeaves }) => {
+    return [id, group.queryOffsetMs, group.passedOver, [...leaves, ...historyLeaves].map((leaf) => leaf.id)];
+  });
+  return JSON.stringify([keys, external]);
+}
+
+/** Gives all versions of a group the same query offset. Otherwise the new one might never catch up with the old. */
+function alignQueryOffset(planned: PlannedGroup, groups: readonly PlannedGroup[]): PlannedGroup {
+  const versions = groups.filter((other) => sharedNameOf(other) === sharedNameOf(planned));
+  const queryOffsetMs = Math.max(...versions.map(({ group }) => group.queryOffsetMs));
+  if (queryOffsetMs === planned.group.queryOffsetMs) return planned;
+  return { ...planned, group: { ...planned.group, queryOffsetMs } };
+}

@@ -1,0 +1,78 @@
+import { getHeapStatistics } from 'node:v8';
+
+import { CommandExit } from '@tandem/admin/command-exit';
+import { filesMatching } from '@tandem/admin/glob';
+import type { Answer, Host } from '@tandem/admin/operation/operation';
+import type { Arguments } from '@tandem/admin/operation/parameters';
+import { formatTable } from '@tandem/admin/terminal/output';
+import { counted, firstFew, printable } from '@tandem/admin/text/words';
+import type { QueryFile } from '@tandem/aggregates/savings';
+import { describeReduction, type EntrySavings, type Savings } from '@tandem/api/savings';
+import type { RollupConfig } from '@tandem/rollup/setup';
+import { formatDuration } from '@tandem/runtime/config';
+import { readTextFile } from '@tandem/runtime/config/text-file';
+import { describeError } from '@tandem/runtime/errors';
+import { EXIT_CODES } from '@tandem/runtime/lifecycle';
+
+import { findSavings, savingsRequest } from '../savings/find-savings.ts';
+import type { SAVINGS } from './parameters.ts';
+
+/** Runs `tandem savings`. It fails if an entry has a problem or changes a query. */
+export function runSavings(args: Arguments<typeof SAVINGS>, host: Host<RollupConfig>): Promise<Answer> {
+  const { match, without, gauges, tenant, cluster, limit, windowMs, nowMs } = args;
+  const files = args.files.flatMap((pattern) => {
+    const matches = filesMatching([pattern]);
+    return (matches.length === 0 ? [pattern] : matches).map(readFile);
+  });
+  const entry = { match, without, gauges, type: args.type === 'by-name' ? undefined : args.type };
+  return host.withLog(async ({ log, config }) => {
+    const question = { ...entry, files, tenant, cluster, limit, fromMs: nowMs - windowMs, toMs: nowMs };
+    const outcome = await findSavings(log, await savingsRequest(log, config, question), isHeapHalfFull);
+    if (!outcome.ok) throw CommandExit.usage(outcome.problems.join('\n'));
+    const { notes, ...result } = outcome.savings;
+    const isHarmless = result.entries.every(({ problems, queries }) => problems.length + queries.length === 0);
+    const text = formatSavings(outcome.savings, formatDuration(windowMs));
+    return { result, text, notes, exitCode: isHarmless ? EXIT_CODES.clean : EXIT_CODES.failed };
+  });
+}
+
+function isHeapHalfFull(): boolean {
+  const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
+  return used > limit / 2;
+}
+
+function readFile(name: string): QueryFile {
+  try {
+    return { name, text: readTextFile(name) };
+  } catch (error) {
+    throw CommandExit.usage(describeError(error));
+  }
+}
+
+function formatSavings(savings: Savings, window: string): string {
+  const { series, samplesPerMinute, labels, entries, targets, queries, proposal } = savings;
+  if (series === 0) return `No series has a sample in the last ${window}.`;
+  const costs = labels.map((cost) => [cost.labels.join(', '), String(cost.series), String(cost.metrics)]);
+  const proposed =
+    proposal === null
+      ? 'No label can be dropped without changing a query.'
+      : `These keys of a target change none of the ${queries} queries. ${describeReduction(proposal, series)}\n\n${proposal.yaml}`;
+  return [
+    `${series} series in the last ${window}, with ${counted(samplesPerMinute, 'sample')} a minute.`,
+    ...(costs.length === 0 ? [] : [formatTable(['WITHOUT', 'SERIES SAVED', 'IN METRICS'], costs)]),
+    ...targets.map((target) => `Target ${target.name}: ${describeReduction(target, series)}`),
+    ...entries.map((entry) => formatEntry(entry, series)),
+    ...(queries === 0 ? [] : [proposed]),
+  ].join('\n\n');
+}
+
+function formatEntry(entry: EntrySavings, all: number): string {
+  const { target, match, without, problems, queries } = entry;
+  const lines = [
+    `${target === null ? '' : `${target}: `}${firstFew(match, 3)} without ${without.join(', ')}`,
+    `  ${describeReduction(entry, all)}`,
+    ...problems.map((problem) => `  problem: ${problem}`),
+    ...queries.map(({ effect, place, metric, reason }) => `  ${effect} ${place}: ${metric}: ${reason}`),
+  ];
+  return lines.map(printable).join('\n');
+}

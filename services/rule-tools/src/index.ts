@@ -1,0 +1,13 @@
+export { type CheckedRule, checkRuleFiles, parseRuleFile } from './check/rules.ts';
+export { rulesReport } from './commands/check-rules.ts';
+export { rulesHandlers } from './console/handlers.ts';
+export { admitToTenant } from './console/tenant-access.ts';
+export { type AlertHistory, type GroupEvaluation, type PastAlert, readAlertHistory } from './history/alert-history.ts';
+export { readSeriesNames } from './history/series-names.ts';
+export { type BacktestLimits, type BacktestSettings, backtestSettings, roundedValue } from './trials/backtest.ts';
+export { type ReplayRequest, replayRules } from './trials/replay-rules.ts';
+export { episodeOf, type RuleRuns } from './trials/rule-runs.ts';
+export { runApart } from './trials/run-apart.ts';
+export { type Running, RunningRules, runningRulesOf } from './trials/running-rules.ts';
+export { logServer, remoteLog } from './trials/trial-messages.ts';
+export { type TrialRequest, tryRules } from './trials/try-rules.ts';
