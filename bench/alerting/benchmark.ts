@@ -70,8 +70,13 @@ export function renderAlerting(result: AlertingResult): readonly string[] {
     const peer = program !== 'Prometheus' ? peers.find((run) => run.clusters === clusters) : undefined;
     const [median, min, max] = [delayMs.median, delayMs.min, delayMs.max].map((ms) => (ms / 1000).toFixed(1));
     return [
-      ...[`${program}, ${clusters}`, cores.toFixed(3), peer === undefined ? '' : (cores / peer.cores).toFixed(2)],
-      ...[(peakBytes / MIB).toFixed(0), `${median} [${min}–${max}]`, String(alerts), String(failingRules.length)],
+      `${program}, ${clusters}`,
+      cores.toFixed(3),
+      peer === undefined ? '' : (cores / peer.cores).toFixed(2),
+      (peakBytes / MIB).toFixed(0),
+      `${median} [${min}–${max}]`,
+      String(alerts),
+      String(failingRules.length),
     ];
   });
   return [

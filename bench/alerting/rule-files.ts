@@ -27,7 +27,9 @@ export function readGroups(path: string): readonly RuleGroup[] {
 export function ruleFileOf(groups: readonly RuleGroup[]): string {
   const probe = { alert: PROBE.alert, expr: PROBE.metric, labels: { scrape: '{{ $value }}' } };
   const given = groups.map(({ name, intervalMs, limit, rules }, index) => ({
-    ...{ name: `${index} ${name}`, interval: `${intervalMs}ms`, limit },
+    name: `${index} ${name}`,
+    interval: `${intervalMs}ms`,
+    limit,
     rules: rules.map(writtenRule),
   }));
   return JSON.stringify({ groups: [...given, { name: 'probe', interval: `${INTERVAL_MS}ms`, rules: [probe] }] });

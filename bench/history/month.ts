@@ -72,15 +72,25 @@ function round(tickMs: number): readonly DecisionOutcome[] {
   const skipped = (position: number, ofTickMs: number): DecisionOutcome => ({
     ...turnOf(position, ofTickMs),
     decidedAtMs: ofTickMs + position * STEP_MS,
-    ...{ outcome: 'skipped', reason: 'unchanged', lastToldAtMs: sentMs },
-    ...{ detail: '', claimHolder: null, attempts: 0, answers: [] },
+    outcome: 'skipped',
+    reason: 'unchanged',
+    lastToldAtMs: sentMs,
+    detail: '',
+    claimHolder: null,
+    attempts: 0,
+    answers: [],
   });
   const answer = { attempt: 1, atMs: sentMs, durationMs: 20, outcome: 'sent', reason: 'ok', message: '200 OK' };
   const sent: DecisionOutcome = {
     ...turnOf(0, tickMs),
     decidedAtMs: sentMs,
-    ...{ outcome: 'sent', reason: 'repeat interval elapsed', lastToldAtMs: tickMs - ROUND_MS },
-    ...{ detail: '200 OK', claimHolder: INSTANCES[0], attempts: 1, answers: [answer] },
+    outcome: 'sent',
+    reason: 'repeat interval elapsed',
+    lastToldAtMs: tickMs - ROUND_MS,
+    detail: '200 OK',
+    claimHolder: INSTANCES[0],
+    attempts: 1,
+    answers: [answer],
   };
   return [sent, skipped(1, tickMs), skipped(2, tickMs), skipped(0, tickMs + GROUP_INTERVAL_MS)];
 }

@@ -177,7 +177,13 @@ async function watch(relay: Relay, senders: Senders, stage: Stage, seconds: numb
   const grown = (name: keyof typeof after): number => after[name] - before[name];
   const perSecond = (name: keyof typeof after): number => grown(name) / grown('seconds');
   return {
-    ...{ subject, route, version, variant, series, kind, encoding },
+    subject,
+    route,
+    version,
+    variant,
+    series,
+    kind,
+    encoding,
     cores: perSecond('cpu'),
     peakMemoryBytes: Math.max(...(await memory.end())),
     ...(brokerPid !== undefined && {

@@ -17,7 +17,10 @@ export async function floorRelay(): Promise<Relay> {
   const floor = await launch({ name: 'floor', command: process.execPath, args, ready: () => httpOk(url) });
   const nothing = (): Promise<void> => Promise.resolve();
   return {
-    ...{ subject: 'tandem-embedded', variant: 'floor', route: '1.0', version: process.version },
+    subject: 'tandem-embedded',
+    variant: 'floor',
+    route: '1.0',
+    version: process.version,
     pid: floor.pid,
     writeUrl: url,
     begin: () => Promise.resolve({ idle: nothing, verify: nothing }),

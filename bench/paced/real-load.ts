@@ -126,7 +126,10 @@ function targetsOf(recordings: readonly Recording[], series: number, lifeMs: num
     chosen.push(random.pick(templates));
   }
   return chosen.map((template, number) => ({
-    ...{ number, template, lifeMs, intervalMs: random.pick(INTERVALS_MS) },
+    number,
+    template,
+    lifeMs,
+    intervalMs: random.pick(INTERVALS_MS),
     ageMs: Math.floor(((number + 0.5) / chosen.length) * lifeMs),
   }));
 }

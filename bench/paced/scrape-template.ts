@@ -18,9 +18,16 @@ const VALUE_FROM_END = 8 + 1 + TIME_BYTES;
 /** The labels that the Prometheus Operator gives a pod's series. The digits after a name are overwritten. */
 function targetLabels(job: string): Readonly<Record<string, string>> {
   return {
-    ...{ __replica__: 'prometheus-k8s-replica', cluster: 'prod-eu-cluster', prometheus: 'monitoring/k8s' },
-    ...{ job, service: job, container: job, namespace: 'monitoring', endpoint: 'http-metrics' },
-    ...{ pod: `${job}-7d9c6b8f54-pod`, instance: 'ip-10-42-pod:9100' },
+    __replica__: 'prometheus-k8s-replica',
+    cluster: 'prod-eu-cluster',
+    prometheus: 'monitoring/k8s',
+    job,
+    service: job,
+    container: job,
+    namespace: 'monitoring',
+    endpoint: 'http-metrics',
+    pod: `${job}-7d9c6b8f54-pod`,
+    instance: 'ip-10-42-pod:9100',
   };
 }
 
@@ -41,7 +48,8 @@ function reportOf({ series }: Recording): readonly RecordedSeries[] {
     scrape_series_added: 0,
   };
   return Object.entries(values).map(([name, value]) => ({
-    ...{ value, step: name === 'scrape_duration_seconds' ? 1e-5 : 0 },
+    value,
+    step: name === 'scrape_duration_seconds' ? 1e-5 : 0,
     labels: [{ name: '__name__', value: name }],
   }));
 }

@@ -74,8 +74,16 @@ async function measurePaced({ series, against, warmUpSeconds, seconds, report }:
     { loads: ['steady'], subjects: ['tandem-kafka', 'vmagent-zstd'] },
   ];
   const usual: PacedOptions = {
-    ...{ series: largest, subjects: embedded, loads: ['real'], routes: ['1.0'], encodings: ['snappy'] },
-    ...{ variants: [], against: undefined, warmUpSeconds, seconds, report },
+    series: largest,
+    subjects: embedded,
+    loads: ['real'],
+    routes: ['1.0'],
+    encodings: ['snappy'],
+    variants: [],
+    against: undefined,
+    warmUpSeconds,
+    seconds,
+    report,
   };
   const results: PacedResult[] = [];
   for (const stage of stages.filter((one) => one.series?.length !== 0))

@@ -140,7 +140,12 @@ async function measure(relay: Relay, loads: readonly PairsLoad[], leeway = 0): P
   const peakMemoryBytes = Math.max(...(await memory.end()));
   await delivery.verify(sent, 2 * leeway);
   return {
-    ...{ subject, variant, route, version, samples: sent.samples, bytes: total('bytes') },
+    subject,
+    variant,
+    route,
+    version,
+    samples: sent.samples,
+    bytes: total('bytes'),
     cpu: cpuBetween(before, after),
     busiestSeconds: Math.max(...Array.from(threadsAfter, ([id, seconds]) => seconds - (threadsBefore.get(id) ?? 0))),
     ...(brokerBefore && brokerAfter && { brokerCpu: cpuBetween(brokerBefore, brokerAfter) }),

@@ -130,8 +130,11 @@ async function measure(
   if (rules.length > 0) await untilCorrect('prometheus', ofPrometheus, { ...expected, rules: named('record') });
   const samples = (scrapes.shape.series * (toMs - fromMs)) / scrapes.shape.scrapeMs;
   return PEERS.map((peer, index) => ({
-    ...{ peer, rules: rules.length, samples },
-    ...{ cpuSeconds: seconds[index] ?? NaN, memoryBytes: memory[index] ?? NaN },
+    peer,
+    rules: rules.length,
+    samples,
+    cpuSeconds: seconds[index] ?? NaN,
+    memoryBytes: memory[index] ?? NaN,
   }));
 }
 

@@ -181,7 +181,11 @@ export async function appendScrape(log: Log, scrapes: ScrapeSource, scrape: numb
 export function watermarksAt(timeMs: number): readonly OutgoingRecord[] {
   const headers = encodeWatermark(timeMs);
   return Array.from({ length: PARTITIONS }, (_, partition) => ({
-    ...{ topic: DEDUPED, partition, key: null, value: null, headers },
+    topic: DEDUPED,
+    partition,
+    key: null,
+    value: null,
+    headers,
   }));
 }
 

@@ -110,8 +110,21 @@ async function assemble(sources) {
 
 /** The module allocates nothing and imports its memory, so it needs no runtime. */
 const FLAGS = [
-  ...['--runtime', 'stub', '--importMemory', '--noExportMemory', '--initialMemory', '1', '--use', 'abort='],
-  ...['--noAssert', '-O3', '--converge', '--enable', 'simd', '--enable', 'bulk-memory'],
+  '--runtime',
+  'stub',
+  '--importMemory',
+  '--noExportMemory',
+  '--initialMemory',
+  '1',
+  '--use',
+  'abort=',
+  '--noAssert',
+  '-O3',
+  '--converge',
+  '--enable',
+  'simd',
+  '--enable',
+  'bulk-memory',
 ];
 
 async function compileAssemblyScript(sources) {

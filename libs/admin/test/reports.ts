@@ -16,9 +16,16 @@ export type MetricFields = Readonly<Record<string, readonly SeriesFields[]>>;
 
 export function reportOf(metrics: MetricFields, fields: Partial<InstanceReport> = {}): InstanceReport {
   return {
-    ...{ id: 'one', services: ['ingest', 'dedup', 'forward'], version: '1', nodeVersion: 'v20', configHash: 'hash' },
+    id: 'one',
+    services: ['ingest', 'dedup', 'forward'],
+    version: '1',
+    nodeVersion: 'v20',
+    configHash: 'hash',
     rules: null,
-    ...{ startedAtMs: NOW_MS - 3_600_000, sentAtMs: NOW_MS, url: 'http://one:9460', notReady: [] },
+    startedAtMs: NOW_MS - 3_600_000,
+    sentAtMs: NOW_MS,
+    url: 'http://one:9460',
+    notReady: [],
     metrics: Object.entries(metrics).map(([name, all]) => ({
       name,
       omitted: 0,

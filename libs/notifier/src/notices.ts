@@ -148,9 +148,18 @@ export class Notices {
       description: `Tandem last heard from it at about ${new Date(heardAtMs).toISOString()}. Its alerts stay as they were, and no new ones fire.`,
     };
     const notice = {
-      ...{ id, tenant, labels, annotations: labelsOf(Object.entries(annotations)), page: () => '#/pairs' },
-      ...{ firedAtMs, announcedAtMs: nowMs, evaluatedAtMs: nowMs, intervalMs: 0, confirmedAtMs: nowMs },
-      ...{ isLate: false, isDeadMansSwitch: false },
+      id,
+      tenant,
+      labels,
+      annotations: labelsOf(Object.entries(annotations)),
+      page: () => '#/pairs',
+      firedAtMs,
+      announcedAtMs: nowMs,
+      evaluatedAtMs: nowMs,
+      intervalMs: 0,
+      confirmedAtMs: nowMs,
+      isLate: false,
+      isDeadMansSwitch: false,
     };
     if (isSilent) return [notice];
     const atMs = this.#startedAtMs;

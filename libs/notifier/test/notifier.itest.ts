@@ -60,8 +60,15 @@ function site(
 function start(storage: MemoryLogStorage, settings: () => NotifierSettings): { notifier: Notifier; metrics: Metrics } {
   const metrics = createMetrics({ version: 'test', processMetrics: false });
   const notifier = new Notifier({
-    ...{ log: new MemoryLog(storage), settings, metrics, logger: NO_LOGGER, clock: WALL_CLOCK },
-    ...{ group: 'notifier', userAgent: 'test', environment: {}, rules: { configured: [], heirs: new Heirs([]) } },
+    log: new MemoryLog(storage),
+    settings,
+    metrics,
+    logger: NO_LOGGER,
+    clock: WALL_CLOCK,
+    group: 'notifier',
+    userAgent: 'test',
+    environment: {},
+    rules: { configured: [], heirs: new Heirs([]) },
     topics: { rollups: 'rollups', clusters: 'clusters' },
     ownService: { name: 'tandem', find: () => Promise.resolve([]) },
   });
@@ -125,7 +132,8 @@ test('a restart that turns alerting off resolves the alerts that were firing', a
   await fire('default');
   const log = new MemoryLog(storage);
   const earlier = await log.join({
-    ...{ group: 'notifier', topics: ['rollups'] },
+    group: 'notifier',
+    topics: ['rollups'],
     onClaim: (claim) => claim.commit(0, [], JSON.stringify({ aliveAtMs: Date.now() })),
   });
   await until(async () => (await log.committed('notifier', 'rollups', 0)) === 0, { what: 'the commit' });

@@ -23,8 +23,12 @@ export function settingsOf(alerting: object = {}): NotifierSettings {
   });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   return {
-    ...{ isEnabled: true, alerting: parsed.config.alerting, externalUrl: 'http://tandem' },
-    ...{ tenantHeader: 'x-scope-orgid', tenantLabel: 'tandem_tenant', unlabelledTenant: 'default' },
+    isEnabled: true,
+    alerting: parsed.config.alerting,
+    externalUrl: 'http://tandem',
+    tenantHeader: 'x-scope-orgid',
+    tenantLabel: 'tandem_tenant',
+    unlabelledTenant: 'default',
     clusterLabelOf: () => 'cluster',
   };
 }
@@ -48,12 +52,10 @@ export function snapshotAt(second: number, episodes: readonly Episode[], changes
   const rules = [...latest].map(
     ([key, { name, labels, fires, active = fires, resolves = Infinity, expression = 'up' }]) => {
       const alert: Alert = {
-        ...{
-          labels: labelsOf(Object.entries({ alertname: name, ...labels })),
-          annotations: [],
-          value: 1,
-          activeAtMs: active * 1000,
-        },
+        labels: labelsOf(Object.entries({ alertname: name, ...labels })),
+        annotations: [],
+        value: 1,
+        activeAtMs: active * 1000,
         firedAtMs: fires <= second ? fires * 1000 : undefined,
         resolvedAtMs: resolves <= second ? resolves * 1000 : undefined,
         keepFiringSinceMs: undefined,
@@ -96,7 +98,8 @@ export class Rig {
     const startedAtMs = this.second * 1000;
     const count = (what: string, alerts: number): void => void (this.counts[what] = (this.counts[what] ?? 0) + alerts);
     const board = new AlertBoard({
-      ...{ startedAtMs, settings: () => this.settings },
+      startedAtMs,
+      settings: () => this.settings,
       isConfigured: ({ group }, ruleKey) => this.isConfigured(ruleKey, group),
       heirs: () => this.heirs,
       unreadable: () => count('unreadable', 1),

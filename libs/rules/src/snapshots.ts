@@ -132,16 +132,14 @@ export class SnapshotDecoder {
     if (this.#nextPiece > 0) return undefined;
     const { headers } = record;
     return {
-      ...{
-        tenant,
-        file,
-        group,
-        timeMs,
-        dueAtMs: readHeader(headers, 'dueAtMs'),
-        intervalMs,
-        isFinal,
-        rules: [...this.#rules.values()],
-      },
+      tenant,
+      file,
+      group,
+      timeMs,
+      dueAtMs: readHeader(headers, 'dueAtMs'),
+      intervalMs,
+      isFinal,
+      rules: [...this.#rules.values()],
       ...(headers[HEADER.kind] === CLUSTER_KIND && { cluster: headers[HEADER.cluster] ?? '' }),
       ...(isSummary(record) && { isSummary: true }),
     };

@@ -11,7 +11,10 @@ const MINUTE = 60_000;
 function groupOf(name: string, rules: Readonly<Record<string, string>>, more: Partial<RuleGroup> = {}): RuleGroup {
   const times = { intervalMs: MINUTE, evaluationOffsetMs: 0, queryOffsetMs: 0 };
   return {
-    ...{ name, file: 'f', ...times, limit: 0 },
+    name,
+    file: 'f',
+    ...times,
+    limit: 0,
     rules: Object.entries(rules).map(([record, text]) => {
       const parsed = parseExpression(text);
       if (!parsed.ok) throw new Error(parsed.problem.message);

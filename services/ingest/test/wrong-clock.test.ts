@@ -20,7 +20,11 @@ class Machine {
   async start(): Promise<this> {
     await this.#log.createTopics([{ name: SETTINGS.topic, partitions: 1, policy: 'delete', maxRecordBytes: 1 << 16 }]);
     this.#ingest = createIngest({
-      ...{ log: this.#log, reader: this.#log, settings: SETTINGS, logger: NO_LOGGER, now: this.#now },
+      log: this.#log,
+      reader: this.#log,
+      settings: SETTINGS,
+      logger: NO_LOGGER,
+      now: this.#now,
       metrics: createMetrics({ version: 'test', processMetrics: false }),
       clock: { now: () => this.#elapsedMs, schedule: () => () => undefined },
     });
@@ -33,7 +37,11 @@ class Machine {
     const trueMs = T0 + this.#elapsedMs;
     const bytes = Buffer.from(body([{ cluster: `c${aheadMs}`, replica: 'a', timestampMs: trueMs + aheadMs }]));
     const response = await this.#ingest?.routes[0]?.handler({
-      ...{ method: 'POST', path: '', params: {}, query: new URLSearchParams(), remoteAddress: '127.0.0.1' },
+      method: 'POST',
+      path: '',
+      params: {},
+      query: new URLSearchParams(),
+      remoteAddress: '127.0.0.1',
       headers: { 'content-type': 'application/x-protobuf', 'content-encoding': 'snappy' },
       signal: new AbortController().signal,
       readBody: () => Promise.resolve({ outcome: 'read', bytes }),

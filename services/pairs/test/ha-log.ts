@@ -46,9 +46,20 @@ export function clusterOutput(over: Partial<Cluster> = {}, partition = 0): Outgo
 }
 
 const SHARD = {
-  ...{ tenant: 't', cluster: 'prod', shard: 0, epoch: 1, replica: 'a', sourceOffset: 7 },
-  ...{ waitingFromOffset: null, doubtFromOffset: null, doubtUntilMs: null },
-  ...{ seams: [], atMs: T0, fills: [], watch: null, steps: [] },
+  tenant: 't',
+  cluster: 'prod',
+  shard: 0,
+  epoch: 1,
+  replica: 'a',
+  sourceOffset: 7,
+  waitingFromOffset: null,
+  doubtFromOffset: null,
+  doubtUntilMs: null,
+  seams: [],
+  atMs: T0,
+  fills: [],
+  watch: null,
+  steps: [],
 };
 
 /** Builds a shard's `clusters` record. By default, shard 0 of t/prod follows replica a. */

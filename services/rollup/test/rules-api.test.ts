@@ -8,11 +8,27 @@ import type { GroupReport, RuleReport } from '../src/status/rules-report.ts';
 const FIGURES = { query: 'up', health: 'unknown', seriesIn: 0, seriesOut: 0 } as const;
 const recording = (name: string, labels = {}): RuleReport => ({ ...FIGURES, type: 'recording', name, labels });
 const alerting = (name: string, labels = {}): RuleReport => ({
-  ...{ ...FIGURES, type: 'alerting', name, labels, key: JSON.stringify([name, null]), annotations: {} },
-  ...{ duration: 20, keepFiringFor: 0, state: 'unknown', firing: 0, pending: 0, alerts: [] },
+  ...FIGURES,
+  type: 'alerting',
+  name,
+  labels,
+  key: JSON.stringify([name, null]),
+  annotations: {},
+  duration: 20,
+  keepFiringFor: 0,
+  state: 'unknown',
+  firing: 0,
+  pending: 0,
+  alerts: [],
 });
 const group = (file: string, name: string, ...rules: RuleReport[]): GroupReport => ({
-  ...{ file, name, source: 'rules', interval: 10, queryOffset: 0, limit: 0, rules },
+  file,
+  name,
+  source: 'rules',
+  interval: 10,
+  queryOffset: 0,
+  limit: 0,
+  rules,
 });
 
 const GROUPS = [
@@ -80,7 +96,11 @@ test('alerting rules have the pending and firing alerts of all tenants, in Prome
   const common = { annotations: {}, value: '1e+00' };
   expect(evaluated?.rules).toMatchObject([
     {
-      ...{ state: 'firing', health: 'ok', duration: 20, evaluationTime: 0, lastEvaluation: '1970-01-01T00:00:30.000Z' },
+      state: 'firing',
+      health: 'ok',
+      duration: 20,
+      evaluationTime: 0,
+      lastEvaluation: '1970-01-01T00:00:30.000Z',
       alerts: [
         {
           ...common,

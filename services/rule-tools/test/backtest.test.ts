@@ -56,9 +56,19 @@ async function run(pipeline: Pipeline, options: Partial<BacktestLogOptions> = {}
   const file = readRuleFile(JSON.stringify({ groups: GROUPS }), 'rules.yml', defaults);
   const log = new MemoryLog(pipeline.storage);
   return backtestLog({
-    ...{ log, topic: 'deduped', groups: file.ok ? file.groups : [], isTried: ({ name }) => name === 'tried' },
-    ...{ tenant: 'anonymous', fromMs: at(30), toMs: at(90), settledMs: 0, defaultStepMs: MINUTE },
-    ...{ maxDecodedBytes: 1 << 20, listed: 10, onProgress: () => undefined, signal: new AbortController().signal },
+    log,
+    topic: 'deduped',
+    groups: file.ok ? file.groups : [],
+    isTried: ({ name }) => name === 'tried',
+    tenant: 'anonymous',
+    fromMs: at(30),
+    toMs: at(90),
+    settledMs: 0,
+    defaultStepMs: MINUTE,
+    maxDecodedBytes: 1 << 20,
+    listed: 10,
+    onProgress: () => undefined,
+    signal: new AbortController().signal,
     ...options,
   }).finally(() => log.close());
 }

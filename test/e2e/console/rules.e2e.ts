@@ -54,8 +54,12 @@ describeWithBrowser('the Rules page', () => {
     await browser.open('#/rules');
     await until(async () => (await cellsOf('job:requests:sum'))[6] === '4', { what: 'the series of both tenants' });
     expect((await cellsOf('job:requests:sum')).slice(1)).toEqual([
-      ...['ok', expect.stringMatching(/^http\s+every 2s$/u), expect.stringContaining('ago')],
-      ...[expect.stringMatching(/^\d\ds$/u), '8', '4'],
+      'ok',
+      expect.stringMatching(/^http\s+every 2s$/u),
+      expect.stringContaining('ago'),
+      expect.stringMatching(/^\d\ds$/u),
+      '8',
+      '4',
     ]);
     const rows = await page.locator('tbody tr').allInnerTexts();
     expect(rows[0]).toMatch(/requests:clash.*same labelset.*failing/su);
@@ -95,7 +99,10 @@ describeWithBrowser('the Rules page', () => {
     expect(parse(await page.locator('.snippet pre').innerText())).toEqual({
       scrape_configs: [
         {
-          ...{ job_name: 'tandem', honor_labels: true, metrics_path: '/federate', params: { 'match[]': [match] } },
+          job_name: 'tandem',
+          honor_labels: true,
+          metrics_path: '/federate',
+          params: { 'match[]': [match] },
           http_headers: { 'X-Scope-OrgID': { values: ['team2'] } },
           static_configs: [{ targets: [new URL(tandem.url).host] }],
         },
@@ -112,10 +119,14 @@ describeWithBrowser('the Rules page', () => {
     await page.locator('.cm-content').focus();
     await page.keyboard.insertText(
       [
-        ...['- record: job:requests:rate30d', '  expr: sum by (job) (rate(requests[30d]))'],
-        ...['- record: job:requests:ahead', '  expr: 1 + sum(requests offset -1m)'],
-        ...['- record: job:requests:sum', '  expr: sum by (job) (requests)'],
-        ...[`- alert: ${JSON.stringify(HOSTILE)}`, '  expr: up == 0'],
+        '- record: job:requests:rate30d',
+        '  expr: sum by (job) (rate(requests[30d]))',
+        '- record: job:requests:ahead',
+        '  expr: 1 + sum(requests offset -1m)',
+        '- record: job:requests:sum',
+        '  expr: sum by (job) (requests)',
+        `- alert: ${JSON.stringify(HOSTILE)}`,
+        '  expr: up == 0',
       ].join('\n'),
     );
     await page.keyboard.press('Control+Enter');
@@ -181,8 +192,11 @@ describeWithBrowser('the Rules page', () => {
       expect(await view(apart.url, 'seriesNames', { tenant: 'anonymous' }, alice)).toMatchObject({ status: 403 });
       const match = 'job:requests:sum';
       expect(await view(apart.url, 'federation', { match }, alice)).toMatchObject({
-        ...{ tenant: 'team2', series: 1, bytes: (await federate(match, 'team2')).length },
-        ...{ needsCredentials: true, target: tandem.url },
+        tenant: 'team2',
+        series: 1,
+        bytes: (await federate(match, 'team2')).length,
+        needsCredentials: true,
+        target: tandem.url,
       });
       expect(await view(apart.url, 'federation', { match, tenant: 'anonymous' }, alice)).toMatchObject({ status: 403 });
       expect(await view(apart.url, 'federation', { match }, bob)).toMatchObject({ status: 403 });

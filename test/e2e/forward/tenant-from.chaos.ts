@@ -57,7 +57,9 @@ describeWith('a target that takes the tenant from a label', () => {
     const backend = await open();
     const store = await new TenantStore().start();
     const target = {
-      ...{ url: store.writeUrl, tenant_header: 'X-Scope-OrgID', tenant_from: { label: 'namespace' } },
+      url: store.writeUrl,
+      tenant_header: 'X-Scope-OrgID',
+      tenant_from: { label: 'namespace' },
       queue_config: { max_backoff: '500ms' },
     };
     const config = `${backend.config}\nforward: ${JSON.stringify({ targets: [target] })}`;

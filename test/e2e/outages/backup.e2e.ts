@@ -46,8 +46,11 @@ beforeAll(async () => {
   await writeFile(join(folder.path, 'rules.yml'), JSON.stringify({ groups: [{ name: 'g', interval: '1s', rules }] }));
   const { url } = await start('data');
   const silence = {
-    ...{ matchers: [{ name: 'a', value: 'b', isRegex: false }], createdBy: 'me', comment: 'to be restored' },
-    ...{ startsAt: new Date().toISOString(), endsAt: new Date(Date.now() + 86_400_000).toISOString() },
+    matchers: [{ name: 'a', value: 'b', isRegex: false }],
+    createdBy: 'me',
+    comment: 'to be restored',
+    startsAt: new Date().toISOString(),
+    endsAt: new Date(Date.now() + 86_400_000).toISOString(),
   };
   const headers = { 'content-type': 'application/json' };
   await fetch(`${url}/api/v2/silences`, { method: 'POST', headers, body: JSON.stringify(silence) });

@@ -26,7 +26,10 @@ async function storeWindows(halfHours: number): Promise<void> {
   const log = await openEmbeddedLog({ path: join(folder.path, 'data/log') });
   await log.createTopics(topicSettings({ prefix: 'tandem.', partitions: 1 }));
   const store = new PartStore({
-    ...{ log, topics, index: new PartIndex(log, 'tandem.window-index'), spread: [] },
+    log,
+    topics,
+    index: new PartIndex(log, 'tandem.window-index'),
+    spread: [],
     author: { stage: 'history', layout: 0, partition: 0, writer: 'rollup' },
     commit: (records) => log.append(records).then(() => undefined),
     signal: new AbortController().signal,

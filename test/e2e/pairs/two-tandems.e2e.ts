@@ -55,8 +55,13 @@ async function scrapeBoth(): Promise<void> {
     const series = Array.from(
       text.matchAll(/^(tandem_ingest_route_info)\{log="(\w+)",route="(\w+)"\}/gm),
       ([, __name__ = '', log = '', route = '']) => ({
-        ...{ __name__, log, route },
-        ...{ __replica__: 'a', cluster: 'monitoring', job: 'tandem', instance: new URL(url).host },
+        __name__,
+        log,
+        route,
+        __replica__: 'a',
+        cluster: 'monitoring',
+        job: 'tandem',
+        instance: new URL(url).host,
       }),
     );
     await settleAll([first, second].map((to) => send(to, series, [Date.now()])));

@@ -60,7 +60,8 @@ describe('tandem demo', () => {
     const [, question = ''] = sent[0]?.generatorURL.split(`${url}#/rules/why?`) ?? [];
     const why: unknown = await (await fetch(`${url}api/v1/console/views/whyAlert?${question}`)).json();
     expect(why).toMatchObject({
-      ...{ cause: 'told', alert: { value: '10' } },
+      cause: 'told',
+      alert: { value: '10' },
       suppliers: expect.arrayContaining([expect.objectContaining({ cluster: 'demo', replica: 'a' })]),
     });
     running.signal('SIGINT');

@@ -5,8 +5,12 @@ import type { RecordingRule } from '@tandem/rules/planning';
 export function writtenRule({ record, text: expr, labels, alerting }: RecordingRule): object {
   if (alerting === undefined) return { record, expr, labels: objectOf(labels) };
   return {
-    ...{ alert: alerting.name, expr, for: `${alerting.forMs}ms`, keep_firing_for: `${alerting.keepFiringForMs}ms` },
-    ...{ labels: objectOf(alerting.labels), annotations: objectOf(alerting.annotations) },
+    alert: alerting.name,
+    expr,
+    for: `${alerting.forMs}ms`,
+    keep_firing_for: `${alerting.keepFiringForMs}ms`,
+    labels: objectOf(alerting.labels),
+    annotations: objectOf(alerting.annotations),
   };
 }
 

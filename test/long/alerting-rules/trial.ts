@@ -58,7 +58,9 @@ export function tryRule(rule: RecordingRule, random: Random): Trial | string {
     if (best.hasFailed || !next.hasFailed) best = next;
   }
   return {
-    ...{ hasFired: best.hasFired, hasResolved: best.hasResolved, hasFailed: best.hasFailed },
+    hasFired: best.hasFired,
+    hasResolved: best.hasResolved,
+    hasFailed: best.hasFailed,
     rules: { groups: [{ name: 'g', rules: [writtenRule(rule)] }] },
     test: { evaluation_interval: `${intervalMs}ms`, tests: [unitTestOf(name, best, scrapes)] },
   };
@@ -103,20 +105,24 @@ function alertsOf({ alerts }: Tick): NonNullable<Tick['alerts']>['snapshot']['ru
 function unitTestOf(alertname: string, { series, ticks }: Attempt, { startMs, intervalMs }: Scrapes): object {
   const at = ({ timeMs }: Tick): object => ({ eval_time: `${timeMs - startMs}ms` });
   return {
-    ...{ interval: `${intervalMs}ms`, start_timestamp: startMs / 1000 },
-    ...{ external_labels: objectOf(EXTERNAL.externalLabels), external_url: EXTERNAL.externalUrl },
+    interval: `${intervalMs}ms`,
+    start_timestamp: startMs / 1000,
+    external_labels: objectOf(EXTERNAL.externalLabels),
+    external_url: EXTERNAL.externalUrl,
     input_series: series.map(({ labels, values }) => ({
       series: notationOf(labels),
       values: values.map((value) => value ?? '_').join(' '),
     })),
     alert_rule_test: ticks.map((tick) => ({
-      ...{ ...at(tick), alertname },
+      ...at(tick),
+      alertname,
       exp_alerts: alertsOf(tick)
         .filter(({ firedAtMs, resolvedAtMs }) => firedAtMs !== undefined && resolvedAtMs === undefined)
         .map(({ labels, annotations }) => ({ exp_labels: objectOf(labels), exp_annotations: objectOf(annotations) })),
     })),
     promql_expr_test: ticks.map((tick) => ({
-      ...{ ...at(tick), expr: `{__name__=~"ALERTS|ALERTS_FOR_STATE", alertname=${JSON.stringify(alertname)}}` },
+      ...at(tick),
+      expr: `{__name__=~"ALERTS|ALERTS_FOR_STATE", alertname=${JSON.stringify(alertname)}}`,
       exp_samples: tick.elements.map(({ labels, value }) => ({ labels: notationOf(labels), value })),
     })),
   };

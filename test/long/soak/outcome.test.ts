@@ -26,7 +26,11 @@ function findingsOf(curves: Curves = {}, books: Partial<Books> = {}, rest: Parti
     values: Object.fromEntries(Object.entries({ ...LEVEL, ...curves }).map(([name, of]) => [name, of(day)])),
   }));
   const sound: Books = {
-    ...{ acknowledged: 100, missing: [], surplus: [], scrapesGivenUp: 0, pages: PAGES },
+    acknowledged: 100,
+    missing: [],
+    surplus: [],
+    scrapesGivenUp: 0,
+    pages: PAGES,
     refusing: { fromMs: 4 * DAY_MS - 4 * HOUR_MS, toMs: 4 * DAY_MS },
     windows: [{ atMs: END_MS, result: 9, stored: 9 }],
   };

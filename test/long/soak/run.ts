@@ -82,7 +82,9 @@ export function runSoak(logFile: string, report: (message: string) => void): Pro
     const counts = metrics.matchAll(/^tandem_forward_(?:dropped|lost_to_retention)_samples_total\b.* (\d+)$/gmu);
     const used = await Promise.all([tandem.process.pid, process.pid].map(cpuOf));
     return {
-      ...{ readings, refusedPosts, books: outside.books() },
+      readings,
+      refusedPosts,
+      books: outside.books(),
       countedLost: [...counts].reduce((sum, [, count]) => sum + Number(count), 0),
       cpuSeconds: used.reduce((sum, usage) => sum + cpuSeconds(usage), 0),
     };

@@ -57,8 +57,11 @@ export function scrapesAt(timeMs: number, startMs: number): readonly Scrape[] {
       const image = createHash('shake128', { outputLength: BALLAST }).update(String(pod)).digest('base64url');
       return METRICS.map((metric) => ({
         labels: Object.entries({
-          ...{ __name__: metric, [REPLICA_LABEL]: replica, cluster: tenant },
-          ...{ instance: `pod-${pod}`, job: 'shop' },
+          __name__: metric,
+          [REPLICA_LABEL]: replica,
+          cluster: tenant,
+          instance: `pod-${pod}`,
+          job: 'shop',
           ...(metric === 'memory_bytes' && { image: image.slice(0, BALLAST) }),
         }).map(([name, value]) => ({ name, value })),
         samples: [{ timestampMs, value: values[metric], stale: ageMs === POD_LIFE_MS }],

@@ -10,10 +10,18 @@ const MOST_USED = [
   ...['tenant_header', 'write_relabel_configs'].map((key) => `forward.targets[].${key}`),
   ...['labels', 'cluster_label', 'replica_label', 'failover_timeout'].map((key) => `dedup.${key}`),
   ...['listen_address', 'external_url', 'allowed_hosts', 'allowed_origins', 'config_file'].map((key) => `web.${key}`),
-  ...['storage.path', 'storage.max_size', 'stream.samples_retention_time', 'log.level', 'reload.poll_interval'],
+  'storage.path',
+  'storage.max_size',
+  'stream.samples_retention_time',
+  'log.level',
+  'reload.poll_interval',
   ...['rule_files', 'alerting.enabled', 'alerting.alertmanagers', 'federate.match'].map((key) => `rollup.${key}`),
-  ...['alerts.config_file', 'ingest.max_series_per_cluster'],
-  ...['stream.driver', 'stream.kafka.brokers', 'lease.driver', 'lease.redis.url'],
+  'alerts.config_file',
+  'ingest.max_series_per_cluster',
+  'stream.driver',
+  'stream.kafka.brokers',
+  'lease.driver',
+  'lease.redis.url',
 ];
 
 const COLUMNS = ['key', 'type', 'default', 'description'];

@@ -43,7 +43,9 @@ const OPERATIONS: readonly Operation[] = [
   operation({ ...ECHO, name: 'local', role: 'local', load: () => Promise.resolve(echo) }),
 ];
 const { views, actions } = serveOperations(OPERATIONS, {
-  ...{ log, config: () => ({}), now: () => NOW_MS },
+  log,
+  config: () => ({}),
+  now: () => NOW_MS,
   stopping: new AbortController().signal,
 });
 
@@ -56,7 +58,10 @@ async function command(line: string): Promise<{ output: string; opened: readonly
   const print = jest.spyOn(console, 'log').mockReturnValue();
   const opened: unknown[] = [];
   const hostOf = (argv: readonly string[]): Host<unknown> => ({
-    ...{ version: '', argv, config: () => ({}), configOrDefaults: () => ({}) },
+    version: '',
+    argv,
+    config: () => ({}),
+    configOrDefaults: () => ({}),
     withLog: (work, access) => {
       opened.push(access, ...argv);
       return work({ log, config: {}, by: 'ann' });

@@ -28,7 +28,9 @@ async function setUp({ hasTopic = true, isService = false } = {}) {
   const own = isService ? { history: new RateHistory(), latest } : undefined;
   const reader = new InstanceReader({ topic, own, signal, now });
   return {
-    ...{ log, topic, reader },
+    log,
+    topic,
+    reader,
     report: (id: string, perSecond = 0, fields: Partial<InstanceReport> = {}) => {
       const report = reportOf(
         { tandem_ingest_samples_total: [{ perSecond }] },

@@ -20,7 +20,11 @@ function startReporter(answer: () => Promise<void>) {
   const reporter = new Reporter({
     supervisor,
     reported: ['tandem_task_trouble'],
-    ...{ id: 'one', services: ['dedup'], version: '1', config: () => ({}), now: () => Date.now() },
+    id: 'one',
+    services: ['dedup'],
+    version: '1',
+    config: () => ({}),
+    now: () => Date.now(),
     server: () => ({
       url: 'http://10.0.0.1:1',
       address: { host: '10.0.0.1', port: 1 },

@@ -44,7 +44,10 @@ export function judgeEntries(
     const series = merged.flatMap((each) => each.series);
     const aggregates = keysWithout(series, entry.without).size;
     return {
-      ...{ match: entry.match, without: entry.without, series: series.length, aggregates },
+      match: entry.match,
+      without: entry.without,
+      series: series.length,
+      aggregates,
       samplesPerMinute: inventory.samplesPerMinute(series),
       aggregateSamplesPerMinute: Math.round((aggregates * 60_000) / intervalMs),
       problems: metrics.flatMap((each) => problemsOf(each, entry, intervalMs, inventory)),

@@ -96,7 +96,10 @@ export function planAggregates(settings: AggregateVersion, queryOffsetMs = 0): P
     group: { name, file: FILE, intervalMs, evaluationOffsetMs: 0, queryOffsetMs, limit: 0, perCluster: clusters },
     aggregates: { target: name, entries, intervalMs, clusters },
     ...(entries.length > 0 ? { rules: [aggregates, check], leaves: all } : { rules: [], leaves: [] }),
-    ...{ historyLeaves: [], stepsMs: [], isCumulative: true, laneScheme: PER_CLUSTER },
+    historyLeaves: [],
+    stepsMs: [],
+    isCumulative: true,
+    laneScheme: PER_CLUSTER,
   };
 }
 

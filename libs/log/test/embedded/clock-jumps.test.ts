@@ -34,7 +34,9 @@ test.each(['running', 'stopped'])(
     try {
       await log.createTopics(
         names.map((name) => ({
-          ...{ name, partitions: 1, maxRecordBytes: 1000 },
+          name,
+          partitions: 1,
+          maxRecordBytes: 1000,
           ...(name === 'silences' ? { policy: 'compact' } : { policy: 'delete', retentionMs: 60 * MINUTE }),
         })),
       );

@@ -14,8 +14,16 @@ const TOPIC = 'topic';
  * and on a busy machine each would take longer than these small segments last.
  */
 const slowed = (call: string, byMs: number): string[] => [
-  ...['-D', '-f', '-qq', '--seccomp-bpf', '-o', '/dev/null'],
-  ...['-e', `trace=${call}`, '-e', `inject=${call}:delay_exit=${byMs * 1000}`],
+  '-D',
+  '-f',
+  '-qq',
+  '--seccomp-bpf',
+  '-o',
+  '/dev/null',
+  '-e',
+  `trace=${call}`,
+  '-e',
+  `inject=${call}:delay_exit=${byMs * 1000}`,
 ];
 /** Leaves a commit in the file well before its writer has synced it. */
 const SLOW_COMMIT = slowed('writev', 400);

@@ -32,7 +32,8 @@ const SHORT_TIMES = {
 };
 
 const record = (topic: string, value: string | null, key: string | null = null): OutgoingRecord => ({
-  ...{ topic, partition: 0 },
+  topic,
+  partition: 0,
   key: key === null ? null : Buffer.from(key),
   value: value === null ? null : Buffer.from(value),
 });

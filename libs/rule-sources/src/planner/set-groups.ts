@@ -82,8 +82,10 @@ function limitsOf(tenant: string, { tenants, tenant_limits: usual }: RuleConfig[
   const of = (key: keyof TenantLimits): number =>
     entries.find((entry) => entry[key] !== undefined)?.[key] ?? usual[key];
   return {
-    ...{ max_rules: of('max_rules'), max_series: of('max_series') },
-    ...{ max_results: of('max_results'), min_interval: of('min_interval') },
+    max_rules: of('max_rules'),
+    max_series: of('max_series'),
+    max_results: of('max_results'),
+    min_interval: of('min_interval'),
   };
 }
 

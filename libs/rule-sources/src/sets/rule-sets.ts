@@ -45,7 +45,8 @@ export class RuleSets {
     const problem = 'cannot store changed rule sets, trying again';
     this.#following = this.#follow();
     this.#membership = await log.join({
-      ...{ group, topics: [topic] },
+      group,
+      topics: [topic],
       onClaim: (claim) => (claim.partition === 0 ? new Keeper(this.#options, claim).run() : ended(claim)),
       onError: this.#supervisor.watch({ name: 'store rule sets', problem, signal: this.#stopping.signal }),
     });

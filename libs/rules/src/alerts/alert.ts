@@ -63,8 +63,11 @@ export function alertBy(alert: Alert, timeMs: number): Alert {
   const by = (ms: number | undefined): number | undefined => ms && Math.min(ms, timeMs);
   const { activeAtMs, firedAtMs, resolvedAtMs, keepFiringSinceMs } = alert;
   return {
-    ...{ ...alert, activeAtMs: Math.min(activeAtMs, timeMs), firedAtMs: by(firedAtMs) },
-    ...{ resolvedAtMs: by(resolvedAtMs), keepFiringSinceMs: by(keepFiringSinceMs) },
+    ...alert,
+    activeAtMs: Math.min(activeAtMs, timeMs),
+    firedAtMs: by(firedAtMs),
+    resolvedAtMs: by(resolvedAtMs),
+    keepFiringSinceMs: by(keepFiringSinceMs),
   };
 }
 

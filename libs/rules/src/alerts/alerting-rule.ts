@@ -37,7 +37,11 @@ export function alertingRuleOf(written: WrittenRule, seen: Set<string>): Recordi
     (label) => ![ALERT_NAME, ALERT_STATE].includes(label.name) && !label.value.includes('{{'),
   );
   return {
-    ...{ record: ALERTS, labels: [{ name: ALERT_NAME, value: name }, ...fixed], text, expression, line },
+    record: ALERTS,
+    labels: [{ name: ALERT_NAME, value: name }, ...fixed],
+    text,
+    expression,
+    line,
     alerting: {
       name,
       key: keyOf(name, labels, seen),

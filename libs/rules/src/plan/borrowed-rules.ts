@@ -19,7 +19,11 @@ function asSubquery(selector: Selector, borrowed: readonly RuleGroup[]): Express
   if (groups.length === 0) return selector;
   const stepMs = Math.min(...groups.map(({ intervalMs }) => intervalMs));
   const steps: SelectorAsSubquery = {
-    ...{ kind: 'subquery', span, stepMs, offsetMs, rangeMs: rangeMs ?? stepMs },
+    kind: 'subquery',
+    span,
+    stepMs,
+    offsetMs,
+    rangeMs: rangeMs ?? stepMs,
     body: { kind: 'selector', span, matchers },
     matchers: matchers.filter(({ name }) => name !== METRIC_NAME),
   };

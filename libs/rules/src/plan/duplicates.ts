@@ -46,7 +46,12 @@ function duplicateLeaf({ rule, leaves = [] }: PlannedRule, metric: string, { gro
   const leaf: Leaf = {
     id: JSON.stringify(['duplicates', fixed, partitionBy, possible, rangeMs]),
     program: {
-      ...{ matchers, metric, rangeMs, offsetMs: 0, nameless: false, seesAhead: true },
+      matchers,
+      metric,
+      rangeMs,
+      offsetMs: 0,
+      nameless: false,
+      seesAhead: true,
       evaluate: ({ ended }) => (ended ? undefined : 1),
     },
     relabel,

@@ -116,7 +116,8 @@ function planGroup(
     const common = {
       program,
       ...reads,
-      ...{ reads: own, branches },
+      reads: own,
+      branches,
       isOnPrimary: graph.isOnPrimary(node),
       isInHistory: graph.isInHistory(node),
       outlastsInput,

@@ -69,7 +69,9 @@ export class Webhook extends Loopback {
     const { groupKey, status, alerts } = body;
     const delivery = {
       sender: String(request.headers['x-sender']),
-      ...{ groupKey, status, alerts },
+      groupKey,
+      status,
+      alerts,
       atMs: Date.now(),
       beside: this.#begin(groupKey, response),
       answered: () => answer.status,

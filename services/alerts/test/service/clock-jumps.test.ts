@@ -36,7 +36,10 @@ test.each(['kept', 'changed', 'expired'] as const)(
     const silence = (id: string | undefined, value: string, forMs: number): void =>
       void backend.setSilence(id, {
         matcherSets: [[{ name: 'alertname', type: '=', value }]],
-        ...{ endsAtMs: START_MS + forMs, createdBy: 'ops', comment: value, annotations: new Map() },
+        endsAtMs: START_MS + forMs,
+        createdBy: 'ops',
+        comment: value,
+        annotations: new Map(),
       });
     const active = (): readonly (readonly [string, number])[] =>
       [...backend.silences()]
@@ -73,7 +76,10 @@ describe.each([
     await world.run(1000);
     void running[0]?.service.backend.setSilence(undefined, {
       matcherSets: [[{ name: 'alertname', type: '=', value: 'Known' }]],
-      ...{ endsAtMs: START_MS + 60 * MINUTE, createdBy: 'ops', comment: 'known', annotations: new Map() },
+      endsAtMs: START_MS + 60 * MINUTE,
+      createdBy: 'ops',
+      comment: 'known',
+      annotations: new Map(),
     });
     for (let at = 0; at <= 13 * MINUTE; at += MINUTE / 2) {
       await world.time.runUntil(START_MS + at + 2000);

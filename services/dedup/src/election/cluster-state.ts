@@ -78,8 +78,11 @@ export function setBack(state: ClusterState, nowMs: number): ClusterState {
   return {
     ...state,
     ...own,
-    ...{ heardAtMs: capped(heardAtMs), announcedAtMs: capped(heardAtMs), electedAtMs: capped(electedAtMs) },
-    ...{ receivedAtMs: capped(receivedAtMs), handedOverAtMs: handedOverAtMs === null ? null : capped(handedOverAtMs) },
+    heardAtMs: capped(heardAtMs),
+    announcedAtMs: capped(heardAtMs),
+    electedAtMs: capped(electedAtMs),
+    receivedAtMs: capped(receivedAtMs),
+    handedOverAtMs: handedOverAtMs === null ? null : capped(handedOverAtMs),
   };
 }
 

@@ -27,9 +27,18 @@ export function readCommand(record: Pick<LogRecord, 'value' | 'headers'>): Recei
  */
 export function sweepCommand(atMs: number): Pick<OutgoingRecord, 'key' | 'value' | 'headers'> {
   const { value, headers } = commandRecord.encode({
-    ...{ id: 'sweep', tenant: '', cluster: '', command: 'release', replica: null, by: 'dedup', atMs },
+    id: 'sweep',
+    tenant: '',
+    cluster: '',
+    command: 'release',
+    replica: null,
+    by: 'dedup',
+    atMs,
     why: 'to sweep a partition that gets no records',
-    ...{ outcome: null, epoch: null, sourcePartition: null, sourceOffset: null },
+    outcome: null,
+    epoch: null,
+    sourcePartition: null,
+    sourceOffset: null,
   });
   return { key: clusterKey('', ''), value, headers: { ...headers, [HEADER.kind]: COMMAND_KIND } };
 }

@@ -25,8 +25,13 @@ class Site {
   async start(): Promise<void> {
     await this.#log.createTopics(topicSettings({ prefix: '', partitions: 1 }));
     this.#service = createDedup({
-      ...{ log: this.#log, leases: new MemoryLeaseStore(), topics: TOPICS, settings: SETTINGS, instance: 'test' },
-      ...{ logger: NO_LOGGER, metrics: createMetrics({ version: 'test', processMetrics: false }) },
+      log: this.#log,
+      leases: new MemoryLeaseStore(),
+      topics: TOPICS,
+      settings: SETTINGS,
+      instance: 'test',
+      logger: NO_LOGGER,
+      metrics: createMetrics({ version: 'test', processMetrics: false }),
       clock: {
         now: () => SYSTEM_CLOCK.now(),
         schedule: (run, delayMs) => SYSTEM_CLOCK.schedule(delayMs === 500 ? this.#counted(run) : run, delayMs / 500),

@@ -27,7 +27,11 @@ const healthy = (replica: string): fc.Arbitrary<Sender & { readonly again: numbe
       again: fc.constantFrom(0, 0.1, 0.3),
     })
     .map(({ seed, every, phase, late, offset, size, again }) => ({
-      ...{ replica, every, from: phase * every, again, seed },
+      replica,
+      every,
+      from: phase * every,
+      again,
+      seed,
       jitter: (at: number) => late * noise(seed, at),
       // Timestamps are more regular than arrivals, because a step of 1.5 intervals would count as a lost scrape.
       lag: (at: number) => 1 + offset + Math.min(3, 0.3 * every) * noise(seed + 1, at),
@@ -76,7 +80,9 @@ const unsteady = (replica: string): fc.Arbitrary<Sender> =>
     .map(({ seed, every, period, fault }) => {
       const isBad = (at: number): boolean => noise(seed, Math.floor(at / period)) < 0.4;
       return {
-        ...{ replica, every, from: noise(seed, 1) * every },
+        replica,
+        every,
+        from: noise(seed, 1) * every,
         lag: (at: number) => (isBad(at) ? lagWhen(fault) : 1),
         samples: (at: number) => (isBad(at) && fault === 'partial' ? 30 : 100),
         up: (at: number) => [10, isBad(at) && fault === 'down' ? 7 : 0] as const,

@@ -40,8 +40,12 @@ function recordsOfOne(sender: Sender, seconds: number): readonly JudgedRecord[] 
       clusterId: 'user/c',
       replica,
       timestampMs: Math.round(START_MS + (at + Math.max(0, jitter(at))) * 1000),
-      ...{ minTimestampMs: maxTimestampMs, maxTimestampMs, samples: samples(at), sizeBytes: 1000 },
-      ...{ upSamples, downSamples },
+      minTimestampMs: maxTimestampMs,
+      maxTimestampMs,
+      samples: samples(at),
+      sizeBytes: 1000,
+      upSamples,
+      downSamples,
     });
   }
   return records;

@@ -112,7 +112,12 @@ describe('a pair of collectors that pass on pushes once a minute', () => {
     const wait = batching(replica === 'a' ? 0 : 77);
     return moments.flatMap((from) =>
       [8192, 300].map((size, batch) => ({
-        ...{ replica, every: 60, from, until, samples: () => size, up: () => [0, 0] as const },
+        replica,
+        every: 60,
+        from,
+        until,
+        samples: () => size,
+        up: () => [0, 0] as const,
         jitter: (at: number) => (at === 0 && replica === 'a' ? 0 : 0.01 + wait(at + batch) / 5),
       })),
     );

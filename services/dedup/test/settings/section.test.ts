@@ -195,7 +195,13 @@ describe('configuration', () => {
     const own = { tenant: 'b', cluster_label: 'k8s_cluster', replica_label: 'prometheus_replica' };
     const { json } = settingsDocument(dedupSettings(dedupSection.parse({ overrides: [own] }), ENVIRONMENT));
     expect(Object.keys(JSON.parse(json) as object)).toEqual([
-      ...['elections', 'fill', 'fillOverrides', 'outOfOrder', 'overrides', 'replicaLabel', 'seamWindowMs'],
+      'elections',
+      'fill',
+      'fillOverrides',
+      'outOfOrder',
+      'overrides',
+      'replicaLabel',
+      'seamWindowMs',
     ]);
     expect(json).not.toContain('prometheus_replica');
   });

@@ -39,8 +39,14 @@ function recordOf({ replica, at, shard, samples }: Scraped, reached: boolean): T
   const downTargets = reached || !scanned.ok ? [] : scanned.summary.downTargets;
   const span = { minTimestampMs: timestampMs, maxTimestampMs: timestampMs };
   const headers = encodeSamplesHeaders({
-    ...{ tenant: 't', pair: { cluster: 'c', replica }, shard, protocol: '2.0', samples: samples.length, span },
-    ...{ receivedAtMs: timestampMs, downTargets },
+    tenant: 't',
+    pair: { cluster: 'c', replica },
+    shard,
+    protocol: '2.0',
+    samples: samples.length,
+    span,
+    receivedAtMs: timestampMs,
+    downTargets,
   });
   return { timestampMs: timestampMs + 500, key: shardKey('t', 'c', shard), value: compress(body), headers };
 }
@@ -67,9 +73,18 @@ function elected(replica: string | null, epoch: number, at: number): readonly Te
     timestampMs: T0 + at * 1000,
     key: shardKey('t', 'c', shard),
     ...barrierRecord.encode({
-      ...{ tenant: 't', cluster: 'c', shard, epoch, replica, reason: 'first-seen', electedAtMs: T0 + at * 1000 },
-      ...{ previousReplica: null, previousReceivedAtMs: null, previousHighTimestampMs: null },
-      ...{ sourcePartition: 0, sourceOffset: 0 },
+      tenant: 't',
+      cluster: 'c',
+      shard,
+      epoch,
+      replica,
+      reason: 'first-seen',
+      electedAtMs: T0 + at * 1000,
+      previousReplica: null,
+      previousReceivedAtMs: null,
+      previousHighTimestampMs: null,
+      sourcePartition: 0,
+      sourceOffset: 0,
     }),
   }));
 }
@@ -159,7 +174,10 @@ describe('a spread cluster whose elected replica cannot scrape a target', () => 
       ...[10, 20, 30].flatMap((at) => [
         ...scraped('a', at, true),
         // The two shards see the standbys in opposite order.
-        ...[scraped('b', at + 2, true)[0], third(at + 2)[1], third(at + 2)[0], scraped('b', at + 2, true)[1]],
+        scraped('b', at + 2, true)[0],
+        third(at + 2)[1],
+        third(at + 2)[0],
+        scraped('b', at + 2, true)[1],
       ]),
       ...[40, 50, 60, 70].flatMap((at) => [
         ...scraped('a', at, false),

@@ -139,7 +139,14 @@ export class SpreadHarness {
   command(at: number, command: Command['command'], replica: string | null): void {
     const pending = { outcome: null, epoch: null, sourcePartition: null, sourceOffset: null };
     const { value, headers } = commandRecord.encode({
-      ...{ id: `c${at}`, tenant: 't', cluster: 'c', command, replica, by: 'me', why: '', atMs: T0 + at * 1000 },
+      id: `c${at}`,
+      tenant: 't',
+      cluster: 'c',
+      command,
+      replica,
+      by: 'me',
+      why: '',
+      atMs: T0 + at * 1000,
       ...pending,
     });
     const withKind = { ...headers, [HEADER.kind]: COMMAND_KIND };

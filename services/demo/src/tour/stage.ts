@@ -101,7 +101,9 @@ export async function buildStage(
     sink,
     pipeline,
     replicas,
-    ...{ balance, results, notifications: () => notifications },
+    balance,
+    results,
+    notifications: () => notifications,
     elected: () => electedReplica(pipeline),
     handOver: (name) => handOver(pipeline, name),
     ledger: () => ledgerRows(pipeline),
@@ -163,8 +165,13 @@ async function electedReplica({ url }: Pipeline): Promise<Elected | undefined> {
 
 async function handOver({ log, topicPrefix, tenant }: Pipeline, replica: string): Promise<boolean> {
   const result = await steerCluster(log, haTopics(topicPrefix), {
-    ...{ tenant, cluster: CLUSTER, command: 'failover', replica, force: false },
-    ...{ by: 'tandem demo', why: 'A planned handover, as before an upgrade.' },
+    tenant,
+    cluster: CLUSTER,
+    command: 'failover',
+    replica,
+    force: false,
+    by: 'tandem demo',
+    why: 'A planned handover, as before an upgrade.',
     forceHint: 'the demo elects no silent replica',
     nowMs: Date.now(),
     timeoutMs: COMMAND_TIMEOUT_MS,

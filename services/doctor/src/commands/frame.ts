@@ -52,7 +52,11 @@ function stream({ ingest, dedup, targets, rollup }: Overview): readonly Line[] {
     ...(rollup === null ? [] : [['dedup → roll-ups', rollup.flow] as const]),
   ];
   const rows = arrows.map(([name, { health, samplesPerSecond, ageSeconds, recent }]) => [
-    ...[name, STATES[health], formatCount(samplesPerSecond), formatSeconds(ageSeconds), chart(recent)],
+    name,
+    STATES[health],
+    formatCount(samplesPerSecond),
+    formatSeconds(ageSeconds),
+    chart(recent),
   ]);
   const [head = '', ...body] = formatTable(['STREAM', 'STATE', 'SAMPLES/S', 'AGE', 'LAST MINUTES'], rows).split('\n');
   return [[head], ...body.map((line, at): Line => [line, arrows[at]?.[1].health ?? 'idle'])];

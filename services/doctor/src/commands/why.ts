@@ -52,7 +52,10 @@ export function whyText(answer: AlertWhy): string {
     formatSeries(labels.map(([label, value]) => ({ name: label, value })));
   const timeOf = (timeMs: number | null): string => formatTime(timeMs);
   const evaluations = (alert?.evaluations ?? []).map(({ timeMs, state, value, recordedAtMs, error }) => [
-    ...[timeOf(timeMs), error === '' ? state : `${state}, failed`, value ?? NOTHING, formatSpan(recordedAtMs - timeMs)],
+    timeOf(timeMs),
+    error === '' ? state : `${state}, failed`,
+    value ?? NOTHING,
+    formatSpan(recordedAtMs - timeMs),
   ]);
   const series = runs.flatMap((run) => run.series.map(({ last, min, max, name: text }) => [last, min, max, text]));
   const episodes = others.map((each) => [
@@ -80,7 +83,11 @@ function ruleText({ file, group, expression, forSeconds }: AlertWhy['rules'][num
 
 function supplierLines({ suppliers, elections }: AlertWhy): readonly string[] {
   const rows = suppliers.map(({ cluster, replica, samples, firstMs, lastMs }) => [
-    ...[cluster || NOTHING, replica || NOTHING, String(samples), formatTime(firstMs), formatTime(lastMs)],
+    cluster || NOTHING,
+    replica || NOTHING,
+    String(samples),
+    formatTime(firstMs),
+    formatTime(lastMs),
   ]);
   const hint = suppliers.some(({ cluster }) => cluster !== '') ? ['"tandem ha explain" follows a single sample.'] : [];
   return [...table(['CLUSTER', 'REPLICA', 'SAMPLES', 'FIRST', 'LAST'], rows), ...elections.map(printable), ...hint];

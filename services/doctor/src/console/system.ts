@@ -64,7 +64,14 @@ function listInstances({ instances, problem }: Instances): InstanceList {
     const { id, url, services, version, startedAtMs, configHash, notReady } = instance.report;
     const { clockSkewMs: clockOffsetMs } = instance;
     return {
-      ...{ id, url, services, version, startedAtMs, configHash, notReady, clockOffsetMs },
+      id,
+      url,
+      services,
+      version,
+      startedAtMs,
+      configHash,
+      notReady,
+      clockOffsetMs,
       state: stateOf(instance),
       isClockOff: isClockOff(clockOffsetMs),
       isConfigOdd: odd.has(instance),

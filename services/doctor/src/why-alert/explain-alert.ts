@@ -99,7 +99,10 @@ export async function explainAlert(sources: WhySources, question: WhyQuestion): 
   const listed = suppliers.slice(0, MAX_SUPPLIERS).sort((a, b) => a.firstMs - b.firstMs);
   const episodes = alert === undefined ? [] : [knownEpisodeOf(alert)];
   return {
-    ...{ name, tenant, atMs, ...verdict },
+    name,
+    tenant,
+    atMs,
+    ...verdict,
     rules: rules.map(({ group, rule }) => ({
       file: group.file,
       group: group.name,
@@ -108,7 +111,8 @@ export async function explainAlert(sources: WhySources, question: WhyQuestion): 
     })),
     alert:
       alert === undefined ? null : { ...knownEpisodeOf(alert), evaluations: evaluationsOf(alert), count: alert.count },
-    ...{ others: others.slice(0, MAX_OTHERS).map(knownEpisodeOf), otherCount: others.length },
+    others: others.slice(0, MAX_OTHERS).map(knownEpisodeOf),
+    otherCount: others.length,
     runs: runs?.rules.flatMap(({ run }) => (run ? [{ ...run, episodes, episodeCount: episodes.length }] : [])) ?? [],
     suppliers: listed.map((supplier) => ({ ...supplier, series: formatSeries(supplier.series) })),
     elections: await electionsBetween(sources, tenant, listed),
@@ -219,14 +223,12 @@ async function replayUntil(
   // The rule's own labels replace those of its series, so they say nothing about them.
   const added = new Set(['alertname', TENANT_LABEL, ...rules.flatMap(({ rule }) => Object.keys(rule.labels))]);
   return replay({
-    ...{
-      running: running.groups,
-      clusterLabels: clusterLabelsOf(config.dedup),
-      tenant: question.tenant,
-      suppliedToMs,
-      toMs,
-      nowMs,
-    },
+    running: running.groups,
+    clusterLabels: clusterLabelsOf(config.dedup),
+    tenant: question.tenant,
+    suppliedToMs,
+    toMs,
+    nowMs,
     rules: rules.map(({ group: { file, name }, rule: { key } }) => ({ file, group: name, key })),
     settings: { ...backtestSettings(config), settledAfterMs: 0 },
     fromMs: Math.max(suppliedToMs - REPLAY_MS.most, alert?.activeAtMs ?? toMs) - beforeMs,
@@ -278,7 +280,9 @@ function knownEpisodeOf(alert: PastAlert): KnownEpisode {
 
 function evaluationsOf({ evaluations, end }: PastAlert): readonly WhyEvaluation[] {
   const listed = evaluations.map(({ timeMs, state, value, error, appendedAtMs }): WhyEvaluation => ({
-    ...{ timeMs, error, recordedAtMs: appendedAtMs },
+    timeMs,
+    error,
+    recordedAtMs: appendedAtMs,
     state: state === 'kept' ? 'kept firing' : state,
     value: state === 'kept' || error !== '' ? null : roundedValue(value),
   }));

@@ -43,18 +43,25 @@ class Site {
     const partitions = Array.from({ length: this.#partitions }, (_, partition) => partition);
     const spread = this.#partitions > 1 ? [{ ...PROD, shards: this.#partitions }] : [];
     this.#auditor = new Auditor({
-      ...{ config: configFromText(JSON.stringify({ dedup }), { spread }), metrics: this.metrics, logger: NO_LOGGER },
-      ...{ now: () => this.log.nowMs, random: () => 0, cpuMs: () => cpu.usedMs + cpu.auditMs },
+      config: configFromText(JSON.stringify({ dedup }), { spread }),
+      metrics: this.metrics,
+      logger: NO_LOGGER,
+      now: () => this.log.nowMs,
+      random: () => 0,
+      cpuMs: () => cpu.usedMs + cpu.auditMs,
       series: () => this.series,
       status: () => ({
         partitions: partitions.map((partition) => ({
           partition,
           position: storage.partition(TOPICS.samples, partition).end,
         })),
-        ...{ clusters: [{ epoch: this.epoch }], shards: [] },
+        clusters: [{ epoch: this.epoch }],
+        shards: [],
       }),
       log: {
-        ...{ bounds: log.bounds.bind(log), offsetAt: log.offsetAt.bind(log), partitions: log.partitions.bind(log) },
+        bounds: log.bounds.bind(log),
+        offsetAt: log.offsetAt.bind(log),
+        partitions: log.partitions.bind(log),
         committed: log.committed.bind(log),
         committedProgress: log.committedProgress.bind(log),
         append: (records) => (this.isLogDown ? Promise.reject(new LogError('full', 'no space')) : log.append(records)),

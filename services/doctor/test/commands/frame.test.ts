@@ -14,7 +14,11 @@ function overview(name: string): Overview {
     senders: { clusters: 1, replicas: 2, failoversIn24h: 3 },
     firstSteps: null,
     log: { driver: 'kafka', partitions: 8 },
-    ...{ ingest: FLOW, dedup: FLOW, emittedPerSecond: 6, rollup: null, alerts: { firing: 1, silenced: 0 } },
+    ingest: FLOW,
+    dedup: FLOW,
+    emittedPerSecond: 6,
+    rollup: null,
+    alerts: { firing: 1, silenced: 0 },
     targets: [{ name, flow: { health: 'failing', samplesPerSecond: null, ageSeconds: 75, recent: [] } }],
   };
 }

@@ -77,9 +77,17 @@ const AZURE_GAP =
 
 function judge(facts: Partial<Facts>) {
   return judgeOverview({
-    ...{ instances: [instanceOf(FLOWING)], problem: null, recent: () => [1, 2], pairFindings: [], errors: {} },
-    ...{ config: CONFIG, servesIngest: true, diskFindings: [], log: { driver: 'kafka', partitions: 8 } },
-    ...{ senders: { clusters: 1, replicas: 2, failoversIn24h: 0 }, alerts: null },
+    instances: [instanceOf(FLOWING)],
+    problem: null,
+    recent: () => [1, 2],
+    pairFindings: [],
+    errors: {},
+    config: CONFIG,
+    servesIngest: true,
+    diskFindings: [],
+    log: { driver: 'kafka', partitions: 8 },
+    senders: { clusters: 1, replicas: 2, failoversIn24h: 0 },
+    alerts: null,
     ...facts,
   });
 }

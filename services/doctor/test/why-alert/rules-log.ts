@@ -44,7 +44,12 @@ const RULES = [
 const { groups } = parseRuleFile(JSON.stringify({ groups: [{ name: 'g', rules: RULES }] }), '/rules.yml', DEFAULTS);
 
 export const RUNNING: GroupReport = {
-  ...{ name: 'g', file: '/rules.yml', source: 'rules', interval: 60, queryOffset: 0, limit: 0 },
+  name: 'g',
+  file: '/rules.yml',
+  source: 'rules',
+  interval: 60,
+  queryOffset: 0,
+  limit: 0,
   rules: (groups[0]?.rules ?? []).map(({ record, text, alerting }): RuleReport => {
     const common = { query: text, health: 'ok', seriesIn: 2, seriesOut: 0 } as const;
     if (alerting === undefined) return { type: 'recording', name: record, labels: {}, ...common };
@@ -93,8 +98,15 @@ export async function rulesLog(
       const labels = Object.entries({ __name__: 'load', cluster, host }).map(([name, text]) => ({ name, value: text }));
       runner.input.add(runner.input.find(index, 1) ?? runner.input.open(index, 1, labels), nowMs, value);
       const headers = encodeDedupedHeaders({
-        ...{ tenant: 't', pair: { cluster, replica }, epoch: 1, protocol: '1.0', samples: 1, receivedAtMs: nowMs },
-        ...{ span: { minTimestampMs: nowMs, maxTimestampMs: nowMs }, sourcePartition: 0, sourceOffset: 0 },
+        tenant: 't',
+        pair: { cluster, replica },
+        epoch: 1,
+        protocol: '1.0',
+        samples: 1,
+        receivedAtMs: nowMs,
+        span: { minTimestampMs: nowMs, maxTimestampMs: nowMs },
+        sourcePartition: 0,
+        sourceOffset: 0,
       });
       const body = compress(encode('v1', [{ labels, samples: [{ timestampMs: nowMs, value }] }]));
       await log.append([{ topic: TOPICS.deduped, partition: 0, key: null, value: body, headers }]);

@@ -17,8 +17,12 @@ const log = await rulesLog();
 afterAll(() => log.close());
 
 const REQUEST = {
-  ...{ defaults: DEFAULTS, maxWindowMs: 3_600_000, scrapeIntervalMs: 15_000, aggregated: [] },
-  ...{ clusterLabels: { general: 'cluster', ofTenants: [] }, isPerCluster: false },
+  defaults: DEFAULTS,
+  maxWindowMs: 3_600_000,
+  scrapeIntervalMs: 15_000,
+  aggregated: [],
+  clusterLabels: { general: 'cluster', ofTenants: [] },
+  isPerCluster: false,
 };
 
 describe('pasted rules', () => {
@@ -122,7 +126,9 @@ describe('on the past of the log', () => {
   it('a trial that runs out of time keeps what it has read, and says so', async () => {
     let reads = 0;
     const inOnePartition: RecordReader = {
-      ...{ bounds: log.bounds.bind(log), offsetAt: log.offsetAt.bind(log), partitions: () => Promise.resolve(1) },
+      bounds: log.bounds.bind(log),
+      offsetAt: log.offsetAt.bind(log),
+      partitions: () => Promise.resolve(1),
       read: (request) => log.read({ ...request, maxBatchBytes: 1 }),
     };
     const result = await trial('load', {}, { ...NO_LIMITS, hasReadEnough: () => ++reads > 3 * 21 }, inOnePartition);

@@ -77,7 +77,10 @@ export class ActiveSeries {
   #advance(count: Count, name: string, timeMs: number, atMs: number): Counted {
     const cluster = count.clusters.get(name) ?? {
       table: new SeriesTable({ capacity: 0 }),
-      ...{ newestMs: timeMs, clockMs: ACTIVE_MS, sweptMs: ACTIVE_MS, heardMs: 0 },
+      newestMs: timeMs,
+      clockMs: ACTIVE_MS,
+      sweptMs: ACTIVE_MS,
+      heardMs: 0,
     };
     const stepMs = Math.min(Math.max(0, timeMs - cluster.newestMs), SLOWEST_SCRAPE_MS);
     this.#time.advance(atMs, stepMs);

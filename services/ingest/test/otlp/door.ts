@@ -94,7 +94,11 @@ export class Door {
     const route = this.ingest.routes.find(({ path }) => path === to);
     if (route === undefined) throw new Error('there is no route');
     return route.handler({
-      ...{ method: 'POST', path: route.path, params: {}, query: new URLSearchParams(query), remoteAddress: '::1' },
+      method: 'POST',
+      path: route.path,
+      params: {},
+      query: new URLSearchParams(query),
+      remoteAddress: '::1',
       headers: { ...(isBinary ? { 'content-type': 'application/x-protobuf' } : JSON_TYPE), ...headers },
       signal: new AbortController().signal,
       readBody: () => Promise.resolve({ outcome: 'read', bytes }),

@@ -27,8 +27,26 @@ const UNITS = [
 ];
 const PERIODS = ['', '', '', '/s', '/m', '/{x}', '/', '/foo!', '/!', '/mo', '/s/s'];
 const KEYS = [
-  ...['a.b', 'a_b', 'a-b', 'a..b', '1st', '_x', '__y', '__z.z__', 'é😀e', 'job', 'instance', 'le', 'quantile'],
-  ...['__name__', 'Zone', 'host.name', 'otel_scope_name', 'otel.scope.k', 'k', '.dot'],
+  'a.b',
+  'a_b',
+  'a-b',
+  'a..b',
+  '1st',
+  '_x',
+  '__y',
+  '__z.z__',
+  'é😀e',
+  'job',
+  'instance',
+  'le',
+  'quantile',
+  '__name__',
+  'Zone',
+  'host.name',
+  'otel_scope_name',
+  'otel.scope.k',
+  'k',
+  '.dot',
 ];
 const SERVICE_KEYS = ['service.name', 'service.namespace', 'service.instance.id'];
 const NUMBERS = [0, 1, -1, 0.1, 1e21, 1e-7, 123_456_789.125, 5e-324, 2 ** 53];

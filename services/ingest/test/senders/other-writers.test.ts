@@ -34,7 +34,10 @@ function tandem({ log, store, cluster }: Site) {
     take,
     scrape: async (timestampMs = T0): Promise<SeriesSpec[]> =>
       (await read('tandem_ingest_route_info', T0)).map((labels) => ({
-        ...{ name: 'tandem_ingest_route_info', cluster: 'monitoring', replica: 'a', timestampMs },
+        name: 'tandem_ingest_route_info',
+        cluster: 'monitoring',
+        replica: 'a',
+        timestampMs,
         labels: { instance: `${log}:9460`, ...labels },
       })),
     found: (nowMs = T0) => read('tandem_ingest_other_writer', nowMs),

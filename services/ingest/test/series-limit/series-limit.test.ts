@@ -73,9 +73,13 @@ class Site {
         ...from,
       }));
       const response = await ingest.routes[0]?.handler({
-        ...{ method: 'POST', path: '/api/v1/write', params: {}, query: new URLSearchParams() },
+        method: 'POST',
+        path: '/api/v1/write',
+        params: {},
+        query: new URLSearchParams(),
         headers: { 'content-type': CONTENT_TYPES[this.#protocol], 'x-scope-orgid': tenant },
-        ...{ remoteAddress: '127.0.0.1', signal: new AbortController().signal },
+        remoteAddress: '127.0.0.1',
+        signal: new AbortController().signal,
         readBody: () => Promise.resolve({ outcome: 'read', bytes: Buffer.from(body(specs, this.#protocol)) }),
       });
       return response ?? { status: 404 };

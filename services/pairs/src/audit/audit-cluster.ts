@@ -55,8 +55,12 @@ export async function auditCluster(request: AuditRequest): Promise<ClusterAudit>
     const weight = 1 / shards / 2 ** slice.bits;
     const needed = (): Slice => audit.streams.get(streamId)?.slice ?? slice;
     const audit: PartitionAudit = new PartitionAudit({
-      ...{ maxPoints: MAX_POINTS, ...request, ...pass, leadMs: 3 * SLOWEST_SCRAPE_MS },
-      ...{ partition: partitionOf(Buffer.from(streamId), partitions), maxListed: maxListed - faults.length },
+      maxPoints: MAX_POINTS,
+      ...request,
+      ...pass,
+      leadMs: 3 * SLOWEST_SCRAPE_MS,
+      partition: partitionOf(Buffer.from(streamId), partitions),
+      maxListed: maxListed - faults.length,
       goesOn: (atMs) => {
         const share = (atMs - request.fromMs) / (request.toMs - request.fromMs);
         request.onProgress?.(done + weight * Math.min(1, Math.max(0, share)));

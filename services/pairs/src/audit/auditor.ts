@@ -59,8 +59,11 @@ export class Auditor implements Component {
     this.#options = options;
     this.#config = config;
     this.#context = {
-      ...{ ...options, topics: haTopics(config.stream.kafka.topic_prefix), group: auditSettings(config).group },
-      ...{ signal: this.#stopping.signal, metrics: options.metrics.instruments(AUDIT_METRICS) },
+      ...options,
+      topics: haTopics(config.stream.kafka.topic_prefix),
+      group: auditSettings(config).group,
+      signal: this.#stopping.signal,
+      metrics: options.metrics.instruments(AUDIT_METRICS),
       budget: new Budget(cpuMs, () => this.#config.dedup.audit_budget),
     };
     for (const kind of FAULT_KINDS) this.#context.metrics.faults.inc({ kind }, 0);

@@ -147,8 +147,14 @@ export class PartitionWatch {
   #begin(fromMs: number, turn: Turn): Running {
     const { random, now } = this.#context;
     const audit = new PartitionAudit({
-      ...{ ...this.#context, ...turn, partition: this.#partition, fromMs, toMs: Infinity, leadMs: LEAD_MS },
-      ...{ slice: { ...WHOLE, ending: Math.floor(random() * 2 ** 31) }, maxListed: MAX_EXAMPLES },
+      ...this.#context,
+      ...turn,
+      partition: this.#partition,
+      fromMs,
+      toMs: Infinity,
+      leadMs: LEAD_MS,
+      slice: { ...WHOLE, ending: Math.floor(random() * 2 ** 31) },
+      maxListed: MAX_EXAMPLES,
       goesOn: () => this.#mayGoOn(),
     });
     return {

@@ -119,8 +119,20 @@ function decodeState(record: LogRecord, partition: number): ClusterState | undef
   const { tenant, cluster, replica, pinned, epoch, electedAtMs, receivedAtMs, ...rest }: Cluster = decoded.value;
   const { fromTimestampMs, sourceOffset, shards, failoverTimeoutMs, heardAtMs, silentMs } = rest;
   return {
-    ...{ tenant, cluster, replica, pinned, epoch, electedAtMs, receivedAtMs, heardAtMs, silentMs },
-    ...{ failoverTimeoutMs, fromTimestampMs, partition, shards, sourceOffset },
+    tenant,
+    cluster,
+    replica,
+    pinned,
+    epoch,
+    electedAtMs,
+    receivedAtMs,
+    heardAtMs,
+    silentMs,
+    failoverTimeoutMs,
+    fromTimestampMs,
+    partition,
+    shards,
+    sourceOffset,
     replicas: replicaStatuses(decoded.value),
     fill: openFill([decoded.value]),
     behindMs: readHeader(record.headers, 'behindMs') ?? null,

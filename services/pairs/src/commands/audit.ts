@@ -27,8 +27,15 @@ export function haAudit(args: Arguments<typeof AUDIT>, host: Host<PairsConfig>):
     const { clusters } = await readClusters(log, topics.clusters);
     const name = findCluster(clusters, args);
     const audit = await auditCluster({
-      ...{ ...name, ...auditSettings(config), log, topics, fromMs, toMs, maxListed },
-      ...{ shards: locateCluster(clusters, name).shards, signal: new AbortController().signal },
+      ...name,
+      ...auditSettings(config),
+      log,
+      topics,
+      fromMs,
+      toMs,
+      maxListed,
+      shards: locateCluster(clusters, name).shards,
+      signal: new AbortController().signal,
       onProgress: (done) => progress.update({ done, total: 1 }, 'comparing input and output'),
     }).finally(() => progress.clear());
     return auditAnswer(name, audit);

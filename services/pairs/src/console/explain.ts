@@ -81,11 +81,17 @@ function fatesOf({ copies, unmatched, partition }: Explanation, hasOffsets: bool
   const describe = hasOffsets ? verdictText : plainVerdictText;
   return [
     ...copies.map((copy) => ({
-      ...{ timeMs: copy.timestampMs, value: formatValue(copy), replica: copy.replica },
-      ...{ isEmitted: isEmitted(copy.verdict), reason: describe(copy.verdict, partition) },
+      timeMs: copy.timestampMs,
+      value: formatValue(copy),
+      replica: copy.replica,
+      isEmitted: isEmitted(copy.verdict),
+      reason: describe(copy.verdict, partition),
     })),
     ...unmatched.map((output) => ({
-      ...{ timeMs: output.timestampMs, value: formatValue(output), isEmitted: true, reason: originText(output) },
+      timeMs: output.timestampMs,
+      value: formatValue(output),
+      isEmitted: true,
+      reason: originText(output),
       replica: output.origin.startsWith('made-') ? null : output.replica,
     })),
   ];

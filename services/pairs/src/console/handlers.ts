@@ -67,8 +67,13 @@ function detailOf(snapshot: PairsSnapshot, name: PairName): PairDetail {
     pair: findPair(snapshot, name),
     audit: snapshot.auditOf(name),
     elections: elections.map(({ epoch, replica, reason, detail, ...election }) => ({
-      ...{ epoch, replica, reason, detail, atMs: election.electedAtMs },
-      ...{ previous: election.previousReplica, previousHeardAtMs: election.previousReceivedAtMs },
+      epoch,
+      replica,
+      reason,
+      detail,
+      atMs: election.electedAtMs,
+      previous: election.previousReplica,
+      previousHeardAtMs: election.previousReceivedAtMs,
     })),
     isCutShort: failoverTimesMs.length > elections.length,
   };

@@ -25,7 +25,11 @@ export async function steerPair(
 ): Promise<{ readonly outcome: string }> {
   const { replica, ...order } = ORDER.parse(body);
   const result = await steerCluster(log, haTopics(config().stream.kafka.topic_prefix), {
-    ...{ ...order, replica, nowMs: now(), timeoutMs: COMMAND_TIMEOUT_MS, force: false },
+    ...order,
+    replica,
+    nowMs: now(),
+    timeoutMs: COMMAND_TIMEOUT_MS,
+    force: false,
     by: `${user ?? 'anonymous'}@${request.remoteAddress} (console)`,
     forceHint: `only "tandem ha ${order.command} --force" elects a silent replica`,
   });

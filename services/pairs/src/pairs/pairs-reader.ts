@@ -105,7 +105,10 @@ export class PairsReader {
     await readTopic(log, { topic: topics.clusters, positions: positions.clusters, signal, apply });
     const readDay = (id: 'elections' | 'commands', into: RecentElections | AuditResults): Promise<void> =>
       readTopic(log, {
-        ...{ topic: topics[id], positions: positions[id], signal, fromMs: Math.max(0, now() - DAY_MS) },
+        topic: topics[id],
+        positions: positions[id],
+        signal,
+        fromMs: Math.max(0, now() - DAY_MS),
         apply: (record) => into.apply(record),
       });
     await Promise.all([readDay('elections', elections), readDay('commands', audits)]);
@@ -132,7 +135,9 @@ interface Topics {
 
 function emptyTopics(): Topics {
   return {
-    ...{ clusters: new ClusterTable(), elections: new RecentElections(), audits: new AuditResults() },
+    clusters: new ClusterTable(),
+    elections: new RecentElections(),
+    audits: new AuditResults(),
     recordedEveryMs: new Map(),
     positions: { clusters: new Map(), elections: new Map(), commands: new Map() },
   };

@@ -84,9 +84,17 @@ export function without(sent: readonly Sent[], replica: string, from: number, to
 export const SETTINGS = auditSettings(configWith());
 
 const EMPTY_HISTOGRAM = {
-  ...{ sum: 0, schema: 0, zeroThreshold: 0, resetHint: 0, customValues: [] },
-  ...{ negativeSpans: [], negativeDeltas: [], negativeCounts: [] },
-  ...{ positiveSpans: [], positiveDeltas: [], positiveCounts: [] },
+  sum: 0,
+  schema: 0,
+  zeroThreshold: 0,
+  resetHint: 0,
+  customValues: [],
+  negativeSpans: [],
+  negativeDeltas: [],
+  negativeCounts: [],
+  positiveSpans: [],
+  positiveDeltas: [],
+  positiveCounts: [],
 };
 
 export interface Shape {
@@ -125,7 +133,8 @@ export class PairLog extends SamplesLog {
   async commit(untilSeconds = Infinity): Promise<void> {
     let left = await this.log.partitions(TOPICS.samples);
     const member = await this.log.join({
-      ...{ group: SETTINGS.group, topics: [TOPICS.samples] },
+      group: SETTINGS.group,
+      topics: [TOPICS.samples],
       onClaim: async (claim) => {
         await claim.commit(await this.log.offsetAt(claim.topic, claim.partition, T0 + untilSeconds * 1000));
         left--;
@@ -140,9 +149,15 @@ export class PairLog extends SamplesLog {
   async dedup(dedup: object): Promise<this> {
     const now = (): number => this.nowMs;
     const service = createDedup({
-      ...{ log: this.log, leases: new MemoryLeaseStore(), topics: dedupTopics('tandem.'), instance: 'one', now },
+      log: this.log,
+      leases: new MemoryLeaseStore(),
+      topics: dedupTopics('tandem.'),
+      instance: 'one',
+      now,
       settings: dedupSettingsOf(configWith({ commit_interval: '1ms', ...dedup })),
-      ...{ logger: NO_LOGGER, metrics: createMetrics({ version: 'test', processMetrics: false }), clock: SYSTEM_CLOCK },
+      logger: NO_LOGGER,
+      metrics: createMetrics({ version: 'test', processMetrics: false }),
+      clock: SYSTEM_CLOCK,
     });
     const { end } = await this.log.bounds(TOPICS.samples, 0);
     await service.start(new AbortController().signal);
@@ -156,8 +171,16 @@ export class PairLog extends SamplesLog {
 
   audit(request: Partial<AuditRequest> = {}): Promise<ClusterAudit> {
     return auditCluster({
-      ...{ ...SETTINGS, log: this.log, topics: TOPICS, signal: new AbortController().signal, maxListed: 100 },
-      ...{ tenant: 't', cluster: 'prod', shards: this.#shape.shards ?? 1, fromMs: T0, toMs: this.nowMs },
+      ...SETTINGS,
+      log: this.log,
+      topics: TOPICS,
+      signal: new AbortController().signal,
+      maxListed: 100,
+      tenant: 't',
+      cluster: 'prod',
+      shards: this.#shape.shards ?? 1,
+      fromMs: T0,
+      toMs: this.nowMs,
       ...request,
     });
   }
@@ -187,9 +210,13 @@ export class PairLog extends SamplesLog {
     const key = shards === 1 ? clusterKey('t', 'prod') : shardKey('t', 'prod', this.#shardOf(first));
     const partition = partitionOf(key, this.storage.partitions(TOPICS.samples));
     const common = {
-      ...{ tenant: 't', pair: { cluster: 'prod', replica: first.replica }, protocol, samples: sent.length },
+      tenant: 't',
+      pair: { cluster: 'prod', replica: first.replica },
+      protocol,
+      samples: sent.length,
       span: { minTimestampMs: Math.min(...times), maxTimestampMs: Math.max(...times) },
-      ...{ receivedAtMs: T0 + Math.round(first.at * 1000), ...(shards === 1 ? {} : { shard: this.#shardOf(first) }) },
+      receivedAtMs: T0 + Math.round(first.at * 1000),
+      ...(shards === 1 ? {} : { shard: this.#shardOf(first) }),
     };
     const headers =
       sourceOffset === undefined

@@ -50,7 +50,8 @@ function failingOver(at: number): Emit {
 /** Both replicas replace the series `info` by `renamed` at their scrape after 600 s. */
 const RENAMED = [
   ...API.map((one) => (one.name === 'info' && one.at >= 600 ? { ...one, name: 'renamed' } : one)),
-  ...[marker('info', 'a', 600), marker('info', 'b', 605)],
+  marker('info', 'a', 600),
+  marker('info', 'b', 605),
 ];
 
 describe('a series that the elected replica lacks in scrapes that succeed', () => {

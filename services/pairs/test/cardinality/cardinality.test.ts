@@ -24,8 +24,15 @@ function seriesOf(metric: string, label: string, values: number): Label[][] {
 function emitted(tenant: string, series: readonly Label[][]): OutgoingRecord {
   const samples = [{ value: 1, timestampMs: T0 }];
   const headers = encodeDedupedHeaders({
-    ...{ tenant, pair: { cluster: 'prod', replica: 'a' }, epoch: 1, protocol: '1.0', samples: series.length },
-    ...{ span: { minTimestampMs: T0, maxTimestampMs: T0 }, receivedAtMs: T0, sourcePartition: 0, sourceOffset: 0 },
+    tenant,
+    pair: { cluster: 'prod', replica: 'a' },
+    epoch: 1,
+    protocol: '1.0',
+    samples: series.length,
+    span: { minTimestampMs: T0, maxTimestampMs: T0 },
+    receivedAtMs: T0,
+    sourcePartition: 0,
+    sourceOffset: 0,
   });
   const body = encode(
     'v1',
@@ -58,7 +65,9 @@ describe('a label that explodes beside a larger metric', () => {
 
   test('is listed with its growth', async () => {
     expect(await found()).toMatchObject({
-      ...{ series: 704, growth: 196, notes: [] },
+      series: 704,
+      growth: 196,
+      notes: [],
       metrics: [{ name: 'large', count: 500, growth: 0 }, { name: 'http.requests_count' }],
       grownMetrics: [{ count: 100, growth: 98 }, { growth: 98 }],
       grownLabels: [{ name: 'request "id"', count: 100, growth: 98 }],

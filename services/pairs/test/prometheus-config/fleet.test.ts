@@ -73,8 +73,13 @@ describe('the configurations of two shards with two replicas', () => {
 describe('the configurations of a tenant’s servers', () => {
   const text = BASE.replace('cluster: prod', 'zone: prod');
   const configs = fleetConfigs({
-    ...{ base: base(text, 'zone'), shards: 1, replicas: 1, clusterLabel: 'zone', replicaLabel: 'prometheus' },
-    ...{ url: 'http://tandem:9460', federateUrl: 'http://tandem:9460' },
+    base: base(text, 'zone'),
+    shards: 1,
+    replicas: 1,
+    clusterLabel: 'zone',
+    replicaLabel: 'prometheus',
+    url: 'http://tandem:9460',
+    federateUrl: 'http://tandem:9460',
     tenant: { header: 'X-Scope-OrgID', name: 'team1' },
   });
   const [worker = '', global = ''] = configs.map(({ config }) => emitYaml(config));

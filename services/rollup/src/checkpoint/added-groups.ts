@@ -135,7 +135,9 @@ async function findContinued(
       }
       return SKIPPED;
     },
-    ...{ sample: () => undefined, stale: () => undefined, histogram: () => undefined },
+    sample: () => undefined,
+    stale: () => undefined,
+    histogram: () => undefined,
   });
   const decoder = new TextDecoder();
   const topic = settings.topics.rollups;

@@ -57,7 +57,11 @@ export class RuleRunner {
       const state = new GroupState({
         // All clusters have their samples at once here.
         planned: { ...planned, laneScheme: PER_TENANT },
-        ...{ sources: 1, limits: NO_LIMITS, isPrimary: true, isFederatedOnly: false, hasBegun: false },
+        sources: 1,
+        limits: NO_LIMITS,
+        isPrimary: true,
+        isFederatedOnly: false,
+        hasBegun: false,
         last: { position: levelAt(-Infinity) },
         alerts: new GroupAlerts(external),
       });

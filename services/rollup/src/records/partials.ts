@@ -96,7 +96,9 @@ export function* encodePartials(
       key: encoder.encode(group),
       value,
       headers: {
-        ...{ ...headers, ...headersOf({ dueAtMs }), [HEADER.piece]: `${isContinuation === true ? '+' : ''}${piece++}` },
+        ...headers,
+        ...headersOf({ dueAtMs }),
+        [HEADER.piece]: `${isContinuation === true ? '+' : ''}${piece++}`,
         ...(isLast && positionsHeaderOf({ groups: positions, missing })),
         ...(isLast && lossesHeaderOf(lost)),
         ...(isLast && waitsHeaderOf([['', waits]])),

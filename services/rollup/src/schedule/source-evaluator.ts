@@ -56,8 +56,11 @@ export interface DueEvaluation extends TickStep {
 const MAX_WAITS = 20;
 const NONE: readonly Evaluation[] = [];
 const BY_WATERMARK: Waiting = {
-  ...{ isEarly: false, watermarkDelayMs: 0, stopMs: 0 },
-  ...{ patienceMs: Infinity, alertDelayMs: Infinity },
+  isEarly: false,
+  watermarkDelayMs: 0,
+  stopMs: 0,
+  patienceMs: Infinity,
+  alertDelayMs: Infinity,
 };
 
 /** Runs the source stage for all lanes of one partition. */

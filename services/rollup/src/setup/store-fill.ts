@@ -31,7 +31,11 @@ type Task = Pick<
 export function backfillFrom(store: Store, task: Task): { readonly backfill: Backfill; readonly client: QueryClient } {
   const { http, timeoutMs, logger } = store;
   const client = new QueryClient({
-    ...{ url: new URL(store.url), http, timeoutMs, now: Date.now, signal: task.signal },
+    url: new URL(store.url),
+    http,
+    timeoutMs,
+    now: Date.now,
+    signal: task.signal,
     headers: tenantHeaderOf(store.ingest, http, store.sentTenant),
     userAgent: `tandem/${store.version}`,
     onRetry: (problem) => logger.warn({ problem }, 'the store did not answer a query, trying again'),

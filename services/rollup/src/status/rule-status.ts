@@ -151,12 +151,16 @@ export class RuleStatus {
         reportOf(rule, { health: 'err', lastError: refusal.reason, skipped: true, seriesIn: 0, seriesOut: 0 }),
       );
     return {
-      ...{ name, file, source: this.#sourceOf(planned), limit },
+      name,
+      file,
+      source: this.#sourceOf(planned),
+      limit,
       ...(planned.group.tenant !== undefined && { tenant: planned.group.tenant }),
       ...(passedOver !== undefined && { passedOver }),
       ...(evaluationOffsetMs !== 0 && { evaluationOffset: evaluationOffsetMs / 1000 }),
       ...(perCluster && { perCluster: true }),
-      ...{ interval: intervalMs / 1000, queryOffset: queryOffsetMs / 1000 },
+      interval: intervalMs / 1000,
+      queryOffset: queryOffsetMs / 1000,
       ...(oldest && { lastEvaluation: new Date(oldest.timeMs).toISOString(), delay: oldest.delayMs / 1000 }),
       rules: [...running, ...skipped],
     };
@@ -177,8 +181,17 @@ function reportOf(rule: PlannedRule['rule'], figures: Figures): RuleReport {
   if (alerting === undefined) return { type: 'recording', name: record, labels: recordOf(labels), ...common };
   const { name, key, forMs, keepFiringForMs } = alerting;
   return {
-    ...{ type: 'alerting', name, key, duration: forMs / 1000, keepFiringFor: keepFiringForMs / 1000 },
-    ...{ labels: recordOf(alerting.labels), annotations: recordOf(alerting.annotations), ...common },
-    ...{ state: 'unknown', firing: 0, pending: 0, alerts: [] },
+    type: 'alerting',
+    name,
+    key,
+    duration: forMs / 1000,
+    keepFiringFor: keepFiringForMs / 1000,
+    labels: recordOf(alerting.labels),
+    annotations: recordOf(alerting.annotations),
+    ...common,
+    state: 'unknown',
+    firing: 0,
+    pending: 0,
+    alerts: [],
   };
 }

@@ -73,7 +73,8 @@ function inPrometheusShape(group: GroupReport, excludesAlerts: boolean): object 
   const { lastEvaluation = NEVER } = group;
   const rules = group.rules.map((rule) => ({
     ...rule,
-    ...{ evaluationTime: 0, lastEvaluation: rule.skipped === true ? NEVER : lastEvaluation },
+    evaluationTime: 0,
+    lastEvaluation: rule.skipped === true ? NEVER : lastEvaluation,
     ...(rule.type === 'alerting' && { key: undefined, alerts: excludesAlerts ? null : rule.alerts }),
   }));
   return { ...group, evaluationTime: 0, rules };

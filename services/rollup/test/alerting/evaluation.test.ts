@@ -206,7 +206,8 @@ describe('a snapshot', () => {
   test('drops a pile of resolved alerts, but none that no snapshot has ended yet', () => {
     const base = { annotations: [], value: 1, activeAtMs: 0, firedAtMs: 0, keepFiringSinceMs: undefined };
     const previous = Array.from({ length: MAX_ALERTS + 1 }, (_, index) => ({
-      ...{ ...base, labels: [{ name: 'n', value: String(index) }] },
+      ...base,
+      labels: [{ name: 'n', value: String(index) }],
       resolvedAtMs: index === 0 ? undefined : 1,
     }));
     expect(nextAlerts(previous, new Map(), { forMs: 0, keepFiringForMs: 0 }, 2)).toEqual([

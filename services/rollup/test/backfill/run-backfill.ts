@@ -29,7 +29,9 @@ export async function runBackfill(pipeline: Pipeline, url: string, options: RunO
     onRetry: () => undefined,
   });
   const backfill = new Backfill({
-    ...{ ...common, log, client },
+    ...common,
+    log,
+    client,
     settings: SETTINGS,
     layout: () => ({ version: 0, spread: [] }),
     selections: selectionsOf(pipeline.groups, usesRecorded),

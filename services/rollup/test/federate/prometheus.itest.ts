@@ -43,7 +43,12 @@ const CUSTOM: FloatHistogram = {
 };
 const EMPTY: FloatHistogram = {
   ...EXPONENTIAL,
-  ...{ zeroThreshold: 0, zeroCount: 0, count: 0, sum: 0, positive: NO_BUCKETS, negative: NO_BUCKETS },
+  zeroThreshold: 0,
+  zeroCount: 0,
+  count: 0,
+  sum: 0,
+  positive: NO_BUCKETS,
+  negative: NO_BUCKETS,
 };
 
 /** Builds series of every kind up to a time. Histograms have the job `h`. */

@@ -6,7 +6,12 @@ import { PendingEvaluations, type Progress } from '../../src/pending/pending-eva
 const GROUP = {
   id: 'g',
   group: { name: 'g', file: 'f', intervalMs: 10, evaluationOffsetMs: 0, queryOffsetMs: 0, limit: 0 },
-  ...{ rules: [], leaves: [], historyLeaves: [], stepsMs: [], isCumulative: false, laneScheme: PER_TENANT },
+  rules: [],
+  leaves: [],
+  historyLeaves: [],
+  stepsMs: [],
+  isCumulative: false,
+  laneScheme: PER_TENANT,
 };
 const TIMEOUTS = { timeoutMs: 100, maxPending: 3 };
 const ROOMY = { ...TIMEOUTS, maxPending: 100 };

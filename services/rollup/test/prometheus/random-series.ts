@@ -56,7 +56,13 @@ export function histogram(random: Random, customBounds: readonly number[] = []):
     if (random.chance(0.8)) counts = counts.map((count) => count + random.between(1, 5));
     const count = counts.reduce((sum, one) => sum + one);
     const finest: FloatHistogram = {
-      ...{ schema: 2, customBounds, count, sum: count * 1.25, resetHint: 'unknown', zeroThreshold: 0, zeroCount: 0 },
+      schema: 2,
+      customBounds,
+      count,
+      sum: count * 1.25,
+      resetHint: 'unknown',
+      zeroThreshold: 0,
+      zeroCount: 0,
       positive: { indexes: [0, 1, 2, 3], counts },
       negative: { indexes: [], counts: [] },
     };

@@ -12,7 +12,8 @@ const STABLE_FUNCTIONS = 'sum avg min max count first last present absent quanti
 const FUNCTIONS = [
   ...STABLE_FUNCTIONS,
   ...'rate increase delta irate idelta changes resets stddev_over_time stdvar_over_time'.split(' '),
-  ...['deriv', 'predict_linear'],
+  'deriv',
+  'predict_linear',
 ];
 
 /** Prometheus subtracts sums of products for these, and loses digits. See services/rollup/README.md. */

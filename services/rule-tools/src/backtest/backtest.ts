@@ -209,7 +209,11 @@ export class Backtest {
     const { rulesMs, samplesMs } = this.#reachOf(rule);
     return [
       {
-        ...{ name: ruleNameOf(rule), kind: rule.alerting ? 'alerting' : 'recording', file, group, line: rule.line },
+        name: ruleNameOf(rule),
+        kind: rule.alerting ? 'alerting' : 'recording',
+        file,
+        group,
+        line: rule.line,
         refusal: this.#refusals.get(rule)?.reason,
         unmatched: [...new Set(unmatched.map(({ program }) => selectorText(program.matchers)))],
         reachMs: rulesMs + samplesMs,

@@ -12,8 +12,12 @@ export function ruleGroupsOf(reports: readonly GroupReport[], clusterLabels: Clu
     .map(({ name, file, interval, evaluationOffset = 0, queryOffset, limit, perCluster, rules }) => {
       const keys = new Set<string>();
       return {
-        ...{ name, file, limit, intervalMs: msOf(interval) },
-        ...{ evaluationOffsetMs: msOf(evaluationOffset), queryOffsetMs: msOf(queryOffset) },
+        name,
+        file,
+        limit,
+        intervalMs: msOf(interval),
+        evaluationOffsetMs: msOf(evaluationOffset),
+        queryOffsetMs: msOf(queryOffset),
         ...(perCluster && { perCluster: clusterLabels }),
         rules: rules.flatMap((rule) => ruleOf(rule, keys) ?? []),
       };

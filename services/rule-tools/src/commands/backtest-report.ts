@@ -49,7 +49,12 @@ function episodeRow({ labels, value, activeAtMs, firedAtMs, endedAtMs }: Episode
 export function backtestJson(outcome: BacktestOutcome, tenant: string): object {
   const { range, rules, samples, isFinished, warnings } = outcome;
   return {
-    ...{ tenant, from: timeOf(range?.fromMs), to: timeOf(range?.toMs), finished: isFinished, samples, warnings },
+    tenant,
+    from: timeOf(range?.fromMs),
+    to: timeOf(range?.toMs),
+    finished: isFinished,
+    samples,
+    warnings,
     rules: rules.map((rule) => {
       const { name, kind, file, group, line, evaluations, failures } = rule;
       const common = { name, kind, file, group, line, evaluations, failures: failures?.count ?? 0 };
@@ -60,11 +65,18 @@ export function backtestJson(outcome: BacktestOutcome, tenant: string): object {
 
 function resultsJson({ kind, activated, fired, episodes, mostAtOnce, series }: TestedRule): object {
   const alerts = episodes.map(({ labels, annotations, value, activeAtMs, firedAtMs, endedAtMs }) => ({
-    ...{ labels: objectOf(labels), annotations: objectOf(annotations), value: String(value) },
-    ...{ active_at: timeOf(activeAtMs), fired_at: timeOf(firedAtMs), ended_at: timeOf(endedAtMs) },
+    labels: objectOf(labels),
+    annotations: objectOf(annotations),
+    value: String(value),
+    active_at: timeOf(activeAtMs),
+    fired_at: timeOf(firedAtMs),
+    ended_at: timeOf(endedAtMs),
   }));
   const listed = series.map(({ labels, min, max, last, points }) => ({
-    ...{ labels: objectOf(labels), min: String(min), max: String(max), last: String(last) },
+    labels: objectOf(labels),
+    min: String(min),
+    max: String(max),
+    last: String(last),
     values: points.map(([timeMs, value]) => [timeOf(timeMs), String(value)]),
   }));
   return kind === 'alerting'

@@ -38,7 +38,13 @@ export function backtest(args: Arguments<typeof BACKTEST>, host: Host<RollupConf
       const tooLarge = new AbortController();
       const display = new ProgressDisplay(process.stderr, () => performance.now());
       const outcome = await backtestRules(log, backtestSettings(config), {
-        ...{ tried, running, tenant, fromMs, toMs, nowMs, listed },
+        tried,
+        running,
+        tenant,
+        fromMs,
+        toMs,
+        nowMs,
+        listed,
         isAggregated: aggregatedAs(readAggregations(config, NO_LOGGER).names),
         signal: AbortSignal.any([interrupted, tooLarge.signal]),
         onProgress: (done, samples) => {

@@ -43,7 +43,11 @@ export class FederationPreviews {
       const local = this.#context.localRoutes.find(({ path }) => path === PATH);
       const route = local ?? (await this.#ownRoute(running, request.signal));
       const response = await route.handler({
-        ...{ method: 'GET', path: PATH, params: {}, remoteAddress: request.remoteAddress, signal: request.signal },
+        method: 'GET',
+        path: PATH,
+        params: {},
+        remoteAddress: request.remoteAddress,
+        signal: request.signal,
         query: new URLSearchParams(query.getAll('match').map((selector): [string, string] => ['match[]', selector])),
         headers: { ...headers, accept: 'text/plain' },
         readBody: () => Promise.resolve({ outcome: 'read', bytes: Buffer.alloc(0) }),

@@ -85,11 +85,9 @@ function alertingOf({ duration, firing, pending, ...rule }: Extract<RuleReport, 
     labels: Object.entries(labels).filter(([name, text]) => name !== 'alertname' && rule.labels[name] !== text),
     filter: formatMatchers(Object.entries(labels).map(([name, text]) => ({ name, type: '=', value: text }))),
     summary: annotations['summary'] ?? annotations['description'] ?? '',
-    ...{
-      state,
-      activeAtMs: Date.parse(activeAt),
-      value: value.endsWith('Inf') ? value : String(Number(Number(value).toPrecision(VALUE_DIGITS))),
-    },
+    state,
+    activeAtMs: Date.parse(activeAt),
+    value: value.endsWith('Inf') ? value : String(Number(Number(value).toPrecision(VALUE_DIGITS))),
   }));
   return { forSeconds: duration, firing, pending, alerts };
 }

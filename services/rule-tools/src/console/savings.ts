@@ -21,9 +21,15 @@ export async function countSavings(
 ): Promise<Savings> {
   const toMs = context.now();
   const request = await savingsRequest(context.log, context.config(), {
-    ...{ match: query.getAll('match'), without: query.getAll('without'), gauges: 'sum' },
-    ...{ tenant: query.get('tenant') ?? undefined, cluster: query.get('cluster') ?? undefined },
-    ...{ files: filesIn(query.get('text') ?? '[]'), limit: LISTED, fromMs: toMs - WINDOW_MS, toMs },
+    match: query.getAll('match'),
+    without: query.getAll('without'),
+    gauges: 'sum',
+    tenant: query.get('tenant') ?? undefined,
+    cluster: query.get('cluster') ?? undefined,
+    files: filesIn(query.get('text') ?? '[]'),
+    limit: LISTED,
+    fromMs: toMs - WINDOW_MS,
+    toMs,
   });
   const outcome = await runApart(
     context.log,

@@ -35,8 +35,14 @@ export async function runTrial(
   const nowMs = context.now();
   const running = groups.filter((group) => isFor(group, admitted?.tenant ?? ''));
   const request = {
-    ...{ defaults: { intervalMs, queryOffsetMs }, maxWindowMs, scrapeIntervalMs, text, running, aggregated },
-    ...{ clusterLabels: clusterLabelsOf(config.dedup), isPerCluster: query.get('perCluster') === 'true' },
+    defaults: { intervalMs, queryOffsetMs },
+    maxWindowMs,
+    scrapeIntervalMs,
+    text,
+    running,
+    aggregated,
+    clusterLabels: clusterLabelsOf(config.dedup),
+    isPerCluster: query.get('perCluster') === 'true',
     ...(admitted && {
       past: { settings: backtestSettings(config), tenant: admitted.tenant, fromMs: nowMs - rangeMs, nowMs },
     }),

@@ -98,7 +98,9 @@ export async function findSavings(
   for (const target of targets) inForce.push(savedBy(target, series, await reader.aggregatesOf(target.id), request));
   const unread = queries.filter(({ isUnreadable }) => isUnreadable).map(({ place }) => place);
   const savings: Savings = {
-    ...{ series: series.length, samplesPerMinute: inventory.samplesPerMinute(series), queries: queries.length },
+    series: series.length,
+    samplesPerMinute: inventory.samplesPerMinute(series),
+    queries: queries.length,
     labels: labelCosts(inventory, mayGo).slice(0, request.limit),
     entries: asked.flatMap(({ name: target, ...own }) =>
       judgeEntries(own, inventory, queries).map((entry) => ({ target, ...entry })),
@@ -161,7 +163,9 @@ function proposalOf(
   ]);
   return {
     yaml: [`aggregate_interval: ${formatDuration(intervalMs)}`, 'aggregate:', ...lines].join('\n'),
-    ...{ series: sum('series'), aggregates: sum('aggregates'), samplesPerMinute: sum('samplesPerMinute') },
+    series: sum('series'),
+    aggregates: sum('aggregates'),
+    samplesPerMinute: sum('samplesPerMinute'),
     aggregateSamplesPerMinute: sum('aggregateSamplesPerMinute'),
   };
 }

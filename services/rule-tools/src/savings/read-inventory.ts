@@ -93,7 +93,9 @@ function readerInto(inventory: Inventory, tenant: string): SampleReader {
       };
       return 0;
     },
-    ...{ sample: note, histogram: note, stale: () => undefined },
+    sample: note,
+    histogram: note,
+    stale: () => undefined,
   };
 }
 

@@ -28,8 +28,11 @@ export interface BacktestSettings {
 export function backtestSettings(config: RollupConfig): BacktestSettings {
   const { topics, maxDecodedBytes } = rollupSettings(config);
   return {
-    ...{ topic: topics.deduped, maxDecodedBytes, external: externalOf(config) },
-    ...{ defaultStepMs: config.rollup.evaluation_interval, settledAfterMs: config.dedup.watermark_delay },
+    topic: topics.deduped,
+    maxDecodedBytes,
+    external: externalOf(config),
+    defaultStepMs: config.rollup.evaluation_interval,
+    settledAfterMs: config.dedup.watermark_delay,
   };
 }
 
@@ -81,7 +84,9 @@ export async function backtestRules(
     return same ?? { ...group, rules: group.rules.filter((rule) => !replaced.has(identityOf(rule))) };
   });
   const report = await backtestLog({
-    ...{ ...request, ...settings, log },
+    ...request,
+    ...settings,
+    log,
     groups: [...new Set([...inPlace, ...tried])],
     isTried: (group) => tried.includes(group),
     settledMs: nowMs - settings.settledAfterMs,

@@ -75,10 +75,15 @@ export async function runRules(
     );
     const shown = firedFirst.slice(0, SHOWN_EPISODES).sort((a, b) => a.activeAtMs - b.activeAtMs);
     const run = range && {
-      ...{ ...range, summary: ruleSummary(tested), hasUnmatched: unmatched.length > 0, threshold },
+      ...range,
+      summary: ruleSummary(tested),
+      hasUnmatched: unmatched.length > 0,
+      threshold,
       stepMs: Math.max(1, Math.ceil(outcome.resolutionMs / group.intervalMs)) * group.intervalMs,
-      ...{ series: index < MAX_GRAPHS ? chosenSeries(watched, shown, threshold) : [], seriesCount: watched.mostAtOnce },
-      ...{ episodes: shown.map(episodeOf), episodeCount: activated },
+      series: index < MAX_GRAPHS ? chosenSeries(watched, shown, threshold) : [],
+      seriesCount: watched.mostAtOnce,
+      episodes: shown.map(episodeOf),
+      episodeCount: activated,
     };
     const hasRun = tested.refusal === undefined;
     return {
@@ -122,7 +127,9 @@ function chosenSeries(
     .slice(0, SHOWN_SERIES)
     .map(({ labels, last, min, max, points }) => ({
       name: formatSeries(labels.filter(({ name, value }) => name !== METRIC_NAME || value !== PASTED_EXPRESSION)),
-      ...{ last: roundedValue(last), min: roundedValue(min), max: roundedValue(max) },
+      last: roundedValue(last),
+      min: roundedValue(min),
+      max: roundedValue(max),
       points: points.map(([timeMs, value]) => [timeMs, roundedValue(value)] as const),
     }));
 }
@@ -135,6 +142,9 @@ export function episodeOf({ labels, annotations, value, activeAtMs, firedAtMs, e
   return {
     labels: labels.flatMap((label: Label) => (label.name === 'alertname' ? [] : [[label.name, label.value] as const])),
     summary: textOf('summary') ?? textOf('description') ?? '',
-    ...{ value: roundedValue(value), activeAtMs, firedAtMs: firedAtMs ?? null, endedAtMs: endedAtMs ?? null },
+    value: roundedValue(value),
+    activeAtMs,
+    firedAtMs: firedAtMs ?? null,
+    endedAtMs: endedAtMs ?? null,
   };
 }

@@ -104,7 +104,9 @@ const templates: AlertingCase = {
     ],
   },
   test: {
-    ...{ external_labels: { region: 'eu' }, external_url: 'http://t.invalid/p', input_series: inputOf(SERIES) },
+    external_labels: { region: 'eu' },
+    external_url: 'http://t.invalid/p',
+    input_series: inputOf(SERIES),
     alert_rule_test: [firing('A', 3, NODE, Object.fromEntries(TEMPLATES.map(([, text], at) => [`a${at}`, text])))],
   },
 };
@@ -165,7 +167,8 @@ export const CASES: readonly AlertingCase[] = [
       alert_rule_test: [firing('A', 0, { team: '7', zone: 'z' })],
       promql_expr_test: [
         {
-          ...{ expr: 'ALERTS{team="7"}', eval_time: '0m' },
+          expr: 'ALERTS{team="7"}',
+          eval_time: '0m',
           exp_samples: [
             {
               labels: 'ALERTS{alertname="A",alertstate="firing",pod="{{ $labels.none }}",team="7",zone="z"}',

@@ -40,8 +40,11 @@ async function contents(log: RecordReader, name: string, partition: number): Pro
   for await (const { records } of log.read({ topic: name, partition, from, until: end })) all.push(...records);
   const copyOf = (bytes: Uint8Array | null): Buffer | null => bytes && Buffer.from(bytes);
   return all.map(({ offset, timestampMs, key, value, headers }) => ({
-    ...{ offset, timestampMs, headers: { ...headers } },
-    ...{ key: copyOf(key), value: copyOf(value) },
+    offset,
+    timestampMs,
+    headers: { ...headers },
+    key: copyOf(key),
+    value: copyOf(value),
   }));
 }
 

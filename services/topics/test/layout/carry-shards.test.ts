@@ -49,11 +49,15 @@ function recordsOf(timestampMs: number): readonly OutgoingRecord[] {
   const place = { partition: partitionOf(KEY, PARTITIONS), key: KEY };
   return [
     {
-      ...{ topic: topic('samples'), ...place, value: bodyOf(timestampMs, { __replica__: 'a' }) },
+      topic: topic('samples'),
+      ...place,
+      value: bodyOf(timestampMs, { __replica__: 'a' }),
       headers: encodeSamplesHeaders({ ...headers, downTargets: [] }),
     },
     {
-      ...{ topic: topic('deduped'), ...place, value: bodyOf(timestampMs, {}) },
+      topic: topic('deduped'),
+      ...place,
+      value: bodyOf(timestampMs, {}),
       headers: encodeDedupedHeaders({ ...headers, epoch: 1, sourcePartition: 0, sourceOffset: 0, watermarkMs: 1 }),
     },
   ];

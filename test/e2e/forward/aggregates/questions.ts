@@ -50,7 +50,10 @@ export function questionsOf({ windowsMs, commonMs, scrapeMs }: Plan, { fromMs, t
   // Nothing is extrapolated, and that job never restarts.
   const batch = `requests_total${BATCH}[${CHANGES_MS + 1}ms]`;
   const changes: Question = {
-    ...{ topic: 'increase', view: 'changes', windowMs: CHANGES_MS, stepMs: commonMs },
+    topic: 'increase',
+    view: 'changes',
+    windowMs: CHANGES_MS,
+    stepMs: commonMs,
     span: { fromMs: fromMs + CHANGES_MS, toMs },
     text: `sum(max_over_time(${batch}) - min_over_time(${batch}))`,
   };

@@ -91,7 +91,9 @@ function withoutOtherTenants(contents: LogContents): LogContents {
   const { samples, deduped, rollups } = contents;
   return {
     ...contents,
-    ...{ samples: samples.filter(isOfLoad), deduped: deduped.filter(isOfLoad), rollups: rollups.filter(isOfLoad) },
+    samples: samples.filter(isOfLoad),
+    deduped: deduped.filter(isOfLoad),
+    rollups: rollups.filter(isOfLoad),
   };
 }
 

@@ -152,7 +152,11 @@ export async function setStage(site: Site, commit: OldCommit, brokers: readonly 
   const sender = (tenant: string, cluster: string): NumberedSender =>
     site.own(new NumberedSender({ tenant, cluster, url: `http://127.0.0.1:${balancer.port}` }));
   return {
-    ...{ prefix, store, webhook, load, old },
+    prefix,
+    store,
+    webhook,
+    load,
+    old,
     log: site.own(await openKafkaLog({ brokers, clientId: 'judge' })),
     senders: { steady: sender('one', 'steady'), late: sender('one', 'late'), refused: sender('two', 'refused') },
     launchToday: () => launch('today'),

@@ -82,7 +82,10 @@ export function openEditor(host: HTMLElement, options: EditorOptions): () => voi
   // In a shadow root the styles are adopted sheets. In the document they would be inline, which its policy forbids.
   const root = host.attachShadow({ mode: 'open' });
   const view = new EditorView({
-    ...{ root, parent: root, doc: text, selection: { anchor: Math.min(cursor ?? 0, text.length) } },
+    root,
+    parent: root,
+    doc: text,
+    selection: { anchor: Math.min(cursor ?? 0, text.length) },
     extensions: [
       language.of(languageOf(text)),
       EditorState.transactionExtender.of(({ newDoc, startState }) => {

@@ -22,7 +22,9 @@ export function scaleOf({
   const low = min - margin;
   const high = max + margin;
   return {
-    ...{ low, high, y: (value) => 95 - ((value - low) / (high - low)) * 90 },
+    low,
+    high,
+    y: (value) => 95 - ((value - low) / (high - low)) * 90,
     x: (timeMs) => Math.min(100, Math.max(0, ((timeMs - fromMs) / Math.max(1, toMs - fromMs)) * 100)),
   };
 }

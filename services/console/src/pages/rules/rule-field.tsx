@@ -29,7 +29,10 @@ export function RuleField(props: RuleFieldProps): JSX.Element {
       if (host.current === null) return;
       host.current.hidden = false;
       close = openEditor(host.current, {
-        ...{ ...latest.current, label: LABEL, example: EXAMPLE, submit },
+        ...latest.current,
+        label: LABEL,
+        example: EXAMPLE,
+        submit,
         cursor: document.activeElement === plain.current ? plain.current?.selectionEnd : undefined,
         namesOf: async (query) => [
           ...((await ask('seriesNames', { ...query, tenant: latest.current.tenant })).result ?? []),

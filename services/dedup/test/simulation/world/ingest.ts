@@ -178,8 +178,18 @@ function totalsOf(parts: readonly SamplesHeaders[]) {
 
 function commandOf(cluster: Cluster, { atMs, command, replica }: Command): Pick<TestRecord, 'value' | 'headers'> {
   const { value, headers } = commandRecord.encode({
-    ...{ id: `${command}@${atMs}`, tenant: TENANT, cluster: cluster.name, command, replica, by: 'operator', why: '' },
-    ...{ atMs: T0 + atMs, outcome: null, epoch: null, sourcePartition: null, sourceOffset: null },
+    id: `${command}@${atMs}`,
+    tenant: TENANT,
+    cluster: cluster.name,
+    command,
+    replica,
+    by: 'operator',
+    why: '',
+    atMs: T0 + atMs,
+    outcome: null,
+    epoch: null,
+    sourcePartition: null,
+    sourceOffset: null,
   });
   return { value, headers: { ...headers, [HEADER.kind]: COMMAND_KIND } };
 }

@@ -62,7 +62,13 @@ export async function dedupParts(options: PartitionOptions): Promise<DedupParts>
   const { config, log, groups, settingsRead, logger, metrics, instance, isReceiving, cpuMs } = options;
   const leases = await openLeases(config, logger.child({ component: 'lease' }));
   const service = createDedup({
-    ...{ log, groups, leases, settingsRead, instance, metrics, isReceiving },
+    log,
+    groups,
+    leases,
+    settingsRead,
+    instance,
+    metrics,
+    isReceiving,
     topics: dedupTopics(config.stream.kafka.topic_prefix),
     settings: dedupSettings(config),
     logger: logger.child({ component: 'dedup' }),
@@ -70,15 +76,13 @@ export async function dedupParts(options: PartitionOptions): Promise<DedupParts>
     now: Date.now,
   });
   const auditor = new Auditor({
-    ...{
-      log,
-      config,
-      metrics,
-      cpuMs,
-      logger: logger.child({ component: 'audit' }),
-      now: Date.now,
-      random: Math.random,
-    },
+    log,
+    config,
+    metrics,
+    cpuMs,
+    logger: logger.child({ component: 'audit' }),
+    now: Date.now,
+    random: Math.random,
     status: () => service.status(),
     series: () => service.seriesCount(),
   });

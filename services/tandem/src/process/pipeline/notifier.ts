@@ -34,7 +34,12 @@ export function createNotifier(options: ServiceOptions, log: RepartitionedLog, r
     return found;
   };
   const notifier = new Notifier({
-    ...{ log, rules, settings, metrics, clock: WALL_CLOCK, logger: logger.child({ component: 'notifier' }) },
+    log,
+    rules,
+    settings,
+    metrics,
+    clock: WALL_CLOCK,
+    logger: logger.child({ component: 'notifier' }),
     topics: { clusters: topicName(prefix, 'clusters'), rollups: topicName(prefix, 'rollups') },
     group: `${prefix}rollup-notifier`,
     ownService: { name: 'tandem', find },

@@ -43,7 +43,9 @@ export function createRollupParts(
   const common = { log, logger: logger.child({ component: 'rollup' }), metrics, now: Date.now };
   const room = new WindowsRoom(prefix);
   const rollup = new RollupThread({
-    ...{ ...common, groupPrefix: prefix, settings },
+    ...common,
+    groupPrefix: prefix,
+    settings,
     layout: () => ({ version: log.layoutVersion, spread: config.stream.spread }),
     isReceiving: () => reception.isOpen(),
     areWindowsOverfull: () => {
@@ -55,12 +57,10 @@ export function createRollupParts(
   const rules = running.active;
   const sets = hasRuleSets(config.rollup)
     ? new RuleSets({
-        ...{
-          ...common,
-          keys: config.rollup,
-          topic: topicName(prefix, 'rule-sets'),
-          group: `${prefix}rollup-rule-sets`,
-        },
+        ...common,
+        keys: config.rollup,
+        topic: topicName(prefix, 'rule-sets'),
+        group: `${prefix}rollup-rule-sets`,
         admission: () => running.planner,
         onChange: (all) => running.changeSets(all),
       })

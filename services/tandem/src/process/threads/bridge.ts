@@ -102,7 +102,9 @@ export function sentError(error: unknown): SentError {
   if (!(error instanceof Error)) return { name: 'Error', message: String(error) };
   const { name, message, stack, cause } = error;
   return {
-    ...{ name, message, stack },
+    name,
+    message,
+    stack,
     ...(error instanceof LogError && { reason: error.reason }),
     ...(error instanceof TandemError && { code: error.code }),
     ...(cause !== undefined && { cause: sentError(cause) }),

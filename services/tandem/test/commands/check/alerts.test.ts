@@ -83,7 +83,13 @@ describe('the report', () => {
     expect(isUsable(checked)).toBe(true);
     expect(checkReport(checked).split('\n')).toEqual([
       `Checking '${checked.file}'  SUCCESS`,
-      ...['Found:', ' - global config', ' - route', ' - 0 inhibit rules', ' - 4 receivers', ' - 0 templates', ''],
+      'Found:',
+      ' - global config',
+      ' - route',
+      ' - 0 inhibit rules',
+      ' - 4 receivers',
+      ' - 0 templates',
+      '',
     ]);
     expect(checked.warnings).toEqual([
       'receiver "mail" is not supported yet: webhook_configs[0]: its proxy uses the scheme "socks4"; no route uses it',

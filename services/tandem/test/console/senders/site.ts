@@ -82,7 +82,11 @@ export class Site {
     const path = '/api/v1/write';
     const route = this.#ingests[index % 2]?.routes.find((one) => one.path === path);
     const response = await route?.handler({
-      ...{ method: 'POST', path, params: {}, query: new URLSearchParams(query), remoteAddress: '127.0.0.1' },
+      method: 'POST',
+      path,
+      params: {},
+      query: new URLSearchParams(query),
+      remoteAddress: '127.0.0.1',
       headers: { ...REQUEST_HEADERS[protocol], ...headers },
       signal: new AbortController().signal,
       readBody: () => Promise.resolve({ outcome: 'read', bytes: Buffer.from(compress(encode(protocol, series))) }),

@@ -10,7 +10,9 @@ const EMPTY = { bytes: 0, appendedBytes: 0, undeliveredBytes: 0, oldestMs: undef
 
 function usageOf(byName: Topics, isFull = false): LogUsage {
   const topics = Object.entries(byName).map(([name, topic]) => ({
-    ...{ topic: `tandem.${name}`, waitsFor: [], ...EMPTY },
+    topic: `tandem.${name}`,
+    waitsFor: [],
+    ...EMPTY,
     ...topic,
   }));
   const bytes = topics.reduce((sum, topic) => sum + topic.bytes, 0);

@@ -21,7 +21,9 @@ export async function nflogTail(args: LocalArguments<typeof TAIL>, host: Host<St
   await withInterruption((interrupted) =>
     host.withLog(({ log, config }) =>
       tailDecisions(log, topicName(config.stream.kafka.topic_prefix, 'notifications'), {
-        ...{ ...args, filter, write },
+        ...args,
+        filter,
+        write,
         signal: AbortSignal.any([interrupted, closed.signal]),
       }),
     ),

@@ -79,7 +79,9 @@ export function worldOf(random: Random): World {
     offsets: [random.between(0, 6), random.between(7, 13)],
     podEnds: random.between(150, 400),
     restartAt: random.chance(0.7) ? STEP * random.between(60, 200) : undefined,
-    ...{ from, until: from + random.between(40, 330), speed: random.pick([4, 10, 1000]) },
+    from,
+    until: from + random.between(40, 330),
+    speed: random.pick([4, 10, 1000]),
   };
 }
 
@@ -108,7 +110,10 @@ export async function play(world: World, link: Link = (at) => at): Promise<Outco
   const { partitions, offsets, podEnds, restartAt } = world;
   const queues = (['edge', 'prod', 'shop'] as const).flatMap((cluster) =>
     ['a', 'b'].map((replica): Queue => ({
-      ...{ cluster, replica, partition: partitions[cluster], until: END + 60 },
+      cluster,
+      replica,
+      partition: partitions[cluster],
+      until: END + 60,
       ...(cluster === 'shop' && { tenant: 'other' }),
       targets: [
         ...targets('x', 15, ...offsets),

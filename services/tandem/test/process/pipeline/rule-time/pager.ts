@@ -91,7 +91,13 @@ export class Pager {
       },
     };
     const notifier = new Notifier({
-      ...{ log, rules, metrics, logger: NO_LOGGER, userAgent: 'test', environment: {}, settings: () => settings },
+      log,
+      rules,
+      metrics,
+      logger: NO_LOGGER,
+      userAgent: 'test',
+      environment: {},
+      settings: () => settings,
       group: `${prefix}rollup-notifier`,
       clock: { now, schedule: (run) => SYSTEM_CLOCK.schedule(run, 1) },
       topics: { clusters: `${prefix}clusters`, rollups: `${prefix}rollups` },

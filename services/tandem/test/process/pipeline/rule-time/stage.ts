@@ -160,7 +160,10 @@ export class Stage {
     const prefix = config.stream.kafka.topic_prefix;
     const common = { logger: NO_LOGGER, metrics: this.metrics, now: () => this.#wallMs };
     const dedup = createDedup({
-      ...{ ...common, instance: 'test', clock: SYSTEM_CLOCK, topics: dedupTopics(prefix) },
+      ...common,
+      instance: 'test',
+      clock: SYSTEM_CLOCK,
+      topics: dedupTopics(prefix),
       log: replacing(log, { read: (request) => this.#readUnlessStalled(request) }),
       leases: new MemoryLeaseStore(),
       settings: dedupSettings(config),
@@ -170,7 +173,9 @@ export class Stage {
     const notifier = this.#pager?.start({ log, config, rules, ...common });
     let claims = 0;
     const rollup = createRollup({
-      ...{ ...common, settings, groupPrefix: prefix },
+      ...common,
+      settings,
+      groupPrefix: prefix,
       log: replacing(log, {
         join: (request) => {
           const onClaim: typeof request.onClaim = (claim) => {
