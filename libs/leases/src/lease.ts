@@ -1,3 +1,5 @@
+import type { ErrorCode } from '@tandem/runtime/error-codes';
+
 /** Publishes a cluster's elected replica, and the dedup instance responsible for it, to other processes. */
 export interface Lease {
   /** `tenant/cluster`. */
@@ -81,6 +83,6 @@ export interface LeaseStore {
 /** The lease store is unavailable. The driver's error is the `cause`. */
 export class LeaseStoreError extends Error {
   override readonly name: string = 'LeaseStoreError';
-  readonly code = 'TANDEM_LEASE_UNAVAILABLE';
+  readonly code: ErrorCode = 'TANDEM_LEASE_UNAVAILABLE';
   readonly retryable = true;
 }

@@ -1,3 +1,5 @@
+import type { ErrorCode } from '@tandem/runtime/error-codes';
+
 export type LogErrorReason =
   | 'unavailable'
   | 'full'
@@ -7,21 +9,30 @@ export type LogErrorReason =
   | 'misconfigured'
   | 'closed';
 
+const CODES: Readonly<Record<LogErrorReason, ErrorCode>> = {
+  unavailable: 'TANDEM_LOG_UNAVAILABLE',
+  full: 'TANDEM_LOG_FULL',
+  fenced: 'TANDEM_LOG_FENCED',
+  'too-large': 'TANDEM_LOG_TOO_LARGE',
+  'unknown-topic': 'TANDEM_LOG_UNKNOWN_TOPIC',
+  misconfigured: 'TANDEM_LOG_MISCONFIGURED',
+  closed: 'TANDEM_LOG_CLOSED',
+};
+
 const RETRYABLE: ReadonlySet<LogErrorReason> = new Set(['unavailable', 'full']);
 
 /** The error type of all log drivers. A driver's own error is the `cause`. */
 export class LogError extends Error {
   override readonly name: string = 'LogError';
   readonly reason: LogErrorReason;
-  /** A code from the error reference, such as `TANDEM_LOG_UNAVAILABLE`. */
-  readonly code: string;
+  readonly code: ErrorCode;
   /** Whether the same call may succeed later. */
   readonly retryable: boolean;
 
   constructor(reason: LogErrorReason, message: string, options?: ErrorOptions) {
     super(message, options);
     this.reason = reason;
-    this.code = `TANDEM_LOG_${reason.toUpperCase().replaceAll('-', '_')}`;
+    this.code = CODES[reason];
     this.retryable = RETRYABLE.has(reason);
   }
 }

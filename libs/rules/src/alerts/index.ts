@@ -1,12 +1,11 @@
 export { type Alert, alertBy, keyOf, type RuleAlerts, type Snapshot, stateOf } from './alert.ts';
 export { alertingRuleOf } from './alerting-rule.ts';
 export { AlertsEvaluation, type AlertsOutcome } from './alerts-evaluation.ts';
-export { expandResults, MAX_ALERTS } from './expand-results.ts';
 export { GroupAlerts, NOTHING_EXTERNAL } from './group-alerts.ts';
 export { continues, type Fate, type Fates, type Heir, Heirs, isIn, type PlacedAlert } from './heirs.ts';
 export { type Inheritance, inheritanceOf, OFFERED, orphansIn } from './inherit-alerts.ts';
 export { laneOfSnapshot, splitSnapshot } from './lane-snapshots.ts';
 export { MISSING_CLUSTERS } from './missing-clusters.ts';
-export { nextAlerts, RESOLVED_RETENTION_MS } from './next-alerts.ts';
+export { RESOLVED_RETENTION_MS } from './next-alerts.ts';
 export type { Sureness } from './sure-results.ts';
 export type { External } from '../templates/data.ts';

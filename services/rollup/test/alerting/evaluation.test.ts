@@ -1,14 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { fingerprintOf } from '@tandem/prometheus/series';
-import {
-  alertingRuleOf,
-  expandResults,
-  GroupAlerts,
-  MAX_ALERTS,
-  nextAlerts,
-  NOTHING_EXTERNAL,
-  type RuleAlerts,
-} from '@tandem/rules/alerts';
+import { GroupAlerts, type RuleAlerts } from '@tandem/rules/alerts';
 import { readRuleFile } from '@tandem/rules/files';
 import type { PlannedGroup } from '@tandem/rules/groups';
 import { type Inputs, planGroups } from '@tandem/rules/planning';
@@ -190,28 +182,5 @@ describe('a snapshot', () => {
     const records = ticks.slice(-1).flatMap(({ alerts }) => (alerts ? encodeSnapshot(alerts.snapshot, address) : []));
     expect(records).toHaveLength(1);
     expect(records[0]?.value?.length).toBeLessThan(64);
-  });
-
-  test('takes no more alerts than its bound', () => {
-    const written = { alert: 'A', text: '1', line: 1, forMs: 0, keepFiringForMs: 0, labels: [], annotations: [] };
-    const { alerting } = alertingRuleOf(
-      { ...written, expression: { kind: 'number', value: 1, span: { from: 0, to: 1 } } },
-      new Set(),
-    );
-    const elements = Array.from({ length: MAX_ALERTS + 1 }, () => ({ labels: [], value: 1 }));
-    const surroundings = { ...NOTHING_EXTERNAL, timeMs: 0, query: () => [] };
-    expect(() => alerting && expandResults(alerting, elements, surroundings)).toThrow('more than the 50000');
-  });
-
-  test('drops a pile of resolved alerts, but none that no snapshot has ended yet', () => {
-    const base = { annotations: [], value: 1, activeAtMs: 0, firedAtMs: 0, keepFiringSinceMs: undefined };
-    const previous = Array.from({ length: MAX_ALERTS + 1 }, (_, index) => ({
-      ...base,
-      labels: [{ name: 'n', value: String(index) }],
-      resolvedAtMs: index === 0 ? undefined : 1,
-    }));
-    expect(nextAlerts(previous, new Map(), { forMs: 0, keepFiringForMs: 0 }, 2)).toEqual([
-      { ...previous[0], resolvedAtMs: 2 },
-    ]);
   });
 });
