@@ -81,4 +81,4 @@ function create(context) {
   };
 }
 
-export default { meta: { name: 'tandem' }, rules: { layers: { create } } };
+export const layers = { create };

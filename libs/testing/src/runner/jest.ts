@@ -8,7 +8,7 @@ import { type Command, ROOT, run } from './command.ts';
 import { withoutExtraCertificates } from './extra-certificates.ts';
 import { failure, type Result } from './results.ts';
 
-/** Node's arguments that start Jest with the files of all lanes. Without `--testMatch` it finds only those of the check. */
+/** Node's arguments that start Jest with the files of all lanes. Without `--testMatch` it finds only those of the usual ones. */
 const JEST = [
   '--experimental-vm-modules',
   '--no-warnings=ExperimentalWarning',
@@ -91,8 +91,8 @@ export type Lane = keyof typeof SUFFIXES;
 
 export const LANES = Object.keys(SUFFIXES) as readonly Lane[];
 
-/** The lanes of `npm test`. `.ci/run` runs the others after them, and leaves `release` to the release check. */
-export const CHECK_LANES: readonly Lane[] = ['unit', 'integration', 'e2e'];
+/** The lanes in which `npm test` looks for the patterns that it is given. */
+export const USUAL_LANES: readonly Lane[] = ['unit', 'integration', 'e2e'];
 
 /** Keeps the files of some lanes. */
 export function inLanes(files: readonly string[], lanes: readonly Lane[]): string[] {

@@ -12,7 +12,7 @@ import { inBackground, say, withContainerEngine } from './command.ts';
 import { inLanes, listTestFiles, runJest } from './jest.ts';
 import { type Options, parseOptions, USAGE } from './options.ts';
 import { failure, hasFailed, type Result, summary, withSecondRuns } from './results.ts';
-import { build, checkGenerated, checkStyle } from './static-checks.ts';
+import { build, checkStatically } from './static-checks.ts';
 
 const CORES = availableParallelism();
 /**
@@ -48,14 +48,20 @@ function addToTally(results: readonly Result[], file: string | undefined): reado
 }
 
 async function check(options: Options): Promise<Result[]> {
-  const results = options.built ? [] : [await build()];
-  if (!hasFailed(results)) results.push(...(await runLanes(options)));
+  const { lanes, patterns } = options;
+  const files = inLanes(listTestFiles(patterns), lanes);
+  if (files.length === 0) return [failure(lanes.join(', '), `no test file matches ${patterns.join(' or ')}`)];
+  // Jest reads the sources, so only the tests that start a process need a build.
+  const isQuickLoop = patterns.length > 0 && !options.static && inLanes(files, ['unit']).length === files.length;
+  const results = options.built || isQuickLoop ? [] : [await build()];
+  if (!hasFailed(results)) results.push(...(await runWithChecks(files, options)));
   return results;
 }
 
-async function runLanes({ lanes, patterns, jestFlags: flags, static: isStatic }: Options): Promise<Result[]> {
-  const files = inLanes(listTestFiles(patterns), lanes);
-  if (files.length === 0) return [failure(lanes.join(', '), `no test file matches ${patterns.join(' or ')}`)];
+async function runWithChecks(
+  files: readonly string[],
+  { jestFlags: flags, static: isStatic }: Options,
+): Promise<Result[]> {
   const results = (await Promise.all([isStatic ? checkStatically() : [], runFiles(files, flags)])).flat();
   if (files.length === 1) return results;
   return withSecondRuns(results, async (name) => {
@@ -63,10 +69,6 @@ async function runLanes({ lanes, patterns, jestFlags: flags, static: isStatic }:
     say(`\n${name} has failed, and runs once more by itself.`);
     return runFiles([name], flags);
   });
-}
-
-async function checkStatically(): Promise<Result[]> {
-  return [...(await checkGenerated()), ...(await checkStyle())];
 }
 
 /** Runs two lanes side by side where one of them mostly waits. */

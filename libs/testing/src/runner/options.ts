@@ -1,12 +1,12 @@
 import { parseArgs } from 'node:util';
 
-import { CHECK_LANES, inLanes, type Lane, LANES } from './jest.ts';
+import { inLanes, type Lane, LANES, USUAL_LANES } from './jest.ts';
 
 export const USAGE = `usage: npm test -- [options] [patterns of paths] [-- flags of Jest]
 
   --lane=NAME  Run this lane; may be repeated: ${LANES.join(', ')}.
-               Default: ${CHECK_LANES.join(', ')}, and that of a file that you name.
-  --built      Do not build first. Nx sets this, because it has built what the package needs.
+               Default: unit. With patterns: ${USUAL_LANES.join(', ')}, and that of a file that you name.
+  --built      Do not check types and build first. Patterns that match only unit tests imply this.
   --tally=FILE Add the results to those in this file, and sum all of them up.
   --slowest    List the time of every file, not only of the slowest ten.
   --static     Also check generated files, lint and format, as npm run check does.`;
@@ -39,8 +39,12 @@ export function parseOptions(argv: readonly string[]): Options {
     },
   });
   const jestFlags = argv.slice(end + 1);
-  const named = LANES.filter((lane) => CHECK_LANES.includes(lane) || inLanes(patterns, [lane]).length > 0);
-  return { ...values, patterns, jestFlags, lanes: values.lane?.map(laneOf) ?? named };
+  return { ...values, patterns, jestFlags, lanes: values.lane?.map(laneOf) ?? defaultLanes(patterns) };
+}
+
+function defaultLanes(patterns: readonly string[]): readonly Lane[] {
+  if (patterns.length === 0) return ['unit'];
+  return LANES.filter((lane) => USUAL_LANES.includes(lane) || inLanes(patterns, [lane]).length > 0);
 }
 
 function laneOf(name: string): Lane {

@@ -3,7 +3,8 @@ import { expect, test } from '@jest/globals';
 import { parseOptions } from '../../src/runner/options.ts';
 
 test.each([
-  [[], { built: false, lanes: ['unit', 'integration', 'e2e'] }],
+  [[], { built: false, lanes: ['unit'] }],
+  [['services/dedup'], { lanes: ['unit', 'integration', 'e2e'] }],
   [['--lane', 'unit', '--lane=chaos'], { lanes: ['unit', 'chaos'] }],
   [['--built', 'fuzz'], { built: true, patterns: ['fuzz'] }],
   [['--', '-t', 'seam'], { patterns: [], jestFlags: ['-t', 'seam'] }],

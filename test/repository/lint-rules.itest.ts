@@ -15,6 +15,8 @@ const REJECTED = [
   ['src/core/driver.ts', "import '@tandem/log/kafka';", 'Pure code cannot use @tandem/log/kafka'],
   ['src/core/clock.ts', 'Date.now();', 'Pure code cannot use Date.now'],
   ['src/core/timer.ts', 'setTimeout(() => 1);', 'Pure code cannot use setTimeout'],
+  ['src/io/object.ts', 'export const all = { ...{ a: 1 }, b: 2 };', 'Write the members of this literal'],
+  ['src/io/array.ts', 'export const all = [...[1, 2], 3];', 'Write the members of this literal'],
 ] as const;
 
 const ACCEPTED = [
@@ -22,6 +24,7 @@ const ACCEPTED = [
   ['src/io/down.ts', "import '../core/port.ts'; import 'node:fs'; Date.now();"],
   ['src/web/page.ts', "import '../core/port.ts'; import './aside.ts';"],
   ['src/core/port.ts', "import '@tandem/log'; export const run = (process: () => void) => process();"],
+  ['src/io/optional.ts', 'export const all = { ...(Date.now() > 0 && { a: 1 }) };'],
   ['test/main.test.ts', "import '../src/main.ts';"],
 ] as const;
 
@@ -30,7 +33,8 @@ let findings: string[] = [];
 
 beforeAll(async () => {
   const manifest = { tandem: { layers: ['core', ['io', 'web'], '.'], pure: ['core'] } };
-  const config = { jsPlugins: [join(ROOT, 'tools/check/lint-layers.mjs')], rules: { 'tandem/layers': 'error' } };
+  const rules = { 'tandem/layers': 'error', 'tandem/no-spread-literal': 'error' };
+  const config = { jsPlugins: [join(ROOT, 'tools/check/lint-plugin.mjs')], rules };
   await writeFile(join(folder.path, 'package.json'), JSON.stringify(manifest));
   await writeFile(join(folder.path, '.oxlintrc.json'), JSON.stringify(config));
   for (const [file, text] of [...REJECTED, ...ACCEPTED]) {
@@ -39,7 +43,7 @@ beforeAll(async () => {
   }
   const command = join(ROOT, 'node_modules/.bin/oxlint');
   const { output } = await runToEnd({ name: 'oxlint', command, args: ['--format=unix'], cwd: folder.path });
-  findings = output.split('\n').filter((line) => line.includes('tandem(layers)'));
+  findings = output.split('\n').filter((line) => line.includes('tandem('));
 });
 afterAll(() => folder.remove());
 
