@@ -1,4 +1,5 @@
-// A target's `aggregate` becomes one group that runs for each cluster (see "Aggregates of targets" in SPEC.md).
+// A target's `aggregate` becomes one group that runs for each cluster (see "Aggregates of targets" in rollup's
+// SPEC.md).
 import { add, emptyLike } from '@tandem/prometheus/histogram';
 import { fingerprintOf, type Label, toHex } from '@tandem/prometheus/series';
 import {

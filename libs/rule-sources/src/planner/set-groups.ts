@@ -1,4 +1,4 @@
-// Turns rule sets into planned groups (see "Rule sets" and "Rules for one tenant" in SPEC.md).
+// Turns rule sets into planned groups (see "Rule sets" and "Rules for one tenant" in rollup's SPEC.md).
 import { failure, type Outcome, success } from '@tandem/prometheus/series';
 import { childrenOf, type Expression } from '@tandem/promql/syntax';
 import { prometheusOffsetOf, readRuleFile } from '@tandem/rules/files';

@@ -1,4 +1,4 @@
-// A rule set is a tenant's rule file or a PrometheusRule resource (see "Rule sets" in SPEC.md).
+// A rule set is a tenant's rule file or a PrometheusRule resource (see "Rule sets" in rollup's SPEC.md).
 import type { RuleSet } from '@tandem/records';
 
 /** A rule set as its file or resource has it now. */

@@ -1,4 +1,5 @@
-// An alert is known by its labels, so it outlasts its rule if another one may yield it (see "Edits" in SPEC.md).
+// An alert is known by its labels, so it outlasts its rule if another one may yield it (see "Edits" in rollup's
+// SPEC.md).
 import { labelValue } from '@tandem/promql';
 import { groupBy } from '@tandem/runtime/maps';
 

@@ -1,4 +1,4 @@
-// Passes the alerts of rules that are edited or gone on to their heirs (see "Edits" in SPEC.md).
+// Passes the alerts of rules that are edited or gone on to their heirs (see "Edits" in rollup's SPEC.md).
 import { groupBy } from '@tandem/runtime/maps';
 
 import type { PlannedGroup, PlannedRule } from '../plan/planned-group.ts';

@@ -1,4 +1,4 @@
-// What becomes of alerts whose rule depends on lost samples (SPEC.md, "Lost samples").
+// What becomes of alerts whose rule depends on lost samples (rollup's SPEC.md, "Lost samples").
 import { usesAbsent } from '../plan/concerns.ts';
 import type { Lack } from '../plan/losses.ts';
 import type { PlannedRule } from '../plan/planned-group.ts';

@@ -1,4 +1,4 @@
-// What becomes of alerts while clusters are missing (SPEC.md, "Missing clusters").
+// What becomes of alerts while clusters are missing (rollup's SPEC.md, "Missing clusters").
 import { labelValue, sortedByName } from '@tandem/promql';
 
 import { alertsOnAbsence, ownLabelsOf } from '../plan/concerns.ts';

@@ -1,4 +1,5 @@
-// A step has a run of indexes for each view of its leaves (SPEC.md, "Missing clusters"). The numbers are stored.
+// A step has a run of indexes for each view of its leaves (rollup's SPEC.md, "Missing clusters"). The numbers are
+// stored.
 import type { GroupPartial, PartialsByLeaf } from '@tandem/promql/aggregate';
 
 import { sourceLeavesOf } from '../plan/duplicates.ts';

@@ -1,5 +1,5 @@
-// What is recorded of a rule that depends on lost samples, or on a window that is being filled (SPEC.md, "Lost samples"
-// and "New rules").
+// What is recorded of a rule that depends on lost samples, or on a window that is being filled (rollup's SPEC.md, "Lost
+// samples" and "New rules").
 import type { Element, LastRecorded } from '@tandem/promql';
 
 import type { Lack } from '../plan/losses.ts';

@@ -1,4 +1,4 @@
-// Which evaluations of a rule depend on samples that the log has lost (SPEC.md, "Lost samples").
+// Which evaluations of a rule depend on samples that the log has lost (rollup's SPEC.md, "Lost samples").
 import type { Selector } from '@tandem/promql/syntax';
 
 import { UNSEALED_MS } from '../parts/spans.ts';

@@ -1,4 +1,4 @@
-// The leaves of a group that runs for each cluster (see "Rules for each cluster" in SPEC.md).
+// The leaves of a group that runs for each cluster (see "Rules for each cluster" in rollup's SPEC.md).
 import { filterLabels, type LabelFilter, NO_LABELS, renameLabel } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 

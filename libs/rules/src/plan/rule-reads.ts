@@ -1,4 +1,5 @@
-// Lists what each rule reads, for rules that are added while there is already a past (see "New rules" in SPEC.md).
+// Lists what each rule reads, for rules that are added while there is already a past (see "New rules" in rollup's
+// SPEC.md).
 import { fingerprintOf } from '@tandem/prometheus/series';
 import { NO_LABELS } from '@tandem/promql';
 import type { Expression, Selector } from '@tandem/promql/syntax';

@@ -1,4 +1,4 @@
-// The leaves of a group that runs for one tenant (see "Rules for one tenant" in SPEC.md).
+// The leaves of a group that runs for one tenant (see "Rules for one tenant" in rollup's SPEC.md).
 import type { GroupPartial } from '@tandem/promql/aggregate';
 
 import { CLUSTER } from './per-cluster.ts';

@@ -110,11 +110,17 @@ export class MergeRun {
   async #take(record: LogRecord, quiet: QuietCommits): Promise<void> {
     const { observer, now } = this.#context;
     const decoded = decodePartials(record);
-    if (!decoded.ok) return observer.unreadable('partials', decoded.problem);
+    if (!decoded.ok) {
+      observer.unreadable('partials', decoded.problem);
+      return;
+    }
     const { partials } = decoded;
     const group = this.#versions.get(decoded.group);
     // Unknown groups come from instances with a different configuration.
-    if (group === undefined) return quiet.noteNews();
+    if (group === undefined) {
+      quiet.noteNews();
+      return;
+    }
     const { doneMs } = group.pending;
     const isReplayed = record.offset < this.#versions.replayedUntil;
     if (!isReplayed && isReturn(partials, doneMs, Math.max(record.timestampMs, now()))) {

@@ -16,7 +16,7 @@ const FUNCTIONS = [
   'predict_linear',
 ];
 
-/** Prometheus subtracts sums of products for these, and loses digits. See services/rollup/README.md. */
+/** Prometheus subtracts sums of products for these, and loses digits. See libs/promql/README.md. */
 const TOLERANCES: Readonly<Record<string, Tolerance>> = {
   deriv: { limit: 1e-12, floor: 1 },
   predict_linear: { limit: 1e-9, floor: 1000 },
