@@ -75,7 +75,7 @@ export {
 } from './keys.ts';
 export { MERGE_REASONS, type MergeReason } from './headers/merge-reasons.ts';
 export { header, type Header, HEADER_GROUPS, type HeaderGroup } from './headers/table.ts';
-export { type DifferingTarget, type HeaderType, MAX_DOWN_TARGETS } from './headers/types.ts';
+export { COUNT, type DifferingTarget, FLAG, type HeaderType, MAX_DOWN_TARGETS, TEXT, TIME } from './headers/types.ts';
 export { HEADER, headersOf, readHeader } from './headers/values.ts';
 export {
   bodyProtocolOf,

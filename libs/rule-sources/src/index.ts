@@ -5,5 +5,5 @@ export { aggregatedAs, clusterLabelsOf, perClusterAsIn, readAggregations, readRu
 export { SetPlanner } from './planner/set-planner.ts';
 export { RULE_SET_METRICS } from './sets/metrics.ts';
 export { RuleSets } from './sets/rule-sets.ts';
-export { hasRuleSets, mayBringLongWindows } from './sets/sources.ts';
+export { hasRuleSets, isReloadedSetKey, mayBringLongWindows } from './sets/sources.ts';
 export { StoredSets } from './sets/stored-sets.ts';

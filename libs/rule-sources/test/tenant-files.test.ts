@@ -7,7 +7,7 @@ import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tempDir } from '@tandem/testing';
 
 import { type RuleSetKeys, ruleSetKeys } from '../src/config/set-keys.ts';
-import { hasRuleSets, mayBringLongWindows } from '../src/sets/sources.ts';
+import { hasRuleSets, isReloadedSetKey, mayBringLongWindows } from '../src/sets/sources.ts';
 import { TENANT_FILES } from '../src/sets/tenant-files.ts';
 
 const folder = tempDir('tenant-files');
@@ -50,4 +50,14 @@ test.each([
 ])('%j needs the topic of rule sets: %s, and those of long windows: %s', (rollup, ...expected) => {
   const keys = keysOf(rollup);
   expect([hasRuleSets(keys), mayBringLongWindows(keys)]).toEqual(expected);
+});
+
+test.each([
+  ['rollup.tenants', true],
+  ['rollup.tenants[0].rule_files', true],
+  ['rollup.tenant_limits.max_rules', true],
+  ['rollup.kubernetes.rule_selector', false],
+  ['ingest.tenants', false],
+])('a reload applies %s: %s', (path, expected) => {
+  expect(isReloadedSetKey(path)).toBe(expected);
 });

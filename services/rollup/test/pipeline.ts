@@ -57,7 +57,10 @@ interface Instance {
 /** All recorded values by time and series, including duplicates. */
 export type RecordedValues = ReadonlyMap<string, readonly (number | 'stale')[]>;
 
-/** Runs rollup on an in-memory log. Tests write to `deduped` and start and stop instances. */
+/**
+ * Runs rollup on an in-memory log. Tests write to `deduped` and start and stop instances. Groups begin after the first
+ * watermark that they see, so write one at `START_MS` before any that you wait for.
+ */
 export class Pipeline {
   readonly storage: MemoryLogStorage;
   groups: readonly PlannedGroup[];

@@ -14,7 +14,7 @@ import { federationGroups, formatRefusal, planOptionsOf, type RollupRules, rules
 import { readAggregations, readRuleGroups } from '../files/rule-files.ts';
 import type { Admission } from '../sets/keeper.ts';
 import { type Offer, wantedSets } from '../sets/rule-set.ts';
-import { listTenantFiles } from '../sets/tenant-files.ts';
+import { SOURCES } from '../sets/sources.ts';
 import { planTenant, readSet } from './set-groups.ts';
 
 /** A set has to fit into one record. */
@@ -51,9 +51,10 @@ export class SetPlanner implements Admission {
     }
   };
 
-  /** Returns what is wrong with the tenants' files, each as `name: problem`. */
-  problemsOfFiles(): readonly string[] {
-    const sets = wantedSets(new Map(), listTenantFiles(this.keys.tenants), this.problemOf);
+  /** Returns what is wrong with the sets that can be read without the network, each as `name: problem`. */
+  problemsOfSets(): readonly string[] {
+    const listings = SOURCES.flatMap(({ listForCheck }) => listForCheck(this.keys));
+    const sets = wantedSets(new Map(), listings, this.problemOf);
     return [...sets.values()].flatMap(({ name, problem }) => (problem === null ? [] : `${name}: ${problem}`));
   }
 

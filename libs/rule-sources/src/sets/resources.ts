@@ -18,7 +18,9 @@ const RETRY_MS = 3000;
 
 /** The PrometheusRule resources that `rollup.kubernetes` selects. */
 export const RESOURCES: RuleSetSource = {
-  mayHaveSharedSets: true,
+  mayHaveSetsForAllTenants: true,
+  reloadedKeys: [],
+  listForCheck: () => [],
   isConfigured: ({ kubernetes }) => kubernetes.rule_selector !== undefined,
   open({ kubernetes }, context) {
     if (kubernetes.rule_selector === undefined) return () => [];

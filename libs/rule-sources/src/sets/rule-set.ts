@@ -1,14 +1,14 @@
 // A rule set is a tenant's rule file or a PrometheusRule resource (see "Rule sets" in rollup's SPEC.md).
 import type { RuleSet } from '@tandem/records';
 
-/** A rule set as its file or resource has it now. */
+/** A rule set as its source has it now. Its name takes the place of a file, and must be unique across all sources. */
 export interface Offer extends Pick<RuleSet, 'name' | 'tenant' | 'isPerCluster'> {
   /** It is null if `problem` says why there is none. */
   readonly text: string | null;
   readonly problem: string | null;
 }
 
-/** What a pattern of files, or Kubernetes, has to offer. */
+/** What one origin has to offer. That is a part of a source which fails as a whole, such as one pattern of files. */
 export type Listing = Pick<RuleSet, 'origin' | 'tenant'> &
   (
     | { readonly state: 'listed'; readonly offers: readonly Offer[] }

@@ -8,11 +8,15 @@ import type { Listing } from './rule-set.ts';
  * of each, and stores them in the log for all instances.
  */
 export interface RuleSetSource {
-  /** Whether its sets may run for all tenants. Only such rules may have long windows. */
-  readonly mayHaveSharedSets: boolean;
+  /** Only rules that run for all tenants may have long windows. */
+  readonly mayHaveSetsForAllTenants: boolean;
+  /** Those of its keys that a reload applies, because {@link ListSets} reads them. Its other keys need a restart. */
+  readonly reloadedKeys: readonly (keyof RuleSetKeys)[];
   isConfigured(keys: RuleSetKeys): boolean;
+  /** Lists its sets for `tandem check config`. A source that needs the network lists none. */
+  readonly listForCheck: ListSets;
   /**
-   * Begins to follow it, until the signal aborts. Every source is opened, configured or not.
+   * Begins to follow it, until the signal aborts. Every source is opened, configured or not, and listed every second.
    *
    * @param keys those with which the process has started
    */
@@ -24,5 +28,5 @@ export interface SourceContext {
   readonly logger: Pick<Logger, 'warn'>;
 }
 
-/** Says what a source has now. It is called every second with the keys in force, and must neither wait nor throw. */
+/** Says what a source has now, given the keys of the last reload. It must neither wait nor throw. */
 export type ListSets = (keys: RuleSetKeys) => readonly Listing[];

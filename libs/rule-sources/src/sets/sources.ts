@@ -12,5 +12,12 @@ export function hasRuleSets(keys: RuleSetKeys): boolean {
 
 /** Returns whether a rule set may bring a long window at any time. */
 export function mayBringLongWindows(keys: RuleSetKeys): boolean {
-  return SOURCES.some((source) => source.mayHaveSharedSets && source.isConfigured(keys));
+  return SOURCES.some((source) => source.mayHaveSetsForAllTenants && source.isConfigured(keys));
+}
+
+/** Returns whether a reload applies a key of rule sets, given as in `rollup.tenant_limits.max_rules`. */
+export function isReloadedSetKey(path: string): boolean {
+  const [section, key] = path.split(/[.[]/u);
+  const reloaded = ['tenant_limits', ...SOURCES.flatMap(({ reloadedKeys }) => reloadedKeys)];
+  return section === 'rollup' && reloaded.some((each) => each === key);
 }

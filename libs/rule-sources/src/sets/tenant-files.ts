@@ -11,7 +11,9 @@ import type { RuleSetSource } from './source.ts';
 
 /** The files of `rollup.tenants`. A half-written file can be valid, so two polls have to agree. */
 export const TENANT_FILES: RuleSetSource = {
-  mayHaveSharedSets: false,
+  mayHaveSetsForAllTenants: false,
+  reloadedKeys: ['tenants'],
+  listForCheck: ({ tenants }) => listTenantFiles(tenants),
   isConfigured: ({ tenants }) => tenants.some(({ rule_files: files }) => files.length > 0),
   open() {
     let last: readonly Listing[] = [];
@@ -28,7 +30,7 @@ export const TENANT_FILES: RuleSetSource = {
 };
 
 /** Reads the files of `rollup.tenants`, with a listing for each pattern. It never throws. */
-export function listTenantFiles(entries: readonly TenantEntry[]): readonly Listing[] {
+function listTenantFiles(entries: readonly TenantEntry[]): readonly Listing[] {
   return entries.flatMap((entry) => entry.rule_files.map((pattern) => listPattern(entry, pattern)));
 }
 

@@ -9,9 +9,14 @@ import {
   typeOf,
 } from '@tandem/promql/syntax';
 
-/** Each time is the evaluation (Unix ms) from which a statement holds, or −∞ if it always does. */
+/**
+ * Each time is the evaluation (Unix ms) from which a statement holds, or −∞ if it always does.
+ *
+ * Say that the samples of `increase(x[1h]) > 5` begin at 12:00. The missing ones could only add to the increase, so a
+ * result at 12:10 is sure to be one, and its value is not too high. That none is missing holds only from 13:00 on.
+ */
 export interface Certainty {
-  /** Whole windows would give each of its results too. */
+  /** Each of its results would also be one if the windows lacked no samples. */
   readonly sureMs: number;
   /** Whole windows would give no further results. */
   readonly allMs: number;
@@ -35,7 +40,7 @@ type Lookup = (selector: Selector) => Selected;
 const ALWAYS = -Infinity;
 export const EXACT: Certainty = { sureMs: ALWAYS, allMs: ALWAYS, lowMs: ALWAYS, highMs: ALWAYS, isNonNegative: false };
 
-/** More past can only raise these, and they are never negative. */
+/** Older samples in the window can only raise these, and they are never negative. */
 const COUNTING = /^(?:rate|increase|changes|resets|count_over_time)$/u;
 /** These read only the newest samples of their window. */
 const NEWEST = /^(?:irate|idelta|last_over_time|present_over_time)$/u;

@@ -16,9 +16,9 @@ export interface Checkpoint {
   readonly snapshotsMs: ReadonlyMap<string, number>;
   /** When each group without a result was added, by its `file;name`. */
   readonly addedMs: ReadonlyMap<string, number>;
-  /** The first tick of each rule and long window, by its key. It is −∞ for always. Older releases wrote none. */
+  /** The first tick of each rule and long window, by its `shortKeyOf`. It is −∞ for always. Older releases wrote none. */
   readonly begunMs: ReadonlyMap<string, number> | undefined;
-  /** Those that are forgotten last come first. */
+  /** The tenants whose rules will run longest come first, because a header that is too long loses its end. */
   readonly silentTenants: readonly SilentTenant[];
   /** The times for which targets have aggregates. Only partition 0 has them. */
   readonly periods: readonly AggregatePeriod[];

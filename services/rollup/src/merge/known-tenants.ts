@@ -49,7 +49,7 @@ export class KnownTenants {
     return { ...evaluation, lanes };
   }
 
-  /** Those that are forgotten last come first. */
+  /** The tenants whose rules will run longest come first, because a header that is too long loses its end. */
   get silent(): readonly SilentTenant[] {
     return [...this.#known]
       .filter(([, { isSilent }]) => isSilent)

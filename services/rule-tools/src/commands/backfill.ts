@@ -18,7 +18,7 @@ import {
 } from '@tandem/rollup/backfill';
 import { readHttpFile, type RollupConfig, rollupSettings } from '@tandem/rollup/setup';
 import { backfillFrom } from '@tandem/rollup/store-fill';
-import { hasRuleSets, readRules, SetPlanner } from '@tandem/rule-sources';
+import { hasRuleSets, mayBringLongWindows, readRules, SetPlanner } from '@tandem/rule-sources';
 import { formatDuration } from '@tandem/runtime/config';
 import { oneLine } from '@tandem/runtime/http-client';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
@@ -43,11 +43,10 @@ export async function runBackfill(args: BackfillArguments, host: RollupHost): Pr
   const tenant = args.tenant ?? config.ingest.default_tenant;
   const logger = createLogger({ level: 'warn', format: config.log.format });
   const ofFiles = readRules(config, logger);
-  // Resources may have long windows too, and only the log has those.
-  const sets =
-    config.rollup.kubernetes.rule_selector === undefined
-      ? []
-      : await withInterruption((signal) => host.withLog((access) => setsFor(tenant, access, signal), 'read'));
+  // Rule sets may have long windows too, and only the log has those.
+  const sets = mayBringLongWindows(config.rollup)
+    ? await withInterruption((signal) => host.withLog((access) => setsFor(tenant, access, signal), 'read'))
+    : [];
   const { groups } = sets.length === 0 ? ofFiles : new SetPlanner(config).plan(sets);
   const selections = selectionsOf(groups, !args.reevaluate);
   if (selections.length === 0) return noWindows(config, tenant);

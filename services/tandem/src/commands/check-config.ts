@@ -1,6 +1,6 @@
 import { CommandExit } from '@tandem/admin/command-exit';
 import { validateAlertsConfig } from '@tandem/alerts/setup';
-import { readRules, SetPlanner } from '@tandem/rule-sources';
+import { hasRuleSets, readRules, SetPlanner } from '@tandem/rule-sources';
 import { printConfig } from '@tandem/runtime/config';
 import { describeError } from '@tandem/runtime/errors';
 import { createLogger } from '@tandem/runtime/telemetry';
@@ -30,7 +30,7 @@ export async function checkConfig(
     },
   });
   // A tenant's mistake does not keep Tandem from starting.
-  if (loaded.config.rollup.tenants.length > 0) warnings.push(...new SetPlanner(loaded.config).problemsOfFiles());
+  if (hasRuleSets(loaded.config.rollup)) warnings.push(...new SetPlanner(loaded.config).problemsOfSets());
   for (const warning of warnings) console.error(`warning: ${warning}`);
   if (print) console.log(printConfig(tandemSchema, loaded.config));
   else console.log(`${loaded.file ?? 'the defaults, flags and environment'}: ok`);

@@ -2,7 +2,7 @@ import { filesMatching } from '@tandem/admin/glob';
 import { labelProblems } from '@tandem/dedup';
 import type { TargetConfig } from '@tandem/forward';
 import { forwardsRollups } from '@tandem/rollup/setup';
-import { hasRuleSets } from '@tandem/rule-sources';
+import { hasRuleSets, isReloadedSetKey } from '@tandem/rule-sources';
 import { changedKeys } from '@tandem/runtime/config';
 import type { Reloaded } from '@tandem/runtime/lifecycle';
 import type { RootLogger } from '@tandem/runtime/telemetry';
@@ -126,7 +126,7 @@ export class RunningConfig {
       key === 'forward.targets' ||
       isOfIngest(key) ||
       // The topic of the rule sets is checked at startup.
-      (readRules !== undefined && key.startsWith('rollup.tenant') && hasRuleSets(this.#initial.rollup)) ||
+      (readRules !== undefined && isReloadedSetKey(key) && hasRuleSets(this.#initial.rollup)) ||
       (key.startsWith('dedup.') && !RESTART_KEYS.has(key)) ||
       (readRules !== undefined && (RULE_KEYS.has(key) || key.startsWith('rollup.alerting.')));
     const activateRules = await readRules?.(config);
@@ -141,9 +141,7 @@ export class RunningConfig {
     // The rule files may have changed even if the configuration has not.
     if (
       activateRules?.() === true &&
-      !applied.some(
-        (key) => RULE_KEYS.has(key) || key.startsWith('rollup.tenant') || (aggregates && key === 'forward.targets'),
-      )
+      !applied.some((key) => RULE_KEYS.has(key) || isReloadedSetKey(key) || (aggregates && key === 'forward.targets'))
     )
       applied.push('rollup.rule_files');
     this.#running = running;
