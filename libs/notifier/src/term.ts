@@ -145,7 +145,8 @@ export class Term {
     const behind = new Map<string, number>();
     this.#reportedAtMs = nowMs;
     for (const group of board.groups) {
-      const { file, group: name, timeMs } = group.newest;
+      const { file, group: name, timeMs, isFinal } = group.newest;
+      if (isFinal) continue;
       const key = `${file};${name}`;
       const isBehind = group.isBehind(nowMs) && !board.isStopped(group, nowMs);
       behind.set(key, Math.max(behind.get(key) ?? 0, isBehind ? nowMs - timeMs : 0));

@@ -126,6 +126,18 @@ test('having nowhere to send is shown, a reload mends it, and another instance t
   expect(good.posts).toMatchObject([1, 2].map(() => ({ alerts: [{ labels: { alertname: 'A' } }] })));
 });
 
+test('a removed group leaves the metric of late groups', async () => {
+  const { storage, fire } = site();
+  const settings = settingsOf();
+  const { metrics } = start(storage, () => settings);
+  const line = /^tandem_rollup_alerting_group_behind_seconds\{/mu;
+  await fire('default');
+  await shows(metrics, line);
+  const last = snapshotAt(Math.ceil(Date.now() / 1000) + 1, [], { tenant: 'default', isFinal: true });
+  await new MemoryLog(storage).append(encodeSnapshot(last, { group: 'id', topic: 'rollups', partition: 1 }));
+  await untilPasses('the metric to go', async () => expect(await metrics.render()).not.toMatch(line));
+});
+
 test('a restart that turns alerting off resolves the alerts that were firing', async () => {
   const good = await alertmanager(200);
   const { storage, fire } = site(60_000, 1000);
