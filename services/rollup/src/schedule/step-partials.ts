@@ -62,6 +62,9 @@ export function partialsOf(
     add('late', leaves, (cluster) => (isLate(cluster) ? timeMs : undefined));
     add('late-newest', ofAlerts, (cluster) => (isLate(cluster) ? lastSeen.get(cluster)?.ms : undefined));
   }
+  // A series whose first sample is at 12:00:04 is already selected at 12:00:00. A partial would then start the tenant's
+  // rules before it has any sample, and `absent` would fire.
+  if (!stage.hasBegun(timeMs)) return partials;
   // Another source may have a missing cluster, so this does not depend on those of this one.
   for (const leaf of dueOf(group.rules.filter(alertsOnAbsence))) {
     const isEmpty = !partials.has(indexOf(group, 'on-time', leaf));
