@@ -1,5 +1,5 @@
-// From parsed rules to planned groups. A rule is split into leaves and the rest. A leaf is a subexpression that a source
-// partition can compute from its own series, such as either side of `sum(rate(a[5m])) / sum(rate(b[5m]))`.
+// From parsed rules to planned groups. A rule is split into leaves and the rest. A leaf is a subexpression that a
+// source partition can compute from its own series, such as either side of `sum(rate(a[5m])) / sum(rate(b[5m]))`.
 
 export type { RecordingRule, Refusal, RuleGroup } from './plan/rule.ts';
 export { type Plan, planGroups, type PlanOptions, type RefusedRule } from './plan/plan-groups.ts';

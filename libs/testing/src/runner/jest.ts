@@ -8,7 +8,10 @@ import { type Command, ROOT, run } from './command.ts';
 import { withoutExtraCertificates } from './extra-certificates.ts';
 import { failure, type Result } from './results.ts';
 
-/** Node's arguments that start Jest with the files of all lanes. Without `--testMatch` it finds only those of the usual ones. */
+/**
+ * Node's arguments that start Jest with the files of all lanes. Without `--testMatch` it finds only those of the usual
+ * ones.
+ */
 const JEST = [
   '--experimental-vm-modules',
   '--no-warnings=ExperimentalWarning',

@@ -71,7 +71,9 @@ export async function decideOn(targets: readonly OpenTarget[], moment: Moment): 
   return { isWaiting, heldSamples, waitingFromMs, held, filled };
 }
 
-/** Whether a standby supplies a cohort. With scrapes every 15 s, one last seen at 12:00:00 counts until about 12:00:30. */
+/**
+ * Whether a standby supplies a cohort. With scrapes every 15 s, one last seen at 12:00:00 counts until about 12:00:30.
+ */
 function isFilled({ emitted, isWaiting }: Outcome, { view: { situation }, elected }: Moment): boolean {
   const { seenMs, intervalMs, isRunning, source, epoch } = emitted;
   if (!isRunning || source === elected.replica || epoch !== elected.epoch) return false;
@@ -87,8 +89,8 @@ function watermarkLimitOf({ emitted, isWaiting, waitingFromMs }: Outcome, { view
 }
 
 /**
- * Adds the waiting scrapes of a cohort that rules would not expect. After a sample at 12:00:00 with an interval of 15 s,
- * they expect one at 12:00:15, but neither one at 12:00:04 nor the first of a series that had ended.
+ * Adds the waiting scrapes of a cohort that rules would not expect. After a sample at 12:00:00 with an interval of 15
+ * s, they expect one at 12:00:15, but neither one at 12:00:04 nor the first of a series that had ended.
  */
 function withUnannounced(held: Held, { copies }: Cohort, { emitted, isWaiting }: Outcome): Held {
   if (!isWaiting) return held;

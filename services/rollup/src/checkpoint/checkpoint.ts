@@ -16,7 +16,9 @@ export interface Checkpoint {
   readonly snapshotsMs: ReadonlyMap<string, number>;
   /** When each group without a result was added, by its `file;name`. */
   readonly addedMs: ReadonlyMap<string, number>;
-  /** The first tick of each rule and long window, by its `shortKeyOf`. It is −∞ for always. Older releases wrote none. */
+  /**
+   * The first tick of each rule and long window, by its `shortKeyOf`. It is −∞ for always. Older releases wrote none.
+   */
   readonly begunMs: ReadonlyMap<string, number> | undefined;
   /** The tenants whose rules will run longest come first, because a header that is too long loses its end. */
   readonly silentTenants: readonly SilentTenant[];

@@ -1,4 +1,5 @@
-// The header `waits` says by group id why lanes are behind. Sources set it on partials, and a primary on its checkpoint.
+// The header `waits` says by group id why lanes are behind. Sources set it on partials, and a primary on its
+// checkpoint.
 import type { RecordHeaders } from '@tandem/log';
 import { HEADER } from '@tandem/records';
 import { z } from 'zod';

@@ -29,7 +29,9 @@ const PAIR_SHARE = OWN_SHARE / 2;
 /** `others` are a tenant's senders that have no clock of their own. */
 export type SenderKind = 'pair' | 'agent' | 'others';
 
-/** Follows one of dedup's clocks, which is that of a pair, a shard of one, a single agent, or a tenant's other senders. */
+/**
+ * Follows one of dedup's clocks, which is that of a pair, a shard of one, a single agent, or a tenant's other senders.
+ */
 export class SenderClock {
   readonly name: SenderName;
   readonly kind: SenderKind;
@@ -241,7 +243,10 @@ export class SenderClock {
     return groups.reduce((ms, group) => Math.min(ms, ...this.readBy(group).map(({ nextMs }) => nextMs)), Infinity);
   }
 
-  /** Returns the selections that a group's leaves have a part in. One that has ended or is relieved owes only known series. */
+  /**
+   * Returns the selections that a group's leaves have a part in. One that has ended or is relieved owes only known
+   * series.
+   */
   readBy(group: PlannedGroup): readonly Selection[] {
     const read = this.selections.selectedBy(group);
     const isDone = this.standing === 'ended' || this.standing === 'relieved';
@@ -249,8 +254,9 @@ export class SenderClock {
   }
 
   /**
-   * A sender that has always made one request per interval has no second queue that could stall. If it has sent 12:00:15
-   * and a series ends at 12:00:00, that series is left out and not late. In a pair, the standby may still supply it.
+   * A sender that has always made one request per interval has no second queue that could stall. If it has sent
+   * 12:00:15 and a series ends at 12:00:00, that series is left out and not late. In a pair, the standby may still
+   * supply it.
    */
   #isLeftOut(lastMs: number, intervalMs: number): boolean {
     const soonestMs = OWN_SHARE * intervalMs;

@@ -54,8 +54,8 @@ export class Thread<Remote extends Methods<Remote>> {
   }
 
   /**
-   * Returns a function that asks the thread, or gives its last answer if it is busy or gone. That never rejects, and has
-   * at most one question open.
+   * Returns a function that asks the thread, or gives its last answer if it is busy or gone. That never rejects, and
+   * has at most one question open.
    */
   asking<Answer>({ ask, initial, patienceMs, onError }: Question<Answer>): () => Promise<Answer> {
     let last = initial;
