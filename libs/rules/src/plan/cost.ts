@@ -1,4 +1,4 @@
-// The constants are measured on series with nine labels of about 250 bytes in all. test/engine/cost.itest.ts
+// The constants are measured on series with nine labels of about 250 bytes in all. test/cost.itest.ts
 // compares the model with the memory that windows really take.
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import { BLOCK_BYTES, samplesPerBlock } from '@tandem/promql/window';
