@@ -28,6 +28,6 @@ export interface RuleConfig {
   };
   readonly stream: { readonly samples_retention_time: number };
   readonly forward: { readonly targets: readonly AggregatingTarget[] };
-  /** Keeps the files of each pattern and the text of each file, so that planning again reads the same. */
+  /** `readRules` notes here which files it found and what they held. A thread then plans the same rules from that. */
   readonly seen?: { readonly files: Map<string, readonly string[]>; readonly texts: Map<string, string> };
 }

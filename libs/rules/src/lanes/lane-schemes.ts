@@ -7,7 +7,7 @@ export interface LaneScheme {
   laneOf(tenant: string, cluster: string | undefined): Lane;
   /** Returns the lanes of a tenant with some clusters. */
   lanesOf(tenant: string, clusters: () => Iterable<string>): readonly Lane[];
-  /** Drops the lanes of a position if they are of the other scheme, which the group may have had before a reload. */
+  /** A reload may change a group's scheme. This removes the lanes of the old scheme from a stored position. */
   adopt(position: Position): Position;
   /** Returns how far the group counts as having come, Unix ms. */
   reachedMs(position: Position): number;

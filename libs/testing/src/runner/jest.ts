@@ -94,7 +94,7 @@ export type Lane = keyof typeof SUFFIXES;
 
 export const LANES = Object.keys(SUFFIXES) as readonly Lane[];
 
-/** The lanes in which `npm test` looks for the patterns that it is given. */
+/** `npm test -- services/dedup` runs the matching files of these lanes. Without a pattern it runs only `unit`. */
 export const USUAL_LANES: readonly Lane[] = ['unit', 'integration', 'e2e'];
 
 /** Keeps the files of some lanes. */

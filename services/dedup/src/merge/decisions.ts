@@ -38,7 +38,7 @@ export const NOTHING_WAITS: Decided = {
   filled: new Map(),
 };
 
-/** Decides on some open targets of a stream at one moment, and emits the chosen scrapes. */
+/** Chooses for each of some scrape targets which replica's scrapes come next, and writes those to `deduped`. */
 export async function decideOn(targets: readonly OpenTarget[], moment: Moment): Promise<Decided> {
   const { view, options, stream } = moment;
   const evidence = new Evidence(moment);

@@ -1,5 +1,5 @@
 import type { OutputOptions } from '../output/deduped-output.ts';
-import type { Supplier } from '../output/sources.ts';
+import type { SupplyingReplica } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
 import type { OpenTargets } from './open-targets.ts';
 import type { OutputView } from './output-view.ts';
@@ -10,7 +10,7 @@ import type { Stream } from './stream.ts';
 export interface Moment {
   readonly options: OutputOptions;
   readonly stream: Stream;
-  readonly elected: Supplier;
+  readonly elected: SupplyingReplica;
   readonly view: OutputView;
   readonly open: OpenTargets;
   readonly reader: SampleReader;

@@ -2,7 +2,7 @@ import type { LogRecord } from '@tandem/log';
 import type { SamplesHeaders } from '@tandem/records';
 
 import type { Replicas } from '../election/replicas.ts';
-import type { Supplier } from '../output/sources.ts';
+import type { SupplyingReplica } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
 import type { WatermarkHold } from '../output/watermark.ts';
 import { keyText } from '../replica-record.ts';
@@ -54,7 +54,7 @@ export class PartitionMerges {
   }
 
   /** Applies an election to a stream, whose targets then continue right after the current record. */
-  elect(merge: StreamMerge, elected: Supplier, { isSeam, hasBacklog = false }: ElectionKind): void {
+  elect(merge: StreamMerge, elected: SupplyingReplica, { isSeam, hasBacklog = false }: ElectionKind): void {
     merge.follow(elected, hasBacklog);
     this.#elected.set(merge, isSeam);
   }

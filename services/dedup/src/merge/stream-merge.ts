@@ -2,7 +2,7 @@ import { clusterIdOf } from '@tandem/records';
 
 import type { OutputOptions } from '../output/deduped-output.ts';
 import type { RecordFilter } from '../output/record-filter.ts';
-import type { Supplier } from '../output/sources.ts';
+import type { SupplyingReplica } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
 import { keyText, type ReplicaRecord } from '../replica-record.ts';
 import { isElectedAway } from './absence.ts';
@@ -75,7 +75,7 @@ export class StreamMerge {
   }
 
   /** Applies an election, or with `undefined` a vacancy. */
-  follow(elected: Supplier | undefined, hasBacklog = false): void {
+  follow(elected: SupplyingReplica | undefined, hasBacklog = false): void {
     const { state } = this;
     const previous = state.elected && state.replicas.get(state.elected.replica);
     // Strays can arrive under the name of a dead replica, but they are no sign of life.
@@ -205,7 +205,7 @@ export class StreamMerge {
     return nowMs < latestMs && isElectedAway(this.#viewAt(elected, { nowMs: latestMs }), phase.open.recent);
   }
 
-  async #decide(elected: Supplier, open: OpenTargets, position: Position): Promise<void> {
+  async #decide(elected: SupplyingReplica, open: OpenTargets, position: Position): Promise<void> {
     let moment = this.#momentAt(elected, open, position);
     const { keys, leftOut } = await dueTargets(moment, new Evidence(moment));
     this.#reportLeftOut(leftOut, position);
@@ -244,7 +244,7 @@ export class StreamMerge {
   }
 
   /** Makes the series table cover the live series and what is open. Returns a promise only if it has to read the log. */
-  #prepare(elected: Supplier, position: Position): Promise<void> | undefined {
+  #prepare(elected: SupplyingReplica, position: Position): Promise<void> | undefined {
     const covering = this.#cover(position.nowMs);
     if (covering !== undefined) return covering;
     const isNeeded = this.#mayFill || this.#election === 'with-backlog';
@@ -259,7 +259,7 @@ export class StreamMerge {
     return state.index.floorMs(this.#key) >= sinceMs ? filter.lookBack(this.#key, sinceMs) : undefined;
   }
 
-  async #rebuild(elected: Supplier, position: Position): Promise<void> {
+  async #rebuild(elected: SupplyingReplica, position: Position): Promise<void> {
     const { sampleReader, state } = this.#options;
     const open = new OpenTargets(this.#options, this.state.stream, sampleReader);
     const moment = this.#momentAt(elected, open, position);
@@ -297,7 +297,7 @@ export class StreamMerge {
   }
 
   /** Notes how much of `deduped` a takeover has to read. A time that is out of date only makes it read more. */
-  #survey(elected: Supplier, position: Position): void {
+  #survey(elected: SupplyingReplica, position: Position): void {
     const isRecent = this.#surveyedAtMs !== undefined && position.nowMs < this.#surveyedAtMs + GRACE_MS;
     if (isRecent && this.state.historyMs !== Infinity) return;
     this.#surveyedAtMs = position.nowMs;
@@ -313,7 +313,7 @@ export class StreamMerge {
     this.leftOut = targets;
   }
 
-  #momentAt(elected: Supplier, open: OpenTargets, position: Position): Moment {
+  #momentAt(elected: SupplyingReplica, open: OpenTargets, position: Position): Moment {
     const options = this.#options;
     const { transaction, offset, until } = position;
     const view = this.#viewAt(elected, position);
@@ -332,7 +332,7 @@ export class StreamMerge {
     };
   }
 
-  #viewAt({ replica }: Supplier, { nowMs }: Pick<Position, 'nowMs'>): OutputView {
+  #viewAt({ replica }: SupplyingReplica, { nowMs }: Pick<Position, 'nowMs'>): OutputView {
     const { index, activeSettings } = this.#options.state;
     const { tenant, cluster } = this.state.stream.name;
     const { enabled: fills, up } = activeSettings.rules().fill(tenant, clusterIdOf(tenant, cluster));

@@ -8,7 +8,7 @@ import { isElectable } from '../election/cluster-state.ts';
 import type { Replicas } from '../election/replicas.ts';
 import { cameBefore } from '../log-time.ts';
 import type { OutputOptions } from '../output/deduped-output.ts';
-import type { Supplier } from '../output/sources.ts';
+import type { SupplyingReplica } from '../output/sources.ts';
 import type { ClusterName, ReplicaRecord } from '../replica-record.ts';
 
 /** The records under one key that follow one election. An ordinary cluster is exactly one stream. */
@@ -41,7 +41,7 @@ export interface StreamState {
   /** An ordinary cluster shares these with its election. */
   readonly replicas: Replicas;
   /** This is absent while the cluster is vacant, or the shard waits for an election. */
-  elected: Supplier | undefined;
+  elected: SupplyingReplica | undefined;
   /**
    * The log time from which the elected replica's records may start a series. That is the arrival of the last record
    * of the replica that was elected before, or `-Infinity`.

@@ -3,7 +3,7 @@ import { CLOCKS_APART_MS, isFarAhead, SampleSet } from '@tandem/prometheus/serie
 import type { DedupedHeaders } from '@tandem/records';
 
 import type { DedupedHistory, HistoryRecord } from './deduped-history.ts';
-import type { Supplier } from './sources.ts';
+import type { SupplyingReplica } from './sources.ts';
 
 /** A sample that the series index cannot distinguish from a repeat. */
 export interface PossibleRepeat {
@@ -76,7 +76,7 @@ export class EmittedSamples {
    */
   async takeNew<Sample extends PossibleRepeat>(
     possibleRepeats: readonly Sample[],
-    { epoch, replica, ...range }: History & Supplier,
+    { epoch, replica, ...range }: History & SupplyingReplica,
     passes: (sample: Sample) => boolean,
   ): Promise<{ readonly taken: readonly Sample[]; readonly ofOthers: readonly Sample[] }> {
     const minutes = await this.#load(new Set(possibleRepeats.flatMap(minutesAround)), range);

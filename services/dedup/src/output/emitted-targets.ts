@@ -2,10 +2,10 @@ import { FAR_AHEAD_MS, isFarAhead, type SeriesTable } from '@tandem/prometheus/s
 import { isUpKey, type TargetRuns } from '@tandem/remote-write';
 
 import type { BodySamples } from './body-samples.ts';
-import type { Supplier } from './sources.ts';
+import type { SupplyingReplica } from './sources.ts';
 
 /** Who sent some samples, and the time that it had reached by then, Unix ms. */
-export interface Origin extends Supplier {
+export interface Origin extends SupplyingReplica {
   readonly seenMs: number;
 }
 

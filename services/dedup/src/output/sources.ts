@@ -1,7 +1,7 @@
 import { MAX_SOURCES } from '@tandem/prometheus/series';
 
 /** A replica, and the epoch in which its samples were emitted. */
-export interface Supplier {
+export interface SupplyingReplica {
   readonly replica: string;
   readonly epoch: number;
 }
@@ -9,7 +9,7 @@ export interface Supplier {
 /** Numbers the sources of one key for its series table. 0 stands for a sender outside an HA pair. */
 export class Sources {
   readonly #ids = new Map<string, number>();
-  readonly #sources: Supplier[] = [];
+  readonly #sources: SupplyingReplica[] = [];
   #count = 0;
 
   idOf(epoch: number | undefined, replica: string | undefined): number {
@@ -26,11 +26,11 @@ export class Sources {
     return id;
   }
 
-  get(id: number): Supplier | undefined {
+  get(id: number): SupplyingReplica | undefined {
     return this.#sources[id];
   }
 }
 
-function nameOf({ epoch, replica }: Supplier): string {
+function nameOf({ epoch, replica }: SupplyingReplica): string {
   return `${epoch} ${replica}`;
 }

@@ -6,7 +6,7 @@ import { offsetAt, type OffsetRange, readStream, type Stream } from '../merge/st
 import type { OutputOptions } from '../output/deduped-output.ts';
 import type { RecordFilter } from '../output/record-filter.ts';
 import { writeReject } from '../output/rejects.ts';
-import type { Supplier } from '../output/sources.ts';
+import type { SupplyingReplica } from '../output/sources.ts';
 import { tallyKeyOf } from '../output/tally.ts';
 import type { Transaction } from '../output/transaction.ts';
 import { keyText, type ReplicaRecord } from '../replica-record.ts';
@@ -125,7 +125,7 @@ export class ShardFollowers {
    */
   async #emitWaited(
     stream: Stream,
-    elected: Supplier,
+    elected: SupplyingReplica,
     { from, until }: OffsetRange,
     first: Transaction,
   ): Promise<Transaction> {

@@ -244,8 +244,8 @@ export class SenderClock {
   }
 
   /**
-   * Returns the selections that a group's leaves have a part in. One that has ended or is relieved owes only known
-   * series.
+   * Returns this sender's selections that a group reads. If the sender has ended or is relieved, it will begin no new
+   * series, so the group waits only for selections that still expect a sample.
    */
   readBy(group: PlannedGroup): readonly Selection[] {
     const read = this.selections.selectedBy(group);

@@ -21,8 +21,8 @@ export function flowAfter(flow: Flow, { behindMs, receivedAtMs }: Delivery): Flo
 }
 
 /**
- * Checks whether a record is the first of a queue with a backlog. One queue begins the backlog. Another shows by older
- * samples: if the sender seemed complete up to 12:05 and a record ends at 12:01, that record's queue has just resumed.
+ * Checks whether a record shows that one of the sender's remote-write queues has resumed with a backlog. The first
+ * record of any backlog does. So does one that ends at 12:01 when dedup took the sender to be complete up to 12:05.
  */
 export function resumesQueue(flow: Flow, { behindMs, newestMs }: Delivery): boolean {
   return behindMs !== undefined && (flow.state === 'live' || newestMs <= behindMs);
