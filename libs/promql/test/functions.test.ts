@@ -5,7 +5,7 @@ import { mapperOf } from '../src/vector/value-functions.ts';
 import { rangeFunctionOf } from '../src/window/range-functions.ts';
 import { windowOf } from './window-of.ts';
 
-/** Parses a call, so that a row also shows that its function has a signature. Returns its name and numbers. */
+/** Returns a call's function and its numeric arguments. The parser refuses a function that has no signature. */
 function callOf(text: string): { readonly name: string; readonly numbers: readonly number[] } {
   const parsed = parseExpression(text);
   if (!parsed.ok) throw new Error(parsed.problem.message);

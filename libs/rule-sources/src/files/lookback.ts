@@ -4,7 +4,7 @@ import { CommandExit } from '@tandem/admin/command-exit';
 import { type PlannedGroup, reachOf } from '@tandem/rules/groups';
 import { formatDuration } from '@tandem/runtime/config';
 
-/** The retention needed beyond the rules' lookback, to allow for clock skew and delays. */
+/** The log must keep samples this much longer than rules look back, because clocks differ and samples come late. */
 const RETENTION_MARGIN_MS = 120_000;
 
 /** Returns how far back a group reads the log after a restart, in ms. */

@@ -4,8 +4,8 @@ import type { RuleSetKeys } from '../config/set-keys.ts';
 import type { Listing } from './rule-set.ts';
 
 /**
- * A place that rule sets come from. It only says what it has. The keeper checks the texts, keeps the last good version
- * of each, and stores them in the log for all instances.
+ * A place that rule sets come from, such as Kubernetes. A source only lists the texts that it has. `Keeper` checks
+ * them, keeps the last good version of each, and stores that in the log for all instances.
  */
 export interface RuleSetSource {
   /** Only rules that run for all tenants may have long windows. */

@@ -38,7 +38,7 @@ export const NOTHING_WAITS: Decided = {
   filled: new Map(),
 };
 
-/** Chooses for each of some scrape targets which replica's scrapes come next, and writes those to `deduped`. */
+/** Chooses which replica supplies the next scrapes of each given target, and writes those scrapes to `deduped`. */
 export async function decideOn(targets: readonly OpenTarget[], moment: Moment): Promise<Decided> {
   const { view, options, stream } = moment;
   const evidence = new Evidence(moment);

@@ -42,7 +42,7 @@ export interface Heard {
   readonly beforeLast: SampleDelivery | undefined;
 }
 
-/** A sender without samples is behind every time, and silent at every time. */
+/** The state before a sender's first sample. With it, `isBehind` and `isSilent` are true for any evaluation. */
 export const NEVER_HEARD: Heard = {
   atMs: -Infinity,
   newestMs: -Infinity,

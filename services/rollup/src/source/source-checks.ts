@@ -10,7 +10,7 @@ import type { SourceEmitter } from './source-emitter.ts';
 import type { SourceLead } from './source-lead.ts';
 import type { SourceRules } from './source-rules.ts';
 
-/** What a source shows to the others in its instance. */
+/** Another source partition of this instance. A check reads its senders to find requests that only it has seen. */
 export interface SourcePeer {
   readonly senders: Senders;
 }

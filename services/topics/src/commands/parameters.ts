@@ -1,4 +1,4 @@
-// What the commands take. Their definitions and their implementations both import this.
+// The flags and arguments of this package's commands. `operations.ts` and each command import them from here.
 
 import { takes } from '@tandem/admin/operation/parameters';
 
