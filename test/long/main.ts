@@ -22,6 +22,7 @@ import { runFleet } from './fleet/run.ts';
 import { LONG_PLAN } from './installation/plan.ts';
 import { installationReport, writeSamples } from './installation/report.ts';
 import { judgeFailover } from './installation/failover.ts';
+import { judgeReduced } from './installation/judge-reduced.ts';
 import { kafkaReport } from './kafka/report.ts';
 import { runKafka } from './kafka/run.ts';
 import { runMixed } from './pairs/mixed/outcome.ts';
@@ -150,9 +151,11 @@ async function compareInstallation(script: string | undefined): Promise<void> {
   for (const { text } of [...outcome.findings, ...failover.findings]) fail(`installation: ${text}\n`);
   const rules = judgeRules(run, true);
   for (const finding of rules.findings) fail(`installation: ${finding}\n`);
+  const reduced = judgeReduced(run);
+  for (const finding of reduced.findings) fail(`installation: reduced store: ${finding}\n`);
   const isThisBuild = script === undefined;
   writeSamples(run, isThisBuild);
-  await printReport(installationReport(run, { outcome, failover, rules }, isThisBuild));
+  await printReport(installationReport(run, { outcome, failover, rules, reduced }, isThisBuild));
 }
 
 async function runMixedPairs(): Promise<void> {

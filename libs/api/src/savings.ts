@@ -47,9 +47,34 @@ export interface EntrySavings extends Reduction {
   readonly target: string | null;
   readonly match: readonly string[];
   readonly without: readonly string[];
-  /** Why aggregates would be wrong. */
+  /** Why metrics would be sent raw, or their aggregates would be wrong. */
   readonly problems: readonly string[];
   readonly queries: readonly QueryEffect[];
+}
+
+/** A place in a file that may have a query which could not be read. */
+export interface UnreadPlace {
+  readonly place: string;
+  readonly reason: string;
+}
+
+export interface FileAccount {
+  readonly name: string;
+  /** The number of queries that were read. */
+  readonly queries: number;
+  readonly unread: readonly UnreadPlace[];
+}
+
+export interface UnusedMetric {
+  readonly metric: string;
+  readonly series: number;
+}
+
+/** Says what a proposal is sure of. */
+export function describeCertainty({ queries, files }: Pick<Savings, 'queries' | 'files'>): string {
+  const unread = files.reduce((sum, file) => sum + file.unread.length, 0);
+  const sure = `These keys of a target change none of the ${formatCount(queries)} queries`;
+  return unread === 0 ? `${sure}.` : `${sure} that were read. Check the ${formatCount(unread)} unread places first.`;
 }
 
 export interface Savings {
@@ -60,8 +85,13 @@ export interface Savings {
   readonly entries: readonly EntrySavings[];
   /** What the log has for each target with entries: the raw series that they take, and the aggregates in their place. */
   readonly targets: readonly ({ readonly name: string } & Pick<Reduction, 'series' | 'aggregates'>)[];
-  /** The number of queries in the files. */
+  /** The number of queries that were read in the files. */
   readonly queries: number;
+  readonly files: readonly FileAccount[];
+  /** The queries that name no metric, and so keep labels of all. */
+  readonly obstacles: readonly Pick<QueryEffect, 'place' | 'query'>[];
+  /** What no query in the files names, and is therefore not proposed. The list has the largest metrics. */
+  readonly unused: { readonly metrics: number; readonly series: number; readonly largest: readonly UnusedMetric[] };
   /** Proposed settings for a target, which change no query's answer. Null without files, or if nothing is saved. */
   readonly proposal: ({ readonly yaml: string } & Reduction) | null;
   readonly notes: readonly string[];

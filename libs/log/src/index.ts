@@ -43,7 +43,7 @@ export {
   type TopicOutcome,
 } from './log.ts';
 export { CompactedReader } from './compacted-reader.ts';
-export { firstRecordFrom, lastRecordBefore, type PartitionSource, readToBarrier } from './read.ts';
+export { firstRecordFrom, hasRecords, lastRecordBefore, type PartitionSource, readToBarrier } from './read.ts';
 export { RETENTION_SIZE, RETENTION_TIME, UNLIMITED } from './retention.ts';
 export { partitionOf } from './partitioning.ts';
 export {

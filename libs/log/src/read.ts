@@ -1,5 +1,6 @@
 import type { ReadRequest, RecordReader } from './log.ts';
 import type { LogRecord } from './record.ts';
+import { LogError } from './log-error.ts';
 
 /** A partition to read, and a signal that ends the read. */
 export interface PartitionSource {
@@ -69,6 +70,16 @@ export async function readToBarrier(
     next = batch.nextOffset;
   }
   return Math.max(next, end);
+}
+
+/** Whether a topic exists, and its first partition has ever had a record. @throws {LogError} */
+export async function hasRecords(reader: Pick<RecordReader, 'bounds'>, topic: string): Promise<boolean> {
+  try {
+    return (await reader.bounds(topic, 0)).end > 0;
+  } catch (error) {
+    if (error instanceof LogError && error.reason === 'unknown-topic') return false;
+    throw error;
+  }
 }
 
 /** Returns the offset at which a driver should end a read, given the partition's current end. */

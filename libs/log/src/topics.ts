@@ -39,6 +39,8 @@ export const TOPICS = {
   tallies: retained(6 * HOUR),
   partials: retained(6 * HOUR),
   rollups: retained(6 * HOUR),
+  aggregates: retained(6 * HOUR),
+  'aggregate-forms': compacted,
   // Tombstones are tiny beside what they delete, so they alone would never make Kafka compact this topic.
   windows: { ...compacted, maxCompactionLagMs: 7 * DAY },
   'window-index': compacted,
@@ -56,7 +58,7 @@ export const TOPICS = {
 /** A topic name without its prefix. */
 export type TopicId = keyof typeof TOPICS;
 
-/** These hold little and share no partitioning with samples, so a new log on Kafka gives each a single partition. */
+/** These hold little or use one partition, and share no partitioning with samples, so a new log on Kafka gives each a single partition. */
 const SMALL_TOPICS: readonly TopicId[] = [
   'alerts',
   'silences',
@@ -67,6 +69,8 @@ const SMALL_TOPICS: readonly TopicId[] = [
   'layout',
   'window-index',
   'rule-sets',
+  'aggregates',
+  'aggregate-forms',
 ];
 
 /** The topic settings that operators can configure. */
@@ -75,7 +79,7 @@ export interface TopicOptions {
   readonly prefix: string;
   readonly partitions: number;
   readonly replicationFactor?: number;
-  /** Overrides the retention of `samples`, `deduped`, `partials` and `rollups`. */
+  /** Overrides the retention of `samples`, `deduped`, `partials`, `rollups` and `aggregates`. */
   readonly samplesRetentionMs?: number;
   readonly samplesRetentionBytes?: number;
   /** Whether the installation uses `rule-sets`. Others need neither that topic nor rights on it. */
@@ -90,7 +94,7 @@ export function isSmallTopic(prefix: string, name: string): boolean {
   return SMALL_TOPICS.some((id) => topicName(prefix, id) === name);
 }
 
-const SAMPLE_TOPICS: ReadonlySet<TopicId> = new Set(['samples', 'deduped', 'partials', 'rollups']);
+const SAMPLE_TOPICS: ReadonlySet<TopicId> = new Set(['samples', 'deduped', 'partials', 'rollups', 'aggregates']);
 
 /**
  * Returns the settings of all topics. `elections` and `commands` always outlive `samples`, because replay needs them.

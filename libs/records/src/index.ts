@@ -1,5 +1,10 @@
 export { AvroRecord, type AvroResult, type EncodedRecord } from './avro/avro-record.ts';
 export {
+  aggregateEntriesRecord,
+  aggregateFormRecord,
+  aggregatorSnapshotRecord,
+  aggregatorStateRecord,
+  aggregatorStepsRecord,
   alertGroupRecord,
   alertRecord,
   alertSnapshotRecord,
@@ -30,6 +35,9 @@ export {
 } from './avro/records.ts';
 export { decodeDecisionOutline, type DecisionOutline } from './avro/decision-outline.ts';
 export type {
+  AggregateEntries,
+  AggregateForm,
+  AggregatorState,
   AlertSnapshot,
   Audit,
   Barrier,
@@ -137,4 +145,4 @@ export {
   SUBQUERY_KIND,
 } from './headers/kinds.ts';
 export { MAX_BODY_BYTES, MAX_RECORD_BYTES } from './sizes.ts';
-export type { AggregatePeriod, AggregateVersion } from './headers/aggregate-periods.ts';
+export { AGGREGATE_PERIODS, type AggregatePeriod } from './headers/aggregate-periods.ts';

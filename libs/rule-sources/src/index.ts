@@ -1,4 +1,3 @@
-export { clusterProblem } from './files/aggregates.ts';
 export { longestLookbackOf } from './files/lookback.ts';
 export { externalOf, readRules, type RollupRules } from './files/read-rules.ts';
 export { aggregatedAs, clusterLabelsOf, perClusterAsIn, readAggregations, readRuleGroups } from './files/rule-files.ts';

@@ -17,7 +17,6 @@ export {
   rulesIdOf,
   sharedNameOf,
   sharedNames,
-  startOfInterval,
 } from './plan/planned-group.ts';
 export { isAlerting, isFor, isRecordedAs, type RecordedAs, ruleNameOf } from './plan/rule.ts';
 export { type ClusterLabels, type Leaf, longReachOf, type Origins, reachOf } from './plan/program.ts';

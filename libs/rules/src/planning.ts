@@ -11,6 +11,5 @@ export { adviseOnRules, MAY_COLLIDE } from './plan/advice.ts';
 export { estimateCosts, type RuleCost } from './plan/cost.ts';
 
 // For planners of groups that are not written in PromQL.
-export { forEachCluster } from './plan/per-cluster.ts';
 export type { Inputs, VectorProgram } from './plan/program.ts';
 export { compileInstantSelector, type LateSample, type SeriesProgram } from './plan/series-program.ts';

@@ -4,7 +4,6 @@ export { startTimeMs } from './config/start-from.ts';
 export { type Target, targetSettings } from './config/target.ts';
 export { mergedTenants, tenancyOf } from './config/tenants.ts';
 export { createForward } from './forward.ts';
-export { targetIds } from './identity/identify.ts';
 export { FORWARD_METRICS } from './metrics.ts';
 export { type BookSending, sendingSchedule } from './queue/rate-limit.ts';
 export { likelyPaths, recognize } from './stores/answers.ts';

@@ -26,6 +26,21 @@ export const FORWARD_METRICS = {
     help: 'Samples that were not sent, because the target gets aggregates in their place.',
     labels: ['target'],
   }),
+  rawMetrics: gauge({
+    name: 'tandem_forward_aggregate_raw_metrics',
+    help: 'Jobs and clusters in which an entry matches a metric that does not fit, and is sent raw. It names 20 metrics for each reason, and counts the others without a name.',
+    labels: ['target', 'reason', 'metric'],
+  }),
+  aggregateLag: gauge({
+    name: 'tandem_forward_aggregate_lag_seconds',
+    help: 'How long ago the samples arrived that the aggregates have got to.',
+    labels: ['target'],
+  }),
+  aggregateRestarts: counter({
+    name: 'tandem_forward_aggregate_restarts_total',
+    help: 'Times that all totals began anew, which loses the growth of about a scrape, because the log had lost their state or the clock had gone back.',
+    labels: ['target'],
+  }),
   unconfirmed: counter({
     name: 'tandem_forward_unconfirmed_samples_total',
     help: 'Samples of refused requests of which the target kept an unknown part. This is an upper bound on loss beyond tandem_forward_dropped_samples_total.',

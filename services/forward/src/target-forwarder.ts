@@ -6,8 +6,8 @@ import type { Claim, ConsumerGroups, LogRecord, Membership, OutgoingRecord, Reco
 import type { Supervisor } from '@tandem/runtime/lifecycle';
 import { neverBack } from '@tandem/runtime/time';
 
-import { AggregatedTimes } from './aggregates/aggregated-times.ts';
-import { withOwnAggregates } from './aggregates/own-aggregates.ts';
+import type { AggregationSettings } from './aggregates/context.ts';
+import { TargetAggregates } from './aggregates/target-aggregates.ts';
 import type { Target } from './config/target.ts';
 import { isSent, mergedTenants } from './config/tenants.ts';
 import { LagWatch, type PartitionLag, type Retention } from './lag-watch.ts';
@@ -38,12 +38,14 @@ export interface ForwardSettings {
   readonly targets: readonly Target[];
   /** Full names of the topics. */
   readonly topics: {
-    /** The topics to forward: `deduped`, plus `rollups` if rules are configured. */
+    /** The topics that every target gets: `deduped`, plus `rollups` if rules are configured. */
     readonly sources: readonly string[];
     /** `rollups`, if it is among them. */
     readonly rollups?: string | undefined;
     readonly rejects: string;
   };
+  /** Without it, no target gets aggregates. */
+  readonly aggregation?: AggregationSettings;
   /** Interval between commits while there is nothing to send. */
   readonly commitIntervalMs: number;
   readonly retention: Retention;
@@ -79,9 +81,9 @@ const SHUTDOWN_GRACE_MS = 4000;
 /** Forward remembers at most this many tenants when it checks whether a target merges them. */
 const MAX_NOTED_TENANTS = 32;
 
-function logOfTarget({ log, settings, id }: TargetForwarderOptions): ForwardLog {
+function logOfTarget(log: ForwardLog, aggregates: TargetAggregates): ForwardLog {
   return {
-    read: withOwnAggregates(log, settings.topics.rollups, id),
+    read: (request) => aggregates.read(request),
     join: (options) => log.join(options),
     bounds: (...at) => log.bounds(...at),
     offsetAt: (...at) => log.offsetAt(...at),
@@ -119,16 +121,15 @@ export class TargetForwarder {
   readonly #tenants = new Set<string>();
   readonly #outage: TargetOutage;
   readonly #loss: RetentionLoss;
-  readonly #aggregated: AggregatedTimes | undefined;
+  readonly #aggregates: TargetAggregates | undefined;
   readonly #partsOf: PartsOf | undefined;
   readonly #admission: Admission | undefined;
-  #membership: Membership | undefined;
+  #joined: { readonly topics: readonly string[]; readonly membership: Membership } | undefined;
 
   constructor(options: TargetForwarderOptions) {
     const now = neverBack(options.now);
     this.#limits = new TargetLimits(options.target, options.logger, now);
     this.#rate = rateLimitOf(options, now);
-    const { rollups: topic } = options.settings.topics;
     const { routing } = options.target.tenancy;
     this.#partsOf = partsBy(options.target.tenancy, options.settings.maxDecodedBytes);
     this.#admission = routing && new Admission(routing, now);
@@ -136,14 +137,12 @@ export class TargetForwarder {
       this.#admission?.used(request.tenant);
       return options.sender.send(request);
     };
-    this.#options = {
-      ...options,
-      now,
-      sender: { send },
-      log: topic === undefined ? options.log : logOfTarget(options),
-    };
-    this.#aggregated =
-      topic === undefined ? undefined : new AggregatedTimes({ ...options, topic, signal: this.#stopping.signal });
+    const { aggregation } = options.settings;
+    const aggregates =
+      aggregation && new TargetAggregates({ ...options, ...aggregation, stopping: this.#stopping.signal });
+    this.#aggregates = aggregates;
+    const log = aggregates === undefined ? options.log : logOfTarget(options.log, aggregates);
+    this.#options = { ...options, now, sender: { send }, log };
     this.#wallNow = options.now;
     this.#ageClock = new AgeClock(options.now);
     this.#outage = new TargetOutage(options.target.name, options.logger, options.metrics);
@@ -157,19 +156,35 @@ export class TargetForwarder {
 
   /** Joins the target's group. */
   async start(): Promise<void> {
+    const { target, settings, supervisor } = this.#options;
+    await this.#aggregates?.refresh();
+    await this.#join();
+    this.#aggregates?.start(() => this.#join());
+    const backlogs = (): PartitionLag[] => [...this.#observers.keys()].flatMap((observer) => observer.backlogs);
+    const { retention } = settings;
+    const watch = new LagWatch({ ...this.#options, target: target.name, retention, backlogs, loss: this.#loss });
+    void watch.run(supervisor, this.#stopping.signal);
+  }
+
+  /** Joins with the topics that the target has now, unless it has done so. */
+  async #join(): Promise<void> {
     const { log, groups = log, target, id, groupPrefix, settings, supervisor } = this.#options;
+    const topics = [...settings.topics.sources, ...(this.#aggregates?.sources ?? [])];
+    if (this.#joined?.topics.length === topics.length) return;
+    await this.#joined?.membership.leave();
+    this.#joined = undefined;
     const { name } = target;
     const group = targetGroup(groupPrefix, id);
-    const positions = new GroupPositions(log, group, settings.topics.sources, target.tenancy);
+    const positions = new GroupPositions(log, group, topics, target.tenancy);
     const pace = new Pace({
       ...this.#options,
       now: this.#wallNow,
       positions: (tenant) => positions.read(tenant),
       signal: this.#stopping.signal,
     });
-    this.#membership = await groups.join({
+    const membership = await groups.join({
       group,
-      topics: settings.topics.sources,
+      topics,
       onClaim: async (claim) => {
         const isNew = (await log.committed(group, claim.topic, claim.partition)) === undefined;
         await this.forwardClaim(positions.follow(isNew ? await this.#begin(claim) : claim), { pace });
@@ -182,10 +197,7 @@ export class TargetForwarder {
         signal: this.#stopping.signal,
       }),
     });
-    const backlogs = (): PartitionLag[] => [...this.#observers.keys()].flatMap((observer) => observer.backlogs);
-    const { retention } = settings;
-    const watch = new LagWatch({ ...this.#options, target: name, retention, backlogs, loss: this.#loss });
-    void watch.run(supervisor, this.#stopping.signal);
+    this.#joined = { topics, membership };
   }
 
   /** Commits where a partition begins. A target that is down from its first day would otherwise never learn of a loss. */
@@ -204,17 +216,18 @@ export class TargetForwarder {
     const abandoning = setTimeout(() => {
       this.#abandon.abort();
     }, SHUTDOWN_GRACE_MS);
-    await Promise.allSettled(this.#running);
+    await Promise.allSettled([...this.#running, this.#aggregates?.stop()]);
     clearTimeout(abandoning);
     this.#outage.nameAside([]);
     this.#options.metrics.labelTenants.remove({ target: this.#options.target.name });
-    await this.#membership?.leave();
+    await this.#joined?.membership.leave();
   }
 
   /** Updates the lag gauges of all claimed partitions. */
   collect(): void {
     for (const observer of this.#observers.keys()) observer.collect();
     this.#outage.nameAside([...this.#observers.values()].flatMap(({ causes }) => causes));
+    this.#aggregates?.collect();
     const { metrics, target } = this.#options;
     if (this.#admission !== undefined) metrics.labelTenants.set({ target: target.name }, this.#admission.size);
   }
@@ -236,6 +249,7 @@ export class TargetForwarder {
     record: LogRecord,
     { topic, partition }: Pick<Claim, 'topic' | 'partition'>,
   ): Promise<readonly OutgoingRecord[] | undefined> {
+    await this.#aggregates?.refresh();
     const end = record.offset + 1;
     let rejects: readonly OutgoingRecord[] | undefined;
     const commit: Claim['commit'] = (next, outputs = []) => {
@@ -252,7 +266,6 @@ export class TargetForwarder {
   }
 
   async #track(claim: Claim, selection: Selection, reader: Reader): Promise<void> {
-    if (this.#aggregated !== undefined) await this.#aggregated.load();
     if (this.#stopping.signal.aborted) return;
     const running = this.#run(claim, selection, reader);
     this.#running.add(running);
@@ -305,7 +318,7 @@ export class TargetForwarder {
       families: this.#families,
       admission: this.#admission,
       maxDecodedBytes: settings.maxDecodedBytes,
-      aggregated: lane.claim.topic === settings.topics.rollups ? undefined : this.#aggregated,
+      aggregated: this.#aggregates?.filterOf(lane.claim.topic),
       now: this.#ageClock.now,
     };
     await new PartitionForwarder({

@@ -14,7 +14,6 @@ import type { SeriesLayout } from './long-windows/series-owner.ts';
 import { storedBytes } from './long-windows/stored-bytes.ts';
 import type { MergeObserver } from './merge/merge-observer.ts';
 import { MergePartition } from './merge/merge-partition.ts';
-import { advanceAggregates, resumeAggregates } from './merge/running-aggregates.ts';
 import { ROLLUP_METRICS } from './metrics.ts';
 import { longWindowsIn } from './past/beginnings.ts';
 import type { PastOptions } from './past/past.ts';
@@ -54,8 +53,6 @@ export interface RollupService {
   readonly name: 'rollup';
   /** Reads the index of parts. From then on parts expire, even if no rule has a long window any more. */
   loadParts(signal: AbortSignal): Promise<void>;
-  /** Reads which aggregates targets expect, so that a start with other entries changes them as a reload does. */
-  resumeAggregates(signal: AbortSignal): Promise<void>;
   start(): Promise<void>;
   stop(): Promise<void>;
   /** Returns the reason the service is not ready, if any. */
@@ -73,7 +70,7 @@ interface Stage {
 
 /** Computes recording rules on `deduped`, in two stages, each shared by all instances. */
 export function createRollup(options: RollupOptions): RollupService {
-  const { log, settings, logger } = options;
+  const { log, logger } = options;
   const metrics = options.metrics.instruments(ROLLUP_METRICS);
   const memberships: Membership[] = [];
   /** The partitions whose windows are being rebuilt. */
@@ -107,7 +104,6 @@ export function createRollup(options: RollupOptions): RollupService {
     name: 'rollup',
     loadParts: (signal) => parts.index.refresh(signal),
     report: () => status.report(),
-    resumeAggregates: (signal) => resumeAggregates(options.rules, { log, settings, signal }),
     async start() {
       startTasks(options, parts.index, supervisor, stopping.signal);
       for (const stage of createStages({ ...options, supervisor }, parts, rebuilding, status))
@@ -155,7 +151,6 @@ function createSharedParts({ log, settings, rules, layout, metrics, now }: Rollu
 /** Starts what an instance does at every tick, whichever partitions it has. */
 function startTasks(options: RollupOptions, index: PartIndex, supervisor: Supervisor, signal: AbortSignal): void {
   const { log, settings, rules, areWindowsOverfull: isOverfull } = options;
-  const access = { log, settings, signal };
   const atEveryTick = (name: string, problem: string, step: () => Promise<void>): void => {
     void supervisor.repeat({ name, problem, signal }, { intervalMs: settings.tickMs }, step);
   };
@@ -163,7 +158,6 @@ function startTasks(options: RollupOptions, index: PartIndex, supervisor: Superv
   atEveryTick('retire rules', 'cannot read the progress of the new rules, so the old ones keep running', async () => {
     if (!rules.isChanging) return;
     rules.retire(await readCommonPositions(log, { topic: settings.topics.rollups, signal }));
-    await advanceAggregates(rules, access);
   });
   atEveryTick('long windows', 'cannot read or trim the index of long windows, trying again', async () => {
     if (!index.isLoaded) return;
@@ -171,11 +165,6 @@ function startTasks(options: RollupOptions, index: PartIndex, supervisor: Superv
     const room = { maxBytes: settings.windowsMaxBytes, isOverfull };
     await trimParts({ ...options, ...room, topic: settings.topics.windows, index, signal });
   });
-  // Another instance may announce a period just after this one has given its version up.
-  const aggregates = { name: 'aggregates', problem: 'cannot read the periods of aggregates', signal };
-  void supervisor.repeat(aggregates, { firstMs: 0, intervalMs: settings.tickMs }, () =>
-    resumeAggregates(rules, access),
-  );
 }
 
 function createStages(

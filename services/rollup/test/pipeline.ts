@@ -133,7 +133,6 @@ export class Pipeline {
       storeFill: () => Promise.resolve(this.storeFill),
       areWindowsOverfull: () => Promise.resolve(this.areWindowsOverfull()),
     });
-    await service.resumeAggregates(new AbortController().signal);
     await service.start();
     this.#instances.push({ service, log, rules });
   }

@@ -55,6 +55,8 @@ export interface Plan {
   readonly dedup: Readonly<Record<string, string>>;
   /** Whether the last event kills Tandem itself. */
   readonly killsTandem: boolean;
+  /** Whether a third store gets the aggregates of every job. */
+  readonly hasReducedStore: boolean;
   /** Whether to keep what `tandem doctor` and `tandem ha audit` say at the end. */
   readonly asksTandem: boolean;
 }
@@ -102,5 +104,6 @@ export const SHORT_PLAN: Plan = {
   tracker: { updateMs: 4000, failoverMs: 10_000 },
   dedup: { failover_timeout: '10s' },
   killsTandem: false,
+  hasReducedStore: false,
   asksTandem: false,
 };

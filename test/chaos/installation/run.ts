@@ -9,6 +9,7 @@ import { type PastEvent, playEvents } from './events.ts';
 import { isPair, type Plan } from './plan.ts';
 import { type Question, questionsOf } from './questions.ts';
 import { askRecordings, type Recording } from './recordings.ts';
+import { askReduced, type BothAnswers } from './reduced.ts';
 import { type Stage, withStage } from './stage.ts';
 
 export type When = 'live' | 'afterwards';
@@ -44,6 +45,7 @@ export interface Run extends Pick<Stage, 'sent' | 'stored' | 'pages'> {
   readonly events: readonly PastEvent[];
   readonly asked: readonly Asked[];
   readonly recordings: readonly Recording[];
+  readonly reduced: Readonly<Record<When, readonly BothAnswers[]>>;
   /** They help to explain a finding, and are not judged. */
   readonly elections: readonly Election[];
   readonly statements: readonly Statement[];
@@ -69,6 +71,7 @@ export function runInstallation(plan: Plan, { script, report }: RunOptions = {})
       for (const { asked } of questions) await askBoth(stage, asked, when, span());
     };
     const elections: Election[] = [];
+    const reducedLive: BothAnswers[] = [];
     const fromMs = Date.now();
     const over = new AbortController();
     const [events] = await settleAll([
@@ -76,6 +79,7 @@ export function runInstallation(plan: Plan, { script, report }: RunOptions = {})
         .then(() => playEvents(stage, say))
         .finally(() => over.abort()),
       repeat(plan.askEveryMs, over.signal, () => askAll('live', now)),
+      repeat(plan.askEveryMs, over.signal, async () => void reducedLive.push(...(await askReduced(stage, now)))),
       repeat(plan.askEveryMs, over.signal, () => followElections(stage, elections)),
     ]);
     const endedMs = Date.now();
@@ -96,6 +100,7 @@ export function runInstallation(plan: Plan, { script, report }: RunOptions = {})
       events,
       asked: questions.flatMap(({ asked }) => asked),
       recordings: recordings.flat(),
+      reduced: { live: reducedLive, afterwards: await askReduced(stage, () => ({ fromMs, toMs: endedMs })) },
       pages: [...stage.pages],
       elections,
       sent,

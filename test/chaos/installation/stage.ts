@@ -17,7 +17,6 @@ import {
 import { decodeBody, type SentSeries } from '../../harness/data/decode-body.ts';
 import { RecordingProxy } from '../../harness/servers/recording-proxy.ts';
 import { runAllSteps, settleAll, withCleanup } from '../../harness/stage/cleanup.ts';
-import { forwardTo } from '../../harness/stage/pipeline.ts';
 import { FAST_DISCOVERY } from '../../harness/stage/prometheus.ts';
 import { untilSeen } from '../../harness/stage/tandem-api.ts';
 import { type Arrivals, record } from './arrivals.ts';
@@ -37,6 +36,8 @@ export interface Stage {
   readonly tandem: TandemPeer;
   readonly plainWay: PlainWay;
   readonly stores: Readonly<Record<Way, Peer>>;
+  /** It gets the aggregates of every job, if the plan has it. */
+  readonly reduced: Peer | undefined;
   /** By `<cluster>/<replica>`, as is `sent`. */
   readonly senders: ReadonlyMap<string, Sender>;
   readonly sent: ReadonlyMap<string, Arrivals>;
@@ -52,6 +53,9 @@ interface Tap {
 
 /** Registers something to be stopped at the end of the run. */
 type Keep = <T extends { stop(): Promise<unknown> }>(one: T) => T;
+
+/** The entry of the manual. */
+const EVERY_JOB = { match: ['{job=~".+"}'], without: ['pod', 'instance'] };
 
 /** `script` starts another build of Tandem than this one. */
 export function withStage<T>(plan: Plan, script: string | undefined, use: (stage: Stage) => Promise<T>): Promise<T> {
@@ -100,7 +104,12 @@ async function launchStage(plan: Plan, script: string | undefined, keep: Keep): 
     evaluation_offset: 'prometheus',
     alerting: { enabled: true, alertmanagers },
   };
-  const config = `dedup: ${JSON.stringify(plan.dedup)}\nrollup: ${JSON.stringify(rollup)}\n${forwardTo({ store })}`;
+  const reduced = plan.hasReducedStore ? await launchStore('reduced-store', {}) : undefined;
+  const targets = [
+    { name: 'store', url: store.writeUrl },
+    ...(reduced === undefined ? [] : [{ name: 'reduced', url: `${reduced.url}/api/v1/write`, aggregate: [EVERY_JOB] }]),
+  ];
+  const config = JSON.stringify({ dedup: plan.dedup, rollup, forward: { targets } });
   const tandem = keep(await launchTandem({ command: 'up', config, script }));
   const addresses: Addresses = { ...real, standIns: exporters.address, tandem: new URL(tandem.url).host };
 
@@ -127,7 +136,7 @@ async function launchStage(plan: Plan, script: string | undefined, keep: Keep): 
   };
   await settleAll(plan.clusters.map(launchCluster));
   const stores = { tandem: tandemStore, plain: plainStore };
-  return { world, exporters, tandem, plainWay, stores, senders, sent, stored, pages: pager.pages };
+  return { world, exporters, tandem, plainWay, stores, reduced, senders, sent, stored, pages: pager.pages };
 }
 
 /** Starts a proxy that records the writes that the server at `url` accepts. */

@@ -298,15 +298,16 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
 
       test('an aggregated counter goes on from its last value, and its raw series stay away', async () => {
         const { timestampMs = 0, value = 0 } = old.ownClocks?.lastAggregate ?? {};
-        const isPastUpgrade = (): boolean => (aggregatesIn(reduced).at(-1)?.timestampMs ?? 0) > old.endedAtMs;
+        // Aggregates are now dated eight seconds later.
+        const isPastUpgrade = (): boolean => (aggregatesIn(reduced).at(-1)?.timestampMs ?? 0) > old.endedAtMs + 8000;
         await scrapes.sendUntil(url, 'aggregates of new scrapes', isPastUpgrade);
         // Each of six series grows by 1 in a second.
-        expect(aggregatesIn(reduced)).toEqual(
-          aggregatesIn(reduced).map((_, index) => ({
-            timestampMs: timestampMs + (index + 1) * 1000,
-            value: value + (index + 1) * 6,
-          })),
+        const samples = aggregatesIn(reduced);
+        expect(samples.map((sample) => sample.value)).toEqual(samples.map((_, index) => value + (index + 1) * 6));
+        const stepsMs = samples.map(
+          (sample, index) => sample.timestampMs - (samples[index - 1]?.timestampMs ?? timestampMs),
         );
+        expect(stepsMs.filter((stepMs) => stepMs !== 1000)).toEqual([10_000]);
         // The raw series get only the stale markers that hand them over.
         expect([...reduced.samples('prod').values()].filter(({ length }) => length > 0)).toHaveLength(1);
       });

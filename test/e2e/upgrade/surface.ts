@@ -83,12 +83,15 @@ const MISLISTED: Surface = {
   'key forward.targets[].queue_config.sample_age_limit': ['accepts false', 'default none'],
 };
 
+/** Its default of 30s gave wrong rates for other scrape intervals. Left out, it now follows those. */
+const CORRECTED: Surface = { 'key forward.targets[].aggregate_interval': ['accepts duration'] };
+
 /** Lists what `before` has and `after` lacks. */
 export function withdrawn(before: Surface, after: Surface): string[] {
   return Object.entries(before).flatMap(([name, properties]) => {
     const kept = after[name];
     if (kept === undefined) return [name];
-    return (MISLISTED[name] ?? properties)
+    return (MISLISTED[name] ?? CORRECTED[name] ?? properties)
       .filter((property) => !kept.includes(property))
       .map((property) => `${name}: ${property}`);
   });

@@ -20,4 +20,5 @@ export const PLAN: Plan = {
   ],
   dedup: {},
   queue: {},
+  metadata: {},
 };

@@ -10,9 +10,10 @@ import { PLAN, TOLERANCE } from './plan.ts';
 import type { Outcome } from './run.ts';
 
 const HOW_ASKED: Readonly<Record<(typeof VIEWS)[number], string>> = {
-  exact: 'At the times of the aggregates, with `anchored` ranges, in which Prometheus does not extrapolate:',
+  exact:
+    "With `smoothed` ranges, in which Prometheus does not extrapolate, and Tandem's stores asked as much later as they are dated:",
   'whole run': 'The same, once at the end, with a range over the whole run:',
-  'any time': 'At every scrape interval, as a dashboard asks. An aggregate is then up to one interval old:',
+  'any time': 'For the same moments, as a dashboard asks. These are not judged:',
 };
 
 export function aggregatesReport(outcome: Outcome): Report {

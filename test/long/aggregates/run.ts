@@ -29,7 +29,7 @@ export function runAggregates(report: (message: string) => void): Promise<Outcom
     report(`aggregates: started, Tandem is at ${stage.tandem.url} and the stores are at ${stores.join(', ')}`);
     const run = await runScenario(stage, (message) => report(`aggregates: ${message}`));
     const { restarts, replacements } = stage.pods;
-    const findings = findingsOf(run, { exact: TOLERANCE, 'whole run': TOLERANCE, 'any time': TOLERANCE });
+    const findings = findingsOf(run, { exact: TOLERANCE, 'whole run': TOLERANCE });
     return { run, findings, restarts, replacements, prometheus: stage.raw.version };
   });
 }

@@ -26,5 +26,6 @@ export const LONG_PLAN: Plan = {
   tracker: TRACKER_DEFAULTS,
   dedup: {},
   killsTandem: true,
+  hasReducedStore: true,
   asksTandem: true,
 };

@@ -9,18 +9,28 @@ import { type Run, secondsOf, type When } from '../../chaos/installation/run.ts'
 import { table } from '../../harness/report/markdown.ts';
 import { type Report, RESULTS } from '../../harness/report/report.ts';
 import { type Failover, MAX_AGE_SECONDS, type Worst } from './failover.ts';
+import { type ReducedOutcome, TOLERANCE } from './judge-reduced.ts';
 
 interface Judged {
   readonly outcome: Outcome;
   readonly failover: Failover;
   readonly rules: RulesOutcome;
+  readonly reduced: ReducedOutcome;
 }
 
-export function installationReport(run: Run, { outcome, failover, rules }: Judged, isThisBuild: boolean): Report {
+export function installationReport(
+  run: Run,
+  { outcome, failover, rules, reduced }: Judged,
+  isThisBuild: boolean,
+): Report {
   const { plan, originMs, endedMs, events, elections, statements } = run;
   const { compared, excused, differences } = outcome.healthy;
   const environment = describeMachine();
-  const findings = [...outcome.findings, ...failover.findings, ...rules.findings.map((text) => ({ text }))];
+  const findings = [
+    ...outcome.findings,
+    ...failover.findings,
+    ...[...rules.findings, ...reduced.findings].map((text) => ({ text })),
+  ];
   const transitsMs = outcome.transits.map(({ fromMs, toMs }) => toMs - fromMs).toSorted((a, b) => a - b);
   const clusters = plan.clusters.map(({ name }) => name).join(', ');
   const minutes = Math.round((endedMs - originMs) / 60_000);
@@ -43,6 +53,9 @@ outlast Tandem's extra time. The cells count answers, live and afterwards.`,
 rate of 1 must not be empty. The plain way's figures are in brackets.`,
     failoverTable(failover),
     ...rulesBlocks(run, rules),
+    `A third store gets every job without pod and instance. An answer of it is wrong if it is over ${100 * TOLERANCE}% from
+all that Tandem's raw store has given in the last two scrapes and eight seconds. Live, ${reduced.counts.live[1]} of
+${reduced.counts.live[0]} were wrong, and afterwards ${reduced.counts.afterwards[1]} of ${reduced.counts.afterwards[0]}.`,
     ...statements.flatMap(({ command, code, output }) => [
       `\`${command}\` exits with ${String(code)}:`,
       `\`\`\`text\n${output.trimEnd()}\n\`\`\``,

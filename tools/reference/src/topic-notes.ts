@@ -102,6 +102,25 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
     ],
     remarks: 'Read committed transactions only. Results include stale markers for series that ended.',
   },
+  aggregates: {
+    records: [
+      record('', '', '', 'A target’s aggregates, as a snappy remote-write 1.0 body of the kind `aggregates`'),
+      record('steps', '', 'aggregator-steps', 'What its aggregator has read since the last such record'),
+      record('snapshot', '', 'aggregator-snapshot', 'A piece of its aggregator’s state, every two minutes'),
+    ],
+    remarks:
+      'Read committed transactions only. Only partition 0 is used. The consumer group forward:aggregates.ID chooses a ' +
+      'target’s writer, and its offset stays before the last snapshot.',
+  },
+  'aggregate-forms': {
+    records: [
+      record('form', 'target/metric', 'aggregate-form', 'Whether and how a target gets a metric as aggregates'),
+      record('entries', 'target/', 'aggregate-entries', 'The versions of a target’s entries'),
+    ],
+    remarks:
+      'Only partition 0 is used. A metric is its tenant, cluster, job and name in JSON. A tombstone follows a month ' +
+      'after its last sample. On Kafka, this topic and `aggregates` are needed only if a target has entries.',
+  },
   windows: {
     records: [record('', `${PART}/number`, '', 'A piece of a part of the long windows, as a snappy block')],
     remarks:
@@ -189,7 +208,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
       'It has the partition count set by `tandem topics grow`, the end offsets of earlier layouts and the list of ' +
       'spread clusters, where `by` is `target` or absent for `series`. A log that is created on Kafka or with spread clusters ' +
       'starts with such a record. On Kafka it has `isLean`, and the topics of alerts, `instances`, `layout`, ' +
-      '`window-index` and `rule-sets` then have one partition each. After a change, the topics of samples, elections and rollups get the suffix `.v1`, ' +
+      '`window-index`, `rule-sets` and the two of aggregates then have one partition each. After a change, the topics of samples, elections and rollups get the suffix `.v1`, ' +
       '`.v2` and so on. Earlier topics are still read until their records expire. `tandem log restore` ' +
       'repeats the last record, or writes one without a value, with the header `restored`.',
   },

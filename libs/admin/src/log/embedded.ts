@@ -2,7 +2,7 @@ import { type Log, RepartitionedLog, type TopicId, topicName } from '@tandem/log
 import type { EmbeddedLog, LogUsage } from '@tandem/log/embedded';
 
 /** In an outage of the store these pile up, while dedup and rollup go on and let the log free the others. */
-export const FORWARDED: readonly TopicId[] = ['deduped', 'rollups'];
+export const FORWARDED: readonly TopicId[] = ['deduped', 'rollups', 'aggregates'];
 
 /** Returns the driver under a log if it is the embedded one. */
 export function embeddedDriverOf(log: Log): EmbeddedLog | undefined {

@@ -41,6 +41,11 @@ export function targetGroup(prefix: string, id: string): string {
   return `${prefix}forward.${id}`;
 }
 
+/** Its one member that holds partition 0 of `aggregates` computes the target's aggregates. */
+export function aggregatorGroup(prefix: string, id: string): string {
+  return `${prefix}forward:aggregates.${id}`;
+}
+
 /** It is empty where ACLs name each group and leave this one out. @throws {LogError} */
 export async function readTargetRegistry(log: ProgressReader, prefix: string): Promise<TargetRegistry> {
   const { group, topic, partition } = registryPlace(prefix);

@@ -1,6 +1,7 @@
-// The entries of a target's `aggregate`. Rollup computes what they take, and forward leaves the same series out.
+// The entries of a target's `aggregate`. They say which series may be aggregated.
 import type { Label, Matcher } from '@tandem/prometheus/series';
 import { formatProblem, METRIC_NAME, metricOf, parseSelector } from '@tandem/promql/syntax';
+import type { AggregatePeriod } from '@tandem/records';
 
 export const GAUGE_OPERATORS = ['sum', 'avg', 'min', 'max'] as const;
 export const METRIC_KINDS = ['counter', 'gauge'] as const;
@@ -15,7 +16,7 @@ export interface AggregateScope {
 }
 
 export interface AggregateEntry extends AggregateScope {
-  /** Without it, a metric's name decides. */
+  /** Without it, metadata decides, and then a metric's name. */
   readonly type?: MetricKind | undefined;
   readonly gauges: GaugeOperator;
 }
@@ -55,9 +56,19 @@ export function valueOf(labels: readonly Label[], wanted: string): string {
   return labels.find(({ name }) => name === wanted)?.value ?? '';
 }
 
-/** Returns a function that gives the first entry whose scope has a series. Invalid selectors match nothing. */
+/** Whether Prometheus itself writes a metric. Such a one is there to tell targets or alerts apart. */
+export function isOfPrometheus(metric: string): boolean {
+  return metric === 'up' || metric === 'ALERTS' || metric === 'ALERTS_FOR_STATE' || metric.startsWith('scrape_');
+}
+
+/**
+ * Returns a function that gives the first entry whose scope has a series. Invalid selectors match nothing.
+ *
+ * @param needsName whether a metric is taken only by a selector that names it
+ */
 export function entryFinder<Entry extends AggregateScope>(
   entries: readonly Entry[],
+  needsName: (metric: string) => boolean = isOfPrometheus,
 ): (labels: readonly Label[]) => Entry | undefined {
   const byMetric = new Map<string, { readonly order: number; readonly matchers: readonly Matcher[] }[]>();
   for (const [order, { match }] of entries.entries()) {
@@ -75,7 +86,10 @@ export function entryFinder<Entry extends AggregateScope>(
           labels.some(({ name }) => entries[order]?.without.includes(name)) &&
           matchers.every(({ name, matches }) => matches(valueOf(labels, name))),
       )?.order ?? Infinity;
-  return (labels) => entries[Math.min(firstFor(valueOf(labels, METRIC_NAME), labels), firstFor('', labels))];
+  return (labels) => {
+    const metric = valueOf(labels, METRIC_NAME);
+    return entries[Math.min(firstFor(metric, labels), needsName(metric) ? Infinity : firstFor('', labels))];
+  };
 }
 
 /** Such a series goes to the target as it is, whatever the entries say. */
@@ -83,7 +97,14 @@ export function isQuantile(labels: readonly Label[]): boolean {
   return valueOf(labels, QUANTILE) !== '';
 }
 
-/** Returns how an entry treats the floats of a metric. Remote write 1.0 has no type with its samples. */
-export function kindOf(metric: string, entry?: Pick<AggregateEntry, 'type'>): MetricKind {
-  return entry?.type ?? (/_(?:total|sum|count|bucket)$/u.test(metric) ? 'counter' : 'gauge');
+/** Returns the type that the name of a metric suggests. */
+export function kindByName(metric: string): MetricKind {
+  return /_(?:total|sum|count|bucket)$/u.test(metric) ? 'counter' : 'gauge';
+}
+
+/** Says why an entry cannot drop its labels, if one of them names clusters. */
+export function clusterProblem({ without }: AggregateScope, clusters: AggregatePeriod['clusters']): string | undefined {
+  const names = [clusters.general, ...clusters.ofTenants.map(({ label }) => label)];
+  const name = names.find((label) => without.includes(label));
+  return name && `cannot drop ${name}: each cluster is aggregated by itself, so that none waits for another`;
 }

@@ -1,31 +1,31 @@
 // Whether an aggregate answers a query as its raw series did.
 import type { QueryEffect } from '@tandem/api/savings';
 
-import type { GaugeOperator, MetricKind } from '../entries/index.ts';
 import type { Use } from './query-uses.ts';
-
-/** What becomes of one metric. */
-export interface Treatment {
-  /** The labels that its series lose. */
-  readonly dropped: readonly string[];
-  /** A native histogram is a counter. */
-  readonly kind: MetricKind;
-  readonly gauges: GaugeOperator;
-  readonly intervalMs: number;
-}
+import type { Treatment } from './treatment.ts';
 
 export type Effect = Pick<QueryEffect, 'effect' | 'reason'>;
 
+/** With fewer samples in its range, a rate follows a change of traffic much later than it did. */
+const SAMPLES_PER_RANGE = 4;
+
 const changes = (reason: string): Effect => ({ effect: 'changes', reason });
 
-export function effectOn(use: Use, { dropped, kind, gauges, intervalMs }: Treatment): Effect | undefined {
-  const { selector, combine, labels, isGrowth } = use;
+/** Returns the labels by which a use selects or groups. */
+export function namedLabels({ selector, labels }: Use): readonly string[] {
   const filters = selector.matchers.filter(({ type, value }) => type !== '=~' || value !== '.*');
-  const named = [...filters.map(({ name }) => name), ...(labels.mode === 'by' ? labels.labels : [])];
+  return [...filters.map(({ name }) => name), ...(labels.mode === 'by' ? labels.labels : [])];
+}
+
+/** @param dropped the labels that the metric's series lose */
+export function effectOn(use: Use, dropped: readonly string[], treatment: Treatment): Effect | undefined {
+  const { selector, combine, labels, isGrowth } = use;
+  const { kind = isGrowth ? 'counter' : 'gauge', gauges, scrapeMs, intervalMs } = treatment;
+  const named = namedLabels(use);
   const lost = dropped.find((name) => named.includes(name));
   if (lost !== undefined) return { effect: 'breaks', reason: `it uses the label ${lost}` };
-  if (isGrowth && (selector.rangeMs ?? 0) < 2 * intervalMs)
-    return { effect: 'breaks', reason: 'its range is shorter than twice aggregate_interval' };
+  const rangeMs = isGrowth ? (selector.rangeMs ?? 0) : Infinity;
+  if (rangeMs < 2 * intervalMs) return { effect: 'breaks', reason: 'its range is shorter than two aggregates' };
   if (combine === 'each') return changes('it reads each series by itself');
   const kept = labels.mode === 'without' ? dropped.find((name) => !labels.labels.includes(name)) : undefined;
   if (kept !== undefined) return changes(`it tells series apart by ${kept}`);
@@ -37,6 +37,10 @@ export function effectOn(use: Use, { dropped, kind, gauges, intervalMs }: Treatm
       : changes(`it takes the ${combine} of a gauge, and the entry the ${gauges}`);
   }
   if (!isGrowth) return changes('it reads a counter without rate or increase, and a total starts at 0');
-  if (combine === 'presence') return changes('it asks whether a counter exists, and a total ends five minutes later');
-  return combine === 'sum' ? undefined : changes(`it takes the ${combine} of rates`);
+  if (combine === 'presence') return changes('it asks whether a counter exists, and a total begins and ends later');
+  if (combine !== 'sum') return changes(`it takes the ${combine} of rates`);
+  const isCoarse = intervalMs > scrapeMs && rangeMs < SAMPLES_PER_RANGE * intervalMs;
+  return isCoarse
+    ? changes('its range has fewer than four aggregates; shorten or remove aggregate_interval')
+    : undefined;
 }

@@ -1,6 +1,6 @@
-export { findQueries, type QueryFile } from './find-queries.ts';
+export { findQueries, type QueryFile } from './files/find-queries.ts';
 export { Inventory, scrapeIntervalOf, type Seen } from './inventory.ts';
 export { type Entries, judgeEntries } from './judge-entries.ts';
 export { labelCosts } from './label-costs.ts';
 export { proposeEntries } from './propose-entries.ts';
-export { readQuery, type ReadQuery } from './read-query.ts';
+export { readMention, readQuery, type ReadQuery } from './read-query.ts';

@@ -1,25 +1,39 @@
 import type { Label } from '@tandem/prometheus/series';
-import { labelValue, seriesKey } from '@tandem/promql';
+import { labelValue, seriesKey, type Value } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import { entryOf } from '@tandem/runtime/maps';
 
 import type { MetricKind } from '../entries/index.ts';
+import { Evidence } from '../forms/evidence.ts';
+import { findForm } from '../forms/find-form.ts';
+import type { Form } from '../forms/form.ts';
+import { KnownTypes } from '../forms/known-types.ts';
 
 /** A series with the samples that were seen of it. Times are Unix ms. */
 export interface Seen {
   readonly tenant: string;
   readonly labels: readonly Label[];
+  /** It is shared by the series of a metric in one job. */
+  readonly evidence: Evidence;
   samples: number;
   firstMs: number;
-  lastMs: number;
-  isHistogram: boolean;
+  timeMs: number;
+  stepMs: number;
+  value: Value | undefined;
+}
+
+/** What decides on the form of a metric, beside its samples. */
+export interface FormSettings {
+  readonly type?: MetricKind | undefined;
+  /** The target's `aggregate_interval`, if it has one. */
+  readonly intervalMs: number | undefined;
 }
 
 /** The series that the log has in a span of time, by metric. */
 export class Inventory {
   readonly metrics = new Map<string, Seen[]>();
-  /** The types that metadata has stated, by metric. */
-  readonly declared = new Map<string, MetricKind>();
+  readonly types = new KnownTypes();
+  readonly #evidence = new Map<string, Evidence>();
   readonly #spanMs: number;
 
   constructor(spanMs: number) {
@@ -27,9 +41,44 @@ export class Inventory {
   }
 
   add(tenant: string, labels: readonly Label[]): Seen {
-    const seen = { tenant, labels, samples: 0, firstMs: Infinity, lastMs: -Infinity, isHistogram: false };
-    entryOf(this.metrics, labelValue(labels, METRIC_NAME), () => []).push(seen);
+    const metric = labelValue(labels, METRIC_NAME);
+    const evidence = entryOf(
+      this.#evidence,
+      [tenant, metric, labelValue(labels, 'job')].join('\n'),
+      () => new Evidence(),
+    );
+    const seen = {
+      tenant,
+      labels,
+      evidence,
+      samples: 0,
+      firstMs: Infinity,
+      timeMs: -Infinity,
+      stepMs: 0,
+      value: undefined,
+    };
+    this.types.noteName(metric);
+    entryOf(this.metrics, metric, () => []).push(seen);
     return seen;
+  }
+
+  /** @param ageMs how much older the sample is than the newest of its cluster */
+  note(seen: Seen, timeMs: number, value: Value, ageMs = 0): void {
+    if (timeMs <= seen.timeMs) return;
+    seen.evidence.note(seen.value === undefined ? undefined : seen, timeMs, value, ageMs);
+    seen.samples++;
+    seen.stepMs = seen.value === undefined ? 0 : timeMs - seen.timeMs;
+    seen.firstMs = Math.min(seen.firstMs, timeMs);
+    seen.timeMs = timeMs;
+    seen.value = value;
+  }
+
+  /** Returns a function that gives the form which an aggregator would find for a series of a metric, if it could yet. */
+  formsOf(name: string, { type, intervalMs }: FormSettings): (seen: Seen) => Form | undefined {
+    const settings = { entryType: type, minIntervalMs: intervalMs, mayGoByName: true, standing: undefined };
+    const facts = { ...this.types.of(name), ...settings, name };
+    const forms = new Map<Evidence, { readonly form: Form | undefined }>();
+    return ({ evidence }) => entryOf(forms, evidence, () => ({ form: findForm(facts, evidence) })).form;
   }
 
   samplesPerMinute(series: readonly Seen[]): number {
@@ -37,8 +86,8 @@ export class Inventory {
   }
 }
 
-function intervalOf({ samples, firstMs, lastMs }: Seen): number | undefined {
-  return lastMs > firstMs ? (lastMs - firstMs) / (samples - 1) : undefined;
+function intervalOf({ samples, firstMs, timeMs }: Seen): number | undefined {
+  return timeMs > firstMs ? (timeMs - firstMs) / (samples - 1) : undefined;
 }
 
 /** Returns the median time between samples, rounded to seconds, if any series has two. */

@@ -1,28 +1,26 @@
 // What entries save, and which queries they change.
 import type { EntrySavings, QueryEffect } from '@tandem/api/savings';
 import { matchesAll } from '@tandem/promql';
-import { METRIC_NAME } from '@tandem/promql/syntax';
+import { metricOf, parseSelector, type Selector } from '@tandem/promql/syntax';
 import { entryOf } from '@tandem/runtime/maps';
 
-import { type AggregateEntry, entryFinder, isQuantile, kindOf, NO_MERGED_QUANTILES } from '../entries/index.ts';
-import { effectOn, type Treatment } from './effects.ts';
-import { type Inventory, keysWithout, scrapeIntervalOf, type Seen, valueCounts } from './inventory.ts';
+import { type AggregateEntry, entryFinder, isQuantile } from '../entries/index.ts';
+import { effectOn, namedLabels } from './effects.ts';
+import { type Inventory, keysWithout, type Seen, valueCounts } from './inventory.ts';
+import { mayOverlap } from './overlap.ts';
 import type { Use } from './query-uses.ts';
 import type { ReadQuery } from './read-query.ts';
+import { type Matched, type Treatment, treatmentOf } from './treatment.ts';
 
 /** The entries of one target. */
 export interface Entries {
   readonly entries: readonly AggregateEntry[];
-  readonly intervalMs: number;
+  /** Its `aggregate_interval`, if it has one. */
+  readonly intervalMs: number | undefined;
 }
 
-/** The series of one metric that an entry takes. */
-interface Taken {
-  readonly metric: string;
-  readonly series: readonly Seen[];
-  /** Those of its series that no entry takes. */
-  readonly others: readonly Seen[];
-}
+/** It stands for the metrics of a selector without a name, of which the log has none. */
+const ANY_METRIC = 'any metric';
 
 export function judgeEntries(
   { entries, intervalMs }: Entries,
@@ -30,85 +28,92 @@ export function judgeEntries(
   queries: readonly ReadQuery[],
 ): readonly Omit<EntrySavings, 'target'>[] {
   const entryFor = entryFinder(entries);
-  const taken = new Map(entries.map((entry): [AggregateEntry, Taken[]] => [entry, []]));
+  const matched = new Map(entries.map((entry): [AggregateEntry, Matched[]] => [entry, []]));
   for (const [metric, all] of inventory.metrics) {
     const byEntry = new Map<AggregateEntry | undefined, Seen[]>();
     for (const seen of all) entryOf(byEntry, entryFor(seen.labels), () => []).push(seen);
     for (const [entry, series] of byEntry)
-      if (entry !== undefined) taken.get(entry)?.push({ metric, series, others: byEntry.get(undefined) ?? [] });
+      if (entry !== undefined) matched.get(entry)?.push({ metric, series, others: byEntry.get(undefined) ?? [] });
   }
-  return Array.from(taken, ([entry, metrics]) => {
-    const merged = metrics
-      .map((each) => ({ ...each, series: each.series.filter(({ labels }) => !isQuantile(labels)) }))
-      .filter(({ series }) => series.length > 0);
-    const series = merged.flatMap((each) => each.series);
-    const aggregates = keysWithout(series, entry.without).size;
+  return Array.from(matched, ([entry, metrics]) => {
+    const settings = { ...entry, intervalMs };
+    const treatments = new Map(metrics.map((each) => [each.metric, treatmentOf(each, settings, inventory)]));
+    const present = [...treatments.values()];
+    const series = present.flatMap(({ taken }) => taken);
+    const perMinute = present.map(
+      ({ taken, intervalMs: own }) => (keysWithout(taken, entry.without).size * 60_000) / own,
+    );
+    const effects = new Effects(entry, inventory, (metric) =>
+      entryOf(treatments, metric, () => treatmentOf({ metric, series: [], others: [] }, settings, inventory)),
+    );
     return {
       match: entry.match,
       without: entry.without,
       series: series.length,
-      aggregates,
+      aggregates: keysWithout(series, entry.without).size,
       samplesPerMinute: inventory.samplesPerMinute(series),
-      aggregateSamplesPerMinute: Math.round((aggregates * 60_000) / intervalMs),
-      problems: metrics.flatMap((each) => problemsOf(each, entry, intervalMs, inventory)),
-      queries: queries.flatMap((query) => firstEffect(query, merged, entry, intervalMs) ?? []),
+      aggregateSamplesPerMinute: Math.round(perMinute.reduce((a, b) => a + b, 0)),
+      problems: present.flatMap(({ problems }) => problems),
+      queries: queries.flatMap((query) => effects.worstOn(query) ?? []),
     };
   });
 }
 
-/** Returns the reasons why the aggregate of a metric would be wrong, whatever is asked of it. */
-export function problemsOf(
-  { metric, series, others }: Taken,
-  entry: AggregateEntry,
-  intervalMs: number,
-  { declared }: Inventory,
-): readonly string[] {
-  const type = declared.get(metric);
-  const scrapeMs = scrapeIntervalOf(series) ?? intervalMs;
-  const raw = keysWithout(others, []);
-  const problems = [
-    series.some(({ labels }) => isQuantile(labels)) && `${NO_MERGED_QUANTILES}; add quantile="" to match`,
-    entry.type === undefined && type !== undefined && type !== kindOf(metric) && `it is a ${type}; add type: ${type}`,
-    intervalMs % scrapeMs !== 0 &&
-      `it is scraped every ${scrapeMs / 1000}s; make aggregate_interval a multiple of that`,
-    raw.size > 0 &&
-      [...keysWithout(series, entry.without)].some((key) => raw.has(key)) &&
-      'one of its series has the labels of an aggregate already',
-  ];
-  return problems.flatMap((problem) => (problem === false ? [] : `${metric}: ${problem}`));
-}
+/** What one entry does to queries. */
+class Effects {
+  readonly #without: readonly string[];
+  readonly #selectors: readonly Selector[];
+  readonly #inventory: Inventory;
+  readonly #treatmentOf: (metric: string) => Treatment;
+  /** The metrics that the log has or the entry names. */
+  readonly #known: ReadonlySet<string>;
+  readonly #inScope = new Map<
+    string,
+    { readonly series: readonly Seen[]; readonly labels: ReadonlyMap<string, number> }
+  >();
 
-export function readsMetric({ selector }: Use, metric: string): boolean {
-  return selector.matchers.every(({ name, matches }) => name !== METRIC_NAME || matches(metric));
-}
+  constructor({ match, without }: AggregateEntry, inventory: Inventory, treatments: (metric: string) => Treatment) {
+    this.#without = without;
+    this.#selectors = match.map(parseSelector).flatMap((parsed) => (parsed.ok ? parsed.value : []));
+    this.#inventory = inventory;
+    this.#treatmentOf = treatments;
+    const named = this.#selectors.map(metricOf);
+    const others = named.includes(undefined) ? inventory.metrics.keys() : [];
+    this.#known = new Set([...named.filter((name) => name !== undefined), ...others]);
+  }
 
-export function treatmentOf(
-  { metric, series }: Pick<Taken, 'metric' | 'series'>,
-  entry: Omit<AggregateEntry, 'match'>,
-  intervalMs: number,
-): Treatment {
-  const counts = valueCounts(series);
-  const kind = series.some(({ isHistogram }) => isHistogram) ? 'counter' : kindOf(metric, entry);
-  return { dropped: entry.without.filter((name) => counts.has(name)), kind, gauges: entry.gauges, intervalMs };
-}
+  worstOn({ place, text, uses, isUnreadable }: ReadQuery): QueryEffect | undefined {
+    const effects = uses.flatMap((use) =>
+      this.#metricsOf(use, isUnreadable).flatMap((metric) => this.#on(use, metric, isUnreadable) ?? []),
+    );
+    const worst = effects.find(({ effect }) => effect === 'breaks') ?? effects[0];
+    return worst && { place, query: text, ...worst };
+  }
 
-function firstEffect(
-  { place, text, uses }: ReadQuery,
-  metrics: readonly Taken[],
-  entry: AggregateEntry,
-  intervalMs: number,
-): QueryEffect | undefined {
-  const effects = uses.flatMap((use) => {
-    const matchers = use.selector.matchers.filter(({ name }) => !entry.without.includes(name));
-    return metrics
-      .filter(
-        ({ metric, series }) => readsMetric(use, metric) && series.some(({ labels }) => matchesAll(matchers, labels)),
-      )
-      .flatMap((taken) => {
-        const effect = effectOn(use, treatmentOf(taken, entry, intervalMs));
-        return effect === undefined ? [] : { ...effect, metric: taken.metric };
-      });
-  });
-  const worst = effects.find(({ effect }) => effect === 'breaks') ?? effects[0];
-  return worst && { place, query: text, ...worst };
+  /** @param isGuess whether the use is a mere word, which counts only if it is known as a metric */
+  #metricsOf({ selector }: Use, isGuess: boolean): readonly string[] {
+    const overlaps = (metric?: string): boolean => this.#selectors.some((own) => mayOverlap(selector, own, metric));
+    const name = metricOf(selector);
+    if (name !== undefined) return (!isGuess || this.#known.has(name)) && overlaps(name) ? [name] : [];
+    const known = [...this.#known].filter(overlaps);
+    const isOpen = this.#selectors.some((own) => metricOf(own) === undefined && mayOverlap(selector, own));
+    return known.length === 0 && isOpen && !isGuess ? [ANY_METRIC] : known;
+  }
+
+  #on(use: Use, metric: string, isGuess: boolean): Omit<QueryEffect, 'place' | 'query'> | undefined {
+    const { series, labels } = entryOf(this.#inScope, metric, () => {
+      const isInScope = (seen: Seen): boolean =>
+        this.#selectors.some(({ matchers }) => matchesAll(matchers, seen.labels));
+      const own = this.#inventory.metrics.get(metric)?.filter(isInScope) ?? [];
+      return { series: own, labels: valueCounts(own) };
+    });
+    if (series.length > 0 && series.every((seen) => isQuantile(seen.labels))) return undefined;
+    // An exporter does not add labels for its errors, so those that no series has are not dropped.
+    const named = namedLabels(use);
+    const dropped = this.#without.filter((name) => series.length === 0 || labels.has(name) || named.includes(name));
+    const effect = dropped.length === 0 ? undefined : effectOn(use, dropped, this.#treatmentOf(metric));
+    if (effect === undefined) return undefined;
+    const reason = isGuess ? 'it cannot be read, and names this metric' : effect.reason;
+    return { ...effect, metric, reason: series.length > 0 ? reason : `${reason} (the entry has no such series now)` };
+  }
 }

@@ -14,8 +14,6 @@ export interface LastRecorded {
   readonly series: readonly Element[];
   /** Whether this output belongs to the current evaluation, which is being replayed. */
   readonly isReplayed: boolean;
-  /** Takes the zeros of the totals that begin. They are recorded for the start of the interval. */
-  readonly starts?: Element[];
 }
 
 /** An error that also fails the evaluation in Prometheus. The rule records nothing for that evaluation. */

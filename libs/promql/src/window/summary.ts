@@ -269,6 +269,4 @@ const sum = new KahanSum();
 /** The samples of a series in a range. In a long window, a summary stands in for those between its two ends. */
 export interface SeriesWindow extends WindowSamples {
   middle: Summary | undefined;
-  /** For a program that resumes, the time up to which its samples have counted. A late one thus counts too. */
-  countedMs?: number;
 }

@@ -117,3 +117,21 @@ export const windowCoverageRecord = new AvroRecord<schemas.WindowCoverage>(schem
 
 /** Records of the topic `rule-sets`. */
 export const ruleSetRecord = new AvroRecord<schemas.RuleSet>(schemas.RULE_SET);
+
+/** The versions of a target's entries, in `aggregate-forms`. */
+export const aggregateEntriesRecord = new KindRecord<schemas.AggregateEntries>('entries', schemas.AGGREGATE_ENTRIES);
+
+/** How a target gets a metric, in `aggregate-forms`. */
+export const aggregateFormRecord = new KindRecord<schemas.AggregateForm>('form', schemas.AGGREGATE_FORM);
+
+/** What an aggregator has done since its last record, in `aggregates`. */
+export const aggregatorStepsRecord = new KindRecord<schemas.AggregatorSteps>('steps', schemas.AGGREGATOR_STEPS);
+
+/** Pieces of an aggregator's state, in `aggregates`. */
+export const aggregatorSnapshotRecord = new KindRecord<schemas.AggregatorSnapshot>(
+  'snapshot',
+  schemas.AGGREGATOR_SNAPSHOT,
+);
+
+/** The parts into which those pieces join. */
+export const aggregatorStateRecord = new AvroRecord<schemas.AggregatorState>(schemas.AGGREGATOR_STATE);

@@ -15,6 +15,142 @@ import {
   string,
 } from '../shapes.ts';
 
+/** The versions of a target's entries. It is a record of aggregate-forms (header kind: entries). */
+export interface AggregateEntries extends TypeOf<typeof AGGREGATE_ENTRIES> {}
+export const AGGREGATE_ENTRIES = stored('AggregateEntries', '4710bfff22413b15', {
+  /** The last few, oldest first. */
+  versions: array(
+    record('EntriesVersion', {
+      fromMs: nullable(long),
+      entries: array(
+        record('StoredEntry', {
+          match: array(string),
+          without: array(string),
+          type: nullable(string),
+          gauges: string,
+        }),
+      ),
+      intervalMs: nullable(long),
+      clusterLabel: string,
+      clusterLabels: map(string),
+    }),
+  ),
+  /** What rollup had aggregated before the first version, as in the header aggregated. */
+  periods: string,
+});
+
+/** How a target gets one metric of a job and cluster. It is a record of aggregate-forms (header kind: form). */
+export interface AggregateForm extends TypeOf<typeof AGGREGATE_FORM> {}
+export const AGGREGATE_FORM = stored('AggregateForm', '11a453c7a45324b5', {
+  /** The last few, oldest first. */
+  changes: array(
+    record('FormChange', {
+      fromMs: nullable(long),
+      form: string,
+      isCertain: boolean,
+      scrapeMs: long,
+      intervalMs: long,
+    }),
+  ),
+});
+
+/** A piece of an aggregator's state. It is a record of aggregates (header kind: snapshot). */
+export interface AggregatorSnapshot extends TypeOf<typeof AGGREGATOR_SNAPSHOT> {}
+export const AGGREGATOR_SNAPSHOT = stored('AggregatorSnapshot', '7fa223b087074e34', {
+  /** The time of the last step, Unix ms. */
+  timeMs: long,
+  /** Up to where it has read each partition of deduped. It is empty once the target has no aggregates. */
+  offsets: array(long),
+  /** The position of this piece, from 0. */
+  piece: int,
+  /** Whether the snapshot is whole with it. */
+  isLast: boolean,
+  /** Whether the bytes since the last such piece are a whole part. */
+  endsPart: boolean,
+  /** A part is an AggregatorState in a snappy block. */
+  bytes: bytes,
+});
+
+/**
+ * A part of an aggregator's snapshot. Times are Unix ms. A value is no number, one float, or a histogram: its
+ * hint, schema, zero threshold, zero count, count and sum, and then its bounds, indexes and counts, each list
+ * after its length.
+ */
+export interface AggregatorState extends TypeOf<typeof AGGREGATOR_STATE> {}
+export const AGGREGATOR_STATE = stored('AggregatorState', 'b482f0aff7e6bc8d', {
+  /** A metric may continue in the next part. */
+  metrics: array(
+    record('StoredMetric', {
+      key: string,
+      entryType: string,
+      versionMs: double,
+      newestMs: double,
+      lateMs: double,
+      resumedMs: double,
+      outputs: array(
+        record('StoredOutput', {
+          labels: array(string),
+          kind: string,
+          operator: string,
+          intervalMs: double,
+          total: array(double),
+          cutMs: double,
+          timeMs: double,
+          countedMs: double,
+          isStale: boolean,
+          members: array(
+            record('StoredSeries', {
+              high: int,
+              low: int,
+              versionMs: double,
+              state: int,
+              timeMs: double,
+              stepMs: double,
+              dueMs: double,
+              value: array(double),
+              isFirst: boolean,
+              held: array(double),
+              heldMs: double,
+            }),
+          ),
+          slots: array(
+            record('StoredSlot', {
+              timeMs: double,
+              cutMs: nullable(double),
+              openedMs: double,
+              growth: array(double),
+              isReset: boolean,
+              values: array(
+                record('StoredValue', {
+                  member: int,
+                  value: array(double),
+                }),
+              ),
+            }),
+          ),
+        }),
+      ),
+    }),
+  ),
+});
+
+/**
+ * What an aggregator has done since its last record, so that the next one can repeat it. It is a record of
+ * aggregates (header kind: steps).
+ */
+export interface AggregatorSteps extends TypeOf<typeof AGGREGATOR_STEPS> {}
+export const AGGREGATOR_STEPS = stored('AggregatorSteps', 'd317d22f5a8ec37f', {
+  /** Oldest first. Only the last one has had results. */
+  steps: array(
+    record('AggregatorStep', {
+      offsets: array(long),
+      timeMs: long,
+    }),
+  ),
+  /** The sum of the totals among those results. */
+  checksum: double,
+});
+
 /**
  * The opening time of an alert group, from which its ticks are counted. Topic alerts (compacted), key alerts
  * cluster/group/group id. The newest group wins, and within one group the earliest record.

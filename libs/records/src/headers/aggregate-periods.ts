@@ -7,8 +7,8 @@ interface Entry {
   readonly gauges: 'sum' | 'avg' | 'min' | 'max';
 }
 
-/** One version of a target's `aggregate` setting, with all that rollup needs to compute it. */
-export interface AggregateVersion {
+/** A time for which rollup has computed a target's aggregates, as it did in `7b0213ac`. Times are Unix ms. */
+export interface AggregatePeriod {
   readonly target: string;
   readonly entries: readonly Entry[];
   readonly intervalMs: number;
@@ -17,10 +17,6 @@ export interface AggregateVersion {
     readonly general: string;
     readonly ofTenants: readonly { readonly tenant: string; readonly label: string }[];
   };
-}
-
-/** The time in which a version applies. It is announced before it begins. Times are Unix ms. */
-export interface AggregatePeriod extends AggregateVersion {
   /** The id of rollup's group. */
   readonly id: string;
   /** The samples are newer than this. */

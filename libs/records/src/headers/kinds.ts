@@ -46,7 +46,7 @@ export function isProvisional(headers: RecordHeaders): boolean {
   return headers[HEADER.kind] === PROVISIONAL_KIND;
 }
 
-/** Marks a body in `rollups` with the aggregates of the target that its header names. Nobody else reads it. */
+/** Marks a body with the aggregates of the target that its header names. `7b0213ac` wrote those to `rollups`. */
 export const AGGREGATES_KIND = 'aggregates';
 
 export function isAggregates(headers: RecordHeaders): boolean {

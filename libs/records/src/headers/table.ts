@@ -241,15 +241,15 @@ export const HEADER_GROUPS = {
     withheld: header('withheld', FLAG, '5a7df2f6', ['rollup']).means(
       'The body has results that senders send too, so it is not forwarded.',
     ),
-    target: header('target', TEXT, '7b0213ac', ['forward', 'commands']).means(
-      'The only target that gets a body of the kind `aggregates`.',
-    ),
-    ofCluster: header('of-cluster', TEXT, '7b0213ac', ['forward']).means('The cluster whose aggregates they are.'),
+  }),
+  aggregates: group('`aggregates`', ['forward'], {
+    target: header('target', TEXT, '7b0213ac', ['forward', 'commands']).means('The ID of the target that it is for.'),
+    ofCluster: header('of-cluster', TEXT, '7b0213ac', ['forward']).means('The cluster whose aggregates a body has.'),
   }),
   // The headers that rollup alone reads are with its checkpoint.
   progress: group('Progress in `rollups`', ['rollup'], {
     aggregated: header('aggregated', AGGREGATE_PERIODS, '7b0213ac', ['rollup', 'forward']).means(
-      'The series and times for which each target gets aggregates in place of samples.',
+      'The series and times for which `7b0213ac` has computed a target’s aggregates. Later builds close and repeat it.',
     ),
   }),
   windowIndex: group('Parts in `window-index`', ['rollup'], {

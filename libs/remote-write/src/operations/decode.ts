@@ -8,6 +8,7 @@ import type { Protocol } from '../protocol.ts';
 import { CurrentItem } from '../wire/current-item.ts';
 import { FLOAT, type LabelSpan, NATIVE } from '../wire/series-state.ts';
 import { type Walker, walkOver } from '../wire/walker.ts';
+import { type Family, readFamilies } from './families.ts';
 
 export interface DecodedSample {
   /** NaN for a stale marker. */
@@ -96,6 +97,8 @@ export interface SampleReader {
   /** Receives the stale markers of both floats and native histograms. */
   stale(series: number, timestampMs: number): void;
   histogram(series: number, timestampMs: number, message: HistogramMessage): void;
+  /** Receives the metadata of a 1.0 request that has any. */
+  families?(families: readonly Family[]): void;
 }
 
 export type ReadResult = { readonly ok: true } | Failure;
@@ -127,6 +130,7 @@ export function readSamples(protocol: Protocol, data: Uint8Array, reader: Sample
         } else reader.sample(series, timestampMs, value);
       }
     }
+    if (walker.metadata.length > 0) reader.families?.(readFamilies(walker));
     return { ok: true };
   });
 }

@@ -1,5 +1,3 @@
-import type { AggregatingTarget } from '@tandem/aggregates/targets';
-
 import type { PerClusterConfig, RuleFileKeys } from './file-keys.ts';
 import type { RuleSetKeys } from './set-keys.ts';
 
@@ -27,7 +25,7 @@ export interface RuleConfig {
     readonly overrides: readonly { readonly tenant: string; readonly cluster_label?: string | undefined }[];
   };
   readonly stream: { readonly samples_retention_time: number };
-  readonly forward: { readonly targets: readonly AggregatingTarget[] };
+  readonly forward: { readonly targets: readonly { readonly name: string }[] };
   /** `readRules` notes here which files it found and what they held. A thread then plans the same rules from that. */
   readonly seen?: { readonly files: Map<string, readonly string[]>; readonly texts: Map<string, string> };
 }

@@ -13,7 +13,6 @@ import {
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { RuleConfig } from '../config/rule-config.ts';
-import { readAggregates } from './aggregates.ts';
 import { refuseShortRetention } from './lookback.ts';
 import { aggregatedAs, clusterLabelsOf, readAggregations, readRuleGroups } from './rule-files.ts';
 
@@ -42,7 +41,7 @@ export function readRules(config: RuleConfig, logger: Pick<Logger, 'warn'>, long
   const aggregations = readAggregations(config, logger);
   const options = planOptionsOf(config, aggregations.names, longWindowProblem);
   const plan = planGroups([...readRuleGroups(config, logger), ...federationGroups(config)], options);
-  const groups = [...plan.groups.map(withDuplicateLeaves), ...aggregations.groups, ...readAggregates(config)];
+  const groups = [...plan.groups.map(withDuplicateLeaves), ...aggregations.groups];
   refuseShortRetention(groups, stream.samples_retention_time);
   handleUnsupported([...plan.refused.map(formatRefusal), ...aggregations.refused], rollup.unsupported, logger);
   warnOfAlerting(plan, logger);

@@ -8,7 +8,6 @@ import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import type { RuleConfig } from '../config/rule-config.ts';
 import type { RuleSetKeys } from '../config/set-keys.ts';
-import { readAggregates } from '../files/aggregates.ts';
 import { refuseShortRetention } from '../files/lookback.ts';
 import { federationGroups, formatRefusal, planOptionsOf, type RollupRules, rulesOf } from '../files/read-rules.ts';
 import { readAggregations, readRuleGroups } from '../files/rule-files.ts';
@@ -39,7 +38,7 @@ export class SetPlanner implements Admission {
     this.#config = config;
     this.#options = planOptionsOf(config, names, longWindowProblem);
     this.#ofFiles = readRuleGroups(config, NO_LOGGER);
-    this.#aggregations = [...groups, ...readAggregates(config)];
+    this.#aggregations = groups;
   }
 
   /** A set is checked beside `rollup.rule_files` alone, so that no other set can make it broken. */

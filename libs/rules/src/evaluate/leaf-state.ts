@@ -8,7 +8,7 @@ import {
   type PartialState,
   ValueLists,
 } from '@tandem/promql/aggregate';
-import { clearWindow, copiedInto, type Samples, type SampleSource, type SeriesWindow } from '@tandem/promql/window';
+import { clearWindow, type Samples, type SampleSource, type SeriesWindow } from '@tandem/promql/window';
 import { entryOf } from '@tandem/runtime/maps';
 
 import type { PastWindow } from '../parts/past-window.ts';
@@ -36,8 +36,6 @@ class Members {
   readonly series = new Int32List();
   readonly groupOf = new Int32List();
   readonly groups: (readonly Label[])[] = [];
-  /** From then on, a series that no evaluation has seen has had none of its samples counted. */
-  isEvaluated = false;
   readonly #groupByKey: Map<string, number> | undefined;
 
   constructor({ aggregation }: Leaf) {
@@ -66,8 +64,6 @@ export class LeafState {
   readonly #aggregator: PartialBuilder;
   readonly #byCluster = new Map<string, Members>();
   readonly #tenant: string;
-  /** The newest sample of each series at the last evaluation, or 0, if the program resumes. */
-  #countedMs = new Float64Array(0);
   /** The number of its open series. */
   #size = 0;
   /** The clusters with a series for which it had no room. Their results are incomplete from then on. */
@@ -112,10 +108,6 @@ export class LeafState {
     this.#byCluster.set(cluster, members);
     members.add(series, own);
     this.#size++;
-    if (this.leaf.program.resumesAfterMs === undefined) return;
-    if (series >= this.#countedMs.length)
-      this.#countedMs = copiedInto(new Float64Array(2 * series + 1), this.#countedMs);
-    this.#countedMs[series] = 0;
   }
 
   #groupLabels(labels: readonly Label[]): readonly Label[] {
@@ -163,28 +155,14 @@ export class LeafState {
         this.#addSamples(group, program.samplesOf(window, range));
         continue;
       }
-      if (program.resumesAfterMs !== undefined)
-        this.#resume(series, window, members.isEvaluated ? 0 : toMs - program.resumesAfterMs);
       const value = program.evaluate(window, range, timeMs);
       if (value === undefined) continue;
       if (aggregation === undefined) into.push({ labels: members.labelsAt(index), partial: toPartial(value) });
       else this.#aggregator.add(group, value, timeMs);
     }
-    members.isEvaluated = true;
     if (aggregation === undefined) return;
     for (const [group, labels] of members.groups.entries())
       for (const partial of this.#aggregator.partialsOf(group)) into.push({ labels, partial });
-  }
-
-  #resume(series: number, window: SeriesWindow, unseenFromMs: number): void {
-    const { floats, histograms } = window;
-    const countedMs = this.#countedMs[series] ?? 0;
-    window.countedMs = countedMs > 0 ? countedMs : unseenFromMs;
-    const newestMs = Math.max(
-      floats.times[floats.length - 1] ?? 0,
-      histograms.points[histograms.length - 1]?.timeMs ?? 0,
-    );
-    this.#countedMs[series] = newestMs;
   }
 
   #addSamples(group: number, { length, times, values }: Samples): void {
@@ -202,7 +180,6 @@ export class LeafState {
       for (let index = 0; index < old.series.length; index++) {
         const series = old.series.at(index);
         const members = entryOf(this.#byCluster, senderOf(series), () => new Members(this.leaf));
-        members.isEvaluated ||= old.isEvaluated;
         members.add(series, old.labelsAt(index));
       }
     }
@@ -216,7 +193,6 @@ export class LeafState {
         if (!isClosed(members.series.at(index))) open.push(index);
       if (open.length === members.series.length) continue;
       const remaining = new Members(this.leaf);
-      remaining.isEvaluated = members.isEvaluated;
       for (const index of open) remaining.add(members.series.at(index), members.labelsAt(index));
       if (open.length === 0) this.#byCluster.delete(cluster);
       else this.#byCluster.set(cluster, remaining);

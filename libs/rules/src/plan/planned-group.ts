@@ -1,5 +1,4 @@
 import type { Expression } from '@tandem/promql/syntax';
-import type { AggregateVersion } from '@tandem/records';
 
 import type { LaneScheme } from '../lanes/lane-schemes.ts';
 import type { Leaf, VectorProgram } from './program.ts';
@@ -56,8 +55,6 @@ export interface PlannedGroup {
   readonly isCumulative: boolean;
   /** The time until it begins if it is added while rules run. The default is a minute. */
   readonly headStartMs?: number;
-  /** It is set if one target gets the results in place of the series that they come from. */
-  readonly aggregates?: AggregateVersion;
 }
 
 /** Returns the merge partition for a group's constants, results without labels and rules that need a primary. */
@@ -119,11 +116,6 @@ export function lastTick({ group, stepsMs }: PlannedGroup, timeMs: number): numb
 export function nextTick({ group, stepsMs }: PlannedGroup, timeMs: number): number {
   const steps = stepsMs.map((stepMs) => (Math.floor(timeMs / stepMs) + 1) * stepMs);
   return Math.min(lastEvaluation(group, timeMs) + group.intervalMs, ...steps);
-}
-
-/** Returns the first moment after the evaluation that comes before this one. */
-export function startOfInterval({ group }: PlannedGroup, timeMs: number): number {
-  return timeMs - group.intervalMs + 1;
 }
 
 export function isEvaluation({ group }: PlannedGroup, tickMs: number): boolean {

@@ -28,8 +28,6 @@ export interface SeriesProgram {
   readonly samplesOf?: (window: WindowSamples, range: TimeRange) => Samples;
   /** Returns what a late sample adds to the next evaluation. It is set only for cumulative outputs. */
   readonly lateValue?: (sample: LateSample) => number | undefined;
-  /** It makes `countedMs` the newest sample that the last evaluation had, or after a start the time this long ago. */
-  readonly resumesAfterMs?: number;
   /** Whether a series that has a sample after the evaluation gives 1, whatever its window holds. */
   readonly seesAhead?: boolean;
   /** Whether a summary cannot stand in for the samples of a long window. */

@@ -1,6 +1,7 @@
 import { exposureFindings } from '@tandem/access';
 import type { Finding } from '@tandem/api/common';
 
+import { aggregateFindings } from './aggregates.ts';
 import { type Facts, isRunning, seriesOf } from './facts.ts';
 import { distinct, worstFirst } from './finding.ts';
 import { type Flows, judgeFlows, targetFlow } from './flows.ts';
@@ -31,6 +32,7 @@ export function findingsOf(facts: Facts, flows: Flows = judgeFlows(facts)): BySu
     flows: [ingest, dedup, ...targets, rollup].flatMap((judged) => judged?.findings ?? []),
     space: spaceFindings(config, instances),
     metrics: metricFindings(facts),
+    aggregates: aggregateFindings(facts),
     restarts: restartFindings(instances),
     instances: instanceFindings(facts),
     disk: facts.diskFindings,
@@ -50,7 +52,12 @@ export function inOrder(findings: BySubject): readonly Finding[] {
 export function ownFindings(facts: Facts): readonly Finding[] {
   const targets = isRunning(facts, 'forward') ? targetNames(facts) : [];
   const ofTargets = targets.flatMap((name) => targetFlow(facts, name).findings);
-  return [...ofTargets, ...spaceFindings(facts.config, facts.instances), ...metricFindings(facts)];
+  return [
+    ...ofTargets,
+    ...spaceFindings(facts.config, facts.instances),
+    ...metricFindings(facts),
+    ...aggregateFindings(facts),
+  ];
 }
 
 /** This standing warning is kept apart. It would hide the verdict, and each process logs it at its start. */

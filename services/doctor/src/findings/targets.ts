@@ -113,6 +113,13 @@ const DROPS: ReadonlyMap<string, readonly [string, string]> = new Map([
   ['refused', ['it has refused them', 'Remove the cause, and send them again with "tandem rejects retry".']],
   ['unreadable', ['their records cannot be read', 'Run "tandem rejects list" to see them.']],
   [
+    'aggregate-out-of-order',
+    [
+      'they were older than the newest of their series, so no aggregate could have them',
+      'Look for a sender whose clock went back. If senders do this on purpose, leave their metrics out of the entries.',
+    ],
+  ],
+  [
     'invalid-tenant',
     [
       'their label names no valid tenant',

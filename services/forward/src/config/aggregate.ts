@@ -15,7 +15,9 @@ const entry = z
     type: z
       .enum(METRIC_KINDS)
       .optional()
-      .describe('Type of these metrics. By default, names that end in _total, _count, _sum or _bucket are counters.'),
+      .describe(
+        'Type of these metrics. By default their metadata says it, or else a name that their values do not contradict.',
+      ),
   })
   .superRefine((value, context) => {
     for (const [key, message] of scopeProblems(value)) context.addIssue({ code: 'custom', path: [key], message });
@@ -30,8 +32,10 @@ export const aggregateKeys = {
       'Metrics that the target gets without some labels, under their own names and in place of the raw series.',
     ),
   aggregate_interval: duration({ min: '1s', max: '2m' })
-    .default(30_000)
-    .describe('Time between the samples of an aggregate. It should be a multiple of the scrape intervals.'),
+    .optional()
+    .describe(
+      'Time between the samples of an aggregate, rounded up to whole scrapes. By default there is one for each scrape.',
+    ),
 };
 
 interface RelabelingTarget {

@@ -10,6 +10,7 @@ import { type Destination, destinationOf } from './destination.ts';
 import type { TargetConfig } from './index.ts';
 import { type QueueSettings, queueSettings } from './queue.ts';
 import { type Tenancy, tenancyOf, tenantRelabelings } from './tenants.ts';
+import type { AggregateSettings } from '@tandem/aggregates/forms';
 
 /** The resolved settings of one target. */
 export interface Target {
@@ -24,8 +25,8 @@ export interface Target {
   readonly relabelingOf: (tenant: string) => Relabeling | undefined;
   /** Changes with the relabeling rules, and with the routing. */
   readonly relabelingDigest: string;
-  /** Whether the configuration runs rollup, which then ends what it has aggregated for this target. */
-  readonly expectsRollup?: boolean;
+  /** It is set if the target has `aggregate` entries. */
+  readonly aggregate?: Omit<AggregateSettings, 'clusters'> | undefined;
   readonly queue: QueueSettings;
   readonly metadata: { readonly send: boolean; readonly sendIntervalMs: number; readonly maxSamplesPerSend: number };
   readonly sendExemplars: boolean;
@@ -38,7 +39,7 @@ export interface Target {
 
 export function targetSettings(config: TargetConfig): Target {
   const { send, send_interval: sendIntervalMs, max_samples_per_send: maxSamplesPerSend } = config.metadata_config;
-  const { write_relabel_configs: rules, tenant_label: label } = config;
+  const { write_relabel_configs: rules, tenant_label: label, aggregate: entries } = config;
   const tenancy = tenancyOf(config);
   return {
     name: config.name,
@@ -60,6 +61,7 @@ export function targetSettings(config: TargetConfig): Target {
       .update(tenancy.routing?.digest ?? '')
       .digest('hex')
       .slice(0, 16),
+    aggregate: entries.length === 0 ? undefined : { entries, intervalMs: config.aggregate_interval },
     queue: queueSettings(config.queue_config),
     metadata: { send, sendIntervalMs, maxSamplesPerSend },
     sendExemplars: config.send_exemplars,

@@ -1,29 +1,18 @@
 import { createHash, scrypt } from 'node:crypto';
 import { hostname } from 'node:os';
 
-import { readTargetRegistry, targetGroup, type TargetRegistry } from '@tandem/admin/log/target-registry';
+import { targetGroup, type TargetRegistry } from '@tandem/admin/log/target-registry';
 import { type ConsumerGroups, type ProgressReader, topicName } from '@tandem/log';
 
 import type { Destination } from '../config/destination.ts';
 import { startTimeMs } from '../config/start-from.ts';
 import type { Target } from '../config/target.ts';
-import { type Candidate, matchTargets } from './match-targets.ts';
+import type { Candidate } from './match-targets.ts';
 
 export type IdentityLog = ProgressReader & Pick<ConsumerGroups, 'committed'>;
 
 const HASH_BYTES = 9;
 const HASH_COST = 4096;
-
-/** Returns the ID that forward gives each target, by name, even if it has yet to register them. @throws {LogError} */
-export async function targetIds(
-  log: IdentityLog,
-  prefix: string,
-  targets: readonly Target[],
-): Promise<ReadonlyMap<string, string>> {
-  const candidates = await candidatesOf(log, prefix, targets, 0);
-  const matched = matchTargets(await readTargetRegistry(log, prefix), candidates);
-  return new Map(configuredIn(matched).map(({ name, id }) => [name, id]));
-}
 
 export function configuredIn(registry: TargetRegistry): TargetRegistry {
   return registry.filter(({ isRemoved }) => !isRemoved);

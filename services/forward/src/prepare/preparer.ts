@@ -16,8 +16,6 @@ import {
   toV2,
 } from '@tandem/remote-write';
 
-import type { AggregatedTimes } from '../aggregates/aggregated-times.ts';
-import { type Replaced, replacedIn, withoutAggregated } from '../aggregates/without-aggregated.ts';
 import type { Target } from '../config/target.ts';
 import { isSent } from '../config/tenants.ts';
 import type { Admission, Obstacle } from '../routing/admission.ts';
@@ -28,6 +26,7 @@ import { MetadataSchedule } from './metadata-schedule.ts';
 import { relabelerFor } from './relabeler.ts';
 import { toV1InParts } from './to-v1-in-parts.ts';
 import { WaitingExemplars } from './waiting-exemplars.ts';
+import type { RawFilter, Reduce } from '../aggregates/raw-filter.ts';
 
 /** A request body that is ready to be merged and sent. */
 export interface Body {
@@ -62,7 +61,7 @@ export interface PreparerOptions {
   readonly families: FamilyCache;
   readonly maxDecodedBytes: number;
   /** It is set for the topic whose series can be aggregated. */
-  readonly aggregated?: Pick<AggregatedTimes, 'at'> | undefined;
+  readonly aggregated?: Pick<RawFilter, 'reducerOf'> | undefined;
   /** It is set if labels name the tenants. */
   readonly admission?: Admission | undefined;
   /** Called with the tenant of each record whose samples are sent. */
@@ -87,7 +86,7 @@ interface Draft {
   readonly relabeling: Relabeling | undefined;
   /** Samples before this time are left out. It is set only if the record has some. */
   readonly cutoffMs: number | undefined;
-  readonly replaced: Replaced | undefined;
+  readonly reduce: Reduce | undefined;
   readonly timestampMs: number;
   readonly protocol: Protocol;
   /** Uncompressed request. */
@@ -129,7 +128,7 @@ export class Preparer {
     const protocol = decoded.headers.protocol === '1.0' ? 'v1' : 'v2';
     const isRaw = !(HEADER.relabeled in record.headers);
     const relabeling = isRaw ? this.#options.target.relabelingOf(tenant) : undefined;
-    const replaced = isRaw ? replacedIn(decoded.headers, this.#options.aggregated) : undefined;
+    const reduce = isRaw ? this.#options.aggregated?.reducerOf(decoded.headers, timestampMs) : undefined;
     const receiver = record.headers[HEADER.targetTenant] ?? tenant;
     const isNew = isRaw && receiver !== tenant && this.#options.admission?.has(receiver) === false;
     const keptOut = isNew ? this.#admit(receiver, { body: block, protocol, samples }, relabeling) : undefined;
@@ -140,9 +139,9 @@ export class Preparer {
       this.#options.target.queue.sampleAgeLimitMs,
       this.#options.now(span?.maxTimestampMs),
     );
-    if ((relabeling ?? cutoffMs ?? replaced) === undefined && this.#passesUnread(pending, protocol, to, samples))
+    if ((relabeling ?? cutoffMs ?? reduce) === undefined && this.#passesUnread(pending, protocol, to, samples))
       return { ok: true, bodies: [{ body: block, protocol, samples }], dropped: {} };
-    const draft = { tenant, pending, relabeling, cutoffMs, replaced, timestampMs, protocol, block, samples } as const;
+    const draft = { tenant, pending, relabeling, cutoffMs, reduce, timestampMs, protocol, block, samples } as const;
     const inflated = inflate(block, this.#options.maxDecodedBytes, (data) =>
       this.#convert({ data, parts: [], families: [], dropped: {}, ...draft }, to),
     );
@@ -285,7 +284,7 @@ export class Preparer {
 }
 
 function leaveOutAggregated(draft: Draft): Failure | undefined {
-  const reduced = draft.replaced && withoutAggregated(draft.protocol, draft.data, draft.replaced);
+  const reduced = draft.reduce?.(draft.protocol, draft.data);
   if (reduced?.ok !== true) return reduced;
   if (reduced.body === undefined) return undefined;
   draft.data = reduced.body;

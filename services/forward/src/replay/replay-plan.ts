@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 
 import { idOfTarget, readTargetRegistry } from '@tandem/admin/log/target-registry';
-import { firstRecordFrom, type LogRecord } from '@tandem/log';
+import { hasRecords, firstRecordFrom, type LogRecord } from '@tandem/log';
 import { HEADER, readHeader, type Replay } from '@tandem/records';
 
 import type { Target } from '../config/target.ts';
@@ -49,7 +49,7 @@ export interface ReplayPlan {
 
 /** Works out what a replay has to read. It neither writes nor sends anything. */
 export async function planReplay(context: ResendContext, request: ReplayRequest): Promise<ReplayPlan> {
-  const { log, settings, groupPrefix } = context;
+  const { log, groupPrefix } = context;
   const { target, fromMs, toMs } = request;
   const command = JSON.stringify([target.name, request.rangeText, request.tenant, request.cluster]);
   const unfinished = request.restart === true ? undefined : await findUnfinished(context, command);
@@ -65,7 +65,7 @@ export async function planReplay(context: ResendContext, request: ReplayRequest)
     return { topic, partition, from: Math.min(from, position), position, until, layoutStarts };
   };
   const ranges: ReplayRange[] = [];
-  for (const topic of settings.topics.sources) {
+  for (const topic of await sourcesOf(context)) {
     const length = await log.partitions(topic);
     ranges.push(...(await Promise.all(Array.from({ length }, (_, partition) => rangeOf(topic, partition)))));
   }
@@ -76,6 +76,12 @@ export async function planReplay(context: ResendContext, request: ReplayRequest)
   ].filter((warning) => warning !== undefined);
   const targetId = idOfTarget(await readTargetRegistry(log, groupPrefix), target.name);
   return { request, targetId, state, group, isResumed: unfinished !== undefined, ranges, warnings };
+}
+
+async function sourcesOf({ log, settings }: ResendContext): Promise<readonly string[]> {
+  const { sources } = settings.topics;
+  const topic = settings.aggregation?.topics.aggregates;
+  return topic !== undefined && (await hasRecords(log, topic)) ? [...sources, topic] : sources;
 }
 
 /** Whether a record overlaps the replay's range. One without samples goes by its append time. */

@@ -61,13 +61,13 @@ class Replayer {
   }
 
   async run(): Promise<ReplayResult> {
-    const { log, settings, signal } = this.#context;
+    const { log, signal } = this.#context;
     const { state, group } = this.#plan;
     await log.append([stateRecord(this.#context, state)]);
     this.#onProgress(await this.#progress());
     const membership = await log.join({
       group,
-      topics: settings.topics.sources,
+      topics: [...new Set(this.#cursors.map(({ topic }) => topic))],
       onClaim: (claim) => this.#hold(claim),
       onError: (error) => this.#interrupted(error),
     });
@@ -117,7 +117,10 @@ class Replayer {
   }
 
   async #sendLayout(layout: number): Promise<void> {
-    const endOf = ({ until, layoutStarts }: Cursor): number => Math.min(until, layoutStarts[layout + 1] ?? until);
+    const isLast = this.#cursors.every(({ layoutStarts }) => layout + 1 >= layoutStarts.length);
+    // A topic that layouts do not affect is sent with the last one, so that it does not run ahead of the others.
+    const endOf = ({ from, until, layoutStarts }: Cursor): number =>
+      Math.min(until, layoutStarts[layout + 1] ?? (isLast ? until : from));
     const positionOf = (cursor: Cursor): PacedPosition => {
       const { topic, partition, position: offset, layoutStarts, claim } = cursor;
       const mayBeOutdated = claim?.signal.aborted !== false && offset < (layoutStarts.at(-1) ?? 0);

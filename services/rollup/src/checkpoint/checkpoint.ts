@@ -22,7 +22,7 @@ export interface Checkpoint {
   readonly begunMs: ReadonlyMap<string, number> | undefined;
   /** The tenants whose rules will run longest come first, because a header that is too long loses its end. */
   readonly silentTenants: readonly SilentTenant[];
-  /** The times for which targets have aggregates. Only partition 0 has them. */
+  /** The times for which an earlier release has computed the aggregates of targets. Only partition 0 has them. */
   readonly periods: readonly AggregatePeriod[];
   readonly wentBack: WentBack | undefined;
 }

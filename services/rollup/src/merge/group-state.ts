@@ -77,8 +77,6 @@ export interface LaneOutcome extends TickOutcome {
   readonly tenant: string;
   readonly pass: Pass;
   readonly elements: readonly Element[];
-  /** The merge stage writes these samples of 0 before each new counter's first value, so that `rate` sees it grow. */
-  readonly starts: readonly Element[];
   /** Series that the previous evaluation recorded but this one did not. */
   readonly ended: readonly (readonly Label[])[];
   /** Series of an earlier version that have ended here. Another partition may go on with them at the same time. */
@@ -299,14 +297,11 @@ export class GroupState {
     const lost = this.lost.of(lane, timeMs);
     // The store may have higher totals than the log, so they begin anew.
     if (lost !== undefined && planned.isCumulative) this.#series.replace(lane, 0, []);
-    const starts: Element[] = [];
-    const kept = lost === undefined ? starts : [];
     const lastOf = (rule: number): LastRecorded => {
       const series = this.#series.of(lane, rule);
       return {
         series: isProvisional ? [...series, ...this.#provisional.of(lane, rule)] : series,
         isReplayed,
-        starts: kept,
       };
     };
     const isInactive = partials === undefined;
@@ -320,7 +315,7 @@ export class GroupState {
       alerts: evaluation,
     });
     const alerts = evaluation?.finish(isInactive && lane !== tenant);
-    const outcome = { lane, tenant, pass, starts, alerts, provisional: provisional?.recorded };
+    const outcome = { lane, tenant, pass, alerts, provisional: provisional?.recorded };
     const endedAlerts = alerts?.ended ?? [];
     if (isProvisional) {
       if (isEvaluation(planned, timeMs)) this.#provisional.replace(lane, planned.rules.length, tick.outcomes);

@@ -2,7 +2,7 @@ import { readToBarrier } from '@tandem/log';
 import { fromMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
 import { type Element, labelValue, seriesKey, sortedLabels, type Value } from '@tandem/promql';
-import { HEADER, isAggregates, isFederated, isSubquerySteps } from '@tandem/records';
+import { HEADER, isFederated, isSubquerySteps } from '@tandem/records';
 import type { SampleReader } from '@tandem/remote-write';
 import {
   clusterLabelOf,
@@ -43,7 +43,7 @@ export class RecordedOutput {
     const from = await log.offsetAt(topic, partition, fromMs - CLOCK_SKEW_MS);
     await readToBarrier(log, { topic, partition, signal }, from, (record) => {
       const { key, headers } = record;
-      if (key === null || !(isFederated(headers) || isSubquerySteps(headers) || isAggregates(headers))) return;
+      if (key === null || !(isFederated(headers) || isSubquerySteps(headers))) return;
       const group = decoder.decode(key);
       // Each record belongs to one tick, so most can be skipped without decompressing them.
       const timeMs = Number(headers[HEADER.maxTimestampMs]);

@@ -6,7 +6,6 @@ import type { PastOptions } from '../past/past.ts';
 import type { LogAccess } from '../settings.ts';
 import type { MergeResults } from '../status/rule-status.ts';
 import type { ActiveRules } from '../versions/active-rules.ts';
-import type { AggregatePeriods } from './aggregate-periods.ts';
 import type { KnownTenants } from './known-tenants.ts';
 import type { MergeObserver } from './merge-observer.ts';
 
@@ -27,7 +26,6 @@ export interface MergeContext extends MergeOptions {
   readonly access: LogAccess;
   readonly alerts: StoredAlerts;
   readonly tenants: KnownTenants;
-  readonly periods: AggregatePeriods;
   readonly results: MergeResults;
   /** Called when versions of groups have stopped, with those that still run. */
   readonly onEnded: (ended: readonly PlannedGroup[], running: readonly PlannedGroup[]) => void;

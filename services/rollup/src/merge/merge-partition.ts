@@ -4,7 +4,6 @@ import { groupNameOf, type PlannedGroup } from '@tandem/rules/groups';
 import { StoredAlerts } from '../alerting/stored-alerts.ts';
 import type { Past } from '../past/past.ts';
 import { MergeResults } from '../status/rule-status.ts';
-import { AggregatePeriods } from './aggregate-periods.ts';
 import { KnownTenants } from './known-tenants.ts';
 import type { MergeContext, MergeOptions } from './merge-context.ts';
 import { MergeRun } from './merge-run.ts';
@@ -24,7 +23,6 @@ export class MergePartition {
       access,
       results: this.results,
       tenants: new KnownTenants(settings.silentTenants),
-      periods: new AggregatePeriods(access, partition),
       alerts: new StoredAlerts({
         log,
         topic: settings.topics.rollups,

@@ -37,6 +37,7 @@ export class MergeRun {
   readonly #context: MergeContext;
   readonly #versions: GroupVersions;
   readonly #signal: AbortSignal;
+  readonly #periods: Checkpoint['periods'];
   readonly #outbox = new MergeOutbox();
   readonly #recorder: TickRecorder;
   #committed: number;
@@ -49,6 +50,7 @@ export class MergeRun {
     this.#signal = signal;
     this.#committed = offset;
     this.#wentBack = checkpoint.wentBack;
+    this.#periods = closedPeriods(checkpoint, context.now() - (context.settings.retentionMs ?? Infinity));
     this.history = this.#createHistory(checkpoint);
     this.#recorder = new TickRecorder(context, {
       versions,
@@ -61,11 +63,10 @@ export class MergeRun {
 
   /** Reads the checkpoints once, and gives each part its share of them. */
   static async restore(context: MergeContext, offset: number, signal: AbortSignal): Promise<MergeRun> {
-    const { log, claim, settings, rules, alerts, tenants, periods } = context;
+    const { log, claim, settings, rules, alerts, tenants } = context;
     const { partition } = claim;
     const checkpoints = await readCheckpoints(log, { topic: settings.topics.rollups, signal: claim.signal });
     const checkpoint = checkpoints[partition] ?? NO_CHECKPOINT;
-    periods.restore(checkpoint.periods);
     // A primary may have moved, so the other partitions count too.
     tenants.restore(checkpoints.flatMap(({ silentTenants }) => silentTenants));
     await alerts.restore(rules, checkpoints);
@@ -86,7 +87,7 @@ export class MergeRun {
 
   /** Records evaluations until the rules change or the claim ends. Returns the committed offset. */
   async consume(): Promise<number> {
-    const { log, claim, rules, settings, periods } = this.#context;
+    const { log, claim, rules, settings } = this.#context;
     const { topic, partition } = claim;
     await this.#recorder.endRemovedGroups();
     await this.#commit();
@@ -98,7 +99,7 @@ export class MergeRun {
       if (batch !== 'pause') {
         for (const record of batch.records) await this.#take(record, quiet);
         position = batch.nextOffset;
-        if (!this.#outbox.isEmpty || periods.isChanged || rules.isChanging) quiet.noteNews();
+        if (!this.#outbox.isEmpty || rules.isChanging) quiet.noteNews();
       }
       if (batch === 'pause' || quiet.isDue()) await this.#commit(position);
       await this.#releaseAlerts();
@@ -149,17 +150,17 @@ export class MergeRun {
    *   the current record completes may not have been recorded yet.
    */
   async #commit(position = this.#committed): Promise<void> {
-    const { claim, periods } = this.#context;
+    const { claim } = this.#context;
     const next = Math.min(position, ...this.#versions.all.map(({ pending }) => pending.from ?? Infinity));
     const { records, owesCheckpoint } = this.#outbox.take();
-    const outputs = owesCheckpoint || periods.isChanged ? [...records, this.#checkpointRecord()] : records;
+    const outputs = owesCheckpoint ? [...records, this.#checkpointRecord()] : records;
     if (outputs.length === 0 && next === this.#committed) return;
     await claim.commit(next, outputs);
     this.#committed = next;
   }
 
   #checkpointRecord(): OutgoingRecord {
-    const { claim, settings, alerts, tenants, periods } = this.#context;
+    const { claim, settings, alerts, tenants } = this.#context;
     const groups = this.#versions.all;
     const checkpoint: Checkpoint = {
       ...this.#versions.progress,
@@ -167,7 +168,7 @@ export class MergeRun {
       snapshotsMs: alerts.snapshotsMs,
       begunMs: this.past.beginnings.note(groups),
       silentTenants: tenants.silent,
-      periods: periods.take(),
+      periods: this.#periods,
       wentBack: this.#wentBack,
     };
     return { topic: settings.topics.rollups, partition: claim.partition, key: null, ...encodeCheckpoint(checkpoint) };
@@ -225,4 +226,9 @@ export class MergeRun {
 /** A source names its waits at the end of a tick's first step, and only the group's primary passes them on. */
 function hasWaits({ isPrimary }: GroupState, { position, isContinuation }: SourcePartials): boolean {
   return isPrimary && position !== undefined && isContinuation !== true;
+}
+
+/** Forward takes over the aggregates that an earlier release has computed here, once their periods are closed. */
+function closedPeriods({ periods }: Pick<Checkpoint, 'periods'>, retainedFromMs: number): Checkpoint['periods'] {
+  return periods.filter(({ lastMs }) => lastMs > retainedFromMs).map((period) => ({ ...period, isOpen: false }));
 }

@@ -22,9 +22,8 @@ export class QuietCommits {
   /** @param maxDelayMs 0 makes every commit due */
   constructor(groups: readonly PlannedGroup[], maxDelayMs: number) {
     this.#pauseMs = Math.min(...groups.map(({ group }) => group.intervalMs)) + GRACE_MS;
-    // Forward goes by the progress of aggregates. Slow groups would save nothing.
-    const mayWait = groups.every(({ aggregates }) => aggregates === undefined) && 2 * this.#pauseMs <= maxDelayMs;
-    this.#maxDelayMs = mayWait ? maxDelayMs : 0;
+    // Slow groups would save nothing.
+    this.#maxDelayMs = 2 * this.#pauseMs <= maxDelayMs ? maxDelayMs : 0;
   }
 
   /** Notes results, or a change of the rules, for which other partitions wait for this one's progress. */

@@ -1,12 +1,6 @@
 import { FEDERATED_KIND, PROVISIONAL_KIND, SUBQUERY_KIND } from '@tandem/records';
-import {
-  hasAlertingRules,
-  hasLanePerCluster,
-  isEvaluation,
-  type PlannedGroup,
-  startOfInterval,
-} from '@tandem/rules/groups';
-import { clusterOf, type Lane } from '@tandem/rules/lanes';
+import { hasAlertingRules, hasLanePerCluster, isEvaluation, type PlannedGroup } from '@tandem/rules/groups';
+import type { Lane } from '@tandem/rules/lanes';
 
 import type { Past } from '../past/past.ts';
 import type { CompleteEvaluation } from '../pending/pending-evaluations.ts';
@@ -38,11 +32,10 @@ export class TickRecorder {
     this.#run = run;
   }
 
-  /** Ends the alerts, the periods and the series of the groups that the checkpoint lists and the rules lack. */
+  /** Ends the alerts and the series of the groups that the checkpoint lists and the rules lack. */
   async endRemovedGroups(): Promise<void> {
     const { versions, outbox } = this.#run;
     this.resolveAlertsOfGone();
-    this.#notePeriods();
     const markers = await versions.endRemoved();
     if (markers.length > 0) outbox.addResults(markers);
   }
@@ -57,7 +50,7 @@ export class TickRecorder {
     const { history, past } = this.#run;
     const { planned } = group;
     const { timeMs } = evaluation;
-    if (!(await this.#isTurnOf(group, evaluation))) return;
+    if (!this.#isTurnOf(group, evaluation)) return;
     let stopped: OldVersion | undefined;
     if (group.isNew(evaluation)) {
       const isFirst = group.recorded === undefined;
@@ -70,16 +63,13 @@ export class TickRecorder {
     this.#evaluate(group, whole, stopped);
   }
 
-  async #isTurnOf(group: GroupState, evaluation: CompleteEvaluation): Promise<boolean> {
-    const { periods, now } = this.#context;
+  #isTurnOf(group: GroupState, evaluation: CompleteEvaluation): boolean {
     const { versions } = this.#run;
     const { planned } = group;
     const { timeMs } = evaluation;
     // A new version takes over for all lanes at an evaluation of its rules, so that their series continue.
     const mayBegin = isEvaluation(planned, timeMs) && group.isAhead(timeMs) && group.isContinuedBy(evaluation);
-    if (!mayBegin && versions.olderThan(group).length > 0) return false;
-    if (group.recorded === undefined && !(await periods.mayBegin(planned, timeMs, now()))) return false;
-    return !versions.isChanging || !(await periods.isPast(planned, timeMs));
+    return mayBegin || versions.olderThan(group).length === 0;
   }
 
   /** Prepares the first tick of a group's version. Returns the version that it replaces after a restart. */
@@ -116,13 +106,12 @@ export class TickRecorder {
     for (const { writer, lane, markers } of versions.replaceOlder({ group, output: outcomes }, timeMs, stopped))
       this.#write(writer, lane, markers);
     if (hadOlder) this.resolveAlertsOfGone();
-    if (planned.aggregates !== undefined) this.#notePeriods();
   }
 
   #writeLane(group: GroupState, outcome: LaneOutcome, { timeMs, dueAtMs }: CompleteEvaluation): void {
     const { observer, alerts: stored } = this.#context;
     const { planned } = group;
-    const { lane, tenant, steps, starts, elements, ended, left = [], provisional, unstored, alerts } = outcome;
+    const { lane, tenant, steps, elements, ended, left = [], provisional, unstored, alerts } = outcome;
     reportFailures(observer, planned, outcome);
     for (const { rule, problem } of alerts?.templateFailures ?? []) observer.templateFailed(planned, rule, problem);
     if (alerts !== undefined) this.#run.outbox.addResults(stored.encode(planned, { ...alerts.snapshot, dueAtMs }));
@@ -130,8 +119,6 @@ export class TickRecorder {
     const stepElements = steps.flatMap((step) => (step.outcome.ok ? step.outcome.elements : []));
     this.#encode(group, { tenant, timeMs, elements: stepElements, ended: [] }, { kind: SUBQUERY_KIND });
     if (unstored !== undefined) this.#encode(group, { tenant, timeMs, ...unstored }, { kind: SUBQUERY_KIND });
-    if (starts.length > 0)
-      this.#write(group, lane, { tenant, timeMs: startOfInterval(planned, timeMs), elements: starts, ended: [] });
     if (left.length > 0) this.#write(group, lane, { tenant, timeMs: timeMs - 1, elements: [], ended: left });
     this.#write(group, lane, { tenant, timeMs, elements, ended });
   }
@@ -139,22 +126,20 @@ export class TickRecorder {
   #write(group: GroupState, lane: Lane, recorded: Recorded): void {
     const { forwarded, withheld } = group.duplicates.split(lane, recorded);
     const kind = group.isFederatedOnly ? FEDERATED_KIND : undefined;
-    this.#encode(group, forwarded, { kind, cluster: clusterOf(lane) });
+    this.#encode(group, forwarded, { kind });
     if (withheld !== undefined) {
       this.#encode(group, withheld, { kind: FEDERATED_KIND, isWithheld: true });
       this.#context.observer.withheld(group.planned, withheld.elements);
     }
-    if (!group.isFederatedOnly && group.planned.aggregates === undefined)
-      this.#run.history.current?.of(recorded.tenant).add(recorded.timeMs, [], recorded.ended);
+    if (!group.isFederatedOnly) this.#run.history.current?.of(recorded.tenant).add(recorded.timeMs, [], recorded.ended);
   }
 
-  #encode(group: GroupState, output: Recorded, about: Pick<RecordAddress, 'kind' | 'isWithheld' | 'cluster'>): void {
+  #encode(group: GroupState, output: Recorded, about: Pick<RecordAddress, 'kind' | 'isWithheld'>): void {
     const recorded = group.withoutRepeats(output);
     if (recorded.elements.length + recorded.ended.length === 0) return;
     const { claim, settings } = this.#context;
-    const { id, aggregates } = group.planned;
-    const address = { group: id, topic: settings.topics.rollups, partition: claim.partition, ...about };
-    this.#run.outbox.addResults(encodeRecorded(recorded, { ...address, target: aggregates?.target }));
+    const address = { group: group.planned.id, topic: settings.topics.rollups, partition: claim.partition, ...about };
+    this.#run.outbox.addResults(encodeRecorded(recorded, address));
   }
 
   /** Counts an evaluation once for each tenant, or once for all clusters. A group with alerts counts when those run. */
@@ -167,9 +152,5 @@ export class TickRecorder {
       if (lane !== tenant || (pass !== 'whole' && pass !== counted)) continue;
       observer.recorded(planned, timeMs, pass === 'whole' ? elements.length : total());
     }
-  }
-
-  #notePeriods(): void {
-    this.#context.periods.note(this.#run.versions.all, this.#context.now());
   }
 }

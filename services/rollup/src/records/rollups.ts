@@ -2,7 +2,7 @@ import type { OutgoingRecord, RecordHeaders } from '@tandem/log';
 import { toMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
 import type { Element } from '@tandem/promql';
-import { AGGREGATES_KIND, encodeDedupedHeaders, HEADER, headersOf } from '@tandem/records';
+import { encodeDedupedHeaders, HEADER } from '@tandem/records';
 import { encodeCompressed, type SeriesInput } from '@tandem/remote-write';
 
 /** The main thread federates and relabels a record in one go, and a write waits for several such steps. */
@@ -31,15 +31,12 @@ export interface RecordAddress {
   readonly kind: string | undefined;
   /** Whether the body holds results that have duplicates in the stream. Rules still read those. */
   readonly isWithheld?: boolean;
-  /** The target and the cluster whose aggregates they are. */
-  readonly target?: string | undefined;
-  readonly cluster?: string | undefined;
 }
 
 /** Encodes output as remote-write bodies with the headers of `deduped`, so that forward handles both topics alike. */
 export function encodeRecorded(
   { tenant, timeMs, elements, ended }: Recorded,
-  { group, topic, partition, kind, isWithheld = false, target, cluster }: RecordAddress,
+  { group, topic, partition, kind, isWithheld = false }: RecordAddress,
 ): readonly OutgoingRecord[] {
   const marker = [{ value: 0, timestampMs: timeMs, stale: true }];
   const seriesBetween = (from: number, to: number): readonly SeriesInput[] => [
@@ -51,7 +48,6 @@ export function encodeRecorded(
   const headers = (samples: number): RecordHeaders => ({
     ...(kind === undefined ? {} : { [HEADER.kind]: kind }),
     ...(isWithheld && { [HEADER.withheld]: 'true' }),
-    ...(target !== undefined && headersOf({ kind: AGGREGATES_KIND, target, ofCluster: cluster })),
     ...encodeDedupedHeaders({
       tenant,
       protocol: '1.0',

@@ -1,5 +1,5 @@
+import type { AggregateEntry } from '@tandem/aggregates/entries';
 import type { StreamConfig } from '@tandem/admin/context';
-import type { AggregatingTarget } from '@tandem/aggregates/targets';
 import type { SpreadCluster } from '@tandem/records';
 import { hasRuleSets } from '@tandem/rule-sources';
 import type { RuleConfig, WithExternalUrl } from '@tandem/rule-sources/config';
@@ -7,6 +7,12 @@ import type { ConfigOf } from '@tandem/runtime/config';
 import type { LogFormat } from '@tandem/runtime/telemetry';
 
 import type { rollupSection } from '../config.ts';
+
+interface AggregatingTarget {
+  readonly name: string;
+  readonly aggregate: readonly AggregateEntry[];
+  readonly aggregate_interval?: number | undefined;
+}
 
 /** The keys of `tandem.yaml` that rollup reads. */
 export interface RollupConfig extends StreamConfig {
@@ -36,15 +42,19 @@ export interface RollupConfig extends StreamConfig {
   readonly log: { readonly format: LogFormat };
 }
 
-/** Returns whether rollup produces series that are forwarded to the targets. */
-export function forwardsRollups({ rollup, forward }: Pick<RollupConfig, 'rollup' | 'forward'>): boolean {
-  const hasAggregates = forward.targets.some(({ aggregate }) => aggregate.length > 0);
-  return hasAggregates || hasRuleSets(rollup) || rollup.rule_files.length + rollup.stream_aggregation_files.length > 0;
+/** Returns whether any rules or stream aggregations are configured, whose results the targets get. */
+export function hasRules({ rollup }: Pick<RollupConfig, 'rollup'>): boolean {
+  return hasRuleSets(rollup) || rollup.rule_files.length + rollup.stream_aggregation_files.length > 0;
+}
+
+/** Returns whether forward reads `rollups`. An earlier release has left the aggregates of targets there too. */
+export function forwardsRollups(config: Pick<RollupConfig, 'rollup' | 'forward'>): boolean {
+  return hasRules(config) || config.forward.targets.some(({ aggregate }) => aggregate.length > 0);
 }
 
 /** Returns whether any rules, aggregations or federation selectors are configured. */
-export function hasRollups(config: Pick<RollupConfig, 'rollup' | 'forward'>): boolean {
-  return forwardsRollups(config) || config.rollup.federate.match.length > 0;
+export function hasRollups(config: Pick<RollupConfig, 'rollup'>): boolean {
+  return hasRules(config) || config.rollup.federate.match.length > 0;
 }
 
 /** Returns a copy that has no secrets and can be sent to a thread, with the files once rules have been read by it. */
@@ -59,13 +69,7 @@ export function ruleConfigOf({ rollup, web, dedup, stream, forward }: RollupConf
     web: urlOf(web),
     dedup: { cluster_label: dedup.cluster_label, overrides: dedup.overrides },
     stream: { samples_retention_time: stream.samples_retention_time },
-    forward: {
-      targets: forward.targets.map(({ name, aggregate, aggregate_interval }) => ({
-        name,
-        aggregate,
-        aggregate_interval,
-      })),
-    },
+    forward: { targets: forward.targets.map(({ name }) => ({ name })) },
     seen: { files: new Map(), texts: new Map() },
   };
 }

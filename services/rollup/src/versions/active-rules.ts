@@ -1,4 +1,3 @@
-import { isEnd, planEnds } from '@tandem/aggregates/targets';
 import { labelsKey } from '@tandem/promql';
 import type { RollupRules } from '@tandem/rule-sources';
 import { type External, Heirs, NOTHING_EXTERNAL } from '@tandem/rules/alerts';
@@ -17,8 +16,6 @@ export class ActiveRules {
   #replaced: readonly PlannedGroup[] = [];
   #groups: readonly PlannedGroup[];
   #change = new AbortController();
-  /** The rules of the last reload, if `replace` has held back some of their aggregates. */
-  #wanted: RollupRules | undefined;
   #heirs: Heirs | undefined;
 
   constructor(rules: RollupRules) {
@@ -55,9 +52,9 @@ export class ActiveRules {
     return this.#change.signal;
   }
 
-  /** Whether old versions of groups are still running, or one that only ends a target's aggregates. */
+  /** Whether old versions of groups are still running. */
   get isChanging(): boolean {
-    return this.#replaced.length > 0 || this.#wanted !== undefined || this.configured.some(isEnd);
+    return this.#replaced.length > 0;
   }
 
   isFederatedOnly({ id }: PlannedGroup): boolean {
@@ -68,47 +65,18 @@ export class ActiveRules {
   reset(rules: RollupRules): void {
     this.#rules = rules;
     this.#replaced = [];
-    this.#wanted = undefined;
     this.#groups = rules.groups;
   }
 
-  /**
-   * Adds the versions of aggregates that the log says are running. The configured ones then replace them as after a
-   * reload.
-   *
-   * @param running newest first
-   */
-  resume(running: readonly PlannedGroup[]): void {
-    const given = this.#wanted ?? this.#rules;
-    const isOther = (group: PlannedGroup): boolean => running.every((other) => !isVersionOf(other, group));
-    const newest = running.filter((group) => group === running.find((other) => isVersionOf(other, group)));
-    this.#rules = { ...this.#rules, groups: [...this.configured.filter(isOther), ...newest] };
-    this.#replaced = [...this.#replaced.filter(isOther), ...running.filter((group) => !newest.includes(group))];
-    if (!this.replace(given)) this.#announceChange();
-  }
-
-  /**
-   * Activates new rules, and returns whether they differ from the current ones. If a reload brings back the aggregates
-   * that rollup is still replacing, this holds them back. Forward may already have dropped samples for their successor,
-   * so rollup must run that first.
-   *
-   * @param isLeaving whether rollup is still replacing an old version. By default it is.
-   */
-  replace(given: RollupRules, isLeaving: (old: PlannedGroup) => boolean = () => true): boolean {
-    const wanted = [...given.groups, ...planEnds(this.configured, given.groups)];
-    const mustWait = (group: PlannedGroup): boolean =>
-      group.aggregates !== undefined && this.#replaced.some(({ id }) => id === group.id) && isLeaving(group);
-    const currentOf = (group: PlannedGroup): PlannedGroup =>
-      this.configured.find((other) => isVersionOf(other, group)) ?? group;
-    const rules = { ...given, groups: wanted.map((group) => (mustWait(group) ? currentOf(group) : group)) };
-    this.#wanted = wanted.some(mustWait) ? given : undefined;
+  /** Activates new rules, and returns whether they differ from the current ones. */
+  replace(rules: RollupRules): boolean {
     this.#rules = { ...this.#rules, skipped: rules.skipped ?? [] };
     if (rulesKey(rules) === rulesKey(this.#rules)) return false;
     const ids = new Set(rules.groups.map(({ id }) => id));
     const names = new Set(rules.groups.map(({ id }) => groupNameOf(id)));
     const renames = findRenames(this.#rules.groups, rules.groups);
     const running = new Set(this.configured.map(({ id }) => id));
-    const coming = rules.groups.filter(({ id, aggregates }) => aggregates === undefined && !running.has(id));
+    const coming = rules.groups.filter(({ id }) => !running.has(id));
     const leaving = new Set(this.#leaving);
     this.#replaced = [...this.#rules.groups, ...this.#replaced].flatMap((old) => {
       if (ids.has(old.id)) return [];
@@ -121,11 +89,6 @@ export class ActiveRules {
     this.#rules = { ...rules, federatedOnly: new Set([...rules.federatedOnly, ...federatedOnly]) };
     this.#announceChange();
     return true;
-  }
-
-  /** Tries again to activate the aggregates that `replace` has held back. */
-  goOn(isLeaving: (old: PlannedGroup) => boolean): void {
-    if (this.#wanted !== undefined) this.replace(this.#wanted, isLeaving);
   }
 
   /**
@@ -142,15 +105,6 @@ export class ActiveRules {
     // The merge stage drops an old version by itself, but not a whole group.
     if (gone.length > 0) this.#announceChange();
     else this.#regroup();
-  }
-
-  /** Drops the versions without entries that have nothing left to end. */
-  dropEnds(isNeeded: (end: PlannedGroup) => boolean): void {
-    const done = new Set(this.configured.filter((group) => isEnd(group) && !isNeeded(group)).map(sharedNameOf));
-    if (done.size === 0) return;
-    this.#rules = { ...this.#rules, groups: this.configured.filter((group) => !done.has(sharedNameOf(group))) };
-    this.#replaced = this.#replaced.filter((old) => !done.has(sharedNameOf(old)));
-    this.#announceChange();
   }
 
   /** The old versions of the groups that are no longer configured. */
@@ -173,10 +127,6 @@ export class ActiveRules {
     ]);
     this.#groups = groups.map((group) => alignQueryOffset(group, groups));
   }
-}
-
-function isVersionOf(a: PlannedGroup, b: PlannedGroup): boolean {
-  return groupNameOf(a.id) === groupNameOf(b.id);
 }
 
 function sharesTenant({ group: a }: PlannedGroup, { group: b }: PlannedGroup): boolean {

@@ -68,16 +68,20 @@ export const BACKFILL = {
 };
 
 export const SAVINGS = {
-  files: takes.list('[files...]', 'rule files and Grafana dashboards, also as Kubernetes resources'),
+  files: takes.list('[files...]', 'rule files, dashboards of Grafana and Perses, and Kubernetes manifests'),
   match: takes.list('--match <selector>', 'metric or selector to try (repeatable; default: the targets’ entries)'),
   without: takes.list(
     '--without <label>',
     'label that it drops, or without --match one that the proposal may drop (repeatable)',
   ),
   gauges: takes.choice('--gauges <operator>', 'how it combines gauges', ['sum', 'avg', 'min', 'max']),
-  type: takes.choice('--type <type>', 'the type of its metrics', ['by-name', 'counter', 'gauge']),
+  type: takes.choice('--type <type>', 'the type of its metrics, where by-name tries their metadata first', [
+    'by-name',
+    'counter',
+    'gauge',
+  ]),
   tenant: takes.tenant('--tenant <tenant>', 'count only this tenant'),
   cluster: takes.text('--cluster <cluster>', 'count only this cluster'),
   windowMs: takes.duration('--window <duration>', 'a series counts if it has a sample within this time', '5m'),
-  limit: takes.count('--limit <count>', 'labels to list', '10'),
+  limit: takes.count('--limit <count>', 'labels and unused metrics to list', '10'),
 };

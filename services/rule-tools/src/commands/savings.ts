@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
 
 import { CommandExit } from '@tandem/admin/command-exit';
@@ -7,7 +8,7 @@ import type { Arguments } from '@tandem/admin/operation/parameters';
 import { formatTable } from '@tandem/admin/terminal/output';
 import { counted, firstFew, printable } from '@tandem/admin/text/words';
 import type { QueryFile } from '@tandem/aggregates/savings';
-import { describeReduction, type EntrySavings, type Savings } from '@tandem/api/savings';
+import { describeCertainty, describeReduction, type EntrySavings, type Savings } from '@tandem/api/savings';
 import type { RollupConfig } from '@tandem/rollup/setup';
 import { formatDuration } from '@tandem/runtime/config';
 import { readTextFile } from '@tandem/runtime/config/text-file';
@@ -17,7 +18,7 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import { findSavings, savingsRequest } from '../savings/find-savings.ts';
 import type { SAVINGS } from './parameters.ts';
 
-/** Runs `tandem savings`. It fails if an entry has a problem or changes a query. */
+/** Runs `tandem savings`. It fails if an entry has a problem, changes a query, or may change one that is unread. */
 export function runSavings(args: Arguments<typeof SAVINGS>, host: Host<RollupConfig>): Promise<Answer> {
   const { match, without, gauges, tenant, cluster, limit, windowMs, nowMs } = args;
   const files = args.files.flatMap((pattern) => {
@@ -30,7 +31,10 @@ export function runSavings(args: Arguments<typeof SAVINGS>, host: Host<RollupCon
     const outcome = await findSavings(log, await savingsRequest(log, config, question), isHeapHalfFull);
     if (!outcome.ok) throw CommandExit.usage(outcome.problems.join('\n'));
     const { notes, ...result } = outcome.savings;
-    const isHarmless = result.entries.every(({ problems, queries }) => problems.length + queries.length === 0);
+    const isAllRead = result.files.every(({ unread }) => unread.length === 0);
+    const isHarmless = result.entries.every(
+      ({ problems, queries }) => isAllRead && problems.length + queries.length === 0,
+    );
     const text = formatSavings(outcome.savings, formatDuration(windowMs));
     return { result, text, notes, exitCode: isHarmless ? EXIT_CODES.clean : EXIT_CODES.failed };
   });
@@ -45,25 +49,51 @@ function readFile(name: string): QueryFile {
   try {
     return { name, text: readTextFile(name) };
   } catch (error) {
-    throw CommandExit.usage(describeError(error));
+    if (!existsSync(name)) throw CommandExit.usage(describeError(error));
+    return { name, text: '', problem: describeError(error) };
   }
 }
 
 function formatSavings(savings: Savings, window: string): string {
-  const { series, samplesPerMinute, labels, entries, targets, queries, proposal } = savings;
-  if (series === 0) return `No series has a sample in the last ${window}.`;
+  const { series, samplesPerMinute, labels, entries, targets, files, obstacles, proposal } = savings;
   const costs = labels.map((cost) => [cost.labels.join(', '), String(cost.series), String(cost.metrics)]);
   const proposed =
     proposal === null
       ? 'No label can be dropped without changing a query.'
-      : `These keys of a target change none of the ${queries} queries. ${describeReduction(proposal, series)}\n\n${proposal.yaml}`;
+      : `${describeCertainty(savings)} ${describeReduction(proposal, series)}\n\n${proposal.yaml}`;
   return [
-    `${series} series in the last ${window}, with ${counted(samplesPerMinute, 'sample')} a minute.`,
+    series === 0
+      ? `No series has a sample in the last ${window}.`
+      : `${series} series in the last ${window}, with ${counted(samplesPerMinute, 'sample')} a minute.`,
     ...(costs.length === 0 ? [] : [formatTable(['WITHOUT', 'SERIES SAVED', 'IN METRICS'], costs)]),
     ...targets.map((target) => `Target ${target.name}: ${describeReduction(target, series)}`),
+    ...formatFiles(files),
     ...entries.map((entry) => formatEntry(entry, series)),
-    ...(queries === 0 ? [] : [proposed]),
+    ...formatList(
+      'These queries name no metric, so every metric keeps what they need:',
+      obstacles.map(({ place, query }) => `${place}: ${query}`),
+    ),
+    ...formatUnused(savings.unused),
+    ...(files.length === 0 || series === 0 ? [] : [proposed]),
   ].join('\n\n');
+}
+
+function formatFiles(files: Savings['files']): readonly string[] {
+  if (files.length === 0) return [];
+  const rows = files.map(({ name, queries, unread }) => [printable(name), String(queries), String(unread.length)]);
+  const places = files.flatMap(({ unread }) => unread.map(({ place, reason }) => `${place}: ${reason}`));
+  return [formatTable(['FILE', 'QUERIES READ', 'UNREAD'], rows), ...formatList('Unread places:', places)];
+}
+
+function formatUnused({ metrics, series, largest }: Savings['unused']): readonly string[] {
+  return formatList(
+    `No query in the files uses ${counted(metrics, 'metric')} with ${series} series, so those are not proposed. The largest:`,
+    largest.map((each) => `${each.metric} (${each.series})`),
+  );
+}
+
+function formatList(heading: string, lines: readonly string[]): readonly string[] {
+  return lines.length === 0 ? [] : [[heading, ...lines.map((line) => `  ${printable(line)}`)].join('\n')];
 }
 
 function formatEntry(entry: EntrySavings, all: number): string {

@@ -1,6 +1,6 @@
 import { idOfTarget, readTargetRegistry } from '@tandem/admin/log/target-registry';
-import { counted, firstFew, unreadableNote } from '@tandem/admin/text/words';
-import { type AggregateEntry, entryFinder, isQuantile, scopeProblems } from '@tandem/aggregates/entries';
+import { unreadableNote } from '@tandem/admin/text/words';
+import { type AggregateEntry, clusterProblem, scopeProblems } from '@tandem/aggregates/entries';
 import {
   type Entries,
   findQueries,
@@ -9,18 +9,18 @@ import {
   labelCosts,
   proposeEntries,
   type QueryFile,
+  readMention,
   readQuery,
   type ReadQuery,
   scrapeIntervalOf,
   type Seen,
 } from '@tandem/aggregates/savings';
-import type { Reduction, Savings } from '@tandem/api/savings';
+import type { FileAccount, Reduction, Savings } from '@tandem/api/savings';
 import { type ProgressReader, type RecordReader, topicName } from '@tandem/log';
 import { labelValue, TYPE_AND_UNIT } from '@tandem/promql';
 import type { RollupConfig } from '@tandem/rollup/setup';
-import { clusterLabelsOf, clusterProblem } from '@tandem/rule-sources';
+import { clusterLabelsOf } from '@tandem/rule-sources';
 import { clusterLabelOf, type ClusterLabels } from '@tandem/rules/groups';
-import { formatDuration } from '@tandem/runtime/config';
 
 import { InventoryReader, type InventoryRequest } from './read-inventory.ts';
 
@@ -42,8 +42,6 @@ export type SavingsOutcome =
   | { readonly ok: false; readonly problems: readonly string[] };
 
 const USUAL_SCRAPE_MS = 15_000;
-const USUAL_INTERVAL_MS = 30_000;
-const MAX_INTERVAL_MS = 120_000;
 /** A proposal keeps these unless it is told otherwise, so that an aggregate still says whose it is. */
 const OWNERS = ['job', 'namespace', ...TYPE_AND_UNIT];
 
@@ -57,7 +55,7 @@ export async function savingsRequest(
   const registry = aggregating.length === 0 ? [] : await readTargetRegistry(log, prefix);
   return {
     ...question,
-    topics: { deduped: topicName(prefix, 'deduped'), rollups: topicName(prefix, 'rollups') },
+    topics: { deduped: topicName(prefix, 'deduped'), aggregates: topicName(prefix, 'aggregates') },
     targets: aggregating.map(({ name, aggregate, aggregate_interval }) => ({
       name,
       id: idOfTarget(registry, name),
@@ -75,49 +73,66 @@ export async function findSavings(
   hasReadEnough: () => boolean,
 ): Promise<SavingsOutcome> {
   const { match, without, type, gauges, clusters, targets } = request;
-  const found = request.files.map(findQueries);
   const problems = [
     ...labelProblems(request, clusters),
     ...(match.length > 0 && without.length === 0 ? ['without: name the labels to drop'] : []),
-    ...found.flatMap((each) => (each.ok ? [] : each.error)),
   ];
   if (problems.length > 0) return { ok: false, problems };
   const reader = new InventoryReader(log, request, hasReadEnough);
   const inventory = await reader.raw();
   const series = [...inventory.metrics.values()].flat();
-  const scrapeMs = scrapeIntervalOf(series) ?? USUAL_SCRAPE_MS;
-  const intervalMs = Math.min(MAX_INTERVAL_MS, Math.ceil(USUAL_INTERVAL_MS / scrapeMs) * scrapeMs);
-  const queries = found
-    .flatMap((each) => (each.ok ? each.value : []))
-    .map((query) => readQuery(query, 4 * Math.max(scrapeMs, USUAL_SCRAPE_MS)));
-  const asked = match.length > 0 ? [{ name: null, entries: [{ match, without, type, gauges }], intervalMs }] : targets;
+  const rateIntervalMs = 4 * Math.max(scrapeIntervalOf(series) ?? 0, USUAL_SCRAPE_MS);
+  const { files, queries } = readFiles(request.files, rateIntervalMs);
+  const tried = { name: null, entries: [{ match, without, type, gauges }], intervalMs: undefined };
+  const asked = match.length > 0 ? [tried] : targets;
   const mayGo = (label: string): boolean => labelProblems({ match: [], without: [label] }, clusters).length === 0;
   const isProposed = (label: string): boolean =>
     mayGo(label) && (match.length === 0 && without.length > 0 ? without.includes(label) : !OWNERS.includes(label));
   const inForce: Savings['targets'][number][] = [];
-  for (const target of targets) inForce.push(savedBy(target, series, await reader.aggregatesOf(target.id), request));
-  const unread = queries.filter(({ isUnreadable }) => isUnreadable).map(({ place }) => place);
+  for (const target of targets) inForce.push(savedBy(target, inventory, await reader.aggregatesOf(target.id), request));
+  const proposed = proposeEntries({ inventory, queries, isDroppable: isProposed });
+  const unused = files.length === 0 ? [] : proposed.unused;
   const savings: Savings = {
     series: series.length,
     samplesPerMinute: inventory.samplesPerMinute(series),
-    queries: queries.length,
+    queries: files.reduce((sum, file) => sum + file.queries, 0),
+    files,
+    obstacles: proposed.obstacles.map(({ place, text }) => ({ place, query: text })),
+    unused: {
+      metrics: unused.length,
+      series: unused.reduce((sum, metric) => sum + metric.series, 0),
+      largest: unused.slice(0, request.limit),
+    },
     labels: labelCosts(inventory, mayGo).slice(0, request.limit),
     entries: asked.flatMap(({ name: target, ...own }) =>
       judgeEntries(own, inventory, queries).map((entry) => ({ target, ...entry })),
     ),
     targets: inForce,
-    proposal: queries.length === 0 ? null : proposalOf(inventory, queries, intervalMs, isProposed),
+    proposal: proposalOf(inventory, proposed.entries),
     notes: [
       ...(reader.isCutShort ? [`only the first ${series.length} series were counted`] : []),
-      ...(unread.length === 0
-        ? []
-        : [
-            `cannot read ${counted(unread.length, 'expression')}. The metrics in the text are kept whole, but not one that a variable names: ${firstFew(unread, 5, '; ')}`,
-          ]),
       ...unreadableNote(request.topics.deduped, reader.unreadable),
     ],
   };
   return { ok: true, savings };
+}
+
+/** Returns what was read in each file, and all that may need a metric. */
+function readFiles(
+  given: readonly QueryFile[],
+  rateIntervalMs: number,
+): { readonly files: readonly FileAccount[]; readonly queries: readonly ReadQuery[] } {
+  const reason =
+    'its query cannot be parsed, or a variable names its metric or labels; the metrics in its text stay whole';
+  const found = findQueries(given).map((file) => ({
+    ...file,
+    read: file.queries.map((query) => readQuery(query, rateIntervalMs)),
+  }));
+  const files = found.map(({ name, read, unread }) => {
+    const unparsed = read.flatMap(({ place, isUnreadable }) => (isUnreadable ? { place, reason } : []));
+    return { name, queries: read.length - unparsed.length, unread: [...unread, ...unparsed] };
+  });
+  return { files, queries: found.flatMap(({ read, mentions }) => [...read, ...mentions.map(readMention)]) };
 }
 
 function labelProblems(scope: Pick<AggregateEntry, 'match' | 'without'>, clusters: ClusterLabels): readonly string[] {
@@ -129,30 +144,23 @@ function labelProblems(scope: Pick<AggregateEntry, 'match' | 'without'>, cluster
 }
 
 function savedBy(
-  { name, entries }: SavingsRequest['targets'][number],
-  series: readonly Seen[],
+  target: SavingsRequest['targets'][number],
+  raw: Inventory,
   aggregates: Inventory,
   { cluster, clusters }: SavingsRequest,
 ): Savings['targets'][number] {
-  const entryOf = entryFinder(entries);
   const isOwn = ({ tenant, labels }: Seen): boolean =>
     cluster === undefined || labelValue(labels, clusterLabelOf(clusters, tenant)) === cluster;
   return {
-    name,
-    series: series.filter(({ labels }) => entryOf(labels) !== undefined && !isQuantile(labels)).length,
+    name: target.name,
+    series: judgeEntries(target, raw, []).reduce((sum, { series }) => sum + series, 0),
     aggregates: [...aggregates.metrics.values()].flat().filter(isOwn).length,
   };
 }
 
-function proposalOf(
-  inventory: Inventory,
-  queries: readonly ReadQuery[],
-  intervalMs: number,
-  isDroppable: (label: string) => boolean,
-): Savings['proposal'] {
-  const entries = proposeEntries({ inventory, uses: queries.flatMap(({ uses }) => uses), intervalMs, isDroppable });
+function proposalOf(inventory: Inventory, entries: readonly AggregateEntry[]): Savings['proposal'] {
   if (entries.length === 0) return null;
-  const judged = judgeEntries({ entries, intervalMs }, inventory, []);
+  const judged = judgeEntries({ entries, intervalMs: undefined }, inventory, []);
   const sum = (key: keyof Reduction): number => judged.reduce((all, entry) => all + entry[key], 0);
   const list = (texts: readonly string[]): string => `[${texts.map(quoted).join(', ')}]`;
   const lines = entries.flatMap(({ match, without, type, gauges }) => [
@@ -162,7 +170,7 @@ function proposalOf(
     `    match: ${list(match)}`,
   ]);
   return {
-    yaml: [`aggregate_interval: ${formatDuration(intervalMs)}`, 'aggregate:', ...lines].join('\n'),
+    yaml: ['aggregate:', ...lines].join('\n'),
     series: sum('series'),
     aggregates: sum('aggregates'),
     samplesPerMinute: sum('samplesPerMinute'),

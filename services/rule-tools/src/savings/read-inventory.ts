@@ -1,14 +1,16 @@
-import type { MetricKind } from '@tandem/aggregates/entries';
+import { LATE_MS } from '@tandem/aggregates/forms';
 import { Inventory, type Seen } from '@tandem/aggregates/savings';
-import type { LogRecord, RecordReader } from '@tandem/log';
-import { FingerprintMap, sortedLabels } from '@tandem/promql';
+import { hasRecords, type LogRecord, type RecordReader } from '@tandem/log';
+import { fromMessage, type HistogramMessage } from '@tandem/prometheus/histogram';
+import type { Label } from '@tandem/prometheus/series';
+import { FingerprintMap, sortedLabels, type Value } from '@tandem/promql';
 import { HEADER, isAggregates, isBody } from '@tandem/records';
-import { type Family, inflate, METRIC_TYPE, type SampleReader, strip, toV1 } from '@tandem/remote-write';
+import { type Family, inflate, type SampleReader, strip, toV1 } from '@tandem/remote-write';
 import { readBody } from '@tandem/rollup/offline';
 import { entryOf } from '@tandem/runtime/maps';
 
 export interface InventoryRequest {
-  readonly topics: { readonly deduped: string; readonly rollups: string };
+  readonly topics: { readonly deduped: string; readonly aggregates: string };
   readonly tenant?: string | undefined;
   readonly cluster?: string | undefined;
   /** Times of the log, Unix ms. */
@@ -39,17 +41,16 @@ export class InventoryReader {
     );
   }
 
-  aggregatesOf(target: string): Promise<Inventory> {
-    return this.#read(
-      this.#request.topics.rollups,
-      (headers) => isAggregates(headers) && headers[HEADER.target] === target,
-    );
+  async aggregatesOf(target: string): Promise<Inventory> {
+    const topic = this.#request.topics.aggregates;
+    if (!(await hasRecords(this.#log, topic))) return new Inventory(0);
+    return this.#read(topic, (headers) => isAggregates(headers) && headers[HEADER.target] === target);
   }
 
   async #read(topic: string, isWanted: (headers: LogRecord['headers']) => boolean): Promise<Inventory> {
     const { tenant, fromMs, toMs, maxDecodedBytes } = this.#request;
     const inventory = new Inventory(toMs - fromMs);
-    const readers = new Map<string, SampleReader>();
+    const readers = new Map<string, TenantReader>();
     const described = new Set<string>();
     for (let partition = (await this.#log.partitions(topic)) - 1; partition >= 0; partition--) {
       const from = await this.#log.offsetAt(topic, partition, Math.max(0, fromMs));
@@ -59,11 +60,15 @@ export class InventoryReader {
         for (const record of records) {
           const own = record.headers[HEADER.tenant] ?? '';
           if (!isWanted(record.headers) || (tenant ?? own) !== own) continue;
-          const problem = readBody(record, maxDecodedBytes, () =>
-            entryOf(readers, own, () => readerInto(inventory, own)),
+          const problem = readBody(record, maxDecodedBytes, ({ pair }, span) =>
+            entryOf(readers, own, () => new TenantReader(inventory, own)).at(
+              pair?.cluster,
+              span.maxTimestampMs,
+              record.timestampMs,
+            ),
           );
           if (problem !== undefined) this.unreadable++;
-          else for (const family of familiesIn(record, described, maxDecodedBytes)) declare(inventory, family);
+          else inventory.types.declare(familiesIn(record, described, maxDecodedBytes));
         }
       }
     }
@@ -71,32 +76,62 @@ export class InventoryReader {
   }
 }
 
-function readerInto(inventory: Inventory, tenant: string): SampleReader {
-  const ids = new FingerprintMap();
-  const all: Seen[] = [];
-  let begun = (): Seen | undefined => undefined;
-  const note = (_series: number, timeMs: number, value: unknown): void => {
-    const seen = begun();
-    if (seen === undefined) return;
-    seen.samples++;
-    seen.firstMs = Math.min(seen.firstMs, timeMs);
-    seen.lastMs = Math.max(seen.lastMs, timeMs);
-    seen.isHistogram ||= typeof value === 'object';
-  };
-  return {
-    series: (high, low, readLabels) => {
-      const labels = ids.get(high, low) === undefined ? sortedLabels(readLabels()) : [];
-      // A series that only ends in the span does not count.
-      begun = () => {
-        if (ids.get(high, low) === undefined) ids.set(high, low, all.push(inventory.add(tenant, labels)) - 1);
-        return all[ids.get(high, low) ?? -1];
-      };
-      return 0;
-    },
-    sample: note,
-    histogram: note,
-    stale: () => undefined,
-  };
+/** Enters the samples of one tenant into an inventory. */
+class TenantReader implements SampleReader {
+  readonly #inventory: Inventory;
+  readonly #tenant: string;
+  readonly #ids = new FingerprintMap();
+  readonly #all: Seen[] = [];
+  readonly #newestMs = new Map<string | undefined, number>();
+  /** The time of the cluster's newest sample, unless the whole cluster is behind. */
+  #presentMs = -Infinity;
+  #series: { readonly high: number; readonly low: number; readonly labels: readonly Label[] } | undefined;
+
+  constructor(inventory: Inventory, tenant: string) {
+    this.#inventory = inventory;
+    this.#tenant = tenant;
+  }
+
+  /** Turns to a record. */
+  at(cluster: string | undefined, ownNewestMs: number, appendedMs: number): this {
+    const newestMs = Math.max(this.#newestMs.get(cluster) ?? 0, Math.min(ownNewestMs, appendedMs));
+    this.#newestMs.set(cluster, newestMs);
+    this.#presentMs = appendedMs - newestMs > LATE_MS ? -Infinity : newestMs;
+    return this;
+  }
+
+  series(high: number, low: number, readLabels: () => readonly Label[]): number {
+    this.#series = { high, low, labels: this.#ids.get(high, low) === undefined ? sortedLabels(readLabels()) : [] };
+    return 0;
+  }
+
+  /** A series that only ends in the span does not count. */
+  sample(_series: number, timeMs: number, value: Value): void {
+    if (this.#series === undefined) return;
+    const { high, low, labels } = this.#series;
+    if (this.#ids.get(high, low) === undefined)
+      this.#ids.set(high, low, this.#all.push(this.#inventory.add(this.#tenant, labels)) - 1);
+    const seen = this.#seen();
+    if (seen !== undefined) this.#inventory.note(seen, timeMs, value, this.#presentMs - timeMs);
+  }
+
+  histogram(series: number, timeMs: number, message: HistogramMessage): void {
+    const read = fromMessage(message);
+    if (read.ok) this.sample(series, timeMs, read.value);
+  }
+
+  stale(): void {
+    const seen = this.#seen();
+    if (seen !== undefined) seen.value = undefined;
+  }
+
+  families(families: readonly Family[]): void {
+    this.#inventory.types.declare(families);
+  }
+
+  #seen(): Seen | undefined {
+    return this.#series && this.#all[this.#ids.get(this.#series.high, this.#series.low) ?? -1];
+  }
 }
 
 /** Version 1.0 has metadata in requests of its own, and 2.0 with every series. */
@@ -108,15 +143,4 @@ function familiesIn({ headers, value }: LogRecord, described: Set<string>, maxBy
     isV1 ? strip('v1', data, { exemplars: false, histograms: false, families: true }) : toV1(data, isNew),
   );
   return read.ok && read.value.ok ? read.value.families : [];
-}
-
-const KINDS: ReadonlyMap<number, MetricKind> = new Map([
-  [METRIC_TYPE.counter, 'counter'],
-  [METRIC_TYPE.gauge, 'gauge'],
-]);
-
-/** OpenMetrics names a counter's family without `_total`, and a gauge may have that name. */
-function declare({ declared }: Inventory, { name, type }: Family): void {
-  const kind = KINDS.get(type);
-  if (kind !== undefined && declared.get(name) !== 'gauge') declared.set(name, kind);
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { readTargetRegistry } from '@tandem/admin/log/target-registry';
-import { createForward, targetIds } from '@tandem/forward';
+import { createForward } from '@tandem/forward';
 import { listRejects, retryRejects } from '@tandem/forward/replay';
 import { type RepartitionedLog, topicSettings } from '@tandem/log';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
@@ -105,13 +105,13 @@ function changes(driver: 'embedded' | 'kafka'): void {
       { name: 'default', url: second.url, start_from: 'now' },
     ];
     const { settings } = contextOf(targets);
-    const expected = new Map(Object.entries({ old: 'default', default: 'default.2' }));
-    expect(await targetIds(log, prefix, settings.targets)).toEqual(expected);
     second.answer = () => 503;
     instances[0]?.reload(settings.targets, new Set(['old']));
     await write('e');
     expect(await arrived(first, 'e')).toEqual(['e']);
     await until(async () => (await readTargetRegistry(log, prefix)).length === 2, { what: 'the new target' });
+    const ids = (await readTargetRegistry(log, prefix)).map(({ name, id }) => [name, id]);
+    expect(Object.fromEntries(ids)).toEqual({ old: 'default', default: 'default.2' });
     await stopAll();
     second.answer = () => 204;
     await start(...targets);

@@ -25,6 +25,7 @@ const NOT_STATE: readonly TopicId[] = [
   'tallies',
   'partials',
   'rollups',
+  'aggregates',
   'rejects',
   'members',
   'instances',

@@ -162,7 +162,7 @@ class Move {
       const id = name.slice(this.#prefix.length);
       const source = this.#oldPrefix + id;
       if (id === 'layout' || !this.#oldTopics.has(source)) continue;
-      const keepsDistances = cited.has(id) && policy === 'delete';
+      const keepsDistances = (cited.has(id) || id === 'aggregates') && policy === 'delete';
       const bytesBefore = this.#copied.bytes;
       for (let partition = 0; partition < partitions; partition++) {
         if (id === 'windows') this.#windowOffsets.push([]);
@@ -174,7 +174,9 @@ class Move {
       }
       this.#options.report(`copied ${name} (${formatBytes(this.#copied.bytes - bytesBefore)})`);
     }
-    await this.#to.append([restoreRecord(topicName(this.#prefix, 'layout'), { ...layout, starts: this.#starts })]);
+    // Only positions cite the offsets of `aggregates`, and those are moved.
+    const { aggregates: _, ...starts } = this.#starts;
+    await this.#to.append([restoreRecord(topicName(this.#prefix, 'layout'), { ...layout, starts })]);
     await this.#copyPositions();
     for (const { topic, partition, end } of ends) {
       if ((await this.#from.bounds(topic, partition)).end !== end)

@@ -3,6 +3,7 @@ import { endOffsets } from '@tandem/admin/read-topic';
 import { firstFew } from '@tandem/admin/text/words';
 import { dedupTopics, electorGroup } from '@tandem/dedup';
 import {
+  hasRecords,
   firstRecordFrom,
   type ReadRequest,
   type RecordReader,
@@ -35,11 +36,13 @@ export async function consumersOf(log: LagLog, config: ConsumerKeys): Promise<re
   const prefix = config.stream.kafka.topic_prefix;
   const registry = config.forward.targets.length === 0 ? [] : await readTargetRegistry(log, prefix);
   const sources: readonly TopicId[] = forwardsRollups(config) ? ['deduped', 'rollups'] : ['deduped'];
+  const hasEntries = config.forward.targets.some(({ aggregate }) => aggregate.length > 0);
+  const hasAggregates = hasEntries && (await hasRecords(log, topicName(prefix, 'aggregates')));
   return [
     { name: 'dedup', group: dedupSettingsOf(config).group, topic: dedupTopics(prefix).samples },
     electorOf(config),
-    ...config.forward.targets.flatMap(({ name }) =>
-      sources.map((id) => ({
+    ...config.forward.targets.flatMap(({ name, aggregate }) =>
+      sources.concat(hasAggregates && aggregate.length > 0 ? 'aggregates' : []).map((id) => ({
         name: `forward to ${name}`,
         group: targetGroup(prefix, idOfTarget(registry, name)),
         topic: topicName(prefix, id),

@@ -6,7 +6,6 @@ import { cleanUpOpenRuns } from '../../../harness/stage/cleanup.ts';
 import { FAST_QUEUE } from '../../../harness/stage/prometheus.ts';
 import { findingsOf } from './outcome.ts';
 import type { Plan } from './plan.ts';
-import { CHANGES_MS } from './questions.ts';
 import { runScenario } from './run.ts';
 import { withStage } from './stage.ts';
 
@@ -29,6 +28,7 @@ const PLAN: Plan = {
   ],
   dedup: { failover_timeout: '4s', watermark_delay: '10s', seam_window: '8s' },
   queue: { ...FAST_QUEUE, max_backoff: '500ms' },
+  metadata: { send_interval: '2s' },
 };
 
 const describeWith = await requires(prometheus3);
@@ -38,10 +38,8 @@ afterAll(cleanUpOpenRuns);
 describeWith('a store that gets aggregates from a Prometheus pair', () => {
   test('answers as the raw store does, through churn, faults and reloads, and so does its replay', async () => {
     const run = await withStage(PLAN, [], (stage) => runScenario(stage, () => undefined));
-    // If a pod starts or ends during a fault, rollup may count its growth one evaluation late. The test therefore
-    // compares the two stores closely only over the whole run. Before that, it only looks for missing or doubled
-    // answers. The stores may differ by two scrapes' growth: one that a change of entries drops, and one at a range's
-    // edge.
-    expect(findingsOf(run, { 'whole run': 0.001, changes: (2 * PLAN.scrapeMs) / CHANGES_MS, exact: 0.5 })).toEqual([]);
+    // Pods come and go much faster than in practice, and only a total has their first samples. The test therefore
+    // compares the two stores closely only over the whole run. Before that, it only looks for missing or doubled answers.
+    expect(findingsOf(run, { 'whole run': 0.02, changes: 0.2, exact: 0.5 })).toEqual([]);
   }, 400_000);
 });

@@ -10,16 +10,26 @@ interface Result<Entry> {
   readonly data: { readonly result: readonly Entry[] };
 }
 
-/** Asks at every multiple of the step within a span. */
-export async function ask(url: string, query: string, { fromMs, toMs }: Span, stepMs: number): Promise<Answers> {
+/** Asks at every multiple of the step within a span, or `lagMs` after each. */
+export async function ask(
+  url: string,
+  query: string,
+  { fromMs, toMs }: Span,
+  stepMs: number,
+  lagMs = 0,
+): Promise<Answers> {
   const startMs = Math.ceil(fromMs / stepMs) * stepMs;
   const answers: Answers = {};
   if (startMs > toMs) return answers;
-  const times = { start: String(startMs / 1000), end: String(toMs / 1000), step: String(stepMs / 1000) };
+  const times = {
+    start: String((startMs + lagMs) / 1000),
+    end: String((toMs + lagMs) / 1000),
+    step: String(stepMs / 1000),
+  };
   const body = await getJson(`${url}/api/v1/query_range?${new URLSearchParams({ query, ...times }).toString()}`);
   for (const { metric, values } of (body as Result<{ metric: object; values: Point[] }>).data.result) {
     for (const [seconds, value] of values)
-      (answers[Math.round(seconds * 1000)] ??= {})[JSON.stringify(metric)] = Number(value);
+      (answers[Math.round(seconds * 1000) - lagMs] ??= {})[JSON.stringify(metric)] = Number(value);
   }
   return answers;
 }

@@ -3,7 +3,7 @@ import { delay, until } from '@tandem/testing';
 import { settleAll } from '../../../harness/stage/cleanup.ts';
 import { untilElected } from '../../../harness/stage/tandem-api.ts';
 import { countOf } from './ask.ts';
-import { BATCH, CLUSTER, type PhaseName, WEB } from './plan.ts';
+import { BATCH, CLUSTER, type PhaseName, rawSeriesOf, WEB } from './plan.ts';
 import type { Stage } from './stage.ts';
 
 /** What happens at the start of each phase. Each fault is over when its function returns. */
@@ -31,7 +31,7 @@ export const FAULTS: Readonly<Record<PhaseName, (stage: Stage, faultMs: number) 
     await delay(faultMs);
     for (const { network } of aggregators) network.heal();
   },
-  // The entry takes effect a minute later, during other phases.
+  // The entry takes effect later, during other phases.
   'entry added': (stage) => stage.reload([WEB, BATCH]),
   'entry removed': async (stage) => {
     await untilOnly(stage, 'batch', 'aggregates');
@@ -43,10 +43,9 @@ export const FAULTS: Readonly<Record<PhaseName, (stage: Stage, faultMs: number) 
 /** Waits until a query at the reduced store sees a job in one form, and no longer in the other. */
 export async function untilOnly({ reduced }: Stage, job: string, form: 'aggregates' | 'raw series'): Promise<void> {
   const hasOnly = async (): Promise<boolean> => {
-    const raw = await countOf(reduced.url, `{job="${job}",pod!="",quantile=""}`);
+    const raw = await countOf(reduced.url, rawSeriesOf(job));
     const aggregates = await countOf(reduced.url, `{job="${job}",pod=""}`);
     return form === 'aggregates' ? aggregates > 0 && raw === 0 : raw > 0 && aggregates === 0;
   };
-  // A reload takes over a minute to change the aggregates.
   await until(hasOnly, { what: `only ${form} of ${job} in the reduced store`, timeoutMs: 180_000, intervalMs: 500 });
 }

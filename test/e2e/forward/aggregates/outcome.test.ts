@@ -4,13 +4,20 @@ import type { Answers } from './ask.ts';
 import { findingsOf } from './outcome.ts';
 import type { View } from './questions.ts';
 import type { Run } from './run.ts';
-import { SUMMARY } from './traffic.ts';
 
 const RAW: Answers = { 1000: { a: 100 }, 3000: { a: 100 } };
 
 function runWith(live: Answers, more: { replayed?: Answers; raw?: Answers; view?: View } = {}): Run {
   const { replayed = live, raw = RAW, view = 'exact' } = more;
-  const question = { topic: 'rate', view, windowMs: 0, span: { fromMs: 0, toMs: 4000 }, stepMs: 1000, text: 'query' };
+  const question = {
+    topic: 'rate',
+    view,
+    windowMs: 0,
+    span: { fromMs: 0, toMs: 4000 },
+    stepMs: 1000,
+    text: 'query',
+    lagMs: 0,
+  };
   return {
     phases: [
       { name: 'steady', fromMs: 0, toMs: 2000 },
@@ -20,7 +27,7 @@ function runWith(live: Answers, more: { replayed?: Answers; raw?: Answers; view?
     series: { raw: 10, aggregates: 1, rawInReduced: 0, rawInReplayed: 0 },
     saved: { announced: 104, actual: 100 },
     rejects: [],
-    ruleErrors: [`${SUMMARY}: cannot be merged`],
+    misfits: 0,
     usage: {},
   };
 }
@@ -59,15 +66,14 @@ describe('the judge of aggregates', () => {
     ]);
   });
 
-  test('reports raw series, rejects, a summary that is not named and other errors of rules', () => {
+  test('reports raw series, rejects and metrics that do not fit', () => {
     const good = runWith(RAW);
     const series = { ...good.series, rawInReduced: 2, rawInReplayed: 3 };
-    expect(judged({ ...good, series, rejects: ['0-1'], ruleErrors: ['it keeps falling'] })).toEqual([
+    expect(judged({ ...good, series, rejects: ['0-1'], misfits: 1 })).toEqual([
       'the reduced store got 2 raw series',
       'the replay sent 3 raw series',
       'rejects has ["0-1"]',
-      `no rule's status names ${SUMMARY}`,
-      'it keeps falling',
+      'Tandem sends 1 metrics raw',
     ]);
   });
 });

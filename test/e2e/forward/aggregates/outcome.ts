@@ -2,7 +2,6 @@ import type { Span } from '../../../harness/data/samples.ts';
 import type { Answers } from './ask.ts';
 import type { View } from './questions.ts';
 import type { Run } from './run.ts';
-import { SUMMARY } from './traffic.ts';
 
 /** Sums of floats differ by this share with the order of their terms. */
 const ROUNDING = 1e-9;
@@ -56,6 +55,6 @@ export function findingsOf(run: Run, tolerances: Partial<Record<View, number>>):
   if (Math.abs(announced - actual) > SAVINGS_TOLERANCE * actual)
     findings.push(`tandem savings announced ${announced} fewer series, but the store has ${actual} fewer`);
   if (run.rejects.length > 0) findings.push(`rejects has ${JSON.stringify(run.rejects)}`);
-  if (!run.ruleErrors.some((error) => error.includes(SUMMARY))) findings.push(`no rule's status names ${SUMMARY}`);
-  return [...findings, ...run.ruleErrors.filter((error) => !error.includes(SUMMARY))];
+  if (run.misfits > 0) findings.push(`Tandem sends ${run.misfits} metrics raw`);
+  return findings;
 }

@@ -3,6 +3,11 @@ export const WITHOUT = ['pod', 'instance'];
 export const WEB = '{job="web"}';
 export const BATCH = '{job="batch"}';
 
+/** Selects the series of a job that its entry takes. */
+export function rawSeriesOf(job: string): string {
+  return `{job="${job}",pod!="",quantile="",__name__!~"up|scrape_.+"}`;
+}
+
 export type PhaseName =
   | 'steady'
   | 'failover'
@@ -32,4 +37,6 @@ export interface Plan {
   readonly dedup: object;
   /** The senders' `queue_config`. */
   readonly queue: object;
+  /** The senders' `metadata_config`. */
+  readonly metadata: object;
 }

@@ -5,13 +5,14 @@ import { SUMMARY } from './traffic.ts';
 /**
  * How the stores are asked.
  *
- * - `exact`: at the times of the aggregates, with `anchored` ranges, in which Prometheus does not extrapolate.
+ * - `exact`: with `smoothed` ranges, in which Prometheus does not extrapolate. Tandem's stores are asked as much later
+ *   as their aggregates are dated.
  * - `whole run`: the same, but once, with a range from the first aggregate to the last.
- * - `any time`: at every scrape interval, as a dashboard does. An aggregate is then up to one interval old.
+ * - `any time`: all stores for the same moments, as a dashboard asks.
  */
 export const VIEWS = ['exact', 'whole run', 'any time'] as const;
 
-/** `changes` asks about the job whose entry comes and goes, with an aggregate at both ends of each range. */
+/** `changes` asks about the job whose entry comes and goes. */
 export type View = (typeof VIEWS)[number] | 'changes';
 
 export interface Question {
@@ -23,10 +24,12 @@ export interface Question {
   readonly span: Span;
   readonly stepMs: number;
   readonly text: string;
+  /** How much later an aggregate of Tandem's has the answer. */
+  readonly lagMs: number;
 }
 
-/** It is shorter than the life of an entry. A range across all of it also finds the growth of the raw series' gap. */
-export const CHANGES_MS = 16_000;
+/** The manual says that an aggregate is dated this long after its interval, and a total one scrape more. */
+export const DATED_AFTER_MS = 8000;
 
 export const NATIVE = 'native p90';
 
@@ -47,16 +50,15 @@ const INSTANT: Readonly<Record<string, string>> = {
 export function questionsOf({ windowsMs, commonMs, scrapeMs }: Plan, { fromMs, toMs }: Span): readonly Question[] {
   const firstMs = Math.ceil(fromMs / commonMs) * commonMs;
   const lastMs = Math.floor(toMs / commonMs) * commonMs;
-  // Nothing is extrapolated, and that job never restarts.
-  const batch = `requests_total${BATCH}[${CHANGES_MS + 1}ms]`;
-  const changes: Question = {
-    topic: 'increase',
+  const text = `sum(requests_in_flight${BATCH})`;
+  const changes = {
+    topic: 'gauge',
     view: 'changes',
-    windowMs: CHANGES_MS,
+    windowMs: 0,
     stepMs: commonMs,
-    span: { fromMs: fromMs + CHANGES_MS, toMs },
-    text: `sum(max_over_time(${batch}) - min_over_time(${batch}))`,
-  };
+    span: { fromMs, toMs },
+    text,
+  } as const;
   const usual = VIEWS.flatMap((view) => {
     const isWhole = view === 'whole run';
     const ranged = (isWhole ? [lastMs - firstMs] : windowsMs).flatMap((windowMs) =>
@@ -70,12 +72,14 @@ export function questionsOf({ windowsMs, commonMs, scrapeMs }: Plan, { fromMs, t
     const stepMs = view === 'any time' ? scrapeMs : commonMs;
     return [...ranged, ...instant].map((question) => {
       const span = { fromMs: isWhole ? lastMs : fromMs + question.windowMs, toMs };
-      return { ...question, view, span, stepMs };
+      const isLagged = view !== 'any time' && !question.text.startsWith(SUMMARY);
+      const lagMs = isLagged ? DATED_AFTER_MS + (question.windowMs > 0 ? scrapeMs : 0) : 0;
+      return { ...question, view, span, stepMs, lagMs };
     });
   });
-  return [...usual, changes, { ...changes, topic: 'gauge', text: `sum(requests_in_flight${BATCH})` }];
+  return [...usual, { ...changes, lagMs: 0 }];
 }
 
 function rangeOf(view: View, windowMs: number): string {
-  return view === 'any time' ? `[${windowMs}ms]` : `[${windowMs}ms] anchored`;
+  return view === 'any time' ? `[${windowMs}ms]` : `[${windowMs}ms] smoothed`;
 }

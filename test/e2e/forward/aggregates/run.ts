@@ -2,11 +2,11 @@ import { delay, type Peer, until } from '@tandem/testing';
 
 import type { Span } from '../../../harness/data/samples.ts';
 import { anonymousMemoryOf, cpuOf, cpuSeconds } from '../../../harness/measure/process-usage.ts';
-import { getJson } from '../../../harness/stage/query.ts';
+import { metric } from '../../../harness/stage/tandem-api.ts';
 import { type Answers, ask, countOf, seriesWithin } from './ask.ts';
 import { FAULTS, untilOnly } from './faults.ts';
-import { type PhaseName, WITHOUT } from './plan.ts';
-import { type Question, questionsOf } from './questions.ts';
+import { type PhaseName, rawSeriesOf, WITHOUT } from './plan.ts';
+import { DATED_AFTER_MS, type Question, questionsOf } from './questions.ts';
 import type { Aggregator, Stage } from './stage.ts';
 
 export interface Phase extends Span {
@@ -31,19 +31,19 @@ export interface Usage {
 export interface Run {
   readonly phases: readonly Phase[];
   readonly asked: readonly Asked[];
-  /** The series of the job that have a sample in the run, apart from a summary's quantiles. */
+  /** The series of the job that have a sample in the run, apart from those that no entry takes. */
   readonly series: Readonly<Record<'raw' | 'aggregates' | 'rawInReduced' | 'rawInReplayed', number>>;
   /** The series saved in the last five minutes, as `tandem savings` says and as the stores show. */
   readonly saved: { readonly announced: number; readonly actual: number };
   readonly rejects: readonly unknown[];
-  /** The errors in the status of the rules. */
-  readonly ruleErrors: readonly string[];
+  /** The jobs in which Tandem says that it sends a metric raw. */
+  readonly misfits: number;
   /** It is measured in the first phase, by the aggregator's name. */
   readonly usage: Readonly<Record<string, Usage>>;
 }
 
 const SAVINGS_WINDOW_MS = 300_000;
-const RAW_SERIES = '{job="web",pod!="",quantile=""}';
+const RAW_SERIES = rawSeriesOf('web');
 const AGGREGATES = '{job="web",pod=""}';
 
 /** Goes through the phases while pods come and go, and then asks all stores about that time. */
@@ -70,17 +70,18 @@ export async function runScenario(stage: Stage, say: (message: string) => void):
   const span = { fromMs, toMs: Date.now() };
   say('waiting for the last aggregates');
   const announced = await announcedSavings(stage);
-  for (const { store } of aggregators) await untilPast(store, 'min', AGGREGATES, span.toMs);
-  // Whatever rollup has read is ahead of this moment's samples in the log.
-  await untilPast(raw, 'max', RAW_SERIES, Date.now());
+  for (const { store } of aggregators)
+    await untilPast(store, 'min', AGGREGATES, span.toMs + DATED_AFTER_MS + 2 * plan.scrapeMs);
   say('replay');
   const replayed = await stage.replay();
   const asked: Asked[] = [];
   for (const question of questionsOf(plan, span)) {
-    const at = ({ url }: Peer): Promise<Answers> => ask(url, question.text, question.span, question.stepMs);
+    const { text, stepMs, lagMs } = question;
+    const at = ({ url }: Peer, isTandem = true): Promise<Answers> =>
+      ask(url, text, question.span, stepMs, isTandem ? lagMs : 0);
     const stores: Record<string, Answers> = {};
-    for (const { name, store } of aggregators) stores[name] = await at(store);
-    asked.push({ question, raw: await at(raw), replayed: await at(replayed), reduced: stores });
+    for (const { name, store } of aggregators) stores[name] = await at(store, name.startsWith('Tandem'));
+    asked.push({ question, raw: await at(raw, false), replayed: await at(replayed), reduced: stores });
   }
   const series = {
     raw: await seriesWithin(raw.url, RAW_SERIES, span),
@@ -121,11 +122,7 @@ async function announcedSavings(stage: Stage): Promise<number> {
   return entries.reduce((sum, { series, aggregates }) => sum + series - aggregates, 0);
 }
 
-async function problemsOf(stage: Stage): Promise<Pick<Run, 'rejects' | 'ruleErrors'>> {
+async function problemsOf(stage: Stage): Promise<Pick<Run, 'rejects' | 'misfits'>> {
   const rejects = JSON.parse(await stage.command('rejects', 'list', '--json')) as Run['rejects'];
-  const { data } = (await getJson(`${stage.tandem.url}/api/v1/rules`)) as {
-    data: { groups: { rules: { lastError?: string }[] }[] };
-  };
-  const errors = data.groups.flatMap(({ rules }) => rules.map(({ lastError = '' }) => lastError));
-  return { rejects, ruleErrors: errors.filter((error) => error !== '') };
+  return { rejects, misfits: await metric(stage.tandem.url, 'tandem_forward_aggregate_raw_metrics') };
 }

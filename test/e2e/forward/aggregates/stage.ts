@@ -129,6 +129,7 @@ function replicaConfig(plan: Plan, replica: string, pods: Pods, aggregators: rea
     remote_write: aggregators.map(({ name, network }) => ({
       url: writeUrlOf(network),
       queue_config: plan.queue,
+      metadata_config: plan.metadata,
       // Only Tandem is asked about native histograms.
       send_native_histograms: name.startsWith('Tandem'),
     })),

@@ -1,7 +1,11 @@
 import { formatCount } from '@tandem/api/format';
 import type { PairName } from '@tandem/api/pairs';
 import {
+  describeCertainty,
   describeReduction,
+  type FileAccount,
+  type UnreadPlace,
+  type UnusedMetric,
   type EntrySavings,
   type LabelCost,
   type QueryEffect,
@@ -71,8 +75,30 @@ const COSTS: readonly Column<LabelCost>[] = [
   { name: 'In metrics', isNumeric: true, cell: ({ metrics }) => formatCount(metrics) },
 ];
 
+const FILES: readonly Column<FileAccount>[] = [
+  { name: 'File', cell: ({ name }) => <bdi>{name}</bdi> },
+  { name: 'Queries read', isNumeric: true, cell: ({ queries }) => formatCount(queries) },
+  { name: 'Unread', isNumeric: true, cell: ({ unread }) => formatCount(unread.length) },
+];
+
+const UNREAD: readonly Column<UnreadPlace>[] = [
+  { name: 'Unread place', cell: ({ place }) => <bdi>{place}</bdi> },
+  { name: 'Why', cell: ({ reason }) => <bdi>{reason}</bdi> },
+];
+
+const OBSTACLES: readonly Column<Savings['obstacles'][number]>[] = [
+  { name: 'Keeps labels of all metrics', cell: ({ place }) => <bdi>{place}</bdi> },
+  { name: 'Query', cell: ({ query }) => <bdi>{query}</bdi> },
+];
+
+const UNUSED: readonly Column<UnusedMetric>[] = [
+  { name: 'In no query, and not proposed', cell: ({ metric }) => <bdi>{metric}</bdi> },
+  { name: 'Series', isNumeric: true, cell: ({ series }) => formatCount(series) },
+];
+
 function Counted({ savings }: { readonly savings: Savings }): JSX.Element {
-  const { series, labels, targets, entries, queries, proposal, notes } = savings;
+  const { series, labels, targets, entries, files, obstacles, unused, proposal, notes } = savings;
+  const unread = files.flatMap((file) => file.unread);
   return (
     <>
       <p role="status">
@@ -84,19 +110,22 @@ function Counted({ savings }: { readonly savings: Savings }): JSX.Element {
         </p>
       ))}
       {labels.length > 0 && <Table label="Costliest labels" columns={COSTS} rows={labels} />}
+      {files.length > 0 && <Table label="Files" columns={FILES} rows={files} />}
+      {unread.length > 0 && <Table label="Unread places" columns={UNREAD} rows={unread} />}
       {entries.map((entry, index) => (
         <Entry key={index} entry={entry} all={series} />
       ))}
+      {obstacles.length > 0 && <Table label="Queries without a metric" columns={OBSTACLES} rows={obstacles} />}
+      {unused.metrics > 0 && <Table label="Unused metrics" columns={UNUSED} rows={unused.largest} />}
       {proposal && (
         <>
           <p>
-            These keys of a target change none of the {formatCount(queries)} queries.{' '}
-            {describeReduction(proposal, series)}
+            {describeCertainty(savings)} {describeReduction(proposal, series)}
           </p>
           <Snippet label="Proposed entries" text={proposal.yaml} />
         </>
       )}
-      {proposal === null && queries > 0 && <p>No label can be dropped without changing a query.</p>}
+      {proposal === null && files.length > 0 && <p>No label can be dropped without changing a query.</p>}
     </>
   );
 }

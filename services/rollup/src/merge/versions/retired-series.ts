@@ -1,15 +1,8 @@
 import type { Label } from '@tandem/prometheus/series';
 import { seriesKey } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
-import {
-  isFor,
-  isRecordedAs,
-  lastEvaluation,
-  type PlannedGroup,
-  type PlannedRule,
-  startOfInterval,
-} from '@tandem/rules/groups';
-import { type Lane, recordedTimeOf, tenantOf, timeOf } from '@tandem/rules/lanes';
+import { isFor, isRecordedAs, lastEvaluation, type PlannedGroup, type PlannedRule } from '@tandem/rules/groups';
+import { type Lane, recordedTimeOf, tenantOf } from '@tandem/rules/lanes';
 import { entryOf, groupBy } from '@tandem/runtime/maps';
 
 import type { Recorded } from '../../records/rollups.ts';
@@ -52,7 +45,7 @@ export function* retireSeries(
     group: { intervalMs },
   } = successor.group.planned;
   // Prometheus waits for other rules only if the whole group is removed.
-  const isRemoved = newRules.length === 0 && successor.group.planned.aggregates === undefined;
+  const isRemoved = newRules.length === 0;
   const takers = isRemoved ? others.filter((other) => other.rules.some((rule) => isAmong(rules, rule))) : [];
   const endOf = endTimesAmong(takers);
   const movedOf = new Map<string, readonly PlannedRule[]>();
@@ -73,8 +66,7 @@ export function* retireSeries(
       .filter((labels) => !continuedKeys.has(seriesKey(labels)) && !successor.group.inherits(labels))
       .filter((labels) => !moved.some(({ rule }) => isRecordedAs(rule, labels)));
     const byEnd = groupBy(stale.filter(mayContinue), (labels) => endOf({ tenant, labels, dueMs: timeMs, intervalMs }));
-    for (const [ownMs, ended] of byEnd)
-      yield [lane, { tenant, timeMs: earlierMsOf(lane, ownMs, successor.group), elements: [], ended }];
+    for (const [ownMs, ended] of byEnd) yield [lane, { tenant, timeMs: ownMs - 1, elements: [], ended }];
     yield [lane, { tenant, timeMs, elements: [], ended: stale.filter((labels) => !mayContinue(labels)) }];
   }
 }
@@ -94,13 +86,7 @@ function isAmong(rules: readonly PlannedRule[], { rule: { record, text } }: Plan
 
 /** The old version's results end earlier in a lane that is behind. */
 function endOfLane(lane: Lane, endMs: number, { planned, recorded }: GroupState): number {
-  if (recorded === undefined || planned.aggregates !== undefined) return endMs;
+  if (recorded === undefined) return endMs;
   const lastMs = recordedTimeOf(recorded, lane);
   return lastMs === recorded.atMs ? endMs : lastEvaluation(planned.group, lastMs) + planned.group.intervalMs;
-}
-
-/** The raw series follow a lane's last aggregates at once. */
-function earlierMsOf(lane: Lane, timeMs: number, successor: GroupState): number {
-  if (successor.planned.aggregates === undefined || successor.recorded === undefined) return timeMs - 1;
-  return Math.min(startOfInterval(successor.planned, timeMs), timeOf(successor.recorded, lane) + 1);
 }

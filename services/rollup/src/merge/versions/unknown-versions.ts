@@ -22,7 +22,7 @@ interface FirstTick {
 export async function readUnknownVersion(access: LogAccess, tick: FirstTick): Promise<OldVersion | undefined> {
   const { planned, partition, recorded } = tick;
   const old = new Map([...recorded].filter(([id]) => tick.nameOf(id) === groupNameOf(planned.id)));
-  if (old.size === 0 || planned.aggregates !== undefined) return undefined;
+  if (old.size === 0) return undefined;
   const { series } = await readVisible(access, partition, old);
   const stored = series.filter(({ isWithheld }) => !isWithheld);
   const byLane = groupBy(stored, ({ tenant, labels }) => laneOfResult(planned, tenant, labels));

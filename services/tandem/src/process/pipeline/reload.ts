@@ -1,7 +1,7 @@
 import { filesMatching } from '@tandem/admin/glob';
 import { labelProblems } from '@tandem/dedup';
 import type { TargetConfig } from '@tandem/forward';
-import { forwardsRollups } from '@tandem/rollup/setup';
+import { forwardsRollups, hasRules } from '@tandem/rollup/setup';
 import { hasRuleSets, isReloadedSetKey } from '@tandem/rule-sources';
 import { changedKeys } from '@tandem/runtime/config';
 import type { Reloaded } from '@tandem/runtime/lifecycle';
@@ -132,17 +132,12 @@ export class RunningConfig {
     const activateRules = await readRules?.(config);
     const restart = changedKeys(this.#initial, config).filter((key) => !isApplicable(key));
     // Forward chooses its topics at startup.
-    const isNewToTargets = !forwardsRollups(this.#initial) && forwardsRollups(config);
-    const aggregates = config.forward.targets.some(({ aggregate }) => aggregate.length > 0);
-    if (isNewToTargets && aggregates) restart.push('forward.targets[].aggregate');
-    else if (isNewToTargets && readRules !== undefined) restart.push('rollup.rule_files');
+    const isNewToTargets = !forwardsRollups(this.#initial) && hasRules(config);
+    if (isNewToTargets && readRules !== undefined) restart.push('rollup.rule_files');
     const applied = [...changedKeys(this.#running, config).filter(isApplicable)];
     if (applied.includes('forward.targets')) onTargets?.(this.#running.forward.targets, config.forward.targets);
     // The rule files may have changed even if the configuration has not.
-    if (
-      activateRules?.() === true &&
-      !applied.some((key) => RULE_KEYS.has(key) || isReloadedSetKey(key) || (aggregates && key === 'forward.targets'))
-    )
+    if (activateRules?.() === true && !applied.some((key) => RULE_KEYS.has(key) || isReloadedSetKey(key)))
       applied.push('rollup.rule_files');
     this.#running = running;
     this.#inForce = changedKeys(this.#initial, config)

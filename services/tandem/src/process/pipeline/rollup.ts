@@ -1,10 +1,8 @@
 import { embeddedDriverOf } from '@tandem/admin/log/embedded';
-import { targetIds, targetSettings } from '@tandem/forward';
 import { type RepartitionedLog, topicName } from '@tandem/log';
 import { createFederation, hasLongWindows } from '@tandem/rollup';
 import {
   federationSettings,
-  forwardsRollups,
   rollupSettings,
   ruleConfigOf,
   rulePacker,
@@ -13,7 +11,6 @@ import {
 } from '@tandem/rollup/setup';
 import { brokenSetReport, type GroupReport } from '@tandem/rollup/status';
 import { hasRuleSets, longestLookbackOf, mayBringLongWindows, readRules, RuleSets } from '@tandem/rule-sources';
-import { changedKeys } from '@tandem/runtime/config';
 import { TandemError } from '@tandem/runtime/errors';
 import type { Logger } from '@tandem/runtime/telemetry';
 
@@ -67,18 +64,14 @@ export function createRollupParts(
     : undefined;
   const awaitsLongWindows = mayBringLongWindows(config.rollup);
   const federation = createFederation({ ...common, rules, settings: federationSettings(config) });
-  const withIds = targetNaming(log);
   const rulesGate = logGate('long windows', common.logger, async (signal) => {
     const needsWindows = awaitsLongWindows || hasLongWindows(initial.rules.groups);
-    const named = await withIds(config);
-    const others = needsWindows ? await fallbackRules(named, logger, signal) : undefined;
-    const planned = others ?? (named === config ? initial : planRules(named, logger));
+    const others = needsWindows ? await fallbackRules(config, logger, signal) : undefined;
+    const planned = others ?? initial;
     if (planned !== initial || sets !== undefined) running.reset(planned, await sets?.load(signal));
-    await rollup.load('resumeAggregates', signal);
     if (others !== undefined) return;
     try {
-      if (hasLongWindows(rules.groups) || (await hasStoredWindows(config, log, signal)))
-        await rollup.load('loadParts', signal);
+      if (hasLongWindows(rules.groups) || (await hasStoredWindows(config, log, signal))) await rollup.loadParts(signal);
     } catch (error) {
       if (!(error instanceof TandemError)) throw error;
       common.logger.warn({ error }, 'the long windows of earlier rules do not expire');
@@ -105,38 +98,18 @@ export function createRollupParts(
     rulesLookbackMs: () => longestLookbackOf(rules.groups),
     readRules: async (changed) => {
       // The log's settings cannot be reloaded, so only the rollup section, the targets and the tenants' labels are replaced.
-      const next = await withIds({
+      const next = {
         ...config,
         rollup: changed.rollup,
-        // Aggregates begin only if forward reads them.
-        forward: forwardsRollups(config) ? changed.forward : config.forward,
+        forward: changed.forward,
         dedup: { ...config.dedup, overrides: changed.dedup.overrides },
-      });
+      };
       const reloaded = planRules(next, logger);
       const isFirstLong = hasLongWindows(reloaded.rules.groups) && !hasLongWindows(rules.groups);
       const signal = AbortSignal.timeout(CHECK_TIMEOUT_MS);
       const others = isFirstLong || awaitsLongWindows ? await fallbackRules(next, logger, signal) : undefined;
       return () => running.reload(others ?? reloaded);
     },
-  };
-}
-
-/**
- * Returns a function that puts the targets' IDs in the place of their names, so that aggregates go on through a rename.
- * It asks the log only if the targets have changed, and returns the same object if no aggregates are affected.
- */
-function targetNaming(log: RepartitionedLog): (config: TandemConfig) => Promise<TandemConfig> {
-  let known: { readonly forward: TandemConfig['forward']; readonly ids: ReadonlyMap<string, string> } | undefined;
-  return async (config) => {
-    const { forward, stream } = config;
-    const aggregating = forward.targets.filter(({ aggregate }) => aggregate.length > 0);
-    if (aggregating.length === 0) return config;
-    if (known === undefined || changedKeys(known.forward, forward).length > 0)
-      known = { forward, ids: await targetIds(log, stream.kafka.topic_prefix, forward.targets.map(targetSettings)) };
-    const { ids } = known;
-    if (aggregating.every(({ name }) => ids.get(name) === name)) return config;
-    const targets = forward.targets.map((target) => ({ ...target, name: ids.get(target.name) ?? target.name }));
-    return { ...config, forward: { ...forward, targets } };
   };
 }
 

@@ -14,6 +14,8 @@ import { dedupParts, forwardParts, type PartitionOptions } from '../partitions/p
 import { PartitionThreads } from '../partitions/partition-threads.ts';
 import { Reception } from './reception.ts';
 import type { BuiltServices, ServiceName, ServiceOptions } from './service-parts.ts';
+import { addAggregateTopics } from '../../setup/log/aggregate-topics.ts';
+import { logGate } from '../../setup/log/stream-gate.ts';
 
 interface Part extends Partial<BuiltServices> {
   /** Starts after all other components. */
@@ -107,6 +109,7 @@ async function partitionServices(
   const own: PartitionOptions = { ...options, log, groups: threads.groups, isReceiving, book, cpuMs };
   const forward = services.includes('forward') ? forwardParts(own) : {};
   const dedup = services.includes('dedup') ? await dedupParts(own) : undefined;
+  const topics = logGate('aggregates', logger, () => addAggregateTopics(options.config, logger));
   return {
     forward,
     dedup:
@@ -128,7 +131,7 @@ async function partitionServices(
             leads: () => dedup.service.holds(0) || threads.leads(),
           },
     threads: {
-      components: [component],
+      components: services.includes('forward') ? [topics, component] : [component],
       last,
       readiness: { threads: () => threads.readiness() },
       onReloaded: (config) => threads.reload(config),

@@ -47,15 +47,12 @@ type Questions = Required<Pick<RollupOptions, 'isReceiving' | 'areWindowsOverful
 /** What the main thread offers. */
 export interface RollupHost extends LogOwner, TelemetryOwner, Questions {}
 
-/** What the service reads from the log before it starts. */
-type Loading = 'loadParts' | 'resumeAggregates';
-
 /** What the thread offers. */
 export interface RollupWorker {
   readonly create: (options: FixedOptions) => void;
   readonly resetRules: (source: RuleSource) => void;
   readonly replaceRules: (source: RuleSource) => void;
-  readonly load: (what: Loading) => Promise<void>;
+  readonly loadParts: () => Promise<void>;
   readonly stopLoading: () => void;
   readonly start: (layout: Layout) => Promise<void>;
   readonly stop: () => Promise<void>;
@@ -107,12 +104,12 @@ export class RollupThread implements Component {
     this.#bridge.tell('replaceRules', source);
   }
 
-  async load(what: Loading, signal: AbortSignal): Promise<void> {
+  async loadParts(signal: AbortSignal): Promise<void> {
     const stop = (): void => this.#bridge.tell('stopLoading');
     signal.throwIfAborted();
     signal.addEventListener('abort', stop, { once: true });
     this.#thread.keepsProcessAlive(true);
-    await this.#bridge.call('load', what).finally(() => {
+    await this.#bridge.call('loadParts').finally(() => {
       signal.removeEventListener('abort', stop);
       this.#thread.keepsProcessAlive(false);
     });

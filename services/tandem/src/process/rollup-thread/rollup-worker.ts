@@ -51,7 +51,7 @@ bridge.offer<RollupWorker>({
   },
   resetRules: (source) => rules.reset(plan(source)),
   replaceRules: (source) => void rules.replace(plan(source)),
-  load: async (what) => service?.[what](loading.signal),
+  loadParts: async () => service?.loadParts(loading.signal),
   stopLoading: () => loading.abort(),
   start: async ({ version, spread }) => {
     layout = { version, spread };

@@ -7,7 +7,8 @@ import { type ConfigSources, formatProblem, parseConfig } from '@tandem/runtime/
 import { DEFAULT_CONFIG_FILE } from './default-file.ts';
 import { idleSettings } from './idle-settings.ts';
 import { type TandemConfig, tandemSchema } from './schema.ts';
-import { targetWarnings } from './target-warnings.ts';
+import { labelTenantWarnings } from './label-tenants.ts';
+import { entryProblems, targetWarnings } from './target-warnings.ts';
 
 export interface LoadedConfig {
   readonly config: TandemConfig;
@@ -56,8 +57,13 @@ function inspect(sources: ConfigSources): InspectedConfig {
   const outcome = parseConfig(tandemSchema, sources);
   if (!outcome.ok) return { loaded: undefined, problems: outcome.problems.map(formatProblem) };
   const { config, file, warnings } = outcome;
-  const problems = unreadableFiles(config).map(formatProblem);
-  const all = [...warnings, ...idleSettings(config), ...targetWarnings(config, Date.now())];
+  const problems = [...unreadableFiles(config), ...entryProblems(config)].map(formatProblem);
+  const all = [
+    ...warnings,
+    ...idleSettings(config),
+    ...targetWarnings(config, Date.now()),
+    ...labelTenantWarnings(config),
+  ];
   return { loaded: { config, file, warnings: all.map(formatProblem) }, problems };
 }
 

@@ -6,6 +6,7 @@ import { MAX_BODY_BYTES, MAX_RECORD_BYTES } from '@tandem/records';
 import { forwardsRollups } from '@tandem/rollup/setup';
 
 import type { TandemConfig } from './schema.ts';
+import { clusterLabelsOf } from '@tandem/rule-sources';
 
 export function ingestSettings(config: TandemConfig): IngestSettings {
   const { ingest, stream } = config;
@@ -36,11 +37,20 @@ export function forwardSettings(config: TandemConfig, withRollups = forwardsRoll
   const { forward, ingest, stream } = config;
   const rollups = withRollups ? topicName(stream.kafka.topic_prefix, 'rollups') : undefined;
   return {
-    targets: forward.targets.map((target) => ({ ...targetSettings(target), expectsRollup: forwardsRollups(config) })),
+    targets: forward.targets.map(targetSettings),
     topics: {
       sources: [topicName(stream.kafka.topic_prefix, 'deduped'), ...(rollups === undefined ? [] : [rollups])],
       rollups,
       rejects: topicName(stream.kafka.topic_prefix, 'rejects'),
+    },
+    aggregation: {
+      topics: {
+        deduped: topicName(stream.kafka.topic_prefix, 'deduped'),
+        aggregates: topicName(stream.kafka.topic_prefix, 'aggregates'),
+        forms: topicName(stream.kafka.topic_prefix, 'aggregate-forms'),
+        layout: topicName(stream.kafka.topic_prefix, 'layout'),
+      },
+      clusters: clusterLabelsOf(config.dedup),
     },
     retention: { timeMs: stream.samples_retention_time, bytes: stream.samples_retention_size },
     commitIntervalMs: forward.commit_interval,

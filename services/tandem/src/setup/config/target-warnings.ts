@@ -1,3 +1,5 @@
+import { clusterProblem } from '@tandem/aggregates/entries';
+import { clusterLabelsOf } from '@tandem/rule-sources';
 import { startTimeMs, wrongPathOf } from '@tandem/forward';
 import type { ConfigProblem } from '@tandem/runtime/config';
 
@@ -14,4 +16,14 @@ export function targetWarnings({ forward }: TandemConfig, nowMs: number): readon
       warnings.push({ where: `forward.targets[${index}].start_from`, message: 'lies in the future, and means now' });
     return warnings;
   });
+}
+
+/** Lists the `aggregate` entries that drop a cluster label. */
+export function entryProblems({ forward, dedup }: TandemConfig): readonly ConfigProblem[] {
+  return forward.targets.flatMap(({ aggregate }, target) =>
+    aggregate.flatMap((entry, index) => {
+      const message = clusterProblem(entry, clusterLabelsOf(dedup));
+      return message === undefined ? [] : { where: `forward.targets[${target}].aggregate[${index}].without`, message };
+    }),
+  );
 }

@@ -1,9 +1,15 @@
 // Tells the embedded log who still needs which records, so that it can free the others when space is short.
-import { decodeRegistry, idOfTarget, registryPlace, targetGroup } from '@tandem/admin/log/target-registry';
+import {
+  aggregatorGroup,
+  decodeRegistry,
+  idOfTarget,
+  registryPlace,
+  targetGroup,
+} from '@tandem/admin/log/target-registry';
 import { electorGroup } from '@tandem/dedup';
 import { TOPICS } from '@tandem/log';
 import type { Need, Needs } from '@tandem/log/embedded';
-import { forwardsRollups, hasRollups } from '@tandem/rollup/setup';
+import { forwardsRollups, hasRollups, hasRules } from '@tandem/rollup/setup';
 
 import type { TandemConfig } from '../config/schema.ts';
 import { dedupSettings } from '../config/service-settings.ts';
@@ -81,9 +87,15 @@ export function needsOf(readers: Readers): Needs {
         const notifier = alerting.enabled ? rollup('rollup-notifier') : [];
         const rest = others.filter((group) => group !== `${prefix}rollup-notifier` || running.includes(group));
         // Forward chooses its topics at its start. A target that ran with earlier rules no longer reads this one.
-        if (forwardsRollups(initial) || forwardsRollups(config))
-          return held([...targets, ...notifier, ...rest], keepMs);
+        if (forwardsRollups(initial) || hasRules(config)) return held([...targets, ...notifier, ...rest], keepMs);
         return held([...notifier, ...(services.includes('forward') ? [] : rest)], keepMs);
+      }
+      case 'aggregates': {
+        // An aggregator's offset stays before its last snapshot.
+        const ids = config.forward.targets.flatMap(({ name: target, aggregate }) =>
+          aggregate.length > 0 ? idOfTarget(registry, target) : [],
+        );
+        return held([...ids.flatMap((own) => [targetGroup(prefix, own), aggregatorGroup(prefix, own)]), ...others], 0);
       }
       case 'tallies':
         // While dedup is stopped this topic does not grow, and its last minute is needed however old it gets.

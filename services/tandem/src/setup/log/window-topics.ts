@@ -1,7 +1,15 @@
 // Only rules with long windows need `windows` and `window-index`, so an installation on Kafka may lack these topics
-// or their ACLs.
+// or their ACLs. The same holds for those of aggregates.
 import { describeMismatches } from '@tandem/admin/log/topic-problems';
-import { firstRecordFrom, type Log, LogError, topicName, topicSettings, type TopicSettings } from '@tandem/log';
+import {
+  firstRecordFrom,
+  type Log,
+  LogError,
+  type TopicId,
+  topicName,
+  topicSettings,
+  type TopicSettings,
+} from '@tandem/log';
 import { TandemError } from '@tandem/runtime/errors';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { topicOptions } from '@tandem/topics/setup';
@@ -10,6 +18,9 @@ import { type LogConfig, openLog } from './drivers.ts';
 
 /** No part has this key. */
 const PROBE_KEY = new TextEncoder().encode('probe');
+
+/** Only a target with `aggregate` entries needs these. */
+export const AGGREGATE_TOPICS: readonly TopicId[] = ['aggregates', 'aggregate-forms'];
 
 function isWindowTopic({ stream }: LogConfig, { name }: TopicSettings): boolean {
   return (['windows', 'window-index'] as const).some((id) => name === topicName(stream.kafka.topic_prefix, id));
@@ -31,7 +42,8 @@ export function optionalTopics(config: LogConfig): readonly TopicSettings[] {
 }
 
 function isOptional(config: LogConfig, topic: TopicSettings): boolean {
-  return isWindowTopic(config, topic) || topic.name === topicName(config.stream.kafka.topic_prefix, 'instances');
+  const isNamed = (id: TopicId): boolean => topic.name === topicName(config.stream.kafka.topic_prefix, id);
+  return isWindowTopic(config, topic) || isNamed('instances') || AGGREGATE_TOPICS.some(isNamed);
 }
 
 /**
@@ -77,7 +89,7 @@ export async function hasStoredWindows(config: LogConfig, log: Log, signal: Abor
 }
 
 /** On the services' connection, a missing ACL would stall a read and make the process unready. */
-async function withOwnConnection<T>(config: LogConfig, work: (log: Log) => Promise<T>): Promise<T> {
+export async function withOwnConnection<T>(config: LogConfig, work: (log: Log) => Promise<T>): Promise<T> {
   const log = await openLog(config, NO_LOGGER);
   try {
     return await work(log);

@@ -1,0 +1,103 @@
+import { compareText, type Label } from '@tandem/prometheus/series';
+import { seriesKey } from '@tandem/promql';
+import { entryOf } from '@tandem/runtime/maps';
+
+import type { MetricKind } from '../entries/index.ts';
+import type { Arrival, Schedule } from '../forms/schedule.ts';
+import type { Cluster } from './metric.ts';
+import type { Output, Point } from './output.ts';
+import { RecordReader } from './record-reader.ts';
+import { Tenant } from './tenant.ts';
+
+/** New samples of one aggregate, oldest first. */
+export interface Closed {
+  readonly cluster: Pick<Cluster, 'tenant' | 'name'>;
+  readonly labels: readonly Label[];
+  readonly kind: MetricKind | undefined;
+  readonly points: readonly Point[];
+}
+
+/** The last sample that rollup has written of an aggregate. */
+export interface InheritedSample extends Point {
+  readonly tenant: string;
+  readonly labels: readonly Label[];
+}
+
+export interface AggregationOptions {
+  readonly schedule: Schedule;
+  /** When the log was last restored from a backup, Unix ms. */
+  readonly restoredMs?: number | undefined;
+  readonly inherited?: readonly InheritedSample[];
+}
+
+/** The samples of one call fit into a transaction. */
+export const MAX_CLOSED_SAMPLES = 100_000;
+
+/**
+ * Computes the aggregates of one target. Its results depend only on the records that it reads, on the times at which it
+ * is asked to close, and on the schedule. It can therefore be rebuilt by doing the same again.
+ */
+export class Aggregation {
+  readonly tenants = new Map<string, Tenant>();
+  readonly #schedule: Schedule;
+  readonly #restoredMs: number;
+  readonly #inherited: ReadonlyMap<string, Point>;
+
+  constructor({ schedule, restoredMs = -Infinity, inherited = [] }: AggregationOptions) {
+    this.#schedule = schedule;
+    this.#restoredMs = restoredMs;
+    this.#inherited = new Map(inherited.map((sample) => [sample.tenant + seriesKey(sample.labels), sample]));
+  }
+
+  get isEmpty(): boolean {
+    return [...this.tenants.values()].every(({ metrics }) => metrics.size === 0);
+  }
+
+  tenantOf(name: string): Tenant {
+    return entryOf(this.tenants, name, () => new Tenant(name, (output, key) => this.#begin(output, name + key)));
+  }
+
+  /** Returns a reader for a record's body, unless no entries apply to it. */
+  readerOf(arrival: Arrival): RecordReader | undefined {
+    const schedule = this.#schedule;
+    const version = schedule.versionOf(arrival);
+    if (version === undefined) return undefined;
+    const tenant = this.tenantOf(arrival.tenant);
+    if (arrival.cluster !== undefined) tenant.clusters.get(arrival.cluster)?.noteArrival(arrival);
+    return new RecordReader({ tenant, schedule, version, arrival, restoredMs: this.#restoredMs });
+  }
+
+  /** Returns the samples that wait for nothing more at a log time, up to about {@link MAX_CLOSED_SAMPLES}. */
+  close(nowMs: number): readonly Closed[] {
+    const closed: Closed[] = [];
+    let samples = 0;
+    // A snapshot lacks the tenants that have no metrics, so the order in which they came must not count.
+    for (const { metrics } of [...this.tenants.values()].sort((a, b) => compareText(a.name, b.name))) {
+      for (const { key, cluster, outputs } of metrics.values()) {
+        const changeMs = this.#schedule.lastEndMs(key);
+        const present = { nowMs, changeMs, clusterMs: cluster.newestMs, resumedMs: cluster.resumedMs };
+        for (const output of outputs.values()) {
+          if (output.slots.length === 0) continue;
+          const points = output.close(present);
+          if (points.length > 0) closed.push({ cluster, labels: output.labels, kind: output.kind, points });
+          if ((samples += points.length) >= MAX_CLOSED_SAMPLES) return closed;
+        }
+      }
+    }
+    return closed;
+  }
+
+  forget(nowMs: number): void {
+    for (const tenant of this.tenants.values()) tenant.forget(nowMs);
+  }
+
+  /** An aggregate goes on where rollup has left it. */
+  #begin(output: Output, key: string): void {
+    const last = this.#inherited.get(key);
+    output.countedMs = last?.timeMs ?? this.#schedule.inherited?.lastMs ?? 0;
+    output.cutMs = output.countedMs;
+    output.timeMs = last?.timeMs ?? 0;
+    output.total = last?.value;
+    output.isStale = last?.value === undefined;
+  }
+}

@@ -1,0 +1,10 @@
+export {
+  Aggregation,
+  type AggregationOptions,
+  type Closed,
+  type InheritedSample,
+  MAX_CLOSED_SAMPLES,
+} from './aggregation.ts';
+export { Reviewer } from './reviewer.ts';
+export { restoreInto, snapshotOf } from './snapshot.ts';
+export { countOf } from './values.ts';

@@ -1,0 +1,65 @@
+import { type Form, isRaw, type Misfit } from '../forms/form.ts';
+import { NOTICE_MS, type Schedule } from '../forms/schedule.ts';
+import type { Aggregation } from './aggregation.ts';
+import type { Metric } from './metric.ts';
+
+const REVIEW_MS = 5000;
+/** Metadata that has not been repeated for once or twice this time no longer counts. */
+const METADATA_MS = 600_000;
+/** A metric that has had no sample for this long is no longer named. */
+const HEARD_MS = 900_000;
+
+/** Lets the judges of an aggregation's metrics review them. */
+export class Reviewer {
+  readonly #aggregation: Aggregation;
+  readonly #schedule: Schedule;
+  #reviewedMs = -Infinity;
+  #agedMs: number | undefined;
+
+  constructor(aggregation: Aggregation, schedule: Schedule) {
+    this.#aggregation = aggregation;
+    this.#schedule = schedule;
+  }
+
+  /**
+   * Returns the forms to announce, by the keys of their metrics.
+   *
+   * @param nowMs the log time up to which the aggregation has read
+   * @param wallMs when the announcement would be made
+   */
+  review(nowMs: number, wallMs: number): ReadonlyMap<string, Form> {
+    const changes = new Map<string, Form>();
+    if (nowMs - this.#reviewedMs < REVIEW_MS) return changes;
+    this.#reviewedMs = nowMs;
+    const isAgeing = nowMs - (this.#agedMs ??= nowMs) >= METADATA_MS;
+    if (isAgeing) this.#agedMs = nowMs;
+    const minIntervalMs = this.#schedule.versions.at(-1)?.settings.intervalMs;
+    for (const tenant of this.#aggregation.tenants.values()) {
+      if (isAgeing) tenant.types.age();
+      for (const metric of tenant.metrics.values()) {
+        const { key, name, entryType, judge } = metric;
+        const facts = { ...tenant.types.of(name), name, entryType, minIntervalMs, standing: this.#formOf(metric) };
+        const form = judge.review({ ...facts, nowMs, hasTwin: () => tenant.hasTwin(metric) });
+        const mustWait = isRaw(form) && wallMs + NOTICE_MS < this.#schedule.settledMs(key);
+        if (form !== undefined && !mustWait) changes.set(key, form);
+      }
+    }
+    return changes;
+  }
+
+  /** Yields the metrics that an entry matches and that are sent raw for a reason. */
+  *misfits(nowMs: number): Generator<readonly [name: string, Misfit], void, void> {
+    const versionMs = this.#schedule.versions.at(-1)?.fromMs;
+    for (const { metrics } of this.#aggregation.tenants.values()) {
+      for (const metric of metrics.values()) {
+        const form = this.#formOf(metric);
+        const isMatched = metric.versionMs === versionMs && nowMs - metric.judge.heardMs < HEARD_MS;
+        if (isRaw(form) && isMatched) yield [metric.name, form.misfit];
+      }
+    }
+  }
+
+  #formOf({ key }: Metric): Form | undefined {
+    return this.#schedule.forms.get(key)?.changes.at(-1)?.form;
+  }
+}

@@ -1,0 +1,65 @@
+import type { Value } from '@tandem/promql';
+
+import { MAX_SCRAPE_MS } from '../forms/form.ts';
+import { countOf, growthOf, sumOf } from './values.ts';
+
+/** A counter is new if its first value is no more than it grows in this many scrapes. */
+const YOUNG_SCRAPES = 2;
+
+/** What an aggregate remembers of one raw series. Times are Unix ms. */
+export class Series {
+  readonly high: number;
+  readonly low: number;
+  /** The time of its last sample or stale marker. */
+  timeMs = -Infinity;
+  /** Its last value, which outlasts a stale marker so that a gap loses no growth. */
+  value: Value | undefined;
+  /** The time between its last two samples, or 0 if a stale marker came between them. */
+  stepMs = 0;
+  /** When its next sample is expected. */
+  dueMs = Infinity;
+  /** `moved` means that another aggregate has the series now, or none. */
+  state: 'raw' | 'taken' | 'ended' | 'moved' = 'ended';
+  /** Whether `value` is the first of a counter, and no store has got it. */
+  isFirst = false;
+  /** What it contributes to a gauge, and since when. */
+  held: Value | undefined;
+  heldMs = 0;
+
+  /** @param high and `low` are the halves of its fingerprint */
+  constructor(high: number, low: number) {
+    this.high = high;
+    this.low = low;
+  }
+
+  get isLive(): boolean {
+    return this.state === 'raw' || this.state === 'taken';
+  }
+
+  /** Returns its scrape interval. That is the metric's, unless its steps up to a sample have twice been longer alike. */
+  scrapeMsAt(timeMs: number, ofMetricMs: number): number {
+    const isRepeated = this.isLive && Math.abs(timeMs - this.timeMs - this.stepMs) <= this.stepMs / 10;
+    return isRepeated && this.stepMs > 1.1 * ofMetricMs && this.stepMs <= 1.1 * MAX_SCRAPE_MS
+      ? this.stepMs
+      : ofMetricMs;
+  }
+
+  /**
+   * Returns what a counter has grown up to its next sample. Its first value counts too if the second shows that it has
+   * only just begun, which is how `increase` tells. A renamed series therefore adds next to nothing.
+   */
+  growthUpTo(timeMs: number, value: Value, scrapeMs: number): Value {
+    const growth = growthOf(this.value, value);
+    if (!this.isFirst || this.value === undefined) return growth;
+    const perScrape = countOf(growth) * Math.min(1, scrapeMs / (timeMs - this.timeMs));
+    const isYoung = countOf(this.value) <= YOUNG_SCRAPES * perScrape;
+    return isYoung ? (sumOf(growth, this.value) ?? growth) : growth;
+  }
+
+  /** Returns a series that goes on where this one is, for another aggregate. */
+  successor(): Series {
+    const { timeMs, value, stepMs, dueMs, isFirst } = this;
+    const state = this.isLive ? 'raw' : 'ended';
+    return Object.assign(new Series(this.high, this.low), { timeMs, value, stepMs, dueMs, state, isFirst });
+  }
+}

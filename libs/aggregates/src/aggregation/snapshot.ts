@@ -1,0 +1,144 @@
+// Writes and reads all that an aggregation needs to go on. Everything keeps its order, on which the results depend.
+import type { Buckets, ResetHint } from '@tandem/prometheus/histogram';
+import { labelsFromTexts, labelsToTexts, type Value } from '@tandem/promql';
+import type { AggregatorState } from '@tandem/records';
+
+import { GAUGE_OPERATORS, METRIC_KINDS } from '../entries/index.ts';
+import { metricNameOf } from '../forms/version.ts';
+import type { Aggregation } from './aggregation.ts';
+import type { Metric } from './metric.ts';
+import type { Output } from './output.ts';
+import { Series } from './series.ts';
+import type { Tenant } from './tenant.ts';
+
+type StoredMetric = AggregatorState['metrics'][number];
+type StoredOutput = StoredMetric['outputs'][number];
+
+/** A part is encoded in one go, so it has about this many series. */
+const SERIES_PER_PART = 5000;
+const STATES = ['raw', 'taken', 'ended', 'moved'] as const;
+const HINTS: readonly ResetHint[] = ['unknown', 'reset', 'not-reset', 'gauge'];
+
+/** Yields the state in parts. The aggregation must not change meanwhile. */
+export function* snapshotOf({ tenants }: Aggregation): Generator<AggregatorState, void, void> {
+  let part: StoredMetric[] = [];
+  let size = 0;
+  for (const tenant of tenants.values()) {
+    for (const metric of tenant.metrics.values()) {
+      let outputs: StoredOutput[] | undefined;
+      for (const output of metric.outputs.values()) {
+        if (outputs === undefined) part.push(storedMetric(metric, (outputs = [])));
+        outputs.push(storedOutput(output, tenant));
+        if ((size += output.members.length + 1) < SERIES_PER_PART) continue;
+        yield { metrics: part };
+        [part, size, outputs] = [[], 0, undefined];
+      }
+    }
+  }
+  yield { metrics: part };
+}
+
+/** Adds the next part of a snapshot to an aggregation that has read nothing else. */
+export function restoreInto(aggregation: Aggregation, { metrics }: AggregatorState): void {
+  for (const { key, entryType, versionMs, newestMs, lateMs, resumedMs, outputs } of metrics) {
+    const tenant = aggregation.tenantOf(metricNameOf(key)[0]);
+    const metric = tenant.metricOf(key);
+    Object.assign(metric, { versionMs, entryType: METRIC_KINDS.find((kind) => kind === entryType) });
+    Object.assign(metric.cluster, { newestMs, lateMs, resumedMs });
+    for (const stored of outputs) restoreOutput(stored, metric, tenant);
+  }
+}
+
+function storedMetric({ key, entryType, versionMs, cluster }: Metric, outputs: StoredOutput[]): StoredMetric {
+  const { newestMs, lateMs, resumedMs } = cluster;
+  return { key, entryType: entryType ?? '', versionMs, newestMs, lateMs, resumedMs, outputs };
+}
+
+function storedOutput(output: Output, tenant: Tenant): StoredOutput {
+  const { labels, kind, operator, intervalMs, total, cutMs, timeMs, countedMs, isStale, members, slots } = output;
+  const indexes = new Map(slots.some(({ values }) => values) ? members.map((series, index) => [series, index]) : []);
+  return {
+    labels: labelsToTexts(labels),
+    kind: kind ?? '',
+    operator,
+    intervalMs,
+    total: numbersOf(total),
+    cutMs,
+    timeMs,
+    countedMs,
+    isStale,
+    members: members.map((series) => ({
+      high: series.high,
+      low: series.low,
+      versionMs: tenant.find(series.high, series.low)?.versionMs ?? 0,
+      state: STATES.indexOf(series.state),
+      timeMs: series.timeMs,
+      stepMs: series.stepMs,
+      dueMs: series.dueMs,
+      value: numbersOf(series.value),
+      isFirst: series.isFirst,
+      held: numbersOf(series.held),
+      heldMs: series.heldMs,
+    })),
+    slots: slots.map((slot) => ({
+      timeMs: slot.timeMs,
+      cutMs: slot.cutMs ?? null,
+      openedMs: slot.openedMs,
+      growth: numbersOf(slot.growth),
+      isReset: slot.isReset,
+      values: Array.from(slot.values ?? [], ([series, value]) => ({
+        member: indexes.get(series) ?? 0,
+        value: numbersOf(value),
+      })),
+    })),
+  };
+}
+
+function restoreOutput(stored: StoredOutput, metric: Metric, tenant: Tenant): void {
+  const { intervalMs, cutMs, timeMs, countedMs, isStale } = stored;
+  const output = tenant.outputOf(metric, labelsFromTexts(stored.labels));
+  Object.assign(output, { intervalMs, cutMs, timeMs, countedMs, isStale, total: valueOf(stored.total) });
+  output.kind = METRIC_KINDS.find((kind) => kind === stored.kind);
+  output.operator = GAUGE_OPERATORS.find((operator) => operator === stored.operator) ?? 'sum';
+  output.members = stored.members.map((member) => {
+    const series = new Series(member.high, member.low);
+    series.state = STATES[member.state] ?? 'ended';
+    series.timeMs = member.timeMs;
+    series.stepMs = member.stepMs;
+    series.dueMs = member.dueMs;
+    series.value = valueOf(member.value);
+    series.isFirst = member.isFirst;
+    series.held = valueOf(member.held);
+    series.heldMs = member.heldMs;
+    if (series.state !== 'moved') tenant.add({ series, output, metric, versionMs: member.versionMs });
+    return series;
+  });
+  output.slots = stored.slots.map((slot) => {
+    const values = new Map<Series, Value | undefined>();
+    for (const { member, value } of slot.values) {
+      const series = output.members[member];
+      if (series !== undefined) values.set(series, valueOf(value));
+    }
+    const { openedMs, isReset } = slot;
+    const times = { timeMs: slot.timeMs, cutMs: slot.cutMs ?? undefined, openedMs };
+    return { ...times, growth: valueOf(slot.growth), isReset, values };
+  });
+}
+
+function numbersOf(value: Value | undefined): number[] {
+  if (typeof value !== 'object') return value === undefined ? [] : [value];
+  const { resetHint, schema, zeroThreshold, zeroCount, count, sum, customBounds, positive, negative } = value;
+  const lists = [customBounds, positive.indexes, positive.counts, negative.indexes, negative.counts];
+  const scalars = [HINTS.indexOf(resetHint), schema, zeroThreshold, zeroCount, count, sum];
+  return scalars.concat(lists.flatMap((list) => [list.length, ...list]));
+}
+
+function valueOf(numbers: readonly number[]): Value | undefined {
+  if (numbers.length <= 1) return numbers[0];
+  const [hint = 0, schema = 0, zeroThreshold = 0, zeroCount = 0, count = 0, sum = 0, ...rest] = numbers;
+  const nextList = (): number[] => rest.splice(0, rest.shift() ?? 0);
+  const nextBuckets = (): Buckets => ({ indexes: nextList(), counts: nextList() });
+  const layout = { schema, zeroThreshold, customBounds: nextList() };
+  const buckets = { positive: nextBuckets(), negative: nextBuckets() };
+  return { ...layout, ...buckets, zeroCount, count, sum, resetHint: HINTS[hint] ?? 'unknown' };
+}

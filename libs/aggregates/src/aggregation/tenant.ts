@@ -1,0 +1,153 @@
+import type { Label } from '@tandem/prometheus/series';
+import { filterLabels, FingerprintMap, labelValue, seriesKey } from '@tandem/promql';
+import { METRIC_NAME } from '@tandem/promql/syntax';
+import { entryOf } from '@tandem/runtime/maps';
+
+import { KnownTypes } from '../forms/known-types.ts';
+import { metricNameOf, type Scope, type Version } from '../forms/version.ts';
+import { Cluster, Metric } from './metric.ts';
+import { Output } from './output.ts';
+import { Series } from './series.ts';
+
+/** A raw series, with where a version of the entries has put it. */
+export interface Placed {
+  readonly series: Series;
+  readonly output: Output;
+  readonly metric: Metric;
+  /** The beginning of that version, Unix ms. */
+  readonly versionMs: number;
+}
+
+const NONE = -1;
+/** A counter can resume after a gap this long, which is about as long as Prometheus has a series in memory. */
+const GAP_MS = 2 * 3_600_000;
+/** A cluster that has been silent for this long has no backlog that a store would take. */
+const GONE_MS = 24 * 3_600_000;
+/** The series that no entry takes are looked at again after this time, so that those which have ended are forgotten. */
+const PASSED_MS = 3_600_000;
+
+/** The series of one tenant that the entries match, and their aggregates. */
+export class Tenant {
+  readonly name: string;
+  readonly clusters = new Map<string, Cluster>();
+  readonly metrics = new Map<string, Metric>();
+  readonly types = new KnownTypes();
+  /** Prepares an aggregate that has just been made. */
+  readonly #begin: (output: Output, key: string) => void;
+  #ids = new FingerprintMap();
+  #placed: Placed[] = [];
+  #passed = { versionMs: NaN, sinceMs: 0, ids: new FingerprintMap(), matchedKeys: new Set<string>() };
+
+  constructor(name: string, begin: (output: Output, key: string) => void) {
+    this.name = name;
+    this.#begin = begin;
+  }
+
+  find(high: number, low: number): Placed | undefined {
+    return this.#placed[this.#ids.get(high, low) ?? NONE];
+  }
+
+  /** Whether a version is known to take no series with this fingerprint. */
+  isPassed(high: number, low: number, { fromMs }: Version): boolean {
+    return this.#passed.versionMs === fromMs && this.#passed.ids.get(high, low) !== undefined;
+  }
+
+  /** Whether a raw series has the labels of one of a metric's aggregates. */
+  hasTwin({ outputs }: Metric): boolean {
+    const { matchedKeys } = this.#passed;
+    return matchedKeys.size > 0 && [...outputs.keys()].some((key) => matchedKeys.has(key));
+  }
+
+  /** Finds the place of a series under a version. If that is another aggregate than before, the series is a new object. */
+  place(high: number, low: number, labels: readonly Label[], version: Version): Placed | undefined {
+    const before = this.find(high, low);
+    const scope = version.scopeOf(this.name, labels);
+    if (scope === undefined) {
+      if (before !== undefined) this.#ids.set(high, low, NONE);
+      this.#pass(high, low, labels, version);
+      return undefined;
+    }
+    const metric = this.#metricUnder(scope, version);
+    const output = this.outputOf(metric, filterLabels(labels, { mode: 'without', labels: scope.entry.without }));
+    output.operator = scope.entry.gauges;
+    const series = before?.output === output ? before.series : (before?.series.successor() ?? new Series(high, low));
+    if (series !== before?.series) output.members.push(series);
+    return this.add({ series, output, metric, versionMs: version.fromMs });
+  }
+
+  add(placed: Placed): Placed {
+    this.#ids.set(placed.series.high, placed.series.low, this.#placed.push(placed) - 1);
+    return placed;
+  }
+
+  clusterOf(name: string): Cluster {
+    return entryOf(this.clusters, name, () => new Cluster(this.name, name));
+  }
+
+  metricOf(key: string): Metric {
+    return entryOf(this.metrics, key, () => {
+      const [, cluster, , name] = metricNameOf(key);
+      this.types.noteName(name);
+      return new Metric(key, name, this.clusterOf(cluster));
+    });
+  }
+
+  outputOf(metric: Metric, labels: readonly Label[]): Output {
+    const key = seriesKey(labels);
+    return entryOf(metric.outputs, key, () => {
+      const output = new Output(labels);
+      this.#begin(output, key);
+      return output;
+    });
+  }
+
+  /** Drops the series that will not come back, and the aggregates, metrics and clusters that this leaves empty. */
+  forget(nowMs: number): void {
+    const isGone = ({ timeMs }: Series, { newestMs }: Cluster): boolean =>
+      timeMs < Math.max(newestMs - GAP_MS, nowMs - GONE_MS);
+    const gone = new Set<Series>();
+    for (const metric of this.metrics.values()) {
+      for (const [key, output] of metric.outputs) {
+        output.members = output.members.filter((series) => {
+          const isWaiting = output.slots.some(({ values }) => values?.has(series) === true);
+          const stays = isWaiting || (series.state !== 'moved' && !isGone(series, metric.cluster));
+          if (!stays) gone.add(series);
+          return stays;
+        });
+        if (output.members.length + output.slots.length === 0 && output.timeMs < nowMs) metric.outputs.delete(key);
+      }
+      if (metric.outputs.size === 0) this.metrics.delete(metric.key);
+    }
+    const used = new Set(Array.from(this.metrics.values(), ({ cluster }) => cluster));
+    for (const cluster of this.clusters.values()) if (!used.has(cluster)) this.clusters.delete(cluster.name);
+    this.#keepPlaced((placed) => !gone.has(placed.series));
+    if (nowMs - this.#passed.sinceMs > PASSED_MS) this.#passAnew(NaN, nowMs);
+  }
+
+  #keepPlaced(isKept: (placed: Placed) => boolean): void {
+    const isCurrent = (placed: Placed): boolean => this.find(placed.series.high, placed.series.low) === placed;
+    const kept = this.#placed.filter((placed) => isKept(placed) && isCurrent(placed));
+    if (kept.length === this.#placed.length) return;
+    this.#ids = new FingerprintMap(kept.length);
+    this.#placed = [];
+    for (const placed of kept) this.add(placed);
+  }
+
+  #metricUnder({ key, entry }: Scope, { fromMs }: Version): Metric {
+    const metric = this.metricOf(key);
+    metric.entryType = entry.type ?? (metric.versionMs === fromMs ? metric.entryType : undefined);
+    metric.versionMs = fromMs;
+    return metric;
+  }
+
+  #pass(high: number, low: number, labels: readonly Label[], version: Version): void {
+    if (this.#passed.versionMs !== version.fromMs) this.#passAnew(version.fromMs, this.#passed.sinceMs);
+    this.#passed.ids.set(high, low, 0);
+    this.types.noteName(labelValue(labels, METRIC_NAME));
+    if (version.matches(labels)) this.#passed.matchedKeys.add(seriesKey(labels));
+  }
+
+  #passAnew(versionMs: number, sinceMs: number): void {
+    this.#passed = { versionMs, sinceMs, ids: new FingerprintMap(), matchedKeys: new Set() };
+  }
+}

@@ -1,0 +1,142 @@
+import type { Label } from '@tandem/prometheus/series';
+import type { AggregatePeriod } from '@tandem/records';
+
+import { kindByName } from '../entries/index.ts';
+import { type Aggregated, asAggregated, cutOf, DATED_AFTER_MS, type Form, isRaw } from './form.ts';
+import { type MetricScope, Version } from './version.ts';
+
+/** A record of `deduped`. Times are Unix ms. */
+export interface Arrival {
+  readonly tenant: string;
+  /** It is set if a pair has sent it. */
+  readonly cluster: string | undefined;
+  readonly appendedMs: number;
+  /** The time of its newest sample. */
+  readonly newestMs: number;
+}
+
+export interface FormChange {
+  /** The append time from which it applies, Unix ms. */
+  readonly fromMs: number;
+  readonly form: Form;
+}
+
+export interface FormHistory {
+  /** In the order of their announcement. */
+  readonly changes: readonly FormChange[];
+  /** When its record was appended, Unix ms. */
+  readonly writtenMs: number;
+}
+
+/** A change applies this long after it is in the log, so that everybody who sends knows of it in time. */
+export const NOTICE_MS = 15_000;
+/** How long a store returns a series after its last sample. */
+export const LOOKBACK_MS = 300_000;
+/** For so long after rollup has handed a target over, a metric without a form is aggregated as rollup did. */
+const INHERITED_MS = 300_000;
+/** Rollup has not noted scrape intervals. With this one, an aggregate waits as long as it may. */
+const UNKNOWN_SCRAPE_MS = 1000;
+
+/**
+ * Says which samples a target gets as aggregates. The answer depends only on a record and on what the log has announced,
+ * so those who leave samples out and the one who adds them up agree, whenever each of them gets there.
+ */
+export class Schedule {
+  /** In the order of their announcement. */
+  versions: readonly Version[] = [];
+  /** By the key of a scope. */
+  readonly forms = new Map<string, FormHistory>();
+  #periods: readonly Version[] = [];
+
+  /** What rollup has aggregated before the first version, oldest first. */
+  get periods(): readonly AggregatePeriod[] {
+    return this.#periods.flatMap(({ period }) => period ?? []);
+  }
+
+  /** The last period, if its aggregates have to go on until the first version applies. */
+  get inherited(): AggregatePeriod | undefined {
+    const last = this.#periods.at(-1)?.period;
+    return last?.isOpen === true && last.entries.length > 0 ? last : undefined;
+  }
+
+  /** The append time up to which metrics may be aggregated without a form of their own. */
+  get inheritedUntilMs(): number {
+    return this.inherited === undefined ? -Infinity : (this.versions[0]?.fromMs ?? Infinity) + INHERITED_MS;
+  }
+
+  setPeriods(periods: readonly AggregatePeriod[]): void {
+    this.#periods = periods.map((period) => new Version(period, period.fromMs, period));
+  }
+
+  versionOf({ tenant, cluster = '', appendedMs, newestMs }: Arrival): Version | undefined {
+    const isWithin = ({ period }: Version): boolean =>
+      period !== undefined &&
+      newestMs > (period.starts[`${tenant}\n${cluster}`] ?? period.fromMs) &&
+      (period.isOpen || newestMs <= period.lastMs);
+    return lastBefore(this.versions, appendedMs) ?? this.#periods.findLast(isWithin);
+  }
+
+  /** Returns how a series is aggregated in a record of a version, or `undefined` if it is sent raw. */
+  formOf(version: Version, { key, name, entryType }: MetricScope, appendedMs: number): Aggregated | undefined {
+    const change = lastBefore(this.forms.get(key)?.changes, appendedMs);
+    if (change !== undefined) return asAggregated(change.form);
+    const period = version.period ?? (appendedMs < this.inheritedUntilMs ? this.inherited : undefined);
+    if (period === undefined) return undefined;
+    const kind = entryType ?? kindByName(name);
+    return { kind, isCertain: false, scrapeMs: UNKNOWN_SCRAPE_MS, intervalMs: period.intervalMs };
+  }
+
+  /** Returns when the last change that concerns a metric applies, or has applied. */
+  lastChangeMs(key: string): number {
+    return Math.max(this.versions.at(-1)?.fromMs ?? 0, this.forms.get(key)?.changes.at(-1)?.fromMs ?? 0);
+  }
+
+  /** Returns when the last change that can make a metric's series go raw applies, or has applied. */
+  lastEndMs(key: string): number {
+    const last = this.forms.get(key)?.changes.at(-1);
+    return Math.max(this.versions.at(-1)?.fromMs ?? 0, isRaw(last?.form) ? (last?.fromMs ?? 0) : 0);
+  }
+
+  /**
+   * Returns the time of the stale marker that takes a sample's place, if the store may still return the raw series
+   * beside its aggregate. At first that is the date of the aggregate that has the sample, so that a sum has the series
+   * exactly once at every moment.
+   */
+  markerMsOf(arrival: Arrival, labels: readonly Label[], timeMs: number): number | undefined {
+    const formAt = (appendedMs: number): { readonly key: string; readonly form: Aggregated } | undefined => {
+      const version = this.versionOf({ ...arrival, appendedMs });
+      const scope = version?.scopeOf(arrival.tenant, labels);
+      const form = version && scope && this.formOf(version, scope, appendedMs);
+      return form && { key: scope?.key ?? '', form };
+    };
+    const now = formAt(arrival.appendedMs);
+    if (now === undefined) return undefined;
+    const changes = [...this.versions, ...(this.forms.get(now.key)?.changes ?? [])];
+    const beginnings = changes
+      .map(({ fromMs }) => fromMs)
+      .filter((atMs) => atMs <= arrival.appendedMs && atMs > timeMs - LOOKBACK_MS && formAt(atMs - 1) === undefined);
+    if (beginnings.length === 0) return undefined;
+    const beganMs = Math.max(...beginnings);
+    const { intervalMs } = (formAt(beganMs) ?? now).form;
+    // Later markers are not dated ahead, so that the series may go raw again.
+    const lastEarlyMs = beganMs + 2 * intervalMs + DATED_AFTER_MS;
+    return Math.max(timeMs, cutOf(Math.min(timeMs, lastEarlyMs), intervalMs) + DATED_AFTER_MS);
+  }
+
+  /** Returns from when on a metric may go raw again. Until then, a store would refuse samples older than a marker. */
+  settledMs(key: string): number {
+    const form = asAggregated(this.forms.get(key)?.changes.at(-1)?.form);
+    return form === undefined ? 0 : this.lastChangeMs(key) + 3 * form.intervalMs + 2 * DATED_AFTER_MS;
+  }
+}
+
+function lastBefore<Change extends { readonly fromMs: number }>(
+  changes: readonly Change[] | undefined,
+  timeMs: number,
+): Change | undefined {
+  for (let at = (changes?.length ?? 0) - 1; at >= 0; at--) {
+    const change = changes?.[at];
+    if (change !== undefined && change.fromMs <= timeMs) return change;
+  }
+  return undefined;
+}

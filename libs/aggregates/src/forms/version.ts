@@ -1,0 +1,78 @@
+import type { Label } from '@tandem/prometheus/series';
+import { METRIC_NAME } from '@tandem/promql/syntax';
+import type { AggregatePeriod } from '@tandem/records';
+
+import {
+  type AggregateEntry,
+  entryFinder,
+  isOfPrometheus,
+  isQuantile,
+  type MetricKind,
+  valueOf,
+} from '../entries/index.ts';
+
+/** A target's settings for aggregates. */
+export interface AggregateSettings {
+  readonly entries: readonly AggregateEntry[];
+  /** Its `aggregate_interval`, if it has one. */
+  readonly intervalMs: number | undefined;
+  readonly clusters: AggregatePeriod['clusters'];
+}
+
+/** The series that share a form. `job` is empty if the entry drops that label. */
+export type MetricName = readonly [tenant: string, cluster: string, job: string, name: string];
+
+/** The metric that a series belongs to. */
+export interface MetricScope {
+  /** A {@link MetricName} as JSON. */
+  readonly key: string;
+  readonly name: string;
+  readonly entryType: MetricKind | undefined;
+}
+
+export interface Scope extends MetricScope {
+  readonly entry: AggregateEntry;
+}
+
+/** The settings that apply to the records from some time on. */
+export class Version {
+  readonly settings: AggregateSettings;
+  /** Unix ms. */
+  readonly fromMs: number;
+  /** It is set if rollup has computed it, as it did up to `7b0213ac`. Such a version goes by the samples' own times. */
+  readonly period: AggregatePeriod | undefined;
+  readonly #entryOf: (labels: readonly Label[]) => AggregateEntry | undefined;
+  readonly #matchOf: (labels: readonly Label[]) => unknown;
+
+  constructor(settings: AggregateSettings, fromMs: number, period?: AggregatePeriod) {
+    this.settings = settings;
+    this.fromMs = fromMs;
+    this.period = period;
+    this.#entryOf = entryFinder(settings.entries, period === undefined ? isOfPrometheus : () => false);
+    this.#matchOf = entryFinder(settings.entries.map(({ match }) => ({ match, without: [METRIC_NAME] })));
+  }
+
+  scopeOf(tenant: string, labels: readonly Label[]): Scope | undefined {
+    const entry = this.#entryOf(labels);
+    if (entry === undefined || isQuantile(labels)) return undefined;
+    const { general, ofTenants } = this.settings.clusters;
+    const cluster = valueOf(labels, ofTenants.find((each) => each.tenant === tenant)?.label ?? general);
+    const job = entry.without.includes('job') ? '' : valueOf(labels, 'job');
+    const name = valueOf(labels, METRIC_NAME);
+    return {
+      entry,
+      entryType: entry.type,
+      name,
+      key: JSON.stringify([tenant, cluster, job, name] satisfies MetricName),
+    };
+  }
+
+  /** Whether a selector matches a series, whichever labels that has to drop. */
+  matches(labels: readonly Label[]): boolean {
+    return this.#matchOf(labels) !== undefined;
+  }
+}
+
+export function metricNameOf(key: string): MetricName {
+  return JSON.parse(key) as MetricName;
+}

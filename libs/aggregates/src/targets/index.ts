@@ -1,1 +1,0 @@
-export { type AggregatingTarget, isEnd, planAggregates, planEnds } from './plan-aggregates.ts';

@@ -1,0 +1,96 @@
+// Rebuilds an aggregator's state from its last snapshot, by taking the same steps again.
+import { targetGroup } from '@tandem/admin/log/target-registry';
+import { Aggregation, type AggregationOptions, restoreInto } from '@tandem/aggregates/aggregation';
+import type { Schedule } from '@tandem/aggregates/forms';
+import { readLastRestore } from '@tandem/log';
+import { inTurn } from '@tandem/runtime/time';
+
+import type { AggregatesContext } from './context.ts';
+import { feed } from './feed.ts';
+import { checksumOf, type Journal, type Stored } from './journal.ts';
+import { INHERITED_REACH_MS, readInherited } from './rollup-periods.ts';
+import { eachPartition, offsetIn, type Step, StepReader } from './steps.ts';
+
+export interface Recovered {
+  readonly aggregation: Aggregation;
+  readonly step: Step;
+  /** Why the totals begin anew, if the target has had any. */
+  readonly loss?: string | undefined;
+}
+
+/** @throws {LogError} */
+export async function recover(
+  context: AggregatesContext,
+  schedule: Schedule,
+  journal: Journal,
+  signal: AbortSignal,
+): Promise<Recovered> {
+  const { log, topics, now } = context;
+  const stored = await journal.read();
+  const { inherited: period } = schedule;
+  const isInheriting = period !== undefined && (stored?.start.timeMs ?? now()) < schedule.inheritedUntilMs;
+  const options: AggregationOptions = {
+    schedule,
+    restoredMs: await readLastRestore(log, topics.layout, signal),
+    inherited: isInheriting ? await readInherited(context, period, signal) : [],
+  };
+  if (stored !== undefined && stored.start.offsets.length > 0) return repeat(context, stored, options, signal);
+  const aggregation = new Aggregation(options);
+  if (stored === undefined && isInheriting) {
+    const timeMs = period.lastMs - INHERITED_REACH_MS;
+    const offsets = await eachPartition(context, (partition) => log.offsetAt(topics.deduped, partition, timeMs));
+    return { aggregation, step: { offsets, timeMs } };
+  }
+  const isLost = stored === undefined && schedule.forms.size > 0;
+  const step = isLost ? await whereForwardIs(context) : { offsets: await endsOf(context), timeMs: now() };
+  return { aggregation, step, loss: isLost ? 'the log no longer has their state' : undefined };
+}
+
+function endsOf(context: AggregatesContext): Promise<number[]> {
+  return eachPartition(context, async (partition) => (await context.log.bounds(context.topics.deduped, partition)).end);
+}
+
+/** From there on, it has yet to leave samples out. */
+async function whereForwardIs(context: AggregatesContext): Promise<Step> {
+  const { log, topics, groupPrefix, id } = context;
+  const offsets = await eachPartition(context, async (partition) => {
+    const { start, end } = await log.bounds(topics.deduped, partition);
+    return Math.min(end, (await log.committed(targetGroup(groupPrefix, id), topics.deduped, partition)) ?? start);
+  });
+  return { offsets, timeMs: 0 };
+}
+
+async function repeat(
+  context: AggregatesContext,
+  { start, parts, since }: Stored,
+  options: AggregationOptions,
+  signal: AbortSignal,
+): Promise<Recovered> {
+  const anew = (step: Step, loss: string): Recovered => ({
+    aggregation: new Aggregation({ ...options, inherited: [] }),
+    step,
+    loss,
+  });
+  const last = since.at(-1)?.steps.at(-1) ?? start;
+  const ends = await endsOf(context);
+  if (ends.some((end, partition) => end < offsetIn(last, partition)))
+    return anew(await whereForwardIs(context), 'the samples that they had counted are gone from the log');
+  const aggregation = new Aggregation(options);
+  for (const part of parts) await inTurn(() => restoreInto(aggregation, part));
+  const step = { timeMs: last.timeMs, offsets: ends.map((_, partition) => offsetIn(last, partition)) };
+  const reader = new StepReader(context, [start, step], signal);
+  try {
+    for (const { steps, checksum } of since) {
+      let sum = 0;
+      for (const each of steps) {
+        for await (const records of reader.upTo(each))
+          for (const record of records) await inTurn(() => feed(aggregation, record, context.settings.maxDecodedBytes));
+        sum += checksumOf(aggregation.close(each.timeMs));
+      }
+      if (!Object.is(sum, checksum)) return anew(step, 'the log no longer has the samples that they had counted');
+    }
+  } finally {
+    await reader.close();
+  }
+  return { aggregation, step };
+}

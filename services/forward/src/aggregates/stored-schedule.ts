@@ -1,0 +1,81 @@
+import { Schedule } from '@tandem/aggregates/forms';
+import { LogError, type LogRecord } from '@tandem/log';
+import { PartitionCursor } from '@tandem/log/follow';
+
+import type { AggregatesContext } from './context.ts';
+import { NO_PERIODS, readPeriods } from './rollup-periods.ts';
+import { applyRecord } from './schedule-records.ts';
+
+/** It is well within the notice of a change, so a record is never judged without a change that applies to it. */
+const FRESH_MS = 5000;
+
+/** A copy of what `aggregate-forms` says about one target. */
+export class StoredSchedule {
+  readonly schedule = new Schedule();
+  /** Whether the topic exists. A log on Kafka that an earlier release has made lacks it. */
+  exists = false;
+  /** Whether the rollup of an earlier release still computes the target's aggregates. */
+  isWithRollup = false;
+  readonly #context: AggregatesContext;
+  readonly #cursor: PartitionCursor;
+  #mayHavePeriods = true;
+  /** The last reading. The next one begins when it is over. */
+  #reading: { readonly askedAtMs: number; readonly done: Promise<void> } | undefined;
+
+  constructor(context: AggregatesContext) {
+    this.#context = context;
+    this.#cursor = new PartitionCursor({
+      log: context.log,
+      topic: context.topics.forms,
+      partition: 0,
+      take: ({ records }) => {
+        for (const record of records) this.#take(record);
+      },
+      onRestart: () => {
+        this.schedule.versions = [];
+        this.schedule.forms.clear();
+      },
+    });
+  }
+
+  /** Reads all that has been announced before the call. @throws {LogError} */
+  refresh(): Promise<void> {
+    const before = this.#reading?.done.catch(() => undefined);
+    const done = (before ?? Promise.resolve()).then(() => this.#read());
+    const reading = { askedAtMs: this.#context.now(), done };
+    this.#reading = reading;
+    done.catch(() => (reading.askedAtMs = NaN));
+    return done;
+  }
+
+  /** Makes sure that it has every change that applies to the records which exist now. @throws {LogError} */
+  keepFresh(): Promise<void> {
+    const last = this.#reading;
+    return last !== undefined && Math.abs(this.#context.now() - last.askedAtMs) < FRESH_MS ? last.done : this.refresh();
+  }
+
+  async #read(): Promise<void> {
+    const { stopping } = this.#context;
+    try {
+      await this.#cursor.catchUp(stopping);
+      this.exists = true;
+    } catch (error) {
+      if (!(error instanceof LogError && error.reason === 'unknown-topic')) throw error;
+      this.exists = false;
+    }
+    // The first version brings its own copy of the periods.
+    const needsPeriods = this.schedule.versions.length === 0 && this.#mayHavePeriods && !stopping.aborted;
+    const { periods, isRunning } = needsPeriods ? await readPeriods(this.#context) : NO_PERIODS;
+    const last = periods.at(-1);
+    this.#mayHavePeriods = last !== undefined;
+    this.isWithRollup = isRunning;
+    // The aggregator goes on with the last period, if it can run.
+    if (last !== undefined) this.schedule.setPeriods(periods.with(-1, { ...last, isOpen: this.exists || isRunning }));
+  }
+
+  #take(record: LogRecord): void {
+    const { id, logger, target } = this.#context;
+    const problem = applyRecord(this.schedule, id, record);
+    if (problem !== undefined) logger.warn({ target: target.name, problem }, 'cannot read how a metric is aggregated');
+  }
+}

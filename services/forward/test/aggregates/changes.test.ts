@@ -1,0 +1,206 @@
+// Changes of entries, kills and outages lose and double nothing.
+import { expect, jest, test } from '@jest/globals';
+import { restoreRecord } from '@tandem/log';
+import { Random, testRuns, testSeed } from '@tandem/testing';
+
+import { isSelected, type ReplayPlan } from '../../src/replay/replay-plan.ts';
+import { PARTITIONS } from './pods.ts';
+import { ms, Site, useSites, WEB, worstError } from './site.ts';
+
+useSites();
+
+const OTHER = { aggregate: [{ match: ['other'], without: ['pod'] }] };
+const WIDER = { aggregate: [{ match: ['{job="web"}'], without: ['pod', 'zone'] }] };
+
+/** Four pods in two zones count until `to`. */
+async function siteWith(keys: object, to = Infinity): Promise<Site> {
+  const site = await new Site().start(keys);
+  site.sender.types = { hits_total: 'counter', queue: 'gauge' };
+  for (let pod = 0; pod < 4; pod++) {
+    const labels = { zone: `z${pod >> 1}` };
+    site.sender.add((second) => ({ hits_total: 1e5 + Math.floor(10 * Math.min(second, to)), queue: 5 }), { labels });
+  }
+  return site;
+}
+
+/** Returns the seconds at which a sum of the gauge is more, and those at which it is less, than it should be. */
+function wrongSums(site: Site, to: number): { readonly doubled: number[]; readonly lacking: number[] } {
+  const seconds = Array.from({ length: to - 20 }, (_, index) => 20 + index);
+  const sumAt = (second: number): number => site.reduced.sum('queue', ms(second)) ?? 0;
+  return { doubled: seconds.filter((at) => sumAt(at) > 20), lacking: seconds.filter((at) => sumAt(at) < 20) };
+}
+
+async function change(site: Site, how: string, keys: object): Promise<void> {
+  if (how === 'reload') return site.reload(keys);
+  site.kill();
+  await site.runTo(site.second + 7);
+  await site.start(keys);
+}
+
+/** Where a raw series resumes, neither it nor the total has the step before its first sample. `increase` fills that in. */
+const STEPS = 4 * 150;
+
+const CHANGES = [
+  ['adds the first entry', {}, WEB, 0],
+  ['adds an entry', OTHER, WEB, 0],
+  ['drops another label', WEB, WIDER, 0],
+  ['lengthens the interval', WEB, { ...WEB, aggregate_interval: '1m' }, 0],
+  ['removes an entry', WEB, OTHER, STEPS],
+  ['removes the last entry', WEB, {}, STEPS],
+] as const;
+
+test.each(['reload', 'restart'].flatMap((how) => CHANGES.map((each) => [how, ...each] as const)))(
+  'when a %s %s, each sample counts once',
+  async (how, _, before, after, unbridged) => {
+    const site = await siteWith(before, 350);
+    await site.runTo(161);
+    await change(site, how, after);
+    await site.runTo(500);
+    // A raw series that resumes would have the time of its aggregate again.
+    const growthOf = (store: Site['raw']): number =>
+      unbridged === 0 ? store.growth('hits_total') : growthAcross(store, 120);
+    expect(growthOf(site.reduced)).toBe(site.raw.growth('hits_total') - unbridged);
+    const { doubled, lacking } = wrongSums(site, 480);
+    expect(doubled.length + lacking.length).toBeLessThanOrEqual(unbridged === 0 ? 0 : 5);
+    expect(site.reduced.refused).toEqual([]);
+    expect((await site.replay(after)).select('hits_total')).toEqual(
+      expect.arrayContaining([...site.reduced.select('hits_total')]),
+    );
+  },
+);
+
+/** Returns a counter's growth without that of each raw series across a second at which it was aggregated. */
+function growthAcross(store: Site['raw'], second: number): number {
+  const jumps = store.select('hits_total').map(({ labels, points }) => {
+    const values = points.filter(({ value }) => value !== undefined);
+    const next = values.findIndex(({ timeMs }) => timeMs > ms(second));
+    return 'pod' in labels && next > 0 ? (values[next]?.value ?? 0) - (values[next - 1]?.value ?? 0) : 0;
+  });
+  return store.growth('hits_total') - jumps.reduce((a, b) => a + b);
+}
+
+test.each([
+  ['added', OTHER, WEB, 0],
+  ['changed', WEB, WIDER, 0],
+  ['removed', WEB, {}, STEPS],
+])('a cluster that is held back while an entry is %s counts once', async (_, before, after, unbridged) => {
+  const site = await siteWith(before, 450);
+  await site.runTo(150);
+  site.sender.cut.add(0).add(1);
+  await site.runTo(200);
+  await site.reload(after);
+  await site.runTo(330);
+  site.sender.cut.clear();
+  await site.runTo(560);
+  const growth = unbridged === 0 ? site.reduced.growth('hits_total') : growthAcross(site.reduced, 120);
+  expect(growth).toBe(site.raw.growth('hits_total') - unbridged);
+  expect(wrongSums(site, 540).doubled.length).toBeLessThanOrEqual(unbridged === 0 ? 0 : 8);
+  expect(site.reduced.refused).toEqual([]);
+});
+
+test('an entry that is taken back at once makes the store refuse nothing', async () => {
+  const site = await siteWith(WEB);
+  await site.runTo(55);
+  await site.reload({});
+  await site.runTo(220);
+  expect([site.formsOf('queue'), site.reduced.refused]).toEqual([['raw', 'aggregated', 'raw'], []]);
+});
+
+test('an instance with the old configuration neither sends raw samples nor takes a new entry back', async () => {
+  const site = await siteWith({}, 300);
+  await site.runTo(20);
+  await site.start(WEB);
+  await site.runTo(150);
+  await site.start(WEB);
+  await site.runTo(200);
+  site.kill();
+  await site.runTo(380);
+  expect(site.formsOf('hits_total')).toEqual(['raw', 'aggregated']);
+  expect(site.reduced.growth('hits_total')).toBe(site.raw.growth('hits_total'));
+});
+
+const SEEDS = Array.from({ length: testRuns(3) }, (_, run) => testSeed() + run);
+
+test.each(SEEDS)(
+  'a total grows by what its counters grow, through churn, kills and outages (seed %d)',
+  async (seed) => {
+    const random = new Random(seed);
+    const site = await siteWith(WEB, 600);
+    for (let pod = 0; pod < 12; pod++) {
+      const [from, restart] = [100 + 300 * random.next(), 450 + 50 * random.next()];
+      const page = (second: number): number => Math.floor(second < restart ? 5000 + 3 * second : second - restart);
+      site.sender.add((second) => ({ hits_total: page(second) }), { from, to: from + 60 + 140 * random.next() });
+    }
+    await site.runTo(80);
+    while (site.second < 600) {
+      const fault = random.next();
+      if (fault < 0.4) site.kill();
+      else if (fault < 0.6) site.isStoreDown = true;
+      else if (fault < 0.8) site.sender.cut.add(Math.floor(PARTITIONS * random.next()));
+      await site.runTo(site.second + 1 + Math.floor(40 * random.next()));
+      site.isStoreDown = false;
+      site.sender.cut.clear();
+      if (fault < 0.4) await site.start();
+      await site.runTo(site.second + 1 + Math.floor(20 * random.next()));
+    }
+    await site.runTo(site.second + 90);
+    expect(site.reduced.growth('hits_total')).toBe(site.raw.growth('hits_total'));
+    expect(wrongSums(site, 600)).toEqual({ doubled: [], lacking: [] });
+    expect([site.reduced.refused, site.warnings.filter((text) => text.includes('anew'))]).toEqual([[], []]);
+  },
+);
+
+test.each(['aggregates', 'deduped'])(
+  'totals begin anew, and say so, if the log has lost the end of %s',
+  async (topic) => {
+    const site = await siteWith(WEB);
+    await site.runTo(200);
+    site.kill();
+    for (let partition = 0; partition < PARTITIONS; partition++)
+      site.storage.trim(topic, partition, site.storage.partition(topic, partition).end);
+    await site.start();
+    await site.runTo(360);
+    expect(site.warnings).toContain('the totals of aggregates begin anew');
+    expect(site.formsOf('hits_total')).toEqual(['raw', 'aggregated']);
+    for (let second = 200; second < 350; second++)
+      expect(site.reduced.rate('hits_total', 60_000, ms(second))).toBeLessThan(41);
+    expect(worstError(site, 310, 350, (store, timeMs) => store.rate('hits_total', 60_000, timeMs))).toBeLessThan(0.01);
+  },
+);
+
+test('after a restore, the time that the log lacks is not counted again', async () => {
+  const site = await siteWith(WEB);
+  await site.runTo(150);
+  site.kill();
+  // The store may have had all of this time from the log that was lost.
+  jest.setSystemTime(ms(400));
+  for (const pod of site.sender.pods) pod.next += 255;
+  site.storage.append([restoreRecord('layout', undefined)]);
+  await site.start();
+  await site.runTo(500);
+  expect(site.reduced.growth('hits_total', ms(140))).toBeLessThan(40 * (10 + 100 + 23));
+  expect(site.reduced.rate('hits_total', 60_000, ms(500))).toBeCloseTo(40, 0);
+});
+
+test('aggregates go on when a clock that was ahead is set back', async () => {
+  const site = await siteWith(WEB);
+  await site.runTo(100);
+  jest.setSystemTime(ms(86_400));
+  await jest.advanceTimersByTimeAsync(3000);
+  jest.setSystemTime(ms(103));
+  await site.runTo(260);
+  expect(site.warnings).toContain('the totals of aggregates begin anew');
+  expect(worstError(site, 220, 250, (store, timeMs) => store.rate('hits_total', 60_000, timeMs))).toBeLessThan(0.01);
+});
+
+test('a replay of one cluster has its aggregates', async () => {
+  const site = await siteWith(WEB);
+  await site.runTo(100);
+  const record = site.storage
+    .partition('aggregates', 0)
+    .records.find(({ headers }) => headers['kind'] === 'aggregates');
+  const isReplayed = (cluster: string): boolean =>
+    record !== undefined &&
+    isSelected({ request: { cluster }, state: { fromMs: 0, toMs: Infinity } } as ReplayPlan, record);
+  expect(['c', 'other'].map(isReplayed)).toEqual([true, false]);
+});
