@@ -130,6 +130,21 @@ tests:
               runbook: docs/runbook.md#tandemtopicreplaced
       - { alertname: TandemTopicReplaced, eval_time: 75m, exp_alerts: [] }
 
+  - name: TandemAggregatesBehind
+    interval: 1m
+    input_series:
+      - series: tandem_forward_aggregate_lag_seconds{target="store"}
+        values: 0 120 0 120x20
+    alert_rule_test:
+      - { alertname: TandemAggregatesBehind, eval_time: 12m, exp_alerts: [] }
+      - alertname: TandemAggregatesBehind
+        eval_time: 14m
+        exp_alerts:
+          - exp_labels: { severity: critical, target: store }
+            exp_annotations:
+              summary: 'The aggregates of target store are over a minute behind.'
+              runbook: docs/runbook.md#tandemaggregatesbehind
+
   - name: TandemAccessDenied
     interval: 1m
     input_series:

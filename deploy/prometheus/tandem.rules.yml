@@ -67,6 +67,14 @@ groups:
           summary: 'A topic that {{ $labels.instance }} uses was deleted and created again.'
           runbook: docs/runbook.md#tandemtopicreplaced
 
+      - alert: TandemAggregatesBehind
+        expr: tandem_forward_aggregate_lag_seconds > 60
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The aggregates of target {{ $labels.target }} are over a minute behind.'
+          runbook: docs/runbook.md#tandemaggregatesbehind
+
       - alert: TandemAccessDenied
         expr: sum by (cluster, namespace, job, route, status) (rate(tandem_http_requests_not_admitted_total[5m])) > 0
         for: 15m

@@ -307,7 +307,7 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
         const stepsMs = samples.map(
           (sample, index) => sample.timestampMs - (samples[index - 1]?.timestampMs ?? timestampMs),
         );
-        expect(stepsMs.filter((stepMs) => stepMs !== 1000)).toEqual([10_000]);
+        expect(stepsMs.filter((stepMs) => stepMs !== 1000)).toEqual([9000]);
         // The raw series get only the stale markers that hand them over.
         expect([...reduced.samples('prod').values()].filter(({ length }) => length > 0)).toHaveLength(1);
       });

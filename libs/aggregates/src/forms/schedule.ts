@@ -99,7 +99,7 @@ export class Schedule {
 
   /**
    * Returns the time of the stale marker that takes a sample's place, if the store may still return the raw series
-   * beside its aggregate. At first that is the date of the aggregate that has the sample, so that a sum has the series
+   * beside its aggregate. For a gauge, that is at first the date of the aggregate that has the sample, so that a sum has the series
    * exactly once at every moment.
    */
   markerMsOf(arrival: Arrival, labels: readonly Label[], timeMs: number): number | undefined {
@@ -117,7 +117,8 @@ export class Schedule {
       .filter((atMs) => atMs <= arrival.appendedMs && atMs > timeMs - LOOKBACK_MS && formAt(atMs - 1) === undefined);
     if (beginnings.length === 0) return undefined;
     const beganMs = Math.max(...beginnings);
-    const { intervalMs } = (formAt(beganMs) ?? now).form;
+    const { kind, intervalMs } = (formAt(beganMs) ?? now).form;
+    if (kind === 'counter') return timeMs;
     // Later markers are not dated ahead, so that the series may go raw again.
     const lastEarlyMs = beganMs + 2 * intervalMs + DATED_AFTER_MS;
     return Math.max(timeMs, cutOf(Math.min(timeMs, lastEarlyMs), intervalMs) + DATED_AFTER_MS);
@@ -126,7 +127,7 @@ export class Schedule {
   /** Returns from when on a metric may go raw again. Until then, a store would refuse samples older than a marker. */
   settledMs(key: string): number {
     const form = asAggregated(this.forms.get(key)?.changes.at(-1)?.form);
-    return form === undefined ? 0 : this.lastChangeMs(key) + 3 * form.intervalMs + 2 * DATED_AFTER_MS;
+    return form?.kind !== 'gauge' ? 0 : this.lastChangeMs(key) + 3 * form.intervalMs + 2 * DATED_AFTER_MS;
   }
 }
 

@@ -170,6 +170,16 @@ test.each([
   expect(site.reduced.refused).toEqual([]);
 });
 
+test('the store refuses nothing of a histogram whose pod restarts while it is handed over', async () => {
+  const site = await siteWith();
+  for (let down = 10; down < 110; down += 5)
+    site.sender.add((second) => (second >= down && second < down + 5 ? {} : { took: histogram({}, second) }), {
+      every: 5,
+    });
+  await site.runTo(150);
+  expect([site.formsOf('took'), site.reduced.refused]).toEqual([['raw', 'aggregated'], []]);
+});
+
 test('histograms that say that they are gauges are summed', async () => {
   const site = await siteWith();
   for (const count of [7, 30]) site.sender.add(() => ({ waiting: histogram({ resetHint: 'gauge' }, count) }));
