@@ -130,6 +130,7 @@ test.each([
     ['f › g › A: a', 'f › g › r: a', 'f: b', unread('f', '\\d+:\\d+: ')],
   ],
   ['a file without queries', 'a: 1', []],
+  ['a file that a generator has left empty', 'null\n', []],
   ['a program', 'local g = import "g.libsonnet"; g.new()', [unread('f', 'neither JSON nor YAML')]],
   ['a deep file', `${'['.repeat(50_000)}${']'.repeat(50_000)}`, [unread('f', 'nested too deeply')]],
   ['an odd source', '{"expr":"a","datasource":{"type":{"toString":1}}}', ['f: a']],

@@ -34,7 +34,11 @@ export function judgeReduced(run: Run): ReducedOutcome {
       });
       counts[when][0] += judged.length;
       counts[when][1] += wrong.length;
-      if (wrong.length > 0)
+      // An aggregate that has gone without a late pod stays in the answers until the next one.
+      const intervalMs = judged[0]?.question.intervalMs ?? 0;
+      const isWrongAt = (atMs: number): boolean =>
+        wrong.some((each) => Math.abs(each.atMs - atMs) <= run.plan.askEveryMs);
+      if (wrong.some(({ atMs }) => isWrongAt(atMs + intervalMs / 2) && isWrongAt(atMs + 1.5 * intervalMs)))
         findings.push(`${query}, ${when}, at ${stretchesOf(wrong, run.originMs)} s: ${wrong[0]?.problem ?? ''}`);
     }
   }

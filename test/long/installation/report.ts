@@ -55,7 +55,8 @@ rate of 1 must not be empty. The plain way's figures are in brackets.`,
     ...rulesBlocks(run, rules),
     `A third store gets every job without pod and instance. An answer of it is wrong if it is over ${100 * TOLERANCE}% from
 all that Tandem's raw store has given in the last two scrapes and eight seconds. Live, ${reduced.counts.live[1]} of
-${reduced.counts.live[0]} were wrong, and afterwards ${reduced.counts.afterwards[1]} of ${reduced.counts.afterwards[0]}.`,
+${reduced.counts.live[0]} were wrong, and afterwards ${reduced.counts.afterwards[1]} of ${reduced.counts.afterwards[0]}.
+The run fails if that lasts for more than one aggregate.`,
     ...statements.flatMap(({ command, code, output }) => [
       `\`${command}\` exits with ${String(code)}:`,
       `\`\`\`text\n${output.trimEnd()}\n\`\`\``,

@@ -21,6 +21,8 @@ export interface Slot {
   readonly cutMs: number | undefined;
   /** The append time of its first sample. */
   readonly openedMs: number;
+  /** That of its first sample which came after the interval was due, or 0. */
+  lateMs: number;
   growth: Value | undefined;
   /** Whether the total starts anew with it. */
   isReset: boolean;
@@ -116,7 +118,10 @@ export class Output {
 
   /** Ends a series that the store has raw from a time on. A gauge lacks it from that very time. */
   release(series: Series, timeMs: number, appendedMs: number): void {
-    if (this.kind !== 'gauge') return this.passOn(series, timeMs, appendedMs);
+    if (this.kind !== 'gauge') {
+      this.passOn(series, timeMs, appendedMs);
+      return;
+    }
     const slot = this.#slotAt(Math.floor(timeMs / LEAVING_MS) * LEAVING_MS, undefined, appendedMs);
     for (const later of this.slots) if (later.timeMs >= slot.timeMs) later.values?.delete(series);
     this.#set(series, undefined, slot);
@@ -169,7 +174,9 @@ export class Output {
 
   #slotFor(timeMs: number, appendedMs: number): Slot {
     const cutMs = cutOf(Math.max(timeMs, this.cutMs + 1), this.intervalMs);
-    return this.#slotAt(cutMs + DATED_AFTER_MS, cutMs, appendedMs);
+    const slot = this.#slotAt(cutMs + DATED_AFTER_MS, cutMs, appendedMs);
+    if (appendedMs > cutMs + DELIVERY_MS) slot.lateMs ||= appendedMs;
+    return slot;
   }
 
   #slotAt(timeMs: number, cutMs: number | undefined, openedMs: number): Slot {
@@ -178,13 +185,13 @@ export class Output {
       if (last.timeMs === timeMs && last.cutMs === cutMs) return last;
       at--;
     }
-    const slot = { timeMs, cutMs, openedMs, growth: undefined, isReset: false, values: undefined };
+    const slot = { timeMs, cutMs, openedMs, lateMs: 0, growth: undefined, isReset: false, values: undefined };
     this.slots.splice(at, 0, slot);
     return slot;
   }
 
   /** An interval waits for its own series alone, and for none that has missed the one before. */
-  #isReady({ timeMs, cutMs = 0, openedMs }: Slot, { nowMs, clusterMs, resumedMs, changeMs }: Present): boolean {
+  #isReady({ timeMs, cutMs = 0, openedMs, lateMs }: Slot, { nowMs, clusterMs, resumedMs, changeMs }: Present): boolean {
     // Series that it has never heard of may be on their way.
     if (nowMs < cutMs + (this.isStale ? DELIVERY_MS : 0)) return false;
     // A series that goes raw before the sample's date must not be in it.
@@ -193,8 +200,14 @@ export class Output {
     const fromMs = cutMs - this.intervalMs;
     if (!this.members.some(({ dueMs }) => dueMs <= cutMs && dueMs > fromMs)) return true;
     if (nowMs >= openedMs + SILENT_MS) return true;
-    const backlogMs = Math.max(resumedMs, openedMs > cutMs + LATE_MS ? openedMs : 0);
-    return clusterMs > cutMs && nowMs >= cutMs + DELIVERY_MS && nowMs >= backlogMs + BACKLOG_MS;
+    // If all its series are missing, dedup may be about to fill them in, and an answer now would gain nothing.
+    const hasAny = this.members.some(({ dueMs }) => dueMs > cutMs && dueMs < Infinity);
+    const deadlineMs = Math.max(
+      cutMs + (hasAny ? DELIVERY_MS : BACKLOG_MS),
+      lateMs + (lateMs > cutMs + LATE_MS ? BACKLOG_MS : DELIVERY_MS),
+      resumedMs + BACKLOG_MS,
+    );
+    return clusterMs > cutMs && nowMs >= deadlineMs;
   }
 
   #closeGauge({ timeMs, values }: Slot, points: Point[]): void {

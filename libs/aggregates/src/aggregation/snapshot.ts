@@ -84,6 +84,7 @@ function storedOutput(output: Output, tenant: Tenant): StoredOutput {
       timeMs: slot.timeMs,
       cutMs: slot.cutMs ?? null,
       openedMs: slot.openedMs,
+      lateMs: slot.lateMs,
       growth: numbersOf(slot.growth),
       isReset: slot.isReset,
       values: Array.from(slot.values ?? [], ([series, value]) => ({
@@ -119,8 +120,8 @@ function restoreOutput(stored: StoredOutput, metric: Metric, tenant: Tenant): vo
       const series = output.members[member];
       if (series !== undefined) values.set(series, valueOf(value));
     }
-    const { openedMs, isReset } = slot;
-    const times = { timeMs: slot.timeMs, cutMs: slot.cutMs ?? undefined, openedMs };
+    const { openedMs, lateMs, isReset } = slot;
+    const times = { timeMs: slot.timeMs, cutMs: slot.cutMs ?? undefined, openedMs, lateMs };
     return { ...times, growth: valueOf(slot.growth), isReset, values };
   });
 }

@@ -32,7 +32,7 @@ export const MISFITS = {
     remedy: 'Scrape it more often, or leave it out of the entry.',
   },
   uneven: {
-    problem: 'its samples come at uneven intervals, so the rate of a total would swing',
+    problem: 'its samples come at intervals too uneven for the rate of a total',
     remedy:
       'Set honor_timestamps: false in its scrape config, or set an aggregate_interval that spans several scrapes.',
   },

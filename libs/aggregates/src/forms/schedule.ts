@@ -73,7 +73,8 @@ export class Schedule {
       period !== undefined &&
       newestMs > (period.starts[`${tenant}\n${cluster}`] ?? period.fromMs) &&
       (period.isOpen || newestMs <= period.lastMs);
-    return lastBefore(this.versions, appendedMs) ?? this.#periods.findLast(isWithin);
+    const version = lastBefore(this.versions, appendedMs) ?? this.#periods.findLast(isWithin);
+    return version?.covers(tenant) === true ? version : undefined;
   }
 
   /** Returns how a series is aggregated in a record of a version, or `undefined` if it is sent raw. */
@@ -94,7 +95,7 @@ export class Schedule {
   /** Returns when the last change that can make a metric's series go raw applies, or has applied. */
   lastEndMs(key: string): number {
     const last = this.forms.get(key)?.changes.at(-1);
-    return Math.max(this.versions.at(-1)?.fromMs ?? 0, isRaw(last?.form) ? (last?.fromMs ?? 0) : 0);
+    return Math.max(this.versions.at(-1)?.fromMs ?? 0, isRaw(last?.form) ? last.fromMs : 0);
   }
 
   /**
@@ -107,7 +108,7 @@ export class Schedule {
       const version = this.versionOf({ ...arrival, appendedMs });
       const scope = version?.scopeOf(arrival.tenant, labels);
       const form = version && scope && this.formOf(version, scope, appendedMs);
-      return form && { key: scope?.key ?? '', form };
+      return scope && form && { key: scope.key, form };
     };
     const now = formAt(arrival.appendedMs);
     if (now === undefined) return undefined;

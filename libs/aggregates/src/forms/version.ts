@@ -17,6 +17,8 @@ export interface AggregateSettings {
   /** Its `aggregate_interval`, if it has one. */
   readonly intervalMs: number | undefined;
   readonly clusters: AggregatePeriod['clusters'];
+  /** It is set if the target gets only these. */
+  readonly tenants?: readonly string[] | undefined;
 }
 
 /** The series that share a form. `job` is empty if the entry drops that label. */
@@ -50,6 +52,10 @@ export class Version {
     this.period = period;
     this.#entryOf = entryFinder(settings.entries, period === undefined ? isOfPrometheus : () => false);
     this.#matchOf = entryFinder(settings.entries.map(({ match }) => ({ match, without: [METRIC_NAME] })));
+  }
+
+  covers(tenant: string): boolean {
+    return this.settings.tenants?.includes(tenant) ?? true;
   }
 
   scopeOf(tenant: string, labels: readonly Label[]): Scope | undefined {

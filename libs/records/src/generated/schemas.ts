@@ -17,7 +17,7 @@ import {
 
 /** The versions of a target's entries. It is a record of aggregate-forms (header kind: entries). */
 export interface AggregateEntries extends TypeOf<typeof AGGREGATE_ENTRIES> {}
-export const AGGREGATE_ENTRIES = stored('AggregateEntries', '4710bfff22413b15', {
+export const AGGREGATE_ENTRIES = stored('AggregateEntries', '37297444db025e4a', {
   /** The last few, oldest first. */
   versions: array(
     record('EntriesVersion', {
@@ -31,6 +31,7 @@ export const AGGREGATE_ENTRIES = stored('AggregateEntries', '4710bfff22413b15', 
         }),
       ),
       intervalMs: nullable(long),
+      tenants: nullable(array(string)),
       clusterLabel: string,
       clusterLabels: map(string),
     }),
@@ -77,7 +78,7 @@ export const AGGREGATOR_SNAPSHOT = stored('AggregatorSnapshot', '7fa223b087074e3
  * after its length.
  */
 export interface AggregatorState extends TypeOf<typeof AGGREGATOR_STATE> {}
-export const AGGREGATOR_STATE = stored('AggregatorState', 'b482f0aff7e6bc8d', {
+export const AGGREGATOR_STATE = stored('AggregatorState', 'a046c08daf359f16', {
   /** A metric may continue in the next part. */
   metrics: array(
     record('StoredMetric', {
@@ -118,6 +119,7 @@ export const AGGREGATOR_STATE = stored('AggregatorState', 'b482f0aff7e6bc8d', {
               timeMs: double,
               cutMs: nullable(double),
               openedMs: double,
+              lateMs: double,
               growth: array(double),
               isReset: boolean,
               values: array(

@@ -19,8 +19,8 @@ export function aggregateFindings({ instances }: Facts): readonly Finding[] {
       groupBy(own, ({ labels }) => labels['target'] ?? ''),
       ([target, series]) => {
         const names = series.map(({ labels }) => labels['metric'] ?? '').sort();
-        const named = firstFew(names.filter(Boolean), MAX_NAMED) + (names.includes('') ? ', among others,' : '');
-        return warning(`Target ${target} gets ${named} raw, not as aggregates: ${problem}.`, remedy, '#/');
+        const named = firstFew(names.filter(Boolean), MAX_NAMED) + (names.includes('') ? ' and others' : '');
+        return warning(`Target ${target} gets a metric raw if ${problem}: ${named}.`, remedy, '#/');
       },
     );
   });

@@ -12,6 +12,7 @@ import { nextStep, type Step, StepReader } from './steps.ts';
 import type { StoredSchedule } from './stored-schedule.ts';
 
 const STEP_MS = 500;
+const ROLLUP_LOOK_MS = 2000;
 /** The next aggregator reads the log of at most this time again. */
 const SNAPSHOT_MS = 120_000;
 /** A clock that goes back by less is waited for. */
@@ -59,9 +60,7 @@ export class Aggregator {
   async run(): Promise<void> {
     const { now } = this.#context;
     const { schedule } = this.#stored;
-    for (await this.#stored.refresh(); this.#stored.isWithRollup; await this.#stored.refresh())
-      if (!(await sleep(4 * STEP_MS, this.#stopping))) return;
-    if (this.#stopping.aborted) return;
+    if (!(await this.#waitForRollup())) return;
     const { aggregation, step, loss } = await recover(this.#context, schedule, this.#journal, this.#claim.signal);
     let state = await this.#begin(aggregation, step, loss);
     while (!this.#stopping.aborted && !this.#hasEnded(state)) {
@@ -75,6 +74,13 @@ export class Aggregator {
       this.#hasEnded(state) ? { ...state.step, offsets: [] } : state.step,
       state.aggregation,
     );
+  }
+
+  /** Waits while the rollup of an earlier release computes the aggregates. Returns false if forwarding stops first. */
+  async #waitForRollup(): Promise<boolean> {
+    do await this.#stored.refresh();
+    while (this.#stored.isWithRollup && (await sleep(ROLLUP_LOOK_MS, this.#stopping)));
+    return !this.#stopping.aborted;
   }
 
   async #begin(aggregation: Aggregation, step: Step, loss: string | undefined): Promise<State> {

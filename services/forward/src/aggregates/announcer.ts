@@ -42,6 +42,7 @@ export class Announcer {
     const textOf = (settings: AggregateSettings | undefined): string =>
       JSON.stringify([
         settings?.intervalMs,
+        settings?.tenants,
         settings?.entries.map((each) => [each.match, each.without, each.type, each.gauges]),
       ]);
     return textOf(this.#stored.schedule.versions.at(-1)?.settings) === textOf(this.#settings);

@@ -41,7 +41,8 @@ export async function recover(
     const offsets = await eachPartition(context, (partition) => log.offsetAt(topics.deduped, partition, timeMs));
     return { aggregation, step: { offsets, timeMs } };
   }
-  const isLost = stored === undefined && schedule.forms.size > 0;
+  const hasEntries = (schedule.versions.at(-1)?.settings.entries.length ?? 0) > 0;
+  const isLost = stored === undefined && hasEntries && schedule.forms.size > 0;
   const step = isLost ? await whereForwardIs(context) : { offsets: await endsOf(context), timeMs: now() };
   return { aggregation, step, loss: isLost ? 'the log no longer has their state' : undefined };
 }

@@ -78,17 +78,21 @@ function keyOf(target: string, key: string): Uint8Array {
   return Buffer.from(`${target}/${key}`);
 }
 
-function storedVersion({ entries, intervalMs, clusters }: AggregateSettings, fromMs: number | null): StoredVersion {
+function storedVersion(
+  { entries, intervalMs, clusters, tenants }: AggregateSettings,
+  fromMs: number | null,
+): StoredVersion {
   return {
     fromMs,
     entries: entries.map(({ match, without, type, gauges }) => ({ match, without, type: type ?? null, gauges })),
     intervalMs: intervalMs ?? null,
+    tenants: tenants ?? null,
     clusterLabel: clusters.general,
     clusterLabels: Object.fromEntries(clusters.ofTenants.map(({ tenant, label }) => [tenant, label])),
   };
 }
 
-function settingsOf({ entries, intervalMs, clusterLabel, clusterLabels }: StoredVersion): AggregateSettings {
+function settingsOf({ entries, intervalMs, tenants, clusterLabel, clusterLabels }: StoredVersion): AggregateSettings {
   const ofTenants = Object.entries(clusterLabels).map(([tenant, label]) => ({ tenant, label }));
   return {
     entries: entries.map(({ match, without, type, gauges }) => ({
@@ -98,6 +102,7 @@ function settingsOf({ entries, intervalMs, clusterLabel, clusterLabels }: Stored
       gauges: GAUGE_OPERATORS.find((operator) => operator === gauges) ?? 'sum',
     })),
     intervalMs: intervalMs ?? undefined,
+    tenants: tenants ?? undefined,
     clusters: { general: clusterLabel, ofTenants },
   };
 }

@@ -31,10 +31,7 @@ export class StoredSchedule {
       take: ({ records }) => {
         for (const record of records) this.#take(record);
       },
-      onRestart: () => {
-        this.schedule.versions = [];
-        this.schedule.forms.clear();
-      },
+      onRestart: () => this.#clear(),
     });
   }
 
@@ -62,6 +59,7 @@ export class StoredSchedule {
     } catch (error) {
       if (!(error instanceof LogError && error.reason === 'unknown-topic')) throw error;
       this.exists = false;
+      this.#clear();
     }
     // The first version brings its own copy of the periods.
     const needsPeriods = this.schedule.versions.length === 0 && this.#mayHavePeriods && !stopping.aborted;
@@ -71,6 +69,11 @@ export class StoredSchedule {
     this.isWithRollup = isRunning;
     // The aggregator goes on with the last period, if it can run.
     if (last !== undefined) this.schedule.setPeriods(periods.with(-1, { ...last, isOpen: this.exists || isRunning }));
+  }
+
+  #clear(): void {
+    this.schedule.versions = [];
+    this.schedule.forms.clear();
   }
 
   #take(record: LogRecord): void {

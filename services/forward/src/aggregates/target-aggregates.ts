@@ -71,13 +71,15 @@ export class TargetAggregates {
    */
   start(onSources: () => Promise<void>): void {
     const { target, supervisor, stopping: signal } = this.#context;
-    const problem = 'cannot aggregate, so the target gets the raw series; retrying';
+    const problem = 'cannot start aggregating; retrying';
     const task = { name: `aggregates of ${target.name}`, problem, fields: { target: target.name }, signal };
     this.#joining = supervisor.run(task, async () => {
       if (target.aggregate !== undefined && !this.#stored.exists) {
         await this.refresh();
         if (this.sources.length === 0)
-          throw new Error('the topics of aggregates are missing: run "tandem topics create"');
+          throw new Error(
+            'the topics of aggregates are missing, so all series are sent raw: run "tandem topics create"',
+          );
       }
       while (this.sources.length === 0) if (!(await sleep(LOOK_MS, signal))) return undefined;
       await onSources();

@@ -41,6 +41,7 @@ export function targetSettings(config: TargetConfig): Target {
   const { send, send_interval: sendIntervalMs, max_samples_per_send: maxSamplesPerSend } = config.metadata_config;
   const { write_relabel_configs: rules, tenant_label: label, aggregate: entries } = config;
   const tenancy = tenancyOf(config);
+  const tenants = tenancy.only && [...tenancy.only].sort();
   return {
     name: config.name,
     destination: destinationOf(config),
@@ -61,7 +62,7 @@ export function targetSettings(config: TargetConfig): Target {
       .update(tenancy.routing?.digest ?? '')
       .digest('hex')
       .slice(0, 16),
-    aggregate: entries.length === 0 ? undefined : { entries, intervalMs: config.aggregate_interval },
+    aggregate: entries.length === 0 ? undefined : { entries, intervalMs: config.aggregate_interval, tenants },
     queue: queueSettings(config.queue_config),
     metadata: { send, sendIntervalMs, maxSamplesPerSend },
     sendExemplars: config.send_exemplars,

@@ -70,6 +70,18 @@ test.each([-7, -3, 4, 7])('a failover that moves the scrapes by %d s changes no 
   ).toBeLessThan(0.01);
 });
 
+test('a hole in a job that dedup fills, one pod after the other, changes no answer afterwards', async () => {
+  const site = await siteWith();
+  site.sender.add(() => ({ up: 1 }), { every: 5 });
+  const pods = [site.sender.add(HITS), site.sender.add(HITS)];
+  await site.runTo(180);
+  for (const pod of pods) pod.delay = 22;
+  await site.runTo(230);
+  for (const pod of pods) pod.delay = 0;
+  await site.runTo(330);
+  expect(worstError(site, 170, 310, (store, timeMs) => store.rate('hits_total', 60_000, timeMs))).toBeLessThan(0.01);
+});
+
 test('a backlog whose queues resume apart gives the same answers, and the metric stays aggregated', async () => {
   const site = await siteWith();
   for (let pod = 0; pod < 4; pod++) site.sender.add((second) => ({ ...HITS(second), queue: 3 }));

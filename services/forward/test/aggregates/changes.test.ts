@@ -193,6 +193,14 @@ test('aggregates go on when a clock that was ahead is set back', async () => {
   expect(worstError(site, 220, 250, (store, timeMs) => store.rate('hits_total', 60_000, timeMs))).toBeLessThan(0.01);
 });
 
+test('a target that gains a tenant gets its series raw until they have a form', async () => {
+  const site = await siteWith({ ...WEB, tenants: ['other'] });
+  await site.runTo(100);
+  await site.reload({ ...WEB, tenants: ['other', 't'] });
+  await site.runTo(250);
+  expect(site.formsOf('hits_total')).toEqual(['raw', 'aggregated']);
+});
+
 test('a replay of one cluster has its aggregates', async () => {
   const site = await siteWith(WEB);
   await site.runTo(100);

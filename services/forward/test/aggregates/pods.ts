@@ -24,6 +24,8 @@ export interface Pod extends Required<Omit<PodOptions, 'ageAt'>>, Pick<PodOption
   /** The second of its next scrape. */
   next: number;
   every: number;
+  /** The seconds for which its scrapes are held up. */
+  delay: number;
   names: readonly string[];
 }
 
@@ -47,7 +49,7 @@ export class Sender {
     const { every = 15, from = 0, to = Infinity } = options;
     const labels = { cluster: 'c', job: 'web', pod: `p${this.pods.length}`, ...options.labels };
     const next = from + ((0.37 * every * this.pods.length + 1) % every);
-    const pod = { ...options, page, labels, every, from, to, next, names: [] };
+    const pod = { ...options, page, labels, every, from, to, next, delay: 0, names: [] };
     this.pods.push(pod);
     return pod;
   }
@@ -74,7 +76,7 @@ export class Sender {
   #scrape(pod: Pod, second: number): SeriesInput[] {
     const series: SeriesInput[] = [];
     // The stale markers of a target that has gone come over a scrape late.
-    for (; pod.next + (pod.next >= pod.to ? 1.1 * pod.every : 0) <= second; pod.next += pod.every) {
+    for (; pod.next + (pod.next >= pod.to ? 1.1 * pod.every : pod.delay) <= second; pod.next += pod.every) {
       const atSecond = pod.next - (pod.ageAt?.(pod.next) ?? 0);
       const timestampMs = this.#startMs + Math.round(atSecond * 1000);
       const values = pod.next >= pod.to ? {} : pod.page(atSecond);

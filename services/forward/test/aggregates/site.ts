@@ -157,7 +157,7 @@ export class Site {
       groupPrefix: '',
       settings: {
         targets: [],
-        topics: { sources: ['deduped'], rejects: 'rejects' },
+        topics: { sources: ['deduped', 'rollups'], rollups: 'rollups', rejects: 'rejects' },
         aggregation: { topics, clusters: { general: 'cluster', ofTenants: [] } },
         commitIntervalMs: 5000,
         retention: { timeMs: 86_400_000, bytes: undefined },

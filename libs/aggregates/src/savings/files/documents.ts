@@ -36,7 +36,9 @@ function parseYaml(text: string, linesBefore: number): Outcome<unknown> {
     return failure(`${linesBefore + line}:${column}: ${message}`);
   }
   const plain = document.root && plainOf(document.root);
-  return typeof plain === 'string' && plain !== '' ? failure('it is neither JSON nor YAML with keys') : success(plain);
+  return typeof plain === 'string' && !/^(?:|null|~)$/u.test(plain)
+    ? failure('it is neither JSON nor YAML with keys')
+    : success(plain);
 }
 
 /** What an alias stands for has been found at its anchor, unless it is a query by itself. */

@@ -95,7 +95,9 @@ export function needsOf(readers: Readers): Needs {
         const ids = config.forward.targets.flatMap(({ name: target, aggregate }) =>
           aggregate.length > 0 ? idOfTarget(registry, target) : [],
         );
-        return held([...ids.flatMap((own) => [targetGroup(prefix, own), aggregatorGroup(prefix, own)]), ...others], 0);
+        // That of a target which has lost its entries no longer moves.
+        const rest = others.filter((group) => !group.startsWith(aggregatorGroup(prefix, '')));
+        return held([...ids.flatMap((own) => [targetGroup(prefix, own), aggregatorGroup(prefix, own)]), ...rest], 0);
       }
       case 'tallies':
         // While dedup is stopped this topic does not grow, and its last minute is needed however old it gets.

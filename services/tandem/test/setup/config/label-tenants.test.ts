@@ -20,8 +20,9 @@ test.each([
   ['shop', undefined, undefined],
   ['anonymous', {}, undefined],
 ])('rules of the tenant %s beside the tenant_from %j are told to select %s', (tenant, from, matcher) => {
-  expect(warningsOf(from, { tenants: [{ tenant, rule_files: ['team.yml'] }] })).toEqual(
-    matcher === undefined ? [] : [expect.stringContaining(`rollup.rule_files, add ${matcher} to each selector`)],
+  const warnings = warningsOf(from, { tenants: [{ tenant, rule_files: ['team.yml'] }] });
+  expect(warnings.map((text) => /rollup\.rule_files, add (.*) to each selector/u.exec(text)?.[1])).toEqual(
+    matcher === undefined ? [] : [matcher],
   );
 });
 
