@@ -127,7 +127,7 @@ describe('a metric that would be sent raw is named, and never proposed', () => {
     ['less often than every two minutes', inventoryOf(['queue'], {}, 150_000)],
     ['has the labels that an aggregate would have', colliding],
   ])('%s', (problem, inventory) => {
-    const [judged] = judgeEntries({ entries: [ENTRY], intervalMs: undefined }, inventory, []);
+    const [judged] = judgeEntries({ entries: [{ ...ENTRY, match: ['queue'] }], intervalMs: undefined }, inventory, []);
     expect(judged).toMatchObject({ series: 0, problems: [expect.stringContaining(problem)] });
     expect(proposeEntries({ inventory, queries: [read('sum(queue)')], isDroppable: isOfPods }).entries).toEqual([]);
   });

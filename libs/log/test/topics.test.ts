@@ -23,9 +23,18 @@ describe('the topics', () => {
     }
     const compacted = [...all().values()].filter((one) => one.policy === 'compact').map((one) => one.name);
     expect(compacted.sort()).toEqual(
-      ['alerts', 'clusters', 'instances', 'layout', 'members', 'nflog', 'silences', 'window-index', 'windows'].map(
-        (id) => `tandem.${id}`,
-      ),
+      [
+        'aggregate-forms',
+        'alerts',
+        'clusters',
+        'instances',
+        'layout',
+        'members',
+        'nflog',
+        'silences',
+        'window-index',
+        'windows',
+      ].map((id) => `tandem.${id}`),
     );
   });
 

@@ -4,7 +4,7 @@ import { matchesAll } from '@tandem/promql';
 import { metricOf, parseSelector, type Selector } from '@tandem/promql/syntax';
 import { entryOf } from '@tandem/runtime/maps';
 
-import { type AggregateEntry, entryFinder, isQuantile } from '../entries/index.ts';
+import { type AggregateEntry, entryFinder, isQuantile, NO_MERGED_QUANTILES } from '../entries/index.ts';
 import { effectOn, namedLabels } from './effects.ts';
 import { type Inventory, keysWithout, type Seen, valueCounts } from './inventory.ts';
 import { mayOverlap } from './overlap.ts';
@@ -40,8 +40,10 @@ export function judgeEntries(
     const treatments = new Map(metrics.map((each) => [each.metric, treatmentOf(each, settings, inventory)]));
     const present = [...treatments.values()];
     const series = present.flatMap(({ taken }) => taken);
-    const perMinute = present.map(
-      ({ taken, intervalMs: own }) => (keysWithout(taken, entry.without).size * 60_000) / own,
+    // A selector without a name is meant for whatever fits.
+    const summaries = metrics.filter(
+      ({ metric, series: own }) =>
+        own.some(({ labels }) => isQuantile(labels)) && selectorsOf(entry).map(metricOf).includes(metric),
     );
     const effects = new Effects(entry, inventory, (metric) =>
       entryOf(treatments, metric, () => treatmentOf({ metric, series: [], others: [] }, settings, inventory)),
@@ -52,11 +54,18 @@ export function judgeEntries(
       series: series.length,
       aggregates: keysWithout(series, entry.without).size,
       samplesPerMinute: inventory.samplesPerMinute(series),
-      aggregateSamplesPerMinute: Math.round(perMinute.reduce((a, b) => a + b, 0)),
-      problems: present.flatMap(({ problems }) => problems),
+      aggregateSamplesPerMinute: Math.round(present.reduce((sum, each) => sum + each.samplesPerMinute, 0)),
+      problems: [
+        ...summaries.map(({ metric }) => `${metric}: ${NO_MERGED_QUANTILES}, so they are sent raw`),
+        ...present.flatMap(({ problems }) => problems),
+      ],
       queries: queries.flatMap((query) => effects.worstOn(query) ?? []),
     };
   });
+}
+
+function selectorsOf({ match }: AggregateEntry): readonly Selector[] {
+  return match.map(parseSelector).flatMap((parsed) => (parsed.ok ? parsed.value : []));
 }
 
 /** What one entry does to queries. */
@@ -72,9 +81,9 @@ class Effects {
     { readonly series: readonly Seen[]; readonly labels: ReadonlyMap<string, number> }
   >();
 
-  constructor({ match, without }: AggregateEntry, inventory: Inventory, treatments: (metric: string) => Treatment) {
-    this.#without = without;
-    this.#selectors = match.map(parseSelector).flatMap((parsed) => (parsed.ok ? parsed.value : []));
+  constructor(entry: AggregateEntry, inventory: Inventory, treatments: (metric: string) => Treatment) {
+    this.#without = entry.without;
+    this.#selectors = selectorsOf(entry);
     this.#inventory = inventory;
     this.#treatmentOf = treatments;
     const named = this.#selectors.map(metricOf);

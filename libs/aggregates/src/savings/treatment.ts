@@ -1,5 +1,7 @@
 // What an entry would make of one metric.
-import { type AggregateEntry, isQuantile, kindByName, NO_MERGED_QUANTILES } from '../entries/index.ts';
+import { groupBy } from '@tandem/runtime/maps';
+
+import { type AggregateEntry, isQuantile, kindByName } from '../entries/index.ts';
 import { intervalOf } from '../forms/find-form.ts';
 import { asAggregated, isRaw, type Misfit, MISFITS } from '../forms/form.ts';
 import { type Inventory, keysWithout, scrapeIntervalOf, type Seen } from './inventory.ts';
@@ -22,6 +24,8 @@ export interface Treatment {
   readonly intervalMs: number;
   /** The series that aggregates would stand for. */
   readonly taken: readonly Seen[];
+  /** The samples that those aggregates would have in a minute. */
+  readonly samplesPerMinute: number;
   /** Why others would be sent raw, or why the aggregates would be wrong. */
   readonly problems: readonly string[];
 }
@@ -41,20 +45,25 @@ export function treatmentOf({ metric, series, others }: Matched, settings: Setti
   const scrapeMs =
     Math.max(0, ...aggregated.map((form) => form.scrapeMs)) || (scrapeIntervalOf(series) ?? USUAL_SCRAPE_MS);
   const problems = [
-    ...(mergeable.length < series.length
-      ? [`${NO_MERGED_QUANTILES}, so they are sent raw; add quantile="" to match`]
-      : []),
     ...(settings.type !== undefined && (stated ?? settings.type) !== settings.type
       ? [`its metadata says that it is a ${stated}, and the entry that it is a ${settings.type}`]
       : []),
     ...Array.from(misfits, (misfit) => `it is sent raw, because ${MISFITS[misfit].problem}. ${MISFITS[misfit].remedy}`),
   ];
+  const intervalMs = intervalOf(scrapeMs, settings.intervalMs);
+  const taken = misfits.has('twin') ? [] : mergeable.filter((seen) => !isRaw(formOf(seen)));
+  const byInterval = groupBy(taken, (seen) => asAggregated(formOf(seen))?.intervalMs ?? intervalMs);
+  const perMinute = Array.from(
+    byInterval,
+    ([ownMs, own]) => (keysWithout(own, settings.without).size * 60_000) / ownMs,
+  );
   return {
     kind: aggregated[0]?.kind ?? settings.type ?? stated ?? (kindByName(metric) === 'counter' ? 'counter' : undefined),
     gauges: settings.gauges,
     scrapeMs,
-    intervalMs: intervalOf(scrapeMs, settings.intervalMs),
-    taken: misfits.has('twin') ? [] : mergeable.filter((seen) => !isRaw(formOf(seen))),
+    intervalMs,
+    taken,
+    samplesPerMinute: perMinute.reduce((a, b) => a + b, 0),
     problems: problems.map((problem) => `${metric}: ${problem}`),
   };
 }

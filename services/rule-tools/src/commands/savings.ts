@@ -1,30 +1,23 @@
-import { existsSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
 
 import { CommandExit } from '@tandem/admin/command-exit';
-import { filesMatching } from '@tandem/admin/glob';
 import type { Answer, Host } from '@tandem/admin/operation/operation';
 import type { Arguments } from '@tandem/admin/operation/parameters';
 import { formatTable } from '@tandem/admin/terminal/output';
 import { counted, firstFew, printable } from '@tandem/admin/text/words';
-import type { QueryFile } from '@tandem/aggregates/savings';
 import { describeCertainty, describeReduction, type EntrySavings, type Savings } from '@tandem/api/savings';
 import type { RollupConfig } from '@tandem/rollup/setup';
 import { formatDuration } from '@tandem/runtime/config';
-import { readTextFile } from '@tandem/runtime/config/text-file';
-import { describeError } from '@tandem/runtime/errors';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { findSavings, savingsRequest } from '../savings/find-savings.ts';
+import { readQueryFiles } from '../savings/read-files.ts';
 import type { SAVINGS } from './parameters.ts';
 
 /** Runs `tandem savings`. It fails if an entry has a problem, changes a query, or may change one that is unread. */
 export function runSavings(args: Arguments<typeof SAVINGS>, host: Host<RollupConfig>): Promise<Answer> {
   const { match, without, gauges, tenant, cluster, limit, windowMs, nowMs } = args;
-  const files = args.files.flatMap((pattern) => {
-    const matches = filesMatching([pattern]);
-    return (matches.length === 0 ? [pattern] : matches).map(readFile);
-  });
+  const files = readQueryFiles(args.files);
   const entry = { match, without, gauges, type: args.type === 'by-name' ? undefined : args.type };
   return host.withLog(async ({ log, config }) => {
     const question = { ...entry, files, tenant, cluster, limit, fromMs: nowMs - windowMs, toMs: nowMs };
@@ -43,15 +36,6 @@ export function runSavings(args: Arguments<typeof SAVINGS>, host: Host<RollupCon
 function isHeapHalfFull(): boolean {
   const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
   return used > limit / 2;
-}
-
-function readFile(name: string): QueryFile {
-  try {
-    return { name, text: readTextFile(name) };
-  } catch (error) {
-    if (!existsSync(name)) throw CommandExit.usage(describeError(error));
-    return { name, text: '', problem: describeError(error) };
-  }
 }
 
 function formatSavings(savings: Savings, window: string): string {

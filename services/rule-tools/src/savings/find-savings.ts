@@ -13,14 +13,13 @@ import {
   readQuery,
   type ReadQuery,
   scrapeIntervalOf,
-  type Seen,
 } from '@tandem/aggregates/savings';
 import type { FileAccount, Reduction, Savings } from '@tandem/api/savings';
 import { type ProgressReader, type RecordReader, topicName } from '@tandem/log';
-import { labelValue, TYPE_AND_UNIT } from '@tandem/promql';
+import { TYPE_AND_UNIT } from '@tandem/promql';
 import type { RollupConfig } from '@tandem/rollup/setup';
 import { clusterLabelsOf } from '@tandem/rule-sources';
-import { clusterLabelOf, type ClusterLabels } from '@tandem/rules/groups';
+import type { ClusterLabels } from '@tandem/rules/groups';
 
 import { InventoryReader, type InventoryRequest } from './read-inventory.ts';
 
@@ -34,7 +33,6 @@ export interface SavingsQuestion
 
 export interface SavingsRequest extends SavingsQuestion, InventoryRequest {
   readonly targets: readonly ({ readonly name: string; readonly id: string } & Entries)[];
-  readonly clusters: ClusterLabels;
 }
 
 export type SavingsOutcome =
@@ -89,7 +87,7 @@ export async function findSavings(
   const isProposed = (label: string): boolean =>
     mayGo(label) && (match.length === 0 && without.length > 0 ? without.includes(label) : !OWNERS.includes(label));
   const inForce: Savings['targets'][number][] = [];
-  for (const target of targets) inForce.push(savedBy(target, inventory, await reader.aggregatesOf(target.id), request));
+  for (const target of targets) inForce.push(savedBy(target, inventory, await reader.aggregatesOf(target.id)));
   const proposed = proposeEntries({ inventory, queries, isDroppable: isProposed });
   const unused = files.length === 0 ? [] : proposed.unused;
   const savings: Savings = {
@@ -147,14 +145,11 @@ function savedBy(
   target: SavingsRequest['targets'][number],
   raw: Inventory,
   aggregates: Inventory,
-  { cluster, clusters }: SavingsRequest,
 ): Savings['targets'][number] {
-  const isOwn = ({ tenant, labels }: Seen): boolean =>
-    cluster === undefined || labelValue(labels, clusterLabelOf(clusters, tenant)) === cluster;
   return {
     name: target.name,
     series: judgeEntries(target, raw, []).reduce((sum, { series }) => sum + series, 0),
-    aggregates: [...aggregates.metrics.values()].flat().filter(isOwn).length,
+    aggregates: [...aggregates.metrics.values()].flat().length,
   };
 }
 

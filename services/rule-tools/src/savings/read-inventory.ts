@@ -3,16 +3,18 @@ import { Inventory, type Seen } from '@tandem/aggregates/savings';
 import { hasRecords, type LogRecord, type RecordReader } from '@tandem/log';
 import { fromMessage, type HistogramMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
-import { FingerprintMap, sortedLabels, type Value } from '@tandem/promql';
+import { FingerprintMap, labelValue, sortedLabels, type Value } from '@tandem/promql';
 import { HEADER, isAggregates, isBody } from '@tandem/records';
 import { type Family, inflate, type SampleReader, strip, toV1 } from '@tandem/remote-write';
 import { readBody } from '@tandem/rollup/offline';
 import { entryOf } from '@tandem/runtime/maps';
+import { clusterLabelOf, type ClusterLabels } from '@tandem/rules/groups';
 
 export interface InventoryRequest {
   readonly topics: { readonly deduped: string; readonly aggregates: string };
   readonly tenant?: string | undefined;
   readonly cluster?: string | undefined;
+  readonly clusters: ClusterLabels;
   /** Times of the log, Unix ms. */
   readonly fromMs: number;
   readonly toMs: number;
@@ -37,7 +39,8 @@ export class InventoryReader {
     const { topics, cluster } = this.#request;
     return this.#read(
       topics.deduped,
-      (headers) => isBody(headers) && (cluster ?? headers[HEADER.cluster]) === headers[HEADER.cluster],
+      // The series of senders that are no pair have their cluster only as a label.
+      (headers) => isBody(headers) && [cluster, undefined].includes(cluster && headers[HEADER.cluster]),
     );
   }
 
@@ -48,10 +51,15 @@ export class InventoryReader {
   }
 
   async #read(topic: string, isWanted: (headers: LogRecord['headers']) => boolean): Promise<Inventory> {
-    const { tenant, fromMs, toMs, maxDecodedBytes } = this.#request;
+    const { tenant, cluster, clusters, fromMs, toMs, maxDecodedBytes } = this.#request;
     const inventory = new Inventory(toMs - fromMs);
     const readers = new Map<string, TenantReader>();
     const described = new Set<string>();
+    const readerOf = (own: string): TenantReader => {
+      const isInCluster = (labels: readonly Label[]): boolean =>
+        cluster === undefined || labelValue(labels, clusterLabelOf(clusters, own)) === cluster;
+      return entryOf(readers, own, () => new TenantReader(inventory, own, isInCluster));
+    };
     for (let partition = (await this.#log.partitions(topic)) - 1; partition >= 0; partition--) {
       const from = await this.#log.offsetAt(topic, partition, Math.max(0, fromMs));
       const until = await this.#log.offsetAt(topic, partition, toMs + 1);
@@ -61,11 +69,7 @@ export class InventoryReader {
           const own = record.headers[HEADER.tenant] ?? '';
           if (!isWanted(record.headers) || (tenant ?? own) !== own) continue;
           const problem = readBody(record, maxDecodedBytes, ({ pair }, span) =>
-            entryOf(readers, own, () => new TenantReader(inventory, own)).at(
-              pair?.cluster,
-              span.maxTimestampMs,
-              record.timestampMs,
-            ),
+            readerOf(own).at(`${partition} ${pair?.cluster ?? ''}`, span.maxTimestampMs, record.timestampMs),
           );
           if (problem !== undefined) this.unreadable++;
           else inventory.types.declare(familiesIn(record, described, maxDecodedBytes));
@@ -76,33 +80,40 @@ export class InventoryReader {
   }
 }
 
+const UNWANTED = -1;
+
 /** Enters the samples of one tenant into an inventory. */
 class TenantReader implements SampleReader {
   readonly #inventory: Inventory;
   readonly #tenant: string;
+  readonly #isWanted: (labels: readonly Label[]) => boolean;
   readonly #ids = new FingerprintMap();
   readonly #all: Seen[] = [];
-  readonly #newestMs = new Map<string | undefined, number>();
+  readonly #newestMs = new Map<string, number>();
   /** The time of the cluster's newest sample, unless the whole cluster is behind. */
   #presentMs = -Infinity;
   #series: { readonly high: number; readonly low: number; readonly labels: readonly Label[] } | undefined;
 
-  constructor(inventory: Inventory, tenant: string) {
+  constructor(inventory: Inventory, tenant: string, isWanted: (labels: readonly Label[]) => boolean) {
+    this.#isWanted = isWanted;
     this.#inventory = inventory;
     this.#tenant = tenant;
   }
 
-  /** Turns to a record. */
-  at(cluster: string | undefined, ownNewestMs: number, appendedMs: number): this {
-    const newestMs = Math.max(this.#newestMs.get(cluster) ?? 0, Math.min(ownNewestMs, appendedMs));
-    this.#newestMs.set(cluster, newestMs);
+  /** Turns to a record. Partitions are read one after the other, so a sender is a cluster in one of them. */
+  at(sender: string, ownNewestMs: number, appendedMs: number): this {
+    const newestMs = Math.max(this.#newestMs.get(sender) ?? 0, Math.min(ownNewestMs, appendedMs));
+    this.#newestMs.set(sender, newestMs);
     this.#presentMs = appendedMs - newestMs > LATE_MS ? -Infinity : newestMs;
     return this;
   }
 
   series(high: number, low: number, readLabels: () => readonly Label[]): number {
-    this.#series = { high, low, labels: this.#ids.get(high, low) === undefined ? sortedLabels(readLabels()) : [] };
-    return 0;
+    const id = this.#ids.get(high, low);
+    const labels = id === undefined ? sortedLabels(readLabels()) : [];
+    if (id === undefined && !this.#isWanted(labels)) this.#ids.set(high, low, UNWANTED);
+    this.#series = { high, low, labels };
+    return id === UNWANTED ? UNWANTED : 0;
   }
 
   /** A series that only ends in the span does not count. */

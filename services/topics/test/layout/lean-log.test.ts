@@ -21,12 +21,12 @@ async function partitionsAfter(existing: typeof TOPICS): Promise<number> {
 }
 
 test('a new log on Kafka gives its small topics one partition each', async () => {
-  expect(await partitionsAfter([])).toBe(104);
+  expect(await partitionsAfter([])).toBe(106);
 });
 
 test.each([
   ['a log that lacks a topic', TOPICS.filter(({ name }) => name !== topic('nflog'))],
   ['a log that has only had silences', TOPICS.filter(({ name }) => name === topic('silences'))],
 ])('%s keeps the same number in all', async (_, existing) => {
-  expect(await partitionsAfter(existing)).toBe(160);
+  expect(await partitionsAfter(existing)).toBe(176);
 });
