@@ -180,6 +180,7 @@ export class TargetForwarder {
       ...this.#options,
       now: this.#wallNow,
       positions: (tenant) => positions.read(tenant),
+      unwritten: () => this.#aggregates?.head(),
       signal: this.#stopping.signal,
     });
     const membership = await groups.join({
@@ -257,8 +258,9 @@ export class TargetForwarder {
       return Promise.resolve();
     };
     const claim = { topic, partition, position: record.offset, signal: new AbortController().signal, commit };
+    const records = [this.#aggregates?.asBody(record) ?? record];
     const reader: Reader = {
-      read: () => Readable.from([{ topic, partition, records: [record], nextOffset: end, end }]),
+      read: () => Readable.from([{ topic, partition, records, nextOffset: end, end }]),
       bounds: () => Promise.resolve({ start: record.offset, end }),
     };
     await this.#track(claim, { until: end }, reader);

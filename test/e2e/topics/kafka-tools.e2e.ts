@@ -106,7 +106,9 @@ describeWith('topics that Kafka’s own tools have changed', () => {
     expect(states['log']).toBe('warning');
     const text = texts['log']?.replaceAll(backend.prefix, '');
     expect(text).toContain('partitions 1; retention 6h ');
-    expect(text).toContain('retention.bytes is unlimited instead of 1MiB in samples, deduped, partials, rollups.');
+    expect(text).toContain(
+      'retention.bytes is unlimited instead of 1MiB in samples, deduped, partials, rollups and 1 more.',
+    );
     expect(text).toContain('retention.ms is 1h instead of 6h in deduped.');
     expect(text).toContain('segment.ms is 60000 instead of 86400000 in windows');
     expect(text).toMatch(/stay unused: partitions is 2 instead of 1 in samples/u);

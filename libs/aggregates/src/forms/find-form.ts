@@ -47,9 +47,11 @@ export function intervalOf(scrapeMs: number, minIntervalMs = MIN_INTERVAL_MS): n
  */
 export function findType(facts: MetricFacts, movement: Movement): Typed | Raw | undefined {
   const { entryType, declared, standing } = facts;
-  const stated = movement.stated ?? entryType ?? declared;
-  if (stated === 'counter' || stated === 'gauge') return { kind: stated, isCertain: true };
   const known = asAggregated(standing);
+  // Metadata names no job, so it may be that of another exporter. Alone it overturns nothing that was certain.
+  const isBorneOut = declared === 'gauge' ? movement.goesDown : movement.keepsRising;
+  const stated = movement.stated ?? entryType ?? (known?.isCertain !== true || isBorneOut ? declared : undefined);
+  if (stated === 'counter' || stated === 'gauge') return { kind: stated, isCertain: true };
   if (known?.isCertain === true) return { kind: known.kind, isCertain: true };
   if (known?.kind === 'counter') return movement.goesDown ? CONTRADICTED : { kind: 'counter', isCertain: false };
   if (known?.kind === 'gauge')

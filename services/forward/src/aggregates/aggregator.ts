@@ -14,7 +14,7 @@ import type { StoredSchedule } from './stored-schedule.ts';
 const STEP_MS = 500;
 const ROLLUP_LOOK_MS = 2000;
 /** The next aggregator reads the log of at most this time again. */
-const SNAPSHOT_MS = 120_000;
+export const SNAPSHOT_MS = 120_000;
 /** A clock that goes back by less is waited for. */
 const CLOCK_STEP_MS = 60_000;
 /** Each review logs no more of the metrics that go raw. */
@@ -138,8 +138,9 @@ export class Aggregator {
       await reader.close();
     }
     if (outOfOrder > 0) metrics.dropped.inc({ target: target.name, reason: 'aggregate-out-of-order' }, outOfOrder);
-    if (reader.hasLost)
-      logger.warn({ target: target.name }, 'retention has removed samples before they were aggregated');
+    if (reader.lostOffsets === 0) return;
+    metrics.lostToRetention.inc({ target: target.name }, reader.lostOffsets);
+    logger.error({ target: target.name }, 'retention has removed samples before they were aggregated');
   }
 
   async #announce(forms: ReadonlyMap<string, Form>): Promise<void> {

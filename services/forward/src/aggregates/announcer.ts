@@ -43,6 +43,8 @@ export class Announcer {
       JSON.stringify([
         settings?.intervalMs,
         settings?.tenants,
+        settings?.clusters.general,
+        settings?.clusters.ofTenants.map(({ tenant, label }) => `${tenant} ${label}`).sort(),
         settings?.entries.map((each) => [each.match, each.without, each.type, each.gauges]),
       ]);
     return textOf(this.#stored.schedule.versions.at(-1)?.settings) === textOf(this.#settings);

@@ -1,5 +1,5 @@
 import type { AggregateSettings } from '@tandem/aggregates/forms';
-import type { ConsumerGroups, RecordReader } from '@tandem/log';
+import type { ConsumerGroups, ProgressReader, RecordReader } from '@tandem/log';
 import type { Supervisor } from '@tandem/runtime/lifecycle';
 
 import type { Target } from '../config/target.ts';
@@ -17,7 +17,7 @@ export interface AggregatesContext extends AggregationSettings, Omit<Reporting, 
   readonly target: Pick<Target, 'name' | 'aggregate'>;
   /** The ID by which the log knows the target. */
   readonly id: string;
-  readonly log: ConsumerGroups & RecordReader;
+  readonly log: ConsumerGroups & ProgressReader & RecordReader;
   /** Takes the log's place for joining the group. */
   readonly groups?: Pick<ConsumerGroups, 'join'> | undefined;
   readonly groupPrefix: string;

@@ -46,11 +46,21 @@ export function checksumOf(closed: readonly Closed[]): number {
   return sum;
 }
 
+/** Returns the log time that an aggregator had got to at a commit, Unix ms. One that has ended notes none. */
+export function reachedMsOf(progress: string | undefined): number | undefined {
+  return progress === undefined ? undefined : Number(progress);
+}
+
+function progressOf({ offsets, timeMs }: Step): string | undefined {
+  return offsets.length === 0 || timeMs === 0 ? undefined : String(timeMs);
+}
+
 /** One claim's access to a target's records. Its position stays before the last whole snapshot. */
 export class Journal {
   readonly #context: AggregatesContext;
   readonly #claim: Claim;
   #position: number;
+  #progress: string | undefined;
   /** The steps that have had no results, and are written with the next that has. */
   #steps: Step[] = [];
 
@@ -58,6 +68,12 @@ export class Journal {
     this.#context = context;
     this.#claim = claim;
     this.#position = claim.position;
+    this.#progress = claim.progress;
+  }
+
+  /** The log time of the last step that has been committed, Unix ms. It outlasts the retention of the records. */
+  get reachedMs(): number | undefined {
+    return reachedMsOf(this.#progress);
   }
 
   /** Returns `undefined` if the log has no snapshot, or lacks some of what came after it. @throws {LogError} */
@@ -93,6 +109,7 @@ export class Journal {
         records.push(...(await inTurn(() => this.#bodiesOf(cluster, series.slice(from, from + SAMPLES_PER_RECORD)))));
     }
     records.push(this.#own(aggregatorStepsRecord.encode({ steps: this.#steps, checksum: checksumOf(closed) })));
+    this.#progress = progressOf(step);
     await this.commit(records);
     this.#steps = [];
   }
@@ -115,14 +132,15 @@ export class Journal {
       waiting = [];
     }
     add(new Uint8Array(), false, true);
-    await this.#claim.commit(end, waiting);
+    this.#progress = progressOf({ timeMs, offsets });
+    await this.#claim.commit(end, waiting, this.#progress);
     this.#position = end;
     this.#steps = [];
   }
 
   /** Appends records, unless another aggregator has taken over. */
   commit(records: readonly OutgoingRecord[]): Promise<void> {
-    return this.#claim.commit(this.#position, records);
+    return this.#claim.commit(this.#position, records, this.#progress);
   }
 
   /** The bodies have the headers of `deduped`, so that forward handles both topics alike. */

@@ -36,15 +36,22 @@ export async function recover(
   };
   if (stored !== undefined && stored.start.offsets.length > 0) return repeat(context, stored, options, signal);
   const aggregation = new Aggregation(options);
-  if (stored === undefined && isInheriting) {
-    const timeMs = period.lastMs - INHERITED_REACH_MS;
-    const offsets = await eachPartition(context, (partition) => log.offsetAt(topics.deduped, partition, timeMs));
-    return { aggregation, step: { offsets, timeMs } };
-  }
+  if (stored === undefined && isInheriting)
+    return { aggregation, step: await stepAt(context, period.lastMs - INHERITED_REACH_MS) };
   const hasEntries = (schedule.versions.at(-1)?.settings.entries.length ?? 0) > 0;
   const isLost = stored === undefined && hasEntries && schedule.forms.size > 0;
-  const step = isLost ? await whereForwardIs(context) : { offsets: await endsOf(context), timeMs: now() };
-  return { aggregation, step, loss: isLost ? 'the log no longer has their state' : undefined };
+  if (!isLost) return { aggregation, step: { offsets: await endsOf(context), timeMs: now() } };
+  const { reachedMs } = journal;
+  const step = await (reachedMs === undefined ? whereForwardIs(context) : stepAt(context, reachedMs));
+  return { aggregation, step, loss: 'the log no longer has their state' };
+}
+
+async function stepAt(context: AggregatesContext, timeMs: number): Promise<Step> {
+  const { log, topics } = context;
+  return {
+    offsets: await eachPartition(context, (partition) => log.offsetAt(topics.deduped, partition, timeMs)),
+    timeMs,
+  };
 }
 
 function endsOf(context: AggregatesContext): Promise<number[]> {

@@ -1,5 +1,5 @@
 // An aggregator reads all partitions of `deduped` in steps, which keep them level with each other in log time.
-import { firstRecordFrom, type LogRecord, type RecordBatch } from '@tandem/log';
+import { firstRecordFrom, type LogRecord, lostBefore, type RecordBatch } from '@tandem/log';
 
 import type { AggregatesContext } from './context.ts';
 
@@ -53,6 +53,7 @@ export async function nextStep(source: Source, last: Step, wallMs: number, signa
 }
 
 interface Cursor {
+  readonly partition: number;
   readonly batches: AsyncIterator<RecordBatch>;
   /** Those that have been read but belong to a later step. */
   records: readonly LogRecord[];
@@ -61,8 +62,8 @@ interface Cursor {
 
 /** Reads the records between two steps, and hands them out step by step. */
 export class StepReader {
-  /** Whether retention has removed any of them. */
-  hasLost = false;
+  /** How many of them retention has removed, at most. */
+  lostOffsets = 0;
   readonly #source: Source;
   readonly #range: readonly [from: Step, to: Step];
   readonly #signal: AbortSignal;
@@ -97,13 +98,22 @@ export class StepReader {
     const { log, topics } = this.#source;
     const [from, until] = [offsetIn(this.#range[0], partition), offsetIn(this.#range[1], partition)];
     const request = { topic: topics.deduped, partition, from, until, withMoved: true, signal: this.#signal };
-    return { batches: log.read(request)[Symbol.asyncIterator](), records: [], readUpTo: from };
+    return { partition, batches: log.read(request)[Symbol.asyncIterator](), records: [], readUpTo: from };
   }
 
   async #readOn(cursor: Cursor): Promise<boolean> {
     const next = await cursor.batches.next();
-    if (next.done === true) return false;
-    this.hasLost ||= next.value.lostFrom !== undefined;
+    if (next.done === true) {
+      // A read has no batch to report a loss with if all of its range is gone.
+      const { log, topics } = this.#source;
+      const { start } = await log.bounds(topics.deduped, cursor.partition);
+      const goneUpTo = Math.max(cursor.readUpTo, Math.min(start, offsetIn(this.#range[1], cursor.partition)));
+      this.lostOffsets += goneUpTo - cursor.readUpTo;
+      cursor.readUpTo = goneUpTo;
+      return false;
+    }
+    const lost = lostBefore(next.value);
+    if (lost !== undefined) this.lostOffsets += lost.to - lost.from;
     cursor.records = next.value.records;
     cursor.readUpTo = next.value.nextOffset;
     return true;

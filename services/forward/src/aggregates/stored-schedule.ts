@@ -57,7 +57,7 @@ export class StoredSchedule {
       await this.#cursor.catchUp(stopping);
       this.exists = true;
     } catch (error) {
-      if (!(error instanceof LogError && error.reason === 'unknown-topic')) throw error;
+      if (!this.#canDoWithout(error)) throw error;
       this.exists = false;
       this.#clear();
     }
@@ -69,6 +69,13 @@ export class StoredSchedule {
     this.isWithRollup = isRunning;
     // The aggregator goes on with the last period, if it can run.
     if (last !== undefined) this.schedule.setPeriods(periods.with(-1, { ...last, isOpen: this.exists || isRunning }));
+  }
+
+  /** A target that has no aggregates needs no rights on the topic. */
+  #canDoWithout(error: unknown): boolean {
+    if (!(error instanceof LogError)) return false;
+    const hasNone = this.#context.target.aggregate === undefined && this.schedule.versions.length === 0;
+    return error.reason === 'unknown-topic' || (error.reason === 'misconfigured' && hasNone);
   }
 
   #clear(): void {

@@ -4,14 +4,18 @@ import { HEADER, isAggregates, isBody } from '@tandem/records';
 import { entryOf } from '@tandem/runtime/maps';
 import { sleep, whenAborted, withTimeout } from '@tandem/runtime/time';
 
-import { Aggregator } from './aggregator.ts';
+import { Aggregator, SNAPSHOT_MS } from './aggregator.ts';
 import type { AggregatesContext } from './context.ts';
 import { RawFilter } from './raw-filter.ts';
 import { StoredSchedule } from './stored-schedule.ts';
+import type { Head } from '../queue/heads.ts';
+import { reachedMsOf } from './journal.ts';
 
 const LOOK_MS = 1000;
 /** At a stop, the aggregator has this long to write a snapshot, which saves the next one its reading. */
 const STOP_MS = 4000;
+/** An aggregator that has no results commits only its snapshots. One whose last commit is older than this is behind. */
+const UP_TO_DATE_MS = SNAPSHOT_MS + 30_000;
 /** The gauge of raw metrics names this many for each reason. */
 const MAX_NAMED = 20;
 
@@ -54,7 +58,7 @@ export class TargetAggregates {
   async *read(request: ReadRequest): AsyncGenerator<RecordBatch, void, void> {
     const { log, topics, stopping } = this.#context;
     for await (const batch of log.read(request)) {
-      if (request.topic !== topics.deduped) yield { ...batch, records: batch.records.map(this.#asBody) };
+      if (request.topic !== topics.deduped) yield { ...batch, records: batch.records.map(this.asBody) };
       else {
         if (batch.records.some(({ headers }) => isBody(headers))) await this.#stored.keepFresh();
         // A stop cuts the reading of the schedule short.
@@ -62,6 +66,16 @@ export class TargetAggregates {
         yield batch;
       }
     }
+  }
+
+  /** Returns how far the aggregator has got, if it is behind. Its next results will be that old. @throws {LogError} */
+  async head(): Promise<Head | undefined> {
+    const { log, groupPrefix, id, now } = this.#context;
+    const [topic] = this.sources;
+    if (topic === undefined) return undefined;
+    const committed = await log.committedProgress(aggregatorGroup(groupPrefix, id), topic, 0);
+    const timeMs = reachedMsOf(committed?.progress) ?? Infinity;
+    return timeMs < now() - UP_TO_DATE_MS ? { topic, partition: 0, timeMs } : undefined;
   }
 
   /**
@@ -151,7 +165,8 @@ export class TargetAggregates {
     await whenAborted(claim.signal);
   }
 
-  readonly #asBody = (record: LogRecord): LogRecord => {
+  /** Returns a record of the target's aggregates as a body like any other, and every other record as it is. */
+  readonly asBody = (record: LogRecord): LogRecord => {
     if (!isAggregates(record.headers) || record.headers[HEADER.target] !== this.#context.id) return record;
     const { [HEADER.kind]: _, ...headers } = record.headers;
     return { ...record, headers };

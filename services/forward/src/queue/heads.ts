@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 
 import { type LogRecord, partitionKey, type Position, type RecordReader } from '@tandem/log';
-import { HEADER, isBody } from '@tandem/records';
+import { HEADER, isAggregates, isBody } from '@tandem/records';
 import { Deadline, neverBack } from '@tandem/runtime/time';
 
 /** The first offset of a partition that is not settled yet. */
@@ -103,7 +103,7 @@ export class Heads {
     if (from >= until) return { next };
     const request = { topic, partition, from, until, withMoved: true, maxBatchBytes: BATCH_BYTES, signal };
     for await (const { records, nextOffset } of this.#log.read(request)) {
-      const body = records.find(({ headers }) => isBody(headers));
+      const body = records.find(({ headers }) => isBody(headers) || isAggregates(headers));
       if (body !== undefined) return { next: body.offset, timeMs: timeOf(body) };
       next = nextOffset;
     }

@@ -15,6 +15,8 @@ export interface PaceOptions {
    * given tenant, or else of the tenants that are not parked.
    */
   readonly positions: (tenant?: string) => Promise<readonly PacedPosition[]>;
+  /** Returns the oldest record that has yet to be written, if its writer is behind. */
+  readonly unwritten?: () => Promise<Head | undefined> | undefined;
   readonly logger: Logger;
   /** Wall clock, Unix ms. */
   readonly now: () => number;
@@ -118,12 +120,15 @@ export class Pace {
   }
 
   async #refresh(): Promise<void> {
-    const { positions, target } = this.#options;
+    const { positions, unwritten, target } = this.#options;
     this.#hasNews = false;
     // Without a partition that is behind, the horizon still has to end somewhere, so that it is looked at again.
     const askedMs = Math.max(...Array.from(this.#waiters, ({ timeMs }) => timeMs));
     try {
-      this.#slowest = await this.#heads.oldest(await positions());
+      // A record that is written between the two looks is found by the second.
+      const coming = await unwritten?.();
+      const written = await this.#heads.oldest(await positions());
+      this.#slowest = (coming?.timeMs ?? Infinity) < (written?.timeMs ?? Infinity) ? coming : written;
       this.#horizonMs = Math.min(this.#slowest?.timeMs ?? Infinity, askedMs) + target.maxLeadMs;
     } catch (error) {
       if (error instanceof LogError && error.retryable) return;

@@ -1,6 +1,7 @@
 // Changes of entries, kills and outages lose and double nothing.
 import { expect, jest, test } from '@jest/globals';
-import { restoreRecord } from '@tandem/log';
+import { type LogRecord, restoreRecord } from '@tandem/log';
+import { isAggregates } from '@tandem/records';
 import { Random, testRuns, testSeed } from '@tandem/testing';
 
 import { isSelected, type ReplayPlan } from '../../src/replay/replay-plan.ts';
@@ -201,14 +202,66 @@ test('a target that gains a tenant gets its series raw until they have a form', 
   expect(site.formsOf('hits_total')).toEqual(['raw', 'aggregated']);
 });
 
-test('a replay of one cluster has its aggregates', async () => {
+function lastAggregates({ storage }: Site): LogRecord {
+  const record = storage.partition('aggregates', 0).records.findLast(({ headers }) => isAggregates(headers));
+  if (record === undefined) throw new Error('the log has no aggregates');
+  return record;
+}
+
+test('a replay of one cluster has its aggregates, also after the cluster label has changed', async () => {
+  const site = await siteWith(WEB);
+  const isReplayed = (cluster: string): boolean =>
+    isSelected({ request: { cluster }, state: { fromMs: 0, toMs: Infinity } } as ReplayPlan, lastAggregates(site));
+  await site.runTo(100);
+  expect(['c', 'other'].map(isReplayed)).toEqual([true, false]);
+  site.clusterLabel = 'job';
+  await site.reload(WEB);
+  await site.runTo(300);
+  expect(['c', 'web'].map(isReplayed)).toEqual([false, true]);
+});
+
+test('refused aggregates can be sent again from the log', async () => {
   const site = await siteWith(WEB);
   await site.runTo(100);
-  const record = site.storage
-    .partition('aggregates', 0)
-    .records.find(({ headers }) => headers['kind'] === 'aggregates');
-  const isReplayed = (cluster: string): boolean =>
-    record !== undefined &&
-    isSelected({ request: { cluster }, state: { fromMs: 0, toMs: Infinity } } as ReplayPlan, record);
-  expect(['c', 'other'].map(isReplayed)).toEqual([true, false]);
+  const store = await site.retry(lastAggregates(site));
+  expect([...store.select('hits_total'), ...store.select('queue')]).not.toEqual([]);
+});
+
+/** Forward is away between two seconds, and its aggregator comes back a minute after the rest. */
+async function outage(site: Site, from: number, to: number, meanwhile?: () => void): Promise<void> {
+  await site.runTo(from);
+  site.kill();
+  await site.runTo(to);
+  meanwhile?.();
+  site.aggregatorJoinMs = 60_000;
+  await site.start();
+}
+
+test('after a long outage, the raw series do not get so far ahead that the store refuses the aggregates', async () => {
+  const site = await new Site().start();
+  site.sender.types = { hits_total: 'counter' };
+  site.sender.add((second) => ({ up: 1, hits_total: 1e5 + Math.floor(Math.min(second, 4000)) }));
+  await outage(site, 150, 4200);
+  await site.runTo(4400);
+  expect(site.reduced.refused).toEqual([]);
+  expect(site.reduced.growth('hits_total')).toBe(site.raw.growth('hits_total'));
+  expect(site.reduced.sum('up', ms(4400))).toBe(1);
+});
+
+test('if the state expires during an outage, the backlog is aggregated all the same', async () => {
+  const site = await siteWith(WEB, 350);
+  await outage(site, 150, 400, () => site.storage.trim('aggregates', 0, site.storage.partition('aggregates', 0).end));
+  await site.runTo(520);
+  expect(site.reduced.growth('hits_total')).toBeGreaterThanOrEqual(site.raw.growth('hits_total') - 2 * STEPS);
+  expect(site.reduced.growth('hits_total')).toBeLessThanOrEqual(site.raw.growth('hits_total'));
+  expect(site.reduced.refused).toEqual([]);
+});
+
+test('what retention takes from an aggregator that is behind is counted', async () => {
+  const site = await siteWith(WEB);
+  await outage(site, 150, 200);
+  await site.runTo(240);
+  site.storage.trim('deduped', 0, site.storage.partition('deduped', 0).end - 1);
+  await site.runTo(280);
+  expect(await site.lostRecords()).toBeGreaterThan(0);
 });

@@ -86,6 +86,28 @@ test.each([
   expect(worstError(site, 280, 490, (store, timeMs) => store.sum(name, timeMs))).toBe(0);
 });
 
+test("a counter stays one when a restart first hears another exporter's metadata for its name", async () => {
+  const site = await new Site().start();
+  site.sender.types = { sent_bytes: 'counter' };
+  site.sender.add((second) => ({ sent_bytes: counts(second) }));
+  await site.runTo(150);
+  site.sender.types = { sent_bytes: 'gauge' };
+  await site.reload(WEB);
+  await site.runTo(300);
+  expect(site.reduced.growth('sent_bytes')).toBeLessThanOrEqual(site.raw.growth('sent_bytes'));
+});
+
+test('a metric whose metadata and values have changed gets its new type', async () => {
+  const site = await new Site().start();
+  site.sender.types = { jobs: 'counter' };
+  site.sender.add((second) => ({ jobs: second < 150 ? counts(second) : 9e4 - Math.floor(Math.min(second, 300)) }));
+  await site.runTo(150);
+  site.sender.types = { jobs: 'gauge' };
+  await site.reload(WEB);
+  await site.runTo(400);
+  expect(site.reduced.sum('jobs', ms(390))).toBe(site.raw.sum('jobs', ms(390)));
+});
+
 const housekeeping = (second: number): number => (second * second * 7) % 13;
 
 test.each<[string, PodOptions, PodOptions]>([

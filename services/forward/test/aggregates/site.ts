@@ -1,6 +1,6 @@
 // Forward on a log in memory and a fake clock, with the raw samples in a second store as the oracle.
 import { afterEach, beforeEach, jest } from '@jest/globals';
-import { topicSettings } from '@tandem/log';
+import { type LogRecord, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { quietSupervisor } from '@tandem/runtime/lifecycle';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
@@ -14,6 +14,8 @@ import { pass, useFakeClock } from '../queue/rig.ts';
 import { FAILED } from '../queue/store.ts';
 import { PARTITIONS, Sender } from './pods.ts';
 import { QueryStore } from './store.ts';
+import { sleep } from '@tandem/runtime/time';
+import { aggregatorGroup } from '@tandem/admin/log/target-registry';
 
 export const START_MS = Date.UTC(2026, 0, 1);
 /** The entry of the manual. */
@@ -48,6 +50,9 @@ export class Site {
   readonly reduced = new QueryStore();
   readonly warnings: string[] = [];
   isStoreDown = false;
+  /** The time that an aggregator of the next instance needs to join its group. */
+  aggregatorJoinMs = 0;
+  clusterLabel = 'cluster';
   readonly #metrics = createMetrics({ version: 'test', processMetrics: false }).instruments(FORWARD_METRICS);
   readonly #instances: Instance[] = [];
 
@@ -117,6 +122,19 @@ export class Site {
     return store;
   }
 
+  /** Sends a record of `aggregates` to an empty store, as `rejects retry` does. */
+  async retry(record: LogRecord): Promise<QueryStore> {
+    const store = new QueryStore();
+    const { forwarder } = this.#instanceOf(WEB, store);
+    await Promise.all([forwarder.deliverRecord(record, { topic: 'aggregates', partition: 0 }), pass(1000)]);
+    return store;
+  }
+
+  /** The number that `TandemRecordsLostToRetention` goes by. */
+  async lostRecords(): Promise<number | undefined> {
+    return (await this.#metrics.lostToRetention.get()).values[0]?.value;
+  }
+
   /** Returns why metrics are sent raw, by their names, as `doctor` learns it. */
   async misfits(): Promise<Record<string, unknown>> {
     for (const { forwarder } of this.#instances) forwarder.collect();
@@ -147,18 +165,24 @@ export class Site {
       store.write(protocol, body);
       return Promise.resolve({ outcome: 'delivered', status: 204 });
     };
+    const join: MemoryLog['join'] = async (request) => {
+      if (request.group === aggregatorGroup('', target.name) && this.aggregatorJoinMs > 0)
+        await sleep(this.aggregatorJoinMs);
+      return log.join(request);
+    };
     const topics = { deduped: 'deduped', aggregates: 'aggregates', forms: 'aggregate-forms', layout: 'layout' };
     const forwarder = new TargetForwarder({
       target,
       id: target.name,
       log,
+      groups: { join },
       sender: { send },
       supervisor: quietSupervisor(),
       groupPrefix: '',
       settings: {
         targets: [],
         topics: { sources: ['deduped', 'rollups'], rollups: 'rollups', rejects: 'rejects' },
-        aggregation: { topics, clusters: { general: 'cluster', ofTenants: [] } },
+        aggregation: { topics, clusters: { general: this.clusterLabel, ofTenants: [] } },
         commitIntervalMs: 5000,
         retention: { timeMs: 86_400_000, bytes: undefined },
         maxRecordBytes: 1 << 20,

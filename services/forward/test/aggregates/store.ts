@@ -18,11 +18,14 @@ interface Stored {
 }
 
 const LOOKBACK_MS = 300_000;
+/** A sample that is this much older than the store's newest is out of bounds. */
+const HEAD_MS = 3_600_000;
 
 export class QueryStore {
-  /** The samples that were older than their series' newest, or had its time and another value. */
+  /** The samples that were out of bounds, older than their series' newest, or had its time and another value. */
   readonly refused: string[] = [];
   readonly #series = new Map<string, Stored>();
+  #newestMs = 0;
 
   write(protocol: Protocol, body: Uint8Array): void {
     let labels: Labels = {};
@@ -47,7 +50,9 @@ export class QueryStore {
     const key = JSON.stringify(labels);
     const { points } = entryOf(this.#series, key, () => ({ labels, points: [] }));
     const last = points.at(-1);
-    if (last === undefined || point.timeMs > last.timeMs) points.push(point);
+    this.#newestMs = Math.max(this.#newestMs, point.timeMs);
+    if (point.timeMs < this.#newestMs - HEAD_MS) this.refused.push(`${key} out of bounds`);
+    else if (last === undefined || point.timeMs > last.timeMs) points.push(point);
     else if (point.timeMs < last.timeMs || point.value !== last.value) this.refused.push(`${key} at ${point.timeMs}`);
   }
 

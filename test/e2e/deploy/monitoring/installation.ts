@@ -114,7 +114,8 @@ rollup:
   evaluation_interval: 2s
   federate: { max_series: 2 }
   alerting: { enabled: true, silent_cluster: { after: 0s } }
-forward: { targets: [{ name: store, url: '${receiverUrl}/store' }] }
+forward:
+  targets: [{ name: store, url: '${receiverUrl}/store', aggregate: [{ match: [requests_total], without: [pod] }] }]
 alerts: { config_file: alerts-0.yml }
 `;
   const rules = { 'rules.yml': ROLLUP_RULES, 'team.yml': 'groups: []\n' };
