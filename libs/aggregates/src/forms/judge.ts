@@ -36,8 +36,7 @@ export class Judge {
     if (this.#firstReviewMs === undefined) this.#windowFromMs = this.#firstReviewMs = nowMs;
     const watchedMs = nowMs - this.#firstReviewMs;
     const facts = { ...review, mayGoByName: watchedMs >= METADATA_WAIT_MS };
-    if (standing === undefined)
-      return this.#find(facts, review) ?? (watchedMs >= MAX_FIRST_LOOK_MS ? { misfit: 'slow' } : undefined);
+    if (standing === undefined) return this.#firstForm(facts, review, watchedMs);
     const known = asAggregated(standing);
     const corrected = known && this.#corrected(known, facts);
     if (corrected !== undefined && !isSameForm(corrected, standing)) return corrected;
@@ -45,6 +44,21 @@ export class Judge {
       return undefined;
     const found = this.#find(facts, review);
     return found && this.#ifLasting(found, standing, nowMs);
+  }
+
+  /** A failover makes two steps of every series uneven, so that finding has to last. The metric is raw meanwhile. */
+  #firstForm(facts: MetricFacts, review: Review, watchedMs: number): Form | undefined {
+    const { nowMs } = review;
+    if (this.#doubt !== undefined && nowMs - this.#windowFromMs < MIN_WINDOW_MS) return undefined;
+    const found = this.#find(facts, review);
+    if (found === undefined)
+      return watchedMs >= MAX_FIRST_LOOK_MS ? (this.#doubt?.form ?? { misfit: 'slow' }) : undefined;
+    if (isRaw(found) && found.misfit === 'uneven') {
+      this.#doubt ??= { form: found, sinceMs: nowMs };
+      if (nowMs - this.#doubt.sinceMs < 2 * MIN_WINDOW_MS) return undefined;
+    }
+    this.#doubt = undefined;
+    return found;
   }
 
   /** The type and the target's interval need no window. */

@@ -126,6 +126,15 @@ test.each<[string, PodOptions, PodOptions]>([
   expect([site.formsOf('hits_total'), site.warnings]).toEqual([AGGREGATED, ['a metric is sent raw']]);
 });
 
+test.each([3, 18, 33])('a failover at %d s does not make a new counter look uneven', async (second) => {
+  const site = await new Site().start({ aggregate: [{ ...WEB.aggregate[0], type: 'counter' }] });
+  const pods = [0, 1].map(() => site.sender.add((at) => ({ hits_total: counts(at) })));
+  await site.runTo(second);
+  for (const pod of pods) pod.next += 6;
+  await site.runTo(240);
+  expect([site.formsOf('hits_total'), site.warnings]).toEqual([AGGREGATED, []]);
+});
+
 test("a selector without a name leaves Prometheus' own metrics and quantiles alone", async () => {
   const site = await new Site().start({
     aggregate: [...WEB.aggregate, { match: ['scrape_series_added'], without: ['pod'] }],

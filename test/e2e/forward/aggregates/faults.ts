@@ -41,11 +41,21 @@ export const FAULTS: Readonly<Record<PhaseName, (stage: Stage, faultMs: number) 
 };
 
 /** Waits until a query at the reduced store sees a job in one form, and no longer in the other. */
-export async function untilOnly({ reduced }: Stage, job: string, form: 'aggregates' | 'raw series'): Promise<void> {
+export async function untilOnly(
+  { reduced, tandem }: Stage,
+  job: string,
+  form: 'aggregates' | 'raw series',
+): Promise<void> {
   const hasOnly = async (): Promise<boolean> => {
     const raw = await countOf(reduced.url, rawSeriesOf(job));
     const aggregates = await countOf(reduced.url, `{job="${job}",pod=""}`);
     return form === 'aggregates' ? aggregates > 0 && raw === 0 : raw > 0 && aggregates === 0;
   };
-  await until(hasOnly, { what: `only ${form} of ${job} in the reduced store`, timeoutMs: 180_000, intervalMs: 500 });
+  const what = `only ${form} of ${job} in the reduced store`;
+  await until(hasOnly, {
+    what,
+    detail: () => tandem.process.output.text.slice(-4000),
+    timeoutMs: 180_000,
+    intervalMs: 500,
+  });
 }
