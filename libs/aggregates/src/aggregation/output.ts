@@ -68,8 +68,8 @@ const DELIVERY_MS = 6000;
 const BACKLOG_MS = 30_000;
 /** The last samples of a cluster that stays silent are sent before a store finds them too old. */
 const SILENT_MS = 1_800_000;
-/** Series that go raw within this time leave a gauge together. */
-const LEAVING_MS = 1000;
+/** Series that go raw leave a gauge in groups that span at most this time. */
+const MAX_LEAVING_MS = 1000;
 
 /** One series that stands for several raw ones. */
 export class Output {
@@ -122,7 +122,9 @@ export class Output {
       this.passOn(series, timeMs, appendedMs);
       return;
     }
-    const slot = this.#slotAt(Math.floor(timeMs / LEAVING_MS) * LEAVING_MS, undefined, appendedMs);
+    // Each group costs a pass over all series, so the groups get wider with their number.
+    const groupMs = Math.min(MAX_LEAVING_MS, this.members.length);
+    const slot = this.#slotAt(Math.floor(timeMs / groupMs) * groupMs, undefined, appendedMs);
     for (const later of this.slots) if (later.timeMs >= slot.timeMs) later.values?.delete(series);
     this.#set(series, undefined, slot);
   }

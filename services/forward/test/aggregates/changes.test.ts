@@ -61,8 +61,7 @@ test.each(['reload', 'restart'].flatMap((how) => CHANGES.map((each) => [how, ...
     const growthOf = (store: Site['raw']): number =>
       unbridged === 0 ? store.growth('hits_total') : growthAcross(store, 120);
     expect(growthOf(site.reduced)).toBe(site.raw.growth('hits_total') - unbridged);
-    const { doubled, lacking } = wrongSums(site, 480);
-    expect(doubled.length + lacking.length).toBeLessThanOrEqual(unbridged === 0 ? 0 : 5);
+    expect(wrongSums(site, 480)).toEqual({ doubled: [], lacking: [] });
     expect(site.reduced.refused).toEqual([]);
     expect((await site.replay(after)).select('hits_total')).toEqual(
       expect.arrayContaining([...site.reduced.select('hits_total')]),
@@ -97,6 +96,15 @@ test.each([
   expect(growth).toBe(site.raw.growth('hits_total') - unbridged);
   expect(wrongSums(site, 540).doubled.length).toBeLessThanOrEqual(unbridged === 0 ? 0 : 8);
   expect(site.reduced.refused).toEqual([]);
+});
+
+test('a gauge is whole at every moment while its entry is removed', async () => {
+  const site = await siteWith(WEB);
+  await site.runTo(161);
+  await site.reload({});
+  await site.runTo(230);
+  const moments = Array.from({ length: 600 }, (_, tenth) => ms(161) + 100 * tenth);
+  expect(moments.filter((atMs) => site.reduced.sum('queue', atMs) !== 20)).toEqual([]);
 });
 
 test('an entry that is taken back at once makes the store refuse nothing', async () => {
