@@ -1,6 +1,6 @@
 import { describeMachine, machineText } from '@tandem/testing';
 
-import { type Worst, worstOf } from '../../e2e/forward/aggregates/outcome.ts';
+import { GAUGE_TOLERANCE, type Worst, worstOf } from '../../e2e/forward/aggregates/outcome.ts';
 import { NATIVE, type View, VIEWS } from '../../e2e/forward/aggregates/questions.ts';
 import type { Run } from '../../e2e/forward/aggregates/run.ts';
 import { PERIOD_MS, SWING } from '../../e2e/forward/aggregates/traffic.ts';
@@ -31,7 +31,8 @@ replacements. The traffic swings by ${100 * SWING}% in a cycle of ${PERIOD_MS / 
 became ${run.series.aggregates} aggregates, with a sample every ${PLAN.aggregateMs / 1000} s. The faults: ${faults.join(', ')}.`,
     `In the last five minutes ${run.saved.actual} series were saved, and \`tandem savings\` announced ${run.saved.announced}.`,
     `Each cell is the worst difference from the raw store's answer, over all series and times of a phase. A range reaches
-back into earlier phases. The first Tandem may be off by ${100 * TOLERANCE}%, and only its store has the outage. The others
+back into earlier phases. The first Tandem may be off by ${100 * TOLERANCE}%, and by ${100 * GAUGE_TOLERANCE}% in a gauge, which is
+one pod's share. Only its store has the outage. The others
 aggregate every ${PLAN.commonMs / 1000} s, and are not judged. vmagent gets no native histograms, and sends no raw series.`,
     ...VIEWS.flatMap((view) => [HOW_ASKED[view], errorTable(run, view)]),
     `In the steady phase. Tandem's figures include its log, its audit and native histograms, and the first also writes the raw store.`,

@@ -1,10 +1,7 @@
 import type { Value } from '@tandem/promql';
 
 import { MAX_SCRAPE_MS } from '../forms/form.ts';
-import { countOf, growthOf, sumOf } from './values.ts';
-
-/** A counter is new if its first value is no more than it grows in this many scrapes. */
-const YOUNG_SCRAPES = 2;
+import { countOf, growthOf, shareOf, sumOf } from './values.ts';
 
 /** What an aggregate remembers of one raw series. Times are Unix ms. */
 export class Series {
@@ -45,15 +42,15 @@ export class Series {
   }
 
   /**
-   * Returns what a counter has grown up to its next sample. Its first value counts too if the second shows that it has
-   * only just begun, which is how `increase` tells. A renamed series therefore adds next to nothing.
+   * Returns what a counter has grown up to its next sample. As in `increase`, the time before its first sample counts
+   * too: with that sample's value, but with no more than one scrape's growth. A threshold for being new would divide the
+   * buckets of one histogram.
    */
   growthUpTo(timeMs: number, value: Value, scrapeMs: number): Value {
     const growth = growthOf(this.value, value);
-    if (!this.isFirst || this.value === undefined) return growth;
-    const perScrape = countOf(growth) * Math.min(1, scrapeMs / (timeMs - this.timeMs));
-    const isYoung = countOf(this.value) <= YOUNG_SCRAPES * perScrape;
-    return isYoung ? (sumOf(growth, this.value) ?? growth) : growth;
+    if (!this.isFirst || this.value === undefined || countOf(this.value) < 0) return growth;
+    const perScrape = shareOf(growth, 0, Math.min(1, scrapeMs / (timeMs - this.timeMs)));
+    return sumOf(growth, countOf(this.value) <= countOf(perScrape) ? this.value : perScrape) ?? growth;
   }
 
   /** Returns a series that goes on where this one is, for another aggregate. */

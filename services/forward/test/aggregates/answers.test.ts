@@ -107,7 +107,7 @@ test('a total has the growth of a gap, in which it is as absent as its series', 
   expect([200, 790, 850, 990].map((second) => site.reduced.at('hits_total', ms(second)).length)).toEqual([0, 0, 1, 0]);
 });
 
-test('the first sample of a counter counts if it has just begun, and not if it was renamed', async () => {
+test('the first sample of a counter counts if it has just begun, and a renamed one adds only the step between', async () => {
   const site = await siteWith();
   site.sender.add(() => ({ hits_total: 0 }));
   for (let from = 100; from < 200; from += 20)
@@ -117,10 +117,27 @@ test('the first sample of a counter counts if it has just begun, and not if it w
   await site.runTo(400);
   const counted = site.raw.select('hits_total').map(({ labels, points }) => {
     const values = points.flatMap(({ value }) => value ?? []);
-    return (values.at(-1) ?? 0) - (labels['pod'] === renamed.labels['pod'] ? (values[0] ?? 0) : 0);
+    return (values.at(-1) ?? 0) - (labels['pod'] === renamed.labels['pod'] ? (values[0] ?? 0) - 1500 : 0);
   });
   expect(site.reduced.growth('hits_total')).toBe(counted.reduce((a, b) => a + b));
 });
+
+test.each([0.9, 1, 1.1, 2])(
+  'a pod that is first scraped at an age of %d scrapes keeps the ratio of two counters',
+  async (age) => {
+    const site = await siteWith();
+    site.sender.types = { hits_total: 'counter', fast_total: 'counter' };
+    site.sender.add(() => ({ hits_total: 0, fast_total: 0 }));
+    // One request in a hundred is slow, but none before the first scrape.
+    const pod = site.sender.add(
+      (second) => ({ hits_total: 100 * (second - bornAt), fast_total: 99 * (second - bornAt) + 15 * age }),
+      { from: 100, to: 200 },
+    );
+    const bornAt = pod.next - 15 * age + 0.01;
+    await site.runTo(260);
+    expect(site.reduced.growth('fast_total') / site.reduced.growth('hits_total')).toBeCloseTo(0.99, 2);
+  },
+);
 
 test('pods with different scrape intervals add up to a steady rate', async () => {
   const site = await siteWith();
@@ -178,7 +195,8 @@ test.each([
   await site.start();
   await site.runTo(420);
   expect(site.reduced.at('took', ms(320))).toMatchObject([{ histogram: after }]);
-  expect(site.reduced.growth('took')).toBeCloseTo(site.raw.growth('took'));
+  // The new pod has also grown for a scrape before its first sample.
+  expect(site.reduced.growth('took')).toBeCloseTo(site.raw.growth('took') + 150);
   expect(site.reduced.refused).toEqual([]);
 });
 

@@ -6,6 +6,8 @@ import type { Run } from './run.ts';
 /** Sums of floats differ by this share with the order of their terms. */
 const ROUNDING = 1e-9;
 const SAVINGS_TOLERANCE = 0.05;
+/** A gauge has a removed pod until its stale marker comes. The raw store does too, but afterwards it is dated back. */
+export const GAUGE_TOLERANCE = 0.04;
 
 /** The largest difference between two stores, as a share of the true value. */
 export interface Worst {
@@ -36,13 +38,13 @@ export function worstOf(truth: Answers, other: Answers, { fromMs, toMs }: Span):
 export function findingsOf(run: Run, tolerances: Partial<Record<View, number>>): readonly string[] {
   const findings: string[] = [];
   for (const { question, raw, reduced, replayed } of run.asked) {
-    const { text, view } = question;
+    const { text, view, topic } = question;
+    const tolerance = Math.max(tolerances[view] ?? Infinity, topic === 'gauge' ? GAUGE_TOLERANCE : 0);
     const live = reduced['Tandem'] ?? {};
     if (Object.keys(raw).length === 0) findings.push(`the raw store has no answer to ${text}`);
     for (const phase of run.phases) {
       const worst = worstOf(raw, live, phase);
-      if (worst !== undefined && worst.error > (tolerances[view] ?? Infinity))
-        findings.push(`${phase.name}: ${text}: ${worst.where}`);
+      if (worst !== undefined && worst.error > tolerance) findings.push(`${phase.name}: ${text}: ${worst.where}`);
       const again = worstOf(live, replayed, phase);
       if (again !== undefined && again.error > ROUNDING)
         findings.push(`replay of ${phase.name}: ${text}: ${again.where}`);
