@@ -75,7 +75,8 @@ export class Aggregation {
     for (const { metrics } of [...this.tenants.values()].sort((a, b) => compareText(a.name, b.name))) {
       for (const { key, cluster, outputs } of metrics.values()) {
         const changeMs = this.#schedule.lastEndMs(key);
-        const present = { nowMs, changeMs, clusterMs: cluster.newestMs, resumedMs: cluster.resumedMs };
+        const { newestMs: clusterMs, resumedMs, lateMs: backlogMs } = cluster;
+        const present = { nowMs, changeMs, clusterMs, resumedMs, backlogMs };
         for (const output of outputs.values()) {
           if (output.slots.length === 0) continue;
           const points = output.close(present);

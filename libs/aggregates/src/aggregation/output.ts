@@ -56,6 +56,8 @@ export interface Present {
   readonly clusterMs: number;
   /** When the cluster last began to send a backlog. */
   readonly resumedMs: number;
+  /** When the last sample of that backlog came. */
+  readonly backlogMs: number;
   /** When series may last have gone raw, or will. */
   readonly changeMs: number;
 }
@@ -64,8 +66,12 @@ export interface Present {
 export const GAP_SCRAPES = 1.9;
 /** Prometheus sends a sample within five seconds. */
 const DELIVERY_MS = 6000;
-/** After an outage, a sender's queues resume up to this far apart. */
+/** A fill comes within this time, and a request on a dead connection times out after it. */
 const BACKLOG_MS = 30_000;
+/** A hole that is longer than this is an outage. One at a failover is shorter. */
+const OUTAGE_MS = 45_000;
+/** After an outage, a sender's queues resume up to this far apart, because each may try several dead connections. */
+const RESUMING_MS = 300_000;
 /** The last samples of a cluster that stays silent are sent before a store finds them too old. */
 const SILENT_MS = 1_800_000;
 /** Series that go raw leave a gauge in groups that span at most this time. */
@@ -193,7 +199,8 @@ export class Output {
   }
 
   /** An interval waits for its own series alone, and for none that has missed the one before. */
-  #isReady({ timeMs, cutMs = 0, openedMs, lateMs }: Slot, { nowMs, clusterMs, resumedMs, changeMs }: Present): boolean {
+  #isReady({ timeMs, cutMs = 0, openedMs, lateMs }: Slot, present: Present): boolean {
+    const { nowMs, clusterMs, changeMs } = present;
     // Series that it has never heard of may be on their way.
     if (nowMs < cutMs + (this.isStale ? DELIVERY_MS : 0)) return false;
     // A series that goes raw before the sample's date must not be in it.
@@ -207,7 +214,7 @@ export class Output {
     const deadlineMs = Math.max(
       cutMs + (hasAny ? DELIVERY_MS : BACKLOG_MS),
       lateMs + (lateMs > cutMs + LATE_MS ? BACKLOG_MS : DELIVERY_MS),
-      resumedMs + BACKLOG_MS,
+      endOfBacklog(cutMs, present),
     );
     return clusterMs > cutMs && nowMs >= deadlineMs;
   }
@@ -246,6 +253,12 @@ export class Output {
     this.isStale = value === undefined;
     points.push({ timeMs: this.timeMs, value });
   }
+}
+
+/** Returns until when the cluster's last backlog may still bring samples of an interval. */
+function endOfBacklog(cutMs: number, { resumedMs, backlogMs }: Present): number {
+  const lastMs = resumedMs + RESUMING_MS;
+  return resumedMs - cutMs > OUTAGE_MS ? lastMs : Math.min(lastMs, backlogMs + BACKLOG_MS);
 }
 
 function kindOfHistogram(resetHint: string): MetricKind {

@@ -3,6 +3,9 @@ import type { Value } from '@tandem/promql';
 import { MAX_SCRAPE_MS } from '../forms/form.ts';
 import { countOf, growthOf, shareOf, sumOf } from './values.ts';
 
+/** A counter's age is its first value, in the growth of one scrape. It is new up to the first, and old from the second. */
+const [YOUNG_SCRAPES, OLD_SCRAPES] = [2, 10];
+
 /** What an aggregate remembers of one raw series. Times are Unix ms. */
 export class Series {
   readonly high: number;
@@ -42,15 +45,18 @@ export class Series {
   }
 
   /**
-   * Returns what a counter has grown up to its next sample. As in `increase`, the time before its first sample counts
-   * too: with that sample's value, but with no more than one scrape's growth. A threshold for being new would divide the
-   * buckets of one histogram.
+   * Returns what a counter has grown up to its next sample. The first value of a new counter counts too, up to one
+   * scrape's growth, and that of a renamed one does not. The share falls gradually with the age, because a threshold
+   * could divide the buckets of one histogram.
    */
   growthUpTo(timeMs: number, value: Value, scrapeMs: number): Value {
     const growth = growthOf(this.value, value);
-    if (!this.isFirst || this.value === undefined || countOf(this.value) < 0) return growth;
+    if (!this.isFirst || this.value === undefined) return growth;
     const perScrape = shareOf(growth, 0, Math.min(1, scrapeMs / (timeMs - this.timeMs)));
-    return sumOf(growth, countOf(this.value) <= countOf(perScrape) ? this.value : perScrape) ?? growth;
+    const age = countOf(this.value) / countOf(perScrape);
+    if (!(age > 0 && age < OLD_SCRAPES)) return growth;
+    const share = Math.min(1, (OLD_SCRAPES - age) / (OLD_SCRAPES - YOUNG_SCRAPES));
+    return sumOf(growth, age <= 1 ? this.value : shareOf(perScrape, 0, share)) ?? growth;
   }
 
   /** Returns a series that goes on where this one is, for another aggregate. */

@@ -82,18 +82,22 @@ test('a hole in a job that dedup fills, one pod after the other, changes no answ
   expect(worstError(site, 170, 310, (store, timeMs) => store.rate('hits_total', 60_000, timeMs))).toBeLessThan(0.01);
 });
 
-test('a backlog whose queues resume apart gives the same answers, and the metric stays aggregated', async () => {
+test.each([
+  [443, 20],
+  [70, 150],
+])('after an outage of %d s, queues that resume %d s apart give the same answers', async (outage, apart) => {
   const site = await siteWith();
   for (let pod = 0; pod < 4; pod++) site.sender.add((second) => ({ ...HITS(second), queue: 3 }));
   await site.runTo(157);
   site.sender.cut.add(0).add(1);
-  await site.runTo(600);
+  await site.runTo(157 + outage);
   site.sender.cut.delete(0);
-  await site.runTo(620);
+  await site.runTo(site.second + apart);
   site.sender.cut.clear();
-  await site.runTo(760);
-  expect(worstError(site, 160, 740, (store, timeMs) => store.rate('hits_total', 60_000, timeMs))).toBeLessThan(0.01);
-  expect(worstError(site, 20, 740, (store, timeMs) => store.sum('queue', timeMs))).toBe(0);
+  await site.runTo(site.second + 140);
+  const to = site.second - 20;
+  expect(worstError(site, 160, to, (store, timeMs) => store.rate('hits_total', 60_000, timeMs))).toBeLessThan(0.01);
+  expect(worstError(site, 20, to, (store, timeMs) => store.sum('queue', timeMs))).toBe(0);
   expect(site.formsOf('hits_total')).toEqual(['raw', 'aggregated']);
 });
 
@@ -107,7 +111,7 @@ test('a total has the growth of a gap, in which it is as absent as its series', 
   expect([200, 790, 850, 990].map((second) => site.reduced.at('hits_total', ms(second)).length)).toEqual([0, 0, 1, 0]);
 });
 
-test('the first sample of a counter counts if it has just begun, and a renamed one adds only the step between', async () => {
+test('the first sample of a counter counts if it has just begun, and not if it was renamed', async () => {
   const site = await siteWith();
   site.sender.add(() => ({ hits_total: 0 }));
   for (let from = 100; from < 200; from += 20)
@@ -117,12 +121,12 @@ test('the first sample of a counter counts if it has just begun, and a renamed o
   await site.runTo(400);
   const counted = site.raw.select('hits_total').map(({ labels, points }) => {
     const values = points.flatMap(({ value }) => value ?? []);
-    return (values.at(-1) ?? 0) - (labels['pod'] === renamed.labels['pod'] ? (values[0] ?? 0) - 1500 : 0);
+    return (values.at(-1) ?? 0) - (labels['pod'] === renamed.labels['pod'] ? (values[0] ?? 0) : 0);
   });
   expect(site.reduced.growth('hits_total')).toBe(counted.reduce((a, b) => a + b));
 });
 
-test.each([0.9, 1, 1.1, 2])(
+test.each([0.9, 1, 2, 5, 10])(
   'a pod that is first scraped at an age of %d scrapes keeps the ratio of two counters',
   async (age) => {
     const site = await siteWith();
@@ -195,8 +199,7 @@ test.each([
   await site.start();
   await site.runTo(420);
   expect(site.reduced.at('took', ms(320))).toMatchObject([{ histogram: after }]);
-  // The new pod has also grown for a scrape before its first sample.
-  expect(site.reduced.growth('took')).toBeCloseTo(site.raw.growth('took') + 150);
+  expect(site.reduced.growth('took')).toBeCloseTo(site.raw.growth('took'));
   expect(site.reduced.refused).toEqual([]);
 });
 

@@ -153,8 +153,7 @@ test.each(SEEDS)(
       await site.runTo(site.second + 1 + Math.floor(20 * random.next()));
     }
     await site.runTo(site.second + 90);
-    // Each pod that comes has also grown for a scrape before its first sample.
-    expect(site.reduced.growth('hits_total')).toBe(site.raw.growth('hits_total') + 12 * 45);
+    expect(site.reduced.growth('hits_total')).toBe(site.raw.growth('hits_total'));
     expect(wrongSums(site, 600)).toEqual({ doubled: [], lacking: [] });
     expect([site.reduced.refused, site.warnings.filter((text) => text.includes('anew'))]).toEqual([[], []]);
   },
@@ -173,7 +172,7 @@ test.each(['aggregates', 'deduped'])(
     expect(site.warnings).toContain('the totals of aggregates begin anew');
     expect(site.formsOf('hits_total')).toEqual(['raw', 'aggregated']);
     for (let second = 200; second < 350; second++)
-      expect(site.reduced.rate('hits_total', 60_000, ms(second))).toBeLessThan(1.1 * 40);
+      expect(site.reduced.rate('hits_total', 60_000, ms(second))).toBeLessThan(41);
     expect(worstError(site, 310, 350, (store, timeMs) => store.rate('hits_total', 60_000, timeMs))).toBeLessThan(0.01);
   },
 );
