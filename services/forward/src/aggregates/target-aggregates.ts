@@ -6,10 +6,9 @@ import { sleep, whenAborted, withTimeout } from '@tandem/runtime/time';
 
 import { Aggregator, SNAPSHOT_MS } from './aggregator.ts';
 import type { AggregatesContext } from './context.ts';
+import { reachedMsOf } from './journal.ts';
 import { RawFilter } from './raw-filter.ts';
 import { StoredSchedule } from './stored-schedule.ts';
-import type { Head } from '../queue/heads.ts';
-import { reachedMsOf } from './journal.ts';
 
 const LOOK_MS = 1000;
 /** At a stop, the aggregator has this long to write a snapshot, which saves the next one its reading. */
@@ -69,7 +68,7 @@ export class TargetAggregates {
   }
 
   /** Returns how far the aggregator has got, if it is behind. Its next results will be that old. @throws {LogError} */
-  async head(): Promise<Head | undefined> {
+  async head(): Promise<(Pick<Claim, 'topic' | 'partition'> & { readonly timeMs: number }) | undefined> {
     const { log, groupPrefix, id, now } = this.#context;
     const [topic] = this.sources;
     if (topic === undefined) return undefined;
