@@ -71,7 +71,7 @@ export class Aggregation {
   close(nowMs: number): readonly Closed[] {
     const closed: Closed[] = [];
     let samples = 0;
-    // A snapshot lacks the tenants that have no metrics, so the order in which they came must not count.
+    // Tenants are sorted by name, because an aggregator that starts from a snapshot may meet them in another order.
     for (const { metrics } of [...this.tenants.values()].sort((a, b) => compareText(a.name, b.name))) {
       for (const { key, cluster, outputs } of metrics.values()) {
         const changeMs = this.#schedule.lastEndMs(key);

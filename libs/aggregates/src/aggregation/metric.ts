@@ -49,7 +49,7 @@ export class Metric {
   /** It is not part of a snapshot, and no aggregate depends on it. */
   readonly judge = new Judge();
   entryType: MetricKind | undefined;
-  /** The version of the entries that has given `entryType`. */
+  /** When the version of the entries began that `entryType` comes from, Unix ms. */
   versionMs = NaN;
 
   constructor(key: string, name: string, cluster: Cluster) {

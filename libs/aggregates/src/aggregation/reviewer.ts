@@ -6,7 +6,7 @@ import type { Metric } from './metric.ts';
 const REVIEW_MS = 5000;
 /** Metadata that has not been repeated for once or twice this time no longer counts. */
 const METADATA_MS = 600_000;
-/** A metric that has had no sample for this long is no longer named. */
+/** Forward stops reporting a raw metric once it has had no sample for this long. */
 const HEARD_MS = 900_000;
 
 /** Lets the judges of an aggregation's metrics review them. */
