@@ -75,6 +75,7 @@ async function run(
 ): Promise<RecordedValues> {
   const pipeline = new Pipeline(RULES, {}, AGGREGATIONS);
   try {
+    for (let partition = 0; partition < PARTITIONS; partition++) await pipeline.watermark(partition, START_MS);
     await pipeline.startInstance();
     for (let minute = 0; minute < MINUTES; minute++) {
       await change(pipeline, minute);
