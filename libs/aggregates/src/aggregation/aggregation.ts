@@ -4,17 +4,16 @@ import { entryOf } from '@tandem/runtime/maps';
 
 import type { MetricKind } from '../entries/index.ts';
 import type { Arrival, Schedule } from '../forms/schedule.ts';
-import type { Cluster } from './metric.ts';
-import type { Output, Point } from './output.ts';
+import type { Cluster } from './cluster.ts';
+import type { Output } from './output.ts';
 import { RecordReader } from './record-reader.ts';
+import type { Point, Written } from './slot.ts';
 import { Tenant } from './tenant.ts';
 
-/** New samples of one aggregate, oldest first. */
-export interface Closed {
+/** New samples of an aggregate, or of one of its late series. */
+export interface Closed extends Written {
   readonly cluster: Pick<Cluster, 'tenant' | 'name'>;
-  readonly labels: readonly Label[];
   readonly kind: MetricKind | undefined;
-  readonly points: readonly Point[];
 }
 
 /** The last sample that rollup has written of an aggregate. */
@@ -74,14 +73,14 @@ export class Aggregation {
     // Tenants are sorted by name, because an aggregator that starts from a snapshot may meet them in another order.
     for (const { metrics } of [...this.tenants.values()].sort((a, b) => compareText(a.name, b.name))) {
       for (const { key, cluster, outputs } of metrics.values()) {
-        const changeMs = this.#schedule.lastEndMs(key);
-        const { newestMs: clusterMs, resumedMs, lateMs: backlogMs } = cluster;
-        const present = { nowMs, changeMs, clusterMs, resumedMs, backlogMs };
+        const present = { nowMs, cluster, changeMs: this.#schedule.lastEndMs(key) };
         for (const output of outputs.values()) {
           if (output.slots.length === 0) continue;
-          const points = output.close(present);
-          if (points.length > 0) closed.push({ cluster, labels: output.labels, kind: output.kind, points });
-          if ((samples += points.length) >= MAX_CLOSED_SAMPLES) return closed;
+          for (const { labels, points } of output.close(present)) {
+            closed.push({ cluster, labels, kind: output.kind, points });
+            samples += points.length;
+          }
+          if (samples >= MAX_CLOSED_SAMPLES) return closed;
         }
       }
     }
@@ -99,6 +98,7 @@ export class Aggregation {
     output.cutMs = output.countedMs;
     output.timeMs = last?.timeMs ?? 0;
     output.total = last?.value;
+    output.totalMs = output.timeMs;
     output.isStale = last?.value === undefined;
   }
 }

@@ -2,33 +2,13 @@ import type { Label } from '@tandem/prometheus/series';
 import type { Value } from '@tandem/promql';
 
 import type { GaugeOperator, MetricKind } from '../entries/index.ts';
-import { type Aggregated, cutOf, DATED_AFTER_MS, LATE_MS } from '../forms/form.ts';
+import { type Aggregated, cutOf, DATED_AFTER_MS, OLD_MS } from '../forms/form.ts';
 import { LOOKBACK_MS } from '../forms/schedule.ts';
+import { addStretch, LateGrowth, RANGE_STEPS, wouldPeak } from './late-growth.ts';
+import { DELIVERY_MS, isReady, type Present } from './readiness.ts';
 import type { Series } from './series.ts';
-import { combine, shareOf, sumOf, totalOf, zeroLike } from './values.ts';
-
-/** A sample of an aggregate. Without a value it is a stale marker. */
-export interface Point {
-  readonly timeMs: number;
-  readonly value: Value | undefined;
-}
-
-/** What has come for one sample of an aggregate. Times are Unix ms. */
-export interface Slot {
-  /** The date of that sample. */
-  readonly timeMs: number;
-  /** The end of its interval. A slot without one takes series out of a gauge that the store has raw again. */
-  readonly cutMs: number | undefined;
-  /** The append time of its first sample. */
-  readonly openedMs: number;
-  /** That of its first sample which came after the interval was due, or 0. */
-  lateMs: number;
-  growth: Value | undefined;
-  /** Whether the total starts anew with it. */
-  isReset: boolean;
-  /** The new values of a gauge's series. One that has ended has none. */
-  values: Map<Series, Value | undefined> | undefined;
-}
+import { emptySlot, type Point, type Slot, type Stretch, type Written } from './slot.ts';
+import { addTo, combine, shareOf, totalOf, zeroLike } from './values.ts';
 
 /** A raw sample that the target does not get. Without a value it is a stale marker. */
 export interface Taken extends Point {
@@ -48,38 +28,14 @@ interface Step {
   readonly appendedMs: number;
 }
 
-/** What decides whether an aggregate still waits for samples. Times are Unix ms. */
-export interface Present {
-  /** Log time. */
-  readonly nowMs: number;
-  /** The time of the cluster's newest sample. */
-  readonly clusterMs: number;
-  /** When the cluster last began to send a backlog. */
-  readonly resumedMs: number;
-  /** When the last sample of that backlog came. */
-  readonly backlogMs: number;
-  /** When series may last have gone raw, or will. */
-  readonly changeMs: number;
-}
-
-/** A step that is longer than this many scrapes is a gap. One across a failover is shorter. */
-export const GAP_SCRAPES = 1.9;
-/** Prometheus sends a sample within five seconds. */
-const DELIVERY_MS = 6000;
-/** A fill comes within this time, and a request on a dead connection times out after it. */
-const BACKLOG_MS = 30_000;
-/** A hole that is longer than this is an outage. One at a failover is shorter. */
-const OUTAGE_MS = 45_000;
-/** After an outage, a sender's queues resume up to this far apart, because each may try several dead connections. */
-const RESUMING_MS = 300_000;
-/** The last samples of a cluster that stays silent are sent before a store finds them too old. */
-const SILENT_MS = 1_800_000;
 /** Series that go raw leave a gauge in groups that span at most this time. */
 const MAX_LEAVING_MS = 1000;
 
 /** One series that stands for several raw ones. */
 export class Output {
   readonly labels: readonly Label[];
+  /** One of the labels that its series lose. */
+  droppedLabel = '';
   members: Series[] = [];
   /** Oldest first. */
   slots: Slot[] = [];
@@ -88,7 +44,12 @@ export class Output {
   operator: GaugeOperator = 'sum';
   intervalMs = 0;
   total: Value | undefined;
-  /** The end of the last interval that it has closed. A late sample counts in the next one. */
+  /** The date of the total's last value. */
+  totalMs = 0;
+  late: LateGrowth | undefined;
+  /** The end of the first interval that it has closed. */
+  beganMs = 0;
+  /** The end of the last interval that it has closed. A late sample goes to the next one. */
   cutMs = 0;
   /** The date of its last sample. */
   timeMs = 0;
@@ -112,7 +73,7 @@ export class Output {
       slot.isReset ||= followsRestore;
       slot.growth ??= zeroLike(value);
     } else {
-      const step = { fromMs: series.timeMs, toMs: timeMs, scrapeMs, appendedMs };
+      const step = { fromMs: series.valueMs, toMs: timeMs, scrapeMs, appendedMs };
       this.#spread(series.growthUpTo(timeMs, value, scrapeMs), step);
     }
   }
@@ -136,17 +97,24 @@ export class Output {
   }
 
   /** Returns the samples that wait for nothing more. */
-  close(present: Present): readonly Point[] {
+  close(present: Present): readonly Written[] {
     const points: Point[] = [];
+    const written: Written[] = [];
     let overdue = this.slots.findLastIndex(({ cutMs }) => cutMs === undefined) + 1;
     for (let slot = this.slots[0]; slot !== undefined; slot = this.slots[0]) {
-      if (overdue-- <= 0 && !this.#isReady(slot, present)) break;
+      if (overdue-- <= 0 && !isReady(this, slot, present)) break;
       this.slots.shift();
       this.cutMs = Math.max(this.cutMs, slot.cutMs ?? 0);
+      this.beganMs ||= this.cutMs;
+      const earlier = this.#settleEarlier(slot);
       if (this.kind === 'gauge') this.#closeGauge(slot, points);
       else this.#closeTotal(slot, points);
+      if (earlier.length > 0) this.late ??= new LateGrowth();
+      if (this.late === undefined) continue;
+      written.push(...(this.kind === 'gauge' || this.isStale ? this.late.end(this) : this.late.advance(this, earlier)));
     }
-    return points;
+    if (points.length > 0) written.push({ labels: this.labels, points });
+    return written;
   }
 
   #become(kind: MetricKind): void {
@@ -166,18 +134,41 @@ export class Output {
   /**
    * Divides a step's growth among the intervals by time, as `rate` does. An interval's total is what the counters had one
    * scrape before its end, because each has a later sample by then. Its rate is therefore right wherever the scrapes
-   * fall, also when a failover moves them. The growth of a gap comes where the gap ends.
+   * fall, also when a failover moves them. A gap that no range of four aggregates bridges is not divided.
    */
   #spread(growth: Value, { fromMs, toMs, scrapeMs, appendedMs }: Step): void {
-    const isGap = toMs - fromMs > GAP_SCRAPES * scrapeMs;
-    let done = 0;
-    for (let cutMs = cutOf(isGap ? toMs : fromMs + scrapeMs + 1, this.intervalMs); done < 1; cutMs += this.intervalMs) {
-      const reached = Math.min(1, (cutMs - scrapeMs - fromMs) / (toMs - fromMs));
+    const { intervalMs } = this;
+    const stepMs = toMs - fromMs;
+    const isGap = stepMs > RANGE_STEPS * Math.max(scrapeMs, intervalMs);
+    let lastMs = cutOf(fromMs + scrapeMs + 1, intervalMs) - intervalMs;
+    let cutMs = isGap ? cutOf(toMs, intervalMs) - intervalMs : lastMs + intervalMs;
+    for (let done = 0; done < 1; cutMs += intervalMs) {
+      const reached = Math.min(1, (cutMs - scrapeMs - fromMs) / stepMs);
       const share = shareOf(growth, done, reached);
-      const slot = this.#slotFor(cutMs, appendedMs);
-      slot.growth = slot.growth === undefined ? share : (sumOf(slot.growth, share) ?? slot.growth);
+      const coveredMs = (reached - done) * stepMs;
+      const slot = this.#slotFor(isGap && done === 0 ? toMs : cutMs, appendedMs);
+      if (slot.cutMs === cutMs) {
+        slot.growth = addTo(slot.growth, share);
+        slot.coveredMs += coveredMs;
+      } else {
+        slot.growth ??= zeroLike(share);
+        addStretch((slot.earlier ??= []), { fromMs: lastMs, toMs: cutMs, growth: share, coveredMs });
+      }
       done = reached;
+      lastMs = cutMs;
     }
+  }
+
+  /** Adds a slot's earlier growth to its own if that makes no peak. Returns what needs a late series otherwise. */
+  #settleEarlier(slot: Slot): readonly Stretch[] {
+    if (slot.earlier === undefined) return [];
+    const { intervalMs } = this;
+    const sinceMs = this.cutMs - intervalMs - OLD_MS;
+    const counters = this.members.filter(({ state, dueMs }) => state === 'taken' && dueMs > sinceMs).length;
+    const stepMs = this.total === undefined ? intervalMs : Math.max(intervalMs, slot.timeMs - this.totalMs);
+    if (wouldPeak(slot, counters, stepMs, intervalMs)) return slot.earlier;
+    for (const { growth } of slot.earlier) slot.growth = addTo(slot.growth, growth);
+    return [];
   }
 
   #slotFor(timeMs: number, appendedMs: number): Slot {
@@ -193,30 +184,9 @@ export class Output {
       if (last.timeMs === timeMs && last.cutMs === cutMs) return last;
       at--;
     }
-    const slot = { timeMs, cutMs, openedMs, lateMs: 0, growth: undefined, isReset: false, values: undefined };
+    const slot = emptySlot(timeMs, cutMs, openedMs);
     this.slots.splice(at, 0, slot);
     return slot;
-  }
-
-  /** An interval waits for its own series alone, and for none that has missed the one before. */
-  #isReady({ timeMs, cutMs = 0, openedMs, lateMs }: Slot, present: Present): boolean {
-    const { nowMs, clusterMs, changeMs } = present;
-    // Series that it has never heard of may be on their way.
-    if (nowMs < cutMs + (this.isStale ? DELIVERY_MS : 0)) return false;
-    // A series that goes raw before the sample's date must not be in it.
-    const isNearChange = timeMs >= changeMs - DELIVERY_MS && cutMs <= changeMs + this.intervalMs;
-    if (this.kind === 'gauge' && !this.isStale && isNearChange && nowMs < timeMs + DELIVERY_MS) return false;
-    const fromMs = cutMs - this.intervalMs;
-    if (!this.members.some(({ dueMs }) => dueMs <= cutMs && dueMs > fromMs)) return true;
-    if (nowMs >= openedMs + SILENT_MS) return true;
-    // If all its series are missing, dedup may be about to fill them in, and an answer now would gain nothing.
-    const hasAny = this.members.some(({ dueMs }) => dueMs > cutMs && dueMs < Infinity);
-    const deadlineMs = Math.max(
-      cutMs + (hasAny ? DELIVERY_MS : BACKLOG_MS),
-      lateMs + (lateMs > cutMs + LATE_MS ? BACKLOG_MS : DELIVERY_MS),
-      endOfBacklog(cutMs, present),
-    );
-    return clusterMs > cutMs && nowMs >= deadlineMs;
   }
 
   #closeGauge({ timeMs, values }: Slot, points: Point[]): void {
@@ -243,6 +213,7 @@ export class Output {
     // `rate` needs two samples to see growth, and a lower value to see a reset.
     if (total === undefined) this.#write(timeMs - this.intervalMs, zeroLike(growth), points);
     this.total = total ?? growth;
+    this.totalMs = timeMs;
     this.#write(timeMs, this.total, points);
     if (hasEnded) this.#slotFor(this.cutMs + 1, openedMs);
   }
@@ -253,12 +224,6 @@ export class Output {
     this.isStale = value === undefined;
     points.push({ timeMs: this.timeMs, value });
   }
-}
-
-/** Returns until when the cluster's last backlog may still bring samples of an interval. */
-function endOfBacklog(cutMs: number, { resumedMs, backlogMs }: Present): number {
-  const lastMs = resumedMs + RESUMING_MS;
-  return resumedMs - cutMs > OUTAGE_MS ? lastMs : Math.min(lastMs, backlogMs + BACKLOG_MS);
 }
 
 function kindOfHistogram(resetHint: string): MetricKind {

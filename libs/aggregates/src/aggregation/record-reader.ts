@@ -6,7 +6,6 @@ import type { Family, SampleReader } from '@tandem/remote-write';
 import type { Aggregated } from '../forms/form.ts';
 import type { Arrival, Schedule } from '../forms/schedule.ts';
 import type { Version } from '../forms/version.ts';
-import { GAP_SCRAPES } from './output.ts';
 import type { Placed, Tenant } from './tenant.ts';
 
 export interface ReaderOptions {
@@ -17,6 +16,9 @@ export interface ReaderOptions {
   /** When the log was last restored from a backup, Unix ms. */
   readonly restoredMs: number;
 }
+
+/** A step that is longer than this many scrapes lacks one. A step across a failover is shorter. */
+const GAP_SCRAPES = 1.9;
 
 /** Hands the samples of one record to their aggregates, and shows all that the entries match to their judges. */
 export class RecordReader implements SampleReader {
@@ -109,6 +111,7 @@ export class RecordReader implements SampleReader {
     } else {
       series.isFirst = form !== undefined && series.value === undefined;
       series.value = value;
+      series.valueMs = timeMs;
     }
   }
 

@@ -14,6 +14,8 @@ export class Series {
   timeMs = -Infinity;
   /** Its last value, which outlasts a stale marker so that a gap loses no growth. */
   value: Value | undefined;
+  /** The time of that value. */
+  valueMs = 0;
   /** The time between its last two samples, or 0 if a stale marker came between them. */
   stepMs = 0;
   /** When its next sample is expected. */
@@ -52,7 +54,7 @@ export class Series {
   growthUpTo(timeMs: number, value: Value, scrapeMs: number): Value {
     const growth = growthOf(this.value, value);
     if (!this.isFirst || this.value === undefined) return growth;
-    const perScrape = shareOf(growth, 0, Math.min(1, scrapeMs / (timeMs - this.timeMs)));
+    const perScrape = shareOf(growth, 0, Math.min(1, scrapeMs / (timeMs - this.valueMs)));
     const age = countOf(this.value) / countOf(perScrape);
     if (!(age > 0 && age < OLD_SCRAPES)) return growth;
     const share = Math.min(1, (OLD_SCRAPES - age) / (OLD_SCRAPES - YOUNG_SCRAPES));
@@ -61,8 +63,8 @@ export class Series {
 
   /** Returns a series that goes on where this one is, for another aggregate. */
   successor(): Series {
-    const { timeMs, value, stepMs, dueMs, isFirst } = this;
+    const { timeMs, value, valueMs, stepMs, dueMs, isFirst } = this;
     const state = this.isLive ? 'raw' : 'ended';
-    return Object.assign(new Series(this.high, this.low), { timeMs, value, stepMs, dueMs, state, isFirst });
+    return Object.assign(new Series(this.high, this.low), { timeMs, value, valueMs, stepMs, dueMs, state, isFirst });
   }
 }

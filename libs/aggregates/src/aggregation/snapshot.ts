@@ -6,13 +6,16 @@ import type { AggregatorState } from '@tandem/records';
 import { GAUGE_OPERATORS, METRIC_KINDS } from '../entries/index.ts';
 import { metricNameOf } from '../forms/version.ts';
 import type { Aggregation } from './aggregation.ts';
+import { LateGrowth } from './late-growth.ts';
 import type { Metric } from './metric.ts';
 import type { Output } from './output.ts';
 import { Series } from './series.ts';
+import type { Stretch } from './slot.ts';
 import type { Tenant } from './tenant.ts';
 
 type StoredMetric = AggregatorState['metrics'][number];
 type StoredOutput = StoredMetric['outputs'][number];
+type StoredStretch = StoredOutput['waiting'][number];
 
 /** A part is encoded in one go, so it has about this many series. */
 const SERIES_PER_PART = 5000;
@@ -40,18 +43,18 @@ export function* snapshotOf({ tenants }: Aggregation): Generator<AggregatorState
 
 /** Adds the next part of a snapshot to an aggregation that has read nothing else. */
 export function restoreInto(aggregation: Aggregation, { metrics }: AggregatorState): void {
-  for (const { key, entryType, versionMs, newestMs, lateMs, resumedMs, outputs } of metrics) {
+  for (const { key, entryType, versionMs, newestMs, heardMs, pausedMs, resumedMs, lateMs, outputs } of metrics) {
     const tenant = aggregation.tenantOf(metricNameOf(key)[0]);
     const metric = tenant.metricOf(key);
     Object.assign(metric, { versionMs, entryType: METRIC_KINDS.find((kind) => kind === entryType) });
-    Object.assign(metric.cluster, { newestMs, lateMs, resumedMs });
+    Object.assign(metric.cluster, { newestMs, heardMs, pausedMs, resumedMs, lateMs });
     for (const stored of outputs) restoreOutput(stored, metric, tenant);
   }
 }
 
 function storedMetric({ key, entryType, versionMs, cluster }: Metric, outputs: StoredOutput[]): StoredMetric {
-  const { newestMs, lateMs, resumedMs } = cluster;
-  return { key, entryType: entryType ?? '', versionMs, newestMs, lateMs, resumedMs, outputs };
+  const { newestMs, heardMs, pausedMs, resumedMs, lateMs } = cluster;
+  return { key, entryType: entryType ?? '', versionMs, newestMs, heardMs, pausedMs, resumedMs, lateMs, outputs };
 }
 
 function storedOutput(output: Output, tenant: Tenant): StoredOutput {
@@ -63,6 +66,11 @@ function storedOutput(output: Output, tenant: Tenant): StoredOutput {
     operator,
     intervalMs,
     total: numbersOf(total),
+    totalMs: output.totalMs,
+    beganMs: output.beganMs,
+    droppedLabel: output.droppedLabel,
+    lateSeries: output.late?.series.map((series) => ({ ...series, total: numbersOf(series.total) })) ?? [],
+    waiting: output.late?.waiting.map(storedStretch) ?? [],
     cutMs,
     timeMs,
     countedMs,
@@ -76,6 +84,7 @@ function storedOutput(output: Output, tenant: Tenant): StoredOutput {
       stepMs: series.stepMs,
       dueMs: series.dueMs,
       value: numbersOf(series.value),
+      valueMs: series.valueMs,
       isFirst: series.isFirst,
       held: numbersOf(series.held),
       heldMs: series.heldMs,
@@ -86,6 +95,8 @@ function storedOutput(output: Output, tenant: Tenant): StoredOutput {
       openedMs: slot.openedMs,
       lateMs: slot.lateMs,
       growth: numbersOf(slot.growth),
+      coveredMs: slot.coveredMs,
+      earlier: slot.earlier?.map(storedStretch) ?? [],
       isReset: slot.isReset,
       values: Array.from(slot.values ?? [], ([series, value]) => ({
         member: indexes.get(series) ?? 0,
@@ -99,6 +110,10 @@ function restoreOutput(stored: StoredOutput, metric: Metric, tenant: Tenant): vo
   const { intervalMs, cutMs, timeMs, countedMs, isStale } = stored;
   const output = tenant.outputOf(metric, labelsFromTexts(stored.labels));
   Object.assign(output, { intervalMs, cutMs, timeMs, countedMs, isStale, total: valueOf(stored.total) });
+  output.totalMs = stored.totalMs;
+  output.beganMs = stored.beganMs;
+  output.droppedLabel = stored.droppedLabel;
+  output.late = lateGrowthOf(stored);
   output.kind = METRIC_KINDS.find((kind) => kind === stored.kind);
   output.operator = GAUGE_OPERATORS.find((operator) => operator === stored.operator) ?? 'sum';
   output.members = stored.members.map((member) => {
@@ -108,6 +123,7 @@ function restoreOutput(stored: StoredOutput, metric: Metric, tenant: Tenant): vo
     series.stepMs = member.stepMs;
     series.dueMs = member.dueMs;
     series.value = valueOf(member.value);
+    series.valueMs = member.valueMs;
     series.isFirst = member.isFirst;
     series.held = valueOf(member.held);
     series.heldMs = member.heldMs;
@@ -120,10 +136,34 @@ function restoreOutput(stored: StoredOutput, metric: Metric, tenant: Tenant): vo
       const series = output.members[member];
       if (series !== undefined) values.set(series, valueOf(value));
     }
-    const { openedMs, lateMs, isReset } = slot;
-    const times = { timeMs: slot.timeMs, cutMs: slot.cutMs ?? undefined, openedMs, lateMs };
-    return { ...times, growth: valueOf(slot.growth), isReset, values };
+    return {
+      timeMs: slot.timeMs,
+      cutMs: slot.cutMs ?? undefined,
+      openedMs: slot.openedMs,
+      lateMs: slot.lateMs,
+      growth: valueOf(slot.growth),
+      coveredMs: slot.coveredMs,
+      earlier: slot.earlier.length === 0 ? undefined : slot.earlier.map(stretchOf),
+      isReset: slot.isReset,
+      values,
+    };
   });
+}
+
+function lateGrowthOf({ lateSeries, waiting }: StoredOutput): LateGrowth | undefined {
+  if (lateSeries.length + waiting.length === 0) return undefined;
+  const late = new LateGrowth();
+  late.series = lateSeries.map(({ total, cutMs, untilMs }) => ({ total: valueOf(total), cutMs, untilMs }));
+  late.waiting = waiting.map(stretchOf);
+  return late;
+}
+
+function storedStretch({ fromMs, toMs, growth, coveredMs }: Stretch): StoredStretch {
+  return { fromMs, toMs, growth: numbersOf(growth), coveredMs };
+}
+
+function stretchOf({ fromMs, toMs, growth, coveredMs }: StoredStretch): Stretch {
+  return { fromMs, toMs, growth: valueOf(growth) ?? 0, coveredMs };
 }
 
 function numbersOf(value: Value | undefined): number[] {

@@ -5,7 +5,8 @@ import { entryOf } from '@tandem/runtime/maps';
 
 import { KnownTypes } from '../forms/known-types.ts';
 import { metricNameOf, type Scope, type Version } from '../forms/version.ts';
-import { Cluster, Metric } from './metric.ts';
+import { Cluster } from './cluster.ts';
+import { Metric } from './metric.ts';
 import { Output } from './output.ts';
 import { Series } from './series.ts';
 
@@ -70,6 +71,7 @@ export class Tenant {
     const metric = this.#metricUnder(scope, version);
     const output = this.outputOf(metric, filterLabels(labels, { mode: 'without', labels: scope.entry.without }));
     output.operator = scope.entry.gauges;
+    output.droppedLabel ||= scope.entry.without.find((name) => labels.some((label) => label.name === name)) ?? '';
     const series = before?.output === output ? before.series : (before?.series.successor() ?? new Series(high, low));
     if (series !== before?.series) output.members.push(series);
     return this.add({ series, output, metric, versionMs: version.fromMs });

@@ -39,6 +39,11 @@ export function sumOf(a: Value, b: Value): Value | undefined {
   return sum === 'incompatible' ? undefined : sum;
 }
 
+/** Leaves out a value that cannot be added. A metric that has such values goes raw. */
+export function addTo(sum: Value | undefined, value: Value): Value {
+  return sum === undefined ? value : (sumOf(sum, value) ?? sum);
+}
+
 /**
  * Returns `undefined` if the total has to start anew. A sum has only the buckets that both sides share, so that is also
  * how a histogram gets rid of the layout of pods that have ended.

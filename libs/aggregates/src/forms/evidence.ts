@@ -2,6 +2,7 @@ import { hasCustomBuckets } from '@tandem/prometheus/histogram';
 import type { Value } from '@tandem/promql';
 
 import type { MetricKind } from '../entries/index.ts';
+import { OLD_MS } from './form.ts';
 
 /** The sample of a series that came before another, with no stale marker between them. */
 export interface Previous {
@@ -12,7 +13,6 @@ export interface Previous {
 }
 
 const SHAPE = { float: 1, exponential: 2, custom: 4 } as const;
-const OLD_MS = 60_000;
 /** The share of samples that may be out of line, and that of an interval by which a step may be. */
 const TOLERATED_SHARE = 0.1;
 /** So many rises or falls are no accident. */

@@ -75,6 +75,9 @@ export const MAX_SCRAPE_MS = 120_000;
 /** A sample that is this old when it arrives is part of a backlog. */
 export const LATE_MS = 20_000;
 
+/** A metric whose samples are this much older than the others of their cluster is sent raw. */
+export const OLD_MS = 60_000;
+
 /** Returns the end of the interval that a sample belongs to. */
 export function cutOf(timeMs: number, intervalMs: number): number {
   return Math.ceil(timeMs / intervalMs) * intervalMs;

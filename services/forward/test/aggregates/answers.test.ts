@@ -108,7 +108,12 @@ test('a total has the growth of a gap, in which it is as absent as its series', 
   site.sender.add(() => ({ up: 1 }));
   await site.runTo(1000);
   expect(site.reduced.growth('hits_total')).toBe(site.raw.growth('hits_total'));
-  expect([200, 790, 850, 990].map((second) => site.reduced.at('hits_total', ms(second)).length)).toEqual([0, 0, 1, 0]);
+  expect([200, 790, 850, 990].map((second) => site.reduced.at('hits_total', ms(second)).length > 0)).toEqual([
+    false,
+    false,
+    true,
+    false,
+  ]);
 });
 
 test('the first sample of a counter counts if it has just begun, and not if it was renamed', async () => {

@@ -13,7 +13,7 @@ import { TargetForwarder } from '../../src/target-forwarder.ts';
 import { pass, useFakeClock } from '../queue/rig.ts';
 import { FAILED } from '../queue/store.ts';
 import { PARTITIONS, Sender } from './pods.ts';
-import { QueryStore } from './store.ts';
+import { type Labels, QueryStore } from './store.ts';
 import { sleep } from '@tandem/runtime/time';
 import { aggregatorGroup } from '@tandem/admin/log/target-registry';
 
@@ -30,6 +30,11 @@ interface Instance {
 /** Returns the time of a second of the run. */
 export function ms(second: number): number {
   return START_MS + second * 1000;
+}
+
+/** Whether a series is a raw one. */
+function isOfPod({ pod }: Labels): boolean {
+  return pod?.startsWith('tandem-late-') === false;
 }
 
 const open = new Set<Site>();
@@ -147,7 +152,7 @@ export class Site {
     const forms: string[] = [];
     for (let second = 0; second <= this.second; second += 5) {
       const own = new Set(
-        this.reduced.at(name, ms(second)).map(({ labels }) => ('pod' in labels ? 'raw' : 'aggregated')),
+        this.reduced.at(name, ms(second)).map(({ labels }) => (isOfPod(labels) ? 'raw' : 'aggregated')),
       );
       const [form] = own;
       if (own.size === 1 && form !== undefined && form !== forms.at(-1)) forms.push(form);

@@ -68,10 +68,7 @@ export const BACKFILL = {
 };
 
 export const SAVINGS = {
-  files: takes.list(
-    '[files...]',
-    'rule files, dashboards, Kubernetes manifests, and folders of those',
-  ),
+  files: takes.list('[files...]', 'rule files, dashboards, Kubernetes manifests, and folders of those'),
   match: takes.list('--match <selector>', 'metric or selector to try (repeatable; default: the targets’ entries)'),
   without: takes.list(
     '--without <label>',

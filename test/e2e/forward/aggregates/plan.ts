@@ -5,7 +5,7 @@ export const BATCH = '{job="batch"}';
 
 /** Selects the series of a job that its entry takes. */
 export function rawSeriesOf(job: string): string {
-  return `{job="${job}",pod!="",quantile="",__name__!~"up|scrape_.+"}`;
+  return `{job="${job}",pod!~"|tandem-late-.+",quantile="",__name__!~"up|scrape_.+"}`;
 }
 
 export type PhaseName =

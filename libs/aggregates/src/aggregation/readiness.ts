@@ -1,0 +1,69 @@
+// Decides how long an interval of an aggregate waits for its samples.
+import type { MetricKind } from '../entries/index.ts';
+import { LATE_MS } from '../forms/form.ts';
+import type { Cluster } from './cluster.ts';
+import type { Series } from './series.ts';
+import type { Slot } from './slot.ts';
+
+/** Times are Unix ms. */
+export interface Present {
+  /** Log time. */
+  readonly nowMs: number;
+  readonly cluster: Cluster;
+  /** When series may last have gone raw, or will. */
+  readonly changeMs: number;
+}
+
+interface WaitingAggregate {
+  readonly kind: MetricKind | undefined;
+  readonly intervalMs: number;
+  readonly isStale: boolean;
+  readonly members: readonly Series[];
+}
+
+/** Prometheus sends a sample within five seconds. */
+export const DELIVERY_MS = 6000;
+/** A fill comes within this time, and a request on a dead connection times out after it. */
+const BACKLOG_MS = 30_000;
+/** A silence that is longer than this is an outage. One at a failover is shorter. */
+const OUTAGE_MS = 45_000;
+/** After an outage, a sender's queues resume up to this far apart, because each may try several dead connections. */
+const RESUMING_MS = 300_000;
+/** The last samples of a cluster that stays silent are sent before a store finds them too old. */
+const SILENT_MS = 1_800_000;
+
+/** An interval waits for its own series alone, and for none that has missed the one before. */
+export function isReady(
+  { kind, intervalMs, isStale, members }: WaitingAggregate,
+  { timeMs, cutMs = 0, openedMs, lateMs }: Slot,
+  { nowMs, cluster, changeMs }: Present,
+): boolean {
+  // Series that it has never heard of may be on their way.
+  if (nowMs < cutMs + (isStale ? DELIVERY_MS : 0)) return false;
+  // A series that goes raw before the sample's date must not be in it.
+  const isNearChange = timeMs >= changeMs - DELIVERY_MS && cutMs <= changeMs + intervalMs;
+  if (kind === 'gauge' && !isStale && isNearChange && nowMs < timeMs + DELIVERY_MS) return false;
+  const fromMs = cutMs - intervalMs;
+  if (!members.some(({ dueMs }) => dueMs <= cutMs && dueMs > fromMs)) return true;
+  if (nowMs >= openedMs + SILENT_MS) return true;
+  // If all its series are missing, dedup may be about to fill them in, and an answer now would gain nothing.
+  const hasAny = members.some(({ dueMs }) => dueMs > cutMs && dueMs < Infinity);
+  const deadlineMs = Math.max(
+    cutMs + (hasAny ? DELIVERY_MS : BACKLOG_MS),
+    lateMs + (lateMs > cutMs + LATE_MS ? BACKLOG_MS : DELIVERY_MS),
+    endOfBacklog(cluster, cutMs, intervalMs),
+  );
+  return cluster.newestMs > cutMs && nowMs >= deadlineMs;
+}
+
+/**
+ * Returns until when the backlog of a cluster's last silence may still bring samples of an interval. If the silence
+ * began at 12:00, a queue that has not resumed lacks the first scrape after 12:00. A series that has come as far as
+ * 12:03 is in a queue that works, so it is waited for only while late samples keep coming.
+ */
+function endOfBacklog({ pausedMs, resumedMs, lateMs }: Cluster, cutMs: number, intervalMs: number): number {
+  if (lateMs < resumedMs || cutMs < pausedMs - BACKLOG_MS) return 0;
+  const lastMs = resumedMs + RESUMING_MS;
+  const mayBeStuck = resumedMs - pausedMs > OUTAGE_MS && cutMs < pausedMs + 2 * intervalMs;
+  return mayBeStuck ? lastMs : Math.min(lastMs, lateMs + BACKLOG_MS);
+}

@@ -1,0 +1,145 @@
+// Growth that is scraped or delivered late counts for its own time. It is neither lost nor a peak.
+import { expect, test } from '@jest/globals';
+
+import type { Page } from './pods.ts';
+import { ms, Site, useSites, worstError } from './site.ts';
+import type { QueryStore } from './store.ts';
+
+useSites();
+
+const MINUTE_MS = 60_000;
+const TROUBLE_FROM = 240;
+
+function hits(perSecond: number, isDown: (second: number) => boolean = () => false): Page {
+  return (second) => (isDown(second) ? { up: 0 } : { up: 1, hits_total: 1e6 + Math.floor(perSecond * second) });
+}
+
+function downFor(scrapes: number): (second: number) => boolean {
+  return (second) => second >= TROUBLE_FROM && second < TROUBLE_FROM + 15 * scrapes;
+}
+
+async function startSite(): Promise<Site> {
+  const site = await new Site().start();
+  site.sender.types = { hits_total: 'counter', queue: 'gauge' };
+  return site;
+}
+
+function rateOver(minutes: number): (store: QueryStore, timeMs: number) => number {
+  return (store, timeMs) => store.rate('hits_total', minutes * MINUTE_MS, timeMs) ?? 0;
+}
+
+/** Runs on, and returns the highest rate over one or two minutes that the reduced store shows, live or afterwards. */
+async function peakUntil(site: Site, to: number): Promise<number> {
+  let peak = 0;
+  const ask = (timeMs: number): void => {
+    peak = Math.max(peak, rateOver(1)(site.reduced, timeMs), rateOver(2)(site.reduced, timeMs));
+  };
+  await site.runTo(to, ask);
+  for (let second = TROUBLE_FROM; second <= to; second++) ask(ms(second));
+  return peak;
+}
+
+test.each([
+  [1, 1],
+  [3, 1],
+  [1, 2],
+  [1, 5],
+  [3, 5],
+  [1, 28],
+  [3, 28],
+])(
+  '%d of three pods miss %d scrapes: no rate peaks, and a range across the gap has its growth',
+  async (pods, scrapes) => {
+    const site = await startSite();
+    for (let pod = 0; pod < 3; pod++) site.sender.add(hits(100, downFor(pod < pods ? scrapes : 0)));
+    const backAt = TROUBLE_FROM + 15 * scrapes;
+    expect(await peakUntil(site, backAt + 420)).toBeLessThan(1.05 * 300);
+    const sinceBefore = (store: QueryStore, timeMs: number): number | undefined =>
+      store.rate('hits_total', timeMs - ms(150), timeMs);
+    expect(worstError(site, backAt + 50, site.second, sinceBefore)).toBeLessThan(0.03);
+    expect(site.reduced.at('hits_total', ms(site.second))).toHaveLength(1);
+    expect(site.reduced.refused).toEqual([]);
+  },
+);
+
+test('a short range within a long gap lacks the pod, as it does in the raw store', async () => {
+  const site = await startSite();
+  for (const scrapes of [0, 20]) site.sender.add(hits(100, downFor(scrapes)));
+  await site.runTo(620);
+  expect(worstError(site, 340, 540, rateOver(1))).toBeLessThan(0.01);
+});
+
+test('one failed scrape of the pod that has nearly all traffic makes no peak', async () => {
+  const site = await startSite();
+  site.sender.add(hits(1000, downFor(1)));
+  for (let pod = 0; pod < 30; pod++) site.sender.add(hits(1));
+  expect(await peakUntil(site, 360)).toBeLessThan(1.05 * 1030);
+});
+
+test('one failed scrape among many pods alike costs no further series', async () => {
+  const site = await startSite();
+  for (let pod = 0; pod < 30; pod++) site.sender.add(hits(10, downFor(pod === 0 ? 1 : 0)));
+  await site.runTo(TROUBLE_FROM);
+  const before = site.reduced.select('hits_total').length;
+  expect(await peakUntil(site, 360)).toBeLessThan(1.05 * 300);
+  expect(site.reduced.select('hits_total')).toHaveLength(before);
+});
+
+test('a pod that fails every third scrape makes no peak, across kills too', async () => {
+  const site = await startSite();
+  site.sender.add(hits(100), { to: 700 });
+  const isFailing = (second: number): boolean => second > TROUBLE_FROM && Math.floor(second / 15) % 3 === 0;
+  site.sender.add(hits(100, isFailing), { to: 700 });
+  for (const second of [400, 550]) {
+    await site.runTo(second);
+    site.kill();
+    await site.start();
+  }
+  expect(await peakUntil(site, 800)).toBeLessThan(1.05 * 200);
+  expect(site.reduced.growth('hits_total')).toBe(site.raw.growth('hits_total'));
+  expect([site.reduced.at('hits_total', ms(800)), site.reduced.refused, site.warnings]).toEqual([[], [], []]);
+});
+
+test.each([30, 200])(
+  "one of a sender's queues hangs for %d s, and its growth is in place afterwards",
+  async (seconds) => {
+    const site = await startSite();
+    for (let pod = 0; pod < 4; pod++) site.sender.add(hits(100));
+    await site.runTo(TROUBLE_FROM);
+    site.sender.cut.add(1);
+    await site.runTo(TROUBLE_FROM + seconds);
+    site.sender.cut.clear();
+    expect(await peakUntil(site, site.second + 120)).toBeLessThan(1.05 * 400);
+    // `rate` does not extrapolate below 0, so a range that has the start of a late series lacks up to one of its scrapes.
+    expect(worstError(site, 200, site.second, rateOver(2))).toBeLessThan(0.5 / 8);
+  },
+);
+
+test('a pod whose samples always come late has its rate in the total', async () => {
+  const site = await startSite();
+  site.sender.add(hits(10));
+  site.sender.add(hits(100)).delay = 25;
+  await site.runTo(420);
+  expect(worstError(site, 300, 380, rateOver(1))).toBeLessThan(0.01);
+  expect(site.reduced.at('hits_total', ms(420))).toHaveLength(1);
+});
+
+test('pods that return one after the other make no peak', async () => {
+  const site = await startSite();
+  site.sender.add(hits(100), { to: 600 });
+  for (let pod = 0; pod < 12; pod++) site.sender.add(hits(100, downFor(8 + pod)), { to: 600 });
+  expect(await peakUntil(site, 700)).toBeLessThan(1.05 * 1300);
+  expect(site.reduced.growth('hits_total')).toBe(site.raw.growth('hits_total'));
+});
+
+test('a series that ends without a marker during an outage does not hold up its aggregate for minutes', async () => {
+  const site = await startSite();
+  site.sender.add(hits(100));
+  site.sender.add(hits(0), { to: 300, ageAt: () => 0 });
+  await site.runTo(TROUBLE_FROM);
+  site.sender.cut.add(0).add(1);
+  await site.runTo(400);
+  site.sender.cut.clear();
+  await site.runTo(445);
+  expect(rateOver(1)(site.reduced, ms(445))).toBeCloseTo(100, 0);
+});
