@@ -165,7 +165,7 @@ function consumerFlow(facts: Facts, consumer: Consumer): JudgedFlow {
     { health, problem: `${subject} ${state}${reason === undefined ? '' : `: ${reason}`}.`, remedy, link: '#/system' },
   ];
   const signs = [...counters, ...(work === undefined ? [] : seriesOf(facts.instances, work))];
-  if (Math.min(ageSeconds ?? 0, quietSeconds(signs)) >= STOPPED_SECONDS) {
+  if (Math.min(ageSeconds ?? 0, quietSeconds(signs), secondsRunning(facts, service)) >= STOPPED_SECONDS) {
     // The rate of the last minute would hide that nothing flows now.
     const stopped = { ...flow, health: 'failing', samplesPerSecond: 0 } as const;
     return { flow: stopped, findings: finding('failing', 'has stopped', consumer.ifStopped) };
