@@ -77,6 +77,10 @@ export function describeCertainty({ queries, files }: Pick<Savings, 'queries' | 
   return unread === 0 ? `${sure}.` : `${sure} that were read. Check the ${formatCount(unread)} unread places first.`;
 }
 
+/** How the answers of every aggregate differ, also to a query that is not named as changed. */
+export const ALWAYS_DIFFERS =
+  'Aggregates answer about one scrape and 8 seconds later. A short rate dips once when its metric becomes aggregated, and peaks once if the metric goes raw again. A range that spans both changes counts the time between them twice.';
+
 export interface Savings {
   readonly series: number;
   readonly samplesPerMinute: number;

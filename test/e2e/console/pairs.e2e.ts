@@ -153,7 +153,7 @@ describeWith('the page of HA pairs', () => {
     );
     const entry = ['savings', '--match=queue', '--without=pod', '--cluster=calm', '--config.file=up.yaml'];
     await untilPasses('the series in the log', async () =>
-      expect((await runTandem(entry, { cwd: tandem.dir })).output).toContain('3 series become 1'),
+      expect((await runTandem(entry, { cwd: tandem.dir })).output).toMatch(/3 series become 1.*8 seconds later/su),
     );
     await browser.open('#/pairs/anonymous/calm');
     await page.getByLabel('Metric or selector').fill('queue');

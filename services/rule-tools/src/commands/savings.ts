@@ -5,7 +5,13 @@ import type { Answer, Host } from '@tandem/admin/operation/operation';
 import type { Arguments } from '@tandem/admin/operation/parameters';
 import { formatTable } from '@tandem/admin/terminal/output';
 import { counted, firstFew, printable } from '@tandem/admin/text/words';
-import { describeCertainty, describeReduction, type EntrySavings, type Savings } from '@tandem/api/savings';
+import {
+  ALWAYS_DIFFERS,
+  describeCertainty,
+  describeReduction,
+  type EntrySavings,
+  type Savings,
+} from '@tandem/api/savings';
 import type { RollupConfig } from '@tandem/rollup/setup';
 import { formatDuration } from '@tandem/runtime/config';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
@@ -58,6 +64,7 @@ function formatSavings(savings: Savings, window: string): string {
       obstacles.map(({ place, query }) => `${place}: ${query}`),
     ),
     ...formatUnused(savings.unused),
+    ...(entries.length === 0 && proposal === null ? [] : [ALWAYS_DIFFERS]),
     ...(files.length === 0 || series === 0 ? [] : [proposed]),
   ].join('\n\n');
 }

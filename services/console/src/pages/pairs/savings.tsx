@@ -1,6 +1,7 @@
 import { formatCount } from '@tandem/api/format';
 import type { PairName } from '@tandem/api/pairs';
 import {
+  ALWAYS_DIFFERS,
   describeCertainty,
   describeReduction,
   type FileAccount,
@@ -117,6 +118,7 @@ function Counted({ savings }: { readonly savings: Savings }): JSX.Element {
       ))}
       {obstacles.length > 0 && <Table label="Queries without a metric" columns={OBSTACLES} rows={obstacles} />}
       {unused.metrics > 0 && <Table label="Unused metrics" columns={UNUSED} rows={unused.largest} />}
+      {(entries.length > 0 || proposal !== null) && <p class="muted">{ALWAYS_DIFFERS}</p>}
       {proposal && (
         <>
           <p>
