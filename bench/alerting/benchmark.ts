@@ -6,6 +6,7 @@ import { delay, ROOT } from '@tandem/testing';
 import { describeEnvironment, type Environment } from '@tandem/system-tests/harness/measure/machine';
 import { MIB } from '@tandem/system-tests/harness/measure/process-usage';
 import { table } from '@tandem/system-tests/harness/report/markdown';
+import { workTable } from '../work-table.ts';
 import { kindsFor } from './cluster-series.ts';
 import { clusterSeriesOf, sendClusters, TARGETS } from './clusters.ts';
 import { INTERVAL_MS, readGroups, ruleFileOf } from './rule-files.ts';
@@ -44,6 +45,8 @@ export async function benchAlerting(options: AlertingOptions): Promise<AlertingR
   const rules = { name: basename(options.rules ?? '') || OWN_RULES, alerting, recording: all.length - alerting };
   const series = clusterSeriesOf(kindsFor(groups));
   report(`${all.length} rules, ${series.length} series per cluster`);
+  const intervalsMs = [...groups.map(({ intervalMs }) => intervalMs), INTERVAL_MS];
+  const evaluations = intervalsMs.reduce((sum, intervalMs) => sum + (seconds * 1000) / intervalMs, 0);
   const rulers: Ruler[] = [];
   try {
     for (const clusters of options.clusters) {
@@ -51,7 +54,7 @@ export async function benchAlerting(options: AlertingOptions): Promise<AlertingR
       if (against !== undefined) rulers.push(await launchRuler('other build', clusters, ruleFileOf(groups), against));
     }
     const [runs] = await Promise.all([
-      delay(warmUpSeconds * 1000).then(() => Promise.all(rulers.map((ruler) => ruler.measure(seconds)))),
+      delay(warmUpSeconds * 1000).then(() => Promise.all(rulers.map((ruler) => ruler.measure(seconds, evaluations)))),
       sendClusters(series, rulers, Date.now() + (warmUpSeconds + seconds) * 1000),
     ]);
     const [load = 0] = loadavg();
@@ -88,5 +91,9 @@ targets. Prometheus stores samples and results, and Tandem writes them to its em
     `The delay is from an evaluation's time until an Alertmanager has a new alert of the last group. The measurement took
 ${seconds} s after a warm-up of ${warmUpSeconds} s, so longer windows were not full. The load average was
 ${load.toFixed(1)}. The numbers of alerts can differ, because Prometheus' rules see all clusters at once.`,
+    workTable(
+      'for each evaluation of a group',
+      runs.map(({ program, clusters, work }) => ({ name: `${program}, ${clusters}`, work })),
+    ),
   ];
 }

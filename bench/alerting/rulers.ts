@@ -7,6 +7,7 @@ import { delay, launchPrometheus, launchTandem, tempDir } from '@tandem/testing'
 import { cpuOf, cpuSeconds, watchMemory } from '@tandem/system-tests/harness/measure/process-usage';
 import { type Summary, summarize } from '@tandem/system-tests/harness/measure/statistics';
 import { LoopbackServer, readBody } from '@tandem/system-tests/harness/servers/loopback-server';
+import { type WorkCounts, workCountsOf, workForEach } from '@tandem/system-tests/harness/stage/work-counts';
 import { versionOfTandem } from '../ingest/tandem-subject.ts';
 import { PROBE } from './rule-files.ts';
 
@@ -26,6 +27,8 @@ export interface RulerRun {
   /** The pending and firing alerts at the end, without the probe's. */
   readonly alerts: number;
   readonly failingRules: readonly string[];
+  /** For each evaluation of a group, in all clusters together. It includes taking the samples. */
+  readonly work: WorkCounts | undefined;
 }
 
 /** A program that evaluates the rules, with an Alertmanager of its own. */
@@ -33,7 +36,7 @@ export interface Ruler {
   readonly url: string;
   readonly clusters: number;
   /** Throws if a cluster's probe has not fired meanwhile. */
-  measure(seconds: number): Promise<RulerRun>;
+  measure(seconds: number, evaluations: number): Promise<RulerRun>;
   stop(): Promise<void>;
 }
 
@@ -79,18 +82,20 @@ export async function launchRuler(program: Program, clusters: number, rules: str
       }));
   const version = 'version' in peer ? peer.version : (script ?? (await versionOfTandem()));
   const { url, process } = peer;
-  const measure = async (seconds: number): Promise<RulerRun> => {
+  const measure: Ruler['measure'] = async (seconds, evaluations) => {
+    const workBefore = program === 'Prometheus' ? undefined : await workCountsOf(url, process.pid);
     const fromMs = Date.now();
     const before = cpuSeconds(await cpuOf(process.pid));
     const memory = watchMemory(process.pid);
     await delay(seconds * 1000);
     const cores = (cpuSeconds(await cpuOf(process.pid)) - before) / seconds;
+    const work = workBefore && workForEach(workBefore, await workCountsOf(url, process.pid), evaluations);
     const peakBytes = Math.max(...(await memory.end()));
     const arrivals = [...sink.arrivals.values()].filter(({ atMs }) => atMs >= fromMs);
     const heard = new Set(arrivals.map(({ cluster }) => cluster)).size;
     if (heard !== clusters) throw new Error(`${program} sent alerts for ${heard} of ${clusters} clusters`);
     const delayMs = summarize(arrivals.map((arrival) => arrival.delayMs));
-    return { program, version, clusters, cores, peakBytes, delayMs, ...(await stateOfRules(url)) };
+    return { program, version, clusters, cores, peakBytes, delayMs, work, ...(await stateOfRules(url)) };
   };
   const stop = async (): Promise<void> => {
     await peer.stop();

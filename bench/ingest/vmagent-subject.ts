@@ -19,11 +19,16 @@ const VARIANT_FLAGS: Readonly<Record<VmagentVariant, readonly string[]>> = {
   snappy: ['-remoteWrite.forcePromProto'],
 };
 
+export interface VmagentSubject extends Subject {
+  readonly sink: NullSink;
+}
+
 /** Starts vmagent, by default on one core, writing to its own null sink. */
 export async function startVmagent(
   variant: VmagentVariant,
   isPinned = true,
-): Promise<Subject & { readonly sink: NullSink }> {
+  flags: readonly string[] = [],
+): Promise<VmagentSubject> {
   const program = await acquireBinary({ binary: 'vmagent', debianPackage: 'victoria-metrics' });
   const version = await programVersion(program, 'victoria-metrics');
   const sink = await launchNullSink();
@@ -35,6 +40,7 @@ export async function startVmagent(
     `-remoteWrite.tmpDataPath=${join(dir.path, 'queue')}`,
     `-remoteWrite.url=${sink.writeUrl}`,
     ...VARIANT_FLAGS[variant],
+    ...flags,
   ];
   const command = { command: program, args };
   const vmagent = await launch({

@@ -4,11 +4,20 @@ import { join } from 'node:path';
 import { AVAILABLE_CORES, describeEnvironment } from '@tandem/system-tests/harness/measure/machine';
 import { cpuOf, cpuSeconds, watchMemory } from '@tandem/system-tests/harness/measure/process-usage';
 import { percentilesOf } from '@tandem/system-tests/harness/measure/statistics';
+import { workForEach } from '@tandem/system-tests/harness/stage/work-counts';
 import { delay, type KafkaProcess } from '@tandem/testing';
 
 import type { SubjectId } from '../ingest/subject.ts';
 import { withBroker } from '../ingest/tandem-subject.ts';
-import { type Encoding, type Relay, type RouteId, ROUTES, tandemRelay, vmagentRelay } from '../path/relays.ts';
+import {
+  deduplicatingVmagentRelay,
+  type Encoding,
+  type Relay,
+  type RouteId,
+  ROUTES,
+  tandemRelay,
+  vmagentRelay,
+} from '../path/relays.ts';
 import { Overloaded } from '../path/send.ts';
 import { floorRelay } from './floor.ts';
 import { realRequests } from './real-load.ts';
@@ -17,12 +26,13 @@ import { OTHER_BUILD, type PacedResult, type PacedRun, pacedTable, type Times } 
 import { type Load, Senders } from './senders.ts';
 import { steadyRequests } from './steady-load.ts';
 
-/** Further programs on the embedded log, which run beside the subjects. */
+/** Further programs, which run beside the subjects. The Tandems among them have the embedded log. */
 const VARIANTS = {
   floor: floorRelay,
   compact: () => tandemRelay('1.0', { encoding: 'compact', variant: 'compact' }),
   'sends-zstd': () => tandemRelay('1.0', { compression: 'zstd', variant: 'sends zstd' }),
   'sends-compact': () => tandemRelay('1.0', { compression: 'compact', variant: 'sends compact' }),
+  'vmagent-dedup': deduplicatingVmagentRelay,
 } as const satisfies Record<string, () => Promise<Relay>>;
 
 export const VARIANT_IDS = Object.keys(VARIANTS) as (keyof typeof VARIANTS)[];
@@ -118,7 +128,7 @@ async function measureStage(stage: Stage, options: StageOptions, broker?: KafkaP
     if (subjects.includes('tandem-embedded')) relays.push(await tandemRelay(route, { encoding }));
     if (options.against !== undefined)
       relays.push(await tandemRelay(route, { encoding, script: options.against, variant: OTHER_BUILD }));
-    for (const id of options.variants) relays.push(await VARIANTS[id]());
+    for (const id of VARIANT_IDS.filter((each) => options.variants.includes(each))) relays.push(await VARIANTS[id]());
     if (subjects.includes('vmagent-zstd')) relays.push(await vmagentRelay('zstd', false));
     if (subjects.includes('vmagent-snappy')) relays.push(await vmagentRelay('snappy', false));
     return await measure(relays, stage, options);
@@ -152,7 +162,7 @@ async function watch(relay: Relay, senders: Senders, stage: Stage, seconds: numb
   const { subject, route, version, pid, brokerPid, sink, logPath, variant } = relay;
   const { series, kind, encoding } = stage;
   const read = async () => {
-    const { samples, samplesOfOne, bytes } = senders.sent;
+    const { requests, samples, samplesOfOne, bytes } = senders.sent;
     const sentBytes = (await sink?.counts())?.bytes ?? 0;
     const io = await readFile(`/proc/${pid}/io`, 'utf8');
     const counter = (name: string): number => Number(new RegExp(`^${name}: (\\d+)$`, 'm').exec(io)?.[1]);
@@ -161,6 +171,7 @@ async function watch(relay: Relay, senders: Senders, stage: Stage, seconds: numb
       cpu: cpuSeconds(await cpuOf(pid)),
       brokerCpu: brokerPid === undefined ? 0 : await brokerSecondsOf(brokerPid),
       samples: subject.startsWith('vmagent') ? samples : samplesOfOne,
+      requests,
       sentBytes,
       logBytes: logPath === undefined ? 0 : await sizeOf(logPath),
       // All that the process reads and writes, apart from the senders' and the store's bodies, is Kafka's traffic.
@@ -168,11 +179,13 @@ async function watch(relay: Relay, senders: Senders, stage: Stage, seconds: numb
       writtenBytes: counter('wchar') - sentBytes,
     };
   };
+  const workBefore = await relay.work?.();
   const before = await read();
   await sink?.takeAges();
   const memory = watchMemory(pid, 250);
   await delay(seconds * 1000);
   const after = await read();
+  const workAfter = await relay.work?.();
   const ages = (await sink?.takeAges()) ?? [];
   const grown = (name: keyof typeof after): number => after[name] - before[name];
   const perSecond = (name: keyof typeof after): number => grown(name) / grown('seconds');
@@ -185,6 +198,7 @@ async function watch(relay: Relay, senders: Senders, stage: Stage, seconds: numb
     kind,
     encoding,
     cores: perSecond('cpu'),
+    work: series === 0 ? undefined : workBefore && workAfter && workForEach(workBefore, workAfter, grown('requests')),
     peakMemoryBytes: Math.max(...(await memory.end())),
     ...(brokerPid !== undefined && {
       broker: { cores: perSecond('brokerCpu'), inBytes: perSecond('writtenBytes'), outBytes: perSecond('readBytes') },

@@ -1,9 +1,11 @@
 import type { Environment } from '@tandem/system-tests/harness/measure/machine';
 import type { Percentiles } from '@tandem/system-tests/harness/measure/statistics';
 import { mebibytes, table } from '@tandem/system-tests/harness/report/markdown';
+import type { WorkCounts } from '@tandem/system-tests/harness/stage/work-counts';
 
 import type { SubjectId } from '../ingest/subject.ts';
-import type { Encoding, RouteId } from '../path/relays.ts';
+import { DEDUPLICATING, type Encoding, type RouteId } from '../path/relays.ts';
+import { workTable } from '../work-table.ts';
 import { type Load, PAIRS } from './senders.ts';
 
 export const OTHER_BUILD = 'other build';
@@ -22,6 +24,8 @@ export interface PacedRun extends Load {
   /** Per delivered sample. */
   readonly logBytesPerSample?: number;
   readonly sentBytesPerSample?: number;
+  /** For each request that came in. */
+  readonly work?: WorkCounts | undefined;
   readonly delayMs?: Percentiles;
 }
 
@@ -51,7 +55,19 @@ function nameOf({ subject, route, encoding, variant }: PacedRun): string {
   return [log, route !== '1.0' && route, encoding === 'compact' && encoding, variant].filter(Boolean).join(', ');
 }
 
-/** Gives each run a row. vmagent with its defaults is shown in the rows of the programs that ran beside it. */
+function titleOf(run: PacedRun): string {
+  return `${run.series.toLocaleString('en')} ${run.kind}: ${nameOf(run)}`;
+}
+
+/** Returns the vmagents that ran beside a program. The one that relays is the last run of its stage. */
+function peersOf(run: PacedRun, runs: readonly PacedRun[]): readonly PacedRun[] {
+  const later = runs
+    .slice(runs.indexOf(run))
+    .filter(({ subject, series }) => subject === 'vmagent-zstd' && series === run.series);
+  return later.slice(0, later[0]?.variant === DEDUPLICATING ? 2 : 1).toReversed();
+}
+
+/** Gives each run a row. vmagent is shown in the rows of the programs that ran beside it. */
 export function pacedTable(runs: readonly PacedRun[]): string {
   const isPeer = ({ subject }: PacedRun): boolean => subject === 'vmagent-zstd';
   const shown = runs.every(isPeer) ? runs : runs.filter((run) => !isPeer(run));
@@ -59,13 +75,14 @@ export function pacedTable(runs: readonly PacedRun[]): string {
     .toSorted((a, b) => a.kind.localeCompare(b.kind) || a.series - b.series || a.subject.localeCompare(b.subject))
     .map((run) => {
       const { series, cores, broker, logBytesPerSample, delayMs } = run;
-      const peer = runs.slice(runs.indexOf(run)).find((other) => isPeer(other) && other.series === series);
+      const peers = peersOf(run, runs);
+      const ratios = peers.map((peer) => (peer.cores / (cores + (broker?.cores ?? 0))).toFixed(2));
       return [
-        `${series.toLocaleString('en')} ${run.kind}: ${nameOf(run)}`,
+        titleOf(run),
         percent(cores) + (broker ? ` + ${percent(broker.cores)}` : ''),
-        peer ? percent(peer.cores) : '',
-        peer && series > 0 ? (peer.cores / (cores + (broker?.cores ?? 0))).toFixed(2) : '',
-        mebibytes(run.peakMemoryBytes) + (peer ? ` / ${mebibytes(peer.peakMemoryBytes)}` : ''),
+        peers.map((peer) => percent(peer.cores)).join(' / '),
+        series > 0 ? ratios.join(' / ') : '',
+        [run, ...peers].map(({ peakMemoryBytes }) => mebibytes(peakMemoryBytes)).join(' / '),
         logBytesPerSample?.toFixed(0) ?? '',
         broker && series > 0 ? `${megabytes(broker.inBytes)} / ${megabytes(broker.outBytes)}` : '',
         delayMs ? `${delayMs.p50} / ${delayMs.p99}` : '',
@@ -81,7 +98,8 @@ export function renderPaced({ runs, times, idleBrokerCores }: PacedResult): read
   const idle = idleBrokerCores === undefined ? '' : ` Without a client the broker took ${percent(idleBrokerCores)} %.`;
   return [
     `${PAIRS} pairs share the series. \`tandem up\` stores both copies before it responds, and delivers one.
-vmagent${version === undefined ? '' : ` ${version}`} responds from memory, and delivers both. They run side by side.`,
+vmagent${version === undefined ? '' : ` ${version}`} responds from memory, and delivers both. They run side by side.
+A second figure for vmagent is of one that deduplicates, with \`-streamAggr.dedupInterval=15s\`.`,
     pacedTable(runs),
     `- **Real** series come from exporters, every 15 or 30 s, with metadata and churn. They are ${measured(times.real)}.
 - **Steady** ones are generated, come every 15 s and are still new. They are ${measured(times.steady)}.
@@ -90,6 +108,10 @@ vmagent${version === undefined ? '' : ` ${version}`} responds from memory, and d
 - **MiB** is the peak of Tandem / vmagent.
 - **Log B** is the growth of the log per delivered sample, and **Kafka MB/s** what Tandem writes / reads.
 - **Delay** is the median / 99th percentile from the scrape to the store. Real senders hold samples for up to 5 s.`,
+    workTable(
+      'for each request',
+      runs.map((run) => ({ name: titleOf(run), work: run.work })),
+    ),
   ];
 }
 

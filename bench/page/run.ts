@@ -67,9 +67,9 @@ async function measurePaced({ series, against, warmUpSeconds, seconds, report }:
       series: smaller,
       subjects: ['tandem-kafka', ...embedded],
       against,
-      variants: ['floor', 'compact', 'sends-zstd', 'sends-compact'],
+      variants: ['floor', 'compact', 'sends-zstd', 'sends-compact', 'vmagent-dedup'],
     },
-    { against, variants: ['floor'] },
+    { against, variants: ['floor', 'vmagent-dedup'] },
     { loads: ['steady'] },
     { loads: ['steady'], subjects: ['tandem-kafka', 'vmagent-zstd'] },
   ];

@@ -4,10 +4,11 @@ import type { Protocol } from '@tandem/remote-write';
 import { createTopics, delay, type KafkaProcess, launchTandem, uniquePrefix, until } from '@tandem/testing';
 
 import { launchNullSink, type NullSink, type SinkCounts } from '@tandem/system-tests/harness/servers/null-sink';
+import { type WorkCounts, workCountsOf } from '@tandem/system-tests/harness/stage/work-counts';
 import { expectArrived } from '../ingest/run.ts';
-import type { SubjectId } from '../ingest/subject.ts';
+import type { ArrivalCounts, SubjectId } from '../ingest/subject.ts';
 import { versionOfTandem } from '../ingest/tandem-subject.ts';
-import { startVmagent } from '../ingest/vmagent-subject.ts';
+import { startVmagent, type VmagentSubject } from '../ingest/vmagent-subject.ts';
 
 /** The protocol that the pairs send, and the one that the store receives. */
 export const ROUTES = {
@@ -46,6 +47,8 @@ export interface Relay {
   /** The folder that holds Tandem's log, and the sink behind the program. */
   readonly logPath?: string;
   readonly sink?: NullSink;
+  /** Only Tandem counts its work. */
+  readonly work?: () => Promise<WorkCounts>;
   /** Starts counting what reaches the sink. */
   begin(): Promise<Delivery>;
   stop(): Promise<void>;
@@ -58,8 +61,28 @@ interface Delivery {
   verify(sent: Sent, later?: number): Promise<void>;
 }
 
+/** The variant of vmagent that a user would run in Tandem's place. */
+export const DEDUPLICATING = 'deduplicating';
+
+const DEDUP_FLAGS = ['-streamAggr.dedupInterval=15s', '-streamAggr.dropInputLabels=__replica__'];
+
 export async function vmagentRelay(variant: 'zstd' | 'snappy', isPinned = true): Promise<Relay> {
   const vmagent = await startVmagent(variant, isPinned);
+  return relayOf(vmagent, (sent, arrived) => expectArrived(vmagent, [sent], arrived));
+}
+
+/** It keeps one sample of a series in every 15 s, so a slower job can have those of both replicas. */
+export async function deduplicatingVmagentRelay(): Promise<Relay> {
+  const relay = relayOf(await startVmagent('zstd', false, DEDUP_FLAGS), (sent, { requests, samples }) => {
+    if (requests !== sent.requests || samples < sent.samplesOfOne / 2 || samples >= sent.samples)
+      throw new Error(
+        `vmagent read ${requests} of ${sent.requests} requests, and kept ${samples} of ${sent.samples} samples`,
+      );
+  });
+  return { ...relay, variant: DEDUPLICATING };
+}
+
+function relayOf(vmagent: VmagentSubject, verify: (sent: Sent, arrived: ArrivalCounts) => void): Relay {
   return {
     subject: vmagent.description.id,
     route: '1.0',
@@ -71,7 +94,7 @@ export async function vmagentRelay(variant: 'zstd' | 'snappy', isPinned = true):
       const arrival = await vmagent.begin();
       return {
         idle: () => arrival.idle(),
-        verify: async (sent) => expectArrived(vmagent, [sent], await arrival.count()),
+        verify: async (sent) => verify(sent, await arrival.count()),
       };
     },
     stop: () => vmagent.stop(),
@@ -109,6 +132,7 @@ export async function tandemRelay(route: RouteId, choices: TandemChoices = {}): 
     variant: choices.variant,
     logPath: broker?.dataPath ?? join(tandem.dir, 'data'),
     sink,
+    work: () => workCountsOf(tandem.url, tandem.process.pid),
     begin: async () => {
       const before = await sink.counts();
       let arrived = 0;

@@ -4,6 +4,7 @@ import { decodeBody } from '@tandem/system-tests/harness/data/decode-body';
 import { stagesOf } from '../paced/benchmark.ts';
 import { type PacedRun, pacedTable } from '../paced/report.ts';
 import { Bodies, turnsOf } from '../paced/steady-load.ts';
+import { DEDUPLICATING } from '../path/relays.ts';
 
 describe('the paced benchmark', () => {
   it('sends each series every 15 s from both replicas, evenly spaced', () => {
@@ -57,5 +58,15 @@ describe('the paced benchmark', () => {
       { ...run, subject: 'vmagent-zstd', cores, peakMemoryBytes: 0 },
     ]);
     expect(pacedTable(runs)).toMatch(/10.0 \+ 30.0 \| 40.0 \| 1.00 .*\n.*10.0 \+ 30.0 \| 80.0 \| 2.00/);
+    const deduplicating = {
+      ...run,
+      subject: 'vmagent-zstd',
+      variant: DEDUPLICATING,
+      cores: 1.2,
+      peakMemoryBytes: 0,
+    } as const;
+    expect(pacedTable(runs.toSpliced(3, 0, deduplicating))).toMatch(
+      /\| 40.0 \| 1.00 .*\n.*\| 80.0 \/ 120.0 \| 2.00 \/ 3.00/,
+    );
   });
 });

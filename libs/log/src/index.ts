@@ -58,3 +58,4 @@ export {
 } from './record.ts';
 export { TOPICS, topicName, topicSettings, type TopicId, type TopicOptions, type TopicSettings } from './topics.ts';
 export { TextCache } from './text-cache.ts';
+export type { WriteObserver } from './repartition/observed-claim.ts';

@@ -61,6 +61,8 @@ export interface KafkaLogOptions {
   readonly logger?: Logger;
   /** Called for each failure that needs operator action, such as a missing ACL. */
   readonly onLastingError?: (operation: KafkaOperation, error: LogError) => void;
+  /** Called for each request to a broker, with its name in Kafka's protocol. */
+  readonly onRequest?: (apiName: string) => void;
   /** Called when a quota makes the client wait. */
   readonly onThrottled?: ThrottleListener;
   /** Called when a claim resumes from the copy of a position that the brokers have deleted. */
@@ -142,6 +144,7 @@ export class KafkaLog implements Log {
         requestTimeoutMs: timeoutMs,
         logger,
         sockets,
+        onRequest: options.onRequest,
       },
       options.onThrottled,
     );

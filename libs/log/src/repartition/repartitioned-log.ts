@@ -26,6 +26,7 @@ import {
   waitForOtherLayout,
 } from './layout.ts';
 import { logicalClaim } from './logical-claim.ts';
+import { observedClaim, type WriteObserver } from './observed-claim.ts';
 
 /** A partition number together with the topic's partition count. */
 interface PartitionRef {
@@ -56,6 +57,7 @@ export interface RepartitionedLogOptions extends FirstLayoutOptions {
   readonly past: Readonly<Record<RepartitionedTopic, InheritanceRule>>;
   /** Called when a stored layout is loaded, before any call that depends on it continues. */
   readonly onLayout?: (layout: LogLayout) => void;
+  readonly observer?: WriteObserver | undefined;
 }
 
 /**
@@ -109,8 +111,11 @@ export class RepartitionedLog implements Log {
 
   async append(records: readonly OutgoingRecord[]): Promise<readonly Position[]> {
     const map = await this.#mapFor(records.map(({ topic }) => topic));
-    if (map === undefined) return this.#log.append(records);
-    const positions = await this.#log.append(records.map((record) => map.outgoing(record)));
+    const positions = await this.#log.append(
+      map === undefined ? records : records.map((record) => map.outgoing(record)),
+    );
+    this.#options.observer?.appended(records.length);
+    if (map === undefined) return positions;
     return positions.map(({ partition, offset }, index) => {
       const topic = records[index]?.topic ?? '';
       return { topic, partition, offset: offset + map.baseOf(topic, partition) };
@@ -211,7 +216,8 @@ export class RepartitionedLog implements Log {
     const partitions = new Map(
       inUse && request.topics.map((topic) => [inUse.nameOf(topic), inUse.partitionsOf(topic)]),
     );
-    if (map === undefined) return this.#log.join({ ...request, partitions });
+    const onClaim: JoinRequest['onClaim'] = (claim) => request.onClaim(observedClaim(claim, this.#options.observer));
+    if (map === undefined) return this.#log.join({ ...request, partitions, onClaim });
     const names = new Map(request.topics.map((topic) => [map.nameOf(topic), topic]));
     const logicalName = (topic: string): string => names.get(topic) ?? topic;
     const membership = await this.#log.join({
@@ -221,7 +227,7 @@ export class RepartitionedLog implements Log {
       onClaim: async (claim) => {
         const topic = logicalName(claim.topic);
         const position = await this.#resumeOffset(map, request, topic, claim.partition);
-        await request.onClaim(logicalClaim(claim, topic, position, map, this.#log));
+        await onClaim(logicalClaim(claim, topic, position, map, this.#log));
       },
     });
     return {

@@ -7,6 +7,7 @@ import {
   partitionOf,
   RepartitionedLog,
   type RepartitionedLogOptions,
+  type WriteObserver,
 } from '@tandem/log';
 import { bySeries, isUnpairedKey, withPastWatermark } from '@tandem/records';
 import type { Component, Supervisor } from '@tandem/runtime/lifecycle';
@@ -19,6 +20,7 @@ export function withActiveLayout(
   log: Log,
   { stream }: Pick<LogKeys, 'stream'>,
   onLayout: (layout: LogLayout) => void = () => undefined,
+  observer?: WriteObserver,
 ): RepartitionedLog {
   return new RepartitionedLog({
     log,
@@ -28,6 +30,7 @@ export function withActiveLayout(
     past: PAST,
     firstSpread: stream.spread,
     onLayout,
+    observer,
   });
 }
 

@@ -44,6 +44,7 @@ export interface ConnectionSettings {
   readonly logger: Logger;
   /** Default: plain TCP or TLS. */
   readonly sockets?: SocketFactory | undefined;
+  readonly onRequest?: ((apiName: string) => void) | undefined;
   /** Called for each response in which the broker asks the client to wait. */
   readonly onThrottled?: (apiName: string, waitMs: number) => void;
   /** Called when a request has timed out, with the time at which it was made, in monotonic ms. */
@@ -246,6 +247,7 @@ export class BrokerConnection {
   async #send(frame: Frame, timeoutMs: number): Promise<Buffer> {
     const askedAt = performance.now();
     this.#inFlight += 1;
+    this.#settings.onRequest?.(frame.apiName);
     try {
       const { payload } = await this.#withTimeout(timeoutMs, frame.apiName, this.#request(frame));
       this.#answeredAt = performance.now();

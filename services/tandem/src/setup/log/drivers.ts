@@ -39,7 +39,7 @@ export async function openLog(
   logger: Logger,
   { onLayout, ...observers }: LogObservers = {},
 ): Promise<RepartitionedLog> {
-  return withActiveLayout(await openDriver(config, logger, observers), config, onLayout);
+  return withActiveLayout(await openDriver(config, logger, observers), config, onLayout, observers.health?.writes);
 }
 
 /** Opens the configured log without applying a layout. Only the configured driver is imported. */
@@ -84,6 +84,7 @@ export async function openKafka(
       tls: tls.enabled ? tlsOf(tls) : undefined,
       sasl: await saslOf(sasl, logger),
       onLastingError: health?.report,
+      onRequest: health?.reportRequest,
       onThrottled: health?.reportThrottling,
       onPositionExpired: health?.reportExpiredPosition,
       onTopicReplaced: health?.reportReplacedTopic,

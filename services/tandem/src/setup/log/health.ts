@@ -1,4 +1,4 @@
-import { OUT_OF_SPACE } from '@tandem/log';
+import { OUT_OF_SPACE, type WriteObserver } from '@tandem/log';
 import type { EmbeddedLog } from '@tandem/log/embedded';
 import { describeError } from '@tandem/runtime/errors';
 import type { ReadinessCheck } from '@tandem/runtime/server';
@@ -7,6 +7,20 @@ import { counter, gauge, type Instruments, type LogFields, type Metrics } from '
 import { awaitedConsumers, SpaceMeter } from './space.ts';
 
 export const LOG_METRICS = {
+  writtenRecords: counter({
+    name: 'tandem_log_written_records_total',
+    help: 'Records that the services of this process have written to the log.',
+  }),
+  transactions: counter({
+    name: 'tandem_log_transactions_total',
+    help: 'Commits of an offset with its outputs, by the topic that was read.',
+    labels: ['topic'],
+  }),
+  brokerRequests: counter({
+    name: 'tandem_log_broker_requests_total',
+    help: 'Requests that the services of this process have sent to Kafka, by their name in its protocol.',
+    labels: ['request'],
+  }),
   lastingErrors: counter({
     name: 'tandem_log_lasting_errors_total',
     help: 'Kafka requests that failed with a persistent error such as a missing ACL, by operation (append, read, group or describe).',
@@ -49,7 +63,7 @@ export function echoesFullDisk({ error, cause, remedy }: LogFields): boolean {
 /** Reads and claims retry within half of this time, so an error that has not recurred by then is resolved. */
 const ERROR_TTL_MS = 10_000;
 
-/** Counts log errors that need an operator, and keeps the process unready while they persist. */
+/** Publishes the metrics of the log, and keeps the process unready while errors persist that need an operator. */
 export class LogHealth {
   readonly #metrics: Instruments<typeof LOG_METRICS>;
   readonly #registry: Metrics;
@@ -70,6 +84,18 @@ export class LogHealth {
   readonly report = (operation: string, { message }: Error): void => {
     this.#metrics.lastingErrors.inc({ operation });
     this.#lastError = { message, atMs: performance.now() };
+  };
+
+  readonly writes: WriteObserver = {
+    appended: (records) => this.#metrics.writtenRecords.inc(records),
+    committed: (topic, records) => {
+      this.#metrics.transactions.inc({ topic });
+      this.#metrics.writtenRecords.inc(records);
+    },
+  };
+
+  readonly reportRequest = (request: string): void => {
+    this.#metrics.brokerRequests.inc({ request });
   };
 
   readonly reportThrottling = (requests: string, waitMs: number): void => {
