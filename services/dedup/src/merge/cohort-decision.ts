@@ -14,7 +14,7 @@ import type { Neighbours } from './neighbours.ts';
 import { type Choice, mayHaveOvertaken, type Next, nextScrape, withShownPace } from './next-scrape.ts';
 import type { Emitted } from './output-view.ts';
 import type { Piece } from './piece.ts';
-import { BATCHES_MS, GRACE_MS, RECENT_MS, REMOVAL_INTERVALS } from './situation.ts';
+import { BATCHES_MS, GRACE_MS, heldFromMs, RECENT_MS, REMOVAL_INTERVALS } from './situation.ts';
 
 /** What the decisions of one moment share. */
 export interface Session {
@@ -50,6 +50,8 @@ export class CohortDecision {
    * switches the cohort to the other replica.
    */
   #leftOut = 0;
+  /** The source's scrapes up to this time are from its time as a standby, and stay left out. */
+  #passedOverMs = -Infinity;
 
   constructor(session: Session, key: number, cohort: Cohort, neighbours: Neighbours) {
     const { moment, emission } = session;
@@ -91,20 +93,34 @@ export class CohortDecision {
 
   /**
    * If the replica that was elected before had gone on without a cohort, and the standby was not allowed to fill it, the
-   * output may have another version of that time. Being elected does not change that.
+   * output may have another version of that time. Being elected does not change that, even if the standby has filled
+   * the one scrape before the other version began.
    */
   #refuseWhatWasLeftOut(): void {
-    const { view, open } = this.#session.moment;
+    const { moment } = this.#session;
+    const { view, open } = moment;
     const { elected, electedFromMs, fills, nowMs } = view.situation;
-    const { source, seenMs, intervalMs } = this.#emitted;
+    const { source, epoch, seenMs, intervalMs } = this.#emitted;
+    const isOwn = source === elected;
     const removedMs = seenMs + REMOVAL_INTERVALS * intervalMs;
-    if (!fills || source === elected || !(removedMs + GRACE_MS < electedFromMs)) return;
+    if (!fills || (isOwn && epoch === moment.elected.epoch) || !(removedMs + GRACE_MS < electedFromMs)) return;
     // The queues of a backlog come one by one, so they get their grace period in log time.
     const hasGoneOn = ({ replica, newestMs, arrivedMs }: Listed): boolean =>
-      replica === source && newestMs > removedMs && arrivedMs + GRACE_MS < electedFromMs;
-    if (!open.recent.since(nowMs - RECENT_MS).some(hasGoneOn)) return;
-    const last = this.#cohort.copies.get(elected)?.findLast(({ arrivedMs }) => arrivedMs < electedFromMs);
-    if (last !== undefined) this.#refused.set(elected, last.timeMs);
+      (isOwn ? replica !== elected : replica === source) &&
+      newestMs > removedMs &&
+      arrivedMs + GRACE_MS < electedFromMs;
+    if (!open.recent.since(Math.min(seenMs, nowMs - RECENT_MS)).some(hasGoneOn)) return;
+    this.#refuseBefore(elected, electedFromMs);
+    // The source has been elected and replaced since, so it still offers what its own election has left out.
+    if (!isOwn && epoch < moment.elected.epoch - 1) this.#refuseBefore(source, heldFromMs(view.situation));
+  }
+
+  /** Refuses the scrapes of a replica that arrived before a log time. */
+  #refuseBefore(replica: string, untilMs: number): void {
+    const last = this.#cohort.copies.get(replica)?.findLast(({ arrivedMs }) => arrivedMs < untilMs);
+    if (last === undefined) return;
+    this.#refused.set(replica, last.timeMs);
+    if (replica === this.#emitted.source) this.#passedOverMs = last.timeMs;
   }
 
   /** Returns whether the cohort then waits for time to pass. */
@@ -175,8 +191,8 @@ export class CohortDecision {
       if (mayHaveOvertaken({ copies, situation: view.situation }, this.#known, { replica, scrape: later })) break;
       untilMs = timeMs;
     }
-    const afterMs = isSource ? -Infinity : (this.#refused.get(replica) ?? -Infinity);
-    const fromMs = isSource && before.isRunning ? before.lastMs + 1 : scrape.timeMs;
+    const afterMs = isSource ? this.#passedOverMs : (this.#refused.get(replica) ?? -Infinity);
+    const fromMs = isSource && before.isRunning ? Math.max(before.lastMs, afterMs) + 1 : scrape.timeMs;
     const arrivedFromMs = isSource ? this.#restFromMs() : Infinity;
     const waits = this.#writer.take(
       { replica, reason, fromMs, untilMs, afterMs, arrivedFromMs, isHeld: false },

@@ -117,6 +117,27 @@ test.each([
   expect(old.map(({ at }) => at).filter((at) => at > 100 && at < 230)).toEqual([]);
 });
 
+test.each([
+  ['has followed', 170, 400],
+  ['has followed', 170, 620],
+  ['still has the old name', Infinity, 400],
+])(
+  'a standby that %s, and has filled the scrape before a rename, adds no later one once elected (%d, away at %d s)',
+  async (_, followsAt, awayAt) => {
+    const renamedAt = { a: 106, b: followsAt };
+    const loops = ['old', 'new'].map((job): Loop => ({
+      labels: { job, instance: 'host' },
+      every: 15,
+      phases: job === 'old' ? { a: 2, b: 4.5 } : { a: 0.5, b: 9 },
+      shows: (replica, at) => (at < renamedAt[replica] === (job === 'old') ? [['cores', {}, 48]] : 'skipped'),
+    }));
+    const stops = { a: [240, 300], b: [awayAt, awayAt + 25] } as const;
+    const { stored } = await play({ seconds: awayAt + 60, loops: [...background(), ...loops], stops }, 2, NO_HANDOVERS);
+    const old = named(stored, 'cores').filter(({ labels, value }) => labels['job'] === 'old' && value !== 'stale');
+    expect(old.map(({ at }) => at).filter((at) => at > 121 && at < 230)).toEqual([]);
+  },
+);
+
 test('a move does not wait for a series that the new replica has ended a scrape earlier', async () => {
   const state: Loop = {
     labels: { job: 'state', instance: 'host' },
