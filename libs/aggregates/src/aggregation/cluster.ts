@@ -1,10 +1,12 @@
 import { LATE_MS } from '../forms/form.ts';
 import type { Arrival } from '../forms/schedule.ts';
+import type { Job } from './job.ts';
 
 /** How far the senders of a cluster have come. Times are Unix ms. */
 export class Cluster {
   readonly tenant: string;
   readonly name: string;
+  readonly jobs = new Map<string, Job>();
   /** The time of its newest sample. */
   newestMs = 0;
   /** The append time of its last record. */

@@ -18,6 +18,8 @@ export interface Taken extends Point {
   readonly appendedMs: number;
   /** Whether the store may have counted the time since the series' last sample already. */
   readonly followsRestore: boolean;
+  /** Whether the series' last sample was its first, in a pod that had been scraped without it. */
+  readonly isNewInPod: boolean;
 }
 
 /** The time between two samples of a counter. */
@@ -63,7 +65,7 @@ export class Output {
   }
 
   /** Counts a sample, before the series moves on to it. */
-  take(series: Series, { timeMs, value, form, scrapeMs, appendedMs, followsRestore }: Taken): void {
+  take(series: Series, { timeMs, value, form, scrapeMs, appendedMs, followsRestore, isNewInPod }: Taken): void {
     this.intervalMs = form.intervalMs;
     if (value !== undefined) this.#become(typeof value === 'number' ? form.kind : kindOfHistogram(value.resetHint));
     if (this.kind === 'gauge' || value === undefined) this.#set(series, value, this.#slotFor(timeMs, appendedMs));
@@ -74,7 +76,7 @@ export class Output {
       slot.growth ??= zeroLike(value);
     } else {
       const step = { fromMs: series.valueMs, toMs: timeMs, scrapeMs, appendedMs };
-      this.#spread(series.growthUpTo(timeMs, value, scrapeMs), step);
+      this.#spread(isNewInPod ? series.growthFromZero(value) : series.growthUpTo(timeMs, value, scrapeMs), step);
     }
   }
 

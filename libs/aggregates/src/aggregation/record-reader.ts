@@ -101,6 +101,7 @@ export class RecordReader implements SampleReader {
     // A counter cannot grow by NaN or infinity, and its next value is compared with the last real one.
     if (form?.kind === 'counter' && typeof value === 'number' && !Number.isFinite(value)) return;
     const wasLive = series.isLive;
+    if (wasLive && form !== undefined && value !== undefined) metric.job.noteContinued(timeMs);
     if (form === undefined) this.#passRaw(this.#placed, timeMs);
     else this.#take(this.#placed, form, timeMs, value);
     series.stepMs = wasLive && value !== undefined ? timeMs - series.timeMs : 0;
@@ -122,14 +123,17 @@ export class RecordReader implements SampleReader {
   }
 
   #take({ series, output, metric }: Placed, form: Aggregated, timeMs: number, value: Value | undefined): void {
-    const { restoredMs, arrival } = this.#options;
+    const { restoredMs, arrival, version } = this.#options;
     const { appendedMs } = arrival;
     const scrapeMs = series.scrapeMsAt(timeMs, form.scrapeMs);
     const spansRestore = series.value !== undefined && series.timeMs < restoredMs && restoredMs <= appendedMs;
     const followsRestore = spansRestore && timeMs - series.timeMs > GAP_SCRAPES * scrapeMs;
     // Prometheus dates the stale markers of a target back.
     if (value !== undefined) metric.cluster.noteTaken(timeMs, appendedMs);
-    output.take(series, { timeMs, value, form, scrapeMs, appendedMs, followsRestore });
+    // A wider entry also takes series for the first time, in pods that it knows.
+    const isNewInPod =
+      series.isFirst && series.valueMs > version.fromMs + 2 * scrapeMs && metric.job.continuedMs.has(series.valueMs);
+    output.take(series, { timeMs, value, form, scrapeMs, appendedMs, followsRestore, isNewInPod });
     series.dueMs = timeMs + scrapeMs;
     series.state = 'taken';
   }

@@ -1,7 +1,7 @@
 import type { Value } from '@tandem/promql';
 
 import { MAX_SCRAPE_MS } from '../forms/form.ts';
-import { countOf, growthOf, shareOf, sumOf } from './values.ts';
+import { addTo, countOf, growthOf, shareOf } from './values.ts';
 
 /** A counter's age is its first value, in the growth of one scrape. It is new up to the first, and old from the second. */
 const [YOUNG_SCRAPES, OLD_SCRAPES] = [2, 10];
@@ -57,8 +57,18 @@ export class Series {
     const perScrape = shareOf(growth, 0, Math.min(1, scrapeMs / (timeMs - this.valueMs)));
     const age = countOf(this.value) / countOf(perScrape);
     if (!(age > 0 && age < OLD_SCRAPES)) return growth;
-    const share = Math.min(1, (OLD_SCRAPES - age) / (OLD_SCRAPES - YOUNG_SCRAPES));
-    return sumOf(growth, age <= 1 ? this.value : shareOf(perScrape, 0, share)) ?? growth;
+    return addTo(growth, age <= 1 ? this.value : shareOf(perScrape, 0, youthOf(age)));
+  }
+
+  /**
+   * The same for a counter that its pod has just begun to show. A first error counts even if no second one follows. A
+   * large value does not, because a changed relabeling rule may have let an old counter through.
+   */
+  growthFromZero(value: Value): Value {
+    const growth = growthOf(this.value, value);
+    if (this.value === undefined) return growth;
+    const youth = youthOf(countOf(this.value) / (countOf(growth) + 1));
+    return youth > 0 ? addTo(growth, shareOf(this.value, 0, youth)) : growth;
   }
 
   /** Returns a series that goes on where this one is, for another aggregate. */
@@ -67,4 +77,9 @@ export class Series {
     const state = this.isLive ? 'raw' : 'ended';
     return Object.assign(new Series(this.high, this.low), { timeMs, value, valueMs, stepMs, dueMs, state, isFirst });
   }
+}
+
+/** Returns 1 for a counter that is new by its age, and 0 or less for an old one. */
+function youthOf(age: number): number {
+  return Math.min(1, (OLD_SCRAPES - age) / (OLD_SCRAPES - YOUNG_SCRAPES));
 }

@@ -6,6 +6,7 @@ import type { AggregatorState } from '@tandem/records';
 import { GAUGE_OPERATORS, METRIC_KINDS } from '../entries/index.ts';
 import { metricNameOf } from '../forms/version.ts';
 import type { Aggregation } from './aggregation.ts';
+import type { Job } from './job.ts';
 import { LateGrowth } from './late-growth.ts';
 import type { Metric } from './metric.ts';
 import type { Output } from './output.ts';
@@ -26,11 +27,12 @@ const HINTS: readonly ResetHint[] = ['unknown', 'reset', 'not-reset', 'gauge'];
 export function* snapshotOf({ tenants }: Aggregation): Generator<AggregatorState, void, void> {
   let part: StoredMetric[] = [];
   let size = 0;
+  const storedJobs = new Set<Job>();
   for (const tenant of tenants.values()) {
     for (const metric of tenant.metrics.values()) {
       let outputs: StoredOutput[] | undefined;
       for (const output of metric.outputs.values()) {
-        if (outputs === undefined) part.push(storedMetric(metric, (outputs = [])));
+        if (outputs === undefined) part.push(storedMetric(metric, (outputs = []), storedJobs));
         outputs.push(storedOutput(output, tenant));
         if ((size += output.members.length + 1) < SERIES_PER_PART) continue;
         yield { metrics: part };
@@ -43,18 +45,23 @@ export function* snapshotOf({ tenants }: Aggregation): Generator<AggregatorState
 
 /** Adds the next part of a snapshot to an aggregation that has read nothing else. */
 export function restoreInto(aggregation: Aggregation, { metrics }: AggregatorState): void {
-  for (const { key, entryType, versionMs, newestMs, heardMs, pausedMs, resumedMs, lateMs, outputs } of metrics) {
+  for (const { key, entryType, versionMs, continuedMs, outputs, ...clusterTimes } of metrics) {
     const tenant = aggregation.tenantOf(metricNameOf(key)[0]);
     const metric = tenant.metricOf(key);
     Object.assign(metric, { versionMs, entryType: METRIC_KINDS.find((kind) => kind === entryType) });
-    Object.assign(metric.cluster, { newestMs, heardMs, pausedMs, resumedMs, lateMs });
+    Object.assign(metric.cluster, clusterTimes);
+    for (const timeMs of continuedMs) metric.job.continuedMs.add(timeMs);
     for (const stored of outputs) restoreOutput(stored, metric, tenant);
   }
 }
 
-function storedMetric({ key, entryType, versionMs, cluster }: Metric, outputs: StoredOutput[]): StoredMetric {
+/** Only the first metric of a job has its scrapes. */
+function storedMetric(metric: Metric, outputs: StoredOutput[], storedJobs: Set<Job>): StoredMetric {
+  const { key, entryType = '', versionMs, cluster, job } = metric;
   const { newestMs, heardMs, pausedMs, resumedMs, lateMs } = cluster;
-  return { key, entryType: entryType ?? '', versionMs, newestMs, heardMs, pausedMs, resumedMs, lateMs, outputs };
+  const continuedMs = storedJobs.has(job) ? [] : [...job.continuedMs];
+  storedJobs.add(job);
+  return { key, entryType, versionMs, newestMs, heardMs, pausedMs, resumedMs, lateMs, continuedMs, outputs };
 }
 
 function storedOutput(output: Output, tenant: Tenant): StoredOutput {

@@ -6,6 +6,7 @@ import { entryOf } from '@tandem/runtime/maps';
 import { KnownTypes } from '../forms/known-types.ts';
 import { metricNameOf, type Scope, type Version } from '../forms/version.ts';
 import { Cluster } from './cluster.ts';
+import { Job } from './job.ts';
 import { Metric } from './metric.ts';
 import { Output } from './output.ts';
 import { Series } from './series.ts';
@@ -88,9 +89,11 @@ export class Tenant {
 
   metricOf(key: string): Metric {
     return entryOf(this.metrics, key, () => {
-      const [, cluster, , name] = metricNameOf(key);
+      const [, clusterName, jobName, name] = metricNameOf(key);
       this.types.noteName(name);
-      return new Metric(key, name, this.clusterOf(cluster));
+      const cluster = this.clusterOf(clusterName);
+      const job = entryOf(cluster.jobs, jobName, () => new Job());
+      return new Metric(key, name, cluster, job);
     });
   }
 
@@ -120,10 +123,20 @@ export class Tenant {
       }
       if (metric.outputs.size === 0) this.metrics.delete(metric.key);
     }
-    const used = new Set(Array.from(this.metrics.values(), ({ cluster }) => cluster));
-    for (const cluster of this.clusters.values()) if (!used.has(cluster)) this.clusters.delete(cluster.name);
+    this.#forgetJobs();
     this.#keepPlaced((placed) => !gone.has(placed.series));
     if (nowMs - this.#passed.sinceMs > PASSED_MS) this.#passAnew(NaN, nowMs);
+  }
+
+  #forgetJobs(): void {
+    const used = new Set(Array.from(this.metrics.values(), ({ job }) => job));
+    for (const cluster of this.clusters.values()) {
+      for (const [name, job] of cluster.jobs) {
+        if (used.has(job)) job.forget(cluster.newestMs);
+        else cluster.jobs.delete(name);
+      }
+      if (cluster.jobs.size === 0) this.clusters.delete(cluster.name);
+    }
   }
 
   #keepPlaced(isKept: (placed: Placed) => boolean): void {

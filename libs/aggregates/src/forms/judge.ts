@@ -82,8 +82,10 @@ export class Judge {
       this.#doubt = undefined;
       return undefined;
     }
-    if (this.#doubt === undefined || !isSameForm(found, this.#doubt.form))
-      this.#doubt = { form: found, sinceMs: nowMs };
+    const doubted = this.#doubt?.form;
+    // Samples that come now and then look slow in one window and uneven in the next.
+    const isAgain = doubted !== undefined && (isSameForm(found, doubted) || (isRaw(found) && isRaw(doubted)));
+    if (this.#doubt === undefined || !isAgain) this.#doubt = { form: found, sinceMs: nowMs };
     return nowMs - this.#doubt.sinceMs >= patienceOf(standing, found) ? found : undefined;
   }
 }

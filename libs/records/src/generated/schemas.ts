@@ -78,7 +78,7 @@ export const AGGREGATOR_SNAPSHOT = stored('AggregatorSnapshot', '7fa223b087074e3
  * after its length.
  */
 export interface AggregatorState extends TypeOf<typeof AGGREGATOR_STATE> {}
-export const AGGREGATOR_STATE = stored('AggregatorState', 'fd1cc3fcfab9ac95', {
+export const AGGREGATOR_STATE = stored('AggregatorState', '8d9750b2e5d1dd3e', {
   /** A metric may continue in the next part. */
   metrics: array(
     record('StoredMetric', {
@@ -90,6 +90,7 @@ export const AGGREGATOR_STATE = stored('AggregatorState', 'fd1cc3fcfab9ac95', {
       heardMs: double,
       pausedMs: double,
       resumedMs: double,
+      continuedMs: array(double),
       outputs: array(
         record('StoredOutput', {
           labels: array(string),

@@ -131,6 +131,22 @@ test('the first sample of a counter counts if it has just begun, and not if it w
   expect(site.reduced.growth('hits_total')).toBe(counted.reduce((a, b) => a + b));
 });
 
+test.each([
+  ['the first error of a pod that has been running counts', { errors: 1, from: 0 }, 1],
+  ['an old error of a pod that comes under a new name does not count', { errors: 1, from: 200 }, 0],
+  ['a large counter that a keep-list begins to let through does not count', { errors: 5000, from: 0 }, 0],
+])('%s, also across a kill', async (_, { errors, from }, expected) => {
+  const site = await siteWith();
+  site.sender.types = { hits_total: 'counter', errors_total: 'counter' };
+  site.sender.add(() => ({ errors_total: 3 }));
+  site.sender.add((second) => ({ ...HITS(second), ...(second > 225 - from && { errors_total: errors }) }), { from });
+  await site.runTo(243);
+  site.kill();
+  await site.start();
+  await site.runTo(330);
+  expect(site.reduced.growth('errors_total')).toBe(expected);
+});
+
 test.each([0.9, 1, 2, 5, 10])(
   'a pod that is first scraped at an age of %d scrapes keeps the ratio of two counters',
   async (age) => {

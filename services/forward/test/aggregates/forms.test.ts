@@ -126,6 +126,16 @@ test.each<[string, PodOptions, PodOptions]>([
   expect([site.formsOf('hits_total'), site.warnings]).toEqual([AGGREGATED, ['a metric is sent raw']]);
 });
 
+test('a counter that is pushed now and then ends up raw, and is named', async () => {
+  const site = await new Site().start();
+  site.sender.types = { pushed_total: 'counter' };
+  const isPushed = (second: number): boolean => second < 200 || [0, 1, 4].includes(Math.floor(second / 60) % 6);
+  for (let pod = 0; pod < 2; pod++)
+    site.sender.add((at) => (isPushed(at) ? { pushed_total: counts(at) } : {}), { every: 60, ageAt: () => 0 });
+  await site.runTo(1400);
+  expect(Object.keys(await site.misfits())).toEqual(['pushed_total']);
+});
+
 test.each([3, 18, 33])('a failover at %d s does not make a new counter look uneven', async (second) => {
   const site = await new Site().start({ aggregate: [{ ...WEB.aggregate[0], type: 'counter' }] });
   const pods = [0, 1].map(() => site.sender.add((at) => ({ hits_total: counts(at) })));
