@@ -1,4 +1,10 @@
+import type { Matcher } from '@tandem/prometheus/series';
+
 import { type Alert, isResolved, mergeOrReplace } from './alert.ts';
+import { LabelIndex } from './label-index.ts';
+
+/** Clients choose the labels by which they filter, and each index has an entry for every alert. */
+const MAX_INDEXES = 4;
 
 /** The result of applying one log record to the table. */
 export interface AppliedAlert {
@@ -20,6 +26,8 @@ export class AlertTable {
   readonly #logged = new Map<string, Alert>();
   /** Alerts received here and not yet read back, by fingerprint. They are already merged with the state in the log. */
   readonly #pending = new Map<string, Alert>();
+  /** Indexes of the first labels by which clients have filtered, by label name. */
+  readonly #indexes = new Map<string, LabelIndex>();
 
   get size(): number {
     let onlyPending = 0;
@@ -37,6 +45,20 @@ export class AlertTable {
     for (const entry of this.#pending) if (!this.#logged.has(entry[0])) yield entry;
   }
 
+  /** Yields at least the alerts that satisfy all matchers. The caller must still test each of them. */
+  *candidates(matchers: readonly Matcher[]): IterableIterator<Alert> {
+    for (const { type, name, value } of matchers) {
+      const index = type === '=' ? this.#indexOf(name) : undefined;
+      if (index === undefined) continue;
+      for (const fingerprint of index.get(value)) {
+        const alert = this.get(fingerprint);
+        if (alert !== undefined) yield alert;
+      }
+      return;
+    }
+    for (const [, alert] of this.entries()) yield alert;
+  }
+
   /**
    * Records an alert that this instance received. `nowMs` is log time.
    *
@@ -48,6 +70,7 @@ export class AlertTable {
     const merged = mergeReusingStrings(existing, alert, nowMs);
     if (existing !== undefined && isSameState(existing, merged)) return undefined;
     this.#pending.set(fingerprint, merged);
+    this.#reindex(fingerprint, existing, merged);
     return merged;
   }
 
@@ -58,6 +81,7 @@ export class AlertTable {
 
   /** Applies a log record. Its append time counts as the time the alert was received. */
   apply(fingerprint: string, record: Alert, appendedAtMs: number): AppliedAlert {
+    const before = this.get(fingerprint);
     const alert = mergeReusingStrings(
       this.#logged.get(fingerprint),
       { ...record, updatedAtMs: appendedAtMs },
@@ -70,7 +94,9 @@ export class AlertTable {
         fingerprint,
         mergeReusingStrings(alert, { ...ahead, updatedAtMs: appendedAtMs }, appendedAtMs),
       );
-    return { alert: this.get(fingerprint) ?? alert, isComplete: isSameState(alert, record) };
+    const after = this.get(fingerprint) ?? alert;
+    this.#reindex(fingerprint, before, after);
+    return { alert: after, isComplete: isSameState(alert, record) };
   }
 
   /**
@@ -82,8 +108,27 @@ export class AlertTable {
   forget(fingerprint: string, appendedAtMs: number): boolean {
     const alert = this.get(fingerprint);
     if (alert !== undefined && !isResolved(alert, appendedAtMs)) return false;
+    this.#reindex(fingerprint, alert, undefined);
     this.#pending.delete(fingerprint);
     return this.#logged.delete(fingerprint) || alert !== undefined;
+  }
+
+  /** Builds the index on first use. Returns `undefined` if there is no room for another one. */
+  #indexOf(name: string): LabelIndex | undefined {
+    if (this.#indexes.has(name) || this.#indexes.size >= MAX_INDEXES) return this.#indexes.get(name);
+    const index = new LabelIndex(name);
+    for (const [fingerprint, { labels }] of this.entries()) index.add(fingerprint, labels);
+    this.#indexes.set(name, index);
+    return index;
+  }
+
+  /** A resent alert keeps its label set, so it leaves the indexes alone. */
+  #reindex(fingerprint: string, before: Alert | undefined, after: Alert | undefined): void {
+    if (before?.labels === after?.labels) return;
+    for (const index of this.#indexes.values()) {
+      if (before !== undefined) index.delete(fingerprint, before.labels);
+      if (after !== undefined) index.add(fingerprint, after.labels);
+    }
   }
 
   /** A pending alert counts as read back once the log holds the same state, whichever instance wrote it. */

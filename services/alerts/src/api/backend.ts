@@ -2,6 +2,7 @@ import type {
   Alert,
   Group,
   LabelSet,
+  Matcher,
   MatcherMode,
   Member,
   Outcome,
@@ -38,8 +39,8 @@ export interface ApiBackend {
   config(): ActiveConfig;
   /** Returns one outcome per alert, in order, once the alerts are in the log or buffered because it is unavailable. */
   putAlerts(posted: readonly PostedAlert[]): Promise<readonly Outcome<Alert>[]>;
-  /** Returns all known alerts, including resolved ones. */
-  alerts(): Iterable<Alert>;
+  /** Returns all known alerts, including resolved ones. It may leave out those that fail one of the matchers. */
+  alerts(matchers?: readonly Matcher[]): Iterable<Alert>;
   groups(): Iterable<Group>;
   suppressionOf(alert: Alert): AlertSuppression;
   /** Returns the names of the time intervals that currently mute a group. */

@@ -35,7 +35,7 @@ export const getAlerts: Operation = whenLoaded(async ({ query, signal }, context
   const shown: ShownAlert[] = [];
   // Iterate over a copy, because more alerts arrive while the response is built.
   await inSlices(
-    [...backend.alerts()],
+    [...backend.alerts(filter.value.matchers)],
     (alert) => {
       const names = matchRoutes(config.root, alert.labels).map(({ options }) => options.receiver);
       if (!names.some((name) => filter.value.receivers.has(name))) return;
@@ -143,21 +143,43 @@ interface ShownAlert {
   readonly suppression: AlertSuppression;
 }
 
+interface RenderedAlert {
+  readonly receivers: readonly string[];
+  readonly status: string;
+  readonly json: string;
+}
+
+/** An update replaces the alert object, so only the receivers and the status can change under the same key. */
+const lastRendered = new WeakMap<Alert, RenderedAlert>();
+
 /** Renders a `gettableAlert`. `mutedBy` names the time intervals that mute the enclosing group. */
-function renderAlert(
-  { alert, fingerprint: id, receivers, suppression }: ShownAlert,
-  mutedBy: readonly string[],
-): string {
-  const { silencedBy, inhibitedBy } = suppression;
-  const suppressed = silencedBy.length > 0 || inhibitedBy.length > 0 || mutedBy.length > 0;
+function renderAlert({ alert, fingerprint, receivers, suppression }: ShownAlert, mutedBy: readonly string[]): string {
+  const status = renderStatus(suppression, mutedBy);
+  const last = lastRendered.get(alert);
+  if (last?.status === status && isSameList(last.receivers, receivers)) return last.json;
   const names = receivers.map((name) => `{"name":${jsonString(name)}}`).join(',');
+  // Joining makes one flat string, whereas `+` would keep all its pieces alive.
+  const json = [
+    `{"annotations":${jsonLabels(alert.annotations)},"endsAt":${jsonTime(alert.endsAtMs)},`,
+    `"fingerprint":"${fingerprint}","receivers":[${names}],"startsAt":${jsonTime(alert.startsAtMs)},`,
+    `"status":${status},"updatedAt":${jsonTime(alert.updatedAtMs)},`,
+    alert.generatorUrl === '' ? '' : `"generatorURL":${jsonString(alert.generatorUrl)},`,
+    `"labels":${jsonLabels(alert.labels)}}`,
+  ].join('');
+  lastRendered.set(alert, { receivers, status, json });
+  return json;
+}
+
+function isSameList(a: readonly string[], b: readonly string[]): boolean {
+  return a.length === b.length && a.every((text, index) => text === b[index]);
+}
+
+function renderStatus({ silencedBy, inhibitedBy }: AlertSuppression, mutedBy: readonly string[]): string {
+  if (silencedBy.length === 0 && inhibitedBy.length === 0 && mutedBy.length === 0) {
+    return '{"inhibitedBy":[],"mutedBy":[],"silencedBy":[],"state":"active"}';
+  }
   return (
-    `{"annotations":${jsonLabels(alert.annotations)},"endsAt":${jsonTime(alert.endsAtMs)},"fingerprint":"${id}",` +
-    `"receivers":[${names}],"startsAt":${jsonTime(alert.startsAtMs)},` +
-    `"status":{"inhibitedBy":${jsonStrings(inhibitedBy)},"mutedBy":${jsonStrings(mutedBy)},` +
-    `"silencedBy":${jsonStrings(silencedBy)},"state":"${suppressed ? 'suppressed' : 'active'}"},` +
-    `"updatedAt":${jsonTime(alert.updatedAtMs)},` +
-    (alert.generatorUrl === '' ? '' : `"generatorURL":${jsonString(alert.generatorUrl)},`) +
-    `"labels":${jsonLabels(alert.labels)}}`
+    `{"inhibitedBy":${jsonStrings(inhibitedBy)},"mutedBy":${jsonStrings(mutedBy)},` +
+    `"silencedBy":${jsonStrings(silencedBy)},"state":"suppressed"}`
   );
 }

@@ -3,6 +3,8 @@ import { Buffer } from 'node:buffer';
 import { type LabelSet, sortedNames } from '@tandem/alertmanager';
 import { jsonString } from '@tandem/go/json';
 
+const COMMA = 0x2c;
+
 export function jsonStrings(texts: readonly string[]): string {
   return `[${texts.map(jsonString).join(',')}]`;
 }
@@ -21,30 +23,26 @@ export function jsonTime(timeMs: number): string {
   return `"${new Date(timeMs).toISOString()}"`;
 }
 
-/** Characters buffered before encoding. A concatenated string keeps all its pieces alive until then. */
-const CHUNK_LENGTH = 65_536;
-
-/** Builds a JSON array item by item. It encodes early, so a long list needs little more memory than its bytes. */
+/** Builds a JSON array item by item. It allocates its bytes once, because large buffers set off full collections. */
 export class JsonList {
-  readonly #chunks: Buffer[] = [];
-  #pending = '[';
-  #separator = '';
+  readonly #items: string[] = [];
+  #itemBytes = 0;
 
   add(json: string): void {
-    this.#pending += this.#separator + json;
-    this.#separator = ',';
-    if (this.#pending.length >= CHUNK_LENGTH) this.#write();
+    this.#items.push(json);
+    this.#itemBytes += Buffer.byteLength(json);
   }
 
   /** Returns the document, with the trailing newline that Go's encoder adds. */
   end(): Buffer {
-    this.#pending += ']\n';
-    this.#write();
-    return Buffer.concat(this.#chunks);
-  }
-
-  #write(): void {
-    this.#chunks.push(Buffer.from(this.#pending, 'utf8'));
-    this.#pending = '';
+    const commas = Math.max(0, this.#items.length - 1);
+    const bytes = Buffer.alloc(this.#itemBytes + commas + '[]\n'.length);
+    let at = bytes.write('[');
+    for (const json of this.#items) {
+      if (at > 1) bytes[at++] = COMMA;
+      at += bytes.write(json, at);
+    }
+    bytes.write(']\n', at);
+    return bytes;
   }
 }

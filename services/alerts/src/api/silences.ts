@@ -93,22 +93,30 @@ function validateId(id: string): HttpResponse | undefined {
   return UUID.test(id) ? undefined : openApiError(601, `silenceID in path must be of type uuid: ${quote(id)}`);
 }
 
+/** An update replaces the silence object, so only the state can change under the same key. */
+const lastRendered = new WeakMap<Silence, { readonly state: SilenceState; readonly json: string }>();
+
 /** Renders a `gettableSilence`. API v2 cannot represent a silence with several matcher sets. */
 function renderSilence(silence: Silence, nowMs: number): Outcome<string> {
+  const state = silenceState(silence, nowMs);
+  const last = lastRendered.get(silence);
+  if (last?.state === state) return success(last.json);
   const [matchers = [], ...others] = silence.matcherSets;
   if (others.length > 0) {
     return failure(
       `cannot show silence ${silence.id}: it has several sets of matchers, which this API cannot represent`,
     );
   }
-  return success(
-    `{"id":${jsonString(silence.id)},"status":{"state":"${silenceState(silence, nowMs)}"},` +
-      `"updatedAt":${jsonTime(silence.updatedAtMs)},` +
-      (silence.annotations.size === 0 ? '' : `"annotations":${jsonLabels(silence.annotations)},`) +
-      `"comment":${jsonString(silence.comment)},"createdBy":${jsonString(silence.createdBy)},` +
-      `"endsAt":${jsonTime(silence.endsAtMs)},"matchers":[${matchers.map(renderMatcher).join(',')}],` +
-      `"startsAt":${jsonTime(silence.startsAtMs)}}`,
-  );
+  // Joining makes one flat string, whereas `+` would keep all its pieces alive.
+  const json = [
+    `{"id":${jsonString(silence.id)},"status":{"state":"${state}"},"updatedAt":${jsonTime(silence.updatedAtMs)},`,
+    silence.annotations.size === 0 ? '' : `"annotations":${jsonLabels(silence.annotations)},`,
+    `"comment":${jsonString(silence.comment)},"createdBy":${jsonString(silence.createdBy)},`,
+    `"endsAt":${jsonTime(silence.endsAtMs)},"matchers":[${matchers.map(renderMatcher).join(',')}],`,
+    `"startsAt":${jsonTime(silence.startsAtMs)}}`,
+  ].join('');
+  lastRendered.set(silence, { state, json });
+  return success(json);
 }
 
 function renderMatcher({ type, name, value }: Matcher): string {

@@ -25,9 +25,7 @@ export function serviceBackend(options: AlertsOptions, stores: Stores, running: 
       return cached.config;
     },
     putAlerts: createIntake(options, stores, running),
-    *alerts() {
-      for (const [, alert] of state.alerts.entries()) yield alert;
-    },
+    alerts: (matchers = []) => state.alerts.candidates(matchers),
     groups: () => routing().groups.values(),
     suppressionOf: ({ labels }) => {
       const nowMs = clock.now();

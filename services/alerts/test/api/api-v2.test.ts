@@ -12,7 +12,8 @@ import { TestBackend } from './test-backend.ts';
 const NOW = Date.parse('2026-01-01T00:00:00Z');
 
 class Api {
-  readonly backend = new TestBackend(CONFIG, { clock: () => NOW });
+  nowMs = NOW;
+  readonly backend = new TestBackend(CONFIG, { clock: () => this.nowMs });
   readonly metrics = createMetrics({ version: '1', processMetrics: false });
   readonly #options: Partial<ApiOptions>;
 
@@ -98,12 +99,74 @@ describe('posted alerts', () => {
     expect(await api.read('/alerts')).toMatchObject([{ endsAt: expect.stringMatching(/^2026-01-01T00:05:00/) }]);
   });
 
+  test('keep their own times and have their own URL checked, whatever precedes them', async () => {
+    const api = new Api();
+    const first = { labels: { a: '1' }, endsAt: '2026-01-01T01:00:00.000Z', generatorURL: '/graph' };
+    const second = { ...first, labels: { a: '2' }, startsAt: first.endsAt, endsAt: '2026-01-01T02:00:00.000Z' };
+    expect((await api.post([first, { ...second, generatorURL: 'graph' }])).status).toBe(422);
+    expect((await api.post([first, { ...second, endsAt: 'soon' }])).status).toBe(400);
+    expect((await api.post([first, second])).status).toBe(200);
+    expect(await api.read('/alerts?filter=a="2"')).toMatchObject([second]);
+  });
+
   test('are accepted ten thousand at a time', async () => {
     const api = new Api();
     const alerts = Array.from({ length: 10_000 }, (_, index) => ({ labels: { alertname: 'A', index: String(index) } }));
     expect((await api.post(alerts)).status).toBe(200);
     expect(await api.read('/alerts')).toHaveLength(10_000);
     expect(await api.read('/alerts/groups')).toMatchObject([{ labels: { alertname: 'A' } }]);
+  });
+});
+
+describe('a list that is read again', () => {
+  const labels = { alertname: 'A', severity: 'warning', team: 'X' };
+
+  test('shows the new end and annotations of a resent alert', async () => {
+    const api = new Api();
+    for (const hour of [1, 2]) {
+      const alert = { labels, annotations: { summary: `ü 🙂 ${hour}` }, endsAt: `2026-01-01T0${hour}:00:00.000Z` };
+      await api.post([alert]);
+      expect(await api.read('/alerts')).toMatchObject([alert]);
+    }
+  });
+
+  test('follows the silences and inhibitions of an unchanged alert', async () => {
+    const api = new Api();
+    const read = (): Promise<unknown> => api.read('/alerts?filter=team="X"');
+    await api.post([{ labels }]);
+    expect(await read()).toMatchObject([{ status: { state: 'active' } }]);
+    api.backend.addSilence(silenceOf('one', [[matcher('team', 'X')]]));
+    expect(await read()).toMatchObject([{ status: { silencedBy: ['one'], inhibitedBy: [] } }]);
+    await api.post([
+      { labels: { alertname: 'A', severity: 'critical' }, startsAt: WANTED.startsAt, endsAt: '2026-01-01T00:01:00Z' },
+    ]);
+    expect(await read()).toMatchObject([{ status: { inhibitedBy: [expect.any(String)] } }]);
+    api.nowMs += 120_000;
+    expect(await read()).toMatchObject([{ status: { state: 'active' } }]);
+  });
+
+  test('shows the receivers and the muting that belong to the request', async () => {
+    const api = new Api();
+    await api.post([{ labels }]);
+    expect(await api.read('/alerts')).toMatchObject([{ receivers: [{ name: 'team-X' }, { name: 'team-Y' }] }]);
+    expect(await api.read('/alerts/groups?receiver=team-Y')).toMatchObject([
+      { alerts: [{ receivers: [{ name: 'team-Y' }] }] },
+    ]);
+    expect(await api.read('/alerts/groups')).toMatchObject([
+      { alerts: [{ status: { mutedBy: [] } }] },
+      { alerts: [{ status: { mutedBy: ['always'] } }] },
+    ]);
+  });
+
+  test('shows that a silence was edited, and that it has expired', async () => {
+    const api = new Api();
+    const silence = silenceOf('one', [[matcher('a', 'b')]]);
+    api.backend.addSilence(silence);
+    expect(await api.read('/silences')).toMatchObject([{ comment: '' }]);
+    api.backend.addSilence({ ...silence, comment: 'edited', updatedAtMs: NOW + 1 });
+    expect(await api.read('/silences')).toMatchObject([{ comment: 'edited', status: { state: 'active' } }]);
+    api.nowMs += 120_000;
+    expect(await api.read('/silences')).toMatchObject([{ status: { state: 'expired' } }]);
   });
 });
 
