@@ -30,6 +30,7 @@ export { flushTimeoutMs, type GroupSchedule, tickAfter, tickBefore } from './gro
 export { alertHash } from './labels/alert-hash.ts';
 export {
   compareLabelSets,
+  computeFingerprint,
   fingerprint,
   formatLabelSet,
   type LabelSet,

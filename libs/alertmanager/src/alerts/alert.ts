@@ -19,7 +19,7 @@ export interface Alert {
   /** The link to the alert's source as posted, or "". */
   readonly generatorUrl: string;
   /** The latest end that was posted as already past, in this episode or an earlier one. An expiry does not count. */
-  readonly resolvedAtMs?: number;
+  readonly resolvedAtMs?: number | undefined;
 }
 
 /** A sender that still fires this long after another one resolved the alert is not late: it disagrees. */
@@ -67,18 +67,24 @@ export function acceptAlert(posted: PostedAlert, nowMs: number, settings: Intake
     updatedAtMs: nowMs,
     timeout: posted.endsAtMs === undefined,
     generatorUrl: posted.generatorUrl,
-    ...(posted.endsAtMs !== undefined && posted.endsAtMs <= nowMs && { resolvedAtMs: posted.endsAtMs }),
+    resolvedAtMs: posted.endsAtMs !== undefined && posted.endsAtMs <= nowMs ? posted.endsAtMs : undefined,
   };
   const problem = validateAlert(alert, settings.mode);
   return problem === undefined ? success(alert) : failure(problem);
 }
 
 function withoutDroppedLabels(labels: LabelSet, { dropLabels, dropBeside = [] }: IntakeSettings): LabelSet {
-  const dropped = new Set(dropLabels);
-  for (const { label, beside } of dropBeside) {
-    if ((labels.get(beside) ?? '') !== '') dropped.add(label);
+  let kept: Map<string, string> | undefined;
+  for (const [name, value] of labels) {
+    const isDropped =
+      value === '' ||
+      dropLabels.has(name) ||
+      dropBeside.some(({ label, beside }) => label === name && (labels.get(beside) ?? '') !== '');
+    if (!isDropped) continue;
+    kept ??= new Map(labels);
+    kept.delete(name);
   }
-  return new Map([...labels].filter(([name, value]) => value !== '' && !dropped.has(name)));
+  return kept ?? labels;
 }
 
 function validateAlert({ labels, annotations, startsAtMs, endsAtMs }: Alert, mode: MatcherMode): string | undefined {
@@ -93,11 +99,20 @@ function validateAlert({ labels, annotations, startsAtMs, endsAtMs }: Alert, mod
 /** Quoting takes many times the memory of a text, and a request can have thousands of errors. */
 const MAX_QUOTED_LENGTH = 1000;
 
+const LONE_SURROGATE = /\p{Cs}/u;
+
+function areValid(pairs: LabelSet, mode: MatcherMode): boolean {
+  for (const [name, value] of pairs) if (!isLabelName(name, mode) || LONE_SURROGATE.test(value)) return false;
+  return true;
+}
+
 function invalidPair(pairs: LabelSet, mode: MatcherMode): string | undefined {
+  if (areValid(pairs, mode)) return undefined;
+  // The error names the first invalid pair in sorted order.
   for (const name of sortedNames(pairs)) {
     if (!isLabelName(name, mode)) return `invalid name ${quote(name.slice(0, MAX_QUOTED_LENGTH))}`;
     const value = pairs.get(name) ?? '';
-    if (/\p{Cs}/u.test(value)) return `invalid value ${quote(value)}`;
+    if (LONE_SURROGATE.test(value)) return `invalid value ${quote(value)}`;
   }
   return undefined;
 }

@@ -43,6 +43,8 @@ const OFFSET_LOW = 0x8422_2325;
 /** The prime is 2^40 + 0x1b3. */
 const PRIME_LOW = 0x1b3;
 const SEPARATOR = 0xff;
+/** Every hash passes through these bytes on its way to hex digits. */
+const digest = Buffer.alloc(8);
 
 /** Caches a function per label set. This is safe because label sets are immutable. */
 export function memoizeByLabels(compute: (labels: LabelSet) => string): (labels: LabelSet) => string {
@@ -62,17 +64,21 @@ export function memoizeByLabels(compute: (labels: LabelSet) => string): (labels:
  */
 export const fingerprint = memoizeByLabels(computeFingerprint);
 
-function computeFingerprint(labels: LabelSet): string {
-  const hash = { high: OFFSET_HIGH, low: OFFSET_LOW };
+/** Like {@link fingerprint}, for a label set that is hashed only once. Caching would cost more than the hash. */
+export function computeFingerprint(labels: LabelSet): string {
+  const hash = { high: OFFSET_HIGH | 0, low: OFFSET_LOW | 0 };
   for (const name of sortedNames(labels)) {
     addText(hash, name);
     addByte(hash, SEPARATOR);
     addText(hash, labels.get(name) ?? '');
     addByte(hash, SEPARATOR);
   }
-  return hex32(hash.high) + hex32(hash.low);
+  digest.writeInt32BE(hash.high, 0);
+  digest.writeInt32BE(hash.low, 4);
+  return digest.toString('hex');
 }
 
+/** The halves are signed, which lets V8 keep them as integers. */
 interface Hash {
   high: number;
   low: number;
@@ -89,18 +95,15 @@ function addText(hash: Hash, text: string): void {
   }
 }
 
-/** Computes (hash ^ byte) * prime modulo 2^64 in 32-bit halves, so that each product stays below 2^53. */
+/** Computes (hash ^ byte) * prime modulo 2^64 in 32-bit halves. */
 function addByte(hash: Hash, byte: number): void {
-  const low = (hash.low ^ byte) >>> 0;
-  const product = low * PRIME_LOW;
-  const carried = Math.floor(product / 0x1_0000_0000);
+  const low = hash.low ^ byte;
+  // The carry is computed 16 bits at a time, so that no product overflows.
+  const lowerCarry = ((low & 0xffff) * PRIME_LOW) >>> 16;
+  const carry = ((low >>> 16) * PRIME_LOW + lowerCarry) >>> 16;
   // low * 2^40 reaches the upper half shifted by 8 bits.
-  hash.high = (Math.imul(hash.high, PRIME_LOW) + Math.imul(low, 0x100) + carried) >>> 0;
-  hash.low = product >>> 0;
-}
-
-function hex32(value: number): string {
-  return value.toString(16).padStart(8, '0');
+  hash.high = (Math.imul(hash.high, PRIME_LOW) + (low << 8) + carry) | 0;
+  hash.low = Math.imul(low, PRIME_LOW);
 }
 
 /**

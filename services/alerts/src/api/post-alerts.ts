@@ -26,7 +26,7 @@ export const postAlerts: Operation = async ({ body, tenant }, { backend }) => {
   if (!decoded.ok) return openApiError(400, `${PARSING} ${decoded.error}`);
   const posted: PostedAlert[] = [];
   for (const [index, alert] of decoded.value.entries()) {
-    const problem = validateAlert(index, alert);
+    const problem = validateAlert(index, alert, posted.at(-1)?.generatorUrl);
     if (problem !== undefined) return problem;
     posted.push(postedAlert(alert, tenant));
   }
@@ -54,26 +54,30 @@ interface RawAlert {
   generatorUrl?: string | undefined;
 }
 
+/** The valid times of a request in Unix ms, by their posted value. The alerts of one evaluation share their times. */
+type ParsedTimes = Map<unknown, number>;
+
 /** Decodes a null alert as `undefined`. */
 async function decodeAlerts(value: unknown): Promise<Outcome<readonly (RawAlert | undefined)[]>> {
   const decoding = new GoDecoder();
   const alerts = decoding.outcome(decoding.array(value, 'value of type models.PostableAlerts') ?? []);
   if (!alerts.ok) return alerts;
   const decoded: Outcome<RawAlert | undefined>[] = [];
-  await inSlices(alerts.value, (item) => decoded.at(-1)?.ok === false || decoded.push(decodeAlert(item)));
+  const times: ParsedTimes = new Map();
+  await inSlices(alerts.value, (item) => decoded.at(-1)?.ok === false || decoded.push(decodeAlert(item, times)));
   return allOf(decoded, (alert) => alert);
 }
 
 /** Decodes in two passes like Alertmanager, so that the same error is reported when there are several. */
-function decodeAlert(value: unknown): Outcome<RawAlert | undefined> {
+function decodeAlert(value: unknown, times: ParsedTimes): Outcome<RawAlert | undefined> {
   const first = new GoDecoder();
   const object = first.object(value, POSTABLE);
   if (object === undefined) return first.outcome(undefined);
   const alert: RawAlert = {};
   first.members(object, {
     annotations: (annotations) => (alert.annotations = first.labels(annotations, '.annotations', alert.annotations)),
-    endsat: (time) => (alert.endsAtMs = first.time(time, '.endsAt')),
-    startsat: (time) => (alert.startsAtMs = first.time(time, '.startsAt')),
+    endsat: (time) => (alert.endsAtMs = decodeTime(first, time, '.endsAt', times)),
+    startsat: (time) => (alert.startsAtMs = decodeTime(first, time, '.startsAt', times)),
   });
   const filled = first.outcome(alert);
   if (!filled.ok) return filled;
@@ -85,11 +89,23 @@ function decodeAlert(value: unknown): Outcome<RawAlert | undefined> {
   return second.outcome(alert);
 }
 
-function validateAlert(index: number, alert: RawAlert | undefined): HttpResponse | undefined {
+function decodeTime(decoder: GoDecoder, value: unknown, field: string, times: ParsedTimes): number | undefined {
+  const timeMs = times.get(value) ?? decoder.time(value, field);
+  if (timeMs !== undefined) times.set(value, timeMs);
+  return timeMs;
+}
+
+/** The alerts of a rule follow each other and share their URL, so `validUrl` is that of the previous alert. */
+function validateAlert(
+  index: number,
+  alert: RawAlert | undefined,
+  validUrl: string | undefined,
+): HttpResponse | undefined {
   if (alert === undefined) return openApiError(602, `${index} in body is required`);
   const { generatorUrl = '', labels } = alert;
+  const isNewUrl = generatorUrl !== '' && generatorUrl !== validUrl;
   // A longer URL costs only its own alert, which intake refuses.
-  if (generatorUrl !== '' && generatorUrl.length <= MAX_ALERT_LENGTH && !isRequestUri(generatorUrl)) {
+  if (isNewUrl && generatorUrl.length <= MAX_ALERT_LENGTH && !isRequestUri(generatorUrl)) {
     return openApiError(601, `${index}.generatorURL in body must be of type uri: ${quote(generatorUrl)}`);
   }
   return labels === undefined ? openApiError(602, `${index}.labels in body is required`) : undefined;

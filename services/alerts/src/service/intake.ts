@@ -1,7 +1,7 @@
 import {
   acceptAlert,
   type Alert,
-  fingerprint as fingerprintOf,
+  computeFingerprint,
   type IntakeSettings,
   isResolved,
   type Outcome,
@@ -30,17 +30,24 @@ export function createIntake(
   const counts = metrics.instruments(INTAKE_METRICS);
   const { processing } = metrics.instruments(DISPATCHER_METRICS);
 
-  const validate = (posted: PostedAlert, nowMs: number, intake: IntakeSettings): Outcome<Alert> => {
-    const error = sizeProblem(posted);
-    const outcome: Outcome<Alert> = error === undefined ? acceptAlert(posted, nowMs, intake) : { ok: false, error };
-    const endsAtMs = outcome.ok ? outcome.value.endsAtMs : (posted.endsAtMs ?? Infinity);
-    counts.received.inc({ status: isResolved({ endsAtMs }, nowMs) ? 'resolved' : 'firing', version: 'v2' });
-    return outcome;
+  const validate = (posted: readonly PostedAlert[], nowMs: number, intake: IntakeSettings): Outcome<Alert>[] => {
+    let resolved = 0;
+    const outcomes = posted.map((alert) => {
+      const error = sizeProblem(alert);
+      const outcome: Outcome<Alert> = error === undefined ? acceptAlert(alert, nowMs, intake) : { ok: false, error };
+      const endsAtMs = outcome.ok ? outcome.value.endsAtMs : (alert.endsAtMs ?? Infinity);
+      if (isResolved({ endsAtMs }, nowMs)) resolved += 1;
+      return outcome;
+    });
+    const firing = posted.length - resolved;
+    if (firing > 0) counts.received.inc({ status: 'firing', version: 'v2' }, firing);
+    if (resolved > 0) counts.received.inc({ status: 'resolved', version: 'v2' }, resolved);
+    return outcomes;
   };
 
   /** Returns false if a limit drops the alert. */
   const receive = (alert: Alert, nowMs: number): boolean => {
-    const fingerprint = fingerprintOf(alert.labels);
+    const fingerprint = computeFingerprint(alert.labels);
     if (!state.limit.admits(fingerprint, alert, nowMs, (key) => state.alerts.get(key))) {
       counts.limited.inc(settings.alertNamesInMetrics ? { alertname: alert.labels.get('alertname') ?? '' } : {});
       return false;
@@ -59,7 +66,7 @@ export function createIntake(
     const { resolve_timeout: resolveTimeoutMs } = running.routing().config.global;
     const { matcherMode: mode, dropLabels } = settings;
     const intake = { resolveTimeoutMs, mode, dropLabels, dropBeside: running.dropBeside() };
-    const outcomes = posted.map((alert) => validate(alert, nowMs, intake));
+    const outcomes = validate(posted, nowMs, intake);
     const accepted = outcomes.flatMap((outcome) => (outcome.ok ? [outcome.value] : []));
     counts.invalid.inc({ version: 'v2' }, outcomes.length - accepted.length);
     const received = accepted.filter((alert) => receive(alert, nowMs)).length;
