@@ -11,9 +11,9 @@ import { Membership } from '../members/membership.ts';
 import { INTAKE_METRICS } from '../metrics/alerts.ts';
 import { NotificationTopic } from '../nflog/notification-topic.ts';
 import { type SilenceAction, SilenceTopic } from '../silences/silence-topic.ts';
-import { AlertCodec, decodeAlertRecord } from '../state/alert-codec.ts';
 import { AlertsState } from '../state/alerts-state.ts';
 import { AlertsWriter } from '../state/alerts-writer.ts';
+import { ReadBackCodec } from '../state/read-back-codec.ts';
 import { type AlertsOptions, DEFAULT_HEARTBEAT_MS } from './options.ts';
 
 const MISSED_HEARTBEATS = 6;
@@ -99,15 +99,15 @@ export function createStores(
   const state = new AlertsState(name, silences.table, settings.perAlertnameLimit, () =>
     dropped.inc({ reason: 'late-copy' }),
   );
+  const codec = new ReadBackCodec(cluster, name);
   const alertsTopic = new FollowedTopic(on(topics.alerts), (key, record) => {
-    const decoded = decodeAlertRecord(key, record);
+    const decoded = codec.decode(key, record);
     if (decoded.kind === 'unreadable') return decoded.problem;
     const changes = state.apply(decoded, record.timestampMs);
     dispatcher()?.updateTimers(changes);
     if (state.outbox.size > 0) void writer.flush();
     return undefined;
   });
-  const codec = new AlertCodec(cluster, name);
   const writer: AlertsWriter = new AlertsWriter({ ...on(topics.alerts), topic: alertsTopic, state, codec });
 
   const membership = new Membership(

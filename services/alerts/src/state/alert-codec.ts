@@ -25,14 +25,20 @@ export class AlertCodec {
   }
 
   alert(fingerprint: string, alert: Alert): EncodedRecord {
-    const { labels, annotations, resolvedAtMs, ...rest } = alert;
     const { value, headers } = alertRecord.encode({
-      ...rest,
-      labels: Object.fromEntries(labels),
-      annotations: Object.fromEntries(annotations),
+      labels: Object.fromEntries(alert.labels),
+      annotations: Object.fromEntries(alert.annotations),
+      startsAtMs: alert.startsAtMs,
+      endsAtMs: alert.endsAtMs,
+      updatedAtMs: alert.updatedAtMs,
+      timeout: alert.timeout,
+      generatorUrl: alert.generatorUrl,
       receivedBy: this.#instance,
     });
-    return { key: this.#keys.encode(fingerprint), value, headers: { ...headers, ...headersOf({ resolvedAtMs }) } };
+    const key = this.#keys.encode(fingerprint);
+    const { resolvedAtMs } = alert;
+    if (resolvedAtMs === undefined) return { key, value, headers };
+    return { key, value, headers: { ...headers, ...headersOf({ resolvedAtMs }) } };
   }
 
   alertForgotten(fingerprint: string): EncodedRecord {
@@ -59,11 +65,19 @@ function decodeAlert(record: LogRecord, fingerprint: string): DecodedAlertRecord
   if (record.value === null) return { kind: 'alert-forgotten', fingerprint };
   const decoded = alertRecord.decode(record);
   if (!decoded.ok) return { kind: 'unreadable', problem: decoded.problem };
-  const { labels, annotations, receivedBy, ...rest } = decoded.value;
-  const resolvedAtMs = readHeader(record.headers, 'resolvedAtMs');
-  const resolved = resolvedAtMs !== undefined && { resolvedAtMs };
-  const alert = { ...rest, ...resolved, labels: toMap(labels), annotations: toMap(annotations) };
-  return { kind: 'alert', fingerprint, alert, receivedBy };
+  const stored = decoded.value;
+  // The fields are in the order of `acceptAlert`, because V8 copies objects of a single shape much faster.
+  const alert = {
+    labels: toMap(stored.labels),
+    annotations: toMap(stored.annotations),
+    startsAtMs: stored.startsAtMs,
+    endsAtMs: stored.endsAtMs,
+    updatedAtMs: stored.updatedAtMs,
+    timeout: stored.timeout,
+    generatorUrl: stored.generatorUrl,
+    resolvedAtMs: readHeader(record.headers, 'resolvedAtMs'),
+  };
+  return { kind: 'alert', fingerprint, alert, receivedBy: stored.receivedBy };
 }
 
 function decodeGroup(record: LogRecord, id: string): DecodedAlertRecord {
@@ -75,5 +89,7 @@ function decodeGroup(record: LogRecord, id: string): DecodedAlertRecord {
 }
 
 function toMap(texts: Readonly<Record<string, string>>): ReadonlyMap<string, string> {
-  return new Map(Object.entries(texts));
+  const map = new Map<string, string>();
+  for (const name of Object.keys(texts)) map.set(name, texts[name] ?? '');
+  return map;
 }
