@@ -84,9 +84,7 @@ export class GroupTable {
   /** Returns a group's alerts in notification order, or an empty list for an unknown group. */
   alertsAt(id: string, nowMs: number): readonly FlushedAlert[] {
     const alerts = [...(this.#groups.get(id)?.alerts ?? [])];
-    return sortAlerts(
-      alerts.map(([fingerprint, alert]) => ({ ...alert, fingerprint, resolved: isResolved(alert, nowMs) })),
-    );
+    return sortAlerts(alerts.map(([fingerprint, alert]) => flushedAlert(fingerprint, alert, nowMs)));
   }
 
   /**
@@ -165,6 +163,22 @@ export class GroupTable {
       return { id: `${route.id}:${group.fingerprint}`, route, group };
     });
   }
+}
+
+/** Every flush copies every alert, and V8 is slow to add fields to a spread object. */
+function flushedAlert(fingerprint: string, alert: Alert, nowMs: number): FlushedAlert {
+  return {
+    labels: alert.labels,
+    annotations: alert.annotations,
+    startsAtMs: alert.startsAtMs,
+    endsAtMs: alert.endsAtMs,
+    updatedAtMs: alert.updatedAtMs,
+    timeout: alert.timeout,
+    generatorUrl: alert.generatorUrl,
+    resolvedAtMs: alert.resolvedAtMs,
+    fingerprint,
+    resolved: isResolved(alert, nowMs),
+  };
 }
 
 function openGroup(group: Omit<Group, 'schedule' | 'alerts'>, first: Alert, atMs: number): OpenGroup {

@@ -11,7 +11,22 @@ import type { NotificationDecision } from '@tandem/records';
 import type { BegunFlush, FlushDetails, TargetFlush, TargetOutcome } from '../dispatch/observer.ts';
 
 /** A decision before repeat detection and sequence numbering. */
-export type DraftDecision = Omit<NotificationDecision, 'writer' | 'sequence' | 'repeats' | 'lastRepeatMs'>;
+export interface DraftDecision extends Omit<
+  NotificationDecision,
+  'writer' | 'sequence' | 'repeats' | 'lastRepeatMs' | 'alerts'
+> {
+  readonly alerts: readonly DraftAlert[];
+}
+
+/** Most decisions are repeats that are never written, so a draft does not copy the labels of its alerts. */
+interface DraftAlert extends Omit<DecidedAlert, 'labels'> {
+  readonly labels: LabelSet;
+}
+
+/** Returns the alerts of a decision as its record holds them. */
+export function recordedAlerts({ alerts }: DraftDecision): readonly DecidedAlert[] {
+  return alerts.map((alert) => ({ ...alert, labels: labelsToRecord(alert.labels) }));
+}
 
 export interface Decider {
   /** Name of the alerts cluster. */
@@ -139,10 +154,7 @@ const MAX_LABELS = 49_152;
 
 export type DecidedAlert = NotificationDecision['alerts'][number];
 
-type DecidedAlerts = Pick<
-  NotificationDecision,
-  'alerts' | 'alertsCut' | 'firing' | 'resolved' | 'suppressed' | 'mutedBy'
->;
+type DecidedAlerts = Pick<DraftDecision, 'alerts' | 'alertsCut' | 'firing' | 'resolved' | 'suppressed' | 'mutedBy'>;
 
 const NO_ALERTS: DecidedAlerts = {
   alerts: [],
@@ -178,9 +190,11 @@ function decidedAlerts(suppression: Suppression | undefined): DecidedAlerts {
   };
 }
 
-function decidedAlert({ fingerprint, labels, resolved }: FlushedAlert, by: Partial<DecidedAlert> = {}): DecidedAlert {
-  const base = { fingerprint, labels: labelsToRecord(labels), resolved };
-  return { ...base, silencedBy: [], inhibitedBy: null, inhibitRule: null, ...by };
+function decidedAlert(
+  { fingerprint, labels, resolved }: FlushedAlert,
+  { silencedBy = [], inhibitedBy = null, inhibitRule = null }: Partial<DraftAlert> = {},
+): DraftAlert {
+  return { fingerprint, labels, resolved, silencedBy, inhibitedBy, inhibitRule };
 }
 
 function labelsToRecord(labels: LabelSet): Readonly<Record<string, string>> {
@@ -188,10 +202,10 @@ function labelsToRecord(labels: LabelSet): Readonly<Record<string, string>> {
 }
 
 /** Returns how many leading alerts fit within the limits. */
-function countFitting(alerts: readonly DecidedAlert[]): number {
+function countFitting(alerts: readonly DraftAlert[]): number {
   let units = 0;
   const end = alerts.slice(0, MAX_ALERTS).findIndex(({ labels }) => {
-    units += Object.entries(labels).reduce((sum, [name, value]) => sum + name.length + value.length, 0);
+    for (const [name, value] of labels) units += name.length + value.length;
     return units > MAX_LABELS;
   });
   return end === -1 ? Math.min(alerts.length, MAX_ALERTS) : end;

@@ -8,6 +8,7 @@ import {
   decisionBeforeWait,
   decisionOfTarget,
   type DraftDecision,
+  recordedAlerts,
 } from './build-decision.ts';
 import { DecisionQueue, type DecisionQueueOptions } from './decision-queue.ts';
 import { decisionKey, RepeatDetector } from './repeats.ts';
@@ -76,7 +77,9 @@ export class DecisionLog {
       return;
     }
     const { writer } = this.#options;
-    const encoded = notificationDecisionRecord.encode({ ...decided, writer, sequence: ++this.#sequence, ...repeats });
+    const alerts = recordedAlerts(decided);
+    const sequence = ++this.#sequence;
+    const encoded = notificationDecisionRecord.encode({ ...decided, alerts, writer, sequence, ...repeats });
     this.#queue.put({ key: encoder.encode(decisionKey(decided)), ...encoded });
   }
 }
