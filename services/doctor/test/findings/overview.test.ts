@@ -131,7 +131,7 @@ const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: s
   ['rollup stopped', running({ tandem_rollup_lag_seconds: [{ value: 20 }], tandem_rollup_selected_samples_total: [{ quiet: 20 }], tandem_rollup_rule_group_iterations_total: [{ quiet: 20 }] }, { services: ['ingest', 'dedup', 'forward', 'rollup'] }), 'failing: Rollup has stopped.'],
   ['a target with nothing to send', running({ tandem_forward_samples_total: [{ labels, quiet: 500 }] }), WELL],
   ['a target that stops', running({ ...STOPPED, tandem_forward_retries_total: [...lately({ reason: 'timeout' }, 50), ...lately({ reason: 'network' })] }), 'failing: Target store has stopped: it cannot be reached.'],
-  ['a backlog just after a start', running({ ...STOPPED, tandem_forward_samples_total: [] }, { startedAtMs: NOW_MS - 3000 }), WELL],
+  ['a backlog just after a start', running({ ...STOPPED, tandem_forward_samples_total: [] }, { startedAtMs: NOW_MS - 3000 }), 'idle: Samples arrive. Not checked yet: that samples reach store.'],
   ['a target that stops without a retry', running({ ...STOPPED, tandem_forward_retries_total: lately({ reason: 'network' }, 3000) }), 'failing: Target store has stopped.'],
   ['a target that throttles', running({ tandem_forward_lag_seconds: [{ labels, value: 61 }], tandem_forward_retries_total: lately({ reason: 'throttled' }) }), 'warning: Target store is behind: it asks Tandem to slow down.'],
   ['a path that swallows samples', behind(0, 'url: "http://vm/api/v1/import"'), 'failing: The samples for store are probably lost: /api/v1/import is VictoriaMetrics’ import of other formats, and takes no remote write; a store may answer there with success, and keep nothing.'],
