@@ -103,7 +103,7 @@ export class CohortDecision {
     const { source, epoch, seenMs, intervalMs } = this.#emitted;
     const isOwn = source === elected;
     const removedMs = seenMs + REMOVAL_INTERVALS * intervalMs;
-    if (!fills || (isOwn && epoch === moment.elected.epoch) || !(removedMs + GRACE_MS < electedFromMs)) return;
+    if (!fills || (isOwn && !this.#wasFillStopped) || !(removedMs + GRACE_MS < electedFromMs)) return;
     // The queues of a backlog come one by one, so they get their grace period in log time.
     const hasGoneOn = ({ replica, newestMs, arrivedMs }: Listed): boolean =>
       (isOwn ? replica !== elected : replica === source) &&
@@ -113,6 +113,16 @@ export class CohortDecision {
     this.#refuseBefore(elected, electedFromMs);
     // The source has been elected and replaced since, so it still offers what its own election has left out.
     if (!isOwn && epoch < moment.elected.epoch - 1) this.#refuseBefore(source, heldFromMs(view.situation));
+  }
+
+  /** Whether the source sent the next scrape in time, well before its election, and was not allowed to add it. */
+  get #wasFillStopped(): boolean {
+    const { view, elected } = this.#session.moment;
+    const { source, epoch, lastMs, intervalMs } = this.#emitted;
+    if (epoch === elected.epoch) return false;
+    const next = this.#cohort.copies.get(source)?.find(({ timeMs }) => timeMs > lastMs);
+    if (next?.kind !== 'data' || next.timeMs > lastMs + HOLE_INTERVALS * intervalMs) return false;
+    return next.arrivedMs + GRACE_MS < view.situation.electedFromMs;
   }
 
   /** Refuses the scrapes of a replica that arrived before a log time. */
