@@ -33,11 +33,6 @@ export interface ReadRequest {
   readonly isTransient?: boolean;
   /** The size limit of a batch. A larger record is returned in its own batch. Default 4 MiB. */
   readonly maxBatchBytes?: number;
-  /**
-   * Returns for how long the reader has no use for further records. A driver whose looks cost requests waits that long
-   * whenever it has reached the end, and then gets all new records in one.
-   */
-  readonly restMs?: () => number;
   /** Ends the iteration, without an error. */
   readonly signal?: AbortSignal;
   /**

@@ -108,7 +108,7 @@ export class CommitLoop {
   }
 
   async run(processor: RecordProcessor): Promise<void> {
-    const { reader, claim, settings, beat, clock } = this.#options;
+    const { reader, claim, settings } = this.#options;
     const { topic, partition, position } = claim;
     const signal = this.#signal;
     const request = {
@@ -116,7 +116,6 @@ export class CommitLoop {
       partition,
       from: position,
       maxBatchBytes: Math.min(READ_BYTES, settings.commitBytes),
-      restMs: () => (beat === undefined ? 0 : beat.next() - clock.now()),
       signal,
     };
     const batches = reader.read(request)[Symbol.asyncIterator]();

@@ -158,8 +158,6 @@ class PartitionReader {
       maxBatchBytes: maxBytes = DEFAULT_BATCH_BYTES,
       reportsCompaction = false,
     } = this.#request;
-    const restMs = this.#expects === 'nothing' ? (this.#request.restMs?.() ?? 0) : 0;
-    if (restMs > 0 && !(await sleep(restMs, this.#signal))) this.#signal.throwIfAborted();
     const leadership = await cluster.leadership(topic, partition);
     this.#life ??= cluster.lives.of(topic);
     this.#life?.signal.throwIfAborted();

@@ -1,6 +1,6 @@
 import type { EncodedRequest } from './connection.ts';
 import { groupBy } from './group-by.ts';
-import { ByteReader, int32, text } from './primitives.ts';
+import { ByteReader, int32, int64, text } from './primitives.ts';
 import type { AbortedTransaction } from './record-batch.ts';
 
 export interface PartitionFetch {
@@ -39,36 +39,22 @@ const NO_REPLICA = int32(-1);
 const MIN_BYTES = int32(1);
 const READ_COMMITTED = Buffer.from([1]);
 const NO_SESSION = Buffer.concat([int32(0), int32(-1)]);
-const NO_LOG_START = -1n;
+const NO_LOG_START = int64(-1);
 const NOTHING_FORGOTTEN = int32(0);
 
-/** A record keeps its whole response in memory, so several partitions share no larger one than this. */
-const SHARED_BYTES = 4 * 1_048_576;
-const PARTITION_BYTES = 28;
-
-/** Encodes a read-committed Fetch without a fetch session. */
+/** Encodes a read-committed Fetch without a fetch session. The response is as small as the largest partition's. */
 export function fetchRequest({ partitions, maxWaitMs, rack }: FetchFields): EncodedRequest {
   const byTopic = groupBy(partitions, ({ topic }) => topic);
-  const limits = partitions.map((entry) => entry.maxBytes);
-  const together = limits.reduce((sum, limit) => sum + limit, 0);
-  const maxBytes = Math.max(Math.min(together, SHARED_BYTES), ...limits);
+  const maxBytes = Math.max(...partitions.map((entry) => entry.maxBytes));
   const parts = [NO_REPLICA, int32(maxWaitMs), MIN_BYTES, int32(maxBytes), READ_COMMITTED, NO_SESSION];
   parts.push(int32(byTopic.size));
-  for (const [topic, entries] of byTopic) parts.push(text(topic), partitionList(entries));
-  return { name: 'Fetch', version: VERSION, body: [Buffer.concat([...parts, NOTHING_FORGOTTEN, text(rack)])] };
-}
-
-function partitionList(entries: readonly PartitionFetch[]): Buffer {
-  const bytes = Buffer.allocUnsafe(4 + PARTITION_BYTES * entries.length);
-  let at = bytes.writeInt32BE(entries.length);
-  for (const { partition, leaderEpoch, offset, maxBytes } of entries) {
-    at = bytes.writeInt32BE(partition, at);
-    at = bytes.writeInt32BE(leaderEpoch, at);
-    at = bytes.writeBigInt64BE(BigInt(offset), at);
-    at = bytes.writeBigInt64BE(NO_LOG_START, at);
-    at = bytes.writeInt32BE(maxBytes, at);
+  for (const [topic, entries] of byTopic) {
+    parts.push(text(topic), int32(entries.length));
+    for (const { partition, leaderEpoch, offset, maxBytes: limit } of entries) {
+      parts.push(int32(partition), int32(leaderEpoch), int64(offset), NO_LOG_START, int32(limit));
+    }
   }
-  return bytes;
+  return { name: 'Fetch', version: VERSION, body: [Buffer.concat([...parts, NOTHING_FORGOTTEN, text(rack)])] };
 }
 
 const NOTHING = { highWatermark: 0, lastStableOffset: 0, aborted: [], preferredReplica: -1, batches: Buffer.alloc(0) };

@@ -1,5 +1,3 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
-
 import { describe, expect, test } from '@jest/globals';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
@@ -70,21 +68,6 @@ async function readingOf(
 }
 
 describe('reading a partition', () => {
-  test.each([
-    [0, 2],
-    [3_600_000, 1],
-  ])('a reader that rests for %d ms at the end makes %d fetches, and can be ended', async (restMs, fetches) => {
-    const asked: string[] = [];
-    const stop = new AbortController();
-    const request = { topic, partition: 0, from: 0, restMs: () => restMs, signal: stop.signal };
-    for await (const { records } of readPartition(contextOf([{ count: 2 }], 0, 100, asked), request)) {
-      expect(records).toHaveLength(2);
-      await nextTurn();
-      stop.abort();
-    }
-    expect(asked).toHaveLength(fetches);
-  });
-
   test('reports records lost to retention with the next batch', async () => {
     const answers = [{ errorCode: OFFSET_OUT_OF_RANGE }, { from: 17 }, { from: 17, count: 3 }];
     const batches = await readingOf(answers, { start: 17, from: 5 });
