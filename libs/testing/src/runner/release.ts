@@ -52,7 +52,10 @@ function seededSteps(seed: number): ReleaseCheck[] {
     { title: 'Simulation', command: `nice npm run simulate -- --runs=${WORLDS} --seed=${seed}` },
     { title: 'Properties', command: `${test} $(git grep -lE '${SEEDED}' -- '*.test.ts')` },
     { title: 'Random input beside the peers', command: `${test} $(git grep -lE '${SEEDED}' -- '*.itest.ts')` },
-    { title: 'Random rules and OTLP', command: `${test} slo.release.ts rule-order.chaos.ts otlp/prometheus.chaos.ts` },
+    {
+      title: 'Random rules and OTLP',
+      command: `${test} slo.release.ts rule-order.chaos.ts otlp/prometheus.release.ts`,
+    },
   ];
 }
 
