@@ -59,6 +59,8 @@ interface Failover {
   readonly after: string;
 }
 
+/** On a busy machine each disturbance can come before dedup has committed, so they end after this time. */
+const MAX_DISTURBED_MS = 45_000;
 /** This many requests between two disturbances are enough to elect a standby. */
 const STEP_PROGRESS = 20;
 const MAX_PAUSE_MS = 1500;
@@ -102,8 +104,9 @@ async function disturbUntilOver(
   disturb: Disturbance,
   waiting: { readonly isOver: boolean },
 ): Promise<void> {
+  const endMs = performance.now() + MAX_DISTURBED_MS;
   do await disturb(run);
-  while (!waiting.isOver);
+  while (!waiting.isOver && performance.now() < endMs);
 }
 
 /** Waits until any dedup member reports a matching elected replica, and returns it. */
