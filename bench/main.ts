@@ -26,6 +26,7 @@ import { benchRollup } from './rollup/benchmark.ts';
 import { benchSlos } from './rollup/slo/benchmark.ts';
 import { benchWide } from './rollup/wide/benchmark.ts';
 import { benchWaits } from './rollup/wide/waits.ts';
+import { benchScaleOut } from './scale-out/benchmark.ts';
 import { benchStart } from './start/benchmark.ts';
 import { WORKLOADS } from './workloads.ts';
 
@@ -43,6 +44,8 @@ const ROLLUP_PARTS = ['rates', 'wide', 'waits', 'slo'] as const;
 const SLOS = 100;
 const SERIES = '100000,1000000';
 const CLUSTERS = '1,10,100';
+const INSTANCES = '1,2,4';
+const SCALE_OUT = { series: 1_000_000, clusters: 200, warmUpSeconds: 180, seconds: 60 };
 const PACED = {
   series: `0,${SERIES},10000000`,
   subjects: 'tandem-kafka,tandem-embedded,vmagent-zstd',
@@ -56,6 +59,7 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
   paced    CPU, memory, bytes and delay of tandem up at the pace of real senders, compared with vmagent
   path     CPU and memory of a saturated tandem up from HA pairs to a store, compared with vmagent
   scale    CPU of a saturated tandem up with ten times the series, clusters, tenants or churn
+  scale-out CPU and the busiest instance's share, with 1, 2 and 4 instances of each service on Kafka
   ingest   CPU, memory and latency of ingest on both logs, compared with vmagent
   dedup    CPU, memory and failover time of dedup, with requests from a real Prometheus
   alerts   CPU, memory, latency and notification delay, compared with Alertmanager
@@ -89,6 +93,8 @@ These flags change what is measured. Lists are comma-separated:
   --encodings  encodings of paced: ${ENCODINGS.join(', ')}
   --slos       SLOs of rollup, with 1000 series each (default ${SLOS})
   --clusters   cluster counts of alerting (default ${CLUSTERS})
+  --instances  instance counts of scale-out (default ${INSTANCES}), which takes one count of series and one of
+               clusters (default ${SCALE_OUT.series} and ${SCALE_OUT.clusters})
   --against    the path of another build's tandem command, to compare in all, alerting, dedup and paced
 `;
 
@@ -112,6 +118,7 @@ const { values, positionals } = parseArgs({
     seconds: { type: 'string' },
     rules: { type: 'string' },
     clusters: { type: 'string' },
+    instances: { type: 'string', default: INSTANCES },
     slos: { type: 'string' },
   },
 });
@@ -121,6 +128,7 @@ const samplesPerRun = Number(values.samples ?? (name === 'path' || name === 'all
 const [warmUpSeconds] = numbers(values['warm-up']);
 const [seconds] = numbers(values.seconds);
 const clusters = numbers(values.clusters ?? CLUSTERS);
+const instances = numbers(values.instances);
 const defaults = name === 'paced' ? PACED : undefined;
 const minutes = Number(values.minutes);
 const series = numbers(values.series ?? defaults?.series ?? SERIES);
@@ -155,6 +163,7 @@ if (
   !((warmUpSeconds ?? Infinity) > 30) ||
   !isPositive(seconds ?? 1) ||
   !clusters.every(isPositive) ||
+  !instances.every(isPositive) ||
   !encodings ||
   !routes ||
   !isPositive(slos) ||
@@ -184,6 +193,14 @@ if (
     await show(await benchPath({ rounds, samplesPerRun, subjects, routes, load, threads, report }));
 } else if (name === 'scale') {
   await show(await benchScale({ rounds, samplesPerRun, report }));
+} else if (name === 'scale-out') {
+  const load = {
+    series: numbers(values.series)[0] ?? SCALE_OUT.series,
+    clusters: numbers(values.clusters)[0] ?? SCALE_OUT.clusters,
+    warmUpSeconds: warmUpSeconds ?? SCALE_OUT.warmUpSeconds,
+    seconds: seconds ?? SCALE_OUT.seconds,
+  };
+  await show(await benchScaleOut({ ...load, instances, report }));
 } else if (name === 'ingest') {
   const options = { rounds, samplesPerRun, minutes, select: { subjects, workloads }, report };
   for (const part of parts ?? []) await show(await INGEST_PARTS[part](options));

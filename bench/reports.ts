@@ -18,12 +18,14 @@ import { renderRollup, type RollupResult } from './rollup/benchmark.ts';
 import { renderSlos, type SloResult } from './rollup/slo/benchmark.ts';
 import { renderWide, type WideResult } from './rollup/wide/benchmark.ts';
 import { renderWaits, type WaitsResult } from './rollup/wide/waits.ts';
+import { renderScaleOut, type ScaleOutResult } from './scale-out/report.ts';
 import { renderStart, type StartResult } from './start/benchmark.ts';
 
 interface Results {
   readonly paced: PacedResult;
   readonly path: PathResult;
   readonly scale: ScaleResult;
+  readonly 'scale-out': ScaleOutResult;
   readonly ingest: IngestResult;
   readonly 'ingest-latency': IngestLatencyResult;
   readonly 'ingest-growth': IngestGrowthResult;
@@ -45,6 +47,7 @@ const REPORTS: { [Name in keyof Results]: [title: string, render: (result: Resul
   paced: ["At a sender's pace", renderPaced],
   path: ['From pair to store', renderPath],
   scale: ['Ten times the size', renderScale],
+  'scale-out': ['Scaling out', renderScaleOut],
   ingest: ['Ingest', renderIngest],
   'ingest-latency': ['Ingest latency', renderIngestLatency],
   'ingest-growth': ['Ingest scaling', renderIngestGrowth],

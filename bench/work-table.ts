@@ -10,8 +10,12 @@ export interface CountedRun {
 export function workTable(heading: string, runs: readonly CountedRun[]): string {
   const rows = runs.flatMap(({ name, work }) => {
     if (work === undefined) return [];
-    const counts = [work.records, work.transactions, work.brokerRequests, work.fetches, work.wakeUps];
+    const { records, transactions, brokerRequests, fetches, wakeUps, passes, allocatedBytes } = work;
+    const counts = [records, transactions, brokerRequests, fetches, wakeUps, passes, allocatedBytes / 1024];
     return [[name, ...counts.map((count) => (count === 0 ? '' : count.toFixed(2)))]];
   });
-  return table([heading, 'records', 'transactions', 'to the broker', 'of those fetches', 'wake-ups'], rows);
+  return table(
+    [heading, 'records', 'transactions', 'to the broker', 'of those fetches', 'wake-ups', 'passes', 'KiB allocated'],
+    rows,
+  );
 }

@@ -2,12 +2,12 @@ import { writeFile } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 
-import { delay, launchPrometheus, launchTandem, tempDir } from '@tandem/testing';
+import { delay, launchPrometheus, tempDir } from '@tandem/testing';
 
 import { cpuOf, cpuSeconds, watchMemory } from '@tandem/system-tests/harness/measure/process-usage';
 import { type Summary, summarize } from '@tandem/system-tests/harness/measure/statistics';
 import { LoopbackServer, readBody } from '@tandem/system-tests/harness/servers/loopback-server';
-import { type WorkCounts, workCountsOf, workForEach } from '@tandem/system-tests/harness/stage/work-counts';
+import { launchCountedTandem, type WorkCounts, workForEach } from '@tandem/system-tests/harness/stage/work-counts';
 import { versionOfTandem } from '../ingest/tandem-subject.ts';
 import { PROBE } from './rule-files.ts';
 
@@ -75,21 +75,23 @@ export async function launchRuler(program: Program, clusters: number, rules: str
   const alertmanagers = [{ static_configs: [{ targets: [`127.0.0.1:${sink.port}`] }] }];
   const rollup = { rule_files: files, per_cluster: { files }, alerting: { enabled: true, alertmanagers } };
   const peer = await (program !== 'Prometheus'
-    ? launchTandem({ command: 'up', script, config: JSON.stringify({ rollup }) })
+    ? launchCountedTandem({ command: 'up', script, config: JSON.stringify({ rollup }) })
     : launchPrometheus({
         config: JSON.stringify({ rule_files: files, alerting: { alertmanagers } }),
         flags: ['--web.enable-remote-write-receiver'],
       }));
   const version = 'version' in peer ? peer.version : (script ?? (await versionOfTandem()));
   const { url, process } = peer;
+  const readWork = 'work' in peer ? peer.work : undefined;
   const measure: Ruler['measure'] = async (seconds, evaluations) => {
-    const workBefore = program === 'Prometheus' ? undefined : await workCountsOf(url, process.pid);
+    const workBefore = await readWork?.();
     const fromMs = Date.now();
     const before = cpuSeconds(await cpuOf(process.pid));
     const memory = watchMemory(process.pid);
     await delay(seconds * 1000);
     const cores = (cpuSeconds(await cpuOf(process.pid)) - before) / seconds;
-    const work = workBefore && workForEach(workBefore, await workCountsOf(url, process.pid), evaluations);
+    const workAfter = await readWork?.();
+    const work = workBefore && workAfter && workForEach(workBefore, workAfter, evaluations);
     const peakBytes = Math.max(...(await memory.end()));
     const arrivals = [...sink.arrivals.values()].filter(({ atMs }) => atMs >= fromMs);
     const heard = new Set(arrivals.map(({ cluster }) => cluster)).size;

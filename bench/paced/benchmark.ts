@@ -7,6 +7,7 @@ import { percentilesOf } from '@tandem/system-tests/harness/measure/statistics';
 import { workForEach } from '@tandem/system-tests/harness/stage/work-counts';
 import { delay, type KafkaProcess } from '@tandem/testing';
 
+import { brokerSecondsOf } from '../broker-cpu.ts';
 import type { SubjectId } from '../ingest/subject.ts';
 import { withBroker } from '../ingest/tandem-subject.ts';
 import {
@@ -139,7 +140,9 @@ async function measureStage(stage: Stage, options: StageOptions, broker?: KafkaP
 
 async function measure(relays: readonly Relay[], stage: Stage, options: StageOptions): Promise<readonly PacedRun[]> {
   const { warmUpSeconds, seconds } = timesOf(stage.kind, options);
-  const senders = new Senders(relays.map(({ writeUrl: url, route }) => ({ url, protocol: ROUTES[route].from })));
+  const senders = new Senders(
+    relays.map(({ writeUrl, route }) => ({ urls: [writeUrl], protocol: ROUTES[route].from })),
+  );
   const deliveries = await Promise.all(relays.map((relay) => relay.begin()));
   const span = { series: stage.series, startMs: Date.now(), durationMs: (warmUpSeconds + seconds) * 1000 };
   const requests = stage.kind === 'real' ? realRequests(options.recordings, span) : steadyRequests(span);
@@ -207,16 +210,6 @@ async function watch(relay: Relay, senders: Senders, stage: Stage, seconds: numb
     ...(sink !== undefined && series > 0 && { sentBytesPerSample: grown('sentBytes') / grown('samples') }),
     ...(ages.length > 0 && { delayMs: percentilesOf(ages) }),
   };
-}
-
-/** Leaves out Java's compilers, which keep a new broker busy for many minutes and then fall silent. */
-async function brokerSecondsOf(pid: number): Promise<number> {
-  const secondsOf = async (thread: string): Promise<number> => {
-    const read = (name: string) => readFile(`/proc/${pid}/task/${thread}/${name}`, 'utf8').catch(() => '0');
-    return /^C\d Compiler/.test(await read('comm')) ? 0 : Number.parseInt(await read('schedstat')) / 1e9;
-  };
-  const threads = await Promise.all((await readdir(`/proc/${pid}/task`)).map(secondsOf));
-  return threads.reduce((sum, seconds) => sum + seconds, 0);
 }
 
 async function idleCoresOf(pid: number): Promise<number> {

@@ -71,9 +71,11 @@ class Queue {
   }
 }
 
-/** What `scale` varies. */
+/** What `scale` and `scale-out` vary. */
 export interface RealShape {
   readonly pairs?: number;
+  /** Of `skewed` pairs, the nth has about 1/n of the first one's pods. The default is `equal`. */
+  readonly sizes?: 'equal' | 'skewed';
   readonly podLifeMs?: number;
 }
 
@@ -89,7 +91,9 @@ export function* realRequests(
   const queues = Array.from({ length: 2 * pairs }, (_, index) => new Queue(index >> 1, index % 2));
   const targets = targetsOf(recordings, series, podLifeMs);
   const metadata = compress(metadataOf(recordings));
-  const schedule = scheduleOf(targets, queues);
+  const pairOf = ({ number }: Target): number =>
+    shape.sizes === 'skewed' ? skewedPairOf(number, targets.length, pairs) : number % pairs;
+  const schedule = scheduleOf(targets, queues, pairOf);
   for (let cycleMs = 0; cycleMs < durationMs; cycleMs += CYCLE_MS) {
     for (const { atMs, loop } of schedule) {
       const nowMs = cycleMs + atMs;
@@ -134,14 +138,23 @@ function targetsOf(recordings: readonly Recording[], series: number, lifeMs: num
   }));
 }
 
+/** Each pair has one pod, and the others are divided by Zipf's law. */
+function skewedPairOf(pod: number, pods: number, pairs: number): number {
+  if (pod < pairs) return pod;
+  const weights = Array.from({ length: pairs }, (_, pair) => 1 / (pair + 1));
+  let left = ((pod - pairs) / (pods - pairs)) * weights.reduce((sum, weight) => sum + weight);
+  return weights.findIndex((weight) => (left -= weight) < 0);
+}
+
 /** Lists the scrapes of one cycle in their order. */
 function scheduleOf(
   targets: readonly Target[],
   queues: readonly Queue[],
+  pairOf: (target: Target) => number,
 ): readonly { readonly atMs: number; readonly loop: ScrapeLoop }[] {
   const random = new Random(2);
   const scrapes = targets.flatMap((target) => {
-    const first = (2 * target.number) % queues.length;
+    const first = 2 * pairOf(target);
     return queues.slice(first, first + 2).flatMap((queue) => {
       const loop = { ...target, queue };
       const offsetMs = random.between(0, target.intervalMs - 1);

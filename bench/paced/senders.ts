@@ -38,7 +38,8 @@ export interface Request {
 }
 
 export interface Receiver {
-  readonly url: string;
+  /** They get the requests in turn, as behind a load balancer. */
+  readonly urls: readonly string[];
   readonly protocol: Protocol;
 }
 
@@ -93,7 +94,8 @@ export class Senders {
       this.#sent.bytes[protocol] += body.length;
       return this.#receivers
         .filter((receiver) => receiver.protocol === protocol)
-        .map(({ url, last }) => {
+        .map(({ urls, last }) => {
+          const url = urls[this.#sent.requests % urls.length] ?? '';
           const posted = Promise.resolve(last.get(connection)).then(() => post(url, this.#agent, protocol, body));
           last.set(connection, posted);
           return posted;

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 
 import type { Protocol } from '@tandem/remote-write';
-import { createTopics, delay, type KafkaProcess, launchTandem, uniquePrefix, until } from '@tandem/testing';
+import { createTopics, delay, type KafkaProcess, uniquePrefix, until } from '@tandem/testing';
 
 import { launchNullSink, type NullSink, type SinkCounts } from '@tandem/system-tests/harness/servers/null-sink';
-import { type WorkCounts, workCountsOf } from '@tandem/system-tests/harness/stage/work-counts';
+import { launchCountedTandem, type WorkCounts } from '@tandem/system-tests/harness/stage/work-counts';
 import { expectArrived } from '../ingest/run.ts';
 import type { ArrivalCounts, SubjectId } from '../ingest/subject.ts';
 import { versionOfTandem } from '../ingest/tandem-subject.ts';
@@ -121,7 +121,7 @@ export async function tandemRelay(route: RouteId, choices: TandemChoices = {}): 
   const sink = await launchNullSink(to, choices.compression !== undefined);
   const config = configOf(sink.writeUrl, to, choices);
   if (broker !== undefined) await createTopics(config);
-  const tandem = await launchTandem({ command: 'up', config, script });
+  const tandem = await launchCountedTandem({ command: 'up', config, script });
   return {
     subject: broker === undefined ? 'tandem-embedded' : 'tandem-kafka',
     route,
@@ -132,7 +132,7 @@ export async function tandemRelay(route: RouteId, choices: TandemChoices = {}): 
     variant: choices.variant,
     logPath: broker?.dataPath ?? join(tandem.dir, 'data'),
     sink,
-    work: () => workCountsOf(tandem.url, tandem.process.pid),
+    work: tandem.work,
     begin: async () => {
       const before = await sink.counts();
       let arrived = 0;

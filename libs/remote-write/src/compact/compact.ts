@@ -1,6 +1,7 @@
 // This file packs a request into the log's compact encoding, and unpacks it. docs/reference/formats.md has the format.
 import { compressZstd, inflateZstd } from '@tandem/runtime/zstd';
 
+import { countPass } from '../passes.ts';
 import { failure, type Failure, NoMemoryError } from '../problem.ts';
 import { varintLength, writeVarint } from '../protobuf/varint.ts';
 import { declaredLength, type InflateResult } from '../snappy/snappy.ts';
@@ -30,6 +31,7 @@ export function isCompact(value: Uint8Array): boolean {
  */
 export function toCompact(data: Uint8Array): Uint8Array | undefined {
   if (data.length > MAX_REQUEST_BYTES) return undefined;
+  countPass('compress');
   const head = Buffer.alloc(varintLength(data.length) + 2);
   head.set([MARKER, FORMAT], writeVarint(head, 0, data.length));
   try {
@@ -54,6 +56,7 @@ function toFrames(columns: readonly Uint8Array[]): Uint8Array[] {
 
 /** Lends the request in a value that {@link isCompact}. Nothing is decoded beyond what its declared length allows. */
 export function inflateCompact<T>(value: Uint8Array, maxBytes: number, use: (data: Uint8Array) => T): InflateResult<T> {
+  countPass('decompress');
   const restored = restoreCompact(value, Math.min(maxBytes, MAX_REQUEST_BYTES));
   return restored.ok ? { ok: true, value: restored.lend(use) } : restored;
 }

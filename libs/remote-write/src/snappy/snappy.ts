@@ -1,5 +1,6 @@
 import { compressSync, uncompressSync } from 'snappy';
 
+import { countPass } from '../passes.ts';
 import { failure, type Failure } from '../problem.ts';
 import { varintLength, writeVarint } from '../protobuf/varint.ts';
 import { lendInflated } from '../wire/instance-pool.ts';
@@ -57,6 +58,7 @@ export function checkBlock(
 export function decompress(block: Uint8Array, maxBytes: number): DecompressResult {
   const checked = checkBlock(block, maxBytes);
   if (!checked.ok) return checked;
+  countPass('decompress');
   try {
     const data = uncompressSync(block, IN_HEAP);
     if (typeof data === 'string' || data.length !== checked.length)
@@ -69,6 +71,7 @@ export function decompress(block: Uint8Array, maxBytes: number): DecompressResul
 
 /** Compresses to a snappy block natively. The caller owns the result. */
 export function compress(data: Uint8Array): Uint8Array {
+  countPass('compress');
   return compressSync(data, IN_HEAP);
 }
 
@@ -81,6 +84,7 @@ export function blockOf(elements: Uint8Array, length: number): Uint8Array {
 
 /** Compresses a valid block anew, because it was written without a thorough search for repeats. */
 export function recompress(block: Uint8Array): Uint8Array {
+  countPass('decompress');
   return compress(uncompressSync(block, IN_HEAP) as Uint8Array);
 }
 

@@ -1,3 +1,4 @@
+import { countPass } from '../passes.ts';
 import type { Failure } from '../problem.ts';
 import type { Protocol } from '../protocol.ts';
 import { guard, WalkError } from './walk-error.ts';
@@ -25,6 +26,7 @@ export function lendInflated<T>(
   length: number,
   use: (data: Uint8Array) => T,
 ): { readonly value: T } | undefined {
+  countPass('decompress');
   if (lent !== undefined || walking) {
     const data = tryCreateInstance()?.inflate(block, length);
     return data === undefined ? undefined : { value: use(data) };
@@ -63,6 +65,7 @@ export interface LoadedRequest {
 
 /** Loads a request into an instance, unless it is already there, and runs `use`. Problems are returned as failures. */
 export function withInstance<T>(protocol: Protocol, data: Uint8Array, use: (loaded: LoadedRequest) => T): T | Failure {
+  countPass('walk');
   return guard(() => {
     const loaded = load(protocol, data);
     const isShared = loaded.instance === shared;

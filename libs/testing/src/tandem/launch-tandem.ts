@@ -21,6 +21,7 @@ export interface TandemOptions {
   /** The text of `tandem.yaml`. */
   readonly config: string;
   readonly flags?: readonly string[];
+  readonly nodeFlags?: readonly string[];
   readonly env?: Readonly<Record<string, string | undefined>>;
   /** The working directory, which also holds the data. Defaults to a temporary one. */
   readonly dir?: string;
@@ -73,7 +74,7 @@ export async function serve(
     name: `tandem-${name}`,
     command: process.execPath,
     runWith: options.runWith,
-    args: [...SERVER_FLAGS, script, command, ...(await prepare(address, dir)), ...flags],
+    args: [...SERVER_FLAGS, ...(options.nodeFlags ?? []), script, command, ...(await prepare(address, dir)), ...flags],
     cwd: dir,
     env: { ...withoutTestVariables(), ...options.env },
     stopTimeoutMs: STOP_TIMEOUT_MS,

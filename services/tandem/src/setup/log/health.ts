@@ -1,5 +1,6 @@
 import { OUT_OF_SPACE, type WriteObserver } from '@tandem/log';
 import type { EmbeddedLog } from '@tandem/log/embedded';
+import { takePasses } from '@tandem/remote-write/passes';
 import { describeError } from '@tandem/runtime/errors';
 import type { ReadinessCheck } from '@tandem/runtime/server';
 import { counter, gauge, type Instruments, type LogFields, type Metrics } from '@tandem/runtime/telemetry';
@@ -20,6 +21,11 @@ export const LOG_METRICS = {
     name: 'tandem_log_broker_requests_total',
     help: 'Requests that the services of this process have sent to Kafka, by their name in its protocol.',
     labels: ['request'],
+  }),
+  bodyPasses: counter({
+    name: 'tandem_log_body_passes_total',
+    help: 'Times that this process has read a whole body of samples, by the kind of pass (decompress, walk or compress).',
+    labels: ['pass'],
   }),
   lastingErrors: counter({
     name: 'tandem_log_lasting_errors_total',
@@ -79,6 +85,9 @@ export class LogHealth {
     this.#metrics.damagedBatches.inc(0);
     this.#metrics.replacedTopics.inc(0);
     this.#metrics.harmfulSettings.set(0);
+    metrics.beforeRender(() => {
+      for (const [pass, count] of Object.entries(takePasses())) this.#metrics.bodyPasses.inc({ pass }, count);
+    });
   }
 
   readonly report = (operation: string, { message }: Error): void => {
