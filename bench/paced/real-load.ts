@@ -94,12 +94,14 @@ export function* realRequests(
   const pairOf = ({ number }: Target): number =>
     shape.sizes === 'skewed' ? skewedPairOf(number, targets.length, pairs) : number % pairs;
   const schedule = scheduleOf(targets, queues, pairOf);
+  // A pair with one pod may first scrape it at the end of a cycle.
+  const standbyFromMs = STANDBY_FROM_MS + (shape.sizes === 'skewed' ? CYCLE_MS : 0);
   for (let cycleMs = 0; cycleMs < durationMs; cycleMs += CYCLE_MS) {
     for (const { atMs, loop } of schedule) {
       const nowMs = cycleMs + atMs;
       if (nowMs >= durationMs) break;
       for (const queue of queues) yield* queue.flush(nowMs, DEADLINE_MS);
-      if (loop.queue.replica === 0 || nowMs >= STANDBY_FROM_MS) yield* scrape(loop, targets.length, startMs, nowMs);
+      if (loop.queue.replica === 0 || nowMs >= standbyFromMs) yield* scrape(loop, targets.length, startMs, nowMs);
     }
     const endMs = cycleMs + CYCLE_MS;
     if (endMs % METADATA_MS === 0 && endMs < durationMs) yield* queues.map((one) => one.request(endMs, metadata, 0));

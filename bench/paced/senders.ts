@@ -64,7 +64,7 @@ export class Senders {
     try {
       for (const request of requests) {
         const dueMs = startMs + request.dueMs;
-        await delay(dueMs - Date.now());
+        await delay(Math.max(0, dueMs - Date.now()));
         const [oldestMs = dueMs] = open.values();
         if (Date.now() - oldestMs > MAX_LATE_MS) {
           const late = Date.now() - dueMs > MAX_LATE_MS / 2 ? 'the senders' : 'an answer';

@@ -58,7 +58,9 @@ async function measure(
     delay(warmUpSeconds * 1000).then(() => watch(installation, broker, senders, seconds)),
   ]);
   const { samplesOfOne } = senders.sent;
-  await until(async () => (await sink.counts()).samples >= samplesOfOne, { what: `${samplesOfOne} samples` });
+  // A timeout is left to the check that follows, which names both counts.
+  const hasAll = async (): Promise<boolean> => (await sink.counts()).samples >= samplesOfOne;
+  await until(hasAll, { what: 'all samples at the sink', intervalMs: 200 }).catch(() => undefined);
   expectOneCopy(samplesOfOne, before, await sink.counts(), series);
   return run;
 }

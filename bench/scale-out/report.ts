@@ -68,10 +68,10 @@ export function scaleOutTable(runs: readonly ScaleOutRun[]): string {
       String(run.instances),
       ...[...costsOf(run), total, total / firstTotal].map((cost) => cost.toFixed(2)),
       mebibytes(sumOf(run.members.map(({ memoryBytes }) => memoryBytes))),
-      run.delayMs.p99.toFixed(0),
+      run.delayMs.p50.toFixed(0),
     ];
   });
-  return table(['instances', ...SERVICES, 'broker', 'total', '÷ first row', 'MiB', 'p99 delay ms'], rows);
+  return table(['instances', ...SERVICES, 'broker', 'total', '÷ first row', 'MiB', 'median delay ms'], rows);
 }
 
 /** Returns the CPU seconds per million samples of each service, and then the broker's. */

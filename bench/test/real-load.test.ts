@@ -44,3 +44,18 @@ describe('the real load', () => {
     expect(requests.filter(({ samples }) => samples === 0)).toHaveLength(9 * 16);
   });
 });
+
+describe('the real load of skewed pairs', () => {
+  const shape = { ...SPAN, durationMs: 60_000, pairs: 40, sizes: 'skewed' } as const;
+  const requests = [...realRequests([recordingOf('app', scrape(10), scrape(12))], shape)];
+  const byPair = Array.from({ length: shape.pairs }, (_, pair) => requests.filter(({ cluster }) => cluster === pair));
+
+  it('has a first pair that sends over ten times as much as the last', () => {
+    const sent = byPair.map((own) => own.reduce((sum, { samples }) => sum + samples, 0));
+    expect(sent[0]).toBeGreaterThan(10 * (sent.at(-1) ?? Infinity));
+  });
+
+  it('lets the first replica of every pair begin, so that it is elected', () => {
+    expect(new Set(byPair.map(([first]) => first?.replica))).toEqual(new Set([0]));
+  });
+});
