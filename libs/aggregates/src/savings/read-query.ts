@@ -73,9 +73,14 @@ function wordsOf(text: string): readonly Use[] {
   });
 }
 
+/** Returns whether a dashboard's variable stood in the value of a matcher that `readQuery` has read. */
+export function hasVariable({ value }: Matcher): boolean {
+  return value.includes(ANY_TEXT);
+}
+
 function withAnyText(use: Use): Use {
   const matchers = use.selector.matchers.map((matcher): Matcher =>
-    matcher.value.includes(ANY_TEXT) ? { ...matcher, type: '=~', matches: () => true } : matcher,
+    hasVariable(matcher) ? { ...matcher, type: '=~', matches: () => true } : matcher,
   );
   return { ...use, selector: { ...use.selector, matchers } };
 }

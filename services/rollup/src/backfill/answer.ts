@@ -27,6 +27,8 @@ export interface StoreSeries {
 
 /** These remarks are about an expression, and a rule records its result in spite of them. */
 const ANNOTATION = /^PromQL (?:info|warning): /u;
+/** A list has reached the limit that the request set. */
+const TRUNCATED = /truncated due to limit/u;
 const SPECIAL_NUMBERS = new Map([
   ['NaN', NaN],
   ['+Inf', Infinity],
@@ -38,15 +40,35 @@ class Malformed extends Error {}
 
 /** Reads a complete answer of the type `matrix`. The error may quote the store. */
 export function readMatrix(text: string): Outcome<readonly StoreSeries[]> {
+  return readData(text, ANNOTATION, (data) => {
+    const { resultType, result } = object(data);
+    if (resultType !== 'matrix') throw new Malformed('a matrix');
+    return list(result ?? []).map(readSeries);
+  });
+}
+
+/** Reads a list of label names or values. */
+export function readNames(text: string): Outcome<readonly string[]> {
+  return readData(text, TRUNCATED, (data) => list(data ?? []).map(String));
+}
+
+export function readLabelSets(text: string): Outcome<readonly (readonly Label[])[]> {
+  return readData(text, TRUNCATED, (data) => list(data ?? []).map((metric) => readSeries({ metric }).labels));
+}
+
+/** Reads the YAML text in the answer of `status/config`. */
+export function readConfig(text: string): Outcome<string> {
+  return readData(text, ANNOTATION, (data) => String(object(data)['yaml']));
+}
+
+function readData<T>(text: string, harmless: RegExp, read: (data: unknown) => T): Outcome<T> {
   try {
     const { status, error, warnings, isPartial, data } = object(parse(text));
     if (status !== 'success') return failure(`it reports an error: ${typeof error === 'string' ? error : text}`);
-    const warning = list(warnings ?? []).find((item) => typeof item !== 'string' || !ANNOTATION.test(item));
+    const warning = list(warnings ?? []).find((item) => typeof item !== 'string' || !harmless.test(item));
     if (warning !== undefined) return failure(`its answer may be incomplete: ${JSON.stringify(warning)}`);
     if (isPartial === true) return failure('its answer is partial');
-    const { resultType, result } = object(data);
-    if (resultType !== 'matrix') throw new Malformed('a matrix');
-    return success(list(result ?? []).map(readSeries));
+    return success(read(data));
   } catch (error) {
     if (!(error instanceof Malformed)) throw error;
     return failure(`its answer is not that of a Prometheus query API (expected ${error.message}): ${text}`);

@@ -1,5 +1,6 @@
 import { Buffer } from 'node:buffer';
 
+import type { Label, Outcome } from '@tandem/prometheus/series';
 import { retryAfterMs, withUserInfo } from '@tandem/remote-write/client';
 import { describeError, TandemError } from '@tandem/runtime/errors';
 import {
@@ -12,7 +13,7 @@ import {
 } from '@tandem/runtime/http-client';
 import { sleep } from '@tandem/runtime/time';
 
-import { readError, readMatrix, type StoreSeries } from './answer.ts';
+import { readConfig, readError, readLabelSets, readMatrix, readNames, type StoreSeries } from './answer.ts';
 
 const MAX_RESPONSE_BYTES = 32 * 1024 * 1024;
 /** The waits between attempts add up to about a minute, unless the store asks for others. */
@@ -37,6 +38,8 @@ export interface QueryClientOptions {
   readonly now: () => number;
   readonly signal: AbortSignal;
   readonly onRetry: (problem: string) => void;
+  /** What messages call the URL. The default is `--url`. */
+  readonly urlName?: string;
 }
 
 export interface Query {
@@ -45,10 +48,23 @@ export interface Query {
 }
 
 /** A query that was too large or too slow may succeed over a shorter range. */
-export type Answer = Complete | { readonly tooMuch: 'large' | 'slow' };
+export type Answer = { readonly series: readonly StoreSeries[] } | TooMuch;
 
-interface Complete {
-  readonly series: readonly StoreSeries[];
+interface TooMuch {
+  readonly tooMuch: 'large' | 'slow';
+}
+
+type Parameters = Readonly<Record<string, string>>;
+
+interface ApiRequest<T> {
+  readonly method: 'GET' | 'POST';
+  readonly path: string;
+  readonly parameters: Parameters;
+  readonly read: (text: string) => Outcome<T>;
+}
+
+interface Complete<T> {
+  readonly value: T;
 }
 
 interface Failed {
@@ -59,7 +75,7 @@ interface Failed {
   readonly waitMs?: number | undefined;
 }
 
-/** Asks a Prometheus-compatible store for matrices. */
+/** Asks a Prometheus-compatible store for matrices, and for the names of its series. */
 export class QueryClient {
   readonly #options: QueryClientOptions;
   readonly #redactor = new Redactor(MIN_SECRET_LENGTH);
@@ -90,25 +106,56 @@ export class QueryClient {
    * @throws {TandemError} if the store gives no complete answer, or the signal's reason
    */
   async ask(query: Query, isDivisible: boolean): Promise<Answer> {
+    const answer = await this.#send({ ...query, method: 'POST', read: readMatrix }, isDivisible);
+    return 'value' in answer ? { series: answer.value } : answer;
+  }
+
+  /** Lists the names of labels or metrics. It returns undefined if that is over a limit, and throws as `ask` does. */
+  async names(
+    path: 'labels' | 'label/__name__/values',
+    parameters: Parameters,
+  ): Promise<readonly string[] | undefined> {
+    const answer = await this.#send({ method: 'GET', path, parameters, read: readNames }, true);
+    return 'value' in answer ? answer.value : undefined;
+  }
+
+  /** Lists series. It returns undefined if that is over a limit, and throws as `ask` does. */
+  async labelSets(parameters: Parameters): Promise<readonly (readonly Label[])[] | undefined> {
+    const answer = await this.#send({ method: 'POST', path: 'series', parameters, read: readLabelSets }, true);
+    return 'value' in answer ? answer.value : undefined;
+  }
+
+  /** Returns the text of `prometheus.yml`, if the server shows one. */
+  async configuration(): Promise<string | undefined> {
+    const answer = await this.#attempt({ method: 'GET', path: 'status/config', parameters: {}, read: readConfig });
+    return 'value' in answer ? answer.value : undefined;
+  }
+
+  /** Tries a query once, and returns whether the store answers it. */
+  async understands(query: Query): Promise<boolean> {
+    return 'value' in (await this.#attempt({ ...query, method: 'POST', read: readMatrix }));
+  }
+
+  async #send<T>(request: ApiRequest<T>, isDivisible: boolean): Promise<Complete<T> | TooMuch> {
     const { signal, onRetry } = this.#options;
     for (let attempt = 0; ; attempt++) {
-      const outcome = await this.#attempt(query);
+      const outcome = await this.#attempt(request);
       signal.throwIfAborted();
-      if ('series' in outcome) return outcome;
+      if ('value' in outcome) return outcome;
       const problem = oneLine(this.#redactor.redact(outcome.problem));
       if (outcome.tooMuch !== undefined && isDivisible) {
         if (outcome.tooMuch === 'slow') onRetry(`${problem}; its range is divided`);
         return { tooMuch: outcome.tooMuch };
       }
       const waitMs = RETRY_WAITS_MS[attempt];
-      if (outcome.next === 'stop' || waitMs === undefined) throw this.errorOf(query, problem);
+      if (outcome.next === 'stop' || waitMs === undefined) throw this.errorOf(request, problem);
       onRetry(problem);
       await sleep(outcome.waitMs ?? waitMs, signal);
     }
   }
 
-  errorOf({ parameters }: Query, problem: string): Error {
-    const message = `cannot query ${this.address} for ${oneLine(parameters.query)}: ${problem}`;
+  errorOf({ path, parameters }: Pick<ApiRequest<unknown>, 'path' | 'parameters'>, problem: string): Error {
+    const message = `cannot query ${this.address} for ${oneLine(parameters['query'] ?? path)}: ${problem}`;
     return new TandemError('TANDEM_BACKFILL_STORE', message);
   }
 
@@ -116,15 +163,17 @@ export class QueryClient {
     return this.#http.close();
   }
 
-  async #attempt({ path, parameters }: Query): Promise<Complete | Failed> {
+  async #attempt<T>({ method, path, parameters, read }: ApiRequest<T>): Promise<Complete<T> | Failed> {
     const { url, headers, timeoutMs, signal } = this.#options;
+    const form = new URLSearchParams({ ...parameters, ...EXACT_ANSWERS }).toString();
+    const search = method === 'POST' ? url.search : `${url.search}${url.search === '' ? '?' : '&'}${form}`;
     let response: HttpResponse;
     try {
       response = await this.#http.request({
-        url: new URL(`${this.address}/api/v1/${path}${url.search}`),
-        method: 'POST',
+        url: new URL(`${this.address}/api/v1/${path}${search}`),
+        method,
         headers: { ...headers, 'content-type': 'application/x-www-form-urlencoded' },
-        body: new URLSearchParams({ ...parameters, ...EXACT_ANSWERS }).toString(),
+        body: method === 'POST' ? form : '',
         redirects: 'resend',
         maxResponseBytes: MAX_RESPONSE_BYTES,
         timeoutMs,
@@ -137,18 +186,18 @@ export class QueryClient {
       return { problem: describeError(error), next: 'retry', tooMuch: isSlow ? 'slow' : undefined };
     }
     this.#hasAnswered = true;
-    return this.#read(response);
+    return this.#read(response, read);
   }
 
-  #read({ status, headers, text }: HttpResponse): Complete | Failed {
+  #read<T>({ status, headers, text }: HttpResponse, read: ApiRequest<T>['read']): Complete<T> | Failed {
     if (status === 200) {
       if (Buffer.byteLength(text) >= MAX_RESPONSE_BYTES)
         return { problem: 'its answer is over 32 MiB', next: 'stop', tooMuch: 'large' };
-      const matrix = readMatrix(text);
-      return matrix.ok ? { series: matrix.value } : { problem: matrix.error, next: 'stop' };
+      const data = read(text);
+      return data.ok ? { value: data.value } : { problem: data.error, next: 'stop' };
     }
     const message = readError(text);
-    const problem = `it answered ${status}${adviceOn(status)}${message === '' ? '' : `: ${message}`}`;
+    const problem = `it answered ${status}${adviceOn(status, this.#options.urlName)}${message === '' ? '' : `: ${message}`}`;
     const isSlow = TIMEOUT_STATUSES.has(status) || ((status === 422 || status >= 499) && TIMED_OUT.test(message));
     if (isSlow || status === 429 || status >= 500) {
       const waitMs = retryAfterMs([headers['retry-after']].flat()[0], this.#options.now());
@@ -159,7 +208,7 @@ export class QueryClient {
   }
 }
 
-function adviceOn(status: number): string {
+function adviceOn(status: number, urlName = '--url'): string {
   if (status === 401 || status === 403) return ' (check --http.config.file and --tenant)';
-  return status === 404 || status === 405 ? ' (--url is the part before /api/v1/query)' : '';
+  return status === 404 || status === 405 ? ` (${urlName} is the part before /api/v1/query)` : '';
 }
