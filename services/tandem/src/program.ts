@@ -14,7 +14,7 @@ import { describeVersion } from './version.ts';
 /** The help and the reference begin with these commands. */
 export const MOST_USED: ReadonlySet<string> = new Set('up alerts top doctor ha nflog check rules demo help'.split(' '));
 /** The other operations are about the log and its samples. */
-const SET_UP: ReadonlySet<string> = new Set(['template', 'prometheus-config', 'sink']);
+const SET_UP: ReadonlySet<string> = new Set(['compare', 'template', 'prometheus-config', 'sink']);
 
 /** Defines the command line. */
 export function createProgram(): Command {

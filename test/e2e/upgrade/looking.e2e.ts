@@ -49,7 +49,7 @@ const LOOKING: Readonly<Record<string, string>> = {
 const ENDLESS = /^nflog tail$/u;
 const WRITING = /^(?:up|ingest|dedup|rollup|forward|console|alerts|demo|topics .*|log repair|rejects retry)$/u;
 const WITHOUT_LOG =
-  /^(?:check .*|rules test|template render|partition-of|prometheus-config|sink|completion|help configuration)$/u;
+  /^(?:check .*|compare|rules test|template render|partition-of|prometheus-config|sink|completion|help configuration)$/u;
 
 let folder: TempDir;
 let store: string;

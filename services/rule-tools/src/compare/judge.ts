@@ -1,0 +1,167 @@
+// Judges one series. It knows how Prometheus scrapes, and nothing about how Tandem decides.
+import {
+  commonPace,
+  type ComparedSeries,
+  type Copy,
+  indexAt,
+  LOOKBACK_MS,
+  mergedTimes,
+  moment,
+  runsThrough,
+  type Span,
+  widened,
+  within,
+} from './copy.ts';
+import { judgeValues, type ValueCounts } from './judge-values.ts';
+
+export const FAULT_KINDS = ['missing', 'doubled', 'different', 'gap', 'vanishes', 'lingers'] as const;
+
+export interface Fault extends Span {
+  readonly kind: (typeof FAULT_KINDS)[number];
+  readonly detail: string;
+}
+
+/** Where a store changes replicas, two samples may be 1.5 intervals apart. The rest allows for late scrapes. */
+export const SEAM_INTERVALS = 1.6;
+const UNSTEADY_INTERVALS = 2;
+
+export function judgeSeries(
+  series: ComparedSeries,
+  range: Span,
+): { readonly faults: readonly Fault[]; readonly values: ValueCounts } {
+  const { counts, wrong } = judgeValues(series, range);
+  const lacks = lacksOf(series.stored, series.references, range);
+  const faults = [
+    ...lacks,
+    ...doublesOf(series, range),
+    ...faultAt(
+      'different',
+      wrong.map(({ atMs }) => atMs),
+      wrong[0]?.detail ?? '',
+    ),
+    ...falseMarkersOf(series, range, lacks),
+    ...lostMarkersOf(series, range),
+  ];
+  return { faults, values: counts };
+}
+
+/** Finds the times at which `others` have a series and `own` does not. A gap spans the samples that are lacking. */
+export function lacksOf(own: readonly Copy[], others: readonly Copy[], range: Span): readonly Fault[] {
+  const timesMs = mergedTimes(own);
+  const offered = within(mergedTimes(others), range);
+  if (timesMs.length === 0) {
+    // A series that lived for one scrape can fall between two scrapes of another replica.
+    const witness = others.find((other) => other.timesMs.length > 1);
+    if (witness === undefined) return [];
+    const form = (witness.histograms?.size ?? 0) > 0 ? ' as a native histogram, which some stores rename or drop' : '';
+    return faultAt('missing', offered, `${witness.server} has it${form}`);
+  }
+  return [...timesMs, Infinity].flatMap((toMs, at) => {
+    const hole = { fromMs: timesMs[at - 1] ?? -Infinity, toMs };
+    const inside = within(offered, widened(hole, -1));
+    const pace = inside[0] === undefined ? undefined : commonPace(others, inside[0]);
+    if (pace === undefined) return [];
+    const allowedMs = pace.longestMs * (pace.isSteady ? SEAM_INTERVALS : UNSTEADY_INTERVALS);
+    const widthMs = toMs - hole.fromMs;
+    if (widthMs <= allowedMs) return [];
+    // Where a series begins, pauses or ends, one replica may have seen it for one more scrape.
+    const isBridged = others.some((other) => runsThrough(other.timesMs, hole, allowedMs));
+    const lacking = isBridged ? inside : within(inside, widened(hole, -allowedMs));
+    if (Number.isFinite(widthMs)) return faultAt('gap', lacking, `no sample for ${Math.round(widthMs / 1000)}s`);
+    return faultAt('gap', lacking, at === 0 ? 'it begins late' : 'it ends early');
+  });
+}
+
+export function hasSharedGap({ references, stored }: ComparedSeries, range: Span): boolean {
+  const copies = [...references, ...stored];
+  return within(mergedTimes(copies), range).some(
+    (atMs, at, all) =>
+      (all[at + 1] ?? atMs) - atMs > SEAM_INTERVALS * (commonPace(copies, atMs)?.longestMs ?? Infinity),
+  );
+}
+
+function doublesOf({ references, stored }: ComparedSeries, range: Span): readonly Fault[] {
+  const overlaps = stored.flatMap((copy, at) => {
+    const others = stored.toSpliced(at, 1);
+    if (others.length === 0) return [];
+    return within(copy.timesMs, range).filter((atMs) =>
+      others.some((other) => isShownAt(other, atMs) && !endsBefore(other, atMs)),
+    );
+  });
+  const repeats = stored.flatMap(({ timesMs }) => within(timesMs, range).filter((ms, at, all) => ms === all[at - 1]));
+  const crowded = stored.flatMap(({ timesMs }) => crowdedTimes([...new Set(within(timesMs, range))], references));
+  return [
+    ...faultAt('doubled', overlaps, `${stored.length} copies differ only in a replica label or an ignored one`),
+    ...faultAt('doubled', crowded, 'more samples than one replica scrapes'),
+    ...faultAt('doubled', repeats, 'the same timestamp more than once'),
+  ].slice(0, 1);
+}
+
+/** Returns whether a stale marker ends a copy within an interval of a time, as it does at a clean change of labels. */
+function endsBefore(copy: Copy, atMs: number): boolean {
+  const toMs = atMs + (commonPace([copy], atMs)?.longestMs ?? 0);
+  return within(copy.hiddenAtMs, { fromMs: atMs, toMs }).length > 0;
+}
+
+function isShownAt({ timesMs, hiddenAtMs }: Copy, atMs: number): boolean {
+  const fromMs = timesMs[indexAt(timesMs, atMs + 1) - 1] ?? -Infinity;
+  return atMs - fromMs < LOOKBACK_MS && within(hiddenAtMs, { fromMs, toMs: atMs }).length === 0;
+}
+
+/** One short step is a change of replicas. Two replicas at once fit four steps into two intervals. */
+function crowdedTimes(timesMs: readonly number[], references: readonly Copy[]): readonly number[] {
+  return timesMs.flatMap((fromMs, at) => {
+    const pace = commonPace(references, fromMs);
+    if (pace === undefined) return [];
+    const steps = pace.isSteady ? 4 : 16;
+    const toMs = timesMs[at + steps] ?? Infinity;
+    if (toMs - fromMs > 0.55 * steps * pace.shortestMs) return [];
+    const most = Math.max(...references.map((copy) => within(copy.timesMs, { fromMs, toMs }).length));
+    return most > 0 && most <= steps * 0.75 ? [fromMs, toMs] : [];
+  });
+}
+
+function falseMarkersOf(
+  { references, stored }: ComparedSeries,
+  range: Span,
+  lacks: readonly Fault[],
+): readonly Fault[] {
+  const moments = stored
+    .flatMap(({ hiddenAtMs }) => within(hiddenAtMs, range))
+    .filter((atMs) => {
+      if (stored.some((copy) => isShownAt(copy, atMs))) return false;
+      const slackMs = SEAM_INTERVALS * (commonPace(references, atMs)?.longestMs ?? 0);
+      const around = widened(moment(atMs), slackMs);
+      return (
+        references.some(({ timesMs }) => runsThrough(timesMs, sinceBirth(around, timesMs, atMs), slackMs)) &&
+        references.every(({ hiddenAtMs }) => within(hiddenAtMs, around).length === 0) &&
+        !lacks.some(({ fromMs, toMs }) => fromMs <= around.toMs && toMs >= around.fromMs)
+      );
+    });
+  return faultAt('vanishes', moments, `absent at ${moments.length} of the moments asked`);
+}
+
+/** Leaves out the part of a span before a new series' first sample, but nothing after `atMs`. */
+function sinceBirth({ fromMs, toMs }: Span, timesMs: readonly number[], atMs: number): Span {
+  return { fromMs: Math.min(atMs, Math.max(fromMs, timesMs[0] ?? atMs)), toMs };
+}
+
+function lostMarkersOf({ references, stored }: ComparedSeries, range: Span): readonly Fault[] {
+  const sampled = mergedTimes([...stored, ...references]);
+  const moments = references
+    .flatMap(({ hiddenAtMs }) => within(hiddenAtMs, range))
+    .filter((atMs) => {
+      if (!stored.some((copy) => isShownAt(copy, atMs))) return false;
+      // A replica ends the series of a removed scrape target a little over two intervals after its last scrape.
+      const fromMs = atMs - 3 * (commonPace(references, atMs)?.longestMs ?? Infinity);
+      return within(sampled, { fromMs, toMs: atMs }).length === 0 && !references.some((copy) => isShownAt(copy, atMs));
+    });
+  return faultAt('lingers', moments, 'no stale marker ends it');
+}
+
+/** Returns one fault from the first to the last of some times, or none if there are no times. */
+function faultAt(kind: Fault['kind'], timesMs: readonly number[], detail: string): readonly Fault[] {
+  const sorted = timesMs.toSorted((a, b) => a - b);
+  const [fromMs] = sorted;
+  return fromMs === undefined ? [] : [{ kind, fromMs, toMs: sorted.at(-1) ?? fromMs, detail }];
+}
