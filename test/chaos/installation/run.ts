@@ -105,7 +105,7 @@ export function runInstallation(plan: Plan, { script, report }: RunOptions = {})
       elections,
       sent,
       stored,
-      statements: plan.asksTandem ? await askTandem(stage, script) : [],
+      statements: plan.asksTandem ? [...(await askTandem(stage, script)), await compareStores(stage, fromMs)] : [],
       versions: [...new Set(Array.from(stage.senders.values(), ({ peer }) => peer.version))].toSorted(),
       tandemLog: stage.tandem.process.output.text,
     };
@@ -192,4 +192,11 @@ async function askTandem({ tandem, world }: Stage, script: string | undefined): 
     statements.push({ command: `tandem ${words.join(' ')}`, code: exit.code, output });
   }
   return statements;
+}
+
+/** This is always the command of this build, so that it can check the store of another. */
+async function compareStores({ stores }: Stage, fromMs: number): Promise<Statement> {
+  const servers = [`plain=${stores.plain.url}`, `tandem=${stores.tandem.url}`];
+  const { exit, output } = await runTandem(['compare', ...servers, `--from=${new Date(fromMs).toISOString()}`]);
+  return { command: 'tandem compare plain=… tandem=…', code: exit.code, output };
 }

@@ -6,6 +6,14 @@ import { formatDuration, formatSize } from '@tandem/runtime/config';
 import { code, type Page, page, table } from './markdown.ts';
 import { type RecordNote, TOPIC_NOTES } from './topic-notes.ts';
 
+const BUILD_NAMES = {
+  '3a42f4e': 'build 1',
+  b42d96ef: 'build 2',
+  '5a7df2f6': 'build 3',
+  '7b0213ac': 'build 4',
+  next: 'this build',
+} as const;
+
 export function topicsPage(): Page {
   const settings = topicSettings({ prefix: '', partitions: 1, hasRuleSets: true });
   const rows = settings.map(({ name, policy, retentionMs, maxRecordBytes }) => {
@@ -21,7 +29,7 @@ export function topicsPage(): Page {
     '## Other records\n',
     ...settings.flatMap(({ name }) => othersOf(name as TopicId)),
     '## Headers\n',
-    'Times are Unix milliseconds. `since` is the first build that wrote a header, and `next` follows `7b0213ac`.\n',
+    'Times are Unix milliseconds. `since` is the first [build](../run/upgrading.md#earlier-builds) that wrote a header.\n',
     ...Object.values<HeaderGroup>({ ...HEADER_GROUPS, progress }).flatMap(headersIn),
   ]);
 }
@@ -46,7 +54,7 @@ function headersIn({ on, writers, headers }: HeaderGroup): readonly string[] {
   const rows = Object.values(headers).map(({ name, type, since, readers, meaning }) => [
     code(name),
     type.name,
-    code(since),
+    BUILD_NAMES[since],
     readers.join(', ') || 'none',
     meaning,
   ]);

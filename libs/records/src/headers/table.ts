@@ -249,7 +249,7 @@ export const HEADER_GROUPS = {
   // The headers that rollup alone reads are with its checkpoint.
   progress: group('Progress in `rollups`', ['rollup'], {
     aggregated: header('aggregated', AGGREGATE_PERIODS, '7b0213ac', ['rollup', 'forward']).means(
-      'The series and times for which `7b0213ac` has computed a target’s aggregates. Later builds close and repeat it.',
+      'The series and times for which build 4 has computed a target’s aggregates. Later builds close and repeat it.',
     ),
   }),
   windowIndex: group('Parts in `window-index`', ['rollup'], {
