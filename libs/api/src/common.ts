@@ -14,6 +14,8 @@ export interface Finding {
   readonly paste?: string;
   /** The page with the details, such as `#/pairs`. */
   readonly link?: string;
+  /** It costs some series or samples while the rest flows, so it ranks below the other findings of its health. */
+  readonly isLimited?: boolean;
 }
 
 /** The parameters of a view. A list becomes a repeated parameter. */

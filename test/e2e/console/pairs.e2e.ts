@@ -97,7 +97,8 @@ describeWith('the page of HA pairs', () => {
       .filter({ hasText: /failing.*overdue.*Failover in/u })
       .getByRole('progressbar')
       .waitFor();
-    await shows('Clusters', /failing.*a gone.*b elected.*1no standby.*Check that the other server/u);
+    await shows('Clusters', /failing.*a gone.*b elected.*1no standby$/u);
+    await page.getByRole('list', { name: 'What to do' }).getByText('Check that the other server').waitFor();
     expect(await page.getByRole('progressbar').count()).toBe(0);
     expect(await browser.flaws()).toEqual([]);
 

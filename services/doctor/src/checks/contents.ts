@@ -119,7 +119,8 @@ export function judgeInstances(
     );
   }
   if (problem === null && instances.length === 0) {
-    const remedy = 'Start "tandem up", or each service. Instances of an earlier version do not report.';
+    const remedy =
+      'Start "tandem up", or each service if you run them separately. Instances of an earlier version do not report.';
     return { summary: 'none', findings: [{ health: 'warning', problem: 'No instance reports to this log.', remedy }] };
   }
   const running = instances.filter(({ isSilent }) => !isSilent);

@@ -10,7 +10,8 @@ export function warning(problem: string, remedy: string, link = '#/system'): Fin
   return { health: 'warning', problem, remedy, link };
 }
 
-export function withoutLink({ link: _page, ...finding }: Finding): Omit<Finding, 'link'> {
+/** Also leaves out `isLimited`, which only decides the order. */
+export function withoutLink({ link: _page, isLimited: _rank, ...finding }: Finding): Omit<Finding, 'link'> {
   return finding;
 }
 
@@ -18,7 +19,11 @@ export function distinct(findings: readonly Finding[]): readonly Finding[] {
   return [...new Map(findings.map((finding) => [finding.problem, finding])).values()];
 }
 
-/** Findings of one health keep their order. */
+/** Findings of equal harm keep their order, in which causes come before their effects. */
 export function worstFirst(findings: readonly Finding[]): readonly Finding[] {
-  return findings.toSorted((a, b) => Number(b.health === 'failing') - Number(a.health === 'failing'));
+  return findings.toSorted((a, b) => rankOf(a) - rankOf(b));
+}
+
+function rankOf({ health, isLimited = false }: Finding): number {
+  return (health === 'failing' ? 0 : 2) + Number(isLimited);
 }

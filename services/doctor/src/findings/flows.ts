@@ -184,15 +184,28 @@ const WITHOUT: Readonly<Record<StreamService, string>> = {
 };
 
 /** A service that does not report is missing only if its reports could be read. */
-function absent({ problem }: Facts, service: StreamService, recent: readonly number[]): JudgedFlow {
+function absent(facts: Facts, service: StreamService, recent: readonly number[]): JudgedFlow {
+  const { problem } = facts;
   const flow = { samplesPerSecond: null, ageSeconds: null, recent };
   if (problem !== null)
     return { flow: { ...flow, health: problem.kind === 'away' ? 'failing' : 'idle' }, findings: [] };
-  const finding: Finding = failing(
-    `No instance of ${service} is running, so ${WITHOUT[service]}.`,
-    `Start "tandem ${service}". If it runs, check its /-/ready, its version, and that it may write the topic instances.`,
+  return { flow: { ...flow, health: 'failing' }, findings: [absenceFinding(facts, service)] };
+}
+
+/** The remedy names the command that this installation is run with. Only `tandem up` has several services. */
+function absenceFinding({ instances }: Facts, service: StreamService): Finding {
+  const problem = `No instance of ${service} is running, so ${WITHOUT[service]}.`;
+  const ifRunning = 'If it runs, check its /-/ready, its version, and that it may write the topic instances.';
+  const ups = instances.filter(({ report }) => report.services.includes('ingest') && report.services.includes('dedup'));
+  if (ups.length === 0) return failing(problem, `Start "tandem ${service}". ${ifRunning}`);
+  if (ups.some(({ isSilent }) => !isSilent)) {
+    return failing(problem, `Restart "tandem up" with this configuration, so that it runs ${service} too.`);
+  }
+  const isAllDown = instances.every(({ isSilent }) => isSilent);
+  return failing(
+    isAllDown ? 'Tandem is not running, so no samples are accepted or forwarded.' : problem,
+    `Start "tandem up". ${ifRunning}`,
   );
-  return { flow: { ...flow, health: 'failing' }, findings: [finding] };
 }
 
 function quietSeconds(counters: readonly InstanceSeries[]): number {

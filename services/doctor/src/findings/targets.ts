@@ -175,14 +175,15 @@ export function dropFindings({ instances }: Facts, target: string): readonly Fin
     : 'takes nothing: it refuses every sample';
   const findings = [...DROPS].flatMap(([reason, [cause, remedy]]) => {
     if (!lately('tandem_forward_dropped_samples_total', { reason })) return [];
-    if (reason !== 'refused') return failing(`Samples for ${target} were dropped: ${cause}.`, remedy);
-    const problem = takesSome ? `Samples for ${target} were dropped: ${cause}.` : `Target ${target} ${nothing}.`;
-    return failing(problem, remedy + answer);
+    const isRefusal = reason === 'refused';
+    const problem =
+      isRefusal && !takesSome ? `Target ${target} ${nothing}.` : `Samples for ${target} were dropped: ${cause}.`;
+    return { ...failing(problem, isRefusal ? remedy + answer : remedy), isLimited: takesSome };
   });
   if (!isPartial || (!takesSome && findings.length > 0)) return findings;
   const problem = `Samples for ${target} may be missing, because requests were refused in part.`;
   const remedy = `The store does not say how much it kept, so tandem_forward_unconfirmed_samples_total is an upper bound.${answer}`;
-  return [...findings, warning(problem, remedy)];
+  return [...findings, { ...warning(problem, remedy), isLimited: takesSome }];
 }
 
 /** For each kind of what forward sets aside: what happens, and what to do. */
@@ -219,7 +220,7 @@ function asideFindings({ instances }: Facts, target: string): readonly Finding[]
       });
     if (sentences.length === 0) return [];
     const named = `${remedy} ${sentences.join(' ')}`;
-    return [warning(`Target ${target} ${problem}.`, named)];
+    return [{ ...warning(`Target ${target} ${problem}.`, named), isLimited: kind === 'series' }];
   });
 }
 

@@ -116,7 +116,7 @@ const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: s
   ['no dedup', { ...running({}, { services: ['ingest', 'forward'] }), ...SILENT_PAIR }, 'failing: No instance of dedup is running, so nothing new reaches the targets.'],
   ['no forward for two targets', { ...running({ tandem_forward_claimed_partitions: [] }, { services: ['ingest', 'dedup'] }), config: configWith(['a', 'b']) }, 'failing: No instance of forward is running, so no target receives samples.'],
   ['rules without rollup', { config: ONLY_RULES }, 'failing: No instance of rollup is running, so no rules are evaluated.'],
-  ['a crash of everything', { instances: [{ ...instanceOf(FLOWING), isSilent: true }] }, 'failing: No instance of ingest is running, so no samples are accepted (and 3 more findings).'],
+  ['a crash of everything', { instances: [{ ...instanceOf(FLOWING), isSilent: true }] }, 'failing: Tandem is not running, so no samples are accepted or forwarded (and 1 more finding).'],
   ['a crash of one of two', { instances: [instanceOf(FLOWING), { ...instanceOf(STOPPED, { url: 'http://two' }), isSilent: true }] }, 'warning: http://two has stopped reporting.'],
   ['a sender at the wrong port', running({ tandem_http_requests_not_admitted_total: [{ labels: { route: '/api/v1/write', status: '403' }, quiet: 1 }] }), 'failing: Remote writes were not admitted (403), so their samples do not arrive.'],
   ['alerts without a password', running({ tandem_http_refused_alert_posts_total: lately({ status: '401' }) }), 'failing: Posts of alerts were refused (401), so nobody is notified of them.'],
@@ -282,4 +282,56 @@ test('warns while web pages can control an instance, and keeps the verdict on th
   const { verdict, findings } = withGauge(1);
   expect(findings).toMatchObject([{ health: 'warning', paste: 'web:\n  allowed_hosts: [localhost]' }]);
   expect(withGauge(0)).toMatchObject({ verdict, findings: [] });
+});
+
+const FORTY_SILENT = { health: 'failing', problem: '40 clusters have gone silent.', remedy: 'r' } as const;
+
+test.each<readonly [string, MetricFields]>([
+  ['a series that ingest refuses', { tandem_ingest_dropped_samples_total: lately({ reason: 'series-limit' }) }],
+  ['a series that the store refuses', dropped('refused')],
+  ['samples over an age limit', dropped('too-old')],
+  ['a record that dedup rejects', { tandem_dedup_rejected_records_total: lately({ reason: 'unreadable' }) }],
+])('silent clusters come before %s', (_name, metrics) => {
+  const { verdict } = judge({ ...running(metrics), pairFindings: [FORTY_SILENT] });
+  expect(verdict.sentence).toBe('40 clusters have gone silent (and 1 more finding).');
+});
+
+test.each<readonly [string, MetricFields]>([
+  ['a store that has stopped', STOPPED],
+  ['a store that refuses everything', { ...NOTHING_TAKEN, ...dropped('refused') }],
+  ['a store for which everything is too old', { ...NOTHING_TAKEN, ...dropped('too-old') }],
+  ['misdirected writes, which can be their cause', { tandem_http_misdirected_writes_total: lately({ reason: 'x' }) }],
+])('silent clusters come after %s', (_name, metrics) => {
+  expect(judge({ ...running(metrics), pairFindings: [FORTY_SILENT] }).findings.slice(1)).toEqual([FORTY_SILENT]);
+});
+
+test('a refused series comes after lost pages, and before the gaps of the last day and any warning', () => {
+  const { findings } = judge({
+    ...running({
+      ...dropped('refused'),
+      tandem_dedup_lag_seconds: [{ value: 60 }],
+      tandem_http_refused_alert_posts_total: lately({ status: '401' }),
+    }),
+    pairFindings: [{ health: 'failing', problem: 'Cluster c has had gaps.', remedy: 'r', isLimited: true }],
+  });
+  expect(findings.map(({ problem }) => problem)).toEqual([
+    'Posts of alerts were refused (401), so nobody is notified of them.',
+    'Samples for store were dropped: it has refused them.',
+    'Cluster c has had gaps.',
+    'Dedup is behind.',
+  ]);
+});
+
+test.each([
+  ['embedded', ['ingest', 'dedup', 'forward'], 'tandem up'],
+  ['kafka', ['ingest', 'dedup', 'forward'], 'tandem up'],
+  ['kafka', ['ingest'], 'tandem ingest'],
+] as const)('on the %s log, the remedy for a dead process of %j is to start "%s"', (driver, services, command) => {
+  const instances = [{ ...instanceOf(FLOWING, { services: [...services] }), isSilent: true }];
+  const [worst] = judge({ instances, config: configFromText('{}', { driver }) }).findings;
+  expect(worst?.remedy).toContain(`Start "${command}"`);
+});
+
+test('a "tandem up" that runs without its rules is to be restarted', () => {
+  expect(judge({ config: ONLY_RULES }).findings[0]?.remedy).toMatch(/^Restart "tandem up"/u);
 });

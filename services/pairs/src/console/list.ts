@@ -2,6 +2,7 @@ import type { Health } from '@tandem/api/common';
 import { type Pair, type PairList, PAIRS_PER_PAGE } from '@tandem/api/pairs';
 import { z } from 'zod';
 
+import { VERDICTS_WORST_FIRST } from '../pairs/findings.ts';
 import type { PairsSnapshot } from '../pairs/pairs-reader.ts';
 
 /** Every word is tried on every cluster without a pause. */
@@ -25,7 +26,7 @@ export function listPairs(
   const matching = pairs
     .filter((pair) => verdict === undefined || verdictsOf(pair).has(verdict))
     .filter((pair) => words.length === 0 || hasAll(namesOf(pair), words))
-    .toSorted((a, b) => rankOf(a) - rankOf(b));
+    .toSorted((a, b) => rankOf(a) - rankOf(b) || placeOfWorst(a.findings) - placeOfWorst(b.findings));
   const page = Math.min(wanted, Math.max(1, Math.ceil(matching.length / PAIRS_PER_PAGE)));
   const shown = matching.slice((page - 1) * PAIRS_PER_PAGE, page * PAIRS_PER_PAGE);
   return { counts, strays, verdicts: countVerdicts(pairs), matching: matching.length, page, pairs: shown };
@@ -34,6 +35,10 @@ export function listPairs(
 /** A failover that is about to happen comes before other warnings. */
 function rankOf({ health, failoverAtMs }: Pair): number {
   return RANKS[health] - Number(failoverAtMs !== null);
+}
+
+function placeOfWorst(findings: readonly { readonly verdict: string }[]): number {
+  return Math.min(VERDICTS_WORST_FIRST.length, ...findings.map(({ verdict }) => VERDICTS_WORST_FIRST.indexOf(verdict)));
 }
 
 function namesOf({ tenant, cluster, replicas }: Pair): string {
@@ -54,6 +59,6 @@ function countVerdicts(pairs: readonly Pair[]): PairList['verdicts'] {
     counts.set(verdict, { verdict, health, count: (counts.get(verdict)?.count ?? 0) + 1 });
   }
   return [...counts.values()].toSorted(
-    (a, b) => RANKS[a.health] - RANKS[b.health] || a.verdict.localeCompare(b.verdict),
+    (a, b) => RANKS[a.health] - RANKS[b.health] || placeOfWorst([a]) - placeOfWorst([b]),
   );
 }

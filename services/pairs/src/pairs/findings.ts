@@ -14,15 +14,15 @@ const MAYBE_RELABELED =
 
 /** For each verdict: what it says of one cluster or of several, and what to do. The worst come first. */
 const VERDICTS = {
-  'pinned and silent': {
-    health: 'failing',
-    says: 'a pinned replica that is silent, so no failover can happen',
-    remedy: 'Release the pin, so that a standby takes over.',
-  },
   silent: {
     health: 'failing',
     says: 'gone silent',
     remedy: `Check that the replicas run and can reach Tandem. ${RETIRE}`,
+  },
+  'pinned and silent': {
+    health: 'failing',
+    says: 'a pinned replica that is silent, so no failover can happen',
+    remedy: 'Release the pin, so that a standby takes over.',
   },
   relabeled: {
     health: 'failing',
@@ -91,6 +91,8 @@ const VERDICTS = {
   },
 } as const;
 
+export const VERDICTS_WORST_FIRST: readonly string[] = Object.keys(VERDICTS);
+
 export interface Problem {
   readonly kind: keyof typeof VERDICTS;
   /** The replica that it concerns, if any. */
@@ -123,9 +125,12 @@ export function pairFindings(pairs: readonly Pair[]): readonly Finding[] {
     const isOfKind = ({ verdict }: PairFinding): boolean => verdict === kind;
     const found = pairs.flatMap(({ findings }) => findings.find(isOfKind) ?? []);
     const [first] = found;
-    if (first === undefined || found.length <= MAX_LISTED) return found.map(({ verdict: _verdict, ...rest }) => rest);
+    const harm = kind === 'gaps' ? { isLimited: true } : {};
+    if (first === undefined || found.length <= MAX_LISTED) {
+      return found.map(({ verdict: _verdict, ...rest }) => ({ ...rest, ...harm }));
+    }
     const link = `#/pairs?verdict=${encodeURIComponent(kind)}`;
-    return [{ health, problem: `${found.length} clusters have ${says}.`, remedy: first.remedy, link }];
+    return [{ health, problem: `${found.length} clusters have ${says}.`, remedy: first.remedy, link, ...harm }];
   });
 }
 

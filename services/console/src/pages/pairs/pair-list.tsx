@@ -5,11 +5,12 @@ import type { JSX } from 'preact';
 import { linkTo, useParameters } from '../../live/address.ts';
 import { useView } from '../../live/hooks.ts';
 import { Filter } from '../../ui/controls.tsx';
-import { Findings } from '../../ui/figures.tsx';
+import { Badge, Findings } from '../../ui/figures.tsx';
 import { Card, Empty, Page, WhenLoaded } from '../../ui/page.tsx';
 import { type Column, Pager, Table } from '../../ui/table.tsx';
 import { RelativeTime } from '../../ui/times.tsx';
 import { Countdown, Freshness, Role, Verdicts } from './pair-status.tsx';
+import { remediesOf } from './remedies.ts';
 
 type Choice = Readonly<Record<'q' | 'verdict' | 'page', string | undefined>>;
 
@@ -79,7 +80,6 @@ const COLUMNS: readonly Column<Pair>[] = [
       <div class="pair-verdict">
         <Verdicts pair={pair} />
         {pair.failoverAtMs !== null && <Countdown pair={pair} />}
-        {pair.findings[0] !== undefined && <small class="muted">{pair.findings[0].remedy}</small>}
       </div>
     ),
   },
@@ -106,6 +106,7 @@ function Clusters({ list, choice }: ListProps): JSX.Element {
         </Empty>
       ) : (
         <>
+          <Remedies pairs={list.pairs} />
           <div class="pair-table">
             <Table label="Clusters" columns={COLUMNS} rows={list.pairs} keyOf={keyOf} />
           </div>
@@ -114,6 +115,20 @@ function Clusters({ list, choice }: ListProps): JSX.Element {
         </>
       )}
     </Card>
+  );
+}
+
+function Remedies({ pairs }: Pick<PairList, 'pairs'>): JSX.Element | null {
+  const remedies = remediesOf(pairs);
+  if (remedies.length === 0) return null;
+  return (
+    <ul class="pair-remedies" aria-label="What to do">
+      {remedies.map(({ verdict, health, remedy }) => (
+        <li key={verdict}>
+          <Badge health={health}>{verdict}</Badge> <span class="muted">{remedy}</span>
+        </li>
+      ))}
+    </ul>
   );
 }
 
