@@ -49,6 +49,13 @@ export class Timing {
     return steps.find(([stepMs, count]) => (remainingMs -= stepMs * count) <= 0)?.[0];
   }
 
+  /** Whether most steps have the same length, as those of scrapes do even across a failover or a fill. */
+  get hasBeat(): boolean {
+    const counts = [...this.#steps.values()];
+    const all = counts.reduce((sum, count) => sum + count, 0);
+    return counts.some((count) => count > all / 2);
+  }
+
   spansTwoSteps(scrapeMs: number): boolean {
     return this.#lastMs - this.#firstMs >= 1.9 * scrapeMs;
   }

@@ -11,6 +11,8 @@ export interface MetricFacts extends Declaration {
   readonly minIntervalMs: number | undefined;
   /** Whether metadata would have come by now. */
   readonly mayGoByName: boolean;
+  /** Whether there is no later look, so that a failover's uneven steps cannot be waited out. */
+  readonly isOnlyLook?: boolean;
   /** The form that it has been given before. */
   readonly standing: Form | undefined;
 }
@@ -29,7 +31,8 @@ export function findForm(facts: MetricFacts, { timing, movement }: Evidence): Fo
   const type = findType(facts, movement);
   if (type === undefined || isRaw(type)) return type;
   if (!timing.spansTwoSteps(seenMs)) return undefined;
-  const isEven = timing.isEven(intervalOf(seenMs, facts.minIntervalMs));
+  const isEven =
+    timing.isEven(intervalOf(seenMs, facts.minIntervalMs)) || (facts.isOnlyLook === true && timing.hasBeat);
   if (!isEven && type.kind === 'counter') return { misfit: 'uneven' };
   const knownMs = asAggregated(facts.standing)?.scrapeMs ?? seenMs;
   const scrapeMs = isEven && Math.abs(seenMs - knownMs) > knownMs / 10 ? seenMs : knownMs;

@@ -76,7 +76,7 @@ export class Inventory {
   /** Returns a function that gives the form which an aggregator would find for a series of a metric, if it could yet. */
   formsOf(name: string, { type, intervalMs }: FormSettings): (seen: Seen) => Form | undefined {
     const settings = { entryType: type, minIntervalMs: intervalMs, mayGoByName: true, standing: undefined };
-    const facts = { ...this.types.of(name), ...settings, name };
+    const facts = { ...this.types.of(name), ...settings, name, isOnlyLook: true };
     const forms = new Map<Evidence, { readonly form: Form | undefined }>();
     return ({ evidence }) => entryOf(forms, evidence, () => ({ form: findForm(facts, evidence) })).form;
   }
