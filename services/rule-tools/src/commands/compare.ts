@@ -22,6 +22,7 @@ type CompareArguments = Arguments<typeof COMPARE>;
 
 const MAX_RANGE_MS = 24 * 3_600_000;
 const EXIT_CODE_OF = { pass: EXIT_CODES.clean, fail: EXIT_CODES.failed, unknown: EXIT_CODES.incomplete };
+const API_PATH = /\/api\/v1\/(?:write|push|receive|query)\/?$/u;
 const TENANCY = { tenant_header: 'X-Scope-OrgID', default_tenant: '' };
 
 /** Runs `tandem compare`. */
@@ -88,6 +89,8 @@ function connect(args: CompareArguments, span: Span, version: string, signal: Ab
     // The error does not quote the URL, because it may contain a password.
     if (url === null || !/^https?:$/u.test(url.protocol))
       throw CommandExit.usage(`server ${at + 1}: expected an http or https URL such as store=http://victoria:8428`);
+    if (API_PATH.test(url.pathname))
+      throw CommandExit.usage(`server ${at + 1}: expected the part of its query URL before /api/v1/query`);
     return { name: name || url.host, url };
   });
   const names = given.map(({ name }) => name);
@@ -153,7 +156,8 @@ function labelOf(text: string): Label {
 
 function matchersOf(text: string): readonly Matcher[] {
   const parsed = parseSelector(text);
-  if (!parsed.ok) throw CommandExit.usage(`--match: ${parsed.problem.message}, in ${text}`);
+  if (!parsed.ok)
+    throw CommandExit.usage(`--match: ${parsed.problem.message}, in ${text}; a selector looks like '{cluster="prod"}'`);
   return parsed.value.matchers;
 }
 

@@ -97,6 +97,8 @@ export async function compare(task: CompareTask): Promise<Comparison> {
   }
 
   const notes = (task.queries?.unread ?? []).map((problem) => `Not read: ${problem}.`);
+  if (references.some((server) => !naming.isReplica(server)) && (await store.externalLabels()).length > 0)
+    notes.push(`Only ${store.name} is checked, and it has external labels as a replica does. Name the store last.`);
   const paused = compared.filter((series) => metricOf(series) === 'up' && hasSharedGap(series, range)).length;
   if (paused > 0)
     notes.push(`All servers share a gap for ${counted(paused, 'scrape target')}. Nothing shows what belongs there.`);

@@ -7,8 +7,10 @@ import {
   LOOKBACK_MS,
   mergedTimes,
   moment,
+  type Pace,
   runsThrough,
   type Span,
+  stepsOf,
   widened,
   within,
 } from './copy.ts';
@@ -65,11 +67,19 @@ export function lacksOf(own: readonly Copy[], others: readonly Copy[], range: Sp
     const widthMs = toMs - hole.fromMs;
     if (widthMs <= allowedMs) return [];
     // Where a series begins, pauses or ends, one replica may have seen it for one more scrape.
-    const isBridged = others.some((other) => runsThrough(other.timesMs, hole, allowedMs));
+    const isBridged = others.some(
+      (other) => runsThrough(other.timesMs, hole, allowedMs) || hasEveryScrape(other, hole, pace),
+    );
     const lacking = isBridged ? inside : within(inside, widened(hole, -allowedMs));
     if (Number.isFinite(widthMs)) return faultAt('gap', lacking, `no sample for ${Math.round(widthMs / 1000)}s`);
     return faultAt('gap', lacking, at === 0 ? 'it begins late' : 'it ends early');
   });
+}
+
+/** A replica may have all scrapes of a hole and miss the next, as in a rolling restart. */
+function hasEveryScrape({ timesMs }: Copy, hole: Span, { isSteady, longestMs }: Pace): boolean {
+  const steps = stepsOf([hole.fromMs, ...within(timesMs, hole), hole.toMs]);
+  return isSteady && steps.every((stepMs) => stepMs <= 1.01 * longestMs);
 }
 
 export function hasSharedGap({ references, stored }: ComparedSeries, range: Span): boolean {
@@ -132,9 +142,10 @@ function falseMarkersOf(
       if (stored.some((copy) => isShownAt(copy, atMs))) return false;
       const slackMs = SEAM_INTERVALS * (commonPace(references, atMs)?.longestMs ?? 0);
       const around = widened(moment(atMs), slackMs);
+      const showsThroughout = ({ timesMs, hiddenAtMs }: Copy): boolean =>
+        runsThrough(timesMs, sinceBirth(around, timesMs, atMs), slackMs) && within(hiddenAtMs, around).length === 0;
       return (
-        references.some(({ timesMs }) => runsThrough(timesMs, sinceBirth(around, timesMs, atMs), slackMs)) &&
-        references.every(({ hiddenAtMs }) => within(hiddenAtMs, around).length === 0) &&
+        references.some(showsThroughout) &&
         !lacks.some(({ fromMs, toMs }) => fromMs <= around.toMs && toMs >= around.fromMs)
       );
     });

@@ -216,6 +216,11 @@ withStores('tandem compare', () => {
     expect((await run({ servers, ignoredLabels: ['side'], match: ['up', 'only_b'] })).exitCode).toBe(1);
   });
 
+  test('says so if a replica is named last', async () => {
+    const servers = ['victoria', 'a'].map((name) => peers.get(name)?.url ?? '');
+    expect((await run({ servers, match: ['up'] })).text).toContain('Name the store last.');
+  });
+
   test('mentions a gap that all servers share', async () => {
     const text = expect.stringContaining('All servers share a gap for 1 scrape target');
     expect(await against('victoria', { match: ['{job!="api"}'] })).toMatchObject({

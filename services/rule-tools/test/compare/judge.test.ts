@@ -27,6 +27,8 @@ function kindsOf(references: readonly Copy[], stored: readonly Copy[], name = 'r
 const A = copy(every(10));
 const B = copy(every(10, 9));
 const ENDED = copy(every(10, 0, 500), undefined, every(5, 510, 790));
+const without = (lost: number, times: readonly number[]): Copy => copy(times.filter((time) => time !== lost));
+const A_FAILING = copy([...every(10, 0, 490), ...every(10, 530)], undefined, every(5, 500, 525));
 type Case = readonly [name: string, references: readonly Copy[], stored: readonly Copy[]];
 
 test.each<Case>([
@@ -49,6 +51,11 @@ test.each<Case>([
   ],
   ['samples after the range that have not arrived', [A], [copy(every(10, 0, 900))]],
   ['a reference with both replicas under one label set', [copy([...every(10), ...every(10, 1)])], [A]],
+  [
+    'a scrape that both replicas missed',
+    [without(500, every(10)), without(509, every(10, 9))],
+    [without(500, every(10))],
+  ],
   ['a gap in the reference', [copy([...every(10, 0, 300), ...every(10, 600)])], [A]],
   [
     'values rounded to 12 digits',
@@ -65,6 +72,12 @@ test.each<Case>([
 test.each<readonly [string, ...Case]>([
   ['missing', 'a series that the store lacks', [A], []],
   ['gap', 'one lost sample', [A, B], [copy(every(10).filter((time) => time !== 500))]],
+  [
+    'gap',
+    'a scrape lost in a rolling restart',
+    [without(500, every(10)), without(519, every(10, 9))],
+    [without(500, every(10))],
+  ],
   ['gap', 'a slow failover', [copy(every(10, 0, 500)), B], [copy([...every(10, 0, 500), ...every(10, 539)])]],
   ['gap', 'every other sample lost', [A], [copy(every(20))]],
   ['gap', 'a series that stops', [A], [copy(every(10, 0, 500))]],
@@ -81,6 +94,12 @@ test.each<readonly [string, ...Case]>([
     'a false stale marker after the first sample',
     [copy(every(10, 500))],
     [copy(every(10, 500), undefined, [505])],
+  ],
+  [
+    'vanishes',
+    'the stale marker of one replica while the other scrapes',
+    [A_FAILING, B],
+    [copy(every(10, 9), undefined, [505])],
   ],
   ['lingers', 'a lost stale marker', [ENDED], [copy(every(10, 0, 500))]],
 ])('it reports "%s" for %s', (kind, _, references, stored) => {

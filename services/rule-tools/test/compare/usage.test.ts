@@ -22,6 +22,7 @@ const DEFAULTS: Flags = {
 test.each<readonly [string, Partial<Flags>]>([
   ['at least two servers', {}],
   ['server 1: expected an http or https URL', { servers: ['store:8428'] }],
+  ['before /api/v1/query', { servers: ['http://127.0.0.1:1/api/v1/write'] }],
   ['no server is called c', { tenants: ['c=prod'] }],
   ['one value for each server', { tenants: ['prod', 'trial'] }],
   ['before --to', { fromMs: NOW_MS }],
