@@ -5,6 +5,7 @@ import { ActiveRules, createRollup, type RollupService, type SeriesLayout, type 
 import { readRules, SetPlanner } from '@tandem/rule-sources';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
+import { publishBodyPasses } from '../../setup/log/body-passes.ts';
 import { VERSION } from '../../version.ts';
 import { joinMainThread } from '../threads/main-thread.ts';
 import type { RollupHost, RollupWorker, RuleSource } from './rollup-thread.ts';
@@ -34,6 +35,7 @@ function plan(source: RuleSource): ReturnType<typeof readRules> {
 
 bridge.offer<RollupWorker>({
   create: (options) => {
+    publishBodyPasses(metrics);
     const borrowed = { log: borrowLog(bridge), logger: borrowLogger(bridge), metrics };
     const isReceiving = (): Promise<boolean> => bridge.call('isReceiving');
     const areWindowsOverfull = (): Promise<boolean> => bridge.call('areWindowsOverfull');

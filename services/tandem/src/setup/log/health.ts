@@ -1,10 +1,10 @@
 import { OUT_OF_SPACE, type WriteObserver } from '@tandem/log';
 import type { EmbeddedLog } from '@tandem/log/embedded';
-import { takePasses } from '@tandem/remote-write/passes';
 import { describeError } from '@tandem/runtime/errors';
 import type { ReadinessCheck } from '@tandem/runtime/server';
 import { counter, gauge, type Instruments, type LogFields, type Metrics } from '@tandem/runtime/telemetry';
 
+import { BODY_METRICS, publishBodyPasses } from './body-passes.ts';
 import { awaitedConsumers, SpaceMeter } from './space.ts';
 
 export const LOG_METRICS = {
@@ -22,11 +22,7 @@ export const LOG_METRICS = {
     help: 'Requests that the services of this process have sent to Kafka, by their name in its protocol.',
     labels: ['request'],
   }),
-  bodyPasses: counter({
-    name: 'tandem_log_body_passes_total',
-    help: 'Times that this process has read a whole body of samples, by the kind of pass (decompress, walk or compress).',
-    labels: ['pass'],
-  }),
+  ...BODY_METRICS,
   lastingErrors: counter({
     name: 'tandem_log_lasting_errors_total',
     help: 'Kafka requests that failed with a persistent error such as a missing ACL, by operation (append, read, group or describe).',
@@ -85,9 +81,7 @@ export class LogHealth {
     this.#metrics.damagedBatches.inc(0);
     this.#metrics.replacedTopics.inc(0);
     this.#metrics.harmfulSettings.set(0);
-    metrics.beforeRender(() => {
-      for (const [pass, count] of Object.entries(takePasses())) this.#metrics.bodyPasses.inc({ pass }, count);
-    });
+    publishBodyPasses(metrics);
   }
 
   readonly report = (operation: string, { message }: Error): void => {
