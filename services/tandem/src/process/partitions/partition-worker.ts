@@ -7,6 +7,7 @@ import { App, onStop } from '@tandem/runtime/lifecycle';
 import { createLogger, createMetrics, type Logger } from '@tandem/runtime/telemetry';
 import { followSpread } from '@tandem/topics/setup';
 
+import { publishBodyPasses } from '../../setup/log/body-passes.ts';
 import { openLog } from '../../setup/log/drivers.ts';
 import { echoesFullDisk, LogHealth } from '../../setup/log/health.ts';
 import { behindGate, logGate } from '../../setup/log/stream-gate.ts';
@@ -27,6 +28,7 @@ async function create(setup: ThreadSetup): Promise<Omit<PartitionWorker, 'create
   const given = fromCloneable(setup.config);
   const logger = createLogger({ ...given.log, isEcho: echoesFullDisk }).child({ thread: number });
   const metrics = createMetrics({ version: VERSION, processMetrics: false });
+  publishBodyPasses(metrics);
   const health = new LogHealth(metrics);
   const ofLog = logger.child({ component: 'log' });
   const { config, onLayout } = followSpread(given, ofLog);

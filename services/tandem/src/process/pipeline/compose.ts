@@ -9,6 +9,7 @@ import { type ReloadAnswer, reloadRoute } from '@tandem/runtime/server';
 import { followSpread, layoutWatch } from '@tandem/topics/setup';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
+import { publishBodyPasses } from '../../setup/log/body-passes.ts';
 import { instancesTopicOf } from '../../setup/log/drivers.ts';
 import { needsOf, type Readers } from '../../setup/log/needs.ts';
 import { requiredTopics } from '../../setup/log/window-topics.ts';
@@ -42,6 +43,7 @@ export async function composeProcess(options: ProcessOptions): Promise<TandemPro
   const assembled = await assembleProcess({ ...options, services, onLayout, needs: needsOf(readers) }, (core) =>
     pipelineParts(core, { ...options, config, readConfig }, readers),
   );
+  publishBodyPasses(options.metrics);
   const { app, server, health } = assembled;
   server.addReadiness('process', () => (app.state === 'running' ? undefined : `the process is ${app.state}`));
   server.addReadiness('kafka', health.readiness);

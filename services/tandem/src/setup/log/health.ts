@@ -4,7 +4,6 @@ import { describeError } from '@tandem/runtime/errors';
 import type { ReadinessCheck } from '@tandem/runtime/server';
 import { counter, gauge, type Instruments, type LogFields, type Metrics } from '@tandem/runtime/telemetry';
 
-import { BODY_METRICS, publishBodyPasses } from './body-passes.ts';
 import { awaitedConsumers, SpaceMeter } from './space.ts';
 
 export const LOG_METRICS = {
@@ -22,7 +21,6 @@ export const LOG_METRICS = {
     help: 'Requests that the services of this process have sent to Kafka, by their name in its protocol.',
     labels: ['request'],
   }),
-  ...BODY_METRICS,
   lastingErrors: counter({
     name: 'tandem_log_lasting_errors_total',
     help: 'Kafka requests that failed with a persistent error such as a missing ACL, by operation (append, read, group or describe).',
@@ -81,7 +79,6 @@ export class LogHealth {
     this.#metrics.damagedBatches.inc(0);
     this.#metrics.replacedTopics.inc(0);
     this.#metrics.harmfulSettings.set(0);
-    publishBodyPasses(metrics);
   }
 
   readonly report = (operation: string, { message }: Error): void => {
