@@ -29,7 +29,10 @@ const SEEDED = 'testSeed|testRuns|fast-check';
 function chaosStep(seed: number): ReleaseCheck {
   const files =
     'test/chaos/members test/chaos/outages test/chaos/brokers test/chaos/kills test/chaos/namespaces kill.chaos';
-  return { title: 'Chaos', command: `TANDEM_SEED=${seed} TANDEM_RUNS=2 npm test -- --lane=chaos ${files}` };
+  return {
+    title: 'Chaos',
+    command: `TANDEM_SEED=${seed} TANDEM_RUNS=2 npm test -- --lane=chaos --lane=release ${files}`,
+  };
 }
 
 /** It starts dozens of processes, so it too has the machine to itself. */
