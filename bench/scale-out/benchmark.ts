@@ -20,7 +20,7 @@ export interface ScaleOutOptions extends ScaleOutLoad {
   readonly report: (line: string) => void;
 }
 
-/** The counter of the samples that each service has handled. */
+/** The benchmark reads these metrics to learn how many samples an instance of each service has handled. */
 const HANDLED: Readonly<Record<Member['service'], string>> = {
   ingest: 'tandem_ingest_samples_total',
   dedup: 'tandem_dedup_received_samples_total',
@@ -33,7 +33,7 @@ export async function benchScaleOut({ instances, report, ...load }: ScaleOutOpti
   const recordings = await recordExporters();
   const runs: ScaleOutRun[] = [];
   for (const count of instances) {
-    // Each run has a new broker, so that none has a warmer one than the others.
+    // A broker gets faster as Java compiles its code, so sharing one would favour the later runs.
     const run = await withBroker((broker) =>
       withInstallation(broker, count, (installation) => measure(installation, broker, recordings, load)),
     );

@@ -74,7 +74,7 @@ export function scaleOutTable(runs: readonly ScaleOutRun[]): string {
   return table(['instances', ...SERVICES, 'broker', 'total', '÷ first row', 'MiB', 'median delay ms'], rows);
 }
 
-/** Returns the CPU seconds per million samples of each service, and then the broker's. */
+/** Returns the CPU seconds that ingest, dedup, rollup, forward and the broker each spent on a million samples. */
 function costsOf(run: ScaleOutRun): readonly number[] {
   const own = SERVICES.map((service) => sumOf(membersOf(run, service).map(({ cpuSeconds }) => cpuSeconds)));
   return [...own, run.brokerSeconds].map((seconds) => (seconds * 1e6) / run.samples);

@@ -12,7 +12,7 @@ describeWith('a pair that tries Tandem, moves over and goes back', () => {
 
   const during = ({ fromMs, toMs }: Phase, server: keyof Move['times']): readonly number[] =>
     move.times[server].filter((ms) => ms >= fromMs && ms <= toMs).toSorted((a, b) => a - b);
-  /** A busy machine makes replica a skip scrapes, and Tandem rightly fills those from b. */
+  /** Whether replica `a` skipped a scrape there, as it does on a busy machine. Tandem then sends that of `b`. */
   const isFill = (ms: number): boolean => {
     const beforeMs = move.times.a.findLast((own) => own <= ms) ?? ms;
     const afterMs = move.times.a.find((own) => own >= ms) ?? ms;
