@@ -28,6 +28,9 @@ const HANDLED: Readonly<Record<Member['service'], string>> = {
   forward: 'tandem_forward_samples_total',
 };
 
+/** By this time every scrape target has been sent once, and the further instances join. */
+const FIRST_LOAD_MS = 35_000;
+
 /** Measures what the same load costs with more instances of each service on Kafka, and how evenly they share it. */
 export async function benchScaleOut({ instances, report, ...load }: ScaleOutOptions): Promise<ScaleOutResult> {
   const recordings = await recordExporters();
@@ -53,9 +56,10 @@ async function measure(
   const senders = new Senders([{ urls: writeUrls, protocol: 'v1' }]);
   const before = await sink.counts();
   const span = { series, startMs: Date.now(), durationMs: (warmUpSeconds + seconds) * 1000 };
+  const warmUp = Promise.all([delay(FIRST_LOAD_MS).then(installation.scaleOut), delay(warmUpSeconds * 1000)]);
   const [, run] = await Promise.all([
     senders.run(realRequests(recordings, { ...span, pairs: clusters, sizes: 'skewed' }), span.startMs),
-    delay(warmUpSeconds * 1000).then(() => watch(installation, broker, senders, seconds)),
+    warmUp.then(() => watch(installation, broker, senders, seconds)),
   ]);
   const { samplesOfOne } = senders.sent;
   // A timeout is left to the check that follows, which names both counts.

@@ -18,6 +18,8 @@ export interface Installation {
   /** One for each instance of ingest. */
   readonly writeUrls: readonly string[];
   readonly sink: NullSink;
+  /** Adds the remaining instances one after the other, as an operator does when the load has grown. */
+  readonly scaleOut: () => Promise<void>;
 }
 
 /** This is the default of `stream.partitions`. */
@@ -32,7 +34,7 @@ groups:
         expr: sum by (cluster) (rate(process_cpu_seconds_total[2m]))
 `;
 
-/** Runs some instances of each service, with one thread each, on a broker and a Redis. */
+/** Starts all instances of ingest and the first of each other service, with one thread each, on a broker and a Redis. */
 export async function withInstallation<T>(
   broker: KafkaProcess,
   instances: number,
@@ -49,13 +51,19 @@ export async function withInstallation<T>(
     await writeFile(join(backend.dir, 'rules.yml'), RULES);
     const config = backend.config + servicesConfig(sink);
     const members: Member[] = [];
-    for (const service of SERVICES.flatMap((each) => Array.from({ length: instances }, () => each))) {
-      const tandem = await launchCountedTandem({ command: service, config, dir: backend.dir });
-      ends.unshift(() => tandem.stop());
-      members.push({ service, tandem });
-    }
+    const launchUpTo = async (countOf: (service: Service) => number): Promise<void> => {
+      for (const service of SERVICES) {
+        while (members.filter((member) => member.service === service).length < countOf(service)) {
+          const tandem = await launchCountedTandem({ command: service, config, dir: backend.dir });
+          ends.unshift(() => tandem.stop());
+          members.push({ service, tandem });
+        }
+      }
+    };
+    await launchUpTo((service) => (service === 'ingest' ? instances : 1));
     const ingests = members.filter(({ service }) => service === 'ingest');
-    return await use({ members, sink, writeUrls: ingests.map(({ tandem }) => `${tandem.url}/api/v1/write`) });
+    const writeUrls = ingests.map(({ tandem }) => `${tandem.url}/api/v1/write`);
+    return await use({ members, sink, writeUrls, scaleOut: () => launchUpTo(() => instances) });
   } finally {
     await runAllSteps(ends);
   }

@@ -2,14 +2,24 @@ import { join } from 'node:path';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
-import { acquireKafka, type Kafka, kafka, launch, type LaunchedProcess, typeScriptArgs, until } from '@tandem/testing';
+import { whenAborted } from '@tandem/runtime/time';
+import {
+  acquireKafka,
+  type Kafka,
+  kafka,
+  launch,
+  type LaunchedProcess,
+  typeScriptArgs,
+  uniquePrefix,
+  until,
+} from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { parseAddress } from '../../src/kafka/cluster/brokers.ts';
 import { Cluster } from '../../src/kafka/cluster/cluster.ts';
 import { TransactionalProducer } from '../../src/kafka/group/transaction.ts';
 import { LogError } from '../../src/log-error.ts';
-import type { Log } from '../../src/log.ts';
+import type { JoinRequest, Log } from '../../src/log.ts';
 import { append, copyTopics, PARTITIONS, values } from './support/copy-topics.ts';
 import { openOn } from './support/kafka-harness.ts';
 import { SeverableSockets } from './support/severable-sockets.ts';
@@ -126,6 +136,31 @@ describeWith('members of a group', () => {
     expect(await values(log, names.output, 0)).toEqual(['first', 'second']);
     expect(await log.committed(names.group, names.input, 0)).toBe(2);
     cluster.close();
+  });
+
+  test('divide the busy partitions between them', async () => {
+    const log = open();
+    const topic = `${uniquePrefix('uneven')}in`;
+    await log.createTopics([{ name: topic, partitions: 4, policy: 'delete', maxRecordBytes: 100_000 }]);
+    const records = Array.from({ length: 100 }, (_, i) => ({
+      topic,
+      partition: i % 2,
+      key: null,
+      value: Buffer.of(i),
+    }));
+    await until(() => log.append(records), { what: 'an append' });
+    const request: JoinRequest = { group: topic, topics: [topic], onClaim: ({ signal }) => whenAborted(signal) };
+    const first = await log.join(request);
+    // A rebalance does without the loads if a busy machine delays the broker's answer, so the join may need repeating.
+    const takesBusyPartition = async (): Promise<boolean> => {
+      await until(() => first.assignment().length === 4, { what: 'all partitions at the first member' });
+      const second = await open().join(request);
+      await until(() => second.assignment().length === 2, { what: 'half of them at the second' });
+      const busy = second.assignment().filter(({ partition }) => partition < 2);
+      await second.leave();
+      return busy.length === 1;
+    };
+    await expect(until(takesBusyPartition, { what: 'one busy partition for each member' })).resolves.toBe(true);
   });
 
   test('fail to join for a topic that does not exist', async () => {

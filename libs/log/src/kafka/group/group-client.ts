@@ -1,10 +1,12 @@
 import type { TopicPartition } from '../../assignment.ts';
 import type { JoinRequest } from '../../log.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { Offsets } from '../read/offsets.ts';
 import type { BrokerConnection } from '../wire/connection.ts';
 import { BrokerError, expectOk } from '../wire/errors.ts';
 import { retry } from '../wire/retry.ts';
 import { decodeAssignment, decodeSubscription, encodeAssignment, encodeSubscription } from './consumer-protocol.ts';
+import { recentLoads, UNKNOWN_LOADS } from './partition-loads.ts';
 import type { SessionTimeout } from './session-timeout.ts';
 import { assignPartitions } from './sticky-assignor.ts';
 
@@ -21,6 +23,7 @@ const MEMBER_ID_REQUIRED = 79;
 /** Sends group requests to the coordinator. It uses a dedicated connection because JoinGroup blocks. */
 export class GroupClient {
   readonly #cluster: Cluster;
+  readonly #offsets: Offsets;
   readonly #group: string;
   readonly #topics: readonly string[];
   readonly #partitions: JoinRequest['partitions'];
@@ -34,8 +37,9 @@ export class GroupClient {
   #connection: BrokerConnection | undefined;
   #connecting: Promise<BrokerConnection> | undefined;
 
-  constructor(cluster: Cluster, { group, topics, partitions }: JoinRequest, timeouts: GroupTimeouts) {
+  constructor(cluster: Cluster, offsets: Offsets, { group, topics, partitions }: JoinRequest, timeouts: GroupTimeouts) {
     this.#cluster = cluster;
+    this.#offsets = offsets;
     this.#group = group;
     this.#topics = topics;
     this.#partitions = partitions;
@@ -103,7 +107,8 @@ export class GroupClient {
       for (let partition = 0; partition < leaders.length; partition++) partitions.push({ topic, partition });
     }
     const inUse = partitions.filter((source) => this.#isInUse(source));
-    return [...assignPartitions(subscriptions, inUse)].map(([memberId, assigned]) => ({
+    const loads = members.length > 1 ? await recentLoads(this.#offsets, inUse) : UNKNOWN_LOADS;
+    return [...assignPartitions(subscriptions, inUse, loads)].map(([memberId, assigned]) => ({
       memberId,
       memberAssignment: encodeAssignment(assigned),
     }));

@@ -36,9 +36,9 @@ export class GroupMembership implements Membership {
   constructor(context: GroupContext, request: JoinRequest) {
     this.#context = context;
     this.#request = request;
-    const { cluster, session, timeoutMs } = context;
+    const { cluster, offsets, session, timeoutMs } = context;
     const timeouts = { session, requestTimeoutMs: timeoutMs };
-    this.#client = new GroupClient(cluster, request, timeouts);
+    this.#client = new GroupClient(cluster, offsets, request, timeouts);
     this.#loop = this.#run();
   }
 

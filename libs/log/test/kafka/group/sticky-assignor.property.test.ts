@@ -83,3 +83,51 @@ describe('the sticky assignor', () => {
     expect([...shares.values()].flat()).toHaveLength(4);
   });
 });
+
+describe('with partitions of different loads', () => {
+  type Shares = ReturnType<typeof assignPartitions>;
+
+  function rebalanced(before: Shares, size: number, loads: readonly number[]): Shares {
+    return assignPartitions(
+      members(size, (i) => [...(before.get(`m${i}`) ?? [])]),
+      partitionsOf(loads.length),
+      new Map(loads.map((load, partition) => [partitionKey({ topic: TOPIC, partition }), load])),
+    );
+  }
+
+  function busiestOf(shares: Shares, loads: readonly number[]): number {
+    const totals = [...shares.values()].map((own) => own.reduce((sum, one) => sum + (loads[one.partition] ?? 0), 0));
+    return Math.max(...totals);
+  }
+
+  function movesBetween(before: Shares, after: Shares): number {
+    const had = (id: string, { partition }: TopicPartition): boolean =>
+      before.get(id)?.some((one) => one.partition === partition) === true;
+    return [...after].flatMap(([id, own]) => own.filter((one) => !had(id, one))).length;
+  }
+
+  test.each([
+    ['a second member joins', [1, 2], [9, 9, 1, 1], 10],
+    ['members join one after the other', [1, 2, 3, 4], [9, 9, 1, 1, 9, 9, 1, 1], 10],
+    ['all begin together', [2], [9, 1, 9, 1], 10],
+  ])('the heavy ones end up apart when %s', (_, sizes, loads, busiest) => {
+    let shares: Shares = new Map();
+    for (const size of sizes) shares = rebalanced(shares, size, loads);
+    expect(busiestOf(shares, loads)).toBe(busiest);
+  });
+
+  test('no more partitions move, and the busiest member has no more, than if the loads were unknown', () => {
+    const size = fc.integer({ min: 1, max: 6 });
+    fc.assert(
+      fc.property(fc.array(fc.nat(1000), { minLength: 1, maxLength: 24 }), size, size, (loads, first, second) => {
+        const unknown = loads.map(() => 0);
+        const before = rebalanced(new Map(), first, unknown);
+        const plain = rebalanced(before, second, unknown);
+        const weighed = rebalanced(before, second, loads);
+        expect(movesBetween(before, weighed)).toBeLessThanOrEqual(movesBetween(before, plain));
+        expect(busiestOf(weighed, loads)).toBeLessThanOrEqual(busiestOf(plain, loads));
+        expect([...weighed.values()].map((own) => own.length)).toEqual([...plain.values()].map((own) => own.length));
+      }),
+    );
+  });
+});
