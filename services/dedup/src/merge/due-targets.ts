@@ -67,18 +67,18 @@ function addScrape({ keys }: Due, key: number, { sent, run }: Stock, { open, vie
  * looks at the series only when one can have become overdue, which in a healthy pair is once in a grace period.
  */
 function hasOverdueSeries(target: EmittedTarget, view: OutputView): boolean {
-  const { table, situation } = view;
+  const { table, targets, situation } = view;
   const { clockMs } = situation;
   if (clockMs < target.watchFromMs) return false;
-  const rows = view.targets.rowsOf(target, view.isRunning);
   let watchFromMs = (progressOf(situation, situation.elected)?.reachedMs ?? -Infinity) + GRACE_MS;
   let sharedMs: number | undefined;
   let isOverdue = false;
   target.isSilent = target.hasData;
-  for (const row of rows) {
+  for (let row = target.firstRow; row >= 0; row = targets.rowAfter(row)) {
+    if (!view.isRunning(row)) continue;
     const seenMs = table.seenMs(row);
     const ownMs = table.intervalMs(row);
-    const intervalMs = ownMs || (sharedMs ??= medianOf(rows.map((other) => table.intervalMs(other))));
+    const intervalMs = ownMs || (sharedMs ??= usualIntervalMs(target, view));
     const lateMs = dueMs(seenMs, intervalMs);
     const silentMs = dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
     if (clockMs <= silentMs) target.isSilent = false;
@@ -89,4 +89,8 @@ function hasOverdueSeries(target: EmittedTarget, view: OutputView): boolean {
   }
   target.watchFromMs = watchFromMs;
   return isOverdue;
+}
+
+function usualIntervalMs(target: EmittedTarget, { table, targets, isRunning }: OutputView): number {
+  return medianOf(targets.rowsOf(target, isRunning).map((row) => table.intervalMs(row)));
 }

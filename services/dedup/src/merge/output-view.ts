@@ -156,7 +156,9 @@ export class OutputView {
   historyMs(): number {
     let oldestMs = Infinity;
     for (const key of this.targets.all.keys()) {
-      for (const row of this.liveRows(key)) oldestMs = Math.min(oldestMs, this.table.oldestMs(row));
+      for (let row = this.recent(key)?.firstRow ?? -1; row >= 0; row = this.targets.rowAfter(row)) {
+        if (this.isLive(row)) oldestMs = Math.min(oldestMs, this.table.oldestMs(row));
+      }
     }
     return oldestMs;
   }

@@ -23,7 +23,7 @@ export class EmittedTarget {
   /** The merge need not look for overdue series until its clock shows this, and whether it found all of them overdue. */
   watchFromMs = -Infinity;
   isSilent = false;
-  /** This belongs to `EmittedTargets`. */
+  /** Only `EmittedTargets` changes this. */
   firstRow = -1;
 
   note(timeMs: number, isData: boolean, { replica, seenMs }: Origin): void {
@@ -119,17 +119,22 @@ export class EmittedTargets {
     this.#linkedRows++;
   }
 
+  /** Returns the next row of the same target, or a negative number. Work on every series uses it to build no lists. */
+  rowAfter(row: number): number {
+    return (this.#next[row] ?? 0) - 2;
+  }
+
   /** Returns those rows of a target's series that pass a test, in no particular order. */
   rowsOf(target: EmittedTarget | undefined, isWanted: (row: number) => boolean): number[] {
     const rows: number[] = [];
-    for (let row = target?.firstRow ?? -1; row >= 0; row = (this.#next[row] ?? 0) - 2) {
+    for (let row = target?.firstRow ?? -1; row >= 0; row = this.rowAfter(row)) {
       if (isWanted(row)) rows.push(row);
     }
     return rows;
   }
 
   someRow(target: EmittedTarget | undefined, isWanted: (row: number) => boolean): boolean {
-    for (let row = target?.firstRow ?? -1; row >= 0; row = (this.#next[row] ?? 0) - 2) if (isWanted(row)) return true;
+    for (let row = target?.firstRow ?? -1; row >= 0; row = this.rowAfter(row)) if (isWanted(row)) return true;
     return false;
   }
 
@@ -138,7 +143,7 @@ export class EmittedTargets {
     const { table } = this;
     const owners = new Array<EmittedTarget | undefined>(table.size);
     for (const target of this.all.values()) {
-      for (let row = target.firstRow; row >= 0; row = (this.#next[row] ?? 0) - 2) owners[row] = target;
+      for (let row = target.firstRow; row >= 0; row = this.rowAfter(row)) owners[row] = target;
       target.firstRow = -1;
     }
     const kept = Array.from(owners).filter((_, row) => table.isSeenSince(row, beforeMs));
