@@ -133,6 +133,11 @@ export class Registrar {
       logger.info({ target, group, unsentFrom }, 'target is no longer configured, and the log keeps no samples for it');
     } else if (former.name !== target)
       logger.info({ target, was: former.name, group }, 'target renamed; it continues where it was');
+    else if (former.isRemoved && startFrom !== '')
+      logger.warn(
+        { target, group, startFrom },
+        'target is back with its old start_from, so it continues where it was; change its name and start_from to begin anew',
+      );
     else if (former.isRemoved) logger.info({ target, group }, 'target is back; it continues where it was');
     else if (startFrom !== '' && startFrom !== former.startFrom)
       logger.warn({ target }, 'start_from does not move a target that has begun; change its name too to begin anew');

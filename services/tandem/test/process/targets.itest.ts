@@ -6,7 +6,7 @@ import { readTargetRegistry } from '@tandem/admin/log/target-registry';
 import { createForward } from '@tandem/forward';
 import { listRejects, retryRejects } from '@tandem/forward/replay';
 import { type RepartitionedLog, topicSettings } from '@tandem/log';
-import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { createMetrics, type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { acquireKafka, type Kafka, kafka, tempDir, uniquePrefix, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 import { consumersOf, partitionLag } from '@tandem/topics';
@@ -32,6 +32,8 @@ function changes(driver: 'embedded' | 'kafka'): void {
   const first = new Store();
   const second = new Store();
   const instances: ReturnType<typeof createForward>[] = [];
+  const warnings: string[] = [];
+  const logger: Logger = { ...NO_LOGGER, warn: (_fields, message) => void warnings.push(message) };
   let server: Kafka | undefined;
   let log: RepartitionedLog;
 
@@ -44,7 +46,7 @@ function changes(driver: 'embedded' | 'kafka'): void {
 
   function contextOf(targets: readonly object[]) {
     const settings = forwardSettings(configOf(targets));
-    return { log, settings, groupPrefix: prefix, logger: NO_LOGGER, userAgent: 'test', now: Date.now };
+    return { log, settings, groupPrefix: prefix, logger, userAgent: 'test', now: Date.now };
   }
 
   async function start(...targets: readonly object[]): Promise<void> {
@@ -143,5 +145,22 @@ function changes(driver: 'embedded' | 'kafka'): void {
     await start({ name: 'timed', url: `${first.url}?2`, start_from: time }, { name: 'all', url: `${second.url}?2` });
     expect(await arrived(first, 'f')).toEqual(['f']);
     expect(await arrived(second, 'f')).toEqual(['refused', 'a', 'b', 'c', 'd', 'e', 'f']);
+  });
+
+  test('one that is put back with its old start gets what it has missed, and the operator is warned', async () => {
+    const kept = { name: 'all', url: `${second.url}?2` };
+    const returning = { name: 'returning', url: `${first.url}?3`, start_from: 'now' };
+    await stopAll();
+    await start(kept, returning);
+    await write('g');
+    await arrived(first, 'g');
+    await stopAll();
+    await start(kept);
+    await write('h');
+    await arrived(second, 'h');
+    await stopAll();
+    await start(kept, returning);
+    expect(await arrived(first, 'h')).toEqual(['h']);
+    expect(warnings).toContainEqual(expect.stringContaining('back with its old start_from'));
   });
 }
