@@ -144,7 +144,7 @@ export class QueryClient {
       if ('value' in outcome) return outcome;
       const problem = oneLine(this.#redactor.redact(outcome.problem));
       if (outcome.tooMuch !== undefined && isDivisible) {
-        if (outcome.tooMuch === 'slow') onRetry(`${problem}; its range is divided`);
+        if (outcome.tooMuch === 'slow') onRetry(problem);
         return { tooMuch: outcome.tooMuch };
       }
       const waitMs = RETRY_WAITS_MS[attempt];

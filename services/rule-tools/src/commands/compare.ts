@@ -115,8 +115,7 @@ function connect(args: CompareArguments, span: Span, version: string, signal: Ab
       headers: tenantHeaderOf(TENANCY, http, tenants[at]),
       userAgent: `tandem/${version}`,
       now: Date.now,
-      onRetry: (problem) =>
-        process.stderr.write(`warning: ${name}: ${printable(problem.replace('; its range is divided', ''))}\n`),
+      onRetry: (problem) => process.stderr.write(`warning: ${name}: ${printable(problem)}\n`),
     });
     return new Server(name, client, span);
   });

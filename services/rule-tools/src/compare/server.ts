@@ -25,6 +25,7 @@ export class Server {
   readonly name: string;
   readonly #client: QueryClient;
   readonly #span: Span;
+  #configuration: Promise<string | undefined> | undefined;
   #isMetricsQl: Promise<boolean> | undefined;
 
   /** @param span what is read, which is wider than what is judged */
@@ -40,7 +41,8 @@ export class Server {
 
   /** Prometheus adds these to what it sends, but not to its own answers. Other servers have none. */
   async externalLabels(): Promise<readonly Label[]> {
-    const [document] = documentsIn((await this.#client.configuration()) ?? '');
+    this.#configuration ??= this.#client.configuration();
+    const [document] = documentsIn((await this.#configuration) ?? '');
     if (document?.read.ok !== true) return [];
     const labels = fieldsOf(fieldsOf(fieldsOf(document.read.value).get('global')).get('external_labels'));
     return Array.from(labels, ([name, value]) => ({ name, value: String(value) })).filter(({ value }) => value !== '');

@@ -131,7 +131,7 @@ export function ruleWarnings(rule: TestedRule, { logBeginsMs = -Infinity, range 
     ...unmatched.map((selector) => `no series matches ${selector}`),
     ...(reachMs > LOOKBACK_MS && fullMs > range.fromMs
       ? [
-          `it looks back ${formatSpan(reachMs)}, so ${until} samples from before the log begins: a backtest reads no stored long windows`,
+          `it looks back ${formatSpan(reachMs)}, so ${until} samples from before the log begins: a backtest reads only the log`,
         ]
       : []),
   ];

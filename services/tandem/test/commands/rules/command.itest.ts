@@ -70,7 +70,7 @@ test('"rules backtest" reads the log of a running Tandem, and says what it lacks
     expect(output).toMatch(new RegExp(`the log does not reach back to \\S+: its samples begin at ${time(0)}`, 'u'));
     expect(output).toContain('no series matches {__name__="upp"}');
     expect(output).toContain('it looks back 1d, so all its results lack samples');
-    expect(output).toContain('a backtest reads no stored long windows');
+    expect(output).toContain('a backtest reads only the log');
     const aggregations = write('aggregations.yml', [{ match: 'up', interval: '1m', outputs: ['max'] }]);
     const reader = write('reader.yml', { groups: [{ name: 'g', rules: [{ alert: 'Low', expr: 'up:1m_max < 1' }] }] });
     const aggregating = write('aggregating.yaml', { ...config, rollup: { stream_aggregation_files: [aggregations] } });
