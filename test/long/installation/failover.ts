@@ -49,9 +49,11 @@ export function judgeFailover(run: Run): Failover {
     const rate = appRate(plan.windowMs);
     const ageOf = (answers: Answers, way: Way): number => world.clock(answers.atMs) - lowestOf(answers[way]);
     // Prometheus 2 and 3 spell `le` differently, so dedup uses the standby's histograms only once it has elected it.
-    const limit = cluster === UPGRADE.name ? MAX_MIXED_AGE_SECONDS : MAX_AGE_SECONDS;
+    // A sample of that age is the only one in the range, so such a pair's rate may be empty while the plain way's is.
+    const isMixed = cluster === UPGRADE.name;
+    const limit = isMixed ? MAX_MIXED_AGE_SECONDS : MAX_AGE_SECONDS;
     check(APP_CLOCK, `is over ${limit} s old`, (answers) => ageOf(answers, 'tandem') > limit);
-    check(rate, 'is empty', ({ tandem }) => lowestOf(tandem) === -Infinity);
+    check(rate, 'is empty', ({ tandem, plain }) => isEmpty(tandem) && !(isMixed && isEmpty(plain)));
     const worstOf = (way: Way): Worst => {
       const rates = during(rate).map((answers) => lowestOf(answers[way]));
       return {
@@ -63,6 +65,10 @@ export function judgeFailover(run: Run): Failover {
     return { cluster, tandem: worstOf('tandem'), plain: worstOf('plain') };
   });
   return { pairs, findings };
+}
+
+function isEmpty(answer: Answer): boolean {
+  return lowestOf(answer) === -Infinity;
 }
 
 /** Returns minus infinity if an instance is missing. */

@@ -50,7 +50,8 @@ without a replica label took through it. That was ${medianMs} ms at the median a
 outlast Tandem's extra time. The cells count answers, live and afterwards.`,
     answersTable(outcome.verdicts),
     `After the kill of the elected replica, an application's newest sample may be ${MAX_AGE_SECONDS} s old, and its
-rate of 1 must not be empty. The plain way's figures are in brackets.`,
+rate of 1 must not be empty. The pair of Prometheus 2 and 3 waits for the election, so its rate may be empty while the
+plain way's is. The plain way's figures are in brackets.`,
     failoverTable(failover),
     ...rulesBlocks(run, rules),
     `A third store gets every job without pod and instance. An answer of it is wrong if it is over ${100 * TOLERANCE}% from
