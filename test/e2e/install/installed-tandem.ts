@@ -60,6 +60,11 @@ export function testInstalledTandem(user: User, commit: () => string): void {
     expect(notices.map(read).join('')).toContain('For Zstandard software');
   });
 
+  test('carries the alerting rules for Tandem itself', () => {
+    const rules = files().filter((file) => file.endsWith('tandem-ha/deploy/prometheus/tandem.rules.yml'));
+    expect(rules.map(read).join('')).toContain('alert: Tandem');
+  });
+
   test('checks a configuration', async () => {
     expect(await user.run('tandem', ['check', 'config', 'tandem.yaml'])).toContain('tandem.yaml');
   });

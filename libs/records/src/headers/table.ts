@@ -18,7 +18,7 @@ import {
 } from './types.ts';
 
 /** The first build that wrote a header. `next` is the coming release. */
-type Release = '3a42f4e' | 'b42d96ef' | '5a7df2f6' | '7b0213ac' | 'next';
+type Release = '3a42f4e' | 'b42d96ef' | '5a7df2f6' | '7b0213ac' | '0.5.0' | 'next';
 
 /** `commands` includes the console. A build is named if no later one reads the header. */
 type Party = 'all' | 'ingest' | 'dedup' | 'audit' | 'forward' | 'rollup' | 'alerts' | 'commands' | Release;
@@ -72,7 +72,7 @@ export const HEADER_GROUPS = {
     replica: header('replica', TEXT, '3a42f4e', ['all']).means(
       'The replica that sent the samples, which may be a standby.',
     ),
-    guest: header('guest', FLAG, 'next', ['ingest', 'dedup', 'rollup']).means(
+    guest: header('guest', FLAG, '0.5.0', ['ingest', 'dedup', 'rollup']).means(
       'The sender of another cluster has scraped its series. A heartbeat about such records has it too.',
     ),
     shard: header('shard', NUMBER, '3a42f4e', ['all']).means('The shard, if the cluster is spread.'),
@@ -87,14 +87,14 @@ export const HEADER_GROUPS = {
     receivedAtMs: header('received-at', TIME, '3a42f4e', ['all']).means('When the request arrived, by ingest’s clock.'),
   }),
   agent: group('A record about a single agent in `samples`, `deduped` or `clusters`', ['ingest', 'dedup'], {
-    agent: header('agent', TEXT, 'next', ['dedup', 'rollup', 'commands']).means(
+    agent: header('agent', TEXT, '0.5.0', ['dedup', 'rollup', 'commands']).means(
       'The cluster label of a sender without a replica label. Every partition gets a record for each request with an `up`.',
     ),
-    agentFromMs: header('agent-min-ts', TIME, 'next', ['dedup', 'rollup']).means(
+    agentFromMs: header('agent-min-ts', TIME, '0.5.0', ['dedup', 'rollup']).means(
       'The oldest sample of the whole request, not counting stale markers.',
     ),
-    agentUntilMs: header('agent-max-ts', TIME, 'next', ['dedup', 'rollup']).means('The newest such sample.'),
-    agentNews: header('agent-news', keyIn(AGENT_NEWS), 'next', ['dedup', 'rollup']).means(
+    agentUntilMs: header('agent-max-ts', TIME, '0.5.0', ['dedup', 'rollup']).means('The newest such sample.'),
+    agentNews: header('agent-news', keyIn(AGENT_NEWS), '0.5.0', ['dedup', 'rollup']).means(
       '`up` if the request has one, `leaving` if it has only markers. `shared`, `ended` and `retired` end the clock.',
     ),
   }),
@@ -160,10 +160,10 @@ export const HEADER_GROUPS = {
     watermarkMs: header('watermark', TIME, '3a42f4e', ['dedup', 'rollup']).means(
       'The partition’s latest watermark. A record of the kind `watermark` has no value, and may tell of a cluster or a loss.',
     ),
-    retired: header('retired', TEXT, 'next', ['dedup', 'rollup']).means(
+    retired: header('retired', TEXT, '0.5.0', ['dedup', 'rollup']).means(
       'On a barrier or a repeat of the latest watermark, the `tenant/cluster` that an operator has retired.',
     ),
-    lostUntilMs: header('lost-until-ts', TIME, 'next', ['rollup']).means(
+    lostUntilMs: header('lost-until-ts', TIME, '0.5.0', ['rollup']).means(
       'On a repeat of the latest watermark, the log time before which unread records of `samples` were gone.',
     ),
     ownWatermarkMs: header('own-watermark', TIME, '7b0213ac', ['rollup']).means(
@@ -198,7 +198,7 @@ export const HEADER_GROUPS = {
     unorderedReplicas: header('unordered', TEXT, '5a7df2f6', ['dedup']).means(
       'Whether each replica’s requests overtake each other, if those of any do.',
     ),
-    electedFromMs: header('elected-from-ts', BOUND, 'next', ['dedup']).means(
+    electedFromMs: header('elected-from-ts', BOUND, '0.5.0', ['dedup']).means(
       'The arrival of the last record of the replica that was elected before. No series starts with an earlier record.',
     ),
     filledSeries: header('filled-series', NUMBER, '5a7df2f6', ['dedup']).means(
@@ -207,13 +207,13 @@ export const HEADER_GROUPS = {
     unheardMs: header('unheard-ms', NUMBER, '7b0213ac', ['dedup', 'rollup', 'commands']).means(
       'For how long a silent cluster has sent nothing while Tandem could receive.',
     ),
-    ownHeardAtMs: header('own-ts', NUMBER, 'next', ['dedup', 'rollup', 'commands']).means(
+    ownHeardAtMs: header('own-ts', NUMBER, '0.5.0', ['dedup', 'rollup', 'commands']).means(
       'When its own senders were last heard, if it has had guests. It is 0 if it has nothing but guests.',
     ),
-    ownPausesMs: header('own-pauses-ms', TEXT, 'next', ['dedup']).means(
+    ownPausesMs: header('own-pauses-ms', TEXT, '0.5.0', ['dedup']).means(
       'The recent pauses of its own senders or of a single agent, with commas between them.',
     ),
-    witness: header('witness', NUMBER, 'next', ['dedup']).means(
+    witness: header('witness', NUMBER, '0.5.0', ['dedup']).means(
       'The hash of a target of its own senders, as long as they have sent no `up`.',
     ),
   }),
@@ -232,10 +232,10 @@ export const HEADER_GROUPS = {
     lanes: header('lanes', TEXT, '7b0213ac', ['rollup']).means(
       'The tenants or clusters that are behind, in JSON. On a snapshot, that it repeats all clusters.',
     ),
-    lost: header('lost', TEXT, 'next', ['rollup']).means(
+    lost: header('lost', TEXT, '0.5.0', ['rollup']).means(
       'The times whose samples the evaluation would read and the log has lost, in JSON.',
     ),
-    waits: header('waits', TEXT, 'next', ['rollup', 'commands']).means(
+    waits: header('waits', TEXT, '0.5.0', ['rollup', 'commands']).means(
       'Why lanes are more than an interval behind, in JSON.',
     ),
     withheld: header('withheld', FLAG, '5a7df2f6', ['rollup']).means(
@@ -253,7 +253,7 @@ export const HEADER_GROUPS = {
     ),
   }),
   windowIndex: group('Parts in `window-index`', ['rollup'], {
-    partBytes: header('part-bytes', COUNT, 'next', ['rollup']).means('The size of the part’s values in `windows`.'),
+    partBytes: header('part-bytes', COUNT, '0.5.0', ['rollup']).means('The size of the part’s values in `windows`.'),
   }),
   rejected: group('The record inside a reject', ['forward'], {
     relabeled: header('relabeled', FLAG, 'b42d96ef', ['forward']).means(
