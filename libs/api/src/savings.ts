@@ -79,7 +79,7 @@ export function describeCertainty({ queries, files }: Pick<Savings, 'queries' | 
 
 /** How the answers of every aggregate differ, also to a query that is not named as changed. */
 export const ALWAYS_DIFFERS =
-  'Aggregates answer about one scrape and 8 seconds later. When a counter becomes aggregated, its rate is too low for one range, or on VictoriaMetrics up to twice too high. It peaks once if the counter goes raw again. A range that spans both changes counts the time between them twice.';
+  'Aggregates answer about one scrape and 8 seconds later. When a counter becomes aggregated, its rate is too low for one range, or on VictoriaMetrics up to twice too high. It peaks once if the counter goes raw again. A range that spans both changes counts the time between them twice. On VictoriaMetrics, a rate can also be 30 % off while its range covers a pod’s gap.';
 
 export interface Savings {
   readonly series: number;
