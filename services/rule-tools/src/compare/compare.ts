@@ -9,7 +9,7 @@ import { selectorText } from '@tandem/rollup/backfill';
 
 import { type ComparedSeries, type Copy, type Span, within } from './copy.ts';
 import { Disagreements } from './disagreements.ts';
-import type { ValueCounts } from './judge-values.ts';
+import { LOOPBACK, type ValueCounts } from './judge-values.ts';
 import { type Fault, hasSharedGap, judgeSeries, lacksOf } from './judge.ts';
 import { type GivenLabels, Naming } from './naming.ts';
 import { type Queries, selectorsOf } from './queries.ts';
@@ -66,7 +66,7 @@ export async function compare(task: CompareTask): Promise<Comparison> {
   const range = { fromMs: lateMs ?? task.range.fromMs, toMs: task.range.toMs };
   const compared = sample.series.filter((series) => isComparable(series, range));
   const extra = sample.series.filter((series) => series.references.length === 0 && countIn(series.stored, range) > 0);
-  const { findings, values, inTransit, disputed } = await judgeAll(compared, { ...task, range }, naming);
+  const { findings, values, inTransit, disputed, denser } = await judgeAll(compared, { ...task, range }, naming);
   const faulty = new Set(findings.filter(({ server }) => server === store.name).map(({ labels }) => labels));
   const isAmong = (labels: readonly Label[], some: CompareTask['match']): boolean =>
     some.some((selector) => matchesAll(naming.withoutIgnored(selector), labels));
@@ -90,6 +90,10 @@ export async function compare(task: CompareTask): Promise<Comparison> {
     doubts.push(
       `${inTransit} series lack samples of the last 3 minutes, which may still be on their way. Run this again later.`,
     );
+  if (denser > 0)
+    doubts.push(
+      `${denser} series have more samples in ${store.name} than in the references. They are doubled, unless a reference thins them out, as -dedup.minScrapeInterval does. Compare with the replicas to tell.`,
+    );
   const servers = [...references, store].map((server) => summaryOf(server, compared, range, naming));
   for (const { name, series } of compared.length === 0 ? [] : servers.slice(0, -1)) {
     if (series === 0)
@@ -106,6 +110,7 @@ export async function compare(task: CompareTask): Promise<Comparison> {
     notes.push(
       `Not held against ${store.name}: ${disputed} series that a healthy replica seems not to have had either.`,
     );
+  notes.push(...loopbackNotes(findings.filter(({ server }) => server === store.name)));
   if (extra.length > 0)
     notes.push(`${extra.length} more series of these metrics are only in ${store.name}, and were not judged.`);
   const queries = (task.queries?.read ?? []).map((query) => {
@@ -137,6 +142,8 @@ interface Judged extends Pick<Comparison, 'findings' | 'values'> {
   /** The numbers of series whose gaps are not held against the store. */
   readonly inTransit: number;
   readonly disputed: number;
+  /** The number of series that look doubled, where no replica can confirm it. */
+  readonly denser: number;
 }
 
 async function judgeAll(
@@ -148,21 +155,25 @@ async function judgeAll(
   // Unless both replicas can be asked, the store has to speak for the one that it follows.
   const replicas = references.filter((server) => naming.isReplica(server));
   const witnesses = replicas.length > 1 ? replicas : [...replicas, store];
+  // Two references without external labels are taken for a pair that has none.
+  const hasOnlyStore = replicas.length === 0 && references.length === 1;
   const isDisputed = async (series: ComparedSeries, lack: Fault): Promise<boolean> =>
     (await Promise.all(witnesses.map((server) => disagreements.didNotSee(server, series, lack)))).includes(true);
   const findings: Finding[] = [];
   const values = { equal: 0, plausible: 0, unchecked: 0, different: 0 };
   const inTransit = new Set<ComparedSeries>();
   const disputed = new Set<ComparedSeries>();
+  let denser = 0;
   for (const series of all) {
     const { labels } = series;
     const judged = judgeSeries(series, range);
     for (const key of ['equal', 'plausible', 'unchecked', 'different'] as const) values[key] += judged.values[key];
-    for (const fault of judged.faults) {
+    for (const { needsReplica = false, ...fault } of judged.faults) {
       const isLack = fault.kind === 'gap' || fault.kind === 'missing';
       const isOpen =
         (isLack || fault.kind === 'lingers') && countIn(series.stored, { fromMs: fault.toMs, toMs: Infinity }) === 0;
-      if (isLack && (await isDisputed(series, fault))) disputed.add(series);
+      if (needsReplica && hasOnlyStore) denser++;
+      else if (isLack && (await isDisputed(series, fault))) disputed.add(series);
       else if (isOpen && fault.fromMs > nowMs - IN_TRANSIT_MS) inTransit.add(series);
       else findings.push({ ...fault, server: store.name, labels });
     }
@@ -176,7 +187,16 @@ async function judgeAll(
       }
     }
   }
-  return { findings, values, inTransit: inTransit.size, disputed: disputed.size };
+  return { findings, values, inTransit: inTransit.size, disputed: disputed.size, denser };
+}
+
+function loopbackNotes(findings: readonly Finding[]): readonly string[] {
+  const gaps = findings.filter(({ kind, labels }) => kind === 'gap' && LOOPBACK.test(labelValue(labels, 'instance')));
+  if (gaps.length === 0) return [];
+  const series = new Set(gaps.map(({ labels }) => labels)).size;
+  return [
+    `${series} series with gaps come from a loopback address. If each replica scrapes itself there, one cannot fill the gaps of the other. Let both replicas scrape both by their host names.`,
+  ];
 }
 
 /** A single sample that the store lacks proves nothing, because the other replica may never have seen the series. */

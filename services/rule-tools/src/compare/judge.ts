@@ -21,6 +21,8 @@ export const FAULT_KINDS = ['missing', 'doubled', 'different', 'gap', 'vanishes'
 export interface Fault extends Span {
   readonly kind: (typeof FAULT_KINDS)[number];
   readonly detail: string;
+  /** Whether it holds only if the references have kept every scrape. */
+  readonly needsReplica?: boolean;
 }
 
 /** Where a store changes replicas, two samples may be 1.5 intervals apart. The rest allows for late scrapes. */
@@ -70,7 +72,9 @@ export function lacksOf(own: readonly Copy[], others: readonly Copy[], range: Sp
     const isBridged = others.some(
       (other) => runsThrough(other.timesMs, hole, allowedMs) || hasEveryScrape(other, hole, pace),
     );
-    const lacking = isBridged ? inside : within(inside, widened(hole, -allowedMs));
+    const isOutage = Number.isFinite(widthMs) && own.every(({ hiddenAtMs }) => within(hiddenAtMs, hole).length === 0);
+    const isCertain = isBridged || (isOutage && others.some((other) => continuesInto(other, hole, pace)));
+    const lacking = isCertain ? inside : within(inside, widened(hole, -allowedMs));
     if (Number.isFinite(widthMs)) return faultAt('gap', lacking, `no sample for ${Math.round(widthMs / 1000)}s`);
     return faultAt('gap', lacking, at === 0 ? 'it begins late' : 'it ends early');
   });
@@ -80,6 +84,14 @@ export function lacksOf(own: readonly Copy[], others: readonly Copy[], range: Sp
 function hasEveryScrape({ timesMs }: Copy, hole: Span, { isSteady, longestMs }: Pace): boolean {
   const steps = stepsOf([hole.fromMs, ...within(timesMs, hole), hole.toMs]);
   return isSteady && steps.every((stepMs) => stepMs <= 1.01 * longestMs);
+}
+
+/** Returns whether a copy has the very sample at one edge of a hole, and also that sample's neighbour in the hole. */
+function continuesInto({ timesMs }: Copy, hole: Span, { isSteady, longestMs }: Pace): boolean {
+  const hasBoth = (edgeMs: number, neighbourMs: number): boolean =>
+    within(timesMs, moment(edgeMs)).length > 0 &&
+    within(timesMs, widened(moment(neighbourMs), longestMs / 100)).length > 0;
+  return isSteady && (hasBoth(hole.fromMs, hole.fromMs + longestMs) || hasBoth(hole.toMs, hole.toMs - longestMs));
 }
 
 export function hasSharedGap({ references, stored }: ComparedSeries, range: Span): boolean {
@@ -102,8 +114,11 @@ function doublesOf({ references, stored }: ComparedSeries, range: Span): readonl
   const crowded = stored.flatMap(({ timesMs }) => crowdedTimes([...new Set(within(timesMs, range))], references));
   return [
     ...faultAt('doubled', overlaps, `${stored.length} copies differ only in a replica label or an ignored one`),
-    ...faultAt('doubled', crowded, 'more samples than one replica scrapes'),
     ...faultAt('doubled', repeats, 'the same timestamp more than once'),
+    ...faultAt('doubled', crowded, 'more samples than one replica scrapes').map((fault) => ({
+      needsReplica: true,
+      ...fault,
+    })),
   ].slice(0, 1);
 }
 

@@ -99,6 +99,8 @@ function many(at: readonly number[], more: Labels = {}): SeriesInput[] {
   );
 }
 
+const SELF = { instance: 'localhost:9090' };
+
 function scraped(phase: number): SeriesInput[] {
   const metrics = ['up', 'whole', 'lost', 'gapped', 'merged', 'paired', 'hidden', 'late', 'behind', 'relabelled'];
   return [
@@ -106,6 +108,7 @@ function scraped(phase: number): SeriesInput[] {
     ...['ended', 'unended'].map((metric) => series(metric, seconds(phase, 200), {}, [210 + phase])),
     ...many(seconds(phase)),
     series('up', [...seconds(phase, 200), ...seconds(300 + phase)], { job: 'paused' }),
+    series('of_itself', seconds(phase), SELF),
     series('own_cluster', seconds(phase), { cluster: 'own' }),
   ];
 }
@@ -116,6 +119,7 @@ const STORED = [
   series('whole', [...seconds(0, 300), ...seconds(319)], EU),
   series('lost', seconds(0), { cluster: 'us' }),
   series('gapped', [...seconds(0, 300), ...seconds(349)], EU),
+  series('of_itself', [...seconds(0, 300), ...seconds(349)], { ...EU, ...SELF }),
   series('merged', [...seconds(0), ...seconds(4)], EU),
   series('paired', seconds(0), { ...EU, side: 'a' }),
   series('paired', seconds(4), { ...EU, side: 'b' }),
@@ -149,10 +153,15 @@ withStores('tandem compare', () => {
       series('ALERTS', seconds(4, 200)),
       series('unreached', seconds(4), { instance: 'far:80' }),
     ]);
-    await start('prometheus', {}, [...STORED, histogram('native', [1, 2], EU), histogram('shifted', [2, 1], EU)]);
+    await start('prometheus', {}, [
+      ...STORED,
+      series('thinned', [...seconds(0), ...seconds(5), ...seconds(10)], EU),
+      histogram('native', [1, 2], EU),
+      histogram('shifted', [2, 1], EU),
+    ]);
     const victoria = await launchVictoriaMetrics();
     peers.set('victoria', victoria);
-    await write(victoria, STORED);
+    await write(victoria, [...STORED, series('thinned', seconds(10), EU)]);
     await until(
       async () => {
         await victoria.flush();
@@ -214,6 +223,17 @@ withStores('tandem compare', () => {
     expect((await run({ servers, ignoredLabels: ['side'], match: ['up', 'ALERTS'] })).exitCode).toBe(0);
     expect((await run({ servers, ignoredLabels: ['side'], match: ['ALERTS'] })).exitCode).toBe(3);
     expect((await run({ servers, ignoredLabels: ['side'], match: ['up', 'only_b'] })).exitCode).toBe(1);
+  });
+
+  test('gives no verdict on doubles from a store alone, because that may have thinned a fast job', async () => {
+    const servers = ['victoria', 'prometheus'].map((name) => peers.get(name)?.url ?? '');
+    const text = expect.stringContaining('-dedup.minScrapeInterval');
+    expect(await run({ servers, match: ['thinned'] })).toMatchObject({ exitCode: 3, text });
+  });
+
+  test('explains a gap in what each replica scrapes on its own machine', async () => {
+    const text = expect.stringContaining('1 series with gaps come from a loopback address');
+    expect(await against('victoria', { match: ['of_itself'] })).toMatchObject({ exitCode: 1, text });
   });
 
   test('says so if a replica is named last', async () => {

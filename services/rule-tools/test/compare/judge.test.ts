@@ -63,6 +63,11 @@ test.each<Case>([
     [copy(every(10), (t) => Number((t / 7).toPrecision(12)))],
   ],
   ['a counter reset in another phase', [copy(every(10), (t) => t % 333)], [copy(every(10, 4), (t) => t % 333)]],
+  [
+    'a rule’s result that pauses one evaluation later on the other replica',
+    [copy([...every(10, 0, 510), ...every(10, 550)], undefined, every(5, 520, 545))],
+    [copy([...every(10, 0, 500), ...every(10, 550)], undefined, every(5, 510, 545))],
+  ],
   ['a series that ends on all sides', [ENDED], [ENDED]],
   ['a change of the replica label without an overlap', [A], [ENDED, copy(every(10, 510))]],
 ])('there is no finding for %s', (_, references, stored) => {
@@ -77,6 +82,12 @@ test.each<readonly [string, ...Case]>([
     'a scrape lost in a rolling restart',
     [without(500, every(10)), without(519, every(10, 9))],
     [without(500, every(10))],
+  ],
+  [
+    'gap',
+    'a scrape lost just before an outage of all',
+    [copy([...every(10, 0, 510), ...every(10, 550)])],
+    [copy([...every(10, 0, 500), ...every(10, 550)])],
   ],
   ['gap', 'a slow failover', [copy(every(10, 0, 500)), B], [copy([...every(10, 0, 500), ...every(10, 539)])]],
   ['gap', 'every other sample lost', [A], [copy(every(20))]],
