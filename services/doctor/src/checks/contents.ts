@@ -11,6 +11,7 @@ import { haTopics, PairsReader, type PairsSnapshot } from '@tandem/pairs';
 import { withContext } from '../context.ts';
 import { findingsOf, inOrder, openToPages } from '../findings/all-findings.ts';
 import { type Facts, reportedFacts, seriesOf } from '../findings/facts.ts';
+import { judgeFlows } from '../findings/flows.ts';
 import { clockFindings, instanceClockFindings } from '../findings/instances.ts';
 import { spaceFacts, spaceFindings } from '../findings/log-space.ts';
 import { notCheckedYet, uncheckedOf } from '../findings/overview.ts';
@@ -133,9 +134,12 @@ export function judgeInstances(
 }
 
 /** That nothing is wrong does not mean that anything works, so this check passes only on samples that were seen. */
-function judgeSamples(facts: Facts): Outcome {
+export function judgeSamples(facts: Facts): Outcome {
   const unchecked = uncheckedOf(facts);
   if (unchecked.length > 0) return { skipped: notCheckedYet(unchecked) };
+  const { ingest, dedup, targets } = judgeFlows(facts);
+  if ([ingest, dedup, ...targets].some(({ flow }) => flow.health === 'failing'))
+    return { skipped: 'they were delivered earlier, but something holds them up now: see "instances"' };
   const summary =
     targetNames(facts).length > 0
       ? 'seen to arrive, be deduplicated and be taken by every target'

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { instanceOf } from '@tandem/admin/test/reports';
 
 import { checkOf } from '../../src/checks/check.ts';
-import { judgeClocks, judgeInstances, judgeSpace } from '../../src/checks/contents.ts';
+import { judgeClocks, judgeInstances, judgeSamples, judgeSpace } from '../../src/checks/contents.ts';
 import { reportedFacts } from '../../src/findings/facts.ts';
 import { judgeOverview } from '../../src/findings/overview.ts';
 import { configFromText } from '../config.ts';
@@ -34,4 +34,21 @@ test('long windows that have outgrown their limit on Kafka are named, with the k
   expect(findings.map(({ remedy }) => remedy)).toContainEqual(
     expect.stringMatching(/or raise stream\.windows_retention_size\.$/u),
   );
+});
+
+test.each([
+  ['takes them', { quiet: 0, lagSeconds: 0 }, 'ok'],
+  ['took some before it went down', { quiet: 120, lagSeconds: 120 }, 'skipped'],
+])('samples count as delivered only while the store takes them: it %s', (_, { quiet, lagSeconds }, state) => {
+  const labels = { target: 'store' };
+  const instance = instanceOf({
+    tandem_ingest_samples_total: [{ value: 10, quiet: 0 }],
+    tandem_dedup_received_samples_total: [{ value: 10, quiet: 0 }],
+    tandem_dedup_dropped_samples_total: [{ labels: { reason: 'standby' }, value: 5, quiet: 0 }],
+    tandem_forward_samples_total: [{ labels, value: 5, quiet }],
+    tandem_forward_lag_seconds: [{ labels, value: lagSeconds }],
+  });
+  const config = configFromText('forward: { targets: [{ name: store, url: "http://store/write" }] }');
+  const facts = reportedFacts(config, { instances: [instance], problem: null, recent: () => [] });
+  expect(checkOf('samples', judgeSamples(facts)).state).toBe(state);
 });
