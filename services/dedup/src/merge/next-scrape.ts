@@ -260,7 +260,7 @@ function isProven(facts: Facts, offer: Offer): boolean {
       (offer.scrape.kind === 'end' || signs.rivalOf(offer.replica) === 'none')
     );
   }
-  if (isUsualPause(copies, elected, offer.replica)) return false;
+  if (isUsualPause(copies, elected, offer.replica) || isAfterLongerPause(facts, elected, offer)) return false;
   if (hasTwoInside(facts, offer)) return true;
   const { kind, timeMs } = elected.scrape;
   const theirs = copies.get(offer.replica) ?? [];
@@ -308,6 +308,18 @@ function isUsualPause(copies: Copies, { replica, scrape: next }: Offer, standby:
   const scrapes = timesMs.length - from;
   if (next.kind !== 'data' || scrapes < 2 || next.timeMs - fromMs >= 2 * pauseMs) return false;
   return timesOf(standby).filter((timeMs) => timeMs >= fromMs).length <= scrapes;
+}
+
+/**
+ * After a restart, the elected replica has no earlier round that shows its rhythm. But its step in an uneven series is
+ * no hole if the standby has itself just paused for longer, however many scrapes it then has in a burst.
+ */
+function isAfterLongerPause({ emitted, copies }: Facts, { scrape: next }: Offer, { replica }: Offer): boolean {
+  if (emitted.isSteady || next.kind !== 'data') return false;
+  const theirs = copies.get(replica) ?? [];
+  const at = theirs.findIndex(({ timeMs }) => timeMs > emitted.lastMs);
+  const pauseMs = (theirs[at]?.timeMs ?? NaN) - (theirs[at - 1]?.timeMs ?? NaN);
+  return next.timeMs - emitted.lastMs <= (1 + JITTER) * pauseMs;
 }
 
 /** Checks whether a standby has continued or ended a cohort that the elected replica has dropped without a word. */

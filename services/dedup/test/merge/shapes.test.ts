@@ -85,20 +85,38 @@ test('a target that is scraped every ten minutes is filled beside fast ones', as
   expect(widestGap(times)).toBeLessThanOrEqual(900);
 });
 
+/** Two scrapes with the same labels. Each replica has a phase for either. */
+function sharingUp(a: readonly number[], b: readonly number[]): readonly Loop[] {
+  return a.map((phase, n): Loop => ({
+    labels: { job: 'kubelet', instance: 'node' },
+    every: 15,
+    phases: { a: phase, b: b[n] ?? 0 },
+    shows: (_replica, at) => [[`metric_${n}`, {}, at]],
+  }));
+}
+
+function kubeletTimes(samples: readonly Stored[], from: number): readonly number[] {
+  const own = samples.filter(({ labels, at }) => labels['job'] === 'kubelet' && at > from && at < 250);
+  return own.map(({ at }) => at).toSorted((x, y) => x - y);
+}
+
 test.each([
   [0.4, 1],
   [1.2, 0.1],
   [3, 3],
 ])('two scrapes that share their up, %d and %d s apart, leave the standby after a restart', async (a, b) => {
-  const loops = [0, 1].map((n): Loop => ({
-    labels: { job: 'kubelet', instance: 'node' },
-    every: 15,
-    phases: { a: 1 + n * a, b: 7.5 + n * b },
-    shows: (_replica, at) => [[`metric_${n}`, {}, at]],
-  }));
-  const pair = { seconds: 300, loops: [...background(), ...loops], stops: { a: [20, 33] as const } };
-  const { sent, stored } = await play(pair, 2, NO_HANDOVERS);
-  const later = (samples: readonly Stored[]): readonly number[] =>
-    samples.filter(({ labels, at }) => labels['job'] === 'kubelet' && at > 100 && at < 250).map(({ at }) => at);
-  expect(later(stored).toSorted((x, y) => x - y)).toEqual(later(sent.a).toSorted((x, y) => x - y));
+  const loops = [...background(), ...sharingUp([1, 1 + a], [7.5, 7.5 + b])];
+  const { sent, stored } = await play({ seconds: 300, loops, stops: { a: [20, 33] } }, 2, NO_HANDOVERS);
+  expect(kubeletTimes(stored, 100)).toEqual(kubeletTimes(sent.a, 100));
+});
+
+test.each([
+  { a: [6, 13.1], b: [9.5, 11.6] },
+  { a: [6, 13.1], b: [1, 3.1] },
+  { a: [6, 11], b: [13.5, 14.5] },
+])('a standby’s burst at $b is not added to the shared up of a replica that is back at $a', async ({ a, b }) => {
+  const loops = [...background(), ...sharingUp(a, b)];
+  const { sent, stored } = await play({ seconds: 300, loops, stops: { a: [90, 108] } }, 2, NO_HANDOVERS);
+  const isUp = ({ labels }: Stored): boolean => labels['__name__'] === 'up';
+  expect(kubeletTimes(stored.filter(isUp), 110)).toEqual(kubeletTimes(sent.a.filter(isUp), 110));
 });
