@@ -4,10 +4,8 @@ import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 /** A process counts as busy while it takes more than this share of a core, averaged over at least a second. */
 const BUSY_CORES = 0.6;
 const WINDOW_MS = 1000;
-/** With this young generation, a record that waits for a commit dies before it is promoted. */
+/** With this young generation, a record that waits for a commit dies before it is promoted. V8 would take 32 MiB. */
 const YOUNG_BYTES = 8 * 1_048_576;
-/** This is Node 20's limit. Node 24 would take up to 128 MiB in one busy moment, such as a start, and keep them. */
-const BUSY_YOUNG_BYTES = 32 * 1_048_576;
 
 interface Usage {
   readonly atMs: number;
@@ -31,8 +29,7 @@ export class GarbagePolicy {
       this.#isBusy = (usage.cpuMs - before.cpuMs) / (usage.atMs - before.atMs) > BUSY_CORES;
       this.#before = usage;
     }
-    const wantedBytes = this.#isBusy ? BUSY_YOUNG_BYTES : YOUNG_BYTES;
-    const youngGrowth = usage.youngBytes < wantedBytes * 0.75 ? 2 : 1;
+    const youngGrowth = this.#isBusy || usage.youngBytes < YOUNG_BYTES * 0.75 ? 2 : 1;
     return `--heap-growing-percent=${this.#isBusy ? 200 : 100} --semi-space-growth-factor=${youngGrowth}`;
   }
 }

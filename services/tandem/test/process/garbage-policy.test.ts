@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 
 import { GarbagePolicy } from '../../src/process/garbage-policy.ts';
 
-it('lets the heap grow further only while the process has been busy for a second', () => {
+it('lets the heap grow freely only while the process has been busy for a second', () => {
   const policy = new GarbagePolicy();
   const growthAt = (atMs: number, cpuMs: number, youngMiB: number) =>
     policy
@@ -12,6 +12,5 @@ it('lets the heap grow further only while the process has been busy for a second
   expect(growthAt(0, 0, 4)).toBe('100 2');
   expect(growthAt(500, 500, 8)).toBe('100 1');
   expect(growthAt(1000, 1000, 8)).toBe('200 2');
-  expect(growthAt(1200, 1200, 32)).toBe('200 1');
   expect(growthAt(3000, 1400, 32)).toBe('100 1');
 });
