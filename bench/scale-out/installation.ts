@@ -34,7 +34,7 @@ groups:
         expr: sum by (cluster) (rate(process_cpu_seconds_total[2m]))
 `;
 
-/** Starts all instances of ingest and the first of each other service, with one thread each, on a broker and a Redis. */
+/** Starts every ingest, and one dedup, rollup and forward. The caller adds the other instances with `scaleOut`. */
 export async function withInstallation<T>(
   broker: KafkaProcess,
   instances: number,

@@ -49,7 +49,8 @@ export function judgeFailover(run: Run): Failover {
     const rate = appRate(plan.windowMs);
     const ageOf = (answers: Answers, way: Way): number => world.clock(answers.atMs) - lowestOf(answers[way]);
     // Prometheus 2 and 3 spell `le` differently, so dedup uses the standby's histograms only once it has elected it.
-    // A sample of that age is the only one in the range, so such a pair's rate may be empty while the plain way's is.
+    // `rate` needs two samples, and a minute has only one if the newest is over 45 s old. For that pair, the judge
+    // therefore accepts an empty rate at the moments at which the plain way has none either.
     const isMixed = cluster === UPGRADE.name;
     const limit = isMixed ? MAX_MIXED_AGE_SECONDS : MAX_AGE_SECONDS;
     check(APP_CLOCK, `is over ${limit} s old`, (answers) => ageOf(answers, 'tandem') > limit);

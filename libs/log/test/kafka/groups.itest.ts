@@ -151,7 +151,7 @@ describeWith('members of a group', () => {
     await until(() => log.append(records), { what: 'an append' });
     const request: JoinRequest = { group: topic, topics: [topic], onClaim: ({ signal }) => whenAborted(signal) };
     const first = await log.join(request);
-    // A rebalance does without the loads if a busy machine delays the broker's answer, so the join may need repeating.
+    // The leader ignores the loads if the broker answers late, as on a busy machine. The test then joins again.
     const takesBusyPartition = async (): Promise<boolean> => {
       await until(() => first.assignment().length === 4, { what: 'all partitions at the first member' });
       const second = await open().join(request);

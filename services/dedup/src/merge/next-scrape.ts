@@ -311,8 +311,9 @@ function isUsualPause(copies: Copies, { replica, scrape: next }: Offer, standby:
 }
 
 /**
- * After a restart, the elected replica has no earlier round that shows its rhythm. But its step in an uneven series is
- * no hole if the standby has itself just paused for longer, however many scrapes it then has in a burst.
+ * Suppose that two scrapes share an `up`. The standby writes it 2 s and then 13 s apart, and the elected replica 7 s and
+ * 8 s apart. Two of the standby's samples can then lie between two of the elected replica's, although none is missing.
+ * In an uneven series, dedup therefore fills no pause that is within the length of the standby's own last pause.
  */
 function isAfterLongerPause({ emitted, copies }: Facts, { scrape: next }: Offer, { replica }: Offer): boolean {
   if (emitted.isSteady || next.kind !== 'data') return false;

@@ -4,7 +4,7 @@ import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 /** A process counts as busy while it takes more than this share of a core, averaged over at least a second. */
 const BUSY_CORES = 0.6;
 const WINDOW_MS = 1000;
-/** With this young generation, a record that waits for a commit dies before it is promoted. V8 would take 32 MiB. */
+/** At this size, dedup commits a record before V8 moves it to the old generation. By default V8 takes 32 MiB or more. */
 const YOUNG_BYTES = 8 * 1_048_576;
 
 interface Usage {

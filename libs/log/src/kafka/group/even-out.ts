@@ -12,8 +12,8 @@ interface Placement extends TopicPartition {
 }
 
 /**
- * Chooses by their load which partitions move in a rebalance, and where to. A partition that moves has to rebuild its
- * state, so no more of them move than in `assigned`. Each member keeps its number of partitions of each topic.
+ * Swaps partitions between members so that their loads differ less. A new owner has to rebuild a partition's state, so
+ * the result moves no more partitions than `assigned` does. Each member keeps its number of partitions of each topic.
  */
 export function evenOut(
   partitions: readonly TopicPartition[],
@@ -30,7 +30,7 @@ export function evenOut(
   return new Map(placements.map((placement) => [partitionKey(placement), placement.owner]));
 }
 
-/** Each swap brings the loads of two members closer together, so this ends. */
+/** The loop ends, because it swaps two partitions only if that brings their owners' loads closer together. */
 function swapUntilEven(placements: readonly Placement[]): void {
   const totals = new Map<string, number>();
   const totalOf = (member: string): number => totals.get(member) ?? 0;

@@ -3,13 +3,13 @@ import { withTimeout } from '@tandem/runtime/time';
 import { partitionKey, type TopicPartition } from '../../assignment.ts';
 import type { Offsets } from '../read/offsets.ts';
 
-/** The load of each partition, by `partitionKey`. */
+/** How many records each partition has got lately, by `partitionKey`. */
 export type PartitionLoads = ReadonlyMap<string, number>;
 
 export const UNKNOWN_LOADS: PartitionLoads = new Map();
 
 const WINDOW_MS = 300_000;
-/** The whole group waits for its assignment, perhaps because a broker is away. */
+/** The group's leader waits this long for the counts. A broker may be down, and all members wait for the leader. */
 const PATIENCE_MS = 500;
 
 /** Counts the records that each partition has got lately. Unless all brokers answer at once, no load is known. */
