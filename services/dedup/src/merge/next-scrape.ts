@@ -227,7 +227,8 @@ function isUsable({ emitted, copies, situation, signs }: Question, replica: stri
   if (replica !== situation.elected && signs.isContested(replica, scrape)) return false;
   if (!isRunning) {
     // What a replica sent as a standby may be another version of what the output has of that time.
-    if (replica === situation.elected && arrivedMs < situation.electedFromMs) return false;
+    const fromMs = situation.electedFromMs - (hasEndedIt({ emitted, copies }, replica) ? GRACE_MS : 0);
+    if (replica === situation.elected && arrivedMs < fromMs) return false;
     if (lastMs === -Infinity && timeMs < signs.replacedMs) return false;
     const before = copies.get(source)?.findLast((one) => one.kind === 'data' && one.timeMs <= lastMs);
     return replica === source || !(timeMs < (before?.timeMs ?? -Infinity) + intervalMs / 2);
@@ -236,6 +237,15 @@ function isUsable({ emitted, copies, situation, signs }: Question, replica: stri
   if (intervalMs > 0) return timeMs >= lastMs + intervalMs / 2;
   // While the source was still sending, another replica's scrape is just the twin of the last one.
   return replica === situation.elected && timeMs + delayMs > reachedMs;
+}
+
+/**
+ * Checks whether a replica's own stale markers are the last that the output has of a cohort. If dedup has taken a failed
+ * scrape from a standby, it also takes the recovery. The series would otherwise look absent while a replica had them.
+ */
+function hasEndedIt({ emitted, copies }: Pick<Question, 'emitted' | 'copies'>, replica: string): boolean {
+  const isLast = ({ kind, timeMs }: Scrape): boolean => kind === 'end' && timeMs === emitted.lastMs;
+  return replica === emitted.source && copies.get(replica)?.some(isLast) === true;
 }
 
 /** Leaves out the offers of the standbys that do not show that the elected replica lacks anything. */
@@ -458,6 +468,9 @@ function resumesEarlier(facts: Facts): Offer | undefined {
     scrape.arrivedMs >= elected.scrape.arrivedMs && isBacklog(scrape.timeMs, scrape.arrivedMs);
   if (emitted.lastMs === -Infinity)
     return offers.find((offer) => offer.fits && isBehind(offer) && hasTwoInside(facts, offer));
+  const recovery = offers.find((offer) => offer.fits && hasEndedIt(facts, offer.replica));
+  if (recovery !== undefined && recovery.scrape.timeMs <= elected.scrape.timeMs - emitted.intervalMs / 2)
+    return recovery;
   if (signs.report === 'none') return undefined;
   // A series that comes and goes can be in two scrapes of the standby, and not in the elected replica's between them.
   const hadGone = signs.report === 'well' && emitted.source === elected.replica;

@@ -6,7 +6,7 @@ import { describe, expect, test } from '@jest/globals';
 import { Random, testSeed } from '@tandem/testing';
 
 import { NO_HANDOVERS, play, type Played, type Stored } from '../play/play.ts';
-import { widestGap } from '../play/queries.ts';
+import { instant, named, secondsBetween, widestGap } from '../play/queries.ts';
 import type { Loop, Pair } from '../play/senders.ts';
 import { background, LASTING } from '../play/shapes.ts';
 
@@ -83,6 +83,27 @@ test('a target that is scraped every ten minutes is filled beside fast ones', as
   const times = stored.filter(({ labels }) => labels['job'] === 'slow' && labels['__name__'] === 'size');
   expect(times.at(-1)?.at).toBe(3007);
   expect(widestGap(times)).toBeLessThanOrEqual(900);
+});
+
+describe.each([
+  ['with handovers', undefined],
+  ['without handovers', NO_HANDOVERS],
+])('a target that is down for one scrape while the elected replica restarts, %s', (_, settings) => {
+  test.each([
+    { a: 9, b: 9, hasUp: true },
+    { a: 12, b: 6, hasUp: true },
+    { a: 7, b: 8.2, hasUp: false },
+  ])('is back in queries as soon as on the standby: %j', async ({ a, b, hasUp }) => {
+    const shows: Loop['shows'] = (_replica, at) => (at > 125 && at < 137 ? 'down' : [['size', {}, at]]);
+    const loops = [
+      ...background(),
+      { labels: { job: 'app', instance: 'host' }, every: 15, phases: { a, b }, hasUp, shows },
+    ];
+    const { sent, stored } = await play({ seconds: 260, loops, stops: { a: [124, 148] } }, 2, settings);
+    const absentIn = (samples: readonly Stored[]): readonly number[] =>
+      secondsBetween(100, 200).filter((at) => instant(named(samples, 'size'), at, 'afterwards').length === 0);
+    expect(absentIn(stored)).toEqual(absentIn(sent.b));
+  });
 });
 
 /** Two scrapes with the same labels. Each replica has a phase for either. */
