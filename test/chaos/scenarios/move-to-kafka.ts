@@ -19,6 +19,7 @@ import { ruleAlerts } from '../../e2e/upgrade/held-work.ts';
 import { oldBuild } from '../../e2e/upgrade/old-build.ts';
 import { alertmanagerConfig, Site, untilFlushed } from '../../e2e/upgrade/site.ts';
 import { distinct, type Sample } from '../../harness/data/samples.ts';
+import { neighbours } from '../../harness/judge/promise.ts';
 import { SCRAPE_INTERVAL_MS, Scraper } from '../../harness/load/scraper.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';
 import { clusterStatus, metric, untilElected } from '../../harness/stage/tandem-api.ts';
@@ -112,16 +113,24 @@ async function move(site: Site, brokers: readonly string[]): Promise<void> {
   const scrapes = stored('prod');
   expect(scrapes).toHaveLength(2);
   for (const samples of scrapes) {
-    const firstMs = samples[0]?.timestampMs ?? 0;
-    expect(samples.map(({ timestampMs }) => timestampMs)).toEqual(
-      samples.map((_, at) => firstMs + at * SCRAPE_INTERVAL_MS),
-    );
+    // If the standby's backlog comes first, it supplies some scrapes, at its own phase.
+    const steps = neighbours(samples).map(([a, b]) => (b.timestampMs - a.timestampMs) / SCRAPE_INTERVAL_MS);
+    expect(steps.filter((step) => step < 0.5 || step > 1.5)).toEqual([]);
     expect(samples.at(-1)?.timestampMs).toBeGreaterThan(movedMs);
   }
   const [results = []] = stored('recorded');
   const [first = { timestampMs: 0, value: 0 }] = results;
+  const lastMs = results.at(-1)?.timestampMs ?? 0;
+  const storedUps = (): readonly Sample[] =>
+    [...store.samples('prod')].find(([series]) => series.includes('"up"'))?.[1] ?? [];
+  await until(() => storedUps().some(({ timestampMs }) => timestampMs > lastMs), { ...WAIT, what: 'the last scrape' });
+  const ups = distinct(storedUps()).filter(({ timestampMs }) => timestampMs > first.timestampMs);
+  const ticksMs = results.map((_, at) => first.timestampMs + at * 1000);
   expect(results).toEqual(
-    results.map((_, at) => ({ timestampMs: first.timestampMs + at * 1000, value: first.value + at })),
+    ticksMs.map((tickMs) => ({
+      timestampMs: tickMs,
+      value: first.value + ups.filter(({ timestampMs }) => timestampMs <= tickMs).length,
+    })),
   );
   expect(await clusterStatus(after.url, 'prod')).toMatchObject({ epoch: 1, elected: { replica: 'b' } });
   await untilPasses('the alerts of the rules', async () => {

@@ -108,7 +108,9 @@ class SeriesJudge {
 
   #judgeMarker(last: Traced, marker: Traced): void {
     if (isMarker(last)) {
-      this.#add('a series ends twice', last, marker);
+      // vmagent ends a series at a failed scrape, and again if the next good one lacks it. The plain way stores both.
+      const hasOneSentBoth = marker.sources.some((replica) => last.sources.includes(replica));
+      if (!hasOneSentBoth) this.#add('a series ends twice', last, marker);
       return;
     }
     const untilMs = last.timestampMs + 1.5 * this.#intervalMs;

@@ -115,6 +115,11 @@ describe('the judge of the promise', () => {
     expect(kindsOf(replicas, [...BEFORE, marker(50), marker(53)])).toEqual(['a series ends twice']);
   });
 
+  test('accepts two stale markers in a row if one replica sent both', () => {
+    const sent = [...BEFORE, marker(50), marker(60)];
+    expect(kindsOf([sent, sent], sent)).toEqual([]);
+  });
+
   test('accepts a stale marker for a series that only a gone replica had', () => {
     expect(kindsOf([BEFORE, []], [...BEFORE, marker(50)])).toEqual([]);
   });
