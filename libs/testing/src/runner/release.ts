@@ -41,18 +41,26 @@ const UPGRADES_STEP: ReleaseCheck = {
   command: 'npm test -- --built --lane=release',
 };
 
-/** These steps mostly wait: the first for twenty minutes, the second for ten. */
-const WAITING_STEPS: readonly ReleaseCheck[] = [
-  { title: 'Real pairs', command: 'npm run long -- --parallel=14' },
-  { title: 'One ordinary installation', command: 'npm run long -- installation' },
-  { title: 'Slow and failing webhooks', command: 'npm run long -- alerts' },
-];
-
-/** These steps compute while the others wait. */
-function seededSteps(seed: number): ReleaseCheck[] {
-  const test = `TANDEM_SEED=${seed} TANDEM_RUNS=4 nice npm test -- --built`;
+/**
+ * The real pairs and the installation never run together, because their scrapes time out on a busy machine. Each has
+ * one step beside it that mostly waits, or that takes only the CPU that is left.
+ */
+function longStages(seed: number): ReleaseCheck[][] {
   return [
-    { title: 'Simulation', command: `nice npm run simulate -- --runs=${WORLDS} --seed=${seed}` },
+    [
+      { title: 'One ordinary installation', command: 'npm run long -- installation' },
+      { title: 'Slow and failing webhooks', command: 'npm run long -- alerts' },
+    ],
+    [
+      { title: 'Real pairs', command: 'npm run long -- --parallel=14' },
+      { title: 'Simulation', command: `nice -n 19 npm run simulate -- --runs=${WORLDS} --seed=${seed}` },
+    ],
+  ];
+}
+
+function seededSteps(seed: number): ReleaseCheck[] {
+  const test = `TANDEM_SEED=${seed} TANDEM_RUNS=4 npm test -- --built`;
+  return [
     { title: 'Properties', command: `${test} $(git grep -lE '${SEEDED}' -- '*.test.ts')` },
     { title: 'Random input beside the peers', command: `${test} $(git grep -lE '${SEEDED}' -- '*.itest.ts')` },
     {
@@ -60,12 +68,6 @@ function seededSteps(seed: number): ReleaseCheck[] {
       command: `${test} slo.release.ts rule-order.chaos.ts otlp/prometheus.release.ts`,
     },
   ];
-}
-
-async function runInTurn(steps: readonly ReleaseCheck[]): Promise<StepResult[]> {
-  const results: StepResult[] = [];
-  for (const step of steps) results.push(await runStep(step));
-  return results;
 }
 
 async function runStep(step: ReleaseCheck): Promise<StepResult> {
@@ -83,11 +85,10 @@ function row({ title, ok, tally, minutes, command }: StepResult): string {
 
 const commit = execFileSync('git', ['describe', '--always', '--dirty'], { cwd: ROOT, encoding: 'utf8' }).trim();
 const seed = process.env['TANDEM_SEED'] === undefined ? 2 * randomInt(1, 50_000_000) : testSeed();
-const results = [
-  await runStep(chaosStep(seed)),
-  await runStep(UPGRADES_STEP),
-  ...(await Promise.all([...WAITING_STEPS.map(runStep), runInTurn(seededSteps(seed))])).flat(),
-];
+/** The stages run in turn, and the steps of one stage side by side. */
+const stages = [[chaosStep(seed)], ...seededSteps(seed).map((step) => [step]), ...longStages(seed), [UPGRADES_STEP]];
+const results: StepResult[] = [];
+for (const steps of stages) results.push(...(await Promise.all(steps.map(runStep))));
 const passed = results.filter(({ ok }) => ok).length;
 say(['', ...results.map(row)].join('\n'));
 say(`${passed} of ${results.length} steps passed at commit ${commit}, on ${machineText(describeMachine())}.`);
