@@ -469,8 +469,7 @@ function resumesEarlier(facts: Facts): Offer | undefined {
   if (emitted.lastMs === -Infinity)
     return offers.find((offer) => offer.fits && isBehind(offer) && hasTwoInside(facts, offer));
   const recovery = offers.find((offer) => offer.fits && hasEndedIt(facts, offer.replica));
-  if (recovery !== undefined && recovery.scrape.timeMs <= elected.scrape.timeMs - emitted.intervalMs / 2)
-    return recovery;
+  if (recovery !== undefined && recovery.scrape.timeMs < elected.scrape.timeMs) return recovery;
   if (signs.report === 'none') return undefined;
   // A series that comes and goes can be in two scrapes of the standby, and not in the elected replica's between them.
   const hadGone = signs.report === 'well' && emitted.source === elected.replica;

@@ -93,6 +93,7 @@ describe.each([
     { a: 9, b: 9, hasUp: true },
     { a: 12, b: 6, hasUp: true },
     { a: 7, b: 8.2, hasUp: false },
+    { a: 14, b: 9, hasUp: true },
   ])('is back in queries as soon as on the standby: %j', async ({ a, b, hasUp }) => {
     const shows: Loop['shows'] = (_replica, at) => (at > 125 && at < 137 ? 'down' : [['size', {}, at]]);
     const loops = [
