@@ -76,7 +76,10 @@ function resultsOf(pipeline: Pipeline): object {
 describe('a cluster that is cut off', () => {
   const calm = run({});
 
-  test.each(Array.from({ length: testRuns(4) }, (_, at) => testSeed() + at))(
+  /** With these a series ends at the cluster's first tick after the change, which can be the new version's first too. */
+  const rareSeeds = [75_505_569, 75_505_577, 75_505_578];
+
+  test.each([...Array.from({ length: testRuns(4) }, (_, at) => testSeed() + at), ...rareSeeds])(
     'gets the results that it would have had, through kills and a change of the rules (seed %d)',
     async (seed) => {
       const random = new Random(seed);

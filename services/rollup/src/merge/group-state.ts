@@ -44,7 +44,7 @@ import type { Recorded } from '../records/rollups.ts';
 import type { Wait } from '../schedule/waits.ts';
 import type { RollupSettings } from '../settings.ts';
 import { DuplicateSeries } from './duplicate-series.ts';
-import { laneOfResult, type RecordedOutput } from './last-recorded.ts';
+import { laneOfResult, type LastOutput, type RecordedOutput } from './last-recorded.ts';
 import { LostTicks } from './lost-ticks.ts';
 import { ProvisionalResults } from './provisional-results.ts';
 
@@ -136,24 +136,35 @@ export class GroupState {
     return this.planned.laneScheme.adopt(this.#last.position);
   }
 
-  /** Restores the last output, which is by tenant. */
-  restore(recorded: ReadonlyMap<string, readonly Element[]>): void {
+  restore({ own, ofEarlierVersions }: LastOutput): void {
+    this.#series.restore(this.#byLane(own), this.planned.rules);
+    for (const [lane, elements] of this.#byLane(ofEarlierVersions)) {
+      const series = elements.map(({ labels }) => labels);
+      this.continueLane(lane, series);
+    }
+  }
+
+  #byLane(byTenant: ReadonlyMap<string, readonly Element[]>): ReadonlyMap<Lane, readonly Element[]> {
     const byLane = new Map<Lane, Element[]>();
-    for (const [tenant, series] of recorded) {
+    for (const [tenant, series] of byTenant) {
       for (const element of series)
         entryOf(byLane, laneOfResult(this.planned, tenant, element.labels), () => []).push(element);
     }
-    this.#series.restore(byLane, this.planned.rules);
+    return byLane;
   }
 
-  /** Continues the series of the rules on the primary from what earlier versions wrote, just before the first tick. */
-  inherit(earlier: RecordedOutput, timeMs: number): void {
+  /**
+   * Continues the series of the rules on the primary from what earlier versions wrote, just before the first tick. If
+   * that is the tick of a cluster which is catching up, the other lanes are further on.
+   */
+  inherit(earlier: RecordedOutput, { timeMs, includes, position }: CompleteEvaluation): void {
     this.#earlier = earlier;
-    const own = Array.from(
-      earlier.before(timeMs),
-      ([tenant, series]) => [tenant, series.filter(({ labels }) => this.inherits(labels))] as const,
-    );
-    this.restore(new Map(own));
+    const running = earlier.running(({ tenant, labels }, atMs) => {
+      const lane = laneOfResult(this.planned, tenant, labels);
+      const isBefore = atMs < timeMs || (!includes(lane) && atMs <= recordedTimeOf(position, lane));
+      return isBefore && this.inherits(labels);
+    });
+    this.#series.restore(this.#byLane(running), this.planned.rules);
   }
 
   /** Whether the group's primary takes over a series from earlier versions, and ends it if need be. */
@@ -173,7 +184,8 @@ export class GroupState {
     const isBehind = recordedTimeOf(this.#position, lane) !== this.#position.atMs;
     const waiting = isBehind ? rules : [...this.fills.keys()];
     if (waiting.length === 0) return series;
-    const isTaken = (labels: readonly Label[]): boolean => waiting.some(({ rule }) => isRecordedAs(rule, labels));
+    const isTaken = (labels: readonly Label[]): boolean =>
+      (this.isPrimary || !this.inherits(labels)) && waiting.some(({ rule }) => isRecordedAs(rule, labels));
     const taken = series.filter(isTaken).map((labels) => ({ labels, value: NaN }));
     const inherited = rules.flatMap((_, rule) => this.#series.of(lane, rule));
     this.#series.restore(new Map([[lane, [...inherited, ...taken]]]), rules);

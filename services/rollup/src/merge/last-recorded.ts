@@ -7,11 +7,13 @@ import type { SampleReader } from '@tandem/remote-write';
 import {
   clusterLabelOf,
   dependsOnOutput,
+  groupNameOf,
   hasLanePerCluster,
   lastEvaluation,
   type PlannedGroup,
 } from '@tandem/rules/groups';
 import { type Lane, laneOf, levelAt, type Position, recordedTimeOf } from '@tandem/rules/lanes';
+import { entryOf } from '@tandem/runtime/maps';
 
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import type { LogAccess } from '../settings.ts';
@@ -61,15 +63,12 @@ export class RecordedOutput {
     return Math.max(...this.#byTime.keys());
   }
 
-  /** Returns the series that had not ended before a time with their last values, by tenant. */
-  before(
-    timeMs: number,
-    isWanted?: (sample: Sample, timeMs: number) => boolean,
-  ): ReadonlyMap<string, readonly Element[]> {
+  /** Returns by tenant the series that the wanted samples leave running, with their last values. */
+  running(isWanted: (sample: Sample, timeMs: number) => boolean): ReadonlyMap<string, readonly Element[]> {
     const tenants = new Map<string, Map<string, Element>>();
-    for (const atMs of [...this.#byTime.keys()].filter((each) => each < timeMs).sort((a, b) => a - b)) {
+    for (const atMs of [...this.#byTime.keys()].sort((a, b) => a - b)) {
       for (const sample of this.#byTime.get(atMs) ?? []) {
-        if (isWanted?.(sample, atMs) === false) continue;
+        if (!isWanted(sample, atMs)) continue;
         const { tenant, labels, value } = sample;
         const series = tenants.get(tenant) ?? new Map<string, Element>();
         tenants.set(tenant, series);
@@ -92,37 +91,50 @@ export function laneOfResult(planned: PlannedGroup, tenant: string, labels: read
   return laneOf(tenant, names && labelValue(labels, clusterLabelOf(names, tenant)));
 }
 
+/** The series of a group's last evaluation in each lane, by tenant. */
+export interface LastOutput {
+  readonly own: ReadonlyMap<string, readonly Element[]>;
+  /** A cluster that has been cut off since before the group changed has only the results of an earlier version. */
+  readonly ofEarlierVersions: ReadonlyMap<string, readonly Element[]>;
+}
+
 /**
  * Reads the last output that no replay shows from a partition of `rollups`: that of lanes which are behind, and of
- * groups which depend on it. Returns a function that gives a group's, by tenant.
+ * groups which depend on it. Returns a function that gives a group's.
  */
 export async function readLastRecorded(
   access: LogAccess,
   partition: number,
   recorded: ReadonlyMap<string, Position>,
   groups: readonly PlannedGroup[],
-): Promise<(planned: PlannedGroup) => ReadonlyMap<string, readonly Element[]>> {
-  const evaluations = new Map<string, readonly number[]>();
+): Promise<(planned: PlannedGroup) => LastOutput> {
+  const evaluationsByName = new Map<string, number[]>();
   for (const planned of groups) {
     const { atMs, behind } = recorded.get(planned.id) ?? levelAt(Infinity);
     const ticks = new Set([...behind.values(), ...(dependsOnOutput(planned) && atMs < Infinity ? [atMs] : [])]);
-    evaluations.set(
-      planned.id,
-      Array.from(ticks, (tickMs) => lastEvaluation(planned.group, tickMs)),
-    );
+    const evaluations = entryOf(evaluationsByName, groupNameOf(planned.id), () => []);
+    for (const tickMs of ticks) evaluations.push(lastEvaluation(planned.group, tickMs));
   }
   const output = new RecordedOutput(access);
-  const fromMs = [...evaluations.values()].flat().reduce((a, b) => Math.min(a, b), Infinity);
-  if (fromMs < Infinity)
-    await output.read(partition, fromMs, (id, timeMs) => evaluations.get(id)?.includes(timeMs) === true);
-  return (planned) =>
-    output.before(Infinity, ({ group, tenant, labels }, timeMs) => {
-      const position = group === planned.id ? recorded.get(group) : undefined;
-      return (
-        position !== undefined &&
-        timeMs === lastEvaluation(planned.group, recordedTimeOf(position, laneOfResult(planned, tenant, labels)))
-      );
-    });
+  const fromMs = [...evaluationsByName.values()].flat().reduce((a, b) => Math.min(a, b), Infinity);
+  const isWanted = (id: string, timeMs: number): boolean =>
+    evaluationsByName.get(groupNameOf(id))?.includes(timeMs) === true;
+  if (fromMs < Infinity) await output.read(partition, fromMs, isWanted);
+  return (planned) => {
+    const position = recorded.get(planned.id);
+    const lastOf = (isVersion: (id: string) => boolean): LastOutput['own'] =>
+      output.running(({ group, tenant, labels }, timeMs) => {
+        if (position === undefined || !isVersion(group)) return false;
+        return (
+          timeMs === lastEvaluation(planned.group, recordedTimeOf(position, laneOfResult(planned, tenant, labels)))
+        );
+      });
+    const name = groupNameOf(planned.id);
+    return {
+      own: lastOf((id) => id === planned.id),
+      ofEarlierVersions: lastOf((id) => id !== planned.id && groupNameOf(id) === name),
+    };
+  };
 }
 
 /** Returns a reader of results, which have no value if they are stale markers. */

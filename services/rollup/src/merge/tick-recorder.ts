@@ -54,7 +54,7 @@ export class TickRecorder {
     let stopped: OldVersion | undefined;
     if (group.isNew(evaluation)) {
       const isFirst = group.recorded === undefined;
-      if (isFirst) stopped = await this.#begin(group, timeMs);
+      if (isFirst) stopped = await this.#begin(group, evaluation);
       await history.prepare(planned, evaluation, isFirst);
     }
     group.fills = await past.filling.at(planned, timeMs);
@@ -73,13 +73,14 @@ export class TickRecorder {
   }
 
   /** Prepares the first tick of a group's version. Returns the version that it replaces after a restart. */
-  async #begin(group: GroupState, timeMs: number): Promise<OldVersion | undefined> {
+  async #begin(group: GroupState, first: CompleteEvaluation): Promise<OldVersion | undefined> {
+    const { timeMs } = first;
     const { alerts } = this.#context;
     const { versions, outbox, commit } = this.#run;
     const { planned, isPrimary } = group;
     if (isPrimary && planned.primary !== undefined) {
       await commit();
-      await versions.takeOver(group, timeMs);
+      await versions.takeOver(group, first);
     }
     await alerts.follow(planned, isPrimary);
     const inherited = isPrimary ? await alerts.inherit(planned, timeMs) : [];

@@ -5,6 +5,7 @@ import { type Lane, notAfter, type Position } from '@tandem/rules/lanes';
 import { findAddedGroups, renamesIn } from '../../checkpoint/added-groups.ts';
 import type { Checkpoint, StoredCheckpoint } from '../../checkpoint/checkpoint.ts';
 import { NO_CHECKPOINT } from '../../checkpoint/format.ts';
+import type { CompleteEvaluation } from '../../pending/pending-evaluations.ts';
 import type { Recorded } from '../../records/rollups.ts';
 import type { GroupState } from '../group-state.ts';
 import { readLastRecorded } from '../last-recorded.ts';
@@ -148,17 +149,17 @@ export class GroupVersions {
   }
 
   /** Gives a primary what earlier versions have recorded in all partitions. Its own output must be committed. */
-  async takeOver(group: GroupState, timeMs: number): Promise<void> {
+  async takeOver(group: GroupState, first: CompleteEvaluation): Promise<void> {
     const { access, claim, rules, observer } = this.#context;
     const { planned } = group;
-    const earlier = await takeOver(planned, timeMs, {
+    const earlier = await takeOver(planned, first.timeMs, {
       ...access,
       rules,
       partition: claim.partition,
       nameOf: this.#nameOf,
       onLate: (partition) => observer.beganEarly(planned, partition),
     });
-    if (earlier !== undefined) group.inherit(earlier, timeMs);
+    if (earlier !== undefined) group.inherit(earlier, first);
   }
 
   /** Before a version's first tick, reads the series of the version that a restart has stopped in its favour. */

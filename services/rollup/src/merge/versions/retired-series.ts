@@ -61,8 +61,12 @@ export function* retireSeries(
         others.filter(({ group }) => isFor(group, tenant)),
       ),
     );
+    const endedKeys = new Set(
+      own.flatMap(({ ended, tenant: owner }) => (owner === tenant ? ended : [])).map((labels) => seriesKey(labels)),
+    );
+    const running = last.filter((labels) => !endedKeys.has(seriesKey(labels)));
     const stale = successor.group
-      .continueLane(lane, successor.group.isPrimary ? last : last.filter((labels) => !successor.group.inherits(labels)))
+      .continueLane(lane, running)
       .filter((labels) => !continuedKeys.has(seriesKey(labels)) && !successor.group.inherits(labels))
       .filter((labels) => !moved.some(({ rule }) => isRecordedAs(rule, labels)));
     const byEnd = groupBy(stale.filter(mayContinue), (labels) => endOf({ tenant, labels, dueMs: timeMs, intervalMs }));
