@@ -198,7 +198,8 @@ export class CohortDecision {
     for (const later of replica === elected.replica && scrape.kind === 'data' ? (copies.get(replica) ?? []) : []) {
       const { timeMs, kind } = later;
       if (kind !== 'data' || timeMs <= untilMs || !(timeMs <= untilMs + HOLE_INTERVALS * before.intervalMs)) continue;
-      if (mayHaveOvertaken({ copies, situation: view.situation }, this.#known, { replica, scrape: later })) break;
+      const known = { ...this.#known, lastMs: untilMs };
+      if (mayHaveOvertaken({ copies, situation: view.situation }, known, { replica, scrape: later })) break;
       untilMs = timeMs;
     }
     const afterMs = isSource ? this.#passedOverMs : (this.#refused.get(replica) ?? -Infinity);

@@ -52,19 +52,20 @@ export async function decideOn(targets: readonly OpenTarget[], moment: Moment): 
     const { key } = target;
     const cohorts = await inTurn(() => target.cohorts(view), options.clock);
     const neighbours = new Neighbours(key, cohorts, view);
-    let doesTargetWait = false;
+    let isUndecided = false;
     for (const cohort of cohorts) {
       const outcome = await inTurn(() => new CohortDecision(session, key, cohort, neighbours).run(), options.clock);
       const { source, series } = outcome.emitted;
       if (isFilled(outcome, moment)) filled.set(source, (filled.get(source) ?? 0) + series);
       waitingFromMs = Math.min(waitingFromMs, watermarkLimitOf(outcome, moment));
       held = withUnannounced(held, cohort, outcome);
-      doesTargetWait ||= outcome.isWaiting;
+      isWaiting ||= outcome.isWaiting;
+      // A new owner would look at a possible orphan however old it is, and must not decide anything else than this one.
+      isUndecided ||= outcome.isWaiting || mayBeOrphan(outcome.emitted, view.situation);
     }
     const heldOfTarget = target.heldSamples(view);
-    target.isUnsettled = heldOfTarget > 0 || view.isSupplied(key) || (doesTargetWait && target.isUnsettled);
+    target.isUnsettled = heldOfTarget > 0 || view.isSupplied(key) || (isUndecided && target.isUnsettled);
     heldSamples += heldOfTarget;
-    isWaiting ||= doesTargetWait;
   }
   options.state.watermark.noteHeld(keyText(stream.key), held.sampleMs, held.markerMs);
   await emission.write();

@@ -118,7 +118,9 @@ export class ElectedGate implements SampleGate {
     if (view.isZeroPoor(finding.key) && (value === 0) !== (table.value(row) === 0)) return 'looked-at';
     const intervalMs = table.intervalMs(row);
     if (timestampMs - table.lastMs(row) <= HOLE_INTERVALS * intervalMs) return 'passes';
-    if (Number.isNaN(intervalMs) && this.#mayHaveOvertaken(timestampMs)) return 'waits';
+    // Two samples show no beat yet, so this hole may be a real one.
+    const isYoung = Number.isNaN(intervalMs) || table.timestampsOf(row).length < 3;
+    if (isYoung && this.#mayHaveOvertaken(timestampMs)) return 'waits';
     if (!this.#canFill) return 'passes';
     return this.#hasBeat(finding, row) || this.#isTroubled(finding, table.seenMs(row)) ? 'looked-at' : 'passes';
   }

@@ -153,7 +153,8 @@ export function mayHaveOvertaken(
   const scrapes = copies.get(replica) ?? [];
   const next = scrapes.find(({ timeMs }) => timeMs > scrape.timeMs);
   const isWhole = scrape.samples >= Math.max(known.series, next?.samples ?? 0);
-  return !(known.isRunning && known.intervalMs > 0 && isWhole) && scrape.timeMs > settledMs(scrapes, situation);
+  const continues = known.isRunning && scrape.timeMs <= known.lastMs + HOLE_INTERVALS * known.intervalMs;
+  return !(continues && isWhole) && scrape.timeMs > settledMs(scrapes, situation);
 }
 
 /** Returns the newest of a replica's scrapes that has waited long enough for all the requests before it. */

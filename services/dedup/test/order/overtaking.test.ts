@@ -30,7 +30,9 @@ setMaxListeners(0);
 const PASS: DedupSettings = { ...SETTINGS, outOfOrder: { rule: 'pass', overrides: [] } };
 /** vmagent's longest wait before it tries a request again. */
 const RETRY = 66;
-const WORLDS = testRuns(12);
+const SEEDS = Array.from({ length: testRuns(12) }, (_, n) => testSeed() + n);
+/** In these stories a series has just two samples before the outage, or is left without an end for many minutes. */
+const RARE_SEEDS = [75_505_582, 75_505_594];
 
 /** Runs dedup over the requests with some instances in turn, and then lets some seconds pass. */
 async function run(requests: readonly TestRequest[], { instances = 1, seconds = 150, settings = PASS } = {}) {
@@ -57,6 +59,11 @@ function sentOf(requests: readonly TestRequest[]): string[] {
   return [...new Set(requests.flatMap(({ samples }) => samples.map(([name, time]) => `${name}@${time}`)))];
 }
 
+/** Returns the requests that have a series, in the order of their arrival. */
+function requestsWith(requests: readonly TestRequest[], name: string): TestRequest[] {
+  return requests.filter(({ samples }) => samples.some(([one]) => one === name)).sort((a, b) => a.at - b.at);
+}
+
 function rejected(storage: SimulatedStorage): string[] {
   return storage.records(TOPICS.rejects, 0).flatMap((record) => {
     const reject = rejectRecord.decode(record);
@@ -80,7 +87,7 @@ describe('a sender whose requests overtake each other', () => {
 
   test.each(Object.entries(senders))('loses nothing %s, and every replay gives the same bytes', async (_, replicas) => {
     const failures: string[] = [];
-    for (let seed = testSeed(); seed < testSeed() + WORLDS; seed++) {
+    for (const seed of [...SEEDS, ...RARE_SEEDS]) {
       const random = new Random(seed);
       const story = randomStory(random, random.pick([RETRY, RETRY, 300]));
       const requests = replicas.flatMap((replica) => overtakingSender(story, replica, random));
@@ -113,12 +120,11 @@ describe('a sender whose requests overtake each other', () => {
         if (isCrowded) fail(`${name} has both copies of a scrape`);
         if (story.retry === RETRY && passes && rejected(storage).length > 0) fail('there are rejects');
         if (lost.length > 0) fail(`${name} lacks ${ascending(lost).join()}`);
-        // Nothing shows that a series has earlier samples if it starts with a fresh one.
-        const first = requests
-          .filter(({ samples }) => samples.some(([one]) => one === name))
-          .sort((a, b) => a.at - b.at);
-        const startsFresh = first
-          .slice(0, 2 * replicas.length)
+        // Nothing shows that a series, or a target that is new as a whole, has earlier samples if it starts with a fresh one.
+        const isNewTarget = story.instance !== undefined && story.outage.from === 0;
+        const startsFresh = story.series
+          .filter((series) => isNewTarget || series.name === name)
+          .flatMap((series) => requestsWith(requests, series.name).slice(0, 2 * replicas.length))
           .some(({ at, samples }) => at >= story.outage.until && at - (samples[0]?.[1] ?? 0) <= 30);
         // A target does not show either that the first sample of one of its series is missing.
         const ordered =
