@@ -153,7 +153,9 @@ describe('damaged snappy blocks', () => {
         const result = decompress(bytes, LIMIT);
         const length = declaredLength(bytes);
         expect(result.ok ? result.data.length : length).toBe(length);
-        expect(result.ok || ['corrupt-snappy', 'too-large', 'framed-snappy'].includes(result.problem.code)).toBe(true);
+        // The damage can give a block the marker of the compact encoding.
+        const codes = ['corrupt-snappy', 'corrupt-compact', 'too-large', 'framed-snappy'];
+        expect(result.ok || codes.includes(result.problem.code)).toBe(true);
       }),
       { numRuns: testRuns(400) },
     );
