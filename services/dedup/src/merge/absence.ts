@@ -9,6 +9,8 @@ interface Arrival {
   readonly replica: string;
   /** Log time, Unix ms. */
   readonly arrivedMs: number;
+  /** The newest timestamp in the record. */
+  readonly newestMs: number;
 }
 
 /** A pause is unusual if it is this many times as long as a replica's usual one. */
@@ -128,16 +130,19 @@ export function resumedMs(arrivals: readonly Arrival[], elected: string): number
   return newestMs;
 }
 
-/** Returns NaN for fewer than two records. */
+/** Returns NaN if the records show no pause. */
 function usualPauseMs(arrivals: readonly Arrival[]): number {
   let longestMs = 0;
   let secondMs = 0;
   for (let at = 1; at < arrivals.length; at++) {
     const pauseMs = (arrivals[at]?.arrivedMs ?? 0) - (arrivals[at - 1]?.arrivedMs ?? 0);
+    // A record that comes 200 s after the last one, with samples that are only 5 s newer, has waited out an outage.
+    const stepMs = (arrivals[at]?.newestMs ?? 0) - (arrivals[at - 1]?.newestMs ?? 0);
+    if (Math.abs(stepMs) < pauseMs / 2 - GRACE_MS) continue;
     secondMs = Math.max(secondMs, Math.min(longestMs, pauseMs));
     longestMs = Math.max(longestMs, pauseMs);
   }
-  if (arrivals.length < 2) return NaN;
+  if (longestMs === 0) return NaN;
   // A slow sender's burst has many short pauses, and the time that the list covers may hold only one long one.
   const spanMs = (arrivals.at(-1)?.arrivedMs ?? 0) - (arrivals[0]?.arrivedMs ?? 0);
   return spanMs - longestMs >= ENOUGH_PAUSES * secondMs && spanMs > 2 * longestMs ? secondMs : longestMs;

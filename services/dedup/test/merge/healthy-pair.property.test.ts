@@ -22,10 +22,14 @@ test.each([...new Set([...SEEDS, ...RARE_SEEDS])])(
   },
 );
 
-test.each(SEEDS.slice(0, testRuns(3)))('healthy pair %i passes untouched through an outage of Tandem', async (seed) => {
+const OUTAGES = SEEDS.slice(0, testRuns(1)).flatMap((seed) =>
+  [20, 100, 200, 340, 400].map((seconds) => [seed, seconds] as const),
+);
+
+test.each(OUTAGES)('healthy pair %i passes untouched through an outage of Tandem of %i s', async (seed, seconds) => {
   const random = new Random(seed);
   const loops = Object.values(LASTING).flatMap((shape, n) => shape(random.fork(), n, random.pick([15, 30])));
-  const outage = [130, 130 + random.pick([20, 100, 200])] as const;
+  const outage = [130, 130 + seconds] as const;
   const { sent, stored } = await play({ seconds: outage[1] + 90, loops: [...background(), ...loops], outage }, 2);
   expect(stored.map(text).toSorted()).toEqual(sent.a.map(text).toSorted());
 });
