@@ -161,8 +161,20 @@ class SeriesJudge {
       return (this.#real[replica] ?? [])
         .slice(2)
         .filter(({ timestampMs }) => timestampMs >= last.timestampMs + this.#intervalMs / 2)
+        .filter((sample) => !this.#followsCommonFailure(sample, sent, last))
         .filter((sample) => this.#isOwed(sample) && sample.arrivedAtMs <= deadlineMs && this.#fits(last, sample));
     });
+  }
+
+  /**
+   * If a target was down for both replicas, the output may follow one of them throughout, as the plain way does. The
+   * other's first good scrape is then not promised.
+   */
+  #followsCommonFailure(sample: Sample, sent: readonly Sample[], last: Sample): boolean {
+    const own = sent.findLast(({ timestampMs }) => timestampMs < sample.timestampMs);
+    const stored = this.#output.find(({ timestampMs }) => timestampMs > last.timestampMs);
+    if (own === undefined || stored === undefined || !isMarker(own) || !isMarker(stored)) return false;
+    return stored.sources.some((replica) => this.#given.replicas[replica] !== sent);
   }
 
   /** Dedup need not emit a sample if it emitted a scrape of that target nearby which lacks the series. */

@@ -115,6 +115,13 @@ describe('the judge of the promise', () => {
     expect(kindsOf(replicas, [...BEFORE, marker(50), marker(53)])).toEqual(['a series ends twice']);
   });
 
+  test('wants the first scrape after a failure only of the replica whose stale marker is stored', () => {
+    const late = [...BEFORE, marker(50), ...scrapes(60, 120)];
+    const early = [...scrapes(3, 33), marker(43), ...scrapes(53, 123)];
+    expect(kindsOf([late, early], late)).toEqual([]);
+    expect(kindsOf([late, early], [...scrapes(3, 33), marker(43), ...scrapes(60, 120)])).toContain(GAP);
+  });
+
   test('accepts two stale markers in a row if one replica sent both', () => {
     const sent = [...BEFORE, marker(50), marker(60)];
     expect(kindsOf([sent, sent], sent)).toEqual([]);

@@ -103,6 +103,7 @@ export const TROUBLES: Readonly<Record<string, (world: World) => Link>> = {
 export interface Outcome {
   readonly posts: readonly Post[];
   readonly pages: readonly Post[];
+  readonly deduped: ReadonlyMap<string, Points>;
   readonly recorded: ReadonlyMap<string, Points>;
 }
 
@@ -127,11 +128,13 @@ export async function play(world: World, link: Link = (at) => at): Promise<Outco
   const pager = new Pager();
   const requests = requestsOf(queues).filter(({ at }) => at < Infinity);
   const stage = new Stage({ rules: {}, groups: GROUPS, interval: INTERVAL, requests, pager });
+  let deduped: Outcome['deduped'] = new Map();
   let recorded: Outcome['recorded'] = new Map();
   await stage.run(async () => {
     if (restartAt !== undefined) await stage.passTo(restartAt, STEP).then(() => stage.restartAt(restartAt));
     await stage.passTo(END, STEP);
+    deduped = await stage.read('deduped');
     recorded = await stage.read('rollups');
   });
-  return { posts: pager.posts, pages: pager.pages, recorded };
+  return { posts: pager.posts, pages: pager.pages, deduped, recorded };
 }

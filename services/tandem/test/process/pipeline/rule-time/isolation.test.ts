@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { Random, testRuns, testSeed } from '@tandem/testing';
 
+import { countOver, sum } from './expected.ts';
 import { END, type Outcome, play, TROUBLES, worldOf } from './fleet.ts';
 import type { Post } from './pager.ts';
 
@@ -63,12 +64,14 @@ describe.each(Array.from({ length: testRuns(1) }, (_, run) => testSeed() + run))
 
     if (trouble.includes('backlog')) {
       test('its own rules record what they would have', () => {
-        for (const name of ['own_sum edge', 'own_count edge']) {
+        // The standby may supply the last scrape before the cut, so the samples can differ from those of the calm world.
+        const series = [...troubled.deduped].flatMap(([name, points]) => (name.startsWith('x edge ') ? [points] : []));
+        for (const [name, oracle] of Object.entries({ 'own_sum edge': sum, 'own_count edge': countOver(3 * 3600) })) {
           const [before, after] = [calm, troubled].map(({ recorded }) =>
             [...(recorded.get(name) ?? [])].filter(([at]) => at <= END - 60),
           );
           expect(before?.length).toBeGreaterThan(40);
-          expect(after).toEqual(before);
+          expect(after).toEqual(before?.map(([at]) => [at, oracle(series, at)]));
         }
       });
     }
