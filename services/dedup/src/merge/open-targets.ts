@@ -5,6 +5,7 @@ import type { OutputOptions } from '../output/deduped-output.ts';
 import type { ReplicaRecord } from '../replica-record.ts';
 import type { Listed } from './listed.ts';
 import { OpenTarget } from './open-target.ts';
+import type { OutputView } from './output-view.ts';
 import { Piece, type Run, SAMPLE_BYTES } from './piece.ts';
 import { RecentRecords } from './recent-records.ts';
 import type { SampleReader } from './sample-reader.ts';
@@ -69,6 +70,17 @@ export class OpenTargets {
       target.isUnsettled = this.all.get(key)?.isUnsettled === true;
       this.all.set(key, target);
     }
+  }
+
+  /** Returns the oldest remembered timestamp of the series whose samples wait (Unix ms), or ∞. */
+  heldHistoryMs(view: OutputView): number {
+    let oldestMs = Infinity;
+    for (const target of this.all.values()) {
+      for (const row of target.heldRows(view)) {
+        if (view.table.lastMs(row) !== -Infinity) oldestMs = Math.min(oldestMs, view.table.oldestMs(row));
+      }
+    }
+    return oldestMs;
   }
 
   /** Forgets old records, and counts the samples that the open targets still have. */

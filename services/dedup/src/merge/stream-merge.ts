@@ -301,7 +301,10 @@ export class StreamMerge {
     const isRecent = this.#surveyedAtMs !== undefined && position.nowMs < this.#surveyedAtMs + GRACE_MS;
     if (isRecent && this.state.historyMs !== Infinity) return;
     this.#surveyedAtMs = position.nowMs;
-    const historyMs = this.#viewAt(elected, position).historyMs();
+    const view = this.#viewAt(elected, position);
+    // A long backlog can pass a series that waits for an overtaken request. Its earlier samples are still needed then.
+    const heldMs = Math.max(this.state.historyMs, this.#open?.heldHistoryMs(view) ?? Infinity);
+    const historyMs = Math.min(view.historyMs(), heldMs);
     // The first samples of a stream can still wait for the decisions of this tick.
     if (historyMs !== Infinity || this.#election === 'none') this.state.historyMs = historyMs;
   }
