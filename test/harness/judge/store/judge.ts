@@ -104,11 +104,31 @@ function judgeEnds({ given, key, points, replicas }: OneSeries, findings: Findin
 /** A step is a hole if it is too wide and a replica had a sample at least half an interval from both ends. */
 function isHole(fromMs: number, toMs: number, { given, replicas }: OneSeries): boolean {
   const { intervalMs, toleranceMs } = given.measure;
-  const mostMs = Math.max(1.5 * intervalMs, intervalMs + Math.abs(given.offsetMs)) + toleranceMs;
-  if (toMs - fromMs <= mostMs) return false;
+  if (toMs - fromMs <= 1.5 * intervalMs + toleranceMs) return false;
+  const seamMs = given.offsetMs === 0 ? fromMs : (tornScrapeAfter(fromMs, given, replicas) ?? fromMs);
+  if (toMs - seamMs <= intervalMs + Math.abs(given.offsetMs) + toleranceMs) return false;
   const least = fromMs + intervalMs / 2;
   const most = toMs - intervalMs / 2;
   return replicas.some((own) => own.some(({ timestampMs }) => timestampMs >= least && timestampMs <= most));
+}
+
+/**
+ * Returns the time of the next scrape if a replica died after sending only its other series. A standby's scrapes are
+ * taken whole, so those that would make the other series' counters fall are left out for this one too.
+ */
+function tornScrapeAfter(
+  fromMs: number,
+  { stored, measure }: StoreCase,
+  replicas: OneSeries['replicas'],
+): number | undefined {
+  const sentMs = new Set(replicas.flat().map(({ timestampMs }) => timestampMs));
+  const isTorn = ({ timestampMs }: Sample): boolean =>
+    Math.abs(timestampMs - fromMs - measure.intervalMs) <= measure.toleranceMs && !sentMs.has(timestampMs);
+  for (const points of stored.values()) {
+    const torn = points.find(isTorn);
+    if (torn !== undefined) return torn.timestampMs;
+  }
+  return undefined;
 }
 
 /** Finds a sample by binary search, or returns −1. */

@@ -87,6 +87,16 @@ describe('the judge of the store', () => {
     expect(findings(seam(8000, 13_400), { offsetMs: -3000 }).join()).toContain('a hole');
   });
 
+  test('that offset counts from a scrape of which only other series arrived', () => {
+    const both = (own: readonly Sample[], other: readonly Sample[]): Samples =>
+      new Map([...only(own), ...only(other, RESETTING)]);
+    const replicas = [both(points(0, 8000), points(0, 9000)), both(B, B)];
+    const resumingAt = (atMs: number): readonly string[] =>
+      findings([], { replicas, stored: both(seam(8000, atMs), seam(9000, 12_400)), offsetMs: -3000 });
+    expect(resumingAt(12_400)).toEqual([]);
+    expect(resumingAt(13_400).join()).toContain('a hole');
+  });
+
   test('a counter reset is found unless the target had one', () => {
     const fallen = (atMs: number) => A.map((point) => ({ ...point, value: point.timestampMs < atMs ? 1e6 : 1 }));
     const falls = (key: string, atMs: number) =>
