@@ -8,7 +8,7 @@ import { settledMs } from './next-scrape.ts';
 import type { Candidate, Emitted } from './output-view.ts';
 import type { Piece } from './piece.ts';
 import { wasRepeated } from './repeated.ts';
-import { progressOf } from './situation.ts';
+import { isOfScrape, progressOf } from './situation.ts';
 
 /** Which samples of one replica are taken. Times are those of scrapes, Unix ms. */
 export interface Take {
@@ -124,10 +124,11 @@ export class CohortWriter {
         const timestampMs = samples.timestampMs(at);
         const timeMs = piece.timeMs(at);
         if (timestampMs <= table.lastMs(row) || (timeMs !== timestampMs && sent.arrivedMs <= correctMs)) continue;
-        if (timeMs > untilMs) unpicked.add(row);
-        // A timestamp that is far ahead counts as early, but must not overtake the samples before it.
-        if (timeMs > untilMs || (timeMs !== timestampMs && unpicked.has(row))) continue;
         const isStale = samples.isStale(at);
+        const isLater = timeMs > untilMs && !(isStale && isOfScrape(timeMs, untilMs, sent.isUnordered));
+        if (isLater) unpicked.add(row);
+        // A timestamp that is far ahead counts as early, but must not overtake the samples before it.
+        if (isLater || (timeMs !== timestampMs && unpicked.has(row))) continue;
         // Before a move, a series that only the new source has would stand beside those of the old one.
         const isTaken =
           timeMs >= fromMs ||

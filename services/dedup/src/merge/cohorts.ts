@@ -2,7 +2,7 @@
 import { HOLE_INTERVALS, SHORTEST_INTERVAL_MS } from '@tandem/prometheus/series';
 
 import { Part } from './part.ts';
-import { isBacklog } from './situation.ts';
+import { isBacklog, isOfScrape } from './situation.ts';
 
 /** A replica's samples of one cohort with one time. Times are Unix ms. */
 export interface Scrape {
@@ -223,16 +223,18 @@ function addScrapes(copies: Map<string, Scrape[]>, { piece: { sent }, stretches 
   const isOvertaking = sent.isUnordered && isBacklog(sent.newestMs, arrivedMs);
   for (const { from, to, timestampMs, timeMs, isStale, isZero } of stretches) {
     const kind = isStale ? 'end' : timeMs !== timestampMs || (isZeroPoor && isZero) ? 'poor' : 'data';
-    addScrape(scrapes, { timeMs, kind, samples: to - from, arrivedMs, isOvertaking });
+    addScrape(scrapes, { timeMs, kind, samples: to - from, arrivedMs, isOvertaking }, sent.isUnordered);
   }
 }
 
 /** Adds a later part of a scrape to a list that is ordered by time. */
-function addScrape(scrapes: Scrape[], part: Scrape): void {
-  const at = scrapes.findLastIndex(({ timeMs }) => timeMs <= part.timeMs);
+function addScrape(scrapes: Scrape[], part: Scrape, isUnordered: boolean): void {
+  const isSame = ({ kind, timeMs }: Scrape): boolean =>
+    (kind === 'end') === (part.kind === 'end') ? timeMs === part.timeMs : isOfScrape(timeMs, part.timeMs, isUnordered);
+  const at = scrapes.findLastIndex((known) => known.timeMs <= part.timeMs || isSame(known));
   const known = at < 0 ? undefined : scrapes[at];
-  if (known?.timeMs === part.timeMs) {
-    const kind = known.kind === 'end' || part.kind === 'data' ? part.kind : known.kind;
-    scrapes[at] = { ...known, kind, samples: known.samples + part.samples };
+  if (known !== undefined && isSame(known)) {
+    const { kind, timeMs } = known.kind === 'end' || part.kind === 'data' ? part : known;
+    scrapes[at] = { ...known, kind, timeMs, samples: known.samples + part.samples };
   } else scrapes.splice(at + 1, 0, part);
 }

@@ -152,12 +152,13 @@ export class Comparison {
       ({ piece: { sent } }) => sent.replica === choice.replica && sent.arrivedMs <= settledMs,
     );
     const stretches = parts.flatMap((part) => (part.piece.sent.replica === choice.replica ? part.stretches : []));
-    const answeredMs = new Set(stretches.filter(({ isStale }) => !isStale).map(({ timeMs }) => timeMs));
+    const answeredMs = [...new Set(stretches.filter(({ isStale }) => !isStale).map(({ timeMs }) => timeMs))];
     return rows.every((row) => {
       const trace = this.#traces.get(row);
       const isOld = (trace?.old.fromMs ?? Infinity) < emitted.lastMs - emitted.intervalMs / 2;
       // The markers of a failed scrape say nothing about the next one.
-      const hasEnded = trace?.isHad === false && answeredMs.has(trace.endedMs);
+      const hasEnded =
+        trace?.isHad === false && answeredMs.some((timeMs) => view.isOfScrape(trace.endedMs, timeMs, choice.replica));
       return trace?.isContinued === true || hasEnded || (hasEarlier && isOld && trace?.isSent === false);
     });
   }

@@ -27,7 +27,7 @@ interface Finding {
   /** The rows of its `up`. */
   ups?: readonly number[];
   /** The timestamps at which this record has data of the target. */
-  dataMs?: ReadonlySet<number>;
+  dataMs?: readonly number[];
 }
 
 /**
@@ -167,16 +167,17 @@ export class ElectedGate implements SampleGate {
   #hasScrapedAt(finding: Finding, timestampMs: number): boolean {
     const { key } = finding;
     const target = this.#view.recent(key);
-    if (target?.lastMs === timestampMs && target.hasData) return true;
-    if ((finding.dataMs ??= this.#dataTimesOf(key)).has(timestampMs)) return true;
+    const isThen = (scrapeMs: number): boolean => this.#view.isOfScrape(timestampMs, scrapeMs);
+    if (target?.hasData === true && isThen(target.lastMs)) return true;
+    if ((finding.dataMs ??= this.#dataTimesOf(key)).some(isThen)) return true;
     const { runs, scrapes } = this.#sent;
     const own = runs.keys.flatMap((other, run) => (other === upKeyOf(key) ? [scrapes[run]] : []));
-    const up = own.find((scrape) => scrape?.timestampMs === timestampMs);
+    const up = own.find((scrape) => scrape !== undefined && isThen(scrape.timestampMs));
     if (up !== undefined) return up.content !== 'zeros';
     return ['well', 'removed'].includes(this.#reports.at(upKeyOf(key), NaN, timestampMs));
   }
 
-  #dataTimesOf(key: number): ReadonlySet<number> {
+  #dataTimesOf(key: number): readonly number[] {
     const { keys, counts } = this.#runs;
     const times = new Set<number>();
     for (let run = 0, from = 0; run < keys.length; from += counts[run++] ?? 0) {
@@ -184,7 +185,7 @@ export class ElectedGate implements SampleGate {
         if (this.samples?.isStale(at) === false) times.add(this.samples.timestampMs(at));
       }
     }
-    return times;
+    return [...times];
   }
 
   /**

@@ -4,7 +4,17 @@ import { describesScrapes, isUpKey } from '@tandem/remote-write';
 import { type EmittedTarget, type EmittedTargets, scrapeTimeMs } from '../output/emitted-targets.ts';
 import type { Sources } from '../output/sources.ts';
 import type { Listed } from './listed.ts';
-import { GRACE_MS, isBacklog, newReachMs, patienceMs, reachMs, type Situation } from './situation.ts';
+import {
+  GRACE_MS,
+  isBacklog,
+  newReachMs,
+  BEAT_MS,
+  isOfScrape,
+  patienceMs,
+  progressOf,
+  reachMs,
+  type Situation,
+} from './situation.ts';
 
 /** A cohort as the output has left it. Times are Unix ms. */
 export interface Emitted {
@@ -33,9 +43,6 @@ export interface Candidate {
 }
 
 export type Admission = 'emit' | 'wait' | 'drop';
-
-/** A timestamp is on a scraper's beat if it is off by less than this. */
-const BEAT_MS = 200;
 
 /** Presents the output of a stream to the rules of the merge, at one moment. */
 export class OutputView {
@@ -87,6 +94,11 @@ export class OutputView {
     const intervalMs = table.intervalMs(row);
     const offMs = Math.abs(distanceMs - Math.round(distanceMs / intervalMs) * intervalMs);
     return offMs < BEAT_MS || table.timestampsOf(row).includes(timestampMs);
+  }
+
+  /** Checks whether a replica's stale marker belongs to its scrape of a timestamp. */
+  isOfScrape(markerMs: number, scrapeMs: number, replica = this.situation.elected): boolean {
+    return isOfScrape(markerMs, scrapeMs, progressOf(this.situation, replica)?.isUnordered === true);
   }
 
   /** Checks whether a series keeps an interval. The first distance of an `up` that two scrapes share is none. */
@@ -171,7 +183,7 @@ export class OutputView {
     let newest = -1;
     let lastMs = -Infinity;
     let seenMs = -Infinity;
-    let isRunning = false;
+    let dataMs = -Infinity;
     let unsteady = 0;
     let series = 0;
     for (const row of all) {
@@ -181,14 +193,16 @@ export class OutputView {
       if (intervalMs > 0 && table.steadySteps(row) === 0) unsteady++;
       if (!table.hasEnded(row)) series++;
       const timeMs = scrapeTimeMs(table.lastMs(row), table.seenMs(row));
-      if (timeMs < lastMs) continue;
       const hasData = !table.hasEnded(row) && timeMs === table.lastMs(row) && !(isZeroPoor && table.value(row) === 0);
-      if (timeMs > lastMs || (hasData && !isRunning)) newest = row;
+      if (timeMs > lastMs || (timeMs === lastMs && hasData && dataMs < lastMs)) newest = row;
+      if (hasData) dataMs = Math.max(dataMs, timeMs);
+      if (timeMs < lastMs) continue;
       seenMs = timeMs > lastMs ? table.seenMs(row) : Math.max(seenMs, table.seenMs(row));
-      isRunning = hasData || (timeMs === lastMs && isRunning);
       lastMs = timeMs;
     }
     const { replica: source = '', epoch = 0 } = (newest < 0 ? undefined : this.sources.get(table.source(newest))) ?? {};
+    const isRunning = newest >= 0 && this.isOfScrape(lastMs, dataMs, source);
+    if (isRunning) lastMs = dataMs;
     const isSteady = 2 * unsteady <= intervals.length;
     return { lastMs, source, epoch, seenMs, isRunning, intervalMs: medianOf(intervals), isSteady, series };
   }

@@ -44,10 +44,11 @@ export class Reports {
     const { table, situation } = this.#view;
     const live = this.#view.liveRows(upKey);
     const own = live.filter((row) => table.timestampsOf(row).includes(lastMs));
+    const isAtEnd = (scrapeMs: number): boolean => this.#view.isOfScrape(endMs, scrapeMs);
     const reports = (own.length > 0 ? own : live).map((row): Report => {
       const newestMs = table.lastMs(row);
       const isOwn = this.#view.sourceOf(row) === situation.elected;
-      if (isOwn && newestMs === endMs)
+      if (isOwn && isAtEnd(newestMs))
         return table.hasEnded(row) ? 'removed' : table.value(row) === 0 ? 'failing' : 'well';
       const sent = this.#contentAt(upKey, endMs);
       if (sent !== undefined && live.length === 1)
@@ -57,7 +58,7 @@ export class Reports {
       const timesMs = table.timestampsOf(row);
       if (!this.#view.isOnBeat(row, endMs) && !timesMs.includes(lastMs)) return 'none';
       // A failed scrape gives its markers the time of its `up`. These are from a loop that a reload has stopped.
-      if (newestMs > endMs && timesMs.includes(lastMs) && !timesMs.includes(endMs)) return 'removed';
+      if (newestMs > endMs && timesMs.includes(lastMs) && !timesMs.some(isAtEnd)) return 'removed';
       // If the headers do not show the value of an earlier `up`, the standby has to show whether that scrape failed.
       return newestMs > endMs ? 'failing' : table.hasEnded(row) ? 'none' : 'awaited';
     });
@@ -109,12 +110,16 @@ export class Reports {
     return this.#open.recent.inventory.get(elected, upKey, nowMs)?.content;
   }
 
-  /** Says what the elected replica's `up` of one time holds, if the headers of the recent records show it. */
-  #contentAt(upKey: number, timestampMs: number): RunScrape['content'] | undefined {
+  /** Says what the elected replica's `up` holds in the scrape of a marker, if the recent records' headers show it. */
+  #contentAt(upKey: number, markerMs: number): RunScrape['content'] | undefined {
     const { elected, nowMs } = this.#view.situation;
-    for (const sent of this.#open.recent.since(Math.max(nowMs - RECENT_MS, timestampMs - GRACE_MS))) {
-      if (sent.replica !== elected || timestampMs < sent.oldestMs || timestampMs > sent.newestMs) continue;
-      const scrape = sent.scrapes.find((one, run) => sent.runs.keys[run] === upKey && one?.timestampMs === timestampMs);
+    const isThen = (scrapeMs: number): boolean => this.#view.isOfScrape(markerMs, scrapeMs);
+    for (const sent of this.#open.recent.since(Math.max(nowMs - RECENT_MS, markerMs - GRACE_MS))) {
+      const nearestMs = Math.min(Math.max(markerMs, sent.oldestMs), sent.newestMs);
+      if (sent.replica !== elected || !isThen(nearestMs)) continue;
+      const scrape = sent.scrapes.find(
+        (one, run) => sent.runs.keys[run] === upKey && one !== undefined && isThen(one.timestampMs),
+      );
       if (scrape !== undefined) return scrape.content;
     }
     return undefined;

@@ -14,6 +14,8 @@ export const OVERTAKEN_MS = 70_000;
 export const RECENT_MS = 360_000;
 /** Prometheus sends the stale markers of a removed target this many intervals after its last scrape. */
 export const REMOVAL_INTERVALS = 2.1;
+/** A timestamp is on a scraper's beat if it is off by less than this. */
+export const BEAT_MS = 200;
 
 export interface MergeSettings {
   readonly windowMs: number;
@@ -81,6 +83,14 @@ export function overtakenMs({ windowMs }: Pick<Situation, 'windowMs'>): number {
 /** Checks whether a sample is so old at its arrival that its request has probably waited beside others. */
 export function isBacklog(timestampMs: number, arrivedMs: number): boolean {
   return arrivedMs - timestampMs > GRACE_MS;
+}
+
+/**
+ * Checks whether a stale marker belongs to the scrape of a timestamp. Prometheus gives both the same time. vmagent,
+ * which is unordered, aligns the timestamps of samples but not those of markers, so they can differ by a millisecond.
+ */
+export function isOfScrape(markerMs: number, scrapeMs: number, isUnordered: boolean): boolean {
+  return markerMs === scrapeMs || (isUnordered && Math.abs(markerMs - scrapeMs) < BEAT_MS);
 }
 
 /** Checks whether decisions are due. They are taken after the partition's first record in each second of log time. */

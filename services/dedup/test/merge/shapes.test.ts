@@ -71,6 +71,27 @@ describe.each(Object.entries(FAULTS))('an elected replica that %s', (name, fault
   });
 });
 
+describe.each(Object.entries(FAULTS))('an elected vmagent that %s', (_, fault) => {
+  test.each([
+    ['none', Infinity],
+    ['one scrape earlier', 183],
+    ['meanwhile', 198],
+  ])('leaves no gap in a target of which another series ends: %s', async (_when, endsAt) => {
+    const target: Loop = {
+      labels: { job: 'app', instance: 'host' },
+      every: 15,
+      phases: { a: 6.5, b: 11.4 },
+      shows: (_replica, at) => [...(at < endsAt ? ['brief'] : []), 'size', 'load'].map((name) => [name, {}, at]),
+    };
+    const pair = fault([target], 200, 15);
+    const whole = { ...pair, loops: [...background(), ...pair.loops], seconds: 440, isVmagent: true };
+    const { stored } = await play(whole, 2, NO_HANDOVERS);
+    const markers = stored.filter(({ value }) => value === 'stale').map(({ labels }) => labels['__name__']);
+    expect(markers).toEqual(endsAt === Infinity ? [] : ['brief']);
+    expect(widestGap(stored)).toBeLessThanOrEqual(22.5);
+  });
+});
+
 test('a target that is scraped every ten minutes is filled beside fast ones', async () => {
   const slow: Loop = {
     labels: { job: 'slow', instance: 'host' },

@@ -138,7 +138,8 @@ function samplesOf(loop: Loop, replica: Replica, pair: Pair): readonly Omit<Sent
       if (stampedAt === undefined || isVmagent) tracked.set(seriesOf(present), present);
     }
     if (shown !== 'down') answered = tracked;
-    const endAt = shown === undefined ? removedAt : at;
+    // vmagent aligns the timestamps of samples, but gives stale markers the real time (lib/promscrape/scrapework.go).
+    const endAt = shown === undefined ? removedAt : rounded(isVmagent ? at + 0.001 : at);
     for (const [series, labels] of before) if (!tracked.has(series)) write(labels, endAt, 'stale');
   }
   return samples;
