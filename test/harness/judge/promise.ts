@@ -21,6 +21,8 @@ export interface SeriesCase {
   readonly output: readonly Sample[];
   /** The timestamps of the other series of its target in the output. A scrape that came out may lack this one. */
   readonly scrapesMs?: readonly number[];
+  /** This is set if its scrape's `up` goes to another cluster, or nowhere. */
+  readonly lacksUp?: boolean;
   /** Samples that arrived later may still be on their way to the output. By default all are due. */
   readonly dueAtMs?: number;
   /** Compares an output value with a sent one, for stores that round. */
@@ -155,6 +157,7 @@ class SeriesJudge {
 
   /** Returns the samples that could follow `last` and came in time. The promise begins at a replica's third sample. */
   #inTimeAfter(last: Traced, next: Traced): readonly Delivered[] {
+    if (this.#looksRemovedAfter(last)) return [];
     return this.#given.replicas.flatMap((sent, replica) => {
       const wasSending = sent.some(({ arrivedAtMs }) => Math.abs(arrivedAtMs - last.arrivedAtMs) <= this.#widestMs);
       const deadlineMs = next.arrivedAtMs + IN_TIME_MS[wasSending ? 'sending' : 'silent'];
@@ -164,6 +167,14 @@ class SeriesJudge {
         .filter((sample) => !this.#followsCommonFailure(sample, sent, last))
         .filter((sample) => this.#isOwed(sample) && sample.arrivedAtMs <= deadlineMs && this.#fits(last, sample));
     });
+  }
+
+  /** Without an `up`, a marker that is over an interval late cannot be told from that of a removed target. */
+  #looksRemovedAfter(last: Sample): boolean {
+    if (this.#given.lacksUp !== true) return false;
+    const next = this.#output.find(({ timestampMs }) => timestampMs > last.timestampMs);
+    if (next === undefined || !isMarker(next) || next.sources.length === 0) return false;
+    return next.arrivedAtMs - next.timestampMs > this.#intervalMs;
   }
 
   /**

@@ -122,6 +122,17 @@ describe('the judge of the promise', () => {
     expect(kindsOf([late, early], [...scrapes(3, 33), marker(43), ...scrapes(60, 120)])).toContain(GAP);
   });
 
+  test('accepts a late stale marker only in a series without an up', () => {
+    const sentWith = (delayMs: number): readonly Delivered[] => [
+      ...BEFORE,
+      { ...marker(50), arrivedAtMs: 50_000 + delayMs },
+      ...scrapes(60, 120),
+    ];
+    expect(kindsOf([sentWith(12_000), B], sentWith(0), { lacksUp: true })).toEqual([]);
+    expect(kindsOf([sentWith(2000), B], sentWith(0), { lacksUp: true })).toContain(GAP);
+    expect(kindsOf([sentWith(12_000), B], sentWith(0))).toContain(GAP);
+  });
+
   test('accepts two stale markers in a row if one replica sent both', () => {
     const sent = [...BEFORE, marker(50), marker(60)];
     expect(kindsOf([sent, sent], sent)).toEqual([]);

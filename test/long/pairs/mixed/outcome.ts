@@ -87,7 +87,7 @@ async function readStore({ store }: MixedStage): Promise<ReadonlyMap<string, rea
 
 /** Returns what each replica sent of each series and what was stored, by job. */
 function casesOf(
-  { recording }: MixedPair,
+  { recording, sender }: MixedPair,
   stored: ReadonlyMap<string, readonly Sample[]>,
 ): ReadonlyMap<string, readonly SeriesCase[]> {
   const sent = recording.series.map(() => new Map<string, Delivered[]>(REPLICAS.map((replica) => [replica, []])));
@@ -115,6 +115,7 @@ function casesOf(
       isCounter: /_(total|count|sum|bucket)$/.test(metric),
       replicas: [...(sent[number]?.values() ?? [])],
       output,
+      lacksUp: labels['cluster'] !== sender,
       scrapesMs: [...(scrapes.get(targetOf(labels)) ?? [])],
       isSameValue: roundingOf(output),
     });
