@@ -108,6 +108,9 @@ export class ElectedGate implements SampleGate {
     // Before a move, a series that only the new source has would stand beside those of the old one.
     if (timestampMs < (finding.replacedMs ??= view.replacedMs(key))) return 'waits';
     if (this.#mayHaveOvertaken(timestampMs)) return 'waits';
+    // A late request of a backlog must not start a target whose other series still wait with earlier samples.
+    if (finding.earlier.size > 0 && this.#sent.isUnordered && isBacklog(timestampMs, this.#sent.arrivedMs))
+      return 'looked-at';
     return isOthers || this.#isTroubled(finding, view.recent(key)?.seenMs) ? 'looked-at' : 'passes';
   }
 

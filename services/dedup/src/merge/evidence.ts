@@ -124,6 +124,9 @@ export class Evidence {
       return 'failing';
     else if (!emitted.isRunning && emitted.lastMs !== -Infinity)
       return reportOf(key) === 'removed' ? 'removed' : 'none';
+    // A failed scrape has its `scrape_*` series too, which may just be in a slower queue than its `up`.
+    const isAwaited = next === undefined && emitted.isRunning && emitted.source === this.#moment.elected.replica;
+    if (report === 'failing' && describesScrapes(key) && isAwaited) return 'awaited';
     const isBack = next !== undefined && !emitted.isRunning && emitted.lastMs !== -Infinity && report === 'well';
     if (isBack && this.reports.hasFailedSince(upKeyOf(key), emitted.lastMs)) return 'failing';
     if (next === undefined || !emitted.isRunning || (report !== 'none' && report !== 'well')) return report;
