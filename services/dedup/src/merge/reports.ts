@@ -130,10 +130,8 @@ export class Reports {
     const { elected, nowMs } = view.situation;
     for (const [key, open] of this.#open.all) if (isUpKey(key) && open.heldRows(view).size > 0) return Infinity;
     let newestMs = resumedMs(this.#open.recent.since(nowMs - RECENT_MS), elected);
-    for (const [key, { changedMs }] of view.targets.ups) {
-      if (changedMs === -Infinity) continue;
-      for (const row of view.liveRows(key)) newestMs = Math.max(newestMs, view.table.sourceChangedMs(row));
-    }
+    // A series forgets a change of its source after four samples, and a hole in old timestamps can show later.
+    for (const { changedMs } of view.targets.ups.values()) newestMs = Math.max(newestMs, changedMs);
     return newestMs;
   }
 }

@@ -92,6 +92,25 @@ describe.each(Object.entries(FAULTS))('an elected vmagent that %s', (_, fault) =
   });
 });
 
+test('old timestamps are filled although the up of the restarted replica has long been back', async () => {
+  const target: Loop = {
+    labels: { job: 'stamped', instance: 'host' },
+    every: 5,
+    phases: { a: 4.7, b: 4.9 },
+    shows: (replica, at) => {
+      const stampedAt = Math.floor((at - 15) / 10) * 10;
+      // Prometheus sends no sample from before its start.
+      return replica === 'a' && at > 139 && stampedAt < 141 ? [] : [['size', {}, stampedAt, stampedAt]];
+    },
+  };
+  const { stored } = await play(
+    { seconds: 300, loops: [...background(), target], stops: { a: [139, 140.01] } },
+    2,
+    NO_HANDOVERS,
+  );
+  expect(widestGap(named(stored, 'size'))).toBe(10);
+});
+
 test('a target that is scraped every ten minutes is filled beside fast ones', async () => {
   const slow: Loop = {
     labels: { job: 'slow', instance: 'host' },
