@@ -16,7 +16,7 @@ const RARE_SEEDS = [
   67, 83, 150, 192, 208, 216, 223, 262, 380, 395, 627, 1094, 5013, 5340, 2225, 3944, 10_442, 41_178, 200_599, 201_306,
   201_398, 300_536, 700_077, 700_100, 700_791, 810_213, 820_387, 820_791, 820_816, 821_066, 821_831, 900_015, 900_021,
   900_741, 900_789, 901_265, 901_916, 902_848, 911_777, 913_854, 915_293, 917_055, 917_727, 919_869, 932_602, 3_000_677,
-  3_001_908, 3_002_405, 3_002_905, 7_001_162, 7_003_454, 97_764_530,
+  3_001_908, 3_002_405, 3_002_905, 7_001_162, 7_003_454, 7_009_961, 97_764_530,
 ];
 
 /** Each of these worlds has a second fault just where a cohort moves, or a queue that is late by then. */
@@ -39,7 +39,6 @@ const BROKEN = new Map([
   [7_009_077, 'lets a counter fall between two clocks in a rolling restart, after skipped scrapes'],
   [7_009_237, 'hands a tiny spread cluster over without need'],
   [7_009_334, 'does not fill a failed scrape that follows the end of one of its series'],
-  [7_009_961, "does not wait for the standby's backlog, which comes a minute after an outage with a restart"],
 ]);
 
 // The simulated log adds a listener to the claim's signal at every wait.
