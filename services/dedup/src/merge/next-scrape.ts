@@ -241,7 +241,7 @@ function isUsable({ emitted, copies, situation, signs }: Question, replica: stri
 }
 
 /**
- * Checks whether a replica's own stale markers are the last that the output has of a cohort. If dedup has taken a failed
+ * Checks whether dedup has ended these series by forwarding this replica's stale markers. If dedup has taken a failed
  * scrape from a standby, it also takes the recovery. The series would otherwise look absent while a replica had them.
  */
 function hasEndedIt({ emitted, copies }: Pick<Question, 'emitted' | 'copies'>, replica: string): boolean {

@@ -72,7 +72,7 @@ export class OpenTargets {
     }
   }
 
-  /** Returns the oldest remembered timestamp of the series whose samples wait (Unix ms), or ∞. */
+  /** Returns the oldest timestamp that dedup remembers of any series that it holds back (Unix ms), or ∞. */
   heldHistoryMs(view: OutputView): number {
     let oldestMs = Infinity;
     for (const target of this.all.values()) {

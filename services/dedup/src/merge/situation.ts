@@ -14,7 +14,7 @@ export const OVERTAKEN_MS = 70_000;
 export const RECENT_MS = 360_000;
 /** Prometheus sends the stale markers of a removed target this many intervals after its last scrape. */
 export const REMOVAL_INTERVALS = 2.1;
-/** A timestamp is on a scraper's beat if it is off by less than this. */
+/** Dedup assigns a timestamp to a scheduled scrape if the two are less than this far apart. */
 export const BEAT_MS = 200;
 
 export interface MergeSettings {

@@ -302,7 +302,8 @@ export class StreamMerge {
     if (isRecent && this.state.historyMs !== Infinity) return;
     this.#surveyedAtMs = position.nowMs;
     const view = this.#viewAt(elected, position);
-    // A long backlog can pass a series that waits for an overtaken request. Its earlier samples are still needed then.
+    // While dedup holds a series back for a missing request, the rest of a long backlog can make that series look dead.
+    // The partition's next owner must still read its earlier samples, to learn its interval.
     const heldMs = Math.max(this.state.historyMs, this.#open?.heldHistoryMs(view) ?? Infinity);
     const historyMs = Math.min(view.historyMs(), heldMs);
     // The first samples of a stream can still wait for the decisions of this tick.

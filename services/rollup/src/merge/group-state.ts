@@ -155,7 +155,8 @@ export class GroupState {
 
   /**
    * Continues the series of the rules on the primary from what earlier versions wrote, just before the first tick. If
-   * that is the tick of a cluster which is catching up, the other lanes are further on.
+   * that tick is 12:03 for a cluster which is catching up while the others are at 12:10, rollup takes the others'
+   * series from 12:10.
    */
   inherit(earlier: RecordedOutput, { timeMs, includes, position }: CompleteEvaluation): void {
     this.#earlier = earlier;

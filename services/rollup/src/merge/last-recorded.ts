@@ -91,7 +91,7 @@ export function laneOfResult(planned: PlannedGroup, tenant: string, labels: read
   return laneOf(tenant, names && labelValue(labels, clusterLabelOf(names, tenant)));
 }
 
-/** The series of a group's last evaluation in each lane, by tenant. */
+/** The series that a rule group last recorded, by tenant. Each cluster can have its last results at another time. */
 export interface LastOutput {
   readonly own: ReadonlyMap<string, readonly Element[]>;
   /** A cluster that has been cut off since before the group changed has only the results of an earlier version. */
@@ -100,7 +100,7 @@ export interface LastOutput {
 
 /**
  * Reads the last output that no replay shows from a partition of `rollups`: that of lanes which are behind, and of
- * groups which depend on it. Returns a function that gives a group's.
+ * groups which depend on it. The returned function takes a group and gives the series that it last recorded.
  */
 export async function readLastRecorded(
   access: LogAccess,

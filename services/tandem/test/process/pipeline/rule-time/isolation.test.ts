@@ -64,7 +64,7 @@ describe.each(Array.from({ length: testRuns(1) }, (_, run) => testSeed() + run))
 
     if (trouble.includes('backlog')) {
       test('its own rules record what they would have', () => {
-        // The standby may supply the last scrape before the cut, so the samples can differ from those of the calm world.
+        // Dedup may take the last scrape before the cut from the standby, so the test computes from what dedup wrote.
         const series = [...troubled.deduped].flatMap(([name, points]) => (name.startsWith('x edge ') ? [points] : []));
         for (const [name, oracle] of Object.entries({ 'own_sum edge': sum, 'own_count edge': countOver(3 * 3600) })) {
           const [before, after] = [calm, troubled].map(({ recorded }) =>
