@@ -1,3 +1,4 @@
+import { HOLE_INTERVALS } from '@tandem/prometheus/series';
 import type { MergeReason } from '@tandem/records';
 
 import type { Origin } from '../output/emitted-targets.ts';
@@ -59,6 +60,8 @@ export class CohortWriter {
     const isCaughtUp = take.replica === elected.replica && this.#isFromEarlierEpoch;
     const untilSettledMs = settledMs(this.#cohort.copies.get(take.replica) ?? [], situation);
     const isSkipping = wasRepeated(this.#cohort, emitted, picks[0]?.sent.arrivedMs ?? Infinity);
+    // A marker has the time of its scrape, while a series' own timestamps can be closer together than two scrapes.
+    const scrapeIntervalMs = view.scrapeIntervalMs(this.#key);
     const waiting = new Set<number>();
     let cause: Cause | undefined;
     let markers = 0;
@@ -68,7 +71,8 @@ export class CohortWriter {
       const timeMs = piece.timeMs(at);
       // A series that is behind the rest of its scrape may have a request that was overtaken.
       const mayBeOvertaken = sent.isUnordered && emitted.isSteady && !isSkipping && timeMs > untilSettledMs;
-      const verdict = view.admit(picked, take.isHeld || mayBeOvertaken, emitted.intervalMs);
+      const isNextScrape = isStale && view.distanceMs(picked) <= HOLE_INTERVALS * scrapeIntervalMs;
+      const verdict = view.admit(picked, take.isHeld || (mayBeOvertaken && !isNextScrape), emitted.intervalMs);
       if (verdict === 'wait') {
         if (timeMs === timestampMs) waiting.add(row);
         this.waitingFromMs = Math.min(this.waitingFromMs, table.lastMs(row));

@@ -1,5 +1,5 @@
 import { HOLE_INTERVALS, isFarAhead, LONGEST_INTERVAL_MS, type SeriesTable } from '@tandem/prometheus/series';
-import { describesScrapes, isUpKey } from '@tandem/remote-write';
+import { describesScrapes, isUpKey, upKeyOf } from '@tandem/remote-write';
 
 import { type EmittedTarget, type EmittedTargets, scrapeTimeMs } from '../output/emitted-targets.ts';
 import type { Sources } from '../output/sources.ts';
@@ -104,6 +104,11 @@ export class OutputView {
   /** Checks whether a series keeps an interval. The first distance of an `up` that two scrapes share is none. */
   showsInterval(key: number, row: number): boolean {
     return this.table.steadySteps(row) >= (describesScrapes(key) ? 2 : 1);
+  }
+
+  /** Returns the interval that a target's `up` shows, or NaN. */
+  scrapeIntervalMs(key: number): number {
+    return medianOf(this.liveRows(upKeyOf(key)).map((row) => this.table.intervalMs(row)));
   }
 
   /** Checks whether a series tells when its next scrape is due. Timestamps of its own can be nearly even by chance. */

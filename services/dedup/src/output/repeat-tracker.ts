@@ -121,10 +121,19 @@ export class RepeatTracker {
       if (held === undefined) this.tooLate.push(sample.position);
       return;
     }
-    const twinMs = isPaired
-      ? Math.floor(((table.intervalMs(row, timestampMs) || SLOWEST_SCRAPE_MS) * HOLE_INTERVALS) / 2)
-      : 0;
+    const twinMs = isPaired ? this.#twinMs(row, timestampMs, held !== undefined) : 0;
     this.possibleRepeats.push({ ...sample, isBehindWrongClock: false, twinMs, held });
+  }
+
+  /**
+   * Returns the distance within which another replica's sample counts as a copy. A series may not show its interval yet.
+   * If its last sample is from this replica too, the interval is at most the distance to that sample.
+   */
+  #twinMs(row: number, timestampMs: number, isWithOtherReplica: boolean): number {
+    const { table } = this.#options;
+    const longestMs = isWithOtherReplica ? Infinity : table.lastMs(row) - timestampMs;
+    const intervalMs = table.intervalMs(row, timestampMs) || Math.min(longestMs, SLOWEST_SCRAPE_MS);
+    return Math.floor((intervalMs * HOLE_INTERVALS) / 2);
   }
 
   #isBehindWrongClock({ high, low, timestampMs }: PositionedSample): boolean {

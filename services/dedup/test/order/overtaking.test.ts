@@ -32,7 +32,7 @@ const PASS: DedupSettings = { ...SETTINGS, outOfOrder: { rule: 'pass', overrides
 const RETRY = 66;
 const SEEDS = Array.from({ length: testRuns(12) }, (_, n) => testSeed() + n);
 /** In these stories a series begins just before or during the outage, or is left without an end for many minutes. */
-const RARE_SEEDS = [75_505_582, 75_505_594, 75_505_648, 31_337_009];
+const RARE_SEEDS = [75_505_582, 75_505_594, 75_505_643, 75_505_648, 31_337_009];
 
 /** Runs dedup over the requests with some instances in turn, and then lets some seconds pass. */
 async function run(requests: readonly TestRequest[], { instances = 1, seconds = 150, settings = PASS } = {}) {
