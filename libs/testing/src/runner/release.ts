@@ -25,7 +25,9 @@ interface StepResult extends ReleaseCheck {
 /** A test file that has none of these words does the same with every seed, and `.ci/run` has run it. */
 const SEEDED = 'testSeed|testRuns|fast-check';
 
-/** This step builds, and needs the machine to itself. An even seed gives each scenario the other log than `.ci/run`. */
+const BUILD_STEP: ReleaseCheck = { title: 'Build', command: 'npm run build && npx tsc --build test' };
+
+/** This step needs the machine to itself. An even seed gives each scenario the other log than `.ci/run`. */
 function chaosStep(seed: number): ReleaseCheck {
   const files =
     'test/chaos/members test/chaos/outages test/chaos/brokers test/chaos/kills test/chaos/namespaces kill.chaos';
@@ -48,12 +50,12 @@ const UPGRADES_STEP: ReleaseCheck = {
 function longStages(seed: number): ReleaseCheck[][] {
   return [
     [
-      { title: 'One ordinary installation', command: 'npm run long -- installation' },
-      { title: 'Slow and failing webhooks', command: 'npm run long -- alerts' },
-    ],
-    [
       { title: 'Real pairs', command: 'npm run long -- --parallel=14' },
       { title: 'Simulation', command: `nice -n 19 npm run simulate -- --runs=${WORLDS} --seed=${seed}` },
+    ],
+    [
+      { title: 'One ordinary installation', command: 'npm run long -- installation' },
+      { title: 'Slow and failing webhooks', command: 'npm run long -- alerts' },
     ],
   ];
 }
@@ -76,7 +78,9 @@ async function runStep(step: ReleaseCheck): Promise<StepResult> {
   // A release skips nothing: a missing program is a failure.
   const { ok, output } = await run(['sh', '-c', step.command], { TANDEM_REQUIRE: 'all' });
   const tally = output.match(/^\d+ (?:passed|runs), \d+ failed.*$/gm)?.at(-1) ?? '';
-  return { ...step, ok, tally, minutes: (performance.now() - began) / 60_000 };
+  const result = { ...step, ok, tally, minutes: (performance.now() - began) / 60_000 };
+  say(row(result));
+  return result;
 }
 
 function row({ title, ok, tally, minutes, command }: StepResult): string {
@@ -85,8 +89,15 @@ function row({ title, ok, tally, minutes, command }: StepResult): string {
 
 const commit = execFileSync('git', ['describe', '--always', '--dirty'], { cwd: ROOT, encoding: 'utf8' }).trim();
 const seed = process.env['TANDEM_SEED'] === undefined ? 2 * randomInt(1, 50_000_000) : testSeed();
-/** The stages run in turn, and the steps of one stage side by side. */
-const stages = [[chaosStep(seed)], ...seededSteps(seed).map((step) => [step]), ...longStages(seed), [UPGRADES_STEP]];
+/**
+ * The stages run in turn, and the steps of one stage side by side. Those with real senders go first, because they find
+ * the most, and a fix means starting again.
+ */
+const stages = [
+  [BUILD_STEP],
+  ...longStages(seed),
+  ...[chaosStep(seed), UPGRADES_STEP, ...seededSteps(seed)].map((step) => [step]),
+];
 const results: StepResult[] = [];
 for (const steps of stages) results.push(...(await Promise.all(steps.map(runStep))));
 const passed = results.filter(({ ok }) => ok).length;
